@@ -5,13 +5,15 @@
 //   open ─► StoreOpened ─► write… ─► StatesWritten…
 //                          read   ─► StatesRead
 //                          walk   ─► StatesWalked, walk ─► … is_end
+//                          close  ─► StoreClosed
 //
 // Opens, writes, walks and discards of a lane are done one after the other, so that a walk has all that was
 // written before it. Reads may overtake them: the lane asks for what it knows to be written.
 //
 // StoreFailed: what the store has of the shard cannot be believed and has been dropped; nothing more comes of
 // that shard until it is opened again. A write for which the disk has no room, or which fails, stays and is
-// tried again: StoreStuck is said once, StoreGoesOn when it is over. Reads and opens do not wait for it.
+// tried again: StoreStuck is said once, StoreGoesOn when it is over. Reads, opens and closes do not wait for
+// it.
 //
 // All calls: [lane].
 
@@ -68,6 +70,11 @@ struct StatesWalked {
   bool is_end = false;
 };
 
+// Nothing of the shard is written any more.
+struct StoreClosed {
+  StoreShard of;
+};
+
 struct StoreFailed {
   StoreShard of;
   std::string message;
@@ -80,6 +87,7 @@ class StoreListener {
   virtual void states_written(const StatesWritten& outcome) = 0;
   virtual void states_read(const StatesRead& outcome) = 0;
   virtual void states_walked(const StatesWalked& outcome) = 0;
+  virtual void store_closed(const StoreClosed& outcome) = 0;
   virtual void store_failed(const StoreFailed& outcome) = 0;
   virtual void store_stuck(const std::string& message) = 0;
   virtual void store_goes_on() = 0;
@@ -96,6 +104,8 @@ class LaneStore {
   // Goes on with the walk over the shard for about so many bytes; the first call, and the first after its
   // end or an `open`, begins one.
   virtual void walk(StoreShard of, std::size_t bytes) = 0;
+  // Another lane may open the shard once StoreClosed has come. What could not be written by then is not.
+  virtual void close(StoreShard of) = 0;
   // It does not have what it should: drops what is there of the shard, and says so as StoreFailed.
   virtual void discard(StoreShard of, std::string why) = 0;
 

@@ -28,6 +28,8 @@ void StoreQueue::read(StoreShard of, std::vector<std::string> entities) {
 
 void StoreQueue::walk(StoreShard of, std::size_t bytes) { put(orders_, Order(Walk{of, bytes})); }
 
+void StoreQueue::close(StoreShard of) { put(orders_, Order(Close{of})); }
+
 void StoreQueue::discard(StoreShard of, std::string why) { put(orders_, Order(Discard{of, std::move(why)})); }
 
 bool StoreQueue::poll(StoreListener& listener) {
@@ -41,6 +43,7 @@ bool StoreQueue::poll(StoreListener& listener) {
     void operator()(const StatesWritten& outcome) const { listener.states_written(outcome); }
     void operator()(const StatesRead& outcome) const { listener.states_read(outcome); }
     void operator()(const StatesWalked& outcome) const { listener.states_walked(outcome); }
+    void operator()(const StoreClosed& outcome) const { listener.store_closed(outcome); }
     void operator()(const StoreFailed& outcome) const { listener.store_failed(outcome); }
     void operator()(const Stuck& outcome) const { listener.store_stuck(outcome.message); }
     void operator()(const GoesOn&) const { listener.store_goes_on(); }
@@ -77,7 +80,8 @@ bool StoreQueue::work() {
   return true;
 }
 
-// Reads first: messages wait for them. What was ordered of a shard before it is opened or discarded is void.
+// Reads first: messages wait for them. What was ordered of a shard before it is opened, closed or discarded
+// is void.
 bool StoreQueue::work_beside_write() {
   take_orders();
   bool has_done = !to_read_.empty();
@@ -87,7 +91,7 @@ bool StoreQueue::work_beside_write() {
   }
   if (!is_stuck_) return has_done;
   for (auto at = to_do_.begin(); at != to_do_.end();) {
-    if (!std::holds_alternative<Open>(*at) && !std::holds_alternative<Discard>(*at)) {
+    if (std::holds_alternative<StoreWrite>(*at) || std::holds_alternative<Walk>(*at)) {
       ++at;
       continue;
     }
@@ -109,6 +113,9 @@ bool StoreQueue::done(Order& order) {
     do_open(*open);
   } else if (const auto* walk = std::get_if<Walk>(&order)) {
     do_walk(*walk);
+  } else if (const auto* close = std::get_if<Close>(&order)) {
+    walks_.erase(close->of.shard);
+    report(StoreClosed{close->of});
   } else if (const auto* discard = std::get_if<Discard>(&order)) {
     if (!has_failed(discard->of)) fail(discard->of, error(ErrorCode::refused, discard->why));
   } else {

@@ -34,14 +34,15 @@ class StoreQueue : public LaneStore {
   void write(StoreWrite write) override;
   void read(StoreShard of, std::vector<std::string> entities) override;
   void walk(StoreShard of, std::size_t bytes) override;
+  void close(StoreShard of) override;
   void discard(StoreShard of, std::string why) override;
   bool poll(StoreListener& listener) override;
 
   // Does all reads, then one thing more. False: there was nothing, or a write failed and is to be tried again
   // after a while. [store]
   bool work();
-  // Does what does not wait for a write that failed: reads, and shards that are opened or discarded. Gives
-  // whether there was any. [store]
+  // Does what does not wait for a write that failed: reads, and shards that are opened, closed or discarded.
+  // Gives whether there was any. [store]
   bool work_beside_write();
 
  protected:
@@ -67,6 +68,9 @@ class StoreQueue : public LaneStore {
     StoreShard of;
     std::size_t bytes = 0;
   };
+  struct Close {
+    StoreShard of;
+  };
   struct Discard {
     StoreShard of;
     std::string why;
@@ -75,9 +79,9 @@ class StoreQueue : public LaneStore {
     std::string message;
   };
   struct GoesOn {};
-  using Order = std::variant<Open, StoreWrite, Walk, Discard>;
-  using Outcome =
-      std::variant<StoreOpened, StatesWritten, StatesRead, StatesWalked, StoreFailed, Stuck, GoesOn>;
+  using Order = std::variant<Open, StoreWrite, Walk, Close, Discard>;
+  using Outcome = std::variant<StoreOpened, StatesWritten, StatesRead, StatesWalked, StoreClosed, StoreFailed,
+                               Stuck, GoesOn>;
 
   template <class Queue, class What>
   void put(Queue& queue, What what);

@@ -22,10 +22,12 @@ shoal_library(shoal_lanes
     lane_refused.cpp
     lane_remembered.cpp
     lane_reminders.cpp
+    lane_shards.cpp
     lane_sources.cpp
     lane_states.cpp
     lane_tells.cpp
     post_office.cpp
+    shard_table.cpp
     source_reader.cpp
     turn_watchdog.cpp
     durable/held_outputs.cpp

@@ -1,5 +1,6 @@
 #include "host/lanes/ask_table.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "shoal/base/assert.hpp"
@@ -46,6 +47,17 @@ std::vector<Ask> AskTable::close_all() {
     if (auto ask = close(in_slot(slot))) all.push_back(std::move(*ask));
   }
   return all;
+}
+
+std::vector<Ask> AskTable::close_of(TypeIndex type, ShardId shard, std::size_t first, std::size_t count) {
+  std::vector<Ask> closed;
+  const std::size_t end = std::min(first + count, slots_.size());
+  for (std::size_t slot = first; slot < end; ++slot) {
+    const EntityRef& asker = slots_[slot].ask.asker;
+    if (asker.incarnation == 0 || asker.type != type || asker.shard != shard) continue;
+    if (auto ask = close(in_slot(static_cast<std::uint32_t>(slot)))) closed.push_back(std::move(*ask));
+  }
+  return closed;
 }
 
 }  // namespace shoal::lanes

@@ -110,6 +110,7 @@ bool Lane::work() {
   worked |= run_tasks();
   worked |= run_journal();
   release();
+  worked |= run_closing();
   if (held_by_producer_) return worked;
   worked |= run_timers();
   worked |= run_ready();
@@ -384,28 +385,21 @@ void Lane::open_type(TypePlan plan) {
   const std::uint32_t shard_count = plan.placement->shard_count();
   if (types_.size() <= plan.index.value) types_.resize(plan.index.value + 1);
   Type& opened = types_[plan.index.value];
-  SHOAL_ASSERT(opened.shards.empty());
-  opened.active_max = std::move(plan.active_max);
-  if (opened.active_max) {
-    opened.active_max_applied = opened.active_max->load(std::memory_order_relaxed);
+  if (plan.active_max) {
+    opened.active_max_applied = plan.active_max->load(std::memory_order_relaxed);
     plan.policy.active_max = active_max_of_shard(opened.active_max_applied, shard_count);
   }
   if (plan.policy.durability == Durability::none) plan.policy.remembered_starts_a_second = 0;
   opened.starts_a_second = plan.policy.remembered_starts_a_second;
-  opened.counters = plan.counters;
-  opened.memory = std::make_unique<TypeMemory>(plan.policy, std::move(plan.counters));
-  opened.shards.resize(shard_count);
+  opened.memory = std::make_unique<TypeMemory>(plan.policy, plan.counters);
+  shards_.add_type(plan.index, shard_count);
   SHOAL_ASSERT((plan.pool != nullptr) == (plan.type->behaviour.may_block()));
   catalogue_.add({plan.index, plan.placement, plan.type, plan.policy.durability != Durability::none});
-  open_port(opened, std::move(plan.pool));
+  opened.plan = std::move(plan);
+  open_port(opened, std::move(opened.plan.pool));
   for (std::uint32_t shard = 0; shard < shard_count; ++shard) {
-    if (plan.placement->lane_of(ShardId{shard}) != options_.index) continue;
-    opened.shards[shard] = std::make_unique<Shard>(Shard::Options{
-        ShardId{shard}, plan.index, plan.type, plan.placement, plan.policy, opened.memory.get(),
-        &surroundings_, opened.blocking.get(), make_journal(plan, ShardId{shard}), steady_ns()});
-    if (!opened.shards[shard]->is_durable()) continue;
-    show_closed(*opened.shards[shard], 1);
-    claim(*opened.shards[shard]);
+    if (opened.plan.placement->lane_of(ShardId{shard}) == options_.index)
+      open_shard(opened.plan.index, ShardId{shard});
   }
 }
 
@@ -415,7 +409,7 @@ TypeMemory* Lane::find_memory(TypeIndex type) {
 
 void Lane::for_each_shard(TypeIndex type, const std::function<void(Shard&)>& visit) {
   if (type.value >= types_.size()) return;
-  for (const auto& shard : types_[type.value].shards) {
+  for (const auto& shard : shards_.of(type)) {
     if (shard) visit(*shard);
   }
 }
@@ -457,12 +451,13 @@ void Lane::show_waiting() {
 
 void Lane::apply_limits() {
   for (Type& type : types_) {
-    if (!type.active_max) continue;
-    const std::uint32_t wanted = type.active_max->load(std::memory_order_relaxed);
+    if (!type.plan.active_max) continue;
+    const std::uint32_t wanted = type.plan.active_max->load(std::memory_order_relaxed);
     if (std::exchange(type.active_max_applied, wanted) == wanted) continue;
-    const auto shard_count = static_cast<std::uint32_t>(type.shards.size());
-    for (const auto& shard : type.shards) {
-      if (shard) shard->set_active_max(active_max_of_shard(wanted, shard_count));
+    const auto& shards = shards_.of(type.plan.index);
+    type.plan.policy.active_max = active_max_of_shard(wanted, static_cast<std::uint32_t>(shards.size()));
+    for (const auto& shard : shards) {
+      if (shard) shard->set_active_max(type.plan.policy.active_max);
     }
   }
 }

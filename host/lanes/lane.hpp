@@ -11,12 +11,10 @@
 #include <ctime>
 #include <deque>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <thread>
-#include <unordered_map>
 #include <vector>
 
 #include "host/config/config.hpp"
@@ -36,6 +34,7 @@
 #include "host/lanes/messages/output_tag.hpp"
 #include "host/lanes/post_office.hpp"
 #include "host/lanes/room.hpp"
+#include "host/lanes/shard_table.hpp"
 #include "host/lanes/source_reader.hpp"
 #include "host/lanes/telemetry/counters.hpp"
 #include "host/lanes/telemetry/dead_letter_log.hpp"
@@ -73,6 +72,24 @@ struct TypePlan {
 };
 
 struct Heading;
+
+// What a lane has left of a shard: the sources that fed it, with its partitions where their reading goes on.
+struct ClosedShard {
+  std::vector<SourcePlan> sources;
+};
+using OnShardClosed = std::function<void(ClosedShard)>;
+
+// What a shard that closes waits for. In this order; each step may take its time.
+enum class CloseStep : std::uint8_t {
+  finish,  // the records it took, within the caller's limit
+  commit,  // the group's offsets of its partitions, which are given back then
+  stop,    // its entities, each with its last turn
+  count,   // what these left: it counts, and has been sent
+  log,     // its log closes
+  store,   // so does what the state store has of it
+  asks,    // those of its entities are forgotten
+  gone,
+};
 
 // Makes the consumer with which a lane reads a source.
 using MakeReader = std::function<Result<std::unique_ptr<kafka::PartitionReader>>(const SourcePlan& plan)>;
@@ -163,6 +180,14 @@ class Lane final : private journal::LogListener, private journal::StoreListener 
 
   // Makes this lane's shards of a type. Requires: not opened before. [lane]
   void open_type(TypePlan plan);
+  // Makes a shard of an open type. Requires: its placement says this lane, and it is not here. [lane]
+  void open_shard(TypeIndex type, ShardId shard);
+  // Closes a shard while the lane works: no more records are taken of its partitions, what was taken may
+  // finish within `limit`, then its entities end and its partitions are given back. Records that did not
+  // finish are read again by whoever has the shard next. Messages for entities that have ended are refused;
+  // reliable tells come again. `done` is called when nothing of the shard is left here. Requires: it is here,
+  // and does not close. [lane]
+  void close_shard(TypeIndex type, ShardId shard, std::chrono::milliseconds limit, OnShardClosed done);
   // Begins to read a source, or more partitions of one that is read. Requires: its type is open. [lane]
   Result<void> open_source(SourcePlan plan);
   // Takes no more of its records, and does again. [lane]
@@ -178,10 +203,7 @@ class Lane final : private journal::LogListener, private journal::StoreListener 
   void count_sheddable(std::uint32_t now_tick, Shedding::Counted done);
   void shed(const ShedOrder& order, Shedding::Shed done);
   // Null where the type is not open here or the shard is another lane's. [lane]
-  Shard* find_shard(TypeIndex type, ShardId shard) {
-    if (type.value >= types_.size() || shard.value >= types_[type.value].shards.size()) return nullptr;
-    return types_[type.value].shards[shard.value].get();
-  }
+  Shard* find_shard(TypeIndex type, ShardId shard) const { return shards_.find(type, shard); }
   // The state of an active entity as one JSON value; of a durable one once it counts. not_found: it is not
   // active. unavailable: its shard does not have its log. overloaded: too much waits to be seen. [lane]
   void describe_entity(TypeIndex type, ShardId number, std::string_view id, OnDescribed done);
@@ -196,14 +218,20 @@ class Lane final : private journal::LogListener, private journal::StoreListener 
 
  private:
   struct Type {
+    TypePlan plan;
     std::unique_ptr<TypeMemory> memory;
-    std::unique_ptr<BlockingPort> blocking;                        // of a type that blocks
-    std::vector<std::unique_ptr<Shard>> shards;                    // by shard number; null: another lane's
-    std::shared_ptr<const std::atomic<std::uint32_t>> active_max;  // may be null
+    std::unique_ptr<BlockingPort> blocking;  // of a type that blocks
     std::uint32_t active_max_applied = 0;
-    std::uint32_t starts_a_second = 0;       // of remembered entities, on all lanes; 0: none is
-    std::uint64_t start_credit = 0;          // what this lane may still start, in parts of a tick's share
-    std::shared_ptr<TypeCounters> counters;  // may be null
+    std::uint32_t starts_a_second = 0;  // of remembered entities, on all lanes; 0: none is
+    std::uint64_t start_credit = 0;     // what this lane may still start, in parts of a tick's share
+  };
+  struct ClosingShard {
+    Shard* shard;
+    CloseStep step;
+    std::int64_t until_ns;  // the step waits no longer
+    std::size_t next_ask;   // the slot to be looked at
+    OnShardClosed done;
+    ClosedShard closed;
   };
   // The batch being run; it outlives a pause for want of room in the producer.
   struct Running {
@@ -256,7 +284,6 @@ class Lane final : private journal::LogListener, private journal::StoreListener 
   std::unique_ptr<ShardJournal> make_journal(const TypePlan& plan, ShardId shard);
   void claim(Shard& shard);
   bool run_journal();
-  Shard* shard_of(const journal::LogShard& shard) const;
   void claimed(const journal::Claimed& outcome) override;
   void claim_refused(const journal::ClaimRefused& outcome) override;
   void counted(const journal::Counted& outcome) override;
@@ -270,6 +297,7 @@ class Lane final : private journal::LogListener, private journal::StoreListener 
   void states_written(const journal::StatesWritten& outcome) override;
   void states_read(const journal::StatesRead& outcome) override;
   void states_walked(const journal::StatesWalked& outcome) override;
+  void store_closed(const journal::StoreClosed& outcome) override;
   void store_failed(const journal::StoreFailed& outcome) override;
   void store_stuck(const std::string& message) override;
   void store_goes_on() override;
@@ -283,6 +311,17 @@ class Lane final : private journal::LogListener, private journal::StoreListener 
   bool has_lost_log(const Shard& shard);
   void align(SourceReader& reader, LanePartition& partition);
   static bool is_replayed(const LanePartition& partition, Offset offset);
+  void for_each_partition(const Shard& shard,
+                          const std::function<void(SourceReader&, LanePartition&)>& visit) const;
+  bool run_closing();
+  bool is_over(ClosingShard& closing);
+  bool has_finished(const Shard& shard) const;
+  bool has_committed(const Shard& shard) const;
+  ClosedShard give_partitions_back(const Shard& shard);
+  void stop_batch_of(const Shard& shard);
+  bool stop_some(Shard& shard, std::int64_t until_ns);
+  bool has_closed_log(Shard& shard, std::int64_t now_ns);
+  void remove(Shard& shard);
   void run_unopened(Shard& shard, const Envelope& message);
   void take_up_waiting(Shard& shard);
   void refuse_waiting();
@@ -333,6 +372,7 @@ class Lane final : private journal::LogListener, private journal::StoreListener 
   void answer(const Ask& ask, const shoal_reply& reply, bool from_host);
   bool run_ready();
   void run_retained(Shard& shard, const EntityRef& ready, const Retained& retained);
+  bool is_given_back(const Retained& retained) const;
   bool refuse_late(const Envelope& message);
   void finish_retained_record(const Retained& retained, const TurnResult& result);
   void settle(const Envelope& message, const TurnResult& result);
@@ -388,6 +428,9 @@ class Lane final : private journal::LogListener, private journal::StoreListener 
   std::size_t parcel_at_ = 0;       // next envelope in it
   Turn turn_;
   std::vector<Type> types_;
+  ShardTable shards_{surroundings_.lists};
+  std::uint64_t shards_opened_ = 0;
+  std::vector<ClosingShard> closing_;
   Shedding shedding_;
   bool has_blocking_ = false;  // one of them blocks
   std::vector<std::unique_ptr<SourceReader>> readers_;
@@ -409,17 +452,10 @@ class Lane final : private journal::LogListener, private journal::StoreListener 
   bool is_store_behind_ = false;            // it could not be written, and has not caught up yet
   std::vector<journal::ReadChunk> chunks_;  // that go back when the store has room
   journal::RecordDecoder decoder_;
-  std::unordered_map<journal::LogShard, Shard*> by_log_;
   LogReads log_reads_;
-  std::unordered_map<Shard*, EnvelopeBuffer> unopened_;      // messages that wait for their shards
-  std::deque<std::unique_ptr<Parcel>> opened_;               // that need not wait any more
-  std::vector<Shard*> resending_;                            // outputs that nobody acknowledged
-  Outbox resent_;                                            // of theirs, what the producer has not taken
-  std::size_t tells_holding_ = 0;                            // windows that are half full
-  std::vector<Shard*> acknowledging_;                        // that got tells since the last commit
-  std::multimap<std::int64_t, Shard*> claim_again_;          // when
-  std::unordered_map<Shard*, std::uint32_t> claims_failed_;  // so often since it was open
-  std::vector<Shard*> leaving_;                              // that cannot give their logs back yet
+  std::deque<std::unique_ptr<Parcel>> opened_;  // messages that have waited for their shards to open
+  Outbox resent_;                  // of the shards that send again, what the producer has not taken
+  std::size_t tells_holding_ = 0;  // windows that are half full
   DeadLetters dead_letters_;
   Clock::time_point tick_due_{};
   std::int64_t wall_clock_ahead_ns_;  // of the steady one, as it was at the last tick

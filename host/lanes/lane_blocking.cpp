@@ -42,7 +42,7 @@ bool Lane::run_blocking() {
   // Turns that are out wait like messages and records, and none follows them.
   if (!room().for_returned_turn()) return false;
   const bool ran = exchange_turns();
-  for (const Shard* shard : std::exchange(surroundings_.replies_dropped, {})) {
+  for (const Shard* shard : surroundings_.lists.take(ShardList::reply_dropped)) {
     turn_.set_error("the entity that asked has ended");
     settle_own(*shard, {DeadLetterReason::nobody_waits});
   }
@@ -101,7 +101,7 @@ void Lane::send_next(const EntityRef& ready) {
 void Lane::send_retained(Shard& shard, const EntityRef& ready, Retained& retained) {
   if (retained.record() != nullptr) {
     // A host that stops leaves it uncommitted: it is read again after the restart.
-    if (draining_.load(std::memory_order_acquire)) return;
+    if (draining_.load(std::memory_order_acquire) || is_given_back(retained)) return;
     const TurnResult result = shard.start(turn_, ready, retained);
     if (!result.retained) finish_retained_record(retained, result);
     return;

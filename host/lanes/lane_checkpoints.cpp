@@ -20,14 +20,15 @@ void Lane::checkpoint() {
   write_states();
   if (log_ == nullptr || !log_->has_room() || store_is_full()) return;
   want_checkpoint();
-  const auto busy = std::count_if(by_log_.begin(), by_log_.end(), [](const auto& entry) {
-    const ShardJournal& journal = *entry.second->journal();
+  const auto busy = std::count_if(shards_.durable().begin(), shards_.durable().end(), [](const auto& entry) {
+    const ShardJournal& journal = *entry.second.shard->journal();
     return journal.in_checkpoint() || journal.wants_checkpoint();
   });
   const std::size_t share = lane_bytes_a_tick / std::max(static_cast<std::size_t>(busy), std::size_t{1});
   const std::int64_t now_ns = steady_ns();  // before, as in commit_batch
   std::uint64_t growing = 0;
-  for (const auto& [key, shard] : by_log_) {
+  for (const auto& [key, durable] : shards_.durable()) {
+    Shard* shard = durable.shard;
     if (!shard->is_open()) continue;
     shard->journal()->append_unlogged(now_ns);
     shard->checkpoint(std::min(share, shard_bytes_a_tick));
@@ -35,13 +36,14 @@ void Lane::checkpoint() {
   }
   counters_.shards_growing.store(growing, std::memory_order_relaxed);
   log_->commit();
-  for (const auto& [key, shard] : by_log_) {
+  for (const auto& [key, durable] : shards_.durable()) {
+    Shard* shard = durable.shard;
     if (shard->is_open()) shard->journal()->handed_over(now_ns);
   }
 }
 
 void Lane::make_checkpoint(const journal::LogShard& shard) {
-  const Shard* found = shard_of(shard);
+  const Shard* found = shards_.find(shard);
   if (found != nullptr && found->is_open()) found->journal()->want_checkpoint();
 }
 
@@ -49,7 +51,8 @@ void Lane::make_checkpoint(const journal::LogShard& shard) {
 void Lane::want_checkpoint() {
   LogKeepers keepers(options_.checkpoint_bytes);
   Shard* next = nullptr;
-  for (const auto& [key, shard] : by_log_) {
+  for (const auto& [key, durable] : shards_.durable()) {
+    Shard* shard = durable.shard;
     if (shard->is_open() && keepers.add(log_->kept_bytes(key), shard->journal()->checkpoint_took()))
       next = shard;
   }

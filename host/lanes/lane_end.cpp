@@ -66,8 +66,8 @@ void Lane::end() {
   turn_away();
   begin_turns(steady_ns());
   refuse_waiting();
-  for (Type& type : types_) {
-    for (const auto& shard : type.shards) {
+  for (const auto& of_type : shards_.of_types()) {
+    for (const auto& shard : of_type) {
       if (!shard) continue;
       // Entities of a shard whose log is still being read have no last turns.
       if (!shard->is_open()) throw_away(*shard);
@@ -83,6 +83,8 @@ void Lane::end() {
   }
   enter(LaneStep::handles);
   readers_.clear();
+  for (ClosingShard& closed : std::exchange(closing_, {})) closed.done(std::move(closed.closed));
+  shards_.clear();
   types_.clear();
 }
 

@@ -3,7 +3,10 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
+
+#include "shoal/base/assert.hpp"
 
 namespace shoal::lanes {
 
@@ -66,18 +69,91 @@ Result<void> LaneGroup::admit_type(const modules::EntityType& type, std::uint32_
   return admit_durable_(type.name, shard_count);
 }
 
-// Each shard goes to the lane with the fewest of its type; of those, to the one with the fewest of all.
+// The lane with the fewest shards of the type; of those, the one with the fewest of all.
+LaneIndex LaneGroup::choose_lane(const std::vector<std::uint32_t>& of_type) {
+  std::uint32_t best = 0;
+  for (std::uint32_t lane = 1; lane < count(); ++lane) {
+    if (std::pair(of_type[lane], shards_[lane]) < std::pair(of_type[best], shards_[best])) best = lane;
+  }
+  ++shards_[best];
+  return LaneIndex{best};
+}
+
 void LaneGroup::choose_lanes(Placement& placement) {
-  const std::lock_guard lock(choice_mutex_);
+  const std::lock_guard lock(mutex_);
   std::vector<std::uint32_t> of_type(lanes_.size());
   for (std::uint32_t shard = 0; shard < placement.shard_count(); ++shard) {
-    std::uint32_t best = 0;
-    for (std::uint32_t lane = 1; lane < count(); ++lane) {
-      if (std::pair(of_type[lane], shards_[lane]) < std::pair(of_type[best], shards_[best])) best = lane;
-    }
-    ++of_type[best];
-    ++shards_[best];
-    placement.set_lane(ShardId{shard}, LaneIndex{best});
+    const LaneIndex lane = choose_lane(of_type);
+    ++of_type[lane.value];
+    placement.set_lane(ShardId{shard}, lane);
+  }
+}
+
+void LaneGroup::close_shard(const OpenType& type, ShardId shard, std::chrono::milliseconds limit,
+                            std::function<void()> done) {
+  const ShardKey key(type.index, shard);
+  const std::lock_guard lock(mutex_);
+  SHOAL_ASSERT(away_.try_emplace(key).second);
+  const LaneIndex index = type.placement->lane_of(shard);
+  --shards_[index.value];
+  lane(index).put([this, key, limit, done = std::move(done)](Lane& self) {
+    self.close_shard(key.first, key.second, limit, [this, key, done](ClosedShard closed) {
+      {
+        const std::lock_guard lock_of_lane(mutex_);
+        AwayShard& away = away_.at(key);
+        away.has_closed = true;
+        std::ranges::move(closed.sources, std::back_inserter(away.sources));
+      }
+      done();
+    });
+  });
+}
+
+void LaneGroup::open_shard(const OpenType& type, ShardId shard) {
+  const std::lock_guard lock(mutex_);
+  auto away = away_.extract(ShardKey(type.index, shard));
+  SHOAL_ASSERT(!away.empty() && away.mapped().has_closed);
+  std::vector<std::uint32_t> of_type(lanes_.size());
+  for (std::uint32_t other = 0; other < type.shard_count; ++other) {
+    const bool is_here = other != shard.value && !away_.contains(ShardKey(type.index, ShardId{other}));
+    if (is_here) ++of_type[type.placement->lane_of(ShardId{other}).value];
+  }
+  const LaneIndex index = choose_lane(of_type);
+  type.placement->set_lane(shard, index);
+  lane(index).put([type = type.index, shard](Lane& self) { self.open_shard(type, shard); });
+  for (SourcePlan& plan : away.mapped().sources) put_source(index, std::move(plan));
+}
+
+// Requires: mutex_ is held, so that a lane gets its orders in the order in which they were decided.
+void LaneGroup::put_source(LaneIndex index, SourcePlan plan) {
+  plan.is_held = held_sources_.contains(plan.source);
+  lane(index).put([this, plan = std::move(plan)](Lane& self) {
+    if (const auto opened = self.open_source(plan); !opened) source_failed_(plan, opened.error());
+  });
+}
+
+void LaneGroup::open_source(const OpenType& type, const SourcePlan& plan) {
+  SourcePlan empty = plan;
+  empty.partitions.clear();
+  const std::lock_guard lock(mutex_);
+  std::vector<SourcePlan> of_lanes(lanes_.size(), empty);
+  for (const PartitionPlan& partition : plan.partitions) {
+    const ShardId shard = type.placement->shard_of(partition.partition);
+    const auto away = away_.find(ShardKey(type.index, shard));
+    SourcePlan& taker = away == away_.end() ? of_lanes[type.placement->lane_of(shard).value]
+                                            : away->second.sources.emplace_back(empty);
+    taker.partitions.push_back(partition);
+  }
+  for (std::uint32_t index = 0; index < count(); ++index) {
+    if (!of_lanes[index].partitions.empty()) put_source(LaneIndex{index}, std::move(of_lanes[index]));
+  }
+}
+
+void LaneGroup::hold_source(SourceIndex source, bool holds) {
+  const std::lock_guard lock(mutex_);
+  holds ? void(held_sources_.insert(source)) : void(held_sources_.erase(source));
+  for (const auto& lane : lanes_) {
+    lane->put([source, holds](Lane& self) { holds ? self.hold_source(source) : self.resume_source(source); });
   }
 }
 

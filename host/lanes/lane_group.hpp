@@ -6,9 +6,12 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "host/lanes/active_limits.hpp"
@@ -51,6 +54,22 @@ class LaneGroup {
   // and no two callers open the same type.
   std::shared_ptr<const OpenType> open_type(const std::shared_ptr<const modules::EntityType>& type,
                                             const std::shared_ptr<Placement>& placement);
+  // Closes a shard, as Lane::close_shard does; `done` is called on its lane. Messages for it are refused
+  // until it is opened again. Requires: it is open. [any-thread]
+  void close_shard(const OpenType& type, ShardId shard, std::chrono::milliseconds limit,
+                   std::function<void()> done);
+  // Opens a shard that has closed, with its sources, on the lane with the fewest shards of its type, and of
+  // those on the one with the fewest of all. [any-thread]
+  void open_shard(const OpenType& type, ShardId shard);
+
+  // Lets each lane read those partitions of the plan whose shards it has. [any-thread]
+  void open_source(const OpenType& type, const SourcePlan& plan);
+  // Nothing more of the source is taken, or it is again. [any-thread]
+  void hold_source(SourceIndex source, bool holds);
+  // `failed` is called on a lane that can't read partitions it was given. Requires: no source is opened.
+  using OnSourceFailed = std::function<void(const SourcePlan& plan, const Error& why)>;
+  void on_source_failed(OnSourceFailed failed) { source_failed_ = std::move(failed); }
+
   // Whether a lane has yet to make the shards of a type: nobody knows yet whether those have their logs.
   bool is_opening() const { return opening_.load(std::memory_order_acquire) > 0; }
 
@@ -59,15 +78,26 @@ class LaneGroup {
   bool put(const OpenType& type, Message& message);
 
  private:
+  using ShardKey = std::pair<TypeIndex, ShardId>;
+  struct AwayShard {
+    bool has_closed = false;
+    std::vector<SourcePlan> sources;  // that go with it, or have come since
+  };
+
   void choose_lanes(Placement& placement);
+  LaneIndex choose_lane(const std::vector<std::uint32_t>& of_type);
+  void put_source(LaneIndex lane, SourcePlan plan);
 
   std::vector<std::unique_ptr<Lane>> lanes_;
   PolicyOf policy_of_;
   ActiveLimits& limits_;
   AdmitDurable admit_durable_;
+  OnSourceFailed source_failed_;
   std::atomic<std::uint32_t> types_opened_{0};
-  std::mutex choice_mutex_;
-  std::vector<std::uint32_t> shards_;      // of all types, by lane; guarded by choice_mutex_
+  std::mutex mutex_;                    // of what follows
+  std::vector<std::uint32_t> shards_;   // of all types, by lane
+  std::map<ShardKey, AwayShard> away_;  // that close, or have closed
+  std::set<SourceIndex> held_sources_;
   std::atomic<std::uint32_t> opening_{0};  // types, each as often as lanes have yet to open it
 };
 

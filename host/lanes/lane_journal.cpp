@@ -48,21 +48,19 @@ std::unique_ptr<ShardJournal> Lane::make_journal(const TypePlan& plan, ShardId s
   options.type_index = plan.index;
   options.tell_times = options_.tell_times;
   options.tells_holding = &tells_holding_;
+  options.ownership = ++shards_opened_ << 32U;
   return std::make_unique<ShardJournal>(std::move(options));
 }
 
 std::size_t Lane::partitions_of(const Shard& shard) const {
   std::size_t count = 0;
-  for (const auto& reader : readers_) {
-    for (const auto& partition : reader->partitions()) count += partition->shard == &shard ? 1 : 0;
-  }
+  for_each_partition(shard, [&count](const SourceReader&, const LanePartition&) { ++count; });
   return count;
 }
 
 // The shard and its partitions get new numbers for the labels of their outputs when the shard has its log.
 void Lane::claim(Shard& shard) {
   ShardJournal& journal = *shard.journal();
-  by_log_[journal.log_shard()] = &shard;
   if (!origins_.has_room(1 + partitions_of(shard))) {
     spdlog::error(
         "type {} shard {}: its lane has no number left for it, it stays closed: give the host more lanes, or "
@@ -78,12 +76,13 @@ bool Lane::run_journal() {
   if (log_ == nullptr) return false;
   const std::int64_t now_ns = steady_ns();
   begin_turns(now_ns);
-  while (!claim_again_.empty() && claim_again_.begin()->first <= now_ns) {
-    Shard* shard = claim_again_.begin()->second;
-    claim_again_.erase(claim_again_.begin());
-    claim(*shard);
-  }
-  std::erase_if(leaving_, [now_ns](const Shard* shard) { return shard->journal()->give_back(now_ns); });
+  std::erase_if(surroundings_.lists[ShardList::to_claim], [this, now_ns](Shard* shard) {
+    const bool is_due = shards_.durable(*shard).claim_at_ns <= now_ns;
+    if (is_due) claim(*shard);
+    return is_due;
+  });
+  std::erase_if(surroundings_.lists[ShardList::leaving],
+                [now_ns](const Shard* shard) { return shard->journal()->give_back(now_ns); });
   polled_ns_ = now_ns;
   bool came = log_->poll(*this);
   if (store_ != nullptr && store_->poll(*this)) came = true;
@@ -91,20 +90,15 @@ bool Lane::run_journal() {
   return came;
 }
 
-Shard* Lane::shard_of(const journal::LogShard& shard) const {
-  const auto found = by_log_.find(shard);
-  return found == by_log_.end() ? nullptr : found->second;
-}
-
 void Lane::claimed(const journal::Claimed& outcome) {
-  Shard* shard = shard_of(outcome.shard);
+  Shard* shard = shards_.find(outcome.shard);
   SHOAL_ASSERT(shard != nullptr);
   shard->journal()->claimed(outcome, steady_ns());
   shard->open_store(outcome);
 }
 
 void Lane::claim_refused(const journal::ClaimRefused& outcome) {
-  Shard* shard = shard_of({journal::type_number(outcome.type), outcome.shard});
+  Shard* shard = shards_.find({journal::type_number(outcome.type), outcome.shard});
   SHOAL_ASSERT(shard != nullptr);
   const bool is_final =
       outcome.reason == journal::ClaimRefusal::newer_claim || outcome.reason == journal::ClaimRefusal::broken;
@@ -114,11 +108,11 @@ void Lane::claim_refused(const journal::ClaimRefused& outcome) {
 }
 
 void Lane::counted(const journal::Counted& outcome) {
-  shard_of(outcome.shard)->journal()->counted(outcome.through);
+  shards_.find(outcome.shard)->journal()->counted(outcome.through);
 }
 
 void Lane::failed(const journal::Failed& outcome) {
-  Shard* shard = shard_of(outcome.shard);
+  Shard* shard = shards_.find(outcome.shard);
   SHOAL_ASSERT(shard != nullptr);
   // The host that has taken the log has a newer decision than this one could make.
   const bool is_taken = outcome.reason == journal::LogFailure::newer_claim;
@@ -128,7 +122,7 @@ void Lane::failed(const journal::Failed& outcome) {
 }
 
 void Lane::read_chunk(const journal::ReadChunk& chunk) {
-  Shard* shard = shard_of(chunk.shard);
+  Shard* shard = shards_.find(chunk.shard);
   SHOAL_ASSERT(shard != nullptr);
   journal::EntityRecords* history = log_reads_.history_of(chunk.shard);
   // Once the entities have had their last turns, none is made again.
@@ -160,7 +154,7 @@ void Lane::read_chunk(const journal::ReadChunk& chunk) {
 }
 
 void Lane::read_end(const journal::ReadEnd& outcome) {
-  Shard* shard = shard_of(outcome.shard);
+  Shard* shard = shards_.find(outcome.shard);
   SHOAL_ASSERT(shard != nullptr);
   if (log_reads_.end(outcome.shard)) return;
   if (shard->is_open()) return shard->reloaded(turn_);
@@ -170,7 +164,7 @@ void Lane::read_end(const journal::ReadEnd& outcome) {
 // All that its log holds is known: what waited for it may run. Not where the lane ends: then it knows only a
 // part, and would say that the rest is done.
 void Lane::open(Shard& shard) {
-  if (step() != LaneStep::runs) return;
+  if (step() != LaneStep::runs || shards_.durable(shard).is_closing) return;
   if (!shard.misplaced().empty()) {
     spdlog::error("type {} shard {}: the shard stays closed: {}", shard.type().name,
                   shard.journal()->log_shard().shard.value, shard.misplaced());
@@ -183,38 +177,35 @@ void Lane::open(Shard& shard) {
     return revoke(shard, After::nothing);
   }
   shard.journal()->recovered();
-  claims_failed_.erase(&shard);
+  shards_.durable(shard).claims_failed = 0;
   shard.find_remembered(turn_);
   show_closed(shard, -1);
-  resending_.push_back(&shard);
+  surroundings_.lists.add(ShardList::resending, shard);
   align(shard);
   take_up_waiting(shard);
 }
 
 void Lane::align(const Shard& shard) {
-  for (const auto& reader : readers_) {
-    for (const auto& partition : reader->partitions()) {
-      if (partition->shard == &shard) align(*reader, *partition);
-    }
-  }
+  for_each_partition(shard,
+                     [this](SourceReader& reader, LanePartition& partition) { align(reader, partition); });
 }
 
 // Messages that waited for the shard run next, before newer ones. Where the shard stays closed they are
 // refused.
 void Lane::take_up_waiting(Shard& shard) {
-  const auto waiting = unopened_.find(&shard);
-  if (waiting == unopened_.end()) return;
+  EnvelopeBuffer& waiting = shards_.durable(shard).unopened;
+  if (waiting.bytes() == 0) return;
   opened_.push_back(std::make_unique<Parcel>());
-  opened_.back()->envelopes = std::move(waiting->second);
-  unopened_.erase(waiting);
+  opened_.back()->envelopes = std::exchange(waiting, {});
 }
 
 // A message for a shard that is not open waits, in order, if the shard may yet open.
 void Lane::run_unopened(Shard& shard, const Envelope& message) {
+  if (shards_.durable(shard).is_closing) return refuse(message, DeadLetterReason::no_shard, why_closing);
   if (shard.journal()->is_given_up()) {
     return refuse(message, DeadLetterReason::shard_lost, ShardJournal::why_given_up);
   }
-  EnvelopeBuffer& waiting = unopened_[&shard];
+  EnvelopeBuffer& waiting = shards_.durable(shard).unopened;
   if (waiting.bytes() + message.size() > unopened_bytes_max)
     return refuse(message, DeadLetterReason::overloaded, "too many messages wait for the shard to recover");
   waiting.add(message);
@@ -222,7 +213,8 @@ void Lane::run_unopened(Shard& shard, const Envelope& message) {
 
 // The lane ends.
 void Lane::refuse_waiting() {
-  for (auto& [shard, waiting] : std::exchange(unopened_, {})) {
+  for (auto& [key, durable] : shards_.durable()) {
+    EnvelopeBuffer waiting = std::exchange(durable.unopened, {});
     for (std::size_t at = 0; at < waiting.bytes(); at += waiting.at(at).size()) {
       refuse(waiting.at(at), DeadLetterReason::shard_lost, "the host ends before its shard had its log");
     }
@@ -246,9 +238,9 @@ void Lane::commit_batch() {
     held_.seal(now_ns);
     share_ask_room();
   }
-  for (Shard* shard : std::exchange(surroundings_.to_stamp, {})) shard->stamp_states();
-  for (Shard* shard : std::exchange(surroundings_.to_fetch, {})) shard->fetch_states();
-  for (Shard* shard : std::exchange(surroundings_.to_reload, {})) {
+  for (Shard* shard : surroundings_.lists.take(ShardList::to_stamp)) shard->stamp_states();
+  for (Shard* shard : surroundings_.lists.take(ShardList::to_fetch)) shard->fetch_states();
+  for (Shard* shard : surroundings_.lists.take(ShardList::to_reload)) {
     if (!shard->is_open() || !shard->wants_reload()) continue;
     shard->start_reload();
     log_reads_.begin_reload(shard->journal()->log_shard());
@@ -268,7 +260,8 @@ std::int64_t Lane::log_delay_ns() {
 
 // Outputs that count leave, in order. False while the producer has no room.
 bool Lane::release_counted() {
-  if (held_.front() == nullptr && resending_.empty() && resent_.empty()) return true;
+  if (held_.front() == nullptr && surroundings_.lists[ShardList::resending].empty() && resent_.empty())
+    return true;
   const std::int64_t now_ns = steady_ns();
   if (!resend(now_ns)) return false;
   while (HeldOutputs::Batch* batch = held_.front()) {
@@ -295,7 +288,7 @@ bool Lane::release_counted() {
 bool Lane::resend(std::int64_t now_ns) {
   do {
     if (!release_outputs(resent_)) return false;
-    std::erase_if(resending_, [&](const Shard* shard) {
+    std::erase_if(surroundings_.lists[ShardList::resending], [&](const Shard* shard) {
       ShardJournal& journal = *shard->journal();
       return !shard->is_open() || (journal.may_speak(now_ns) && journal.resend(resent_));
     });
@@ -337,11 +330,12 @@ void Lane::revoke(Shard& shard, After after) {
   log_reads_.drop(journal.log_shard());
   journal.revoke();
   forget(shard);
-  if (after == After::claim) {
+  if (after == After::claim && !shards_.durable(shard).is_closing) {
     // The log opens these shards one after the other, so that the pause needs no chance in it.
-    const std::chrono::milliseconds pause(claim_pauses.pause_ms(++claims_failed_[&shard], 0));
-    claim_again_.emplace(steady_ns() + std::chrono::nanoseconds(pause).count(), &shard);
-    return;
+    ShardTable::Durable& durable = shards_.durable(shard);
+    const std::chrono::milliseconds pause(claim_pauses.pause_ms(++durable.claims_failed, 0));
+    durable.claim_at_ns = steady_ns() + std::chrono::nanoseconds(pause).count();
+    return surroundings_.lists.add(ShardList::to_claim, shard);
   }
   journal.give_up();
   take_up_waiting(shard);
@@ -356,26 +350,20 @@ void Lane::recreate(Shard& shard) {
   log_reads_.drop(journal.log_shard());
   journal.leave();
   forget(shard);
-  if (!journal.give_back(steady_ns())) leaving_.push_back(&shard);
+  if (!journal.give_back(steady_ns())) surroundings_.lists.add(ShardList::leaving, shard);
 }
 
 void Lane::forget(Shard& shard) {
   origins_.forget(shard.journal()->origin());
   shard.journal()->set_origin(0);
-  if (running_ && running_->partition->shard == &shard) {
-    running_->reader->release();
-    running_.reset();
-  }
-  for (const auto& reader : readers_) {
-    for (const auto& partition : reader->partitions()) {
-      if (partition->shard != &shard) continue;
-      origins_.forget(std::exchange(partition->origin, 0));
-      // Records that were taken finish no more: nobody waits for them.
-      partition->ledger = OffsetLedger(partition->ledger.committable());
-      partition->retained_records = 0;
-      partition->retained_bytes = 0;
-    }
-  }
+  stop_batch_of(shard);
+  for_each_partition(shard, [this](const SourceReader&, LanePartition& partition) {
+    origins_.forget(std::exchange(partition.origin, 0));
+    // Records that were taken finish no more: nobody waits for them.
+    partition.ledger = OffsetLedger(partition.ledger.committable());
+    partition.retained_records = 0;
+    partition.retained_bytes = 0;
+  });
   throw_away(shard);
 }
 
@@ -388,16 +376,18 @@ void Lane::throw_away(Shard& shard) {
 }
 
 void Lane::show_closed(const Shard& shard, std::int64_t change) {
+  if (shards_.durable(shard).is_closing) return;  // it is not to have its log
   count(counters_.shards_closed, static_cast<std::uint64_t>(change));
-  const auto& of_type = types_[shard.type_index().value].counters;
+  const auto& of_type = types_[shard.type_index().value].plan.counters;
   if (of_type) count(of_type->shards_closed, static_cast<std::uint64_t>(change));
 }
 
 void Lane::shard_closed(journal::LogShard shard) {
   log_reads_.drop(shard);
-  Shard& closed = *shard_of(shard);
+  Shard& closed = *shards_.find(shard);
   if (closed.journal()->is_given_up()) return;
-  const bool claims_again = closed.journal()->is_leaving() && step() == LaneStep::runs;
+  const bool claims_again =
+      closed.journal()->is_leaving() && step() == LaneStep::runs && !shards_.durable(closed).is_closing;
   closed.journal()->closed();
   if (!claims_again) return;
   closed.journal()->revoke();
@@ -420,11 +410,12 @@ void Lane::close_logs() {
   if (log_ == nullptr) return;
   const auto until = options_.clock.now() + last_count_timeout;
   const auto reports_until = options_.clock.now() + last_reports_timeout;
-  for (Shard* shard : std::exchange(leaving_, {})) shard->journal()->closed();  // and does not say so
+  for (Shard* shard : surroundings_.lists.take(ShardList::leaving))
+    shard->journal()->closed();  // and does not say so
   commit_batch();
   const auto all_closed = [this] {
-    return std::none_of(by_log_.begin(), by_log_.end(), [](const auto& entry) {
-      const ShardJournal::Phase phase = entry.second->journal()->phase();
+    return std::none_of(shards_.durable().begin(), shards_.durable().end(), [](const auto& entry) {
+      const ShardJournal::Phase phase = entry.second.shard->journal()->phase();
       return phase == ShardJournal::Phase::open || phase == ShardJournal::Phase::closing;
     });
   };
@@ -434,7 +425,8 @@ void Lane::close_logs() {
     release_counted();
     if (held_.empty()) {
       const bool waits = options_.clock.now() < reports_until;
-      for (const auto& [key, shard] : by_log_) {
+      for (const auto& [key, durable] : shards_.durable()) {
+        const Shard* shard = durable.shard;
         if (!shard->is_open() || (waits && shard->journal()->awaits_reports())) continue;
         shard->journal()->close(steady_ns());
         goes_on = true;

@@ -17,8 +17,8 @@ void Lane::shed(const ShedOrder& order, Shedding::Shed done) {
 
 std::vector<Shard*> Lane::sheddable_shards() const {
   std::vector<Shard*> shards;
-  for (const Type& type : types_) {
-    for (const auto& shard : type.shards) {
+  for (const auto& of_type : shards_.of_types()) {
+    for (const auto& shard : of_type) {
       if (shard && shard->shed_candidates() != nullptr) shards.push_back(shard.get());
     }
   }
@@ -28,8 +28,8 @@ std::vector<Shard*> Lane::sheddable_shards() const {
 void Lane::passivate_idle() {
   {
     const TurnBatch batch(*this);
-    for (const Type& type : types_) {
-      for (const auto& shard : type.shards) {
+    for (const auto& of_type : shards_.of_types()) {
+      for (const auto& shard : of_type) {
         if (shard) shard->passivate_idle(turn_);
       }
     }

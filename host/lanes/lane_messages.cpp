@@ -58,7 +58,8 @@ shoal_status status_of(DeadLetterReason reason) {
 // Of a message that gets no turn, now or later.
 bool is_turned_away(DeadLetterReason reason) {
   return reason == DeadLetterReason::parked || reason == DeadLetterReason::not_active ||
-         reason == DeadLetterReason::overloaded || reason == DeadLetterReason::repeated;
+         reason == DeadLetterReason::overloaded || reason == DeadLetterReason::repeated ||
+         reason == DeadLetterReason::no_shard;
 }
 
 }  // namespace
@@ -131,7 +132,10 @@ void Lane::run_envelope(Envelope& envelope, const Heading& heading) {
 
 void Lane::run_message(Envelope& message, const Heading& heading) {
   if (refuse_late(message)) return;
-  if (heading.shard == nullptr) return refuse(message, DeadLetterReason::no_shard, "the type is not open");
+  if (heading.shard == nullptr) [[unlikely]]
+    return refuse(message, DeadLetterReason::no_shard,
+                  find_memory(message.type()) == nullptr ? "the type is not open"
+                                                         : "the shard of its entity is not open here");
   if (!heading.shard->is_open()) [[unlikely]]
     return run_unopened(*heading.shard, message);
   if (message.receipt() == Receipt::accepted) [[unlikely]]
@@ -155,6 +159,8 @@ void Lane::run_accepted(Shard& shard, Envelope& message) {
 
 void Lane::settle(const Envelope& message, const TurnResult& result) {
   if (result.retained) return;
+  if (result.reason == DeadLetterReason::no_shard) [[unlikely]]
+    return refuse(message, result.reason, turn_.error());
   if (message.has_tell_mark()) [[unlikely]]
     return settle_tell(*find_shard(message.type(), message.shard()), message, result);
   const bool has_failed = result.reason != DeadLetterReason::none;
@@ -181,8 +187,10 @@ void Lane::refuse(const Envelope& message, DeadLetterReason reason, std::string_
 // The asker is told by `mail`: that of the message's turn, if it had one.
 void Lane::drop(Mail& mail, const Envelope& message, DeadLetterReason reason, std::string_view text) {
   DeadLetters::Meant meant;
-  if (const Shard* shard = find_shard(message.type(), message.shard()))
-    meant = {shard->type().name, shard->type().message(message.message_index()).name};
+  if (find_memory(message.type()) != nullptr) {
+    const modules::EntityType& type = *types_[message.type().value].plan.type;
+    meant = {type.name, type.message(message.message_index()).name};
+  }
   dead_letters_.add_message(message, meant, reason, text);
   if (!message.reply_to().somebody()) return;
   reply_to(mail, message.reply_to(), status_of(reason),
@@ -284,11 +292,11 @@ bool Lane::run_timers() {
 
 // Bounded over all shards: what is left to do the next round does. True where some went and more may have to.
 bool Lane::evict() {
-  if (surroundings_.over_limit.empty()) return false;
+  std::vector<Shard*>& over_limit = surroundings_.lists[ShardList::over_limit];
+  if (over_limit.empty()) return false;
   const TurnBatch batch(*this);
   std::uint32_t tries = eviction_tries_at_once;
   std::uint32_t gone = 0;
-  std::vector<Shard*>& over_limit = surroundings_.over_limit;
   const std::vector<Shard*> shards = std::exchange(over_limit, {});
   auto next = shards.begin();
   for (; next != shards.end() && tries > 0; ++next) gone += (*next)->evict(turn_, tries);
@@ -320,11 +328,17 @@ bool Lane::run_ready() {
 
 void Lane::run_retained(Shard& shard, const EntityRef& ready, const Retained& retained) {
   if (retained.record() != nullptr) {
+    if (is_given_back(retained)) return;
     if (shard.is_durable()) set_source(*origin_of(retained.tag()).partition);
     return finish_retained_record(retained, shard.run_retained(turn_, ready, retained));
   }
   if (refuse_late(retained.envelope())) return shard.refused(retained);
   settle(retained.envelope(), shard.run_retained(turn_, ready, retained));
+}
+
+// The record's partition has gone, and it is read again by whoever has that now.
+bool Lane::is_given_back(const Retained& retained) const {
+  return origin_of(retained.tag()).partition == nullptr;
 }
 
 // True where it has been on its way, or has waited, for too long: it does not run.
@@ -337,6 +351,7 @@ bool Lane::refuse_late(const Envelope& message) {
 // The record was held by one place in its ledger; what its turn emitted, or that this has to count, holds it
 // from now on.
 void Lane::finish_retained_record(const Retained& retained, const TurnResult& result) {
+  if (is_given_back(retained)) return;
   const auto [reader, partition, shard] = origin_of(retained.tag());
   const Ticket ticket = partition->ledger.ticket_of(ticket_of(retained.tag()), ticket_bits);
   const bool is_durable = partition->shard->is_durable();

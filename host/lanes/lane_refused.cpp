@@ -11,7 +11,8 @@ namespace shoal::lanes {
 void Lane::send_refused() {
   std::string shown;
   std::size_t others = 0;
-  for (const auto& [key, shard] : by_log_) {
+  for (const auto& [key, durable] : shards_.durable()) {
+    const Shard* shard = durable.shard;
     ShardJournal& journal = *shard->journal();
     if (!shard->is_open() || journal.refused().all().empty()) continue;
     if (!draining_.load(std::memory_order_acquire)) journal.send_refused(outbox_, steady_ns());

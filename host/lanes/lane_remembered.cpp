@@ -25,14 +25,14 @@ void Lane::start_remembered() {
     if (!ends) start_remembered(type);
     std::uint64_t remembered = 0;
     std::uint64_t to_start = 0;
-    for (const auto& shard : type.shards) {
+    for (const auto& shard : shards_.of(type.plan.index)) {
       if (shard == nullptr) continue;
       remembered += shard->journal()->remembered().size();
       to_start += shard->journal()->remembered().waiting();
     }
-    if (type.counters == nullptr) continue;
-    show(type.counters->remembered, remembered);
-    show(type.counters->to_start, to_start);
+    if (type.plan.counters == nullptr) continue;
+    show(type.plan.counters->remembered, remembered);
+    show(type.plan.counters->to_start, to_start);
   }
 }
 
@@ -44,8 +44,8 @@ void Lane::start_remembered(Type& type) {
   auto left = static_cast<std::uint32_t>(type.start_credit / cost);
   if (left == 0) return;
   const TurnBatch batch(*this);
-  std::size_t shards = type.shards.size();
-  for (const auto& shard : type.shards) {
+  std::size_t shards = shards_.of(type.plan.index).size();
+  for (const auto& shard : shards_.of(type.plan.index)) {
     // Each has its share of what is left, so that none waits for ever behind another one.
     const auto share = static_cast<std::uint32_t>((left + shards - 1) / shards);
     --shards;

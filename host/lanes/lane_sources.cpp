@@ -59,13 +59,11 @@ Result<SourceReader*> Lane::reader_of(SourcePlan plan) {
 bool Lane::has_lost_log(const Shard& shard) {
   if (!shard.journal()->was_empty()) return false;
   bool is_lost = false;
-  for (const auto& reader : readers_) {
-    for (const auto& partition : reader->partitions()) {
-      if (partition->shard != &shard || partition->plan.lost_reason.empty()) continue;
-      reader->fail(*partition, partition->plan.lost_reason);
-      is_lost = true;
-    }
-  }
+  for_each_partition(shard, [&is_lost](SourceReader& reader, LanePartition& partition) {
+    if (partition.plan.lost_reason.empty()) return;
+    reader.fail(partition, partition.plan.lost_reason);
+    is_lost = true;
+  });
   return is_lost;
 }
 

@@ -25,7 +25,7 @@ bool Lane::store_is_full() const {
 }
 
 Shard* Lane::shard_in_store(const journal::StoreShard& of) const {
-  Shard* shard = shard_of(of.shard);
+  Shard* shard = shards_.find(of.shard);
   return shard == nullptr || shard->journal()->ownership() != of.ownership ? nullptr : shard;
 }
 
@@ -57,6 +57,10 @@ void Lane::states_walked(const journal::StatesWalked& outcome) {
   if (Shard* shard = shard_in_store(outcome.of)) shard->states_walked(outcome);
 }
 
+void Lane::store_closed(const journal::StoreClosed& outcome) {
+  if (const Shard* shard = shards_.find(outcome.of.shard)) shards_.durable(*shard).is_store_closed = true;
+}
+
 // The log has everything that the store had.
 void Lane::store_failed(const journal::StoreFailed& outcome) {
   Shard* shard = shard_in_store(outcome.of);
@@ -84,7 +88,7 @@ void Lane::write_states() {
   if (store_ == nullptr) return;
   if (!surroundings_.is_store_stuck && surroundings_.store_backlog < backlog_bytes_max)
     is_store_behind_ = false;
-  for (const auto& [key, shard] : by_log_) shard->write_states();
+  for (const auto& [key, durable] : shards_.durable()) durable.shard->write_states();
   give_chunks_back();
 }
 

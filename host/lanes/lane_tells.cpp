@@ -21,7 +21,8 @@ void Lane::run_tell(Shard& shard, const Envelope& message, Entity* guess) {
   if (arrival != TellArrival::next) return count(counters_.tells_repeated);
   if (tells.windows().holds() || shard.journal()->holds()) return tells.arrivals().refused(mark);
   const TurnResult result = shard.run(turn_, message, guess);
-  if (result.reason == DeadLetterReason::overloaded) return tells.arrivals().refused(mark);
+  if (result.reason == DeadLetterReason::overloaded || result.reason == DeadLetterReason::no_shard)
+    return tells.arrivals().refused(mark);
   count(counters_.messages);
   tells.arrivals().taken(mark);
   settle_tell(shard, message, result);
@@ -36,12 +37,13 @@ void Lane::settle_tell(Shard& shard, const Envelope& message, const TurnResult& 
 }
 
 void Lane::acknowledge_later(Shard& shard) {
-  if (shard.journal()->tells().begin_acknowledging()) acknowledging_.push_back(&shard);
+  if (shard.journal()->tells().begin_acknowledging())
+    surroundings_.lists.add(ShardList::acknowledging, shard);
 }
 
 // With what this batch appends.
 void Lane::acknowledge_tells() {
-  for (Shard* shard : std::exchange(acknowledging_, {})) {
+  for (Shard* shard : surroundings_.lists.take(ShardList::acknowledging)) {
     shard->journal()->tells().end_acknowledging();
     if (shard->is_open()) shard->journal()->acknowledge_tells();
   }
@@ -57,10 +59,11 @@ void Lane::run_acknowledgement(const Envelope& acknowledgement) {
 
 // With each tick: what nobody has acknowledged for so long, and what was refused here and has room now.
 void Lane::send_tells_again() {
-  if (by_log_.empty() || draining_.load(std::memory_order_acquire)) return;
+  if (shards_.durable().empty() || draining_.load(std::memory_order_acquire)) return;
   const TurnBatch batch(*this);
   std::size_t pending = 0;
-  for (const auto& [key, shard] : by_log_) {
+  for (const auto& [key, durable] : shards_.durable()) {
+    Shard* shard = durable.shard;
     if (!shard->is_open()) continue;
     send_again(*shard);
     ShardTells& tells = shard->journal()->tells();

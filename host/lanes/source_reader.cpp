@@ -27,7 +27,8 @@ SourceReader::SourceReader(SourcePlan plan, std::unique_ptr<kafka::PartitionRead
       consumer_(std::move(consumer)),
       on_trouble_(std::move(on_trouble)),
       clock_(clock),
-      records_(batch_records_max) {}
+      records_(batch_records_max),
+      held_(plan_.is_held) {}
 
 Result<void> SourceReader::assign(std::span<const PartitionPlan> partitions,
                                   const std::function<Shard&(Partition)>& shard_of) {
@@ -74,7 +75,7 @@ std::optional<SourceReader::Batch> SourceReader::take_from(LanePartition& partit
 }
 
 TakesNone SourceReader::takes_none(const LanePartition& partition) const {
-  if (held_ || partition.failed) return TakesNone::told;
+  if (held_ || partition.failed || partition.is_leaving) return TakesNone::told;
   if (!partition.shard->takes_records()) return TakesNone::journal;
   if (partition.ledger.window() >= plan_.in_flight_records_max) return TakesNone::unfinished;
   return partition.retained_bytes >= partition_retained_bytes_max ? TakesNone::retained : TakesNone::no;
@@ -128,6 +129,25 @@ void SourceReader::give_back(LanePartition& partition, Offset first, std::size_t
   PartitionCounters& counters = *partition.plan.counters;
   counters.position.store(first.value, std::memory_order_relaxed);
   counters.in.fetch_sub(records, std::memory_order_release);
+}
+
+void SourceReader::begin_to_leave(LanePartition& partition) { partition.is_leaving = true; }
+
+// A commit that is out could set the group's offset back when another reader has the partition.
+bool SourceReader::has_committed(const LanePartition& partition) const {
+  const auto next = committable(partition);
+  return !partition.commit_is_out && (!next || *next <= partition.confirmed);
+}
+
+PartitionPlan SourceReader::leave(LanePartition& partition) {
+  PartitionPlan plan = partition.plan;
+  plan.start = partition.anew.value_or(partition.ledger.committable());
+  const kafka::PartitionSlot slot = partition.slot;
+  if (const auto unassigned = consumer_->unassign(std::span(&slot, 1)); !unassigned)
+    spdlog::error("source {}: {}: {}", plan_.name, name_of(partition.plan), unassigned.error().message);
+  std::erase_if(partitions_, [&partition](const auto& one) { return one.get() == &partition; });
+  next_partition_ = 0;
+  return plan;
 }
 
 void SourceReader::schedule_commit() {
@@ -227,6 +247,11 @@ void SourceReader::commit_again() {
   schedule_commit();
 }
 
+void SourceReader::commit_soon(Clock::time_point now) {
+  commit_due_ = now;
+  tick(now);
+}
+
 void SourceReader::start_commit(Clock::time_point now) {
   if (now >= commit_again_due_) {
     commit_again();
@@ -239,7 +264,11 @@ void SourceReader::start_commit(Clock::time_point now) {
     return;
   }
   if (consumer_->commit(positions) == kafka::CommitStart::busy) return;  // its events bring us here again
-  for (const kafka::CommitPosition& position : positions) find(position.slot)->asked = position.next;
+  for (const kafka::CommitPosition& position : positions) {
+    LanePartition& partition = *find(position.slot);
+    partition.asked = position.next;
+    partition.commit_is_out = true;
+  }
   finished_since_commit_ = 0;
   commit_due_ = now + plan_.commit_interval;
 }
@@ -304,6 +333,7 @@ void SourceReader::handle(const kafka::ConsumerEvent& event) {
   }
   LanePartition* partition = find(event.slot);
   SHOAL_ASSERT(partition != nullptr);
+  if (event.kind == Kind::committed || event.kind == Kind::commit_failed) partition->commit_is_out = false;
   switch (event.kind) {
     case Kind::committed:
       if (partition->anew && event.offset != *partition->anew) break;  // asked for before
@@ -367,6 +397,7 @@ void SourceReader::assign_anew(LanePartition& partition) {
   if (!slots) return fail(partition, slots.error().message);
   partition.slot = slots.value().front();
   partition.end.reset();
+  partition.commit_is_out = false;  // what came of it is not told
 }
 
 void SourceReader::read_from(LanePartition& partition, Offset at, const std::optional<RecordMark>& last,

@@ -42,6 +42,7 @@ struct SourcePlan {
   std::string commit_note;       // that others see beside the group's offsets,
   std::string last_commit_note;  // and when the lane has ended
   bool holds_misplaced = true;   // records whose keys belong elsewhere; else they become dead letters
+  bool is_held = false;          // nothing is taken before `resume`
   std::chrono::milliseconds commit_interval{1'000};
   // Offsets are committed again so often, changed or not: Kafka forgets those of groups without members that
   // nobody has committed for `offsets.retention.minutes`.
@@ -113,7 +114,9 @@ struct LanePartition {
   Offset position;                  // next to take
   Offset asked{-1};                 // what the last commit asked for; -1: it has to be committed again
   Offset confirmed;                 // what the group is known to have
+  bool commit_is_out = false;       // nobody knows yet what came of the last one
   bool commit_fails = false;        // the last one did
+  bool is_leaving = false;          // it is about to be given back: nothing is taken
   std::optional<Offset> end;        // of its log, where no record is between `position` and that
   std::uint32_t source_number = 0;  // of a durable shard: the topic, as its log names it
   Offset replayed_up_to{0};         // of a durable shard: its log may hold records before it
@@ -168,6 +171,14 @@ class SourceReader {
   // So many records of `partition` have finished: counts them.
   void finished(LanePartition& partition, RecordEnd end, std::uint64_t records = 1);
 
+  // A partition is given back in three steps: no more of it is taken; once what was taken has finished, the
+  // group gets its last offset; then it goes, and nothing is ever committed for it here. Where the group has
+  // not got that offset, records are read again.
+  void begin_to_leave(LanePartition& partition);
+  bool has_committed(const LanePartition& partition) const;
+  // Gives the partition's plan, which begins where its reading goes on.
+  PartitionPlan leave(LanePartition& partition);
+
   // The last records that were taken, from `first` on, are none that were: they have had no turn. Requires:
   // the partition fails now.
   void give_back(LanePartition& partition, Offset first, std::size_t records);
@@ -181,6 +192,9 @@ class SourceReader {
   void go_on(const std::string& topic, Partition partition, Offset at);
   // The topic is another one than before: nothing more is read, and the group begins at `first` of it.
   void start_anew(const std::string& topic, Partition partition, Offset first);
+
+  // What has finished is committed now.
+  void commit_soon(Clock::time_point now);
 
   // The group may have lost what was committed: all is committed again, changed or not.
   void commit_again();
@@ -227,7 +241,7 @@ class SourceReader {
   std::vector<shoal_record> records_;
   std::vector<kafka::ConsumerEvent> events_;
   std::size_t next_partition_ = 0;
-  bool held_ = false;
+  bool held_;
   bool batch_is_out_ = false;
   std::uint64_t finished_since_commit_ = 0;
   Clock::time_point commit_due_{};

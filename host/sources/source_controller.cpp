@@ -89,6 +89,11 @@ SourceController::SourceController(Options options)
       note_(note_of(options_.config->node.name, random_())),
       module_offsets_(
           {std::chrono::milliseconds(options_.config->node.turn_warning_ms), [this] { look_soon(); }}) {
+  options_.lanes->on_source_failed([this](const lanes::SourcePlan& plan, const Error& why) {
+    const lanes::PartitionPlan& first = plan.partitions.front();
+    report_trouble(
+        {lanes::Trouble::Kind::stopped, plan.source, first.topic, first.partition, first.start, why.message});
+  });
   for (const config::Source& configured : options_.config->sources) {
     auto source = std::make_unique<Source>();
     source->config = &configured;
@@ -292,34 +297,22 @@ void SourceController::give_to_lanes(const Source& source,
   for (const lanes::PartitionPlan& partition : partitions) tell_of_crashes(*source.config, partition);
   CommitNote last_note = note_;
   last_note.has_ended = true;
-  for (std::uint32_t index = 0; index < options_.lanes->count(); ++index) {
-    lanes::SourcePlan plan;
-    plan.source = source.index;
-    plan.name = source.config->name;
-    plan.group = source.config->group;
-    plan.type = source.type->index;
-    plan.message_index = source.message_index;
-    plan.connections = source.progress->connections();
-    plan.commits = source.config->offsets == config::OffsetKeeper::group;
-    plan.holds_misplaced = source.config->misplaced_records == "hold";
-    plan.commit_note = text_of(note_);
-    plan.last_commit_note = text_of(last_note);
-    plan.commit_interval = std::chrono::milliseconds(source.config->commit_interval_ms);
-    plan.commit_records = source.config->commit_records;
-    plan.in_flight_records_max = source.config->in_flight_records_max;
-    for (const lanes::PartitionPlan& partition : partitions) {
-      const ShardId shard = source.type->placement->shard_of(partition.partition);
-      if (source.type->placement->lane_of(shard) == LaneIndex{index}) plan.partitions.push_back(partition);
-    }
-    if (plan.partitions.empty()) continue;
-    const auto first = plan.partitions.front();
-    options_.lanes->lane(LaneIndex{index}).put([this, plan, first](lanes::Lane& lane) {
-      if (const auto opened = lane.open_source(plan); !opened) {
-        report_trouble({lanes::Trouble::Kind::stopped, plan.source, first.topic, first.partition, first.start,
-                        opened.error().message});
-      }
-    });
-  }
+  lanes::SourcePlan plan;
+  plan.source = source.index;
+  plan.name = source.config->name;
+  plan.group = source.config->group;
+  plan.type = source.type->index;
+  plan.message_index = source.message_index;
+  plan.connections = source.progress->connections();
+  plan.commits = source.config->offsets == config::OffsetKeeper::group;
+  plan.holds_misplaced = source.config->misplaced_records == "hold";
+  plan.commit_note = text_of(note_);
+  plan.last_commit_note = text_of(last_note);
+  plan.commit_interval = std::chrono::milliseconds(source.config->commit_interval_ms);
+  plan.commit_records = source.config->commit_records;
+  plan.in_flight_records_max = source.config->in_flight_records_max;
+  plan.partitions = partitions;
+  options_.lanes->open_source(*source.type, plan);
 }
 
 void SourceController::set_state(Source& source, State state, std::string reason) {

@@ -189,7 +189,6 @@ class SourceController {
   static std::string why_hold(const Source& source, const Result<PartitionCounts>& counted);
   void watch(Source& source);
   void look_at_progress(const Source& source) const;
-  void hold_or_resume(const Source& source, State state) const;
   bool check_topics(Source& source);
   Same is_same(Source& source, const std::string& topic);
   std::optional<std::vector<LogFinding>> ask(const Source& source, const std::string& topic,

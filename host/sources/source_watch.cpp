@@ -84,17 +84,8 @@ void SourceController::watch(Source& source) {
   }
   if (fits == (source.state == State::running)) return;
   const State state = fits ? State::running : State::held;
-  hold_or_resume(source, state);
+  options_.lanes->hold_source(source.index, state == State::held);
   set_state(source, state, reason);
-}
-
-void SourceController::hold_or_resume(const Source& source, State state) const {
-  for (std::uint32_t index = 0; index < options_.lanes->count(); ++index) {
-    options_.lanes->lane(LaneIndex{index})
-        .put([held = state == State::held, number = source.index](lanes::Lane& lane) {
-          held ? lane.hold_source(number) : lane.resume_source(number);
-        });
-  }
 }
 
 // Whether every topic is known to be the one that was read, with all that was read of it. False where one is
@@ -241,7 +232,7 @@ void SourceController::hold_until_restart(Source& source, const std::string& top
     std::erase_if(source.troubles, [&topic](const auto& one) { return one.first.starts_with(topic + "/"); });
     source.questions.clear();
   }
-  hold_or_resume(source, State::held);
+  options_.lanes->hold_source(source.index, true);
   for (const auto& [index, start] : starts) {
     const lanes::PartitionPlan& plan = source.partitions[index];
     order(source, plan, [topic, partition = plan.partition, at = start](lanes::SourceReader& reader) {

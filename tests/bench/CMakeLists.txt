@@ -26,7 +26,7 @@ add_executable(bench_local activate_row.cpp ask_row.cpp local.cpp local_lanes.cp
 target_link_options(bench_local PRIVATE "LINKER:--no-as-needed")
 target_link_libraries(bench_local PRIVATE mimalloc shoal_lanes shoal_options)
 add_executable(bench_journal append_row.cpp ask_row.cpp journal.cpp local_lanes.cpp log_writer.cpp
-               persist_row.cpp raw_file.cpp recovery_row.cpp rocksdb_writer.cpp)
+               persist_row.cpp raw_file.cpp recovery_row.cpp rocksdb_writer.cpp shard_cycle_row.cpp)
 target_link_options(bench_journal PRIVATE "LINKER:--no-as-needed")
 target_link_libraries(bench_journal PRIVATE mimalloc shoal_lanes RocksDB::rocksdb-shared shoal_options)
 shoal_add_module(local_bench SOURCES local_module.c)

@@ -25,6 +25,9 @@ double measure_persist_asks(LocalLanes::Options options);
 
 // Events a second, from the start of a lane until all shards have answered.
 double measure_replay(LocalLanes::Options options, std::uint64_t events);
+// The longest that a message to an entity without a log waits, in milliseconds, while a durable shard with
+// 10,000 entities goes to another lane.
+double measure_shard_cycle(LocalLanes::Options options);
 // Milliseconds from the start of a lane until the first answer of a shard with 100,000 entities.
 double measure_takeover(LocalLanes::Options options);
 

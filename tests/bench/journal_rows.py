@@ -19,6 +19,7 @@ ROWS = (
     ("persist_ask", "us p50", False, "persist_ask", 1),
     ("persist_asks", "asks/s", True, "persist_asks", None),
     ("replay", "events/s", True, "replay", None),
+    ("shard_cycle_ms", "ms", False, "shard_cycle", None),
     ("takeover_ms", "ms", False, "takeover", None),
 )
 

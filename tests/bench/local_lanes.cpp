@@ -98,6 +98,7 @@ void LocalLanes::open(std::string_view type) {
   const bool is_durable = storage_ != nullptr && plan.type->behaviour.event_count() > 0;
   if (is_durable) plan.policy.durability = lanes::Durability::events;
   types_.emplace_back(type);
+  placements_.push_back(plan.placement);
   for (const auto& lane : lanes_) {
     lane->put([plan](lanes::Lane& opened) { opened.open_type(plan); });
   }
@@ -140,11 +141,25 @@ std::string LocalLanes::ask(lanes::Message message) {
   message.deadline = std::chrono::steady_clock::now() + patience;
   auto parcel = std::make_unique<lanes::Parcel>();
   add(*parcel, message);
-  put(lane_of(message.shard), parcel);
+  put(placements_[message.type.value]->lane_of(message.shard).value, parcel);
   const auto reply = wait_for(answer);
   if (!reply) fail(reply.error().message);
   if (reply.value().status != SHOAL_STATUS_OK) fail(reply.value().body);
   return reply.value().body;
+}
+
+void LocalLanes::move(std::string_view type, ShardId shard) {
+  const lanes::TypeIndex index = make(type, "", "get", "").type;
+  const std::uint32_t from = placements_[index.value]->lane_of(shard).value;
+  const std::uint32_t to = (from + 1) % lane_count();
+  auto done = std::make_shared<std::promise<bool>>();
+  auto closed = done->get_future();
+  lanes_[from]->put([=](lanes::Lane& lane) {
+    lane.close_shard(index, shard, patience, [done](const lanes::ClosedShard&) { done->set_value(true); });
+  });
+  wait_for(closed);
+  placements_[index.value]->set_lane(shard, LaneIndex{to});
+  lanes_[to]->put([=](lanes::Lane& lane) { lane.open_shard(index, shard); });
 }
 
 void LocalLanes::wait_until_run() {

@@ -63,6 +63,8 @@ class LocalLanes {
   void put(std::uint32_t lane, std::unique_ptr<lanes::Parcel>& parcel);
   // The reply's body.
   std::string ask(lanes::Message message);
+  // Closes a shard, and opens it again on the next lane. Its entities may be asked when it gives back.
+  void move(std::string_view type, ShardId shard);
   // Until every lane has run all that this thread has put before.
   void wait_until_run();
   // Of all lanes: messages whose turns have run.
@@ -78,6 +80,7 @@ class LocalLanes {
   std::unique_ptr<modules::Registry> registry_;
   std::unique_ptr<journal::PosixStorage> storage_;  // null: nothing is durable
   std::vector<std::string> types_;                  // by index
+  std::vector<std::shared_ptr<lanes::Placement>> placements_;
   std::vector<std::unique_ptr<lanes::Lane>> lanes_;
 };
 

@@ -1,5 +1,7 @@
 #include "host/lanes/durable/held_outputs.hpp"
 
+#include <algorithm>
+
 #include "host/lanes/durable/shard_journal.hpp"
 #include "shoal/base/assert.hpp"
 
@@ -103,6 +105,14 @@ void HeldOutputs::pop() {
   batch.parts.clear();
   batch.records.clear();
   if (spare_.size() < spare_batches && batch.bytes <= spare_batch_bytes) spare_.push_back(std::move(batch));
+}
+
+bool HeldOutputs::has_part_of(const ShardJournal& journal) const {
+  const auto has_part = [&journal](const Batch& batch) {
+    return std::any_of(batch.parts.begin(), batch.parts.end(),
+                       [&journal](const Part& part) { return part.journal == &journal; });
+  };
+  return has_part(open_) || std::any_of(sealed_.begin(), sealed_.end(), has_part);
 }
 
 std::size_t HeldOutputs::claimed_asks() const {

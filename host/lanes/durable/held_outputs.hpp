@@ -60,6 +60,8 @@ class HeldOutputs {
   // Takes it out; its memory is used again. Requires: its outputs have been taken.
   void pop();
 
+  // Something that turns of the shard have sent or changed is here.
+  bool has_part_of(const ShardJournal& journal) const;
   bool empty() const { return open_.empty() && sealed_.empty(); }
   // Of all batches.
   std::size_t bytes() const { return sealed_bytes_ + open_.outputs.bytes(); }

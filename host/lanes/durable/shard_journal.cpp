@@ -50,6 +50,7 @@ std::uint64_t state_hash(std::string_view state, std::uint32_t version) {
 ShardJournal::ShardJournal(Options options)
     : options_(std::move(options)),
       log_shard_{journal::type_number(options_.type->name), options_.shard},
+      ownership_(options_.ownership),
       tells_({options_.type->name, options_.type_index, options_.shard, options_.tell_times,
               options_.tells_holding},
              positions_),

@@ -75,6 +75,7 @@ class ShardJournal {
     TypeIndex type_index{};
     TellTimes tell_times;
     std::size_t* tells_holding = nullptr;  // windows of the lane's shards that hold it
+    std::uint64_t ownership = 0;  // the first; no other life of the shard on this lane has its number
   };
 
   explicit ShardJournal(Options options);
@@ -300,7 +301,7 @@ class ShardJournal {
   Phase phase_ = Phase::lost;
   bool is_leaving_ = false;
   bool was_empty_ = true;
-  std::uint64_t ownership_ = 0;
+  std::uint64_t ownership_;
   std::uint64_t next_ = 1;        // sequence of the next record
   std::uint64_t counted_ = 0;     // all up to it counts
   std::uint64_t batch_from_ = 1;  // the first sequence of the batch

@@ -50,6 +50,11 @@ class BlockingPort {
     return entity;
   }
 
+  // The shard is gone: none of its entities is ready.
+  void forget(ShardId shard) {
+    std::erase_if(ready_, [shard](const EntityRef& entity) { return entity.shard == shard; });
+  }
+
   // Counts one record or message more, or less, that waits at its entity.
   void waits(std::size_t bytes);
   void waits_no_more(std::size_t bytes);

@@ -221,17 +221,46 @@ std::vector<Entity*> Shard::all_entities() {
   return all;
 }
 
-void Shard::stop_all(Turn& turn, shoal_stop_reason reason) {
-  // A shard whose log is still being read runs no turns.
-  if (!is_open()) return throw_away([](const Retained&) {});
-  for (Entity* entity : all_entities()) {
-    if (blocks() && stop_later(*entity, reason)) continue;
-    const WatchedTurn watch = watched(entity->id());
-    begin(turn, start_of(SHOAL_PHASE_STOP, *entity));
-    if (is_made(*entity)) last_turn(turn, *entity, reason);
-    detach(*entity);
-    entities_.erase(*entity);
+void Shard::begin_stop(shoal_stop_reason reason, Drop drop) { stopping_ = Stopping{reason, std::move(drop)}; }
+
+bool Shard::stop_some(Turn& turn, const std::function<bool()>& may_go_on) {
+  // A shard whose log is still being read, or is lost, runs no turns.
+  if (!is_open()) throw_away(stopping_->drop);
+  for (; stopping_->next_block < entities_.block_count(); ++stopping_->next_block) {
+    if (!may_go_on()) return false;
+    if (Entity* entity = entities_.in_block(stopping_->next_block)) stop(turn, *entity);
   }
+  return entities_.size() == 0;
+}
+
+void Shard::stop_all(Turn& turn, shoal_stop_reason reason) {
+  begin_stop(reason, [](const Retained&) {});
+  stop_some(turn, [] { return true; });
+}
+
+void Shard::stop(Turn& turn, Entity& entity) {
+  if (blocks()) return stop_on_thread(entity);
+  if (Attachment* attachment = attachment_of(entity)) drop_waiting(*attachment, stopping_->drop);
+  const WatchedTurn watch = watched(entity.id());
+  begin(turn, start_of(SHOAL_PHASE_STOP, entity));
+  if (is_made(entity)) last_turn(turn, entity, stopping_->reason);
+  detach(entity);
+  entities_.erase(entity);
+}
+
+void Shard::drop_waiting(Attachment& attachment, const Drop& drop) const {
+  if (blocks()) {
+    for (const Retained& retained : attachment.waiting) options_.blocking->waits_no_more(retained.bytes());
+  }
+  for (std::list<Retained>* list : {&attachment.stash, &attachment.waiting}) {
+    for (const Retained& retained : *list) {
+      options_.memory->retained_gone(retained);
+      refused(retained);
+      drop(retained);
+    }
+    list->clear();
+  }
+  attachment.retained_bytes = 0;
 }
 
 Result<std::string> Shard::describe(std::string_view id) const {

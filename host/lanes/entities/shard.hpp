@@ -22,6 +22,7 @@
 #include "host/lanes/entities/attachment.hpp"
 #include "host/lanes/entities/blocking_port.hpp"
 #include "host/lanes/entities/entity_table.hpp"
+#include "host/lanes/entities/shard_lists.hpp"
 #include "host/lanes/entities/type_policy.hpp"
 #include "host/lanes/eviction/eviction.hpp"
 #include "host/lanes/eviction/idle_sweep.hpp"
@@ -47,19 +48,17 @@ class Shard;
 struct ShardSurroundings {
   Outputs outputs;  // of turns that wait for no log
   TimerQueue timers{lane_timers_max};
-  std::deque<EntityRef> ready;          // entities that may run what waits for them
-  std::vector<Shard*> over_limit;       // shards that may have more active entities than their limit
-  std::vector<Shard*> to_reload;        // shards that may want their logs to be read again
-  std::vector<Shard*> to_stamp;         // shards with states whose records the batch at hand will append
-  std::vector<Shard*> to_fetch;         // shards that want states from the store
+  std::deque<EntityRef> ready;  // entities that may run what waits for them
+  ShardLists lists;
   journal::LaneStore* store = nullptr;  // null: states of entities that are not active stay in memory
   std::size_t store_backlog = 0;        // bytes of states that are not in the store yet
   bool is_store_stuck = false;          // it cannot be written, and tries again
   TurnWatch turn_watch;
   LogBound stop_timeout_lines;  // of entities that did not stop in time
-  // Of each reply that waited for a turn of an entity which has ended meanwhile; the lane counts.
-  std::vector<const Shard*> replies_dropped;
 };
+
+// Why a message for a shard that closes gets no turn.
+inline constexpr std::string_view why_closing = "the shard of its entity is being closed here: try again";
 
 // How a turn went. Retained: it has not run, or not to its end, and comes back later.
 struct TurnResult {
@@ -161,8 +160,16 @@ class Shard {
   // who has been in use is not known yet.
   void set_active_max(std::optional<std::uint32_t> limit);
 
-  // Gives every entity its last turn and destroys it; what waits for them is forgotten. Of a type that blocks
-  // the last turns are ready to go out afterwards. Requires: none is out.
+  // Of a record or message that waits for an entity and gets no turn.
+  using Drop = std::function<void(const Retained&)>;
+  // The shard makes no entity any more: `stop_some` ends those that there are.
+  void begin_stop(shoal_stop_reason reason, Drop drop);
+  // Gives entities their last turns and destroys them, as long as `may_go_on()`. True when none is left. Of a
+  // type that blocks the last turns go out as others do, and turns that are out come back before. Requires:
+  // begin_stop was called.
+  bool stop_some(Turn& turn, const std::function<bool()>& may_go_on);
+  // Both at once, for the end of the host. What waits for the entities is forgotten. Of a type that blocks
+  // the last turns are ready to go out afterwards.
   void stop_all(Turn& turn, shoal_stop_reason reason);
 
   // The entity's state as one JSON value. not_found where it is not active. Requires: the type does not
@@ -215,6 +222,8 @@ class Shard {
   // The log has been claimed: whether what the store has of the shard may be believed is to be seen.
   void open_store(const journal::Claimed& outcome);
   void store_opened(const std::optional<journal::StoreMark>& mark);
+  // Nothing more goes there.
+  void close_store();
   // Whether all that the log says of its entities follows what is known of them. False: the store has lost
   // some of that, and both are made again. Requires: all of the log has been read, and what it needs of the
   // store is there.
@@ -235,8 +244,9 @@ class Shard {
   void states_fetched(Turn& turn, const journal::StatesRead& outcome);
   void states_walked(const journal::StatesWalked& outcome);
 
-  // The log is lost: no entity has a last turn. What waited for them is given to `drop`.
-  void throw_away(const std::function<void(const Retained&)>& drop);
+  // No entity has a last turn, since the log is lost, or since none is left. What waited for them is given to
+  // `drop`.
+  void throw_away(const Drop& drop);
 
   const modules::EntityType& type() const { return *options_.type; }
   // Keys that are about to run here tell how their producers choose partitions.
@@ -248,6 +258,7 @@ class Shard {
     }
   }
   TypeIndex type_index() const { return options_.type_index; }
+  ShardId id() const { return options_.id; }
 
  private:
   struct Body {
@@ -276,6 +287,13 @@ class Shard {
     journal::Sequence begin;
     journal::Sequence end;
     std::uint64_t puts = 0;
+  };
+
+  // Its entities end, and none is made.
+  struct Stopping {
+    shoal_stop_reason reason;
+    Drop drop;
+    std::uint32_t next_block = 0;
   };
 
   // Every call into a behaviour starts here.
@@ -397,11 +415,12 @@ class Shard {
   void start_one(Turn& turn, Entity& entity, OwnTurn own);
   TurnResult send(Turn& turn, Entity& entity, BlockingCall call);
   void send(Turn& turn, Entity& entity, std::unique_ptr<BlockingTurn> next);
-  bool stop_later(Entity& entity, shoal_stop_reason reason);
-  void forget_waiting(Attachment& attachment) const;
+  void stop(Turn& turn, Entity& entity);
+  void stop_on_thread(Entity& entity);
+  void drop_waiting(Attachment& attachment, const Drop& drop) const;
   TurnResult settle(Turn& turn, Entity& entity, BlockingTurn& done);
   void go_on(const EntityRef& ended);
-  void drop_own(Attachment& attachment) const;
+  void drop_own(Attachment& attachment);
   Error nobody() const;
 
   Attachment& attach(Entity& entity);
@@ -414,7 +433,7 @@ class Shard {
     return attachment == nullptr || has_object(attachment->mode);
   }
   void detach(Entity& entity);
-  void cancel_timers(Attachment& attachment) const;
+  void cancel_timers(Attachment& attachment);
   void make_ready(const Entity& entity);
   void unstash(const Entity& entity, Attachment& attachment);
 
@@ -433,7 +452,8 @@ class Shard {
   std::vector<std::uint32_t> free_attachments_;
   std::optional<IdleSweep> idle_;       // where idle ones passivate or may be shed
   std::unique_ptr<Eviction> eviction_;  // where there is a limit
-  bool is_over_limit_ = false;          // it stands in `crowded`
+  bool is_over_limit_ = false;          // it stands in that list
+  std::optional<Stopping> stopping_;
   // Of a durable type.
   StoredStates stored_;
   std::unordered_set<std::string> to_reload_;

@@ -19,6 +19,12 @@ bool may_take_message(const Attachment& attachment) {
   return attachment.mode != EntityMode::backing_off || attachment.mode_due == TimerId{};
 }
 
+// Its last turn waits for a thread.
+bool stops_already(const Attachment& attachment) {
+  return std::any_of(attachment.own.begin(), attachment.own.end(),
+                     [](const OwnTurn& own) { return std::holds_alternative<LastTurn>(own); });
+}
+
 }  // namespace
 
 // The first message of an entity: it has its place, and no object until a thread has made it.
@@ -34,9 +40,10 @@ void Shard::add_own(const Entity& entity, OwnTurn own) {
   make_ready(entity);
 }
 
-void Shard::drop_own(Attachment& attachment) const {
+void Shard::drop_own(Attachment& attachment) {
   for (const OwnTurn& own : attachment.own) {
-    if (std::holds_alternative<HeldReply>(own)) options_.surroundings->replies_dropped.push_back(this);
+    if (std::holds_alternative<HeldReply>(own))
+      options_.surroundings->lists.add(ShardList::reply_dropped, *this);
     if (const auto* done = std::get_if<OnDescribed>(&own)) {
       (*done)(error(ErrorCode::not_found, "the entity of type " + options_.type->name + " has just ended"));
     }
@@ -180,6 +187,7 @@ void Shard::go_on(const EntityRef& ended) {
   Entity* entity = entities_.at(ended.block, ended.incarnation);
   if (entity == nullptr) return;
   Attachment& attachment = *attachment_of(*entity);
+  if (stopping_ && !stops_already(attachment)) return stop_on_thread(*entity);
   if (attachment.mode == EntityMode::replaying && attachment.waiting.empty())
     attachment.mode = EntityMode::running;
   const bool has_next =
@@ -188,29 +196,20 @@ void Shard::go_on(const EntityRef& ended) {
   if (has_next || is_empty) make_ready(*entity);
 }
 
-// For the stop of the host. False where there is no object to stop.
-bool Shard::stop_later(Entity& entity, shoal_stop_reason reason) {
+// A thread gives the entity its last turn, after the one that is out.
+void Shard::stop_on_thread(Entity& entity) {
   Attachment& attachment = *attachment_of(entity);
-  SHOAL_ASSERT(!attachment.in_pool);
-  forget_waiting(attachment);
+  if (attachment.in_pool || stops_already(attachment)) return;
+  drop_waiting(attachment, stopping_->drop);
   cancel_timers(attachment);
-  if (!has_object(attachment.mode)) return false;
+  if (!has_object(attachment.mode)) {
+    detach(entity);
+    return entities_.erase(entity);
+  }
   if (attachment.mode != EntityMode::stopping) leave_tracking(entity);
   attachment.mode = EntityMode::stopping;
   attachment.stop_message_due = false;
-  add_own(entity, LastTurn{reason});
-  return true;
-}
-
-void Shard::forget_waiting(Attachment& attachment) const {
-  for (const Retained& retained : attachment.waiting) {
-    options_.blocking->waits_no_more(retained.bytes());
-    options_.memory->retained_gone(retained);
-  }
-  for (const Retained& retained : attachment.stash) options_.memory->retained_gone(retained);
-  attachment.waiting.clear();
-  attachment.stash.clear();
-  attachment.retained_bytes = 0;
+  add_own(entity, LastTurn{stopping_->reason});
 }
 
 Error Shard::nobody() const {

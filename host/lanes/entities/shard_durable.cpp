@@ -129,7 +129,8 @@ std::size_t Shard::snapshot(const Entity& entity) {
 // been written.
 void Shard::checkpoint(std::size_t bytes) {
   ShardJournal& journal = *options_.journal;
-  if (is_only_in_log_) return;
+  // What has ended while its state was to be read again stands in the log only.
+  if (is_only_in_log_ || stopping_) return;
   if (journal.wants_checkpoint()) {
     journal.begin_checkpoint();
     checkpoint_ = {};
@@ -181,7 +182,7 @@ void Shard::reload_later(Turn& turn, Entity& entity) {
   attachment.failure = turn.error();
   entities_.renew(entity);
   to_reload_.emplace(entity.id());
-  options_.surroundings->to_reload.push_back(this);
+  options_.surroundings->lists.add(ShardList::to_reload, *this);
 }
 
 // States on their way into the store stay here meanwhile: the events that are read go on from them.
@@ -403,28 +404,21 @@ void Shard::reloaded(Turn& turn) {
     settle_failure(turn, *entity);
   }
   reload_puts_ = stored_.puts();
-  if (!to_reload_.empty()) options_.surroundings->to_reload.push_back(this);
+  if (!to_reload_.empty()) options_.surroundings->lists.add(ShardList::to_reload, *this);
 }
 
-void Shard::throw_away(const std::function<void(const Retained&)>& drop) {
+void Shard::throw_away(const Drop& drop) {
   for (Entity* entity : all_entities()) {
-    if (Attachment* attachment = attachment_of(*entity)) {
-      for (std::list<Retained>* list : {&attachment->stash, &attachment->waiting}) {
-        for (const Retained& retained : *list) {
-          options_.memory->retained_gone(retained);
-          refused(retained);
-          drop(retained);
-        }
-        list->clear();
-      }
-    }
+    if (Attachment* attachment = attachment_of(*entity)) drop_waiting(*attachment, drop);
     if (is_made(*entity)) destroy_object(*entity);
     detach(*entity);
     entities_.erase(*entity);
   }
-  const ShardJournal& journal = *options_.journal;
-  options_.memory->requests.forget_behind(options_.id,
-                                          journal.is_leaving() ? journal.appended() : journal.counted());
+  const ShardJournal* journal = options_.journal.get();
+  const std::uint64_t counted = journal == nullptr      ? 0
+                                : journal->is_leaving() ? journal->appended()
+                                                        : journal->counted();
+  options_.memory->requests.forget_behind(options_.id, counted);
   stored_.clear();
   forget_store();
   unrecovered_.clear();

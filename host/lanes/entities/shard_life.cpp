@@ -39,6 +39,10 @@ std::string Shard::why_elsewhere(std::string_view id) const {
 
 // Whether an entity of this id may be made here.
 DeadLetterReason Shard::check_new(Turn& turn, std::string_view id) const {
+  if (stopping_) [[unlikely]] {
+    turn.set_error(why_closing);
+    return DeadLetterReason::no_shard;
+  }
   if (!options_.placement->admits(to_bytes(id), options_.id)) [[unlikely]] {
     turn.set_error(why_elsewhere(id));
     return DeadLetterReason::misaligned_key;
@@ -231,7 +235,7 @@ std::uint32_t Shard::evict(Turn& turn, std::uint32_t& tries) {
 }
 
 void Shard::note_over_limit() {
-  if (!std::exchange(is_over_limit_, true)) options_.surroundings->over_limit.push_back(this);
+  if (!std::exchange(is_over_limit_, true)) options_.surroundings->lists.add(ShardList::over_limit, *this);
 }
 
 void Shard::set_active_max(std::optional<std::uint32_t> limit) {

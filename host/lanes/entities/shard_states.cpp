@@ -39,6 +39,11 @@ void Shard::store_opened(const std::optional<journal::StoreMark>& mark) {
   options_.journal->read();
 }
 
+void Shard::close_store() {
+  is_store_open_ = false;
+  options_.surroundings->store->close(store_shard());
+}
+
 void Shard::forget_store() {
   is_store_open_ = false;
   written_ = writes_;
@@ -59,7 +64,7 @@ void Shard::store_lacks(const std::string& what) {
 void Shard::keep_state(journal::ReadState state, std::uint64_t hash, std::uint64_t needs) {
   stored_.put(std::make_shared<const journal::ReadState>(std::move(state)), hash, needs);
   if (needs == StoredStates::not_appended && stored_.has_store() && !std::exchange(is_to_stamp_, true))
-    options_.surroundings->to_stamp.push_back(this);
+    options_.surroundings->lists.add(ShardList::to_stamp, *this);
 }
 
 void Shard::stamp_states() {
@@ -73,7 +78,7 @@ void Shard::write_states() {
   if (!is_store_open_) return;
   while (write_some()) {
   }
-  if (!to_reload_.empty()) options_.surroundings->to_reload.push_back(this);
+  if (!to_reload_.empty()) options_.surroundings->lists.add(ShardList::to_reload, *this);
 }
 
 bool Shard::write_some() {
@@ -194,7 +199,7 @@ bool Shard::is_in_store(const Entity* entity, std::string_view id, std::uint64_t
 Entity& Shard::fetch(Entity* entity, std::string_view id, std::uint64_t hash) {
   if (entity == nullptr) entity = &insert(id, hash);
   attach(*entity).mode = EntityMode::returning;
-  if (to_fetch_.empty()) options_.surroundings->to_fetch.push_back(this);
+  if (to_fetch_.empty()) options_.surroundings->lists.add(ShardList::to_fetch, *this);
   to_fetch_.emplace_back(id);
   return *entity;
 }

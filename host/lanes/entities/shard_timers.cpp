@@ -17,7 +17,7 @@ std::int64_t to_ns(std::chrono::milliseconds time) { return std::chrono::nanosec
 
 }  // namespace
 
-void Shard::cancel_timers(Attachment& attachment) const {
+void Shard::cancel_timers(Attachment& attachment) {
   TimerQueue& timers = options_.surroundings->timers;
   for (const EntityTimer& timer : attachment.timers) timers.cancel(timer.due);
   attachment.timers.clear();

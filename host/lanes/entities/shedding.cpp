@@ -1,5 +1,6 @@
 #include "host/lanes/entities/shedding.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace shoal::lanes {
@@ -21,6 +22,15 @@ void Shedding::shed(std::vector<Shard*> shards, const ShedOrder& order, Shed don
 void Shedding::step(Turn& turn, const LaneClock& clock) {
   if (on_counted_) count_step();
   if (on_shed_) shed_step(turn, clock);
+}
+
+void Shedding::forget(const Shard& shard) {
+  const auto at = std::find(shards_.begin(), shards_.end(), &shard);
+  if (at == shards_.end()) return;
+  const auto number = static_cast<std::size_t>(at - shards_.begin());
+  if (number == next_shard_) next_block_ = 0;
+  if (number < next_shard_) --next_shard_;
+  shards_.erase(at);
 }
 
 const IdleSweep* Shedding::at_hand() {

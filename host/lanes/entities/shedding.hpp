@@ -35,6 +35,8 @@ class Shedding {
   void count(std::vector<Shard*> shards, std::uint32_t now_tick, Counted done);
   void shed(std::vector<Shard*> shards, const ShedOrder& order, Shed done);
 
+  // The shard is gone: what is under way goes on without it.
+  void forget(const Shard& shard);
   // Goes on.
   void step(Turn& turn, const LaneClock& clock);
 

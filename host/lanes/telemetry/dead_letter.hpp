@@ -24,7 +24,7 @@ enum class DeadLetterReason : std::uint8_t {
   overloaded,        // no room where it had to go
   repeated,          // its request id is already being worked on
   nobody_waits,      // a reply whose ask has ended
-  no_shard,          // its type is not open on the lane
+  no_shard,          // its shard is not open on the lane, or closes
   shard_lost,        // its shard lost its log before it could run
   crashed,           // the process has ended in its turn too often
 };

@@ -1,5 +1,6 @@
 #include "tests/sim/lanes/lane_host.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "shoal/base/bytes.hpp"
@@ -198,6 +199,35 @@ void LaneWorld::Host::open_types() {
     }
     lane_->put([source](lanes::Lane& lane) { SHOAL_ASSERT(lane.open_source(source).has_value()); });
   }
+}
+
+void LaneWorld::Host::close_or_open(std::uint32_t type, std::uint32_t shard) {
+  const std::string name = topic_of(type) + "/" + std::to_string(shard);
+  const std::pair key(type, shard);
+  const auto away = away_.find(key);
+  if (away == away_.end()) {
+    world_.trace(number_, "closes " + name);
+    away_[key].reset();
+    const std::chrono::milliseconds limit(world_.chance_.below(40));
+    return lane_->put([=, this](lanes::Lane& lane) {
+      lane.close_shard(lanes::TypeIndex{type}, ShardId{shard}, limit, [=, this](lanes::ClosedShard closed) {
+        world_.trace(number_, "has closed " + name);
+        away_[key] = std::move(closed);
+      });
+    });
+  }
+  if (!away->second) return;
+  world_.trace(number_, "opens " + name);
+  lane_->put([=, sources = std::move(away->second->sources)](lanes::Lane& lane) {
+    lane.open_shard(lanes::TypeIndex{type}, ShardId{shard});
+    for (const lanes::SourcePlan& source : sources) SHOAL_ASSERT(lane.open_source(source).has_value());
+  });
+  away_.erase(away);
+}
+
+bool LaneWorld::Host::has_no_shard() const {
+  return away_.size() == lane_types.size() * lane_shards &&
+         std::all_of(away_.begin(), away_.end(), [](const auto& entry) { return entry.second.has_value(); });
 }
 
 bool LaneWorld::Host::is_any_journal(const std::function<bool(const lanes::ShardJournal&)>& is_so) const {

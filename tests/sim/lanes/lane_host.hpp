@@ -10,9 +10,11 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "host/lanes/lane.hpp"
 #include "journal/store_queue.hpp"
@@ -55,6 +57,9 @@ class LaneWorld::Host {
 
   void drain();
   void kill();
+  // Closes a shard of its lane; opens it again where it is closed. Nothing while the shard closes.
+  void close_or_open(std::uint32_t type, std::uint32_t shard);
+  bool has_no_shard() const;
 
   bool ask(std::uint32_t type, const std::string& id, const std::string& commands, lanes::OnReply on_reply);
   MemorySender& sender() { return sender_; }
@@ -94,6 +99,9 @@ class LaneWorld::Host {
   bool has_lane_ended_ = false;
   bool has_log_ended_ = false;
   bool is_in_lane_ = false;
+  std::uint32_t shards_away_ = 0;  // that close or are closed
+  std::map<std::pair<std::uint32_t, std::uint32_t>, std::optional<lanes::ClosedShard>>
+      away_;  // that close, or have
   std::unique_ptr<journal::Storage> disk_;
   MemorySender sender_;
   std::unique_ptr<SpoiledLog> opened_;

@@ -38,6 +38,7 @@ struct LanePlan {
   bool has_last_words = false;     // who stops itself emits in its last turn
   bool has_refusals = false;       // the sink takes nothing for a while, for good as it says
   bool has_dead_letters = false;   // records are refused by their turns, which may change the entity
+  bool closes_shards = false;      // hosts close some, and open them again
   bool only_tells = false;         // records do, each; nobody asks, nothing is emitted
   std::uint64_t records_max = 60;  // of sources
   std::int64_t lease_ms = 48;

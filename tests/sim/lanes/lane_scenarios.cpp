@@ -159,6 +159,13 @@ LaneRun run_lanes(std::uint64_t seed, LaneBug bug, std::ostream* trace) {
   return run(plan, seed);
 }
 
+LaneRun run_lanes_that_close(std::uint64_t seed, std::ostream* trace) {
+  LanePlan plan = plan_of(seed, LaneBug::none);
+  plan.closes_shards = true;
+  plan.trace = trace;
+  return run(plan, seed);
+}
+
 LaneRun run_lanes_mended(std::uint64_t seed, LaneBug bug) { return run(plan_of(seed, bug), seed); }
 
 }  // namespace shoal::sim

@@ -21,6 +21,8 @@ const LaneTypes& diary_types();
 LaneRun run_lanes(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
 // The same plan without the bug it was made for.
 LaneRun run_lanes_mended(std::uint64_t seed, LaneBug bug);
+// Hosts also close shards, and open them again.
+LaneRun run_lanes_that_close(std::uint64_t seed, std::ostream* trace = nullptr);
 // SHOAL_SIM_SEED, which is run alone and traced.
 std::optional<std::uint64_t> lane_seed_to_trace();
 

@@ -124,6 +124,10 @@ void LaneWorld::meddle() {
   }
   if (chance_.once_in(plan_.steps_a_drain * plan_.calm) && !host.is_draining() && host.has_lane())
     return host.drain();
+  if (plan_.closes_shards && chance_.once_in(40) && host.has_lane()) {
+    return host.close_or_open(static_cast<std::uint32_t>(chance_.below(lane_types.size())),
+                              static_cast<std::uint32_t>(chance_.below(lane_shards)));
+  }
   if (plan_.has_crashes && chance_.once_in(250 * plan_.calm)) return host.kill();
   if (plan_.has_power_failures && chance_.once_in(700 * plan_.calm)) return power_failure();
   if (plan_.remakes_topics && chance_.once_in(500)) make_topic_anew();

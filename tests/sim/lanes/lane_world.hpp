@@ -76,6 +76,7 @@ class LaneWorld {
   void end_in_quiet();
   bool run_quietly(const char* what, const std::function<bool()>& is_done);
   std::map<std::string, Numbers> look_at_all(Host& host);
+  bool close_and_open_all(Host& host, const std::map<std::string, Numbers>& last);
   bool all_is_committed() const;
   void trace(std::uint32_t host, const std::string& what) const;
   void note(std::uint64_t number) { hash_ = (hash_ ^ number) * 0x100000001b3U; }

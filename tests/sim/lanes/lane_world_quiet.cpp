@@ -68,6 +68,20 @@ std::map<std::string, Numbers> LaneWorld::look_at_all(Host& host) {
   return answers->last;
 }
 
+// In quiet a shard is gone when it has closed, and has the same when it is open again.
+bool LaneWorld::close_and_open_all(Host& host, const std::map<std::string, Numbers>& last) {
+  const auto turn_all = [&host] {
+    for (std::uint32_t type = 0; type < lane_types.size(); ++type) {
+      for (std::uint32_t shard = 0; shard < lane_shards; ++shard) host.close_or_open(type, shard);
+    }
+  };
+  turn_all();
+  if (!run_quietly("the end of all shards", [&host] { return host.has_no_shard(); })) return false;
+  turn_all();
+  if (look_at_all(host) != last) oracle_.breach("shards that were closed have something else");
+  return oracle_.breaches().empty();
+}
+
 void LaneWorld::end_in_quiet() {
   is_quiet_ = true;
   if (chance_.once_in(2)) {
@@ -104,6 +118,7 @@ void LaneWorld::end_in_quiet() {
   const std::map<std::string, Numbers> last = look_at_all(first);
   if (!oracle_.breaches().empty()) return;
   oracle_.check_end(last);
+  if (plan_.closes_shards && !close_and_open_all(first, last)) return;
   if (chance_.once_in(2)) {
     first.drain();
     if (!run_quietly("the end of a host that drains", [this] { return hosts_.empty(); })) return;

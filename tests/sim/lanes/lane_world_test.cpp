@@ -33,6 +33,18 @@ TEST(LaneWorld, HoldsOverManySeeds) {
   EXPECT_GT(all.hosts, 3 * lane_seeds_of_a_run());
 }
 
+TEST(LaneWorld, HoldsWhileShardsCloseAndOpen) {
+  if (const auto seed = lane_seed_to_trace()) {
+    const LaneRun run = run_lanes_that_close(*seed, &std::cout);
+    ASSERT_TRUE(run.breaches.empty()) << run.breaches.front();
+    return;
+  }
+  for (std::uint64_t seed = 1; seed <= lane_seeds_of_a_run() / 2; ++seed) {
+    const LaneRun run = run_lanes_that_close(seed);
+    ASSERT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
+  }
+}
+
 // Beyond those of every run.
 TEST(LaneWorld, HoldsOverSeedsThatOnceFailed) {
   for (const std::uint64_t seed : {2'947ULL, 5'673ULL, 23'929ULL, 87'591ULL}) {

@@ -16,6 +16,20 @@ shoal_status no_header(const shoal_record*, std::uint32_t, shoal_header*) { retu
 
 }  // namespace
 
+shoal_record record_of(const std::string& topic, std::int32_t partition, std::int64_t offset,
+                       const SourceRecord& from) {
+  shoal_record record{};
+  record.size = sizeof record;
+  record.partition = partition;
+  record.topic = to_bytes(std::string_view(topic));
+  record.offset = offset;
+  record.timestamp_ms = from.timestamp_ms;
+  record.key = to_bytes(std::string_view(from.key));
+  record.value = to_bytes(std::string_view(from.value));
+  record.header = no_header;
+  return record;
+}
+
 void MemoryTopics::make_anew(const std::string& topic, std::int32_t number) {
   partitions_[{topic, number}] = {};
 }
@@ -49,16 +63,7 @@ std::size_t MemoryReader::take(kafka::PartitionSlot slot, std::span<shoal_record
   std::size_t count = 0;
   while (count < wanted && assigned.next < end) {
     const SourceRecord& from = log[static_cast<std::size_t>(assigned.next)];
-    shoal_record& record = records[count++];
-    record = {};
-    record.size = sizeof record;
-    record.partition = assigned.number;
-    record.topic = to_bytes(std::string_view(assigned.topic));
-    record.offset = assigned.next++;
-    record.timestamp_ms = from.timestamp_ms;
-    record.key = to_bytes(std::string_view(from.key));
-    record.value = to_bytes(std::string_view(from.value));
-    record.header = no_header;
+    records[count++] = record_of(assigned.topic, assigned.number, assigned.next++, from);
   }
   return count;
 }

@@ -25,6 +25,10 @@ struct SourceRecord {
   std::int64_t timestamp_ms;
 };
 
+// As a lane gets it. `topic` and `from` outlive it.
+shoal_record record_of(const std::string& topic, std::int32_t partition, std::int64_t offset,
+                       const SourceRecord& from);
+
 struct SunkRecord {
   std::string id;  // of the emit
   std::string value;

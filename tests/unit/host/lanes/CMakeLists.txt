@@ -7,6 +7,7 @@ shoal_test(unit_host_lanes LABEL unit
     lane_journal_test.cpp
     lost_journal_test.cpp
     room_test.cpp
+    shard_table_test.cpp
     source_commits_test.cpp
     tell_property_test.cpp
     durable/origins_test.cpp
@@ -40,6 +41,7 @@ shoal_test(unit_host_lanes LABEL unit
     turns/durable_turn_test.cpp
     turns/placement_test.cpp
   THREADED
+    close_shard_test.cpp
     durable_checkpoints_test.cpp
     durable_test.cpp
     entity_life_test.cpp
@@ -62,6 +64,7 @@ shoal_test(unit_host_lanes LABEL unit
   LINKS shoal_lanes shoal_module_fixtures rapidcheck)
 # Entities whose turns may block; what they have in common with others is tested by the same sources.
 shoal_test(unit_host_lanes_blocking LABEL unit
-           THREADED blocking_test.cpp entity_life_test.cpp messages_test.cpp receipt_test.cpp
+           THREADED blocking_test.cpp close_shard_test.cpp entity_life_test.cpp messages_test.cpp
+                    receipt_test.cpp
            LINKS shoal_lanes shoal_module_fixtures)
 target_compile_definitions(unit_host_lanes_blocking PRIVATE SCRIPT_TYPE="blocking")

@@ -402,5 +402,21 @@ TEST_F(BlockingBesideDurableTest, ATurnSendsAsItsOwnTypeDoes) {
   EXPECT_EQ(notes("blocking/a0", "got x"), "got x");
 }
 
+TEST_F(BlockingTest, AShardClosesWhenATurnThatIsOutHasComeBack) {
+  const auto turn = gate("turn");
+  tell("blocking/a0", "will script/c1;" + turn->command());
+  EXPECT_TRUE(turn->is_reached());
+  std::promise<void> promise;
+  lanes_[0]->put([&promise](Lane& lane) {
+    lane.close_shard(TypeIndex{1}, ShardId{0}, 0ms, [&promise](ClosedShard) { promise.set_value(); });
+  });
+  const auto closed = promise.get_future();
+  EXPECT_EQ(answer("blocking/a2", "reply the others go on"), "the others go on");
+  EXPECT_EQ(closed.wait_for(0s), std::future_status::timeout);
+  turn->open();
+  EXPECT_EQ(closed.wait_for(40s), std::future_status::ready);
+  EXPECT_EQ(notes("script/c1", "a0 3"), "a0 3");
+}
+
 }  // namespace
 }  // namespace shoal::lanes

@@ -83,6 +83,7 @@ class ScriptLanes : public testing::Test {
     const bool is_default = name == SCRIPT_TYPE;
     if (is_default) default_index_ = plan.index;
     types_.push_back(plan.type);
+    placements_.push_back(plan.placement);
     for (const auto& lane : lanes_) {
       plan.counters = std::make_shared<TypeCounters>();
       if (is_default) counters_.push_back(plan.counters);
@@ -101,7 +102,11 @@ class ScriptLanes : public testing::Test {
     return static_cast<std::uint32_t>(key.data[key.size - 1] - '0') % shard_count;
   }
 
-  Lane& lane_of(std::string_view id) { return *lanes_[partition_of(to_bytes(id), shard_count) % lanes_made]; }
+  Lane& lane_of(const Message& message) {
+    const bool is_open = message.type.value < placements_.size();
+    return *lanes_[is_open ? placements_[message.type.value]->lane_of(message.shard).value : 0];
+  }
+  Lane& lane_of(std::string_view id) { return lane_of(make(id, "")); }
 
   Message make(std::string_view address, std::string_view body, std::string_view name = "do") const {
     Message message;
@@ -116,7 +121,7 @@ class ScriptLanes : public testing::Test {
   }
 
   bool put(Message message) {
-    Lane& lane = lane_of(message.id);
+    Lane& lane = lane_of(message);
     auto parcel = std::make_unique<Parcel>();
     add(*parcel, message);
     return lane.put(parcel);
@@ -202,6 +207,7 @@ class ScriptLanes : public testing::Test {
   DeadLetterLog dead_letter_log_{lanes_made};
   modules::Registry registry_{modules::Registry::Options{directory_ / "copies", log_.function(), "0.1.0"}};
   std::vector<std::shared_ptr<const modules::EntityType>> types_;  // by index
+  std::vector<std::shared_ptr<Placement>> placements_;             // by index
   TypeIndex default_index_;
   std::shared_ptr<std::atomic<std::uint32_t>> active_max_;  // null: what the policy says counts
   std::shared_ptr<BlockingPool> pool_;                      // of "blocking"

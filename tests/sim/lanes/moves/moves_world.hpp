@@ -1,0 +1,100 @@
+#pragma once
+// MovesWorld: one host whose lanes give each other their shards, in one thread and under virtual time. The
+// production LaneGroup and its lanes are run by hand, a round of one lane after a round of another.
+//
+// Commits of offsets fail now and then, and the producer may have no room. Nothing else fails, so that every
+// record has to have its turn exactly once wherever its shard has been, durable or not; where shards are
+// given no time to finish, at least once.
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "host/lanes/lane_group.hpp"
+#include "tests/sim/journal/chance.hpp"
+#include "tests/sim/lanes/memory_topics.hpp"
+#include "tests/unit/host/lanes/memory_log.hpp"
+
+namespace shoal::sim {
+
+// Mistakes planted around the lanes.
+enum class MoveBug : std::uint8_t {
+  none,
+  opens_early,   // a shard opens before its former self has closed
+  reads_on,      // a partition is read by two lanes
+  commits_late,  // an offset is committed by who has given the partition back
+  forgets_asks,  // who asks a shard that is closed is told nothing
+};
+inline constexpr std::array all_move_bugs = {MoveBug::opens_early, MoveBug::reads_on, MoveBug::commits_late,
+                                             MoveBug::forgets_asks};
+const char* name_of(MoveBug bug);
+
+struct MovesRun {
+  std::vector<std::string> breaches;
+  std::uint64_t records = 0;
+  std::uint64_t moves = 0;
+  std::uint64_t answers = 0;
+};
+
+class MovesWorld {
+ public:
+  MovesWorld(Chance& chance, MoveBug bug);
+  ~MovesWorld();
+  MovesRun run();
+
+ private:
+  static constexpr std::uint32_t lanes_made = 3;
+  static constexpr std::uint32_t shards_made = 4;
+  class GroupReader;
+  using Numbers = std::vector<std::uint64_t>;
+  using ShardKey = std::pair<std::size_t, std::uint32_t>;  // type and shard
+  struct Entity {
+    Numbers sunk;   // the last that it said in the sink
+    Numbers wants;  // records of its topic, in their order, and what others tell it
+  };
+
+  std::vector<std::unique_ptr<lanes::Lane>> make_lanes();
+  void open_types();
+  void step();
+  void run_lane(std::uint32_t lane);
+  std::string draw_entity(std::size_t type);
+  void add_record();
+  void ask(const std::string& entity, const std::string& body);
+  void move_something();
+  void close(const ShardKey& key);
+  void open(const ShardKey& key);
+  void open_beside(const ShardKey& key);
+  void sunk(const SunkRecord& record);
+  void committed(const std::string& topic, std::int32_t partition, std::int64_t next);
+  bool run_until(const char* what, const std::function<bool()>& is_done);
+  void end_in_quiet();
+  void check_numbers();
+  void check_that_nothing_is_left();
+  bool all_is_committed() const;
+  void breach(std::string what) { run_.breaches.push_back(std::move(what)); }
+
+  Chance& chance_;
+  const MoveBug bug_;
+  const bool gives_time_;  // to shards that close
+  std::int64_t now_ns_ = 3'600'000'000'000;
+  MovesRun run_;
+  MemoryTopics topics_;
+  lanes::MemoryJournal journal_;
+  std::vector<std::unique_ptr<MemorySender>> senders_;  // by lane
+  lanes::ActiveLimits limits_;
+  std::optional<lanes::LaneGroup> group_;
+  std::vector<std::shared_ptr<const lanes::OpenType>> types_;
+  std::vector<lanes::SourcePlan> sources_;  // by type
+  std::map<ShardKey, bool> away_;           // shards that close: whether they have closed
+  std::map<std::string, Entity> entities_;  // by TYPE/ID
+  std::map<std::string, std::string> answers_;
+  std::uint64_t next_number_ = 1;
+  std::uint64_t waiting_ = 0;  // asks
+};
+
+}  // namespace shoal::sim
