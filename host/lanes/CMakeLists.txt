@@ -30,16 +30,19 @@ shoal_library(shoal_lanes
     shard_table.cpp
     source_reader.cpp
     turn_watchdog.cpp
+    durable/checkpoint.cpp
+    durable/dead_letter_emits.cpp
+    durable/event_recorder.cpp
     durable/held_outputs.cpp
+    durable/log_ownership.cpp
     durable/log_reads.cpp
+    durable/next_record.cpp
+    durable/pending_emits.cpp
+    durable/positions.cpp
+    durable/remembered_log.cpp
     durable/shard_journal.cpp
-    durable/shard_journal_checkpoint.cpp
-    durable/shard_journal_emits.cpp
-    durable/shard_journal_positions.cpp
-    durable/shard_journal_remembered.cpp
-    durable/shard_journal_reminders.cpp
-    durable/shard_journal_tells.cpp
     durable/shard_tells.cpp
+    durable/state_recorder.cpp
     entities/blocking_pool.cpp
     entities/blocking_port.cpp
     entities/blocking_turn.cpp

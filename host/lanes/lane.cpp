@@ -196,7 +196,7 @@ bool Lane::run_batch() {
   const auto latency_ns = static_cast<std::uint64_t>(steady_ns() - running_->taken_ns);
   counters_.record_latency.add(latency_ns, running_->records.size());
   counters_.record_latency_total.add(latency_ns, running_->records.size());
-  if (ShardJournal* journal = partition.shard->journal()) journal->sum_up_record();
+  if (ShardJournal* journal = partition.shard->journal()) journal->positions().sum_up_record();
   running_->reader->release();
   running_.reset();
   return true;
@@ -270,7 +270,7 @@ std::uint32_t Lane::add_dead_letter(SourceReader& reader, LanePartition& partiti
                            {type.name, type.message(reader.plan().message_index).name}, reason,
                            turn_.error());
   ShardJournal* journal = partition.shard->journal();
-  if (journal != nullptr && journal->dead_letter_ended(turn_, record, reason)) return 0;
+  if (journal != nullptr && journal->dead_letters().add(turn_, record, reason)) return 0;
   const auto output = output_of_letter(partition.plan, record);
   if (!output) return 0;
   if (journal != nullptr)
@@ -337,7 +337,7 @@ void Lane::acknowledge(kafka::DeliveryReport& report) {
   count(output.reported_bytes, report.bytes);
   if (!report.ok) return not_sent(std::exchange(report, {}));
   const Origin& origin = origin_of(report.tag);
-  if (origin.shard != nullptr) return origin.shard->journal()->emit_acknowledged(ticket_of(report.tag));
+  if (origin.shard != nullptr) return origin.shard->journal()->emits().acknowledged(ticket_of(report.tag));
   if (origin.partition == nullptr) return letter_taken(report.tag);
   output_ended(origin, report.tag);
 }
@@ -355,7 +355,7 @@ void Lane::output_ended(const Origin& origin, std::uint64_t tag) {
 void Lane::not_sent(const kafka::DeliveryReport& report) {
   const std::string& topic = options_.outputs[output_of(report.tag)].topic;
   const Origin& origin = origin_of(report.tag);
-  if (origin.shard != nullptr) return origin.shard->journal()->emit_refused(report);
+  if (origin.shard != nullptr) return origin.shard->journal()->emits().retain_refused(report);
   if (is_letter_again(report.tag))
     return letters_.refused_again(lower_bits(report.tag, emit_ticket_bits), report);
   if (origin.partition == nullptr) {

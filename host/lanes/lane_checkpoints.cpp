@@ -22,7 +22,7 @@ void Lane::checkpoint() {
   want_checkpoint();
   const auto busy = std::count_if(shards_.durable().begin(), shards_.durable().end(), [](const auto& entry) {
     const ShardJournal& journal = *entry.second.shard->journal();
-    return journal.in_checkpoint() || journal.wants_checkpoint();
+    return journal.checkpoint().is_under_way() || journal.checkpoint().is_due();
   });
   const std::size_t share = lane_bytes_a_tick / std::max(static_cast<std::size_t>(busy), std::size_t{1});
   const std::int64_t now_ns = steady_ns();  // before, as in commit_batch
@@ -38,13 +38,13 @@ void Lane::checkpoint() {
   log_->commit();
   for (const auto& [key, durable] : shards_.durable()) {
     Shard* shard = durable.shard;
-    if (shard->is_open()) shard->journal()->handed_over(now_ns);
+    if (shard->is_open()) shard->journal()->log_ownership().handed_over(now_ns);
   }
 }
 
 void Lane::make_checkpoint(const journal::LogShard& shard) {
   const Shard* found = shards_.find(shard);
-  if (found != nullptr && found->is_open()) found->journal()->want_checkpoint();
+  if (found != nullptr && found->is_open()) found->journal()->checkpoint().request();
 }
 
 // Of the shard for whose sake too much of the log stays.
@@ -53,10 +53,10 @@ void Lane::want_checkpoint() {
   Shard* next = nullptr;
   for (const auto& [key, durable] : shards_.durable()) {
     Shard* shard = durable.shard;
-    if (shard->is_open() && keepers.add(log_->kept_bytes(key), shard->journal()->checkpoint_took()))
+    if (shard->is_open() && keepers.add(log_->kept_bytes(key), shard->journal()->checkpoint().bytes()))
       next = shard;
   }
-  if (keepers.wants_checkpoint()) next->journal()->want_checkpoint();
+  if (keepers.wants_checkpoint()) next->journal()->checkpoint().request();
 }
 
 }  // namespace shoal::lanes

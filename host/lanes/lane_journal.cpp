@@ -66,9 +66,9 @@ void Lane::claim(Shard& shard) {
         "type {} shard {}: its lane has no number left for it, it stays closed: give the host more lanes, or "
         "the type fewer shards",
         shard.type().name, journal.log_shard().shard.value);
-    return journal.give_up();
+    return journal.log_ownership().give_up();
   }
-  journal.set_origin(origins_.add({nullptr, nullptr, &shard}));
+  journal.emits().set_origin(origins_.add({nullptr, nullptr, &shard}));
   journal.claim();
 }
 
@@ -108,7 +108,7 @@ void Lane::claim_refused(const journal::ClaimRefused& outcome) {
 }
 
 void Lane::counted(const journal::Counted& outcome) {
-  shards_.find(outcome.shard)->journal()->counted(outcome.through);
+  shards_.find(outcome.shard)->journal()->log_ownership().count_through(outcome.through);
 }
 
 void Lane::failed(const journal::Failed& outcome) {
@@ -233,7 +233,7 @@ void Lane::commit_batch() {
     const std::int64_t now_ns = steady_ns();  // before: whatever comes between, the lease begins no later
     log_->commit();
     for (const HeldOutputs::Part& part : batch.parts) {
-      if (part.ownership == part.journal->ownership()) part.journal->handed_over(now_ns);
+      if (part.ownership == part.journal->ownership()) part.journal->log_ownership().handed_over(now_ns);
     }
     held_.seal(now_ns);
     share_ask_room();
@@ -290,7 +290,7 @@ bool Lane::resend(std::int64_t now_ns) {
     if (!release_outputs(resent_)) return false;
     std::erase_if(surroundings_.lists[ShardList::resending], [&](const Shard* shard) {
       ShardJournal& journal = *shard->journal();
-      return !shard->is_open() || (journal.may_speak(now_ns) && journal.resend(resent_));
+      return !shard->is_open() || (journal.may_speak(now_ns) && journal.emits().resend(resent_));
     });
   } while (!resent_.empty());
   return true;
@@ -299,7 +299,7 @@ bool Lane::resend(std::int64_t now_ns) {
 bool Lane::renew(HeldOutputs::Part& part, std::int64_t now_ns) {
   if (!part.journal->renew(part, now_ns)) return false;
   log_->commit();
-  part.journal->handed_over(now_ns);
+  part.journal->log_ownership().handed_over(now_ns);
   return true;
 }
 
@@ -337,7 +337,7 @@ void Lane::revoke(Shard& shard, After after) {
     durable.claim_at_ns = steady_ns() + std::chrono::nanoseconds(pause).count();
     return surroundings_.lists.add(ShardList::to_claim, shard);
   }
-  journal.give_up();
+  journal.log_ownership().give_up();
   take_up_waiting(shard);
 }
 
@@ -354,8 +354,8 @@ void Lane::recreate(Shard& shard) {
 }
 
 void Lane::forget(Shard& shard) {
-  origins_.forget(shard.journal()->origin());
-  shard.journal()->set_origin(0);
+  origins_.forget(shard.journal()->emits().origin());
+  shard.journal()->emits().set_origin(0);
   stop_batch_of(shard);
   for_each_partition(shard, [this](const SourceReader&, LanePartition& partition) {
     origins_.forget(std::exchange(partition.origin, 0));
@@ -386,9 +386,9 @@ void Lane::shard_closed(journal::LogShard shard) {
   log_reads_.drop(shard);
   Shard& closed = *shards_.find(shard);
   if (closed.journal()->is_given_up()) return;
-  const bool claims_again =
-      closed.journal()->is_leaving() && step() == LaneStep::runs && !shards_.durable(closed).is_closing;
-  closed.journal()->closed();
+  const bool claims_again = closed.journal()->log_ownership().is_leaving() && step() == LaneStep::runs &&
+                            !shards_.durable(closed).is_closing;
+  closed.journal()->log_ownership().closed();
   if (!claims_again) return;
   closed.journal()->revoke();
   claim(closed);
@@ -411,7 +411,7 @@ void Lane::close_logs() {
   const auto until = options_.clock.now() + last_count_timeout;
   const auto reports_until = options_.clock.now() + last_reports_timeout;
   for (Shard* shard : surroundings_.lists.take(ShardList::leaving))
-    shard->journal()->closed();  // and does not say so
+    shard->journal()->log_ownership().closed();  // and does not say so
   commit_batch();
   const auto all_closed = [this] {
     return std::none_of(shards_.durable().begin(), shards_.durable().end(), [](const auto& entry) {
@@ -427,7 +427,7 @@ void Lane::close_logs() {
       const bool waits = options_.clock.now() < reports_until;
       for (const auto& [key, durable] : shards_.durable()) {
         const Shard* shard = durable.shard;
-        if (!shard->is_open() || (waits && shard->journal()->awaits_reports())) continue;
+        if (!shard->is_open() || (waits && shard->journal()->emits().awaits_reports())) continue;
         shard->journal()->close(steady_ns());
         goes_on = true;
       }

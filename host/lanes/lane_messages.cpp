@@ -363,7 +363,7 @@ void Lane::finish_retained_record(const Retained& retained, const TurnResult& re
   }
   partition->ledger.more(ticket, outputs, end);
   if (is_durable) {
-    partition->shard->journal()->sum_up_record();
+    partition->shard->journal()->positions().sum_up_record();
     held_.add_record(partition->origin, ticket);
   }
   if (result.retained) return;

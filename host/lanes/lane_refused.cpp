@@ -14,9 +14,9 @@ void Lane::send_refused() {
   for (const auto& [key, durable] : shards_.durable()) {
     const Shard* shard = durable.shard;
     ShardJournal& journal = *shard->journal();
-    if (!shard->is_open() || journal.refused().all().empty()) continue;
-    if (!draining_.load(std::memory_order_acquire)) journal.send_refused(outbox_, steady_ns());
-    if (journal.refused().stuck() == nullptr) continue;
+    if (!shard->is_open() || journal.emits().refused().all().empty()) continue;
+    if (!draining_.load(std::memory_order_acquire)) journal.emits().send_refused(outbox_, steady_ns());
+    if (journal.emits().refused().stuck() == nullptr) continue;
     if (shown.empty()) {
       shown = describe_refused(*shard);
     } else {
@@ -31,8 +31,8 @@ void Lane::send_refused() {
 
 std::string Lane::describe_refused(const Shard& shard) const {
   const ShardJournal& journal = *shard.journal();
-  const auto& all = journal.refused().all();
-  const RefusedEmits::Refused& first = *journal.refused().stuck();
+  const auto& all = journal.emits().refused().all();
+  const RefusedEmits::Refused& first = *journal.emits().refused().stuck();
   std::string text = "type " + shard.type().name + " shard " +
                      std::to_string(journal.log_shard().shard.value) +
                      " keeps outputs that cannot be sent (" + std::to_string(all.size()) +

@@ -98,8 +98,8 @@ bool Lane::is_over(ClosingShard& closing) {
       closing.until_ns = now_ns + reports_timeout_ns;
       return stop_some(shard, now_ns + slice_ns);
     case CloseStep::count:
-      return !shard.is_durable() ||
-             (!held_.has_part_of(*shard.journal()) && (is_late || !shard.journal()->awaits_reports()));
+      return !shard.is_durable() || (!held_.has_part_of(*shard.journal()) &&
+                                     (is_late || !shard.journal()->emits().awaits_reports()));
     case CloseStep::log:
       if (!shard.is_durable()) return true;
       if (!has_closed_log(shard, now_ns) || held_.has_part_of(*shard.journal())) return false;
@@ -201,7 +201,7 @@ void Lane::remove(Shard& shard) {
   shedding_.forget(shard);
   if (ShardJournal* journal = shard.journal()) {
     log_reads_.drop(journal->log_shard());
-    origins_.forget(journal->origin());
+    origins_.forget(journal->emits().origin());
     journal->revoke();
   }
   shards_.remove(shard);

@@ -57,7 +57,7 @@ Result<SourceReader*> Lane::reader_of(SourcePlan plan) {
 // on, from nothing. Each such partition is held by name, and the log notes nothing, so that the next start
 // finds the same.
 bool Lane::has_lost_log(const Shard& shard) {
-  if (!shard.journal()->was_empty()) return false;
+  if (!shard.journal()->log_ownership().was_empty()) return false;
   bool is_lost = false;
   for_each_partition(shard, [&is_lost](SourceReader& reader, LanePartition& partition) {
     if (partition.plan.lost_reason.empty()) return;
@@ -77,7 +77,7 @@ void Lane::align(SourceReader& reader, LanePartition& partition) {
   const auto* position = journal->positions().find(partition.source_number, number);
   if (position == nullptr) {
     if (!partition.plan.lost_reason.empty()) return reader.fail(partition, partition.plan.lost_reason);
-    journal->begin_partition(partition.source_number, number, partition.plan.start);
+    journal->positions().begin_partition(partition.source_number, number, partition.plan.start);
   }
   const Offset from = position == nullptr ? partition.plan.start : position->low;
   partition.replayed_up_to =

@@ -228,7 +228,7 @@ std::optional<Offset> SourceReader::committable(const LanePartition& partition) 
   // first one when the log knows the partition.
   if (const ShardJournal* journal = partition.shard->journal();
       journal != nullptr && partition.plan.counters->committed == unknown_offset &&
-      !journal->knows(partition.source_number, partition.plan.partition))
+      !journal->positions().knows(partition.source_number, partition.plan.partition))
     return std::nullopt;
   return partition.ledger.committable();
 }

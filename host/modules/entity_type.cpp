@@ -45,7 +45,12 @@ Result<std::shared_ptr<const EntityType>> EntityType::configure(std::shared_ptr<
 
 EntityType::EntityType(std::shared_ptr<const Generation> from, const shoal_entity_type& type,
                        void* type_state)
-    : generation(std::move(from)), behaviour(type, type_state), name(type.name), events(type) {
+    : generation(std::move(from)),
+      behaviour(type, type_state),
+      name(type.name),
+      events(type),
+      module_id(generation ? generation->id() : ""),
+      module_version(generation ? generation->version() : "") {
   for (std::uint32_t index = 0; index < type.message_count; ++index) {
     message_index_.emplace(message(index).name, index);
   }

@@ -21,6 +21,8 @@ struct EntityType {
   static Result<std::shared_ptr<const EntityType>> configure(std::shared_ptr<const Generation> from,
                                                              const shoal_entity_type& type,
                                                              const config::ModuleTable& table);
+  // A type whose table is part of the program, as in a test, has no generation: `from` is null.
+  EntityType(std::shared_ptr<const Generation> from, const shoal_entity_type& type, void* type_state);
   ~EntityType();
   EntityType(const EntityType&) = delete;
   EntityType& operator=(const EntityType&) = delete;
@@ -33,10 +35,11 @@ struct EntityType {
   const Behaviour behaviour;
   const std::string name;
   const EventTable events;
+  // Both are empty without a generation.
+  const std::string module_id;
+  const std::string module_version;
 
  private:
-  EntityType(std::shared_ptr<const Generation> from, const shoal_entity_type& type, void* type_state);
-
   std::unordered_map<std::string_view, std::uint32_t> message_index_;  // views of the module's own names
 };
 

@@ -5,7 +5,7 @@
 #include <array>
 #include <string>
 
-#include "host/lanes/durable/shard_journal.hpp"
+#include "host/lanes/durable/checkpoint.hpp"
 #include "host/lanes/source_reader.hpp"
 #include "journal/record_codec.hpp"
 #include "journal_rows.hpp"

@@ -35,6 +35,8 @@ PURE_FILES = (
     "host/config/toml_text.*",
     "host/kafka/feed/csv_json.*",
     "host/kafka/feed/csv_reader.*",
+    "host/lanes/durable/log_ownership.*",
+    "host/lanes/durable/positions.*",
     "host/lanes/eviction/block_list.*",
     "host/lanes/entities/entity_table.*",
     "host/lanes/eviction/eviction.*",

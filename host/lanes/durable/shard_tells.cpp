@@ -8,6 +8,21 @@
 
 namespace shoal::lanes {
 
+journal::SourcePosition ShardTells::position_of(const TellMark& tell) const {
+  return {tell.source,
+          static_cast<std::int32_t>(tell.peer_shard.value),
+          static_cast<std::int64_t>(tell.number),
+          arrivals_.low_of(tell).value,
+          -1,
+          0};
+}
+
+void ShardTells::hold(const TellMark& tell) {
+  const journal::SourcePosition position = position_of(tell);
+  positions_.add(position.source, Partition{position.partition}, {Offset{position.offset}, -1, 0},
+                 Offset{position.finished_below});
+}
+
 void ShardTells::collect(Turn& turn) {
   if (!turn.sends()) return;
   const Catalogue& catalogue = *turn.options().catalogue;

@@ -31,12 +31,24 @@ class ShardTells {
   ShardTells(const Options& options, SourcePositions& positions)
       : type_index_(options.type_index),
         shard_(options.shard),
+        positions_(positions),
         windows_(options.type, positions, options.times, *options.holding),
         arrivals_(positions) {}
 
   TellWindows& windows() { return windows_; }
   const TellWindows& windows() const { return windows_; }
   TellArrivals& arrivals() { return arrivals_; }
+
+  // The turn finishes a reliable tell that the log does not hold yet. A stashed tell has not finished.
+  bool is_finished_by(const Turn& turn) const {
+    const Envelope* message = turn.message();
+    return message != nullptr && message->has_tell_mark() && !turn.stashes() &&
+           !arrivals_.is_held(message->tell_mark());
+  }
+  // The log names a tell that has come as a position, with its sender as the source.
+  journal::SourcePosition position_of(const TellMark& tell) const;
+  // The log holds the tell, or will with its next record.
+  void hold(const TellMark& tell);
 
   // True where acknowledgements of this shard are not yet asked for; then they are, until they have been
   // given.
@@ -72,6 +84,7 @@ class ShardTells {
 
   TypeIndex type_index_;
   ShardId shard_;
+  SourcePositions& positions_;
   TellWindows windows_;
   TellArrivals arrivals_;
   std::vector<Staged> staged_;
@@ -92,7 +105,7 @@ void ShardTells::take_acknowledgements(Tell&& tell) {
   });
 }
 
-// Of a tell that is stored, as a log has it. `headers` has room for its headers: spans into it stay good.
+// The emit that stands for a tell in a log. `headers` has room for its headers: spans into it stay good.
 journal::Emit emit_of(const TellWindows::Window& window, const StoredTell& tell,
                       std::vector<journal::Header>& headers);
 

@@ -131,11 +131,11 @@ void Shard::checkpoint(std::size_t bytes) {
   ShardJournal& journal = *options_.journal;
   // What has ended while its state was to be read again stands in the log only.
   if (is_only_in_log_ || stopping_) return;
-  if (journal.wants_checkpoint()) {
-    journal.begin_checkpoint();
+  if (journal.checkpoint().is_due()) {
+    journal.checkpoint().begin();
     checkpoint_ = {};
   }
-  if (!journal.in_checkpoint()) return;
+  if (!journal.checkpoint().is_under_way()) return;
   std::size_t appended = 0;
   for (; appended < bytes && checkpoint_.block < entities_.block_count(); ++checkpoint_.block) {
     if (const Entity* entity = entities_.in_block(checkpoint_.block)) appended += snapshot(*entity);
@@ -147,8 +147,8 @@ void Shard::checkpoint(std::size_t bytes) {
     checkpoint_.reloads = reloads_ + (reloading_.empty() ? 0 : 1) + (to_reload_.empty() ? 0 : 1);
   if (reloads_ < *checkpoint_.reloads) return;
   if (!append_inactive(bytes - appended) || is_only_in_log_) return;
-  const journal::Sequence begin = *journal.checkpoint_begin();
-  if (journal.end_checkpoint())
+  const journal::Sequence begin = *journal.checkpoint().first_record();
+  if (journal.checkpoint().try_end())
     appended_checkpoint_ = AppendedCheckpoint{begin, journal::Sequence{journal.appended()}, stored_.puts()};
 }
 
@@ -284,7 +284,7 @@ void Shard::replay(Turn& turn, const journal::Record& record, std::string_view b
   } else if (const auto* part = std::get_if<journal::CheckpointPart>(&record.body)) {
     journal.replay(*part);
   } else if (const auto* renew = std::get_if<journal::Renew>(&record.body)) {
-    journal.replay_emits_done(renew->emits_done);
+    journal.emits().replay_done(renew->emits_done);
   }
 }
 
@@ -415,9 +415,9 @@ void Shard::throw_away(const Drop& drop) {
     entities_.erase(*entity);
   }
   const ShardJournal* journal = options_.journal.get();
-  const std::uint64_t counted = journal == nullptr      ? 0
-                                : journal->is_leaving() ? journal->appended()
-                                                        : journal->counted();
+  const std::uint64_t counted = journal == nullptr                      ? 0
+                                : journal->log_ownership().is_leaving() ? journal->appended()
+                                                                        : journal->counted();
   options_.memory->requests.forget_behind(options_.id, counted);
   stored_.clear();
   forget_store();

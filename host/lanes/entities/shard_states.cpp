@@ -126,7 +126,7 @@ void Shard::append_state(const journal::SharedState& state, std::uint64_t hash) 
 // look any more. Requires: its turn has done nothing yet.
 void Shard::append_again(Turn& turn, const Entity& entity) {
   ShardJournal& journal = *options_.journal;
-  if (!journal.in_checkpoint()) return;
+  if (!journal.checkpoint().is_under_way()) return;
   const journal::SharedState state = state_at_hand(entity);
   if (state == nullptr) return;
   append_state(state, entity.hash());

@@ -37,7 +37,7 @@ DeadLetterRecord::DeadLetterRecord(const shoal_record& record, const Cause& caus
       partition_(std::to_string(record.partition)),
       offset_(std::to_string(record.offset)),
       timestamp_(std::to_string(record.timestamp_ms)),
-      module_(cause.type.generation->id() + " " + cause.type.generation->version()) {
+      module_(cause.type.module_id + " " + cause.type.module_version) {
   for_each_header(record, [this](const shoal_header& header) {
     headers_.push_back(header);
     return true;

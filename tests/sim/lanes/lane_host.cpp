@@ -240,11 +240,13 @@ bool LaneWorld::Host::is_any_journal(const std::function<bool(const lanes::Shard
 }
 
 bool LaneWorld::Host::in_checkpoint() const {
-  return is_any_journal([](const lanes::ShardJournal& journal) { return journal.in_checkpoint(); });
+  return is_any_journal(
+      [](const lanes::ShardJournal& journal) { return journal.checkpoint().is_under_way(); });
 }
 
 bool LaneWorld::Host::has_refused() const {
-  return is_any_journal([](const lanes::ShardJournal& journal) { return !journal.refused().all().empty(); });
+  return is_any_journal(
+      [](const lanes::ShardJournal& journal) { return !journal.emits().refused().all().empty(); });
 }
 
 void LaneWorld::Host::drain() {

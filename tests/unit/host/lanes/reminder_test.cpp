@@ -57,7 +57,7 @@ class RemindingHost : public Host {
     return on_lane([&](Lane& lane) { return only_shard(lane).describe(id).has_value(); });
   }
   bool is_in_checkpoint() {
-    return on_lane([](Lane& lane) { return only_shard(lane).journal()->in_checkpoint(); });
+    return on_lane([](Lane& lane) { return only_shard(lane).journal()->checkpoint().is_under_way(); });
   }
   // Whether its shard has these and no others, each as long as is said.
   using Lengths =

@@ -1,0 +1,164 @@
+#include "host/lanes/durable/checkpoint.hpp"
+
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "host/lanes/durable/remembered_log.hpp"
+#include "host/lanes/durable/shard_tells.hpp"
+#include "journal/record_codec.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::size_t checkpoint_part_bytes = 256 * 1024;  // of reminders or ids, in one step
+constexpr std::size_t range_bytes_max = 20;                // of offsets, in a record
+
+std::vector<journal::OffsetRange> ranges_of(const SourcePositions::Position& position) {
+  std::vector<journal::OffsetRange> ranges;
+  for (const Offset offset : position.above) {
+    if (ranges.empty() || ranges.back().end != offset.value) ranges.push_back({offset.value, offset.value});
+    ++ranges.back().end;
+  }
+  return ranges;
+}
+
+journal::Emit emit_of(const RetainedEmit& retained, std::vector<journal::Header>& headers) {
+  const auto view_of = [](const std::optional<std::string>& text) {
+    return text ? std::optional<std::string_view>(*text) : std::nullopt;
+  };
+  const std::size_t first = headers.size();
+  for (const auto& [name, value] : retained.record.headers) headers.push_back({name, view_of(value)});
+  return {retained.sink, view_of(retained.record.key), view_of(retained.record.value),
+          std::span(headers).subspan(first), retained.record.timestamp_ms};
+}
+
+// Each part is half a record at most, or one item.
+template <class Item, class PartOf>
+void append_parts(LogAppender& log, std::span<const Item> all, const PartOf& part_of) {
+  const std::size_t room = log.record_bytes_max() / 2;
+  std::size_t first = 0;
+  std::size_t bytes = 0;
+  for (std::size_t at = 0; at < all.size(); ++at) {
+    const std::size_t more = journal::encoded_bytes(part_of(all.subspan(at, 1)));
+    if (bytes + more > room && at > first) {
+      log.append_repeated(part_of(all.subspan(first, at - first)));
+      first = at;
+      bytes = 0;
+    }
+    bytes += more;
+  }
+  if (first < all.size()) log.append_repeated(part_of(all.subspan(first)));
+}
+
+}  // namespace
+
+void Checkpoint::claimed(const journal::Claimed& outcome) {
+  last_end_ = 0;
+  // Claims of former owners retain their files even if nothing was written. A checkpoint releases both.
+  interval_bytes_ = outcome.epochs.size() > 1 ? 0 : interval_bytes_min_;
+}
+
+void Checkpoint::revoke() {
+  begin_.reset();
+  needs_.log.reset_new_bytes();
+}
+
+void Checkpoint::request() {
+  if (!begin_ && needs_.ownership.counted() >= last_end_) interval_bytes_ = 0;
+}
+
+void Checkpoint::begin() {
+  needs_.log.reset_new_bytes();
+  needs_.log.reset_repeated_bytes();
+  begin_ = needs_.log.next();
+  needs_.log.append_repeated(journal::CheckpointBegin{});
+  if (needs_.remembered != nullptr) needs_.remembered->begin_walk();
+  needs_.reminders.begin_walk();
+}
+
+bool Checkpoint::try_end() {
+  if (!append_remembered() || !append_reminders() || needs_.emits.awaits_reports_before(*begin_))
+    return false;
+  append_positions();
+  append_emits();
+  needs_.log.append_repeated(journal::CheckpointEnd{*begin_});
+  begin_.reset();
+  last_end_ = needs_.ownership.appended();
+  last_bytes_ = needs_.log.repeated_bytes();
+  // Large checkpoints come less often, so that they are a third of what is written at most.
+  interval_bytes_ = std::max(interval_bytes_min_, 2 * last_bytes_);
+  return true;
+}
+
+std::size_t Checkpoint::step_bytes() const {
+  return std::min(checkpoint_part_bytes, needs_.log.record_bytes_max() / 2);
+}
+
+// Appends the next ids; true when all have been written. Turns since the begin have records of their own.
+bool Checkpoint::append_remembered() const {
+  if (needs_.remembered == nullptr || !needs_.remembered->is_walking()) return true;
+  const std::vector<std::string_view> ids = needs_.remembered->walk(step_bytes(), id_bytes_beside);
+  if (!ids.empty()) needs_.log.append_repeated(journal::EntitiesStarted{ids});
+  return ids.empty();
+}
+
+// Appends the next reminders; true when all have been written. A reminder may change before or after its part
+// is written: the record of that turn stands behind the begin, so a recovery reads it either way.
+bool Checkpoint::append_reminders() const {
+  if (!needs_.reminders.is_walking()) return true;
+  std::vector<journal::Reminder> views;
+  needs_.reminders.walk(step_bytes(), [&views](std::string_view entity, const ReminderChange& reminder) {
+    views.push_back({entity, reminder.name, reminder.due_ms, reminder.content});
+  });
+  if (!views.empty()) needs_.log.append_repeated(journal::CheckpointPart{{}, {}, views});
+  return !needs_.reminders.is_walking();
+}
+
+// A position with many gaps is written in pieces.
+void Checkpoint::append_positions() const {
+  needs_.tells.note_in(needs_.positions);
+  const std::size_t ranges_max = 1 + needs_.log.record_bytes_max() / 2 / range_bytes_max;
+  std::vector<journal::SourceProgress> sources;
+  std::vector<std::vector<journal::OffsetRange>> above;
+  above.reserve(needs_.positions.all().size());  // spans into it stay good
+  for (const SourcePositions::Position& position : needs_.positions.all()) {
+    const RecordMark& mark = position.last;
+    const journal::SourcePosition last{position.source,    position.partition.value, mark.offset.value,
+                                       position.low.value, mark.timestamp_ms,        mark.crc};
+    std::span<const journal::OffsetRange> rest = above.emplace_back(ranges_of(position));
+    do {
+      const auto piece = rest.first(std::min(rest.size(), ranges_max));
+      sources.push_back({last, piece});
+      rest = rest.subspan(piece.size());
+    } while (!rest.empty());
+  }
+  append_parts(needs_.log, std::span<const journal::SourceProgress>(sources), [](auto some) {
+    return journal::CheckpointPart{some, {}, {}};
+  });
+}
+
+// Refused emits from before the begin, and all tells that wait, are repeated, since their records will go.
+void Checkpoint::append_emits() const {
+  const RefusedEmits::Emits& all = needs_.emits.refused().all();
+  const auto end = all.lower_bound({*begin_, 0});
+  std::size_t header_count = needs_.tells.size() * tell_headers_max;
+  for (auto refused = all.begin(); refused != end; ++refused)
+    header_count += refused->second.emit.record.headers.size();
+  std::vector<journal::Header> headers;
+  headers.reserve(header_count);  // spans into it stay good
+  std::vector<journal::PendingEmit> emits;
+  for (auto refused = all.begin(); refused != end; ++refused)
+    emits.push_back({refused->first, emit_of(refused->second.emit, headers)});
+  needs_.tells.for_each([&](const TellWindows::Window& window, std::size_t index) {
+    const StoredTell tell = window.queue.at(index);
+    emits.push_back({window.queue.emit_id(index), lanes::emit_of(window, tell, headers)});
+  });
+  append_parts(needs_.log, std::span<const journal::PendingEmit>(emits), [](auto some) {
+    return journal::CheckpointPart{{}, some, {}};
+  });
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,77 @@
+#pragma once
+// Checkpoint: decides when a shard writes everything once more, so that the log before it can go, and writes
+// all of it but the entities. The shard appends their snapshots between `begin` and `try_end`.
+//
+// Owned by the shard's journal and used only on its lane. checkpoints.md has the rules.
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+
+#include "host/lanes/durable/log_appender.hpp"
+#include "host/lanes/durable/log_ownership.hpp"
+#include "host/lanes/durable/pending_emits.hpp"
+#include "host/lanes/ledgers/remembered.hpp"
+#include "host/lanes/ledgers/reminders.hpp"
+#include "host/lanes/ledgers/source_positions.hpp"
+#include "host/lanes/ledgers/tell_windows.hpp"
+
+namespace shoal::lanes {
+
+// A checkpoint is due after so many bytes of a shard's log.
+inline constexpr std::size_t checkpoint_bytes_default = 4 * 1024 * 1024;
+
+class Checkpoint {
+ public:
+  // All of these outlive the checkpoint.
+  struct Needs {
+    LogAppender& log;
+    const LogOwnership& ownership;
+    SourcePositions& positions;
+    const PendingEmits& emits;
+    const TellWindows& tells;
+    Reminders& reminders;
+    Remembered* remembered;  // null where the type does not remember
+  };
+
+  Checkpoint(const Needs& needs, std::size_t interval_bytes_min)
+      : needs_(needs), interval_bytes_min_(interval_bytes_min), interval_bytes_(interval_bytes_min) {}
+
+  void claimed(const journal::Claimed& outcome);
+  // Abandons a checkpoint that is under way.
+  void revoke();
+
+  // The log has grown enough since the last checkpoint, under this owner or earlier ones.
+  bool is_due() const {
+    return needs_.ownership.is_open() && !begin_ && needs_.log.new_bytes() >= interval_bytes_;
+  }
+  // Makes a checkpoint due however little was written, unless one is under way or does not count yet.
+  void request();
+  // The size of the last checkpoint, or of the one under way if that is larger already.
+  std::size_t bytes() const { return std::max(last_bytes_, needs_.log.repeated_bytes()); }
+
+  void begin();
+  bool is_under_way() const { return begin_.has_value(); }
+  std::optional<journal::Sequence> first_record() const { return begin_; }
+  // Takes the next step after all entities have been written. False where more steps are needed: for
+  // remembered entities, for reminders, or until the emits from before the begin are acknowledged.
+  bool try_end();
+
+ private:
+  std::size_t step_bytes() const;
+  bool append_remembered() const;
+  bool append_reminders() const;
+  void append_positions() const;
+  void append_emits() const;
+
+  Needs needs_;
+  std::size_t interval_bytes_min_;
+  std::size_t interval_bytes_;  // new bytes that make the next checkpoint due
+  std::optional<journal::Sequence> begin_;
+  // The size and the last record of the last checkpoint that has ended.
+  std::size_t last_bytes_ = 0;
+  std::uint64_t last_end_ = 0;
+};
+
+}  // namespace shoal::lanes

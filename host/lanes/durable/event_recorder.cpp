@@ -1,0 +1,33 @@
+#include "host/lanes/durable/event_recorder.hpp"
+
+namespace shoal::lanes {
+
+Recorder::Outcome EventRecorder::record(Turn& turn, std::string_view id, const void*, DurableState& state) {
+  const DurableTurn& recorded = *turn.durable();
+  if (recorded.events().empty() && !next_.is_needed_by(turn)) {
+    next_.skip_turn(turn);
+    return {};
+  }
+  events_.clear();
+  for (const DurableTurn::Event& event : recorded.events()) {
+    const modules::EventTable::Identity& identity = type_.events[event.index];
+    events_.push_back({identity.number, identity.version, recorded.bytes_of(event)});
+  }
+  next_.add_turn(turn, id);
+  const journal::RecordBody body = journal::TurnRecord{
+      id, state.revision + events_.size(), type_.behaviour.state_version(), events_, next_.effects()};
+  if (lacks_dead_letter(turn) || !next_.fits(body)) {
+    next_.discard();
+    turn.set_error("what the turn recorded and sent is more than a record of the log holds");
+    return {.status = SHOAL_STATUS_TOO_LARGE};
+  }
+  state.revision += events_.size();
+  next_.append(body);
+  next_.accept_turn(turn, id);
+  return {.names_entity = true};
+}
+
+// Effects that belong to no turn go into a record of states that has none.
+void EventRecorder::append_staged() { next_.append(journal::States{{}, next_.effects()}); }
+
+}  // namespace shoal::lanes

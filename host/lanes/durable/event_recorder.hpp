@@ -1,0 +1,30 @@
+#pragma once
+// EventRecorder: the recorder of durability `events`. Each turn is a record of its own, appended at once.
+
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "host/lanes/durable/next_record.hpp"
+#include "host/lanes/durable/recorder.hpp"
+#include "host/modules/entity_type.hpp"
+
+namespace shoal::lanes {
+
+class EventRecorder final : public Recorder {
+ public:
+  // Both arguments outlive this.
+  EventRecorder(const modules::EntityType& type, NextRecord& next) : type_(type), next_(next) {}
+
+  Outcome record(Turn& turn, std::string_view id, const void* slot, DurableState& state) override;
+  void append_staged() override;
+  std::optional<shoal_bytes> staged_state(const DurableState&) const override { return std::nullopt; }
+  void drop_staged_states() override {}
+
+ private:
+  const modules::EntityType& type_;
+  NextRecord& next_;
+  std::vector<journal::Event> events_;  // reused for each record
+};
+
+}  // namespace shoal::lanes

@@ -1,0 +1,57 @@
+#pragma once
+// LogAppender: the one way by which a shard's records enter the lane's log. It counts their bytes, which
+// decide when a checkpoint is due.
+//
+// Owned by the shard's journal and used only on its lane.
+
+#include <cstddef>
+
+#include "host/lanes/durable/log_ownership.hpp"
+#include "journal/lane_log.hpp"
+#include "journal/record_codec.hpp"
+#include "shoal/base/assert.hpp"
+
+namespace shoal::lanes {
+
+class LogAppender {
+ public:
+  // `log` and `ownership` outlive this.
+  LogAppender(journal::LaneLog* log, journal::LogShard shard, LogOwnership& ownership)
+      : log_(log), shard_(shard), ownership_(ownership) {}
+
+  journal::LogShard shard() const { return shard_; }
+  journal::Sequence next() const { return journal::Sequence{ownership_.next()}; }
+  std::size_t record_bytes_max() const { return log_->record_bytes_max(); }
+  bool fits(const journal::RecordBody& body) const {
+    const std::size_t bytes_max = record_bytes_max();
+    return journal::encoded_bytes_max(body) <= bytes_max || journal::encoded_bytes(body) <= bytes_max;
+  }
+
+  // Requires: the body fits.
+  void append(const journal::RecordBody& body) { new_bytes_ += write(body); }
+  // The record repeats for a checkpoint what the log has already. Requires: the body fits.
+  void append_repeated(const journal::RecordBody& body) { repeated_bytes_ += write(body); }
+  // Records that a recovery reads count as new.
+  void replayed(std::size_t bytes) { new_bytes_ += bytes; }
+
+  std::size_t new_bytes() const { return new_bytes_; }
+  std::size_t repeated_bytes() const { return repeated_bytes_; }
+  void reset_new_bytes() { new_bytes_ = 0; }
+  void reset_repeated_bytes() { repeated_bytes_ = 0; }
+
+ private:
+  std::size_t write(const journal::RecordBody& body) {
+    const journal::Sequence sequence = log_->append(shard_, body);
+    SHOAL_ASSERT(sequence == next());
+    ownership_.advance();
+    return journal::encoded_bytes(body);
+  }
+
+  journal::LaneLog* log_;
+  journal::LogShard shard_;
+  LogOwnership& ownership_;
+  std::size_t new_bytes_ = 0;
+  std::size_t repeated_bytes_ = 0;
+};
+
+}  // namespace shoal::lanes

@@ -1,0 +1,99 @@
+#include "host/lanes/durable/next_record.hpp"
+
+#include <optional>
+#include <span>
+
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+std::optional<std::string_view> view_of(shoal_bytes bytes) {
+  return is_null(bytes) ? std::nullopt : std::optional(to_view(bytes));
+}
+
+}  // namespace
+
+void NextRecord::skip_turn(const Turn& turn) const {
+  const DurableTurn& recorded = *turn.durable();
+  if (recorded.record() != nullptr && !turn.stashes() && !lacks_dead_letter(turn))
+    needs_.positions.add_unlogged(recorded.source(), *recorded.record());
+}
+
+void NextRecord::add_tell(const TellMark& tell) const {
+  needs_.positions.stage(needs_.tells.position_of(tell));
+}
+
+void NextRecord::add_reminders(const DurableTurn& recorded, std::string_view id) {
+  for (std::size_t i = 0; i < recorded.reminders(); ++i) {
+    const ReminderChange change = recorded.reminder(i);
+    reminders_.push_back(
+        {std::string(id), std::string(change.name), change.due_ms, std::string(change.content)});
+  }
+}
+
+journal::Effects NextRecord::effects() {
+  view_emits();
+  reminder_views_.clear();
+  for (const StagedReminder& staged : reminders_)
+    reminder_views_.push_back({staged.entity, staged.name, staged.due_ms, staged.content});
+  return {.now_ms = now_ns_ / ns_per_ms,
+          .module_version = needs_.module_version,
+          .sources = needs_.positions.collect(needs_.tells.windows().take_note()),
+          .emits = emit_views_,
+          .reminders = reminder_views_,
+          .emits_done = needs_.emits.note_done()};
+}
+
+// Tells stand behind the emits to Kafka.
+void NextRecord::view_emits() {
+  emit_views_.clear();
+  header_views_.clear();
+  Outbox& records = needs_.held->open().outputs.records;
+  std::size_t headers = needs_.tells.staged() * tell_headers_max;
+  for (const StagedEmits& staged : emits_) {
+    records.for_each(staged.from, staged.count,
+                     [&headers](const OutboxRecord& record) { headers += record.headers.size(); });
+  }
+  header_views_.reserve(headers);  // spans into it stay good
+  for (const StagedEmits& staged : emits_)
+    records.for_each(staged.from, staged.count, [this](const OutboxRecord& record) { view_emit(record); });
+  needs_.tells.add_emits(needs_.log.next(), emit_views_, header_views_);
+}
+
+void NextRecord::view_emit(const OutboxRecord& record) {
+  const std::size_t first = header_views_.size();
+  for (const shoal_header& header : record.headers)
+    header_views_.push_back({to_view(header.name), view_of(header.value)});
+  journal::Emit emit;
+  emit.sink = (*needs_.outputs)[record.output];
+  emit.key = view_of(record.key);
+  emit.value = view_of(record.value);
+  emit.headers = std::span(header_views_).subspan(first);
+  emit.timestamp_ms = record.timestamp_ms;
+  emit_views_.push_back(emit);
+}
+
+void NextRecord::append(const journal::RecordBody& body) {
+  if (emit_count_ > 0) needs_.emits.add(needs_.log.next(), emit_count_);
+  needs_.log.append(body);
+  needs_.positions.appended();
+  needs_.tells.recorded();
+  clear();
+}
+
+void NextRecord::discard() {
+  needs_.positions.drop_staged();
+  needs_.tells.take_back();
+  clear();
+}
+
+void NextRecord::clear() {
+  emits_.clear();
+  reminders_.clear();
+  emit_count_ = 0;
+  state_bytes_ = effect_bytes_ = 0;
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,142 @@
+#pragma once
+// NextRecord: the record that a shard puts together for its log. It collects the effects of turns (positions,
+// emits, tells, reminders) and estimates the size; a recorder adds events or states.
+//
+// Owned by the shard's journal and used only on its lane. Emits are not copied: they stay in the open batch
+// of the held outputs, so the record has to be appended before that batch is sealed.
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "host/lanes/durable/held_outputs.hpp"
+#include "host/lanes/durable/log_appender.hpp"
+#include "host/lanes/durable/pending_emits.hpp"
+#include "host/lanes/durable/positions.hpp"
+#include "host/lanes/durable/shard_tells.hpp"
+#include "host/lanes/ledgers/reminders.hpp"
+#include "host/lanes/messages/lane_clock.hpp"
+#include "host/lanes/turns/dead_letter_record.hpp"
+#include "host/lanes/turns/turn.hpp"
+
+namespace shoal::lanes {
+
+// The bytes that the effects of one turn take in a record beside their own, at most.
+inline constexpr std::size_t effects_bytes_beside = 96;
+
+// The turn refuses its record, whose position must not be in the log before its dead letter is.
+inline bool lacks_dead_letter(const Turn& turn) {
+  if (!turn.dead_lettered() || turn.has_sent_dead_letter()) return false;
+  const DurableTurn& recorded = *turn.durable();
+  return recorded.record() != nullptr && output_of_letter(*recorded.source().plan, *recorded.record());
+}
+
+class NextRecord {
+ public:
+  // All of these outlive the record.
+  struct Needs {
+    LogAppender& log;
+    Positions& positions;
+    PendingEmits& emits;
+    ShardTells& tells;
+    Reminders& reminders;
+    HeldOutputs* held;
+    const SinkNames* outputs;
+    std::string_view module_version;
+  };
+
+  explicit NextRecord(const Needs& needs) : needs_(needs) {}
+
+  // Something is staged that has to be appended before the batch ends.
+  bool has_content() const {
+    return state_bytes_ > 0 || !emits_.empty() || !reminders_.empty() || needs_.tells.staged() > 0 ||
+           needs_.positions.needs_record(bytes_max());
+  }
+  std::size_t bytes() const { return state_bytes_ + effect_bytes_ + needs_.positions.staged_bytes(); }
+  std::size_t bytes_max() const { return needs_.log.record_bytes_max(); }
+  void add_state_bytes(std::size_t more) { state_bytes_ += more; }
+  void add_effect_bytes(std::size_t more) { effect_bytes_ += more; }
+
+  // Names the turn's emits after this record, and gives their tag.
+  std::uint64_t number_emits(DurableTurn& recorded) const {
+    recorded.number_emits(needs_.emits.log_name(), needs_.log.next().value, emit_count_);
+    return needs_.emits.next_tag();
+  }
+
+  // The turn needs a record even if it has not changed its entity.
+  bool is_needed_by(const Turn& turn) const {
+    return turn.emits() + turn.durable()->reminders() + turn.durable()->tells() > 0 ||
+           needs_.tells.is_finished_by(turn);
+  }
+  // The turn has left nothing for the log: its position waits as an unlogged one.
+  void skip_turn(const Turn& turn) const;
+  // Stages all effects of a turn of the entity `id`.
+  void add_turn(Turn& turn, std::string_view id) {
+    const DurableTurn& recorded = *turn.durable();
+    add_emits(turn);
+    if (recorded.reminders() > 0) add_reminders(recorded, id);
+    if (needs_.tells.is_finished_by(turn)) add_tell(turn.message()->tell_mark());
+    if (recorded.record() != nullptr && !turn.stashes())
+      needs_.positions.stage(recorded.source(), *recorded.record());
+    if (recorded.tells() > 0) needs_.tells.collect(turn);
+  }
+  // Stages only the turn's time and emits.
+  void add_emits(const Turn& turn) {
+    now_ns_ = turn.abi()->now_ns;
+    if (const std::uint32_t count = turn.emits(); count > 0) {
+      emits_.push_back({turn.sending_from().records, count});
+      emit_count_ += count;
+    }
+  }
+  // Stages that a reliable tell has finished.
+  void add_tell(const TellMark& tell) const;
+  // The added turn is in the log, or is sure to get there. Its reminders and its tell take effect at once, so
+  // that neither runs again before the record counts.
+  void accept_turn(const Turn& turn, std::string_view id) const {
+    const DurableTurn& recorded = *turn.durable();
+    for (std::size_t i = 0; i < recorded.reminders(); ++i) needs_.reminders.apply(id, recorded.reminder(i));
+    if (needs_.tells.is_finished_by(turn)) needs_.tells.hold(turn.message()->tell_mark());
+  }
+
+  // The effects for the record's body. Their views live until `append` or `discard`, one of which has to
+  // follow.
+  journal::Effects effects();
+  bool fits(const journal::RecordBody& body) const { return needs_.log.fits(body); }
+  // Appends the body, which has the `effects`, and begins a new record.
+  void append(const journal::RecordBody& body);
+  // Throws away all that is staged.
+  void discard();
+
+ private:
+  struct StagedEmits {
+    Outbox::Mark from;
+    std::size_t count;
+  };
+  struct StagedReminder {
+    std::string entity;
+    std::string name;
+    std::int64_t due_ms;
+    std::string content;
+  };
+
+  void add_reminders(const DurableTurn& recorded, std::string_view id);
+  void view_emits();
+  void view_emit(const OutboxRecord& record);
+  void clear();
+
+  Needs needs_;
+  std::size_t state_bytes_ = 0;
+  std::size_t effect_bytes_ = 0;
+  std::int64_t now_ns_ = 0;  // the time of the last staged turn
+  std::uint32_t emit_count_ = 0;
+  std::vector<StagedEmits> emits_;
+  std::vector<StagedReminder> reminders_;
+  // The views are reused for each record.
+  std::vector<journal::Emit> emit_views_;
+  std::vector<journal::Header> header_views_;
+  std::vector<journal::Reminder> reminder_views_;
+};
+
+}  // namespace shoal::lanes

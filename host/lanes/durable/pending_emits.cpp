@@ -1,0 +1,151 @@
+#include "host/lanes/durable/pending_emits.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <charconv>
+#include <cstddef>
+#include <iterator>
+#include <span>
+#include <utility>
+
+#include "journal/hex.hpp"
+#include "shoal/base/assert.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::uint32_t all_emits = UINT32_MAX;  // of a record
+constexpr std::string_view no_sink = "no such sink is configured";
+
+// Takes the number behind the last slash off.
+template <class Number>
+bool take_last(std::string_view& text, Number& number) {
+  const std::size_t slash = text.rfind('/');
+  if (slash == std::string_view::npos) return false;
+  const char* end = text.data() + text.size();
+  if (std::from_chars(text.data() + slash + 1, end, number).ptr != end) return false;
+  text = text.substr(0, slash);
+  return true;
+}
+
+// The id that the host has put behind the other headers.
+std::optional<journal::EmitId> id_of(const kafka::RecordCopy& record) {
+  if (record.headers.empty() || record.headers.back().first != emit_id_header) return std::nullopt;
+  const std::optional<std::string>& value = record.headers.back().second;
+  if (!value) return std::nullopt;
+  std::string_view text = *value;
+  journal::EmitId id;
+  if (!take_last(text, id.index) || !take_last(text, id.sequence.value)) return std::nullopt;
+  return id;
+}
+
+}  // namespace
+
+void PendingEmits::claimed(const journal::Claimed& outcome) {
+  // Half of the journal's id is enough that no reader ever meets another journal of this name.
+  log_name_ = journal::hex(std::span(outcome.journal).first(outcome.journal.size() / 2)) + "/" +
+              std::string(type_) + "/" + std::to_string(shard_.value);
+  ledger_ = OffsetLedger(offset_of(outcome.next));
+}
+
+void PendingEmits::revoke() {
+  recovered_.clear();
+  refused_.clear();
+  noted_.reset();
+}
+
+std::optional<journal::EmitId> PendingEmits::done() const {
+  auto next = static_cast<std::uint64_t>(ledger_.committable().value);
+  if (!refused_.all().empty()) next = std::min(next, refused_.all().begin()->first.sequence.value);
+  if (next <= 1) return std::nullopt;
+  return journal::EmitId{journal::Sequence{next - 1}, all_emits};
+}
+
+void PendingEmits::acknowledged(std::uint64_t ticket_low) {
+  if ((ticket_low & sent_again) != 0) {
+    refused_.taken(lower_bits(ticket_low, emit_ticket_bits));
+  } else {
+    ledger_.acknowledge(ledger_.ticket_of(ticket_low, emit_ticket_bits));
+  }
+}
+
+void PendingEmits::retain_refused(const kafka::DeliveryReport& report) {
+  const std::uint64_t ticket_low = ticket_of(report.tag);
+  if ((ticket_low & sent_again) != 0) {
+    return refused_.refused_again(lower_bits(ticket_low, emit_ticket_bits), report);
+  }
+  const auto id = id_of(*report.record);
+  SHOAL_ASSERT(id.has_value());
+  const auto output = static_cast<OutputIndex>(output_of(report.tag));
+  RefusedEmits::Refused emit{{(*outputs_)[output], *report.record}, output, report.reason};
+  log_refusal(emit);
+  refused_.add(*id, std::move(emit), report.too_large);
+  acknowledged(ticket_low);  // as far as the ledger goes
+}
+
+// The host's log names the first refused emit only; the status shows all as long as they wait.
+void PendingEmits::log_refusal(const RefusedEmits::Refused& emit) const {
+  if (!refused_.all().empty()) return;
+  spdlog::error("type {} shard {}: an output to sink '{}' was refused, it is kept: {}", type_, shard_.value,
+                emit.emit.sink, emit.reason);
+}
+
+void PendingEmits::send_refused(Outbox& outbox, std::int64_t now_ns) {
+  refused_.send_again(now_ns, [&](const RefusedEmits::Refused& refused, std::size_t number) {
+    return refused.add_to(outbox, tag_of(origin_, sent_again | number));
+  });
+}
+
+// An emit may come twice, since a checkpoint repeats those from before its begin.
+void PendingEmits::replay(const journal::EmitId& id, const journal::Emit& emit) {
+  RetainedEmit retained{std::string(emit.sink), {{}, {}, {}, emit.timestamp_ms}};
+  if (emit.key) retained.record.key = *emit.key;
+  if (emit.value) retained.record.value = *emit.value;
+  for (const journal::Header& header : emit.headers) {
+    retained.record.headers.emplace_back(
+        header.name, header.value ? std::optional<std::string>(*header.value) : std::nullopt);
+  }
+  const journal::EmitId own_id = id_of(retained.record).value_or(id);
+  recovered_.try_emplace(own_id, RefusedEmits::Refused{std::move(retained), std::nullopt, no_sink});
+}
+
+void PendingEmits::replay_done(const std::optional<journal::EmitId>& through) {
+  if (through) recovered_.erase(recovered_.begin(), recovered_.upper_bound(*through));
+}
+
+// Recovered emits get their tickets before all new ones.
+void PendingEmits::recovered() {
+  if (recovered_.empty()) return;
+  ledger_ = OffsetLedger(offset_of(recovered_.begin()->first.sequence));
+  next_resent_ = ledger_.next_ticket();
+  for (auto pending = recovered_.begin(); pending != recovered_.end();) {
+    const journal::Sequence sequence = pending->first.sequence;
+    std::uint32_t count = 0;
+    for (; pending != recovered_.end() && pending->first.sequence == sequence; ++pending) ++count;
+    add(sequence, count);
+  }
+}
+
+bool PendingEmits::resend(Outbox& outbox) {
+  while (!recovered_.empty()) {
+    const auto pending = recovered_.begin();
+    auto& [id, emit] = *pending;
+    const auto sink = std::find(outputs_->begin(), outputs_->end(), emit.emit.sink);
+    if (sink == outputs_->end()) {
+      log_refusal(emit);
+      refused_.add(id, std::move(emit));
+      ledger_.acknowledge(next_resent_);
+    } else {
+      emit.output = static_cast<OutputIndex>(sink - outputs_->begin());
+      if (!emit.add_to(outbox, tag_of_emit(origin_, next_resent_.value))) return false;
+    }
+    const auto next = std::next(pending);
+    if (next == recovered_.end() || next->first.sequence != id.sequence) ++next_resent_.value;
+    recovered_.erase(pending);
+  }
+  return true;
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,88 @@
+#pragma once
+// PendingEmits: the emits in a shard's log that Kafka has not acknowledged: those on their way, those that a
+// recovery has found, and those that were refused.
+//
+// Owned by the shard's journal and used only on its lane. The emits of one record of the log share a ticket,
+// which comes back in the tags of their delivery reports.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "host/kafka/record_sender.hpp"
+#include "host/lanes/ledgers/offset_ledger.hpp"
+#include "host/lanes/ledgers/refused_emits.hpp"
+#include "host/lanes/messages/output_tag.hpp"
+#include "host/lanes/turns/turn.hpp"
+#include "journal/lane_log.hpp"
+
+namespace shoal::lanes {
+
+class PendingEmits {
+ public:
+  // `outputs` has the names of the lane's outputs. It and `type` outlive this.
+  PendingEmits(std::string_view type, ShardId shard, const SinkNames* outputs)
+      : type_(type), shard_(shard), outputs_(outputs) {}
+
+  void claimed(const journal::Claimed& outcome);
+  // Forgets the emits that were recovered or refused.
+  void revoke();
+
+  // The origin leads a delivery report to this shard.
+  void set_origin(std::uint64_t origin) { origin_ = origin; }
+  std::uint64_t origin() const { return origin_; }
+  // JOURNAL/TYPE/SHARD, with which the id of each emit begins.
+  std::string_view log_name() const { return log_name_; }
+  // The tag for the emits of the next record.
+  std::uint64_t next_tag() const { return tag_of_emit(origin_, ledger_.next_ticket().value); }
+
+  // A record with `count` emits is in the log.
+  void add(journal::Sequence record, std::uint32_t count) {
+    ledger_.add(offset_of(record), count, RecordEnd::done);
+  }
+  void acknowledged(std::uint64_t ticket_low);
+  bool awaits_reports() const { return ledger_.unfinished() > 0; }
+  bool awaits_reports_before(journal::Sequence record) const {
+    return awaits_reports() && ledger_.committable() < offset_of(record);
+  }
+
+  // The last emit that need not be sent again after a crash, for a record that is about to be appended.
+  const std::optional<journal::EmitId>& note_done() { return noted_ = done(); }
+  // The last `note_done` is still true.
+  bool is_done_noted() const { return done() == noted_; }
+
+  // The emit is retained, and sent again until Kafka takes it. Requires: the report has the record.
+  void retain_refused(const kafka::DeliveryReport& report);
+  const RefusedEmits& refused() const { return refused_; }
+  // Puts the refused emits whose time has come into `outbox`.
+  void send_refused(Outbox& outbox, std::int64_t now_ns);
+
+  // A recovery has read an emit, a note of those that are done, or the end of the log.
+  void replay(const journal::EmitId& id, const journal::Emit& emit);
+  void replay_done(const std::optional<journal::EmitId>& through);
+  void recovered();
+  // Puts the recovered emits into `outbox`, as many as fit; false where some are left. Requires: the shard
+  // may speak.
+  bool resend(Outbox& outbox);
+
+ private:
+  static Offset offset_of(journal::Sequence record) {
+    return Offset{static_cast<std::int64_t>(record.value)};
+  }
+  std::optional<journal::EmitId> done() const;
+  void log_refusal(const RefusedEmits::Refused& emit) const;
+
+  std::string_view type_;
+  ShardId shard_;
+  const SinkNames* outputs_;
+  std::string log_name_;
+  std::uint64_t origin_ = 0;
+  OffsetLedger ledger_{Offset{1}};  // its offsets are sequences of the log
+  RefusedEmits::Emits recovered_;   // until they are sent again
+  Ticket next_resent_;              // the ticket of the first of them
+  RefusedEmits refused_;
+  std::optional<journal::EmitId> noted_;
+};
+
+}  // namespace shoal::lanes

@@ -1,0 +1,82 @@
+#include "host/lanes/durable/positions.hpp"
+
+#include <utility>
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::int64_t unlogged_ns_max = 60'000'000'000;
+
+RecordMark mark_of(const journal::SourcePosition& position) {
+  return {Offset{position.offset}, position.timestamp_ms, position.crc};
+}
+
+}  // namespace
+
+bool Positions::knows(std::uint32_t source, Partition partition) const {
+  const auto* position = logged_.find(source, partition);
+  return position != nullptr && position->last.offset >= Offset{0} && ownership_.counted() >= begun_;
+}
+
+void Positions::begin_partition(std::uint32_t source, Partition partition, Offset from) {
+  unlogged_.add({source, partition.value, -1, from.value, -1});
+  begins_partition_ = true;
+}
+
+void Positions::begin_run(const journal::SourcePosition& position) {
+  sum_up_record();
+  staged_bytes_ += position_bytes_max;
+  staged_.push_back(position);
+}
+
+void Positions::add_unlogged(const DurableTurn::SourceMark& source, const shoal_record& record) {
+  journal::SourcePosition position = position_of(source, record);
+  position.crc = record_crc(record);
+  unlogged_.add(position);
+}
+
+bool Positions::check_overdue(std::int64_t now_ns) {
+  if (!has_unlogged()) unlogged_from_ns_ = now_ns;
+  return now_ns - unlogged_from_ns_ > unlogged_ns_max;
+}
+
+std::span<const journal::SourcePosition> Positions::collect(
+    const std::optional<journal::SourcePosition>& note) {
+  sum_up_record();
+  if (note) staged_.push_back(*note);
+  staged_.insert(staged_.end(), unlogged_.runs().begin(), unlogged_.runs().end());
+  return staged_;
+}
+
+void Positions::appended() {
+  for (const journal::SourcePosition& position : staged_) add_logged(position);
+  drop_staged();
+  unlogged_.clear();
+  if (std::exchange(begins_partition_, false)) begun_ = ownership_.appended();
+}
+
+void Positions::add_logged(const journal::SourcePosition& position) {
+  const Partition partition{position.partition};
+  logged_.add_run(position.source, partition, Offset{position.offset - position.before},
+                  Offset{position.offset});
+  logged_.add(position.source, partition, mark_of(position), Offset{position.finished_below});
+}
+
+void Positions::add_logged(const journal::SourceProgress& progress) {
+  const Partition partition{progress.last.partition};
+  logged_.finished_below(progress.last.source, partition, Offset{progress.last.finished_below},
+                         mark_of(progress.last));
+  for (const journal::OffsetRange& range : progress.finished_above)
+    logged_.add_run(progress.last.source, partition, Offset{range.first}, Offset{range.end});
+}
+
+void Positions::clear() {
+  logged_.clear();
+  drop_staged();
+  unlogged_.clear();
+  begins_partition_ = false;
+  begun_ = 0;
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,111 @@
+#pragma once
+// Positions: which records of a durable shard's sources have had their turns, and how its log learns it.
+//
+// Pure: time comes in. Owned by the shard's journal and used only on its lane. A position is one of three:
+// - staged: its turn left something for the log, and the next record has both;
+// - unlogged: its turn left nothing, so it waits for a record that something else causes;
+// - logged: the log has it.
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "host/lanes/durable/log_ownership.hpp"
+#include "host/lanes/ledgers/source_positions.hpp"
+#include "host/lanes/ledgers/unlogged_records.hpp"
+#include "host/lanes/turns/durable_turn.hpp"
+#include "journal/record.hpp"
+
+namespace shoal::lanes {
+
+class Positions {
+ public:
+  // `ownership` outlives this.
+  explicit Positions(const LogOwnership& ownership) : ownership_(ownership) {}
+
+  SourcePositions& logged() { return logged_; }
+  // Gives null where the log has nothing of the partition.
+  const SourcePositions::Position* find(std::uint32_t source, Partition partition) const {
+    return logged_.find(source, partition);
+  }
+  // A record of the partition is in the log for good, so the next reader does not take the log for lost.
+  bool knows(std::uint32_t source, Partition partition) const;
+  // The partition is read from `from` on. The log learns that before a record of it has finished: so a log
+  // that does not know a partition with finished records was lost.
+  void begin_partition(std::uint32_t source, Partition partition, Offset from);
+
+  // Positions that follow each other become one run. The function is inline, so that the position which a
+  // caller puts together stays out of memory.
+  void stage(const journal::SourcePosition& position) {
+    if (staged_.empty() || !is_followed(staged_.back(), position)) return begin_run(position);
+    const std::uint32_t before = staged_.back().before;
+    staged_.back() = position;
+    staged_.back().before = before + 1;
+  }
+  // Requires: the record lives until `sum_up_record`, or until the next one is staged.
+  void stage(const DurableTurn::SourceMark& source, const shoal_record& record) {
+    stage(position_of(source, record));
+    unsummed_ = &record;
+  }
+  // Computes the CRC of the last staged record before its bytes go. Only the last of a run needs one.
+  void sum_up_record() {
+    if (unsummed_ == nullptr) return;
+    staged_.back().crc = record_crc(*unsummed_);
+    unsummed_ = nullptr;
+  }
+  // The bytes that the staged positions take in a record, at most.
+  std::size_t staged_bytes() const { return staged_bytes_; }
+
+  void add_unlogged(const DurableTurn::SourceMark& source, const shoal_record& record);
+  bool has_unlogged() const { return !unlogged_.runs().empty(); }
+  // True where unlogged positions have waited for a minute, which is long before their topic may delete the
+  // records. To be called with each tick.
+  bool check_overdue(std::int64_t now_ns);
+
+  // The positions alone are reason for a record: some are staged, a partition begins, or many are unlogged.
+  bool needs_record(std::size_t record_bytes_max) const {
+    return !staged_.empty() || begins_partition_ || unlogged_.bytes() > record_bytes_max / unlogged_share;
+  }
+  // The positions for the next record: the staged ones, `note`, and the unlogged ones. The view lives until
+  // `appended` or `drop_staged`, one of which has to follow.
+  std::span<const journal::SourcePosition> collect(const std::optional<journal::SourcePosition>& note);
+  // The record with the collected positions has been appended.
+  void appended();
+  void drop_staged() {
+    staged_.clear();
+    staged_bytes_ = 0;
+    unsummed_ = nullptr;
+  }
+
+  void add_logged(const journal::SourcePosition& position);
+  void add_logged(const journal::SourceProgress& progress);
+  void clear();
+
+ private:
+  static constexpr std::size_t unlogged_share = 16;  // of a record of the log
+
+  static bool is_followed(const journal::SourcePosition& last, const journal::SourcePosition& position) {
+    return last.source == position.source && last.partition == position.partition &&
+           last.offset + 1 == position.offset;
+  }
+  // The position has no CRC yet.
+  static journal::SourcePosition position_of(const DurableTurn::SourceMark& source,
+                                             const shoal_record& record) {
+    return {source.source, record.partition, record.offset, source.finished_below.value, record.timestamp_ms};
+  }
+  void begin_run(const journal::SourcePosition& position);
+
+  const LogOwnership& ownership_;
+  SourcePositions logged_;
+  std::vector<journal::SourcePosition> staged_;
+  std::size_t staged_bytes_ = 0;
+  const shoal_record* unsummed_ = nullptr;  // the last staged record, while it has no CRC
+  UnloggedRecords unlogged_;
+  std::int64_t unlogged_from_ns_ = 0;  // the last tick at which there were none
+  bool begins_partition_ = false;      // an unlogged position is the begin of a partition
+  std::uint64_t begun_ = 0;            // the sequence of the last record with such a begin
+};
+
+}  // namespace shoal::lanes

@@ -1,0 +1,63 @@
+#include "host/lanes/durable/remembered_log.hpp"
+
+#include <utility>
+#include <variant>
+
+#include "host/lanes/messages/entity_ref.hpp"
+
+namespace shoal::lanes {
+
+void RememberedLog::started(std::string_view id, Start start) {
+  if (const auto found = stopped_.find(id); found != stopped_.end()) stopped_.erase(found);
+  if (remembered_.add(id, hash_of(id)) && start == Start::unrecorded) started_.emplace(id);
+}
+
+bool RememberedLog::stopped(std::string_view id) {
+  if (!remembered_.remove(id, hash_of(id))) return false;
+  if (const auto found = started_.find(id); found != started_.end()) started_.erase(found);
+  stopped_.emplace(id);
+  return true;
+}
+
+template <class Body>
+void RememberedLog::append_ids(const Ids& ids) {
+  const std::size_t room = log_.record_bytes_max() / 2;
+  std::size_t bytes = 0;
+  id_views_.clear();
+  for (const std::string& id : ids) {
+    if (bytes + id.size() + id_bytes_beside > room && !id_views_.empty()) {
+      log_.append(Body{id_views_});
+      id_views_.clear();
+      bytes = 0;
+    }
+    id_views_.push_back(id);
+    bytes += id.size() + id_bytes_beside;
+  }
+  log_.append(Body{id_views_});
+}
+
+void RememberedLog::append_changes() {
+  if (!started_.empty()) append_ids<journal::EntitiesStarted>(std::exchange(started_, {}));
+  if (!stopped_.empty()) append_ids<journal::EntitiesStopped>(std::exchange(stopped_, {}));
+}
+
+void RememberedLog::replay(const journal::RecordBody& body) {
+  if (const auto* turn = std::get_if<journal::TurnRecord>(&body)) {
+    remembered_.add(turn->entity, hash_of(turn->entity));
+  } else if (const auto* states = std::get_if<journal::States>(&body)) {
+    for (const journal::StoredState& state : states->entities)
+      remembered_.add(state.entity, hash_of(state.entity));
+  } else if (const auto* started = std::get_if<journal::EntitiesStarted>(&body)) {
+    for (const std::string_view id : started->entities) remembered_.add(id, hash_of(id));
+  } else if (const auto* stopped = std::get_if<journal::EntitiesStopped>(&body)) {
+    for (const std::string_view id : stopped->entities) remembered_.remove(id, hash_of(id));
+  }
+}
+
+void RememberedLog::clear() {
+  remembered_.clear();
+  started_.clear();
+  stopped_.clear();
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,117 @@
+#include "host/lanes/durable/state_recorder.hpp"
+
+#include <xxhash.h>
+
+#include <algorithm>
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::size_t state_bytes_beside = 32;  // of a state and its id in a record, at most
+
+// The state is saved once more, without a bound, to learn its size.
+std::string why_not_saved(const modules::EntityType& type, std::string_view id, const void* slot,
+                          std::size_t bytes_max) {
+  std::string what = "the state of entity " + std::string(id) + " of type " + type.name;
+  std::vector<std::uint8_t> state;
+  if (type.behaviour.save(slot, SIZE_MAX, state) != SHOAL_STATUS_OK) return what + ": `save` failed";
+  return what + " has " + std::to_string(state.size()) + " bytes, more than a record of the log holds (" +
+         std::to_string(bytes_max) + "): divide it among several entities";
+}
+
+}  // namespace
+
+std::uint64_t state_hash(std::string_view state, std::uint32_t version) {
+  return XXH3_64bits(state.data(), state.size()) + version;
+}
+
+// The last `size` bytes become the entity's staged state, in place of an earlier one.
+inline void StateRecorder::stage(std::string_view id, DurableState& state, std::size_t size) {
+  const std::size_t at = bytes_.size() - size;
+  if (!is_staged(state)) {
+    next_.add_state_bytes(id.size() + size + state_bytes_beside);
+    staged_.push_back({std::string(id), ++state.revision, at, size});
+    state.staged = staged_from_ + staged_.size();
+    return;
+  }
+  StagedState& staged = staged_[state.staged - staged_from_ - 1];
+  if (size <= staged.size) {
+    std::copy_n(bytes_.data() + at, size, bytes_.data() + staged.at);
+    bytes_.resize(at);
+  } else {
+    next_.add_state_bytes(size);
+    staged.at = at;
+  }
+  staged.size = size;
+}
+
+Recorder::Outcome StateRecorder::record(Turn& turn, std::string_view id, const void* slot,
+                                        DurableState& state) {
+  const std::size_t bytes_max = next_.bytes_max();
+  const std::size_t room = bytes_max / 2;
+  const std::size_t at = bytes_.size();
+  if (const shoal_status status = type_.behaviour.save(slot, room, bytes_); status != SHOAL_STATUS_OK) {
+    turn.set_error(why_not_saved(type_, id, slot, room));
+    return {.status = status};
+  }
+  const std::size_t size = bytes_.size() - at;
+  const std::uint64_t hash =
+      state_hash({reinterpret_cast<const char*>(bytes_.data()) + at, size}, type_.behaviour.state_version());
+  const bool changed = state.revision == 0 || hash != state.saved_hash;
+  if (!changed) bytes_.resize(at);
+  if (!changed && !next_.is_needed_by(turn)) {
+    next_.skip_turn(turn);
+    return {.names_entity = is_staged(state)};
+  }
+  const DurableTurn& recorded = *turn.durable();
+  const bool emits = turn.emits() > 0;
+  const std::size_t effect_bytes =
+      recorded.reminder_bytes() + recorded.tell_bytes() + (emits ? turn.bytes_emitted() : 0);
+  if (lacks_dead_letter(turn) || effect_bytes > room || (emits && size + effect_bytes > bytes_max / 4 * 3)) {
+    turn.set_error("what the turn sent and its reminders are more than a record of the log holds");
+    bytes_.resize(at);
+    return {.status = SHOAL_STATUS_TOO_LARGE};
+  }
+  // A record has whole turns only. A turn that emits stays in the record after which its emits are named.
+  if (!emits && next_.bytes() + size + effect_bytes > room) append_before(at);
+  if (effect_bytes > 0) next_.add_effect_bytes(effect_bytes + effects_bytes_beside);
+  next_.add_turn(turn, id);
+  next_.accept_turn(turn, id);
+  if (changed) {
+    state.saved_hash = hash;
+    stage(id, state, size);
+  }
+  return {.names_entity = is_staged(state)};
+}
+
+// Appends the earlier turns. The bytes from `at` on are carried over to the next record.
+void StateRecorder::append_before(std::size_t at) {
+  carried_over_.assign(bytes_.data() + at, bytes_.data() + bytes_.size());
+  if (next_.has_content()) append_staged();
+  bytes_.swap(carried_over_);
+}
+
+void StateRecorder::append_staged() {
+  const std::string_view bytes(reinterpret_cast<const char*>(bytes_.data()), bytes_.size());
+  const std::uint32_t version = type_.behaviour.state_version();
+  views_.clear();
+  for (const StagedState& staged : staged_)
+    views_.push_back({staged.id, staged.revision, version, bytes.substr(staged.at, staged.size)});
+  next_.append(journal::States{views_, next_.effects()});
+  staged_from_ += staged_.size();
+  drop_staged_states();
+}
+
+std::optional<shoal_bytes> StateRecorder::staged_state(const DurableState& state) const {
+  if (!is_staged(state)) return std::nullopt;
+  const StagedState& staged = staged_[state.staged - staged_from_ - 1];
+  return shoal_bytes{bytes_.data() + staged.at, staged.size};
+}
+
+void StateRecorder::drop_staged_states() {
+  staged_.clear();
+  bytes_.clear();
+}
+
+}  // namespace shoal::lanes

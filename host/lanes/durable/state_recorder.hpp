@@ -1,0 +1,54 @@
+#pragma once
+// StateRecorder: the recorder of durability `state`. It saves the state after each turn; many turns share one
+// record, which has the last state of each entity. A state that has not changed is not written.
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "host/lanes/durable/next_record.hpp"
+#include "host/lanes/durable/recorder.hpp"
+#include "host/modules/entity_type.hpp"
+
+namespace shoal::lanes {
+
+// The hash tells whether a turn has changed a saved state. It covers the version, by which the same bytes may
+// mean something else.
+std::uint64_t state_hash(std::string_view state, std::uint32_t version);
+
+class StateRecorder final : public Recorder {
+ public:
+  // Both arguments outlive this.
+  StateRecorder(const modules::EntityType& type, NextRecord& next) : type_(type), next_(next) {}
+
+  Outcome record(Turn& turn, std::string_view id, const void* slot, DurableState& state) override;
+  void append_staged() override;
+  std::optional<shoal_bytes> staged_state(const DurableState& state) const override;
+  void drop_staged_states() override;
+
+ private:
+  struct StagedState {
+    std::string id;
+    std::uint64_t revision = 0;
+    std::size_t at = 0;  // in `bytes_`
+    std::size_t size = 0;
+  };
+
+  bool is_staged(const DurableState& state) const { return state.staged > staged_from_; }
+  void append_before(std::size_t at);
+  void stage(std::string_view id, DurableState& state, std::size_t size);
+
+  const modules::EntityType& type_;
+  NextRecord& next_;
+  std::uint64_t staged_from_ = 0;  // the number of states in earlier records
+  std::vector<StagedState> staged_;
+  std::vector<std::uint8_t> bytes_;
+  // These two are reused for each record.
+  std::vector<std::uint8_t> carried_over_;
+  std::vector<journal::StoredState> views_;
+};
+
+}  // namespace shoal::lanes
