@@ -39,7 +39,7 @@ std::vector<ParkedEntity> read(lanes::Lane& lane, lanes::TypeIndex type, std::ui
   for (std::uint32_t index = 0; index < shard_count; ++index) {
     const lanes::Shard* shard = lane.find_shard(type, ShardId{index});
     if (shard == nullptr) continue;
-    for (const auto& [id, entity] : shard->unrecovered()) add(id, entity);
+    for (const auto& [id, entity] : shard->unrecovered().all()) add(id, entity);
   }
   return parked;
 }
@@ -74,8 +74,8 @@ void unpark_entity(lanes::LaneGroup& lanes, const lanes::OpenType& type, ShardId
   lanes.lane(type, shard)
       .put([number = type.index, shard, name = type.type->name, id = std::move(id), done](lanes::Lane& lane) {
         const lanes::Shard* const home = lane.find_shard(number, shard);
-        if (home != nullptr && home->unrecovered().contains(id))
-          return done(error(ErrorCode::refused, home->unrecovered().at(id).reason));
+        if (home != nullptr && home->unrecovered().all().contains(id))
+          return done(error(ErrorCode::refused, home->unrecovered().all().at(id).reason));
         if (lane.find_memory(number)->unpark(id)) return done(success());
         done(error(ErrorCode::not_found, "the entity of type " + name +
                                              " is not parked: `shoal entity parked` lists those that are"));

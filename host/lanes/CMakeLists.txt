@@ -46,16 +46,26 @@ shoal_library(shoal_lanes
     entities/blocking_pool.cpp
     entities/blocking_port.cpp
     entities/blocking_turn.cpp
+    entities/entity_activity.cpp
+    entities/entity_checkpoint.cpp
+    entities/entity_life.cpp
+    entities/entity_reloads.cpp
+    entities/entity_snapshots.cpp
     entities/entity_table.cpp
+    entities/entity_timers.cpp
+    entities/inactive_states.cpp
+    entities/own_turns.cpp
+    entities/passivation.cpp
+    entities/pool_turns.cpp
+    entities/recovery.cpp
     entities/shard.cpp
-    entities/shard_blocking.cpp
-    entities/shard_durable.cpp
-    entities/shard_life.cpp
-    entities/shard_remembered.cpp
-    entities/shard_reminders.cpp
-    entities/shard_states.cpp
-    entities/shard_timers.cpp
+    entities/shard_context.cpp
+    entities/shard_entities.cpp
+    entities/shard_stop.cpp
     entities/shedding.cpp
+    entities/unrecovered_entities.cpp
+    entities/waiting_turns.cpp
+    entities/wakeups.cpp
     eviction/eviction.cpp
     eviction/frequency_sketch.cpp
     eviction/lru_eviction.cpp

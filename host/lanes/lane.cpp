@@ -457,7 +457,7 @@ void Lane::apply_limits() {
     const auto& shards = shards_.of(type.plan.index);
     type.plan.policy.active_max = active_max_of_shard(wanted, static_cast<std::uint32_t>(shards.size()));
     for (const auto& shard : shards) {
-      if (shard) shard->set_active_max(type.plan.policy.active_max);
+      if (shard) shard->passivation().set_active_max(type.plan.policy.active_max);
     }
   }
 }

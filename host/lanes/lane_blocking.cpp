@@ -66,7 +66,7 @@ void Lane::complete(std::unique_ptr<BlockingTurn> done) {
   const TypeIndex type = done->entity.type;
   Shard* shard = find_shard(type, done->entity.shard);
   SHOAL_ASSERT(shard != nullptr);
-  const TurnResult result = shard->complete(turn_, *done);
+  const TurnResult result = shard->pool_turns().complete(turn_, *done);
   if (done->on_described) {
     done->on_described(std::move(*done->description));
   } else if (!done->retained) {
@@ -93,21 +93,21 @@ bool Lane::send_turns(BlockingPort& port) {
 void Lane::send_next(const EntityRef& ready) {
   Shard* shard = find_shard(ready.type, ready.shard);
   SHOAL_ASSERT(shard != nullptr);
-  shard->start_own(turn_, ready);
+  shard->pool_turns().start_own(turn_, ready);
   while (auto retained = shard->take_waiting(ready)) send_retained(*shard, ready, *retained);
-  shard->start_own(turn_, ready);
+  shard->pool_turns().start_own(turn_, ready);
 }
 
 void Lane::send_retained(Shard& shard, const EntityRef& ready, Retained& retained) {
   if (retained.record() != nullptr) {
     // A host that stops leaves it uncommitted: it is read again after the restart.
     if (draining_.load(std::memory_order_acquire) || is_given_back(retained)) return;
-    const TurnResult result = shard.start(turn_, ready, retained);
+    const TurnResult result = shard.pool_turns().start(turn_, ready, retained);
     if (!result.retained) finish_retained_record(retained, result);
     return;
   }
   if (refuse_late(retained.envelope())) return shard.refused(retained);
-  const TurnResult result = shard.start(turn_, ready, retained);
+  const TurnResult result = shard.pool_turns().start(turn_, ready, retained);
   if (result.retained) return;
   shard.refused(retained);
   settle(retained.envelope(), result);

@@ -31,8 +31,8 @@ void Lane::checkpoint() {
     Shard* shard = durable.shard;
     if (!shard->is_open()) continue;
     shard->journal()->append_unlogged(now_ns);
-    shard->checkpoint(std::min(share, shard_bytes_a_tick));
-    if (shard->is_growing()) ++growing;
+    shard->checkpoint().write(std::min(share, shard_bytes_a_tick));
+    if (shard->unrecovered().needs_whole_log()) ++growing;
   }
   counters_.shards_growing.store(growing, std::memory_order_relaxed);
   log_->commit();

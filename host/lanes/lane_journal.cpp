@@ -94,7 +94,7 @@ void Lane::claimed(const journal::Claimed& outcome) {
   Shard* shard = shards_.find(outcome.shard);
   SHOAL_ASSERT(shard != nullptr);
   shard->journal()->claimed(outcome, steady_ns());
-  shard->open_store(outcome);
+  shard->states().open_store(outcome);
 }
 
 void Lane::claim_refused(const journal::ClaimRefused& outcome) {
@@ -142,7 +142,7 @@ void Lane::read_chunk(const journal::ReadChunk& chunk) {
     }
     if (!shard->is_open() && !shard->journal()->is_recovering()) break;
     if (!shard->is_open()) shard->journal()->replayed(*record.value(), bytes_of_record->size());
-    shard->replay(turn_, *record.value(), *bytes_of_record);
+    shard->recovery().replay(turn_, *record.value(), *bytes_of_record);
   }
   // Where entities of an open shard are read again, what the store gets next may wait for the end of that.
   if (store_is_full() && !shard->is_open()) {
@@ -157,28 +157,28 @@ void Lane::read_end(const journal::ReadEnd& outcome) {
   Shard* shard = shards_.find(outcome.shard);
   SHOAL_ASSERT(shard != nullptr);
   if (log_reads_.end(outcome.shard)) return;
-  if (shard->is_open()) return shard->reloaded(turn_);
-  if (shard->journal()->is_recovering() && !shard->fetch_deferred()) open(*shard);
+  if (shard->is_open()) return shard->recovery().reloaded(turn_);
+  if (shard->journal()->is_recovering() && !shard->recovery().fetch_deferred()) open(*shard);
 }
 
 // All that its log holds is known: what waited for it may run. Not where the lane ends: then it knows only a
 // part, and would say that the rest is done.
 void Lane::open(Shard& shard) {
   if (step() != LaneStep::runs || shards_.durable(shard).is_closing) return;
-  if (!shard.misplaced().empty()) {
+  if (!shard.recovery().misplaced().empty()) {
     spdlog::error("type {} shard {}: the shard stays closed: {}", shard.type().name,
-                  shard.journal()->log_shard().shard.value, shard.misplaced());
+                  shard.journal()->log_shard().shard.value, shard.recovery().misplaced());
     revoke(shard, After::nothing);
     return align(shard);
   }
-  if (!shard.has_found_all(turn_)) return;
+  if (!shard.recovery().has_found_all(turn_)) return;
   if (has_lost_log(shard)) {
     log_->close(shard.journal()->log_shard());  // no lease was ever given on an empty log
     return revoke(shard, After::nothing);
   }
   shard.journal()->recovered();
   shards_.durable(shard).claims_failed = 0;
-  shard.find_remembered(turn_);
+  shard.wakeups().find_remembered(turn_);
   show_closed(shard, -1);
   surroundings_.lists.add(ShardList::resending, shard);
   align(shard);
@@ -238,11 +238,11 @@ void Lane::commit_batch() {
     held_.seal(now_ns);
     share_ask_room();
   }
-  for (Shard* shard : surroundings_.lists.take(ShardList::to_stamp)) shard->stamp_states();
-  for (Shard* shard : surroundings_.lists.take(ShardList::to_fetch)) shard->fetch_states();
+  for (Shard* shard : surroundings_.lists.take(ShardList::to_stamp)) shard->states().stamp();
+  for (Shard* shard : surroundings_.lists.take(ShardList::to_fetch)) shard->states().fetch();
   for (Shard* shard : surroundings_.lists.take(ShardList::to_reload)) {
-    if (!shard->is_open() || !shard->wants_reload()) continue;
-    shard->start_reload();
+    if (!shard->is_open() || !shard->reloads().is_due()) continue;
+    shard->reloads().start();
     log_reads_.begin_reload(shard->journal()->log_shard());
     log_->read(shard->journal()->log_shard(), journal::Sequence{1});
   }

@@ -19,7 +19,7 @@ std::vector<Shard*> Lane::sheddable_shards() const {
   std::vector<Shard*> shards;
   for (const auto& of_type : shards_.of_types()) {
     for (const auto& shard : of_type) {
-      if (shard && shard->shed_candidates() != nullptr) shards.push_back(shard.get());
+      if (shard && shard->passivation().shed_candidates() != nullptr) shards.push_back(shard.get());
     }
   }
   return shards;
@@ -30,7 +30,7 @@ void Lane::passivate_idle() {
     const TurnBatch batch(*this);
     for (const auto& of_type : shards_.of_types()) {
       for (const auto& shard : of_type) {
-        if (shard) shard->passivate_idle(turn_);
+        if (shard) shard->passivation().passivate_idle(turn_);
       }
     }
     shedding_.step(turn_, options_.clock);

@@ -243,7 +243,7 @@ void Lane::answer(const Ask& ask, const shoal_reply& reply, bool from_host) {
   Shard* shard = find_shard(ask.asker.type, ask.asker.shard);
   SHOAL_ASSERT(shard != nullptr);
   const shoal_continuation continuation{ask.continuation_id, 0, to_bytes(ask.payload)};
-  const TurnResult result = shard->run_reply(turn_, ask.asker, reply, continuation);
+  const TurnResult result = shard->own_turns().run_reply(turn_, ask.asker, reply, continuation);
   settle_own(*shard, result);
 }
 
@@ -283,7 +283,7 @@ bool Lane::run_timers() {
     }
     Shard* shard = find_shard(owner.type, owner.shard);
     SHOAL_ASSERT(shard != nullptr);
-    settle_own(*shard, shard->run_timer(turn_, *due));
+    settle_own(*shard, shard->own_turns().run_timer(turn_, *due));
   }
   if (ran == 0) return false;
   release();
@@ -299,7 +299,7 @@ bool Lane::evict() {
   std::uint32_t gone = 0;
   const std::vector<Shard*> shards = std::exchange(over_limit, {});
   auto next = shards.begin();
-  for (; next != shards.end() && tries > 0; ++next) gone += (*next)->evict(turn_, tries);
+  for (; next != shards.end() && tries > 0; ++next) gone += (*next)->passivation().evict(turn_, tries);
   // Shards that this round did not come to are the first of the next one.
   over_limit.insert(over_limit.begin(), next, shards.end());
   return gone > 0 && !over_limit.empty();
@@ -318,7 +318,7 @@ bool Lane::run_ready() {
     surroundings_.ready.pop_front();
     Shard* shard = find_shard(ready.type, ready.shard);
     SHOAL_ASSERT(shard != nullptr);
-    settle_own(*shard, shard->run_stop_message(turn_, ready));
+    settle_own(*shard, shard->own_turns().run_stop_message(turn_, ready));
     while (const auto retained = shard->take_waiting(ready)) run_retained(*shard, ready, *retained);
   }
   if (!ran) return evicts;

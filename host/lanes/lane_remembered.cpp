@@ -50,7 +50,7 @@ void Lane::start_remembered(Type& type) {
     const auto share = static_cast<std::uint32_t>((left + shards - 1) / shards);
     --shards;
     if (shard == nullptr || !shard->is_open()) continue;
-    const std::uint32_t started = shard->start_remembered(
+    const std::uint32_t started = shard->wakeups().start_remembered(
         turn_, share,
         [this] {
           if (must_release()) release();

@@ -28,7 +28,7 @@ void Lane::run_reminders() {
       if (!room().for_own_turn()) return;
       const auto due = shard->journal()->reminders().due(now_ms);
       if (!due) break;
-      settle_own(*shard, shard->run_reminder(turn_, *due));
+      settle_own(*shard, shard->wakeups().run_reminder(turn_, *due));
     }
   }
 }

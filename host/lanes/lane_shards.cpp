@@ -103,9 +103,10 @@ bool Lane::is_over(ClosingShard& closing) {
     case CloseStep::log:
       if (!shard.is_durable()) return true;
       if (!has_closed_log(shard, now_ns) || held_.has_part_of(*shard.journal())) return false;
-      if (store_ != nullptr) shard.close_store();
+      if (store_ != nullptr) shard.states().close_store();
       return true;
     case CloseStep::store:
+      if (!shard.states().drop_some()) return false;
       return !shard.is_durable() || store_ == nullptr || shards_.durable(shard).is_store_closed;
     case CloseStep::asks:
       for (const Ask& ask : asks_.close_of(shard.type_index(), shard.id(), closing.next_ask, asks_at_once))

@@ -69,7 +69,8 @@ bool Lane::has_lost_log(const Shard& shard) {
 
 // A partition of a durable shard is read from where the shard's log says, whatever the group has.
 void Lane::align(SourceReader& reader, LanePartition& partition) {
-  if (!partition.shard->misplaced().empty()) return reader.fail(partition, partition.shard->misplaced());
+  if (!partition.shard->recovery().misplaced().empty())
+    return reader.fail(partition, partition.shard->recovery().misplaced());
   ShardJournal* journal = partition.shard->journal();
   if (journal == nullptr || !journal->is_open()) return;
   partition.source_number = journal::type_number(partition.plan.topic).value;

@@ -37,11 +37,11 @@ void Lane::store_opened(const journal::StoreOpened& outcome) {
     spdlog::warn("type {} shard {}: what the state store has of it is made again from its log: {}",
                  shard->type().name, outcome.of.shard.shard.value, outcome.dropped);
   }
-  shard->store_opened(outcome.mark);
+  shard->states().store_opened(outcome.mark);
 }
 
 void Lane::states_written(const journal::StatesWritten& outcome) {
-  if (Shard* shard = shard_in_store(outcome.of)) shard->states_written(outcome.number);
+  if (Shard* shard = shard_in_store(outcome.of)) shard->states().written(outcome.number);
   give_chunks_back();
 }
 
@@ -54,7 +54,7 @@ void Lane::states_read(const journal::StatesRead& outcome) {
 }
 
 void Lane::states_walked(const journal::StatesWalked& outcome) {
-  if (Shard* shard = shard_in_store(outcome.of)) shard->states_walked(outcome);
+  if (Shard* shard = shard_in_store(outcome.of)) shard->checkpoint().states_walked(outcome);
 }
 
 void Lane::store_closed(const journal::StoreClosed& outcome) {

@@ -117,6 +117,7 @@ class EntityTable {
   // Calls `visit(Entity&)` for each, in no order, until it returns false. `visit` must not change the table.
   template <class Visit>
   void for_each(Visit&& visit) const {
+    if (size_ == 0) return;  // a table that was emptied still has all its cells
     for (const Cell& cell : cells_) {
       if (cell.block != no_block && !visit(*block(cell.block))) return;
     }

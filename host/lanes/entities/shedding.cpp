@@ -35,7 +35,7 @@ void Shedding::forget(const Shard& shard) {
 
 const IdleSweep* Shedding::at_hand() {
   while (next_shard_ < shards_.size()) {
-    const IdleSweep* idle = shards_[next_shard_]->shed_candidates();
+    const IdleSweep* idle = shards_[next_shard_]->passivation().shed_candidates();
     if (next_block_ < idle->block_count()) return idle;
     ++next_shard_;
     next_block_ = 0;
@@ -47,7 +47,7 @@ void Shedding::count_step() {
   for (std::uint32_t i = 0; i < counted_at_once; ++i) {
     const IdleSweep* idle = at_hand();
     if (idle == nullptr) {
-      for (const Shard* shard : shards_) candidates_.reusable_bytes += shard->reusable_bytes();
+      for (const Shard* shard : shards_) candidates_.reusable_bytes += shard->passivation().reusable_bytes();
       return std::exchange(on_counted_, {})(candidates_);
     }
     if (const auto ticks = idle->idle_ticks(next_block_++, order_.now_tick)) candidates_.idle.add(*ticks);
@@ -72,7 +72,7 @@ void Shedding::shed_step(Turn& turn, const LaneClock& clock) {
     const auto ticks = idle->idle_ticks(block, order_.now_tick);
     if (!ticks || !takes(*ticks)) continue;
     Shard& shard = *shards_[next_shard_];
-    if (!shard.shed(turn, block)) continue;
+    if (!shard.passivation().shed(turn, block)) continue;
     ++shed_[shard.type_index()];
     ++count;
     if (clock.steady_ns() >= until_ns) return;

@@ -52,7 +52,7 @@ void StoredStates::erase(Entries::iterator entry) {
 }
 
 void StoredStates::put(journal::SharedState state, std::uint64_t hash, std::uint64_t needs) {
-  if (needs == not_appended) unstamped_.push_back(state->entity);
+  if (needs == not_appended && has_store()) unstamped_.push_back(state->entity);
   const auto known = index_.find(state->entity);
   auto entry = known == index_.end() ? entries_.end() : known->second;
   // A state that has not been given out keeps its place: who waits for that place waits for what is there
@@ -112,8 +112,13 @@ bool StoredStates::given_out(std::uint64_t puts) const {
   return next_ == entries_.end() || next_->put > puts;
 }
 
+bool StoredStates::drop(std::size_t count) {
+  for (; count > 0 && !entries_.empty(); --count) erase(entries_.begin());
+  return entries_.empty();
+}
+
 void StoredStates::clear() {
-  while (!entries_.empty()) erase(entries_.begin());
+  drop(entries_.size());
   next_ = entries_.end();
   unstamped_.clear();
   hashes_ = {};

@@ -83,6 +83,8 @@ class StoredStates {
   void for_each(Visit&& visit) const {
     for (const Entry& entry : entries_) visit(*entry.state);
   }
+  // Frees up to `count` states, written or not. True when none is left.
+  bool drop(std::size_t count);
   void clear();
 
  private:

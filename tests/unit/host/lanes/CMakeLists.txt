@@ -13,8 +13,27 @@ shoal_test(unit_host_lanes LABEL unit
     durable/origins_test.cpp
     durable/held_outputs_test.cpp
     durable/log_reads_test.cpp
+    entities/entity_activity_test.cpp
+    entities/entity_checkpoint_test.cpp
+    entities/entity_life_test.cpp
+    entities/entity_reloads_test.cpp
+    entities/entity_snapshots_test.cpp
     entities/entity_table_test.cpp
+    entities/entity_timers_test.cpp
+    entities/inactive_states_test.cpp
+    entities/own_turns_test.cpp
+    entities/passivation_test.cpp
+    entities/pool_turns_test.cpp
+    entities/recovery_test.cpp
+    entities/repeated_requests_test.cpp
+    entities/shard_context_test.cpp
+    entities/shard_entities_test.cpp
+    entities/shard_fakes.cpp
+    entities/shard_stop_test.cpp
     entities/shard_test.cpp
+    entities/unrecovered_entities_test.cpp
+    entities/waiting_turns_test.cpp
+    entities/wakeups_test.cpp
     eviction/eviction_test.cpp
     eviction/frequency_sketch_test.cpp
     eviction/idle_census_test.cpp

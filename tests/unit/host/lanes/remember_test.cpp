@@ -56,7 +56,7 @@ class RememberingHost : public Host {
   }
   void passivate_all() {
     on_lane([](Lane& lane) {
-      lane.for_each_shard(TypeIndex{0}, [](Shard& shard) { shard.set_active_max(1); });
+      lane.for_each_shard(TypeIndex{0}, [](Shard& shard) { shard.passivation().set_active_max(1); });
       return true;
     });
   }

@@ -1,0 +1,63 @@
+#pragma once
+// EntityActivity: when and how often a shard's entities had messages, which says who leaves memory next.
+//
+// Owned by the shard and used only on its lane. It knows the entities that have an object and are not
+// stopping.
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "host/lanes/entities/shard_context.hpp"
+#include "host/lanes/entities/shard_entities.hpp"
+#include "host/lanes/eviction/eviction.hpp"
+#include "host/lanes/eviction/idle_sweep.hpp"
+
+namespace shoal::lanes {
+
+class EntityActivity {
+ public:
+  explicit EntityActivity(const ShardContext& context);
+
+  void add(const Turn& turn, const Entity& entity) {
+    if (idle_) idle_->added(entity.block(), IdleSweep::tick_of(turn.steady_now_ns()));
+    if (eviction_) {
+      eviction_->added(entity.block(), entity.hash());
+      note_over_limit();
+    }
+  }
+  // Only messages count: an entity whose timers alone run is idle.
+  void touch(const Turn& turn, const Entity& entity) {
+    if (idle_) idle_->touched(entity.block(), IdleSweep::tick_of(turn.steady_now_ns()));
+    if (eviction_) eviction_->touched(entity.block(), entity.hash());
+  }
+  void remove(const Entity& entity) {
+    if (idle_) idle_->removed(entity.block());
+    if (eviction_) eviction_->removed(entity.block());
+  }
+
+  // The times of the last messages; null where idle entities neither passivate nor are shed.
+  IdleSweep* idle() { return idle_ ? &*idle_ : nullptr; }
+
+  const std::optional<std::uint32_t>& active_max() const { return active_max_; }
+  // Sets another limit, or none. A first limit begins without knowing how `entities` were used.
+  void set_active_max(std::optional<std::uint32_t> limit, const ShardEntities& entities);
+  // The block of the entity that has to leave; none while the limit holds. Requires: there is a limit.
+  std::optional<std::uint32_t> victim() const { return eviction_->victim(); }
+  // Puts the shard into the list `over_limit`, unless it stands there.
+  void note_over_limit() {
+    if (!std::exchange(is_listed_, true)) context_.enlist(ShardList::over_limit);
+  }
+  // The lane has taken the shard out of that list.
+  void unlisted() { is_listed_ = false; }
+
+ private:
+  std::optional<IdleSweep> idle_;
+  std::unique_ptr<Eviction> eviction_;  // null: there is no limit
+  const ShardContext& context_;
+  std::optional<std::uint32_t> active_max_;
+  bool is_listed_ = false;
+};
+
+}  // namespace shoal::lanes

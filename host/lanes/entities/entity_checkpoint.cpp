@@ -1,0 +1,84 @@
+#include "host/lanes/entities/entity_checkpoint.hpp"
+
+#include <utility>
+
+namespace shoal::lanes {
+
+void EntityCheckpoint::write(std::size_t bytes) {
+  ShardJournal& journal = *context_.journal;
+  // A closing shard may have ended an entity that waited for its reload, whose state only the log has.
+  if (unrecovered_.needs_whole_log() || entities_.is_closing()) return;
+  if (journal.checkpoint().is_due()) {
+    journal.checkpoint().begin();
+    progress_ = {};
+  }
+  if (!journal.checkpoint().is_under_way()) return;
+  std::size_t appended = 0;
+  for (; appended < bytes && progress_.block < entities_.block_count(); ++progress_.block) {
+    if (const Entity* entity = entities_.in_block(progress_.block))
+      appended += snapshots_.append_active(*entity);
+  }
+  if (appended >= bytes) return;
+  // Entities that fail from now on are in the checkpoint, and come into it once more when they have been
+  // read.
+  if (!progress_.reloads) progress_.reloads = reloads_.wanted();
+  if (reloads_.finished() < *progress_.reloads) return;
+  if (!append_inactive(bytes - appended) || unrecovered_.needs_whole_log()) return;
+  const journal::Sequence begin = *journal.checkpoint().first_record();
+  if (journal.checkpoint().try_end()) states_.checkpoint_appended(begin);
+}
+
+// Appends about so many bytes; true when all inactive entities are written. The walk finds the states that
+// are on their way to the store when it begins.
+bool EntityCheckpoint::append_inactive(std::size_t bytes) {
+  if (progress_.step == Step::active) {
+    progress_.step = Step::settling;
+    progress_.puts = states_.ledger().puts();
+    progress_.in_store_min = states_.ledger().in_store_min();
+    if (!states_.ledger().has_store())
+      states_.ledger().for_each([&](const auto& state) { progress_.in_memory.push_back(state.entity); });
+  }
+  if (!states_.ledger().has_store()) {
+    for (std::size_t appended = 0; appended < bytes && !progress_.in_memory.empty();) {
+      const journal::SharedState state = states_.ledger().find(progress_.in_memory.back());
+      progress_.in_memory.pop_back();
+      if (state == nullptr) continue;
+      snapshots_.append(state->view());
+      appended += state->bytes.size();
+    }
+    return progress_.in_memory.empty();
+  }
+  if (progress_.step == Step::settling && !states_.ledger().given_out(progress_.puts)) return false;
+  if (progress_.step == Step::walked) append_chunk();
+  if (progress_.step == Step::appended) return true;
+  if (progress_.step != Step::walking) {
+    progress_.step = Step::walking;
+    states_.walk(bytes);
+  }
+  return false;
+}
+
+void EntityCheckpoint::states_walked(const journal::StatesWalked& outcome) {
+  if (progress_.step != Step::walking) return;
+  progress_.walked += outcome.states.size();
+  // A state that the walk does not find would be gone with the log before the checkpoint.
+  if (outcome.is_end && progress_.walked < progress_.in_store_min) {
+    return states_.discard_store(std::to_string(progress_.in_store_min - progress_.walked) + " of " +
+                                 std::to_string(progress_.in_store_min) + " states");
+  }
+  progress_.step = Step::walked;
+  progress_.chunk = outcome.states;
+  progress_.is_last_chunk = outcome.is_end;
+}
+
+// Active entities are in the checkpoint as they are now.
+void EntityCheckpoint::append_chunk() {
+  for (const journal::ReadState& state : std::exchange(progress_.chunk, {})) {
+    const Entity* entity = entities_.find(state.entity, hash_of(state.entity));
+    if (entity != nullptr && entities_.is_made(*entity)) continue;
+    snapshots_.append(state.view());
+  }
+  progress_.step = progress_.is_last_chunk ? Step::appended : Step::settling;
+}
+
+}  // namespace shoal::lanes

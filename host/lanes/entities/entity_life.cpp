@@ -1,0 +1,290 @@
+#include "host/lanes/entities/entity_life.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <chrono>
+#include <string>
+#include <utility>
+
+#include "host/lanes/messages/lane_clock.hpp"
+#include "host/lanes/turns/last_turn.hpp"
+#include "shoal/base/assert.hpp"
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::lanes {
+
+// --- the beginning
+
+DeadLetterReason EntityLife::check_new(Turn& turn, std::string_view id) const {
+  if (entities_.is_closing()) [[unlikely]] {
+    turn.set_error(why_closing);
+    return DeadLetterReason::no_shard;
+  }
+  if (!context_.placement->admits(to_bytes(id), context_.id)) [[unlikely]] {
+    turn.set_error(context_.why_elsewhere(id));
+    return DeadLetterReason::misaligned_key;
+  }
+  if (const FailureBudget::Parked* parked = unrecovered_.find(id)) [[unlikely]] {
+    turn.set_error(parked->reason);
+    return DeadLetterReason::parked;
+  }
+  if (context_.memory->failures.is_parked(id)) [[unlikely]] {
+    turn.set_error("the entity is parked after: " + context_.memory->failures.find_parked(id)->reason);
+    return DeadLetterReason::parked;
+  }
+  return DeadLetterReason::none;
+}
+
+bool EntityLife::construct(Turn& turn, Entity& entity) {
+  const modules::EntityType& type = *context_.type;
+  if (context_.journal) snapshots_.append_again(turn, entity);
+  turn.enter(SHOAL_PHASE_CONSTRUCT);
+  const shoal_status status = type.behaviour.construct(entities_.slot(entity), turn.abi());
+  turn.enter(SHOAL_PHASE_RECEIVE);
+  return constructed(turn, entity, status);
+}
+
+bool EntityLife::constructed(Turn& turn, Entity& entity, shoal_status status) {
+  if (status == SHOAL_STATUS_OK) {
+    context_.memory->entity_made();
+    activity_.add(turn, entity);
+    if (Attachment* attachment = entities_.attachment_of(entity)) attachment->mode = EntityMode::replaying;
+    return true;
+  }
+  turn.roll_back();
+  settle_failure(turn, entity);
+  return false;
+}
+
+// --- turns
+
+std::optional<Retained> EntityLife::take_waiting(const EntityRef& ready) {
+  Entity* entity = entities_.at(ready);
+  Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
+  if (attachment == nullptr || holds_what_waits(attachment->mode) || attachment->in_pool) return std::nullopt;
+  if (attachment->mode == EntityMode::backing_off && attachment->mode_due != TimerId{}) return std::nullopt;
+  if (attachment->waiting.empty()) {
+    if (attachment->mode == EntityMode::replaying) attachment->mode = EntityMode::running;
+    if (attachment->mode == EntityMode::backing_off) {
+      remember_again(*entity);
+      end(*entity);
+    } else if (!context_.blocks() && attachment->is_bare()) {
+      detach(*entity);
+    }
+    return std::nullopt;
+  }
+  if (attachment->mode == EntityMode::running) attachment->mode = EntityMode::replaying;
+  // The state is asked for before a message is taken out, which would have to wait again behind the others.
+  if (context_.journal && !has_object(attachment->mode) &&
+      snapshots_.is_in_store(entity, entity->id(), entity->hash())) {
+    snapshots_.await_state(entity, entity->id(), entity->hash());
+    return std::nullopt;
+  }
+  return waiting_.take(*attachment);
+}
+
+void EntityLife::lend_to_pool(Turn& turn, Entity& entity, std::unique_ptr<BlockingTurn> next) const {
+  context_.prepare(turn, entity, entities_.attachment_of(entity));
+  next->turn.begin_like(turn);
+  next->type = context_.type.get();
+  next->entity = context_.ref_of(entity);
+  next->slot = entities_.slot(entity);
+  next->rule = rule_of(entity);
+  entities_.attachment_of(entity)->in_pool = true;
+  context_.blocking->put(std::move(next));
+}
+
+// The effects of the turn go to the log. Requires: there is an object in the slot.
+shoal_status EntityLife::record(Turn& turn, Entity& entity) const {
+  return context_.journal->turn_ended(turn, entity.id(), entities_.slot(entity), entities_.durable(entity));
+}
+
+TurnResult EntityLife::own_ended(Turn& turn, Entity& entity, shoal_status status) {
+  if (status == SHOAL_STATUS_OK && context_.journal) status = record(turn, entity);
+  if (status != SHOAL_STATUS_OK) [[unlikely]] {
+    if (status == SHOAL_STATUS_UNDECODABLE) status = SHOAL_STATUS_FAILED;
+    return failed(turn, entity, status, false);
+  }
+  if (!turn.changed()) return {};
+  turn.changes().stash = false;  // there is no message to stash
+  apply_own(turn, entity);
+  return {};
+}
+
+void EntityLife::apply_own(Turn& turn, Entity& entity) {
+  apply(turn, entity, []() -> Retained { SHOAL_ASSERT(false); });
+}
+
+// --- failures
+
+// An undecodable body never reached the behaviour: the entity is as it was before, which is "not there" for a
+// new one.
+TurnResult EntityLife::failed(Turn& turn, Entity& entity, shoal_status status, bool is_new) {
+  turn.roll_back();
+  if (status == SHOAL_STATUS_UNDECODABLE) {
+    if (is_new) {
+      if (context_.journal) snapshots_.retain(turn, entity);
+      destroy_object(entity);
+      end(entity);
+    }
+    return {DeadLetterReason::undecodable};
+  }
+  destroy_object(entity);
+  if (context_.journal) {
+    reload_later(turn, entity);
+  } else {
+    settle_failure(turn, entity);
+  }
+  return {DeadLetterReason::turn_failed};
+}
+
+// The state before the failed turn is at hand, or is read from the log. Requires: the object is gone.
+void EntityLife::reload_later(Turn& turn, Entity& entity) {
+  DurableState& state = entities_.durable(entity);
+  if (snapshots_.retain_staged(entity)) return settle_failure(turn, entity);
+  if (std::exchange(state, DurableState{}).revision == 0) return settle_failure(turn, entity);
+  Attachment& attachment = entities_.attach(entity);
+  cancel_own_turns(attachment);
+  attachment.mode = EntityMode::reloading;
+  attachment.failure = turn.error();
+  entities_.renew(entity);
+  reloads_.add(entity.id());
+}
+
+void EntityLife::settle_failure(const Turn& turn, Entity& entity) {
+  const auto answer = context_.memory->failed(entity.id(), turn.error(), turn.steady_now_ns() / ns_per_ms,
+                                              turn.abi()->random);
+  if (answer.what == OnFailure::restart) return back_off(entity, answer.restart_ms);
+  end(entity);
+}
+
+// Messages for the entity wait until its pause is over.
+void EntityLife::back_off(Entity& entity, std::int64_t restart_ms) {
+  Attachment& attachment = entities_.attach(entity);
+  cancel_own_turns(attachment);
+  attachment.mode = EntityMode::backing_off;
+  attachment.stop_message_due = false;
+  entities_.renew(entity);
+  waiting_.unstash(entity, attachment);
+  if (!timers_.set_mode_end(entity, attachment, restart_ms * ns_per_ms)) waiting_.make_ready(entity);
+}
+
+// The pause after a failure is over, and no message waits for the entity.
+void EntityLife::remember_again(const Entity& entity) const {
+  if (context_.policy.remembers() && context_.is_open())
+    context_.journal->remembered().start_again(entity.id(), entity.hash());
+}
+
+void EntityLife::not_recovered(Turn& turn, Entity& entity, std::string_view what) {
+  const std::string why = with_another_module(what);
+  spdlog::error("type {} entity {}: {}", context_.type->name, entity.id(), why);
+  turn.set_error(what);
+  unrecovered_.park(turn, entity.id(), why);
+  destroy_object(entity);
+  end(entity);
+}
+
+// --- the end
+
+void EntityLife::leave(Turn& turn, Entity& entity, shoal_stop_reason reason) {
+  const LeaveRule rule = rule_of(entity);
+  const Leaving leaving = rule.of(reason);
+  if (leaving == Leaving::later) return;
+  if (leaving == Leaving::ends) return end_with_last_turn(turn, entity, rule.reason_of_end(reason));
+  activity_.remove(entity);
+  Attachment& attached = entities_.attach(entity);
+  attached.mode = EntityMode::stopping;
+  attached.stop_message_due = true;
+  timers_.set_mode_end(entity, attached,
+                       turn.steady_now_ns() + std::chrono::nanoseconds(context_.policy.stop_timeout).count());
+  waiting_.make_ready(entity);
+}
+
+LeaveRule EntityLife::rule_of(const Entity& entity) const {
+  const Attachment* attachment = entities_.attachment_of(entity);
+  const bool is_stopping = attachment != nullptr && attachment->mode == EntityMode::stopping;
+  return {context_.policy.stop_message.has_value(), is_stopping, is_stopping && attachment->stop_message_due};
+}
+
+void EntityLife::end_with_last_turn(Turn& turn, Entity& entity, shoal_stop_reason reason) {
+  if (context_.blocks() && !entities_.attachment_of(entity)->left) return queue_last_turn(entity, reason);
+  last_turn(turn, entity, reason);
+  if (context_.policy.remembers() && reason == SHOAL_STOP_REASON_STOPPED && context_.is_open())
+    context_.journal->entity_stopped(turn, entity.id());
+  end(entity);
+}
+
+void EntityLife::queue_last_turn(Entity& entity, shoal_stop_reason reason) {
+  Attachment& attachment = *entities_.attachment_of(entity);
+  if (attachment.mode != EntityMode::stopping) activity_.remove(entity);
+  attachment.mode = EntityMode::stopping;
+  waiting_.add_own(entity, LastTurn{reason});
+}
+
+void EntityLife::unload(Turn& turn, Entity& entity) {
+  context_.begin(turn, context_.start_of(SHOAL_PHASE_STOP, entity));
+  snapshots_.retain(turn, entity);
+  destroy_object(entity);
+  end(entity);
+}
+
+// A last turn may run inside of another turn, whose record is in the log already: its outputs go into the
+// next record.
+void EntityLife::last_turn(Turn& turn, Entity& entity, shoal_stop_reason reason) {
+  if (context_.journal) {
+    context_.direct_outputs(turn);
+    turn.durable()->set_record(nullptr);
+  }
+  if (!context_.blocks()) {
+    run_last_turn(*context_.type, entities_.slot(entity), turn, reason, context_.surroundings->turn_watch);
+  }
+  if (context_.journal) {
+    if (record(turn, entity) != SHOAL_STATUS_OK) {
+      if (turn.sends()) turn.roll_back_to(turn.sending_from());
+      spdlog::error("type {} entity {}: what its last turn sent is lost: {}", context_.type->name,
+                    entity.id(), turn.error());
+    }
+    snapshots_.retain(turn, entity);
+  }
+  destroy_object(entity);
+}
+
+void EntityLife::destroy_object(Entity& entity) {
+  // A thread of the pool has destroyed the object of a type that blocks.
+  if (!context_.blocks()) context_.type->behaviour.destroy(entities_.slot(entity));
+  context_.memory->entity_gone();
+  const Attachment* attachment = entities_.attachment_of(entity);
+  if (attachment == nullptr || attachment->mode != EntityMode::stopping) activity_.remove(entity);
+}
+
+void EntityLife::cancel_own_turns(Attachment& attachment) const {
+  timers_.cancel_all(attachment);
+  waiting_.drop_own(attachment);
+}
+
+void EntityLife::end(Entity& entity) {
+  Attachment* attachment = entities_.attachment_of(entity);
+  if (attachment == nullptr || (attachment->stash.empty() && attachment->waiting.empty())) {
+    erase(entity);
+    return;
+  }
+  cancel_own_turns(*attachment);
+  attachment->mode = EntityMode::backing_off;
+  attachment->stop_message_due = false;
+  entities_.renew(entity);
+  waiting_.unstash(entity, *attachment);  // which makes it ready, since something waits
+}
+
+void EntityLife::erase(Entity& entity) {
+  detach(entity);
+  entities_.erase(entity);
+}
+
+void EntityLife::detach(Entity& entity) {
+  Attachment* attachment = entities_.attachment_of(entity);
+  if (attachment == nullptr) return;
+  cancel_own_turns(*attachment);
+  entities_.detach(entity);
+}
+
+}  // namespace shoal::lanes

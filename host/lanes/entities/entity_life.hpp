@@ -1,0 +1,147 @@
+#pragma once
+// EntityLife: how an entity gets its object, what follows from the end of each of its turns, and how it
+// leaves and ends. The folder's README draws the modes.
+//
+// Owned by the shard and used only on its lane. A call that gets a turn requires that the turn has begun, and
+// its entity may be gone afterwards.
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string_view>
+
+#include "host/lanes/entities/entity_activity.hpp"
+#include "host/lanes/entities/entity_reloads.hpp"
+#include "host/lanes/entities/entity_snapshots.hpp"
+#include "host/lanes/entities/entity_timers.hpp"
+#include "host/lanes/entities/leave_rule.hpp"
+#include "host/lanes/entities/shard_context.hpp"
+#include "host/lanes/entities/shard_entities.hpp"
+#include "host/lanes/entities/turn_result.hpp"
+#include "host/lanes/entities/unrecovered_entities.hpp"
+#include "host/lanes/entities/waiting_turns.hpp"
+
+namespace shoal::lanes {
+
+class EntityLife {
+ public:
+  EntityLife(const ShardContext& context, ShardEntities& entities, EntityActivity& activity,
+             const EntityTimers& timers, const WaitingTurns& waiting, UnrecoveredEntities& unrecovered,
+             EntityReloads& reloads, EntitySnapshots& snapshots)
+      : context_(context),
+        entities_(entities),
+        activity_(activity),
+        timers_(timers),
+        waiting_(waiting),
+        unrecovered_(unrecovered),
+        reloads_(reloads),
+        snapshots_(snapshots) {}
+
+  // --- the beginning
+  // Gives the reason why no entity of this id may be made here, or `none`.
+  DeadLetterReason check_new(Turn& turn, std::string_view id) const;
+  // Makes the object. False where that failed: the entity is gone, or backs off. Requires: the slot is raw
+  // memory.
+  bool construct(Turn& turn, Entity& entity);
+  // The same for a constructor that somebody else has called.
+  bool constructed(Turn& turn, Entity& entity, shoal_status status);
+  // Gives the new object of a durable entity its state. False where it cannot read it: the entity is parked.
+  bool load_state(Turn& turn, Entity& entity) {
+    const auto unreadable = snapshots_.load(entity);
+    if (unreadable) not_recovered(turn, entity, why_not_loaded(*context_.type, *unreadable));
+    return !unreadable;
+  }
+
+  // --- turns
+  // Takes the next message that waits for a ready entity; none where nothing waits or it may not run yet.
+  std::optional<Retained> take_waiting(const EntityRef& ready);
+  // Sends a turn to a thread of the pool, which has the entity's slot until the turn comes back.
+  void lend_to_pool(Turn& turn, Entity& entity, std::unique_ptr<BlockingTurn> next) const;
+  // The turn of a message has ended, and the log has what it did. `make_retained` copies the message for a
+  // behaviour that stashes it.
+  template <class MakeRetained>
+  TurnResult received(Turn& turn, Entity& entity, shoal_status status, bool is_new,
+                      MakeRetained&& make_retained);
+  // A turn without a message has ended. What it did goes to the log here.
+  TurnResult own_ended(Turn& turn, Entity& entity, shoal_status status);
+  // Does what a turn without a message wants for its entity.
+  void apply_own(Turn& turn, Entity& entity);
+
+  // --- failures
+  // The type's policy says what follows a failure. Requires: there is no object in the slot.
+  void settle_failure(const Turn& turn, Entity& entity);
+  // Destroys the object, and parks the entity until a module can read its state.
+  void not_recovered(Turn& turn, Entity& entity, std::string_view what);
+
+  // --- the end
+  // The entity leaves. Its stop message runs first, where it passivates and its type has one.
+  void leave(Turn& turn, Entity& entity, shoal_stop_reason reason);
+  // The entity leaves without a stop message. Where the type blocks, the last turn waits for a thread.
+  void end_with_last_turn(Turn& turn, Entity& entity, shoal_stop_reason reason);
+  // Makes the last turn wait for a thread. Requires: the type blocks.
+  void queue_last_turn(Entity& entity, shoal_stop_reason reason);
+  // A durable entity leaves without a last turn; its state stays. This call begins the turn itself.
+  void unload(Turn& turn, Entity& entity);
+  // Runs the last turn and destroys the object.
+  void last_turn(Turn& turn, Entity& entity, shoal_stop_reason reason);
+  void destroy_object(Entity& entity);
+  // Cancels the entity's timers, and its own turns that wait for a thread.
+  void cancel_own_turns(Attachment& attachment) const;
+  // Ends the incarnation; messages that wait make the next one. Requires: there is no object in the slot.
+  void end(Entity& entity);
+  // Takes the entity out of the table. Requires: it has no object, and no message waits.
+  void erase(Entity& entity);
+
+ private:
+  template <class MakeRetained>
+  bool apply(Turn& turn, Entity& entity, MakeRetained&& make_retained);
+  shoal_status record(Turn& turn, Entity& entity) const;
+  TurnResult failed(Turn& turn, Entity& entity, shoal_status status, bool is_new);
+  void reload_later(Turn& turn, Entity& entity);
+  void back_off(Entity& entity, std::int64_t restart_ms);
+  void remember_again(const Entity& entity) const;
+  LeaveRule rule_of(const Entity& entity) const;
+  void detach(Entity& entity);
+
+  const ShardContext& context_;
+  ShardEntities& entities_;
+  EntityActivity& activity_;
+  const EntityTimers& timers_;
+  const WaitingTurns& waiting_;
+  UnrecoveredEntities& unrecovered_;
+  EntityReloads& reloads_;
+  EntitySnapshots& snapshots_;
+};
+
+template <class MakeRetained>
+TurnResult EntityLife::received(Turn& turn, Entity& entity, shoal_status status, bool is_new,
+                                MakeRetained&& make_retained) {
+  if (status != SHOAL_STATUS_OK) [[unlikely]]
+    return failed(turn, entity, status, is_new);
+  const auto reason = turn.dead_lettered() ? DeadLetterReason::refused_by_turn : DeadLetterReason::none;
+  if (!turn.changed()) [[likely]]
+    return {reason};
+  return {reason, apply(turn, entity, make_retained)};
+}
+
+// Returns whether the turn's message was stashed.
+template <class MakeRetained>
+bool EntityLife::apply(Turn& turn, Entity& entity, MakeRetained&& make_retained) {
+  EntityChanges& changes = turn.changes();
+  bool retained = false;
+  if (!changes.timers.empty() || changes.receive_timeout || changes.stash || changes.unstash) {
+    Attachment& attachment = entities_.attach(entity);
+    for (TimerChange& change : changes.timers) timers_.change(turn, entity, attachment, change);
+    if (changes.receive_timeout)
+      timers_.set_receive_timeout(turn, entity, attachment, *changes.receive_timeout);
+    if (changes.stash && !turn.dead_lettered()) {
+      waiting_.stash(attachment, make_retained());
+      retained = true;
+    }
+    if (changes.unstash) waiting_.unstash(entity, attachment);
+  }
+  if (changes.stop_reason != 0) leave(turn, entity, changes.stop_reason);
+  return retained;
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,121 @@
+#include "host/lanes/entities/entity_snapshots.hpp"
+
+#include <memory>
+#include <string>
+
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::size_t snapshot_bytes_max = journal::record_bytes_max_default / 2;
+
+}  // namespace
+
+bool EntitySnapshots::is_in_store(const Entity* entity, std::string_view id, std::uint64_t hash) const {
+  const Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
+  return (attachment == nullptr || attachment->returned == nullptr) && states_.ledger().is_in_store(id, hash);
+}
+
+Entity& EntitySnapshots::await_state(Entity* entity, std::string_view id, std::uint64_t hash) {
+  if (entity == nullptr) entity = &entities_.insert(id, hash);
+  entities_.attach(*entity).mode = EntityMode::returning;
+  states_.want(id);
+  return *entity;
+}
+
+// The state of an entity that has no object; null where the log has none.
+journal::SharedState EntitySnapshots::state_at_hand(const Entity& entity) const {
+  journal::SharedState state = states_.ledger().find(entity.id());
+  const Attachment* attachment = entities_.attachment_of(entity);
+  if (state == nullptr && attachment != nullptr) state = attachment->returned;
+  return state == nullptr || state->revision == 0 ? nullptr : state;
+}
+
+std::optional<std::uint32_t> EntitySnapshots::load(Entity& entity) {
+  entities_.durable(entity) = {};
+  const journal::SharedState stored = state_at_hand(entity);
+  if (Attachment* attachment = entities_.attachment_of(entity)) attachment->returned.reset();
+  if (stored == nullptr) return std::nullopt;
+  const shoal_status status = context_.type->behaviour.load(entities_.slot(entity), stored->version,
+                                                            to_bytes(std::string_view(stored->bytes)));
+  if (status != SHOAL_STATUS_OK) return stored->version;
+  entities_.durable(entity) = {stored->revision, state_hash(stored->bytes, stored->version), 0};
+  states_.ledger().activated(entity.id());
+  return std::nullopt;
+}
+
+// Writes the entity's state into `snapshot_`; events may have made it of any size.
+bool EntitySnapshots::save(const Entity& entity) {
+  snapshot_.clear();
+  if (context_.type->behaviour.save(entities_.slot(entity), SIZE_MAX, snapshot_) == SHOAL_STATUS_OK)
+    return true;
+  unrecovered_.cannot_checkpoint(entity.id(), "`save` failed");
+  return false;
+}
+
+void EntitySnapshots::retain(Turn& turn, Entity& entity) {
+  const DurableState& state = entities_.durable(entity);
+  if (state.revision == 0) return;  // nothing of it is in the log
+  if (save(entity)) {
+    return states_.retain({std::string(entity.id()), state.revision, context_.type->behaviour.state_version(),
+                           std::string(snapshot_.begin(), snapshot_.end())},
+                          entity.hash(), StoredStates::not_appended);
+  }
+  turn.set_error("`save` failed");
+  unrecovered_.park(turn, entity.id(), with_another_module("its state could not be written as it ended"));
+}
+
+bool EntitySnapshots::retain_staged(const Entity& entity) {
+  const DurableState& state = entities_.durable(entity);
+  const auto staged = context_.journal->staged_state(state);
+  if (!staged) return false;
+  states_.retain({std::string(entity.id()), state.revision, context_.type->behaviour.state_version(),
+                  std::string(to_view(*staged))},
+                 entity.hash(), StoredStates::not_appended);
+  return true;
+}
+
+std::size_t EntitySnapshots::append_active(const Entity& entity) {
+  const DurableState& state = entities_.durable(entity);
+  if (!entities_.is_made(entity) || state.revision == 0 || !save(entity)) return 0;
+  const std::string_view bytes(reinterpret_cast<const char*>(snapshot_.data()), snapshot_.size());
+  const std::uint32_t version = context_.type->behaviour.state_version();
+  if (states_.ledger().has_store()) {
+    append(std::make_shared<const journal::ReadState>(
+               journal::ReadState{std::string(entity.id()), state.revision, version, std::string(bytes)}),
+           entity.hash());
+  } else {
+    append({entity.id(), state.revision, version, bytes});
+  }
+  return bytes.size();
+}
+
+void EntitySnapshots::append(const journal::StoredState& state) {
+  if (state.bytes.size() > snapshot_bytes_max) {
+    return unrecovered_.cannot_checkpoint(state.entity, "it has " + std::to_string(state.bytes.size()) +
+                                                            " bytes, more than one holds (" +
+                                                            std::to_string(snapshot_bytes_max) +
+                                                            ") and should be divided among several entities");
+  }
+  context_.journal->append_snapshot(state);
+}
+
+// The state goes to the store as well, when its snapshot counts.
+void EntitySnapshots::append(const journal::SharedState& state, std::uint64_t hash) {
+  append(state->view());
+  if (states_.ledger().has_store()) states_.ledger().put(state, hash, context_.journal->appended());
+}
+
+void EntitySnapshots::append_again(Turn& turn, const Entity& entity) {
+  ShardJournal& journal = *context_.journal;
+  if (!journal.checkpoint().is_under_way()) return;
+  const journal::SharedState state = state_at_hand(entity);
+  if (state == nullptr) return;
+  append(state, entity.hash());
+  journal.add_part(turn);
+  turn.set_tag(journal.number_emits());
+}
+
+}  // namespace shoal::lanes

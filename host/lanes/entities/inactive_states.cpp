@@ -1,0 +1,132 @@
+#include "host/lanes/entities/inactive_states.hpp"
+
+#include <memory>
+#include <utility>
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::size_t write_bytes = 4 * 1024 * 1024;
+
+}  // namespace
+
+InactiveStates::InactiveStates(const ShardContext& context)
+    : context_(context),
+      stored_(context.surroundings->store == nullptr ? nullptr : &context.surroundings->store_backlog) {}
+
+journal::StoreShard InactiveStates::store_shard() const {
+  return {context_.journal->log_shard(), context_.journal->ownership()};
+}
+
+void InactiveStates::open_store(const journal::Claimed& outcome) {
+  if (!stored_.has_store()) return context_.journal->read();
+  mark_ = {};
+  mark_.epoch = outcome.epoch;
+  if (!outcome.epochs.empty()) mark_.owner = outcome.epochs.back().owner;
+  context_.surroundings->store->open(store_shard(), outcome.epochs);
+}
+
+void InactiveStates::store_opened(const std::optional<journal::StoreMark>& mark) {
+  is_store_open_ = true;
+  is_store_as_left_ = mark.has_value();
+  if (mark) {
+    mark_.checkpoint_begin = mark->checkpoint_begin;
+    mark_.checkpoint_end = mark->checkpoint_end;
+  }
+  context_.journal->read();
+}
+
+void InactiveStates::close_store() {
+  is_store_open_ = false;
+  context_.surroundings->store->close(store_shard());
+}
+
+void InactiveStates::discard_store(const std::string& what) {
+  is_store_open_ = false;
+  context_.surroundings->store->discard(store_shard(), "it has lost " + what);
+}
+
+bool InactiveStates::is_in_stored_checkpoint(const journal::Record& record) const {
+  if (context_.is_open()) return false;
+  const bool is_snapshot = record.header.kind == journal::RecordKind::snapshot;
+  return record.header.sequence <= (is_snapshot ? mark_.checkpoint_end : mark_.checkpoint_begin) &&
+         has_stored_checkpoint();
+}
+
+void InactiveStates::retain(journal::ReadState state, std::uint64_t hash, std::uint64_t needs) {
+  stored_.put(std::make_shared<const journal::ReadState>(std::move(state)), hash, needs);
+  if (needs == StoredStates::not_appended && stored_.has_store() && !std::exchange(is_to_stamp_, true))
+    context_.enlist(ShardList::to_stamp);
+}
+
+void InactiveStates::stamp() {
+  is_to_stamp_ = false;
+  stored_.stamp(context_.journal->appended());
+}
+
+void InactiveStates::checkpoint_appended(journal::Sequence begin) {
+  appended_checkpoint_ =
+      AppendedCheckpoint{begin, journal::Sequence{context_.journal->appended()}, stored_.puts()};
+}
+
+void InactiveStates::write() {
+  while (write_some()) {
+  }
+}
+
+// The mark names a checkpoint once all of its states that the store lacked are in this write or an earlier
+// one.
+bool InactiveStates::write_some() {
+  // A state that waits here is replaced by a newer one, so that each entity takes memory once.
+  if (context_.surroundings->is_store_stuck && written_ < writes_) return false;
+  const std::uint64_t counted = context_.journal->counted();
+  journal::StoreWrite next;
+  bool is_due = stored_.next_write(counted, write_bytes, writes_ + 1, next.states);
+  if (appended_checkpoint_ && appended_checkpoint_->end.value <= counted &&
+      stored_.given_out(appended_checkpoint_->puts)) {
+    mark_.checkpoint_begin = appended_checkpoint_->begin;
+    mark_.checkpoint_end = appended_checkpoint_->end;
+    appended_checkpoint_.reset();
+    is_due = true;
+  }
+  if (!is_due) return false;
+  mark_.counted = journal::Sequence{counted};
+  next.of = store_shard();
+  next.number = ++writes_;
+  next.mark = mark_;
+  context_.surroundings->store->write(std::move(next));
+  return true;
+}
+
+void InactiveStates::want(std::string_view id) {
+  if (to_fetch_.empty()) context_.enlist(ShardList::to_fetch);
+  to_fetch_.emplace_back(id);
+}
+
+void InactiveStates::fetch() {
+  if (!to_fetch_.empty()) read(std::exchange(to_fetch_, {}));
+}
+
+void InactiveStates::read(std::vector<std::string> ids) const {
+  context_.surroundings->store->read(store_shard(), std::move(ids));
+}
+
+void InactiveStates::walk(std::size_t bytes) const {
+  context_.surroundings->store->walk(store_shard(), bytes);
+}
+
+bool InactiveStates::drop_some() {
+  is_store_open_ = false;
+  return stored_.drop(dropped_at_once);
+}
+
+void InactiveStates::clear() {
+  is_store_open_ = false;
+  written_ = writes_;
+  appended_checkpoint_.reset();
+  to_fetch_.clear();
+  stored_.clear();
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,137 @@
+#include "host/lanes/entities/own_turns.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+// The body of a message without fields.
+shoal_bytes empty_body(shoal_codec codec) {
+  constexpr std::string_view empty_map = "\x80";
+  if (codec == SHOAL_CODEC_JSON) return to_bytes(std::string_view("{}"));
+  return to_bytes(codec == SHOAL_CODEC_MSGPACK ? empty_map : std::string_view(""));
+}
+
+}  // namespace
+
+// `call` owns all it needs where the type blocks, since it runs later.
+template <class Call>
+TurnResult OwnTurns::run_own(Turn& turn, Entity& entity, Call&& call) {
+  if (context_.blocks()) {
+    std::unique_ptr<BlockingTurn> next = context_.blocking->make();
+    next->call = std::forward<Call>(call);
+    life_.lend_to_pool(turn, entity, std::move(next));
+    return {};
+  }
+  const WatchedTurn watch = context_.watched(entity.id());
+  context_.prepare(turn, entity, entities_.attachment_of(entity));
+  if (context_.journal) context_.journal->enter(entities_.slot(entity));
+  return life_.own_ended(turn, entity, call(*context_.type, entities_.slot(entity), turn.abi()));
+}
+
+TurnResult OwnTurns::run_reply(Turn& turn, const EntityRef& asker, const shoal_reply& reply,
+                               const shoal_continuation& continuation) {
+  Entity* entity = entities_.at(asker);
+  context_.begin(turn, {.phase = SHOAL_PHASE_REPLY, .shard = context_.id, .entity_id = {}});
+  if (entity == nullptr) return {DeadLetterReason::nobody_waits};
+  if (context_.blocks()) {
+    waiting_.add_own(*entity, HeldReply{reply.status, reply.codec, std::string(to_view(reply.body)),
+                                        continuation.id, std::string(to_view(continuation.payload))});
+    return {};
+  }
+  context_.begin(turn, context_.start_of(SHOAL_PHASE_REPLY, *entity));
+  if (Attachment* attachment = entities_.attachment_of(*entity))
+    attachment->last_message_ns = turn.steady_now_ns();
+  return run_own(turn, *entity, [&](const modules::EntityType& type, void* slot, const shoal_turn* abi) {
+    return type.behaviour.on_reply(slot, abi, reply, continuation);
+  });
+}
+
+TurnResult OwnTurns::run_stop_message(Turn& turn, const EntityRef& ready) {
+  Entity* entity = entities_.at(ready);
+  Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
+  if (attachment == nullptr || !attachment->stop_message_due) return {};
+  attachment->stop_message_due = false;
+  const std::uint32_t message = *context_.policy.stop_message;
+  context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE, *entity));
+  return run_own(turn, *entity,
+                 [message](const modules::EntityType& type, void* slot, const shoal_turn* abi) {
+                   return type.behaviour.receive(slot, abi, message, empty_body(type.message(message).codec));
+                 });
+}
+
+TurnResult OwnTurns::run_timer(Turn& turn, const TimerQueue::Due& due) {
+  const EntityRef& owner = due.payload.owner;
+  Entity* entity = entities_.at(owner);
+  Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
+  if (attachment == nullptr) return {};
+  // A timer that a constructor has set waits until the log has been read.
+  if (!context_.is_open()) {
+    timers_.postpone(turn, *entity, *attachment, due.id);
+    return {};
+  }
+  if (!context_.blocks()) return fire(turn, *entity, *attachment, due);
+  waiting_.add_own(*entity, due);
+  return {};
+}
+
+// A timer is set anew, or taken away, before its turn runs: the turn may change it.
+TurnResult OwnTurns::fire(Turn& turn, Entity& entity, Attachment& attachment, const TimerQueue::Due& due) {
+  if (due.id == attachment.receive_timeout_due) return fire_receive_timeout(turn, entity, attachment);
+  if (due.id == attachment.mode_due) return end_mode(turn, entity, attachment);
+  std::optional<EntityTimer> named = timers_.take_named(turn, entity, attachment, due.id);
+  if (!named) return {};
+  auto call = [timer = std::move(*named)](const modules::EntityType& type, void* slot,
+                                          const shoal_turn* abi) {
+    const shoal_continuation continuation{timer.continuation_id, 0, to_bytes(timer.payload)};
+    return type.behaviour.on_timer(slot, abi, to_bytes(timer.name), continuation);
+  };
+  context_.begin(turn, context_.start_of(SHOAL_PHASE_TIMER, entity));
+  return run_own(turn, entity, std::move(call));
+}
+
+TurnResult OwnTurns::fire_receive_timeout(Turn& turn, Entity& entity, Attachment& attachment) {
+  if (!timers_.take_receive_timeout(turn, entity, attachment)) return {};
+  context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE_TIMEOUT, entity));
+  return run_own(turn, entity, [](const modules::EntityType& type, void* slot, const shoal_turn* abi) {
+    return type.behaviour.on_receive_timeout(slot, abi);
+  });
+}
+
+// An entity that did not answer its stop message goes without having answered; one that backed off may run.
+TurnResult OwnTurns::end_mode(Turn& turn, Entity& entity, Attachment& attachment) {
+  attachment.mode_due = {};
+  if (attachment.mode == EntityMode::stopping) {
+    note_stop_timeout(entity);
+    const WatchedTurn watch = context_.watched(entity.id());
+    context_.begin(turn, context_.start_of(SHOAL_PHASE_STOP, entity));
+    life_.end_with_last_turn(turn, entity, SHOAL_STOP_REASON_PASSIVATED);
+  } else if (attachment.mode == EntityMode::backing_off) {
+    waiting_.make_ready(entity);
+  }
+  return {};
+}
+
+// Every timeout is counted, but only some are logged: many entities may be stopped at once.
+void OwnTurns::note_stop_timeout(const Entity& entity) const {
+  context_.memory->stop_timed_out();
+  if (!context_.surroundings->stop_timeout_lines.admits()) return;
+  const modules::EntityType& type = *context_.type;
+  spdlog::warn(
+      "type {}, entity {}, module {} {}: it has not stopped within {} ms of its stop message and is stopped: "
+      "let the module call `stop` sooner, or raise types.{}.stop_timeout_ms",
+      type.name, entity.id(), type.module_id, type.module_version, context_.policy.stop_timeout.count(),
+      type.name);
+}
+
+}  // namespace shoal::lanes

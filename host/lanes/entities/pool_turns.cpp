@@ -1,0 +1,166 @@
+#include "host/lanes/entities/pool_turns.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <memory>
+#include <utility>
+#include <variant>
+
+#include "host/lanes/entities/repeated_requests.hpp"
+#include "shoal/base/assert.hpp"
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::ptrdiff_t describers_max = 16;  // that wait for one entity
+
+bool may_take_message(const Attachment& attachment) {
+  if (attachment.waiting.empty() || attachment.mode == EntityMode::stopping) return false;
+  return attachment.mode != EntityMode::backing_off || attachment.mode_due == TimerId{};
+}
+
+}  // namespace
+
+// The entity's own turns and its messages take turns, so that neither keeps the other waiting.
+void PoolTurns::start_own(Turn& turn, const EntityRef& ready) {
+  for (;;) {
+    Entity* entity = entities_.at(ready);
+    Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
+    if (attachment == nullptr || attachment->in_pool) return;
+    if (attachment->stop_message_due) {
+      own_turns_.run_stop_message(turn, ready);
+      return;
+    }
+    if (attachment->own.empty() || (attachment->was_own && may_take_message(*attachment))) return;
+    OwnTurn own = std::move(attachment->own.front());
+    attachment->own.pop_front();
+    attachment->was_own = true;
+    start_one(turn, *entity, std::move(own));
+  }
+}
+
+// Sends the turn out, unless it has become void meanwhile.
+void PoolTurns::start_one(Turn& turn, Entity& entity, OwnTurn own) {
+  Attachment& attachment = *entities_.attachment_of(entity);
+  if (const auto* due = std::get_if<TimerQueue::Due>(&own)) {
+    own_turns_.fire(turn, entity, attachment, *due);
+  } else if (auto* held = std::get_if<HeldReply>(&own)) {
+    std::unique_ptr<BlockingTurn> next = context_.blocking->make();
+    next->is_reply = true;
+    next->call = [reply = std::move(*held)](const modules::EntityType& type, void* slot,
+                                            const shoal_turn* abi) {
+      const shoal_reply content{sizeof(shoal_reply), reply.status, reply.codec, 0, to_bytes(reply.body)};
+      const shoal_continuation continuation{reply.continuation_id, 0, to_bytes(reply.payload)};
+      return type.behaviour.on_reply(slot, abi, content, continuation);
+    };
+    context_.begin(turn, context_.start_of(SHOAL_PHASE_REPLY, entity));
+    life_.lend_to_pool(turn, entity, std::move(next));
+  } else if (const auto* last = std::get_if<LastTurn>(&own)) {
+    std::unique_ptr<BlockingTurn> next = context_.blocking->make();
+    next->last_reason = last->reason;
+    context_.begin(turn, context_.start_of(SHOAL_PHASE_STOP, entity));
+    life_.lend_to_pool(turn, entity, std::move(next));
+  } else {
+    auto& done = std::get<OnDescribed>(own);
+    if (!has_object(attachment.mode)) return done(context_.not_active());
+    std::unique_ptr<BlockingTurn> next = context_.blocking->make();
+    next->on_described = std::move(done);
+    context_.begin(turn, context_.start_of(SHOAL_PHASE_STOP, entity));  // in which it may do nothing
+    life_.lend_to_pool(turn, entity, std::move(next));
+  }
+}
+
+TurnResult PoolTurns::start(Turn& turn, const EntityRef& ready, Retained& retained) {
+  Entity& entity = *entities_.at(ready);
+  Attachment& attachment = *entities_.attachment_of(entity);
+  attachment.was_own = false;
+  context_.begin(turn, context_.start_of(retained, entity));
+  const bool is_new = !has_object(attachment.mode);
+  if (is_new) {
+    if (const auto reason = life_.check_new(turn, entity.id()); reason != DeadLetterReason::none)
+      return {reason};
+  } else {
+    activity_.touch(turn, entity);
+  }
+  const MessageBody body = context_.body_of(retained);  // of memory that stays where it is
+  std::unique_ptr<BlockingTurn> next = context_.blocking->make();
+  next->call = [body](const modules::EntityType& type, void* slot, const shoal_turn* abi) {
+    return type.behaviour.receive(slot, abi, body.message_index, body.bytes);
+  };
+  next->constructs = is_new;
+  if (retained.record() == nullptr) next->deadline_ns = retained.envelope().deadline_ns();
+  next->retained = std::move(retained);
+  life_.lend_to_pool(turn, entity, std::move(next));
+  return {DeadLetterReason::none, true};
+}
+
+TurnResult PoolTurns::complete(Turn& turn, BlockingTurn& done) {
+  Entity* entity = entities_.at(done.entity);
+  SHOAL_ASSERT(entity != nullptr);
+  Attachment& attachment = *entities_.attachment_of(*entity);
+  attachment.in_pool = false;
+  attachment.left = done.left;
+  context_.direct_outputs(turn);
+  turn.take_over(done.turn);
+  const TurnResult result = settle(turn, *entity, done);
+  if (done.retained && done.retained->request())
+    remember_reply(context_, turn, *done.retained->request(), result);
+  go_on(done.entity);
+  return result;
+}
+
+TurnResult PoolTurns::settle(Turn& turn, Entity& entity, BlockingTurn& done) {
+  switch (done.end) {
+    case BlockingEnd::ran:
+      break;
+    case BlockingEnd::construct_failed:
+      life_.constructed(turn, entity, done.status);
+      return {DeadLetterReason::construct_failed};
+    case BlockingEnd::too_late:
+      turn.set_error("the deadline passed before the entity's turn");
+      return {DeadLetterReason::deadline};
+    case BlockingEnd::not_begun:
+      return {DeadLetterReason::none, true};
+  }
+  if (done.on_described) return {};
+  if (!done.call) {
+    life_.destroy_object(entity);
+    life_.end(entity);
+    return {};
+  }
+  if (done.constructs) life_.constructed(turn, entity, SHOAL_STATUS_OK);
+  if (done.retained && !done.constructs) activity_.touch(turn, entity);
+  if (done.retained || done.is_reply) entities_.attachment_of(entity)->last_message_ns = turn.steady_now_ns();
+  if (!done.retained) return life_.own_ended(turn, entity, done.status);
+  return life_.received(turn, entity, done.status, done.constructs, [&] { return done.retained->copy(); });
+}
+
+// Makes the entity ready where it has more to do. A later incarnation is ready already.
+void PoolTurns::go_on(const EntityRef& ended) {
+  Entity* entity = entities_.at(ended);
+  if (entity == nullptr) return;
+  Attachment& attachment = *entities_.attachment_of(*entity);
+  if (entities_.is_closing() && stop_.stop_on_thread(*entity)) return;
+  if (attachment.mode == EntityMode::replaying && attachment.waiting.empty())
+    attachment.mode = EntityMode::running;
+  const bool has_next =
+      attachment.stop_message_due || !attachment.own.empty() || may_take_message(attachment);
+  const bool is_empty = !has_object(attachment.mode) && attachment.mode_due == TimerId{};
+  if (has_next || is_empty) waiting_.make_ready(*entity);
+}
+
+void PoolTurns::describe(std::string_view id, OnDescribed done) {
+  Entity* entity = entities_.find(id, hash_of(id));
+  if (entity == nullptr) return done(context_.not_active());
+  const auto& own = entities_.attachment_of(*entity)->own;
+  const auto waiting = std::count_if(
+      own.begin(), own.end(), [](const OwnTurn& one) { return std::holds_alternative<OnDescribed>(one); });
+  if (waiting >= describers_max) {
+    return done(error(ErrorCode::overloaded, "the entity is busy, and many wait to see it: try again later"));
+  }
+  waiting_.add_own(*entity, std::move(done));
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,266 @@
+#include "host/lanes/entities/recovery.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <utility>
+#include <variant>
+
+#include "journal/record_codec.hpp"
+#include "shoal/base/assert.hpp"
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+// `revision` is the one that the event made.
+std::string why_not_applied(const modules::EntityType& type, const journal::Event& event,
+                            std::uint64_t revision) {
+  const modules::EventTable::Identity identity{event.number, event.version};
+  const std::string which = type.events.name(identity) + " (revision " + std::to_string(revision) + ") ";
+  if (type.events.find(identity)) return which + "could not be applied";
+  const auto newest = type.events.newest_version(event.number);
+  return which + "is unknown to module " + type.module_id + " " + type.module_version +
+         (newest ? ", which has version " + std::to_string(*newest) : "");
+}
+
+}  // namespace
+
+void Recovery::replay(Turn& turn, const journal::Record& record, std::string_view bytes) {
+  if (!is_abandoned()) replay_entities(turn, record, bytes);
+  if (context_.is_open()) return;
+  ShardJournal& journal = *context_.journal;
+  if (const auto* turn_record = std::get_if<journal::TurnRecord>(&record.body)) {
+    journal.replay(record.header, turn_record->effects);
+  } else if (const auto* states = std::get_if<journal::States>(&record.body)) {
+    journal.replay(record.header, states->effects);
+  } else if (const auto* part = std::get_if<journal::CheckpointPart>(&record.body)) {
+    journal.replay(*part);
+  } else if (const auto* renew = std::get_if<journal::Renew>(&record.body)) {
+    journal.emits().replay_done(renew->emits_done);
+  }
+}
+
+void Recovery::replay_entities(Turn& turn, const journal::Record& record, std::string_view bytes) {
+  const bool is_in_store = states_.is_in_stored_checkpoint(record);
+  const auto replay_stored = [&](const journal::StoredState& state) {
+    check_placement(state.entity);
+    if (is_in_store) {
+      states_.ledger().note_in_store(hash_of(state.entity));
+    } else if (is_replayed(state.entity)) {
+      replay_state(turn, state);
+    }
+  };
+  if (const auto* turn_record = std::get_if<journal::TurnRecord>(&record.body)) {
+    if (turn_record->revision == turn_record->events.size()) check_placement(turn_record->entity);
+    if (is_in_store) {
+      if (!turn_record->events.empty()) states_.ledger().note_in_store(hash_of(turn_record->entity));
+    } else if (is_replayed(turn_record->entity) && !defer(*turn_record, bytes)) {
+      replay_events(turn, *turn_record);
+    }
+  } else if (const auto* states = std::get_if<journal::States>(&record.body)) {
+    std::for_each(states->entities.begin(), states->entities.end(), replay_stored);
+  } else if (const auto* snapshot = std::get_if<journal::Snapshot>(&record.body)) {
+    // A state that has come into the store since the reading began is there as it was, or newer.
+    const std::string_view id = snapshot->state.entity;
+    if (context_.is_open() || !states_.ledger().is_in_store(id, hash_of(id))) replay_stored(snapshot->state);
+  }
+}
+
+// Messages for a misplaced entity would go to another shard.
+void Recovery::check_placement(std::string_view id) {
+  if (context_.is_open() || !misplaced_.empty() || context_.placement->admits(to_bytes(id), context_.id))
+    return;
+  misplaced_ = "entity " + std::string(id) + " has its state here, but " + context_.why_elsewhere(id) +
+               ": name the partitioner that it was placed by in types." + context_.type->name +
+               ".partitioner, or begin with an empty journal, and restart the host";
+}
+
+bool Recovery::is_replayed(std::string_view id) const {
+  if (context_.is_open()) return reloads_.includes(id);
+  return unrecovered_.find(id) == nullptr;
+}
+
+// Events that a snapshot has held are passed over. Events behind a gap are too: their snapshot is still to
+// come.
+void Recovery::replay_events(Turn& turn, const journal::TurnRecord& record) {
+  if (record.events.empty()) return;
+  const std::uint64_t first = record.revision - record.events.size() + 1;
+  const std::uint64_t hash = hash_of(record.entity);
+  Entity* known = entities_.find(record.entity, hash);
+  // An entity that the closing shard has ended during its reload is not made again: nobody would end it.
+  if (known == nullptr && entities_.is_closing()) return;
+  const bool has_state = known != nullptr && entities_.is_made(*known);
+  const journal::SharedState stored = has_state ? nullptr : states_.ledger().find(record.entity);
+  const std::uint64_t revision = has_state ? entities_.durable(*known).revision
+                                 : stored  ? stored->revision
+                                           : 0;
+  if (record.revision <= revision) return;
+  if (first > revision + 1) {
+    stateless_.emplace(record.entity);
+    return;
+  }
+  Entity* const entity = has_state ? known : recover(turn, record.entity, hash, known);
+  if (entity == nullptr) {
+    unrecovered_.keep_whole_log();  // a checkpoint would say what it was before these events
+    return;
+  }
+  const modules::EntityType& type = *context_.type;
+  turn.enter(SHOAL_PHASE_APPLY);
+  for (std::uint64_t at = revision + 1 - first; at < record.events.size(); ++at) {
+    const journal::Event& event = record.events[at];
+    const auto index = type.events.find({event.number, event.version});
+    shoal_status status = SHOAL_STATUS_NOT_FOUND;
+    if (index) {
+      status = type.behaviour.apply(entities_.slot(*entity), *index, event.version, to_bytes(event.bytes));
+    }
+    if (status != SHOAL_STATUS_OK) [[unlikely]] {
+      unrecovered_.keep_whole_log();
+      return life_.not_recovered(turn, *entity, why_not_applied(type, event, first + at));
+    }
+  }
+  entities_.durable(*entity).revision = record.revision;
+}
+
+// A state makes no object: it is kept as bytes where its entity has none.
+void Recovery::replay_state(Turn& turn, const journal::StoredState& state) {
+  if (!stateless_.empty()) stateless_.erase(std::string(state.entity));
+  const std::uint64_t hash = hash_of(state.entity);
+  Entity* entity = entities_.find(state.entity, hash);
+  if (entity == nullptr || !entities_.is_made(*entity)) {
+    const journal::SharedState known = states_.ledger().find(state.entity);
+    if (known != nullptr && state.revision <= known->revision) return;
+    // States that are read again wait for the end: a checkpoint may have an older one behind a newer one.
+    const std::uint64_t needs = context_.is_open() ? StoredStates::held : 1;
+    return states_.retain(
+        {std::string(state.entity), state.revision, state.version, std::string(state.bytes)}, hash, needs);
+  }
+  DurableState& known = entities_.durable(*entity);
+  if (state.revision <= known.revision) return;
+  context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE, *entity));
+  context_.prepare(turn, *entity, entities_.attachment_of(*entity));
+  const shoal_status status =
+      context_.type->behaviour.load(entities_.slot(*entity), state.version, to_bytes(state.bytes));
+  if (status != SHOAL_STATUS_OK) {
+    unrecovered_.keep_whole_log();
+    return life_.not_recovered(turn, *entity, why_not_loaded(*context_.type, state.version));
+  }
+  known.revision = state.revision;
+  known.saved_hash = state_hash(state.bytes, state.version);
+}
+
+// Gives the entity with an object; null where that could not be made. `entity` may be null.
+Entity* Recovery::recover(Turn& turn, std::string_view id, std::uint64_t hash, Entity* entity) {
+  if (entity == nullptr) entity = &entities_.insert(id, hash);
+  context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE, *entity));
+  context_.prepare(turn, *entity, entities_.attachment_of(*entity));
+  turn.enter(SHOAL_PHASE_CONSTRUCT);
+  const modules::EntityType& type = *context_.type;
+  const shoal_status status = type.behaviour.construct(entities_.slot(*entity), turn.abi());
+  turn.enter(SHOAL_PHASE_RECEIVE);
+  if (status != SHOAL_STATUS_OK) {
+    unrecovered_.park(turn, id, with_another_module("the entity could not be made"));
+    spdlog::error("type {} entity {}: it could not be made again from the log: {}", type.name, id,
+                  turn.error());
+    life_.end(*entity);
+    return nullptr;
+  }
+  life_.constructed(turn, *entity, status);
+  // The entity may have left memory while the log is read, for want of room.
+  if (!life_.load_state(turn, *entity)) return nullptr;
+  if (!context_.is_open() && turn.durable()->reminders() > 0) to_make_anew_.emplace_back(id);
+  if (!context_.is_open() && turn.changed()) life_.apply_own(turn, *entity);
+  return entity;
+}
+
+// A record that changes a state which only the store may have waits for it, and so do the entity's later
+// records. An entity that left memory while the log is read may have come into the store since.
+bool Recovery::defer(const journal::TurnRecord& record, std::string_view bytes) {
+  if (context_.is_open() || !states_.ledger().has_store() || record.events.empty()) return false;
+  if (!deferred_ids_.contains(std::string(record.entity))) {
+    const std::uint64_t hash = hash_of(record.entity);
+    const bool is_first = record.revision == record.events.size();
+    const bool may_be_there =
+        states_.ledger().is_in_store(record.entity, hash) ||
+        (states_.has_stored_checkpoint() && !is_first && !states_.ledger().find(record.entity));
+    if (!may_be_there || entities_.find(record.entity, hash) != nullptr) return false;
+    deferred_ids_.emplace(record.entity);
+  }
+  deferred_.emplace_back(bytes);
+  return true;
+}
+
+bool Recovery::fetch_deferred() {
+  if (deferred_.empty()) return false;
+  states_.read({deferred_ids_.begin(), deferred_ids_.end()});
+  return true;
+}
+
+void Recovery::states_fetched(Turn& turn, const journal::StatesRead& outcome) {
+  if (is_abandoned()) return;
+  for (const auto& [id, state] : outcome.states) {
+    const journal::SharedState known = states_.ledger().find(id);
+    if (state != nullptr && (known == nullptr || known->revision < state->revision))
+      states_.ledger().put(state, hash_of(id), 1);
+  }
+  deferred_ids_.clear();
+  journal::RecordDecoder decoder;
+  for (const std::string& bytes : std::exchange(deferred_, {})) {
+    const auto record = decoder.decode(bytes);
+    SHOAL_ASSERT(record);
+    replay_events(turn, std::get<journal::TurnRecord>(record.value()->body));
+  }
+}
+
+bool Recovery::has_found_all(Turn& turn) {
+  if (is_abandoned()) return false;
+  if (!stateless_.empty() && states_.is_store_as_left()) {
+    states_.discard_store("the state of entity " + *stateless_.begin());
+    return false;
+  }
+  park_stateless(turn);
+  // Reminders that constructors have set count with a turn only: the next turn makes these entities anew.
+  for (const std::string& id : std::exchange(to_make_anew_, {})) {
+    Entity* entity = entities_.find(id, hash_of(id));
+    if (entity != nullptr && entities_.is_made(*entity)) life_.unload(turn, *entity);
+  }
+  return true;
+}
+
+// An entity without its state would otherwise begin anew, as if it had never been.
+void Recovery::park_stateless(const Turn& turn) {
+  for (const std::string& id : std::exchange(stateless_, {})) {
+    constexpr std::string_view why =
+        "the log has events of it, but not the state that they follow: restore a backup of the journal";
+    spdlog::error("type {} entity {}: {}", context_.type->name, id, why);
+    unrecovered_.park(turn, id, why);
+    unrecovered_.keep_whole_log();
+  }
+}
+
+void Recovery::reloaded(Turn& turn) {
+  park_stateless(turn);
+  reloads_.finish([&](const std::string& id) {
+    Entity* entity = entities_.find(id, hash_of(id));
+    Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
+    if (attachment == nullptr) return;
+    context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE, *entity));
+    turn.set_error(attachment->failure);
+    if (has_object(attachment->mode)) {
+      snapshots_.retain(turn, *entity);
+      life_.destroy_object(*entity);
+    }
+    snapshots_.append_again(turn, *entity);
+    life_.settle_failure(turn, *entity);
+  });
+}
+
+void Recovery::clear() {
+  stateless_.clear();
+  to_make_anew_.clear();
+  deferred_.clear();
+  deferred_ids_.clear();
+}
+
+}  // namespace shoal::lanes

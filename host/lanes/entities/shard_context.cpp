@@ -1,0 +1,33 @@
+#include "host/lanes/entities/shard_context.hpp"
+
+#include <utility>
+
+#include "host/kafka/partitioner.hpp"
+#include "shoal/base/assert.hpp"
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::lanes {
+
+ShardContext::ShardContext(ShardOptions options, Shard* shard)
+    : ShardOptions(std::move(options)), shard_(shard) {
+  SHOAL_ASSERT(surroundings != nullptr && memory != nullptr);
+}
+
+void ShardContext::direct_outputs(Turn& turn) const {
+  if (journal) return turn.set_tag(journal->begin(turn));
+  turn.send_to(surroundings->outputs, nullptr);
+}
+
+std::string ShardContext::why_elsewhere(std::string_view entity_id) const {
+  const std::string others =
+      kafka::partitioners_with(to_bytes(entity_id), id.value, placement->shard_count());
+  return "the key belongs to partition " + std::to_string(placement->home(to_bytes(entity_id)).value) +
+         " of " + std::to_string(placement->shard_count()) +
+         (others.empty() ? "" : ", by " + others + " it would belong to this one");
+}
+
+Error ShardContext::not_active() const {
+  return error(ErrorCode::not_found, "no active entity of type " + type->name + " has this id");
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,121 @@
+#pragma once
+// ShardContext: what a shard was given when it was made, and how a turn is told of it.
+//
+// Owned by the shard and constant for its life. The parts of the shard read it; it leads to none of them.
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "host/lanes/durable/shard_journal.hpp"
+#include "host/lanes/entities/attachment.hpp"
+#include "host/lanes/entities/blocking_port.hpp"
+#include "host/lanes/entities/entity_table.hpp"
+#include "host/lanes/entities/shard_surroundings.hpp"
+#include "host/lanes/entities/type_policy.hpp"
+#include "host/lanes/turns/catalogue.hpp"
+#include "host/lanes/turns/turn.hpp"
+#include "shoal/base/ids.hpp"
+#include "shoal/base/result.hpp"
+#include "shoal/detail/schema_framing.hpp"
+
+namespace shoal::lanes {
+
+struct ShardOptions {
+  ShardId id;
+  TypeIndex type_index;
+  std::shared_ptr<const modules::EntityType> type;
+  std::shared_ptr<Placement> placement;  // which ids are this shard's
+  TypePolicy policy;
+  TypeMemory* memory = nullptr;
+  ShardSurroundings* surroundings = nullptr;
+  BlockingPort* blocking = nullptr;         // where the turns run, of a type that blocks
+  std::unique_ptr<ShardJournal> journal{};  // of a durable type
+  std::int64_t now_ns = 0;                  // steady clock
+};
+
+// The arguments of a behaviour's `receive`. The bytes are those of the record or message.
+struct MessageBody {
+  std::uint32_t message_index;
+  shoal_bytes bytes;
+};
+
+class ShardContext : public ShardOptions {
+ public:
+  // `shard` is only ever put into the lane's lists.
+  ShardContext(ShardOptions options, Shard* shard);
+
+  // The type's turns run on the threads of a pool.
+  bool blocks() const { return blocking != nullptr; }
+  // The shard has its log, or needs none: its entities may have turns.
+  bool is_open() const { return journal == nullptr || journal->is_open(); }
+  // Tells the lane that something is left to do for the shard.
+  void enlist(ShardList list) const { surroundings->lists[list].push_back(shard_); }
+
+  // Every call into a behaviour starts here.
+  void begin(Turn& turn, const TurnStart& start) const {
+    turn.begin(start);
+    if (journal || turn.durable() != nullptr) [[unlikely]]
+      direct_outputs(turn);
+  }
+  // Makes the turn send into the outputs that wait for the log, or into the lane's where there is no log.
+  void direct_outputs(Turn& turn) const;
+  // Tells the turn its entity and its bounds. `attachment` is the entity's, or null.
+  void prepare(Turn& turn, const Entity& entity, const Attachment* attachment) const;
+  // Other threads see whose turn it is while the result lives.
+  WatchedTurn watched(std::string_view entity_id) const {
+    return {surroundings->turn_watch, type_index, entity_id};
+  }
+
+  EntityRef ref_of(const Entity& entity) const {
+    return {type_index, id, entity.block(), entity.incarnation()};
+  }
+  TurnStart start_of(shoal_phase phase, const Entity& entity) const {
+    return {.phase = phase, .shard = id, .entity_id = entity.id()};
+  }
+  TurnStart start_of(const Retained& retained, const Entity& entity) const;
+  MessageBody body_of(const shoal_record& record, std::uint32_t message_index) const;
+  MessageBody body_of(const Retained& retained) const;
+
+  // Says for people to which other shard the id belongs.
+  std::string why_elsewhere(std::string_view entity_id) const;
+  // The error for an id that no active entity has.
+  Error not_active() const;
+
+ private:
+  Shard* shard_;
+};
+
+inline void ShardContext::prepare(Turn& turn, const Entity& entity, const Attachment* attachment) const {
+  TurnEntity& of_turn = turn.entity();
+  of_turn.ref.type = type_index;
+  of_turn.ref.shard = id;
+  of_turn.ref.block = entity.block();
+  of_turn.ref.incarnation = entity.incarnation();
+  of_turn.behaviour = &type->behaviour;
+  of_turn.timers_full = surroundings->timers.size() >= entity_timers_max;
+  of_turn.retained = {attachment == nullptr ? 0 : attachment->retained_bytes,
+                      memory->retained_message_bytes()};
+  of_turn.timers = attachment == nullptr ? 0 : attachment->timers.size();
+}
+
+inline TurnStart ShardContext::start_of(const Retained& retained, const Entity& entity) const {
+  const bool is_record = retained.record() != nullptr;
+  TurnStart start = start_of(SHOAL_PHASE_RECEIVE, entity);
+  if (is_record) start.tag = retained.tag();
+  start.record = retained.record();
+  start.message = is_record ? nullptr : &retained.envelope();
+  return start;
+}
+
+inline MessageBody ShardContext::body_of(const shoal_record& record, std::uint32_t message_index) const {
+  return {message_index, detail::body_of(record, type->message(message_index).codec)};
+}
+
+inline MessageBody ShardContext::body_of(const Retained& retained) const {
+  if (retained.record() != nullptr) return body_of(*retained.record(), retained.message_index());
+  return {retained.envelope().message_index(), retained.envelope().body()};
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,80 @@
+#pragma once
+// ShardEntities: a shard's table of entities, with what stands beside their slots: attachments, and the
+// revisions of durable entities.
+//
+// Owned by the shard and used only on its lane. It holds memory only and calls no behaviour.
+
+#include <cstdint>
+#include <memory>
+#include <string_view>
+#include <vector>
+
+#include "host/lanes/entities/attachment.hpp"
+#include "host/lanes/entities/entity_table.hpp"
+#include "host/lanes/entities/shard_context.hpp"
+
+namespace shoal::lanes {
+
+class ShardEntities : private EntityTable {
+ public:
+  explicit ShardEntities(const ShardContext& context);
+
+  using EntityTable::block_count;
+  using EntityTable::find;
+  using EntityTable::for_each;
+  using EntityTable::free_bytes;
+  using EntityTable::in_block;
+  using EntityTable::prefetch;
+  using EntityTable::prefetch_cell;
+  using EntityTable::prefetch_entity;
+  using EntityTable::renew;
+  using EntityTable::size;
+  using EntityTable::slot;
+
+  // The entity, or null where that incarnation has ended.
+  Entity* at(const EntityRef& ref) const { return EntityTable::at(ref.block, ref.incarnation); }
+  // All entities, for a caller that changes the table while it visits them.
+  std::vector<Entity*> all() const;
+
+  // A new entity whose slot is raw memory. Requires: `id` is not in the table.
+  Entity& insert(std::string_view id, std::uint64_t hash) {
+    Entity& entity = EntityTable::insert(id, hash);
+    if (durable_offset_ != 0) durable(entity) = {};
+    return entity;
+  }
+  // Requires: the entity has no object and no attachment.
+  using EntityTable::erase;
+
+  // A shard that closes makes no more entities. Its parts ask here before they make one.
+  void begin_closing() { is_closing_ = true; }
+  bool is_closing() const { return is_closing_; }
+
+  // Gives the entity's attachment, which is made where it has none.
+  Attachment& attach(Entity& entity);
+  // Requires: the entity has an attachment, whose timers are cancelled.
+  void detach(Entity& entity);
+  Attachment* attachment_of(const Entity& entity) const {
+    return entity.attachment == Entity::no_attachment ? nullptr : attachments_[entity.attachment].get();
+  }
+  // The entity has an object in its slot.
+  bool is_made(const Entity& entity) const {
+    const Attachment* attachment = attachment_of(entity);
+    return attachment == nullptr || has_object(attachment->mode);
+  }
+
+  // Requires: the type is durable.
+  DurableState& durable(Entity& entity) const {
+    return *reinterpret_cast<DurableState*>(static_cast<char*>(slot(entity)) + durable_offset_);
+  }
+  const DurableState& durable(const Entity& entity) const {
+    return *reinterpret_cast<const DurableState*>(static_cast<const char*>(slot(entity)) + durable_offset_);
+  }
+
+ private:
+  std::uint64_t durable_offset_;                          // in the slot; 0: the type is not durable
+  std::vector<std::unique_ptr<Attachment>> attachments_;  // by number; null: free
+  std::vector<std::uint32_t> free_attachments_;
+  bool is_closing_ = false;
+};
+
+}  // namespace shoal::lanes

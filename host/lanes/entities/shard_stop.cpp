@@ -1,0 +1,74 @@
+#include "host/lanes/entities/shard_stop.hpp"
+
+#include <algorithm>
+#include <utility>
+#include <variant>
+
+namespace shoal::lanes {
+
+namespace {
+
+// The entity's last turn waits for a thread.
+bool stops_already(const Attachment& attachment) {
+  return std::any_of(attachment.own.begin(), attachment.own.end(),
+                     [](const OwnTurn& own) { return std::holds_alternative<LastTurn>(own); });
+}
+
+}  // namespace
+
+void ShardStop::begin(shoal_stop_reason reason, DropWaiting drop) {
+  entities_.begin_closing();
+  reason_ = reason;
+  drop_ = std::move(drop);
+  next_block_ = 0;
+}
+
+bool ShardStop::stop_some(Turn& turn, const std::function<bool()>& may_go_on) {
+  for (; next_block_ < entities_.block_count(); ++next_block_) {
+    if (!may_go_on()) return false;
+    Entity* entity = entities_.in_block(next_block_);
+    if (entity == nullptr) continue;
+    if (!context_.is_open()) {
+      discard(*entity, drop_);
+    } else if (context_.blocks()) {
+      stop_on_thread(*entity);
+    } else {
+      stop(turn, *entity);
+    }
+  }
+  return entities_.size() == 0;
+}
+
+void ShardStop::stop(Turn& turn, Entity& entity) {
+  if (Attachment* attachment = entities_.attachment_of(entity)) waiting_.drop(*attachment, drop_);
+  const WatchedTurn watch = context_.watched(entity.id());
+  context_.begin(turn, context_.start_of(SHOAL_PHASE_STOP, entity));
+  if (entities_.is_made(entity)) life_.last_turn(turn, entity, reason_);
+  life_.erase(entity);
+}
+
+bool ShardStop::stop_on_thread(Entity& entity) {
+  Attachment& attachment = *entities_.attachment_of(entity);
+  if (attachment.in_pool || stops_already(attachment)) return false;
+  waiting_.drop(attachment, drop_);
+  life_.cancel_own_turns(attachment);
+  if (has_object(attachment.mode)) {
+    attachment.stop_message_due = false;
+    life_.queue_last_turn(entity, reason_);
+  } else {
+    life_.erase(entity);
+  }
+  return true;
+}
+
+void ShardStop::discard_all(const DropWaiting& drop) {
+  for (Entity* entity : entities_.all()) discard(*entity, drop);
+}
+
+void ShardStop::discard(Entity& entity, const DropWaiting& drop) {
+  if (Attachment* attachment = entities_.attachment_of(entity)) waiting_.drop(*attachment, drop);
+  if (entities_.is_made(entity)) life_.destroy_object(entity);
+  life_.erase(entity);
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,18 @@
+#pragma once
+// TurnResult: how a turn went.
+
+#include <string_view>
+
+#include "host/lanes/telemetry/dead_letter.hpp"
+
+namespace shoal::lanes {
+
+// The error of a message that gets no turn because its shard closes.
+inline constexpr std::string_view why_closing = "the shard of its entity is being closed here: try again";
+
+struct TurnResult {
+  DeadLetterReason reason = DeadLetterReason::none;
+  bool retained = false;  // the message has not run, or not to its end, and comes back later
+};
+
+}  // namespace shoal::lanes

@@ -1,0 +1,53 @@
+#pragma once
+// UnrecoveredEntities: the entities of a durable shard whose state could not be read or written. They are
+// parked while the host runs, and a shard with a state that only its log has writes no checkpoint.
+//
+// Owned by the shard and used only on its lane.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+
+#include "host/lanes/entities/shard_context.hpp"
+#include "host/lanes/ledgers/failure_budget.hpp"
+
+namespace shoal::lanes {
+
+// Says for people why a state of that version could not be loaded.
+std::string why_not_loaded(const modules::EntityType& type, std::uint32_t version);
+// Adds the operator's next step to a reason.
+std::string with_another_module(std::string_view why);
+
+class UnrecoveredEntities {
+ public:
+  explicit UnrecoveredEntities(const ShardContext& context) : context_(context) {}
+
+  void park(const Turn& turn, std::string_view id, std::string_view why);
+  // Null where the entity is not parked here.
+  const FailureBudget::Parked* find(std::string_view id) const {
+    if (parked_.empty()) [[likely]]
+      return nullptr;
+    const auto found = parked_.find(std::string(id));
+    return found == parked_.end() ? nullptr : &found->second;
+  }
+  const std::unordered_map<std::string, FailureBudget::Parked>& all() const { return parked_; }
+
+  // No checkpoint ends from now on, so that nothing of the log is deleted.
+  void keep_whole_log() { needs_whole_log_ = true; }
+  // Does the same for a state that no checkpoint can hold, and tells the operator once.
+  void cannot_checkpoint(std::string_view id, std::string_view why);
+  bool needs_whole_log() const { return needs_whole_log_; }
+
+  void clear() {
+    parked_.clear();
+    needs_whole_log_ = false;
+  }
+
+ private:
+  const ShardContext& context_;
+  std::unordered_map<std::string, FailureBudget::Parked> parked_;
+  bool needs_whole_log_ = false;
+};
+
+}  // namespace shoal::lanes

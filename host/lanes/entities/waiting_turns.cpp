@@ -1,0 +1,102 @@
+#include "host/lanes/entities/waiting_turns.hpp"
+
+#include <algorithm>
+#include <list>
+#include <utility>
+#include <variant>
+
+#include "host/lanes/entities/repeated_requests.hpp"
+
+namespace shoal::lanes {
+
+// Every message of a type that blocks waits, so a large one has to find room where nothing else waits.
+bool WaitingTurns::has_room(Turn& turn, const Retained& retained, std::size_t entity_bytes) const {
+  const std::size_t bytes = context_.blocks() && entity_bytes == 0
+                                ? std::min(retained.bytes(), retained_bytes_max)
+                                : retained.bytes();
+  const RetainedBytes now{entity_bytes, context_.memory->retained_message_bytes()};
+  if (retained.record() != nullptr || now.has_room_for(bytes)) return true;
+  turn.set_error("the messages that wait for the entity, or for all of its type, have no room for one more");
+  return false;
+}
+
+TurnResult WaitingTurns::add(Turn& turn, Entity& entity, Retained retained) const {
+  Attachment& attachment = *entities_.attachment_of(entity);
+  if (!has_room(turn, retained, attachment.retained_bytes)) return {DeadLetterReason::overloaded};
+  attachment.retained_bytes += retained.bytes();
+  context_.memory->retained(retained);
+  attachment.waiting.push_back(std::move(retained));
+  if (context_.blocks()) {
+    context_.blocking->waits(attachment.waiting.back().bytes());
+    if (attachment.waiting.size() == 1) make_ready(entity);
+  }
+  return {DeadLetterReason::none, true};
+}
+
+TurnResult WaitingTurns::add_first(Turn& turn, std::string_view id, std::uint64_t hash, Retained retained) {
+  if (!has_room(turn, retained, 0)) return {DeadLetterReason::overloaded};
+  Entity& entity = entities_.insert(id, hash);
+  entities_.attach(entity).mode = EntityMode::backing_off;
+  return add(turn, entity, std::move(retained));
+}
+
+Retained WaitingTurns::take(Attachment& attachment) const {
+  Retained retained = std::move(attachment.waiting.front());
+  attachment.waiting.pop_front();
+  attachment.retained_bytes -= retained.bytes();
+  context_.memory->retained_gone(retained);
+  if (context_.blocks()) context_.blocking->waits_no_more(retained.bytes());
+  return retained;
+}
+
+void WaitingTurns::stash(Attachment& attachment, Retained retained) const {
+  attachment.retained_bytes += retained.bytes();
+  context_.memory->retained(retained);
+  attachment.stash.push_back(std::move(retained));
+}
+
+void WaitingTurns::unstash(const Entity& entity, Attachment& attachment) const {
+  if (context_.blocks()) {
+    for (const Retained& retained : attachment.stash) context_.blocking->waits(retained.bytes());
+  }
+  attachment.waiting.splice(attachment.waiting.begin(), attachment.stash);
+  if (!attachment.waiting.empty()) make_ready(entity);
+}
+
+void WaitingTurns::drop(Attachment& attachment, const DropWaiting& dropped) const {
+  if (context_.blocks()) {
+    for (const Retained& retained : attachment.waiting) context_.blocking->waits_no_more(retained.bytes());
+  }
+  for (std::list<Retained>* list : {&attachment.stash, &attachment.waiting}) {
+    for (const Retained& retained : *list) {
+      context_.memory->retained_gone(retained);
+      forget_request(context_, retained);
+      dropped(retained);
+    }
+    list->clear();
+  }
+  attachment.retained_bytes = 0;
+}
+
+void WaitingTurns::add_own(const Entity& entity, OwnTurn own) const {
+  entities_.attachment_of(entity)->own.push_back(std::move(own));
+  make_ready(entity);
+}
+
+void WaitingTurns::drop_own(Attachment& attachment) const {
+  for (const OwnTurn& own : attachment.own) {
+    if (std::holds_alternative<HeldReply>(own)) context_.enlist(ShardList::reply_dropped);
+    if (const auto* done = std::get_if<OnDescribed>(&own)) {
+      (*done)(error(ErrorCode::not_found, "the entity of type " + context_.type->name + " has just ended"));
+    }
+  }
+  attachment.own.clear();
+}
+
+void WaitingTurns::make_ready(const Entity& entity) const {
+  if (!context_.blocks()) return context_.surroundings->ready.push_back(context_.ref_of(entity));
+  // An entity whose turn is out becomes ready when that comes back.
+  if (!entities_.attachment_of(entity)->in_pool) context_.blocking->add_ready(context_.ref_of(entity));
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,153 @@
+#include "host/lanes/entities/wakeups.hpp"
+
+#include <memory>
+#include <utility>
+
+#include "host/lanes/messages/lane_clock.hpp"
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::int64_t look_again_ms = 100;  // at an entity that could not run
+
+}  // namespace
+
+TurnResult Wakeups::run_reminder(Turn& turn, const Reminders::Due& due) {
+  Reminders& reminders = context_.journal->reminders();
+  const std::int64_t now_ms = turn.abi()->now_ns / ns_per_ms;
+  const std::uint64_t hash = hash_of(due.entity);
+  Entity* entity = entities_.find(due.entity, hash);
+  if (entity != nullptr && waiting_.has_to_wait(entities_.attachment_of(*entity))) {
+    reminders.postpone(due, now_ms + look_again_ms);
+    return {};
+  }
+  const TurnResult result = remind(turn, entity, due, hash);
+  if (result.reason == DeadLetterReason::none) return {};
+  reminders.pause(due, now_ms);
+  // The reminder of a parked entity is no dead letter: it comes when somebody has taken the entity out.
+  return result.reason == DeadLetterReason::parked ? TurnResult{} : result;
+}
+
+// `entity` may be null: then it is made.
+TurnResult Wakeups::remind(Turn& turn, Entity* entity, const Reminders::Due& due, std::uint64_t hash) {
+  const WatchedTurn watch = context_.watched(due.entity);
+  context_.begin(turn, {.phase = SHOAL_PHASE_REMINDER, .shard = context_.id, .entity_id = due.entity});
+  const bool is_new = entity == nullptr;
+  if (is_new) {
+    if (const auto reason = life_.check_new(turn, due.entity); reason != DeadLetterReason::none)
+      return {reason};
+    if (snapshots_.is_in_store(nullptr, due.entity, hash)) {
+      snapshots_.await_state(nullptr, due.entity, hash);
+      context_.journal->reminders().postpone(due, turn.abi()->now_ns / ns_per_ms + look_again_ms);
+      return {};
+    }
+    entity = &entities_.insert(due.entity, hash);
+  }
+  context_.journal->reminder_fires(due, turn.abi()->now_ns / ns_per_ms);
+  context_.prepare(turn, *entity, entities_.attachment_of(*entity));
+  if (is_new && !life_.construct(turn, *entity)) return {DeadLetterReason::construct_failed};
+  if (is_new && !life_.load_state(turn, *entity)) return {DeadLetterReason::parked};
+  context_.journal->enter(entities_.slot(*entity));
+  turn.enter(SHOAL_PHASE_REMINDER);
+  const TurnResult result = life_.own_ended(turn, *entity, call_reminder(turn, *entity, due));
+  if (result.reason == DeadLetterReason::none) context_.memory->reminder_ran();
+  return result;
+}
+
+shoal_status Wakeups::call_reminder(Turn& turn, Entity& entity, const Reminders::Due& due) const {
+  const modules::EntityType& type = *context_.type;
+  const auto content = read_content(due.content);
+  if (!content || !type.behaviour.takes_reminders()) {
+    turn.set_error(content ? "the module takes no reminders any more"
+                           : "what the reminder carries cannot be read");
+    return SHOAL_STATUS_FAILED;
+  }
+  const shoal_continuation continuation{content->continuation_id, 0, to_bytes(content->payload)};
+  return type.behaviour.on_reminder(entities_.slot(entity), turn.abi(), to_bytes(due.name), continuation);
+}
+
+void Wakeups::find_remembered(Turn& turn) {
+  if (!context_.policy.remembers()) return;
+  Remembered& remembered = context_.journal->remembered();
+  remembered.start_all();
+  for (Entity* entity : entities_.all()) {
+    if (!entities_.is_made(*entity)) continue;
+    if (remembered.has(entity->id(), entity->hash())) {
+      remembered.started(entity->id(), entity->hash());
+      continue;
+    }
+    // The log has its turns, and that it stopped after them.
+    life_.unload(turn, *entity);
+  }
+}
+
+// An entity whose messages have made it run meanwhile is passed over. No more are started than may be
+// active.
+std::uint32_t Wakeups::start_remembered(Turn& turn, std::uint32_t count,
+                                        const std::function<bool()>& may_go_on,
+                                        const std::function<void(const TurnResult&)>& settle) {
+  Remembered& remembered = context_.journal->remembered();
+  std::uint32_t looked_at = 0;
+  while (looked_at < count && remembered.waiting() > 0 && context_.is_open() && may_go_on()) {
+    if (activity_.active_max() && entities_.size() >= *activity_.active_max()) {
+      remembered.start_none();
+      break;
+    }
+    ++looked_at;
+    settle(start_one_remembered(turn, *remembered.next_start()));
+  }
+  return looked_at;
+}
+
+// An entity that is in the table needs no start: it runs, or will when its waiting is over.
+TurnResult Wakeups::start_one_remembered(Turn& turn, std::string_view id) {
+  const std::uint64_t hash = hash_of(id);
+  if (entities_.find(id, hash) != nullptr || !context_.journal->remembered().has(id, hash)) return {};
+  const WatchedTurn watch = context_.watched(id);
+  context_.begin(turn, {.phase = SHOAL_PHASE_RECEIVE, .shard = context_.id, .entity_id = id});
+  if (life_.check_new(turn, id) != DeadLetterReason::none) return {};  // parked: until somebody takes it out
+  if (snapshots_.is_in_store(nullptr, id, hash)) {
+    snapshots_.await_state(nullptr, id, hash);  // and it begins when its state has come
+    return {};
+  }
+  return make_active(turn, entities_.insert(id, hash));
+}
+
+void Wakeups::states_fetched(Turn& turn, const journal::StatesRead& outcome) {
+  static const auto nothing = std::make_shared<const journal::ReadState>();
+  for (const auto& [id, state] : outcome.states) {
+    Entity* entity = entities_.find(id, hash_of(id));
+    const Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
+    if (attachment == nullptr || attachment->mode != EntityMode::returning) continue;
+    // A new entity may have the hash of a stored one, once in 2^64. So a missing state is believed once the
+    // store has been made again.
+    if (state == nullptr && states_.is_store_as_left())
+      return states_.discard_store("the state of entity " + id);
+    returned(turn, *entity, state == nullptr ? nothing : state);
+  }
+}
+
+// An entity for which no message waits becomes active at once: something else wants it.
+void Wakeups::returned(Turn& turn, Entity& entity, journal::SharedState state) {
+  Attachment& attachment = *entities_.attachment_of(entity);
+  attachment.returned = std::move(state);
+  attachment.mode = EntityMode::backing_off;
+  attachment.mode_due = {};
+  if (!attachment.waiting.empty()) return waiting_.make_ready(entity);
+  context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE, entity));
+  make_active(turn, entity);
+}
+
+// Makes the object and gives it the state that it had. Requires: the turn has begun.
+TurnResult Wakeups::make_active(Turn& turn, Entity& entity) {
+  context_.prepare(turn, entity, entities_.attachment_of(entity));
+  if (!life_.construct(turn, entity)) return {DeadLetterReason::construct_failed};
+  if (!life_.load_state(turn, entity)) return {};
+  context_.journal->enter(entities_.slot(entity));
+  if (entities_.attachment_of(entity) != nullptr) waiting_.make_ready(entity);
+  return life_.own_ended(turn, entity, SHOAL_STATUS_OK);
+}
+
+}  // namespace shoal::lanes

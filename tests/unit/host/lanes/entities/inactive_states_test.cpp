@@ -1,0 +1,43 @@
+// Goal: the store gets only what counts, and states are freed in slices. Method: a store that notes its
+// writes.
+
+#include "host/lanes/entities/inactive_states.hpp"
+
+#include "tests/unit/host/lanes/entities/shard_fakes.hpp"
+
+namespace shoal::lanes::shard_fakes {
+namespace {
+
+struct InactiveStatesPart : testing::Test, FakeContext {
+  InactiveStatesPart() : FakeContext(ShardKind::durable) { states.store_opened(std::nullopt); }
+  InactiveStates states{context};
+};
+
+TEST_F(InactiveStatesPart, AStateAndItsCheckpointGoToTheStoreWhenTheyCount) {
+  states.retain({"a", 1, 1, "x"}, 1, StoredStates::not_appended);
+  EXPECT_EQ(listed(ShardList::to_stamp), 1U);
+  context.journal->append_snapshot({"a", 1, 1, "x"});
+  states.stamp();
+  states.checkpoint_appended(journal::Sequence{5});
+  states.write();
+  EXPECT_TRUE(store.writes.empty());
+  count_log();
+  states.write();
+  ASSERT_EQ(store.writes.size(), 1U);
+  EXPECT_EQ(store.writes[0].mark.checkpoint_end.value, log.last);
+  EXPECT_FALSE(states.ledger().is_in_store("a", 1));
+  states.written(store.writes[0].number);
+  EXPECT_TRUE(states.ledger().is_in_store("a", 1));
+}
+
+TEST_F(InactiveStatesPart, StatesAreDroppedInSlices) {
+  for (std::size_t i = 0; i <= InactiveStates::dropped_at_once; ++i)
+    states.retain({std::to_string(i), 1, 1, ""}, 1, 1);
+  EXPECT_FALSE(states.drop_some());
+  EXPECT_FALSE(states.is_store_open());
+  EXPECT_TRUE(states.drop_some());
+  EXPECT_EQ(surroundings.store_backlog, 0U);
+}
+
+}  // namespace
+}  // namespace shoal::lanes::shard_fakes

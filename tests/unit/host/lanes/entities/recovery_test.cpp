@@ -1,0 +1,69 @@
+// Goal: events and stored states make an entity what it was. Method: records of one event each, written by
+// hand.
+
+#include "host/lanes/entities/recovery.hpp"
+
+#include "journal/record_codec.hpp"
+#include "tests/unit/host/lanes/entities/shard_fakes.hpp"
+
+namespace shoal::lanes::shard_fakes {
+namespace {
+
+struct RecoveryPart : testing::Test, FakeLife {
+  RecoveryPart() : FakeLife(ShardKind::recovering) {}
+  void replay(std::string_view id, std::uint64_t revision, std::string_view text) {
+    const journal::Event event{context.type->events[0].number, event_version, text};
+    journal::Record record{{}, journal::TurnRecord{id, revision, 1, {&event, 1}, {}}};
+    record.header.sequence = journal::Sequence{revision};
+    std::string bytes(journal::encoded_bytes_max(record.body), '\0');
+    bytes.resize(journal::encode(record.header, record.body, bytes.data()));
+    recovery.replay(turn, record, bytes);
+  }
+  std::uint32_t event_version = 1;
+  Recovery recovery{context, entities, states, unrecovered, reloads, snapshots, life};
+};
+
+TEST_F(RecoveryPart, EventsWaitForTheStoredStateAndAreAppliedOnce) {
+  states.ledger().note_in_store(hash_of("a"));
+  replay("a", 1, "x");
+  replay("a", 2, "y");
+  EXPECT_TRUE(recovery.fetch_deferred());
+  recovery.states_fetched(turn, answer_of("a", "X"));
+  EXPECT_TRUE(recovery.has_found_all(turn));
+  EXPECT_EQ(object("a"), "Xy");
+}
+
+TEST_F(RecoveryPart, EventsWithoutTheirStateDiscardTheStore) {
+  replay("a", 2, "y");
+  EXPECT_FALSE(recovery.has_found_all(turn));
+  EXPECT_EQ(store.discarded, "it has lost the state of entity a");
+}
+
+TEST_F(RecoveryPart, AnUnknownEventParksItsEntityAndAForeignIdIsNamed) {
+  event_version = 2;
+  replay("a", 1, "x");
+  EXPECT_EQ(life.check_new(turn, "a"), DeadLetterReason::parked);
+  EXPECT_TRUE(unrecovered.needs_whole_log());
+  replay("-b", 1, "x");
+  EXPECT_TRUE(recovery.misplaced().starts_with("entity -b"));
+}
+
+TEST_F(RecoveryPart, AShardThatClosesDuringItsRecoveryMakesNoEntityAndDoesNotOpen) {
+  entities.begin_closing();
+  replay("a", 1, "x");
+  EXPECT_FALSE(find("a"));
+  EXPECT_FALSE(recovery.has_found_all(turn));
+}
+
+TEST_F(RecoveryPart, AnEntityThatAClosingShardHasEndedIsNotReloaded) {
+  context.journal->recovered();
+  reloads.add("a");
+  reloads.start();
+  entities.begin_closing();
+  replay("a", 1, "x");
+  recovery.reloaded(turn);
+  EXPECT_FALSE(find("a"));
+}
+
+}  // namespace
+}  // namespace shoal::lanes::shard_fakes

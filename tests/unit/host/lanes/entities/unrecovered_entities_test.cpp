@@ -1,0 +1,24 @@
+// Goal: parking and keeping the whole log are two things, and both end with the log. Method: each in turn.
+
+#include "host/lanes/entities/unrecovered_entities.hpp"
+
+#include "tests/unit/host/lanes/entities/shard_fakes.hpp"
+
+namespace shoal::lanes::shard_fakes {
+namespace {
+
+TEST(UnrecoveredEntitiesPart, ParkingAloneDoesNotStopCheckpoints) {
+  FakeContext fake;
+  UnrecoveredEntities unrecovered(fake.context);
+  unrecovered.park(fake.turn, "a", "why");
+  EXPECT_EQ(unrecovered.find("a")->reason, "the entity could not be recovered: why");
+  EXPECT_FALSE(unrecovered.needs_whole_log());
+  unrecovered.cannot_checkpoint("b", "why");
+  EXPECT_FALSE(unrecovered.find("b"));
+  EXPECT_TRUE(unrecovered.needs_whole_log());
+  unrecovered.clear();
+  EXPECT_FALSE(unrecovered.find("a") || unrecovered.needs_whole_log());
+}
+
+}  // namespace
+}  // namespace shoal::lanes::shard_fakes

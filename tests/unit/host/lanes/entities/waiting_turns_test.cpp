@@ -1,0 +1,37 @@
+// Goal: messages wait in order and within bounds. Method: tells for one entity that runs none.
+
+#include "host/lanes/entities/waiting_turns.hpp"
+
+#include "tests/unit/host/lanes/entities/shard_fakes.hpp"
+
+namespace shoal::lanes::shard_fakes {
+namespace {
+
+struct WaitingTurnsPart : testing::Test, FakeContext {
+  ShardEntities entities{context};
+  WaitingTurns waiting{context, entities};
+  Entity& entity = entities.insert("a", 1);
+  Attachment& attachment = entities.attach(entity);
+};
+
+TEST_F(WaitingTurnsPart, UnstashedMessagesComeFirst) {
+  waiting.stash(attachment, tell_of("old"));
+  EXPECT_FALSE(waiting.has_to_wait(&attachment));
+  waiting.add(turn, entity, tell_of("new"));
+  waiting.unstash(entity, attachment);
+  EXPECT_EQ(surroundings.ready.size(), 1U);
+  EXPECT_EQ(to_view(waiting.take(attachment).envelope().body()), "old");
+  EXPECT_EQ(to_view(waiting.take(attachment).envelope().body()), "new");
+  EXPECT_EQ(memory.retained_message_bytes(), 0U);
+}
+
+TEST_F(WaitingTurnsPart, AMessageBeyondTheBoundIsRefusedUntilOthersGo) {
+  const std::string half(retained_bytes_max / 2, 'x');
+  EXPECT_TRUE(waiting.add(turn, entity, tell_of(half)).retained);
+  EXPECT_EQ(waiting.add(turn, entity, tell_of(half)).reason, DeadLetterReason::overloaded);
+  waiting.drop(attachment, [](const Retained&) {});
+  EXPECT_TRUE(waiting.add(turn, entity, tell_of(half)).retained);
+}
+
+}  // namespace
+}  // namespace shoal::lanes::shard_fakes

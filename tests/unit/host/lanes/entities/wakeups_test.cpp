@@ -1,0 +1,48 @@
+// Goal: reminders and remembered entities run without a message. Method: the test answers for the store.
+
+#include "host/lanes/entities/wakeups.hpp"
+
+#include "tests/unit/host/lanes/entities/shard_fakes.hpp"
+
+namespace shoal::lanes::shard_fakes {
+namespace {
+
+Wakeups wakeups_of(FakeLife& fake) {
+  return {fake.context, fake.entities, fake.activity, fake.waiting, fake.states, fake.snapshots, fake.life};
+}
+
+TEST(WakeupsPart, AReminderWaitsForTheStateOfItsEntity) {
+  FakeLife fake(ShardKind::durable);
+  Wakeups wakeups = wakeups_of(fake);
+  Reminders& reminders = fake.context.journal->reminders();
+  std::string content;
+  append_content({}, content);
+  reminders.apply("a", {"ring", 0, content});
+  fake.states.ledger().note_in_store(hash_of("a"));
+  wakeups.run_reminder(fake.turn, reminders.due(0).value());
+  fake.states.fetch();
+  EXPECT_EQ(fake.store.asked, Texts{"a"});
+  wakeups.states_fetched(fake.turn, answer_of("a", "stored"));
+  EXPECT_EQ(fake.object("a"), "stored");
+  fake.life.take_waiting(fake.surroundings.ready.at(0));
+  wakeups.run_reminder(fake.turn, reminders.due(1'000).value());
+  EXPECT_EQ(fake.calls, Texts{"reminder a"});
+  EXPECT_EQ(reminders.size(), 0U);
+}
+
+TEST(WakeupsPart, OnlyRememberedEntitiesAreActiveAfterARecovery) {
+  TypePolicy policy;
+  policy.remembered_starts_a_second = 1;
+  FakeLife fake(ShardKind::durable, policy);
+  Wakeups wakeups = wakeups_of(fake);
+  fake.make("stopped");
+  fake.context.journal->remembered().add("a", hash_of("a"));
+  wakeups.find_remembered(fake.turn);
+  wakeups.start_remembered(
+      fake.turn, 5, [] { return true; }, [](const TurnResult&) {});
+  EXPECT_TRUE(fake.find("a"));
+  EXPECT_FALSE(fake.find("stopped"));
+}
+
+}  // namespace
+}  // namespace shoal::lanes::shard_fakes
