@@ -1,8 +1,10 @@
 shoal_library(shoal_cluster
-  SOURCES agreement.cpp downing.cpp downing_strategy.cpp failure_detector.cpp joiner.cpp
-          leader_actions.cpp member.cpp member_events.cpp member_table.cpp membership.cpp
-          membership_gossip.cpp membership_join.cpp membership_sync.cpp node_metrics.cpp phi.cpp
-          rumours.cpp singleton.cpp singleton_message.cpp singleton_proxy.cpp suspicion.cpp view.cpp
-          watch_ring.cpp wire.cpp)
+  SOURCES membership/agreement.cpp membership/downing.cpp membership/downing_strategy.cpp
+          membership/failure_detector.cpp membership/joiner.cpp membership/leader_actions.cpp member.cpp
+          membership/member_events.cpp membership/member_table.cpp membership/membership.cpp
+          membership/membership_gossip.cpp membership/membership_join.cpp membership/membership_sync.cpp
+          membership/node_metrics.cpp membership/phi.cpp membership/rumours.cpp singleton/singleton.cpp
+          singleton/singleton_message.cpp singleton/singleton_proxy.cpp membership/suspicion.cpp
+          membership/view.cpp membership/watch_ring.cpp membership/wire.cpp)
 
 add_subdirectory(transport)

@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "journal/log_read.hpp"
 #include "journal/record_codec.hpp"
+#include "journal/record_sink.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::journal {

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "journal/claim_files.hpp"
-
 namespace shoal::journal {
 namespace {
 
@@ -14,10 +12,6 @@ std::string list_of(const std::vector<std::string>& topics) {
   const std::size_t shown = std::min(topics.size(), named_topics_max);
   for (std::size_t i = 0; i < shown; ++i) text += (i == 0 ? "" : ", ") + topics[i];
   return text + (shown < topics.size() ? " and others" : "");
-}
-
-std::string path_of(const std::string& type) {
-  return std::string(shards_directory) + "/" + type + "/writer";
 }
 
 }  // namespace
@@ -54,30 +48,6 @@ Result<void> check_writer(const std::string& type, const Writer& earlier, const 
                    " feeds it from " + list_of(own.topics) +
                    ": where these are two services, give one of them another " + key +
                    "; where the topics were renamed, set types." + type + ".renamed_topics = \"accept\"");
-}
-
-Writer read_writer(Storage& storage, const std::string& type) {
-  const auto file = storage.open(path_of(type), Access::read);
-  std::string text(writer_text_bytes_max, '\0');
-  const auto read = file ? file.value()->read_at(0, text) : Result<std::size_t>(std::size_t{0});
-  return writer_in(std::string_view(text).substr(0, read ? read.value() : 0));
-}
-
-Result<void> check_file_writer(Storage& storage, const std::string& type, const Writer& own,
-                               OtherTopics answer) {
-  if (answer == OtherTopics::accept) return success();
-  return check_writer(type, read_writer(storage, type), own, "in journal.directory", "journal.directory");
-}
-
-Result<void> keep_writer(Storage& storage, const std::string& type, const Writer& own, OtherTopics answer,
-                         const std::function<std::uint64_t()>& random) {
-  SHOAL_TRYV(check_file_writer(storage, type, own, answer));
-  const std::string path = path_of(type);
-  const std::string draft = path + "." + std::to_string(random());
-  SHOAL_TRY(file, storage.create(draft));
-  SHOAL_TRYV(file->write_at(0, text_of(own)));
-  SHOAL_TRYV(file->datasync());
-  return storage.rename(draft, path);
 }
 
 }  // namespace shoal::journal

@@ -4,12 +4,10 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "journal/storage.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::journal {
@@ -33,16 +31,5 @@ Writer writer_in(std::string_view text);
 // topics tell; the message names both hosts and `key`, which gives a host another place. Pure.
 Result<void> check_writer(const std::string& type, const Writer& earlier, const Writer& own,
                           const std::string& place, const std::string& key);
-
-// The same of the file log, where `answer` does not accept it.
-Result<void> check_file_writer(Storage& storage, const std::string& type, const Writer& own,
-                               OtherTopics answer);
-
-// In the file log: checks who has written the type's journal, and notes that `own` does from now on.
-// Requires: the type has its directory there.
-Result<void> keep_writer(Storage& storage, const std::string& type, const Writer& own, OtherTopics answer,
-                         const std::function<std::uint64_t()>& random);
-// The writer that has opened the type last. Nobody where none is known.
-Writer read_writer(Storage& storage, const std::string& type);
 
 }  // namespace shoal::journal

@@ -8,7 +8,7 @@
 #include "host/command/report.hpp"
 #include "host/control/journal_text.hpp"
 #include "host/process/exit_code.hpp"
-#include "journal/compaction.hpp"
+#include "journal/file/compaction.hpp"
 #include "journal/hex.hpp"
 #include "journal/record_codec.hpp"
 

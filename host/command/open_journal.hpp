@@ -5,8 +5,8 @@
 #include <memory>
 
 #include "host/command/perform.hpp"
-#include "journal/journal_reader.hpp"
-#include "journal/posix_storage.hpp"
+#include "journal/file/journal_reader.hpp"
+#include "journal/file/posix_storage.hpp"
 
 namespace shoal::command {
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "journal/compaction.hpp"
-#include "journal/journal_reader.hpp"
+#include "journal/file/compaction.hpp"
+#include "journal/file/journal_reader.hpp"
 #include "journal/record.hpp"
 
 namespace shoal::control {

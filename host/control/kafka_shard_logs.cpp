@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "host/kafka/client_config.hpp"
-#include "journal/kafka_client.hpp"
-#include "journal/kafka_log.hpp"
+#include "journal/kafka/kafka_client.hpp"
+#include "journal/kafka/kafka_log.hpp"
 
 namespace shoal::control {
 

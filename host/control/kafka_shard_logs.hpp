@@ -9,7 +9,7 @@
 
 #include "host/config/config.hpp"
 #include "host/lanes/lane.hpp"
-#include "journal/kafka_topic_keeper.hpp"
+#include "journal/kafka/kafka_topic_keeper.hpp"
 
 namespace shoal::control {
 

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "journal/store_thread.hpp"
+#include "journal/store/store_thread.hpp"
 
 namespace shoal::control {
 

@@ -7,7 +7,7 @@
 
 #include "host/lanes/lane_group.hpp"
 #include "host/management/host_api.hpp"
-#include "journal/rocks_state_store.hpp"
+#include "journal/store/rocks_state_store.hpp"
 
 namespace shoal::control {
 

@@ -8,7 +8,8 @@
 #include <utility>
 
 #include "host/config/type_settings.hpp"
-#include "journal/log_thread.hpp"
+#include "journal/file/log_thread.hpp"
+#include "journal/file/writer_file.hpp"
 
 namespace shoal::control {
 

@@ -10,8 +10,8 @@
 
 #include "host/config/config.hpp"
 #include "host/lanes/lane_group.hpp"
-#include "journal/identity.hpp"
-#include "journal/posix_storage.hpp"
+#include "journal/file/identity.hpp"
+#include "journal/file/posix_storage.hpp"
 #include "journal/writer.hpp"
 
 namespace shoal::control {

@@ -26,7 +26,7 @@
 #include "host/sources/module_offsets.hpp"
 #include "host/sources/output_topics.hpp"
 #include "host/sources/source_message.hpp"
-#include "journal/kafka_admin.hpp"
+#include "journal/kafka/kafka_admin.hpp"
 
 namespace shoal::control {
 

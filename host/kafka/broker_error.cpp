@@ -1,6 +1,6 @@
 #include "host/kafka/broker_error.hpp"
 
-#include "journal/kafka_connections.hpp"
+#include "journal/kafka/kafka_connections.hpp"
 
 namespace shoal::kafka {
 

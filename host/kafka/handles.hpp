@@ -6,7 +6,7 @@
 
 #include <memory>
 
-#include "journal/kafka_handles.hpp"
+#include "journal/kafka/kafka_handles.hpp"
 
 namespace shoal::kafka {
 

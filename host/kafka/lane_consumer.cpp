@@ -10,7 +10,7 @@
 #include "host/kafka/handle_config.hpp"
 #include "host/kafka/handles.hpp"
 #include "host/kafka/lane_commits.hpp"
-#include "journal/kafka_connections.hpp"
+#include "journal/kafka/kafka_connections.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
 

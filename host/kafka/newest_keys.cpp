@@ -8,7 +8,7 @@
 #include "host/kafka/broker_error.hpp"
 #include "host/kafka/handle_config.hpp"
 #include "host/kafka/handles.hpp"
-#include "journal/kafka_connections.hpp"
+#include "journal/kafka/kafka_connections.hpp"
 
 namespace shoal::kafka {
 

@@ -9,7 +9,7 @@
 #include "host/kafka/handle_config.hpp"
 #include "host/kafka/handles.hpp"
 #include "host/kafka/topic_name.hpp"
-#include "journal/kafka_connections.hpp"
+#include "journal/kafka/kafka_connections.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::kafka {

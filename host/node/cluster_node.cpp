@@ -13,7 +13,7 @@
 #include <random>
 #include <utility>
 
-#include "cluster/wire.hpp"
+#include "cluster/membership/wire.hpp"
 #include "host/node/member_view.hpp"
 #include "shoal/base/assert.hpp"
 

@@ -22,7 +22,7 @@
 #include <tuple>
 #include <vector>
 
-#include "cluster/membership.hpp"
+#include "cluster/membership/membership.hpp"
 #include "cluster/transport/transport.hpp"
 #include "host/management/cluster_api.hpp"
 #include "host/node/cluster_history.hpp"

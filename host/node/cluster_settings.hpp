@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "cluster/message.hpp"
+#include "cluster/membership/message.hpp"
 #include "host/config/config.hpp"
 #include "host/modules/registry.hpp"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "cluster/membership.hpp"
+#include "cluster/membership/membership.hpp"
 #include "host/management/cluster_api.hpp"
 
 namespace shoal::node {

@@ -7,7 +7,7 @@
 #include <optional>
 #include <vector>
 
-#include "cluster/node_metrics.hpp"
+#include "cluster/membership/node_metrics.hpp"
 
 namespace shoal::node {
 

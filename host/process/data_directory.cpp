@@ -13,7 +13,7 @@
 
 #include "host/config/type_settings.hpp"
 #include "host/process/problems.hpp"
-#include "journal/posix_storage.hpp"
+#include "journal/file/posix_storage.hpp"
 
 namespace shoal::process {
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "host/sources/partition_name.hpp"
-#include "journal/kafka_connections.hpp"
+#include "journal/kafka/kafka_connections.hpp"
 
 namespace shoal::sources {
 

@@ -12,8 +12,8 @@
 
 #include "host/lanes/lane.hpp"
 #include "host/modules/registry.hpp"
-#include "journal/log_thread.hpp"
-#include "journal/posix_storage.hpp"
+#include "journal/file/log_thread.hpp"
+#include "journal/file/posix_storage.hpp"
 
 namespace shoal::bench {
 

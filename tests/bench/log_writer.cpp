@@ -3,10 +3,10 @@
 #include <array>
 #include <utility>
 
-#include "journal/data_file.hpp"
-#include "journal/log_scan.hpp"
+#include "journal/file/data_file.hpp"
+#include "journal/file/log_scan.hpp"
+#include "journal/file/sector.hpp"
 #include "journal/record_codec.hpp"
-#include "journal/sector.hpp"
 #include "local_lanes.hpp"
 
 namespace shoal::bench {

@@ -8,8 +8,8 @@
 #include <memory>
 #include <vector>
 
-#include "journal/log_thread.hpp"
-#include "journal/posix_storage.hpp"
+#include "journal/file/log_thread.hpp"
+#include "journal/file/posix_storage.hpp"
 
 namespace shoal::bench {
 

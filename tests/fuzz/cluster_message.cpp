@@ -1,5 +1,5 @@
 // A message of the cluster as it comes off the wire: it has one form, and is as long as it is said to be.
-#include "cluster/wire.hpp"
+#include "cluster/membership/wire.hpp"
 #include "wire_laws.hpp"
 
 namespace shoal::fuzz {

@@ -1,5 +1,5 @@
 // A message about a singleton as it comes off the wire: it has one form.
-#include "cluster/singleton_message.hpp"
+#include "cluster/singleton/singleton_message.hpp"
 #include "wire_laws.hpp"
 
 namespace shoal::fuzz {

@@ -5,7 +5,7 @@
 
 #include "journal/crc32c.hpp"
 #include "journal/fields.hpp"
-#include "journal/sector.hpp"
+#include "journal/file/sector.hpp"
 #include "target.hpp"
 
 namespace shoal::fuzz {

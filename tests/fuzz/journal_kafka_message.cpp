@@ -4,7 +4,7 @@
 
 #include "journal/crc32c.hpp"
 #include "journal/fields.hpp"
-#include "journal/kafka_message.hpp"
+#include "journal/kafka/kafka_message.hpp"
 #include "target.hpp"
 
 namespace shoal::fuzz {

@@ -42,12 +42,18 @@ INNER_LAYERS = {
     "lanes/telemetry": ("messages",),
     "lanes/messages": (),
 }
+# Inside cluster/ and journal/: the folders beside it that a folder may include; none where it is not named.
+# All may include the files that lie directly in cluster/ or journal/, and those include no folder.
+SIBLING_LAYERS = {
+    "cluster": {"singleton": ("membership",)},
+    "journal": {},
+}
 
 # A library: the start of its includes, where it may be included, and by how many files at most (None: any).
 LIBRARIES = (
     ("zmq", ("cluster/transport/*",), 1),
-    ("rocksdb/", ("journal/rocks_*",), 2),
-    ("librdkafka/", ("host/kafka/*", "journal/kafka_*"), None),
+    ("rocksdb/", ("journal/store/rocks_*",), 2),
+    ("librdkafka/", ("host/kafka/*", "journal/kafka/*"), None),
     ("boost/dll", ("host/modules/*",), 1),
     ("boost/beast", ("host/management/*",), 3),
     ("boost/asio", ("host/management/*",), 3),
@@ -66,7 +72,7 @@ LIBRARIES = (
     ("sanitizer/", ("tests/sim/journal/fiber.cpp",), None),
     ("gtest/", ("tests/*", "sdk/template/*"), None),
     ("gmock/", ("tests/*", "sdk/template/*"), None),
-    ("rapidcheck.h", ("tests/unit/journal/log_property_test.cpp",), 1),
+    ("rapidcheck.h", ("tests/unit/journal/file/log_property_test.cpp",), 1),
 )
 
 SYSTEM = re.compile(
@@ -119,8 +125,18 @@ def is_allowed_in_host(path, target):
     return outer_of_target in HOST_LAYERS[outer]
 
 
+def is_allowed_inside(top, path, target):
+    """Whether a file may include that header of its own top folder."""
+    if top == "host":
+        return is_allowed_in_host(path, target)
+    if top not in SIBLING_LAYERS:
+        return True
+    folder = place_of(path)[0]
+    return place_of(target)[0] in ("", folder, *SIBLING_LAYERS[top].get(folder, ()))
+
+
 def place_of(path):
-    """The folder of host/ that a file is in, and the one below; empty where there is none."""
+    """The folder of a top folder that a file is in, and the one below; empty where there is none."""
     folders = path.split("/")[1:-1] + ["", ""]
     return folders[0], folders[1]
 
@@ -132,7 +148,7 @@ def check_own(path, number, target):
         return [Violation("layers", path, number, f"{source}/ must not know {destination}/ ({target})")]
     if source == "plugins" and target.startswith("shoal/base/"):
         return [Violation("layers", path, number, f"plugins see the installed SDK only, not {target}")]
-    if source == "host" and destination == "host" and not is_allowed_in_host(path, target):
+    if source == destination and not is_allowed_inside(source, path, target):
         folder, other = path.rsplit("/", 1)[0], target.rsplit("/", 1)[0]
         return [Violation("layers", path, number, f"{folder} must not know {other} ({target})")]
     return []

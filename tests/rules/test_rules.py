@@ -59,8 +59,8 @@ class PlantedViolations(unittest.TestCase):
         self.assertEqual([], [str(violation) for violation in check(Tree(CLEAN))])
 
     def test_layers_between_folders(self):
-        self.expect("layers", "cluster/gossip.cpp", '#include "journal/file_log.hpp"\n')
-        self.expect("layers", "journal/file_log.cpp", '#include "host/config/config.hpp"\n')
+        self.expect("layers", "cluster/gossip.cpp", '#include "journal/file/file_log.hpp"\n')
+        self.expect("layers", "journal/file/file_log.cpp", '#include "host/config/config.hpp"\n')
         self.expect("layers", "plugins/aircraft/aircraft.cpp", '#include "host/config/config.hpp"\n')
         self.expect("layers", "plugins/aircraft/aircraft.cpp", '#include "shoal/base/result.hpp"\n')
         self.expect("layers", "sdk/include/shoal/turn.hpp", HEADER + '#include "host/lanes/turns/turn.hpp"\n')
@@ -121,6 +121,24 @@ class PlantedViolations(unittest.TestCase):
         self.expect("layers", "host/control/a.cpp", '#include "host/app.hpp"\n')
         allowed = {"host/lanes/lane.cpp": '#include "host/lanes/entities/shard.hpp"\n'}
         self.assertNotIn(("layers", "host/lanes/lane.cpp"), found(allowed))
+
+    def test_layers_inside_cluster_and_journal(self):
+        for path, target in (
+            ("cluster/a.cpp", "cluster/membership/view.hpp"),
+            ("cluster/membership/a.cpp", "cluster/singleton/singleton.hpp"),
+            ("cluster/membership/a.cpp", "cluster/transport/transport.hpp"),
+            ("cluster/transport/a.cpp", "cluster/membership/view.hpp"),
+            ("journal/a.cpp", "journal/file/file_log.hpp"),
+            ("journal/kafka/a.cpp", "journal/file/storage.hpp"),
+            ("journal/store/a.cpp", "journal/kafka/kafka_log.hpp"),
+        ):
+            self.expect("layers", path, f'#include "{target}"\n')
+        for path, target in (
+            ("cluster/singleton/a.cpp", "cluster/membership/view.hpp"),
+            ("journal/file/a.cpp", "journal/file/storage.hpp"),
+            ("journal/file/a.cpp", "journal/record.hpp"),
+        ):
+            self.assertNotIn(("layers", path), found({path: f'#include "{target}"\n'}))
 
     def test_function_bodies_are_found_whole(self):
         text = 'int f() {\n  auto g = [](int) {\n  };\n  if (true) { h("}"); }\n}\nint x = 3;\nvoid k() {}\n'

@@ -9,6 +9,8 @@ SLEEP = r"\b(sleep_for|sleep_until)\b|\b(usleep|nanosleep)\s*\(|(?<![.>])\bsleep
 # Functions of the core: input and now in, outputs out. A pattern that matches no file is a violation itself.
 PURE_FILES = (
     "cluster/*",
+    "cluster/membership/*",
+    "cluster/singleton/*",
     "cluster/transport/admission.*",
     "cluster/transport/allow_list.*",
     "cluster/transport/frame.*",

@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <memory>
 
-#include "cluster/membership.hpp"
-#include "cluster/singleton.hpp"
+#include "cluster/membership/membership.hpp"
+#include "cluster/singleton/singleton.hpp"
 
 namespace shoal::sim {
 

@@ -1,6 +1,6 @@
 #include "tests/sim/oracles.hpp"
 
-#include "cluster/wire.hpp"
+#include "cluster/membership/wire.hpp"
 
 namespace shoal::sim {
 

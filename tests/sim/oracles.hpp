@@ -10,7 +10,7 @@
 #include <unordered_set>
 #include <vector>
 
-#include "cluster/membership.hpp"
+#include "cluster/membership/membership.hpp"
 
 namespace shoal::sim {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "cluster/wire.hpp"
+#include "cluster/membership/wire.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::sim {

@@ -19,10 +19,10 @@
 #include <variant>
 #include <vector>
 
-#include "cluster/membership.hpp"
+#include "cluster/membership/membership.hpp"
 #include "cluster/random.hpp"
-#include "cluster/singleton.hpp"
-#include "cluster/singleton_proxy.hpp"
+#include "cluster/singleton/singleton.hpp"
+#include "cluster/singleton/singleton_proxy.hpp"
 #include "tests/sim/bugs.hpp"
 #include "tests/sim/oracles.hpp"
 

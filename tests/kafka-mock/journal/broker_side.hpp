@@ -16,8 +16,8 @@
 #include <utility>
 #include <vector>
 
-#include "journal/kafka_client.hpp"
-#include "journal/kafka_log.hpp"
+#include "journal/kafka/kafka_client.hpp"
+#include "journal/kafka/kafka_log.hpp"
 #include "journal/record_codec.hpp"
 
 namespace shoal::journal {

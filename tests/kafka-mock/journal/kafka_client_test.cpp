@@ -1,11 +1,11 @@
 // Goal: what brokers answer to the Kafka log's writes is taken for what it says. Method: the mock cluster,
 // told to answer with errors, or down.
-#include "journal/kafka_client.hpp"
+#include "journal/kafka/kafka_client.hpp"
 
 #include <gmock/gmock.h>
 #include <librdkafka/rdkafka.h>
 
-#include "journal/kafka_admin.hpp"
+#include "journal/kafka/kafka_admin.hpp"
 #include "tests/kafka-mock/host/kafka/test_cluster.hpp"
 #include "tests/kafka-mock/journal/broker_side.hpp"
 

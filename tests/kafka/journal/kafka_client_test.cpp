@@ -1,6 +1,6 @@
 // Goal: the Kafka log keeps on a real broker what it keeps in the simulator. Method: two hosts' logs on
 // topics of a broker that SHOAL_TEST_BOOTSTRAP names (tests/kafka/with_broker.py starts one).
-#include "journal/kafka_client.hpp"
+#include "journal/kafka/kafka_client.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -10,8 +10,8 @@
 #include <iostream>
 #include <mutex>
 
-#include "journal/kafka_handles.hpp"
-#include "journal/kafka_topic_keeper.hpp"
+#include "journal/kafka/kafka_handles.hpp"
+#include "journal/kafka/kafka_topic_keeper.hpp"
 #include "tests/kafka-mock/journal/broker_side.hpp"
 
 namespace shoal::journal {

@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "journal/kafka_chain.hpp"
-#include "journal/kafka_message.hpp"
+#include "journal/kafka/kafka_chain.hpp"
+#include "journal/kafka/kafka_message.hpp"
 
 namespace shoal::sim {
 

@@ -8,7 +8,7 @@
 #include <memory>
 
 #include "journal/ids.hpp"
-#include "journal/kafka_topic.hpp"
+#include "journal/kafka/kafka_topic.hpp"
 
 namespace shoal::sim {
 

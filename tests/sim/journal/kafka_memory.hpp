@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "journal/kafka_topic.hpp"
+#include "journal/kafka/kafka_topic.hpp"
 #include "tests/sim/journal/chance.hpp"
 
 namespace shoal::sim {

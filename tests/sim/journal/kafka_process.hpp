@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "journal/kafka_log.hpp"
+#include "journal/kafka/kafka_log.hpp"
 #include "tests/sim/journal/kafka_bugs.hpp"
 #include "tests/sim/journal/kafka_memory.hpp"
 #include "tests/sim/journal/log_oracle.hpp"

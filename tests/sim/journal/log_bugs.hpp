@@ -8,7 +8,7 @@
 #include <functional>
 #include <memory>
 
-#include "journal/storage.hpp"
+#include "journal/file/storage.hpp"
 
 namespace shoal::sim {
 

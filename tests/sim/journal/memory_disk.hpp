@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-#include "journal/storage.hpp"
+#include "journal/file/storage.hpp"
 #include "tests/sim/journal/state_hash.hpp"
 
 namespace shoal::sim {

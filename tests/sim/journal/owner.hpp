@@ -10,7 +10,7 @@
 #include <variant>
 #include <vector>
 
-#include "journal/file_log.hpp"
+#include "journal/file/file_log.hpp"
 
 namespace shoal::sim {
 

@@ -17,7 +17,7 @@
 #include <utility>
 
 #include "host/lanes/lane.hpp"
-#include "journal/store_queue.hpp"
+#include "journal/store/store_queue.hpp"
 #include "tests/sim/journal/fiber.hpp"
 #include "tests/sim/journal/memory_disk.hpp"
 #include "tests/sim/lanes/lane_world.hpp"

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "journal/file_lane_log.hpp"
+#include "journal/file/file_lane_log.hpp"
 #include "journal/record_codec.hpp"
 #include "journal/record_sums.hpp"
 #include "journal/state_store.hpp"

@@ -5,7 +5,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "journal/claim_files.hpp"
+#include "journal/file/claim_files.hpp"
+#include "journal/file/writer_file.hpp"
 #include "tests/sim/journal/memory_disk.hpp"
 
 namespace shoal::journal {

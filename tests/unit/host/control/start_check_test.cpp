@@ -14,10 +14,10 @@
 
 #include "cluster/transport/keys.hpp"
 #include "host/process/data_directory.hpp"
-#include "journal/claim_files.hpp"
-#include "journal/identity.hpp"
-#include "journal/posix_storage.hpp"
-#include "journal/writer.hpp"
+#include "journal/file/claim_files.hpp"
+#include "journal/file/identity.hpp"
+#include "journal/file/posix_storage.hpp"
+#include "journal/file/writer_file.hpp"
 #include "tests/modules/fixtures/test_modules.hpp"
 
 namespace shoal::control {

@@ -19,7 +19,7 @@
 
 #include "host/lanes/lane.hpp"
 #include "host/modules/registry.hpp"
-#include "journal/store_thread.hpp"
+#include "journal/store/store_thread.hpp"
 #include "shoal/base/bytes.hpp"
 #include "tests/modules/fixtures/test_modules.hpp"
 #include "tests/unit/host/lanes/memory_log.hpp"

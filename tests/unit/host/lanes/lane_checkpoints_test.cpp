@@ -5,8 +5,8 @@
 #include <filesystem>
 #include <random>
 
-#include "journal/log_thread.hpp"
-#include "journal/posix_storage.hpp"
+#include "journal/file/log_thread.hpp"
+#include "journal/file/posix_storage.hpp"
 #include "tests/unit/host/lanes/durable_host.hpp"
 
 namespace shoal::lanes::durable_test {

@@ -14,7 +14,7 @@
 #include <condition_variable>
 #include <future>
 
-#include "cluster/wire.hpp"
+#include "cluster/membership/wire.hpp"
 
 namespace shoal::node {
 namespace {

@@ -1,0 +1,444 @@
+#include "journal/file/file_lane_log.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "journal/record_codec.hpp"
+#include "shoal/base/assert.hpp"
+
+namespace shoal::journal {
+
+// --- The lane's side ------------------------------------------------------------------------------
+
+Result<std::unique_ptr<FileLaneLog>> FileLaneLog::open(Storage& storage, FileLaneLogOptions options) {
+  SHOAL_TRY(log, FileLog::open(storage, options.log));
+  return std::unique_ptr<FileLaneLog>(new FileLaneLog(std::move(options), std::move(log)));
+}
+
+FileLaneLog::FileLaneLog(FileLaneLogOptions options, std::unique_ptr<FileLog> log)
+    : options_(std::move(options)), filling_(std::make_unique<CommitBuffer>()), log_(std::move(log)) {
+  SHOAL_ASSERT(options_.record_bytes_max <= log_->data().commit_bytes_max());
+  for (int i = 0; i < 3; ++i) spare_.push_back(std::make_unique<CommitBuffer>());
+  show_end();
+}
+
+FileLaneLog::~FileLaneLog() = default;
+
+void FileLaneLog::claim(ClaimRequest request) {
+  const LogShard shard{type_number(request.type), request.shard};
+  SHOAL_ASSERT(!shards_.contains(shard));
+  {
+    const std::lock_guard lock(mutex_);
+    claims_ordered_.push_back(std::move(request));
+  }
+  ordered();
+}
+
+void FileLaneLog::read(LogShard shard, Sequence from) {
+  const auto at = shards_.find(shard);
+  SHOAL_ASSERT(at != shards_.end());
+  {
+    const std::lock_guard lock(mutex_);
+    reads_ordered_.push_back({shard, at->second.epoch, from, at->second.committed});
+  }
+  ordered();
+}
+
+void FileLaneLog::give_back(const ReadChunk& chunk) {
+  chunks_.erase(chunk.id);
+  {
+    const std::lock_guard lock(mutex_);
+    --chunks_out_;
+  }
+  ordered();
+}
+
+FileLaneLog::Shard& FileLaneLog::own(LogShard shard) {
+  auto* const found = recent_.find(shards_, shard, shard.shard);
+  SHOAL_ASSERT(found != nullptr);
+  return found->second;
+}
+
+void FileLaneLog::disown(LogShard shard) {
+  recent_.forget();
+  shards_.erase(shard);
+}
+
+Sequence FileLaneLog::append(LogShard shard, const RecordBody& body) {
+  Shard& own = this->own(shard);
+  if (filling_->empty()) gather();
+  if (own.part_of != filling_number_) {
+    own.part = filling_->add_part(shard, own.epoch);
+    own.part_of = filling_number_;
+  }
+  const Sequence sequence = own.next;
+  filling_->append(own.part, sequence, body);
+  own.next = Sequence(sequence.value + 1);
+  return sequence;
+}
+
+void FileLaneLog::commit() {
+  if (filling_->empty()) return;
+  is_commit_wanted_ = true;
+  for (const CommitBuffer::Part& part : filling_->parts()) {
+    const auto at = shards_.find(part.shard);
+    if (at != shards_.end() && at->second.epoch == part.epoch) at->second.committed = part.through;
+  }
+  hand_over();
+}
+
+// Requires: `mutex_` is held.
+bool FileLaneLog::is_gathering() const {
+  return !waiting_.empty() && waiting_.back()->bytes() < options_.gather_bytes;
+}
+
+// Where another buffer waits that may get more, this one goes on filling, and follows when that one is taken.
+void FileLaneLog::hand_over() {
+  if (!is_commit_wanted_) return;
+  {
+    const std::lock_guard lock(mutex_);
+    if (is_gathering() || spare_.empty()) return;
+    bytes_handed_over_ += filling_->bytes();
+    waiting_.push_back(std::move(filling_));
+    filling_ = std::move(spare_.back());
+    spare_.pop_back();
+  }
+  ++filling_number_;
+  is_commit_wanted_ = false;
+  ordered();
+}
+
+// Takes the last buffer back until the lane's next commit, if the log is busy with another one and this one
+// may get more. Requires: nothing is in the one that is filled.
+void FileLaneLog::gather() {
+  const std::lock_guard lock(mutex_);
+  if (writing_ == nullptr || !is_gathering()) return;
+  spare_.push_back(std::move(filling_));
+  filling_ = std::move(waiting_.back());
+  waiting_.pop_back();
+  bytes_handed_over_ -= filling_->bytes();
+  --filling_number_;
+  is_commit_wanted_ = true;
+}
+
+bool FileLaneLog::has_room() const {
+  if (is_disk_full_) return false;
+  const std::lock_guard lock(mutex_);
+  return filling_->bytes() + bytes_handed_over_ < options_.append_bytes_max;
+}
+
+std::uint64_t FileLaneLog::kept_bytes(LogShard shard) const {
+  const std::uint64_t end = end_.load(std::memory_order_relaxed);
+  return end - std::min(end, shards_.at(shard).needed_from.value);
+}
+
+void FileLaneLog::close(LogShard shard) {
+  append(shard, Closed{});
+  commit();
+}
+
+bool FileLaneLog::poll(LogListener& listener) {
+  hand_over();
+  {
+    const std::lock_guard lock(mutex_);
+    if (outcomes_.empty()) return false;
+    delivering_.swap(outcomes_);
+  }
+  for (Outcome& outcome : delivering_) deliver(outcome, listener);
+  delivering_.clear();
+  return true;
+}
+
+void FileLaneLog::deliver(Outcome& outcome, LogListener& listener) {
+  if (const auto* claimed = std::get_if<Claimed>(&outcome)) {
+    shards_[claimed->shard] = {claimed->epoch, claimed->next, Sequence(claimed->next.value - 1)};
+    return listener.claimed(*claimed);
+  }
+  if (const auto* refused = std::get_if<ClaimRefused>(&outcome)) return listener.claim_refused(*refused);
+  if (const auto* needed = std::get_if<NeededFrom>(&outcome)) {
+    shards_.at(needed->shard).needed_from = needed->position;
+    return;
+  }
+  if (const auto* counted = std::get_if<Counted>(&outcome)) return listener.counted(*counted);
+  if (const auto* failed = std::get_if<Failed>(&outcome)) {
+    disown(failed->shard);
+    return listener.failed(*failed);
+  }
+  if (auto* chunk = std::get_if<std::unique_ptr<FilledChunk>>(&outcome)) {
+    const ReadChunk view = (*chunk)->chunk;
+    chunks_[view.id] = std::move(*chunk);
+    return listener.read_chunk(view);
+  }
+  if (const auto* end = std::get_if<ReadEnd>(&outcome)) return listener.read_end(*end);
+  if (const auto* closed = std::get_if<ShardClosed>(&outcome)) {
+    disown(closed->shard);
+    return listener.shard_closed(closed->shard);
+  }
+  if (const auto* full = std::get_if<DiskFull>(&outcome)) {
+    is_disk_full_ = true;
+    return listener.disk_full(full->message);
+  }
+  is_disk_full_ = false;
+  listener.disk_has_room();
+}
+
+// --- The log's side -------------------------------------------------------------------------------
+
+void FileLaneLog::show_end() {
+  const DataFile& data = log_->data();
+  end_.store(data.end().value, std::memory_order_relaxed);
+  space_bytes_.store((data.segments() + data.spare_segments()) * data.segment_bytes(),
+                     std::memory_order_relaxed);
+  freed_bytes_.store(data.freed_segments() * data.segment_bytes(), std::memory_order_relaxed);
+}
+
+void FileLaneLog::report(Outcome outcome) {
+  bool was_empty = false;
+  {
+    const std::lock_guard lock(mutex_);
+    was_empty = outcomes_.empty();
+    outcomes_.push_back(std::move(outcome));
+  }
+  if (was_empty) options_.wake();
+}
+
+bool FileLaneLog::has_orders() const {
+  return !claims_ordered_.empty() || !reads_ordered_.empty() || (!waiting_.empty() && writing_ == nullptr) ||
+         (reading_ != nullptr && chunks_out_ < options_.chunks_out_max);
+}
+
+bool FileLaneLog::work() {
+  {
+    const std::lock_guard lock(mutex_);
+    claims_.swap(claims_ordered_);
+    for (const FileLog::ReadRequest& request : reads_ordered_) {
+      reads_.push_back(request);
+      unread_.erase(request.shard);
+    }
+    reads_ordered_.clear();
+    if (writing_ == nullptr && !waiting_.empty()) {
+      writing_ = std::move(waiting_.front());
+      waiting_.pop_front();
+    }
+  }
+  const bool has_claimed = !claims_.empty();
+  do_claims();
+  hold_what_is_read();
+  const bool has_written = writing_ != nullptr && write(*writing_);
+  if (has_written) {
+    bool is_silent = false;
+    {
+      const std::lock_guard lock(mutex_);
+      bytes_handed_over_ -= writing_->bytes();
+      writing_->clear();
+      spare_.push_back(std::move(writing_));
+      is_silent = outcomes_.empty();
+    }
+    // The lane may have one more to hand over, and nothing else tells it that there is a place for it.
+    if (is_silent) options_.wake();
+  }
+  if (reading_ == nullptr && !reads_.empty()) start_reading();
+  const bool has_read = reading_ != nullptr && read_on();
+  return has_claimed || has_written || has_read;
+}
+
+void FileLaneLog::idle() {
+  if (!wants_mark()) return;
+  is_marked_ = true;
+  (void)log_->idle();
+  if (!log_->broken().empty()) fail_all(log_->broken());
+}
+
+void FileLaneLog::do_claims() {
+  if (!claims_.empty()) take_segment();  // a claim may need one as well
+  for (const ClaimRequest& request : claims_) {
+    auto outcome = log_->claim(request);
+    show_end();
+    const auto* claimed = std::get_if<Claimed>(&outcome);
+    const bool is_claimed = claimed != nullptr;
+    if (is_claimed) unread_[claimed->shard] = claimed->epoch;
+    std::visit([this](auto&& each) { report(std::forward<decltype(each)>(each)); }, std::move(outcome));
+    if (is_claimed) report_needed({type_number(request.type), request.shard});
+    is_marked_ = false;
+  }
+  claims_.clear();
+}
+
+// False: the disk is full, the buffer stays.
+bool FileLaneLog::write(CommitBuffer& buffer) {
+  prepare_segment(buffer);
+  std::future<void> ahead;
+  CommitOutcome outcome =
+      log_->commit(buffer, [&](const DataFile::Place& next) { ahead = write_ahead(next); });
+  if (outcome.state == CommitState::disk_full) {
+    if (!is_reported_full_) report(DiskFull{std::move(outcome.message)});
+    is_reported_full_ = true;
+    return false;
+  }
+  if (is_reported_full_) report(DiskHasRoom{});
+  is_reported_full_ = false;
+  is_marked_ = false;
+  if (outcome.state == CommitState::broken) {
+    fail_all(outcome.message);
+    return true;
+  }
+  show_end();
+  // Before it is said that the checkpoint counts, so that nobody takes the one before for the last.
+  for (const CommitBuffer::Part& part : buffer.parts()) {
+    if (part.ends_checkpoint && log_->owns(part.shard, part.epoch)) report_needed(part.shard);
+  }
+  for (const Counted& counted : outcome.counted) report(counted);
+  for (const LogShard shard : outcome.closed) report(ShardClosed{shard});
+  for (Failed& failed : outcome.failed) report(std::move(failed));
+  if (ahead.valid()) ahead.get();
+  return true;
+}
+
+// Has the next commit's records written, if it has gathered enough.
+std::future<void> FileLaneLog::write_ahead(const DataFile::Place& place) {
+  CommitBuffer* next = nullptr;
+  {
+    const std::lock_guard lock(mutex_);
+    if (!waiting_.empty() && (waiting_.size() > 1 || !is_gathering())) next = waiting_.front().get();
+  }
+  if (next == nullptr || next->bytes() > place.room) return {};
+  return std::async(options_.ahead, [this, next, place] { log_->data().write_ahead(*next, place); });
+}
+
+// Takes the segment that was ordered, if one was.
+void FileLaneLog::take_segment() {
+  if (!next_segment_.valid()) return;
+  auto made = next_segment_.get();
+  if (made) {
+    log_->data().take_segment(std::move(made).value());
+  } else {
+    log_->note_failure(made.error());
+  }
+}
+
+// The one after the current segment is made by a thread of its own, and waited for where it is needed now.
+// Where there was no room for it, or the commit at hand needs one that nobody has begun, the commit makes it
+// itself.
+void FileLaneLog::prepare_segment(const CommitBuffer& buffer) {
+  DataFile& data = log_->data();
+  if (next_segment_.valid()) {
+    if (!data.fits(buffer) || next_segment_.wait_for(std::chrono::seconds(0)) == std::future_status::ready)
+      take_segment();
+  } else if (data.wants_segment() && data.is_half_full() && data.fits(buffer)) {
+    next_segment_ = std::async(options_.ahead,
+                               [&data, order = data.order_segment()] { return data.make_segment(order); });
+  }
+}
+
+// Before a later commit is written, so that a checkpoint in it leaves what these reads begin with.
+void FileLaneLog::hold_what_is_read() {
+  std::map<LogShard, Sequence> held;
+  const auto hold = [&held](const FileLog::ReadRequest& request) {
+    const auto at = held.try_emplace(request.shard, request.through).first;
+    at->second = std::min(at->second, request.through);
+  };
+  for (const FileLog::ReadRequest& request : reads_) hold(request);
+  if (reading_ != nullptr) reading_->for_each([&](const auto& request, std::uint64_t) { hold(request); });
+  log_->hold(std::move(held));
+}
+
+// Begins the reads whose commits count, one of each shard; the others stay. Shards that are taken over
+// together are read in one go, where their records stand among each other: so it begins when all that were
+// claimed are asked for.
+void FileLaneLog::start_reading() {
+  std::erase_if(unread_, [this](const auto& claimed) { return !log_->owns(claimed.first, claimed.second); });
+  if (!unread_.empty()) return;
+  std::vector<FileLog::ReadRequest> requests;
+  std::vector<ReadPlan> plans;
+  std::erase_if(reads_, [&](const FileLog::ReadRequest& request) {
+    if (!log_->owns(request.shard, request.epoch)) return true;  // its end has been said
+    if (log_->counted(request.shard) < request.through) return false;
+    const auto is_same = [&](const auto& other) { return other.shard == request.shard; };
+    if (std::any_of(requests.begin(), requests.end(), is_same)) return false;
+    if (std::optional<Failed> failed = log_->look(request.shard)) {
+      report(std::move(*failed));
+      return true;
+    }
+    auto plan = log_->plan(request);
+    if (!plan) {
+      fail_read(request, plan.error());
+      return true;
+    }
+    requests.push_back(request);
+    if (plan.value()) plans.push_back(std::move(*plan.value()));
+    return true;
+  });
+  if (requests.empty()) return;
+  reading_ = std::make_unique<ChunkFiller>(log_->read(std::move(plans)), requests, options_.chunk_bytes);
+}
+
+// The next owner may have deleted what was to be read, and nothing is damaged.
+void FileLaneLog::fail_read(const FileLog::ReadRequest& request, const Error& why) {
+  if (std::optional<Failed> failed = log_->look(request.shard)) return report(std::move(*failed));
+  log_->abandon(request.shard);
+  const LogFailure reason = why.code == ErrorCode::refused ? LogFailure::damaged : LogFailure::storage;
+  report(Failed{request.shard, request.epoch, reason, why.message});
+}
+
+void FileLaneLog::fail_reading(const Error& why) {
+  LogFailure reason = why.code == ErrorCode::refused ? LogFailure::damaged : LogFailure::storage;
+  // The next owner of one of them may have deleted what was to be read, and nothing is damaged.
+  reading_->for_each([&](const FileLog::ReadRequest& request, std::uint64_t) {
+    if (!log_->owns(request.shard, request.epoch)) {
+      reason = LogFailure::storage;
+    } else if (std::optional<Failed> failed = log_->look(request.shard)) {
+      reason = LogFailure::storage;
+      report(std::move(*failed));
+    }
+  });
+  reading_->for_each([&](const FileLog::ReadRequest& request, std::uint64_t) {
+    if (!log_->owns(request.shard, request.epoch)) return;
+    log_->abandon(request.shard);
+    report(Failed{request.shard, request.epoch, reason, why.message});
+  });
+  reading_.reset();
+}
+
+// False: nothing can be handed over now.
+bool FileLaneLog::read_on() {
+  for (;;) {
+    {
+      const std::lock_guard lock(mutex_);
+      if (chunks_out_ >= options_.chunks_out_max) return false;
+    }
+    if (reading_->has_chunks()) {
+      std::unique_ptr<FilledChunk> chunk = reading_->take();
+      const LogShard shard = chunk->chunk.shard;
+      if (!log_->owns(shard, reading_->epoch_of(shard))) continue;
+      chunk->chunk.id = next_chunk_id_++;
+      {
+        const std::lock_guard lock(mutex_);
+        ++chunks_out_;
+      }
+      report(std::move(chunk));
+      return true;
+    }
+    if (reading_->is_read()) {
+      reading_->for_each([&](const FileLog::ReadRequest& request, std::uint64_t records) {
+        if (log_->owns(request.shard, request.epoch)) report(ReadEnd{request.shard, records});
+      });
+      reading_.reset();
+      return true;
+    }
+    const auto read = reading_->step();
+    if (!read) {
+      fail_reading(read.error());
+      return true;
+    }
+    const std::lock_guard lock(mutex_);
+    if (!waiting_.empty() || !claims_ordered_.empty() || is_stopping_) return true;
+  }
+}
+
+void FileLaneLog::fail_all(const std::string& why) {
+  for (const auto& [shard, epoch] : log_->abandon_all())
+    report(Failed{shard, epoch, LogFailure::storage, why});
+}
+
+}  // namespace shoal::journal

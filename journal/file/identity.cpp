@@ -1,0 +1,84 @@
+#include "journal/file/identity.hpp"
+
+#include <array>
+#include <string>
+
+#include "journal/file/claim_files.hpp"
+#include "journal/file/sector.hpp"
+#include "shoal/base/assert.hpp"
+
+namespace shoal::journal {
+namespace {
+
+constexpr const char* identity_path = "journal";
+
+std::string directory_of(const std::string& type) { return std::string(shards_directory) + "/" + type; }
+std::string count_path(const std::string& type) { return directory_of(type) + "/count"; }
+
+// The file has its content before it has its name. Nothing where it is there.
+Result<void> make_once(Storage& storage, const std::string& path, const Sector& content,
+                       const std::function<std::uint64_t()>& random) {
+  const std::string draft = path + "." + std::to_string(random());
+  SHOAL_TRY(file, storage.create(draft));
+  SHOAL_TRYV(file->write_at(0, view_of(content)));
+  SHOAL_TRYV(file->datasync());
+  auto named = storage.link(draft, path);
+  SHOAL_TRYV(storage.remove(draft));
+  if (!named && named.error().code != ErrorCode::already_exists) return std::move(named).error();
+  return success();
+}
+
+}  // namespace
+
+Result<std::optional<JournalId>> read_identity(Storage& storage) {
+  auto file = storage.open(identity_path, Access::read);
+  if (!file && file.error().code == ErrorCode::not_found) return std::optional<JournalId>();
+  if (!file) return std::move(file).error();
+  std::array<char, sector_bytes + 1> bytes;
+  SHOAL_TRY(read, file.value()->read_at(0, bytes));
+  auto journal = decode_identity({bytes.data(), read});
+  if (!journal) return error(journal.error().code, "the file `journal`: " + journal.error().message);
+  return std::optional<JournalId>(journal.value());
+}
+
+Result<JournalId> make_identity(Storage& storage, const std::function<std::uint64_t()>& random) {
+  JournalId journal;
+  for (std::uint8_t& byte : journal) byte = static_cast<std::uint8_t>(random());
+  SHOAL_TRYV(make_once(storage, identity_path, encode_identity(journal), random));
+  SHOAL_TRY(standing, read_identity(storage));
+  SHOAL_ASSERT(standing.has_value());
+  return *standing;
+}
+
+Result<std::optional<std::uint32_t>> read_shard_count(Storage& storage, const std::string& type) {
+  SHOAL_TRY(journal, read_identity(storage));
+  SHOAL_ASSERT(journal.has_value());
+  const std::string path = count_path(type);
+  auto file = storage.open(path, Access::read);
+  if (!file && file.error().code == ErrorCode::not_found) return std::optional<std::uint32_t>();
+  if (!file) return std::move(file).error();
+  std::array<char, sector_bytes + 1> bytes;
+  SHOAL_TRY(read, file.value()->read_at(0, bytes));
+  auto standing = decode_shard_count({bytes.data(), read}, *journal);
+  if (!standing) return error(standing.error().code, path + ": " + standing.error().message);
+  return std::optional(standing.value());
+}
+
+Result<std::uint32_t> keep_shard_count(Storage& storage, const std::string& type, std::uint32_t count,
+                                       const std::function<std::uint64_t()>& random) {
+  SHOAL_TRY(journal, read_identity(storage));
+  SHOAL_ASSERT(journal.has_value());
+  const std::string directory = directory_of(type);
+  SHOAL_TRYV(storage.make_directory(directory));
+  SHOAL_TRY(is_there, storage.exists(count_path(type)));
+  if (!is_there)
+    SHOAL_TRYV(make_once(storage, count_path(type), encode_shard_count(*journal, count), random));
+  // Also where another host has made it: it may not have come to this yet.
+  SHOAL_TRYV(storage.sync_directory(directory));
+  SHOAL_TRYV(storage.sync_directory(shards_directory));
+  SHOAL_TRY(standing, read_shard_count(storage, type));
+  SHOAL_ASSERT(standing.has_value());
+  return *standing;
+}
+
+}  // namespace shoal::journal

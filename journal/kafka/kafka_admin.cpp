@@ -1,0 +1,430 @@
+#include "journal/kafka/kafka_admin.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstring>
+#include <random>
+#include <span>
+#include <utility>
+
+#include "journal/kafka/kafka_connections.hpp"
+#include "journal/kafka/kafka_handles.hpp"
+#include "journal/kafka/kafka_message.hpp"
+
+namespace shoal::journal {
+namespace {
+
+using AdminClock = std::chrono::steady_clock;
+using std::chrono::milliseconds;
+
+constexpr milliseconds admin_ask_again{100};
+
+class AdminDeadline {
+ public:
+  explicit AdminDeadline(milliseconds timeout) : end_(AdminClock::now() + timeout) {}
+  // At least 1, since 0 and less mean other things to librdkafka.
+  int left_ms() const {
+    const auto left = std::chrono::duration_cast<milliseconds>(end_ - AdminClock::now()).count();
+    return static_cast<int>(std::max<std::int64_t>(left, 1));
+  }
+  bool has_passed() const { return AdminClock::now() >= end_; }
+
+ private:
+  AdminClock::time_point end_;
+};
+
+// While a partition's leader is chosen, or not all brokers know of the topic yet.
+bool has_no_leader_yet(rd_kafka_resp_err_t code) {
+  return code == RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE ||
+         code == RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION ||
+         code == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;
+}
+
+ErrorCode admin_code(rd_kafka_resp_err_t code) {
+  switch (code) {
+    case RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED:
+    case RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED:
+      return ErrorCode::refused;
+    default:
+      return ErrorCode::failed;
+  }
+}
+
+Error admin_error(rd_kafka_resp_err_t code, const std::string& what, const char* detail = nullptr) {
+  const std::string text = detail != nullptr && *detail != '\0' ? detail : rd_kafka_err2str(code);
+  return error(admin_code(code),
+               "the journal's " + what + ": " + text + " (" + rd_kafka_err2name(code) + ")");
+}
+
+JournalId random_journal() {
+  std::random_device random;
+  JournalId id;
+  for (std::uint8_t& byte : id) byte = static_cast<std::uint8_t>(random());
+  return id;
+}
+
+}  // namespace
+
+struct KafkaAdmin::State {
+  struct Found {
+    std::uint32_t partitions = 0;  // 0: there is no such topic
+    std::uint32_t replicas = 0;
+  };
+  struct First {
+    KafkaHead head;
+    std::int64_t offset = 0;
+    bool begins_checkpoint = false;
+    Writer writer;
+  };
+  struct Described {
+    KafkaTopicSettings all;
+    KafkaTopicSettings own;  // that were set for this topic
+  };
+
+  Result<Found> find(const std::string& topic, const AdminDeadline& deadline) const;
+  Result<void> make(const std::string& topic, const TopicRequest& request,
+                    const AdminDeadline& deadline) const;
+  Result<Described> settings(const std::string& topic, const AdminDeadline& deadline) const;
+  Result<void> set(const std::string& topic, const KafkaTopicSettings& all,
+                   const AdminDeadline& deadline) const;
+  Result<KafkaEventHandle> answer(rd_kafka_queue_t* answers, const std::string& what,
+                                  const AdminDeadline& deadline) const;
+  Error failure(rd_kafka_resp_err_t code, const std::string& what, const char* detail = nullptr) const;
+  struct Bounds {
+    std::int64_t begin = 0;
+    std::int64_t end = 0;
+    bool was_emptied() const { return begin > 0 && begin == end; }
+  };
+  Result<Bounds> bounds(const std::string& topic, std::int32_t partition,
+                        const AdminDeadline& deadline) const;
+  // `which`: RD_KAFKA_OFFSET_BEGINNING or _END.
+  Result<std::int64_t> end_of(const std::string& topic, std::int32_t partition, std::int64_t which,
+                              const AdminDeadline& deadline) const;
+  Result<std::optional<First>> first_message(const std::string& topic, std::int32_t partition,
+                                             const AdminDeadline& deadline) const;
+  Result<void> write_identity(const std::string& topic, const TopicRequest& request,
+                              const AdminDeadline& deadline) const;
+  void wait() const;
+
+  explicit State(KafkaClientOptions from)
+      : options(std::move(from)), connections(options.bootstrap_servers) {}
+
+  const KafkaClientOptions options;
+  mutable KafkaConnections connections;
+  KafkaHandle producer;
+  KafkaQueueHandle reports;
+  KafkaHandle consumer;
+  KafkaQueueHandle errors;  // of the consumer
+};
+
+Result<std::unique_ptr<KafkaAdmin>> KafkaAdmin::create(KafkaClientOptions options) {
+  auto state = std::make_unique<State>(std::move(options));
+  SHOAL_TRY(producer, make_kafka_producer(state->options));
+  state->producer = std::move(producer);
+  state->reports.reset(rd_kafka_queue_get_main(state->producer.get()));
+  SHOAL_TRY(consumer, make_kafka_consumer(state->options));
+  state->consumer = std::move(consumer);
+  state->errors.reset(rd_kafka_queue_get_main(state->consumer.get()));
+  return std::unique_ptr<KafkaAdmin>(new KafkaAdmin(std::move(state)));
+}
+
+KafkaAdmin::KafkaAdmin(std::unique_ptr<State> state) : state_(std::move(state)) {}
+KafkaAdmin::~KafkaAdmin() {
+  rd_kafka_purge(state_->producer.get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
+}
+
+// Of a request, with what librdkafka has told of its connections meanwhile.
+Error KafkaAdmin::State::failure(rd_kafka_resp_err_t code, const std::string& what,
+                                 const char* detail) const {
+  if (!is_without_answer(code)) return admin_error(code, what, detail);
+  connections.take_all(reports.get());
+  connections.take_all(errors.get());
+  return error(ErrorCode::unreachable, "the journal's " + what + ": " + connections.no_answer());
+}
+
+// Nothing is ever put into this queue.
+void KafkaAdmin::State::wait() const {
+  const KafkaQueueHandle silent(rd_kafka_queue_new(consumer.get()));
+  const KafkaEventHandle none(rd_kafka_queue_poll(silent.get(), static_cast<int>(admin_ask_again.count())));
+}
+
+// Among all: a request for it alone could create it.
+Result<KafkaAdmin::State::Found> KafkaAdmin::State::find(const std::string& topic,
+                                                         const AdminDeadline& deadline) const {
+  for (;;) {
+    const rd_kafka_metadata_t* answer = nullptr;
+    const auto code = rd_kafka_metadata(consumer.get(), 1, nullptr, &answer, deadline.left_ms());
+    if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return failure(code, "topic " + topic);
+    const KafkaMetadataHandle metadata(answer);
+    connections.answered(metadata->orig_broker_name);
+    const std::span all(metadata->topics, static_cast<std::size_t>(metadata->topic_cnt));
+    const auto at = std::find_if(all.begin(), all.end(), [&](const auto& one) { return one.topic == topic; });
+    if (at == all.end() || at->err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART) return Found{};
+    if (at->err == RD_KAFKA_RESP_ERR_NO_ERROR && at->partition_cnt > 0) {
+      return Found{static_cast<std::uint32_t>(at->partition_cnt),
+                   static_cast<std::uint32_t>(at->partitions[0].replica_cnt)};
+    }
+    if (at->err != RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE || deadline.has_passed()) {
+      return failure(at->err, "topic " + topic);
+    }
+    wait();
+  }
+}
+
+// Of one request, so that no late answer is taken for another one's.
+Result<KafkaEventHandle> KafkaAdmin::State::answer(rd_kafka_queue_t* answers, const std::string& what,
+                                                   const AdminDeadline& deadline) const {
+  KafkaEventHandle event(rd_kafka_queue_poll(answers, deadline.left_ms()));
+  if (!event) return failure(RD_KAFKA_RESP_ERR__TIMED_OUT, what);
+  const auto code = rd_kafka_event_error(event.get());
+  if (code != RD_KAFKA_RESP_ERR_NO_ERROR) {
+    return failure(code, what, rd_kafka_event_error_string(event.get()));
+  }
+  return event;
+}
+
+Result<void> KafkaAdmin::State::make(const std::string& topic, const TopicRequest& request,
+                                     const AdminDeadline& deadline) const {
+  std::array<char, 512> text{};
+  const int replicas = request.replication_factor == 0 ? -1 : static_cast<int>(request.replication_factor);
+  const KafkaNewTopicHandle made(rd_kafka_NewTopic_new(topic.c_str(), static_cast<int>(request.shards),
+                                                       replicas, text.data(), text.size()));
+  if (!made) return error(ErrorCode::refused, "the journal's topic " + topic + ": " + text.data());
+  for (const auto& [name, value] : journal_topic_settings()) {
+    rd_kafka_NewTopic_set_config(made.get(), name.c_str(), value.c_str());
+  }
+  if (replicas >= 3) rd_kafka_NewTopic_set_config(made.get(), "min.insync.replicas", "2");
+  rd_kafka_NewTopic_t* all[] = {made.get()};
+  const KafkaQueueHandle answers(rd_kafka_queue_new(producer.get()));
+  rd_kafka_CreateTopics(producer.get(), all, 1, nullptr, answers.get());
+  SHOAL_TRY(event, answer(answers.get(), "topic " + topic, deadline));
+  std::size_t count = 0;
+  const auto* result = rd_kafka_event_CreateTopics_result(event.get());
+  const auto* topics = rd_kafka_CreateTopics_result_topics(result, &count);
+  for (std::size_t i = 0; i < count; ++i) {
+    const auto code = rd_kafka_topic_result_error(topics[i]);
+    if (code == RD_KAFKA_RESP_ERR_NO_ERROR || code == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS) continue;
+    return failure(code, "topic " + topic + " cannot be made", rd_kafka_topic_result_error_string(topics[i]));
+  }
+  return success();
+}
+
+Result<KafkaAdmin::State::Described> KafkaAdmin::State::settings(const std::string& topic,
+                                                                 const AdminDeadline& deadline) const {
+  const KafkaResourceHandle resource(rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic.c_str()));
+  rd_kafka_ConfigResource_t* all[] = {resource.get()};
+  const KafkaQueueHandle answers(rd_kafka_queue_new(producer.get()));
+  rd_kafka_DescribeConfigs(producer.get(), all, 1, nullptr, answers.get());
+  SHOAL_TRY(event, answer(answers.get(), "settings of topic " + topic, deadline));
+  std::size_t count = 0;
+  const auto* result = rd_kafka_event_DescribeConfigs_result(event.get());
+  const auto* resources = rd_kafka_DescribeConfigs_result_resources(result, &count);
+  Described found;
+  for (std::size_t i = 0; i < count; ++i) {
+    const auto code = rd_kafka_ConfigResource_error(resources[i]);
+    if (code != RD_KAFKA_RESP_ERR_NO_ERROR) {
+      return failure(code, "settings of topic " + topic, rd_kafka_ConfigResource_error_string(resources[i]));
+    }
+    std::size_t entries = 0;
+    const auto* configs = rd_kafka_ConfigResource_configs(resources[i], &entries);
+    for (std::size_t k = 0; k < entries; ++k) {
+      const char* value = rd_kafka_ConfigEntry_value(configs[k]);
+      const std::string name = rd_kafka_ConfigEntry_name(configs[k]);
+      found.all[name] = value == nullptr ? "" : value;
+      if (rd_kafka_ConfigEntry_source(configs[k]) == RD_KAFKA_CONFIG_SOURCE_DYNAMIC_TOPIC_CONFIG)
+        found.own[name] = found.all[name];
+    }
+  }
+  return found;
+}
+
+// Kafka takes back each setting of the topic that is not among these.
+Result<void> KafkaAdmin::State::set(const std::string& topic, const KafkaTopicSettings& all,
+                                    const AdminDeadline& deadline) const {
+  const KafkaResourceHandle resource(rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic.c_str()));
+  for (const auto& [name, value] : all) {
+    rd_kafka_ConfigResource_set_config(resource.get(), name.c_str(), value.c_str());
+  }
+  rd_kafka_ConfigResource_t* resources[] = {resource.get()};
+  const KafkaQueueHandle answers(rd_kafka_queue_new(producer.get()));
+  rd_kafka_AlterConfigs(producer.get(), resources, 1, nullptr, answers.get());
+  SHOAL_TRY(event, answer(answers.get(), "settings of topic " + topic, deadline));
+  std::size_t count = 0;
+  const auto* result = rd_kafka_event_AlterConfigs_result(event.get());
+  const auto* altered = rd_kafka_AlterConfigs_result_resources(result, &count);
+  for (std::size_t i = 0; i < count; ++i) {
+    const auto code = rd_kafka_ConfigResource_error(altered[i]);
+    if (code == RD_KAFKA_RESP_ERR_NO_ERROR) continue;
+    return failure(code, "settings of topic " + topic, rd_kafka_ConfigResource_error_string(altered[i]));
+  }
+  return success();
+}
+
+// --- Which journal it is --------------------------------------------------------------------------
+
+// librdkafka's own query for both ends gives wrong offsets after one of its requests has failed.
+Result<KafkaAdmin::State::Bounds> KafkaAdmin::State::bounds(const std::string& topic, std::int32_t partition,
+                                                            const AdminDeadline& deadline) const {
+  SHOAL_TRY(begin, end_of(topic, partition, RD_KAFKA_OFFSET_BEGINNING, deadline));
+  SHOAL_TRY(end, end_of(topic, partition, RD_KAFKA_OFFSET_END, deadline));
+  return Bounds{begin, end};
+}
+
+Result<std::int64_t> KafkaAdmin::State::end_of(const std::string& topic, std::int32_t partition,
+                                               std::int64_t which, const AdminDeadline& deadline) const {
+  for (;;) {
+    const KafkaListHandle asked(rd_kafka_topic_partition_list_new(1));
+    const auto* answer = rd_kafka_topic_partition_list_add(asked.get(), topic.c_str(), partition);
+    asked->elems[0].offset = which;
+    auto code = rd_kafka_offsets_for_times(consumer.get(), asked.get(), deadline.left_ms());
+    if (code == RD_KAFKA_RESP_ERR_NO_ERROR) code = answer->err;
+    if (code == RD_KAFKA_RESP_ERR_NO_ERROR) return answer->offset;
+    if (!has_no_leader_yet(code) || deadline.has_passed()) return failure(code, "topic " + topic);
+    wait();
+  }
+}
+
+// None: there has never been one. It is asked for by its offset: the client would go to the beginning that it
+// saw last, which may have been deleted since.
+Result<std::optional<KafkaAdmin::State::First>> KafkaAdmin::State::first_message(
+    const std::string& topic, std::int32_t partition, const AdminDeadline& deadline) const {
+  SHOAL_TRY(there, bounds(topic, partition, deadline));
+  const KafkaTopicHandle handle(rd_kafka_topic_new(consumer.get(), topic.c_str(), nullptr));
+  if (rd_kafka_consume_start(handle.get(), partition, there.begin) != 0) {
+    return failure(rd_kafka_last_error(), "topic " + topic);
+  }
+  const KafkaMessageHandle message(rd_kafka_consume(handle.get(), partition, deadline.left_ms()));
+  rd_kafka_consume_stop(handle.get(), partition);
+  if (!message) return failure(RD_KAFKA_RESP_ERR__TIMED_OUT, "topic " + topic);
+  if (message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF && message->offset == 0) {
+    return std::optional<First>();
+  }
+  if (message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
+    return error(ErrorCode::refused, "the journal's topic " + topic +
+                                         " has been emptied by something else: delete it to begin anew, or "
+                                         "restore it");
+  }
+  if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR) return failure(message->err, "topic " + topic);
+  const auto decoded = decode_kafka_message({static_cast<const char*>(message->payload), message->len});
+  if (!decoded) {
+    return error(ErrorCode::refused, "the journal's topic " + topic + " partition " +
+                                         std::to_string(partition) + " offset " +
+                                         std::to_string(message->offset) + ": " + decoded.error().message);
+  }
+  const KafkaMessage& first = decoded.value();
+  return std::optional<First>(
+      {first.head, message->offset, first.marks.begins_checkpoint.has_value(), writer_in(first.writer)});
+}
+
+Result<void> KafkaAdmin::State::write_identity(const std::string& topic, const TopicRequest& request,
+                                               const AdminDeadline& deadline) const {
+  KafkaHead head;
+  head.kind = KafkaMessageKind::identity;
+  head.journal = random_journal();
+  head.shard = {type_number(request.type), ShardId(0)};
+  std::memcpy(&head.attempt, head.journal.data(), sizeof(head.attempt));
+  std::string bytes(kafka_head_bytes, '\0');
+  seal_kafka_message(head, text_of(request.writer), bytes);
+  const KafkaTopicHandle handle(rd_kafka_topic_new(producer.get(), topic.c_str(), nullptr));
+  const std::string key(kafka_key_of(bytes));
+  if (rd_kafka_produce(handle.get(), 0, RD_KAFKA_MSG_F_COPY, bytes.data(), bytes.size(), key.data(),
+                       key.size(), nullptr) != 0) {
+    return failure(rd_kafka_last_error(), "topic " + topic);
+  }
+  while (!deadline.has_passed()) {
+    const KafkaEventHandle event(rd_kafka_queue_poll(reports.get(), deadline.left_ms()));
+    if (event) connections.take(event.get());
+    if (!event || rd_kafka_event_type(event.get()) != RD_KAFKA_EVENT_DR) continue;
+    const rd_kafka_message_t* message = rd_kafka_event_message_next(event.get());
+    if (message->err == RD_KAFKA_RESP_ERR_NO_ERROR) return success();
+    return failure(message->err, "topic " + topic);
+  }
+  return failure(RD_KAFKA_RESP_ERR__TIMED_OUT, "topic " + topic);
+}
+
+Result<KafkaJournalTopic> KafkaAdmin::prepare(const TopicRequest& request, milliseconds timeout) {
+  const AdminDeadline deadline(timeout);
+  const std::string topic = state_->options.topic_prefix + request.type;
+  SHOAL_TRY(found, state_->find(topic, deadline));
+  if (found.partitions == 0) {
+    SHOAL_TRYV(state_->make(topic, request, deadline));
+    while (found.partitions == 0 && !deadline.has_passed()) {
+      state_->wait();
+      SHOAL_TRY(made, state_->find(topic, deadline));
+      found = made;
+    }
+  }
+  if (found.partitions != request.shards) {
+    return error(ErrorCode::refused, "the journal's topic " + topic + " has " +
+                                         std::to_string(found.partitions) + " partitions, and type " +
+                                         request.type + " has " + std::to_string(request.shards) +
+                                         " shards: set types." + request.type +
+                                         ".shards, or name another journal.kafka_topic_prefix");
+  }
+  SHOAL_TRY(settings, state_->settings(topic, deadline));
+  SHOAL_TRYV(check_topic_settings(topic, settings.all));
+  SHOAL_TRY(first, state_->first_message(topic, 0, deadline));
+  if (!first) {
+    SHOAL_TRYV(state_->write_identity(topic, request, deadline));
+    SHOAL_TRY(written, state_->first_message(topic, 0, deadline));
+    first = written;
+  }
+  if (!first)
+    return error(ErrorCode::failed, "the journal's topic " + topic + " does not keep what is written");
+  if (request.other_topics == OtherTopics::refuse) {
+    SHOAL_TRYV(check_writer(request.type, first->writer, request.writer, "topic " + topic,
+                            "journal.kafka_topic_prefix"));
+  }
+  return KafkaJournalTopic{first->head.journal, warnings_of(topic, settings.all, found.replicas)};
+}
+
+Result<KafkaTopicFate> KafkaAdmin::look(const std::string& type, const JournalId& journal,
+                                        milliseconds timeout) {
+  const AdminDeadline deadline(timeout);
+  const std::string topic = state_->options.topic_prefix + type;
+  SHOAL_TRY(found, state_->find(topic, deadline));
+  if (found.partitions == 0) return KafkaTopicFate::gone;
+  SHOAL_TRY(there, state_->bounds(topic, 0, deadline));
+  if (there.was_emptied()) return KafkaTopicFate::kept;  // a new one begins at 0
+  SHOAL_TRY(first, state_->first_message(topic, 0, deadline));
+  // A journal begins with its identity, at offset 0. Else a host that knew the former topic has written into
+  // this one.
+  const bool is_kept = first && first->head.journal == journal &&
+                       (first->offset > 0 || first->head.kind == KafkaMessageKind::identity);
+  return is_kept ? KafkaTopicFate::kept : KafkaTopicFate::made_anew;
+}
+
+Result<std::string> KafkaAdmin::set_back(const std::string& type, milliseconds timeout) {
+  const AdminDeadline deadline(timeout);
+  const std::string topic = state_->options.topic_prefix + type;
+  SHOAL_TRY(settings, state_->settings(topic, deadline));
+  const KafkaTopicSettings wrong = to_set_back(settings.all);
+  std::string changed;
+  for (const auto& [name, wanted] : wrong) {
+    changed += (changed.empty() ? "" : ", ") + name + "=" + settings.all[name];
+    settings.own[name] = wanted;
+  }
+  if (changed.empty()) return changed;
+  const auto set = state_->set(topic, settings.own, deadline);
+  if (set) return changed;
+  if (set.error().code == ErrorCode::unreachable) return set.error();
+  return error(ErrorCode::refused, check_topic_settings(topic, settings.all).error().message +
+                                       "; the host could not: " + set.error().message);
+}
+
+Result<std::vector<ShardId>> KafkaAdmin::cut_shards(const std::string& type, std::uint32_t shards,
+                                                    milliseconds timeout) {
+  const AdminDeadline deadline(timeout);
+  const std::string topic = state_->options.topic_prefix + type;
+  std::vector<ShardId> cut;
+  for (std::uint32_t shard = 0; shard < shards; ++shard) {
+    const auto first = state_->first_message(topic, static_cast<std::int32_t>(shard), deadline);
+    if (!first && first.error().code != ErrorCode::refused) return first.error();
+    const bool is_whole =
+        first && (!first.value() || first.value()->offset == 0 || first.value()->begins_checkpoint);
+    if (!is_whole) cut.emplace_back(shard);
+  }
+  return cut;
+}
+
+}  // namespace shoal::journal

@@ -1,0 +1,486 @@
+#include "journal/store/rocks_state_store.hpp"
+
+#include <fcntl.h>
+#include <rocksdb/cache.h>
+#include <rocksdb/db.h>
+#include <rocksdb/filter_policy.h>
+#include <rocksdb/table.h>
+#include <rocksdb/write_batch.h>
+#include <rocksdb/write_buffer_manager.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+#include <mutex>
+#include <shared_mutex>
+#include <system_error>
+#include <utility>
+
+#include "journal/store/rocks_disk.hpp"
+#include "journal/store/store_codec.hpp"
+
+namespace shoal::journal {
+
+namespace {
+
+constexpr int open_files_max = 256;
+constexpr int background_jobs = 2;
+constexpr int filter_bits_a_key = 10;  // one read in a hundred looks for what is not there
+
+rocksdb::Slice slice(std::string_view bytes) { return {bytes.data(), bytes.size()}; }
+std::string_view view(const rocksdb::Slice& bytes) { return {bytes.data(), bytes.size()}; }
+
+std::string name_of(LogShard shard) {
+  return "type number " + std::to_string(shard.type.value) + " shard " + std::to_string(shard.shard.value);
+}
+
+// A block of the database that does not have its checksum is as damaged as a value that does not.
+Error failed_to(std::string_view what, LogShard shard, const rocksdb::Status& status) {
+  const ErrorCode code = status.IsCorruption() ? ErrorCode::refused : ErrorCode::failed;
+  return error(
+      code, "the state store cannot " + std::string(what) + " " + name_of(shard) + ": " + status.ToString());
+}
+
+Error damaged(std::string_view what, LogShard shard) {
+  return error(ErrorCode::refused,
+               "the state store's " + std::string(what) + " of " + name_of(shard) + " is damaged");
+}
+
+Result<ReadState> state_from(LogShard shard, std::string_view key, std::string_view value) {
+  const auto state = state_of(key, value);
+  if (!state) return damaged("state of an entity", shard);
+  return ReadState{std::string(state->entity), state->revision, state->version, std::string(state->bytes)};
+}
+
+// RocksDB's log would be one more file that a disk may refuse; what matters of it comes back with each call.
+class NoLog final : public rocksdb::Logger {
+ public:
+  using rocksdb::Logger::Logv;
+  void Logv(const char*, va_list) override {}
+};
+
+rocksdb::Options database_options(const StoreOptions& options, rocksdb::Env* env) {
+  const auto cache = rocksdb::NewLRUCache(options.cache_bytes);
+  rocksdb::BlockBasedTableOptions table;
+  table.block_cache = cache;
+  table.cache_index_and_filter_blocks = true;
+  table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(filter_bits_a_key));
+  rocksdb::Options database;
+  database.env = env;
+  database.create_if_missing = true;
+  database.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
+  database.write_buffer_size = options.cache_bytes / 8;
+  database.write_buffer_manager =
+      std::make_shared<rocksdb::WriteBufferManager>(options.cache_bytes / 4, cache);
+  database.max_total_wal_size = options.cache_bytes;
+  database.max_open_files = open_files_max;
+  database.max_background_jobs = background_jobs;
+  database.info_log = std::make_shared<NoLog>();
+  database.stats_dump_period_sec = 0;
+  database.stats_persist_period_sec = 0;
+  return database;
+}
+
+// An opening of the database. Its parts go in the reverse order.
+struct Opening {
+  std::shared_ptr<RocksDisk> disk = std::make_shared<RocksDisk>();
+  std::unique_ptr<rocksdb::Env> env = rocksdb::NewCompositeEnv(disk);
+  std::unique_ptr<rocksdb::DB> database;  // null: there is none, or it cannot be read
+  rocksdb::Status status;
+  bool is_writable = false;
+
+  bool takes_writes() const { return is_writable && !disk->has_stopped(); }
+};
+
+struct Found {
+  StoreBeginning beginning = StoreBeginning::as_left;
+  std::string why;
+};
+
+// Whether a database that could be opened is such a store.
+Found look_at(rocksdb::DB& database) {
+  std::string value;
+  const rocksdb::Status status = database.Get({}, slice(version_key()), &value);
+  if (!status.ok() && !status.IsNotFound()) return {StoreBeginning::damaged, status.ToString()};
+  if (!status.ok() || !is_version(value)) return {StoreBeginning::damaged, "it is of no version known here"};
+  return {};
+}
+
+// A database without the file that says what it consists of: what lies there beside it is not believed.
+Found look_at(const std::filesystem::path& directory) {
+  std::error_code unseen;
+  if (std::filesystem::exists(directory / "CURRENT", unseen)) return {};
+  const bool is_empty = std::filesystem::is_empty(directory, unseen) || unseen;
+  if (is_empty) return {StoreBeginning::made, "there was none"};
+  return {StoreBeginning::damaged, "a part of its files is gone"};
+}
+
+Opening open_to_write(const StoreOptions& options) {
+  Opening opening;
+  rocksdb::DB* database = nullptr;
+  opening.status =
+      rocksdb::DB::Open(database_options(options, opening.env.get()), options.directory, &database);
+  opening.database.reset(database);
+  opening.is_writable = true;
+  return opening;
+}
+
+// Tables that were being written when the disk refused a write belong to nothing, and take room.
+void delete_remains(const StoreOptions& options, Opening& opening) {
+  rocksdb::FileLock* lock = nullptr;
+  if (!opening.env->LockFile(options.directory + "/LOCK", &lock).ok()) return;
+  std::vector<rocksdb::LiveFileMetaData> tables;
+  opening.database->GetLiveFilesMetaData(&tables);
+  std::error_code failed;
+  for (std::filesystem::directory_iterator entry(options.directory, failed), end; !failed && entry != end;
+       entry.increment(failed)) {
+    const std::string name = "/" + entry->path().filename().string();
+    const auto is_it = [&name](const auto& table) { return table.name == name; };
+    std::error_code stays;
+    if (name.ends_with(".sst") && std::ranges::none_of(tables, is_it))
+      std::filesystem::remove(entry->path(), stays);
+  }
+  opening.env->UnlockFile(lock);
+}
+
+// Opens the files that were there when the disk refused a write. Nothing is written for it.
+Opening open_to_read(const StoreOptions& options) {
+  Opening opening;
+  rocksdb::DB* database = nullptr;
+  opening.status = rocksdb::DB::OpenForReadOnly(database_options(options, opening.env.get()),
+                                                options.directory, &database);
+  opening.database.reset(database);
+  if (database != nullptr && look_at(*database).beginning != StoreBeginning::as_left)
+    opening.database.reset();
+  if (opening.database != nullptr) delete_remains(options, opening);
+  return opening;
+}
+
+struct Begun {
+  Opening opening;
+  Found found;
+  std::string refused;  // why it can be read only; empty: it takes writes
+};
+
+// An opening that the disk has refused is closed before another one begins.
+Begun read_only(const StoreOptions& options, Opening refused, Found found) {
+  std::string why = refused.disk->why();
+  refused.database.reset();
+  return {open_to_read(options), std::move(found), std::move(why)};
+}
+
+// Opens the database as it was left, or makes it anew.
+Result<Begun> begin(const StoreOptions& options) {
+  const std::string name = "the state store in " + options.directory;
+  Found found = look_at(std::filesystem::path(options.directory));
+  if (found.beginning == StoreBeginning::as_left) {
+    Opening opening = open_to_write(options);
+    if (opening.disk->has_stopped()) return read_only(options, std::move(opening), {});
+    found = opening.status.ok() ? look_at(*opening.database)
+                                : Found{StoreBeginning::damaged, opening.status.ToString()};
+    if (found.beginning == StoreBeginning::as_left) return Begun{std::move(opening), {}, {}};
+  }
+  // It takes the database's lock first, so that one which another process has stays as it is.
+  Opening destroying;
+  destroying.status = rocksdb::DestroyDB(options.directory, database_options(options, destroying.env.get()));
+  if (destroying.disk->has_stopped()) return read_only(options, std::move(destroying), std::move(found));
+  if (!destroying.status.ok()) {
+    return error(ErrorCode::already_exists, name + " cannot be made anew: " + destroying.status.ToString() +
+                                                ": end the process that has it open");
+  }
+  Opening opening = open_to_write(options);
+  if (opening.status.ok())
+    opening.status = opening.database->Put({}, slice(version_key()), slice(version_value()));
+  if (opening.disk->has_stopped()) return read_only(options, std::move(opening), std::move(found));
+  if (!opening.status.ok()) {
+    return error(ErrorCode::failed, name + " cannot be made: " + opening.status.ToString() +
+                                        ": see to the directory and its disk");
+  }
+  return Begun{std::move(opening), std::move(found), {}};
+}
+
+// Whether the disk takes what the opening of a database may write: all that its logs hold, once more.
+bool has_room(const StoreOptions& options) {
+  std::uintmax_t bytes = options.cache_bytes / 8;
+  std::error_code failed;
+  for (std::filesystem::directory_iterator entry(options.directory, failed), end; !failed && entry != end;
+       entry.increment(failed)) {
+    std::error_code gone;
+    const std::uintmax_t size = entry->path().extension() == ".log" ? entry->file_size(gone) : 0;
+    if (!gone) bytes += size;
+  }
+  const std::string name = options.directory + "/room";
+  const int fd = ::open(name.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+  if (fd < 0) return false;
+  const bool has_room = ::posix_fallocate(fd, 0, static_cast<off_t>(bytes)) == 0;
+  ::close(fd);
+  ::unlink(name.c_str());
+  return has_room;
+}
+
+// Where the disk refuses a write, the database is opened anew: to be read, as long as there is no room, and
+// to be written as soon as there is.
+class RocksStateStore final : public StateStore {
+ public:
+  RocksStateStore(StoreOptions options, Begun begun)
+      : options_(std::move(options)),
+        opening_(std::move(begun.opening)),
+        refused_(std::move(begun.refused)) {}
+
+  Result<std::optional<StoreMark>> mark(LogShard shard) override {
+    return reading([&](rocksdb::DB* database) -> Result<std::optional<StoreMark>> {
+      if (is_hidden(shard) || database == nullptr) return std::optional<StoreMark>();
+      // From now on what is there is what its owner knows of.
+      know(shard, Known::as_stored);
+      std::string value;
+      const rocksdb::Status status = database->Get({}, slice(mark_key(shard)), &value);
+      if (status.IsNotFound()) return std::optional<StoreMark>();
+      if (!status.ok()) return failed_to("read the mark of", shard, status);
+      const auto mark = mark_of(shard, value);
+      if (!mark) return damaged("mark", shard);
+      return mark;
+    });
+  }
+
+  Result<void> write(LogShard shard, std::span<const StoredState> states, const StoreMark& mark) override {
+    if (!takes_writes()) open_anew();
+    const std::shared_lock lock(mutex_);
+    SHOAL_TRYV(check(shard));
+    if (!opening_.takes_writes()) return cannot_write();
+    rocksdb::WriteBatch batch;
+    rocksdb::Status status;
+    if (is_hidden(shard)) status = forget(shard, batch);
+    if (status.ok()) status = batch.Put(slice(mark_key(shard)), slice(mark_value(shard, mark)));
+    for (auto state = states.begin(); status.ok() && state != states.end(); ++state) {
+      const std::string key = state_key(shard, state->entity);
+      status = batch.Put(slice(key), slice(state_value(key, *state)));
+    }
+    if (status.ok()) status = opening_.database->Write({}, &batch);
+    if (opening_.disk->has_stopped()) return cannot_write();
+    if (!status.ok()) return failed_to("write", shard, status);
+    know(shard, Known::as_stored);
+    return success();
+  }
+
+  Result<std::vector<std::optional<ReadState>>> read(LogShard shard,
+                                                     std::span<const std::string_view> entities) override {
+    std::vector<std::string> keys;
+    for (const std::string_view entity : entities) keys.push_back(state_key(shard, entity));
+    return reading([&](rocksdb::DB* database) { return read(database, shard, keys); });
+  }
+
+  std::unique_ptr<StoreWalk> walk(LogShard shard) override { return std::make_unique<Walk>(*this, shard); }
+
+  // States that cannot be deleted yet are passed over from now on.
+  Result<void> drop(LogShard shard) override {
+    const std::shared_lock lock(mutex_);
+    if (opening_.takes_writes()) {
+      rocksdb::WriteBatch batch;
+      rocksdb::Status status = forget(shard, batch);
+      if (status.ok()) status = opening_.database->Write({}, &batch);
+      if (!opening_.disk->has_stopped()) {
+        if (!status.ok()) return failed_to("forget", shard, status);
+        know(shard, Known::as_stored);
+        return success();
+      }
+    }
+    know(shard, Known::hidden);
+    return success();
+  }
+
+  // Nothing, while the database is opened anew: nobody waits for that to see a number.
+  StoreSize size() override {
+    const std::shared_lock lock(mutex_, std::try_to_lock);
+    if (!lock || opening_.database == nullptr) return {};
+    return {number("estimate-num-keys"), number("total-sst-files-size")};
+  }
+
+ private:
+  // The owner's knowledge of a shard's states here. `hidden`: it was dropped, and is still on the disk.
+  // `lost`: it is gone, and the owner does not know that yet.
+  enum class Known : std::uint8_t { as_stored, hidden, lost };
+
+  class Walk final : public StoreWalk {
+   public:
+    Walk(RocksStateStore& store, LogShard shard)
+        : store_(store), shard_(shard), from_(states_begin(shard)), end_(states_end(shard)) {
+      const std::lock_guard lock(store_.known_mutex_);
+      store_.walks_.push_back(this);
+    }
+    ~Walk() override {
+      const std::shared_lock open(store_.mutex_);  // the iterator goes before its database
+      at_.reset();
+      const std::lock_guard lock(store_.known_mutex_);
+      std::erase(store_.walks_, this);
+    }
+    Walk(const Walk&) = delete;
+    Walk& operator=(const Walk&) = delete;
+
+    Result<std::optional<ReadState>> next() override {
+      SHOAL_TRY(state, store_.reading([this](rocksdb::DB* database) { return look(database); }));
+      is_at_last_ = true;
+      if (state) from_ = state_key(shard_, state->entity) + '\0';
+      return state;
+    }
+    // The database is about to be closed: it goes on in the next one. Requires: nobody reads.
+    void let_go() { at_.reset(); }
+
+   private:
+    Result<std::optional<ReadState>> look(rocksdb::DB* database) {
+      SHOAL_TRYV(store_.check(shard_));
+      if (database == nullptr || store_.is_hidden(shard_)) return std::optional<ReadState>();
+      if (at_ == nullptr) {
+        rocksdb::ReadOptions options;
+        options.iterate_upper_bound = &end_slice_;
+        options.fill_cache = false;  // what is walked over is not what comes back
+        at_.reset(database->NewIterator(options));
+        at_->Seek(slice(from_));
+      } else if (is_at_last_ && at_->Valid()) {
+        at_->Next();
+      }
+      is_at_last_ = false;
+      if (!at_->Valid()) {
+        if (!at_->status().ok()) return failed_to("walk over", shard_, at_->status());
+        return std::optional<ReadState>();
+      }
+      SHOAL_TRY(state, state_from(shard_, view(at_->key()), view(at_->value())));
+      return std::optional(std::move(state));
+    }
+
+    RocksStateStore& store_;
+    const LogShard shard_;
+    std::string from_;  // the least key that has not been given out
+    const std::string end_;
+    const rocksdb::Slice end_slice_ = slice(end_);  // the iterator looks at it
+    std::unique_ptr<rocksdb::Iterator> at_;         // null: it is yet to begin, or to go on
+    bool is_at_last_ = false;                       // the iterator stands at what was given out
+  };
+
+  // Gives the answer of `read`, which looks at the database. One whose disk has refused a write may have
+  // files that are half written: it is opened anew first.
+  template <class Read>
+  auto reading(Read&& read) -> decltype(read(nullptr)) {
+    for (;;) {
+      {
+        const std::shared_lock lock(mutex_);
+        auto found = read(opening_.database.get());
+        if (!opening_.disk->has_stopped()) return found;
+      }
+      open_anew();
+    }
+  }
+
+  Result<std::vector<std::optional<ReadState>>> read(rocksdb::DB* database, LogShard shard,
+                                                     const std::vector<std::string>& keys) const {
+    SHOAL_TRYV(check(shard));
+    std::vector<std::optional<ReadState>> states(keys.size());
+    if (database == nullptr || is_hidden(shard)) return states;
+    const std::vector<rocksdb::Slice> slices(keys.begin(), keys.end());
+    std::vector<rocksdb::PinnableSlice> values(keys.size());
+    std::vector<rocksdb::Status> statuses(keys.size());
+    database->MultiGet({}, database->DefaultColumnFamily(), keys.size(), slices.data(), values.data(),
+                       statuses.data());
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+      if (statuses[i].IsNotFound()) continue;
+      if (!statuses[i].ok()) return failed_to("read a state of", shard, statuses[i]);
+      SHOAL_TRY(state, state_from(shard, keys[i], view(values[i])));
+      states[i] = std::move(state);
+    }
+    return states;
+  }
+
+  static rocksdb::Status forget(LogShard shard, rocksdb::WriteBatch& batch) {
+    rocksdb::Status status = batch.Delete(slice(mark_key(shard)));
+    if (status.ok()) status = batch.DeleteRange(slice(states_begin(shard)), slice(states_end(shard)));
+    return status;
+  }
+
+  bool takes_writes() const {
+    const std::shared_lock lock(mutex_);
+    return opening_.takes_writes();
+  }
+
+  // Readers and writers wait meanwhile.
+  void open_anew() {
+    const bool may_write = [this] {
+      const std::lock_guard lock(room_mutex_);
+      return has_room(options_);
+    }();
+    const std::unique_lock lock(mutex_);
+    if (opening_.takes_writes()) return;  // another lane was faster
+    if (!opening_.disk->has_stopped() && !may_write) return;
+    if (opening_.disk->has_stopped()) refused_ = opening_.disk->why();
+    const std::lock_guard known_lock(known_mutex_);
+    for (Walk* walk : walks_) walk->let_go();
+    const bool had_states = opening_.database != nullptr;
+    opening_.database.reset();
+    if (may_write) {
+      auto begun = begin(options_);
+      if (begun) {
+        opening_ = std::move(begun.value().opening);
+        refused_ = std::move(begun.value().refused);
+        if (had_states && begun.value().found.beginning != StoreBeginning::as_left) {
+          for (auto& [shard, known] : known_) known = Known::lost;
+        }
+        return;
+      }
+      refused_ = begun.error().message;
+    }
+    opening_ = open_to_read(options_);
+  }
+
+  Error cannot_write() const {
+    const std::string why = opening_.disk->has_stopped() ? opening_.disk->why() : refused_;
+    return error(ErrorCode::failed,
+                 "the state store in " + options_.directory + " cannot be written: " + why);
+  }
+
+  void know(LogShard shard, Known known) {
+    const std::lock_guard lock(known_mutex_);
+    known_[shard] = known;
+  }
+  bool is(LogShard shard, Known known) const {
+    const std::lock_guard lock(known_mutex_);
+    const auto found = known_.find(shard);
+    return found != known_.end() && found->second == known;
+  }
+  bool is_hidden(LogShard shard) const { return is(shard, Known::hidden); }
+  Result<void> check(LogShard shard) const {
+    if (!is(shard, Known::lost)) return success();
+    return error(ErrorCode::refused, "the state store was made anew while it had " + name_of(shard));
+  }
+
+  std::uint64_t number(const std::string& property) const {
+    std::uint64_t number = 0;
+    opening_.database->GetIntProperty("rocksdb." + property, &number);
+    return number;
+  }
+
+  const StoreOptions options_;
+  std::mutex room_mutex_;            // of the file that asks the disk for room
+  mutable std::shared_mutex mutex_;  // alone: who opens the database anew
+  Opening opening_;
+  std::string refused_;             // why it takes no writes
+  mutable std::mutex known_mutex_;  // of what follows
+  std::map<LogShard, Known> known_;
+  std::vector<Walk*> walks_;
+};
+
+}  // namespace
+
+Result<OpenedStore> open_rocks_state_store(const StoreOptions& options) {
+  std::error_code made;
+  std::filesystem::create_directories(options.directory, made);
+  const std::string name = "the state store in " + options.directory;
+  if (made && made != std::errc::no_space_on_device) {
+    return error(ErrorCode::failed,
+                 name + " cannot be made: " + made.message() + ": see to the directory and its disk");
+  }
+  SHOAL_TRY(begun, begin(options));
+  const Found found = begun.found;
+  return OpenedStore{std::make_unique<RocksStateStore>(options, std::move(begun)), found.beginning,
+                     found.why.empty() ? "" : name + " is made anew: " + found.why};
+}
+
+}  // namespace shoal::journal

@@ -1,0 +1,58 @@
+#include "journal/store/store_thread.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+namespace shoal::journal {
+
+namespace {
+
+// A disk that is nearly full takes a little now and then: the pauses double up to so many times the first
+// one, until it has gone on for longer than that.
+constexpr std::int64_t pauses_max = 16;
+
+}  // namespace
+
+StoreThread::StoreThread(StateStore& store, StoreThreadOptions options)
+    : StoreQueue(store, std::move(options.wake)), retry_ms_(options.retry_ms), thread_([this] { run(); }) {}
+
+StoreThread::~StoreThread() {
+  {
+    const std::lock_guard lock(mutex_);
+    is_stopping_ = true;
+  }
+  ordered_.notify_one();
+  thread_.join();
+}
+
+void StoreThread::run() {
+  using Clock = std::chrono::steady_clock;
+  const std::chrono::milliseconds first_pause(retry_ms_);
+  std::chrono::milliseconds pause = first_pause;
+  Clock::time_point retry;  // of a write that failed
+  for (;;) {
+    {
+      std::unique_lock lock(mutex_);
+      const auto has_news = [this] { return is_stopping_ || has_orders(); };
+      if (is_stuck()) {
+        ordered_.wait_until(lock, retry, has_news);
+      } else {
+        ordered_.wait(lock, has_news);
+      }
+      if (is_stopping_) return;
+    }
+    if (is_stuck() && Clock::now() < retry) {
+      work_beside_write();
+      continue;
+    }
+    work();
+    if (!is_stuck()) continue;
+    const Clock::time_point now = Clock::now();
+    const bool was_just_tried = now < retry + pauses_max * first_pause;
+    pause = was_just_tried ? std::min(2 * pause, pauses_max * first_pause) : first_pause;
+    retry = now + pause;
+  }
+}
+
+}  // namespace shoal::journal
