@@ -10,7 +10,7 @@
 
 namespace shoal::journal {
 
-// A place in the data file of one generation: bytes from its beginning, over all of its segments.
+// A place in the data file of one volume: bytes from its beginning, over all of its segments.
 using Position = StrongId<struct PositionTag, std::uint64_t>;
 
 // The end of an epoch as its successor found it. Records of that epoch from here on are void, for every
@@ -26,9 +26,9 @@ struct Claim {
   Epoch epoch;
   OwnerId owner;
   Decision decision;
-  Generation generation;  // where its records are
-  Position start;         // none of them is before this
-  Sequence first;         // the sequence of its first record
+  Volume volume;   // where its records are
+  Position start;  // none of them is before this
+  Sequence first;  // the sequence of its first record
   std::optional<Seal> predecessor;
   // So long after the next claim its owner, or one before it, may still answer, unless it says `closed`.
   std::uint32_t lease_ms = 0;

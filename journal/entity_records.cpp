@@ -17,7 +17,7 @@ bool has(std::span<const std::string_view> entities, std::string_view entity) {
   return std::find(entities.begin(), entities.end(), entity) != entities.end();
 }
 
-struct SaysOf {
+struct ConcernsEntity {
   std::string_view entity;
 
   bool operator()(const TurnRecord& turn) const { return turn.entity == entity; }
@@ -37,8 +37,8 @@ struct SaysOf {
 
 }  // namespace
 
-bool says_of(const Record& record, std::string_view entity) {
-  return std::visit(SaysOf{entity}, record.body);
+bool concerns_entity(const Record& record, std::string_view entity) {
+  return std::visit(ConcernsEntity{entity}, record.body);
 }
 
 // A record that does not have the id's bytes need not be read.
@@ -50,7 +50,7 @@ void EntityRecords::record(LogShard, std::string_view bytes) {
     return;
   }
   const Sequence sequence = record.value()->header.sequence;
-  if (sequence < wanted_.from || !says_of(*record.value(), wanted_.entity)) return;
+  if (sequence < wanted_.from || !concerns_entity(*record.value(), wanted_.entity)) return;
   const bool is_full =
       found_.records.size() >= wanted_.records_max || bytes_ + bytes.size() > wanted_.bytes_max;
   if (is_full && !found_.records.empty()) {

@@ -15,7 +15,7 @@
 namespace shoal::journal {
 
 // Whether it changes the entity, or its reminders, or remembers it. A checkpoint's parts do not: they repeat.
-bool says_of(const Record& record, std::string_view entity);
+bool concerns_entity(const Record& record, std::string_view entity);
 
 class EntityRecords final : public RecordSink {
  public:

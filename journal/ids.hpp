@@ -34,8 +34,9 @@ using Epoch = StrongId<struct EpochTag, std::uint64_t>;
 // that lasts.
 using Sequence = StrongId<struct SequenceTag, std::uint64_t>;
 
-// Generation: an opening of a file log by one lane: its data file. Unique within a journal directory.
-using Generation = StrongId<struct LogGenerationTag, std::uint64_t>;
+// Volume: the segments that one lane writes during one opening of a file log. Its number is unique within a
+// journal directory.
+using Volume = StrongId<struct VolumeTag, std::uint64_t>;
 
 // The owner of claims: drawn at random when a process starts, so that a process started again is another
 // owner.

@@ -23,9 +23,9 @@ void SingletonManager::follow(const MemberTable& table, ViewIs view, std::int64_
     next_ask_ms_ = now_ms;
   }
   if (state_ != State::asking) return;
-  const bool all_said_so = std::all_of(others_.begin(), others_.end(),
-                                       [&](const auto& other) { return words_.contains(other.first); });
-  if (all_said_so && knows_all_ && now_ms >= last_gone_ms()) {
+  const bool all_confirmed = std::all_of(others_.begin(), others_.end(),
+                                         [&](const auto& other) { return words_.contains(other.first); });
+  if (all_confirmed && knows_all_ && now_ms >= last_gone_ms()) {
     state_ = State::running;
     outputs.start = true;
   } else if (now_ms >= next_ask_ms_) {
@@ -88,7 +88,7 @@ void SingletonManager::ask(SingletonOutputs& outputs) {
     for (const auto& [uid, other] : others_) {
       if (words_.contains(uid) || is_younger(other) != of_younger) continue;
       is_waiting = true;
-      if (other.state != MemberState::down) say(SingletonMessageKind::hand_over, uid, attempt_, outputs);
+      if (other.state != MemberState::down) send(SingletonMessageKind::hand_over, uid, attempt_, outputs);
     }
     if (is_waiting) return;
   }
@@ -105,14 +105,14 @@ void SingletonManager::receive(const SingletonMessage& message, SingletonOutputs
       next_ask_ms_ = 0;  // whoever is to be asked after it
       return;
     case SingletonMessageKind::identify:
-      return say(state_ == State::running ? SingletonMessageKind::here : SingletonMessageKind::not_here,
-                 message.from, 0, outputs);
+      return send(state_ == State::running ? SingletonMessageKind::here : SingletonMessageKind::not_here,
+                  message.from, 0, outputs);
     case SingletonMessageKind::deliver:
       if (state_ == State::running) {
         outputs.deliveries.push_back(message.payload);
       } else {
         ++refused_;
-        say(SingletonMessageKind::not_here, message.from, 0, outputs);
+        send(SingletonMessageKind::not_here, message.from, 0, outputs);
       }
       return;
     default:
@@ -134,17 +134,17 @@ void SingletonManager::hear_hand_over(const SingletonMessage& message, Singleton
   }
   state_ = State::idle;
   words_.clear();
-  say(SingletonMessageKind::done, message.from, message.attempt, outputs);
+  send(SingletonMessageKind::done, message.from, message.attempt, outputs);
 }
 
 void SingletonManager::stopped(SingletonOutputs& outputs) {
   state_ = State::idle;
-  for (const auto& [uid, attempt] : waiting_) say(SingletonMessageKind::done, uid, attempt, outputs);
+  for (const auto& [uid, attempt] : waiting_) send(SingletonMessageKind::done, uid, attempt, outputs);
   waiting_.clear();
 }
 
-void SingletonManager::say(SingletonMessageKind kind, Uid to, std::uint32_t attempt,
-                           SingletonOutputs& outputs) const {
+void SingletonManager::send(SingletonMessageKind kind, Uid to, std::uint32_t attempt,
+                            SingletonOutputs& outputs) const {
   outputs.sends.push_back(
       {.kind = kind, .from = self_, .to = to, .attempt = attempt, .singleton = config_.name, .payload = {}});
 }

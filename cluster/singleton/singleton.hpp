@@ -87,7 +87,7 @@ class SingletonManager {
   bool is_younger(const Other& other) const;
   void hear_hand_over(const SingletonMessage& message, SingletonOutputs& outputs);
   void ask(SingletonOutputs& outputs);
-  void say(SingletonMessageKind kind, Uid to, std::uint32_t attempt, SingletonOutputs& outputs) const;
+  void send(SingletonMessageKind kind, Uid to, std::uint32_t attempt, SingletonOutputs& outputs) const;
 
   SingletonConfig config_;
   Uid self_;

@@ -14,7 +14,7 @@ SingletonProxy::SingletonProxy(SingletonProxyConfig config, Uid self)
 }
 
 void SingletonProxy::tell(std::string payload, SingletonProxyOutputs& outputs) {
-  if (location_) return say(SingletonMessageKind::deliver, *location_, std::move(payload), outputs);
+  if (location_) return send(SingletonMessageKind::deliver, *location_, std::move(payload), outputs);
   buffer_.push_back(std::move(payload));
   if (buffer_.size() <= config_.buffer_messages_max) return;
   ++dropped_;
@@ -39,7 +39,7 @@ void SingletonProxy::follow(const MemberTable& table, std::int64_t now_ms, Singl
   next_identify_ms_ = now_ms + config_.identify_interval_ms;
   const auto oldest = oldest_of(table, config_.role.empty() ? nullptr : &config_.role);
   if (const auto asked = location_ ? location_ : oldest) {
-    say(SingletonMessageKind::identify, *asked, {}, outputs);
+    send(SingletonMessageKind::identify, *asked, {}, outputs);
   }
 }
 
@@ -48,12 +48,12 @@ void SingletonProxy::receive(const SingletonMessage& message, SingletonProxyOutp
   if (message.kind != SingletonMessageKind::here) return;
   location_ = message.from;
   for (std::string& payload : std::exchange(buffer_, {})) {
-    say(SingletonMessageKind::deliver, *location_, std::move(payload), outputs);
+    send(SingletonMessageKind::deliver, *location_, std::move(payload), outputs);
   }
 }
 
-void SingletonProxy::say(SingletonMessageKind kind, Uid to, std::string payload,
-                         SingletonProxyOutputs& outputs) const {
+void SingletonProxy::send(SingletonMessageKind kind, Uid to, std::string payload,
+                          SingletonProxyOutputs& outputs) const {
   outputs.sends.push_back({.kind = kind,
                            .from = self_,
                            .to = to,

@@ -60,7 +60,7 @@ class SingletonProxy {
   std::uint64_t dropped() const { return dropped_; }
 
  private:
-  void say(SingletonMessageKind kind, Uid to, std::string payload, SingletonProxyOutputs& outputs) const;
+  void send(SingletonMessageKind kind, Uid to, std::string payload, SingletonProxyOutputs& outputs) const;
 
   SingletonProxyConfig config_;
   Uid self_;

@@ -23,7 +23,7 @@ constexpr std::size_t directory_bytes_max = 64 * 1024 * 1024;
 using Json = nlohmann::ordered_json;
 using Next = std::optional<std::uint64_t>;
 
-int said(const Result<Next>& next) {
+int report_history_end(const Result<Next>& next) {
   if (!next) return fail(next.error());
   if (next.value()) report("there is more: --from " + std::to_string(*next.value()) + ", or raise --limit");
   return process::exit_ok;
@@ -52,9 +52,9 @@ Result<Next> ask_host(const EntityHistory& request) {
 
 // Beside a host that writes, the last records need not count yet.
 Result<void> check_unused(journal::JournalReader& reader, const std::filesystem::path& directory) {
-  SHOAL_TRY(generations, reader.generations());
-  for (const journal::GenerationFound& generation : generations) {
-    if (!generation.is_written) continue;
+  SHOAL_TRY(volumes, reader.volumes());
+  for (const journal::VolumeFound& volume : volumes) {
+    if (!volume.is_written) continue;
     return error(ErrorCode::unavailable,
                  directory.string() + ": a host uses it: ask that one, without --dir");
   }
@@ -113,7 +113,7 @@ Result<Next> read_directory(const EntityHistory& request, const Process& process
 }  // namespace
 
 int perform(const EntityHistory& request, const Process& process) {
-  return said(request.directory.empty() ? ask_host(request) : read_directory(request, process));
+  return report_history_end(request.directory.empty() ? ask_host(request) : read_directory(request, process));
 }
 
 }  // namespace shoal::command

@@ -97,19 +97,19 @@ int perform(const JournalStat& request, const Process& process) {
   const auto opened = open_journal(request.directory, process);
   if (!opened) return fail(opened.error());
   JournalReader& reader = *opened.value().reader;
-  const auto generations = reader.generations();
-  if (!generations) return fail(generations.error());
+  const auto volumes = reader.volumes();
+  if (!volumes) return fail(volumes.error());
   std::uint64_t segments = 0;
   std::uint64_t bytes = 0;
   std::uint64_t deletable_bytes = 0;
-  for (const journal::GenerationFound& generation : generations.value()) {
-    print(json_of(generation));
-    segments += generation.segments;
-    bytes += generation.bytes;
-    if (!generation.is_named && !generation.is_written) deletable_bytes += generation.bytes;
+  for (const journal::VolumeFound& volume : volumes.value()) {
+    print(json_of(volume));
+    segments += volume.segments;
+    bytes += volume.bytes;
+    if (!volume.is_named && !volume.is_written) deletable_bytes += volume.bytes;
   }
   print({{"journal", journal::hex(reader.journal())},
-         {"generations", generations.value().size()},
+         {"generations", volumes.value().size()},
          {"segments", segments},
          {"bytes", bytes},
          {"deletable_bytes", deletable_bytes}});
@@ -159,11 +159,11 @@ int perform(const JournalCompact& request, const Process& process) {
   }
   std::uint64_t files = 0;
   std::uint64_t bytes = 0;
-  for (const journal::Compaction::OfGeneration& generation : compaction.generations()) {
-    const std::size_t of_this = generation.segments.size() + generation.spares.size();
-    if (generation.goes || of_this > 0) print(json_of(generation));
+  for (const journal::Compaction::OfVolume& volume : compaction.volumes()) {
+    const std::size_t of_this = volume.segments.size() + volume.spares.size();
+    if (volume.goes || of_this > 0) print(json_of(volume));
     files += of_this;
-    bytes += generation.bytes;
+    bytes += volume.bytes;
   }
   print({{"journal", journal::hex(compaction.journal())},
          {"claims", claims},

@@ -277,8 +277,8 @@ Json json_of(const journal::ShardName& name, const journal::ShardFound& found) {
   return object;
 }
 
-Json json_of(const journal::GenerationFound& found) {
-  return {{"generation", hex(found.generation.value)},
+Json json_of(const journal::VolumeFound& found) {
+  return {{"generation", hex(found.volume.value)},
           {"segments", found.segments},
           {"bytes", found.bytes},
           {"written", found.is_written},
@@ -292,12 +292,12 @@ Json json_of(const journal::Compaction::OfShard& shard) {
   return object;
 }
 
-Json json_of(const journal::Compaction::OfGeneration& generation) {
-  return {{"generation", hex(generation.generation.value)},
-          {"segments", generation.segments.size()},
-          {"spares", generation.spares.size()},
-          {"bytes", generation.bytes},
-          {"goes", generation.goes}};
+Json json_of(const journal::Compaction::OfVolume& volume) {
+  return {{"generation", hex(volume.volume.value)},
+          {"segments", volume.segments.size()},
+          {"spares", volume.spares.size()},
+          {"bytes", volume.bytes},
+          {"goes", volume.goes}};
 }
 
 Json json_of(const std::string& type, const journal::Record& record) {

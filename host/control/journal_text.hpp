@@ -18,13 +18,13 @@ namespace shoal::control {
 nlohmann::ordered_json json_of(const journal::ShardName& name, const journal::ShardFound& found);
 
 // {"generation", "segments", "bytes", "written", "named"}
-nlohmann::ordered_json json_of(const journal::GenerationFound& found);
+nlohmann::ordered_json json_of(const journal::VolumeFound& found);
 
 // {"type", "shard", "checkpoint", "claims"}: so many claims go, which are older than the checkpoint's.
 nlohmann::ordered_json json_of(const journal::Compaction::OfShard& shard);
 
 // {"generation", "segments", "spares", "bytes", "goes"}
-nlohmann::ordered_json json_of(const journal::Compaction::OfGeneration& generation);
+nlohmann::ordered_json json_of(const journal::Compaction::OfVolume& volume);
 
 // {"type", "shard", "epoch", "sequence", "kind", …}: what a record of this kind says, without what is empty.
 // Ids of entities are percent-encoded; other bytes are a string where they are UTF-8 without control

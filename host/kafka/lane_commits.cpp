@@ -11,7 +11,7 @@ namespace shoal::kafka {
 namespace {
 
 // The group has members, and Kafka takes its offsets from them alone.
-bool says_members(rd_kafka_resp_err_t code) {
+bool group_has_members(rd_kafka_resp_err_t code) {
   return code == RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID || code == RD_KAFKA_RESP_ERR_ILLEGAL_GENERATION ||
          code == RD_KAFKA_RESP_ERR_REBALANCE_IN_PROGRESS || code == RD_KAFKA_RESP_ERR_FENCED_INSTANCE_ID;
 }
@@ -44,7 +44,7 @@ Error LaneCommits::failure(const SlotCommit& commit, rd_kafka_resp_err_t code) c
   Error failed =
       broker_error(code, "topic " + commit.topic + " partition " + std::to_string(commit.partition.value) +
                              ": commit of offset " + std::to_string(commit.next.value) + " failed");
-  if (says_members(code)) {
+  if (group_has_members(code)) {
     failed.message += "; a consumer has joined group " + group_ +
                       ", whose offsets Kafka takes from its members only then: end that consumer, or give "
                       "the source a group of its own";

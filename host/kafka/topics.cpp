@@ -302,8 +302,8 @@ Result<std::vector<GroupOffset>> TopicClient::State::committed_by_new_handle(
   if (code != RD_KAFKA_RESP_ERR_NO_ERROR) {
     static_cast<void>(rd_kafka_poll(member.get(), 0));
     // The broker's no to who asks for the group's coordinator stands beside the answer, which never comes.
-    while (const MessageHandle said{rd_kafka_consumer_poll(member.get(), 0)}) {
-      if (!journal::is_without_answer(said->err)) return broker_error(said->err, what);
+    while (const MessageHandle polled{rd_kafka_consumer_poll(member.get(), 0)}) {
+      if (!journal::is_without_answer(polled->err)) return broker_error(polled->err, what);
     }
     if (!journal::is_without_answer(code)) return broker_error(code, what);
     const std::string known = own.failure();

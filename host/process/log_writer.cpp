@@ -84,20 +84,20 @@ void LogWriter::run() {
       lost = std::exchange(lost_behind_, 0);
       through = put_;
     }
-    say_lost();
+    report_lost();
     const std::uint64_t refused = write_lines(text);
     lost_.fetch_add(refused, std::memory_order_relaxed);
-    unsaid_ += refused + lost;
-    say_lost();
+    unreported_ += refused + lost;
+    report_lost();
     if (text.capacity() > kept_bytes_max) text = {};
     done_ = through;
   }
 }
 
-void LogWriter::say_lost() {
-  if (unsaid_ == 0) return;
-  const std::string line = (is_in_line_ ? "\n" : "") + options_.lost_line(unsaid_);
-  if (write_lines(line) == 0) unsaid_ = 0;
+void LogWriter::report_lost() {
+  if (unreported_ == 0) return;
+  const std::string line = (is_in_line_ ? "\n" : "") + options_.lost_line(unreported_);
+  if (write_lines(line) == 0) unreported_ = 0;
 }
 
 // Gives how many lines the descriptor has refused, in whole or in part.

@@ -49,7 +49,7 @@ class LogWriter {
  private:
   void run();
   std::uint64_t write_lines(std::string_view text);
-  void say_lost();
+  void report_lost();
 
   const Options options_;
   std::mutex mutex_;  // of what is waiting
@@ -63,8 +63,8 @@ class LogWriter {
   std::atomic<std::uint64_t> lost_{0};
 
   // The thread's.
-  std::uint64_t unsaid_ = 0;  // lost lines of which no line tells yet
-  bool is_in_line_ = false;   // the last line was written in part
+  std::uint64_t unreported_ = 0;  // lost lines of which no line tells yet
+  bool is_in_line_ = false;       // the last line was written in part
   std::thread thread_;
 };
 

@@ -86,7 +86,7 @@ bool ServiceNotifier::send(std::string_view text) {
 
 void ServiceNotifier::look(Clock::time_point now, const std::function<bool()>& is_ready) {
   if (socket_ < 0) return;
-  if (!said_ready_ && !stopping_ && is_ready()) said_ready_ = send("READY=1");
+  if (!sent_ready_ && !stopping_ && is_ready()) sent_ready_ = send("READY=1");
   if (!watchdog_interval_ || now < watchdog_due_) return;
   if (send("WATCHDOG=1")) watchdog_due_ = now + *watchdog_interval_;
 }

@@ -46,7 +46,7 @@ class ServiceNotifier {
   int socket_ = -1;  // connected; -1: nobody listens
   std::optional<std::chrono::microseconds> watchdog_interval_;
   Clock::time_point watchdog_due_{};
-  bool said_ready_ = false;
+  bool sent_ready_ = false;
   bool stopping_ = false;
   bool warned_ = false;
 };

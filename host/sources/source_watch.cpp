@@ -284,11 +284,12 @@ bool SourceController::answer(Source& source, const lanes::Trouble& question) {
   }
   {
     const std::lock_guard lock(mutex_);
-    const auto said = source.troubles.find(name);
-    if (said == source.troubles.end() || said->second != question.reason) return true;  // worse has followed
-    said->second = verdict.reason;
+    const auto reported = source.troubles.find(name);
+    if (reported == source.troubles.end() || reported->second != question.reason)
+      return true;  // worse has followed
+    reported->second = verdict.reason;
     if (verdict.kind == OffsetVerdict::Kind::hold) return true;
-    source.troubles.erase(said);
+    source.troubles.erase(reported);
   }
   for (const lanes::PartitionPlan& plan : source.partitions) {
     if (plan.topic != question.topic || plan.partition != question.partition) continue;

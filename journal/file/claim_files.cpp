@@ -119,12 +119,12 @@ Result<LookAfterSync> ClaimFiles::look(File& own, const std::string& next_path) 
   return look;
 }
 
-Result<std::set<Generation>> ClaimFiles::remove_before(const std::string& directory, Epoch epoch) {
+Result<std::set<Volume>> ClaimFiles::remove_before(const std::string& directory, Epoch epoch) {
   SHOAL_TRY(standing, epochs(directory));
-  std::set<Generation> named;
+  std::set<Volume> named;
   for (auto older = standing.begin(); older != standing.end() && *older < epoch; ++older) {
     const auto claim = read(directory, *older);
-    if (claim && claim.value() && claim.value()->claim) named.insert(claim.value()->claim->generation);
+    if (claim && claim.value() && claim.value()->claim) named.insert(claim.value()->claim->volume);
     SHOAL_TRYV(storage_.remove(path(directory, *older)));
   }
   return named;
@@ -143,16 +143,16 @@ Result<std::vector<ShardName>> ClaimFiles::shards() {
   return found;
 }
 
-Result<std::set<Generation>> ClaimFiles::named_generations() {
-  std::set<Generation> generations;
+Result<std::set<Volume>> ClaimFiles::named_volumes() {
+  std::set<Volume> volumes;
   SHOAL_TRY(names, shards());
   for (const ShardName& name : names) {
     SHOAL_TRY(found, read(directory_of(name)));
     for (const FoundClaim& claim : found) {
-      if (claim.claim) generations.insert(claim.claim->generation);
+      if (claim.claim) volumes.insert(claim.claim->volume);
     }
   }
-  return generations;
+  return volumes;
 }
 
 }  // namespace shoal::journal

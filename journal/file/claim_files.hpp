@@ -43,14 +43,14 @@ class ClaimFiles {
   // `own`: the file of the claim, as it was made: in the place of a deleted one somebody may make another.
   Result<LookAfterSync> look(File& own, const std::string& next_path);
 
-  // Deletes the claims before `epoch`, the oldest first, and says which generations they named, as far as
+  // Deletes the claims before `epoch`, the oldest first, and says which volumes they named, as far as
   // they can be read.
-  Result<std::set<Generation>> remove_before(const std::string& directory, Epoch epoch);
+  Result<std::set<Volume>> remove_before(const std::string& directory, Epoch epoch);
 
   // Of all shards that were ever claimed, in order. What has not the name of a shard is left out.
   Result<std::vector<ShardName>> shards();
-  // All generations that any claim names. Error: one cannot be read, and may name any.
-  Result<std::set<Generation>> named_generations();
+  // All volumes that any claim names. Error: one cannot be read, and may name any.
+  Result<std::set<Volume>> named_volumes();
 
   static std::string directory_of(const ShardName& name);
   static std::string path(const std::string& directory, Epoch epoch);

@@ -27,22 +27,21 @@ Result<std::unique_ptr<Compaction>> Compaction::plan(Storage& storage) {
   std::unique_ptr<Compaction> compaction(new Compaction(storage, std::move(reader)));
   SHOAL_TRYV(compaction->lock_all());
   SHOAL_TRYV(compaction->plan_shards());
-  SHOAL_TRYV(compaction->plan_generations());
+  SHOAL_TRYV(compaction->plan_volumes());
   return compaction;
 }
 
 // Before anything is read: what has no writer now will never have one again.
 Result<void> Compaction::lock_all() {
-  SHOAL_TRY(all, list_generations(storage_));
-  for (const auto& [generation, indexes] : all) {
-    generations_.push_back({generation, false, {}, {}, 0});
-    auto lock = storage_.open(lock_path(generation), Access::read_and_write);
+  SHOAL_TRY(all, list_volumes(storage_));
+  for (const auto& [volume, indexes] : all) {
+    volumes_.push_back({volume, false, {}, {}, 0});
+    auto lock = storage_.open(lock_path(volume), Access::read_and_write);
     if (!lock && lock.error().code == ErrorCode::not_found) continue;
     if (!lock) return std::move(lock).error();
     SHOAL_TRY(locked, lock.value()->lock());
     if (!locked) {
-      return error(ErrorCode::unavailable,
-                   lock_path(generation) + ": a host uses the journal: stop it first");
+      return error(ErrorCode::unavailable, lock_path(volume) + ": a host uses the journal: stop it first");
     }
     locks_.push_back(std::move(lock).value());
   }
@@ -74,7 +73,7 @@ Result<void> Compaction::plan_shard(const ShardName& name) {
     } else if (claim.claim) {
       const bool begins = checkpoint && claim.epoch == planned.keeps_from;
       const Position from = begins ? checkpoint->commit : claim.claim->start;
-      const auto at = needs_.try_emplace(claim.claim->generation, from).first;
+      const auto at = needs_.try_emplace(claim.claim->volume, from).first;
       at->second = std::min(at->second, from);
     }
   }
@@ -92,25 +91,25 @@ Result<void> Compaction::read_whole(const ShardName& name, const ShardFound& fou
   return success();
 }
 
-Result<void> Compaction::plan_generations() {
-  SHOAL_TRY(all, list_generations(storage_));
-  for (OfGeneration& planned : generations_) SHOAL_TRYV(plan_generation(planned, all[planned.generation]));
+Result<void> Compaction::plan_volumes() {
+  SHOAL_TRY(all, list_volumes(storage_));
+  for (OfVolume& planned : volumes_) SHOAL_TRYV(plan_volume(planned, all[planned.volume]));
   return success();
 }
 
-// The segment in which a generation ends stays with it: where there is none, a claim that names it is damage.
+// The segment in which a volume ends stays with it: where there is none, a claim that names it is damage.
 // There is none either where a claim is there again after a power failure, of what had gone; nobody reads
 // that.
-Result<void> Compaction::plan_generation(OfGeneration& planned, const std::vector<std::uint64_t>& indexes) {
-  SHOAL_TRY(spares, list_spares(storage_, planned.generation));
-  SHOAL_TRY(segment_bytes, reader_->segment_bytes(planned.generation));
+Result<void> Compaction::plan_volume(OfVolume& planned, const std::vector<std::uint64_t>& indexes) {
+  SHOAL_TRY(spares, list_spares(storage_, planned.volume));
+  SHOAL_TRY(segment_bytes, reader_->segment_bytes(planned.volume));
   planned.spares = std::move(spares);
-  const auto need = needs_.find(planned.generation);
+  const auto need = needs_.find(planned.volume);
   planned.goes = need == needs_.end();
   if (planned.goes) {
     planned.segments = indexes;
   } else if (!indexes.empty()) {
-    SHOAL_TRY(end, reader_->end_of(planned.generation));
+    SHOAL_TRY(end, reader_->end_of(planned.volume));
     const std::uint64_t first = std::min(need->second, end).value / segment_bytes;
     std::copy_if(indexes.begin(), indexes.end(), std::back_inserter(planned.segments),
                  [&](std::uint64_t index) { return index < first; });
@@ -129,14 +128,14 @@ Result<void> Compaction::run() {
     SHOAL_TRYV(claims.remove_before(directory, shard.keeps_from));
     SHOAL_TRYV(storage_.sync_directory(directory));
   }
-  for (const OfGeneration& planned : generations_) {
+  for (const OfVolume& planned : volumes_) {
     for (const std::uint64_t index : planned.spares) {
-      SHOAL_TRYV(storage_.remove(spare_path(planned.generation, index)));
+      SHOAL_TRYV(storage_.remove(spare_path(planned.volume, index)));
     }
     for (const std::uint64_t index : planned.segments) {
-      SHOAL_TRYV(storage_.remove(segment_path(planned.generation, index)));
+      SHOAL_TRYV(storage_.remove(segment_path(planned.volume, index)));
     }
-    if (planned.goes) SHOAL_TRYV(storage_.remove(lock_path(planned.generation)));
+    if (planned.goes) SHOAL_TRYV(storage_.remove(lock_path(planned.volume)));
   }
   return storage_.sync_directory(data_directory);
 }

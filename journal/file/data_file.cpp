@@ -12,12 +12,12 @@
 namespace shoal::journal {
 namespace {
 
-constexpr std::size_t generation_digits = 16;
+constexpr std::size_t volume_digits = 16;
 
 constexpr std::string_view spare_ending = ".spare";
 
 struct DataName {
-  Generation generation;
+  Volume volume;
   std::optional<std::uint64_t> index;  // none: the lock
   bool is_spare = false;
 };
@@ -30,9 +30,9 @@ bool read_hex(std::string_view text, Number& number) {
 
 std::optional<DataName> data_name(std::string_view name) {
   DataName found;
-  if (name.size() < generation_digits) return std::nullopt;
-  if (!read_hex(name.substr(0, generation_digits), found.generation.value)) return std::nullopt;
-  std::string_view rest = name.substr(generation_digits);
+  if (name.size() < volume_digits) return std::nullopt;
+  if (!read_hex(name.substr(0, volume_digits), found.volume.value)) return std::nullopt;
+  std::string_view rest = name.substr(volume_digits);
   if (rest == ".lock") return found;
   found.is_spare = rest.ends_with(spare_ending);
   if (found.is_spare) rest.remove_suffix(spare_ending.size());
@@ -45,45 +45,44 @@ std::optional<DataName> data_name(std::string_view name) {
 
 }  // namespace
 
-std::string lock_path(Generation generation) {
-  return std::string(data_directory) + "/" + hex(generation.value, generation_digits) + ".lock";
+std::string lock_path(Volume volume) {
+  return std::string(data_directory) + "/" + hex(volume.value, volume_digits) + ".lock";
 }
 
-std::string segment_path(Generation generation, std::uint64_t index) {
-  return std::string(data_directory) + "/" + hex(generation.value, generation_digits) + "." + hex(index, 6);
+std::string segment_path(Volume volume, std::uint64_t index) {
+  return std::string(data_directory) + "/" + hex(volume.value, volume_digits) + "." + hex(index, 6);
 }
 
-std::string spare_path(Generation generation, std::uint64_t index) {
-  return segment_path(generation, index) + std::string(spare_ending);
+std::string spare_path(Volume volume, std::uint64_t index) {
+  return segment_path(volume, index) + std::string(spare_ending);
 }
 
-Result<std::map<Generation, std::vector<std::uint64_t>>> list_generations(Storage& storage) {
+Result<std::map<Volume, std::vector<std::uint64_t>>> list_volumes(Storage& storage) {
   SHOAL_TRY(names, storage.list(data_directory));
-  std::map<Generation, std::vector<std::uint64_t>> generations;
+  std::map<Volume, std::vector<std::uint64_t>> volumes;
   for (const std::string& name : names) {
     const std::optional<DataName> found = data_name(name);
     if (!found) continue;
-    std::vector<std::uint64_t>& indexes = generations[found->generation];
+    std::vector<std::uint64_t>& indexes = volumes[found->volume];
     if (found->index && !found->is_spare) indexes.push_back(*found->index);
   }
-  return generations;
+  return volumes;
 }
 
-Result<std::vector<std::uint64_t>> list_spares(Storage& storage, Generation generation) {
+Result<std::vector<std::uint64_t>> list_spares(Storage& storage, Volume volume) {
   SHOAL_TRY(names, storage.list(data_directory));
   std::vector<std::uint64_t> indexes;
   for (const std::string& name : names) {
     const std::optional<DataName> found = data_name(name);
-    if (found && found->is_spare && found->generation == generation) indexes.push_back(*found->index);
+    if (found && found->is_spare && found->volume == volume) indexes.push_back(*found->index);
   }
   return indexes;
 }
 
-DataFile::DataFile(Storage& storage, const JournalId& journal, Generation generation,
-                   const DataFileOptions& options)
+DataFile::DataFile(Storage& storage, const JournalId& journal, Volume volume, const DataFileOptions& options)
     : storage_(storage),
       journal_(journal),
-      generation_(generation),
+      volume_(volume),
       segment_bytes_(options.segment_bytes),
       spare_segments_max_(options.spare_segments_max),
       write_bytes_max_(options.write_bytes_max) {}
@@ -91,19 +90,19 @@ DataFile::DataFile(Storage& storage, const JournalId& journal, Generation genera
 Result<std::unique_ptr<DataFile>> DataFile::create(Storage& storage, const JournalId& journal,
                                                    const DataFileOptions& options) {
   for (;;) {
-    const Generation generation(options.random());
-    auto lock = storage.create(lock_path(generation));
+    const Volume volume(options.random());
+    auto lock = storage.create(lock_path(volume));
     if (!lock && lock.error().code == ErrorCode::already_exists) continue;
     if (!lock) return std::move(lock).error();
     SHOAL_TRY(locked, lock.value()->lock());
     if (!locked) continue;
-    std::unique_ptr<DataFile> file(new DataFile(storage, journal, generation, options));
+    std::unique_ptr<DataFile> file(new DataFile(storage, journal, volume, options));
     file->lock_ = std::move(lock).value();
     SHOAL_TRY(segment, file->make_segment({0, std::nullopt}));
     // A process that collects what no claim names may have been here between the creation and the lock.
-    SHOAL_TRY(stands, storage.exists(lock_path(generation)));
+    SHOAL_TRY(stands, storage.exists(lock_path(volume)));
     if (!stands) continue;
-    const Sector head = encode_segment_head({journal, generation, 0, options.segment_bytes, Position(0)});
+    const Sector head = encode_segment_head({journal, volume, 0, options.segment_bytes, Position(0)});
     SHOAL_TRYV(segment->write_at(0, view_of(head)));
     SHOAL_TRYV(segment->datasync());
     file->current_ = std::move(segment);
@@ -122,9 +121,9 @@ DataFile::SegmentOrder DataFile::order_segment() {
 }
 
 Result<std::unique_ptr<File>> DataFile::make_segment(const SegmentOrder& order) const {
-  const std::string path = segment_path(generation_, order.index);
+  const std::string path = segment_path(volume_, order.index);
   if (!order.spare) return make_of_zeros(path);
-  return make_of_spare(spare_path(generation_, *order.spare), path);
+  return make_of_spare(spare_path(volume_, *order.spare), path);
 }
 
 Result<std::unique_ptr<File>> DataFile::make_of_zeros(const std::string& path) const {
@@ -191,7 +190,7 @@ Result<void> DataFile::write_records(File& segment, std::uint64_t at, std::span<
 void DataFile::write_ahead(CommitBuffer& next, const Place& place) const {
   const CommitBuffer::Piece piece = next.next_piece(place.room);
   const std::uint64_t at = place.head.value + commit_head_bytes - place.segment_index * segment_bytes_;
-  const std::uint32_t seed = sum_seed(journal_, generation_, place.segment_index);
+  const std::uint32_t seed = sum_seed(journal_, volume_, place.segment_index);
   const std::span<char> records = piece.with_room.subspan(CommitBuffer::room_before);
   if (write_records(*place.segment, at, records, 0, seed)) next.written_beside(place.write);
 }
@@ -204,14 +203,14 @@ Result<Position> DataFile::write(const CommitBuffer::Piece& piece, const BesideS
   }
   const std::uint64_t index = fits_here ? index_ : index_ + 1;
   const Position head(fits_here ? end_.value : index * segment_bytes_ + sector_bytes);
-  const std::uint32_t seed = sum_seed(journal_, generation_, index);
+  const std::uint32_t seed = sum_seed(journal_, volume_, index);
   std::span<char> bytes = piece.with_room;
   encode_commit_head({head, static_cast<std::uint32_t>(piece.bytes), piece.records}, seed,
                      bytes.data() + sector_bytes);
   if (fits_here) {
     bytes = bytes.subspan(sector_bytes);
   } else {
-    const Sector sector = encode_segment_head({journal_, generation_, index, segment_bytes_, end_});
+    const Sector sector = encode_segment_head({journal_, volume_, index, segment_bytes_, end_});
     std::copy(sector.begin(), sector.end(), bytes.begin());
   }
   const std::uint64_t at = fits_here ? end_.value - index_ * segment_bytes_ : 0;
@@ -242,18 +241,18 @@ Result<Position> DataFile::write(const CommitBuffer::Piece& piece, const BesideS
 
 Result<void> DataFile::mark() {
   std::array<char, commit_head_bytes> head;
-  encode_commit_head({end_, 0, 0}, sum_seed(journal_, generation_, index_), head.data());
+  encode_commit_head({end_, 0, 0}, sum_seed(journal_, volume_, index_), head.data());
   return current_->write_at(end_.value - index_ * segment_bytes_, {head.data(), head.size()});
 }
 
 Result<void> DataFile::remove_before(Position position) {
   for (; first_index_ < index_ && (first_index_ + 1) * segment_bytes_ <= position.value; ++first_index_) {
-    const std::string path = segment_path(generation_, first_index_);
+    const std::string path = segment_path(volume_, first_index_);
     if (spares_.size() >= spare_segments_max_) {
       SHOAL_TRYV(storage_.remove(path));
       continue;
     }
-    SHOAL_TRYV(storage_.rename(path, spare_path(generation_, first_index_)));
+    SHOAL_TRYV(storage_.rename(path, spare_path(volume_, first_index_)));
     spares_.push_back(first_index_);
   }
   return success();

@@ -23,20 +23,20 @@ namespace shoal::journal {
 
 inline constexpr const char* data_directory = "data";
 
-// Held by whoever writes the generation, for as long as it lives: no other one deletes it.
-std::string lock_path(Generation generation);
-std::string segment_path(Generation generation, std::uint64_t index);
+// Held by whoever writes the volume, for as long as it lives: no other one deletes it.
+std::string lock_path(Volume volume);
+std::string segment_path(Volume volume, std::uint64_t index);
 // Of a segment that nobody reads any more, and that is to be used again.
-std::string spare_path(Generation generation, std::uint64_t index);
-// The generations in the data directory by their locks and segments, with the indexes of the latter,
+std::string spare_path(Volume volume, std::uint64_t index);
+// The volumes in the data directory by their locks and segments, with the indexes of the latter,
 // ascending.
-Result<std::map<Generation, std::vector<std::uint64_t>>> list_generations(Storage& storage);
+Result<std::map<Volume, std::vector<std::uint64_t>>> list_volumes(Storage& storage);
 // The indexes that its spares had, ascending.
-Result<std::vector<std::uint64_t>> list_spares(Storage& storage, Generation generation);
+Result<std::vector<std::uint64_t>> list_spares(Storage& storage, Volume volume);
 
 struct DataFileOptions {
   std::uint64_t segment_bytes = 64 * 1024 * 1024;
-  std::function<std::uint64_t()> random;  // for the generation's number
+  std::function<std::uint64_t()> random;  // for the volume's number
   std::size_t spare_segments_max = 32;    // kept to be used again; what goes beyond is deleted
   // Written at a time, but for a longer record: so much is still in a processor's cache after its sums were
   // made.
@@ -45,11 +45,11 @@ struct DataFileOptions {
 
 class DataFile {
  public:
-  // Makes a generation of its own with its first segment. overloaded: the disk is full.
+  // Makes a volume of its own with its first segment. overloaded: the disk is full.
   static Result<std::unique_ptr<DataFile>> create(Storage& storage, const JournalId& journal,
                                                   const DataFileOptions& options);
 
-  Generation generation() const { return generation_; }
+  Volume volume() const { return volume_; }
   std::uint64_t segment_bytes() const { return segment_bytes_; }
   // The most that one commit has; no record may be longer.
   std::size_t commit_bytes_max() const;
@@ -106,7 +106,7 @@ class DataFile {
   Result<void> remove_before(Position position);
 
  private:
-  DataFile(Storage& storage, const JournalId& journal, Generation generation, const DataFileOptions& options);
+  DataFile(Storage& storage, const JournalId& journal, Volume volume, const DataFileOptions& options);
   std::uint64_t room() const { return room_behind(end_, index_); }
   std::uint64_t room_behind(Position end, std::uint64_t index) const;
   Result<std::unique_ptr<File>> make_of_zeros(const std::string& path) const;
@@ -117,7 +117,7 @@ class DataFile {
 
   Storage& storage_;
   JournalId journal_;
-  Generation generation_;
+  Volume volume_;
   std::uint64_t segment_bytes_;
   std::size_t spare_segments_max_;
   std::size_t write_bytes_max_;

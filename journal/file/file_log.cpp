@@ -22,9 +22,9 @@ Result<std::unique_ptr<FileLog>> FileLog::open(Storage& storage, const FileLogOp
   // would leave what is written from here on to a journal that is another one.
   SHOAL_TRYV(storage.sync_directory("."));
   std::unique_ptr<FileLog> log(new FileLog(storage, *found, options));
-  SHOAL_TRY(generations, list_generations(storage));
-  std::set<Generation> all;
-  for (const auto& [generation, indexes] : generations) all.insert(generation);
+  SHOAL_TRY(volumes, list_volumes(storage));
+  std::set<Volume> all;
+  for (const auto& [volume, indexes] : volumes) all.insert(volume);
   log->deleted(log->collect(all));
   SHOAL_TRY(data, DataFile::create(storage, *found, options.data));
   log->data_ = std::move(data);
@@ -117,14 +117,8 @@ Result<Claimed> FileLog::seal(const ClaimRequest& request, LogShard shard, const
   SHOAL_TRY(found, claims_.read(directory));
   if (!found.empty() && found.back().epoch > epoch) return overtaken(storage_, request, found.back().epoch);
   SHOAL_TRY(chain, valid_chain(found));
-  Claim claim{shard,
-              epoch,
-              options_.owner,
-              request.decision.value_or(Decision{0, 1}),
-              data_->generation(),
-              data_->end(),
-              Sequence(1),
-              std::nullopt,
+  Claim claim{shard,           epoch,        options_.owner, request.decision.value_or(Decision{0, 1}),
+              data_->volume(), data_->end(), Sequence(1),    std::nullopt,
               request.lease_ms};
   Predecessor predecessor;
   if (!chain.empty()) {
@@ -165,14 +159,14 @@ Result<Claimed> FileLog::seal(const ClaimRequest& request, LogShard shard, const
   return claimed;
 }
 
-Result<GenerationIndex*> FileLog::refreshed(Generation generation) {
-  const auto at = indexes_.try_emplace(generation, storage_, journal_, generation).first;
+Result<VolumeIndex*> FileLog::refreshed(Volume volume) {
+  const auto at = indexes_.try_emplace(volume, storage_, journal_, volume).first;
   SHOAL_TRYV(at->second.refresh());
   return &at->second;
 }
 
 Result<FileLog::Predecessor> FileLog::read_predecessor(LogShard shard, const Link& link) {
-  SHOAL_TRY(index, refreshed(link.claim.generation));
+  SHOAL_TRY(index, refreshed(link.claim.volume));
   Predecessor predecessor{link, Sequence(link.claim.first.value - 1), "", link.claim.lease_ms};
   predecessor.link.end = std::max(index->synced_end(), link.claim.start);
   const EpochSummary* summary = index->find(shard, link.claim.epoch);
@@ -342,7 +336,7 @@ void FileLog::delete_below(const Owned& owned, Position begin) {
   needs_[{owned.claim.shard, owned.claim.epoch}].from = begin;
   auto named = claims_.remove_before(owned.directory, owned.claim.epoch);
   if (named) {
-    named.value().erase(data_->generation());
+    named.value().erase(data_->volume());
     deleted(collect(named.value()));
   } else {
     deleted(std::move(named).error());
@@ -370,50 +364,50 @@ Result<void> FileLog::delete_own_segments() {
 // Deletes those that no claim names, and the spares of all. Their locks tell that nobody writes them, so that
 // no claim will name them, nor anybody use a spare; so the claims are read once all locks are held. One that
 // cannot be read may name any of them: then they stay, and its shard says so when it is claimed.
-Result<void> FileLog::collect(const std::set<Generation>& generations) {
-  std::map<Generation, std::unique_ptr<File>> left;  // by their writers; null: the lock has gone
-  for (const Generation generation : generations) {
-    auto lock = storage_.open(lock_path(generation), Access::read_and_write);
+Result<void> FileLog::collect(const std::set<Volume>& volumes) {
+  std::map<Volume, std::unique_ptr<File>> left;  // by their writers; null: the lock has gone
+  for (const Volume volume : volumes) {
+    auto lock = storage_.open(lock_path(volume), Access::read_and_write);
     if (!lock && lock.error().code != ErrorCode::not_found) return std::move(lock).error();
     if (lock) {
       SHOAL_TRY(locked, lock.value()->lock());
       if (!locked) continue;
     }
-    left.emplace(generation, lock ? std::move(lock).value() : nullptr);
+    left.emplace(volume, lock ? std::move(lock).value() : nullptr);
   }
   if (left.empty()) return success();
-  for (const auto& [generation, lock] : left) {
-    SHOAL_TRY(spares, list_spares(storage_, generation));
-    for (const std::uint64_t index : spares) SHOAL_TRYV(storage_.remove(spare_path(generation, index)));
+  for (const auto& [volume, lock] : left) {
+    SHOAL_TRY(spares, list_spares(storage_, volume));
+    for (const std::uint64_t index : spares) SHOAL_TRYV(storage_.remove(spare_path(volume, index)));
   }
-  SHOAL_TRY(named, claims_.named_generations());
-  SHOAL_TRY(all, list_generations(storage_));
-  for (const auto& [generation, lock] : left) {
-    if (named.contains(generation)) continue;
-    for (const std::uint64_t index : all[generation]) {
-      SHOAL_TRYV(storage_.remove(segment_path(generation, index)));
+  SHOAL_TRY(named, claims_.named_volumes());
+  SHOAL_TRY(all, list_volumes(storage_));
+  for (const auto& [volume, lock] : left) {
+    if (named.contains(volume)) continue;
+    for (const std::uint64_t index : all[volume]) {
+      SHOAL_TRYV(storage_.remove(segment_path(volume, index)));
     }
-    SHOAL_TRYV(storage_.remove(lock_path(generation)));
-    indexes_.erase(generation);
+    SHOAL_TRYV(storage_.remove(lock_path(volume)));
+    indexes_.erase(volume);
   }
   return success();
 }
 
 // --- Reading --------------------------------------------------------------------------------------
 
-// The plan leaves out all that comes after `through`, a checkpoint too. Each generation is looked at once:
+// The plan leaves out all that comes after `through`, a checkpoint too. Each volume is looked at once:
 // another look may begin anew, and what the plan has been told of it would be gone.
 Result<std::optional<ReadPlan>> FileLog::plan(const ReadRequest& request) {
   const auto at = owned_.find(request.shard);
   SHOAL_ASSERT(at != owned_.end() && request.through <= counted(request.shard));
   std::vector<Link> chain = at->second.chain;
   chain.back().end_sequence = Sequence(request.through.value + 1);
-  std::map<Generation, GenerationIndex*> looked_at;
+  std::map<Volume, VolumeIndex*> looked_at;
   return plan_read(request.shard, at->second.type, chain, request.from,
                    [&](const Link& link) -> Result<const EpochSummary*> {
-                     GenerationIndex*& index = looked_at[link.claim.generation];
+                     VolumeIndex*& index = looked_at[link.claim.volume];
                      if (index == nullptr) {
-                       SHOAL_TRY(found, refreshed(link.claim.generation));
+                       SHOAL_TRY(found, refreshed(link.claim.volume));
                        index = found;
                      }
                      return index->find(request.shard, link.claim.epoch);

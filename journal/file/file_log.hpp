@@ -18,9 +18,9 @@
 #include "journal/file/claim_files.hpp"
 #include "journal/file/commit_buffer.hpp"
 #include "journal/file/data_file.hpp"
-#include "journal/file/generation_index.hpp"
 #include "journal/file/log_read.hpp"
 #include "journal/file/storage.hpp"
+#include "journal/file/volume_index.hpp"
 #include "journal/lane_log.hpp"
 
 namespace shoal::journal {
@@ -48,7 +48,7 @@ struct CommitOutcome {
 
 class FileLog {
  public:
-  // Makes the journal where there is none yet, and a generation of its own. Deletes what no claim names and
+  // Makes the journal where there is none yet, and a volume of its own. Deletes what no claim names and
   // no one writes any more, where all claims can be read. overloaded: the disk is full.
   static Result<std::unique_ptr<FileLog>> open(Storage& storage, const FileLogOptions& options);
 
@@ -125,14 +125,14 @@ class FileLog {
                        std::unique_ptr<File>& file);
   Result<Predecessor> read_predecessor(LogShard shard, const Link& link);
   Result<void> append_again(LogShard shard, Epoch epoch, std::string_view records);
-  Result<GenerationIndex*> refreshed(Generation generation);
+  Result<VolumeIndex*> refreshed(Volume volume);
 
   void settle(const CommitBuffer::Part& part, Position commit, CommitOutcome& outcome);
   void deleted(const Result<void>& outcome);
   void delete_what_may_go();
   void delete_below(const Owned& owned, Position begin);
   Result<void> delete_own_segments();
-  Result<void> collect(const std::set<Generation>& generations);
+  Result<void> collect(const std::set<Volume>& volumes);
 
   Storage& storage_;
   JournalId journal_;
@@ -148,8 +148,8 @@ class FileLog {
     std::unique_ptr<File> file;
   };
   std::unordered_map<LogShard, Begun> begun_;
-  std::map<Generation, GenerationIndex> indexes_;
-  // Of every claim that names this generation and may still stand: its file, and from where on its records
+  std::map<Volume, VolumeIndex> indexes_;
+  // Of every claim that names this volume and may still stand: its file, and from where on its records
   // are needed.
   struct Need {
     std::string claim_path;

@@ -31,7 +31,7 @@ Result<ShardFound> JournalReader::find(const ShardName& name) {
   ShardFound found{{type_number(name.type), name.shard}, files.size(), std::move(chain), false};
   if (found.chain.empty()) return found;
   Link& last = found.chain.back();
-  SHOAL_TRY(index, index_of(last.claim.generation));
+  SHOAL_TRY(index, index_of(last.claim.volume));
   const EpochSummary* summary = index->find(found.shard, last.claim.epoch);
   last.end = std::max(index->end(), last.claim.start);
   last.end_sequence = summary == nullptr ? last.claim.first : Sequence(summary->last.value + 1);
@@ -47,7 +47,7 @@ Result<std::optional<FoundCheckpoint>> JournalReader::synced_checkpoint(const Sh
   const Epoch oldest = found.chain[newest->link].claim.epoch;
   std::vector<Link> chain = found.chain;
   Link& last = chain.back();
-  SHOAL_TRY(index, index_of(last.claim.generation));
+  SHOAL_TRY(index, index_of(last.claim.volume));
   const EpochSummary* summary = index->find(found.shard, last.claim.epoch);
   last.end = std::max(index->synced_end(), last.claim.start);
   const bool has_synced = summary != nullptr && summary->last_synced.value != 0;
@@ -62,7 +62,7 @@ Result<std::optional<FoundCheckpoint>> JournalReader::synced_checkpoint(const Sh
 
 FindSummary JournalReader::finder(LogShard shard) {
   return [this, shard](const Link& link) -> Result<const EpochSummary*> {
-    SHOAL_TRY(index, index_of(link.claim.generation));
+    SHOAL_TRY(index, index_of(link.claim.volume));
     return index->find(shard, link.claim.epoch);
   };
 }
@@ -75,17 +75,17 @@ Result<std::unique_ptr<LogRead>> JournalReader::read(const ShardName& name, cons
   return std::make_unique<LogRead>(storage_, journal_, std::vector<ReadPlan>{std::move(*plan)});
 }
 
-Result<std::vector<GenerationFound>> JournalReader::generations() {
+Result<std::vector<VolumeFound>> JournalReader::volumes() {
   ClaimFiles claims(storage_, journal_);
-  SHOAL_TRY(named, claims.named_generations());
-  SHOAL_TRY(listed, list_generations(storage_));
-  std::vector<GenerationFound> found;
-  for (const auto& [generation, indexes] : listed) {
-    GenerationFound each{generation, indexes.size(), 0, false, named.contains(generation)};
-    SHOAL_TRY(segment_bytes, bytes_of_a_segment(generation, indexes));
-    SHOAL_TRY(spares, list_spares(storage_, generation));
+  SHOAL_TRY(named, claims.named_volumes());
+  SHOAL_TRY(listed, list_volumes(storage_));
+  std::vector<VolumeFound> found;
+  for (const auto& [volume, indexes] : listed) {
+    VolumeFound each{volume, indexes.size(), 0, false, named.contains(volume)};
+    SHOAL_TRY(segment_bytes, bytes_of_a_segment(volume, indexes));
+    SHOAL_TRY(spares, list_spares(storage_, volume));
     each.bytes = (indexes.size() + spares.size()) * segment_bytes;
-    auto lock = storage_.open(lock_path(generation), Access::read_and_write);
+    auto lock = storage_.open(lock_path(volume), Access::read_and_write);
     if (!lock && lock.error().code != ErrorCode::not_found) return std::move(lock).error();
     if (lock) {
       SHOAL_TRY(locked, lock.value()->lock());
@@ -96,22 +96,22 @@ Result<std::vector<GenerationFound>> JournalReader::generations() {
   return found;
 }
 
-Result<Position> JournalReader::end_of(Generation generation) {
-  SHOAL_TRY(index, index_of(generation));
+Result<Position> JournalReader::end_of(Volume volume) {
+  SHOAL_TRY(index, index_of(volume));
   return index->end();
 }
 
-Result<std::uint64_t> JournalReader::segment_bytes(Generation generation) {
-  SHOAL_TRY(listed, list_generations(storage_));
-  return bytes_of_a_segment(generation, listed[generation]);
+Result<std::uint64_t> JournalReader::segment_bytes(Volume volume) {
+  SHOAL_TRY(listed, list_volumes(storage_));
+  return bytes_of_a_segment(volume, listed[volume]);
 }
 
 // The size that the first head says that can be read; the segment that waits to be used has none. 0: there is
 // no such head.
-Result<std::uint64_t> JournalReader::bytes_of_a_segment(Generation generation,
+Result<std::uint64_t> JournalReader::bytes_of_a_segment(Volume volume,
                                                         const std::vector<std::uint64_t>& indexes) {
   for (const std::uint64_t index : indexes) {
-    auto file = storage_.open(segment_path(generation, index), Access::read);
+    auto file = storage_.open(segment_path(volume, index), Access::read);
     if (!file && file.error().code == ErrorCode::not_found) continue;  // deleted meanwhile
     if (!file) return std::move(file).error();
     std::array<char, sector_bytes> bytes;
@@ -122,8 +122,8 @@ Result<std::uint64_t> JournalReader::bytes_of_a_segment(Generation generation,
 }
 
 // Found once: what is written later is not looked for.
-Result<GenerationIndex*> JournalReader::index_of(Generation generation) {
-  const auto [at, is_new] = indexes_.try_emplace(generation, storage_, journal_, generation);
+Result<VolumeIndex*> JournalReader::index_of(Volume volume) {
+  const auto [at, is_new] = indexes_.try_emplace(volume, storage_, journal_, volume);
   if (is_new) {
     if (auto refreshed = at->second.refresh(); !refreshed) {
       indexes_.erase(at);

@@ -11,10 +11,10 @@
 
 #include "journal/chain.hpp"
 #include "journal/file/claim_files.hpp"
-#include "journal/file/generation_index.hpp"
 #include "journal/file/log_read.hpp"
 #include "journal/file/read_plan.hpp"
 #include "journal/file/storage.hpp"
+#include "journal/file/volume_index.hpp"
 
 namespace shoal::journal {
 
@@ -26,8 +26,8 @@ struct ShardFound {
   bool is_closed = false;   // an owner has stopped in good order, and nobody has written since
 };
 
-struct GenerationFound {
-  Generation generation;
+struct VolumeFound {
+  Volume volume;
   std::uint64_t segments = 0;
   std::uint64_t bytes = 0;  // of its segments, used or not, and of those that wait to be used again
   bool is_written = false;  // a host has it open
@@ -50,21 +50,21 @@ class JournalReader {
   // The records that recovery would read, from `from` on. None: there are none.
   Result<std::unique_ptr<LogRead>> read(const ShardName& name, const ShardFound& found, Sequence from);
 
-  Result<std::vector<GenerationFound>> generations();
+  Result<std::vector<VolumeFound>> volumes();
   // Where its next commit would stand. Error: as `find`.
-  Result<Position> end_of(Generation generation);
+  Result<Position> end_of(Volume volume);
   // 0: no head of a segment can be read.
-  Result<std::uint64_t> segment_bytes(Generation generation);
+  Result<std::uint64_t> segment_bytes(Volume volume);
 
  private:
   JournalReader(Storage& storage, const JournalId& journal) : storage_(storage), journal_(journal) {}
   FindSummary finder(LogShard shard);
-  Result<GenerationIndex*> index_of(Generation generation);
-  Result<std::uint64_t> bytes_of_a_segment(Generation generation, const std::vector<std::uint64_t>& indexes);
+  Result<VolumeIndex*> index_of(Volume volume);
+  Result<std::uint64_t> bytes_of_a_segment(Volume volume, const std::vector<std::uint64_t>& indexes);
 
   Storage& storage_;
   JournalId journal_;
-  std::map<Generation, GenerationIndex> indexes_;
+  std::map<Volume, VolumeIndex> indexes_;
 };
 
 }  // namespace shoal::journal

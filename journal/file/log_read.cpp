@@ -12,25 +12,25 @@ LogRead::LogRead(Storage& storage, const JournalId& journal, std::vector<ReadPla
   for (ReadPlan& plan : plans) readings_.push_back({std::move(plan), Sequence(0)});
 }
 
-// Takes the generation of the first shard that is not done, and all shards that come to it next.
+// Takes the volume of the first shard that is not done, and all shards that come to it next.
 Result<bool> LogRead::begin_scan() {
-  std::optional<Generation> generation;
+  std::optional<Volume> volume;
   Position from;
   for (Reading& reading : readings_) {
     if (reading.plan.stretches.empty()) continue;
     const ReadStretch& next = reading.plan.stretches.front();
-    if (!generation) {
-      generation = next.generation;
+    if (!volume) {
+      volume = next.volume;
       from = next.from;
       scan_end_ = next.end;
     }
-    if (next.generation != *generation) continue;
+    if (next.volume != *volume) continue;
     in_scan_[reading.plan.shard] = &reading;
     from = std::min(from, next.from);
     scan_end_ = std::max(scan_end_, next.end);
   }
-  if (!generation) return false;
-  SHOAL_TRY(scan, LogScan::begin(storage_, journal_, *generation, from));
+  if (!volume) return false;
+  SHOAL_TRY(scan, LogScan::begin(storage_, journal_, *volume, from));
   scan_.emplace(std::move(scan));
   return true;
 }

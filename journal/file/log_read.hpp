@@ -1,6 +1,6 @@
 #pragma once
 // LogRead: hands over the records of several shards, each along its chain of epochs. Shards whose records are
-// in the same generation are read in one scan of it. One caller at a time.
+// in the same volume are read in one scan of it. One caller at a time.
 
 #include <cstdint>
 #include <deque>
@@ -16,9 +16,9 @@
 
 namespace shoal::journal {
 
-// A stretch of one generation with records of one epoch of the shard.
+// A stretch of one volume with records of one epoch of the shard.
 struct ReadStretch {
-  Generation generation;
+  Volume volume;
   Epoch epoch;
   Position from;
   Position end;

@@ -28,16 +28,16 @@ bool has_head(std::string_view bytes, Position begin, std::uint32_t seed) {
 
 // Of the segment of that index. None: its name is gone, so that what stands in the file may be another
 // segment's.
-Result<std::optional<SegmentHead>> read_head(Storage& storage, const JournalId& journal,
-                                             Generation generation, std::uint64_t index) {
-  const std::string path = segment_path(generation, index);
+Result<std::optional<SegmentHead>> read_head(Storage& storage, const JournalId& journal, Volume volume,
+                                             std::uint64_t index) {
+  const std::string path = segment_path(volume, index);
   auto segment = storage.open(path, Access::read);
   if (!segment && segment.error().code == ErrorCode::not_found) return std::optional<SegmentHead>();
   if (!segment) return std::move(segment).error();
   Sector sector{};
   SHOAL_TRY(read, segment.value()->read_at(0, sector));
   auto head = decode_segment_head({sector.data(), read}, journal);
-  if (head && head.value().generation == generation && head.value().index == index) {
+  if (head && head.value().volume == volume && head.value().index == index) {
     return std::optional(head.value());
   }
   SHOAL_TRY(stands, storage.exists(path));
@@ -64,21 +64,20 @@ std::uint64_t first_of(const std::vector<std::uint64_t>& indexes) {
 
 }  // namespace
 
-Result<LogScan> LogScan::begin(Storage& storage, const JournalId& journal, Generation generation,
-                               Position from) {
+Result<LogScan> LogScan::begin(Storage& storage, const JournalId& journal, Volume volume, Position from) {
   for (;;) {
-    SHOAL_TRY(generations, list_generations(storage));
-    const auto found = generations.find(generation);
-    if (found == generations.end() || found->second.empty()) {
+    SHOAL_TRY(volumes, list_volumes(storage));
+    const auto found = volumes.find(volume);
+    if (found == volumes.end() || found->second.empty()) {
       return error(ErrorCode::refused,
-                   segment_path(generation, 0) +
+                   segment_path(volume, 0) +
                        " is not there, nor is any segment after it: put back the directory "
                        "as it was, or restore a backup");
     }
     const std::uint64_t first = first_of(found->second);
-    SHOAL_TRY(head, read_head(storage, journal, generation, first));
+    SHOAL_TRY(head, read_head(storage, journal, volume, first));
     if (!head) continue;  // it has gone since it was listed
-    LogScan scan(storage, journal, generation);
+    LogScan scan(storage, journal, volume);
     scan.segment_bytes_ = head->bytes;
     const Position earliest(first * scan.segment_bytes_ + sector_bytes);
     scan.position_ = std::max(from, earliest);
@@ -88,12 +87,12 @@ Result<LogScan> LogScan::begin(Storage& storage, const JournalId& journal, Gener
   }
 }
 
-std::string LogScan::path() const { return segment_path(generation_, index()); }
+std::string LogScan::path() const { return segment_path(volume_, index()); }
 
 Result<void> LogScan::open_segment(std::uint64_t index) {
-  SHOAL_TRY(segment, storage_.open(segment_path(generation_, index), Access::read));
+  SHOAL_TRY(segment, storage_.open(segment_path(volume_, index), Access::read));
   segment_ = std::move(segment);
-  seed_ = sum_seed(journal_, generation_, index);
+  seed_ = sum_seed(journal_, volume_, index);
   window_used_ = 0;
   return success();
 }
@@ -136,19 +135,19 @@ Result<std::optional<ScannedCommit>> LogScan::read_commit() {
 // Where the commits go on in the next segment. None: they do not.
 Result<std::optional<Position>> LogScan::next_segment() {
   const std::uint64_t next = index() + 1;
-  auto segment = storage_.open(segment_path(generation_, next), Access::read);
+  auto segment = storage_.open(segment_path(volume_, next), Access::read);
   if (!segment && segment.error().code == ErrorCode::not_found) return std::optional<Position>();
   if (!segment) return std::move(segment).error();
   SHOAL_TRY(head, look_for_head(*segment.value(), journal_));
-  if (!head || head->previous_end != position_ || head->generation != generation_ || head->index != next)
+  if (!head || head->previous_end != position_ || head->volume != volume_ || head->index != next)
     return std::optional<Position>();
   return std::optional<Position>(Position(next * segment_bytes_ + sector_bytes));
 }
 
 // Segments go from the oldest up, and never the one that is written.
 Result<bool> LogScan::is_cut_off() const {
-  SHOAL_TRY(generations, list_generations(storage_));
-  const std::vector<std::uint64_t>& indexes = generations[generation_];
+  SHOAL_TRY(volumes, list_volumes(storage_));
+  const std::vector<std::uint64_t>& indexes = volumes[volume_];
   const auto is_there = [&](std::uint64_t index) {
     return std::binary_search(indexes.begin(), indexes.end(), index);
   };
@@ -158,11 +157,11 @@ Result<bool> LogScan::is_cut_off() const {
 
 // Whether the segment has a head of a commit at an offset of at least `from`.
 Result<bool> LogScan::head_stands(std::uint64_t index, std::uint64_t from) {
-  auto opened = storage_.open(segment_path(generation_, index), Access::read);
+  auto opened = storage_.open(segment_path(volume_, index), Access::read);
   if (!opened && opened.error().code == ErrorCode::not_found) return false;
   if (!opened) return std::move(opened).error();
   const std::uint64_t end = std::min(segment_bytes_, from + commit_bytes_limit + 2 * commit_head_bytes);
-  const std::uint32_t seed = sum_seed(journal_, generation_, index);
+  const std::uint32_t seed = sum_seed(journal_, volume_, index);
   std::vector<char> bytes(window_bytes);
   // A head may lie across the end of what is read, and then stands whole at the begin of what is read next.
   for (; from < end; from += bytes.size() - commit_head_bytes) {
@@ -175,11 +174,11 @@ Result<bool> LogScan::head_stands(std::uint64_t index, std::uint64_t from) {
 
 // Whether the segment has been begun.
 Result<bool> LogScan::segment_stands(std::uint64_t index) {
-  auto segment = storage_.open(segment_path(generation_, index), Access::read);
+  auto segment = storage_.open(segment_path(volume_, index), Access::read);
   if (!segment && segment.error().code == ErrorCode::not_found) return false;
   if (!segment) return std::move(segment).error();
   SHOAL_TRY(head, look_for_head(*segment.value(), journal_));
-  return head && head->generation == generation_ && head->index == index;
+  return head && head->volume == volume_ && head->index == index;
 }
 
 // The first commit of the next segment is no proof: it is written together with the segment's head. The one
@@ -189,7 +188,7 @@ Result<bool> LogScan::later_head_stands() {
   if (here) return true;
   SHOAL_TRY(next, head_stands(index() + 1, sector_bytes + 1));
   if (next) return true;
-  SHOAL_TRY(is_there, storage_.exists(segment_path(generation_, index() + 1)));
+  SHOAL_TRY(is_there, storage_.exists(segment_path(volume_, index() + 1)));
   if (!is_there) return false;
   return segment_stands(index() + 2);
 }

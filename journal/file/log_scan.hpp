@@ -1,5 +1,5 @@
 #pragma once
-// LogScan: goes through the commits of one generation, and tells its end from damage. Reads beside the one
+// LogScan: goes through the commits of one volume, and tells its end from damage. Reads beside the one
 // who writes it.
 //
 // Without an end it finds the end: where no whole commit follows. Had a later one been written, this one
@@ -31,10 +31,9 @@ struct ScannedCommit {
 class LogScan {
  public:
   // Begins at `from`, where a commit's head is or will be, or at the first segment behind the last gap,
-  // whichever is later. refused: nothing of the generation is there. not_found: the segment of `from` went
+  // whichever is later. refused: nothing of the volume is there. not_found: the segment of `from` went
   // meanwhile.
-  static Result<LogScan> begin(Storage& storage, const JournalId& journal, Generation generation,
-                               Position from);
+  static Result<LogScan> begin(Storage& storage, const JournalId& journal, Volume volume, Position from);
 
   // None: at the end, or cut off. not_found: cut off before `end`. Requires: `end`, if any, is where a commit
   // begins or ended, and before it all was synced.
@@ -52,8 +51,8 @@ class LogScan {
   Position synced_end() const { return synced_end_; }
 
  private:
-  LogScan(Storage& storage, const JournalId& journal, Generation generation)
-      : storage_(storage), journal_(journal), generation_(generation) {}
+  LogScan(Storage& storage, const JournalId& journal, Volume volume)
+      : storage_(storage), journal_(journal), volume_(volume) {}
 
   std::uint64_t index() const { return position_.value / segment_bytes_; }
   std::uint64_t offset() const { return position_.value % segment_bytes_; }
@@ -70,7 +69,7 @@ class LogScan {
 
   Storage& storage_;
   JournalId journal_;
-  Generation generation_;
+  Volume volume_;
   std::uint64_t segment_bytes_ = 0;
   Position position_;
   Position synced_end_;

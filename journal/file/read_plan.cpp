@@ -68,7 +68,7 @@ Result<std::optional<ReadPlan>> plan_read(LogShard shard, std::string_view type,
   for (std::size_t i = first; i < chain.size(); ++i) {
     const Position begin = i == first ? begins : chain[i].claim.start;
     if (begin >= *chain[i].end) continue;
-    plan.stretches.push_back({chain[i].claim.generation, chain[i].claim.epoch, begin, *chain[i].end});
+    plan.stretches.push_back({chain[i].claim.volume, chain[i].claim.epoch, begin, *chain[i].end});
   }
   plan.first = std::max(plan.first, from);
   if (plan.first >= plan.next) return std::optional<ReadPlan>();

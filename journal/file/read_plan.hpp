@@ -1,6 +1,6 @@
 #pragma once
 // The reads that recover a shard: from the last checkpoint of its chain on, or from its first record. Pure,
-// but for what the generations hold.
+// but for what the volumes hold.
 
 #include <functional>
 #include <optional>
@@ -8,12 +8,12 @@
 #include <vector>
 
 #include "journal/chain.hpp"
-#include "journal/file/generation_index.hpp"
 #include "journal/file/log_read.hpp"
+#include "journal/file/volume_index.hpp"
 
 namespace shoal::journal {
 
-// The summary of the link's epoch in its generation; null: it has nothing.
+// The summary of the link's epoch in its volume; null: it has nothing.
 using FindSummary = std::function<Result<const EpochSummary*>(const Link&)>;
 
 struct FoundCheckpoint {

@@ -115,7 +115,7 @@ Sector encode_claim(const JournalId& journal, const Claim& claim) {
   writer.put(claim.owner.value);
   writer.put(claim.decision.coordinator_epoch);
   writer.put(claim.decision.number);
-  writer.put(claim.generation.value);
+  writer.put(claim.volume.value);
   writer.put(claim.start.value);
   writer.put(claim.first.value);
   writer.put(claim.predecessor ? claim.predecessor->epoch.value : 0);
@@ -137,7 +137,7 @@ Result<std::optional<Claim>> decode_claim(std::string_view bytes, const JournalI
   claim.owner = OwnerId(reader.take<std::uint64_t>());
   claim.decision.coordinator_epoch = reader.take<std::uint64_t>();
   claim.decision.number = reader.take<std::uint64_t>();
-  claim.generation = Generation(reader.take<std::uint64_t>());
+  claim.volume = Volume(reader.take<std::uint64_t>());
   claim.start = Position(reader.take<std::uint64_t>());
   claim.first = Sequence(reader.take<std::uint64_t>());
   const Epoch predecessor(reader.take<std::uint64_t>());
@@ -149,7 +149,7 @@ Result<std::optional<Claim>> decode_claim(std::string_view bytes, const JournalI
 
 Sector encode_segment_head(const SegmentHead& head) {
   SectorWriter writer(segment_magic, head.journal);
-  writer.put(head.generation.value);
+  writer.put(head.volume.value);
   writer.put(head.index);
   writer.put(head.bytes);
   writer.put(head.previous_end.value);
@@ -160,17 +160,17 @@ Result<SegmentHead> decode_segment_head(std::string_view bytes, const JournalId&
   SHOAL_TRY(reader, check(bytes, segment_magic, journal));
   SegmentHead head;
   head.journal = journal;
-  head.generation = Generation(reader.take<std::uint64_t>());
+  head.volume = Volume(reader.take<std::uint64_t>());
   head.index = reader.take<std::uint64_t>();
   head.bytes = reader.take<std::uint64_t>();
   head.previous_end = Position(reader.take<std::uint64_t>());
   return head;
 }
 
-std::uint32_t sum_seed(const JournalId& journal, Generation generation, std::uint64_t segment_index) {
+std::uint32_t sum_seed(const JournalId& journal, Volume volume, std::uint64_t segment_index) {
   std::array<char, 32> place;
   std::copy(journal.begin(), journal.end(), place.begin());
-  store(&place[16], generation.value);
+  store(&place[16], volume.value);
   store(&place[24], segment_index);
   return crc32c({place.data(), place.size()});
 }

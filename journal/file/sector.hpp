@@ -22,12 +22,12 @@ using Sector = std::array<char, sector_bytes>;
 
 inline std::string_view view_of(const Sector& sector) { return {sector.data(), sector.size()}; }
 
-// A file of fixed size that the data of a generation is cut into.
+// A file of fixed size that the data of a volume is cut into.
 struct SegmentHead {
   JournalId journal{};
-  Generation generation;
-  std::uint64_t index = 0;  // in its generation
-  std::uint64_t bytes = 0;  // of each of the generation's segments
+  Volume volume;
+  std::uint64_t index = 0;  // in its volume
+  std::uint64_t bytes = 0;  // of each of the volume's segments
   Position previous_end;    // where the commits of the one before it end; 0 in the first
   friend bool operator==(const SegmentHead&, const SegmentHead&) = default;
 };
@@ -46,7 +46,7 @@ Result<JournalId> decode_identity(std::string_view bytes);
 Result<std::optional<Claim>> decode_claim(std::string_view bytes, const JournalId& journal);
 Result<SegmentHead> decode_segment_head(std::string_view bytes, const JournalId& journal);
 
-// Stands before the records that were written and synced together. All of the generation before it was synced
+// Stands before the records that were written and synced together. All of the volume before it was synced
 // before it was written. One without records says only that.
 struct CommitHead {
   Position position;  // of itself
@@ -60,7 +60,7 @@ inline constexpr std::size_t commit_head_bytes = 24;
 inline constexpr std::size_t commit_bytes_limit = 8 * 1024 * 1024;
 
 // Of all sums within a segment: what is moved elsewhere is not believed.
-std::uint32_t sum_seed(const JournalId& journal, Generation generation, std::uint64_t segment_index);
+std::uint32_t sum_seed(const JournalId& journal, Volume volume, std::uint64_t segment_index);
 
 void encode_commit_head(const CommitHead& head, std::uint32_t seed, char* to);
 // None: there is none, or not one of this position.

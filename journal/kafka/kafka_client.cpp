@@ -77,10 +77,10 @@ struct KafkaClient::State {
   }
   void wake_on(rd_kafka_queue_t* queue) {
     rd_kafka_queue_cb_event_enable(
-        queue, [](rd_kafka_t*, void* self) { static_cast<State*>(self)->say_more(); }, this);
+        queue, [](rd_kafka_t*, void* self) { static_cast<State*>(self)->signal_more(); }, this);
   }
   // [any-thread]
-  void say_more() {
+  void signal_more() {
     has_more.store(true);
     wake();
   }
@@ -178,11 +178,11 @@ bool KafkaClient::produce(KafkaPlace place, KafkaTicket ticket, std::string_view
   if (code == RD_KAFKA_RESP_ERR__QUEUE_FULL) return false;
   if (code == RD_KAFKA_RESP_ERR__FATAL) {
     state_->give_up_producer(rd_kafka_err2str(code));
-    state_->say_more();
+    state_->signal_more();
     return false;
   }
   state_->refused.push_back({place, ticket, message.size(), code});
-  state_->say_more();
+  state_->signal_more();
   return true;
 }
 
@@ -310,7 +310,7 @@ void KafkaClient::hold(KafkaPlace place) { state_->places[place.value].fetch->is
 
 void KafkaClient::go_on(KafkaPlace place) {
   state_->places[place.value].fetch->is_held = false;
-  state_->say_more();
+  state_->signal_more();
 }
 
 void KafkaClient::State::hand_on(KafkaPlace place, const rd_kafka_message_t& message, KafkaEvents& events) {

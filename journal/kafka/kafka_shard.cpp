@@ -177,8 +177,8 @@ void KafkaShard::finish_message() {
 }
 
 void KafkaShard::seal(const KafkaHead& head, const KafkaMarks& marks, std::string& bytes) {
-  const bool says_writer = head.kind == KafkaMessageKind::claim || marks.begins_checkpoint.has_value();
-  const std::string_view writer = says_writer ? std::string_view(writer_) : std::string_view();
+  const bool names_writer = head.kind == KafkaMessageKind::claim || marks.begins_checkpoint.has_value();
+  const std::string_view writer = names_writer ? std::string_view(writer_) : std::string_view();
   seal_kafka_message(head, writer, bytes);
   shared_.bytes_waiting += writer.size();
 }

@@ -324,7 +324,7 @@ class RocksStateStore final : public StateStore {
       return state;
     }
     // The database is about to be closed: it goes on in the next one. Requires: nobody reads.
-    void let_go() { at_.reset(); }
+    void release() { at_.reset(); }
 
    private:
     Result<std::optional<ReadState>> look(rocksdb::DB* database) {
@@ -412,7 +412,7 @@ class RocksStateStore final : public StateStore {
     if (!opening_.disk->has_stopped() && !may_write) return;
     if (opening_.disk->has_stopped()) refused_ = opening_.disk->why();
     const std::lock_guard known_lock(known_mutex_);
-    for (Walk* walk : walks_) walk->let_go();
+    for (Walk* walk : walks_) walk->release();
     const bool had_states = opening_.database != nullptr;
     opening_.database.reset();
     if (may_write) {

@@ -72,8 +72,8 @@ CommitsFound find_commits(const std::filesystem::path& directory) {
   value_of(value_of(storage->open("journal", Access::read))->read_at(0, identity));
   const JournalId journal = value_of(decode_identity({identity.data(), identity.size()}));
   CommitsFound found;
-  for (const auto& [generation, segments] : value_of(list_generations(*storage))) {
-    LogScan scan = value_of(LogScan::begin(*storage, journal, generation, Position(0)));
+  for (const auto& [volume, segments] : value_of(list_volumes(*storage))) {
+    LogScan scan = value_of(LogScan::begin(*storage, journal, volume, Position(0)));
     while (const auto commit = value_of(scan.next(std::nullopt))) {
       found.bytes.push_back(commit->records.size());
       std::uint32_t records = 0;

@@ -91,7 +91,7 @@ std::unique_ptr<const cluster::DowningStrategy> spoil(
   return strategy;
 }
 
-bool spoil_said(Bug bug, cluster::Message& message) {
+bool spoil_sent(Bug bug, cluster::Message& message) {
   switch (bug) {
     case Bug::forged_acknowledgements:
       if (!message.acknowledged.empty()) {

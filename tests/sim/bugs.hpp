@@ -52,7 +52,7 @@ void spoil(Bug bug, cluster::SingletonConfig& config);
 std::unique_ptr<const cluster::DowningStrategy> spoil(
     Bug bug, std::unique_ptr<const cluster::DowningStrategy> strategy);
 // False where the message is lost to the bug.
-bool spoil_said(Bug bug, cluster::Message& message);
+bool spoil_sent(Bug bug, cluster::Message& message);
 bool spoil_heard(Bug bug, cluster::Message& message);
 
 }  // namespace shoal::sim

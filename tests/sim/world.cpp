@@ -294,7 +294,7 @@ void World::carry(NodeIndex from, cluster::Send& send) {
   ++messages_sent_;
   bytes_sent_ += cluster::wire_bytes(send.message);
   const NodeIndex to = by_address_.at(send.address);
-  if (!spoil_said(config_.bug, send.message)) return;
+  if (!spoil_sent(config_.bug, send.message)) return;
   if (is_lost(from, to)) return;
   send.message = through_bytes(send.message);
   if (config_.bug == Bug::forged_answers && send.message.kind == MessageKind::ping_request) {

@@ -145,9 +145,9 @@ class Durable(unittest.TestCase):
         for kind in TYPES:
             for _ in range(3):
                 self.assertEqual(200, host.ask(kind, "a b", "add", {"by": 2})[0])
-        code, generations, _ = self.journal(host, "stat")
+        code, volumes, _ = self.journal(host, "stat")
         self.assertEqual(0, code)
-        self.assertEqual([True, True], [each["written"] for each in generations[:-1]], "it is running")
+        self.assertEqual([True, True], [each["written"] for each in volumes[:-1]], "it is running")
         self.assertEqual(0, host.stop())
 
         code, shards, _ = self.journal(host, "ls")
@@ -163,9 +163,9 @@ class Durable(unittest.TestCase):
         chosen = ["--type", "account", "--shard", shard, "--from", str(last)]
         _, records, _ = self.journal(host, "dump", *chosen)
         self.assertEqual(["turn", "closed"], [each["kind"] for each in records])
-        code, generations, _ = self.journal(host, "stat")
-        self.assertEqual([False, False], [each["written"] for each in generations[:-1]])
-        self.assertEqual(sum(each["bytes"] for each in generations[:-1]), generations[-1]["bytes"])
+        code, volumes, _ = self.journal(host, "stat")
+        self.assertEqual([False, False], [each["written"] for each in volumes[:-1]])
+        self.assertEqual(sum(each["bytes"] for each in volumes[:-1]), volumes[-1]["bytes"])
         code, summary, errors = self.journal(host, "verify")
         self.assertEqual((0, "", 16, 0), (code, errors, summary[0]["shards"], summary[0]["damaged"]))
         self.flip_a_byte_of(host, turns[0])

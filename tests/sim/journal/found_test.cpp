@@ -155,7 +155,7 @@ TEST_F(FoundTest, AClaimMadeAnewIsNotTakenForTheDeletedOne) {
   EXPECT_EQ(outcome.failed.front().reason, journal::LogFailure::newer_claim);
 }
 
-// However far it came: what it knows of the generation is not what it was in the middle of finding out.
+// However far it came: what it knows of the volume is not what it was in the middle of finding out.
 TEST_F(FoundTest, AClaimThatCouldNotReadOnMayBeTriedAgain) {
   const Process first = start(1);
   take_over(first);

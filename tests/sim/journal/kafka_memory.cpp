@@ -70,14 +70,14 @@ bool MemoryClient::fetch_some(std::uint32_t partition, KafkaEvents& events) {
     Fetch& fetch = at->second;
     fetch.next = std::max(fetch.next, kafka_.low(partition));
     const bool is_at_end = fetch.next == kafka_.end(partition);
-    if (is_at_end ? !fetch.is_end_said : has_early_ends_ && chance_.once_in(40)) {
-      fetch.is_end_said = true;
+    if (is_at_end ? !fetch.is_end_reported : has_early_ends_ && chance_.once_in(40)) {
+      fetch.is_end_reported = true;
       events.fetched_all(KafkaPlace(partition));
       return true;
     }
     if (is_at_end) return came;
     const std::int64_t offset = fetch.next++;
-    fetch.is_end_said = false;
+    fetch.is_end_reported = false;
     const std::string message = kafka_.at(partition, offset);
     events.fetched(KafkaPlace(partition), Offset(offset), message);
     came = true;
@@ -86,8 +86,8 @@ bool MemoryClient::fetch_some(std::uint32_t partition, KafkaEvents& events) {
 }
 
 bool MemoryClient::poll(KafkaEvents& events) {
-  bool came = !said_.empty();
-  for (const Said& said : std::exchange(said_, {})) said(events);
+  bool came = !notices_.empty();
+  for (const Notice& notice : std::exchange(notices_, {})) notice(events);
   while (!written_.empty() && !chance_.once_in(4)) {
     const KafkaWritten outcome = written_.front();
     written_.pop_front();

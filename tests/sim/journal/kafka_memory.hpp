@@ -79,8 +79,8 @@ class MemoryClient final : public journal::KafkaTopics {
   // The next message of a partition that is under way; false: there is none.
   bool land(std::uint32_t partition, Landing landing);
   // Told with the next poll: what a client says by itself.
-  using Said = std::function<void(journal::KafkaEvents&)>;
-  void say(Said said) { said_.push_back(std::move(said)); }
+  using Notice = std::function<void(journal::KafkaEvents&)>;
+  void inject(Notice notice) { notices_.push_back(std::move(notice)); }
   // The process is gone: what is under way may land nevertheless.
   void leave();
 
@@ -94,7 +94,7 @@ class MemoryClient final : public journal::KafkaTopics {
   struct Fetch {
     std::int64_t next;
     bool is_held = false;
-    bool is_end_said = false;
+    bool is_end_reported = false;
   };
 
   bool fetch_some(std::uint32_t partition, journal::KafkaEvents& events);
@@ -105,7 +105,7 @@ class MemoryClient final : public journal::KafkaTopics {
   std::map<std::uint32_t, std::deque<Sent>> under_way_;
   std::deque<journal::KafkaWritten> written_;
   std::map<std::uint32_t, Fetch> fetches_;
-  std::vector<Said> said_;
+  std::vector<Notice> notices_;
 };
 
 }  // namespace shoal::sim

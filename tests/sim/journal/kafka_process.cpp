@@ -58,7 +58,7 @@ KafkaProcess::KafkaProcess(KafkaSurroundings& world, std::uint32_t number, std::
   log_ = std::make_unique<KafkaLog>(spoiled(std::move(client), world.bug, options.owner), std::move(options));
 }
 
-void KafkaProcess::say(const std::string& what) const {
+void KafkaProcess::write_trace(const std::string& what) const {
   if (world_.trace != nullptr) *world_.trace << number_ << " " << what << "\n";
 }
 
@@ -154,8 +154,8 @@ void KafkaProcess::claimed(const Claimed& outcome) {
   ++world_.owners;
   world_.note(outcome.epoch.value);
   world_.note(outcome.next.value);
-  say("owns shard " + std::to_string(number) + " in epoch " + std::to_string(shard.epoch) + " from " +
-      std::to_string(shard.next));
+  write_trace("owns shard " + std::to_string(number) + " in epoch " + std::to_string(shard.epoch) + " from " +
+              std::to_string(shard.next));
   world_.oracles[number].claimed(shard.epoch, number_, shard.decision);
   shard.reads = 1;
   log_->read(outcome.shard, Sequence(1));
@@ -163,7 +163,7 @@ void KafkaProcess::claimed(const Claimed& outcome) {
 
 void KafkaProcess::claim_refused(const ClaimRefused& outcome) {
   world_.note(static_cast<std::uint64_t>(outcome.reason));
-  say("is refused: " + outcome.message);
+  write_trace("is refused: " + outcome.message);
   if (outcome.reason == ClaimRefusal::damaged) {
     world_.oracles[outcome.shard.value].breach("a claim is refused: " + outcome.message);
   }
@@ -172,14 +172,14 @@ void KafkaProcess::claim_refused(const ClaimRefused& outcome) {
 
 void KafkaProcess::counted(const Counted& outcome) {
   world_.note(outcome.through.value);
-  say("counts in shard " + std::to_string(outcome.shard.shard.value) + " through " +
-      std::to_string(outcome.through.value));
+  write_trace("counts in shard " + std::to_string(outcome.shard.shard.value) + " through " +
+              std::to_string(outcome.through.value));
   world_.oracles[outcome.shard.shard.value].counted(outcome.epoch.value, outcome.through.value);
 }
 
 void KafkaProcess::failed(const Failed& outcome) {
   world_.note(static_cast<std::uint64_t>(outcome.reason));
-  say("has lost: " + outcome.message);
+  write_trace("has lost: " + outcome.message);
   // An end that is shown too early looks like a record that is missing, to who reads.
   if (outcome.reason == LogFailure::damaged && !world_.has_early_ends &&
       world_.oracles[outcome.shard.shard.value].newest_epoch() == outcome.epoch.value) {

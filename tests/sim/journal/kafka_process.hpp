@@ -91,7 +91,7 @@ class KafkaProcess final : private journal::LogListener {
   void begin_checkpoint(std::uint32_t shard);
   void end_checkpoint(std::uint32_t shard);
   journal::Sequence put(Shard& shard, std::uint32_t number, const journal::RecordBody& body);
-  void say(const std::string& what) const;
+  void write_trace(const std::string& what) const;
 
   KafkaSurroundings& world_;
   std::uint32_t number_;

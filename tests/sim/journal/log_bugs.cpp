@@ -133,13 +133,13 @@ Result<void> SpoiledDisk::remember_data() {
   return success();
 }
 
-// Instead of a new one, the oldest segment of the same generation but the one that is written.
+// Instead of a new one, the oldest segment of the same volume but the one that is written.
 Result<bool> SpoiledDisk::reuse_oldest(const std::string& path) {
   SHOAL_TRY(names, disk_->list("data"));
-  const std::string generation = path.substr(0, path.find('.'));
+  const std::string volume = path.substr(0, path.find('.'));
   std::vector<std::string> segments;
   for (const std::string& name : names) {
-    if (is_segment("data/" + name) && ("data/" + name).starts_with(generation)) segments.push_back(name);
+    if (is_segment("data/" + name) && ("data/" + name).starts_with(volume)) segments.push_back(name);
   }
   if (segments.size() < 2) return false;
   SHOAL_TRYV(disk_->rename("data/" + segments.front(), path));

@@ -162,7 +162,7 @@ void Owner::write_head(const DataFile::Place& of) {
   const std::uint64_t at = of.head.value - of.segment_index * log_->data().segment_bytes();
   std::array<char, commit_head_bytes> head;
   encode_commit_head({of.head, static_cast<std::uint32_t>(buffer_.bytes()), buffer_.records()},
-                     sum_seed(log_->journal(), log_->data().generation(), of.segment_index), head.data());
+                     sum_seed(log_->journal(), log_->data().volume(), of.segment_index), head.data());
   (void)of.segment->write_at(at, {head.data(), head.size()});
 }
 

@@ -26,7 +26,7 @@ using Texts = std::map<std::uint64_t, std::string>;
 
 class Owner {
  public:
-  // Chance is drawn from `random`, for the numbers of owners and generations.
+  // Chance is drawn from `random`, for the numbers of owners and volumes.
   Owner(journal::Storage& storage, std::uint64_t segment_bytes, std::function<std::uint64_t()> random,
         std::size_t spare_segments_max = 0);
 

@@ -23,7 +23,7 @@ class SingletonTest : public testing::Test {
     record.member.up_number = state >= MemberState::up ? uid : 0;
     return record;
   }
-  void say(std::uint64_t uid, MemberState state) { table.merge(record(uid, state), now_ms); }
+  void set_state(std::uint64_t uid, MemberState state) { table.merge(record(uid, state), now_ms); }
 
   SingletonManager& manager(std::uint64_t uid) {
     return managers.try_emplace(uid, SingletonConfig{.name = "one", .role = "work"}, Uid{uid}).first->second;
@@ -55,7 +55,7 @@ class SingletonTest : public testing::Test {
 
 TEST_F(SingletonTest, TheOldestRunsItAfterAllOthersGaveTheirWord) {
   for (const std::uint64_t uid : {1U, 2U, 3U}) {
-    say(uid, MemberState::up);
+    set_state(uid, MemberState::up);
     manager(uid);
   }
   deaf = {Uid{3}};
@@ -74,7 +74,7 @@ TEST_F(SingletonTest, TheOldestRunsItAfterAllOthersGaveTheirWord) {
 }
 
 TEST_F(SingletonTest, OneThatNeverSawAnAgreedViewDoesNotStartIt) {
-  say(1, MemberState::up);
+  set_state(1, MemberState::up);
   SingletonOutputs output;
   manager(1).follow(table, ViewIs::open, now_ms, output);
   EXPECT_FALSE(output.start);
@@ -83,13 +83,13 @@ TEST_F(SingletonTest, OneThatNeverSawAnAgreedViewDoesNotStartIt) {
 }
 
 TEST_F(SingletonTest, TheOldOneStopsItBeforeTheNewOneStarts) {
-  say(1, MemberState::up);
-  say(2, MemberState::up);
+  set_state(1, MemberState::up);
+  set_state(2, MemberState::up);
   manager(1);
   manager(2);
   run();
   ASSERT_EQ(manager(1).state(), State::running);
-  say(1, MemberState::leaving);
+  set_state(1, MemberState::leaving);
   SingletonOutputs& old_one = outputs[1];
   SingletonOutputs& new_one = outputs[2];
   manager(2).follow(table, ViewIs::agreed, now_ms, new_one);
@@ -108,20 +108,20 @@ TEST_F(SingletonTest, TheOldOneStopsItBeforeTheNewOneStarts) {
 }
 
 TEST_F(SingletonTest, OneThatGaveItsWordNeedsNoMarginAndOneThatDidNotDoes) {
-  for (const std::uint64_t uid : {1U, 2U, 3U}) say(uid, MemberState::up);
+  for (const std::uint64_t uid : {1U, 2U, 3U}) set_state(uid, MemberState::up);
   for (const std::uint64_t uid : {1U, 2U, 3U}) manager(uid);
   run();
-  say(1, MemberState::leaving);
+  set_state(1, MemberState::leaving);
   run();
   EXPECT_EQ(manager(2).state(), State::running);
   managers.erase(2);  // a crash
   outputs.clear();
-  say(1, MemberState::removed);
-  say(2, MemberState::down);
+  set_state(1, MemberState::removed);
+  set_state(2, MemberState::down);
   managers.erase(1);
   run();
   EXPECT_EQ(manager(3).state(), State::asking);
-  say(2, MemberState::removed);
+  set_state(2, MemberState::removed);
   managers.erase(2);
   outputs.clear();
   run();
@@ -138,7 +138,7 @@ TEST_F(SingletonTest, AMemberRemovedBeforeThisOneCameHasTheMarginToo) {
   Record removed = record(1, MemberState::removed);
   removed.removed_age_ms = 5'000;
   table.merge(removed, now_ms);
-  say(2, MemberState::up);
+  set_state(2, MemberState::up);
   manager(2);
   run();
   EXPECT_EQ(manager(2).state(), State::asking);
@@ -148,8 +148,8 @@ TEST_F(SingletonTest, AMemberRemovedBeforeThisOneCameHasTheMarginToo) {
 }
 
 TEST_F(SingletonTest, AnswersOfAnotherAttemptAndAsksOfStrangersCountNothing) {
-  say(1, MemberState::up);
-  say(2, MemberState::up);
+  set_state(1, MemberState::up);
+  set_state(2, MemberState::up);
   SingletonOutputs output;
   manager(1).follow(table, ViewIs::agreed, now_ms, output);
   ASSERT_EQ(output.sends.size(), 1U);
@@ -171,7 +171,7 @@ TEST_F(SingletonTest, AnswersOfAnotherAttemptAndAsksOfStrangersCountNothing) {
 }
 
 TEST_F(SingletonTest, MessagesReachWhatRunsAndAreRefusedElsewhere) {
-  say(1, MemberState::up);
+  set_state(1, MemberState::up);
   manager(1);
   run();
   SingletonMessage message{.kind = SingletonMessageKind::deliver, .from = Uid{7}, .payload = "hello"};
@@ -194,7 +194,7 @@ class SingletonProxyTest : public SingletonTest {
 };
 
 TEST_F(SingletonProxyTest, KeepsTheNewestUntilItKnowsWhere) {
-  say(1, MemberState::up);
+  set_state(1, MemberState::up);
   for (const char* payload : {"a", "b", "c"}) proxy.tell(payload, said);
   ASSERT_EQ(said.drops.size(), 1U);
   EXPECT_EQ(said.drops[0].payload, "a");
@@ -215,8 +215,8 @@ TEST_F(SingletonProxyTest, KeepsTheNewestUntilItKnowsWhere) {
 }
 
 TEST_F(SingletonProxyTest, AsksAgainEverySecondAndWhenWhoRanItIsGone) {
-  say(1, MemberState::up);
-  say(2, MemberState::up);
+  set_state(1, MemberState::up);
+  set_state(2, MemberState::up);
   proxy.follow(table, now_ms, said);
   proxy.receive(answer(SingletonMessageKind::here, 1), said);
   said.clear();
@@ -224,7 +224,7 @@ TEST_F(SingletonProxyTest, AsksAgainEverySecondAndWhenWhoRanItIsGone) {
   EXPECT_TRUE(said.sends.empty());
   proxy.follow(table, now_ms + 1'000, said);
   ASSERT_EQ(said.sends.size(), 1U);
-  say(1, MemberState::down);
+  set_state(1, MemberState::down);
   said.clear();
   proxy.follow(table, now_ms + 1'001, said);
   EXPECT_EQ(proxy.location(), std::nullopt);

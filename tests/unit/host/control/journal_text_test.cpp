@@ -84,7 +84,7 @@ TEST(CompactionText, SaysWhatGoes) {
   shard.checkpoint = journal::Sequence(7);
   shard.claims = 2;
   EXPECT_EQ(json_of(shard), Shown::parse(R"({"type": "list", "shard": 1, "checkpoint": 7, "claims": 2})"));
-  EXPECT_EQ(json_of(journal::Compaction::OfGeneration{journal::Generation(255), true, {0, 1}, {4}, 300}),
+  EXPECT_EQ(json_of(journal::Compaction::OfVolume{journal::Volume(255), true, {0, 1}, {4}, 300}),
             Shown::parse(R"({"generation": "00000000000000ff", "segments": 2, "spares": 1, "bytes": 300,
                              "goes": true})"));
 }

@@ -76,10 +76,10 @@ class CompactionTest : public testing::Test {
     return Compaction::plan(*storages_.back());
   }
   // Each with its name, and so many as there are.
-  static std::size_t segments_of(const MemoryDisk& disk, Generation generation) {
+  static std::size_t segments_of(const MemoryDisk& disk, Volume volume) {
     std::size_t count = 0;
     for (std::uint64_t index = 0; index < 100; ++index)
-      count += disk.has(segment_path(generation, index)) ? 1 : 0;
+      count += disk.has(segment_path(volume, index)) ? 1 : 0;
     return count;
   }
 
@@ -141,11 +141,11 @@ class CompactionTest : public testing::Test {
 
 TEST_F(CompactionTest, FreesWhatStandsBeforeTheLastCheckpoints) {
   Owner& one = start(1);
-  const Generation first = one.log().data().generation();
+  const Volume first = one.log().data().volume();
   for (std::uint32_t i = 0; i < 80; ++i) append(one, i % 2);
   end(one);
   Owner& two = start(2);
-  const Generation second = two.log().data().generation();
+  const Volume second = two.log().data().volume();
   for (std::uint32_t i = 0; i < 80; ++i) append(two, i % 2);
   // Its log does not delete what only the first shard's checkpoint frees.
   checkpoint(two, 0);
@@ -166,7 +166,7 @@ TEST_F(CompactionTest, FreesWhatStandsBeforeTheLastCheckpoints) {
   EXPECT_EQ(segments_of(disk_, first), before) << "the other shard needs it";
   recovers(disk_, "one checkpoint");
 
-  // Once both have one, the first generation goes, and what stands before them in the second.
+  // Once both have one, the first volume goes, and what stands before them in the second.
   planned.value().reset();
   Owner& three = start(3);
   let_delete(3, 0);
@@ -183,45 +183,44 @@ TEST_F(CompactionTest, FreesWhatStandsBeforeTheLastCheckpoints) {
   EXPECT_EQ(segments_of(disk_, second), 0U);
   recovers(disk_, "both");
   planned = plan(disk_);
-  for (const auto& generation : planned.value()->generations())
-    EXPECT_EQ(generation.bytes, 0U) << "all is done";
+  for (const auto& volume : planned.value()->volumes()) EXPECT_EQ(volume.bytes, 0U) << "all is done";
 }
 
-TEST_F(CompactionTest, CutsAGenerationWhoseWriterIsGone) {
+TEST_F(CompactionTest, CutsAVolumeWhoseWriterIsGone) {
   Owner& one = start(1, 8);
-  const Generation generation = one.log().data().generation();
+  const Volume volume = one.log().data().volume();
   for (std::uint32_t i = 0; i < 150; ++i) append(one, i % 2);
   checkpoint(one, 1);
   let_delete(1, 0);
   checkpoint(one, 0);
   append(one, 0);
   end(one);
-  const std::size_t before = segments_of(disk_, generation);
+  const std::size_t before = segments_of(disk_, volume);
   const auto planned = plan(disk_);
   ASSERT_TRUE(planned) << planned.error().message;
-  const auto& shown = planned.value()->generations().front();
+  const auto& shown = planned.value()->volumes().front();
   EXPECT_FALSE(shown.goes);
   EXPECT_GE(shown.segments.size(), 2U);
   EXPECT_EQ(shown.bytes, (shown.segments.size() + shown.spares.size()) * small_segment);
   ASSERT_TRUE(planned.value()->run());
-  EXPECT_EQ(segments_of(disk_, generation), before - shown.segments.size());
-  EXPECT_GE(segments_of(disk_, generation), 1U);
+  EXPECT_EQ(segments_of(disk_, volume), before - shown.segments.size());
+  EXPECT_GE(segments_of(disk_, volume), 1U);
   recovers(disk_, "cut");
 }
 
 TEST_F(CompactionTest, FreesTheSparesOfThoseThatAreGone) {
   Owner& one = start(1, 8);
-  const Generation generation = one.log().data().generation();
+  const Volume volume = one.log().data().volume();
   for (std::uint32_t i = 0; i < 80; ++i) append(one, i % 2);
   checkpoint(one, 1);
   checkpoint(one, 0);
   append(one, 0);
   end(one);
-  ASSERT_TRUE(disk_.has(spare_path(generation, 0)));
+  ASSERT_TRUE(disk_.has(spare_path(volume, 0)));
   const auto planned = plan(disk_);
   ASSERT_TRUE(planned);
   ASSERT_TRUE(planned.value()->run());
-  EXPECT_FALSE(disk_.has(spare_path(generation, 0)));
+  EXPECT_FALSE(disk_.has(spare_path(volume, 0)));
   recovers(disk_, "spares");
 }
 
@@ -245,12 +244,12 @@ TEST_F(CompactionTest, WhereThereIsNoJournalItIsSaid) {
 
 TEST_F(CompactionTest, OfADamagedJournalNothingGoes) {
   Owner& one = start(1);
-  const Generation generation = one.log().data().generation();
+  const Volume volume = one.log().data().volume();
   for (std::uint32_t i = 0; i < 80; ++i) append(one, i % 2);
   checkpoint(one, 0);
   append(one, 0);
   end(one);
-  disk_.bytes(segment_path(generation, 0))[sector_bytes + commit_head_bytes + record_header_bytes + 2] ^= 1;
+  disk_.bytes(segment_path(volume, 0))[sector_bytes + commit_head_bytes + record_header_bytes + 2] ^= 1;
   const auto files = disk_.files();
   const auto planned = plan(disk_);
   ASSERT_FALSE(planned);
@@ -337,7 +336,7 @@ TEST_F(CompactionTest, WhereverItIsStoppedAllIsThere) {
     }
     auto planned = plan(disk_);
     ASSERT_TRUE(planned) << "round " << round << ": " << planned.error().message;
-    for (const auto& generation : planned.value()->generations()) freed += generation.bytes;
+    for (const auto& volume : planned.value()->volumes()) freed += volume.bytes;
     fail_the_power_at_every_change();
     ASSERT_TRUE(planned.value()->run());
     ASSERT_FALSE(HasFatalFailure()) << "round " << round;

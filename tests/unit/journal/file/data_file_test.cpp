@@ -73,7 +73,7 @@ class DataFileTest : public testing::Test {
     commit(owner);
   }
   std::vector<std::string> segments_of(Owner& owner) const {
-    const std::string first = segment_path(owner.log().data().generation(), 0);
+    const std::string first = segment_path(owner.log().data().volume(), 0);
     const std::string begin = first.substr(0, first.find('.') + 1);
     std::vector<std::string> found;
     for (const std::string& path : disk_.files()) {

@@ -207,9 +207,9 @@ TEST_F(FileLogTest, ACheckpointThatCountsDeletesWhatIsBelow) {
   EXPECT_FALSE(disk_.has("shards/list/0/1"));
 }
 
-TEST_F(FileLogTest, AGenerationGoesWhenNoClaimNamesItAndItsWriterIsGone) {
+TEST_F(FileLogTest, AVolumeGoesWhenNoClaimNamesItAndItsWriterIsGone) {
   Owner& first = owner(1);
-  const std::string path = segment_path(first.log().data().generation(), 0);
+  const std::string path = segment_path(first.log().data().volume(), 0);
   take_over(first);
   first.append(0, "x");
   first.commit();
@@ -226,7 +226,7 @@ TEST_F(FileLogTest, AGenerationGoesWhenNoClaimNamesItAndItsWriterIsGone) {
 
 TEST_F(FileLogTest, ADamagedClaimClosesItsOwnShardOnly) {
   Owner& first = owner(1);
-  const std::string path = segment_path(first.log().data().generation(), 0);
+  const std::string path = segment_path(first.log().data().volume(), 0);
   take_over(first, 0);
   take_over(first, 1);
   first.append(1, "x");
@@ -269,7 +269,7 @@ TEST_F(FileLogTest, AClaimThatCannotReadItsPredecessorIsGoneOnWith) {
     first.append(0, "x");
     first.commit();
   }
-  char& byte = disk_.bytes(segment_path(first.log().data().generation(), 0))[600];
+  char& byte = disk_.bytes(segment_path(first.log().data().volume(), 0))[600];
   byte ^= 1;
   Owner& second = owner(2);
   for (int i = 0; i < 3; ++i) EXPECT_EQ(refused(second.claim(0)).reason, ClaimRefusal::damaged);
@@ -282,7 +282,7 @@ TEST_F(FileLogTest, AClaimThatCannotReadItsPredecessorIsGoneOnWith) {
   EXPECT_EQ(second.read(0).value().size(), 4U);
 }
 
-TEST_F(FileLogTest, AllClaimsAreReadOnceHoweverManyGenerationsAreLeft) {
+TEST_F(FileLogTest, AllClaimsAreReadOnceHoweverManyVolumesAreLeft) {
   for (std::uint32_t process = 1; process < 6; ++process) {
     take_over(owner(process));
     disk_.kill(process);
@@ -374,7 +374,7 @@ TEST_F(FileLogTest, AnOwnerReadsOnWhereSegmentsWereDeletedThatItHadNotRead) {
   }
   first.append(1, "last");
   ASSERT_EQ(first.commit().counted.size(), 1U);
-  ASSERT_FALSE(disk_.has(segment_path(first.log().data().generation(), 1)));
+  ASSERT_FALSE(disk_.has(segment_path(first.log().data().volume(), 1)));
   const Texts texts = take_over(second, 1);
   EXPECT_EQ(texts.size(), 502U);
   EXPECT_EQ(texts.rbegin()->second, "last");

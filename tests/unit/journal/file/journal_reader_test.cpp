@@ -130,11 +130,11 @@ TEST_F(JournalReaderTest, SaysWhatTakesRoomAndWhoWrites) {
   own(one, 0);
   for (int i = 0; i < 20; ++i) append(one, 0, std::string(1'000, 'x'));
   owner(2);
-  const auto generations = reader()->generations().value();
-  ASSERT_EQ(generations.size(), 2U);
-  const bool first_is_ones = generations.front().generation == one.log().data().generation();
-  const GenerationFound& of_one = generations[first_is_ones ? 0 : 1];
-  const GenerationFound& of_two = generations[first_is_ones ? 1 : 0];
+  const auto volumes = reader()->volumes().value();
+  ASSERT_EQ(volumes.size(), 2U);
+  const bool first_is_ones = volumes.front().volume == one.log().data().volume();
+  const VolumeFound& of_one = volumes[first_is_ones ? 0 : 1];
+  const VolumeFound& of_two = volumes[first_is_ones ? 1 : 0];
   EXPECT_EQ(of_one.segments, one.log().data().segments());
   EXPECT_EQ(of_one.bytes, of_one.segments * 8 * 1024);
   EXPECT_TRUE(of_one.is_named);
@@ -147,7 +147,7 @@ TEST_F(JournalReaderTest, WhatIsDamagedIsNamed) {
   own(one, 0);
   for (const char* text : {"a", "b", "c"}) append(one, 0, text);
   auto writing = disk_.process(98);
-  auto file = writing->open(segment_path(one.log().data().generation(), 0), Access::read_and_write);
+  auto file = writing->open(segment_path(one.log().data().volume(), 0), Access::read_and_write);
   ASSERT_TRUE(file);
   ASSERT_TRUE(file.value()->write_at(sector_bytes + commit_head_bytes + record_header_bytes + 2, "!"));
   const auto found = reader()->find(first_shard);

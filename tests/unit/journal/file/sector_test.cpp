@@ -18,14 +18,14 @@ Claim sample_claim() {
           Epoch(42),
           OwnerId(7),
           {3, 9},
-          Generation(0xabcdef),
+          Volume(0xabcdef),
           Position(1024),
           Sequence(77),
           Seal{Epoch(40), Position(512)},
           2'500};
 }
 
-constexpr SegmentHead sample_head = {journal, Generation(5), 3, 64 * 1024, Position(180'000)};
+constexpr SegmentHead sample_head = {journal, Volume(5), 3, 64 * 1024, Position(180'000)};
 
 void every_flip_is_refused(Sector sector, const std::function<bool(std::string_view)>& is_taken) {
   ASSERT_TRUE(is_taken(view_of(sector)));
@@ -78,16 +78,15 @@ TEST(SectorTest, ASegmentHeadComesBackAsItWas) {
 
 TEST(SectorTest, ACommitHeadIsBelievedInItsPlaceOnly) {
   const CommitHead head{Position(4'711), 1'000, 9};
-  const std::uint32_t seed = sum_seed(journal, Generation(5), 3);
+  const std::uint32_t seed = sum_seed(journal, Volume(5), 3);
   std::array<char, commit_head_bytes> bytes;
   encode_commit_head(head, seed, bytes.data());
   const std::string_view view(bytes.data(), bytes.size());
   EXPECT_EQ(decode_commit_head(view, Position(4'711), seed), head);
   EXPECT_EQ(decode_commit_head(view, Position(4'712), seed), std::nullopt);
-  EXPECT_EQ(decode_commit_head(view, Position(4'711), sum_seed(journal, Generation(5), 4)), std::nullopt);
-  EXPECT_EQ(decode_commit_head(view, Position(4'711), sum_seed(journal, Generation(6), 3)), std::nullopt);
-  EXPECT_EQ(decode_commit_head(view, Position(4'711), sum_seed(other_journal, Generation(5), 3)),
-            std::nullopt);
+  EXPECT_EQ(decode_commit_head(view, Position(4'711), sum_seed(journal, Volume(5), 4)), std::nullopt);
+  EXPECT_EQ(decode_commit_head(view, Position(4'711), sum_seed(journal, Volume(6), 3)), std::nullopt);
+  EXPECT_EQ(decode_commit_head(view, Position(4'711), sum_seed(other_journal, Volume(5), 3)), std::nullopt);
   EXPECT_EQ(decode_commit_head(view.substr(1), Position(4'711), seed), std::nullopt);
   for (std::size_t bit = 0; bit < 8 * commit_head_bytes; ++bit) {
     std::array<char, commit_head_bytes> flipped = bytes;

@@ -290,13 +290,13 @@ TEST_F(KafkaLogTest, ACheckpointThatCountsDeletesOnceNoReadNeedsWhatIsBelow) {
 TEST_F(KafkaLogTest, WhileNoBrokerAnswersNothingIsBegun) {
   one_.claim();
   const auto away = [](KafkaEvents& events) { events.broker_away("no broker answers"); };
-  one_.client->say(away);
+  one_.client->inject(away);
   one_.hear();
   EXPECT_THAT(one_.full, IsEmpty()) << "nothing waits for one";
   one_.append();
   one_.log->commit();
-  one_.client->say(away);
-  one_.client->say(away);
+  one_.client->inject(away);
+  one_.client->inject(away);
   one_.hear();
   EXPECT_THAT(one_.full, ElementsAre("no broker answers"));
   EXPECT_FALSE(one_.log->has_room());
@@ -308,7 +308,7 @@ TEST_F(KafkaLogTest, WhileNoBrokerAnswersNothingIsBegun) {
 
   one_.append();
   one_.log->commit();
-  one_.client->say(away);
+  one_.client->inject(away);
   one_.hear();
   EXPECT_TRUE(one_.client->land(0, Landing::failed));
   one_.hear();
@@ -319,14 +319,14 @@ TEST_F(KafkaLogTest, WhileNoBrokerAnswersNothingIsBegun) {
 TEST_F(KafkaLogTest, AFetchThatFailsIsSaidOfWhatItWasFor) {
   const auto failed = [](KafkaEvents& events) { events.fetch_failed(KafkaPlace(0), "no such topic"); };
   one_.log->claim({"list", ShardId(0), std::nullopt});
-  one_.client->say(failed);
+  one_.client->inject(failed);
   one_.settle();
   ASSERT_EQ(one_.refusals.size(), 1U);
   EXPECT_THAT(one_.refusals.front().message, HasSubstr("no such topic"));
   one_.claim();
   one_.append_and_commit(1);
   one_.log->read(one_.shard, Sequence(1));
-  one_.client->say(failed);
+  one_.client->inject(failed);
   one_.settle();
   ASSERT_EQ(one_.failures.size(), 1U);
   EXPECT_THAT(one_.failures.front().message, HasSubstr("no such topic"));

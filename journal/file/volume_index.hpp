@@ -1,5 +1,5 @@
 #pragma once
-// GenerationIndex: what one generation holds of each ownership of each shard, as found by one scan that later
+// VolumeIndex: what one volume holds of each ownership of each shard, as found by one scan that later
 // scans go on from. One caller at a time.
 
 #include <optional>
@@ -33,10 +33,10 @@ struct EpochSummary {
   std::vector<CheckpointEnded> ended;
 };
 
-class GenerationIndex {
+class VolumeIndex {
  public:
-  GenerationIndex(Storage& storage, const JournalId& journal, Generation generation)
-      : storage_(storage), journal_(journal), generation_(generation) {}
+  VolumeIndex(Storage& storage, const JournalId& journal, Volume volume)
+      : storage_(storage), journal_(journal), volume_(volume) {}
 
   // Takes in what has been written since the last time. Error: as LogScan's.
   Result<void> refresh();
@@ -67,7 +67,7 @@ class GenerationIndex {
 
   Storage& storage_;
   JournalId journal_;
-  Generation generation_;
+  Volume volume_;
   std::optional<LogScan> scan_;
   Epochs epochs_;
   Recent<Epochs> recent_;

@@ -1,16 +1,16 @@
-#include "journal/file/generation_index.hpp"
+#include "journal/file/volume_index.hpp"
 
 #include "journal/record_codec.hpp"
 
 namespace shoal::journal {
 
-EpochSummary& GenerationIndex::summary_of(const RecordHeader& header) {
+EpochSummary& VolumeIndex::summary_of(const RecordHeader& header) {
   const Key key{header.shard, header.epoch};
   auto* const found = recent_.find(epochs_, key, header.shard.shard);
   return found != nullptr ? found->second : epochs_.try_emplace(key).first->second;
 }
 
-Result<void> GenerationIndex::take_in(const ScannedCommit& commit) {
+Result<void> VolumeIndex::take_in(const ScannedCommit& commit) {
   for (EpochSummary* summary : in_last_commit_) summary->last_synced = summary->last;
   in_last_commit_.clear();
   last_commit_ = commit.position;
@@ -35,9 +35,9 @@ Result<void> GenerationIndex::take_in(const ScannedCommit& commit) {
   return success();
 }
 
-Result<void> GenerationIndex::scan_on() {
+Result<void> VolumeIndex::scan_on() {
   if (!scan_) {
-    SHOAL_TRY(scan, LogScan::begin(storage_, journal_, generation_, Position(0)));
+    SHOAL_TRY(scan, LogScan::begin(storage_, journal_, volume_, Position(0)));
     scan_.emplace(std::move(scan));
   }
   scan_->forget_window();
@@ -48,7 +48,7 @@ Result<void> GenerationIndex::scan_on() {
   }
 }
 
-void GenerationIndex::forget() {
+void VolumeIndex::forget() {
   scan_.reset();
   in_last_commit_.clear();
   recent_.forget();
@@ -57,7 +57,7 @@ void GenerationIndex::forget() {
 
 // A scan that has failed, perhaps at a segment that was just deleted, stands nowhere: the next one begins
 // anew.
-Result<void> GenerationIndex::refresh() {
+Result<void> VolumeIndex::refresh() {
   auto refreshed = find_what_is_new();
   if (!refreshed) forget();
   return refreshed;
@@ -65,7 +65,7 @@ Result<void> GenerationIndex::refresh() {
 
 // Where the segments have gone that follow the place it came to, it begins anew with what is there, until it
 // comes to the end: each time there are fewer, and none goes that the next owner of a shard needs.
-Result<void> GenerationIndex::find_what_is_new() {
+Result<void> VolumeIndex::find_what_is_new() {
   SHOAL_TRYV(scan_on());
   for (;;) {
     SHOAL_TRY(cut_off, scan_->is_cut_off());
@@ -79,13 +79,13 @@ Result<void> GenerationIndex::find_what_is_new() {
     in_last_commit_.clear();
     return success();
   }
-  SHOAL_TRY(last, LogScan::begin(storage_, journal_, generation_, scan_->synced_end()));
+  SHOAL_TRY(last, LogScan::begin(storage_, journal_, volume_, scan_->synced_end()));
   SHOAL_TRY(commit, last.next(std::nullopt));
   if (commit) tail_ = commit->records;
   return success();
 }
 
-const EpochSummary* GenerationIndex::find(LogShard shard, Epoch epoch) const {
+const EpochSummary* VolumeIndex::find(LogShard shard, Epoch epoch) const {
   const auto at = epochs_.find({shard, epoch});
   return at == epochs_.end() ? nullptr : &at->second;
 }
