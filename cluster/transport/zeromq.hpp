@@ -15,7 +15,7 @@
 
 namespace shoal::transport {
 
-// The bounds of a socket, both kinds alike. README.md has the reasons.
+// The bounds of a socket, both kinds alike. zeromq.md has the reasons.
 struct SocketBounds {
   std::size_t frame_bytes_max = 0;
   std::int64_t handshake_ms = 0;

@@ -293,7 +293,7 @@ struct EntityMessage {
 };
 
 // The entity's answer. A `status` other than OK is the entity's own "no" and comes with `error`; a turn that
-// failed is ErrorCode::failed of the call instead. How both map to HTTP is in README.md.
+// failed is ErrorCode::failed of the call instead. How both map to HTTP is in documents.md.
 struct Reply {
   shoal_status status = SHOAL_STATUS_OK;
   shoal_codec codec = SHOAL_CODEC_JSON;

@@ -1,6 +1,6 @@
 #pragma once
 // The routes of the management port: from a request to calls of the host and to a response. No socket, clock
-// or thread in here; README.md describes every route.
+// or thread in here; routes.md describes every route.
 
 #include <chrono>
 #include <cstdint>

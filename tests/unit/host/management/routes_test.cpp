@@ -1,4 +1,4 @@
-// Goal: every route calls the host with what the request said and answers what README.md promises; every bad
+// Goal: every route calls the host with what the request said and answers what routes.md promises; every bad
 // request is a problem document. Method: the routes against a fake host, without a socket.
 #include "host/management/routes.hpp"
 
