@@ -9,26 +9,28 @@ shoal_library(shoal_mail SOURCES messages/envelope.cpp messages/mail.cpp)
 shoal_library(shoal_lanes
   SOURCES
     ask_table.cpp
+    blocking_run.cpp
+    closing_shards.cpp
     dead_letters.cpp
+    due_turns.cpp
+    durable_batches.cpp
+    durable_shards.cpp
+    inspection.cpp
     lane.cpp
-    lane_blocking.cpp
     lane_checkpoints.cpp
-    lane_end.cpp
+    lane_context.cpp
     lane_group.cpp
-    lane_history.cpp
-    lane_journal.cpp
-    lane_memory.cpp
-    lane_messages.cpp
-    lane_refused.cpp
-    lane_remembered.cpp
-    lane_reminders.cpp
-    lane_shards.cpp
     lane_sources.cpp
-    lane_states.cpp
-    lane_tells.cpp
+    message_run.cpp
+    message_sender.cpp
+    output_sender.cpp
     post_office.cpp
+    ready_run.cpp
+    record_run.cpp
+    reliable_tells.cpp
     shard_table.cpp
     source_reader.cpp
+    store_backlog.cpp
     turn_watchdog.cpp
     durable/checkpoint.cpp
     durable/dead_letter_emits.cpp

@@ -153,7 +153,9 @@ void LaneGroup::hold_source(SourceIndex source, bool holds) {
   const std::lock_guard lock(mutex_);
   holds ? void(held_sources_.insert(source)) : void(held_sources_.erase(source));
   for (const auto& lane : lanes_) {
-    lane->put([source, holds](Lane& self) { holds ? self.hold_source(source) : self.resume_source(source); });
+    lane->put([source, holds](Lane& self) {
+      self.with_source(source, holds ? &SourceReader::hold : &SourceReader::resume);
+    });
   }
 }
 

@@ -1,29 +1,26 @@
-// The sources that a lane reads: how and where it begins, and how others hold them.
-
+#include "host/lanes/lane_sources.hpp"
+#include <spdlog/spdlog.h>
 #include <utility>
-#include <vector>
-
 #include "host/kafka/lane_consumer.hpp"
-#include "host/lanes/lane.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::lanes {
 
-Result<void> Lane::open_source(SourcePlan plan) {
+Result<void> LaneSources::open(SourcePlan plan) {
   const std::vector<PartitionPlan> partitions = std::move(plan.partitions);
-  if (!origins_.has_room(partitions.size())) {
+  if (!ctx_.origins.has_room(partitions.size())) {
     return error(ErrorCode::overloaded, "this lane has too many partitions: give the host more lanes");
   }
   SHOAL_TRY(reader, reader_of(std::move(plan)));
   const std::size_t before = reader->partitions().size();
   SHOAL_TRYV(reader->assign(partitions, [this, type = reader->plan().type](Partition partition) -> Shard& {
-    Shard* shard = find_shard(type, catalogue_.at(type).placement->shard_of(partition));
+    Shard* shard = ctx_.shards.find(type, ctx_.catalogue.at(type).placement->shard_of(partition));
     SHOAL_ASSERT(shard != nullptr);
     return *shard;
   }));
   for (std::size_t i = before; i < reader->partitions().size(); ++i) {
     LanePartition& partition = *reader->partitions()[i];
-    partition.origin = origins_.add({reader, &partition, nullptr});
+    partition.origin = ctx_.origins.add({reader, &partition, nullptr});
   }
   for (std::size_t i = before; i < reader->partitions().size(); ++i) {
     align(*reader, *reader->partitions()[i]);
@@ -31,44 +28,49 @@ Result<void> Lane::open_source(SourcePlan plan) {
   return success();
 }
 
-Result<std::unique_ptr<kafka::PartitionReader>> Lane::make_consumer(const SourcePlan& plan) {
-  kafka::LaneConsumer::Options options;
-  options.wake_fd = inbox_.wake_fd();
-  options.names_group = plan.commits;
-  options.client_id = "shoal-" + plan.name + "-" + std::to_string(options_.index.value);
-  options.commit_note = plan.commit_note;
-  options.last_commit_note = plan.last_commit_note;
-  options.connections = plan.connections;
-  SHOAL_TRY(consumer, kafka::LaneConsumer::create(options_.kafka, plan.group, options));
-  return std::unique_ptr<kafka::PartitionReader>(std::move(consumer));
+SourceReader* LaneSources::find(SourceIndex source) const {
+  for (const auto& reader : readers_) {
+    if (reader->plan().source == source) return reader.get();
+  }
+  return nullptr;
 }
 
-Result<SourceReader*> Lane::reader_of(SourcePlan plan) {
-  for (const auto& reader : readers_) {
-    if (reader->plan().source == plan.source) return reader.get();
-  }
-  SHOAL_TRY(consumer, options_.make_reader ? options_.make_reader(plan) : make_consumer(plan));
-  readers_.push_back(std::make_unique<SourceReader>(std::move(plan), std::move(consumer), options_.on_trouble,
-                                                    options_.clock));
+Result<SourceReader*> LaneSources::reader_of(SourcePlan plan) {
+  if (SourceReader* reader = find(plan.source)) return reader;
+  SHOAL_TRY(consumer, ctx_.options.make_reader ? ctx_.options.make_reader(plan) : make_consumer(plan));
+  readers_.push_back(std::make_unique<SourceReader>(std::move(plan), std::move(consumer),
+                                                    ctx_.options.on_trouble, ctx_.options.clock));
   return readers_.back().get();
 }
 
-// The shard's log is empty, though records of its partitions have finished: its entities would answer, and go
-// on, from nothing. Each such partition is held by name, and the log notes nothing, so that the next start
-// finds the same.
-bool Lane::has_lost_log(const Shard& shard) {
-  if (!shard.journal()->log_ownership().was_empty()) return false;
-  bool is_lost = false;
-  for_each_partition(shard, [&is_lost](SourceReader& reader, LanePartition& partition) {
-    if (partition.plan.lost_reason.empty()) return;
-    reader.fail(partition, partition.plan.lost_reason);
-    is_lost = true;
-  });
-  return is_lost;
+Result<std::unique_ptr<kafka::PartitionReader>> LaneSources::make_consumer(const SourcePlan& plan) {
+  kafka::LaneConsumer::Options options;
+  options.wake_fd = ctx_.inbox.wake_fd();
+  options.names_group = plan.commits;
+  options.client_id = "shoal-" + plan.name + "-" + std::to_string(ctx_.options.index.value);
+  options.commit_note = plan.commit_note;
+  options.last_commit_note = plan.last_commit_note;
+  options.connections = plan.connections;
+  SHOAL_TRY(consumer, kafka::LaneConsumer::create(ctx_.options.kafka, plan.group, options));
+  return std::unique_ptr<kafka::PartitionReader>(std::move(consumer));
 }
 
-// A partition of a durable shard is read from where the shard's log says, whatever the group has.
-void Lane::align(SourceReader& reader, LanePartition& partition) {
+void LaneSources::for_each_partition(const Shard& shard,
+                                     const std::function<void(SourceReader&, LanePartition&)>& visit) const {
+  for (const auto& reader : readers_) {
+    for (std::size_t i = reader->partitions().size(); i > 0; --i) {
+      LanePartition& partition = *reader->partitions()[i - 1];
+      if (partition.shard == &shard) visit(*reader, partition);
+    }
+  }
+}
+
+void LaneSources::align(const Shard& shard) {
+  for_each_partition(shard,
+                     [this](SourceReader& reader, LanePartition& partition) { align(reader, partition); });
+}
+
+void LaneSources::align(SourceReader& reader, LanePartition& partition) {
   if (!partition.shard->recovery().misplaced().empty())
     return reader.fail(partition, partition.shard->recovery().misplaced());
   ShardJournal* journal = partition.shard->journal();
@@ -83,33 +85,76 @@ void Lane::align(SourceReader& reader, LanePartition& partition) {
   const Offset from = position == nullptr ? partition.plan.start : position->low;
   partition.replayed_up_to =
       position == nullptr || position->above.empty() ? from : Offset{position->above.back().value + 1};
-  const bool is_known = origins_[partition.origin].partition == &partition;
+  const bool is_known = ctx_.origins[partition.origin].partition == &partition;
   const bool has_last = position != nullptr && position->last.offset >= Offset{0};
   if (is_known && !has_last && partition.position == from && partition.ledger.window() == 0) return;
-  origins_.forget(partition.origin);
+  ctx_.origins.forget(partition.origin);
   reader.read_from(partition, from, has_last ? std::optional(position->last) : std::nullopt,
-                   origins_.add({&reader, &partition, nullptr}));
+                   ctx_.origins.add({&reader, &partition, nullptr}));
 }
 
-// Whether the shard's log has the record already: then it is not run again.
-bool Lane::is_replayed(const LanePartition& partition, Offset offset) {
-  if (offset >= partition.replayed_up_to) return false;
-  const auto* position =
-      partition.shard->journal()->positions().find(partition.source_number, partition.plan.partition);
-  return position != nullptr && position->holds(offset);
+bool LaneSources::has_lost_log(const Shard& shard) const {
+  if (!shard.journal()->log_ownership().was_empty()) return false;
+  bool is_lost = false;
+  for_each_partition(shard, [&is_lost](SourceReader& reader, LanePartition& partition) {
+    if (partition.plan.lost_reason.empty()) return;
+    reader.fail(partition, partition.plan.lost_reason);
+    is_lost = true;
+  });
+  return is_lost;
 }
 
-void Lane::hold_source(SourceIndex source) {
-  with_source(source, [](SourceReader& reader) { reader.hold(); });
+void LaneSources::forget_unfinished(const Shard& shard) {
+  for_each_partition(shard, [this](const SourceReader&, LanePartition& partition) {
+    ctx_.origins.forget(std::exchange(partition.origin, 0));
+    partition.forget_unfinished(partition.ledger.committable());
+  });
 }
 
-void Lane::resume_source(SourceIndex source) {
-  with_source(source, [](SourceReader& reader) { reader.resume(); });
+bool LaneSources::has_finished(const Shard& shard) const {
+  bool is_waiting = false;
+  for_each_partition(shard, [&is_waiting](const SourceReader&, const LanePartition& partition) {
+    is_waiting |= !partition.failed && partition.ledger.unfinished() > 0;
+  });
+  return !is_waiting;
 }
 
-void Lane::with_source(SourceIndex source, const std::function<void(SourceReader&)>& act) {
+bool LaneSources::commit(const Shard& shard) const {
+  const Clock::time_point now = ctx_.options.clock.now();
+  bool has_committed = true;
+  for_each_partition(shard, [&](SourceReader& reader, const LanePartition& partition) {
+    if (reader.has_committed(partition)) return;
+    reader.commit_soon(now);
+    has_committed = reader.has_committed(partition) && has_committed;
+  });
+  return has_committed;
+}
+
+std::vector<SourcePlan> LaneSources::give_back(const Shard& shard) {
+  std::vector<SourcePlan> plans;
+  for_each_partition(shard, [&](SourceReader& reader, LanePartition& partition) {
+    if (plans.empty() || plans.back().source != reader.plan().source) plans.push_back(reader.plan());
+    ctx_.origins.forget(partition.origin);
+    plans.back().partitions.push_back(reader.leave(partition));
+  });
+  return plans;
+}
+
+bool LaneSources::is_drained() const {
   for (const auto& reader : readers_) {
-    if (reader->plan().source == source) act(*reader);
+    for (const auto& partition : reader->partitions()) {
+      if (!partition->failed && partition->ledger.unfinished() > partition->retained_records) return false;
+    }
+  }
+  return true;
+}
+
+void LaneSources::commit_last() const {
+  for (const auto& reader : readers_) {
+    if (const auto committed = reader->commit_now(last_commit_timeout); !committed) {
+      spdlog::error("source {}: the last commit failed, records will be read again: {}", reader->plan().name,
+                    committed.error().message);
+    }
   }
 }
 

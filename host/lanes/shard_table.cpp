@@ -1,39 +1,79 @@
 #include "host/lanes/shard_table.hpp"
-
+#include <algorithm>
 #include <utility>
-
-#include "shoal/base/assert.hpp"
 
 namespace shoal::lanes {
 
-void ShardTable::add_type(TypeIndex type, std::uint32_t shard_count) {
-  if (types_.size() <= type.value) types_.resize(type.value + 1);
-  SHOAL_ASSERT(types_[type.value].empty());
-  types_[type.value].resize(shard_count);
+namespace {
+
+// A shard's part of the limit for all shards; none where there is no limit.
+std::optional<std::uint32_t> active_max_of_shard(const TypePlan& plan) {
+  if (plan.active_max == nullptr) return plan.policy.active_max;
+  const std::uint32_t of_all = plan.active_max->load(std::memory_order_relaxed);
+  if (of_all == 0) return std::nullopt;
+  return std::max<std::uint32_t>(1, of_all / plan.placement->shard_count());
 }
 
-Shard& ShardTable::add(std::unique_ptr<Shard> shard) {
-  std::unique_ptr<Shard>& place = types_[shard->type_index().value][shard->id().value];
+}  // namespace
+
+LaneType& ShardTable::add_type(TypePlan plan) {
+  plan.policy.active_max = active_max_of_shard(plan);
+  if (plan.policy.durability == Durability::none) plan.policy.remembered_starts_a_second = 0;
+  LaneType& type = types_.add(plan.index, {});
+  type.memory = std::make_unique<TypeMemory>(plan.policy, plan.counters);
+  type.shards.resize(plan.placement->shard_count());
+  type.plan = std::move(plan);
+  return type;
+}
+
+Shard& ShardTable::add(TypeIndex type, ShardId shard, std::unique_ptr<ShardJournal> journal,
+                       std::int64_t now_ns) {
+  LaneType& of = *types_.find(type);
+  std::unique_ptr<Shard>& place = of.shards[shard.value];
   SHOAL_ASSERT(place == nullptr);
-  place = std::move(shard);
+  place = std::make_unique<Shard>(Shard::Options{shard, type, of.plan.type, of.plan.placement, of.plan.policy,
+                                                 of.memory.get(), &surroundings_, of.blocking.get(),
+                                                 std::move(journal), now_ns});
   if (place->is_durable()) by_log_[place->journal()->log_shard()].shard = place.get();
   return *place;
 }
 
 void ShardTable::remove(const Shard& shard) {
-  lists_.remove(shard);
+  LaneType& type = *types_.find(shard.type_index());
+  surroundings_.lists.remove(shard);
+  std::erase_if(surroundings_.ready, [&shard](const EntityRef& ready) {
+    return ready.type == shard.type_index() && ready.shard == shard.id();
+  });
+  if (type.blocking != nullptr) type.blocking->forget(shard.id());
+  shedding_.forget(shard);
   if (shard.is_durable()) by_log_.erase(shard.journal()->log_shard());
-  types_[shard.type_index().value][shard.id().value].reset();
+  type.shards[shard.id().value].reset();
 }
 
 void ShardTable::clear() {
-  types_.clear();
+  types_ = {};
   by_log_.clear();
+}
+
+void ShardTable::apply_limits() {
+  for (LaneType& type : types_.values()) {
+    const auto limit = active_max_of_shard(type.plan);
+    if (std::exchange(type.plan.policy.active_max, limit) == limit) continue;
+    type.for_each_shard([limit](Shard& shard) { shard.passivation().set_active_max(limit); });
+  }
 }
 
 Shard* ShardTable::find(const journal::LogShard& shard) const {
   const auto found = by_log_.find(shard);
   return found == by_log_.end() ? nullptr : found->second.shard;
+}
+
+std::vector<Shard*> ShardTable::sheddable() const {
+  std::vector<Shard*> shards;
+  for_each([&shards](Shard& shard) {
+    if (shard.passivation().shed_candidates() != nullptr) shards.push_back(&shard);
+  });
+  return shards;
 }
 
 }  // namespace shoal::lanes

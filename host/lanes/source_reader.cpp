@@ -21,6 +21,13 @@ std::string name_of(const PartitionPlan& plan) {
 
 }  // namespace
 
+void LanePartition::forget_unfinished(Offset at) {
+  ledger = OffsetLedger(at);
+  retained_records = 0;
+  retained_bytes = 0;
+  plan.counters->in = plan.counters->done + plan.counters->dead_letters;
+}
+
 SourceReader::SourceReader(SourcePlan plan, std::unique_ptr<kafka::PartitionReader> consumer,
                            OnTrouble on_trouble, const LaneClock& clock)
     : plan_(std::move(plan)),
@@ -142,6 +149,7 @@ bool SourceReader::has_committed(const LanePartition& partition) const {
 PartitionPlan SourceReader::leave(LanePartition& partition) {
   PartitionPlan plan = partition.plan;
   plan.start = partition.anew.value_or(partition.ledger.committable());
+  partition.forget_unfinished(plan.start);
   const kafka::PartitionSlot slot = partition.slot;
   if (const auto unassigned = consumer_->unassign(std::span(&slot, 1)); !unassigned)
     spdlog::error("source {}: {}: {}", plan_.name, name_of(partition.plan), unassigned.error().message);
@@ -284,7 +292,8 @@ void SourceReader::tick(Clock::time_point now) {
     if (partition->go_on_from && !batch_is_out_) begin_again(*partition);
     if (partition->end && !batch_is_out_) {
       const Offset end = *std::exchange(partition->end, std::nullopt);
-      if (!partition->failed) pass_over(*partition, end);
+      // A partition that leaves may have taken records that get no turn here.
+      if (!partition->failed && !partition->is_leaving) pass_over(*partition, end);
     }
     partition->plan.counters->takes_none.store(takes_none(*partition), std::memory_order_relaxed);
     if (const auto end = consumer_->high_watermark(partition->slot)) {
@@ -405,10 +414,8 @@ void SourceReader::read_from(LanePartition& partition, Offset at, const std::opt
   partition.origin = origin;
   partition.proof = last;
   partition.proof_step = ProofStep::record;
-  partition.ledger = OffsetLedger(at);
+  partition.forget_unfinished(at);
   partition.position = at;
-  partition.retained_records = 0;
-  partition.retained_bytes = 0;
   partition.plan.counters->position.store(at.value);
   partition.plan.counters->next_commit.store(at.value);
   if (partition.failed) return;  // where it goes on, it goes on from there

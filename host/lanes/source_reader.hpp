@@ -106,6 +106,9 @@ struct LanePartition {
         position(plan.start),
         confirmed(plan.start) {}
 
+  // Records that were taken finish no more, and are not in flight: the ledger begins anew at `at`.
+  void forget_unfinished(Offset at);
+
   PartitionPlan plan;
   kafka::PartitionSlot slot;
   Shard* shard;

@@ -12,8 +12,6 @@ namespace {
 constexpr std::size_t spare_batches = 4;
 constexpr std::size_t spare_batch_bytes = 4 * 1024 * 1024;
 
-bool is_lost(const HeldOutputs::Part& part) { return part.ownership != part.journal->ownership(); }
-
 // Goes through what parts have sent, in order: which of it is a lost one's, and where the others' begins in
 // what is kept.
 class PartWalk {
@@ -25,7 +23,7 @@ class PartWalk {
   template <class IsBegun, class Begin>
   bool is_of_lost(IsBegun&& is_begun, Begin&& begin) {
     for (; next_ < parts_.size() && is_begun(parts_[next_]); ++next_) begin(parts_[next_]);
-    return next_ > 0 && is_lost(parts_[next_ - 1]);
+    return next_ > 0 && parts_[next_ - 1].is_lost();
   }
 
  private:
@@ -34,6 +32,8 @@ class PartWalk {
 };
 
 }  // namespace
+
+bool HeldOutputs::Part::is_lost() const { return ownership != journal->ownership(); }
 
 void HeldOutputs::Batch::drop_lost(const std::function<void(const ReplyAddress&)>& reply_lost) {
   Outputs kept;
@@ -61,7 +61,7 @@ void HeldOutputs::Batch::drop_lost(const std::function<void(const ReplyAddress&)
   of_mail.is_of_lost([](const Part&) { return true; }, begin_mail);
 
   outputs = std::move(kept);
-  std::erase_if(parts, is_lost);
+  std::erase_if(parts, [](const Part& part) { return part.is_lost(); });
 }
 
 void HeldOutputs::add_part(ShardJournal& journal, std::uint64_t ownership, const Outputs::Mark& begin) {
@@ -83,9 +83,8 @@ void HeldOutputs::add_record(std::uint64_t origin, Ticket ticket) {
   open_.records.push_back({origin, ticket, 1});
 }
 
-void HeldOutputs::seal(std::int64_t now_ns) {
+void HeldOutputs::seal() {
   if (open_.empty()) return;
-  open_.sealed_ns = now_ns;
   open_.bytes = open_.outputs.bytes();
   sealed_bytes_ += open_.bytes;
   sealed_.push_back(std::move(open_));
@@ -102,6 +101,7 @@ void HeldOutputs::pop() {
   Batch batch = std::move(sealed_.front());
   sealed_.pop_front();
   sealed_bytes_ -= batch.bytes;
+  batch.stage = BatchStage::run;
   batch.parts.clear();
   batch.records.clear();
   if (spare_.size() < spare_batches && batch.bytes <= spare_batch_bytes) spare_.push_back(std::move(batch));

@@ -19,6 +19,18 @@ namespace shoal::lanes {
 
 class ShardJournal;
 
+// The stages of a durable batch, in their order. DurableBatches takes each batch through them.
+enum class BatchStage : std::uint8_t {
+  run,        // its turns run, and what they send is held
+  appended,   // the logs of its shards have records of all that the turns changed
+  committed,  // the lane's log has been given these as one group commit
+  counted,    // they are in the log for good, and shards that changed nothing have their lease
+  released,   // outputs and messages have left, and the records of sources have finished
+};
+constexpr BatchStage next_stage(BatchStage stage) {
+  return static_cast<BatchStage>(static_cast<std::uint8_t>(stage) + 1);
+}
+
 class HeldOutputs {
  public:
   struct Part {
@@ -27,6 +39,9 @@ class HeldOutputs {
     std::uint64_t needs = 0;  // the sequence that must count: known when the batch has ended
     bool appended = false;    // in this batch: then that it counts is proof enough
     Outputs::Mark begin;
+
+    // The shard has lost its log since.
+    bool is_lost() const;
   };
   // Records of one origin whose turns ran one after another: each holds one place in its ledger.
   struct Records {
@@ -35,11 +50,12 @@ class HeldOutputs {
     std::uint64_t count;
   };
   struct Batch {
+    BatchStage stage = BatchStage::run;
     Outputs outputs;
     std::vector<Part> parts;
     std::vector<Records> records;
-    std::size_t bytes = 0;       // of the outputs, when it was sealed
-    std::int64_t sealed_ns = 0;  // steady clock
+    std::size_t bytes = 0;          // of the outputs, when it was sealed
+    std::int64_t committed_ns = 0;  // steady clock
 
     bool empty() const { return parts.empty() && records.empty() && outputs.empty(); }
     // Throws away what shards have sent that lost their logs before it counted, and their parts. Who waits
@@ -54,7 +70,7 @@ class HeldOutputs {
   void add_part(ShardJournal& journal, std::uint64_t ownership, const Outputs::Mark& begin);
   void add_record(std::uint64_t origin, Ticket ticket);
 
-  void seal(std::int64_t now_ns);
+  void seal();
   // The oldest sealed batch; null where there is none.
   Batch* front() { return sealed_.empty() ? nullptr : &sealed_.front(); }
   // Takes it out; its memory is used again. Requires: its outputs have been taken.

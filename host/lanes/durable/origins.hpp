@@ -1,5 +1,5 @@
 #pragma once
-// Assignments: the numbers that outputs bear, and what caused outputs of each: a partition of a source, or a
+// Origins: the numbers that outputs bear, and what caused outputs of each: a partition of a source, or a
 // durable shard.
 //
 // Pure; owned by one lane and used only there. Who is forgotten may have outputs on their way, whose reports

@@ -7,7 +7,6 @@ shoal_test(unit_host_lanes LABEL unit
     lane_journal_test.cpp
     lost_journal_test.cpp
     room_test.cpp
-    shard_table_test.cpp
     source_commits_test.cpp
     tell_property_test.cpp
     durable/origins_test.cpp

@@ -37,10 +37,10 @@ class HeldOutputsTest : public testing::Test {
 TEST_F(HeldOutputsTest, BatchesAreCountedUntilTheyHaveLeft) {
   EXPECT_EQ(held_.bytes(), 0U);
   const std::size_t first = send(100) + send(1'000);
-  held_.seal(0);
+  held_.seal();
   const std::size_t second = send(5'000'000);
   EXPECT_EQ(held_.bytes(), first + second);
-  held_.seal(0);
+  held_.seal();
   EXPECT_EQ(held_.batches(), 2U);
   const std::size_t third = send(10);
   EXPECT_EQ(held_.bytes(), first + second + third);
@@ -51,7 +51,7 @@ TEST_F(HeldOutputsTest, BatchesAreCountedUntilTheyHaveLeft) {
   held_.front()->outputs = {};
   held_.pop();
   EXPECT_EQ(held_.bytes(), third);
-  held_.seal(0);
+  held_.seal();
   take_mail();
   held_.pop();
   EXPECT_EQ(held_.bytes(), 0U);
@@ -64,7 +64,7 @@ TEST_F(HeldOutputsTest, ABatchWhoseMemoryIsUsedAgainHasNothingOfTheOneBefore) {
     const std::size_t bytes = send(100);
     held_.add_record(1, Ticket{7});
     EXPECT_EQ(held_.bytes(), bytes);
-    held_.seal(0);
+    held_.seal();
     EXPECT_TRUE(held_.open().empty());
     ASSERT_EQ(held_.front()->records.size(), 1U);
     EXPECT_EQ(held_.front()->records[0].count, 1U);
@@ -94,7 +94,7 @@ class LostShardsTest : public testing::Test {
       reply.reply_to.slot = shard;
       held_.open().outputs.mail.add_reply(reply);
     }
-    held_.seal(0);
+    held_.seal();
   }
 
   void lose(std::uint32_t shard) {

@@ -1,0 +1,117 @@
+#include "host/lanes/closing_shards.hpp"
+#include <algorithm>
+#include <utility>
+#include "shoal/base/assert.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::size_t asks_at_once = 1'024;
+
+}  // namespace
+
+void ClosingShards::close(Shard& shard, std::chrono::milliseconds limit, OnShardClosed done) {
+  sources_.for_each_partition(
+      shard, [](SourceReader& reader, LanePartition& partition) { reader.begin_to_leave(partition); });
+  if (shard.is_durable()) durable_.begin_close(shard);
+  closing_.push_back({&shard, CloseStep::finish, ctx_.options.clock.now() + limit, 0, std::move(done), {}});
+}
+
+bool ClosingShards::run_slice() {
+  slice_until_ns_ = ctx_.steady_ns() + slice_ns;
+  bool went_on = false;
+  for (auto closing = closing_.begin(); closing != closing_.end(); ++closing) {
+    while (do_step(*closing)) {
+      closing->step = static_cast<CloseStep>(static_cast<std::uint8_t>(closing->step) + 1);
+      went_on = true;
+    }
+    if (closing->step == CloseStep::gone) {
+      Closing gone = std::move(*closing);
+      closing_.erase(closing);
+      remove(*gone.shard);
+      gone.done(std::move(gone.closed));
+      return true;
+    }
+    if (!has_time()) {
+      std::rotate(closing_.begin(), closing + 1, closing_.end());  // the next slice begins with the others
+      return true;
+    }
+  }
+  return went_on;
+}
+
+// Does the shard's step, or a part of it. True when the step is over.
+bool ClosingShards::do_step(Closing& closing) {
+  Shard& shard = *closing.shard;
+  const Clock::time_point now = ctx_.options.clock.now();
+  const bool is_late = now >= closing.until;
+  switch (closing.step) {
+    case CloseStep::finish:
+      if ((records_.paused() == &shard || !sources_.has_finished(shard)) && !is_late) return false;
+      records_.abandon(shard);
+      closing.until = now + last_commit_timeout;
+      return true;
+    case CloseStep::commit:
+      if (!sources_.commit(shard) && !is_late) return false;
+      closing.closed.sources = sources_.give_back(shard);
+      shard.begin_stop(SHOAL_STOP_REASON_SHUTDOWN, [this](const Retained& retained) {
+        outflow_.messages().refuse(retained, DeadLetterReason::no_shard, why_closing);
+      });
+      return true;
+    case CloseStep::stop:
+      closing.until = now + last_reports_timeout;
+      return stop_entities(shard);
+    case CloseStep::count:
+      return !shard.is_durable() || (!ctx_.held.has_part_of(*shard.journal()) &&
+                                     (is_late || !shard.journal()->emits().awaits_reports()));
+    case CloseStep::log:
+      if (!shard.is_durable()) return true;
+      if (!durable_.close_log(shard, ctx_.steady_ns()) || ctx_.held.has_part_of(*shard.journal()))
+        return false;
+      if (ctx_.store != nullptr) shard.states().close_store();
+      return true;
+    case CloseStep::store:
+      while (!shard.states().drop_some()) {
+        if (!has_time()) return false;
+      }
+      return !shard.is_durable() || ctx_.store == nullptr || ctx_.shards.durable(shard).is_store_closed;
+    case CloseStep::asks:
+      return forget_asks(closing);
+    case CloseStep::gone:
+      break;
+  }
+  return false;
+}
+
+bool ClosingShards::stop_entities(Shard& shard) {
+  const Outflow::Turns turns(outflow_);
+  return shard.stop_some(ctx_.turn, [this] { return outflow_.make_room_for_own_turn() && has_time(); });
+}
+
+bool ClosingShards::forget_asks(Closing& closing) {
+  AskTable& asks = outflow_.messages().asks();
+  for (; closing.next_ask < asks.slot_count(); closing.next_ask += asks_at_once) {
+    if (!has_time()) return false;
+    for (const Ask& ask :
+         asks.close_of(closing.shard->type_index(), closing.shard->id(), closing.next_ask, asks_at_once))
+      ctx_.surroundings.timers.cancel(ask.deadline);
+  }
+  return true;
+}
+
+void ClosingShards::remove(Shard& shard) {
+  shard.throw_away([](const Retained&) { SHOAL_ASSERT(false); });
+  if (ShardJournal* journal = shard.journal()) {
+    ctx_.log_reads.drop(journal->log_shard());
+    ctx_.origins.forget(journal->emits().origin());
+    journal->revoke();
+  }
+  ctx_.shards.remove(shard);
+}
+
+void ClosingShards::lane_ended() {
+  for (Closing& closing : std::exchange(closing_, {})) closing.done(std::move(closing.closed));
+}
+
+}  // namespace shoal::lanes

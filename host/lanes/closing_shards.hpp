@@ -1,0 +1,79 @@
+#pragma once
+// ClosingShards: the shards that close while their lane works. Each goes through the steps of CloseStep, in
+// slices between the lane's other work.
+//
+// Owned and used by one lane.
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <vector>
+#include "host/lanes/durable_shards.hpp"
+
+namespace shoal::lanes {
+
+// The remains of a shard: the sources that fed it, with its partitions where their reading goes on.
+struct ClosedShard {
+  std::vector<SourcePlan> sources;
+};
+using OnShardClosed = std::function<void(ClosedShard)>;
+
+// The steps of a shard that closes, in their order.
+enum class CloseStep : std::uint8_t {
+  finish,  // the records that it took finish, within the caller's limit
+  commit,  // the group gets their offsets, and the partitions are given back
+  stop,    // its entities end, each with its last turn
+  count,   // what these left counts, and is sent
+  log,     // its log closes
+  store,   // so does what the state store has of it
+  asks,    // the asks of its entities are forgotten
+  gone,
+};
+
+class ClosingShards {
+ public:
+  // All shards that close have so much of a round together. Releasing what they sent takes time, too.
+  static constexpr std::int64_t slice_ns = 1'000'000;
+
+  ClosingShards(LaneContext& ctx, Outflow& outflow, LaneSources& sources, RecordRun& records,
+                DurableShards& durable)
+      : ctx_(ctx), outflow_(outflow), sources_(sources), records_(records), durable_(durable) {}
+
+  // No more records are taken for the shard, and those that were may finish within `limit`; the others are
+  // read again by whoever has the shard next. Messages for entities that have ended are refused; reliable
+  // tells come again. `done` is called when nothing of the shard is left here. Requires: it does not close
+  // yet.
+  void close(Shard& shard, std::chrono::milliseconds limit, OnShardClosed done);
+  // Does a slice. False where all shards wait for something else than the lane.
+  bool run() { return !closing_.empty() && run_slice(); }
+  // The lane has ended all shards: those who wait for one are told.
+  void lane_ended();
+
+ private:
+  struct Closing {
+    Shard* shard;
+    CloseStep step;
+    Clock::time_point until;  // the step waits no longer
+    std::size_t next_ask;     // the slot to be looked at
+    OnShardClosed done;
+    ClosedShard closed;
+  };
+
+  bool run_slice();
+  bool do_step(Closing& closing);
+  bool stop_entities(Shard& shard);
+  bool forget_asks(Closing& closing);
+  void remove(Shard& shard);
+  bool has_time() const { return ctx_.steady_ns() < slice_until_ns_; }
+
+  LaneContext& ctx_;
+  Outflow& outflow_;
+  LaneSources& sources_;
+  RecordRun& records_;
+  DurableShards& durable_;
+  std::vector<Closing> closing_;
+  std::int64_t slice_until_ns_ = 0;
+};
+
+}  // namespace shoal::lanes

@@ -1,0 +1,345 @@
+#include "host/lanes/durable_shards.hpp"
+#include <spdlog/spdlog.h>
+#include <algorithm>
+#include <utility>
+#include "host/lanes/ledgers/backoff.hpp"
+#include "shoal/base/assert.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr Backoff claim_pauses{1'000, 60'000};
+constexpr auto last_count_timeout = std::chrono::seconds(12);
+
+}  // namespace
+
+void DurableShards::add(const TypePlan& plan, ShardId shard) {
+  SHOAL_ASSERT(ctx_.log != nullptr);
+  ShardJournal::Options options;
+  options.type = plan.type;
+  options.shard = shard;
+  options.remembers = plan.policy.remembers();
+  options.takes_events = plan.policy.durability == Durability::events;
+  options.log = ctx_.log.get();
+  options.held = &ctx_.held;
+  options.turn = &ctx_.durable_turn;
+  options.outputs = &ctx_.output_names;
+  options.lease_ns = std::chrono::nanoseconds(ctx_.options.lease).count();
+  options.checkpoint_bytes = ctx_.options.checkpoint_bytes;
+  options.type_index = plan.index;
+  options.tell_times = ctx_.options.tell_times;
+  options.tells_holding = &ctx_.tells_holding;
+  options.ownership = ++shards_added_ << 32U;
+  Shard& added = ctx_.shards.add(plan.index, shard, std::make_unique<ShardJournal>(std::move(options)),
+                                 ctx_.steady_ns());
+  show_closed(added, 1);
+  claim(added);
+}
+
+// The shard and its partitions get new numbers for the labels of their outputs when the shard has its log.
+void DurableShards::claim(Shard& shard) {
+  ShardJournal& journal = *shard.journal();
+  std::size_t origins = 1;
+  sources_.for_each_partition(shard, [&origins](const SourceReader&, const LanePartition&) { ++origins; });
+  if (!ctx_.origins.has_room(origins)) {
+    spdlog::error(
+        "type {} shard {}: its lane has no number left for it, it stays closed: give the host more lanes, or "
+        "the type fewer shards",
+        shard.type().name, journal.log_shard().shard.value);
+    return journal.log_ownership().give_up();
+  }
+  journal.emits().set_origin(ctx_.origins.add({nullptr, nullptr, &shard}));
+  ctx_.shards.durable(shard).in_log = ShardTable::InLog::claimed;
+  journal.claim();
+}
+
+bool DurableShards::poll() {
+  if (ctx_.log == nullptr) return false;
+  const std::int64_t now_ns = ctx_.steady_ns();
+  ctx_.begin_turns(now_ns);
+  std::erase_if(ctx_.surroundings.lists[ShardList::to_claim], [this, now_ns](Shard* shard) {
+    const bool is_due = ctx_.shards.durable(*shard).claim_at_ns <= now_ns;
+    if (is_due) claim(*shard);
+    return is_due;
+  });
+  std::erase_if(ctx_.surroundings.lists[ShardList::leaving],
+                [now_ns](const Shard* shard) { return shard->journal()->give_back(now_ns); });
+  polled_ns_ = now_ns;
+  bool came = ctx_.log->poll(*this);
+  if (ctx_.store != nullptr && ctx_.store->poll(*this)) came = true;
+  if (came) outflow_.release();
+  return came;
+}
+
+void DurableShards::claimed(const journal::Claimed& outcome) {
+  Shard& shard = ctx_.shards.at(outcome.shard);
+  shard.journal()->claimed(outcome, ctx_.steady_ns());
+  shard.states().open_store(outcome);
+}
+
+void DurableShards::claim_refused(const journal::ClaimRefused& outcome) {
+  Shard& shard = ctx_.shards.at(journal::LogShard{journal::type_number(outcome.type), outcome.shard});
+  ctx_.shards.durable(shard).in_log = ShardTable::InLog::no;
+  const bool is_final =
+      outcome.reason == journal::ClaimRefusal::newer_claim || outcome.reason == journal::ClaimRefusal::broken;
+  spdlog::error("type {} shard {}: its log cannot be had, {}: {}", outcome.type, outcome.shard.value,
+                is_final ? "the shard stays closed here" : "it is tried again", outcome.message);
+  revoke(shard, is_final ? After::nothing : After::claim);
+}
+
+void DurableShards::read_chunk(const journal::ReadChunk& chunk) {
+  Shard& shard = ctx_.shards.at(chunk.shard);
+  journal::EntityRecords* history = ctx_.log_reads.history_of(chunk.shard);
+  // Once the entities have had their last turns, none is made again.
+  std::string_view bytes = is_ending_ ? std::string_view() : chunk.bytes;
+  while (const auto bytes_of_record = journal::take_record(bytes)) {
+    if (history != nullptr) {
+      history->record(chunk.shard, *bytes_of_record);
+      continue;
+    }
+    const auto record = decoder_.decode(*bytes_of_record);
+    if (!record) {
+      spdlog::error(
+          "type {} shard {}: its log holds a record that cannot be read, the shard stays closed: {}",
+          shard.type().name, chunk.shard.shard.value, record.error().message);
+      revoke(shard, After::nothing);
+      break;
+    }
+    if (!shard.is_open() && !shard.journal()->is_recovering()) break;
+    if (!shard.is_open()) shard.journal()->replayed(*record.value(), bytes_of_record->size());
+    shard.recovery().replay(ctx_.turn, *record.value(), *bytes_of_record);
+  }
+  // Where entities of an open shard are read again, what the store gets next may wait for the end of that.
+  if (outflow_.backlog().is_full() && !shard.is_open()) {
+    outflow_.backlog().hold(chunk);
+  } else {
+    ctx_.log->give_back(chunk);
+  }
+}
+
+void DurableShards::read_end(const journal::ReadEnd& outcome) {
+  Shard& shard = ctx_.shards.at(outcome.shard);
+  if (ctx_.log_reads.end(outcome.shard)) return;
+  if (shard.is_open()) return shard.recovery().reloaded(ctx_.turn);
+  if (shard.journal()->is_recovering() && !shard.recovery().fetch_deferred()) open(shard);
+}
+
+// The shard knows all that its log holds: what waited for it may run. A shard whose lane ends knows only a
+// part, and stays closed.
+void DurableShards::open(Shard& shard) {
+  if (is_ending_ || ctx_.shards.durable(shard).is_closing) return;
+  if (!shard.recovery().misplaced().empty()) {
+    spdlog::error("type {} shard {}: the shard stays closed: {}", shard.type().name,
+                  shard.journal()->log_shard().shard.value, shard.recovery().misplaced());
+    revoke(shard, After::nothing);
+    return sources_.align(shard);
+  }
+  if (!shard.recovery().has_found_all(ctx_.turn)) return;
+  if (sources_.has_lost_log(shard)) {
+    ctx_.log->close(shard.journal()->log_shard());  // no lease was ever given on an empty log
+    ctx_.shards.durable(shard).in_log = ShardTable::InLog::closing;
+    return revoke(shard, After::nothing);
+  }
+  shard.journal()->recovered();
+  ctx_.shards.durable(shard).claims_failed = 0;
+  shard.wakeups().find_remembered(ctx_.turn);
+  show_closed(shard, -1);
+  ctx_.surroundings.lists.add(ShardList::resending, shard);
+  sources_.align(shard);
+  messages_.take_up_waiting(shard);
+}
+
+void DurableShards::counted(const journal::Counted& outcome) {
+  ctx_.shards.at(outcome.shard).journal()->log_ownership().count_through(outcome.through);
+}
+
+void DurableShards::failed(const journal::Failed& outcome) {
+  Shard& shard = ctx_.shards.at(outcome.shard);
+  ctx_.shards.durable(shard).in_log = ShardTable::InLog::no;
+  // The host that has taken the log has a newer decision than this one could make.
+  const bool is_taken = outcome.reason == journal::LogFailure::newer_claim;
+  spdlog::error("type {} shard {}: its log is lost, {}: {}", shard.type().name, outcome.shard.shard.value,
+                is_taken ? "the shard stays closed here" : "it is claimed again", outcome.message);
+  revoke(shard, is_taken ? After::nothing : After::claim);
+}
+
+// Nothing of the shard leaves any more. Its entities are thrown away, and its records are read again if it
+// gets its log back.
+void DurableShards::revoke(Shard& shard, After after) {
+  ShardJournal& journal = *shard.journal();
+  if (journal.is_open()) show_closed(shard, 1);
+  ctx_.log_reads.drop(journal.log_shard());
+  journal.revoke();
+  forget(shard);
+  if (after == After::claim && !ctx_.shards.durable(shard).is_closing) {
+    // The log opens these shards one after the other, so that the pause needs no chance in it.
+    ShardTable::Durable& durable = ctx_.shards.durable(shard);
+    const std::chrono::milliseconds pause(claim_pauses.pause_ms(++durable.claims_failed, 0));
+    durable.claim_at_ns = ctx_.steady_ns() + std::chrono::nanoseconds(pause).count();
+    return ctx_.surroundings.lists.add(ShardList::to_claim, shard);
+  }
+  journal.log_ownership().give_up();
+  messages_.take_up_waiting(shard);
+}
+
+// The log still is the shard's. It is closed, and claimed anew then: so nothing that was asked of it before
+// is taken for what comes of the new claim.
+void DurableShards::recreate(Shard& shard) {
+  ShardJournal& journal = *shard.journal();
+  if (!journal.is_open() && !journal.is_recovering()) return;
+  if (journal.is_open()) show_closed(shard, 1);
+  ctx_.log_reads.drop(journal.log_shard());
+  journal.leave();
+  forget(shard);
+  if (!journal.give_back(ctx_.steady_ns())) ctx_.surroundings.lists.add(ShardList::leaving, shard);
+}
+
+void DurableShards::forget(Shard& shard) {
+  ctx_.origins.forget(shard.journal()->emits().origin());
+  shard.journal()->emits().set_origin(0);
+  records_.abandon(shard);
+  sources_.forget_unfinished(shard);
+  throw_away(shard);
+}
+
+void DurableShards::throw_away(Shard& shard) {
+  shard.throw_away([this](const Retained& retained) {
+    outflow_.messages().refuse(retained, DeadLetterReason::shard_lost,
+                               "it waited for an entity of a shard that lost its log");
+  });
+}
+
+void DurableShards::show_closed(const Shard& shard, std::int64_t change) {
+  if (ctx_.shards.durable(shard).is_closing) return;  // it is not to have its log
+  count(ctx_.counters.shards_closed, static_cast<std::uint64_t>(change));
+  const auto& of_type = ctx_.shards.find(shard.type_index())->plan.counters;
+  if (of_type) count(of_type->shards_closed, static_cast<std::uint64_t>(change));
+}
+
+void DurableShards::begin_close(Shard& shard) {
+  if (!shard.is_open()) show_closed(shard, -1);
+  ctx_.shards.durable(shard).is_closing = true;
+  std::erase(ctx_.surroundings.lists[ShardList::to_claim], &shard);
+  messages_.take_up_waiting(shard);
+}
+
+bool DurableShards::close_log(Shard& shard, std::int64_t now_ns) {
+  ShardJournal& journal = *shard.journal();
+  ShardTable::InLog& in_log = ctx_.shards.durable(shard).in_log;
+  if (journal.is_recovering()) {
+    recreate(shard);
+  } else if (journal.is_open()) {
+    if (journal.may_speak(now_ns) && !ctx_.held.has_part_of(journal)) journal.close(now_ns);
+  } else if (journal.is_given_up() && in_log == ShardTable::InLog::claimed && journal.may_speak(now_ns)) {
+    ctx_.log->close(journal.log_shard());
+    in_log = ShardTable::InLog::closing;
+  }
+  return in_log == ShardTable::InLog::no;
+}
+
+void DurableShards::shard_closed(journal::LogShard shard) {
+  ctx_.log_reads.drop(shard);
+  Shard& closed = ctx_.shards.at(shard);
+  ctx_.shards.durable(closed).in_log = ShardTable::InLog::no;
+  if (closed.journal()->is_given_up()) return;
+  const bool claims_again = closed.journal()->log_ownership().is_leaving() && !is_ending_ &&
+                            !ctx_.shards.durable(closed).is_closing;
+  closed.journal()->log_ownership().closed();
+  if (!claims_again) return;
+  closed.journal()->revoke();
+  claim(closed);
+}
+
+// The logs close when what the last turns left counts and has gone. They say that nobody answers for them
+// here.
+void DurableShards::close_logs(const std::function<void()>& wait) {
+  if (ctx_.log == nullptr) return;
+  const auto until = ctx_.options.clock.now() + last_count_timeout;
+  const auto reports_until = ctx_.options.clock.now() + last_reports_timeout;
+  for (Shard* shard : ctx_.surroundings.lists.take(ShardList::leaving))
+    shard->journal()->log_ownership().closed();  // and does not say so
+  outflow_.batches().commit();
+  const auto all_closed = [this] {
+    return std::none_of(ctx_.shards.durable().begin(), ctx_.shards.durable().end(), [](const auto& entry) {
+      const ShardJournal::Phase phase = entry.second.shard->journal()->phase();
+      return phase == ShardJournal::Phase::open || phase == ShardJournal::Phase::closing;
+    });
+  };
+  while (ctx_.options.clock.now() < until && !(ctx_.held.empty() && all_closed())) {
+    outflow_.outputs().take_reports();
+    bool goes_on = ctx_.log->poll(*this);
+    outflow_.batches().release_counted();
+    if (ctx_.held.empty()) {
+      const bool waits = ctx_.options.clock.now() < reports_until;
+      for (const auto& [key, durable] : ctx_.shards.durable()) {
+        const Shard* shard = durable.shard;
+        if (!shard->is_open() || (waits && shard->journal()->emits().awaits_reports())) continue;
+        shard->journal()->close(ctx_.steady_ns());
+        goes_on = true;
+      }
+    }
+    if (!goes_on) wait();
+  }
+}
+
+void DurableShards::disk_full(const std::string& message) {
+  ctx_.counters.log_full.store(1, std::memory_order_relaxed);
+  spdlog::error("lane {}: {}", ctx_.options.index.value, message);
+}
+
+void DurableShards::disk_has_room() {
+  ctx_.counters.log_full.store(0, std::memory_order_relaxed);
+  spdlog::info("lane {}: the journal has room again", ctx_.options.index.value);
+}
+
+// Null where the answer is for an earlier life of the shard.
+Shard* DurableShards::shard_in_store(const journal::StoreShard& of) const {
+  Shard* shard = ctx_.shards.find(of.shard);
+  return shard == nullptr || shard->journal()->ownership() != of.ownership ? nullptr : shard;
+}
+
+void DurableShards::store_opened(const journal::StoreOpened& outcome) {
+  Shard* shard = shard_in_store(outcome.of);
+  if (shard == nullptr) return;
+  if (!outcome.dropped.empty()) {
+    ctx_.counters.store_rebuilds.fetch_add(1, std::memory_order_relaxed);
+    spdlog::warn("type {} shard {}: what the state store has of it is made again from its log: {}",
+                 shard->type().name, outcome.of.shard.shard.value, outcome.dropped);
+  }
+  shard->states().store_opened(outcome.mark);
+}
+
+void DurableShards::states_written(const journal::StatesWritten& outcome) {
+  if (Shard* shard = shard_in_store(outcome.of)) shard->states().written(outcome.number);
+  outflow_.backlog().release_chunks();
+}
+
+void DurableShards::states_read(const journal::StatesRead& outcome) {
+  Shard* shard = shard_in_store(outcome.of);
+  if (shard == nullptr) return;
+  const bool was_open = shard->is_open();
+  shard->states_fetched(ctx_.turn, outcome);
+  if (!was_open && shard->journal()->is_recovering()) open(*shard);
+}
+
+void DurableShards::states_walked(const journal::StatesWalked& outcome) {
+  if (Shard* shard = shard_in_store(outcome.of)) shard->checkpoint().states_walked(outcome);
+}
+
+void DurableShards::store_closed(const journal::StoreClosed& outcome) {
+  if (const Shard* shard = ctx_.shards.find(outcome.of.shard))
+    ctx_.shards.durable(*shard).is_store_closed = true;
+}
+
+// The log has everything that the store had.
+void DurableShards::store_failed(const journal::StoreFailed& outcome) {
+  Shard* shard = shard_in_store(outcome.of);
+  if (shard == nullptr) return;
+  ctx_.counters.store_rebuilds.fetch_add(1, std::memory_order_relaxed);
+  spdlog::error("type {} shard {}: what the state store has of it is made again from its log: {}",
+                shard->type().name, outcome.of.shard.shard.value, outcome.message);
+  recreate(*shard);
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,14 @@
+#pragma once
+// The checkpoints of a lane's durable shards: in steps, and for the sake of the log that the shards share
+// (durable/checkpoints.md). [lane]
+
+#include "host/lanes/lane_context.hpp"
+#include "host/lanes/store_backlog.hpp"
+
+namespace shoal::lanes {
+
+// Writes a bounded part of the checkpoints that are due or under way, where there is room. With each tick.
+// Requires: no batch is open.
+void write_checkpoints(LaneContext& ctx, const StoreBacklog& backlog);
+
+}  // namespace shoal::lanes

@@ -1,0 +1,50 @@
+#pragma once
+// LaneOptions: what a lane is given when it is made. Plain values; what they point to outlives the lane.
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+#include "host/config/config.hpp"
+#include "host/kafka/record_sender.hpp"
+#include "host/lanes/source_reader.hpp"
+#include "host/lanes/telemetry/dead_letter_log.hpp"
+
+namespace shoal::lanes {
+
+inline constexpr std::size_t outputs_max = 256;
+
+// A sink or a dead-letter topic. The sinks come first, in the order of LaneOptions::sinks.
+struct Output {
+  std::string topic;
+  kafka::SinkTopic handle;
+};
+
+// Makes the consumer with which a lane reads a source.
+using MakeReader = std::function<Result<std::unique_ptr<kafka::PartitionReader>>(const SourcePlan& plan)>;
+
+struct LaneOptions {
+  LaneIndex index;
+  std::uint32_t lane_count = 1;
+  std::chrono::microseconds spin{0};        // looks for work this long before it sleeps
+  SinkNames sinks;                          // names modules emit to
+  std::vector<Output> outputs;              // sinks, then dead-letter topics
+  kafka::RecordSender* producer = nullptr;  // null without Kafka
+  config::Kafka kafka;
+  MakeReader make_reader;  // empty: a LaneConsumer of `kafka`
+  std::size_t record_bytes_max = 1'000'000;
+  std::uint64_t random_seed = 0;
+  std::uint64_t host_number = 0;               // random, of this start of the host
+  std::chrono::milliseconds tell_hold{1'000};  // messages to a full lane wait this long
+  OnTrouble on_trouble;
+  DeadLetterLog* dead_letters = nullptr;   // for people to look at; null: nobody does
+  std::chrono::milliseconds lease{2'000};  // a durable shard answers so long without writing
+  std::size_t checkpoint_bytes = checkpoint_bytes_default;
+  LaneClock clock;
+  TellTimes tell_times;
+};
+
+}  // namespace shoal::lanes

@@ -1,0 +1,62 @@
+#pragma once
+// MessageRun: the walk of a message. It takes parcels of this lane, of other lanes and from outside, runs
+// their tells, asks and replies, and sees to it that every asker gets one answer.
+//
+// Owned and used by one lane.
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <utility>
+#include "host/lanes/lookahead.hpp"
+#include "host/lanes/outflow.hpp"
+#include "host/lanes/reliable_tells.hpp"
+
+namespace shoal::lanes {
+
+class MessageRun {
+ public:
+  // `run_tasks` is called when a parcel has come: the order that opens a message's type was given before it.
+  MessageRun(LaneContext& ctx, Outflow& outflow, ReliableTells& tells, std::function<void()> run_tasks)
+      : ctx_(ctx), outflow_(outflow), tells_(tells), run_tasks_(std::move(run_tasks)) {}
+
+  // Runs a bounded number of parcels. False where there is none, or no room.
+  bool run();
+  // A parcel pauses for want of room.
+  bool is_paused() const { return parcel_ != nullptr; }
+
+  // The message has had its turn: its asker is told where the behaviour has not replied.
+  void settle(const Envelope& message, const TurnResult& result);
+  // The timer `deadline` of the ask in that slot is due.
+  void expire_ask(std::uint32_t slot, TimerId deadline);
+
+  // Messages that have waited for a durable shard run next, before newer ones. Where the shard stays closed
+  // they are refused.
+  void take_up_waiting(const Shard& shard);
+  // Refuses all that wait so, since the lane ends.
+  void refuse_waiting();
+
+ private:
+  bool next_parcel();
+  void run_parcel();
+  void run_envelope(Envelope& envelope, const Heading& heading);
+  void run_message(Envelope& message, const Heading& heading);
+  void run_unopened(Shard& shard, const Envelope& message);
+  void run_accepted(Shard& shard, Envelope& message);
+  void give_receipt(const ReplyAddress& sender);
+  void run_reply(const Envelope& reply);
+  void answer(const Ask& ask, const shoal_reply& reply, bool from_host);
+
+  LaneContext& ctx_;
+  Outflow& outflow_;
+  MessageSender& sender_ = outflow_.messages();
+  ReliableTells& tells_;
+  std::function<void()> run_tasks_;
+  std::unique_ptr<Parcel> parcel_;              // being run
+  std::size_t parcel_at_ = 0;                   // next envelope in it
+  std::deque<std::unique_ptr<Parcel>> opened_;  // messages that have waited for their shards to open
+};
+
+}  // namespace shoal::lanes

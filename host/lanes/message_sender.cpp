@@ -1,0 +1,125 @@
+#include "host/lanes/message_sender.hpp"
+#include <string>
+#include <utility>
+#include "shoal/base/assert.hpp"
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::lanes {
+
+shoal_status status_of(DeadLetterReason reason) {
+  switch (reason) {
+    case DeadLetterReason::undecodable:
+      return SHOAL_STATUS_UNDECODABLE;
+    case DeadLetterReason::deadline:
+      return SHOAL_STATUS_DEADLINE;
+    case DeadLetterReason::overloaded:
+    case DeadLetterReason::repeated:
+      return SHOAL_STATUS_OVERLOADED;
+    case DeadLetterReason::not_active:
+      return SHOAL_STATUS_NOT_ACTIVE;
+    case DeadLetterReason::refused_by_turn:
+    case DeadLetterReason::parked:
+      return SHOAL_STATUS_DEAD_LETTER;
+    default:
+      return SHOAL_STATUS_FAILED;
+  }
+}
+
+void add_host_reply(Mail& mail, const ReplyAddress& address, shoal_status status, std::string_view text) {
+  EnvelopeParts parts;
+  parts.kind = EnvelopeKind::reply;
+  parts.reply_to = address;
+  parts.status = status;
+  parts.from_host = true;
+  parts.body = to_bytes(text);
+  mail.add_reply(parts);
+}
+
+MessageSender::MessageSender(LaneContext& ctx)
+    : ctx_(ctx),
+      asks_(ctx.options.index.value),
+      dead_letters_({ctx.options.index, ctx.options.clock, ctx.options.dead_letters,
+                     [this](const Envelope& ask) { return sender_of(ask); }},
+                    ctx.counters) {}
+
+void MessageSender::connect(std::vector<Inbox*> inboxes) {
+  const LaneOptions& options = ctx_.options;
+  post_office_.emplace(PostOffice::Options{options.index.value, std::move(inboxes), &ctx_.catalogue,
+                                           options.tell_hold, options.clock});
+  share_ask_room();
+}
+
+void MessageSender::send(Mail& mail) {
+  const auto open_it = [this](const AskStart& start, std::int64_t deadline_ns) {
+    return open({start.asker, start.continuation_id, std::string(start.payload), {}, {}}, deadline_ns);
+  };
+  post_office_->deliver(mail, open_it);
+  for (const EnvelopeBuffer& refused : post_office_->take_refused()) {
+    for (std::size_t at = 0; at < refused.bytes(); at += refused.at(at).size()) {
+      refuse(refused.at(at), DeadLetterReason::overloaded, "the target's lane has no room");
+    }
+  }
+  share_ask_room();
+}
+
+std::size_t MessageSender::ask_room() const {
+  const std::size_t room = asks_.room();
+  const std::size_t claimed = ctx_.mail().claimed_asks() + ctx_.held.claimed_asks();
+  return room > claimed ? room - claimed : 0;
+}
+
+ReplyAddress MessageSender::open_ask(OnReply on_reply, std::int64_t deadline_ns) {
+  const ReplyAddress address = open({{}, 0, {}, std::move(on_reply), {}}, deadline_ns);
+  share_ask_room();
+  return address;
+}
+
+ReplyAddress MessageSender::open(Ask ask, std::int64_t deadline_ns) {
+  const ReplyAddress address = asks_.open(std::move(ask));
+  const auto deadline = ctx_.surroundings.timers.add(deadline_ns, TimerPayload{{}, address.slot});
+  SHOAL_ASSERT(deadline.has_value());  // entities leave the asks their room
+  asks_.find(address)->deadline = *deadline;
+  return address;
+}
+
+void MessageSender::share_ask_room() {
+  if (ctx_.log == nullptr) return ctx_.mail().set_ask_room(asks_.room());
+  const std::size_t share = ask_room() / 2;
+  Mail& held = ctx_.held.open().outputs.mail;
+  ctx_.mail().set_ask_room(ctx_.mail().claimed_asks() + share);
+  held.set_ask_room(held.claimed_asks() + share);
+}
+
+void MessageSender::refuse(const Envelope& message, DeadLetterReason reason, std::string_view text) {
+  if (message.has_tell_mark()) return;
+  drop(ctx_.mail(), message, reason, text);
+}
+
+void MessageSender::refuse(const Retained& retained, DeadLetterReason reason, std::string_view text) {
+  if (retained.record() == nullptr) refuse(retained.envelope(), reason, text);
+}
+
+void MessageSender::drop(Mail& mail, const Envelope& message, DeadLetterReason reason,
+                         std::string_view text) {
+  DeadLetters::Meant meant;
+  if (const LaneType* open_type = ctx_.shards.find(message.type())) {
+    const modules::EntityType& type = *open_type->plan.type;
+    meant = {type.name, type.message(message.message_index()).name};
+  }
+  dead_letters_.add_message(message, meant, reason, text);
+  if (!message.reply_to().somebody()) return;
+  add_host_reply(mail, message.reply_to(), status_of(reason),
+                 reason == DeadLetterReason::deadline ? std::string(text) : text_of(reason, text));
+}
+
+// Only asks carry who waits for them, and only this lane's own asks can be looked up here.
+std::optional<DeadLetterEntry::Sender> MessageSender::sender_of(const Envelope& message) {
+  const Ask* ask = asks_.find(message.reply_to());
+  if (ask == nullptr || ask->on_reply) return std::nullopt;
+  const Shard* shard = ctx_.shards.find(ask->asker.type, ask->asker.shard);
+  const auto id = shard == nullptr ? std::nullopt : shard->id_of(ask->asker);
+  if (!id) return std::nullopt;
+  return DeadLetterEntry::Sender{shard->type().name, std::string(*id)};
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,80 @@
+#pragma once
+// MessageSender: sends a lane's mail, keeps the asks that wait for a reply, and tells senders when their
+// messages come to nothing. It runs no turn.
+//
+// Owned and used by one lane.
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <vector>
+#include "host/lanes/ask_table.hpp"
+#include "host/lanes/dead_letters.hpp"
+#include "host/lanes/lane_context.hpp"
+#include "host/lanes/post_office.hpp"
+
+namespace shoal::lanes {
+
+// The status with which an asker is told of a dead letter.
+shoal_status status_of(DeadLetterReason reason);
+// Adds a reply of the host's own: why there is no answer.
+void add_host_reply(Mail& mail, const ReplyAddress& address, shoal_status status, std::string_view text);
+
+class MessageSender {
+ public:
+  explicit MessageSender(LaneContext& ctx);
+  MessageSender(const MessageSender&) = delete;
+  MessageSender& operator=(const MessageSender&) = delete;
+
+  // `inboxes`: of all lanes, by number. Requires: called before anything is sent.
+  void connect(std::vector<Inbox*> inboxes);
+  PostOffice& post_office() { return *post_office_; }
+  AskTable& asks() { return asks_; }
+  DeadLetters& dead_letters() { return dead_letters_; }
+
+  // Brings the messages to their lanes. Those for which a lane has had no room are refused.
+  void send(Mail& mail);
+  // Sends the lane's own mail, with the refusals that this causes, and tries lanes again that were full.
+  void send_own() {
+    if (ctx_.mail().empty() && !post_office_->blocked()) return;
+    send(ctx_.mail());
+    if (!ctx_.mail().empty()) send(ctx_.mail());
+  }
+
+  // The number of asks that callers outside the lanes may still make.
+  std::size_t ask_room() const;
+  // Opens such an ask, and gives where its reply must go. Requires: ask_room() > 0.
+  ReplyAddress open_ask(OnReply on_reply, std::int64_t deadline_ns);
+  // Gives each mail that turns fill now its share of the room for asks, whatever the other takes.
+  void share_ask_room();
+
+  // The message gets no turn. A reliable tell comes again; any other is a dead letter.
+  void refuse(const Envelope& message, DeadLetterReason reason, std::string_view text);
+  // The same for what waited for an entity. A record is read again instead.
+  void refuse(const Retained& retained, DeadLetterReason reason, std::string_view text);
+  // Refuses a message whose deadline has passed. False where it has not.
+  bool refuse_late(const Envelope& message) {
+    if (message.deadline_ns() == 0 || ctx_.turn.steady_now_ns() < message.deadline_ns()) return false;
+    refuse(message, DeadLetterReason::deadline, "the deadline passed before the entity's turn");
+    return true;
+  }
+  // The message is a dead letter. Its asker is told by `mail`: that of the message's turn, if it had one.
+  void drop(Mail& mail, const Envelope& message, DeadLetterReason reason, std::string_view text);
+  // A turn that no message caused has ended; where it failed, that is made known.
+  void settle_own(const Shard& shard, const TurnResult& result) {
+    if (result.reason != DeadLetterReason::none)
+      dead_letters_.add_turn(shard.type().name, result.reason, ctx_.turn.error());
+  }
+
+ private:
+  ReplyAddress open(Ask ask, std::int64_t deadline_ns);
+  std::optional<DeadLetterEntry::Sender> sender_of(const Envelope& message);
+
+  LaneContext& ctx_;
+  AskTable asks_;
+  std::optional<PostOffice> post_office_;
+  DeadLetters dead_letters_;
+};
+
+}  // namespace shoal::lanes

@@ -1,0 +1,33 @@
+#pragma once
+// ReliableTells: tells between durable shards. Each has its turn once, in the order of its sender, and is
+// sent again until the receiver's log has it (ledgers/tells.md).
+//
+// Owned and used by one lane.
+
+#include "host/lanes/outflow.hpp"
+
+namespace shoal::lanes {
+
+class ReliableTells {
+ public:
+  ReliableTells(LaneContext& ctx, Outflow& outflow) : ctx_(ctx), outflow_(outflow) {}
+
+  // Runs a tell, if it is its sender's next. A tell without room, here or where its turn sends to, comes
+  // again. Requires: the shard is open.
+  void run(Shard& shard, const Envelope& message, Entity* guess);
+  // The tell has had its turn: it is not sent again, whatever came of that.
+  void settle(Shard& shard, const Envelope& message, const TurnResult& result);
+  void run_acknowledgement(const Envelope& acknowledgement);
+  // Sends again what nobody has acknowledged in time, and asks for what was refused here and has room now.
+  // With each tick.
+  void send_again();
+
+ private:
+  void acknowledge_later(Shard& shard);
+  void send_again(Shard& shard);
+
+  LaneContext& ctx_;
+  Outflow& outflow_;
+};
+
+}  // namespace shoal::lanes
