@@ -48,7 +48,7 @@ void Inbox::put_always(std::unique_ptr<Parcel> parcel) {
 }
 
 void Inbox::put(Task task) {
-  tasks_.enqueue(std::move(task));
+  tasks_.put(std::move(task));
   wake();
 }
 
@@ -67,14 +67,12 @@ std::unique_ptr<Parcel> Inbox::take_parcel() {
   return parcel;
 }
 
-bool Inbox::take_task(Task& task) { return tasks_.try_dequeue(task); }
-
 std::size_t Inbox::take_reports(std::span<kafka::DeliveryReport> reports) {
   return reports_.try_dequeue_bulk(reports.data(), reports.size());
 }
 
 bool Inbox::empty(WakeFor wake_for) const {
-  return (wake_for == WakeFor::no_messages || parcels_.size_approx() == 0) && tasks_.size_approx() == 0 &&
+  return (wake_for == WakeFor::no_messages || parcels_.size_approx() == 0) && tasks_.empty() &&
          reports_.size_approx() == 0 && !room_again_.load();
 }
 

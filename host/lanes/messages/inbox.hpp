@@ -11,19 +11,14 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <span>
 
 #include "host/kafka/record_sender.hpp"
 #include "host/lanes/messages/parcel.hpp"
+#include "host/lanes/messages/task_queue.hpp"
 
 namespace shoal::lanes {
-
-class Lane;
-
-// Runs on the lane between two batches.
-using Task = std::function<void(Lane&)>;
 
 // Parcels that wait stay in a core's cache. A parcel that is larger finds room where nothing waits.
 inline constexpr std::size_t inbox_bytes_max = 2 * 1024 * 1024;
@@ -48,7 +43,7 @@ class Inbox {
 
   // Null where there is none. [lane]
   std::unique_ptr<Parcel> take_parcel();
-  bool take_task(Task& task);
+  bool take_task(Task& task) { return tasks_.take(task); }
   std::size_t take_reports(std::span<kafka::DeliveryReport> reports);
 
   // No parcel waits. Others may put one in the next moment. [lane]
@@ -65,7 +60,7 @@ class Inbox {
   bool empty(WakeFor wake_for) const;
 
   moodycamel::ConcurrentQueue<std::unique_ptr<Parcel>> parcels_;
-  moodycamel::ConcurrentQueue<Task> tasks_;
+  TaskQueue tasks_;
   moodycamel::ConcurrentQueue<kafka::DeliveryReport> reports_;
   std::atomic<std::size_t> parcel_bytes_{0};
   std::atomic<bool> room_again_{false};  // an empty report came

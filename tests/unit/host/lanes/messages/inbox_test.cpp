@@ -23,6 +23,25 @@ std::unique_ptr<Parcel> parcel_of(std::size_t bytes) {
   return parcel;
 }
 
+TEST(InboxTest, TasksOfDifferentThreadsKeepTheirOrder) {
+  struct Numbered {
+    int number;
+    void operator()(Lane&) const {}
+  };
+  Inbox inbox;
+  inbox.put(Numbered{0});
+  std::thread([&inbox] {
+    for (const int number : {1, 2, 3}) inbox.put(Numbered{number});
+  }).join();
+  Task task;
+  for (int number = 0; number < 8; ++number) {
+    if (number < 4) inbox.put(Numbered{number + 4});
+    ASSERT_TRUE(inbox.take_task(task));
+    EXPECT_EQ(task.target<Numbered>()->number, number);
+  }
+  EXPECT_FALSE(inbox.take_task(task));
+}
+
 TEST(InboxTest, EveryPutWakesTheSleeper) {
   Inbox inbox;
   constexpr int put_count = 20'000;
