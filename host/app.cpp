@@ -95,7 +95,8 @@ class Host {
   Result<void> make_management();
   bool is_member() const { return !config_.cluster.is_on() || (cluster_ && cluster_->view()->is_up()); }
   bool has_left() const { return cluster_ && cluster_->ended().has_value(); }
-  void take_records();
+  void open_shards();
+  void end_if_downed() const;
   bool is_ready() const;
   void look_around();
   void tell_load();
@@ -136,7 +137,6 @@ class Host {
   std::optional<control::MemoryShedder> shedder_;
   std::unique_ptr<sources::SourceController> sources_;
   std::unique_ptr<kafka::Producer> producer_;
-  bool takes_records_ = false;
   std::unique_ptr<node::ClusterNode> cluster_;  // null: the host runs alone, or has not joined yet
   steady_clock::time_point join_due_{};         // with the modules that are loaded then
   node::NodeLoad load_;
@@ -342,10 +342,10 @@ Result<void> Host::make_cluster() {
 }
 
 // A host that is to be refused has touched nothing.
-void Host::take_records() {
-  if (!sources_ || takes_records_ || !is_member()) return;
-  takes_records_ = true;
-  sources_->start();
+void Host::open_shards() {
+  if (loading_->opens_shards() || !is_member()) return;
+  loading_->open_shards();
+  if (sources_) sources_->start();
 }
 
 Result<void> Host::make_management() {
@@ -393,7 +393,17 @@ bool Host::is_ready() const {
   return std::all_of(checks.begin(), checks.end(), [](const auto& check) { return check.ok; });
 }
 
+// The other side counts on this: it acts for this host's entities from now on.
+void Host::end_if_downed() const {
+  if (!has_left() || !node::is_unwanted(cluster_->ended()->reason)) return;
+  spdlog::critical("this host is downed, {}: it ends at once; start it again to join anew",
+                   cluster_->ended()->text);
+  process::await_log();
+  std::_Exit(process::exit_failed);
+}
+
 void Host::look_around() {
+  end_if_downed();
   const auto epoch = std::chrono::system_clock::now().time_since_epoch();
   const auto epoch_ms = std::chrono::duration_cast<std::chrono::milliseconds>(epoch).count();
   watchdog_->look(steady_clock::now(), epoch_ms);
@@ -434,8 +444,8 @@ int Host::wait() {
     look_around();
     joined = join();
     if (!joined) return true;
-    take_records();
-    return has_left();
+    open_shards();
+    return has_left() || (cluster_ && cluster_->is_told_to_leave());
   };
   control_.run_until(go_on, steady_clock::time_point::max());
   if (!joined) end_at_start(joined.error());
@@ -443,15 +453,10 @@ int Host::wait() {
 }
 
 // In order: no new records, orders or asks; what was taken finishes, is acknowledged and committed; modules
-// that keep offsets are told them; the outputs of the entities' last turns are acknowledged; threads end.
+// that keep offsets are told them; the outputs of the entities' last turns are acknowledged; the host leaves
+// its cluster; threads end.
 int Host::stop() {
-  if (has_left() && node::is_unwanted(cluster_->ended()->reason)) {
-    // The other side counts on this: it acts for this host's entities from now on.
-    spdlog::critical("this host is downed, {}: it ends at once; start it again to join anew",
-                     cluster_->ended()->text);
-    process::await_log();
-    std::_Exit(process::exit_failed);
-  }
+  end_if_downed();
   spdlog::info("stopping: intake ends, what was taken finishes, at most {} ms",
                config_.node.shutdown_grace_ms);
   const auto deadline = steady_clock::now() + std::chrono::milliseconds(config_.node.shutdown_grace_ms);
@@ -459,7 +464,6 @@ int Host::stop() {
   control_.on_hangup([] { spdlog::info("stopping: the configuration is not read again"); });
   host_control_->shut_down();
   loading_->shut_down();
-  leave(deadline);
   if (sources_) {
     sources_->begin_stop();
     wait_for([] { return std::string("a broker's answer to what the sources asked last"); },
@@ -484,6 +488,7 @@ int Host::stop() {
     const auto flushed = producer_->flush(std::max(left, flush_timeout_min));
     if (!flushed) force_stop(flushed.error().message);
   }
+  leave(deadline);
   return end_parts(std::max(left, end_timeout_min));
 }
 
@@ -580,10 +585,9 @@ void Host::leave(steady_clock::time_point deadline) {
   };
   const auto now = steady_clock::now();
   stop_ = control_.run_until(left, now + (deadline - now) / 2);
-  if (stop_ == control::ControlLoop::End::signal) late_step_ = "the cluster to let it go";
+  if (stop_ == control::ControlLoop::End::signal) force_stop("the cluster to let it go");
   if (stop_ != control::ControlLoop::End::deadline) return;
   spdlog::warn("stopping: the cluster does not let this host go in time, it will call it unreachable");
-  stop_ = control::ControlLoop::End::condition;
 }
 
 int Host::exit_code_of_cluster() const {

@@ -4,15 +4,18 @@
 
 namespace shoal::cluster {
 
-void Agreement::begin(const MemberTable& table, Uid self, std::int64_t now_ms) {
-  const auto rank = table.rank_of(self);
-  SHOAL_ASSERT(rank.has_value());
+void Agreement::begin(const MemberTable& table, std::int64_t now_ms) {
   hash_ = table.view();
   view_ = view_of(table);
   acknowledged_ = Bits(table.members().size());
-  acknowledged_.set(*rank);
   is_known_agreed_ = false;
   since_ms_ = now_ms;
+}
+
+void Agreement::acknowledge(const MemberTable& table, Uid self) {
+  const auto rank = table.rank_of(self);
+  SHOAL_ASSERT(rank.has_value());
+  acknowledged_.set(*rank);
 }
 
 bool Agreement::hear(std::uint64_t view, const Bits& acknowledged) {

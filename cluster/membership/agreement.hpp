@@ -14,8 +14,10 @@ namespace shoal::cluster {
 
 class Agreement {
  public:
-  // This node holds another view now. Requires: `self` is a member of the table.
-  void begin(const MemberTable& table, Uid self, std::int64_t now_ms);
+  // This node holds another view now.
+  void begin(const MemberTable& table, std::int64_t now_ms);
+  // Sets this node's own bit. Requires: `self` is a member of that table.
+  void acknowledge(const MemberTable& table, Uid self);
 
   // Takes in what another node says of its view. True where this node learned something.
   bool hear(std::uint64_t view, const Bits& acknowledged);

@@ -71,6 +71,16 @@ bool Membership::leave(Uid member, std::int64_t now_ms, Outputs& outputs) {
   return advance(member, MemberState::leaving, now_ms, outputs);
 }
 
+void Membership::release_leave(std::int64_t now_ms, Outputs& outputs) {
+  holds_leave_ = false;
+  begin(now_ms, outputs);
+  settle();
+  if (!is_member()) return;
+  agreement_.acknowledge(table_, self_->uid);
+  view_tellings_ = tellings_of(config_.gossip.tellings_factor, table_.members().size());
+  settle();
+}
+
 bool Membership::down(Uid member, std::int64_t now_ms, Outputs& outputs) {
   return advance(member, MemberState::down, now_ms, outputs);
 }
@@ -174,7 +184,9 @@ void Membership::settle() {
     if (table_.view() != agreed_view_hash_) {
       if (agreed_view_hash_ == 0 || agreement_.is_agreed()) unagreed_since_ms_ = now_ms_;
       agreed_view_hash_ = table_.view();
-      agreement_.begin(table_, self_->uid, now_ms_);
+      agreement_.begin(table_, now_ms_);
+      // The leader moves nobody on while a member has not acknowledged the view.
+      if (!holds_leave_ || self->state != MemberState::leaving) agreement_.acknowledge(table_, self_->uid);
       downing_.view_changed(table_, now_ms_);
       view_tellings_ = tellings_of(config_.gossip.tellings_factor, table_.members().size());
     }

@@ -53,6 +53,7 @@ struct MembershipConfig {
   std::int64_t weakly_up_after_ms = 7'000;       // 0: never
   std::int64_t leave_deadline_ms = 10'000;       // of waiting, once exiting, to hear of one's removal
   std::int64_t tombstone_ms = 24 * 3'600'000LL;  // of memory of a removed incarnation
+  bool holds_leave = false;                      // this node stays `leaving` until `release_leave`
 };
 
 class Membership final : private DetectorActions, private JoinActions {
@@ -67,6 +68,8 @@ class Membership final : private DetectorActions, private JoinActions {
   void tick(std::int64_t now_ms, Outputs& outputs);
   // Gracefully: leaving, exiting, removed. False where there is no such living member.
   bool leave(Uid member, std::int64_t now_ms, Outputs& outputs);
+  // This node has ended its work: the leader may move it from leaving to exiting.
+  void release_leave(std::int64_t now_ms, Outputs& outputs);
   // For a member that is gone, or that an operator wants gone. False where there is no such living member.
   bool down(Uid member, std::int64_t now_ms, Outputs& outputs);
   // The connection to a member closed: it is probed at once.
@@ -164,6 +167,7 @@ class Membership final : private DetectorActions, private JoinActions {
   std::int64_t next_compare_ms_ = 0;
   std::int64_t next_prune_ms_ = 0;
   std::int64_t exiting_since_ms_ = -1;
+  bool holds_leave_ = config_.holds_leave;
   bool is_over_ = false;
 
   // The node that spoke last, and its address.

@@ -99,7 +99,8 @@ Result<management::ClusterApi*> HostControl::cluster() {
 std::string HostControl::cluster_trouble() const {
   if (cluster_ == nullptr) return std::string(joins_later);
   const auto view = cluster_.load()->view();
-  if (view->is_up()) return "";
+  if (view->is_up())
+    return options_.loading->opens_shards() ? "" : "this host has joined, and opens its shards";
   if (view->self.status != "Joining")
     return "this host is on its way out of the cluster: " + view->self.status;
   const auto& seeds = options_.config->cluster.seeds;
@@ -205,8 +206,9 @@ Result<std::shared_ptr<const lanes::OpenType>> HostControl::find_type(const std:
   if (auto open = options_.types->find(name)) return open;
   for (const management::ModuleInfo& info : options_.loading->list()) {
     if (std::find(info.types.begin(), info.types.end(), name) == info.types.end()) continue;
-    return error(ErrorCode::unavailable,
-                 "type " + name + " waits for the partition count of its source's topic: see /readyz");
+    const char* what = options_.loading->opens_shards() ? "the partition count of its source's topic"
+                                                        : "this host to join its cluster";
+    return error(ErrorCode::unavailable, "type " + name + " waits for " + what + ": see /readyz");
   }
   return error(ErrorCode::not_found,
                "no loaded module has a type '" + name + "': load the module that has it");

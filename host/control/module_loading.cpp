@@ -48,9 +48,9 @@ Result<management::ModuleInfo> ModuleLoading::open(modules::Registry::Begun begu
   if (options_.sources != nullptr) options_.sources->module_loaded(generation);
   for (const auto& type : options_.registry->types_of(*generation)) {
     if (options_.sources != nullptr) options_.sources->type_loaded(type);
-    if (has_source(*type)) continue;
-    options_.types->add(options_.lanes->open_type(type, placement_without_source(type->name)));
+    if (!has_source(*type)) unopened_.push_back(type);
   }
+  if (opens_shards_) open_shards();
   std::vector<management::ModuleInfo> listed;
   for (const modules::ModuleInfo& info : options_.registry->list()) listed.push_back(to_management(info));
   const std::lock_guard lock(mutex_);
@@ -58,6 +58,12 @@ Result<management::ModuleInfo> ModuleLoading::open(modules::Registry::Begun begu
   generations_.push_back(generation);
   failed_modules_.erase(path.string());
   return modules_.back();
+}
+
+void ModuleLoading::open_shards() {
+  for (const auto& type : std::exchange(unopened_, {}))
+    options_.types->add(options_.lanes->open_type(type, placement_without_source(type->name)));
+  opens_shards_ = true;
 }
 
 // All that may be wrong with the types of a module, before any of them is there.

@@ -48,6 +48,9 @@ class ModuleLoading {
   // Goes on with modules that have begun, and tries those again whose copies found no room. To be called
   // again and again.
   void look(Clock::time_point now);
+  // Types without a source get their shards, now and from now on. A host of a cluster joins it before.
+  void open_shards();
+  bool opens_shards() const { return opens_shards_; }  // [any-thread]
   // No module is opened any more.
   void shut_down() { is_shut_down_ = true; }
 
@@ -81,6 +84,8 @@ class ModuleLoading {
   std::vector<config::Module> waiting_modules_;        // of these, those to be tried again [control]
   sources::Retry retry_{{500, 5'000}};
   std::atomic<std::size_t> loading_configured_{0};  // modules
+  modules::Registry::Types unopened_;               // until `open_shards`
+  std::atomic<bool> opens_shards_{false};
   bool is_shut_down_ = false;
   std::string named_;    // late, by the log's last line of one [control]
   ModuleThread thread_;  // last: it uses the registry

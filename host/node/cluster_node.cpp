@@ -244,6 +244,7 @@ void ClusterNode::run() {
 void ClusterNode::begin(std::vector<std::string> seeds) {
   cluster::MembershipConfig config = options_.membership;
   config.join.seeds = std::move(seeds);
+  config.holds_leave = true;
   membership_ = std::make_unique<cluster::Membership>(self_, std::move(config), std::move(options_.strategy),
                                                       random_number());
   membership_->start(steady_ms(), outputs_);
@@ -260,8 +261,10 @@ void ClusterNode::run_orders() {
 }
 
 void ClusterNode::leave_now() {
-  if (membership_ && membership_->leave(self_->uid, steady_ms(), outputs_)) return follow();
-  end({cluster::StopReason::left, ""});  // nobody knows it yet
+  if (membership_) membership_->release_leave(steady_ms(), outputs_);
+  const bool is_leaving = membership_ && membership_->leave(self_->uid, steady_ms(), outputs_);
+  follow();
+  if (!is_leaving) end({cluster::StopReason::left, ""});  // nobody knows it yet
 }
 
 // Messages that a member sent before its connection was lost do not speak against that.

@@ -62,6 +62,8 @@ class ClusterNode final : public management::ClusterApi {
   const std::string& address() const { return self_->address; }  // [any-thread]
   // Why this node's part is over, with words for the log; empty while it is not. [any-thread]
   std::optional<cluster::Stop> ended() const;
+  // An operator wants this host to leave. It stays a member until `leave` is called. [any-thread]
+  bool is_told_to_leave() const { return history_->view()->self.status == "Leaving"; }
   // Gracefully; `ended` says when. [any-thread]
   void leave();
   // Sets this host's numbers of itself; nothing where it is no member. [any-thread]

@@ -30,6 +30,29 @@ TEST_P(ScenarioTest, HoldsForEverySeed) {
 INSTANTIATE_TEST_SUITE_P(All, ScenarioTest, testing::ValuesIn(all_scenarios()),
                          [](const auto& each) { return std::string(each.param.name); });
 
+TEST(LeaveTest, AMemberThatHoldsItsLeaveStaysUntilItHasEndedItsWork) {
+  for (std::uint64_t seed = 1; seed <= seeds(); ++seed) {
+    SCOPED_TRACE("seed " + std::to_string(seed));
+    WorldConfig config;
+    config.seed = seed;
+    config.network.loss = 0.02;
+    config.membership.holds_leave = true;
+    World world(config);
+    world.start_all();
+    ASSERT_TRUE(world.run_until(120'000, [&] { return world.is_settled(); }));
+    const World::NodeIndex node = seed % config.nodes;  // the leader, too
+    world.leave(node);
+    world.run_for(30'000);
+    const cluster::Member* seen =
+        world.membership((node + 1) % config.nodes).table().find(world.membership(node).self().uid);
+    ASSERT_TRUE(seen != nullptr && seen->state == cluster::MemberState::leaving);
+    world.release_leave(node);
+    EXPECT_TRUE(world.run_until(30'000, [&] { return world.is_settled(); }));
+    EXPECT_EQ(world.stop_reason(node), cluster::StopReason::left);
+    for (const std::string& breach : world.oracles().breaches()) ADD_FAILURE() << breach;
+  }
+}
+
 // A figure for people: nothing here depends on how fast it went.
 TEST(FiguresTest, ManyNodes) {
   WorldConfig config;

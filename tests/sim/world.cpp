@@ -141,6 +141,12 @@ void World::leave(NodeIndex index) {
   finish_step(index);
 }
 
+void World::release_leave(NodeIndex index) {
+  outputs_.clear();
+  nodes_[index].membership->release_leave(clock_of(nodes_[index]), outputs_);
+  finish_step(index);
+}
+
 void World::cut(NodeIndex from, NodeIndex to) { cut_[from * nodes_.size() + to] = true; }
 
 void World::cut_apart(const std::vector<NodeIndex>& side) {

@@ -72,6 +72,7 @@ class World {
   void deafen(NodeIndex node, std::int64_t length_ms);
   void jump_clock(NodeIndex node, std::int64_t ahead_ms);
   void leave(NodeIndex node);
+  void release_leave(NodeIndex node);
   // Nothing goes from one to the other any more, and again does.
   void cut(NodeIndex from, NodeIndex to);
   void cut_apart(const std::vector<NodeIndex>& side);

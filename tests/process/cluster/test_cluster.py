@@ -79,6 +79,16 @@ class Forming(ClusterTest):
         self.assertEqual(1, code)
         self.assertIn("a member of a cluster already: it has to leave and start again (HTTP 409)", err)
 
+    def test_shards_open_when_their_host_has_joined(self):
+        port = free_ports(1)[0]
+        host = self.member("alone", port, [], tables={"modules": [{"path": TROUBLE_MODULE}]}).start()
+        host.wait(lambda: "cluster join" in host.get("/readyz?verbose")[1], "it waits for the command")
+        self.assertEqual([], host.status()["types"])
+        self.assertIn("waits for this host to join", host.shoal("ask", "trouble", "x", "ping", '""')[2])
+        self.assertEqual(0, host.shoal("cluster", "join", host.address)[0])
+        host.wait(lambda: host.get("/readyz")[0] == 200, "it is ready")
+        self.assertEqual(0, host.shoal("ask", "trouble", "x", "ping", '""')[0])
+
     def test_members_min_holds_everybody_at_joining(self):
         cluster = self.cluster(cluster={"members_min": 3})
         a, b, c = cluster.hosts
@@ -144,6 +154,24 @@ class Going(ClusterTest):
         self.assertEqual(0, a.stop(8))
         b.wait_members({"b": "Up"})
         self.assertEqual(0, b.stop(8))
+
+    def test_shards_close_before_their_host_leaves(self):
+        cluster = self.cluster(tables={"modules": [{"path": TROUBLE_MODULE}]})
+        a, b, c = cluster.start().wait_up().hosts
+        for host in (b, c):
+            os.mkfifo(host.folder / "fifo")
+            body = json.dumps(str(host.folder / "fifo"))
+            self.assertEqual(0, host.shoal("ask", "trouble", "x", "block_at_stop", body)[0])
+        b.process.send_signal(signal.SIGTERM)
+        self.assertEqual(0, a.shoal("cluster", "leave", "c")[0])
+        for host in (b, c):
+            host.says("stopping: waiting for", "lane 0")
+        self.assertEqual({"a": "Up", "b": "Up", "c": "Leaving"}, a.members())
+        for host in (c, b):
+            (host.folder / "fifo").write_text("")
+            self.assertEqual(0, host.wait_end())
+        cluster.wait_up([a])
+        self.assertNotIn("unreachable", a.log(1000))
 
     def test_all_leave_at_once(self):
         cluster = self.cluster().start().wait_up()

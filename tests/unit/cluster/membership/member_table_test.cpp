@@ -98,7 +98,8 @@ TEST(AgreementTest, NeedsEveryReachableMemberThatIsUp) {
   const MemberTable table = table_of({record(1, MemberState::up, 1), record(2, MemberState::up, 2),
                                       record(3, MemberState::joining), record(4, MemberState::down, 3)});
   Agreement agreement;
-  agreement.begin(table, Uid{1}, 0);
+  agreement.begin(table, 0);
+  agreement.acknowledge(table, Uid{1});
   EXPECT_FALSE(agreement.is_agreed());
   Bits second(table.members().size());
   second.set(*table.rank_of(Uid{2}));
@@ -111,7 +112,8 @@ TEST(AgreementTest, AnUnreachableMemberStandsInTheWayUntilItIsDown) {
   const auto agreed_by_the_rest = [](MemberState state) {
     const MemberTable table = table_of({record(1, MemberState::up, 1), unreachable(record(2, state, 2))});
     Agreement agreement;
-    agreement.begin(table, Uid{1}, 0);
+    agreement.begin(table, 0);
+    agreement.acknowledge(table, Uid{1});
     return agreement.is_agreed();
   };
   EXPECT_FALSE(agreed_by_the_rest(MemberState::up));
