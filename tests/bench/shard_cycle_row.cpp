@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "journal_rows.hpp"
+#include "tests/waiting.hpp"
 
 namespace shoal::bench {
 
@@ -14,8 +15,7 @@ namespace {
 
 constexpr std::uint32_t entities = 10'000;
 constexpr std::uint32_t shards = 16;
-constexpr std::chrono::microseconds load_pause{200};
-constexpr std::uint32_t load_messages = 200;
+constexpr std::uint32_t load_messages = 500;
 
 // In the first shard.
 std::vector<std::string> ids(const LocalLanes& lanes) {
@@ -46,14 +46,15 @@ double measure_shard_cycle(LocalLanes::Options options) {
   std::atomic<bool> is_over{false};
   std::thread load([&] {
     Sender sender(lanes);
-    while (!is_over) {
+    // About once a millisecond.
+    comes_true([&] {
       for (std::uint32_t i = 0; i < load_messages; ++i) {
         lanes::Message message = lanes.make("counter", "load-" + std::to_string(i), "add", "x");
         sender.send(lanes.lane_of(message.shard), message);
       }
       sender.flush();
-      std::this_thread::sleep_for(load_pause);
-    }
+      return is_over.load();
+    });
   });
   std::thread mover([&] {
     lanes.move("ledger", ShardId{0});

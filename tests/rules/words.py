@@ -84,8 +84,11 @@ BAD_NAMES = re.compile(r"(^|/)(utils?|commons?|helpers?|misc|manager_of_managers
 
 
 def check_sleep(tree):
+    """C++ tests wait in one place, as those in Python do."""
     found = []
     for path, text in tree.cpp().items():
+        if path == "tests/waiting.hpp":
+            continue
         for number, line in lines_matching(blanked(text), SLEEP):
             found.append(
                 Violation("sleep", path, number, "wait on a condition with a deadline: " + line.strip())

@@ -7,9 +7,9 @@
 
 #include <atomic>
 #include <future>
-#include <thread>
 
 #include "tests/modules/fixtures/test_modules.hpp"
+#include "tests/waiting.hpp"
 
 namespace shoal::control {
 namespace {
@@ -39,13 +39,11 @@ class ModuleLoadingTest : public testing::Test {
 
   template <class Condition>
   bool comes_true(const Condition& condition) {
-    const auto deadline = steady_clock::now() + std::chrono::seconds(30);
-    while (!condition()) {
-      if (steady_clock::now() > deadline) return false;
+    return shoal::comes_true([&] {
+      if (condition()) return true;
       loading_->look(steady_clock::now());
-      std::this_thread::yield();
-    }
-    return true;
+      return false;
+    });
   }
 
   // The module writes a line to the log while it begins.

@@ -24,6 +24,7 @@
 #include "tests/modules/fixtures/test_modules.hpp"
 #include "tests/unit/host/lanes/memory_log.hpp"
 #include "tests/unit/host/lanes/memory_states.hpp"
+#include "tests/waiting.hpp"
 
 namespace shoal::lanes::durable_test {
 
@@ -220,17 +221,6 @@ class Host {
   std::shared_ptr<TypeCounters> counters_ = std::make_shared<TypeCounters>();
   std::unique_ptr<Lane> lane_;
 };
-
-// Whether it holds, as soon as it does, else after a while.
-template <class Condition>
-bool comes_true(Condition&& condition) {
-  const auto until = Clock::now() + std::chrono::seconds(30);
-  while (!condition()) {
-    if (Clock::now() > until) return false;
-    std::this_thread::yield();
-  }
-  return true;
-}
 
 inline std::string sum(int of, int changes) {
   return "{\"sum\":" + std::to_string(of) + ",\"changes\":" + std::to_string(changes) + "}";

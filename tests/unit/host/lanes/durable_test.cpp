@@ -95,8 +95,7 @@ TEST_P(DurableTest, AHostThatEndsDuringAnEarlierLeaseDoesNotSaySo) {
   {
     Host second(journal_, registry_, host());
     const auto is_open = [](Lane& lane) { return lane.counters().shards_closed == 0; };
-    const auto deadline = Clock::now() + std::chrono::seconds(30);
-    while (!second.on_lane(is_open) && Clock::now() < deadline) std::this_thread::yield();
+    ASSERT_TRUE(comes_true([&] { return second.on_lane(is_open); }));
     EXPECT_TRUE(second.on_lane(is_open));
   }
   EXPECT_FALSE(log.is_closed);

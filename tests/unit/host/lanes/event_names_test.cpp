@@ -140,7 +140,7 @@ TEST(EventNamesTest, AStateIsWrittenWhereANewerVersionGivesTheSameBytesAnotherMe
     // The checkpoint says the state as the older version wrote it.
     const std::size_t before = journal.checkpoints_of(purses);
     PurseHost host(journal, 2);
-    EXPECT_TRUE(durable_test::comes_true([&] { return journal.checkpoints_of(purses) > before; }));
+    EXPECT_TRUE(comes_true([&] { return journal.checkpoints_of(purses) > before; }));
     EXPECT_EQ(host.hold(5), seen(5, ""));
   }
   EXPECT_EQ(PurseHost(journal, 2).look("a"), seen(5, ""));

@@ -9,8 +9,8 @@
 #include <chrono>
 #include <filesystem>
 #include <string>
-#include <thread>
 #include <utility>
+#include "tests/waiting.hpp"
 
 namespace shoal::lanes {
 
@@ -33,11 +33,10 @@ class Gate {
 
   // Whether a turn blocks on it, as soon as one does.
   bool is_reached() {
-    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(20);
-    while (writer_ < 0 && std::chrono::steady_clock::now() < deadline) {
-      writer_ = ::open(path_.c_str(), O_WRONLY | O_NONBLOCK | O_CLOEXEC);
-      if (writer_ < 0) std::this_thread::yield();
-    }
+    comes_true([this] {
+      if (writer_ < 0) writer_ = ::open(path_.c_str(), O_WRONLY | O_NONBLOCK | O_CLOEXEC);
+      return writer_ >= 0;
+    });
     return writer_ >= 0;
   }
   void open() {

@@ -55,7 +55,7 @@ TEST_F(LaneGroupTest, ATypeIsBeingOpenedUntilEachLaneHasMadeItsShards) {
   open(4);
   EXPECT_TRUE(group_.is_opening());
   group_.start();
-  EXPECT_TRUE(durable_test::comes_true([&] { return !group_.is_opening(); }));
+  EXPECT_TRUE(comes_true([&] { return !group_.is_opening(); }));
 }
 
 TEST_F(LaneGroupTest, LanesHaveAsManyShardsAsCanBe) {

@@ -23,6 +23,7 @@
 #include "journal/record_codec.hpp"
 #include "journal/record_sums.hpp"
 #include "shoal/base/assert.hpp"
+#include "tests/waiting.hpp"
 
 namespace shoal::lanes {
 
@@ -62,15 +63,12 @@ struct MemoryJournal {
   }
   // Waits for a checkpoint of the shard, and forgets what stands before its begin. False: there came none.
   bool forget_before_checkpoint(const journal::LogShard& shard) {
-    const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(20);
-    for (;;) {
-      const std::uint64_t seen = commits;
-      if (forget_before_last_end(shard)) return true;
-      while (commits == seen) {  // without the lock, which the lane needs
-        if (std::chrono::steady_clock::now() > until) return false;
-        std::this_thread::yield();
-      }
-    }
+    std::optional<std::uint64_t> seen;
+    // The log is read only after a commit: the lane needs the lock, too.
+    return comes_true([&] {
+      const std::uint64_t now = commits;
+      return std::exchange(seen, now) != now && forget_before_last_end(shard);
+    });
   }
   bool forget_before_last_end(const journal::LogShard& shard) {
     const std::lock_guard lock(mutex);

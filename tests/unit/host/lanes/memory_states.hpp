@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "journal/state_store.hpp"
+#include "tests/waiting.hpp"
 
 namespace shoal::lanes {
 
@@ -122,15 +123,10 @@ class MemoryStates final : public journal::StateStore {
   }
   template <class Condition>
   bool comes(Condition&& condition) {
-    const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(20);
-    while (std::chrono::steady_clock::now() < until) {
-      {
-        const std::lock_guard lock(mutex_);
-        if (condition()) return true;
-      }
-      std::this_thread::yield();
-    }
-    return false;
+    return comes_true([&] {
+      const std::lock_guard lock(mutex_);
+      return condition();
+    });
   }
 
   std::mutex mutex_;

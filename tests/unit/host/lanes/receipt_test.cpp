@@ -106,7 +106,7 @@ TEST_F(ReceiptTest, ADeadlineThatPassesBeforeTheLaneTakesIt) {
     message.on_reply = [&promise](Result<Reply> reply) { promise.set_value(std::move(reply)); };
     const auto deadline = message.deadline;
     ASSERT_TRUE(put(std::move(message)));
-    while (Clock::now() < deadline) std::this_thread::yield();
+    comes_true([deadline] { return Clock::now() >= deadline; });
     open.set_value();
     EXPECT_EQ(promise.get_future().get().error().code, ErrorCode::deadline);
   }

@@ -13,7 +13,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-using durable_test::comes_true;
 using durable_test::Host;
 using durable_test::HostOptions;
 using durable_test::sum;

@@ -12,7 +12,6 @@
 namespace shoal::lanes {
 namespace {
 
-using durable_test::comes_true;
 using durable_test::Host;
 using durable_test::HostOptions;
 using durable_test::policy_of;

@@ -22,6 +22,7 @@
 #ifndef SCRIPT_TYPE
 #define SCRIPT_TYPE "script"
 #endif
+#include "tests/waiting.hpp"
 
 namespace shoal::lanes {
 
@@ -139,17 +140,6 @@ class ScriptLanes : public testing::Test {
     return answer.get();
   }
   Result<Reply> ask(std::string_view id, std::string_view script) { return ask(make(id, script)); }
-
-  // Whether it holds, as soon as it does, else after a while. It may have an effect: it is not asked again.
-  template <class Condition>
-  static bool comes_true(Condition&& condition) {
-    const auto deadline = Clock::now() + std::chrono::seconds(20);
-    while (!condition()) {
-      if (Clock::now() >= deadline) return false;
-      std::this_thread::yield();
-    }
-    return true;
-  }
 
   // The reply's body, or why there is none.
   std::string answer(std::string_view id, std::string_view script) {

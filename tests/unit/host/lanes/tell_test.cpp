@@ -10,7 +10,6 @@
 #include <future>
 #include <memory>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "host/lanes/lane.hpp"
@@ -18,6 +17,7 @@
 #include "shoal/base/bytes.hpp"
 #include "tests/modules/fixtures/test_modules.hpp"
 #include "tests/unit/host/lanes/memory_log.hpp"
+#include "tests/waiting.hpp"
 
 namespace shoal::lanes {
 namespace {
@@ -29,16 +29,6 @@ constexpr std::int64_t millisecond = 1'000'000;
 // The last digit of the id, so that "a0" and "b2" live on lane 0, "c1" and "d3" on lane 1.
 std::uint32_t shard_of_digit(shoal_bytes key, std::uint32_t shards) {
   return static_cast<std::uint32_t>(key.data[key.size - 1] - '0') % shards;
-}
-
-template <class Condition>
-bool comes_so_far(Condition&& condition) {
-  const auto until = Clock::now() + std::chrono::seconds(30);
-  while (!condition()) {
-    if (Clock::now() >= until) return false;
-    std::this_thread::yield();
-  }
-  return true;
 }
 
 // What its lanes have written: one journal each.
@@ -98,7 +88,7 @@ class Bank {
     auto parcel = std::make_unique<Parcel>();
     Lane& lane = *lanes_[asked.shard.value % bank_lanes];
     lanes::add(*parcel, asked);
-    EXPECT_TRUE(comes_so_far([&] { return lane.put(parcel); })) << "its inbox stays full";
+    EXPECT_TRUE(comes_true([&] { return lane.put(parcel); })) << "its inbox stays full";
     return promise->get_future();
   }
   static std::string text_of(std::future<Result<Reply>>& reply) {
@@ -127,7 +117,7 @@ class Bank {
   // What it says once that is `expected`, else what it says after a while.
   std::string look(const std::string& address, const std::string& expected) {
     std::string said;
-    comes_so_far([&] { return (said = ask(address, "look")) == expected; });
+    comes_true([&] { return (said = ask(address, "look")) == expected; });
     return said;
   }
 
@@ -142,7 +132,7 @@ class Bank {
     return all;
   }
   bool settles() const {
-    return comes_so_far([this] { return pending() == 0; });
+    return comes_true([this] { return pending() == 0; });
   }
   std::uint64_t dead_letters(DeadLetterReason reason) const {
     std::uint64_t all = 0;
@@ -222,7 +212,7 @@ TEST_P(TellTest, DoesNotLeaveBeforeItCounts) {
   MemoryJournal& journal = journal_of(disk_, from());
   journal.holds = true;
   auto sent = bank->start_send(from(), to(), 7);
-  EXPECT_TRUE(comes_so_far([&] { return journal.records_of(shard_of(from())) > 0; }));
+  EXPECT_TRUE(comes_true([&] { return journal.records_of(shard_of(from())) > 0; }));
   EXPECT_EQ(sent.wait_for(std::chrono::milliseconds(300)), std::future_status::timeout);
   EXPECT_EQ(bank->ask(to(), "look"), book(1000, 0, 0));
   EXPECT_EQ(bank->sum(&LaneCounters::tells_resent), 0U);
@@ -248,7 +238,7 @@ TEST_P(TellTest, ThatIsInTheLogArrivesAfterACrash) {
     const std::uint64_t before = journal.records_of(shard_of(from()));
     journal.holds = true;
     auto sent = bank->start_send(from(), to(), 7, 3);
-    EXPECT_TRUE(comes_so_far([&] { return journal.records_of(shard_of(from())) > before; }));
+    EXPECT_TRUE(comes_true([&] { return journal.records_of(shard_of(from())) > before; }));
     left = copy_of(disk_);
     journal.let_count();
     Bank::text_of(sent);
@@ -267,7 +257,7 @@ TEST_P(TellTest, ThatComesAgainBeforeItCountsRunsOnce) {
   EXPECT_EQ(bank->look(to(), book(1000, 0, 0)), book(1000, 0, 0));
   journal_of(disk_, to()).holds = true;
   EXPECT_EQ(bank->send(from(), to(), 2, 3), book(994, 3, 0));
-  EXPECT_TRUE(comes_so_far([&] { return bank->sum(&LaneCounters::tells_repeated) >= 6; }));
+  EXPECT_TRUE(comes_true([&] { return bank->sum(&LaneCounters::tells_repeated) >= 6; }));
   EXPECT_EQ(bank->pending(), 3U);
   // It crashes with and without what does not count yet.
   const auto left = copy_of(disk_);
@@ -301,7 +291,7 @@ TEST_P(TellTest, ToAShardThatLosesItsLogComesAgain) {
   // Where sender and receiver have the same log, the first turn of the sender is lost.
   EXPECT_TRUE(bank->settles());
   std::string receiver;
-  EXPECT_TRUE(comes_so_far([&] {
+  EXPECT_TRUE(comes_true([&] {
     const std::string sender = bank->ask(from(), "look");
     receiver = bank->ask(to(), "look");
     return (sender == book(994, 3, 0) && receiver == book(1006, 0, 3)) ||
@@ -361,7 +351,7 @@ TEST_P(TellTest, ThatHasNoRoomAtItsEntityComesAgainInOrder) {
   EXPECT_EQ(bank->look(other, book(1000, 0, 0)), book(1000, 0, 0));
   journal_of(disk_, to()).holds_reads = true;
   EXPECT_EQ(bank->send(from(), to(), 1, 1, "fail"), book(998, 2, 0));
-  EXPECT_TRUE(comes_so_far([&] { return bank->dead_letters(DeadLetterReason::turn_failed) == 1; }));
+  EXPECT_TRUE(comes_true([&] { return bank->dead_letters(DeadLetterReason::turn_failed) == 1; }));
   for (int i = 0; i < 3; ++i) {
     bank->ask(from(), "send", Bank::send_body(to(), 1, 1, R"(,"bytes":300000)"));
     bank->ask(other, "send", Bank::send_body(to(), 1, 1, R"(,"bytes":300000)"));
@@ -380,12 +370,12 @@ TEST_P(TellTest, ThatIsStashedHasNotFinished) {
     EXPECT_EQ(bank->send(from(), to(), 3, 2, "stash"), book(994, 2, 0));
     EXPECT_EQ(bank->send(from(), to(), 5), book(989, 3, 0));
     EXPECT_EQ(bank->look(to(), book(1005, 0, 1)), book(1005, 0, 1));
-    EXPECT_TRUE(comes_so_far([&] { return bank->sum(&LaneCounters::tells_repeated) >= 2; }));
+    EXPECT_TRUE(comes_true([&] { return bank->sum(&LaneCounters::tells_repeated) >= 2; }));
     left = copy_of(disk_);
     bank->ask(to(), "open");
   }
   Bank bank(*left, registry_);
-  EXPECT_TRUE(comes_so_far([&] { return bank.sum(&LaneCounters::tells_resent) >= 3; }));
+  EXPECT_TRUE(comes_true([&] { return bank.sum(&LaneCounters::tells_resent) >= 3; }));
   EXPECT_EQ(bank.ask(to(), "look"), book(1005, 0, 1));
   auto opened = bank.start_ask(to(), "open", "{}");
   EXPECT_EQ(bank.look(to(), book(1011, 0, 3, 1)), book(1011, 0, 3, 1)) << "what was stashed came late";
@@ -403,7 +393,7 @@ TEST_P(TellTest, IsInACheckpointUntilItIsAcknowledged) {
     EXPECT_EQ(bank->send(from(), to(), 2, 3), book(993, 4, 0));
     const std::size_t begun = journal_of(disk_, from()).checkpoints_of(shard_of(from()));
     EXPECT_TRUE(
-        comes_so_far([&] { return journal_of(disk_, from()).checkpoints_of(shard_of(from())) > begun; }));
+        comes_true([&] { return journal_of(disk_, from()).checkpoints_of(shard_of(from())) > begun; }));
     EXPECT_TRUE(journal_of(disk_, from()).forget_before_checkpoint(shard_of(from())));
     left = copy_of(disk_);
     if (is_on_two_lanes()) {
