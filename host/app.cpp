@@ -80,7 +80,7 @@ class Host {
       : loaded_(std::move(loaded)), read_again_(read_again) {}
 
   Result<void> start();
-  int wait();
+  int wait(const MoveShards& move_shards);
 
  private:
   Result<void> make_outputs();
@@ -437,7 +437,7 @@ void Host::tell_load() {
   cluster_->tell(load_.look(std::move(sample)));
 }
 
-int Host::wait() {
+int Host::wait(const MoveShards& move_shards) {
   control_.on_hangup([this] { reload(); });
   Result<void> joined = success();
   const auto go_on = [&] {
@@ -445,6 +445,7 @@ int Host::wait() {
     joined = join();
     if (!joined) return true;
     open_shards();
+    if (move_shards) move_shards(*lanes_, types_);
     return has_left() || (cluster_ && cluster_->is_told_to_leave());
   };
   control_.run_until(go_on, steady_clock::time_point::max());
@@ -601,11 +602,11 @@ int Host::exit_code_of_cluster() const {
 
 }  // namespace
 
-int run(config::Loaded loaded, const ReadAgain& read_again) {
+int run(config::Loaded loaded, const ReadAgain& read_again, const MoveShards& move_shards) {
   process::raise_open_files_limit();
   Host host(std::move(loaded), read_again);
   if (const auto started = host.start(); !started) end_at_start(started.error());
-  return host.wait();
+  return host.wait(move_shards);
 }
 
 }  // namespace shoal::host

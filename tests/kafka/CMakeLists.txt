@@ -6,6 +6,9 @@ target_include_directories(echo_linked PRIVATE ${PROJECT_SOURCE_DIR})
 shoal_add_module(overload SOURCES overload_module.cpp LINKS shoal::json)
 shoal_add_module(logbook SOURCES logbook_module.cpp LINKS shoal::json)
 
+add_executable(moving_host moving_host.cpp)
+target_link_libraries(moving_host PRIVATE shoal_app shoal_options)
+
 # Fetches the broker's jars once, before any of the others asks for them.
 add_test(NAME kafka.jars COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/requirements.py)
 set_tests_properties(kafka.jars PROPERTIES LABELS kafka TIMEOUT 900 SKIP_RETURN_CODE 77 COST 1001)
@@ -13,7 +16,7 @@ set_tests_properties(kafka.jars PROPERTIES LABELS kafka TIMEOUT 900 SKIP_RETURN_
 set(environment SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_AIRCRAFT_MODULE=$<TARGET_FILE:aircraft>
     SHOAL_ECHO_MODULE=$<TARGET_FILE:echo> SHOAL_OVERLOAD_MODULE=$<TARGET_FILE:overload>
     SHOAL_DURABLE_MODULE=$<TARGET_FILE:test_module_durable> SHOAL_LOGBOOK_MODULE=$<TARGET_FILE:logbook>
-    SHOAL_SCRIPT_MODULE=$<TARGET_FILE:test_module_script>
+    SHOAL_SCRIPT_MODULE=$<TARGET_FILE:test_module_script> SHOAL_MOVING_HOST=$<TARGET_FILE:moving_host>
     SHOAL_KEEPER_MODULE=$<TARGET_FILE:test_module_keeper>)
 
 # shoal_kafka_test(NAME TIMEOUT seconds COMMAND…): a program that starts or is given a broker. As many run at
@@ -43,6 +46,7 @@ shoal_kafka_test(journal_leader TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/
 shoal_kafka_test(journal_positions TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_journal_positions.py)
 shoal_kafka_test(journal_year TIMEOUT 1800 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_journal_year.py)
 shoal_kafka_test(leader_change TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_leader_change.py)
+shoal_kafka_test(moving_year TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_moving_year.py)
 shoal_kafka_test(odd_brokers TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_odd_brokers.py)
 shoal_kafka_test(output_faults TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_output_faults.py)
 shoal_kafka_test(offset_keepers TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_offset_keepers.py)

@@ -73,6 +73,7 @@ class Host:
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="shoal-host-"))
         self.log_path = self.folder / "host.log"
         self.port = free_ports(1)[0]
+        self.program = SHOAL
         self.process = None
         self.connection = None
         own = {"name": "test", "data_dir": str(self.folder / "data"), "lanes": lanes}
@@ -86,7 +87,7 @@ class Host:
         return self
 
     def command(self):
-        return [SHOAL, "run", "--config", str(self.folder / "shoal.toml")]
+        return [self.program, "run", "--config", str(self.folder / "shoal.toml")]
 
     def start_ready(self, seconds=30.0):
         self.start()

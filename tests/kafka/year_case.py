@@ -2,6 +2,7 @@
 with what oracle.py makes of the same rows."""
 
 import collections
+import contextlib
 import os
 import random
 import subprocess
@@ -55,11 +56,8 @@ class YearCase(unittest.TestCase):
         committed = topics.committed(self.broker.bootstrap, group, topic)
         self.assertEqual(ends, committed, host.log())
 
-    def durable_under_kills(self, durability, lanes, kills, feed_seconds, **journal):
-        """The host is killed so often while the rows come in, for so many seconds; the oracle and the host
-        agree at the end. All aircraft are in memory then, since they are remembered."""
-        seed = int(os.environ.get("SHOAL_TEST_SEED", random.SystemRandom().randrange(1 << 32)))
-        chance = random.Random(seed)
+    def durable_host(self, durability, lanes, **journal):
+        """The name of a new topic and its group, and a host of durable aircraft that reads it."""
         name = f"durable-{durability}-{lanes}"
         topics.create(self.broker.bootstrap, {name: PARTITIONS})
         aircraft = {"durability": durability, "remember_entities": True}
@@ -67,35 +65,50 @@ class YearCase(unittest.TestCase):
         if durability == "events":
             tables["modules"] = [{"path": shoal_host.LOGBOOK_MODULE}]
         host = self.make_host(name, lanes, tables, topics=[name])
-        host.start_ready()
-        rate = self.expected.rows // feed_seconds
-        command = [*self.feed_command(name), "--rate", str(rate)]
+        return name, host
+
+    @contextlib.contextmanager
+    def feeding(self, topic, seconds):
+        """The rows come in over so many seconds; all are there when this ends."""
+        command = [*self.feed_command(topic), "--rate", str(self.expected.rows // seconds)]
         with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as feed:
             try:
-                for _ in range(kills):
-                    before = host.source()["in_total"]
-                    more = chance.randrange(1, self.expected.rows // (kills + 2))
-                    wanted = before + more
-                    host.wait(lambda: host.source()["in_total"] > wanted, f"{wanted} are in, seed {seed}")
-                    host.kill()
-                    host.start_ready()
-                self.assertEqual(0, feed.wait(120))
+                yield
+                self.assertEqual(0, feed.wait(seconds + 120))
             finally:
                 feed.kill()
+
+    def durable_under_kills(self, durability, lanes, kills, feed_seconds, **journal):
+        """The host is killed so often while the rows come in, for so many seconds."""
+        seed = int(os.environ.get("SHOAL_TEST_SEED", random.SystemRandom().randrange(1 << 32)))
+        chance = random.Random(seed)
+        name, host = self.durable_host(durability, lanes, **journal)
+        host.start_ready()
+        with self.feeding(name, feed_seconds):
+            for _ in range(kills):
+                wanted = host.source()["in_total"] + chance.randrange(1, self.expected.rows // (kills + 2))
+                host.wait(lambda: host.source()["in_total"] > wanted, f"{wanted} are in, seed {seed}")
+                host.kill()
+                host.start_ready()
+        self.check_durable(host, name, f"seed {seed}")
+
+    def check_durable(self, host, name, run):
+        """The oracle and the host agree. All aircraft are in memory, since they are remembered."""
         ends = topics.watermarks(self.broker.bootstrap, name)
 
         def done():
             return topics.committed(self.broker.bootstrap, name, name) == ends
 
-        host.wait(done, f"all is committed, seed {seed}", every=0.5)
+        host.wait(done, f"all is committed, {run}", every=0.5)
         host.disconnect()  # the host ends connections that have been silent for too long
         count = len(self.expected.aircraft)
-        host.wait(lambda: host.status()["entities"] == count, f"{count} aircraft are active, seed {seed}")
+        host.wait(lambda: host.status()["entities"] == count, f"{count} aircraft are active, {run}")
         self.check_aircraft(host)
+        host.wait(lambda: host.source()["in_flight"] == 0, f"no record is in flight, {run}")
         wanted = collections.defaultdict(list)
         for alert in self.expected.alerts:
             wanted[alert[0]].append(alert)
         alerts = Alerts(self.broker.bootstrap, f"{name}.alerts")
         alerts.refresh()
-        self.assertEqual(wanted, alerts.of, f"seed {seed}")
+        self.assertEqual(wanted, alerts.of, run)
         self.check_stop(host, name, name)

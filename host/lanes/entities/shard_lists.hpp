@@ -23,6 +23,8 @@ enum class ShardList : std::uint8_t {
   to_claim,       // it asks for its log again later
 };
 
+inline constexpr std::size_t shard_list_count = static_cast<std::size_t>(ShardList::to_claim) + 1;
+
 class ShardLists {
  public:
   void add(ShardList list, Shard& shard) { (*this)[list].push_back(&shard); }
@@ -35,7 +37,7 @@ class ShardLists {
   }
 
  private:
-  std::array<std::vector<Shard*>, 9> lists_;
+  std::array<std::vector<Shard*>, shard_list_count> lists_;
 };
 
 }  // namespace shoal::lanes

@@ -18,7 +18,7 @@ constexpr std::size_t steps = 3'000;
 constexpr std::size_t quiet_steps_max = 200'000;
 constexpr std::uint64_t records_max = 120;
 constexpr std::array<const char*, 3> type_names = {"script", "diary", "board"};  // none, `events`, `state`
-constexpr std::uint64_t told_from = 1'000'000;  // numbers that entities tell each other
+constexpr std::uint64_t told_from = 1'000'000;  // numbers that entities tell each other, or are reminded of
 
 std::uint32_t partition_of_id(shoal_bytes key, std::uint32_t shards) {
   return static_cast<std::uint32_t>(key.data[key.size - 1] - '0') % shards;
@@ -45,6 +45,15 @@ std::string text_of(const std::vector<std::uint64_t>& numbers) {
   return text;
 }
 
+std::vector<lanes::TimerQueue::Due> timers_of(lanes::Lane& lane) {
+  std::vector<lanes::TimerQueue::Due> all;
+  lanes::TimerQueue copy = lane.surroundings().timers;
+  while (const auto due = copy.pop_due(INT64_MAX)) {
+    if (due->payload.owner.incarnation != 0) all.push_back(*due);
+  }
+  return all;
+}
+
 lanes::TypePolicy policy_of(const modules::EntityType& type) {
   lanes::TypePolicy policy;
   policy.durability = type.name == "diary"   ? lanes::Durability::events
@@ -56,7 +65,8 @@ lanes::TypePolicy policy_of(const modules::EntityType& type) {
 }  // namespace
 
 const char* name_of(MoveBug bug) {
-  constexpr std::array names = {"none", "opens_early", "reads_on", "commits_late", "forgets_asks"};
+  constexpr std::array names = {"none",         "opens_early",  "reads_on",   "commits_late",
+                                "forgets_asks", "forgets_list", "keeps_timer"};
   return names[static_cast<std::size_t>(bug)];
 }
 
@@ -207,6 +217,7 @@ void MovesWorld::open_types() {
 void MovesWorld::run_lane(std::uint32_t lane) {
   now_ns_ += static_cast<std::int64_t>(1 + chance_.below(400)) * 1'000;
   group_->lane(LaneIndex{lane}).run_once();
+  if (std::exchange(has_closed_, false)) check_remains(group_->lane(LaneIndex{lane}));
   if (chance_.once_in(2)) senders_[lane]->go_on();
 }
 
@@ -222,7 +233,7 @@ std::string MovesWorld::draw_entity(std::size_t type) {
   return std::string(type_names[type]) + "/" + letter + std::to_string(chance_.below(shards_made));
 }
 
-// The entity notes the number and says so in the sink; some set timers, ask or tell others.
+// The entity notes the number and says so in the sink; some set timers or reminders, ask or tell others.
 void MovesWorld::add_record() {
   const std::size_t type = chance_.below(type_names.size());
   const std::string entity = draw_entity(type);
@@ -239,6 +250,9 @@ void MovesWorld::add_record() {
       const std::string other = draw_entity(1 + chance_.below(2));
       commands += ";tell " + other + " " + std::to_string(told_from + next_number_);
       entities_[other].wants.push_back(told_from + next_number_);
+    } else if (chance_.once_in(3)) {
+      commands += ";remind " + std::to_string(told_from + next_number_);
+      entities_[entity].wants.push_back(told_from + next_number_);
     }
   }
   entities_[entity].wants.push_back(next_number_++);
@@ -285,8 +299,48 @@ void MovesWorld::close(const ShardKey& key) {
   ++run_.moves;
   away_[key] = false;
   const std::chrono::milliseconds limit(gives_time_ ? 60'000 : chance_.below(10));
-  group_->close_shard(*types_[key.first], shard, limit, [this, key] { away_[key] = true; });
+  group_->close_shard(*types_[key.first], shard, limit, [this, key] { away_[key] = has_closed_ = true; });
+  plant_remains(key);
   if (bug_ == MoveBug::opens_early) open_beside(key);
+}
+
+void MovesWorld::plant_remains(const ShardKey& key) {
+  lanes::Lane& lane = group_->lane(*types_[key.first], ShardId{key.second});
+  lanes::Shard* shard = lane.find_shard(types_[key.first]->index, ShardId{key.second});
+  if (shard == nullptr) return;
+  if (bug_ == MoveBug::forgets_list)
+    remains_[key] = [&lane, shard] {
+      lane.surroundings().lists[lanes::ShardList::resending].push_back(shard);
+    };
+  if (bug_ != MoveBug::keeps_timer) return;
+  for (const lanes::TimerQueue::Due& due : timers_of(lane)) {
+    if (lane.find_shard(due.payload.owner.type, due.payload.owner.shard) == shard)
+      remains_[key] = [&lane, due] { lane.surroundings().timers.add(due.due_ns, due.payload); };
+  }
+}
+
+// All that stands in the lane's lists is of shards that it has. Anything else is taken out, so that the run
+// can end.
+void MovesWorld::check_remains(lanes::Lane& lane) {
+  for (const auto& [key, has_closed] : away_) {
+    if (has_closed && remains_.contains(key)) remains_.extract(key).mapped()();
+  }
+  std::vector<const lanes::Shard*> here;
+  for (const auto& type : types_)
+    lane.for_each_shard(type->index, [&](lanes::Shard& one) { here.push_back(&one); });
+  const auto is_gone = [&](const lanes::Shard* shard) { return std::ranges::count(here, shard) == 0; };
+  const auto is_of_gone = [&](const lanes::EntityRef& entity) {
+    return is_gone(lane.find_shard(entity.type, entity.shard));
+  };
+  lanes::ShardSurroundings& around = lane.surroundings();
+  std::size_t listed = std::erase_if(around.ready, is_of_gone);
+  for (std::size_t list = 0; list < lanes::shard_list_count; ++list)
+    listed += std::erase_if(around.lists[static_cast<lanes::ShardList>(list)], is_gone);
+  if (listed > 0) breach("a shard that has closed stands in a list");
+  for (const lanes::TimerQueue::Due& due : timers_of(lane)) {
+    if (is_of_gone(due.payload.owner) && around.timers.cancel(due.id))
+      breach("a shard that has closed has a timer");
+  }
 }
 
 void MovesWorld::open(const ShardKey& key) {
@@ -365,9 +419,12 @@ void MovesWorld::end_in_quiet() {
     for (std::uint32_t lane = 0; lane < lanes_made; ++lane) {
       if (group_->lane(LaneIndex{lane}).counters().waiting.tells > 0) return false;
     }
-    return now_ns_ > from_ns;
+    const auto has_reminders = [](const auto& type) {
+      return type->sum(&lanes::TypeCounters::reminders) > 0;
+    };
+    return now_ns_ > from_ns && std::ranges::none_of(types_, has_reminders);
   };
-  if (!run_until("the end of all tells", are_told)) return;
+  if (!run_until("the end of all tells and reminders", are_told)) return;
   check_numbers();
   if (run_.breaches.empty()) check_that_nothing_is_left();
 }
@@ -386,7 +443,7 @@ void MovesWorld::check_numbers() {
     std::ranges::sort(has);
     std::ranges::sort(wants);
     if (has != wants)
-      breach(name + " has not each record and each tell once: " + text_of(has) + "instead of " +
+      breach(name + " has not each record, tell and reminder once: " + text_of(has) + "instead of " +
              text_of(wants));
   }
 }

@@ -8,6 +8,7 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -29,9 +30,12 @@ enum class MoveBug : std::uint8_t {
   reads_on,      // a partition is read by two lanes
   commits_late,  // an offset is committed by who has given the partition back
   forgets_asks,  // who asks a shard that is closed is told nothing
+  forgets_list,  // a shard that has closed stays in a list of its lane
+  keeps_timer,   // a timer would fire into a shard that has closed
 };
-inline constexpr std::array all_move_bugs = {MoveBug::opens_early, MoveBug::reads_on, MoveBug::commits_late,
-                                             MoveBug::forgets_asks};
+inline constexpr std::array all_move_bugs = {MoveBug::opens_early,  MoveBug::reads_on,
+                                             MoveBug::commits_late, MoveBug::forgets_asks,
+                                             MoveBug::forgets_list, MoveBug::keeps_timer};
 const char* name_of(MoveBug bug);
 
 struct MovesRun {
@@ -73,6 +77,8 @@ class MovesWorld {
   void committed(const std::string& topic, std::int32_t partition, std::int64_t next);
   bool run_until(const char* what, const std::function<bool()>& is_done);
   void end_in_quiet();
+  void plant_remains(const ShardKey& key);
+  void check_remains(lanes::Lane& lane);
   void check_numbers();
   void check_that_nothing_is_left();
   bool all_is_committed() const;
@@ -93,6 +99,8 @@ class MovesWorld {
   std::map<ShardKey, bool> away_;           // shards that close: whether they have closed
   std::map<std::string, Entity> entities_;  // by TYPE/ID
   std::map<std::string, std::string> answers_;
+  bool has_closed_ = false;                            // a shard has, in the round at hand
+  std::map<ShardKey, std::function<void()>> remains_;  // that a planted bug leaves when the shard has closed
   std::uint64_t next_number_ = 1;
   std::uint64_t waiting_ = 0;  // asks
 };
