@@ -9,8 +9,8 @@ shoal_add_module(logbook SOURCES logbook_module.cpp LINKS shoal::json)
 add_executable(moving_host moving_host.cpp)
 target_link_libraries(moving_host PRIVATE shoal_app shoal_options)
 
-# Fetches the broker's jars once, before any of the others asks for them.
-add_test(NAME kafka.jars COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/requirements.py)
+# Fetches the broker's jars and prepares its classes once, before any of the others asks for them.
+add_test(NAME kafka.jars COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/broker.py)
 set_tests_properties(kafka.jars PROPERTIES LABELS kafka TIMEOUT 900 SKIP_RETURN_CODE 77 COST 1001)
 
 set(environment SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_AIRCRAFT_MODULE=$<TARGET_FILE:aircraft>

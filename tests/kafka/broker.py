@@ -23,6 +23,9 @@ FREE_PORTS = range(10_000, 20_000)
 RESERVED = []
 CLUSTER_ID = "c2hvYWwtdGVzdC1icm9rZQ"
 HEAP = ["-Xms128m", "-Xmx768m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto"]
+# The classes of a broker as Java has read and checked them (application class-data sharing, JEP 350). With
+# them a start takes about half of the processor time; without them, or with stale ones, it works as well.
+CLASSES = requirements.JARS / "classes.jsa"
 SETTINGS = """
 process.roles=broker,controller
 node.id=1
@@ -93,7 +96,8 @@ class Broker:
         level = "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"
         classpath = ["-cp", f"{jars}/*"]
         properties = str(self.folder / "server.properties")
-        return ["java", *self.heap, level, *classpath, main_class, *arguments, properties]
+        shared = [f"-XX:SharedArchiveFile={CLASSES}"] if CLASSES.exists() else []
+        return ["java", *self.heap, *shared, level, *classpath, main_class, *arguments, properties]
 
     def java(self, main_class, *arguments):
         done = subprocess.run(self.command(main_class, *arguments), capture_output=True, text=True)
@@ -160,3 +164,20 @@ class Broker:
 
     def __exit__(self, *_):
         self.close()
+
+
+def share_classes():
+    """Runs a broker once, so that it leaves CLASSES."""
+    if CLASSES.exists():
+        return
+    written = CLASSES.with_suffix(".new")
+    broker = Broker()
+    broker.heap = [*HEAP, f"-XX:ArchiveClassesAtExit={written}"]
+    with broker:
+        broker.stop()
+    if written.exists():
+        written.rename(CLASSES)
+
+
+if __name__ == "__main__":
+    requirements.main_guard(share_classes)

@@ -31,8 +31,8 @@ def jars():
 
 
 def fetch():
-    for jar in JARS.glob("*.jar"):
-        jar.unlink()
+    for old in (*JARS.glob("*.jar"), *JARS.glob("*.jsa")):
+        old.unlink()
     command = ["mvn", "-q", "-B", "-f", str(HERE / "pom.xml"), "dependency:copy-dependencies"]
     done = subprocess.run([*command, f"-DoutputDirectory={JARS}"], capture_output=True, text=True)
     if done.returncode != 0:
@@ -59,7 +59,3 @@ def main_guard(main, needs=check):
         print(f"skipped: {missing}", flush=True)
         sys.exit(1 if os.environ.get("CI") == "true" else SKIPPED)
     main()
-
-
-if __name__ == "__main__":
-    main_guard(lambda: print(f"the broker's jars are in {JARS}"))
