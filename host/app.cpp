@@ -263,10 +263,10 @@ void Host::make_watchdog() {
     options.watches.push_back(&lanes_->lane(LaneIndex{index}).turn_watch());
   }
   options.warn_after = std::chrono::milliseconds(config_.node.turn_warning_ms);
-  options.names_of = [this](lanes::TypeIndex index) {
+  options.names_of = [this](lanes::TypeNumber number) {
     lanes::TurnWatchdog::Names names;
     for (const auto& open : types_.all()) {
-      if (open->index != index) continue;
+      if (open->number != number) continue;
       const modules::Generation& generation = *open->type->generation;
       names = {open->type->name, generation.id(), generation.version()};
     }
@@ -302,9 +302,9 @@ void Host::make_shedder() {
       self.shed(order, done);
     });
   };
-  options.name_of = [this](lanes::TypeIndex index) {
+  options.name_of = [this](lanes::TypeNumber number) {
     for (const auto& open : types_.all()) {
-      if (open->index == index) return open->type->name;
+      if (open->number == number) return open->type->name;
     }
     return std::string("?");
   };

@@ -73,7 +73,7 @@ void read_history(const config::Config& config, lanes::LaneGroup& lanes, const l
     done(std::move(history));
   };
   lanes.lane(type, shard)
-      .put([number = type.index, shard, wanted = std::move(wanted),
+      .put([number = type.number, shard, wanted = std::move(wanted),
             take = std::move(take)](lanes::Lane& lane) { lane.read_history(number, shard, wanted, take); });
 }
 

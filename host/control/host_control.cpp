@@ -136,7 +136,7 @@ management::Status HostControl::status() {
     one.remembered_to_start = type->sum(&lanes::TypeCounters::to_start);
     one.reminders = type->sum(&lanes::TypeCounters::reminders);
     one.reminders_run_total = type->sum(&lanes::TypeCounters::reminders_run);
-    one.shed_total = options_.shedder->shed_total(type->index);
+    one.shed_total = options_.shedder->shed_total(type->number);
     one.active_entities_max = type->active_max->load(std::memory_order_relaxed);
     one.blocking = blocking_status(*type);
     status.entities += one.entities;
@@ -231,16 +231,16 @@ Result<HostControl::TypedMessage> HostControl::make_message(const management::En
   }
   SHOAL_TRY(addressed, address(message.type, message.id));
   const modules::EntityType& type = *addressed.type->type;
-  const auto message_index = type.find_message(message.message);
-  if (!message_index) {
+  const modules::MessageType* known = type.find_message(message.message);
+  if (known == nullptr) {
     return error(ErrorCode::not_found, "type " + message.type + " has no message '" + message.message + "'");
   }
-  SHOAL_TRY(body, management::transcode(message.body, type.message(*message_index).codec));
+  SHOAL_TRY(body, management::transcode(message.body, known->codec));
   lanes::Message made;
-  made.type = addressed.type->index;
+  made.type = addressed.type->number;
   made.shard = addressed.type->placement->place(to_bytes(message.id));
   made.id = message.id;
-  made.message_index = *message_index;
+  made.message = known->number;
   made.body = std::move(body);
   made.traceparent = message.traceparent;
   return TypedMessage{std::move(addressed.type), std::move(made)};
@@ -287,7 +287,7 @@ void HostControl::list_entities(std::string type, std::size_t limit,
   auto gathering = std::make_shared<Gathering>(options_.lanes->count(), std::move(done));
   for (std::uint32_t index = 0; index < options_.lanes->count(); ++index) {
     options_.lanes->lane(LaneIndex{index})
-        .put([gathering, limit, index, number = open.value()->index](lanes::Lane& lane) {
+        .put([gathering, limit, index, number = open.value()->number](lanes::Lane& lane) {
           std::vector<std::string>& ids = gathering->ids[index];
           lane.for_each_shard(number, [&](lanes::Shard& shard) { shard.list(limit, ids); });
           if (gathering->outstanding.fetch_sub(1) > 1) return;
@@ -304,8 +304,8 @@ void HostControl::describe_entity(std::string type, std::string id, management::
   if (!addressed) return done(addressed.error());
   const Addressed& to = addressed.value();
   options_.lanes->lane(*to.type, to.shard)
-      .put([index = to.type->index, shard = to.shard, id = std::move(id), done](lanes::Lane& lane) {
-        lane.describe_entity(index, shard, id, done);
+      .put([number = to.type->number, shard = to.shard, id = std::move(id), done](lanes::Lane& lane) {
+        lane.describe_entity(number, shard, id, done);
       });
 }
 

@@ -127,7 +127,7 @@ void MemoryShedder::choose() {
   round_->outstanding = options_.lane_count;
   for (std::uint32_t lane = 0; lane < options_.lane_count; ++lane) {
     options_.shed(lane, orders[lane],
-                  [round = round_](const std::map<lanes::TypeIndex, std::uint64_t>& shed) {
+                  [round = round_](const std::map<lanes::TypeNumber, std::uint64_t>& shed) {
                     const std::lock_guard lock(round->mutex);
                     for (const auto& [type, count] : shed) round->shed[type] += count;
                     --round->outstanding;
@@ -153,7 +153,7 @@ management::MemoryStatus MemoryShedder::status() const {
   return status_;
 }
 
-std::uint64_t MemoryShedder::shed_total(lanes::TypeIndex type) const {
+std::uint64_t MemoryShedder::shed_total(lanes::TypeNumber type) const {
   const std::lock_guard lock(mutex_);
   const auto found = shed_totals_.find(type);
   return found == shed_totals_.end() ? 0 : found->second;

@@ -35,7 +35,7 @@ class MemoryShedder {
     // Calls to the lane, which has functions of these names.
     std::function<void(std::uint32_t lane, std::uint32_t now_tick, lanes::Shedding::Counted)> count;
     std::function<void(std::uint32_t lane, const lanes::ShedOrder&, lanes::Shedding::Shed)> shed;
-    std::function<std::string(lanes::TypeIndex)> name_of;
+    std::function<std::string(lanes::TypeNumber)> name_of;
     std::function<void(const std::string&)> warn;
     std::function<void(const std::string&)> inform;
   };
@@ -47,7 +47,7 @@ class MemoryShedder {
 
   management::MemoryStatus status() const;
   // Entities of a type that have left so.
-  std::uint64_t shed_total(lanes::TypeIndex type) const;
+  std::uint64_t shed_total(lanes::TypeNumber type) const;
 
  private:
   // The lanes' answers of one round; they may come when nobody waits any more.
@@ -56,7 +56,7 @@ class MemoryShedder {
     std::uint32_t outstanding = 0;
     std::vector<lanes::IdleCensus> counted;  // by lane
     std::uint64_t reusable_bytes = 0;
-    std::map<lanes::TypeIndex, std::uint64_t> shed;
+    std::map<lanes::TypeNumber, std::uint64_t> shed;
   };
   enum class Step { rest, counting, shedding };
 
@@ -73,13 +73,13 @@ class MemoryShedder {
   Step step_ = Step::rest;
   std::shared_ptr<Round> round_;
   std::uint32_t now_tick_ = 0;
-  std::uint64_t used_before_ = 0;                        // the round
-  bool told_of_none_ = false;                            // since the memory is too much
-  std::map<lanes::TypeIndex, std::uint64_t> last_shed_;  // not told yet
+  std::uint64_t used_before_ = 0;                         // the round
+  bool told_of_none_ = false;                             // since the memory is too much
+  std::map<lanes::TypeNumber, std::uint64_t> last_shed_;  // not told yet
   std::uint32_t last_idle_ticks_ = 0;
   mutable std::mutex mutex_;
   management::MemoryStatus status_;
-  std::map<lanes::TypeIndex, std::uint64_t> shed_totals_;
+  std::map<lanes::TypeNumber, std::uint64_t> shed_totals_;
 };
 
 }  // namespace shoal::control

@@ -27,7 +27,7 @@ struct Collection {
 };
 
 // The entities that have failed too often, and those that could not be made again from the log.
-std::vector<ParkedEntity> read(lanes::Lane& lane, lanes::TypeIndex type, std::uint32_t shard_count,
+std::vector<ParkedEntity> read(lanes::Lane& lane, lanes::TypeNumber type, std::uint32_t shard_count,
                                std::size_t limit) {
   const std::int64_t epoch_ms = (lanes::wall_clock_ns() - lanes::steady_ns()) / lanes::ns_per_ms;
   std::vector<ParkedEntity> parked;
@@ -62,7 +62,7 @@ void list_parked(lanes::LaneGroup& lanes, const lanes::OpenType& type, std::size
   auto collection = std::make_shared<Collection>(lanes.count(), limit, std::move(done));
   for (std::uint32_t index = 0; index < lanes.count(); ++index) {
     lanes.lane(LaneIndex{index})
-        .put([collection, index, number = type.index, shards = type.shard_count](lanes::Lane& lane) {
+        .put([collection, index, number = type.number, shards = type.shard_count](lanes::Lane& lane) {
           collection->of_lanes[index] = read(lane, number, shards, collection->limit);
           if (collection->outstanding.fetch_sub(1) == 1) finish(*collection);
         });
@@ -72,7 +72,8 @@ void list_parked(lanes::LaneGroup& lanes, const lanes::OpenType& type, std::size
 void unpark_entity(lanes::LaneGroup& lanes, const lanes::OpenType& type, ShardId shard, std::string id,
                    const Callback<void>& done) {
   lanes.lane(type, shard)
-      .put([number = type.index, shard, name = type.type->name, id = std::move(id), done](lanes::Lane& lane) {
+      .put([number = type.number, shard, name = type.type->name, id = std::move(id),
+            done](lanes::Lane& lane) {
         const lanes::Shard* const home = lane.find_shard(number, shard);
         if (home != nullptr && home->unrecovered().all().contains(id))
           return done(error(ErrorCode::refused, home->unrecovered().all().at(id).reason));

@@ -50,8 +50,8 @@ Result<lanes::TypePolicy> read_policy(const config::EntityType& from, const modu
   policy.is_shed = from.on_memory_pressure == "passivate";
   policy.eviction = from.eviction == "lru" ? lanes::EvictionPolicy::lru : lanes::EvictionPolicy::tinylfu;
   if (!from.stop_message.empty()) {
-    policy.stop_message = type.find_message(from.stop_message);
-    if (!policy.stop_message) {
+    policy.stop_message = modules::message_number(from.stop_message);
+    if (type.find_message(from.stop_message) == nullptr) {
       return error(ErrorCode::bad_config,
                    prefix + "stop_message is '" + from.stop_message +
                        "', but the type has no such message: see `shoal module check`");

@@ -49,7 +49,7 @@ std::vector<Ask> AskTable::close_all() {
   return all;
 }
 
-std::vector<Ask> AskTable::close_of(TypeIndex type, ShardId shard, std::size_t first, std::size_t count) {
+std::vector<Ask> AskTable::close_of(TypeNumber type, ShardId shard, std::size_t first, std::size_t count) {
   std::vector<Ask> closed;
   const std::size_t end = std::min(first + count, slots_.size());
   for (std::size_t slot = first; slot < end; ++slot) {

@@ -46,7 +46,7 @@ class AskTable {
   // Takes all out.
   std::vector<Ask> close_all();
   // Takes out those that entities of the shard have made, among `count` slots from `first` on.
-  std::vector<Ask> close_of(TypeIndex type, ShardId shard, std::size_t first, std::size_t count);
+  std::vector<Ask> close_of(TypeNumber type, ShardId shard, std::size_t first, std::size_t count);
   // Of asks that there are, or have been at once.
   std::size_t slot_count() const { return slots_.size(); }
 

@@ -70,7 +70,7 @@ void BlockingRun::complete(std::unique_ptr<BlockingTurn> done) {
   } else {
     messages_.settle(done->retained->envelope(), result);
   }
-  ctx_.shards.find(shard.type_index())->blocking->give_back(std::move(done));
+  ctx_.shards.find(shard.type_number())->blocking->give_back(std::move(done));
 }
 
 bool BlockingRun::send_turns(BlockingPort& port) {

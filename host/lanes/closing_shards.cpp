@@ -94,7 +94,7 @@ bool ClosingShards::forget_asks(Closing& closing) {
   for (; closing.next_ask < asks.slot_count(); closing.next_ask += asks_at_once) {
     if (!has_time()) return false;
     for (const Ask& ask :
-         asks.close_of(closing.shard->type_index(), closing.shard->id(), closing.next_ask, asks_at_once))
+         asks.close_of(closing.shard->type_number(), closing.shard->id(), closing.next_ask, asks_at_once))
       ctx_.surroundings.timers.cancel(ask.deadline);
   }
   return true;

@@ -31,7 +31,7 @@ class DueTurns {
 
   LaneContext& ctx_;
   Outflow& outflow_;
-  std::map<TypeIndex, std::uint64_t>
+  std::map<TypeNumber, std::uint64_t>
       start_credits_;  // what this lane may still start, in parts of a tick's share
 };
 

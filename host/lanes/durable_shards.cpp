@@ -27,11 +27,10 @@ void DurableShards::add(const TypePlan& plan, ShardId shard) {
   options.outputs = &ctx_.output_names;
   options.lease_ns = std::chrono::nanoseconds(ctx_.options.lease).count();
   options.checkpoint_bytes = ctx_.options.checkpoint_bytes;
-  options.type_index = plan.index;
   options.tell_times = ctx_.options.tell_times;
   options.tells_holding = &ctx_.tells_holding;
   options.ownership = ++shards_added_ << 32U;
-  Shard& added = ctx_.shards.add(plan.index, shard, std::make_unique<ShardJournal>(std::move(options)),
+  Shard& added = ctx_.shards.add(plan.type->number, shard, std::make_unique<ShardJournal>(std::move(options)),
                                  ctx_.steady_ns());
   show_closed(added, 1);
   claim(added);
@@ -213,7 +212,7 @@ void DurableShards::throw_away(Shard& shard) {
 void DurableShards::show_closed(const Shard& shard, std::int64_t change) {
   if (ctx_.shards.durable(shard).is_closing) return;  // it is not to have its log
   count(ctx_.counters.shards_closed, static_cast<std::uint64_t>(change));
-  const auto& of_type = ctx_.shards.find(shard.type_index())->plan.counters;
+  const auto& of_type = ctx_.shards.find(shard.type_number())->plan.counters;
   if (of_type) count(of_type->shards_closed, static_cast<std::uint64_t>(change));
 }
 

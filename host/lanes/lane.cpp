@@ -172,24 +172,24 @@ void Lane::wait(std::chrono::milliseconds timeout, WakeFor wake_for) {
 // --- Orders and looks
 
 void Lane::open_type(TypePlan plan) {
-  ctx_.catalogue.add({plan.index, plan.placement, plan.type, plan.policy.durability != Durability::none});
+  ctx_.catalogue.add(plan.catalogue_entry());
   LaneType& type = ctx_.shards.add_type(std::move(plan));
   blocking_.open_port(type);
   blocking_.share_catalogue();
   for (std::uint32_t shard = 0; shard < type.shards.size(); ++shard) {
     if (type.plan.placement->lane_of(ShardId{shard}) == ctx_.options.index)
-      open_shard(type.plan.index, ShardId{shard});
+      open_shard(type.plan.type->number, ShardId{shard});
   }
 }
 
-void Lane::open_shard(TypeIndex type, ShardId shard) {
+void Lane::open_shard(TypeNumber type, ShardId shard) {
   if (step() != LaneStep::runs) return;
   const TypePlan& plan = ctx_.shards.find(type)->plan;
   if (plan.policy.durability != Durability::none) return durable_.add(plan, shard);
   ctx_.shards.add(type, shard, nullptr, ctx_.steady_ns());
 }
 
-void Lane::close_shard(TypeIndex type, ShardId shard, std::chrono::milliseconds limit, OnShardClosed done) {
+void Lane::close_shard(TypeNumber type, ShardId shard, std::chrono::milliseconds limit, OnShardClosed done) {
   Shard* open = find_shard(type, shard);
   if (open == nullptr) return done({});
   closing_.close(*open, limit, std::move(done));
@@ -216,21 +216,21 @@ void Lane::make_checkpoint(const journal::LogShard& shard) {
   if (found != nullptr && found->is_open()) found->journal()->checkpoint().request();
 }
 
-TypeMemory* Lane::find_memory(TypeIndex type) const {
+TypeMemory* Lane::find_memory(TypeNumber type) const {
   const LaneType* found = ctx_.shards.find(type);
   return found == nullptr ? nullptr : found->memory.get();
 }
 
-void Lane::for_each_shard(TypeIndex type, const std::function<void(Shard&)>& visit) const {
+void Lane::for_each_shard(TypeNumber type, const std::function<void(Shard&)>& visit) const {
   if (const LaneType* found = ctx_.shards.find(type)) found->for_each_shard(visit);
 }
 
-void Lane::describe_entity(TypeIndex type, ShardId shard, std::string_view id, OnDescribed done) {
+void Lane::describe_entity(TypeNumber type, ShardId shard, std::string_view id, OnDescribed done) {
   if (step() != LaneStep::runs) return done(shutting_down());
   lanes::describe_entity(ctx_, outflow_, find_shard(type, shard), id, std::move(done));
 }
 
-void Lane::read_history(TypeIndex type, ShardId shard, journal::EntityRecords::Wanted wanted,
+void Lane::read_history(TypeNumber type, ShardId shard, journal::EntityRecords::Wanted wanted,
                         const LogReads::Done& done) {
   lanes::read_history(ctx_, find_shard(type, shard), std::move(wanted), done);
 }

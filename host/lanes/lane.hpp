@@ -83,9 +83,9 @@ class Lane {
   // Makes this lane's shards of a type. Requires: not opened before.
   void open_type(TypePlan plan);
   // Makes a shard of an open type. Requires: its placement says this lane, and it is not here.
-  void open_shard(TypeIndex type, ShardId shard);
+  void open_shard(TypeNumber type, ShardId shard);
   // See ClosingShards::close.
-  void close_shard(TypeIndex type, ShardId shard, std::chrono::milliseconds limit, OnShardClosed done);
+  void close_shard(TypeNumber type, ShardId shard, std::chrono::milliseconds limit, OnShardClosed done);
   // See LaneSources::open.
   Result<void> open_source(SourcePlan plan);
   // Does something with a source that is read here; nothing where it is not.
@@ -99,13 +99,13 @@ class Lane {
 
   // --- Looks from outside. [lane]
   // The memory of a type's entities across their lives, on this lane; null where the type is not open.
-  TypeMemory* find_memory(TypeIndex type) const;
+  TypeMemory* find_memory(TypeNumber type) const;
   // Null where the shard is not here.
-  Shard* find_shard(TypeIndex type, ShardId shard) const { return ctx_.shards.find(type, shard); }
-  void for_each_shard(TypeIndex type, const std::function<void(Shard&)>& visit) const;
+  Shard* find_shard(TypeNumber type, ShardId shard) const { return ctx_.shards.find(type, shard); }
+  void for_each_shard(TypeNumber type, const std::function<void(Shard&)>& visit) const;
   // See inspection.hpp.
-  void describe_entity(TypeIndex type, ShardId shard, std::string_view id, OnDescribed done);
-  void read_history(TypeIndex type, ShardId shard, journal::EntityRecords::Wanted wanted,
+  void describe_entity(TypeNumber type, ShardId shard, std::string_view id, OnDescribed done);
+  void read_history(TypeNumber type, ShardId shard, journal::EntityRecords::Wanted wanted,
                     const LogReads::Done& done);
   // The lists in which its shards stand, and their timers: a simulator checks them.
   ShardSurroundings& surroundings() { return ctx_.surroundings; }

@@ -22,7 +22,7 @@ void make_pool(OpenType& opened, const TypePolicy& policy, std::uint32_t lanes) 
     options.watches.push_back(&opened.pool->watch(thread));
   options.warn_after = policy.blocking_warning;
   options.names_of = [names = TurnWatchdog::Names{type.name, type.generation->id(),
-                                                  type.generation->version()}](TypeIndex) { return names; };
+                                                  type.generation->version()}](TypeNumber) { return names; };
   options.warn = [](const std::string& text) { spdlog::warn("{}", text); };
   options.text = blocking_text_of;
   opened.watchdog = std::make_unique<TurnWatchdog>(std::move(options));
@@ -91,7 +91,7 @@ void LaneGroup::choose_lanes(Placement& placement) {
 
 void LaneGroup::close_shard(const OpenType& type, ShardId shard, std::chrono::milliseconds limit,
                             std::function<void()> done) {
-  const ShardKey key(type.index, shard);
+  const ShardKey key(type.number, shard);
   const std::lock_guard lock(mutex_);
   SHOAL_ASSERT(away_.try_emplace(key).second);
   const LaneIndex index = type.placement->lane_of(shard);
@@ -111,16 +111,16 @@ void LaneGroup::close_shard(const OpenType& type, ShardId shard, std::chrono::mi
 
 void LaneGroup::open_shard(const OpenType& type, ShardId shard) {
   const std::lock_guard lock(mutex_);
-  auto away = away_.extract(ShardKey(type.index, shard));
+  auto away = away_.extract(ShardKey(type.number, shard));
   SHOAL_ASSERT(!away.empty() && away.mapped().has_closed);
   std::vector<std::uint32_t> of_type(lanes_.size());
   for (std::uint32_t other = 0; other < type.shard_count; ++other) {
-    const bool is_here = other != shard.value && !away_.contains(ShardKey(type.index, ShardId{other}));
+    const bool is_here = other != shard.value && !away_.contains(ShardKey(type.number, ShardId{other}));
     if (is_here) ++of_type[type.placement->lane_of(ShardId{other}).value];
   }
   const LaneIndex index = choose_lane(of_type);
   type.placement->set_lane(shard, index);
-  lane(index).put([type = type.index, shard](Lane& self) { self.open_shard(type, shard); });
+  lane(index).put([type = type.number, shard](Lane& self) { self.open_shard(type, shard); });
   for (SourcePlan& plan : away.mapped().sources) put_source(index, std::move(plan));
 }
 
@@ -139,7 +139,7 @@ void LaneGroup::open_source(const OpenType& type, const SourcePlan& plan) {
   std::vector<SourcePlan> of_lanes(lanes_.size(), empty);
   for (const PartitionPlan& partition : plan.partitions) {
     const ShardId shard = type.placement->shard_of(partition.partition);
-    const auto away = away_.find(ShardKey(type.index, shard));
+    const auto away = away_.find(ShardKey(type.number, shard));
     SourcePlan& taker = away == away_.end() ? of_lanes[type.placement->lane_of(shard).value]
                                             : away->second.sources.emplace_back(empty);
     taker.partitions.push_back(partition);
@@ -164,7 +164,7 @@ std::shared_ptr<const OpenType> LaneGroup::open_type(const std::shared_ptr<const
   const TypePolicy policy = policy_of_(*type);
   choose_lanes(*placement);
   auto opened = std::make_shared<OpenType>();
-  opened->index = TypeIndex{types_opened_++};
+  opened->number = type->number;
   opened->shard_count = placement->shard_count();
   opened->placement = placement;
   opened->type = type;
@@ -172,8 +172,7 @@ std::shared_ptr<const OpenType> LaneGroup::open_type(const std::shared_ptr<const
   if (type->behaviour.may_block()) make_pool(*opened, policy, count());
   for (const auto& lane : lanes_) {
     opened->counters.push_back(std::make_shared<TypeCounters>());
-    TypePlan plan{opened->index,           placement,          type,        policy,
-                  opened->counters.back(), opened->active_max, opened->pool};
+    TypePlan plan{placement, type, policy, opened->counters.back(), opened->active_max, opened->pool};
     opening_.fetch_add(1, std::memory_order_relaxed);
     lane->put([this, plan = std::move(plan)](Lane& self) {
       self.open_type(plan);

@@ -78,7 +78,7 @@ class LaneGroup {
   bool put(const OpenType& type, Message& message);
 
  private:
-  using ShardKey = std::pair<TypeIndex, ShardId>;
+  using ShardKey = std::pair<TypeNumber, ShardId>;
   struct AwayShard {
     bool has_closed = false;
     std::vector<SourcePlan> sources;  // that go with it, or have come since
@@ -93,7 +93,6 @@ class LaneGroup {
   ActiveLimits& limits_;
   AdmitDurable admit_durable_;
   OnSourceFailed source_failed_;
-  std::atomic<std::uint32_t> types_opened_{0};
   std::mutex mutex_;                    // of what follows
   std::vector<std::uint32_t> shards_;   // of all types, by lane
   std::map<ShardKey, AwayShard> away_;  // that close, or have closed

@@ -147,9 +147,9 @@ void MessageRun::settle(const Envelope& message, const TurnResult& result) {
   if (is_awaited && shard.is_durable()) shard.journal()->add_part(ctx_.turn);
   if (has_failed) return sender_.drop(ctx_.turn.mail(), message, result.reason, ctx_.turn.error());
   if (is_receipt) return give_receipt(message.reply_to());
-  add_host_reply(ctx_.turn.mail(), message.reply_to(), SHOAL_STATUS_FAILED,
-                 std::string("the behaviour gave no reply to message ") +
-                     shard.type().message(message.message_index()).name);
+  add_host_reply(
+      ctx_.turn.mail(), message.reply_to(), SHOAL_STATUS_FAILED,
+      std::string("the behaviour gave no reply to message ") + shard.type().message(message.message()).name);
 }
 
 void MessageRun::give_receipt(const ReplyAddress& sender) {

@@ -102,9 +102,10 @@ void MessageSender::refuse(const Retained& retained, DeadLetterReason reason, st
 void MessageSender::drop(Mail& mail, const Envelope& message, DeadLetterReason reason,
                          std::string_view text) {
   DeadLetters::Meant meant;
-  if (const LaneType* open_type = ctx_.shards.find(message.type())) {
-    const modules::EntityType& type = *open_type->plan.type;
-    meant = {type.name, type.message(message.message_index()).name};
+  if (const Catalogue::Entry* known = ctx_.catalogue.find(message.type())) {
+    meant.type = known->type->name;
+    if (const modules::MessageType* found = known->type->find_message(message.message()))
+      meant.message = found->name;
   }
   dead_letters_.add_message(message, meant, reason, text);
   if (!message.reply_to().somebody()) return;

@@ -53,8 +53,13 @@ bool RecordRun::take_batch() {
 }
 
 void RecordRun::begin_batch(SourceReader& reader, const SourceReader::Batch& batch) {
-  running_ = Running{&reader, batch.partition,  batch.records,
-                     0,       ctx_.steady_ns(), !batch.partition->plan.crashing.empty()};
+  running_ = Running{&reader,
+                     batch.partition,
+                     &batch.partition->shard->type().message(reader.plan().message),
+                     batch.records,
+                     0,
+                     ctx_.steady_ns(),
+                     !batch.partition->plan.crashing.empty()};
   for (std::size_t i = 0; i < batch.records.size(); ++i) hashes_[i] = hash_of(to_view(batch.records[i].key));
   batch.partition->shard->look_at_keys(batch.records);
 }
@@ -101,8 +106,7 @@ void RecordRun::run_record(LanePartition& partition, const shoal_record& record,
     result = heading.shard->refuse(ctx_.turn, record, tag, DeadLetterReason::crashed,
                                    "the process has ended too often in the turn of this record");
   } else {
-    result =
-        heading.shard->run(ctx_.turn, record, reader.plan().message_index, heading.hash, heading.entity, tag);
+    result = heading.shard->run(ctx_.turn, record, *running_->message, heading.hash, heading.entity, tag);
   }
   RecordEnd end = RecordEnd::done;
   std::uint32_t outputs = journal == nullptr ? ctx_.turn.emits() : 1;
@@ -158,8 +162,8 @@ std::uint32_t RecordRun::add_dead_letter(SourceReader& reader, LanePartition& pa
   if (const auto framing = framing_error(record.value); framing && reason == DeadLetterReason::undecodable)
     ctx_.turn.set_error(*framing);
   outflow_.messages().dead_letters().add_record(record, {reader.plan().name, partition.plan.topic},
-                                                {type.name, type.message(reader.plan().message_index).name},
-                                                reason, ctx_.turn.error());
+                                                {type.name, type.message(reader.plan().message).name}, reason,
+                                                ctx_.turn.error());
   ShardJournal* journal = partition.shard->journal();
   if (journal != nullptr && journal->dead_letters().add(ctx_.turn, record, reason)) return 0;
   const auto output = output_of_letter(partition.plan, record);

@@ -40,6 +40,7 @@ class RecordRun {
   struct Running {
     SourceReader* reader;
     LanePartition* partition;
+    const modules::MessageType* message;  // that its records are
     std::span<shoal_record> records;
     std::size_t next;
     std::int64_t taken_ns;

@@ -78,14 +78,14 @@ void ReliableTells::send_again(Shard& shard) {
   ShardJournal& journal = *shard.journal();
   const auto send = [&](TellWindows::Window& window, const StoredTell& tell, std::uint64_t number) {
     const Catalogue::Entry* entry = ctx_.catalogue.find(window.type());
-    const auto message =
-        entry == nullptr || !entry->is_durable ? std::nullopt : entry->type->find_message(tell.message);
-    if (!message) return cannot_send(shard, window, tell);
-    TellMark mark{window.source, shard.type_index(), journal.log_shard().shard, false, number, window.first};
+    const modules::MessageType* message =
+        entry == nullptr || !entry->is_durable ? nullptr : entry->type->find_message(tell.message);
+    if (message == nullptr) return cannot_send(shard, window, tell);
+    TellMark mark{window.source, shard.type_number(), journal.log_shard().shard, false, number, window.first};
     EnvelopeParts parts;
-    parts.type = entry->index;
+    parts.type = entry->type->number;
     parts.shard = window.shard;
-    parts.message_index = *message;
+    parts.message = message->number;
     parts.id = tell.id;
     parts.hash = hash_of(tell.id);
     parts.body = tell.body ? to_bytes(*tell.body) : null_bytes;

@@ -19,14 +19,14 @@ std::optional<std::uint32_t> active_max_of_shard(const TypePlan& plan) {
 LaneType& ShardTable::add_type(TypePlan plan) {
   plan.policy.active_max = active_max_of_shard(plan);
   if (plan.policy.durability == Durability::none) plan.policy.remembered_starts_a_second = 0;
-  LaneType& type = types_.add(plan.index, {});
+  LaneType& type = types_.add(plan.type->number, {});
   type.memory = std::make_unique<TypeMemory>(plan.policy, plan.counters);
   type.shards.resize(plan.placement->shard_count());
   type.plan = std::move(plan);
   return type;
 }
 
-Shard& ShardTable::add(TypeIndex type, ShardId shard, std::unique_ptr<ShardJournal> journal,
+Shard& ShardTable::add(TypeNumber type, ShardId shard, std::unique_ptr<ShardJournal> journal,
                        std::int64_t now_ns) {
   LaneType& of = *types_.find(type);
   std::unique_ptr<Shard>& place = of.shards[shard.value];
@@ -39,10 +39,10 @@ Shard& ShardTable::add(TypeIndex type, ShardId shard, std::unique_ptr<ShardJourn
 }
 
 void ShardTable::remove(const Shard& shard) {
-  LaneType& type = *types_.find(shard.type_index());
+  LaneType& type = *types_.find(shard.type_number());
   surroundings_.lists.remove(shard);
   std::erase_if(surroundings_.ready, [&shard](const EntityRef& ready) {
-    return ready.type == shard.type_index() && ready.shard == shard.id();
+    return ready.type == shard.type_number() && ready.shard == shard.id();
   });
   if (type.blocking != nullptr) type.blocking->forget(shard.id());
   shedding_.forget(shard);

@@ -20,7 +20,10 @@ namespace shoal::lanes {
 
 // An entity type as every lane gets it.
 struct TypePlan {
-  TypeIndex index;
+  Catalogue::Entry catalogue_entry() const {
+    return {type, placement, policy.durability != Durability::none, type.get()};
+  }
+
   std::shared_ptr<Placement> placement;  // which all lanes share
   std::shared_ptr<const modules::EntityType> type;
   TypePolicy policy;
@@ -69,7 +72,7 @@ class ShardTable {
   // The reference lives until the next type is added. Requires: it was not added before.
   LaneType& add_type(TypePlan plan);
   // Makes a shard. `journal`: of a durable type. Requires: its type was added, and the shard is not here.
-  Shard& add(TypeIndex type, ShardId shard, std::unique_ptr<ShardJournal> journal, std::int64_t now_ns);
+  Shard& add(TypeNumber type, ShardId shard, std::unique_ptr<ShardJournal> journal, std::int64_t now_ns);
   // The shard is gone afterwards. Requires: it has no entity.
   void remove(const Shard& shard);
   void clear();
@@ -77,8 +80,8 @@ class ShardTable {
   void apply_limits();
 
   // Null where it is not on this lane.
-  const LaneType* find(TypeIndex type) const { return types_.find(type); }
-  Shard* find(TypeIndex type, ShardId shard) const {
+  const LaneType* find(TypeNumber type) const { return types_.find(type); }
+  Shard* find(TypeNumber type, ShardId shard) const {
     const LaneType* found = find(type);
     return found == nullptr || shard.value >= found->shards.size() ? nullptr
                                                                    : found->shards[shard.value].get();
@@ -107,7 +110,7 @@ class ShardTable {
 
  private:
   ShardSurroundings& surroundings_;
-  modules::NumberMap<TypeIndex, LaneType> types_;
+  modules::NumberMap<TypeNumber, LaneType> types_;
   ByLog by_log_;
   Shedding shedding_;
 };

@@ -36,8 +36,8 @@ struct SourcePlan {
   SourceIndex source;
   std::string name;
   std::string group;
-  TypeIndex type;
-  std::uint32_t message_index = 0;
+  TypeNumber type;
+  MessageNumber message;
   bool commits = true;           // else the group gets nothing
   std::string commit_note;       // that others see beside the group's offsets,
   std::string last_commit_note;  // and when the lane has ended

@@ -36,7 +36,7 @@ class TurnWatchdog {
   struct Options {
     std::vector<const TurnWatch*> watches;    // of lanes or of a pool's threads; they outlive this
     std::chrono::milliseconds warn_after{0};  // 0: nobody looks
-    std::function<Names(TypeIndex)> names_of;
+    std::function<Names(TypeNumber)> names_of;
     std::function<void(const std::string&)> warn;
     std::function<std::string(LaneIndex, const State&)> text;  // of a warning; none: text_of
   };

@@ -1,7 +1,7 @@
 #pragma once
-// TypeDirectory: the entity types that can be addressed now, by name. Written on the control side, read by
-// any thread; one mutex, never held while anything else is called. Entries are immutable and stay for the
-// host's life.
+// TypeDirectory: the entity types that run on this host, with their counters and threads, by name. Written on
+// the control side, read by any thread; one mutex, never held while anything else is called. Entries are
+// immutable and stay for the host's life.
 
 #include <atomic>
 #include <cstdint>
@@ -19,7 +19,7 @@
 namespace shoal::lanes {
 
 struct OpenType {
-  TypeIndex index;
+  TypeNumber number;
   std::uint32_t shard_count = 0;
   std::shared_ptr<Placement> placement;  // which shard an id belongs to
   std::shared_ptr<const modules::EntityType> type;

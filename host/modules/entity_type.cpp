@@ -34,6 +34,15 @@ Result<void*> call_configure(const Generation& generation, const shoal_entity_ty
   return state;
 }
 
+std::vector<MessageType> messages_of(const Behaviour& behaviour) {
+  std::vector<MessageType> messages;
+  for (std::uint32_t index = 0; index < behaviour.message_count(); ++index) {
+    const shoal_message_type& message = behaviour.message(index);
+    messages.push_back({message.name, message.codec, message.flags, index});
+  }
+  return messages;
+}
+
 }  // namespace
 
 Result<std::shared_ptr<const EntityType>> EntityType::configure(std::shared_ptr<const Generation> from,
@@ -45,22 +54,14 @@ Result<std::shared_ptr<const EntityType>> EntityType::configure(std::shared_ptr<
 
 EntityType::EntityType(std::shared_ptr<const Generation> from, const shoal_entity_type& type,
                        void* type_state)
-    : generation(std::move(from)),
+    : KnownType(type.name, messages_of(Behaviour(type, type_state))),
+      generation(std::move(from)),
       behaviour(type, type_state),
-      name(type.name),
+
       events(type),
       module_id(generation ? generation->id() : ""),
-      module_version(generation ? generation->version() : "") {
-  for (std::uint32_t index = 0; index < type.message_count; ++index) {
-    message_index_.emplace(message(index).name, index);
-  }
-}
+      module_version(generation ? generation->version() : "") {}
 
 EntityType::~EntityType() { behaviour.release(); }
-
-std::optional<std::uint32_t> EntityType::find_message(std::string_view message_name) const {
-  const auto found = message_index_.find(message_name);
-  return found == message_index_.end() ? std::nullopt : std::optional{found->second};
-}
 
 }  // namespace shoal::modules

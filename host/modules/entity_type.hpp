@@ -3,20 +3,17 @@
 // thread. Made on `control`; its end calls the module's `release`, so the last reference must go on `control`
 // as well: the registry keeps one until it is destroyed, after the lanes have stopped.
 
-#include <cstdint>
 #include <memory>
-#include <optional>
 #include <string>
-#include <string_view>
-#include <unordered_map>
 
 #include "host/modules/behaviour.hpp"
 #include "host/modules/event_table.hpp"
 #include "host/modules/generation.hpp"
+#include "host/modules/known_type.hpp"
 
 namespace shoal::modules {
 
-struct EntityType {
+struct EntityType : KnownType {
   // Runs the type's `configure`. Requires: `type` is one of the generation's checked types.
   static Result<std::shared_ptr<const EntityType>> configure(std::shared_ptr<const Generation> from,
                                                              const shoal_entity_type& type,
@@ -27,20 +24,12 @@ struct EntityType {
   EntityType(const EntityType&) = delete;
   EntityType& operator=(const EntityType&) = delete;
 
-  std::optional<std::uint32_t> find_message(std::string_view message_name) const;
-  // Requires: `index` < behaviour.message_count().
-  const shoal_message_type& message(std::uint32_t index) const { return behaviour.message(index); }
-
   const std::shared_ptr<const Generation> generation;
   const Behaviour behaviour;
-  const std::string name;
   const EventTable events;
   // Both are empty without a generation.
   const std::string module_id;
   const std::string module_version;
-
- private:
-  std::unordered_map<std::string_view, std::uint32_t> message_index_;  // views of the module's own names
 };
 
 }  // namespace shoal::modules

@@ -227,7 +227,7 @@ Result<void> SourceController::open(Source& source) {
   if (!type) {
     return error(ErrorCode::not_found, "type " + config.type + " is not loaded: load the module that has it");
   }
-  SHOAL_TRY(message_index, source_message(config, *type));
+  SHOAL_TRY(message, source_message(config, *type));
   SHOAL_TRYV(find_topics(source));
   SHOAL_TRY(counts, partition_counts(source));
   SHOAL_TRY(shard_count, shards_for(source, counts));
@@ -243,7 +243,7 @@ Result<void> SourceController::open(Source& source) {
   }
   source.counts = std::move(counts);
   source.type = std::move(open_type);
-  source.message_index = message_index;
+  source.message = message;
   source.refresh_due = Clock::now() + std::chrono::milliseconds(config.topic_refresh_interval_ms);
   source.gone.clear();
   source.logs.assign(source.partitions.size(), LogIdentity());
@@ -301,8 +301,8 @@ void SourceController::give_to_lanes(const Source& source,
   plan.source = source.index;
   plan.name = source.config->name;
   plan.group = source.config->group;
-  plan.type = source.type->index;
-  plan.message_index = source.message_index;
+  plan.type = source.type->number;
+  plan.message = source.message;
   plan.connections = source.progress->connections();
   plan.commits = source.config->offsets == config::OffsetKeeper::group;
   plan.holds_misplaced = source.config->misplaced_records == "hold";

@@ -131,7 +131,7 @@ class SourceController {
     Retry opening{{500, 5'000}};
     std::shared_ptr<const lanes::OpenType> type;
     PartitionCounts counts;  // of the topics that are read
-    std::uint32_t message_index = 0;
+    lanes::MessageNumber message;
     Clock::time_point refresh_due;  // when topics are looked for again
     std::vector<LogIdentity> logs;  // of `partitions`
     std::vector<LogIdentity> ends;  // of what was read until the last look

@@ -2,8 +2,8 @@
 
 namespace shoal::sources {
 
-Result<std::uint32_t> source_message(const config::Source& source, const modules::EntityType& type) {
-  if (const auto index = type.find_message(source.message)) return *index;
+Result<modules::MessageNumber> source_message(const config::Source& source, const modules::EntityType& type) {
+  if (const auto* message = type.find_message(source.message)) return message->number;
   return error(ErrorCode::bad_config, "source '" + source.name + "': type " + type.name +
                                           " has no message '" + source.message +
                                           "': name one of its messages, which `shoal module check` lists");

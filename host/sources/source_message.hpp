@@ -1,15 +1,13 @@
 #pragma once
 // Which of a type's messages the records of a source are. Pure.
 
-#include <cstdint>
-
 #include "host/config/config.hpp"
 #include "host/modules/entity_type.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::sources {
 
-// The message's place in the type's table. bad_config: the type has no message of the configured name.
-Result<std::uint32_t> source_message(const config::Source& source, const modules::EntityType& type);
+// bad_config: the type has no message of the configured name.
+Result<modules::MessageNumber> source_message(const config::Source& source, const modules::EntityType& type);
 
 }  // namespace shoal::sources

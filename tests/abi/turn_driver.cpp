@@ -100,11 +100,11 @@ Entity::~Entity() {
 }
 
 Outcome Entity::receive(std::string_view message, std::string_view body) {
-  const std::optional<std::uint32_t> index = type_->find_message(message);
-  SHOAL_ASSERT(index.has_value());
+  const modules::MessageType* known = type_->find_message(message);
+  SHOAL_ASSERT(known != nullptr);
   Outcome outcome;
   const shoal_turn turn = make_turn(SHOAL_PHASE_RECEIVE, id_, outcome);
-  outcome.status = type_->behaviour.receive(slot_.get(), &turn, *index, to_bytes(body));
+  outcome.status = type_->behaviour.receive(slot_.get(), &turn, known->index, to_bytes(body));
   return outcome;
 }
 

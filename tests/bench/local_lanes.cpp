@@ -90,15 +90,13 @@ LocalLanes::~LocalLanes() {
 
 void LocalLanes::open(std::string_view type) {
   lanes::TypePlan plan;
-  plan.index = lanes::TypeIndex{static_cast<std::uint32_t>(types_.size())};
   plan.placement = std::make_shared<lanes::Placement>(shards_, kafka::partition_of);
   for (std::uint32_t shard = 0; shard < shards_; ++shard)
     plan.placement->set_lane(ShardId{shard}, LaneIndex{lane_of(ShardId{shard})});
   plan.type = registry_->find_type(type);
   const bool is_durable = storage_ != nullptr && plan.type->behaviour.event_count() > 0;
   if (is_durable) plan.policy.durability = lanes::Durability::events;
-  types_.emplace_back(type);
-  placements_.push_back(plan.placement);
+  placements_[plan.type->number] = plan.placement;
   for (const auto& lane : lanes_) {
     lane->put([plan](lanes::Lane& opened) { opened.open_type(plan); });
   }
@@ -118,12 +116,11 @@ std::string LocalLanes::id_on(std::uint32_t lane, std::string_view prefix) const
 lanes::Message LocalLanes::make(std::string_view type, std::string_view id, std::string_view message,
                                 std::string body) const {
   lanes::Message made;
-  for (std::uint32_t index = 0; index < types_.size(); ++index) {
-    if (types_[index] == type) made.type = lanes::TypeIndex{index};
-  }
+  const modules::EntityType& known = this->type(type);
+  made.type = known.number;
   made.shard = shard_of(id);
   made.id = id;
-  made.message_index = *this->type(type).find_message(message);
+  made.message = known.find_message(message)->number;
   made.body = std::move(body);
   return made;
 }
@@ -141,7 +138,7 @@ std::string LocalLanes::ask(lanes::Message message) {
   message.deadline = std::chrono::steady_clock::now() + patience;
   auto parcel = std::make_unique<lanes::Parcel>();
   add(*parcel, message);
-  put(placements_[message.type.value]->lane_of(message.shard).value, parcel);
+  put(placements_.at(message.type)->lane_of(message.shard).value, parcel);
   const auto reply = wait_for(answer);
   if (!reply) fail(reply.error().message);
   if (reply.value().status != SHOAL_STATUS_OK) fail(reply.value().body);
@@ -149,8 +146,8 @@ std::string LocalLanes::ask(lanes::Message message) {
 }
 
 void LocalLanes::move(std::string_view type, ShardId shard) {
-  const lanes::TypeIndex index = make(type, "", "get", "").type;
-  const std::uint32_t from = placements_[index.value]->lane_of(shard).value;
+  const lanes::TypeNumber index = make(type, "", "get", "").type;
+  const std::uint32_t from = placements_.at(index)->lane_of(shard).value;
   const std::uint32_t to = (from + 1) % lane_count();
   auto done = std::make_shared<std::promise<bool>>();
   auto closed = done->get_future();
@@ -158,7 +155,7 @@ void LocalLanes::move(std::string_view type, ShardId shard) {
     lane.close_shard(index, shard, patience, [done](const lanes::ClosedShard&) { done->set_value(true); });
   });
   wait_for(closed);
-  placements_[index.value]->set_lane(shard, LaneIndex{to});
+  placements_.at(index)->set_lane(shard, LaneIndex{to});
   lanes_[to]->put([=](lanes::Lane& lane) { lane.open_shard(index, shard); });
 }
 

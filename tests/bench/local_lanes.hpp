@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -79,8 +80,7 @@ class LocalLanes {
   std::uint32_t shards_;
   std::unique_ptr<modules::Registry> registry_;
   std::unique_ptr<journal::PosixStorage> storage_;  // null: nothing is durable
-  std::vector<std::string> types_;                  // by index
-  std::vector<std::shared_ptr<lanes::Placement>> placements_;
+  std::map<lanes::TypeNumber, std::shared_ptr<lanes::Placement>> placements_;
   std::vector<std::unique_ptr<lanes::Lane>> lanes_;
 };
 

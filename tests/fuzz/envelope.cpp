@@ -84,7 +84,7 @@ Sent read_sent(Input& input, EnvelopeKind kind, std::size_t body_bytes_max) {
   sent.fields.receipt = Receipt{static_cast<std::uint8_t>((flags >> 2) % 3)};
   sent.fields.type.value = static_cast<std::uint32_t>(input.number(4));
   sent.fields.shard.value = static_cast<std::uint32_t>(input.number(4));
-  sent.fields.message_index = static_cast<std::uint32_t>(input.number(4));
+  sent.fields.message.value = static_cast<std::uint32_t>(input.number(4));
   sent.fields.status = static_cast<shoal_status>(input.number(4));
   sent.fields.codec = static_cast<shoal_codec>(input.byte() % 4);
   sent.fields.hash = input.number(8);
@@ -112,7 +112,7 @@ void check(const Envelope& envelope, const Sent& sent) {
               envelope.deadline_ns() == fields.deadline_ns && envelope.reply_to() == fields.reply_to,
           "numbers arrive");
   require(fields.kind == EnvelopeKind::reply ? envelope.status() == fields.status
-                                             : envelope.message_index() == fields.message_index,
+                                             : envelope.message() == fields.message,
           "the status or the message's index arrives");
   require(envelope.asker() == (fields.receipt == Receipt::none ? fields.reply_to : ReplyAddress{}),
           "who waits for a receipt is no asker");

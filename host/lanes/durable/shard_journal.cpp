@@ -22,10 +22,10 @@ std::unique_ptr<Recorder> make_recorder(const ShardJournal::Options& options, Ne
 ShardJournal::ShardJournal(Options options)
     : options_(std::move(options)),
       ownership_({.first_number = options_.ownership, .lease_ns = options_.lease_ns}),
-      appender_(options_.log, {journal::type_number(options_.type->name), options_.shard}, ownership_),
+      appender_(options_.log, {options_.type->number, options_.shard}, ownership_),
       positions_(ownership_),
       emits_(options_.type->name, options_.shard, options_.outputs),
-      tells_({options_.type->name, options_.type_index, options_.shard, options_.tell_times,
+      tells_({options_.type->name, options_.type->number, options_.shard, options_.tell_times,
               options_.tells_holding},
              positions_.logged()),
       remembered_(appender_),

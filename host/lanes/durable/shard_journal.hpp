@@ -49,7 +49,6 @@ class ShardJournal {
     const SinkNames* outputs = nullptr;  // the names of the lane's outputs in the log
     std::int64_t lease_ns = 0;
     std::size_t checkpoint_bytes = checkpoint_bytes_default;  // at least twice what the last one took
-    TypeIndex type_index{};
     TellTimes tell_times;
     std::size_t* tells_holding = nullptr;  // windows of the lane's shards that hold it
     std::uint64_t ownership = 0;  // the first; no other life of the shard on this lane has its number

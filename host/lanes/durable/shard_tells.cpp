@@ -32,7 +32,7 @@ void ShardTells::collect(Turn& turn) {
     const Catalogue::Entry& entry = catalogue.at(envelope.type());
     StoredTell tell;
     tell.id = envelope.id();
-    tell.message = entry.type->message(envelope.message_index()).name;
+    tell.message = entry.type->message(envelope.message()).name;
     if (!is_null(envelope.body())) tell.body = to_view(envelope.body());
     tell.traceparent = envelope.traceparent();
     tell.request_id = envelope.request_id();
@@ -40,7 +40,7 @@ void ShardTells::collect(Turn& turn) {
         windows_.add(entry.type->name, envelope.shard(), tell, now_ms, turn.steady_now_ns());
     const std::uint64_t number = window.next() - 1;
     staged_.push_back({&window, number});
-    envelope.set_tell_mark({window.source, type_index_, shard_, false, number, window.first});
+    envelope.set_tell_mark({window.source, type_number_, shard_, false, number, window.first});
   });
 }
 

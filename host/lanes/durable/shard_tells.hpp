@@ -21,7 +21,7 @@ class ShardTells {
  public:
   struct Options {
     std::string type;
-    TypeIndex type_index{};
+    TypeNumber type_number{};
     ShardId shard{};
     TellTimes times;
     std::size_t* holding = nullptr;  // windows of the lane that hold
@@ -29,7 +29,7 @@ class ShardTells {
 
   // `positions` are those of the shard's log. They, and `holding`, outlive this.
   ShardTells(const Options& options, SourcePositions& positions)
-      : type_index_(options.type_index),
+      : type_number_(options.type_number),
         shard_(options.shard),
         positions_(positions),
         windows_(options.type, positions, options.times, *options.holding),
@@ -82,7 +82,7 @@ class ShardTells {
     std::uint64_t number;
   };
 
-  TypeIndex type_index_;
+  TypeNumber type_number_;
   ShardId shard_;
   SourcePositions& positions_;
   TellWindows windows_;
@@ -93,8 +93,8 @@ class ShardTells {
 
 template <class Tell>
 void ShardTells::take_acknowledgements(Tell&& tell) {
-  arrivals_.take_acknowledgements([&](ShardId sender, TypeIndex sender_type, TellMark mark) {
-    mark.peer_type = type_index_;
+  arrivals_.take_acknowledgements([&](ShardId sender, TypeNumber sender_type, TellMark mark) {
+    mark.peer_type = type_number_;
     mark.peer_shard = shard_;
     EnvelopeParts parts;
     parts.kind = EnvelopeKind::acknowledgement;

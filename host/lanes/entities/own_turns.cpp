@@ -62,12 +62,12 @@ TurnResult OwnTurns::run_stop_message(Turn& turn, const EntityRef& ready) {
   Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
   if (attachment == nullptr || !attachment->stop_message_due) return {};
   attachment->stop_message_due = false;
-  const std::uint32_t message = *context_.policy.stop_message;
+  const MessageNumber number = *context_.policy.stop_message;
   context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE, *entity));
-  return run_own(turn, *entity,
-                 [message](const modules::EntityType& type, void* slot, const shoal_turn* abi) {
-                   return type.behaviour.receive(slot, abi, message, empty_body(type.message(message).codec));
-                 });
+  return run_own(turn, *entity, [number](const modules::EntityType& type, void* slot, const shoal_turn* abi) {
+    const modules::MessageType& message = type.message(number);
+    return type.behaviour.receive(slot, abi, message.index, empty_body(message.codec));
+  });
 }
 
 TurnResult OwnTurns::run_timer(Turn& turn, const TimerQueue::Due& due) {

@@ -51,7 +51,8 @@ TurnResult Shard::receive(Turn& turn, Entity* entity, std::string_view id, std::
   return life_.received(turn, *entity, status, is_new, make_retained);
 }
 
-DeadLetterReason Shard::admit(Turn& turn, const shoal_record& record, std::uint32_t message_index) const {
+DeadLetterReason Shard::admit(Turn& turn, const shoal_record& record,
+                              const modules::MessageType& message) const {
   const modules::EntityType& type = *context_.type;
   if (type.behaviour.can_admit()) {
     modules::BoundedWriter reason(reason_bytes_max);
@@ -68,28 +69,26 @@ DeadLetterReason Shard::admit(Turn& turn, const shoal_record& record, std::uint3
     turn.set_error("the key has " + std::to_string(record.key.size) + " bytes, an entity id at most 1024");
     return DeadLetterReason::key_too_long;
   }
-  const shoal_message_type& message = type.message(message_index);
   if (is_null(record.value) && (message.flags & SHOAL_MESSAGE_TYPE_ACCEPTS_NULL) == 0) {
-    turn.set_error("message " + std::string(message.name) + " of type " + type.name + " takes no null value");
+    turn.set_error("message " + message.name + " of type " + type.name + " takes no null value");
     return DeadLetterReason::null_value;
   }
   return DeadLetterReason::none;
 }
 
-TurnResult Shard::run(Turn& turn, const shoal_record& record, std::uint32_t message_index, std::uint64_t hash,
-                      Entity* guess, std::uint64_t tag) {
+TurnResult Shard::run(Turn& turn, const shoal_record& record, const modules::MessageType& message,
+                      std::uint64_t hash, Entity* guess, std::uint64_t tag) {
   const std::string_view id = to_view(record.key);
   const WatchedTurn watch = context_.watched(id);
   context_.begin(
       turn,
       {.phase = SHOAL_PHASE_RECEIVE, .shard = context_.id, .entity_id = id, .record = &record, .tag = tag});
-  if (const auto reason = admit(turn, record, message_index); reason != DeadLetterReason::none)
-    return {reason};
+  if (const auto reason = admit(turn, record, message); reason != DeadLetterReason::none) return {reason};
   Entity* entity = entities_.find(id, hash, guess);
-  const auto make_retained = [&] { return Retained(record, message_index, tag); };
+  const auto make_retained = [&] { return Retained(record, message.number, tag); };
   if (entity != nullptr && waiting_.has_to_wait(entities_.attachment_of(*entity))) [[unlikely]]
     return waiting_.add(turn, *entity, make_retained());
-  return receive(turn, entity, id, hash, context_.body_of(record, message_index), make_retained);
+  return receive(turn, entity, id, hash, context_.body_of(record, message), make_retained);
 }
 
 TurnResult Shard::refuse(Turn& turn, const shoal_record& record, std::uint64_t tag, DeadLetterReason reason,
@@ -108,30 +107,35 @@ TurnResult Shard::run(Turn& turn, const Envelope& message, Entity* guess) {
   context_.begin(
       turn,
       {.phase = SHOAL_PHASE_RECEIVE, .shard = context_.id, .entity_id = message.id(), .message = &message});
+  const modules::MessageType* known = type().find_message(message.message());
+  if (known == nullptr) [[unlikely]] {
+    turn.set_error("the type has no such message in this host's module");
+    return {DeadLetterReason::undecodable};
+  }
+  const MessageBody body{known->index, message.body()};
   Entity* entity = entities_.find(message.id(), message.hash(), guess);
   if (entity == nullptr && message.only_if_active()) return {DeadLetterReason::not_active};
   if (message.has_request_id()) [[unlikely]]
-    return run_request(turn, entity, message);
-  return receive_or_keep(turn, entity, message, std::nullopt);
+    return run_request(turn, entity, message, body);
+  return receive_or_keep(turn, entity, message, body, std::nullopt);
 }
 
-TurnResult Shard::run_request(Turn& turn, Entity* entity, const Envelope& message) {
+TurnResult Shard::run_request(Turn& turn, Entity* entity, const Envelope& message, const MessageBody& body) {
   RequestKey request;
   TurnResult result;
   if (answer_repeated(context_, turn, message, request, result)) return result;
-  result = receive_or_keep(turn, entity, message, request);
+  result = receive_or_keep(turn, entity, message, body, request);
   remember_reply(context_, turn, request, result);
   return result;
 }
 
 // `entity` may be null: then it is made.
 TurnResult Shard::receive_or_keep(Turn& turn, Entity* entity, const Envelope& message,
-                                  const std::optional<RequestKey>& request) {
+                                  const MessageBody& body, const std::optional<RequestKey>& request) {
   const auto make_retained = [&] { return Retained(message, request); };
   if (entity != nullptr && waiting_.has_to_wait(entities_.attachment_of(*entity))) [[unlikely]]
     return waiting_.add(turn, *entity, make_retained());
-  return receive(turn, entity, message.id(), message.hash(), {message.message_index(), message.body()},
-                 make_retained);
+  return receive(turn, entity, message.id(), message.hash(), body, make_retained);
 }
 
 TurnResult Shard::run_retained(Turn& turn, const EntityRef& ready, const Retained& retained) {

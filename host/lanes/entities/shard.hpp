@@ -39,7 +39,7 @@ class Shard {
   Shard& operator=(const Shard&) = delete;
 
   const modules::EntityType& type() const { return *context_.type; }
-  TypeIndex type_index() const { return context_.type_index; }
+  TypeNumber type_number() const { return context_.type_number; }
   ShardId id() const { return context_.id; }
   // The type's turns run on the threads of a pool: all messages wait, and `pool_turns` sends them out.
   bool blocks() const { return context_.blocks(); }
@@ -82,11 +82,11 @@ class Shard {
     }
   }
 
-  // Runs a record as message `message_index`. `hash` is hash_of(its key), `guess` null or what
+  // Runs a record as that `message` of the type. `hash` is hash_of(its key), `guess` null or what
   // `prefetch_entity` gave for it. What it emits is labelled `tag`. `turn.error()` says more about a dead
   // letter.
-  TurnResult run(Turn& turn, const shoal_record& record, std::uint32_t message_index, std::uint64_t hash,
-                 Entity* guess, std::uint64_t tag);
+  TurnResult run(Turn& turn, const shoal_record& record, const modules::MessageType& message,
+                 std::uint64_t hash, Entity* guess, std::uint64_t tag);
   // Makes the record a dead letter without asking the module; `why` says more about it.
   TurnResult refuse(Turn& turn, const shoal_record& record, std::uint64_t tag, DeadLetterReason reason,
                     std::string_view why) const;
@@ -138,9 +138,9 @@ class Shard {
   }
 
  private:
-  DeadLetterReason admit(Turn& turn, const shoal_record& record, std::uint32_t message_index) const;
-  TurnResult run_request(Turn& turn, Entity* entity, const Envelope& message);
-  TurnResult receive_or_keep(Turn& turn, Entity* entity, const Envelope& message,
+  DeadLetterReason admit(Turn& turn, const shoal_record& record, const modules::MessageType& message) const;
+  TurnResult run_request(Turn& turn, Entity* entity, const Envelope& message, const MessageBody& body);
+  TurnResult receive_or_keep(Turn& turn, Entity* entity, const Envelope& message, const MessageBody& body,
                              const std::optional<RequestKey>& request);
   template <class MakeRetained>
   TurnResult receive(Turn& turn, Entity* entity, std::string_view id, std::uint64_t hash,

@@ -24,7 +24,7 @@ namespace shoal::lanes {
 
 struct ShardOptions {
   ShardId id;
-  TypeIndex type_index;
+  TypeNumber type_number;
   std::shared_ptr<const modules::EntityType> type;
   std::shared_ptr<Placement> placement;  // which ids are this shard's
   TypePolicy policy;
@@ -65,17 +65,17 @@ class ShardContext : public ShardOptions {
   void prepare(Turn& turn, const Entity& entity, const Attachment* attachment) const;
   // Other threads see whose turn it is while the result lives.
   WatchedTurn watched(std::string_view entity_id) const {
-    return {surroundings->turn_watch, type_index, entity_id};
+    return {surroundings->turn_watch, type_number, entity_id};
   }
 
   EntityRef ref_of(const Entity& entity) const {
-    return {type_index, id, entity.block(), entity.incarnation()};
+    return {type_number, id, entity.block(), entity.incarnation()};
   }
   TurnStart start_of(shoal_phase phase, const Entity& entity) const {
     return {.phase = phase, .shard = id, .entity_id = entity.id()};
   }
   TurnStart start_of(const Retained& retained, const Entity& entity) const;
-  MessageBody body_of(const shoal_record& record, std::uint32_t message_index) const;
+  MessageBody body_of(const shoal_record& record, const modules::MessageType& message) const;
   MessageBody body_of(const Retained& retained) const;
 
   // Says for people to which other shard the id belongs.
@@ -89,7 +89,7 @@ class ShardContext : public ShardOptions {
 
 inline void ShardContext::prepare(Turn& turn, const Entity& entity, const Attachment* attachment) const {
   TurnEntity& of_turn = turn.entity();
-  of_turn.ref.type = type_index;
+  of_turn.ref.type = type_number;
   of_turn.ref.shard = id;
   of_turn.ref.block = entity.block();
   of_turn.ref.incarnation = entity.incarnation();
@@ -109,13 +109,14 @@ inline TurnStart ShardContext::start_of(const Retained& retained, const Entity& 
   return start;
 }
 
-inline MessageBody ShardContext::body_of(const shoal_record& record, std::uint32_t message_index) const {
-  return {message_index, detail::body_of(record, type->message(message_index).codec)};
+inline MessageBody ShardContext::body_of(const shoal_record& record,
+                                         const modules::MessageType& message) const {
+  return {message.index, detail::body_of(record, message.codec)};
 }
 
 inline MessageBody ShardContext::body_of(const Retained& retained) const {
-  if (retained.record() != nullptr) return body_of(*retained.record(), retained.message_index());
-  return {retained.envelope().message_index(), retained.envelope().body()};
+  if (retained.record() != nullptr) return body_of(*retained.record(), type->message(retained.message()));
+  return {type->message(retained.envelope().message()).index, retained.envelope().body()};
 }
 
 }  // namespace shoal::lanes

@@ -73,7 +73,7 @@ void Shedding::shed_step(Turn& turn, const LaneClock& clock) {
     if (!ticks || !takes(*ticks)) continue;
     Shard& shard = *shards_[next_shard_];
     if (!shard.passivation().shed(turn, block)) continue;
-    ++shed_[shard.type_index()];
+    ++shed_[shard.type_number()];
     ++count;
     if (clock.steady_ns() >= until_ns) return;
   }

@@ -24,7 +24,7 @@ struct ShedCandidates {
 class Shedding {
  public:
   using Counted = std::function<void(const ShedCandidates&)>;
-  using Shed = std::function<void(const std::map<TypeIndex, std::uint64_t>&)>;  // entities of each type
+  using Shed = std::function<void(const std::map<TypeNumber, std::uint64_t>&)>;  // entities of each type
 
   // A step counts so many entities, or passivates so many unless the time is over before.
   static constexpr std::uint32_t counted_at_once = 262'144;
@@ -53,7 +53,7 @@ class Shedding {
   std::uint32_t next_block_ = 0;
   ShedOrder order_;
   ShedCandidates candidates_;
-  std::map<TypeIndex, std::uint64_t> shed_;
+  std::map<TypeNumber, std::uint64_t> shed_;
   Counted on_counted_;  // empty: no count is under way
   Shed on_shed_;        // empty: nothing is being passivated
 };

@@ -40,7 +40,7 @@ struct TypePolicy {
   // Entities may leave memory when the process has too little of it.
   bool is_shed = false;
   // Runs as its last message before an entity that passivates leaves; it answers with `stop`.
-  std::optional<std::uint32_t> stop_message;
+  std::optional<MessageNumber> stop_message;
   std::chrono::milliseconds stop_timeout{10'000};  // then it leaves without having answered
   FailurePolicy failure;
   // A request id is run once in this time, as far as one lane remembers.

@@ -41,8 +41,8 @@ class TellArrivals {
   void acknowledge_later(const TellMark& tell) { sender_of(tell).is_to_be_told = true; }
   // There may be room again: those that were refused are wanted. True where there are any.
   bool want_refused();
-  // Calls `tell(ShardId, TypeIndex, const TellMark&)` for each acknowledgement that is due, with the shard it
-  // goes to; from then on none is.
+  // Calls `tell(ShardId, TypeNumber, const TellMark&)` for each acknowledgement that is due, with the shard
+  // it goes to; from then on none is.
   template <class Tell>
   void take_acknowledgements(Tell&& tell);
 
@@ -55,7 +55,7 @@ class TellArrivals {
     friend constexpr auto operator<=>(const Key&, const Key&) = default;
   };
   struct Sender {
-    TypeIndex type{};
+    TypeNumber type{};
     std::uint64_t next = 0;
     bool is_to_be_told = false;
     bool was_refused = false;

@@ -5,18 +5,19 @@
 #include <cstdint>
 #include <string_view>
 
+#include "host/modules/known_type.hpp"
 #include "shoal/base/ids.hpp"
 
 namespace shoal::lanes {
 
-// Number of an entity type in the host; given in the order types are opened.
-using TypeIndex = StrongId<struct TypeTag, std::uint32_t>;
+using journal::TypeNumber;
+using modules::MessageNumber;
 
 // Of an entity's id: where the tables of a lane look for it.
 std::uint64_t hash_of(std::string_view id);
 
 struct EntityRef {
-  TypeIndex type;
+  TypeNumber type;
   ShardId shard;
   std::uint32_t block = 0;        // of the shard's entity table
   std::uint32_t incarnation = 0;  // 0: no entity

@@ -44,7 +44,7 @@ Envelope& Envelope::pack(void* memory, const EnvelopeParts& parts) {
   envelope->hash_ = parts.hash;
   envelope->type_ = parts.type.value;
   envelope->shard_ = parts.shard.value;
-  envelope->message_index_or_status_ = parts.kind == EnvelopeKind::reply ? parts.status : parts.message_index;
+  envelope->message_or_status_ = parts.kind == EnvelopeKind::reply ? parts.status : parts.message.value;
   envelope->body_size_ = is_null(parts.body) ? null_body : static_cast<std::uint32_t>(parts.body.size);
   envelope->reply_to_ = parts.reply_to;
   envelope->deadline_ns_ = parts.deadline_ns;

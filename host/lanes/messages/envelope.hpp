@@ -35,7 +35,7 @@ enum class EnvelopeKind : std::uint8_t { tell, ask, reply, acknowledgement };
 // Which one of its sender's reliable tells it is; of an acknowledgement: which of them it is about.
 struct TellMark {
   std::uint32_t source = 0;  // the sender, as the receiver's log names it
-  TypeIndex peer_type{};     // the shard at the other end: of a tell, who sent it
+  TypeNumber peer_type{};    // the shard at the other end: of a tell, who sent it
   ShardId peer_shard{};
   bool again = false;               // of an acknowledgement: all from `number` on is wanted again, at once
   std::uint64_t number = 0;         // from 0 without gaps; of an acknowledgement: all below it count
@@ -55,9 +55,9 @@ struct EnvelopeParts {
   bool only_if_active = false;
   bool is_to_durable = false;  // to the turn that sends it
   Receipt receipt = Receipt::none;
-  TypeIndex type{};
+  TypeNumber type{};
   ShardId shard{};
-  std::uint32_t message_index = 0;
+  MessageNumber message{};
   std::string_view id{};
   std::uint64_t hash = 0;  // hash_of(id)
   shoal_bytes body{nullptr, 0};
@@ -92,10 +92,10 @@ class Envelope {
   // Requires: it has one.
   TellMark tell_mark() const;
   void set_tell_mark(const TellMark& mark);
-  TypeIndex type() const { return TypeIndex{type_}; }
+  TypeNumber type() const { return TypeNumber{type_}; }
   ShardId shard() const { return ShardId{shard_}; }
-  std::uint32_t message_index() const { return message_index_or_status_; }
-  shoal_status status() const { return message_index_or_status_; }
+  MessageNumber message() const { return MessageNumber{message_or_status_}; }
+  shoal_status status() const { return message_or_status_; }
   shoal_codec codec() const { return codec_; }
   std::uint64_t hash() const { return hash_; }
   std::int64_t deadline_ns() const { return deadline_ns_; }
@@ -142,7 +142,7 @@ class Envelope {
   std::uint64_t hash_ = 0;
   std::uint32_t type_ = 0;
   std::uint32_t shard_ = 0;
-  std::uint32_t message_index_or_status_ = 0;
+  std::uint32_t message_or_status_ = 0;
   std::uint32_t body_size_ = 0;
   ReplyAddress reply_to_;
   std::int64_t deadline_ns_ = 0;

@@ -8,7 +8,7 @@ void add(Parcel& parcel, Message& message) {
   EnvelopeParts parts;
   parts.type = message.type;
   parts.shard = message.shard;
-  parts.message_index = message.message_index;
+  parts.message = message.message;
   parts.only_if_active = message.only_if_active;
   parts.id = message.id;
   parts.hash = hash_of(message.id);

@@ -12,10 +12,10 @@
 namespace shoal::lanes {
 
 struct Message {
-  TypeIndex type;
+  TypeNumber type;
   ShardId shard;
   std::string id;
-  std::uint32_t message_index = 0;
+  MessageNumber message;
   std::optional<std::string> body;  // in the message's codec; none: null
   std::string traceparent;
   std::string request_id;  // at most 64 bytes: the receiver runs one id once

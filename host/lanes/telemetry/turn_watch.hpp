@@ -27,7 +27,7 @@ class TurnWatch {
 
   struct Look {
     std::uint64_t turn = 0;  // differs from every other turn's of the lane
-    TypeIndex type;
+    TypeNumber type;
     bool is_last = false;  // it is inside of the entity's on_stop
     std::size_t id_bytes = 0;
     std::array<char, shown_id_bytes_max> id_begin{};
@@ -42,7 +42,7 @@ class TurnWatch {
   const Turn& turn() const { return *turn_; }
 
   // A turn of this entity begins; gives its number, for `leave`. Requires: the one before has ended. [lane]
-  std::uint64_t enter(TypeIndex type, std::string_view id) {
+  std::uint64_t enter(TypeNumber type, std::string_view id) {
     // All stores release: who sees one of them sees that the turn before has ended, too.
     head_.store(std::uint64_t{type.value} << 32 | id.size(), std::memory_order_release);
     const std::size_t size = std::min(id.size(), shown_id_bytes_max);
@@ -77,7 +77,7 @@ class TurnWatch {
     for (std::size_t i = 0; i < id_words; ++i) words[i] = words_[i].load(std::memory_order_acquire);
     if (steps_.load(std::memory_order_acquire) != turn) return std::nullopt;
     Look look{turn,
-              TypeIndex{static_cast<std::uint32_t>(head >> 32)},
+              TypeNumber{static_cast<std::uint32_t>(head >> 32)},
               (head & last_flag) != 0,
               head & (last_flag - 1),
               {}};
@@ -119,7 +119,7 @@ class TurnWatch {
 // A turn that the watch sees while this object lives. [lane]
 class WatchedTurn {
  public:
-  WatchedTurn(TurnWatch& watch, TypeIndex type, std::string_view id)
+  WatchedTurn(TurnWatch& watch, TypeNumber type, std::string_view id)
       : watch_(watch), turn_(watch.enter(type, id)) {}
   ~WatchedTurn() { watch_.leave(turn_); }
   WatchedTurn(const WatchedTurn&) = delete;

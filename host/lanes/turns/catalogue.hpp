@@ -1,11 +1,10 @@
 #pragma once
-// Catalogue: the entity types that a lane's turns can address, by name. Changed and used by one lane.
+// Catalogue: the entity types that are known, with or without their module on this host. It has all that a
+// sender needs: names, messages, and where the shards are. Each lane has a copy of its own.
 
-#include <cstdint>
 #include <memory>
 #include <string_view>
-#include <vector>
-
+#include <utility>
 #include "host/lanes/messages/entity_ref.hpp"
 #include "host/lanes/turns/placement.hpp"
 #include "host/modules/entity_type.hpp"
@@ -16,34 +15,32 @@ namespace shoal::lanes {
 class Catalogue {
  public:
   struct Entry {
-    TypeIndex index;
+    std::shared_ptr<const modules::KnownType> type;
     std::shared_ptr<Placement> placement;
-    std::shared_ptr<const modules::EntityType> type;
     bool is_durable = false;
+    const modules::EntityType* loaded = nullptr;  // the same type; null: its module is not on this host
   };
 
-  // Requires: no type of this index was added before.
-  void add(Entry entry) {
-    if (entries_.size() <= entry.index.value) entries_.resize(entry.index.value + 1);
-    entries_[entry.index.value] = std::move(entry);
-  }
+  // Requires: no type of this number was added before.
+  void add(const Entry& entry) { entries_.add(entry.type->number, entry); }
 
-  // Null where no type of this name is open. Few types are open, so looking through all is the fastest.
+  // Null where no type of this name is known. There are few types, so looking through all is the fastest.
   const Entry* find(std::string_view name) const {
-    for (const Entry& entry : entries_) {
-      if (entry.type != nullptr && entry.type->name == name) return &entry;
+    for (const Entry& entry : entries_.values()) {
+      if (entry.type->name == name) return &entry;
     }
     return nullptr;
   }
-
-  // Requires: it is open.
-  const Entry& at(TypeIndex type) const {
-    SHOAL_ASSERT(type.value < entries_.size() && entries_[type.value].placement != nullptr);
-    return entries_[type.value];
+  const Entry* find(TypeNumber type) const { return entries_.find(type); }
+  // Requires: it is known.
+  const Entry& at(TypeNumber type) const {
+    const Entry* entry = find(type);
+    SHOAL_ASSERT(entry != nullptr);
+    return *entry;
   }
 
  private:
-  std::vector<Entry> entries_;  // by index; without a placement: not open yet
+  modules::NumberMap<TypeNumber, Entry> entries_;
 };
 
 }  // namespace shoal::lanes

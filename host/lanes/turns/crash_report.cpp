@@ -69,7 +69,7 @@ class Text {
 };
 
 void add_turn(Text& text, const TurnWatch::Look& look, const Turn& turn) {
-  const modules::EntityType& type = *turn.options().catalogue->at(look.type).type;
+  const modules::EntityType& type = *turn.options().catalogue->at(look.type).loaded;
   text << " in a turn of type " << type.name << ", entity ";
   text.add_id(look.id());
   if (look.id().size() < look.id_bytes) {
@@ -81,7 +81,7 @@ void add_turn(Text& text, const TurnWatch::Look& look, const Turn& turn) {
          << std::int64_t{record->partition};
   } else if (const Envelope* message = turn.message()) {
     text << (message->asker().somebody() ? ", by an ask '" : ", by a tell '")
-         << type.message(message->message_index()).name << "'";
+         << type.message(message->message()).name << "'";
   }
 }
 

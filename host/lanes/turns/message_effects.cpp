@@ -109,16 +109,15 @@ shoal_status MessageEffects::address(const shoal_turn* abi, const shoal_message*
   if (message->body.size > body_bytes_max) return SHOAL_STATUS_TOO_LARGE;
   const Catalogue::Entry* entry = turn.options_.catalogue->find(to_view(message->type));
   if (entry == nullptr) return SHOAL_STATUS_NOT_FOUND;
-  const auto index = entry->type->find_message(to_view(message->message));
-  if (!index) return SHOAL_STATUS_NOT_FOUND;
-  const shoal_message_type& message_type = entry->type->message(*index);
+  const modules::MessageType* known = entry->type->find_message(to_view(message->message));
+  if (known == nullptr) return SHOAL_STATUS_NOT_FOUND;
   // Nothing between the two entities could change the codec.
-  if (message_type.codec != message->codec && !is_null(message->body)) return SHOAL_STATUS_INVALID_ARGUMENT;
+  if (known->codec != message->codec && !is_null(message->body)) return SHOAL_STATUS_INVALID_ARGUMENT;
   parts.only_if_active = (message->flags & SHOAL_MESSAGE_ONLY_IF_ACTIVE) != 0;
-  parts.type = entry->index;
+  parts.type = entry->type->number;
   parts.shard = entry->placement->place(message->id);
   parts.is_to_durable = entry->is_durable;
-  parts.message_index = *index;
+  parts.message = known->number;
   parts.id = to_view(message->id);
   parts.hash = hash_of(parts.id);
   parts.body = message->body;
@@ -144,8 +143,7 @@ shoal_status MessageEffects::send(Turn& turn, EnvelopeParts parts) {
   if (turn.durable_ != nullptr && is_tell && parts.is_to_durable) {
     const Catalogue::Entry& entry = turn.options_.catalogue->at(parts.type);
     parts.tell = &mark;
-    const std::size_t names =
-        entry.type->name.size() + std::string_view(entry.type->message(parts.message_index).name).size();
+    const std::size_t names = entry.type->name.size() + entry.type->message(parts.message).name.size();
     const auto status = turn.durable_->add_tell({number_of_sink(entry.type->name), parts.shard},
                                                 Envelope::size_of(parts) + names + tell_bytes_beside);
     if (status != SHOAL_STATUS_OK) return status;

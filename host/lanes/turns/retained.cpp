@@ -19,7 +19,7 @@ Retained::Retained(const Envelope& envelope, std::optional<RequestKey> request)
   envelope_.add(envelope);
 }
 
-Retained::Retained(const shoal_record& record, std::uint32_t message_index, std::uint64_t tag)
+Retained::Retained(const shoal_record& record, MessageNumber message, std::uint64_t tag)
     : record_(std::make_unique<Record>()), bytes_(sizeof(Retained) + sizeof(Record)) {
   record_->abi = record;
   record_->abi.state = record_.get();
@@ -28,7 +28,7 @@ Retained::Retained(const shoal_record& record, std::uint32_t message_index, std:
   record_->abi.key = keep(record.key, record_->key);
   record_->abi.value = keep(record.value, record_->value);
   record_->abi.group = keep(record.group, record_->group);
-  record_->message_index = message_index;
+  record_->message = message;
   record_->tag = tag;
   bytes_ += record.topic.size + record.key.size + record.value.size + record.group.size;
   std::vector<shoal_header> headers;
@@ -45,8 +45,7 @@ Retained::Retained(const shoal_record& record, std::uint32_t message_index, std:
 }
 
 Retained Retained::copy() const {
-  return record_ ? Retained(record_->abi, record_->message_index, record_->tag)
-                 : Retained(envelope(), request_);
+  return record_ ? Retained(record_->abi, record_->message, record_->tag) : Retained(envelope(), request_);
 }
 
 shoal_status Retained::header_of(const shoal_record* record, std::uint32_t index, shoal_header* header) {

@@ -18,12 +18,12 @@ class Retained {
  public:
   // `request` is the message's place among the requests seen, where it has one.
   explicit Retained(const Envelope& envelope, std::optional<RequestKey> request = std::nullopt);
-  Retained(const shoal_record& record, std::uint32_t message_index, std::uint64_t tag);
+  Retained(const shoal_record& record, MessageNumber message, std::uint64_t tag);
 
   // Null for a message.
   const shoal_record* record() const { return record_ ? &record_->abi : nullptr; }
   // Requires: it is a record.
-  std::uint32_t message_index() const { return record_->message_index; }
+  MessageNumber message() const { return record_->message; }
   std::uint64_t tag() const { return record_->tag; }
   // Requires: it is a message.
   const Envelope& envelope() const { return envelope_.at(0); }
@@ -42,7 +42,7 @@ class Retained {
     std::string group;
     std::vector<std::string> header_bytes;  // name and value of each
     std::vector<shoal_header> headers;
-    std::uint32_t message_index = 0;
+    MessageNumber message;
     std::uint64_t tag = 0;
   };
 

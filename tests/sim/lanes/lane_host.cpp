@@ -174,7 +174,6 @@ void LaneWorld::Host::make_lane() {
 void LaneWorld::Host::open_types() {
   for (std::uint32_t type = 0; type < lane_types.size(); ++type) {
     lanes::TypePlan plan;
-    plan.index = lanes::TypeIndex{type};
     plan.placement = std::make_shared<lanes::Placement>(lane_shards, partition_of_id);
     plan.type = world_.types_[type];
     plan.policy.durability = type == 0 ? lanes::Durability::events : lanes::Durability::state;
@@ -187,7 +186,8 @@ void LaneWorld::Host::open_types() {
     source.source = lanes::SourceIndex{type};
     source.name = topic_of(type);
     source.group = "group";
-    source.type = plan.index;
+    source.type = plan.type->number;
+    source.message = modules::message_number("do");
     source.commit_interval = std::chrono::milliseconds(30);
     const auto letters = world_.plan_.has_dead_letters ? std::optional<lanes::OutputIndex>(1) : std::nullopt;
     for (std::uint32_t shard = 0; shard < lane_shards; ++shard) {
@@ -210,16 +210,17 @@ void LaneWorld::Host::close_or_open(std::uint32_t type, std::uint32_t shard) {
     away_[key].reset();
     const std::chrono::milliseconds limit(world_.chance_.below(40));
     return lane_->put([=, this](lanes::Lane& lane) {
-      lane.close_shard(lanes::TypeIndex{type}, ShardId{shard}, limit, [=, this](lanes::ClosedShard closed) {
-        world_.trace(number_, "has closed " + name);
-        away_[key] = std::move(closed);
-      });
+      lane.close_shard(world_.types_[type]->number, ShardId{shard}, limit,
+                       [=, this](lanes::ClosedShard closed) {
+                         world_.trace(number_, "has closed " + name);
+                         away_[key] = std::move(closed);
+                       });
     });
   }
   if (!away->second) return;
   world_.trace(number_, "opens " + name);
-  lane_->put([=, sources = std::move(away->second->sources)](lanes::Lane& lane) {
-    lane.open_shard(lanes::TypeIndex{type}, ShardId{shard});
+  lane_->put([=, this, sources = std::move(away->second->sources)](lanes::Lane& lane) {
+    lane.open_shard(world_.types_[type]->number, ShardId{shard});
     for (const lanes::SourcePlan& source : sources) SHOAL_ASSERT(lane.open_source(source).has_value());
   });
   away_.erase(away);
@@ -233,7 +234,7 @@ bool LaneWorld::Host::has_no_shard() const {
 bool LaneWorld::Host::is_any_journal(const std::function<bool(const lanes::ShardJournal&)>& is_so) const {
   bool is_any = false;
   for (std::uint32_t type = 0; type < lane_types.size(); ++type) {
-    lane_->for_each_shard(lanes::TypeIndex{type},
+    lane_->for_each_shard(world_.types_[type]->number,
                           [&](lanes::Shard& shard) { is_any = is_any || is_so(*shard.journal()); });
   }
   return is_any;
@@ -269,10 +270,10 @@ void LaneWorld::Host::kill() {
 bool LaneWorld::Host::ask(std::uint32_t type, const std::string& id, const std::string& commands,
                           lanes::OnReply on_reply) {
   lanes::Message message;
-  message.type = lanes::TypeIndex{type};
+  message.type = world_.types_[type]->number;
   message.shard = ShardId{shard_of_id(id)};
   message.id = id;
-  message.message_index = 0;
+  message.message = modules::message_number("do");
   message.body = commands;
   const std::int64_t timeout_ms = !world_.is_quiet_ && world_.chance_.once_in(12) ? 3 : 20'000;
   message.deadline = lanes::Clock::time_point(std::chrono::nanoseconds(steady_ns() + timeout_ms * ms));

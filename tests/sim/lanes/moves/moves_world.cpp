@@ -202,8 +202,8 @@ void MovesWorld::open_types() {
     lanes::SourcePlan source;
     source.source = lanes::SourceIndex{type};
     source.name = source.group = name;
-    source.type = types_.back()->index;
-    source.message_index = *types_.back()->type->find_message("do");
+    source.type = types_.back()->number;
+    source.message = modules::message_number("do");
     source.commit_interval = std::chrono::milliseconds(20);
     for (std::uint32_t shard = 0; shard < shards_made; ++shard) {
       source.partitions.push_back({name, Partition{static_cast<std::int32_t>(shard)}, Offset{0}, std::nullopt,
@@ -266,10 +266,10 @@ void MovesWorld::ask(const std::string& entity, const std::string& body) {
   const auto type = static_cast<std::size_t>(
       std::ranges::find(type_names, entity.substr(0, entity.find('/'))) - type_names.begin());
   lanes::Message message;
-  message.type = types_[type]->index;
+  message.type = types_[type]->number;
   message.shard = ShardId{static_cast<std::uint32_t>(id.back() - '0')};
   message.id = id;
-  message.message_index = sources_[type].message_index;
+  message.message = sources_[type].message;
   message.body = type == 0 ? "read" : body;
   message.deadline = lanes::Clock::time_point(std::chrono::nanoseconds(now_ns_ + 20'000 * ms));
   message.on_reply = [this, entity](Result<lanes::Reply> reply) {
@@ -306,7 +306,7 @@ void MovesWorld::close(const ShardKey& key) {
 
 void MovesWorld::plant_remains(const ShardKey& key) {
   lanes::Lane& lane = group_->lane(*types_[key.first], ShardId{key.second});
-  lanes::Shard* shard = lane.find_shard(types_[key.first]->index, ShardId{key.second});
+  lanes::Shard* shard = lane.find_shard(types_[key.first]->number, ShardId{key.second});
   if (shard == nullptr) return;
   if (bug_ == MoveBug::forgets_list)
     remains_[key] = [&lane, shard] {
@@ -327,7 +327,7 @@ void MovesWorld::check_remains(lanes::Lane& lane) {
   }
   std::vector<const lanes::Shard*> here;
   for (const auto& type : types_)
-    lane.for_each_shard(type->index, [&](lanes::Shard& one) { here.push_back(&one); });
+    lane.for_each_shard(type->number, [&](lanes::Shard& one) { here.push_back(&one); });
   const auto is_gone = [&](const lanes::Shard* shard) { return std::ranges::count(here, shard) == 0; };
   const auto is_of_gone = [&](const lanes::EntityRef& entity) {
     return is_gone(lane.find_shard(entity.type, entity.shard));
@@ -464,7 +464,7 @@ void MovesWorld::check_that_nothing_is_left() {
     if (lane.counters().waiting.timers != 0) breach("a lane without shards has timers");
     if (lane.counters().waiting.asks != 0) breach("a lane without shards has asks");
     for (std::uint32_t type = 0; type < type_names.size(); ++type) {
-      lane.for_each_shard(types_[type]->index,
+      lane.for_each_shard(types_[type]->number,
                           [&](lanes::Shard&) { breach("a shard that has closed is there"); });
       lane.with_source(lanes::SourceIndex{type}, [&](lanes::SourceReader& reader) {
         if (!reader.partitions().empty()) breach("a partition that was given back is read");

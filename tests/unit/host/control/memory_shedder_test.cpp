@@ -43,9 +43,9 @@ class MemoryShedderTest : public testing::Test {
       };
       const std::uint64_t gone = std::erase_if(idle_[lane], goes);
       leaving_.emplace_back(now_ + leaves_after_, gone * bytes_each_);
-      done({{lanes::TypeIndex{lane}, gone}});
+      done({{lanes::TypeNumber{lane}, gone}});
     };
-    options.name_of = [](lanes::TypeIndex type) { return "type-" + std::to_string(type.value); };
+    options.name_of = [](lanes::TypeNumber type) { return "type-" + std::to_string(type.value); };
     options.warn = [this](const std::string& text) { warnings_.push_back(text); };
     options.inform = [this](const std::string& text) { lines_.push_back(text); };
     shedder_.emplace(std::move(options));
@@ -93,8 +93,8 @@ TEST_F(MemoryShedderTest, TheLongestIdleGoUntilTheTargetIsReached) {
   EXPECT_EQ(status.used_bytes, process_bytes_);
   EXPECT_FALSE(status.is_shedding);
   EXPECT_EQ(status.shed_total, 500U - idle_[1].size());
-  EXPECT_EQ(shedder_->shed_total(lanes::TypeIndex{1}), status.shed_total);
-  EXPECT_EQ(shedder_->shed_total(lanes::TypeIndex{0}), 0U);
+  EXPECT_EQ(shedder_->shed_total(lanes::TypeNumber{1}), status.shed_total);
+  EXPECT_EQ(shedder_->shed_total(lanes::TypeNumber{0}), 0U);
   EXPECT_THAT(warnings_,
               ElementsAre("memory: 820.0 of 1000.0 MiB (82 %) are used: entities leave it until it is "
                           "less than 75 %"));

@@ -59,9 +59,8 @@ class BlockingTest : public ScriptLanes {
     auto promise = std::make_shared<std::promise<Result<std::string>>>();
     const ShardId shard{partition_of(to_bytes(id), shard_count)};
     lane_of(id).put([promise, shard, name = std::string(id)](Lane& lane) {
-      lane.find_shard(TypeIndex{1}, shard)->describe(name, [promise](Result<std::string> text) {
-        promise->set_value(std::move(text));
-      });
+      lane.find_shard(journal::type_number("blocking"), shard)
+          ->describe(name, [promise](Result<std::string> text) { promise->set_value(std::move(text)); });
     });
     return promise->get_future().get();
   }
@@ -387,7 +386,7 @@ class BlockingBesideDurableTest : Journal, public ScriptLanes {
  protected:
   BlockingBesideDurableTest() : ScriptLanes({}, 1'000ms, nullptr, {}, &journal) {
     EXPECT_TRUE(registry_.load(tests::test_module("durable"), {}, {}));
-    open("register", [](TypePolicy& policy, const auto&) { policy.durability = Durability::state; });
+    open("register", [](TypePolicy& policy) { policy.durability = Durability::state; });
   }
 };
 
@@ -408,7 +407,8 @@ TEST_F(BlockingTest, AShardClosesWhenATurnThatIsOutHasComeBack) {
   EXPECT_TRUE(turn->is_reached());
   std::promise<void> promise;
   lanes_[0]->put([&promise](Lane& lane) {
-    lane.close_shard(TypeIndex{1}, ShardId{0}, 0ms, [&promise](ClosedShard) { promise.set_value(); });
+    lane.close_shard(journal::type_number("blocking"), ShardId{0}, 0ms,
+                     [&promise](ClosedShard) { promise.set_value(); });
   });
   const auto closed = promise.get_future();
   EXPECT_EQ(answer("blocking/a2", "reply the others go on"), "the others go on");

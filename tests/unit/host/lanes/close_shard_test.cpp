@@ -20,7 +20,7 @@ class CloseShardTest : public ScriptLanes {
   std::future<void> close(std::chrono::milliseconds limit = 10s) {
     auto promise = std::make_shared<std::promise<void>>();
     lanes_[0]->put([this, promise, limit](Lane& lane) {
-      lane.close_shard(default_index_, ShardId{0}, limit, [promise](ClosedShard) { promise->set_value(); });
+      lane.close_shard(default_type_, ShardId{0}, limit, [promise](ClosedShard) { promise->set_value(); });
     });
     return promise->get_future();
   }
@@ -28,8 +28,8 @@ class CloseShardTest : public ScriptLanes {
     return closed.wait_for(40s) == std::future_status::ready;
   }
   void open() {
-    placements_[default_index_.value]->set_lane(ShardId{0}, LaneIndex{1});
-    lanes_[1]->put([this](Lane& lane) { lane.open_shard(default_index_, ShardId{0}); });
+    placements_.at(default_type_)->set_lane(ShardId{0}, LaneIndex{1});
+    lanes_[1]->put([this](Lane& lane) { lane.open_shard(default_type_, ShardId{0}); });
   }
 };
 

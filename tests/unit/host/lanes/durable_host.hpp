@@ -150,6 +150,7 @@ class Host {
     lane_->join();
   }
 
+  TypeNumber type() const { return type_->number; }
   std::future<Result<Reply>> start_ask(const std::string& id, std::string_view message, std::string body) {
     return start_ask({}, id, message, std::move(body));
   }
@@ -158,7 +159,8 @@ class Host {
                                        std::string body) {
     asked.shard = ShardId{partition_of(to_bytes(std::string_view(id)), shards_)};
     asked.id = id;
-    asked.message_index = *type_->find_message(message);
+    if (asked.type == TypeNumber{}) asked.type = type();
+    asked.message = modules::message_number(message);
     asked.body = std::move(body);
     asked.deadline = Clock::now() + std::chrono::seconds(30);
     auto promise = std::make_shared<std::promise<Result<Reply>>>();
@@ -181,12 +183,13 @@ class Host {
   // Its state as others see it, or why not.
   std::future<Result<Reply>> start_describe(const std::string& id) {
     auto promise = std::make_shared<std::promise<Result<Reply>>>();
-    lane_->put([promise, id, shard = partition_of(to_bytes(std::string_view(id)), shards_)](Lane& self) {
-      self.describe_entity(TypeIndex{0}, ShardId{shard}, id, [promise](Result<std::string> state) {
-        promise->set_value(state ? Result<Reply>(Reply{SHOAL_STATUS_OK, SHOAL_CODEC_JSON, state.value()})
-                                 : state.error());
-      });
-    });
+    lane_->put(
+        [this, promise, id, shard = partition_of(to_bytes(std::string_view(id)), shards_)](Lane& self) {
+          self.describe_entity(type_->number, ShardId{shard}, id, [promise](Result<std::string> state) {
+            promise->set_value(state ? Result<Reply>(Reply{SHOAL_STATUS_OK, SHOAL_CODEC_JSON, state.value()})
+                                     : state.error());
+          });
+        });
     return promise->get_future();
   }
   // What the log says of it: how many records; or why not.
@@ -194,8 +197,8 @@ class Host {
     auto promise = std::make_shared<std::promise<std::string>>();
     const ShardId shard{partition_of(to_bytes(std::string_view(id)), shards_)};
     const journal::EntityRecords::Wanted wanted{id, journal::Sequence(1), records_max, 1 << 20};
-    lane_->put([promise, shard, wanted](Lane& self) {
-      self.read_history(TypeIndex{0}, shard, wanted, [promise](auto found) {
+    lane_->put([this, promise, shard, wanted](Lane& self) {
+      self.read_history(type_->number, shard, wanted, [promise](auto found) {
         promise->set_value(!found               ? found.error().message
                            : found.value().next ? "more"
                                                 : std::to_string(found.value().records.size()));

@@ -266,7 +266,7 @@ TEST_P(DurableTest, WhoHadNoTurnIsToldWhileOthersWaitForTheLog) {
   journal_.holds = true;
   auto waits = host->start_ask("a0", "add", "{\"by\":5}");
   Message nowhere;
-  nowhere.type = TypeIndex{7};
+  nowhere.type = TypeNumber{7};
   auto refused = host->start_ask(std::move(nowhere), "a0", "look", "{}");
   EXPECT_NE(text_of(refused).find("the type is not open"), std::string::npos);
   journal_.let_count();

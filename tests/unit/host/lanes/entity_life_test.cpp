@@ -13,8 +13,8 @@ using namespace std::chrono_literals;
 class StopMessageTest : public ScriptLanes {
  protected:
   StopMessageTest()
-      : ScriptLanes([](TypePolicy& policy, const modules::EntityType& type) {
-          policy.stop_message = *type.find_message("bye");
+      : ScriptLanes([](TypePolicy& policy) {
+          policy.stop_message = modules::message_number("bye");
           policy.stop_timeout = 100ms;
         }) {}
 };
@@ -44,7 +44,7 @@ TEST_F(StopMessageTest, StopNeedsNoStopMessage) {
 class RestartTest : public ScriptLanes {
  protected:
   RestartTest()
-      : ScriptLanes([](TypePolicy& policy, const modules::EntityType&) {
+      : ScriptLanes([](TypePolicy& policy) {
           policy.failure.on_failure = OnFailure::restart;
           policy.failure.backoff_min_ms = 100;
           policy.failure.backoff_max_ms = 100;
@@ -76,10 +76,7 @@ TEST_F(RestartTest, TooManyFailuresParkAndParkedMessagesAreDeadLetters) {
 
 class ParkTest : public ScriptLanes {
  protected:
-  ParkTest()
-      : ScriptLanes([](TypePolicy& policy, const modules::EntityType&) {
-          policy.failure.on_failure = OnFailure::park;
-        }) {}
+  ParkTest() : ScriptLanes([](TypePolicy& policy) { policy.failure.on_failure = OnFailure::park; }) {}
 };
 
 TEST_F(ParkTest, WhatWasStashedBecomesADeadLetterToo) {
@@ -132,7 +129,7 @@ TEST_F(ParkTest, ParkedEntitiesAreCountedAndCanBeTakenOut) {
     EXPECT_EQ(answer(id, "read"), "parked: the entity is parked after: once");
   }
   EXPECT_EQ(parked(), 2U);
-  const auto unpark = [this](Lane& lane) { return lane.find_memory(default_index_)->unpark("a0"); };
+  const auto unpark = [this](Lane& lane) { return lane.find_memory(default_type_)->unpark("a0"); };
   EXPECT_TRUE(on_lane_of("a0", unpark));
   EXPECT_EQ(parked(), 1U);
   EXPECT_EQ(answer("a0", "note new;read"), "new");
@@ -143,8 +140,7 @@ TEST_F(ParkTest, ParkedEntitiesAreCountedAndCanBeTakenOut) {
 
 class IdleTest : public ScriptLanes {
  protected:
-  IdleTest()
-      : ScriptLanes([](TypePolicy& policy, const modules::EntityType&) { policy.passivate_after = 300ms; }) {}
+  IdleTest() : ScriptLanes([](TypePolicy& policy) { policy.passivate_after = 300ms; }) {}
 };
 
 TEST_F(IdleTest, AnEntityWithoutMessagesPassivatesThoughItsTimersRun) {
@@ -164,7 +160,7 @@ TEST_F(IdleTest, AnEntityThatKeepsMessagesStays) {
 class LimitTest : public ScriptLanes {
  protected:
   LimitTest()
-      : ScriptLanes([](TypePolicy& policy, const modules::EntityType&) {
+      : ScriptLanes([](TypePolicy& policy) {
           policy.active_max = 10;
           policy.eviction = EvictionPolicy::lru;
         }) {}
@@ -182,8 +178,8 @@ TEST_F(LimitTest, NoMoreThanTheLimitStayActiveAndTheOldestGoes) {
 class ChangedLimitTest : public ScriptLanes, public testing::WithParamInterface<EvictionPolicy> {
  protected:
   ChangedLimitTest()
-      : ScriptLanes([](TypePolicy& policy, const modules::EntityType&) { policy.eviction = GetParam(); },
-                    1'000ms, std::make_shared<std::atomic<std::uint32_t>>(0)) {}
+      : ScriptLanes([](TypePolicy& policy) { policy.eviction = GetParam(); }, 1'000ms,
+                    std::make_shared<std::atomic<std::uint32_t>>(0)) {}
 
   // As many in each of the four shards; their lanes know them all when it returns, and most of them run.
   void fill(int count) {
@@ -237,10 +233,10 @@ INSTANTIATE_TEST_SUITE_P(Policies, ChangedLimitTest,
 class StopMessageLimitTest : public ScriptLanes {
  protected:
   StopMessageLimitTest()
-      : ScriptLanes([](TypePolicy& policy, const modules::EntityType& type) {
+      : ScriptLanes([](TypePolicy& policy) {
           policy.active_max = 10;
           policy.eviction = EvictionPolicy::lru;
-          policy.stop_message = *type.find_message("bye");
+          policy.stop_message = modules::message_number("bye");
         }) {}
 };
 

@@ -64,7 +64,8 @@ class LaneBatchesTest : public testing::Test {
 
   SourcePlan open_source() {
     SourcePlan source;
-    source.message_index = *registry_.find_type(type_)->find_message("add");
+    source.type = registry_.find_type(type_)->number;
+    source.message = modules::message_number("add");
     for (const auto& [partition, all] : bodies_) {
       source.partitions.push_back(
           {"topic", Partition{partition}, Offset{0}, dead_letters_, std::make_shared<PartitionCounters>()});
@@ -95,7 +96,7 @@ class LaneBatchesTest : public testing::Test {
   }
   std::string state_of(const std::string& id) {
     const ShardId shard{partition_of(to_bytes(std::string_view(id)), shard_count)};
-    const auto state = lane_->find_shard(TypeIndex{0}, shard)->describe(id);
+    const auto state = lane_->find_shard(journal::type_number(type_), shard)->describe(id);
     return state ? state.value() : state.error().message;
   }
 
@@ -133,7 +134,8 @@ TEST_F(LaneBatchesTest, ItGivesWayToAMessage) {
     Message look;
     look.shard = ShardId{2};
     look.id = "a2";
-    look.message_index = *registry_.find_type("register")->find_message("look");
+    look.type = registry_.find_type("register")->number;
+    look.message = modules::message_number("look");
     look.body = "{}";
     look.deadline = Clock::time_point::max();
     auto parcel = std::make_unique<Parcel>();

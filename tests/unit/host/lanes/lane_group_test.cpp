@@ -16,7 +16,6 @@ class LaneGroupTest : public testing::Test {
  protected:
   static constexpr std::uint32_t lanes_made = 2;
 
-  LaneGroupTest() { EXPECT_TRUE(registry_.load(tests::test_module("durable"), {}, {})); }
   ~LaneGroupTest() override {
     group_.drain();
     group_.join();
@@ -36,16 +35,19 @@ class LaneGroupTest : public testing::Test {
   // The lanes of the shards of a type that is opened now.
   std::vector<std::uint32_t> open(std::uint32_t shard_count) {
     const auto placement = std::make_shared<Placement>(shard_count, durable_test::partition_of);
-    EXPECT_TRUE(group_.open_type(registry_.find_type("account"), placement));
+    shoal_entity_type& table = tables_.at(opened_);
+    table.name = names.at(opened_++);
+    table.slot_size = table.slot_alignment = 8;
+    EXPECT_TRUE(group_.open_type(std::make_shared<modules::EntityType>(nullptr, table, nullptr), placement));
     std::vector<std::uint32_t> lanes;
     for (std::uint32_t shard = 0; shard < shard_count; ++shard)
       lanes.push_back(placement->lane_of(ShardId{shard}).value);
     return lanes;
   }
 
-  tests::TestDirectory directory_;
-  tests::LogLines lines_;
-  modules::Registry registry_{{directory_ / "copies", lines_.function(), "0.1.0"}};
+  static constexpr std::array names = {"a", "b", "c", "d"};
+  std::array<shoal_entity_type, names.size()> tables_{};
+  std::size_t opened_ = 0;
   ActiveLimits limits_;
   LaneGroup group_{make_lanes(), [](const modules::EntityType&) { return TypePolicy{}; }, limits_};
 };
@@ -68,8 +70,8 @@ TEST_F(LaneGroupTest, LanesHaveAsManyShardsAsCanBe) {
     std::promise<std::size_t> promise;
     group_.lane(LaneIndex{lane}).put([&promise](Lane& self) {
       std::size_t shards = 0;
-      for (std::uint32_t type = 0; type < 4; ++type)
-        self.for_each_shard(TypeIndex{type}, [&shards](Shard&) { ++shards; });
+      for (const char* name : names)
+        self.for_each_shard(journal::type_number(name), [&shards](Shard&) { ++shards; });
       promise.set_value(shards);
     });
     return promise.get_future().get();

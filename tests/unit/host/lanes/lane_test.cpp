@@ -29,9 +29,7 @@ class LaneTest : public testing::Test {
     lane_->connect({lane_.get()});
     lane_->start();
     const auto placement = std::make_shared<Placement>(1, first_partition);
-    lane_->put([this, placement](Lane& lane) {
-      lane.open_type({TypeIndex{0}, placement, type_, {}, counters_});
-    });
+    lane_->put([this, placement](Lane& lane) { lane.open_type({placement, type_, {}, counters_}); });
   }
   ~LaneTest() override {
     lane_->drain();
@@ -41,7 +39,8 @@ class LaneTest : public testing::Test {
   Message make(const std::string& id, std::string_view name, std::string body) const {
     Message message;
     message.id = id;
-    message.message_index = *type_->find_message(name);
+    message.type = type_->number;
+    message.message = modules::message_number(name);
     message.body = std::move(body);
     message.deadline = Clock::now() + 30s;
     return message;

@@ -40,7 +40,8 @@ class LostJournalTest : public testing::Test {
     type.counters = std::make_shared<TypeCounters>();
     lane_->open_type(type);
     SourcePlan source;
-    source.message_index = *type.type->find_message("add");
+    source.type = type.type->number;
+    source.message = modules::message_number("add");
     source.partitions.push_back({topic, Partition{0}, from, {}, std::make_shared<PartitionCounters>()});
     source.partitions.back().lost_reason = lost_reason;
     EXPECT_TRUE(lane_->open_source(source));
@@ -55,7 +56,8 @@ class LostJournalTest : public testing::Test {
     std::string answer = "nothing";
     Message look;
     look.id = "a0";
-    look.message_index = *registry_.find_type("register")->find_message("look");
+    look.type = registry_.find_type("register")->number;
+    look.message = modules::message_number("look");
     look.body = "{}";
     look.deadline = Clock::time_point::max();
     look.on_reply = [&answer](Result<Reply> reply) {

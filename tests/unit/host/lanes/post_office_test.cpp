@@ -40,7 +40,8 @@ class PostOfficeTest : public testing::Test {
         std::make_shared<Placement>(lanes_made, [](shoal_bytes, std::uint32_t) { return 0U; });
     for (std::uint32_t lane = 0; lane < lanes_made; ++lane)
       placement->set_lane(ShardId{lane}, LaneIndex{lane});
-    catalogue_.add({TypeIndex{0}, placement, nullptr});
+    catalogue_.add(
+        {std::make_shared<modules::KnownType>("", std::vector<modules::MessageType>{}), placement});
     options.catalogue = &catalogue_;
     office_.emplace(std::move(options));
   }

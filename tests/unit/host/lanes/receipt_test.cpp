@@ -87,7 +87,7 @@ TEST_F(ReceiptTest, WhatGetsNoTurnIsNeither) {
     message.only_if_active = true;
     EXPECT_EQ(receipt(std::move(message), level).error().code, ErrorCode::not_found);
     Message elsewhere = make("a0", "note 1");
-    elsewhere.type = TypeIndex{9};
+    elsewhere.type = TypeNumber{9};
     EXPECT_EQ(receipt(std::move(elsewhere), level).error().message, "no_shard: the type is not open");
   }
   EXPECT_EQ(dead_letters(DeadLetterReason::not_active), 2U);
@@ -193,7 +193,7 @@ class ReceiptOverloadTest : public ReceiptTest {
  protected:
   ReceiptOverloadTest()
       : ReceiptTest(
-            [](TypePolicy& policy, const modules::EntityType&) {
+            [](TypePolicy& policy) {
               policy.failure.on_failure = OnFailure::restart;
               policy.failure.backoff_min_ms = 60'000;
               policy.failure.backoff_max_ms = 60'000;
@@ -230,10 +230,7 @@ TEST_F(ReceiptOverloadTest, ALaneWithoutRoomRefuses) {
 
 class ReceiptParkTest : public ReceiptTest {
  protected:
-  ReceiptParkTest()
-      : ReceiptTest([](TypePolicy& policy, const modules::EntityType&) {
-          policy.failure.on_failure = OnFailure::park;
-        }) {}
+  ReceiptParkTest() : ReceiptTest([](TypePolicy& policy) { policy.failure.on_failure = OnFailure::park; }) {}
 };
 
 TEST_F(ReceiptParkTest, AParkedEntityHasProcessedNothing) {

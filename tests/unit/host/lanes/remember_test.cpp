@@ -40,9 +40,9 @@ class RememberingHost : public Host {
     return ask(id, "add", "{\"by\":" + std::to_string(by) + more + "}");
   }
   std::vector<std::string> active() {
-    return on_lane([](Lane& lane) {
+    return on_lane([this](Lane& lane) {
       std::vector<std::string> ids;
-      lane.for_each_shard(TypeIndex{0}, [&](Shard& shard) { shard.list(1'000'000, ids); });
+      lane.for_each_shard(type(), [&](Shard& shard) { shard.list(1'000'000, ids); });
       std::sort(ids.begin(), ids.end());
       return ids;
     });
@@ -54,8 +54,8 @@ class RememberingHost : public Host {
     return ids;
   }
   void passivate_all() {
-    on_lane([](Lane& lane) {
-      lane.for_each_shard(TypeIndex{0}, [](Shard& shard) { shard.passivation().set_active_max(1); });
+    on_lane([this](Lane& lane) {
+      lane.for_each_shard(type(), [](Shard& shard) { shard.passivation().set_active_max(1); });
       return true;
     });
   }
@@ -188,7 +188,7 @@ TEST_P(RememberTest, WhoHasLeftMemoryIsRemembered) {
 
 // Also where a stop message comes first.
 TEST_P(RememberTest, WhoWasToldToLeaveMemoryIsRemembered) {
-  policy_.stop_message = registry_.find_type(GetParam().type)->find_message("look");
+  policy_.stop_message = modules::message_number("look");
   policy_.stop_timeout = std::chrono::milliseconds(1);
   policy_.passivate_after = std::chrono::milliseconds(1);
   {

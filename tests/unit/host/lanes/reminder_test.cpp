@@ -50,13 +50,13 @@ class RemindingHost : public Host {
     return said;
   }
   bool unpark(const std::string& id) {
-    return on_lane([&](Lane& lane) { return lane.find_memory(TypeIndex{0})->unpark(id); });
+    return on_lane([&](Lane& lane) { return lane.find_memory(type())->unpark(id); });
   }
   bool is_active(const std::string& id) {
     return on_lane([&](Lane& lane) { return only_shard(lane).describe(id).has_value(); });
   }
   bool is_in_checkpoint() {
-    return on_lane([](Lane& lane) { return only_shard(lane).journal()->checkpoint().is_under_way(); });
+    return on_lane([this](Lane& lane) { return only_shard(lane).journal()->checkpoint().is_under_way(); });
   }
   // Whether its shard has these and no others, each as long as is said.
   using Lengths =
@@ -73,9 +73,9 @@ class RemindingHost : public Host {
   }
 
  private:
-  static Shard& only_shard(Lane& lane) {
+  Shard& only_shard(Lane& lane) const {
     Shard* only = nullptr;
-    lane.for_each_shard(TypeIndex{0}, [&](Shard& shard) { only = &shard; });
+    lane.for_each_shard(type(), [&](Shard& shard) { only = &shard; });
     return *only;
   }
 };

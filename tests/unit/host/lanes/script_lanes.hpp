@@ -32,7 +32,7 @@ class ScriptLanes : public testing::Test {
   static constexpr std::uint32_t shard_count = 4;
   static constexpr std::uint32_t thread_count = 2;
 
-  explicit ScriptLanes(const std::function<void(TypePolicy&, const modules::EntityType&)>& change_policy = {},
+  explicit ScriptLanes(const std::function<void(TypePolicy&)>& change_policy = {},
                        std::chrono::milliseconds tell_hold = std::chrono::milliseconds(1'000),
                        std::shared_ptr<std::atomic<std::uint32_t>> active_max = nullptr,
                        const std::function<void(Lane::Options&)>& change_lane = {},
@@ -66,25 +66,22 @@ class ScriptLanes : public testing::Test {
     pool_->join();
   }
 
-  void open(std::string_view name,
-            const std::function<void(TypePolicy&, const modules::EntityType&)>& change_policy) {
+  void open(std::string_view name, const std::function<void(TypePolicy&)>& change_policy) {
     TypePlan plan;
-    plan.index = TypeIndex{static_cast<std::uint32_t>(types_.size())};
     plan.placement = std::make_shared<Placement>(shard_count, partition_of);
     for (std::uint32_t shard = 0; shard < shard_count; ++shard)
       plan.placement->set_lane(ShardId{shard}, LaneIndex{shard % lanes_made});
     plan.type = registry_.find_type(name);
     plan.active_max = active_max_;
-    if (change_policy) change_policy(plan.policy, *plan.type);
+    if (change_policy) change_policy(plan.policy);
     if (plan.type->behaviour.may_block()) {
       pool_ =
           std::make_shared<BlockingPool>(BlockingPool::Options{std::string(name), thread_count, lanes_made});
       plan.pool = pool_;
     }
     const bool is_default = name == SCRIPT_TYPE;
-    if (is_default) default_index_ = plan.index;
-    types_.push_back(plan.type);
-    placements_.push_back(plan.placement);
+    if (is_default) default_type_ = plan.type->number;
+    placements_[plan.type->number] = plan.placement;
     for (const auto& lane : lanes_) {
       plan.counters = std::make_shared<TypeCounters>();
       if (is_default) counters_.push_back(plan.counters);
@@ -92,11 +89,9 @@ class ScriptLanes : public testing::Test {
     }
   }
 
-  TypeIndex type_of(std::string_view address) const {
-    for (std::uint32_t index = 0; index < types_.size(); ++index) {
-      if (address.starts_with(types_[index]->name + "/")) return TypeIndex{index};
-    }
-    return default_index_;
+  TypeNumber type_of(std::string_view address) const {
+    const std::size_t slash = address.find('/');
+    return slash == std::string_view::npos ? default_type_ : journal::type_number(address.substr(0, slash));
   }
 
   static std::uint32_t partition_of(shoal_bytes key, std::uint32_t) {
@@ -104,8 +99,8 @@ class ScriptLanes : public testing::Test {
   }
 
   Lane& lane_of(const Message& message) {
-    const bool is_open = message.type.value < placements_.size();
-    return *lanes_[is_open ? placements_[message.type.value]->lane_of(message.shard).value : 0];
+    const bool is_open = placements_.contains(message.type);
+    return *lanes_[is_open ? placements_.at(message.type)->lane_of(message.shard).value : 0];
   }
   Lane& lane_of(std::string_view id) { return lane_of(make(id, "")); }
 
@@ -115,7 +110,7 @@ class ScriptLanes : public testing::Test {
     message.type = type_of(address);
     message.shard = ShardId{partition_of(to_bytes(id), shard_count)};
     message.id = id;
-    message.message_index = *types_[message.type.value]->find_message(name);
+    message.message = modules::message_number(name);
     message.body = std::string(body);
     message.deadline = Clock::now() + std::chrono::seconds(30);
     return message;
@@ -196,9 +191,8 @@ class ScriptLanes : public testing::Test {
   tests::LogLines log_;
   DeadLetterLog dead_letter_log_{lanes_made};
   modules::Registry registry_{modules::Registry::Options{directory_ / "copies", log_.function(), "0.1.0"}};
-  std::vector<std::shared_ptr<const modules::EntityType>> types_;  // by index
-  std::vector<std::shared_ptr<Placement>> placements_;             // by index
-  TypeIndex default_index_;
+  std::map<TypeNumber, std::shared_ptr<Placement>> placements_;
+  TypeNumber default_type_;
   std::shared_ptr<std::atomic<std::uint32_t>> active_max_;  // null: what the policy says counts
   std::shared_ptr<BlockingPool> pool_;                      // of "blocking"
   std::vector<std::shared_ptr<TypeCounters>> counters_;     // of SCRIPT_TYPE, one a lane

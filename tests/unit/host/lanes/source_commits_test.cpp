@@ -108,7 +108,8 @@ class SourceCommitsTest : public testing::Test {
     type.policy.durability = durability;
     lane_->open_type(type);
     SourcePlan source;
-    source.message_index = *type.type->find_message("add");
+    source.type = type.type->number;
+    source.message = modules::message_number("add");
     for (const auto& counters : counters_) {
       const Partition partition{static_cast<std::int32_t>(source.partitions.size())};
       source.partitions.push_back({"topic", partition, Offset{partition.value == 0 ? 5 : 0}, {}, counters});

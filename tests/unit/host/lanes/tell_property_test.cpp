@@ -113,7 +113,7 @@ class Pair {
   std::ptrdiff_t place(std::size_t which) const { return static_cast<std::ptrdiff_t>(which % way_.size()); }
 
   TellMark mark_of(const TellWindows::Window& window, std::uint64_t number) const {
-    return {window.source, TypeIndex{0}, sender_shard, false, number, window.first};
+    return {window.source, TypeNumber{0}, sender_shard, false, number, window.first};
   }
 
   void tell() {
@@ -155,7 +155,7 @@ class Pair {
   void acknowledge() {
     if (counted_ < staged_.size()) return;
     arrivals_.want_refused();
-    arrivals_.take_acknowledgements([&](ShardId, TypeIndex, const TellMark& mark) {
+    arrivals_.take_acknowledgements([&](ShardId, TypeNumber, const TellMark& mark) {
       windows_.acknowledge({number_of_sink("purse"), receiver_shard}, mark.source, mark.number, mark.again,
                            now_ns_);
     });

@@ -77,10 +77,10 @@ class Bank {
                                        std::string body) {
     const std::size_t slash = address.find('/');
     Message asked;
-    asked.type = TypeIndex{address.starts_with("purse") ? 0U : 1U};
+    asked.type = types_[address.starts_with("purse") ? 0U : 1U]->number;
     asked.id = address.substr(slash + 1);
     asked.shard = ShardId{shard_of_digit(to_bytes(std::string_view(asked.id)), bank_shards)};
-    asked.message_index = *types_[asked.type.value]->find_message(message);
+    asked.message = modules::message_number(message);
     asked.body = std::move(body);
     asked.deadline = Clock::now() + std::chrono::seconds(30);
     auto promise = std::make_shared<std::promise<Result<Reply>>>();
@@ -144,7 +144,6 @@ class Bank {
  private:
   void open(modules::Registry& registry, std::string_view name, Durability durability) {
     TypePlan plan;
-    plan.index = TypeIndex{static_cast<std::uint32_t>(types_.size())};
     plan.placement = std::make_shared<Placement>(bank_shards, shard_of_digit);
     for (std::uint32_t shard = 0; shard < bank_shards; ++shard)
       plan.placement->set_lane(ShardId{shard}, LaneIndex{shard % bank_lanes});

@@ -18,13 +18,13 @@ class TurnWatchdogTest : public testing::Test {
     TurnWatchdog::Options options;
     options.watches = {&lanes_[0], &lanes_[1]};
     options.warn_after = warn_after;
-    options.names_of = [](TypeIndex type) {
+    options.names_of = [](TypeNumber type) {
       return TurnWatchdog::Names{"type-" + std::to_string(type.value), "flying", "1.2"};
     };
     options.warn = [this](const std::string& text) { warnings_.push_back(text); };
     return TurnWatchdog(std::move(options));
   }
-  std::uint64_t enter(std::size_t lane, std::string_view id) { return lanes_[lane].enter(TypeIndex{3}, id); }
+  std::uint64_t enter(std::size_t lane, std::string_view id) { return lanes_[lane].enter(TypeNumber{3}, id); }
 
   static TurnWatchdog::Clock::time_point at(std::chrono::milliseconds time) {
     return TurnWatchdog::Clock::time_point(1h + time);

@@ -54,9 +54,9 @@ TEST_F(RegistryTest, GivesTypesAndMessages) {
   ASSERT_NE(type, nullptr);
   EXPECT_EQ(type->generation, generation);
   EXPECT_EQ(type->name, "good");
-  EXPECT_EQ(type->find_message("erase"), 1U);
-  EXPECT_EQ(type->message(1).codec, SHOAL_CODEC_BYTES);
-  EXPECT_EQ(type->find_message("Record"), std::nullopt);
+  EXPECT_EQ(type->find_message("erase")->index, 1U);
+  EXPECT_EQ(type->message(message_number("erase")).codec, SHOAL_CODEC_BYTES);
+  EXPECT_EQ(type->find_message("Record"), nullptr);
   EXPECT_EQ(registry_->find_type("goods"), nullptr);
   EXPECT_THAT(registry_->types_of(*generation), ElementsAre(type));
 }
@@ -197,7 +197,7 @@ TEST_F(RegistryTest, TypeHeldElsewhereKeepsTheModule) {
   log_.take();
   registry_.reset();
   EXPECT_THAT(log_.take(), ElementsAre("configured: release"));
-  EXPECT_EQ(type->find_message("record"), 0U);
+  EXPECT_EQ(type->find_message("record")->index, 0U);
   type.reset();
   EXPECT_THAT(log_.take(), ElementsAre("configured: release", "configured: quiesce", "configured: deinit"));
 }

@@ -9,7 +9,7 @@ namespace {
 
 TEST(OwnTurnsPart, AStoppingEntityGetsItsMessageAndRepliesUntilItsTimeout) {
   TypePolicy policy;
-  policy.stop_message = 0;
+  policy.stop_message = modules::message_number("note");
   FakeLife fake(ShardKind::plain, policy);
   OwnTurns own(fake.context, fake.entities, fake.timers, fake.waiting, fake.life);
   fake.life.leave(fake.turn, fake.make("a"), SHOAL_STOP_REASON_PASSIVATED);

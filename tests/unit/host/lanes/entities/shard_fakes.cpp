@@ -54,7 +54,7 @@ std::uint32_t home_of(shoal_bytes id, std::uint32_t) { return to_view(id).starts
 ShardOptions options_of(FakeContext& fake, ShardKind kind, const TypePolicy& policy) {
   static const shoal_entity_type table = make_table();
   const auto type = std::make_shared<const modules::EntityType>(nullptr, table, &fake.calls);
-  ShardOptions options{ShardId{0},   TypeIndex{0},      type, std::make_shared<Placement>(2, home_of), policy,
+  ShardOptions options{ShardId{0},   TypeNumber{0},     type, std::make_shared<Placement>(2, home_of), policy,
                        &fake.memory, &fake.surroundings};
   if (kind == ShardKind::blocking) {
     const auto pool = std::make_shared<BlockingPool>(BlockingPool::Options{"text", 1, 1});
@@ -129,6 +129,7 @@ Retained tell_of(std::string_view body, std::string_view request_id) {
   EnvelopeParts parts;
   parts.kind = EnvelopeKind::tell;
   parts.id = "a";
+  parts.message = modules::message_number(only_message.name);
   parts.body = to_bytes(body);
   parts.request_id = request_id;
   EnvelopeBuffer buffer;

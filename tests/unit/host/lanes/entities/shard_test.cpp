@@ -28,21 +28,23 @@ class ShardTest : public testing::Test {
     EXPECT_TRUE(loaded.has_value()) << loaded.error().message;
     const auto type = registry_.find_type("probe");
     const auto placement = std::make_shared<Placement>(shard_count, partition_of);
-    catalogue_.add({TypeIndex{0}, placement, type});
+    catalogue_.add({type, placement});
     mail_.set_ask_room(100);
-    shard_.emplace(Shard::Options{ShardId{1}, TypeIndex{0}, type, placement, {}, &memory_, &surroundings_});
+    shard_.emplace(Shard::Options{ShardId{1}, type->number, type, placement, {}, &memory_, &surroundings_});
     turn_.begin_batch(1'700'000'000'000'000'000, 1'000'000'000);
   }
   ~ShardTest() override { shard_->stop_all(turn_, SHOAL_STOP_REASON_SHUTDOWN); }
 
-  std::uint32_t message(std::string_view name) const { return *shard_->type().find_message(name); }
+  const modules::MessageType& message(std::string_view name) const {
+    return *shard_->type().find_message(name);
+  }
 
   DeadLetterReason ask(std::string_view id, std::string_view name, std::string_view body,
                        std::string_view traceparent = "") {
     EnvelopeParts parts;
     parts.kind = EnvelopeKind::ask;
     parts.shard = ShardId{1};
-    parts.message_index = message(name);
+    parts.message = message(name).number;
     parts.id = id;
     parts.hash = hash_of(id);
     parts.body = to_bytes(body);

@@ -17,8 +17,7 @@ using namespace std::chrono_literals;
 class SheddingTest : public ScriptLanes {
  protected:
   explicit SheddingTest(bool is_shed = true)
-      : ScriptLanes([is_shed](TypePolicy& policy, const modules::EntityType&) { policy.is_shed = is_shed; }) {
-  }
+      : ScriptLanes([is_shed](TypePolicy& policy) { policy.is_shed = is_shed; }) {}
 
   static std::uint32_t now_tick() { return IdleSweep::tick_of(steady_ns()); }
 
@@ -32,8 +31,8 @@ class SheddingTest : public ScriptLanes {
   std::uint64_t shed(const ShedOrder& order) {
     std::promise<std::uint64_t> promise;
     lanes_[0]->put([&](Lane& lane) {
-      lane.shed(order, [&](const std::map<TypeIndex, std::uint64_t>& types) {
-        promise.set_value(types.empty() ? 0 : types.at(TypeIndex{0}));
+      lane.shed(order, [&](const std::map<TypeNumber, std::uint64_t>& types) {
+        promise.set_value(types.empty() ? 0 : types.at(default_type_));
       });
     });
     return promise.get_future().get();
@@ -106,9 +105,9 @@ TEST_F(KeptTypeTest, ATypeThatMayNotIsNeitherCountedNorShed) {
 class StopMessageShedTest : public ScriptLanes {
  protected:
   StopMessageShedTest()
-      : ScriptLanes([](TypePolicy& policy, const modules::EntityType& type) {
+      : ScriptLanes([](TypePolicy& policy) {
           policy.is_shed = true;
-          policy.stop_message = *type.find_message("bye");
+          policy.stop_message = modules::message_number("bye");
         }) {}
 };
 

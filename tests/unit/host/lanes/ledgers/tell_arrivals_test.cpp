@@ -13,7 +13,7 @@ namespace {
 class TellArrivalsTest : public testing::Test {
  protected:
   static TellMark mark(std::uint64_t number, std::uint64_t first_pending = 0, std::uint32_t source = 7) {
-    return {source, TypeIndex{1}, ShardId{2}, false, number, first_pending};
+    return {source, TypeNumber{1}, ShardId{2}, false, number, first_pending};
   }
   // It comes; where it is its turn, it is taken in.
   TellArrival come(std::uint64_t number, std::uint64_t first_pending = 0) {
@@ -27,9 +27,9 @@ class TellArrivalsTest : public testing::Test {
   }
   std::vector<TellMark> acknowledgements() {
     std::vector<TellMark> all;
-    arrivals_.take_acknowledgements([&](ShardId shard, TypeIndex type, const TellMark& acknowledged) {
+    arrivals_.take_acknowledgements([&](ShardId shard, TypeNumber type, const TellMark& acknowledged) {
       EXPECT_EQ(shard, ShardId{2});
-      EXPECT_EQ(type, TypeIndex{1});
+      EXPECT_EQ(type, TypeNumber{1});
       all.push_back(acknowledged);
     });
     return all;

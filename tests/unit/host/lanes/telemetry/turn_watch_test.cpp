@@ -22,11 +22,11 @@ TEST(TurnWatch, ShowsTheTurnItIsInsideOf) {
   EXPECT_FALSE(watch.look());
   for (std::size_t size = 0; size <= 1'024; ++size) {
     const std::string id = id_of(size, size);
-    const std::uint64_t turn = watch.enter(TypeIndex{7}, id);
+    const std::uint64_t turn = watch.enter(TypeNumber{7}, id);
     const auto look = watch.look();
     ASSERT_TRUE(look) << size;
     EXPECT_EQ(look->turn, turn);
-    EXPECT_EQ(look->type, TypeIndex{7});
+    EXPECT_EQ(look->type, TypeNumber{7});
     EXPECT_EQ(look->id(), id.substr(0, TurnWatch::shown_id_bytes_max));
     EXPECT_EQ(look->id_bytes, size);
     watch.leave(turn);
@@ -37,33 +37,33 @@ TEST(TurnWatch, ShowsTheTurnItIsInsideOf) {
 TEST(TurnWatch, SaysWhereTheTurnIsTheLastOne) {
   TurnWatch watch;
   const std::string id(1'024, 'a');
-  const std::uint64_t turn = watch.enter(TypeIndex{UINT32_MAX}, id);
+  const std::uint64_t turn = watch.enter(TypeNumber{UINT32_MAX}, id);
   EXPECT_FALSE(watch.look()->is_last);
   watch.enter_last();
   const auto look = watch.look();
   EXPECT_TRUE(look->is_last);
   EXPECT_EQ(look->turn, turn);
-  EXPECT_EQ(look->type, TypeIndex{UINT32_MAX});
+  EXPECT_EQ(look->type, TypeNumber{UINT32_MAX});
   EXPECT_EQ(look->id_bytes, id.size());
   watch.leave(turn);
-  watch.enter(TypeIndex{1}, "a");
+  watch.enter(TypeNumber{1}, "a");
   EXPECT_FALSE(watch.look()->is_last);
 }
 
 TEST(TurnWatch, EachTurnIsAnother) {
   TurnWatch watch;
-  const std::uint64_t first = watch.enter(TypeIndex{1}, "a");
+  const std::uint64_t first = watch.enter(TypeNumber{1}, "a");
   EXPECT_EQ(watch.look()->turn, first);
   EXPECT_EQ(watch.look()->turn, first);
   watch.leave(first);
-  watch.enter(TypeIndex{1}, "a");
+  watch.enter(TypeNumber{1}, "a");
   EXPECT_NE(watch.look()->turn, first);
 }
 
 TEST(TurnWatch, AScopeIsATurn) {
   TurnWatch watch;
   {
-    const WatchedTurn turn(watch, TypeIndex{1}, "a");
+    const WatchedTurn turn(watch, TypeNumber{1}, "a");
     EXPECT_TRUE(watch.look());
   }
   EXPECT_FALSE(watch.look());
@@ -77,7 +77,7 @@ TEST(TurnWatch, NoLookMixesTwoTurns) {
     // inside of this one, so that turns last long enough to be seen, whatever each step costs in this build.
     std::string id = id_of(1, 1);
     for (std::uint64_t turn = 1; !enough.load(std::memory_order_relaxed); turn += 2) {
-      const std::uint64_t entered = watch.enter(TypeIndex{static_cast<std::uint32_t>(turn % 1'000)}, id);
+      const std::uint64_t entered = watch.enter(TypeNumber{static_cast<std::uint32_t>(turn % 1'000)}, id);
       id = id_of((turn + 2) % 80, turn + 2);
       watch.leave(entered);
     }

@@ -1,0 +1,54 @@
+#pragma once
+// KnownType: an entity type as its senders know it: its name and its messages. It needs no module.
+//
+// Queues, logs and other hosts name a type and a message by the number of the name (shoal/event_number.hpp),
+// which is the same in every version of a module. Never changed once it is made; any thread reads it.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+#include "host/modules/number_map.hpp"
+#include "journal/ids.hpp"
+#include "shoal/abi/entity.h"
+#include "shoal/event_number.hpp"
+
+namespace shoal::modules {
+
+using MessageNumber = StrongId<struct MessageNumberTag, std::uint32_t>;
+constexpr MessageNumber message_number(std::string_view name) { return MessageNumber{event_number(name)}; }
+
+struct MessageType {
+  std::string name;
+  shoal_codec codec = SHOAL_CODEC_BYTES;
+  std::uint32_t flags = 0;  // SHOAL_MESSAGE_TYPE_…
+  std::uint32_t index = 0;  // in the table of the module, if there is one: only for the call of its behaviour
+  MessageNumber number = message_number(name);
+};
+
+struct KnownType {
+  // Requires: no two messages share a number.
+  KnownType(std::string type_name, const std::vector<MessageType>& messages);
+  KnownType(const KnownType&) = delete;
+  KnownType& operator=(const KnownType&) = delete;
+
+  // Both give null where the type has no such message.
+  const MessageType* find_message(std::string_view message_name) const;
+  const MessageType* find_message(MessageNumber of) const { return messages_.find(of); }
+  // Requires: the type has it.
+  const MessageType& message(MessageNumber of) const {
+    const MessageType* found = find_message(of);
+    SHOAL_ASSERT(found != nullptr);
+    return *found;
+  }
+
+  const std::string name;
+  const journal::TypeNumber number{event_number(name)};
+
+ private:
+  NumberMap<MessageNumber, MessageType> messages_;
+  std::unordered_map<std::string_view, const MessageType*> by_name_;
+};
+
+}  // namespace shoal::modules
