@@ -12,6 +12,17 @@ shoal_test(unit_host_lanes LABEL unit
     durable/origins_test.cpp
     durable/held_outputs_test.cpp
     durable/log_reads_test.cpp
+    durable/checkpoint_test.cpp
+    durable/dead_letter_emits_test.cpp
+    durable/event_recorder_test.cpp
+    durable/log_appender_test.cpp
+    durable/log_ownership_test.cpp
+    durable/next_record_test.cpp
+    durable/pending_emits_test.cpp
+    durable/positions_test.cpp
+    durable/remembered_log_test.cpp
+    durable/shard_journal_test.cpp
+    durable/state_recorder_test.cpp
     entities/entity_activity_test.cpp
     entities/entity_checkpoint_test.cpp
     entities/entity_life_test.cpp

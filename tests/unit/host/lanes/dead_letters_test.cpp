@@ -12,7 +12,7 @@
 namespace shoal::lanes {
 namespace {
 
-constexpr std::int64_t now_ms = 1'234'567;
+constexpr std::int64_t letter_time_ms = 1'234'567;
 
 class DeadLettersTest : public testing::Test {
  protected:
@@ -33,7 +33,7 @@ class DeadLettersTest : public testing::Test {
   DeadLetterLog log_{1};
   LaneCounters counters_{0};
   DeadLetters letters_{{LaneIndex{0},
-                        {.wall = [](void*) { return now_ms * ns_per_ms; }},
+                        {.wall = [](void*) { return letter_time_ms * ns_per_ms; }},
                         &log_,
                         [](const Envelope&) {
                           return DeadLetterEntry::Sender{"account", "a7"};
@@ -53,7 +53,7 @@ TEST_F(DeadLettersTest, ARecordIsKnownByItsPlace) {
   const DeadLetterEntry entry = last();
   EXPECT_EQ(entry.kind, DeadLetterKind::record);
   EXPECT_EQ(entry.reason, DeadLetterReason::undecodable);
-  EXPECT_EQ(entry.time_ms, now_ms);
+  EXPECT_EQ(entry.time_ms, letter_time_ms);
   EXPECT_EQ(entry.type + "/" + entry.id + "/" + entry.message, "aircraft/N14228/flight");
   EXPECT_EQ(entry.detail, "field 'dep': expected a number");
   EXPECT_EQ(entry.body_bytes, 6U);

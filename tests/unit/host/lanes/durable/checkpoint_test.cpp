@@ -1,0 +1,69 @@
+// Goal: a checkpoint comes when it is due, and repeats all that the log before it had. Method: a fake log.
+
+#include "host/lanes/durable/checkpoint.hpp"
+
+#include <gtest/gtest.h>
+
+#include "host/lanes/messages/entity_ref.hpp"
+#include "tests/unit/host/lanes/durable/journal_fakes.hpp"
+
+namespace shoal::lanes::journal_parts_test {
+namespace {
+
+class CheckpointTest : public WithOpenLog {
+ protected:
+  Remembered remembered_;
+  Checkpoint checkpoint_{
+      {appender_, ownership_, positions_.logged(), emits_, tells_.windows(), reminders_, &remembered_}, 10};
+};
+
+TEST_F(CheckpointTest, IsDueAfterItsIntervalOrTwiceTheLastOnesSize) {
+  appender_.replayed(9);
+  EXPECT_FALSE(checkpoint_.is_due());
+  appender_.replayed(1);
+  EXPECT_TRUE(checkpoint_.is_due());
+  checkpoint_.begin();
+  ASSERT_TRUE(checkpoint_.try_end());
+  appender_.replayed(2 * checkpoint_.bytes() - 1);
+  EXPECT_FALSE(checkpoint_.is_due());
+  appender_.replayed(1);
+  EXPECT_TRUE(checkpoint_.is_due());
+}
+
+TEST_F(CheckpointTest, ARequestIsIgnoredUntilTheLastOneCounts) {
+  checkpoint_.begin();
+  ASSERT_TRUE(checkpoint_.try_end());
+  checkpoint_.request();
+  EXPECT_FALSE(checkpoint_.is_due());
+  ownership_.count_through(journal::Sequence{2});
+  checkpoint_.request();
+  EXPECT_TRUE(checkpoint_.is_due());
+}
+
+TEST_F(CheckpointTest, WaitsForEmitsFromBeforeItsBeginOnly) {
+  emits_.add(appender_.next(), 1);
+  appender_.append(journal::States{});
+  checkpoint_.begin();
+  emits_.add(appender_.next(), 1);
+  appender_.append(journal::States{});
+  EXPECT_FALSE(checkpoint_.try_end());
+  emits_.acknowledged(0);
+  EXPECT_TRUE(checkpoint_.try_end());
+}
+
+TEST_F(CheckpointTest, RepeatsEntitiesRemindersAndPositions) {
+  remembered_.add("a", hash_of("a"));
+  reminders_.apply("a", {"wake", 50, ""});
+  positions_.add_logged(journal::SourcePosition{7, 0, 4});
+  checkpoint_.begin();
+  EXPECT_FALSE(checkpoint_.try_end());
+  ASSERT_TRUE(checkpoint_.try_end());
+  EXPECT_EQ(log_.body<journal::EntitiesStarted>(2).entities.size(), 1U);
+  EXPECT_EQ(log_.body<journal::CheckpointPart>(3).reminders.size(), 1U);
+  EXPECT_EQ(log_.body<journal::CheckpointPart>(4).sources.size(), 1U);
+  EXPECT_EQ(log_.body<journal::CheckpointEnd>(5).begin.value, 1U);
+  EXPECT_EQ(appender_.new_bytes(), 0U);
+}
+
+}  // namespace
+}  // namespace shoal::lanes::journal_parts_test

@@ -1,0 +1,59 @@
+// Goal: each position reaches the log, in runs and in time. Method: made-up records and times.
+
+#include "host/lanes/durable/positions.hpp"
+
+#include <gtest/gtest.h>
+
+#include "tests/unit/host/lanes/durable/journal_fakes.hpp"
+
+namespace shoal::lanes::journal_parts_test {
+namespace {
+
+class PositionsTest : public testing::Test {
+ protected:
+  const DurableTurn::SourceMark source_{7};
+  const shoal_record first_ = record_at(0);
+  LogOwnership ownership_{LogOwnership::Options{}};
+  Positions positions_{ownership_};
+};
+
+TEST_F(PositionsTest, NeighboursBecomeOneRunWithACrc) {
+  const shoal_record second = record_at(1);
+  const shoal_record apart = record_at(3);
+  for (const shoal_record* record : {&first_, &second, &apart}) positions_.stage(source_, *record);
+  const auto runs = positions_.collect({});
+  ASSERT_EQ(runs.size(), 2U);
+  EXPECT_EQ(runs[0].before, 1U);
+  EXPECT_EQ(runs[0].crc, record_crc(second));
+  EXPECT_EQ(runs[1].crc, record_crc(apart));
+  positions_.appended();
+  EXPECT_EQ(positions_.find(7, {})->low.value, 2);
+  EXPECT_TRUE(positions_.find(7, {})->holds(Offset{3}));
+}
+
+TEST_F(PositionsTest, UnloggedOnesWaitAMinuteAndOutliveADiscardedRecord) {
+  EXPECT_FALSE(positions_.check_overdue(5));
+  positions_.add_unlogged(source_, first_);
+  EXPECT_FALSE(positions_.needs_record(4096));
+  EXPECT_TRUE(positions_.needs_record(512));
+  positions_.collect({});
+  positions_.drop_staged();
+  EXPECT_FALSE(positions_.check_overdue(60'000'000'005));
+  EXPECT_TRUE(positions_.check_overdue(60'000'000'006));
+  EXPECT_EQ(positions_.collect({}).size(), 1U);
+}
+
+TEST_F(PositionsTest, APartitionIsKnownWhenItsBeginCounts) {
+  positions_.begin_partition(7, {}, Offset{0});
+  EXPECT_TRUE(positions_.needs_record(4096));
+  positions_.stage(source_, first_);
+  positions_.collect({});
+  ownership_.advance();
+  positions_.appended();
+  EXPECT_FALSE(positions_.knows(7, {}));
+  ownership_.count_through(journal::Sequence{1});
+  EXPECT_TRUE(positions_.knows(7, {}));
+}
+
+}  // namespace
+}  // namespace shoal::lanes::journal_parts_test

@@ -1,0 +1,94 @@
+// Goal: the journal's parts work together from claim to close. Method: the test plays lane and shard.
+
+#include "host/lanes/durable/shard_journal.hpp"
+
+#include <gtest/gtest.h>
+
+#include "tests/unit/host/lanes/durable/journal_fakes.hpp"
+
+namespace shoal::lanes::journal_parts_test {
+namespace {
+
+class ShardJournalTest : public WithFakeLane {
+ protected:
+  ShardJournalTest() {
+    journal_.claim();
+    journal_.claimed(claim_at(1), 0);
+    journal_.recovered();
+  }
+  HeldOutputs::Part& run_turn(std::int64_t offset) {
+    start_turn(offset);
+    journal_.begin(turn_);
+    EXPECT_EQ(journal_.turn_ended(turn_, "a", &slot_, state_), SHOAL_STATUS_OK);
+    return held_.open().parts.at(0);
+  }
+  void count(std::int64_t now_ns) {
+    journal_.log_ownership().handed_over(now_ns);
+    journal_.log_ownership().count_through(journal::Sequence{log_.size()});
+  }
+
+  ShardJournal journal_{{.type = type_,
+                         .shard = {},
+                         .remembers = true,
+                         .log = &log_,
+                         .held = &held_,
+                         .turn = &recorded_,
+                         .outputs = &outputs_,
+                         .lease_ns = 1600,
+                         .tell_times = {},
+                         .tells_holding = &tells_holding_}};
+};
+
+TEST_F(ShardJournalTest, AChangeLeavesWhenItCountsAndALookWithinTheLease) {
+  HeldOutputs::Part change = run_turn(0);
+  journal_.batch_ended(change);
+  EXPECT_FALSE(journal_.may_leave(change, 0));
+  count(0);
+  EXPECT_TRUE(journal_.may_leave(change, 5000));
+  HeldOutputs::Part look = run_turn(1);
+  journal_.batch_ended(look);
+  EXPECT_TRUE(journal_.may_leave(look, 1000));
+  EXPECT_FALSE(journal_.may_leave(look, 5000));
+  EXPECT_TRUE(journal_.renew(look, 5000));
+  EXPECT_FALSE(journal_.may_leave(look, 5000));
+  count(5000);
+  EXPECT_TRUE(journal_.may_leave(look, 5000));
+}
+
+TEST_F(ShardJournalTest, ASnapshotFollowsTheTurnThatMadeIt) {
+  run_turn(0);
+  journal_.append_snapshot({"a", 1, 0, ""});
+  EXPECT_TRUE(log_.at(1).header.kind == journal::RecordKind::state);
+  EXPECT_TRUE(log_.at(2).header.kind == journal::RecordKind::snapshot);
+}
+
+TEST_F(ShardJournalTest, ATellThatEndsTwiceIsLoggedOnce) {
+  HeldOutputs::Part part{};
+  for (int i = 0; i < 2; ++i) {
+    journal_.end_tell({.source = 9});
+    journal_.batch_ended(part);
+  }
+  EXPECT_EQ(log_.size(), 1U);
+  EXPECT_EQ(log_.body<journal::States>(1).effects.sources[0].source, 9U);
+}
+
+TEST_F(ShardJournalTest, ClosingAppendsUnloggedPositions) {
+  journal_.batch_ended(run_turn(0));
+  run_turn(1);
+  journal_.close(0);
+  EXPECT_EQ(log_.body<journal::States>(2).effects.sources[0].offset, 1);
+  EXPECT_TRUE(log_.at(3).header.kind == journal::RecordKind::closed);
+}
+
+TEST_F(ShardJournalTest, RevokingForgetsWhatWasStaged) {
+  journal_.checkpoint().begin();
+  run_turn(0);
+  EXPECT_EQ(journal_.needed(), 2U);
+  journal_.revoke();
+  EXPECT_EQ(journal_.needed(), 1U);
+  EXPECT_EQ(journal_.remembered().size(), 0U);
+  EXPECT_FALSE(journal_.checkpoint().is_under_way());
+}
+
+}  // namespace
+}  // namespace shoal::lanes::journal_parts_test
