@@ -63,6 +63,24 @@ shoal_test(unit_host_lanes LABEL unit
     ledgers/tell_windows_test.cpp
     ledgers/timer_queue_test.cpp
     messages/outbox_test.cpp
+    parts/blocking_run_test.cpp
+    parts/closing_shards_test.cpp
+    parts/due_turns_test.cpp
+    parts/durable_batches_test.cpp
+    parts/durable_shards_test.cpp
+    parts/inspection_test.cpp
+    parts/lane_checkpoints_test.cpp
+    parts/lane_fakes.cpp
+    parts/lane_sources_test.cpp
+    parts/message_run_test.cpp
+    parts/message_sender_test.cpp
+    parts/output_sender_test.cpp
+    parts/ready_run_test.cpp
+    parts/record_run_test.cpp
+    parts/reliable_tells_test.cpp
+    parts/shard_table_test.cpp
+    parts/source_reader_test.cpp
+    parts/store_backlog_test.cpp
     telemetry/latency_histogram_test.cpp
     telemetry/latency_window_test.cpp
     telemetry/log_bound_test.cpp
