@@ -9,6 +9,8 @@ set(CMAKE_CXX_VISIBILITY_PRESET hidden)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
+# Most of the time of a source goes to headers and templates that its neighbours have, too.
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 32)
 
 set(SHOAL_SANITIZER "" CACHE STRING "Sanitizers: empty, \"address,undefined\" or \"thread\"")
 option(SHOAL_TESTS "Build the tests" ON)

@@ -18,13 +18,13 @@ bool are_enough(const MemberTable& table, const MembersMin& members_min) {
   });
 }
 
-bool is_arriving(const Member& member) {
+bool may_move_up(const Member& member) {
   return member.state <= MemberState::weakly_up && !member.health.is_unreachable();
 }
 
 std::vector<Member> arrivals(const MemberTable& table) {
   std::vector<Member> found;
-  std::copy_if(table.members().begin(), table.members().end(), std::back_inserter(found), is_arriving);
+  std::copy_if(table.members().begin(), table.members().end(), std::back_inserter(found), may_move_up);
   std::sort(found.begin(), found.end(), [](const Member& left, const Member& right) {
     return left.profile->address < right.profile->address;
   });

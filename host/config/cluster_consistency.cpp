@@ -9,9 +9,10 @@
 namespace shoal::config {
 namespace {
 
-class Checker {
+class ClusterChecker {
  public:
-  Checker(const Cluster& cluster, std::vector<Problem>& problems) : cluster_(cluster), problems_(problems) {}
+  ClusterChecker(const Cluster& cluster, std::vector<Problem>& problems)
+      : cluster_(cluster), problems_(problems) {}
 
   void check() {
     check_keys();
@@ -67,7 +68,7 @@ class Checker {
 }  // namespace
 
 void check_cluster(const Cluster& cluster, std::vector<Problem>& problems) {
-  Checker(cluster, problems).check();
+  ClusterChecker(cluster, problems).check();
 }
 
 }  // namespace shoal::config

@@ -12,9 +12,9 @@ namespace shoal::config {
 namespace {
 
 // Collects what is wrong with one source.
-class Checker {
+class SourceChecker {
  public:
-  Checker(const Source& source, Origin place, std::vector<Problem>& problems)
+  SourceChecker(const Source& source, Origin place, std::vector<Problem>& problems)
       : source_(source), place_(std::move(place)), problems_(problems) {}
 
   void check() {
@@ -125,7 +125,7 @@ void check_sources(const Config& config, const Places& places, std::vector<Probl
   const std::vector<Source>& sources = config.sources;
   for (std::size_t i = 0; i < sources.size(); ++i) {
     const Origin place = place_of(places, "sources", i);
-    Checker(sources[i], place, problems).check();
+    SourceChecker(sources[i], place, problems).check();
     for (std::size_t earlier = 0; earlier < i; ++earlier) {
       check_pair(sources[i], sources[earlier], config.types, place, problems);
     }

@@ -13,7 +13,7 @@ Json or_null(std::optional<std::int64_t> number) { return number ? Json(*number)
 Json limit_or_null(std::uint64_t limit) { return limit == 0 ? Json(nullptr) : Json(limit); }
 
 // Names come from configuration and modules: what is not UTF-8 is shown as U+FFFD rather than refused.
-std::string text_of(const Json& document) {
+std::string line_of(const Json& document) {
   return document.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 
@@ -207,19 +207,19 @@ std::string status_json(const Status& status) {
       {"state_store", json_of(status.state_store)},
       {"cluster", json_of(status.cluster)},
       {"config", {{"last_reload", json_of(status.last_reload)}}}};
-  return text_of(document);
+  return line_of(document);
 }
 
 std::string type_json(const std::string& type, const TypeChange& change) {
-  return text_of({{"type", type}, {"active_entities_max", limit_or_null(change.active_entities_max)}});
+  return line_of({{"type", type}, {"active_entities_max", limit_or_null(change.active_entities_max)}});
 }
 
-std::string module_json(const ModuleInfo& module) { return text_of(json_of(module)); }
+std::string module_json(const ModuleInfo& module) { return line_of(json_of(module)); }
 
 std::string modules_json(const std::vector<ModuleInfo>& modules) {
   Json document = Json::object();
   document["modules"] = array_of(modules, json_of);
-  return text_of(document);
+  return line_of(document);
 }
 
 }  // namespace shoal::management

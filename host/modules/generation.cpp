@@ -13,10 +13,10 @@ namespace shoal::modules {
 
 namespace {
 
-std::string about(const std::filesystem::path& path) { return "module file " + path.string() + ": "; }
+std::string about_file(const std::filesystem::path& path) { return "module file " + path.string() + ": "; }
 
 Error failed(const std::filesystem::path& path, const std::string& reason) {
-  return error(ErrorCode::failed, about(path) + reason);
+  return error(ErrorCode::failed, about_file(path) + reason);
 }
 
 Result<const shoal_module*> shake_hands(const Library& library) {
@@ -75,7 +75,7 @@ Result<void> Generation::init(const config::ModuleTable& table) {
   SHOAL_ASSERT(!initialized_);
   auto view = ConfigView::parse(table);
   if (!view) {
-    return error(view.error().code, about(source_) + view.error().message);
+    return error(view.error().code, about_file(source_) + view.error().message);
   }
   BoundedWriter reason{error_bytes_max};
   shoal_status status = SHOAL_STATUS_FAILED;

@@ -15,17 +15,17 @@ void SourceController::look_at_outputs() {
   const std::string unreached = options_.producer->connection_failure();
   std::string reason;
   for (std::size_t i = 0; i < output_watches_.size(); ++i) {
-    std::uint64_t ended = 0;
+    std::uint64_t reported = 0;
     std::uint64_t emitted = 0;
     for (std::uint32_t lane = 0; lane < options_.lanes->count(); ++lane) {
       const auto& output = options_.lanes->lane(LaneIndex{lane}).counters().outputs[i];
       // Ends before beginnings, so that the difference is never negative.
-      ended += output.acknowledged.load(std::memory_order_acquire);
-      ended += output.failed.load(std::memory_order_acquire);
+      reported += output.acknowledged.load(std::memory_order_acquire);
+      reported += output.failed.load(std::memory_order_acquire);
       emitted += output.emitted.load(std::memory_order_acquire);
     }
     ProgressWatch& watch = output_watches_[i];
-    watch.look(emitted - ended, ended, now);
+    watch.look(emitted - reported, reported, now);
     if (watch.stuck() == 0) continue;
     reason +=
         (reason.empty() ? "topic " : "; topic ") + options_.output_topics[i] + ": none of " +

@@ -1,8 +1,8 @@
 """Each header compiles alone: one object of one #include each, through ccache, several at a time.
 
 By clang, which reads them in two thirds of the time; its warnings are not asked for. A header that a source
-includes before all others compiles alone with it wherever somebody builds the dev preset, which takes the
-sources one by one: it is left out, but for SHOAL_TEST_LONG=1.
+or a unit test includes before all others compiles alone with it wherever somebody builds the dev preset,
+which takes the sources one by one: it is left out, but for SHOAL_TEST_LONG=1.
 """
 
 import concurrent.futures
@@ -54,7 +54,7 @@ def first_included(tree):
     found = set()
     for path, text in tree.ending(".cpp").items():
         first = re.search(r'^#include ["<](.*)[">]', text, re.MULTILINE)
-        if first and path.startswith(FOLDERS) and not path.startswith("sdk/template/"):
+        if first and path.startswith((*FOLDERS, "tests/unit/")) and not path.startswith("sdk/template/"):
             found.update(folder + first.group(1) for folder in INCLUDED_FROM)
     return found
 

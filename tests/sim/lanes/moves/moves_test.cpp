@@ -8,7 +8,7 @@
 #include "tests/sanitized.hpp"
 #include "tests/sim/lanes/moves/moves_world.hpp"
 
-namespace shoal::sim {
+namespace shoal::sim::moves {
 namespace {
 
 MovesRun run_moves(std::uint64_t seed, MoveBug bug) {
@@ -50,4 +50,4 @@ INSTANTIATE_TEST_SUITE_P(Planted, MoveBugTest, testing::ValuesIn(all_move_bugs),
                          [](const auto& each) { return std::string(name_of(each.param)); });
 
 }  // namespace
-}  // namespace shoal::sim
+}  // namespace shoal::sim::moves

@@ -9,7 +9,7 @@
 #include "tests/modules/fixtures/test_modules.hpp"
 #include "tests/sim/lanes/lane_oracle.hpp"
 
-namespace shoal::sim {
+namespace shoal::sim::moves {
 
 namespace {
 
@@ -479,4 +479,4 @@ MovesRun MovesWorld::run() {
   return run_;
 }
 
-}  // namespace shoal::sim
+}  // namespace shoal::sim::moves

@@ -21,7 +21,7 @@
 #include "tests/sim/lanes/memory_topics.hpp"
 #include "tests/unit/host/lanes/memory_log.hpp"
 
-namespace shoal::sim {
+namespace shoal::sim::moves {
 
 // Mistakes planted around the lanes.
 enum class MoveBug : std::uint8_t {
@@ -105,4 +105,4 @@ class MovesWorld {
   std::uint64_t waiting_ = 0;  // asks
 };
 
-}  // namespace shoal::sim
+}  // namespace shoal::sim::moves

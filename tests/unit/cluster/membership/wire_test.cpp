@@ -10,7 +10,7 @@
 namespace shoal::cluster {
 namespace {
 
-Record record(std::uint64_t uid, MemberState state) {
+Record wire_record(std::uint64_t uid, MemberState state) {
   Record record;
   record.member.profile = std::make_shared<const Profile>(
       Profile{"node-" + std::to_string(uid), "10.0.0.1:7000", Uid{uid}, {"frontend", "b"}});
@@ -45,7 +45,7 @@ Message full_message() {
   message.acknowledged = Bits(70);
   message.acknowledged.set(69);
   message.buckets = {1, UINT64_MAX};
-  message.records = {record(20, MemberState::up), record(21, MemberState::removed)};
+  message.records = {wire_record(20, MemberState::up), wire_record(21, MemberState::removed)};
   message.metrics = {{.uid = Uid{20},
                       .sequence = 1,
                       .cpu_permille = 2,
@@ -193,7 +193,7 @@ TEST(WireTest, ACountAloneMakesNothing) {
 
 TEST(WireTest, AnAgeIsInSecondsAndStopsAtTheLongest) {
   Message message;
-  message.records = {record(20, MemberState::removed)};
+  message.records = {wire_record(20, MemberState::removed)};
   message.records[0].removed_age_ms = 1'999;
   EXPECT_EQ(decode(bytes_of(message)).value().records[0].removed_age_ms, 1'000);
   message.records[0].removed_age_ms = INT64_MAX;

@@ -11,7 +11,7 @@ namespace {
 using config::LostRecords;
 using testing::HasSubstr;
 
-constexpr kafka::Watermarks log{Offset{50}, Offset{60}};
+constexpr kafka::Watermarks kept_log{Offset{50}, Offset{60}};
 
 config::Source source_with(LostRecords lost_records) {
   config::Source source;
@@ -20,7 +20,7 @@ config::Source source_with(LostRecords lost_records) {
 }
 
 TEST(OffsetVerdict, BelowTheLogIsHeld) {
-  const OffsetVerdict verdict = judge_offset(Offset{20}, log, source_with(LostRecords::hold), false);
+  const OffsetVerdict verdict = judge_offset(Offset{20}, kept_log, source_with(LostRecords::hold), false);
   EXPECT_EQ(verdict.kind, OffsetVerdict::Kind::hold);
   EXPECT_EQ(verdict.lost, 30U);
   EXPECT_THAT(verdict.reason, HasSubstr("offsets 20 to 49 are gone"));
@@ -28,7 +28,7 @@ TEST(OffsetVerdict, BelowTheLogIsHeld) {
 }
 
 TEST(OffsetVerdict, BelowTheLogGoesOnWhereTheSourceSaysSo) {
-  const OffsetVerdict verdict = judge_offset(Offset{49}, log, source_with(LostRecords::go_on), false);
+  const OffsetVerdict verdict = judge_offset(Offset{49}, kept_log, source_with(LostRecords::go_on), false);
   EXPECT_EQ(verdict.kind, OffsetVerdict::Kind::go_on);
   EXPECT_EQ(verdict.at, Offset{50});
   EXPECT_EQ(verdict.lost, 1U);
@@ -37,7 +37,7 @@ TEST(OffsetVerdict, BelowTheLogGoesOnWhereTheSourceSaysSo) {
 
 TEST(OffsetVerdict, WithinTheLogNothingIsLost) {
   for (const std::int64_t next : {50, 55, 60}) {
-    const OffsetVerdict verdict = judge_offset(Offset{next}, log, source_with(LostRecords::hold), false);
+    const OffsetVerdict verdict = judge_offset(Offset{next}, kept_log, source_with(LostRecords::hold), false);
     EXPECT_EQ(verdict.kind, OffsetVerdict::Kind::go_on);
     EXPECT_EQ(verdict.at, Offset{next});
     EXPECT_EQ(verdict.lost, 0U);
@@ -46,7 +46,7 @@ TEST(OffsetVerdict, WithinTheLogNothingIsLost) {
 }
 
 TEST(OffsetVerdict, BeyondTheEndIsAlwaysHeld) {
-  const OffsetVerdict verdict = judge_offset(Offset{61}, log, source_with(LostRecords::go_on), false);
+  const OffsetVerdict verdict = judge_offset(Offset{61}, kept_log, source_with(LostRecords::go_on), false);
   EXPECT_EQ(verdict.kind, OffsetVerdict::Kind::hold);
   EXPECT_THAT(verdict.reason, HasSubstr("61 is beyond the end 60"));
   EXPECT_THAT(verdict.reason, HasSubstr("set the group's offset"));
@@ -54,16 +54,18 @@ TEST(OffsetVerdict, BeyondTheEndIsAlwaysHeld) {
 
 TEST(OffsetVerdict, BeyondTheEndSaysWhereTheOffsetIsKept) {
   config::Source source;
-  EXPECT_THAT(judge_offset(Offset{61}, log, source, true).reason, HasSubstr("an empty journal.directory"));
+  EXPECT_THAT(judge_offset(Offset{61}, kept_log, source, true).reason,
+              HasSubstr("an empty journal.directory"));
   source.start_offsets.push_back({"flights", 0, 61});
-  EXPECT_THAT(judge_offset(Offset{61}, log, source, false).reason, HasSubstr("correct start_offsets"));
+  EXPECT_THAT(judge_offset(Offset{61}, kept_log, source, false).reason, HasSubstr("correct start_offsets"));
   source.start_offsets.clear();
   source.offsets = config::OffsetKeeper::module;
   source.offsets_module = "own";
-  EXPECT_THAT(judge_offset(Offset{61}, log, source, false).reason,
+  EXPECT_THAT(judge_offset(Offset{61}, kept_log, source, false).reason,
               HasSubstr("correct what module own keeps"));
   source.offsets = config::OffsetKeeper::none;
-  EXPECT_THAT(judge_offset(Offset{61}, log, source, false).reason, testing::EndsWith("; restart the host"));
+  EXPECT_THAT(judge_offset(Offset{61}, kept_log, source, false).reason,
+              testing::EndsWith("; restart the host"));
 }
 
 }  // namespace

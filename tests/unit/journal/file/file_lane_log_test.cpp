@@ -22,7 +22,7 @@ using sim::Fault;
 using testing::ElementsAre;
 using testing::UnorderedElementsAre;
 
-constexpr std::uint64_t segment_bytes = 8 * 1024;
+constexpr std::uint64_t lane_segment_bytes = 8 * 1024;
 
 std::string name(const char* what, LogShard shard) {
   return std::string(what) + " " + std::to_string(shard.shard.value);
@@ -51,7 +51,7 @@ class FileLaneLogTest : public testing::Test {
   sim::Owner& owner(std::uint32_t process) {
     storages_.push_back(disk_.process(process));
     owners_.push_back(
-        std::make_unique<sim::Owner>(*storages_.back(), segment_bytes, [this] { return random_(); }));
+        std::make_unique<sim::Owner>(*storages_.back(), lane_segment_bytes, [this] { return random_(); }));
     EXPECT_TRUE(owners_.back()->open());
     return *owners_.back();
   }
@@ -60,7 +60,7 @@ class FileLaneLogTest : public testing::Test {
     storages_.push_back(disk_.process(process));
     FileLaneLogOptions options;
     options.log.owner = OwnerId(random_());
-    options.log.data.segment_bytes = segment_bytes;
+    options.log.data.segment_bytes = lane_segment_bytes;
     options.log.data.random = [this] { return random_(); };
     options.record_bytes_max = 4 * 1024;
     options.gather_bytes = gather_bytes_;

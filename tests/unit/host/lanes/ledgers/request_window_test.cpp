@@ -134,7 +134,7 @@ TEST(RequestWindowDeathTest, RefusesIdsOutsideTheirBounds) {
 }
 
 // Forgets at once what is out of the window, and searches a list.
-class Model {
+class WindowModel {
  public:
   struct Request {
     std::uint64_t entity_hash;
@@ -146,7 +146,7 @@ class Model {
     RequestKey key{};
   };
 
-  explicit Model(const RequestWindow::Options& options) : options_(options) {}
+  explicit WindowModel(const RequestWindow::Options& options) : options_(options) {}
 
   void expire(std::int64_t now_ms) {
     list.remove_if([&](const Request& each) { return now_ms - each.begun_ms >= options_.window_ms; });
@@ -198,7 +198,7 @@ class RequestWindowRandomTest : public testing::TestWithParam<std::uint64_t> {
     const std::string id(random_() % 4 + 1, static_cast<char>('a' + random_() % 3));
     model_.expire(now_ms_);
     const auto seen = window_.begin(entity_hash, id, now_ms_);
-    if (Model::Request* known = model_.find(entity_hash, id); known != nullptr) {
+    if (WindowModel::Request* known = model_.find(entity_hash, id); known != nullptr) {
       ASSERT_EQ(seen.state, known->state);
       ASSERT_EQ(seen.key.sequence, known->key.sequence);
       if (seen.state != RequestState::answered) return;
@@ -220,9 +220,9 @@ class RequestWindowRandomTest : public testing::TestWithParam<std::uint64_t> {
     const std::size_t chosen = random_() % keys_.size();
     const RequestKey key = keys_[chosen];
     keys_.erase(keys_.begin() + static_cast<std::ptrdiff_t>(chosen));
-    const auto known = std::find_if(model_.list.begin(), model_.list.end(), [&](const Model::Request& each) {
-      return each.key.sequence == key.sequence;
-    });
+    const auto known =
+        std::find_if(model_.list.begin(), model_.list.end(),
+                     [&](const WindowModel::Request& each) { return each.key.sequence == key.sequence; });
     if (random_() % 4 == 0) {
       ASSERT_EQ(window_.forget(key), known != model_.list.end());
       if (known != model_.list.end()) model_.list.erase(known);
@@ -238,7 +238,7 @@ class RequestWindowRandomTest : public testing::TestWithParam<std::uint64_t> {
   RequestWindow::Options options_{
       .window_ms = 50, .entries_max = GetParam() % 2 == 0 ? 20U : 6U, .bytes_max = 2'500};
   RequestWindow window_{options_};
-  Model model_{options_};
+  WindowModel model_{options_};
   std::vector<RequestKey> keys_;
   std::int64_t now_ms_ = 0;
 };
