@@ -53,7 +53,7 @@ using namespace std::chrono_literals;
 
 constexpr std::chrono::milliseconds stop_step_quiet = 1s;  // shorter steps of a stop are not worth a line
 constexpr std::uint64_t unwritten_share = 4;  // of memory, for states that their store does not take: one in
-constexpr std::chrono::milliseconds flush_timeout_min = 100ms;
+constexpr std::chrono::milliseconds flush_slice = 100ms;
 constexpr std::chrono::seconds join_patience = 30s;  // for the modules, whose types the cluster compares
 constexpr std::chrono::milliseconds end_timeout_min = 5s;  // of threads and handles, when all is committed
 
@@ -483,13 +483,16 @@ int Host::stop() {
     wait_for([] { return std::string("modules to keep where their sources ended"); },
              [this] { return sources_->are_offsets_released(); }, deadline);
   }
-  if (stop_ != control::ControlLoop::End::condition) force_stop(late_step_);
-  const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - steady_clock::now());
   if (producer_) {
-    const auto flushed = producer_->flush(std::max(left, flush_timeout_min));
-    if (!flushed) force_stop(flushed.error().message);
+    wait_for(
+        [this] {
+          return "the brokers to acknowledge " + std::to_string(producer_->queue_depth()) + " outputs";
+        },
+        [this] { return producer_->flush(flush_slice).has_value(); }, deadline);
   }
+  if (stop_ != control::ControlLoop::End::condition) force_stop(late_step_);
   leave(deadline);
+  const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - steady_clock::now());
   return end_parts(std::max(left, end_timeout_min));
 }
 
@@ -584,6 +587,7 @@ void Host::leave(steady_clock::time_point deadline) {
     look_around();
     return has_left();
   };
+  // A cluster that does not answer leaves half of the time to the ends of threads and handles.
   const auto now = steady_clock::now();
   stop_ = control_.run_until(left, now + (deadline - now) / 2);
   if (stop_ == control::ControlLoop::End::signal) force_stop("the cluster to let it go");

@@ -41,7 +41,7 @@ class ClosingShards {
       : ctx_(ctx), outflow_(outflow), sources_(sources), records_(records), durable_(durable) {}
 
   // No more records are taken for the shard, and those that were may finish within `limit`; the others are
-  // read again by whoever has the shard next. Messages for entities that have ended are refused; reliable
+  // read again by whoever has the shard next. Messages are refused once entities begin to end; reliable
   // tells come again. `done` is called when nothing of the shard is left here. Requires: it does not close
   // yet.
   void close(Shard& shard, std::chrono::milliseconds limit, OnShardClosed done);

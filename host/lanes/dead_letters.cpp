@@ -9,6 +9,9 @@
 
 namespace shoal::lanes {
 
+static_assert(name_of(DeadLetterReason{dead_letter_reasons}) == "unknown",
+              "dead_letter_reasons has to count all");
+
 namespace {
 
 void count_reason(std::array<std::atomic<std::uint64_t>, dead_letter_reasons>& of, DeadLetterReason reason) {

@@ -122,6 +122,14 @@ void LaneGroup::open_shard(const OpenType& type, ShardId shard) {
   type.placement->set_lane(shard, index);
   lane(index).put([type = type.number, shard](Lane& self) { self.open_shard(type, shard); });
   for (SourcePlan& plan : away.mapped().sources) put_source(index, std::move(plan));
+  for (Task& task : away.mapped().orders) lane(index).put(std::move(task));
+}
+
+void LaneGroup::order(const OpenType& type, ShardId shard, Task task) {
+  const std::lock_guard lock(mutex_);
+  const auto away = away_.find(ShardKey(type.number, shard));
+  if (away == away_.end()) return lane(type, shard).put(std::move(task));
+  away->second.orders.push_back(std::move(task));
 }
 
 // Requires: mutex_ is held, so that a lane gets its orders in the order in which they were decided.

@@ -55,7 +55,7 @@ class LaneGroup {
   std::shared_ptr<const OpenType> open_type(const std::shared_ptr<const modules::EntityType>& type,
                                             const std::shared_ptr<Placement>& placement);
   // Closes a shard, as Lane::close_shard does; `done` is called on its lane. Messages for it are refused
-  // until it is opened again. Requires: it is open. [any-thread]
+  // until it is opened again. Requires: it is open, and `drain` was not called. [any-thread]
   void close_shard(const OpenType& type, ShardId shard, std::chrono::milliseconds limit,
                    std::function<void()> done);
   // Opens a shard that has closed, with its sources, on the lane with the fewest shards of its type, and of
@@ -64,6 +64,9 @@ class LaneGroup {
 
   // Lets each lane read those partitions of the plan whose shards it has. [any-thread]
   void open_source(const OpenType& type, const SourcePlan& plan);
+  // Gives an order to the lane of a shard. While the shard closes or is closed, the order waits until it has
+  // opened, with its sources. [any-thread]
+  void order(const OpenType& type, ShardId shard, Task task);
   // Nothing more of the source is taken, or it is again. [any-thread]
   void hold_source(SourceIndex source, bool holds);
   // `failed` is called on a lane that can't read partitions it was given. Requires: no source is opened.
@@ -82,6 +85,7 @@ class LaneGroup {
   struct AwayShard {
     bool has_closed = false;
     std::vector<SourcePlan> sources;  // that go with it, or have come since
+    std::vector<Task> orders;
   };
 
   void choose_lanes(Placement& placement);

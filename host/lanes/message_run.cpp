@@ -109,7 +109,7 @@ void MessageRun::run_message(Envelope& message, const Heading& heading) {
                           ctx_.shards.find(message.type()) == nullptr
                               ? "the type is not open"
                               : "the shard of its entity is not open here");
-  if (!heading.shard->is_open()) [[unlikely]]
+  if (!heading.shard->takes_messages()) [[unlikely]]
     return run_unopened(*heading.shard, message);
   if (message.receipt() == Receipt::accepted) [[unlikely]]
     return run_accepted(*heading.shard, message);
@@ -191,7 +191,7 @@ void MessageRun::answer(const Ask& ask, const shoal_reply& reply, bool from_host
 
 // A message for a shard that is not open waits, in order, if the shard may yet open.
 void MessageRun::run_unopened(Shard& shard, const Envelope& message) {
-  if (ctx_.shards.durable(shard).is_closing)
+  if (!shard.is_durable() || ctx_.shards.durable(shard).is_closing)
     return sender_.refuse(message, DeadLetterReason::no_shard, why_closing);
   if (shard.journal()->is_given_up()) {
     return sender_.refuse(message, DeadLetterReason::shard_lost, ShardJournal::why_given_up);

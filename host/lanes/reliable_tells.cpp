@@ -64,7 +64,7 @@ void ReliableTells::send_again() {
   std::size_t pending = 0;
   for (const auto& [key, durable] : ctx_.shards.durable()) {
     Shard* shard = durable.shard;
-    if (!shard->is_open()) continue;
+    if (!shard->takes_messages()) continue;
     send_again(*shard);
     ShardTells& tells = shard->journal()->tells();
     pending += tells.windows().size();

@@ -14,6 +14,16 @@ std::optional<std::uint32_t> active_max_of_shard(const TypePlan& plan) {
   return std::max<std::uint32_t>(1, of_all / plan.placement->shard_count());
 }
 
+// The entities begin without their failures wherever the shard opens next, as they do after a restart.
+void unpark_all(LaneType& type, ShardId shard) {
+  std::vector<std::string> ids;
+  type.memory->failures.list_parked("", [&](std::string_view id, const FailureBudget::Parked&) {
+    if (type.plan.placement->home(to_bytes(id)) == shard) ids.emplace_back(id);
+    return true;
+  });
+  for (const std::string& id : ids) type.memory->unpark(id);
+}
+
 }  // namespace
 
 LaneType& ShardTable::add_type(TypePlan plan) {
@@ -46,6 +56,7 @@ void ShardTable::remove(const Shard& shard) {
   });
   if (type.blocking != nullptr) type.blocking->forget(shard.id());
   shedding_.forget(shard);
+  unpark_all(type, shard.id());
   if (shard.is_durable()) by_log_.erase(shard.journal()->log_shard());
   type.shards[shard.id().value].reset();
 }

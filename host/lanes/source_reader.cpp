@@ -51,6 +51,8 @@ Result<void> SourceReader::assign(std::span<const PartitionPlan> partitions,
     partition.counters->next_commit.store(partition.start.value);
     partitions_.push_back(
         std::make_unique<LanePartition>(partition, slots[i], shard_of(partition.partition)));
+    partitions_.back()->failed = partitions_.back()->stopped = partition.is_stopped;
+    if (partition.is_anew) start_anew(partition.topic, partition.partition, partition.start);
   }
   schedule_commit();
   return success();
@@ -149,6 +151,8 @@ bool SourceReader::has_committed(const LanePartition& partition) const {
 PartitionPlan SourceReader::leave(LanePartition& partition) {
   PartitionPlan plan = partition.plan;
   plan.start = partition.anew.value_or(partition.ledger.committable());
+  plan.is_stopped = partition.stopped;
+  plan.is_anew = partition.anew.has_value();
   partition.forget_unfinished(plan.start);
   const kafka::PartitionSlot slot = partition.slot;
   if (const auto unassigned = consumer_->unassign(std::span(&slot, 1)); !unassigned)
@@ -289,7 +293,7 @@ void SourceReader::tick(Clock::time_point now) {
   const bool due = now >= commit_due_ || finished_since_commit_ >= plan_.commit_records;
   if (due && now >= commit_not_before_) start_commit(now);
   for (const auto& partition : partitions_) {
-    if (partition->go_on_from && !batch_is_out_) begin_again(*partition);
+    if (partition->go_on_from && !batch_is_out_ && !partition->is_leaving) begin_again(*partition);
     if (partition->end && !batch_is_out_) {
       const Offset end = *std::exchange(partition->end, std::nullopt);
       // A partition that leaves may have taken records that get no turn here.

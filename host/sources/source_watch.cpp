@@ -304,10 +304,9 @@ bool SourceController::answer(Source& source, const lanes::Trouble& question) {
 void SourceController::order(const Source& source, const lanes::PartitionPlan& partition,
                              std::function<void(lanes::SourceReader&)> act) const {
   const ShardId shard = source.type->placement->shard_of(partition.partition);
-  options_.lanes->lane(*source.type, shard)
-      .put([number = source.index, act = std::move(act)](lanes::Lane& lane) {
-        lane.with_source(number, act);
-      });
+  options_.lanes->order(
+      *source.type, shard,
+      [number = source.index, act = std::move(act)](lanes::Lane& lane) { lane.with_source(number, act); });
 }
 
 }  // namespace shoal::sources

@@ -48,6 +48,7 @@ class Shard {
   bool is_durable() const { return journal() != nullptr; }
   // The shard has its log, or needs none: its entities may have turns.
   bool is_open() const { return context_.is_open(); }
+  bool takes_messages() const { return is_open() && !entities_.is_closing(); }
   bool takes_records() const { return journal() == nullptr || (journal()->is_open() && !journal()->holds()); }
 
   // --- the parts that a lane calls

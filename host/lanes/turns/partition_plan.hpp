@@ -23,6 +23,10 @@ struct PartitionPlan {
   // `start` then.
   std::string lost_reason = {};
   std::vector<Offset> crashing{};  // ascending: records that become dead letters without a turn
+  // Of a partition that was given back: it stands still until a restart; its topic is another one than
+  // before.
+  bool is_stopped = false;
+  bool is_anew = false;
 };
 
 }  // namespace shoal::lanes

@@ -38,7 +38,7 @@ class LaneGroupTest : public testing::Test {
     shoal_entity_type& table = tables_.at(opened_);
     table.name = names.at(opened_++);
     table.slot_size = table.slot_alignment = 8;
-    EXPECT_TRUE(group_.open_type(std::make_shared<modules::EntityType>(nullptr, table, nullptr), placement));
+    last_ = group_.open_type(std::make_shared<modules::EntityType>(nullptr, table, nullptr), placement);
     std::vector<std::uint32_t> lanes;
     for (std::uint32_t shard = 0; shard < shard_count; ++shard)
       lanes.push_back(placement->lane_of(ShardId{shard}).value);
@@ -47,7 +47,9 @@ class LaneGroupTest : public testing::Test {
 
   static constexpr std::array names = {"a", "b", "c", "d"};
   std::array<shoal_entity_type, names.size()> tables_{};
+  std::atomic<int> steps_{0};
   std::size_t opened_ = 0;
+  std::shared_ptr<const OpenType> last_;
   ActiveLimits limits_;
   LaneGroup group_{make_lanes(), [](const modules::EntityType&) { return TypePolicy{}; }, limits_};
 };
@@ -58,6 +60,19 @@ TEST_F(LaneGroupTest, ATypeIsBeingOpenedUntilEachLaneHasMadeItsShards) {
   EXPECT_TRUE(group_.is_opening());
   group_.start();
   EXPECT_TRUE(comes_true([&] { return !group_.is_opening(); }));
+}
+
+TEST_F(LaneGroupTest, AnOrderForAClosedShardWaitsUntilItHasOpened) {
+  open(1);
+  group_.start();
+  group_.close_shard(*last_, ShardId{0}, {}, [this] { ++steps_; });
+  ASSERT_TRUE(comes_true([this] { return steps_ == 1; }));
+  group_.order(*last_, ShardId{0}, [this](Lane& lane) {
+    EXPECT_NE(lane.find_shard(last_->number, ShardId{0}), nullptr);
+    ++steps_;
+  });
+  group_.open_shard(*last_, ShardId{0});
+  EXPECT_TRUE(comes_true([this] { return steps_ == 2; }));
 }
 
 TEST_F(LaneGroupTest, LanesHaveAsManyShardsAsCanBe) {

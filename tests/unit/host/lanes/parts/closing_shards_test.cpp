@@ -51,6 +51,20 @@ TEST_F(ClosingShardsPart, ShardsShareASliceAndTheLaneDoesNotSleepBetweenTwo) {
   EXPECT_EQ(turns_.size(), 2'000U) << "each has had its last turn";
 }
 
+TEST_F(ClosingShardsPart, TellsThatKeepComingDoNotHoldAShardOpen) {
+  open_durable();
+  tell("a0", "tell");
+  messages_.run();
+  close(shard(1));
+  for (int round = 0; round < 5; ++round) {
+    hear_log();
+    tell("a0", "tell");
+    messages_.run();
+    closing_.run();
+  }
+  EXPECT_EQ(closed_.size(), 1U);
+}
+
 TEST_F(ClosingShardsPart, ALogClosesBehindWhatCounts) {
   open_durable();
   const journal::LogShard log = shard().journal()->log_shard();
