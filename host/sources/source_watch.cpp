@@ -27,13 +27,11 @@ void SourceController::look_at_outputs() {
     ProgressWatch& watch = output_watches_[i];
     watch.look(emitted - reported, reported, now);
     if (watch.stuck() == 0) continue;
-    reason +=
-        (reason.empty() ? "topic " : "; topic ") + options_.output_topics[i] + ": none of " +
-        std::to_string(watch.stuck()) + " records in flight has been acknowledged for " +
-        std::to_string(watch.quiet().count()) + " s; " +
-        (unreached.empty() ? "check that its partitions have leaders and as many replicas in sync as its "
-                             "min.insync.replicas asks for"
-                           : unreached);
+    reason += (reason.empty() ? "topic " : "; topic ") + options_.output_topics[i] + ": none of " +
+              std::to_string(watch.stuck()) + " records in flight has been acknowledged for " +
+              std::to_string(watch.quiet().count()) + " s; " + (unreached.empty() ? "" : unreached + "; ") +
+              "check that its partitions have leaders and as many replicas in sync as its "
+              "min.insync.replicas asks for";
   }
   const std::lock_guard lock(mutex_);
   if (outputs_reason_.empty() && !reason.empty()) spdlog::warn("{}", reason);
