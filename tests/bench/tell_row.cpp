@@ -99,7 +99,7 @@ struct FloorLane {
     filling.reset(new Buffer);
   }
 
-  void run(const shoal_entity_type* type) {
+  void run(const modules::Behaviour& type) {
     std::unique_ptr<Buffer> buffer;
     while (expected > 0) {
       if (!queue.try_dequeue(buffer)) {
@@ -111,8 +111,8 @@ struct FloorLane {
         const auto* header = reinterpret_cast<const Header*>(buffer->bytes + at);
         const char* id = reinterpret_cast<const char*>(header + 1);
         std::uint64_t& slot = table.slot({id, header->id_size}, header->hash);
-        type->receive(nullptr, &slot, nullptr, 0,
-                      {reinterpret_cast<const std::uint8_t*>(id) + header->id_size, body_bytes});
+        type.receive(&slot, nullptr, 0,
+                     {reinterpret_cast<const std::uint8_t*>(id) + header->id_size, body_bytes});
         at += header->size;
         --expected;
       }
@@ -133,14 +133,14 @@ void pack(Buffer& buffer, std::string_view id, const std::string& body) {
 }
 
 double measure_floor(const std::vector<Target>& targets, std::uint32_t lane_count,
-                     const shoal_entity_type* type) {
+                     const modules::Behaviour& type) {
   std::vector<std::unique_ptr<FloorLane>> lanes;
   for (std::uint32_t lane = 0; lane < lane_count; ++lane) {
     lanes.push_back(std::make_unique<FloorLane>());
     lanes.back()->filling.reset(new Buffer);
   }
   send_all(targets, message_count, [&](const Target& target) { ++lanes[target.lane]->expected; });
-  for (const auto& lane : lanes) lane->thread = std::thread([&lane, type] { lane->run(type); });
+  for (const auto& lane : lanes) lane->thread = std::thread([&lane, &type] { lane->run(type); });
   const std::string body(body_bytes, 'b');
   const auto begin = std::chrono::steady_clock::now();
   send_all(targets, message_count, [&](const Target& target) {
@@ -180,7 +180,7 @@ Figures measure_tell(const LocalLanes::Options& options) {
   lanes.wait_until_run();
   const double value = per_second(message_count, begin);
   if (lanes.messages() - before != message_count + lanes.lane_count()) fail("messages are missing");
-  return {value, measure_floor(targets, lanes.lane_count(), lanes.type("counter").abi)};
+  return {value, measure_floor(targets, lanes.lane_count(), lanes.type("counter").behaviour)};
 }
 
 }  // namespace shoal::bench
