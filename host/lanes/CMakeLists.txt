@@ -104,3 +104,16 @@ shoal_library(shoal_lanes
 target_include_directories(shoal_lanes SYSTEM PUBLIC ${CONCURRENTQUEUE_INCLUDE_DIR})
 # xxHash's functions are inlined: ids are short, and a call would cost as much as the hash.
 target_compile_definitions(shoal_lanes PRIVATE XXH_INLINE_ALL)
+
+# Builds from nothing take those sources together that call each other for every record.
+set_target_properties(shoal_lanes PROPERTIES UNITY_BUILD_MODE GROUP)
+get_target_property(sources shoal_lanes SOURCES)
+foreach(source ${sources})
+  set(group lane)
+  if(source MATCHES "^(durable/|turns/durable_turn|ledgers/(re|source|tell|unlogged))")
+    set(group durable)
+  elseif(source MATCHES "^(entities/|eviction/|turns/|ledgers/(failure|stored))")
+    set(group entities)
+  endif()
+  set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
+endforeach()

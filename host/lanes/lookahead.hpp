@@ -28,7 +28,7 @@ class Lookahead {
 
   // Takes in the heading of what comes `steps_ahead` from now, and gives that of what is to run now. The
   // first `steps_ahead` calls only take in.
-  Heading step(const Heading& last) {
+  [[gnu::always_inline]] Heading step(const Heading& last) {
     Heading& place = headings_[steps_ % steps_ahead];
     const Heading now = place;
     place = last;

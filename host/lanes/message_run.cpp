@@ -69,18 +69,29 @@ void MessageRun::run_parcel() {
   EnvelopeBuffer& envelopes = parcel_->envelopes;
   Lookahead lookahead;
   std::size_t ahead_at = parcel_at_;
-  const auto look_ahead = [&] {
+  // Neighbours in a parcel are mostly of one type.
+  TypeNumber number;
+  const LaneType* type = nullptr;
+  const auto next_heading = [&] {
     Heading heading;
     if (ahead_at < envelopes.bytes()) {
       const Envelope& ahead = envelopes.at(ahead_at);
       ahead_at += ahead.size();
-      if (ahead.is_message()) heading = {ctx_.shards.find(ahead.type(), ahead.shard()), ahead.hash()};
+      if (ahead.is_message()) {
+        if (type == nullptr || number != ahead.type()) {
+          number = ahead.type();
+          type = ctx_.shards.find(number);
+        }
+        if (type != nullptr) heading = {type->find(ahead.shard()), ahead.hash()};
+      }
     }
-    return lookahead.step(heading);
+    return heading;
   };
-  for (std::size_t i = 0; i < Lookahead::steps_ahead; ++i) look_ahead();
+  // An envelope that is alone has nothing to look ahead to.
+  const bool is_alone = !envelopes.empty() && envelopes.at(0).size() == envelopes.bytes();
+  for (std::size_t i = 0; !is_alone && i < Lookahead::steps_ahead; ++i) lookahead.step(next_heading());
   while (parcel_at_ < envelopes.bytes() && !outflow_.must_release()) {
-    const Heading heading = look_ahead();
+    const Heading heading = is_alone ? next_heading() : lookahead.step(next_heading());
     Envelope& envelope = envelopes.at(parcel_at_);
     parcel_at_ += envelope.size();
     run_envelope(envelope, heading);
@@ -88,7 +99,7 @@ void MessageRun::run_parcel() {
   if (parcel_at_ == envelopes.bytes()) sender_.post_office().reuse(std::move(parcel_));
 }
 
-void MessageRun::run_envelope(Envelope& envelope, const Heading& heading) {
+[[gnu::always_inline]] inline void MessageRun::run_envelope(Envelope& envelope, const Heading& heading) {
   if (!envelope.is_message()) {
     return envelope.kind() == EnvelopeKind::reply ? run_reply(envelope)
                                                   : tells_.run_acknowledgement(envelope);
@@ -102,7 +113,7 @@ void MessageRun::run_envelope(Envelope& envelope, const Heading& heading) {
   run_message(envelope, heading);
 }
 
-void MessageRun::run_message(Envelope& message, const Heading& heading) {
+[[gnu::always_inline]] inline void MessageRun::run_message(Envelope& message, const Heading& heading) {
   if (sender_.refuse_late(message)) return;
   if (heading.shard == nullptr) [[unlikely]]
     return sender_.refuse(message, DeadLetterReason::no_shard,

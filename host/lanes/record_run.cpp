@@ -92,7 +92,8 @@ bool RecordRun::run_batch() {
   return true;
 }
 
-void RecordRun::run_record(LanePartition& partition, const shoal_record& record, const Heading& heading) {
+[[gnu::always_inline]] inline void RecordRun::run_record(LanePartition& partition, const shoal_record& record,
+                                                         const Heading& heading) {
   SourceReader& reader = *running_->reader;
   const ShardJournal* journal = partition.shard->journal();
   if (journal != nullptr && is_replayed(partition, Offset{record.offset})) {

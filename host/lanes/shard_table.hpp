@@ -36,6 +36,10 @@ struct TypePlan {
 
 // An entity type as one lane has it.
 struct LaneType {
+  // Null where it is not on this lane.
+  Shard* find(ShardId shard) const {
+    return shard.value < shards.size() ? shards[shard.value].get() : nullptr;
+  }
   // Calls `visit(Shard&)` for each of its shards on this lane.
   template <class Visit>
   void for_each_shard(Visit&& visit) const {
@@ -83,8 +87,7 @@ class ShardTable {
   const LaneType* find(TypeNumber type) const { return types_.find(type); }
   Shard* find(TypeNumber type, ShardId shard) const {
     const LaneType* found = find(type);
-    return found == nullptr || shard.value >= found->shards.size() ? nullptr
-                                                                   : found->shards[shard.value].get();
+    return found == nullptr ? nullptr : found->find(shard);
   }
   Shard* find(const journal::LogShard& shard) const;
   // Requires: it is here.

@@ -64,25 +64,6 @@ void HeldOutputs::Batch::drop_lost(const std::function<void(const ReplyAddress&)
   std::erase_if(parts, [](const Part& part) { return part.is_lost(); });
 }
 
-void HeldOutputs::add_part(ShardJournal& journal, std::uint64_t ownership, const Outputs::Mark& begin) {
-  if (!open_.parts.empty()) {
-    const Part& last = open_.parts.back();
-    if (last.journal == &journal && last.ownership == ownership) return;
-  }
-  open_.parts.push_back({&journal, ownership, 0, false, begin});
-}
-
-void HeldOutputs::add_record(std::uint64_t origin, Ticket ticket) {
-  if (!open_.records.empty()) {
-    Records& last = open_.records.back();
-    if (last.origin == origin && last.first.value + last.count == ticket.value) {
-      ++last.count;
-      return;
-    }
-  }
-  open_.records.push_back({origin, ticket, 1});
-}
-
 void HeldOutputs::seal() {
   if (open_.empty()) return;
   open_.bytes = open_.outputs.bytes();

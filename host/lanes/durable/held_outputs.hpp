@@ -67,8 +67,23 @@ class HeldOutputs {
   const Batch& open() const { return open_; }
   // A turn of the shard has ended that has sent or changed something: all from `begin` on is the shard's,
   // until another one's turn.
-  void add_part(ShardJournal& journal, std::uint64_t ownership, const Outputs::Mark& begin);
-  void add_record(std::uint64_t origin, Ticket ticket);
+  void add_part(ShardJournal& journal, std::uint64_t ownership, const Outputs::Mark& begin) {
+    if (!open_.parts.empty()) {
+      const Part& last = open_.parts.back();
+      if (last.journal == &journal && last.ownership == ownership) return;
+    }
+    open_.parts.push_back({&journal, ownership, 0, false, begin});
+  }
+  void add_record(std::uint64_t origin, Ticket ticket) {
+    if (!open_.records.empty()) {
+      Records& last = open_.records.back();
+      if (last.origin == origin && last.first.value + last.count == ticket.value) {
+        ++last.count;
+        return;
+      }
+    }
+    open_.records.push_back({origin, ticket, 1});
+  }
 
   void seal();
   // The oldest sealed batch; null where there is none.

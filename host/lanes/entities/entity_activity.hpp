@@ -28,7 +28,7 @@ class EntityActivity {
     }
   }
   // Only messages count: an entity whose timers alone run is idle.
-  void touch(const Turn& turn, const Entity& entity) {
+  [[gnu::always_inline]] void touch(const Turn& turn, const Entity& entity) {
     if (idle_) idle_->touched(entity.block(), IdleSweep::tick_of(turn.steady_now_ns()));
     if (eviction_) eviction_->touched(entity.block(), entity.hash());
   }

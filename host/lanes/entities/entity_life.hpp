@@ -114,8 +114,8 @@ class EntityLife {
 };
 
 template <class MakeRetained>
-TurnResult EntityLife::received(Turn& turn, Entity& entity, shoal_status status, bool is_new,
-                                MakeRetained&& make_retained) {
+[[gnu::always_inline]] inline TurnResult EntityLife::received(Turn& turn, Entity& entity, shoal_status status,
+                                                              bool is_new, MakeRetained&& make_retained) {
   if (status != SHOAL_STATUS_OK) [[unlikely]]
     return failed(turn, entity, status, is_new);
   const auto reason = turn.dead_lettered() ? DeadLetterReason::refused_by_turn : DeadLetterReason::none;

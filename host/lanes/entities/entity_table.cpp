@@ -12,6 +12,7 @@ namespace shoal::lanes {
 namespace {
 
 constexpr std::size_t entity_cells_min = 16;
+constexpr std::uint32_t blocks_ahead = 16;
 constexpr std::uint64_t chunk_bytes = 64 * 1024;
 
 std::uint64_t round_up(std::uint64_t value, std::uint64_t alignment) {
@@ -101,12 +102,13 @@ void EntityTable::erase(Entity& entity) {
   --size_;
 }
 
+// The blocks are read in the order of their memory; in the order of the old cells each would miss the cache.
 void EntityTable::grow() {
-  std::vector<Cell> old(cells_.size() * 2, Cell{0, no_block});
-  old.swap(cells_);
+  cells_.assign(cells_.size() * 2, Cell{0, no_block});
   mask_ = cells_.size() - 1;
-  for (const Cell& cell : old) {
-    if (cell.block != no_block) put_cell(block(cell.block)->hash_, cell.block);
+  for (std::uint32_t number = 0; number < next_block_; ++number) {
+    if (number + blocks_ahead < next_block_) prefetch_cell(block(number + blocks_ahead)->hash_);
+    if (const Entity* entity = in_block(number)) put_cell(entity->hash_, number);
   }
 }
 

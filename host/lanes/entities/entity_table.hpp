@@ -57,7 +57,8 @@ class EntityTable {
   EntityTable& operator=(const EntityTable&) = delete;
 
   // The entity, or null. `hash` is hash_of(id); `guess` is null or what `prefetch_entity` gave for it.
-  Entity* find(std::string_view id, std::uint64_t hash, Entity* guess = nullptr) const {
+  [[gnu::always_inline]] Entity* find(std::string_view id, std::uint64_t hash,
+                                      Entity* guess = nullptr) const {
     const auto is_it = [&](const Entity* entity) { return entity->hash_ == hash && same(entity->id(), id); };
     if (guess != nullptr && guess->incarnation_ != 0 && is_it(guess)) [[likely]]
       return guess;
@@ -152,7 +153,7 @@ class EntityTable {
 
   // The first entity with the tag of `hash` that `accepts`, or null.
   template <class Accepts>
-  Entity* probe(std::uint64_t hash, Accepts&& accepts) const {
+  [[gnu::always_inline]] Entity* probe(std::uint64_t hash, Accepts&& accepts) const {
     const std::uint32_t tag = tag_of(hash);
     for (std::uint64_t position = hash & mask_;; position = (position + 1) & mask_) {
       const Cell& cell = cells_[position];

@@ -20,8 +20,9 @@ Shard::~Shard() { SHOAL_ASSERT(entities_.size() == 0); }
 // The turn of a record or message. `entity` may be null: then it is made. `make_retained` copies the message
 // where it has to wait.
 template <class MakeRetained>
-TurnResult Shard::receive(Turn& turn, Entity* entity, std::string_view id, std::uint64_t hash,
-                          const MessageBody& body, MakeRetained&& make_retained) {
+[[gnu::always_inline]] inline TurnResult Shard::receive(Turn& turn, Entity* entity, std::string_view id,
+                                                        std::uint64_t hash, const MessageBody& body,
+                                                        MakeRetained&& make_retained) {
   const bool is_new = entity == nullptr || !entities_.is_made(*entity);
   if (is_new) {
     // An entity that is here proved its alignment when it was made: only the first record of a key pays.
@@ -51,8 +52,8 @@ TurnResult Shard::receive(Turn& turn, Entity* entity, std::string_view id, std::
   return life_.received(turn, *entity, status, is_new, make_retained);
 }
 
-DeadLetterReason Shard::admit(Turn& turn, const shoal_record& record,
-                              const modules::MessageType& message) const {
+[[gnu::always_inline]] inline DeadLetterReason Shard::admit(Turn& turn, const shoal_record& record,
+                                                            const modules::MessageType& message) const {
   const modules::EntityType& type = *context_.type;
   if (type.behaviour.can_admit()) {
     modules::BoundedWriter reason(reason_bytes_max);
@@ -130,8 +131,10 @@ TurnResult Shard::run_request(Turn& turn, Entity* entity, const Envelope& messag
 }
 
 // `entity` may be null: then it is made.
-TurnResult Shard::receive_or_keep(Turn& turn, Entity* entity, const Envelope& message,
-                                  const MessageBody& body, const std::optional<RequestKey>& request) {
+[[gnu::always_inline]] inline TurnResult Shard::receive_or_keep(Turn& turn, Entity* entity,
+                                                                const Envelope& message,
+                                                                const MessageBody& body,
+                                                                const std::optional<RequestKey>& request) {
   const auto make_retained = [&] { return Retained(message, request); };
   if (entity != nullptr && waiting_.has_to_wait(entities_.attachment_of(*entity))) [[unlikely]]
     return waiting_.add(turn, *entity, make_retained());

@@ -54,7 +54,7 @@ class ShardContext : public ShardOptions {
   void enlist(ShardList list) const { surroundings->lists[list].push_back(shard_); }
 
   // Every call into a behaviour starts here.
-  void begin(Turn& turn, const TurnStart& start) const {
+  [[gnu::always_inline]] void begin(Turn& turn, const TurnStart& start) const {
     turn.begin(start);
     if (journal || turn.durable() != nullptr) [[unlikely]]
       direct_outputs(turn);
@@ -64,7 +64,7 @@ class ShardContext : public ShardOptions {
   // Tells the turn its entity and its bounds. `attachment` is the entity's, or null.
   void prepare(Turn& turn, const Entity& entity, const Attachment* attachment) const;
   // Other threads see whose turn it is while the result lives.
-  WatchedTurn watched(std::string_view entity_id) const {
+  [[gnu::always_inline]] WatchedTurn watched(std::string_view entity_id) const {
     return {surroundings->turn_watch, type_number, entity_id};
   }
 
@@ -87,7 +87,8 @@ class ShardContext : public ShardOptions {
   Shard* shard_;
 };
 
-inline void ShardContext::prepare(Turn& turn, const Entity& entity, const Attachment* attachment) const {
+[[gnu::always_inline]] inline void ShardContext::prepare(Turn& turn, const Entity& entity,
+                                                         const Attachment* attachment) const {
   TurnEntity& of_turn = turn.entity();
   of_turn.ref.type = type_number;
   of_turn.ref.shard = id;

@@ -42,7 +42,7 @@ class TurnWatch {
   const Turn& turn() const { return *turn_; }
 
   // A turn of this entity begins; gives its number, for `leave`. Requires: the one before has ended. [lane]
-  std::uint64_t enter(TypeNumber type, std::string_view id) {
+  [[gnu::always_inline]] std::uint64_t enter(TypeNumber type, std::string_view id) {
     // All stores release: who sees one of them sees that the turn before has ended, too.
     head_.store(std::uint64_t{type.value} << 32 | id.size(), std::memory_order_release);
     const std::size_t size = std::min(id.size(), shown_id_bytes_max);
@@ -119,7 +119,7 @@ class TurnWatch {
 // A turn that the watch sees while this object lives. [lane]
 class WatchedTurn {
  public:
-  WatchedTurn(TurnWatch& watch, TypeNumber type, std::string_view id)
+  [[gnu::always_inline]] WatchedTurn(TurnWatch& watch, TypeNumber type, std::string_view id)
       : watch_(watch), turn_(watch.enter(type, id)) {}
   ~WatchedTurn() { watch_.leave(turn_); }
   WatchedTurn(const WatchedTurn&) = delete;

@@ -48,7 +48,7 @@ class Placement {
   }
 
   // Only one way is left.
-  bool is_settled() const { return std::has_single_bit(left_.load(std::memory_order_relaxed)); }
+  bool is_settled() const { return is_one_way(left_.load(std::memory_order_relaxed)); }
 
   // Where the id would be placed now.
   ShardId home(shoal_bytes id) const { return home(left_.load(std::memory_order_relaxed), id); }
@@ -57,16 +57,18 @@ class Placement {
     for (;;) {
       const std::uint32_t left = left_.load(std::memory_order_relaxed);
       const ShardId shard = home(left, id);
-      if (std::has_single_bit(left) || settle(id, shard)) return shard;
+      if (is_one_way(left) || settle(id, shard)) return shard;
     }
   }
   // Whether the id may be in that shard; then it belongs there from now on.
   bool admits(shoal_bytes id, ShardId shard) {
     const std::uint32_t left = left_.load(std::memory_order_relaxed);
-    return std::has_single_bit(left) ? home(left, id) == shard : settle(id, shard);
+    return is_one_way(left) ? home(left, id) == shard : settle(id, shard);
   }
 
  private:
+  // std::has_single_bit is a call into libgcc where the build may not count on the instruction.
+  static bool is_one_way(std::uint32_t left) { return (left & (left - 1)) == 0; }
   ShardId home(std::uint32_t left, shoal_bytes id) const {
     return ShardId{ways_[static_cast<std::size_t>(std::countr_zero(left))](id, shard_count_)};
   }
