@@ -13,7 +13,7 @@ import sys
 
 SECONDS, SECONDS_LONG = 5, 60
 # No input of a few KiB is a reason to work for seconds or to allocate so much.
-INPUT_SECONDS_MAX = 10
+INPUT_SECONDS_MAX = 30  # the largest input of a corpus takes 2 s of a processor, which it may have to share
 ALLOCATION_MIB_MAX = 64
 
 

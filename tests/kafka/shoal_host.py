@@ -13,6 +13,7 @@ import shutil
 import signal
 import subprocess
 import tempfile
+import time
 import urllib.parse
 
 import child
@@ -67,6 +68,7 @@ def toml(tables):
 
 
 class Host:
+    asked_at = 0.0  # of the last request
     enter = None  # called in the child before it runs the host
 
     def __init__(self, tables, lanes=1, **node):
@@ -169,6 +171,9 @@ class Host:
 
     def request(self, method, path, body=None):
         """(status, text). Raises OSError where the host cannot be reached."""
+        if time.monotonic() - self.asked_at > 1:
+            self.disconnect()  # the host ends connections that have been silent for too long
+        self.asked_at = time.monotonic()
         if self.connection is None:
             self.connection = self.connect()
         try:

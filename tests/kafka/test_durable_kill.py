@@ -162,7 +162,6 @@ class DurableKill(unittest.TestCase):
             return all(topics.committed(self.bootstrap, kind, kind) == ends[kind] for kind in TYPES)
 
         host.wait(is_done, "all is committed", every=0.2)
-        host.disconnect()  # the host ends connections that have been silent for too long
         self.assertEqual(dict(self.records.sent), self.check(host, self.committed()), f"seed {self.seed}")
         self.assertEqual(0, host.stop())
         self.alerts.refresh()

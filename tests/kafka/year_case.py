@@ -100,7 +100,6 @@ class YearCase(unittest.TestCase):
             return topics.committed(self.broker.bootstrap, name, name) == ends
 
         host.wait(done, f"all is committed, {run}", every=0.5)
-        host.disconnect()  # the host ends connections that have been silent for too long
         count = len(self.expected.aircraft)
         host.wait(lambda: host.status()["entities"] == count, f"{count} aircraft are active, {run}")
         self.check_aircraft(host)
