@@ -70,7 +70,7 @@ void DurableBatches::commit(Batch& batch) {
 }
 
 // A part that only lacks a lease appends a sign of life, and waits for that.
-bool DurableBatches::counts(Batch& batch) {
+bool DurableBatches::counts(Batch& batch) const {
   for (HeldOutputs::Part& part : batch.parts) {
     if (part.is_lost() || part.journal->may_leave(part, now_ns_)) continue;
     if (part.journal->renew(part, now_ns_)) {
@@ -97,7 +97,7 @@ bool DurableBatches::release(Batch& batch) {
   return true;
 }
 
-void DurableBatches::finish(const HeldOutputs::Records& records) {
+void DurableBatches::finish(const HeldOutputs::Records& records) const {
   const Origin& origin = ctx_.origins[records.origin];
   if (origin.partition == nullptr || origin.partition->origin != records.origin) return;
   const auto finished = origin.partition->ledger.acknowledge(records.first, records.count);

@@ -32,9 +32,9 @@ class DurableBatches {
   bool advance(Batch& batch, BatchStage goal);
   bool enter(Batch& batch, BatchStage stage);
   void commit(Batch& batch);
-  bool counts(Batch& batch);
+  bool counts(Batch& batch) const;
   bool release(Batch& batch);
-  void finish(const HeldOutputs::Records& records);
+  void finish(const HeldOutputs::Records& records) const;
   void acknowledge_tells();
   void serve_states();
   bool resend();

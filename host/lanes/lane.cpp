@@ -211,7 +211,7 @@ void Lane::shed(const ShedOrder& order, Shedding::Shed done) {
   ctx_.shards.shedding().shed(ctx_.shards.sheddable(), order, std::move(done));
 }
 
-void Lane::make_checkpoint(const journal::LogShard& shard) {
+void Lane::make_checkpoint(const journal::LogShard& shard) const {
   const Shard* found = ctx_.shards.find(shard);
   if (found != nullptr && found->is_open()) found->journal()->checkpoint().request();
 }

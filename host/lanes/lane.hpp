@@ -95,7 +95,7 @@ class Lane {
   void count_sheddable(std::uint32_t now_tick, Shedding::Counted done);
   void shed(const ShedOrder& order, Shedding::Shed done);
   // Writes all of the shard anew, if it is open here, since its log has lost something.
-  void make_checkpoint(const journal::LogShard& shard);
+  void make_checkpoint(const journal::LogShard& shard) const;
 
   // --- Looks from outside. [lane]
   // The memory of a type's entities across their lives, on this lane; null where the type is not open.

@@ -163,7 +163,7 @@ void MessageRun::settle(const Envelope& message, const TurnResult& result) {
       std::string("the behaviour gave no reply to message ") + shard.type().message(message.message()).name);
 }
 
-void MessageRun::give_receipt(const ReplyAddress& sender) {
+void MessageRun::give_receipt(const ReplyAddress& sender) const {
   EnvelopeParts parts;
   parts.kind = EnvelopeKind::reply;
   parts.reply_to = sender;

@@ -45,7 +45,7 @@ class MessageRun {
   void run_message(Envelope& message, const Heading& heading);
   void run_unopened(Shard& shard, const Envelope& message);
   void run_accepted(Shard& shard, Envelope& message);
-  void give_receipt(const ReplyAddress& sender);
+  void give_receipt(const ReplyAddress& sender) const;
   void run_reply(const Envelope& reply);
   void answer(const Ask& ask, const shoal_reply& reply, bool from_host);
 
