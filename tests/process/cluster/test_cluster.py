@@ -210,7 +210,7 @@ class Going(ClusterTest):
         a, b, c = cluster.start().wait_up().hosts
         c.process.send_signal(signal.SIGSTOP)
         try:
-            a.wait_members({"a": "Up", "b": "Up", "c": "up"}, 20)
+            a.wait_members({"a": "Up", "b": "Up", "c": "up"}, 50)  # hosts that stall themselves accuse later
         finally:
             c.process.send_signal(signal.SIGCONT)
         cluster.wait_up()
