@@ -23,7 +23,7 @@ std::uint32_t threads_named(const std::string& name) {
   std::uint32_t count = 0;
   for (const auto& thread : std::filesystem::directory_iterator("/proc/self/task")) {
     std::string said;
-    std::getline(std::ifstream(thread.path() / "comm") >> std::ws, said);
+    std::getline(std::ifstream(thread.path() / "comm"), said);
     count += said == name ? 1 : 0;
   }
   return count;
@@ -120,6 +120,7 @@ TEST_F(BlockingTest, AnAskOfALongTurnHasAllItsTime) {
   tell("blocking/a0", "ask 1000 script/b1 reply x;" + blocked->command());
   ASSERT_TRUE(blocked->is_reached());
   let_pass(1'200);
+  clock_.stop();  // the reply may take any time from here on
   blocked->open();
   EXPECT_EQ(notes("blocking/a0", "got x"), "got x");
 }
@@ -354,7 +355,8 @@ TEST_F(BlockingTest, TheThreadsEndWhenTheLanesHaveEnded) {
   EXPECT_EQ(threads_named("b-blocking"), thread_count);
   EXPECT_FALSE(pool_->has_ended());
   pool_->join();
-  EXPECT_EQ(threads_named("b-blocking"), 0U);
+  // The kernel lists a thread for a moment after it has been joined.
+  EXPECT_TRUE(comes_true([] { return threads_named("b-blocking") == 0; }));
   EXPECT_TRUE(pool_->has_ended());
 }
 

@@ -89,7 +89,7 @@ TEST_F(DeadLettersTest, RepliesAndTurnsHaveAReasonToo) {
   EXPECT_EQ(counters_.message_dead_letters, 1U) << "a reply that comes late is no message that was lost";
 }
 
-TEST_F(DeadLettersTest, AFloodIsCountedAndItsFirstAreKept) {
+TEST_F(DeadLettersTest, AFloodIsCountedAndItsFirstAreRetained) {
   const std::size_t sent = DeadLetterLog::kept_by_lane + 500;
   for (std::size_t i = 0; i < sent; ++i)
     letters_.add_turn("account", DeadLetterReason::turn_failed, std::to_string(i));

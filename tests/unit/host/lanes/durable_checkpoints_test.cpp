@@ -8,7 +8,7 @@
 namespace shoal::lanes::durable_test {
 namespace {
 
-// A recovery brings a checkpoint, of entities that are active and of those that are not; what the log said
+// A recovery causes a checkpoint, of entities that are active and of those that are not; what the log held
 // before may go then.
 TEST_P(DurableTest, ACheckpointHoldsAllThatWasBeforeIt) {
   {
@@ -28,7 +28,7 @@ TEST_P(DurableTest, ACheckpointHoldsAllThatWasBeforeIt) {
 }
 
 // Whose checkpoint is longer than what makes the next one due.
-TEST_P(DurableTest, AShardWithMuchToSayDoesNotSayItAgainAndAgain) {
+TEST_P(DurableTest, AShardWithALargeCheckpointDoesNotAppendItAgainAndAgain) {
   constexpr std::size_t small_checkpoint_bytes = 500;
   HostOptions options = this->host();
   options.checkpoint_bytes = small_checkpoint_bytes;

@@ -22,6 +22,7 @@
 #include "journal/store/store_thread.hpp"
 #include "shoal/base/bytes.hpp"
 #include "tests/modules/fixtures/test_modules.hpp"
+#include "tests/unit/host/lanes/lane_time.hpp"
 #include "tests/unit/host/lanes/memory_log.hpp"
 #include "tests/unit/host/lanes/memory_states.hpp"
 #include "tests/waiting.hpp"
@@ -98,6 +99,7 @@ struct HostOptions {
   std::size_t checkpoint_bytes = checkpoint_bytes_default;
   std::chrono::milliseconds lease{200};
   AlertSink* alerts = nullptr;  // null: no such sink is configured
+  LaneClock clock{};
 };
 
 inline TypePolicy policy_of(Durability durability) {
@@ -121,6 +123,7 @@ class Host {
       };
     }
     options.lease = host.lease;
+    options.clock = host.clock;
     options.checkpoint_bytes = host.checkpoint_bytes;
     lane_ = std::make_unique<Lane>(std::move(options));
     lane_->use_log(make_log(lane_->waker()));
@@ -192,7 +195,7 @@ class Host {
         });
     return promise->get_future();
   }
-  // What the log says of it: how many records; or why not.
+  // What the log holds of it: how many records; or why not.
   std::future<std::string> start_history(const std::string& id, std::size_t records_max = 100) {
     auto promise = std::make_shared<std::promise<std::string>>();
     const ShardId shard{partition_of(to_bytes(std::string_view(id)), shards_)};
@@ -208,6 +211,7 @@ class Host {
   }
   std::string look(const std::string& id) { return ask(id, "look", "{}"); }
 
+  void await_tick() { lanes::await_tick(*lane_); }
   const TypeCounters& counters() const { return *counters_; }
   const LaneCounters& lane_counters() const { return lane_->counters(); }
   // What `look(lane)` says on the lane.

@@ -1,5 +1,5 @@
-// Goal: what a durable entity has answered for is there when its shard is made again; nothing leaves before
-// what it says counts. Method: one lane with a log in memory that outlives it; both durabilities by the same
+// Goal: what a durable entity has answered for is there when its shard is recreated; nothing leaves before
+// its record counts. Method: one lane with a log in memory that outlives it; both durabilities by the same
 // tests.
 
 #include <gmock/gmock.h>
@@ -16,7 +16,7 @@
 namespace shoal::lanes::durable_test {
 namespace {
 
-// What a log says of an entity, and which emits it has.
+// What a log holds of an entity, and which emits it has.
 struct Story {
   std::size_t snapshots = 0;
   bool is_early = false;        // one of them has more than the turns before it
@@ -84,7 +84,7 @@ TEST_P(DurableTest, SoManyMessagesWaitWhileTheirShardIsRead) {
 
 // An owner that was killed may answer for its lease. Who ends before that is over has not outwaited it: the
 // next one has to.
-TEST_P(DurableTest, AHostThatEndsDuringAnEarlierLeaseDoesNotSaySo) {
+TEST_P(DurableTest, AHostThatEndsDuringAnEarlierLeaseDoesNotCloseItsLog) {
   { EXPECT_EQ(start()->add("a0", 5), sum(5, 1)); }
   EXPECT_TRUE(journal_.logs[shard_of("a0")].is_closed);
   // As if it had been killed, and its lease were long.
@@ -213,7 +213,7 @@ TEST_P(DurableTest, ATurnThatFailsInABatchLeavesTheOthersOfIt) {
   EXPECT_EQ(text_of(third), sum(6, 2));
 }
 
-// One reading of the log brings back those that had failed before it began, the next one the others.
+// One reading of the log reloads those that had failed before it began, the next one the others.
 TEST_P(DurableTest, WhoFailsWhileTheLogIsReadForAnotherIsReadNext) {
   const auto host = start();
   for (const char* id : {"a0", "b0", "c0"}) EXPECT_EQ(host->add(id, 5), sum(5, 1));
@@ -274,14 +274,16 @@ TEST_P(DurableTest, WhoHadNoTurnIsToldWhileOthersWaitForTheLog) {
 }
 
 TEST_P(DurableTest, WhatOnlyLooksWritesNothing) {
-  const auto host = start();
+  HostOptions options = this->host();
+  options.lease = std::chrono::minutes(10);  // a look after its end would append a renewal
+  const auto host = std::make_unique<Host>(journal_, registry_, options);
   EXPECT_EQ(host->add("a0", 5), sum(5, 1));
   const std::uint64_t records = journal_.records_of(shard_of("a0"));
   EXPECT_EQ(host->look("a0"), sum(5, 1));
   EXPECT_EQ(journal_.records_of(shard_of("a0")), records);
 }
 
-TEST_P(DurableTest, WhatTheLogSaysOfAnEntityIsShown) {
+TEST_P(DurableTest, WhatTheLogHoldsOfAnEntityIsShown) {
   const auto host = start();
   for (int changes = 1; changes <= 3; ++changes) EXPECT_EQ(host->add("a0", 1), sum(changes, changes));
   EXPECT_EQ(host->add("b0", 1), sum(1, 1));
@@ -328,7 +330,7 @@ TEST_P(DurableTest, WhoWaitsForAHistoryIsToldThatTheLogIsLost) {
   EXPECT_NE(host->start_history("a0").get().find("does not have its log now"), std::string::npos);
   journal_.let_read();
   EXPECT_EQ(host->look("a0"), sum(5, 1));
-  // A checkpoint follows a recovery, and may have said it once more.
+  // A checkpoint follows a recovery, and may have appended it once more.
   EXPECT_GE(std::stoi(host->start_history("a0").get()), 1);
 }
 
@@ -341,7 +343,7 @@ TEST_P(DurableTest, AHistoryIsWithWhoeverHasTheLog) {
   EXPECT_NE(host->start_history("a0").get().find("another host has the log"), std::string::npos);
 }
 
-TEST_P(DurableTest, AShardThatLosesItsLogIsMadeAgainFromIt) {
+TEST_P(DurableTest, AShardWhoseLogIsRevokedIsRecreatedFromIt) {
   const auto host = start();
   EXPECT_EQ(host->add("a0", 5), sum(5, 1));
   journal_.fails_next = true;
@@ -373,10 +375,10 @@ TEST_P(DurableTest, AShardWhoseLogCannotBeReadRefusesItsMessages) {
   EXPECT_EQ(host->add(elsewhere, 1), sum(1, 1)) << "the other shards go on";
 }
 
-// Such an entity is said once more: not before the turns that have made it what it is, whose record might be
-// missing then, and not under the number that its emits bear. An emit that nobody answers for keeps the
+// Such an entity is appended once more: not before the turns that have made it what it is, whose record might
+// be missing then, and not under the number that its emits bear. An emit that nobody answers for keeps the
 // checkpoint open.
-TEST_P(DurableTest, WhoComesBackDuringACheckpointIsSaidBetweenItsTurns) {
+TEST_P(DurableTest, WhoComesBackDuringACheckpointIsAppendedBetweenItsTurns) {
   AlertSink alerts;
   HostOptions options = this->host();
   options.alerts = &alerts;
@@ -405,7 +407,7 @@ TEST_P(DurableTest, WhoComesBackDuringACheckpointIsSaidBetweenItsTurns) {
 }
 
 // Of events; as state it is one record of the log.
-TEST_P(DurableTest, AStateThatFitsNoCheckpointIsKept) {
+TEST_P(DurableTest, AStateThatFitsNoCheckpointIsRetained) {
   const int bytes = GetParam().takes_events ? 700'000 : 500'000;
   HostOptions options = this->host();
   options.checkpoint_bytes = 500;
@@ -424,7 +426,7 @@ TEST_P(DurableTest, AStateThatFitsNoCheckpointIsKept) {
   EXPECT_EQ(host.look("b0"), sum(100, 100));
 }
 
-// Its time to passivate comes when half of what the log says of it has been read.
+// Its time to passivate comes when half of what the log holds of it has been read.
 TEST(DurableReadTest, NobodyStopsWhileTheLogIsRead) {
   MemoryJournal journal;
   tests::TestDirectory directory;
@@ -441,9 +443,13 @@ TEST(DurableReadTest, NobodyStopsWhileTheLogIsRead) {
   options.policy.passivate_after = std::chrono::milliseconds(1);
   journal.holds_reads = true;
   journal.gives_first = true;
+  StoppableClock clock;
+  clock.stop();
+  options.clock = clock.for_lane();
   Host host(journal, registry, options);
-  for (const std::uint64_t active : {1U, 0U})
-    EXPECT_TRUE(comes_true([&] { return host.counters().entities == active; }));
+  EXPECT_TRUE(comes_true([&] { return host.counters().entities == 1; }));
+  clock.resume();
+  EXPECT_TRUE(comes_true([&] { return host.counters().entities == 0; }));
   journal.let_read();
   EXPECT_EQ(host.look("bye0"), sum(2, 2));
   EXPECT_TRUE(comes_true([&] { return alerts.taken().size() > before; }));

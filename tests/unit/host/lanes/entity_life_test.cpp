@@ -12,10 +12,10 @@ using namespace std::chrono_literals;
 
 class StopMessageTest : public ScriptLanes {
  protected:
-  StopMessageTest()
-      : ScriptLanes([](TypePolicy& policy) {
+  explicit StopMessageTest(std::chrono::milliseconds stop_timeout = 10min)
+      : ScriptLanes([stop_timeout](TypePolicy& policy) {
           policy.stop_message = modules::message_number("bye");
-          policy.stop_timeout = 100ms;
+          policy.stop_timeout = stop_timeout;
         }) {}
 };
 
@@ -27,9 +27,14 @@ TEST_F(StopMessageTest, PassivatingRunsItAndWhatComesMeanwhileStartsTheNextOne) 
   EXPECT_EQ(sum(&TypeCounters::stop_timeouts), 0U);
 }
 
-TEST_F(StopMessageTest, AnEntityThatDoesNotStopGoesAfterTheTimeout) {
-  tell("a0", "will b1;slow;passivate");
+class StopTimeoutTest : public StopMessageTest {
+ protected:
+  StopTimeoutTest() : StopMessageTest(100ms) {}
+};
+
+TEST_F(StopTimeoutTest, AnEntityThatDoesNotStopGoesAfterTheTimeout) {
   const auto start = Clock::now();
+  tell("a0", "will b1;slow;passivate");
   EXPECT_EQ(answer("a0", "note next;read"), "next");
   EXPECT_GE(Clock::now() - start, 50ms);
   EXPECT_EQ(notes("b1", "a0 2"), "a0 2");
@@ -90,7 +95,7 @@ TEST_F(ParkTest, WhatWasStashedBecomesADeadLetterToo) {
 
 TEST_F(ParkTest, DeadLettersAreShownWithWhoWasMeantByWhomAndWhy) {
   tell("a0", "fail told so");
-  tell("b0", "ask 10000 a0 note lost");
+  tell("b0", "ask 30000 a0 note lost");
   EXPECT_EQ(notes("b0", "not refused as a dead letter"), "not refused as a dead letter");
   const auto page = dead_letter_log_.read(0, 100);
   ASSERT_EQ(page.entries.size(), 2U);
@@ -113,8 +118,8 @@ TEST_F(ParkTest, DeadLettersAreShownWithWhoWasMeantByWhomAndWhy) {
   EXPECT_EQ(parked.sender->id, "b0");
 }
 
-TEST_F(ParkTest, ManyDeadLettersAreAllCountedAndTheLastKept) {
-  tell("a0", "fail told so");
+TEST_F(ParkTest, ManyDeadLettersAreAllCountedAndTheLastRetained) {
+  EXPECT_EQ(answer("a0", "fail told so"), "turn_failed: told so");
   for (int i = 0; i < 5'000; ++i) tell("a0", "note lost");
   EXPECT_EQ(answer("a0", "read"), "parked: the entity is parked after: told so");
   const auto page = dead_letter_log_.read(0, 10'000);
@@ -140,7 +145,11 @@ TEST_F(ParkTest, ParkedEntitiesAreCountedAndCanBeTakenOut) {
 
 class IdleTest : public ScriptLanes {
  protected:
-  IdleTest() : ScriptLanes([](TypePolicy& policy) { policy.passivate_after = 300ms; }) {}
+  IdleTest() : ScriptLanes([](TypePolicy& policy) { policy.passivate_after = 300ms; }) {
+    // A stashed message keeps the witness active, however late its notes are read.
+    tell("b1", "gate stays");
+    EXPECT_EQ(answer("b1", "read"), "");
+  }
 };
 
 TEST_F(IdleTest, AnEntityWithoutMessagesPassivatesThoughItsTimersRun) {
@@ -150,24 +159,36 @@ TEST_F(IdleTest, AnEntityWithoutMessagesPassivatesThoughItsTimersRun) {
 }
 
 TEST_F(IdleTest, AnEntityThatKeepsMessagesStays) {
-  tell("a0", "gate kept");
+  tell("a0", "gate kept;tell b1 note kept");
   tell("c0", "will b1");
   EXPECT_EQ(notes("b1", "c0 2"), "c0 2");
   tell("a0", "open");
-  EXPECT_EQ(notes("a0", "kept"), "kept");
+  EXPECT_EQ(notes("b1", "c0 2,kept"), "c0 2,kept");
 }
 
 class LimitTest : public ScriptLanes {
  protected:
-  LimitTest()
-      : ScriptLanes([](TypePolicy& policy) {
+  explicit LimitTest(std::optional<MessageNumber> stop_message = std::nullopt)
+      : ScriptLanes([stop_message](TypePolicy& policy) {
           policy.active_max = 10;
           policy.eviction = EvictionPolicy::lru;
+          policy.stop_message = stop_message;
         }) {}
+
+  // Ninety start at once. The last ten follow one by one, so that they are the newest, and note their
+  // numbers.
+  void start_a_hundred() {
+    const auto id = [](int number) { return "n" + std::to_string(number) + "x0"; };
+    std::vector<std::string> ids;
+    for (int i = 0; i < 90; ++i) ids.push_back(id(i));
+    tell_and_wait(ids, "note old");
+    for (int i = 90; i < 100; ++i) tell_and_wait({id(i)}, "note " + std::to_string(i));
+    EXPECT_TRUE(shrinks_to(10));
+  }
 };
 
 TEST_F(LimitTest, NoMoreThanTheLimitStayActiveAndTheOldestGoes) {
-  for (int i = 0; i < 100; ++i) tell("n" + std::to_string(i) + "x0", "note " + std::to_string(i));
+  start_a_hundred();
   EXPECT_EQ(answer("n99x0", "read"), "99");
   EXPECT_EQ(answer("n0x0", "read"), "");
   EXPECT_TRUE(comes_true([&] { return entities() <= 10; }));
@@ -181,14 +202,13 @@ class ChangedLimitTest : public ScriptLanes, public testing::WithParamInterface<
       : ScriptLanes([](TypePolicy& policy) { policy.eviction = GetParam(); }, 1'000ms,
                     std::make_shared<std::atomic<std::uint32_t>>(0)) {}
 
-  // As many in each of the four shards; their lanes know them all when it returns, and most of them run.
+  // So many entities in each of the four shards have had a turn when it returns.
   void fill(int count) {
+    std::vector<std::string> ids;
     for (int i = 0; i < count; ++i) {
-      for (const char* shard : {"0", "1", "2", "3"}) tell("n" + std::to_string(i) + "x" + shard, "note old");
+      for (const char* shard : {"0", "1", "2", "3"}) ids.push_back("n" + std::to_string(i) + "x" + shard);
     }
-    for (const char* shard : {"0", "1", "2", "3"}) {
-      EXPECT_TRUE(ask("n" + std::to_string(count - 1) + "x" + shard, "read").has_value());
-    }
+    tell_and_wait(ids, "note old");
   }
 };
 
@@ -212,8 +232,8 @@ TEST_P(ChangedLimitTest, ARaisedOneLetsMoreStayAndNoneLetsAllStay) {
   EXPECT_TRUE(shrinks_to(40));
   *active_max_ = 0;
   // The lane has seen the change when it has ticked; who is told anew stays from then on.
-  const auto deadline = Clock::now() + 20s;
-  while (entities() < 80 && Clock::now() < deadline) fill(20);
+  for (const auto& lane : lanes_) await_tick(*lane);
+  fill(20);
   EXPECT_EQ(entities(), 80U);
 }
 
@@ -230,20 +250,14 @@ TEST_P(ChangedLimitTest, ManyGoInBoundedStepsAndWhoKeepsMessagesStays) {
 INSTANTIATE_TEST_SUITE_P(Policies, ChangedLimitTest,
                          testing::Values(EvictionPolicy::lru, EvictionPolicy::tinylfu));
 
-class StopMessageLimitTest : public ScriptLanes {
+class StopMessageLimitTest : public LimitTest {
  protected:
-  StopMessageLimitTest()
-      : ScriptLanes([](TypePolicy& policy) {
-          policy.active_max = 10;
-          policy.eviction = EvictionPolicy::lru;
-          policy.stop_message = modules::message_number("bye");
-        }) {}
+  StopMessageLimitTest() : LimitTest(modules::message_number("bye")) {}
 };
 
 TEST_F(StopMessageLimitTest, NoMoreAreStoppedThanTheLimitAsksFor) {
-  for (int i = 0; i < 100; ++i) tell("n" + std::to_string(i) + "x0", "note " + std::to_string(i));
+  start_a_hundred();
   EXPECT_EQ(answer("n99x0", "read"), "99");
-  EXPECT_TRUE(comes_true([&] { return entities() <= 10; }));
   EXPECT_EQ(entities(), 10U);
   EXPECT_EQ(answer("n91x0", "read"), "91");
   EXPECT_EQ(entities(), 10U);

@@ -68,6 +68,7 @@ void leave_state_and_event(MemoryJournal& journal) {
 void expect_no_checkpoint(MemoryJournal& journal, WalletHost& host) {
   const std::size_t before = journal.checkpoints_of(wallets());
   for (int i = 0; i < 300; ++i) host.change("b", "earn", 0);
+  host.await_tick();  // in which a checkpoint would begin
   EXPECT_EQ(journal.checkpoints_of(wallets()), before);
 }
 
@@ -137,7 +138,7 @@ TEST(EventNamesTest, AStateIsWrittenWhereANewerVersionGivesTheSameBytesAnotherMe
   const journal::LogShard purses{journal::type_number("purse"), ShardId{0}};
   { EXPECT_EQ(PurseHost(journal, 1).hold(5), seen(5, "")); }
   {
-    // The checkpoint says the state as the older version wrote it.
+    // The checkpoint holds the state as the older version wrote it.
     const std::size_t before = journal.checkpoints_of(purses);
     PurseHost host(journal, 2);
     EXPECT_TRUE(comes_true([&] { return journal.checkpoints_of(purses) > before; }));

@@ -1,5 +1,5 @@
 #pragma once
-// Gate: what a turn of the module "script" blocks on until a test lets it go.
+// Gate: what a turn of the module "script" blocks on until a test releases it.
 
 #include <fcntl.h>
 #include <gtest/gtest.h>

@@ -260,7 +260,7 @@ TEST_F(LaneBatchesTest, ATurnMayRefuseALargeRecordAndStop) {
   EXPECT_EQ(state_of("a1"), R"({"sum":1,"changes":2,"filling":""})");
 }
 
-// Nothing follows that would say that their records have had their turns. What is sent again has its id.
+// Nothing follows that would record that their records have had their turns. What is sent again has its id.
 TEST_F(LaneBatchesTest, DeadLettersAreNoOthersAfterARestart) {
   dead_letters_ = 1;
   alerts_.mood = AlertSink::Mood::takes;
@@ -370,8 +370,8 @@ TEST_F(LaneBatchesTest, AStopBeforeAShardIsOpenLosesNothing) {
   EXPECT_EQ(alerts_.taken().size(), 1U);
 }
 
-// A dead letter that is only said leaves nothing for the log; nor does anything come behind it.
-TEST_F(LaneBatchesTest, ARecordThatLeftNothingIsSaidAtAStopInOrder) {
+// A dead letter that is only reported leaves nothing for the log; nor does anything come behind it.
+TEST_F(LaneBatchesTest, ARecordThatLeftNothingIsAppendedAtAStopInOrder) {
   run({{0, {"x", "y"}}});
   stop();
   start({{"alert-topic", {}}});
@@ -380,7 +380,7 @@ TEST_F(LaneBatchesTest, ARecordThatLeftNothingIsSaidAtAStopInOrder) {
   EXPECT_EQ(source.partitions[0].counters->dead_letters, 0U);
 }
 
-TEST_F(LaneBatchesTest, ARecordThatLeftNothingIsSaidAfterAMinute) {
+TEST_F(LaneBatchesTest, ARecordThatLeftNothingIsAppendedAfterAMinute) {
   run({{0, {"x", "y"}}});
   const std::uint64_t before = records_of(0);
   const auto run_for = [this](std::int64_t seconds) {

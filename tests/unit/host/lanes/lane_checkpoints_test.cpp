@@ -63,7 +63,7 @@ class LaneCheckpointsTest : public testing::Test {
   std::unique_ptr<journal::PosixStorage> storage_;
 };
 
-TEST_F(LaneCheckpointsTest, ShardsThatWriteNothingLetGoOfWhatAnotherWrites) {
+TEST_F(LaneCheckpointsTest, ShardsThatWriteNothingReleaseWhatAnotherWrites) {
   {
     const auto host = start();
     EXPECT_EQ(host->add("a1", 1), sum(1, 1));

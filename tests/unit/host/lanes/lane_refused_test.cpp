@@ -85,6 +85,7 @@ TEST_P(LaneRefusedTest, WithTooMuchOfItTurnsThatEmitAreRefused) {
   EXPECT_EQ(host->add("a0", 0), sum(sent, sent + 1));
   alerts_.mood = Mood::takes;
   EXPECT_TRUE(comes_true([&] { return alerts_.taken().size() == static_cast<std::size_t>(sent); }));
+  host->await_tick();  // the lane has taken the sink's reports by then
   EXPECT_EQ(host->add_then("a0", 0, "long alert"), sum(sent, sent + 2));
 }
 

@@ -83,7 +83,7 @@ struct MemoryJournal {
     }
     return false;
   }
-  // What its checkpoints say of entities.
+  // What its checkpoints hold of entities.
   void forget_snapshots(const journal::LogShard& shard) {
     const std::lock_guard lock(mutex);
     for (std::string& bytes : logs[shard].records) {
@@ -207,8 +207,10 @@ class MemoryLog final : public journal::LaneLog {
   }
 
   bool poll(journal::LogListener& listener) override {
-    if (!journal_.holds) std::move(waiting_.begin(), waiting_.end(), std::back_inserter(out_));
-    if (!journal_.holds) waiting_.clear();
+    if (!journal_.holds) {
+      std::move(waiting_.begin(), waiting_.end(), std::back_inserter(out_));
+      waiting_.clear();
+    }
     if (!journal_.holds_reads || (journal_.reads_let > 0 && !read_.empty() && journal_.reads_let-- > 0)) {
       const auto read = std::exchange(read_, {});
       out_.insert(out_.end(), read.begin(), read.end());

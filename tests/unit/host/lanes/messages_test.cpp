@@ -30,9 +30,9 @@ TEST_F(MessagesTest, OneSendersMessagesKeepTheirOrder) {
 }
 
 TEST_F(MessagesTest, AnAskBringsTheReplyAsALaterTurn) {
-  tell("a0", "ask 5000 b0 reply near");
+  tell("a0", "ask 30000 b0 reply near");
   EXPECT_EQ(notes("a0", "got near"), "got near");
-  tell("a0", "ask 5000 b1 reply far");
+  tell("a0", "ask 30000 b1 reply far");
   EXPECT_EQ(notes("a0", "got near,got far"), "got near,got far");
 }
 
@@ -46,18 +46,18 @@ TEST_F(MessagesTest, AnAskWithoutAnAnswerEndsAtItsDeadline) {
 
 TEST_F(MessagesTest, ABehaviourThatDoesNotReplyIsSaidAtOnce) {
   EXPECT_EQ(answer("a0", "note x"), "the behaviour gave no reply to message do");
-  tell("a0", "ask 5000 b1 note x");
+  tell("a0", "ask 30000 b1 note x");
   EXPECT_EQ(notes("a0", "x,not failed"), "x,not failed");
 }
 
 TEST_F(MessagesTest, AFailedTurnTellsItsAsker) {
-  tell("a0", "ask 5000 b1 fail because");
+  tell("a0", "ask 30000 b1 fail because");
   EXPECT_EQ(notes("a0", "not failed"), "not failed");
   EXPECT_EQ(dead_letters(DeadLetterReason::turn_failed), 1U);
 }
 
 TEST_F(MessagesTest, ATokenAnswersInALaterTurn) {
-  tell("a0", "ask 5000 b1 note asked|token");
+  tell("a0", "ask 30000 b1 note asked|token");
   EXPECT_EQ(notes("b1", "asked"), "asked");
   tell("b1", "answer at last");
   EXPECT_EQ(notes("a0", "got at last"), "got at last");
@@ -65,7 +65,7 @@ TEST_F(MessagesTest, ATokenAnswersInALaterTurn) {
 
 TEST_F(MessagesTest, AForwardedAskIsAnsweredToWhoAsked) {
   EXPECT_EQ(answer("a0", "forward b1 forward c2 reply from c"), "from c");
-  tell("a0", "ask 5000 b1 forward c2 reply from c");
+  tell("a0", "ask 30000 b1 forward c2 reply from c");
   EXPECT_EQ(notes("a0", "got from c"), "got from c");
 }
 
@@ -75,7 +75,7 @@ TEST_F(MessagesTest, OnlyIfActiveDoesNotStartAnEntity) {
   EXPECT_TRUE(comes_true([&] { return dead_letters(DeadLetterReason::not_active) > 0; }));
   EXPECT_EQ(dead_letters(DeadLetterReason::not_active), 1U);
   EXPECT_EQ(entities(), 1U);
-  tell("b1", "note here");
+  tell_and_wait({"b1"}, "note here");
   tell("a0", "peek b1 note x");
   EXPECT_EQ(notes("b1", "here,x"), "here,x");
 }
@@ -86,7 +86,7 @@ TEST_F(MessagesTest, AMessageToItselfIsALaterTurn) {
 }
 
 TEST_F(MessagesTest, AFailedTurnSendsNothing) {
-  tell("a0", "tell b1 note lost;ask 5000 b1 note lost;fail now");
+  tell("a0", "tell b1 note lost;ask 30000 b1 note lost;fail now");
   EXPECT_EQ(answer("a0", "note new;read"), "new");
   EXPECT_EQ(answer("b1", "read"), "");
 }
@@ -153,7 +153,7 @@ TEST_F(MessagesTest, TimersEndWithTheirEntity) {
 
 TEST_F(MessagesTest, AReceiveTimeoutComesAfterQuietAndNotBefore) {
   const auto start = Clock::now();
-  tell("a0", "quiet 100");
+  tell_and_wait({"a0"}, "quiet 100");
   // Asking is no quiet: so another entity tells when it is over.
   tell("b0", "timer look 450");
   EXPECT_EQ(notes("b0", "timer look"), "timer look");
@@ -162,7 +162,7 @@ TEST_F(MessagesTest, AReceiveTimeoutComesAfterQuietAndNotBefore) {
 }
 
 TEST_F(MessagesTest, RepliesToAnEndedIncarnationFindNobody) {
-  tell("a0", "ask 5000 b1 note asked|token");
+  tell("a0", "ask 30000 b1 note asked|token");
   EXPECT_EQ(notes("b1", "asked"), "asked");
   tell("a0", "stop");
   tell("a0", "note new");

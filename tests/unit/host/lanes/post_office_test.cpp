@@ -1,7 +1,7 @@
 // Goal: what waits in a post office is bounded, whatever is sent through it: for one lane, for many, and for
 // the lane itself; beyond the bound a message is refused at once and a reply never is; and a batch wakes a
-// lane once. Method: mail brought to inboxes that nobody empties, with a clock moved by hand; a sleeper whose
-// wake-ups are counted.
+// lane once. Method: mail delivered to inboxes that nobody empties, with a clock moved by hand; a sleeper
+// whose wake-ups are counted.
 
 #include "host/lanes/post_office.hpp"
 
@@ -59,10 +59,10 @@ class PostOfficeTest : public testing::Test {
   // Sends so many messages; the bytes of those that were refused.
   std::size_t send(std::uint32_t lane, std::size_t count, std::int64_t now_ns) {
     for (std::size_t i = 0; i < count; ++i) EXPECT_TRUE(mail_.add(to(lane)));
-    return bring(now_ns);
+    return deliver(now_ns);
   }
 
-  std::size_t bring(std::int64_t now_ns) {
+  std::size_t deliver(std::int64_t now_ns) {
     now_ns_ = now_ns;
     office_->deliver(mail_, [](const AskStart&, std::int64_t) { return ReplyAddress{}; });
     std::size_t refused = 0;
@@ -98,7 +98,7 @@ TEST_F(PostOfficeTest, WhatWaitsForALaneWithoutRoomIsBounded) {
   }
   EXPECT_TRUE(office_->full());
   // After the hold all that waited is refused, and there is room again.
-  EXPECT_GT(bring(hold_ns + 2), mail_bytes_max - 2 * size());
+  EXPECT_GT(deliver(hold_ns + 2), mail_bytes_max - 2 * size());
   EXPECT_FALSE(office_->blocked());
 }
 
@@ -173,7 +173,7 @@ TEST_F(PostOfficeTest, ABatchWakesASleepingLaneOnce) {
       EXPECT_TRUE(mail_.add(to(1)));
       mail_.add_reply(to(1, EnvelopeKind::reply));
     }
-    EXPECT_EQ(bring(1), 0U);
+    EXPECT_EQ(deliver(1), 0U);
     lane.join();
     const std::uint64_t wake_ups = take_wake_ups(inboxes_[1]);
     ASSERT_LE(wake_ups, 1U);
@@ -199,7 +199,7 @@ TEST_F(PostOfficeTest, AReplyIsNeverRefused) {
   }
   mail_.add_reply(to(1, EnvelopeKind::reply));
   mail_.add_reply(to(own_lane, EnvelopeKind::reply));
-  EXPECT_EQ(bring(3), 0U);
+  EXPECT_EQ(deliver(3), 0U);
 }
 
 }  // namespace

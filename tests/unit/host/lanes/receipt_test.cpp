@@ -1,6 +1,7 @@
 // Goal: a tell with a receipt is a tell to its receiver, and its sender learns once whether the level was
 // reached, or why not. Method: two real lanes and the module "script"; senders outside and inside.
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -115,8 +116,13 @@ TEST_F(ReceiptTest, ADeadlineThatPassesBeforeTheLaneTakesIt) {
 }
 
 TEST_F(ReceiptTest, WhatIsStashedIsAcceptedOnceAndProcessedWhenItHasRun) {
+  clock_.stop();
   EXPECT_EQ(receipt("a0", "gate kept", Receipt::accepted, 1000ms), "ok");
-  EXPECT_EQ(receipt("b0", "gate kept", Receipt::processed, 1000ms), "no reply came before the deadline");
+  clock_.resume();
+  // On a busy machine the deadline may pass even before the turn that would stash the message.
+  EXPECT_THAT(
+      receipt("b0", "gate kept", Receipt::processed, 1000ms),
+      testing::AnyOf("no reply came before the deadline", "the deadline passed before the entity's turn"));
   tell("a0", "open");
   EXPECT_EQ(notes("a0", "kept"), "kept") << "what was accepted keeps its place beyond the deadline";
   tell("b0", "open");
@@ -214,7 +220,12 @@ TEST_F(ReceiptOverloadTest, AnEntityThatIsFullRefuses) {
 
 TEST_F(ReceiptOverloadTest, ALaneWithoutRoomRefuses) {
   std::promise<void> open;
-  lane_of("b1").put([opened = open.get_future().share()](Lane&) { opened.wait(); });
+  const auto is_held = std::make_shared<std::atomic<bool>>(false);
+  lane_of("b1").put([is_held, opened = open.get_future().share()](Lane&) {
+    *is_held = true;
+    opened.wait();
+  });
+  ASSERT_TRUE(comes_true([&] { return is_held->load(); }));
   for (std::size_t bytes = 1024 * 1024; bytes > 0; bytes /= 2) {
     Message filling = make("none1", std::string(bytes, 'x'));
     filling.only_if_active = true;

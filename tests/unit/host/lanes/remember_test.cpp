@@ -19,13 +19,15 @@ using durable_test::sum;
 
 constexpr std::uint32_t fast_rate = 1'000'000;
 
-HostOptions remembering(const std::string& type, const TypePolicy& policy, MemoryStates* states) {
+HostOptions remembering(const std::string& type, const TypePolicy& policy, MemoryStates* states,
+                        const LaneClock& clock) {
   HostOptions options;
   options.type = type;
   options.policy = policy;
   options.policy.durability = type == "account" ? Durability::events : Durability::state;
   options.shards = 1;
   options.states = states;
+  options.clock = clock;
   return options;
 }
 
@@ -33,8 +35,8 @@ HostOptions remembering(const std::string& type, const TypePolicy& policy, Memor
 class RememberingHost : public Host {
  public:
   RememberingHost(MemoryJournal& journal, modules::Registry& registry, const std::string& type,
-                  const TypePolicy& policy, MemoryStates* states)
-      : Host(journal, registry, remembering(type, policy, states)) {}
+                  const TypePolicy& policy, MemoryStates* states, const LaneClock& clock)
+      : Host(journal, registry, remembering(type, policy, states, clock)) {}
 
   std::string add(const std::string& id, int by, const std::string& more = {}) {
     return ask(id, "add", "{\"by\":" + std::to_string(by) + more + "}");
@@ -83,7 +85,7 @@ class RememberTest : public testing::TestWithParam<RememberedKind> {
   }
   std::unique_ptr<RememberingHost> start() {
     return std::make_unique<RememberingHost>(journal_, registry_, GetParam().type, policy_,
-                                             GetParam().has_store ? &states_ : nullptr);
+                                             GetParam().has_store ? &states_ : nullptr, clock_.for_lane());
   }
   journal::LogShard shard() const { return {journal::type_number(GetParam().type), ShardId{0}}; }
   // What nobody can make an entity of.
@@ -114,6 +116,7 @@ class RememberTest : public testing::TestWithParam<RememberedKind> {
     return found;
   }
 
+  StoppableClock clock_;
   TypePolicy policy_;
   MemoryJournal journal_;
   MemoryStates states_;
@@ -255,7 +258,7 @@ TEST_P(RememberTest, OneThatCannotBeReadIsParkedAndTheOthersRun) {
   EXPECT_EQ(host->active(), (Ids{"a", "b"}));
 }
 
-TEST_P(RememberTest, ACheckpointSaysWhoIsRemembered) {
+TEST_P(RememberTest, ACheckpointHoldsWhoIsRemembered) {
   {
     const auto host = start();
     EXPECT_EQ(host->add("a", 5), sum(5, 1));
@@ -274,7 +277,7 @@ TEST_P(RememberTest, ACheckpointSaysWhoIsRemembered) {
 }
 
 // Longer than a part, and than a record of the log.
-TEST_P(RememberTest, ManyAreSaidInParts) {
+TEST_P(RememberTest, ManyAreAppendedInParts) {
   constexpr std::size_t count = 1'200;
   {
     const auto host = start();
@@ -293,7 +296,7 @@ TEST_P(RememberTest, ManyAreSaidInParts) {
   EXPECT_TRUE(comes_true([&] { return host->active().size() == count; }));
 }
 
-TEST_P(RememberTest, AShardThatLosesItsLogStartsThemAgain) {
+TEST_P(RememberTest, AShardWhoseLogIsRevokedStartsThemAgain) {
   const auto host = start();
   EXPECT_EQ(host->look("a"), sum(0, 0));
   EXPECT_EQ(host->add("b", 5), sum(5, 1));
@@ -311,6 +314,7 @@ TEST_P(RememberTest, NoMoreAreStartedThanMayBeActive) {
   policy_.active_max = 2;
   const auto host = start();
   EXPECT_TRUE(comes_true([&] { return host->counters().remembered == 3 && host->counters().to_start == 0; }));
+  EXPECT_TRUE(comes_true([&] { return host->active().size() >= 2; }));
   EXPECT_EQ(host->active().size(), 2U);
 }
 
@@ -333,7 +337,7 @@ INSTANTIATE_TEST_SUITE_P(Each, RememberTest, testing::ValuesIn(kinds_tested),
 
 class RememberRateTest : public RememberTest {};
 
-// Of those that have only looked, whose starts nothing else brings.
+// Of those that have only looked, whose starts nothing else causes.
 TEST_P(RememberRateTest, OnlySoManyBeginInATime) {
   constexpr int count = 60;
   {
@@ -341,10 +345,15 @@ TEST_P(RememberRateTest, OnlySoManyBeginInATime) {
     for (int i = 0; i < count; ++i) host->look("e" + std::to_string(i));
   }
   policy_.remembered_starts_a_second = 25;  // two or three a tick
-  const auto host = start();
   const auto before = Clock::now();
-  EXPECT_TRUE(comes_true([&] { return host->counters().to_start > 0; }));
+  clock_.stop();
+  const auto host = start();
+  EXPECT_TRUE(comes_true([&] {
+    clock_.stop();  // one tick at most between two looks
+    return host->counters().to_start > 0;
+  }));
   EXPECT_EQ(host->look("e0"), sum(0, 0)) << "whoever has a message need not wait";
+  clock_.resume();
   std::size_t last = 0;
   EXPECT_TRUE(comes_true([&] {
     const std::size_t now = host->active().size();

@@ -16,12 +16,13 @@ using durable_test::Host;
 using durable_test::HostOptions;
 using durable_test::policy_of;
 
-HostOptions reminding(const std::string& type, const FailurePolicy& failure) {
+HostOptions reminding(const std::string& type, const FailurePolicy& failure, const LaneClock& clock) {
   HostOptions options;
   options.type = type;
   options.policy = policy_of(type == "diary" ? Durability::events : Durability::state);
   options.policy.failure = failure;
   options.shards = 1;
+  options.clock = clock;
   return options;
 }
 
@@ -31,8 +32,8 @@ constexpr std::size_t long_bytes = 60'000;  // of what a reminder carries
 class RemindingHost : public Host {
  public:
   RemindingHost(MemoryJournal& journal, modules::Registry& registry, const std::string& type,
-                const FailurePolicy& failure = {})
-      : Host(journal, registry, reminding(type, failure)) {}
+                const FailurePolicy& failure = {}, const LaneClock& clock = {})
+      : Host(journal, registry, reminding(type, failure, clock)) {}
 
   std::string remind(const std::string& id, const std::string& name, int in_ms, int by,
                      const std::string& more = {}) {
@@ -86,7 +87,7 @@ std::string said(int sum, int changes) {
 
 const std::string said_nothing = said(0, 0);
 constexpr int an_hour = 3'600'000;
-constexpr int soon_ms = 1'500;  // and late enough for what a test does before
+constexpr int soon_ms = 300;  // a test stops the clock for what it has to do before
 
 class ReminderTest : public testing::TestWithParam<std::string> {
  protected:
@@ -95,7 +96,8 @@ class ReminderTest : public testing::TestWithParam<std::string> {
     EXPECT_TRUE(loaded.has_value()) << loaded.error().message;
   }
   std::unique_ptr<RemindingHost> start() {
-    return std::make_unique<RemindingHost>(journal_, registry_, GetParam());
+    return std::make_unique<RemindingHost>(journal_, registry_, GetParam(), FailurePolicy{},
+                                           clock_.for_lane());
   }
   journal::LogShard shard() const { return {journal::type_number(GetParam()), ShardId{0}}; }
 
@@ -109,7 +111,7 @@ class ReminderTest : public testing::TestWithParam<std::string> {
       if (record) visit(record.value()->body);
     }
   }
-  // How often the log says that there is no reminder of the name any more.
+  // How often the log records that there is no reminder of the name any more.
   int ends_of(const std::string& name) {
     int ends = 0;
     for_each_record([&](const journal::RecordBody& body) {
@@ -142,6 +144,7 @@ class ReminderTest : public testing::TestWithParam<std::string> {
     return comes_true([&] { return ends_of(name) > 0; });
   }
 
+  StoppableClock clock_;
   MemoryJournal journal_;
   tests::TestDirectory directory_;
   tests::LogLines log_;
@@ -175,9 +178,11 @@ TEST_P(ReminderTest, AreCountedWhileTheyWaitAndWhenTheyHaveRun) {
 // The one that is left says that the time of the other has passed.
 TEST_P(ReminderTest, OneThatIsTakenAwayDoesNotCome) {
   const auto host = start();
+  clock_.stop();
   host->remind("a", "tea", soon_ms, 5);
   EXPECT_EQ(host->forget("a", "tea"), said_nothing);
   EXPECT_EQ(host->forget("a", "none"), said_nothing);
+  clock_.resume();
   host->remind("a", "coffee", soon_ms, 1);
   EXPECT_EQ(host->look("a", said(1, 1)), said(1, 1));
 }
@@ -187,8 +192,10 @@ TEST_P(ReminderTest, OneOfTheSameNameReplacesIt) {
   host->remind("a", "tea", an_hour, 5);
   host->remind("a", "tea", -1, 1);
   EXPECT_EQ(host->look("a", said(1, 1)), said(1, 1));
+  clock_.stop();
   host->remind("a", "tea", soon_ms, 10);
   host->remind("a", "tea", an_hour, 100);
+  clock_.resume();
   host->remind("a", "coffee", soon_ms, 1);
   EXPECT_EQ(host->look("a", said(2, 2)), said(2, 2));
 }
@@ -202,8 +209,10 @@ TEST_P(ReminderTest, ATurnThatFailsSetsNone) {
 
 TEST_P(ReminderTest, WakesAnEntityThatHasLeftMemory) {
   const auto host = start();
+  clock_.stop();
   host->remind("a", "tea", soon_ms, 5, R"(,"then":"stop")");
   EXPECT_TRUE(comes_true([&] { return !host->is_active("a"); }));
+  clock_.resume();
   EXPECT_TRUE(comes_true([&] { return host->is_active("a"); })) << "no message woke it";
   EXPECT_EQ(host->look("a", said(5, 1)), said(5, 1));
 }
@@ -293,8 +302,10 @@ TEST_P(ReminderTest, ComesAgainAndAgainUntilItIsTakenAway) {
 // Its turn has run and does not count: it does not run again meanwhile, and nobody sees it.
 TEST_P(ReminderTest, OneThatDoesNotCountYetDoesNotComeAgain) {
   const auto host = start();
+  clock_.stop();
   host->remind("a", "tea", soon_ms, 5);
   journal_.holds = true;
+  clock_.resume();
   EXPECT_TRUE(has_fired("tea"));
   auto look = host->start_ask("a", "look", "{}");
   EXPECT_EQ(look.wait_for(std::chrono::milliseconds(400)), std::future_status::timeout);
@@ -305,15 +316,19 @@ TEST_P(ReminderTest, OneThatDoesNotCountYetDoesNotComeAgain) {
 
 TEST_P(ReminderTest, OneWhoseTurnIsLostWithItsRecordComesAgain) {
   const auto host = start();
+  clock_.stop();
   host->remind("a", "tea", soon_ms, 5);
   journal_.fails_next = true;
+  clock_.resume();
   EXPECT_TRUE(comes_true([&] { return !journal_.fails_next; }));
   EXPECT_EQ(host->look("a", said(5, 1)), said(5, 1));
   EXPECT_EQ(ends_of("tea"), 1);
 }
 
 TEST_P(ReminderTest, OutlivesItsHostAndComesLateRatherThanNever) {
+  clock_.stop();
   start()->remind("a", "tea", soon_ms, 5);
+  clock_.resume();
   const auto due = Clock::now() + std::chrono::milliseconds(soon_ms);
   EXPECT_TRUE(comes_true([&] { return Clock::now() >= due; }));
   EXPECT_EQ(ends_of("tea"), 0);
@@ -351,7 +366,7 @@ TEST_P(ReminderTest, ACheckpointHoldsAllOfThem) {
   EXPECT_EQ(host->look("b", said(7, 1)), said(7, 1));
 }
 
-TEST_P(ReminderTest, ACheckpointSaysManyInPartsThatFitARecord) {
+TEST_P(ReminderTest, ACheckpointAppendsManyInPartsThatFitARecord) {
   {
     const auto host = start();
     for (const char* id : {"a", "b", "c", "d"})
@@ -386,8 +401,13 @@ TEST_P(ReminderTest, WhatChangesBetweenThePartsOfACheckpointIsReadAsItIs) {
   }
   std::vector<std::pair<std::unique_ptr<MemoryJournal>, RemindingHost::Lengths>> crashes;
   {
+    // A tick writes one part. The clock stands still from the first part to the first crash.
+    clock_.stop();
     const auto host = start();
-    ASSERT_TRUE(comes_true([&] { return parts() > 0; }));
+    ASSERT_TRUE(comes_true([&] {
+      clock_.stop();  // one tick at most between two looks
+      return parts() > 0;
+    }));
     for (std::size_t i = 0; host->is_in_checkpoint(); ++i) {
       const std::string id(1, ids[i % ids.size()]);
       host->forget(id, "r0");
@@ -399,12 +419,13 @@ TEST_P(ReminderTest, WhatChangesBetweenThePartsOfACheckpointIsReadAsItIs) {
       host->remind(id, name, an_hour, 1);
       expected[{id, name}] = false;
       if (i == std::size_t{4} << (2 * crashes.size())) crashes.emplace_back(crashed(), expected);
+      if (!crashes.empty()) clock_.resume();
     }
     EXPECT_GE(parts(), 5U);
     crashes.emplace_back(crashed(), expected);
     ASSERT_TRUE(crashes.back().first->forget_before_checkpoint(shard()));
   }
-  EXPECT_GE(crashes.size(), 2U) << "while it was said, and behind it";
+  EXPECT_GE(crashes.size(), 2U) << "while it was written, and behind it";
   for (const auto& [journal, lengths] : crashes) {
     RemindingHost host(*journal, registry_, GetParam());
     EXPECT_EQ(host.look("a", said_nothing), said_nothing);

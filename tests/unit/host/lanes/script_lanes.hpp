@@ -17,6 +17,7 @@
 #include "host/modules/registry.hpp"
 #include "shoal/base/bytes.hpp"
 #include "tests/modules/fixtures/test_modules.hpp"
+#include "tests/unit/host/lanes/lane_time.hpp"
 #include "tests/unit/host/lanes/memory_log.hpp"
 
 #ifndef SCRIPT_TYPE
@@ -48,6 +49,7 @@ class ScriptLanes : public testing::Test {
       options.host_number = 7;
       options.outputs.emplace_back();  // to which nobody sends; reports can be of it
       options.tell_hold = tell_hold;
+      options.clock = clock_.for_lane();
       options.dead_letters = &dead_letter_log_;
       if (change_lane) change_lane(options);
       lanes_.push_back(std::make_unique<Lane>(std::move(options)));
@@ -125,6 +127,18 @@ class ScriptLanes : public testing::Test {
 
   void tell(std::string_view id, std::string_view script) { EXPECT_TRUE(put(make(id, script))); }
 
+  // Tells all of them at once and waits for all their turns, which end in any order where the type blocks.
+  void tell_and_wait(const std::vector<std::string>& ids, std::string_view script) {
+    const auto processed = std::make_shared<std::atomic<std::size_t>>(0);
+    for (const std::string& id : ids) {
+      Message message = make(id, script);
+      message.receipt = Receipt::processed;
+      message.on_reply = [processed](const Result<Reply>& reply) { *processed += reply ? 1 : 0; };
+      EXPECT_TRUE(put(std::move(message)));
+    }
+    EXPECT_TRUE(comes_true([&] { return *processed == ids.size(); }));
+  }
+
   Result<Reply> ask(Message message) {
     auto promise = std::make_shared<std::promise<Result<Reply>>>();
     auto answer = promise->get_future();
@@ -187,6 +201,7 @@ class ScriptLanes : public testing::Test {
     return sum;
   }
 
+  StoppableClock clock_;
   tests::TestDirectory directory_;
   tests::LogLines log_;
   DeadLetterLog dead_letter_log_{lanes_made};

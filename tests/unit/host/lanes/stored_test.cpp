@@ -10,13 +10,13 @@ namespace {
 class StoredTest : public DurableTest {
  protected:
   // Adds, and is then no object any more: its state is in the store.
-  void put_away(Host& host, const std::string& id, int by, const std::string& expected) {
+  void evict(Host& host, const std::string& id, int by, const std::string& expected) {
     EXPECT_EQ(host.add_then(id, by, "stop"), expected);
     EXPECT_TRUE(states_.has_state(shard_of(id), id));
   }
   // The next host that starts finds the entity in the store only, and believes it.
   void leave_in_store(const std::string& id, int by) {
-    put_away(*start(), id, by, sum(by, 1));
+    evict(*start(), id, by, sum(by, 1));
     const auto host = start();
     EXPECT_TRUE(states_.has_checkpoint(shard_of(id)));
   }
@@ -24,7 +24,7 @@ class StoredTest : public DurableTest {
 
 TEST_P(StoredTest, WhoLeavesMemoryComesBackFromTheStore) {
   const auto host = start();
-  put_away(*host, "a0", 5, sum(5, 1));
+  evict(*host, "a0", 5, sum(5, 1));
   EXPECT_TRUE(comes_true([&] {
     const std::uint64_t before = states_.reads;
     EXPECT_EQ(host->look("a0"), host->look("a0"));
@@ -37,7 +37,7 @@ TEST_P(StoredTest, WhoLeavesMemoryComesBackFromTheStore) {
 // Messages of an entity whose state is on its way wait, in their order, and others go on.
 TEST_P(StoredTest, MessagesWaitForWhatIsReadInTheirOrder) {
   const auto host = start();
-  put_away(*host, "a0", 5, sum(5, 1));
+  evict(*host, "a0", 5, sum(5, 1));
   std::vector<std::future<Result<Reply>>> replies;
   for (int i = 0; i < 20; ++i) replies.push_back(host->start_ask("a0", "add", R"({"by":2})"));
   EXPECT_EQ(host->add("b0", 1), sum(1, 1));
@@ -58,15 +58,15 @@ TEST_P(StoredTest, NothingThatDoesNotCountIsInTheStore) {
   EXPECT_TRUE(states_.has_state(shard_of("a0"), "a0"));
 }
 
-// With a mark that stands, what a checkpoint says once more is not written again.
-TEST_P(StoredTest, WhatTheStoreHasIsNotMadeAgainAfterARestart) {
+// With a mark that stands, what a checkpoint appends once more is not written again.
+TEST_P(StoredTest, WhatTheStoreHasIsNotRecreatedAfterARestart) {
   {
     const auto host = start();
-    put_away(*host, "a0", 5, sum(5, 1));
+    evict(*host, "a0", 5, sum(5, 1));
     EXPECT_EQ(host->add("b0", 1), sum(1, 1));
   }
   {
-    // A recovery brings a checkpoint.
+    // A recovery causes a checkpoint.
     const auto host = start();
     EXPECT_EQ(host->look("b0"), sum(1, 1));
     EXPECT_TRUE(journal_.forget_before_checkpoint(shard_of("a0")));
@@ -87,7 +87,7 @@ TEST_P(StoredTest, WhatTheStoreHasIsNotMadeAgainAfterARestart) {
 TEST_P(StoredTest, AMarkThatTheLogDoesNotKnowIsNotBelieved) {
   {
     const auto host = start();
-    put_away(*host, "a0", 5, sum(5, 1));
+    evict(*host, "a0", 5, sum(5, 1));
   }
   states_.forge_mark(shard_of("a0"));
   const auto host = start();
@@ -96,10 +96,10 @@ TEST_P(StoredTest, AMarkThatTheLogDoesNotKnowIsNotBelieved) {
   EXPECT_EQ(host->lane_counters().store_rebuilds, 1U);
 }
 
-TEST_P(StoredTest, AStoreThatIsGoneIsMadeAgain) {
+TEST_P(StoredTest, AStoreThatIsGoneIsRecreated) {
   {
     const auto host = start();
-    put_away(*host, "a0", 5, sum(5, 1));
+    evict(*host, "a0", 5, sum(5, 1));
     EXPECT_EQ(host->add("b0", 2), sum(2, 1));
   }
   EXPECT_TRUE(states_.drop(shard_of("a0")));
@@ -111,9 +111,9 @@ TEST_P(StoredTest, AStoreThatIsGoneIsMadeAgain) {
 }
 
 // A damaged value costs the shard a reading of its log.
-TEST_P(StoredTest, WhatIsDamagedIsMadeAgainFromTheLog) {
+TEST_P(StoredTest, WhatIsDamagedIsRecreatedFromTheLog) {
   const auto host = start();
-  put_away(*host, "a0", 5, sum(5, 1));
+  evict(*host, "a0", 5, sum(5, 1));
   EXPECT_TRUE(comes_true([&] {
     states_.is_damaged = true;
     host->look("a0");
@@ -123,8 +123,8 @@ TEST_P(StoredTest, WhatIsDamagedIsMadeAgainFromTheLog) {
   EXPECT_NE(host->add("a0", 1).find("\"sum\":6"), std::string::npos);
 }
 
-// Nor does the next checkpoint say that there is no such entity.
-TEST_P(StoredTest, WhatTheStoreHasLostIsMadeAgainFromTheLog) {
+// Nor does the next checkpoint record that there is no such entity.
+TEST_P(StoredTest, WhatTheStoreHasLostIsRecreatedFromTheLog) {
   leave_in_store("a0", 5);
   states_.lose(shard_of("a0"), "a0");
   {
@@ -154,13 +154,13 @@ TEST_P(StoredTest, EventsFollowTheStateThatTheStoreHasLost) {
   EXPECT_EQ(start()->look("a0"), sum(6, 2));
 }
 
-// An owner that was killed may answer for its lease: a shard that is to be made again meanwhile does not say
-// that it has closed its log, for whoever is next would answer at once.
-TEST_P(StoredTest, AShardThatIsMadeAgainDuringAnEarlierLeaseDoesNotEndThat) {
+// An owner that was killed may answer for its lease: a shard that is to be recreated meanwhile does not
+// record that it has closed its log, for whoever is next would answer at once.
+TEST_P(StoredTest, AShardThatIsRecreatedDuringAnEarlierLeaseDoesNotEndThat) {
   constexpr std::uint32_t long_bytes = 600'000;
   {
     const auto host = start();
-    put_away(*host, "a0", 5, sum(5, 1));
+    evict(*host, "a0", 5, sum(5, 1));
   }
   MemoryJournal::Log& log = journal_.logs[shard_of("a0")];
   log.is_closed = false;
@@ -205,7 +205,7 @@ TEST_P(StoredTest, AStoreThatCannotBeWrittenCostsNothing) {
 TEST_P(StoredTest, EntitiesGoOnWithoutAStoreThatCannotBeWritten) {
   {
     const auto host = start();
-    put_away(*host, "a0", 5, sum(5, 1));
+    evict(*host, "a0", 5, sum(5, 1));
     states_.fails_writes = true;
     for (int i = 0; i < 20; ++i) host->add_then("b0", 1, "stop");
     EXPECT_TRUE(comes_true([&] { return host->lane_counters().store_stuck == 1; }));
@@ -222,14 +222,14 @@ TEST_P(StoredTest, EntitiesGoOnWithoutAStoreThatCannotBeWritten) {
     EXPECT_EQ(host->add("c1", 1), sum(1, 1));
     states_.fails_writes = false;
     EXPECT_TRUE(states_.has_checkpoint(shard_of("a0")));
-    EXPECT_EQ(host->lane_counters().store_stuck, 0U);
+    EXPECT_TRUE(comes_true([&] { return host->lane_counters().store_stuck == 0; }));
   }
   EXPECT_EQ(start()->look("a0"), sum(6, 2));
 }
 
-TEST_P(StoredTest, AShardIsMadeAgainWhileTheStoreCannotBeWritten) {
+TEST_P(StoredTest, AShardIsRecreatedWhileTheStoreCannotBeWritten) {
   const auto host = start();
-  put_away(*host, "a0", 5, sum(5, 1));
+  evict(*host, "a0", 5, sum(5, 1));
   states_.fails_writes = true;
   for (const char* id : {"b0", "b1"}) EXPECT_EQ(host->add_then(id, 1, "stop"), sum(1, 1));
   EXPECT_TRUE(comes_true([&] { return host->lane_counters().store_stuck == 1; }));
@@ -242,8 +242,8 @@ TEST_P(StoredTest, AShardIsMadeAgainWhileTheStoreCannotBeWritten) {
   EXPECT_TRUE(states_.has_state(shard_of("b1"), "b1"));
 }
 
-// Those that are in the store only are said in a checkpoint: another host, with another store, has them.
-TEST_P(StoredTest, ACheckpointSaysWhatOnlyTheStoreHas) {
+// Those that are in the store only are appended to a checkpoint: another host, with another store, has them.
+TEST_P(StoredTest, ACheckpointHoldsWhatOnlyTheStoreHas) {
   {
     const auto host = start();
     for (int i = 0; i < 50; ++i)

@@ -184,7 +184,7 @@ class Pair {
     windows_.recovered();
   }
 
-  // All is said anew, and what stood before goes.
+  // All is appended anew, and what stood before goes.
   void checkpoint_sender() {
     windows_.note_in(sent_);
     said_ = sent_;

@@ -16,6 +16,7 @@
 #include "host/modules/registry.hpp"
 #include "shoal/base/bytes.hpp"
 #include "tests/modules/fixtures/test_modules.hpp"
+#include "tests/unit/host/lanes/lane_time.hpp"
 #include "tests/unit/host/lanes/memory_log.hpp"
 #include "tests/waiting.hpp"
 
@@ -132,7 +133,11 @@ class Bank {
     return all;
   }
   bool settles() const {
+    for (const auto& lane : lanes_) await_tick(*lane);  // the gauge may be older than the last tell
     return comes_true([this] { return pending() == 0; });
+  }
+  void request_checkpoint(const journal::LogShard& shard) {
+    lanes_[shard.shard.value % bank_lanes]->put([shard](Lane& lane) { lane.make_checkpoint(shard); });
   }
   std::uint64_t dead_letters(DeadLetterReason reason) const {
     std::uint64_t all = 0;
@@ -237,7 +242,8 @@ TEST_P(TellTest, ThatIsInTheLogArrivesAfterACrash) {
     const std::uint64_t before = journal.records_of(shard_of(from()));
     journal.holds = true;
     auto sent = bank->start_send(from(), to(), 7, 3);
-    EXPECT_TRUE(comes_true([&] { return journal.records_of(shard_of(from())) > before; }));
+    EXPECT_TRUE(comes_true([&] { return bank->pending() == 3; }));
+    EXPECT_GT(journal.records_of(shard_of(from())), before);
     left = copy_of(disk_);
     journal.let_count();
     Bank::text_of(sent);
@@ -273,14 +279,14 @@ TEST_P(TellTest, WaitsForAShardThatIsBeingRecovered) {
   journal_of(disk_, to()).holds_reads = true;
   const auto bank = start();
   auto sent = bank->start_send(from(), to(), 2, 3);
-  EXPECT_EQ(sent.wait_for(std::chrono::milliseconds(200)),
+  EXPECT_EQ(sent.wait_for(std::chrono::milliseconds(is_on_two_lanes() ? 30'000 : 200)),
             is_on_two_lanes() ? std::future_status::ready : std::future_status::timeout);
   journal_of(disk_, to()).let_read();
   EXPECT_EQ(bank->look(to(), book(1006, 1, 3)), book(1006, 1, 3));
   EXPECT_TRUE(bank->settles());
 }
 
-TEST_P(TellTest, ToAShardThatLosesItsLogComesAgain) {
+TEST_P(TellTest, ToAShardWhoseLogIsRevokedComesAgain) {
   const auto bank = start();
   EXPECT_EQ(bank->look(to(), book(1000, 0, 0)), book(1000, 0, 0));
   EXPECT_EQ(bank->look(from(), book(1000, 0, 0)), book(1000, 0, 0));
@@ -391,8 +397,10 @@ TEST_P(TellTest, IsInACheckpointUntilItIsAcknowledged) {
     if (is_on_two_lanes()) journal_of(disk_, to()).holds = true;
     EXPECT_EQ(bank->send(from(), to(), 2, 3), book(993, 4, 0));
     const std::size_t begun = journal_of(disk_, from()).checkpoints_of(shard_of(from()));
-    EXPECT_TRUE(
-        comes_true([&] { return journal_of(disk_, from()).checkpoints_of(shard_of(from())) > begun; }));
+    EXPECT_TRUE(comes_true([&] {
+      bank->request_checkpoint(shard_of(from()));  // the one that was due may have begun already
+      return journal_of(disk_, from()).checkpoints_of(shard_of(from())) > begun;
+    }));
     EXPECT_TRUE(journal_of(disk_, from()).forget_before_checkpoint(shard_of(from())));
     left = copy_of(disk_);
     if (is_on_two_lanes()) {

@@ -64,7 +64,7 @@ TEST_F(SheddingTest, WhoHasHadAMessageSinceStays) {
   const std::uint32_t before = now_tick();
   EXPECT_TRUE(comes_true([&] { return now_tick() >= before + 5; }));
   EXPECT_EQ(answer("b0", "read"), "old");
-  EXPECT_EQ(shed({.now_tick = now_tick(), .all_from_ticks = 4}), 1U);
+  EXPECT_EQ(shed({.now_tick = before + 5, .all_from_ticks = 4}), 1U);
   EXPECT_EQ(answer("a0", "read"), "");
   EXPECT_EQ(answer("b0", "read"), "old");
 }
@@ -89,12 +89,12 @@ TEST_F(SheddingTest, ManyGoInSeveralSteps) {
   EXPECT_EQ(entities(), 0U);
 }
 
-class KeptTypeTest : public SheddingTest {
+class RetainedTypeTest : public SheddingTest {
  protected:
-  KeptTypeTest() : SheddingTest(false) {}
+  RetainedTypeTest() : SheddingTest(false) {}
 };
 
-TEST_F(KeptTypeTest, ATypeThatMayNotIsNeitherCountedNorShed) {
+TEST_F(RetainedTypeTest, ATypeThatMayNotIsNeitherCountedNorShed) {
   tell("a0", "note old");
   EXPECT_EQ(answer("a0", "read"), "old");
   EXPECT_EQ(count().idle.total(), 0U);

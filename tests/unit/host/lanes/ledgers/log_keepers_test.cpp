@@ -33,7 +33,7 @@ TEST(LogKeepers, LargeShardsLetALogKeepMore) {
 }
 
 // One shard writes, the others have large states and do nothing. A checkpoint is part of the log as well.
-TEST(LogKeepers, WhatIsKeptAndWhatCheckpointsTakeAreBounded) {
+TEST(LogKeepers, WhatIsRetainedAndWhatCheckpointsTakeAreBounded) {
   constexpr std::uint64_t checkpoint_bytes = 1'000;
   const std::array<std::uint64_t, 4> took = {10, 5'000, 40'000, 300};
   std::array<std::uint64_t, 4> needed_from{};

@@ -95,7 +95,7 @@ TEST_F(RefusedEmitsTest, MoreAndMoreGoAtOnceUntilOneIsTooLarge) {
   EXPECT_EQ(sent_, Sent{"5"});
 }
 
-TEST_F(RefusedEmitsTest, OneWithoutASinkIsKept) {
+TEST_F(RefusedEmitsTest, OneWithoutASinkIsRetained) {
   add(1, std::nullopt);
   add(2);
   EXPECT_EQ(pause(), 1);

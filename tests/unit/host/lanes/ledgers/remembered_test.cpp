@@ -1,4 +1,4 @@
-// Goal: who is remembered is known, said and started once, the most recent first, whatever was added, moved
+// Goal: who is remembered is known, listed and started once, the most recent first, whatever was added, moved
 // and taken away in between. Method: hand-made cases, then random steps beside a list; rapidcheck makes a
 // failing run short. RC_PARAMS="seed=…" repeats one.
 
@@ -104,7 +104,7 @@ TEST(RememberedTest, NobodyIsStartedWhereThatIsCalledOff) {
   EXPECT_EQ(all_starts(remembered), (Ids{"b", "a"}));
 }
 
-TEST(RememberedTest, AWalkSaysAllInPartsTheOldestFirst) {
+TEST(RememberedTest, AWalkListsAllInPartsTheOldestFirst) {
   Remembered remembered = of({"aa", "bb", "cc", "dd"});
   remove(remembered, "bb");
   remembered.begin_walk();
@@ -178,7 +178,7 @@ struct ModelOfRemembered {
   Ids order;
   std::set<std::string> waiting;
   Ids again;
-  std::set<std::string> to_say;  // what the walk still has to say
+  std::set<std::string> to_list;  // what the walk still has to list
   bool walks = false;
 
   bool has(const std::string& id) const { return std::find(order.begin(), order.end(), id) != order.end(); }
@@ -193,7 +193,7 @@ struct ModelOfRemembered {
   }
   bool remove(const std::string& id) {
     waiting.erase(id);
-    to_say.erase(id);
+    to_list.erase(id);
     return std::erase(order, id) > 0;
   }
   std::optional<std::string> next_start() {
@@ -214,9 +214,9 @@ std::string long_id(std::uint32_t number) { return std::to_string(number) + std:
 
 void take_walk_step(Remembered& remembered, ModelOfRemembered& model) {
   for (const std::string_view id : remembered.walk(1'000, 2))
-    RC_ASSERT(model.to_say.erase(std::string(id)) == 1);
+    RC_ASSERT(model.to_list.erase(std::string(id)) == 1);
   model.walks = remembered.is_walking();
-  if (!model.walks) RC_ASSERT(model.to_say.empty());
+  if (!model.walks) RC_ASSERT(model.to_list.empty());
 }
 
 void take_step(const Step& step, Remembered& remembered, ModelOfRemembered& model) {
@@ -243,7 +243,7 @@ void take_step(const Step& step, Remembered& remembered, ModelOfRemembered& mode
     case Act::begin_walk:
       remembered.begin_walk();
       model.walks = true;
-      model.to_say = {model.order.begin(), model.order.end()};
+      model.to_list = {model.order.begin(), model.order.end()};
       return;
     case Act::walk:
       return take_walk_step(remembered, model);

@@ -1,5 +1,5 @@
 // Goal: a log's records are known again by their offsets, and its last one by more than that, in whatever
-// order and however often they are said. Method: by hand.
+// order and however often they are appended. Method: by hand.
 
 #include "host/lanes/ledgers/source_positions.hpp"
 
@@ -60,7 +60,7 @@ TEST(SourcePositionsTest, TheLastIsThatOfTheHighestOffset) {
   EXPECT_EQ(positions.find(topic_number, first_partition)->last, mark(9));
 }
 
-TEST(SourcePositionsTest, ACheckpointSaysAllOfIt) {
+TEST(SourcePositionsTest, ACheckpointHoldsAllOfIt) {
   SourcePositions positions;
   positions.add(topic_number, first_partition, mark(3), Offset{1});
   positions.finished_below(topic_number, first_partition, Offset{10}, mark(14));

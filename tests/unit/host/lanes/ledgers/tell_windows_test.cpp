@@ -190,7 +190,7 @@ TEST_F(TellWindowsTest, IsTheSameAgainAfterTheLogWasRead) {
   EXPECT_EQ(next.add("purse", tested_shard, {"a", "coins", "6", {}, {}, {}}, 99, 0).next(), 6U);
 }
 
-// A checkpoint has said how far it was, and nothing waited.
+// A checkpoint has recorded how far it was, and nothing waited.
 TEST_F(TellWindowsTest, GoesOnWithItsNumbersWhereNothingWaited) {
   TellWindows::Window& window = add("1");
   const std::uint32_t source = window.source;

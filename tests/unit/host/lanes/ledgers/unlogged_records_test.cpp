@@ -45,7 +45,7 @@ TEST(UnloggedRecordsTest, ARunBeginsWhereNotAllHasFinished) {
 }
 
 // Behind records that are no quiet ones, and where a topic has no records.
-TEST(UnloggedRecordsTest, WhatALaterRecordSaysToHaveFinishedIsDropped) {
+TEST(UnloggedRecordsTest, WhatALaterRecordMarksAsFinishedIsDropped) {
   UnloggedRecords records;
   for (std::int64_t offset = 0; offset < 100'000; offset += 2)
     records.add(position(offset, offset / 100 * 100));

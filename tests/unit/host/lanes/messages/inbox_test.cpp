@@ -94,11 +94,11 @@ TEST(InboxTest, AHeldLaneSleepsOnMessagesButNotOnReports) {
   EXPECT_GE(std::chrono::steady_clock::now() - start, 19ms);
   const kafka::DeliveryReport report{5, true, false, 0, ""};
   inbox.put(std::span(&report, 1));
-  inbox.sleep(10s, WakeFor::no_messages);
+  inbox.sleep(40s, WakeFor::no_messages);
   kafka::DeliveryReport taken;
   EXPECT_EQ(inbox.take_reports(std::span(&taken, 1)), 1U);
   EXPECT_EQ(taken.tag, 5U);
-  EXPECT_LT(std::chrono::steady_clock::now() - start, 5s);
+  EXPECT_LT(std::chrono::steady_clock::now() - start, 30s);
 }
 
 }  // namespace

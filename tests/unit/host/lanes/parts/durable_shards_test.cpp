@@ -1,4 +1,4 @@
-// Goal: a shard that loses its log claims it again, unless another host has it. Method: fakes, driven by
+// Goal: a shard whose log is revoked claims it again, unless another host has it. Method: fakes, driven by
 // hand.
 #include "host/lanes/durable_shards.hpp"
 #include "tests/unit/host/lanes/parts/lane_fakes.hpp"

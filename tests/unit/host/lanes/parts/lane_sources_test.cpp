@@ -33,7 +33,7 @@ TEST_F(LaneSourcesPart, APartitionThatStandsStillDoesSoWhereItGoes) {
   EXPECT_EQ(partition().anew, Offset{7});
 }
 
-TEST_F(LaneSourcesPart, TheLogSaysWhereADurableShardReadsOn) {
+TEST_F(LaneSourcesPart, TheLogDecidesWhereADurableShardReadsOn) {
   open_durable();
   feed({"first"});
   records_.run();
