@@ -107,7 +107,9 @@ class Broker:
     def start(self, seconds=180.0):
         """Starts the broker and waits until it answers."""
         self.launch()
-        wait_until(self.answers, lambda: "the broker answers: " + child.log_tail(self.log_path), seconds)
+        wait_until(
+            self.answers, lambda: "the broker answers: " + child.log_tail(self.log_path), seconds, every=0.1
+        )
         return self
 
     def launch(self):

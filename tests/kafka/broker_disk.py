@@ -29,9 +29,10 @@ def cut_log(folder: pathlib.Path):
 
 
 def damage_record(folder: pathlib.Path, offset):
-    """One bit of its batch is another one."""
+    """One bit of its batch is another one. Gives the offset at which that batch begins."""
     (segment,) = folder.glob("*.log")
     data = bytearray(segment.read_bytes())
-    position = max(position for position, first in batches(data) if first <= offset)
+    position, first = max(batch for batch in batches(data) if batch[1] <= offset)
     data[position + CHECKED] ^= 1
     segment.write_bytes(data)
+    return first

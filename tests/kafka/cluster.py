@@ -9,11 +9,13 @@ Topics have a replica on each broker and take a record when two of them have it.
 
 import functools
 
+import topics
 from broker import HEAP, Broker
 from waiting import wait_until
 
 SMALL_HEAP = ["-Xms64m", "-Xmx256m", *HEAP[2:]]
 SETTINGS = {
+    "broker.session.timeout.ms": 6_000,  # a broker that a busy machine delays stays the leader
     "default.replication.factor": 3,
     "min.insync.replicas": 2,
     "offsets.topic.replication.factor": 3,
@@ -47,11 +49,13 @@ class Cluster:
         return self
 
     def leader(self, topic, partition):
-        from confluent_kafka.admin import AdminClient
+        client = topics.admin(self.bootstrap)
 
-        quiet = {"bootstrap.servers": self.bootstrap, "log_level": 0}
-        found = AdminClient(quiet).list_topics(topic, timeout=10).topics[topic].partitions[partition]
-        return self.brokers[found.leader - 1]
+        def known():
+            found = client.list_topics(topic, timeout=10).topics[topic].partitions.get(partition)
+            return self.brokers[found.leader - 1] if found is not None and found.leader > 0 else None
+
+        return topics.answered(known, f"{topic}/{partition} has a leader")
 
     def close(self):
         for broker in self.brokers:

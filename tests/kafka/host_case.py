@@ -21,6 +21,8 @@ from shoal_host import Host
 LONG = os.environ.get("SHOAL_TEST_LONG") == "1"
 CPU_SHARE_MAX = 0.3  # of one core, while nothing can be done but wait
 LOG_LINES_MAX = 300  # of a fault of some seconds
+# A host looks at its topics each second, and nothing outside shows it. A busy machine may delay a look.
+LOOK_SECONDS = 6
 
 
 def records(count, value=b"value", first=0):
@@ -172,10 +174,10 @@ class HostCase(unittest.TestCase):
             reasons = " ".join(status["reasons"])
             return not status["ready"] and all(word in reasons for word in words)
 
-        host.wait(status_says, f"the status says {words}", 10, every=0.1)
+        host.wait(status_says, f"the status says {words}", seconds, every=0.1)
 
     def wait_ready(self, host, seconds=60.0):
-        host.wait(lambda: host.get("/readyz")[0] == 200, "the host is ready", seconds, every=0.1)
+        host.wait(lambda: host.get("/readyz?verbose")[0] == 200, "the host is ready", seconds, every=0.1)
 
     def produce(self, topic, wanted):
         topics.produce(self.bootstrap, topic, wanted)

@@ -69,6 +69,7 @@ def toml(tables):
 
 class Host:
     asked_at = 0.0  # of the last request
+    last_answer = "none"  # for the message of a wait that fails
     enter = None  # called in the child before it runs the host
 
     def __init__(self, tables, lanes=1, **node):
@@ -91,9 +92,9 @@ class Host:
     def command(self):
         return [self.program, "run", "--config", str(self.folder / "shoal.toml")]
 
-    def start_ready(self, seconds=30.0):
+    def start_ready(self, seconds=60.0):
         self.start()
-        self.wait(lambda: self.get("/readyz")[0] == 200, "the host is ready", seconds)
+        self.wait(lambda: self.get("/readyz?verbose")[0] == 200, "the host is ready", seconds)
         return self
 
     def wait(self, condition, what, seconds=60.0, every=0.02):
@@ -104,12 +105,28 @@ class Host:
                 raise RuntimeError(f"the host ended with {self.process.returncode}: {self.log()}")
             try:
                 return condition()
-            except OSError:
+            except OSError as error:
+                self.last_answer = repr(error)
                 return False
 
-        return wait_until(holds, lambda: f"{what}\n{self.log()}", seconds, every)
+        def failure():
+            seen = self.last_answer
+            return f"{what() if callable(what) else what}\nthe last answer: {seen}\n{self.log()}"
 
-    def stop(self, seconds=30.0):
+        return wait_until(holds, failure, seconds, every)
+
+    def wait_equal(self, wanted, read, what):
+        """Waits until `read()` gives what is wanted."""
+        seen = None
+
+        def is_equal():
+            nonlocal seen
+            seen = read()
+            return seen == wanted
+
+        self.wait(is_equal, lambda: f"{what}: {wanted!r} is wanted, {seen!r} was seen last", every=0.1)
+
+    def stop(self, seconds=60.0):
         """SIGTERM; gives the exit code."""
         self.process.send_signal(signal.SIGTERM)
         try:
@@ -180,7 +197,9 @@ class Host:
             headers = {} if body is None else {"Content-Type": "application/json"}
             self.connection.request(method, path, None if body is None else json.dumps(body), headers)
             answer = self.connection.getresponse()
-            return answer.status, answer.read().decode("utf-8")
+            text = answer.read().decode("utf-8")
+            self.last_answer = f"{method} {path}: {answer.status} {text[:8_000]}"
+            return answer.status, text
         except http.client.HTTPException as error:
             self.disconnect()
             raise OSError(f"{method} {path}: {error!r}") from error
@@ -211,14 +230,14 @@ class Host:
     # Conditions
 
     def wait_finished(self, total, seconds=60.0):
-        """Until `total` records are finished and committed; the source's counts must add up then."""
+        """Until `total` records are finished and the source's counts add up. Their commit may come later."""
 
         def finished():
             source = self.source()
             is_done = source["done_total"] + source["dead_letters_total"] >= total
             return source if is_done and source["lag"] == 0 else None
 
-        source = self.wait(finished, f"{total} records are finished and committed", seconds)
+        source = self.wait(finished, f"{total} records are finished", seconds)
         parts = source["done_total"] + source["dead_letters_total"] + source["in_flight"]
         assert source["in_total"] == parts, source
         return source

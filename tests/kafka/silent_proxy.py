@@ -29,7 +29,9 @@ class Request(enum.IntEnum):
 
 class SilentProxy:
     def __init__(self, port, target):
+        self.address = f"127.0.0.1:{port}"
         self.target = target
+        self.naming = b""
         self.held = frozenset()
         self.seen = threading.Event()  # a request was held since `hold`
         self.open = threading.Event()
@@ -37,7 +39,9 @@ class SilentProxy:
         self.listener = socket.create_server(("127.0.0.1", port))
         threading.Thread(target=self.accept, daemon=True).start()
 
-    def hold(self, *kinds):
+    def hold(self, *kinds, naming=""):
+        """`naming`: only requests that have this text in them, a topic's name for example."""
+        self.naming = naming.encode()
         self.seen.clear()
         self.open.clear()
         self.held = frozenset(kinds)
@@ -88,7 +92,7 @@ class SilentProxy:
         with client.makefile("rb") as stream:
             while len(size := stream.read(4)) == 4:
                 body = stream.read(struct.unpack(">i", size)[0])
-                if struct.unpack(">h", body[:2])[0] in self.held:
+                if struct.unpack(">h", body[:2])[0] in self.held and self.naming in body:
                     self.seen.set()
                     self.open.wait()
                 server.sendall(size + body)

@@ -5,7 +5,6 @@ where it can be mended mends it and sees the host go on. The broker's default re
 be met by its one node, so that the host cannot create a topic by itself.
 """
 
-import signal
 import unittest
 
 import requirements
@@ -14,7 +13,6 @@ import topics
 from broker import Broker
 from host_case import HostCase, records
 from shoal_host import Host
-from waiting import wait_until
 
 
 class Behaviours(HostCase):
@@ -152,31 +150,6 @@ class Behaviours(HostCase):
         self.assertEqual(30, host.source()["partitions"][0]["committed"])
         self.assertEqual(0, host.stop())
         self.assertEqual(35, host_total(self.bootstrap, "numbered"))
-
-    def test_grace_period_and_second_signal_force_the_stop(self):
-        topics.create(self.bootstrap, {"forced": 2})
-        self.produce("forced", records(100_000))
-        forced = ((1_000, 1, "the grace period is over"), (60_000, 2, "second signal"))
-        for grace_ms, signals, cause in forced:
-            host = self.make_host("forced", node={"shutdown_grace_ms": grace_ms}, dead_letter_topic="")
-            self.addCleanup(self.broker.resume)
-            host.start_ready()
-            host.wait(lambda one=host: one.source()["in_flight"] > 0, "records are in flight", every=0.001)
-            self.broker.pause()
-            for _ in range(signals - 1):
-                host.process.send_signal(signal.SIGTERM)
-                wait_until(lambda one=host: refuses(one), "the host has begun to stop", 10)
-            self.assertEqual(1, host.stop())
-            host.says(f"({cause}), still waiting for ")
-            self.broker.resume()
-
-
-def refuses(host):
-    """Whether the host has begun to stop: it is ready no more, or does not answer."""
-    try:
-        return host.get("/readyz")[0] != 200
-    except OSError:
-        return True
 
 
 def host_total(bootstrap, topic):

@@ -82,8 +82,7 @@ class Blocking(ScriptCase):
         gate.wait_reached()
         self.wait_counts(host, done_total=2, in_flight=2)
         self.assertEqual(1, self.committed("order"))
-        state = self.blocking(host)
-        self.assertEqual((1, 1), (state["running"], state["waiting"]), state)
+        host.wait_equal([1, 1], lambda: [self.blocking(host)[n] for n in ("running", "waiting")], "turns")
         gate.open()
         host.wait_finished(4)
         self.assertEqual("2,4", self.notes(host, "a"))
@@ -113,7 +112,7 @@ class Blocking(ScriptCase):
         self.assertEqual("", self.notes(host, "other"))
         gate.open()
         self.assertEqual(2_001, host.wait_finished(2_001)["done_total"])
-        self.assertEqual(0, self.blocking(host)["waiting_bytes"])
+        host.wait_equal(0, lambda: self.blocking(host)["waiting_bytes"], "bytes that wait")
 
     def test_a_stop_waits_for_the_turn_and_leaves_what_waits_for_the_next_start(self):
         gate = self.gate("stop")
@@ -151,15 +150,14 @@ class Blocking(ScriptCase):
         host.wait(lambda: trouble in host.get("/readyz?verbose")[1], "the host is not ready")
         warning = "thread 0 of a type that may block has been inside of one turn"
         host.wait(lambda: warning in host.log(), "the thread is named in the log")
-        state = self.blocking(host)
-        self.assertEqual({"a", "b"}, {turn["id"] for turn in state["stuck"]})
+        host.wait_equal({"a", "b"}, lambda: {turn["id"] for turn in self.blocking(host)["stuck"]}, "stuck")
         gates[0].open()
         # One thread is free again: the other turn is told of, and is no reason not to be ready.
         host.wait(lambda: host.get("/readyz")[0] == 200, "the host is ready")
         host.wait(lambda: [turn["id"] for turn in self.blocking(host)["stuck"]] == ["b"], "b is told of")
-        metrics = host.get("/metrics")[1]
-        self.assertIn('shoal_blocking_threads{type="blocking"} 2', metrics)
-        self.assertIn('shoal_blocking_turns_running{type="blocking"} 1', metrics)
+        self.assertIn('shoal_blocking_threads{type="blocking"} 2', host.get("/metrics")[1])
+        running = 'shoal_blocking_turns_running{type="blocking"} 1'
+        host.wait(lambda: running in host.get("/metrics")[1], "one turn runs")
         gates[1].open()
         host.wait_finished(2)
         self.assertEqual(0, host.stop())

@@ -90,6 +90,9 @@ class FatalProducer:
     def produce(self, *_, **__):
         raise KafkaException(KafkaError(KafkaError._FATAL, "made by the test", fatal=True))
 
+    def poll(self, seconds):
+        return self.producer.poll(seconds)
+
     def flush(self, seconds):
         return self.UNSURE + self.producer.flush(seconds)
 

@@ -82,7 +82,7 @@ class DeadLetters(HostCase):
         self.produce("closed", [(b"key", b"fail"), *records(10)])
         host.start()
         self.wait_unready(host, "outputs", "closed.dead-letters", "max.message.bytes")
-        self.assertEqual(10, host.source()["done_total"])
+        host.wait_equal(10, lambda: host.source()["done_total"], "finished records")
         topics.alter(self.bootstrap, "closed.dead-letters", {"max.message.bytes": "100000"})
         self.wait_ready(host)
         self.assertEqual(1, host.wait_finished(11)["dead_letters_total"])

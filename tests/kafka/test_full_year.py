@@ -15,9 +15,7 @@ import requirements
 import topics
 from year_case import LONG, PARTITIONS, YearCase
 
-LIVE_ROWS_PER_SECOND = 60_000
 KILLS = 60 if LONG else 8
-SECONDS_EACH = 2  # the rows come for longer than the host is away
 
 
 class FullYear(YearCase):
@@ -33,9 +31,9 @@ class FullYear(YearCase):
 
     def check_year(self, host, name, runs):
         """After the `runs`-th run over the whole year: the host's state, and what it has sent so far."""
-        source = host.wait_finished(self.expected.rows)
+        source = host.wait_finished(self.expected.rows, 240)
         self.assertEqual(self.expected.without_tailnum, source["dead_letters_total"])
-        self.assertEqual(len(self.expected.aircraft), host.status()["entities"])
+        host.wait_equal(len(self.expected.aircraft), lambda: host.status()["entities"], "active aircraft")
         self.check_aircraft(host)
         self.check_alerts(f"{name}.alerts", runs)
 
@@ -67,10 +65,10 @@ class FullYear(YearCase):
         self.assertEqual(sorted(wanted), sorted(positions))
 
     def test_durable_aircraft_outlive_kills(self):
-        self.durable_under_kills("state", 2, KILLS, feed_seconds=KILLS * SECONDS_EACH)
+        self.durable_under_kills("state", 2, KILLS)
 
     def test_aircraft_made_of_events_outlive_kills(self):
-        self.durable_under_kills("events", 1, KILLS, feed_seconds=KILLS * SECONDS_EACH)
+        self.durable_under_kills("events", 1, KILLS)
 
     def walk_twice(self, name, lanes):
         host = self.make_host(name, lanes, start="earliest")
@@ -92,17 +90,14 @@ class FullYear(YearCase):
         topics.create(self.broker.bootstrap, {"live": PARTITIONS})
         host = self.make_host("midway", lanes=2, topics=["live"])
         host.start_ready()
-        command = [*self.feed_command("live"), "--rate", str(LIVE_ROWS_PER_SECOND)]
-        with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as feed:
-            try:
-                host.wait(lambda: host.source()["in_total"] > self.expected.rows // 5, "a fifth is in")
-                self.broker.restart()
-                host.wait(lambda: host.source()["in_total"] > self.expected.rows // 2, "half is in")
-                self.broker.kill()
+        before = 0
+        for portion, end_broker in zip(self.portions(2), (self.broker.stop, self.broker.kill)):
+            wanted = before + len(portion) // 5
+            with self.feeding("live", portion, seconds=5):
+                host.wait(lambda: host.source()["in_total"] > wanted, f"{wanted} are in", 120)
+                end_broker()
                 self.broker.start()
-                self.assertEqual(0, feed.wait(120))
-            finally:
-                feed.kill()
+            before += len(portion)
         self.check_year(host, "midway", runs=1)
         self.check_stop(host, "midway", "live")
 

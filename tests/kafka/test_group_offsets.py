@@ -39,10 +39,10 @@ class GroupOffsets(HostCase):
         """It is ready, and says it in its status."""
 
         def warned():
-            return any(all(word in one for word in words) for one in host.source()["warnings"])
+            warns = any(all(word in one for word in words) for one in host.source()["warnings"])
+            return warns and host.get("/readyz?verbose")[0] == 200
 
-        host.wait(warned, f"the source warns of {words}", every=0.1)
-        self.assertEqual(200, host.get("/readyz")[0])
+        host.wait(warned, f"the host is ready and warns of {words}", every=0.1)
 
     def wait_committed(self, host, topic):
         def all_are():
@@ -61,14 +61,15 @@ class GroupOffsets(HostCase):
             words = f"process {other.process.pid} on", "group twice"
             self.wait_warned(one, *words)
             one.says(words[0])
-            self.assertIn(words[0], one.shoal("status")[1])
+            one.wait(lambda: words[0] in one.shoal("status")[1], "the command says it", every=0.2)
         self.assertEqual(0, second.stop())
         first.wait(lambda: not first.source()["warnings"], "the first one is alone", every=0.1)
         self.assertEqual(0, first.stop())
 
     def test_offsets_that_are_set_back_are_committed_again(self):
         host = self.begin("back")
-        self.wait_committed(host, "back")
+        # The host looks only at partitions whose commit has been confirmed to it.
+        host.wait_equal(20, lambda: sum(p["committed"] or 0 for p in host.source()["partitions"]), "commits")
         topics.commit(self.bootstrap, "back", "back", {0: 1, 1: 1})
         self.wait_warned(host, "2 partitions", "group back", "stop the host first")
         self.wait_committed(host, "back")
@@ -103,6 +104,7 @@ class GroupOffsets(HostCase):
         own = "--allow-principal", ANYBODY, "--operation", "Describe"
         self.change_rights("--add", *own, "--group", "uncommitted")
         self.change_rights("--add", *own, "--operation", "Write", "--topic", "unread")
+        topics.wait_applied(self.bootstrap)
         self.produce("uncommitted", records(10))
         self.produce("unread", records(10))
         self.wait_unready(committing, "offsets of 2 partitions", "GROUP_AUTHORIZATION_FAILED")

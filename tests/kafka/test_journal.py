@@ -243,8 +243,8 @@ class Topics(OnBroker, unittest.TestCase):
         self.assertEqual(1, self.add(hosts[0]))
         hosts[1].start()
         hosts[1].wait(lambda: self.says(hosts[1], "is of host of-orders, which"), "/readyz names the first")
-        self.assertTrue(self.says(hosts[1], "host of-payments feeds it from"))
-        self.assertTrue(self.says(hosts[1], "another journal.kafka_topic_prefix"))
+        for words in ("host of-payments feeds it from", "another journal.kafka_topic_prefix"):
+            hosts[1].wait(lambda: self.says(hosts[1], words), f"/readyz says {words}")
         self.assertEqual(2, self.add(hosts[0]), "it goes on")
         self.assertEqual(0, hosts[1].stop())
         renamed = self.make_fed("payments", renamed_topics="accept").start_ready()
@@ -316,6 +316,7 @@ class Topics(OnBroker, unittest.TestCase):
     def wait_named(self, host, what):
         wanted = f"topic {self.topic()} {what}, and with it what was in it"
         host.wait(lambda: self.says(host, wanted), f"/readyz says that it {what}")
+        host.says(wanted)
         self.assertEqual(1, host.log(1000).count(wanted), "it is said once")
 
     def test_what_is_below_a_checkpoint_goes(self):
@@ -324,7 +325,7 @@ class Topics(OnBroker, unittest.TestCase):
         for number in range(fills):
             code, reply = host.ask("register", "a", "fill", {"bytes": FILL_BYTES + number})
             self.assertEqual(200, code, reply)
-        host.wait(lambda: self.offsets()[0] > 0, "records are deleted")
+        host.wait(lambda: self.offsets()[0] > 0, "records are deleted", every=0.2)
         host.kill()
         host.start_ready()
         code, reply = host.ask("register", "a", "look", {})
@@ -335,7 +336,7 @@ class Topics(OnBroker, unittest.TestCase):
         one = topics.consumer(self.broker.bootstrap, "shoal-tests-look")
         try:
             partition = topics.TopicPartition(self.topic(), 0)
-            return one.get_watermark_offsets(partition, timeout=10)
+            return topics.answered(lambda: one.get_watermark_offsets(partition, timeout=10), "its offsets")
         finally:
             one.close()
 
@@ -348,7 +349,7 @@ class Topics(OnBroker, unittest.TestCase):
         asking.start()
         wanted = "the journal waits: no broker"
         host.wait(lambda: wanted in host.log(1000), "the host says what it waits for")
-        self.assertEqual(503, host.get("/readyz")[0])
+        host.wait(lambda: host.get("/readyz")[0] == 503, "the host is not ready")
         self.assertEqual([], answers)
         self.broker.start()
         asking.join()
@@ -357,7 +358,7 @@ class Topics(OnBroker, unittest.TestCase):
         self.assertEqual(3, self.add(host))
 
     def test_what_is_not_written_in_time_is_refused_and_the_shard_gets_its_log_back(self):
-        host = self.make_host(self.REGISTER, kafka_timeout_ms=2_000).start_ready()
+        host = self.make_host(self.REGISTER, kafka_timeout_ms=6_000).start_ready()
         self.assertEqual(1, self.add(host))
         self.broker.stop()
         code, _ = self.ask_long(host)

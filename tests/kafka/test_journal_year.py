@@ -8,7 +8,6 @@ import requirements
 from year_case import LONG, YearCase
 
 KILLS = 60 if LONG else 4
-SECONDS_EACH = 4  # a host that starts while the others of the machine are busy has its logs in less
 
 
 class JournalYear(YearCase):
@@ -16,7 +15,7 @@ class JournalYear(YearCase):
 
     def outlive_kills(self, durability, lanes):
         own = {"log": "kafka", "kafka_topic_prefix": f"journal-{durability}-"}
-        self.durable_under_kills(durability, lanes, KILLS, feed_seconds=KILLS * SECONDS_EACH, **own)
+        self.durable_under_kills(durability, lanes, KILLS, **own)
 
     def test_durable_aircraft_outlive_kills(self):
         self.outlive_kills("state", lanes=2)

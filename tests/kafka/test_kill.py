@@ -7,6 +7,7 @@ rounds.
 """
 
 import collections
+import itertools
 import os
 import random
 import threading
@@ -23,6 +24,7 @@ PARTITIONS = 6
 RECORDS_A_ROUND = 30_000
 FAILS_EVERY = 97
 GROUP = "kill"
+MOMENTS = ("committed", "taken", "starting")
 
 
 class Effects:
@@ -59,7 +61,7 @@ class Effects:
 
 
 class Producing(threading.Thread):
-    """Produces the records of one round while the host runs."""
+    """Produces the records of one round at once, and then more of them until the host has been killed."""
 
     def __init__(self, bootstrap, first):
         super().__init__()
@@ -67,10 +69,17 @@ class Producing(threading.Thread):
         self.records = [(b"key-%d" % (n % 1009), b"fail" if n % FAILS_EVERY == 0 else b"x") for n in numbers]
         self.bootstrap = bootstrap
         self.error = None
+        self.ended = threading.Event()
+
+    def flow(self):
+        yield from self.records
+        again = itertools.cycle(self.records)
+        while not self.ended.wait(0.002):
+            yield from itertools.islice(again, 20)
 
     def run(self):
         try:
-            topics.produce(self.bootstrap, "in", self.records)
+            topics.produce(self.bootstrap, "in", self.flow())
         except Exception as error:  # reported by the test's own thread
             self.error = error
 
@@ -96,7 +105,7 @@ class Kill(unittest.TestCase):
         self.addCleanup(host.close)
         return host
 
-    def run_until_killed(self, host, committed_before):
+    def run_until_killed(self, host, moment, committed_before):
         """Kills while the host starts, after some records came in, or after some were committed."""
         host.start()
         amount = self.random.randrange(1, RECORDS_A_ROUND)
@@ -106,7 +115,6 @@ class Kill(unittest.TestCase):
             "taken": lambda: host.source()["in_total"] >= amount,
             "committed": lambda: committed_of(host.source()) > committed_before + amount // 2,
         }
-        moment = self.random.choice(list(moments))
         host.wait(moments[moment], f"{moment} {amount}", every=self.random.uniform(0.001, 0.02))
         host.kill()
 
@@ -120,10 +128,15 @@ class Kill(unittest.TestCase):
     def test_no_commit_is_ahead_of_a_finished_record(self):
         hosts = [self.make_host(lanes) for lanes in (1, 2)]
         progress = [0]
-        for number in range(ROUNDS):
+        moments = [MOMENTS[number % len(MOMENTS)] for number in range(ROUNDS)]
+        self.random.shuffle(moments)
+        for number, moment in enumerate(moments):
             producing = Producing(self.broker.bootstrap, number * RECORDS_A_ROUND)
             producing.start()
-            self.run_until_killed(hosts[number % 2], progress[-1])
+            try:
+                self.run_until_killed(hosts[number % 2], moment, progress[-1])
+            finally:
+                producing.ended.set()
             producing.join()
             self.assertIsNone(producing.error)
             progress.append(self.check_commits())

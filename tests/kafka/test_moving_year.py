@@ -7,7 +7,7 @@ import unittest
 import requirements
 from year_case import LONG, YearCase
 
-FEED_SECONDS = 60 if LONG else 8
+PORTION_SECONDS = 9 if LONG else 1
 MOVES_MIN = 5
 
 
@@ -21,9 +21,11 @@ class MovingYear(YearCase):
             return host.log(100_000).count("has changed its lane")
 
         host.wait(moves, "the moves have begun", every=0.2)
-        wanted = moves() + MOVES_MIN
-        with self.feeding(name, FEED_SECONDS):
-            host.wait(lambda: moves() >= wanted, "shards have changed their lanes", 120, every=0.2)
+        # The moves of the first and the last portion may come before and after all rows.
+        for portion in self.portions(MOVES_MIN + 2):
+            before = moves()
+            with self.feeding(name, portion, PORTION_SECONDS):
+                host.wait(lambda: moves() > before, "a shard has changed its lane", 120, every=0.2)
         (host.folder / "rest").touch()
         host.says("the shards rest")
         print(f"{moves()} shards have changed their lanes")

@@ -10,7 +10,7 @@ from confluent_kafka import Producer, TopicPartition
 import requirements
 import topics
 from broker_disk import cut_log, damage_record
-from host_case import HostCase, Quiet, records
+from host_case import LOOK_SECONDS, HostCase, Quiet, records
 
 NODE = {"progress_warning_ms": 2_000}
 
@@ -104,10 +104,10 @@ class OddBrokers(HostCase):
         """One log ends earlier than before, another has other records there already, a third has a damaged
         one."""
         short, grown, damaged = (self.begin(topic) for topic in ("short", "grown", "damaged"))
-        Quiet(grown).check(2)  # the hosts look at their logs each second
+        Quiet(grown).check(LOOK_SECONDS)
         for host, topic in ((short, "short"), (grown, "grown")):
             self.add(host, topic, 40)
-        Quiet(grown).check(2)
+        Quiet(grown).check(LOOK_SECONDS)
         self.assertEqual(0, damaged.stop())
         for _ in range(3):
             self.produce("damaged", records(10))
@@ -115,7 +115,7 @@ class OddBrokers(HostCase):
         self.broker.stop()
         data = self.broker.folder / "data"
         lost_from = {topic: cut_log(data / f"{topic}-0") for topic in ("short", "grown")}
-        damage_record(data / "damaged-0", 35)
+        damaged_from = damage_record(data / "damaged-0", 35)
         self.broker.start()
         self.produce("grown", records(60))
         grown.resume()
@@ -132,8 +132,9 @@ class OddBrokers(HostCase):
             there = topics.watermarks(self.bootstrap, topic)[0]
             self.wait_committed(host, topic, there)
             self.assertEqual([*range(end, there)], self.offsets_out(topic, before))
-        self.wait_unready(damaged, "damaged/0", "damaged", "offset 30", "kafka-delete-records.sh")
-        self.assertEqual(10, damaged.source()["in_total"])
+        where = f"offset {damaged_from}"
+        self.wait_unready(damaged, "damaged/0", "damaged", where, "kafka-delete-records.sh")
+        damaged.wait_equal(damaged_from - 20, lambda: damaged.source()["in_total"], "records before it")
 
 
 if __name__ == "__main__":

@@ -189,7 +189,9 @@ class OffsetKeepers(HostCase):
         host = self.host("broken", {"file": str(file)}, offsets="module:keeper")
         host.start()
         self.wait_unready(host, "module keeper, asked for the offsets of topic broken", "the line 'nonsense'")
-        file.write_text("kept broken 0 3\n", encoding="ascii")
+        mended = self.folder / "mended.offsets"
+        mended.write_text("kept broken 0 3\n", encoding="ascii")
+        mended.replace(file)  # the module must never find the file empty
         self.wait_ready(host)
         host.wait_finished(2)
         self.assertEqual(0, host.stop())
@@ -221,7 +223,8 @@ class OffsetKeepers(HostCase):
         host = self.host("stuck", {"gate": str(gate)}, offsets="module:keeper", start="earliest")
         tables = host.folder / "shoal.toml"
         text = tables.read_text(encoding="utf-8")
-        tables.write_text(text.replace("[node]", "[node]\nshutdown_grace_ms = 300"), encoding="utf-8")
+        # The earlier steps of the stop have to end within the grace period.
+        tables.write_text(text.replace("[node]", "[node]\nshutdown_grace_ms = 4500"), encoding="utf-8")
         host.start()
         self.wait_unready(host, "has not answered for 5000 ms: see what it waits for")
         self.assertEqual(1, host.stop())

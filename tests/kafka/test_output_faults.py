@@ -34,6 +34,7 @@ class OutputFaults(HostCase):
         self.assertEqual(0, host.stop())
         self.assertEqual(0, self.committed("large"))
         topics.alter(self.bootstrap, self.out, {"max.message.bytes": "100000"})
+        topics.wait_applied(self.bootstrap)
         host.start_ready()
         host.wait_finished(10)
         self.assertEqual(0, host.stop())
@@ -43,7 +44,8 @@ class OutputFaults(HostCase):
         """Small records, but more of them in a batch than the topic takes: the answer is a smaller batch."""
         self.make("batch", {"max.message.bytes": "1000"})
         self.produce("batch", records(500))
-        host = self.make_host("batch", out=self.out)
+        # All outputs go in one batch, even where the lane is delayed between two of them.
+        host = self.make_host("batch", out=self.out, kafka_client={"linger.ms": "4000"})
         host.start()
         self.wait_unready(host, "batch/0", self.out, "max.message.bytes", "batch.size")
         self.assertEqual(0, host.stop())
@@ -86,6 +88,7 @@ class OutputFaults(HostCase):
         for first in range(0, 50, 10):
             self.produce("fatal", records(10, first=first))
             host.wait_finished(first + 10)
+        host.wait_equal(50, lambda: self.committed("fatal"), "the committed offset")
         self.broker.stop()
         cut_log(self.broker.folder / "data" / f"{self.out}-0")
         self.broker.start()

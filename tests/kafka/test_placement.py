@@ -191,8 +191,9 @@ class Placement(HostCase):
         """Those that were held are dead letters now, all others have had their turns."""
         self.configure(host, 'message = "add"', 'misplaced_records = "refuse"')
         host.start_ready()
-        source = host.wait_finished(1)
+        host.wait_finished(1)
         states = [host.ask(TYPE, f"key-{number}", "look")[1]["sum"] for number in range(50)]
+        source = host.source()
         self.assertGreater(source["dead_letters_total"], 0)
         self.assertEqual(100 - source["dead_letters_total"], sum(states))
 

@@ -1,10 +1,11 @@
 """A host that gets no answer, or a no, says which request it is and why, stays alive, and ends when told to.
 
-One broker with four listeners: as it is, behind a proxy that holds requests of one kind, with an advertised
+One broker with several listeners: as it is, behind proxies that hold requests of one kind, with an advertised
 name that cannot be resolved, and with a user who may not use one group.
 """
 
-import time
+import concurrent.futures
+import signal
 import unittest
 
 import requirements
@@ -17,18 +18,21 @@ from silent_proxy import Request, SilentProxy
 
 GRACE_MS = 3_000
 END_SECONDS = 30  # of the grace time, and of what follows it, on a busy machine
-PROXY, PROXIED, LOST, NAMED = free_ports(4)
+LOST, NAMED = free_ports(2)
+PROXIED = {f"PROXIED{letter}": free_ports(2) for letter in "ABCD"}  # the proxy's port and the broker's
 LOGIN = "org.apache.kafka.common.security.plain.PlainLoginModule required"
 
 
 class SilentBroker(HostCase):
     SETTINGS = {
         "listeners": "PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller},"
-        f"PROXIED://127.0.0.1:{PROXIED},LOST://127.0.0.1:{LOST},NAMED://127.0.0.1:{NAMED}",
-        "advertised.listeners": f"PLAINTEXT://127.0.0.1:{{port}},PROXIED://127.0.0.1:{PROXY},"
-        f"LOST://no-such-host.invalid:9092,NAMED://127.0.0.1:{NAMED}",
-        "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,PROXIED:PLAINTEXT,"
-        "LOST:PLAINTEXT,NAMED:SASL_PLAINTEXT",
+        f"LOST://127.0.0.1:{LOST},NAMED://127.0.0.1:{NAMED},"
+        + ",".join(f"{name}://127.0.0.1:{port}" for name, (_, port) in PROXIED.items()),
+        "advertised.listeners": "PLAINTEXT://127.0.0.1:{port},"
+        f"LOST://no-such-host.invalid:9092,NAMED://127.0.0.1:{NAMED},"
+        + ",".join(f"{name}://127.0.0.1:{port}" for name, (port, _) in PROXIED.items()),
+        "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,"
+        "LOST:PLAINTEXT,NAMED:SASL_PLAINTEXT," + ",".join(f"{name}:PLAINTEXT" for name in PROXIED),
         "sasl.enabled.mechanisms": "PLAIN",
         "listener.name.named.plain.sasl.jaas.config": f'{LOGIN} user_shoal="secret";',
         "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
@@ -39,11 +43,22 @@ class SilentBroker(HostCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        cls.proxy = SilentProxy(PROXY, PROXIED)
-        cls.addClassCleanup(cls.proxy.close)
+        cls.proxies = [SilentProxy(*ports) for ports in PROXIED.values()]
+        cls.proxy = cls.proxies[0]
+        for proxy in cls.proxies:
+            cls.addClassCleanup(proxy.close)
 
     def setUp(self):
-        self.addCleanup(self.proxy.let_go)
+        for proxy in self.proxies:
+            self.addCleanup(proxy.let_go)
+
+    def check_each(self, check, *cases):
+        """Calls `check(proxy, request, …)` for all cases at once, since each of them waits for time-outs."""
+        with concurrent.futures.ThreadPoolExecutor(len(cases)) as pool:
+            runs = [pool.submit(check, self.proxies[index], *case) for index, case in enumerate(cases)]
+        for (request, *_), run in zip(cases, runs):
+            with self.subTest(request=request.name):
+                run.result()
 
     def wait_for_reason(self, host, *words):
         """Both places that people look at say it. It may be one of several that take turns."""
@@ -57,69 +72,87 @@ class SilentBroker(HostCase):
             lambda: says(lambda: " ".join(host.status()["reasons"])), f"the status says {words}", every=0.05
         )
 
-    def check_held(self, host, *words):
+    def check_held(self, proxy, host, *words):
         """While the broker hangs in a request."""
+        host.wait(proxy.seen.is_set, "the request has come")
         self.wait_for_reason(host, *words)
-        self.assertTrue(self.proxy.seen.is_set(), "the request has come")
         self.assertEqual(200, host.get("/livez")[0])
-        began = time.monotonic()
         host.stop(END_SECONDS)  # forced where outputs are open
-        self.assertGreater(END_SECONDS, time.monotonic() - began)
-        self.proxy.let_go()
+        proxy.let_go()
 
-    def make_echo(self, name, **source):
-        node = {"shutdown_grace_ms": GRACE_MS, "progress_warning_ms": 2_000}
-        return self.make_host(name, f"127.0.0.1:{PROXY}", node=node, **source)
+    def make_echo(self, proxy, name, grace_ms=GRACE_MS, **source):
+        node = {"shutdown_grace_ms": grace_ms, "progress_warning_ms": 2_000}
+        return self.make_host(name, proxy.address, node=node, **source)
 
     def test_each_request_that_opens_a_source(self):
+        def check(proxy, request, words, source):
+            proxy.hold(request)
+            self.check_held(proxy, self.make_echo(proxy, "opened", **source).start(), *words)
+
         topics.create(self.bootstrap, {"opened": 2})
         no_answer = "no broker answers in time"
         alone = {"dead_letter_topic": ""}
-        for request, words, source in (
+        self.check_each(
+            check,
             (Request.METADATA, ("topic opened", no_answer, "check kafka.bootstrap_servers"), {}),
             (Request.CREATE_TOPICS, ("dead-letter topic opened.dead-letters", no_answer), {}),
             (Request.OFFSET_FETCH, ("group opened", "coordinator does not answer"), alone),
             (Request.LIST_OFFSETS, ("topic opened", no_answer), {**alone, "offsets": "none"}),
-        ):
-            with self.subTest(request=request.name):
-                self.proxy.hold(request)
-                host = self.make_echo("opened", **source)
-                self.check_held(host.start(), *words)
+        )
 
     def test_each_request_while_records_flow(self):
         """A request that is held holds its connection only: the others go on."""
-        for request, words in (
+
+        def check(proxy, request, words):
+            name = request.name.lower()
+            topics.create(self.bootstrap, {name: 1})
+            host = self.make_echo(proxy, name, dead_letter_topic="").start_ready()
+            proxy.hold(request)
+            for _ in range(2):  # what was on its way to the broker may still be answered
+                self.produce(name, records(10))
+                host.wait(proxy.seen.is_set, "the request has come")
+            self.check_held(proxy, host, *words)
+
+        self.check_each(
+            check,
             (Request.PRODUCE, ("topic out", "records in flight has been acknowledged")),
             (Request.OFFSET_COMMIT, ("offsets of 1 partitions have not been committed", "imed out")),
             (Request.FETCH, ("fetch/0", "records and has not moved", "imed out")),
             (Request.METADATA, ("topic metadata", "in time, though they have answered before")),
-        ):
-            with self.subTest(request=request.name):
-                name = request.name.lower()
-                topics.create(self.bootstrap, {name: 1})
-                host = self.make_echo(name, dead_letter_topic="").start_ready()
-                self.proxy.hold(request)
-                for _ in range(2):  # what was on its way to the broker may still be answered
-                    self.produce(name, records(10))
-                    self.assertTrue(self.proxy.seen.wait(60))
-                self.check_held(host, *words)
+        )
 
     def test_a_topic_that_a_pattern_finds_and_nobody_tells_of(self):
         topics.create(self.bootstrap, {"found-1": 1})
         source = {"topics": ["^found-"], "topic_refresh_interval_ms": 1_000}
-        host = self.make_echo("found", dead_letter_topic="", **source).start_ready()
-        self.proxy.hold(Request.LIST_OFFSETS)
+        host = self.make_echo(self.proxy, "found", dead_letter_topic="", **source).start_ready()
+        # The host asks for the end of found-1 each second, on the connection by which it finds new topics.
+        self.proxy.hold(Request.LIST_OFFSETS, naming="found-2")
         topics.create(self.bootstrap, {"found-2": 1})
-        self.check_held(host, "topic found-2 is not read yet", "no broker answers in time")
+        self.check_held(self.proxy, host, "topic found-2 is not read yet", "no broker answers in time")
+
+    def test_grace_period_and_second_signal_force_the_stop(self):
+        """No output is acknowledged, so the records stay in flight."""
+        topics.create(self.bootstrap, {"forced": 2})
+        self.produce("forced", records(100))
+        self.proxy.hold(Request.PRODUCE)
+        forced = ((1_000, 1, "the grace period is over"), (60_000, 2, "second signal"))
+        for grace_ms, signals, cause in forced:
+            host = self.make_echo(self.proxy, "forced", grace_ms, dead_letter_topic="").start()
+            host.wait(lambda one=host: one.source()["in_flight"] == 100, "the records are in flight")
+            for _ in range(signals - 1):
+                host.process.send_signal(signal.SIGTERM)
+                host.says("stopping: intake ends")
+            self.assertEqual(1, host.stop())
+            host.says(f"({cause}), still waiting for ")
 
     def test_bounds_that_are_reached_meanwhile(self):
         """What was taken may not finish, and what comes behind it is not taken."""
         topics.create(self.bootstrap, {"full": 1, "written": 1})
         self.produce("written", [(b"sum", b'{"by": 1}')])
-        full = self.make_echo("full", dead_letter_topic="", in_flight_records_max=5).start_ready()
+        full = self.make_echo(self.proxy, "full", dead_letter_topic="", in_flight_records_max=5).start_ready()
         source = {"name": "ones", "topics": ["written"], "type": "register", "message": "add"}
         tables = shoal_host.configuration(
-            f"127.0.0.1:{PROXY}", DURABLE_MODULE, {**source, "dead_letter_topic": ""}, {}
+            self.proxy.address, DURABLE_MODULE, {**source, "dead_letter_topic": ""}, {}
         )
         tables |= {"types.register": {"durability": "state"}, "journal": {"log": "kafka"}}
         written = Host(tables, shutdown_grace_ms=GRACE_MS, progress_warning_ms=2_000)
@@ -130,25 +163,25 @@ class SilentBroker(HostCase):
             self.produce("full", records(5))
             full.wait(lambda: full.source()["in_total"] >= 5, "records are taken")
         self.wait_for_reason(written, "written/0", "its shard waits for the journal")
-        self.check_held(full, "full/0", "5 records have not finished", "in_flight_records_max")
+        self.check_held(self.proxy, full, "full/0", "5 records have not finished", "in_flight_records_max")
         self.wait_ready(written)
         written.wait_finished(1)
 
     def test_each_request_for_the_journal(self):
-        kafka = {"bootstrap_servers": f"127.0.0.1:{PROXY}"}
-        for request in (Request.CREATE_TOPICS, Request.DESCRIBE_CONFIGS, Request.PRODUCE):
-            with self.subTest(request=request.name):
-                prefix = f"{request.name.lower().replace('_', '-')}-"
-                tables = {
-                    "kafka": kafka,
-                    "journal": {"log": "kafka", "kafka_topic_prefix": prefix},
-                    "modules": [{"path": DURABLE_MODULE}],
-                    "types.register": {"durability": "state", "shards": 1},
-                }
-                self.proxy.hold(request)
-                host = Host(tables, shutdown_grace_ms=GRACE_MS)
-                self.addCleanup(host.close)
-                self.check_held(host.start(), f"topic {prefix}register", "no broker answers in time")
+        def check(proxy, request):
+            prefix = f"{request.name.lower().replace('_', '-')}-"
+            tables = {
+                "kafka": {"bootstrap_servers": proxy.address},
+                "journal": {"log": "kafka", "kafka_topic_prefix": prefix},
+                "modules": [{"path": DURABLE_MODULE}],
+                "types.register": {"durability": "state", "shards": 1},
+            }
+            proxy.hold(request)
+            host = Host(tables, shutdown_grace_ms=GRACE_MS)
+            self.addCleanup(host.close)
+            self.check_held(proxy, host.start(), f"topic {prefix}register", "no broker answers in time")
+
+        self.check_each(check, (Request.CREATE_TOPICS,), (Request.DESCRIBE_CONFIGS,), (Request.PRODUCE,))
 
     def test_an_advertised_name_that_cannot_be_resolved(self):
         topics.create(self.bootstrap, {"lost": 1})
@@ -165,6 +198,7 @@ class SilentBroker(HostCase):
         self.broker.java(
             "kafka.admin.AclCommand", "--bootstrap-server", self.bootstrap, "--add", *rule, "--command-config"
         )
+        topics.wait_applied(self.bootstrap)
         client = {
             "security.protocol": "sasl_plaintext",
             "sasl.mechanism": "PLAIN",

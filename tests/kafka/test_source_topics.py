@@ -97,7 +97,7 @@ class SourceTopics(HostCase):
         self.fill("me-2", 5)
         host.wait_finished(15)
         self.assertEqual(["me-1", "me-2"], self.read_topics(host))
-        self.assertTrue(host.get("/readyz")[0] == 200, host.get("/readyz?verbose"))
+        self.wait_ready(host)
 
     def test_two_sources_of_one_group_never_read_one_topic(self):
         topics.create(self.bootstrap, {"tw.out": 1})
@@ -108,8 +108,14 @@ class SourceTopics(HostCase):
         host = Host(tables, 2)
         self.addCleanup(host.close)
         host.start()
-        self.wait_unready(host, "topic tw-1 is read by source records as group tw already")
-        host.wait_finished(10)
+
+        def done():
+            return {source["name"]: source["done_total"] for source in host.status()["sources"]}
+
+        # Either of them may be the first to find the topic.
+        host.wait_equal([0, 10], lambda: sorted(done().values()), "finished records of each source")
+        (reader,) = (name for name, count in done().items() if count)
+        self.wait_unready(host, f"topic tw-1 is read by source {reader} as group tw already")
 
     # Partitions by hand
 

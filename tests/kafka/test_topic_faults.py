@@ -11,7 +11,7 @@ import requirements
 import shoal_host
 import topics
 from delete_records import delete_records
-from host_case import HostCase, Quiet, records
+from host_case import LOOK_SECONDS, HostCase, Quiet, records
 from shoal_host import Host
 
 
@@ -86,7 +86,7 @@ class TopicFaults(HostCase):
     def test_topic_made_anew_is_held_and_read_from_its_beginning_after_a_restart(self):
         """The new topic has more records than were read of the old one: its offsets alone do not tell."""
         host = self.begin("anew", 40)
-        Quiet(host).check(3)  # it has looked at the topic meanwhile
+        Quiet(host).check(LOOK_SECONDS)  # it has looked at the topic meanwhile
         self.make_anew("anew", 100)
         self.wait_unready(host, "topic anew was deleted and made anew", "restart the host")
         self.assertEqual("held", host.source()["state"])
@@ -165,9 +165,8 @@ class TopicFaults(HostCase):
         self.addCleanup(host.close)
         host.start_ready()
         host.wait(lambda: all(s["lag"] == 0 for s in host.status()["sources"]), "both have read all")
-        for source in host.status()["sources"]:
-            known = expected.rows - expected.without_tailnum
-            self.assertEqual((known, expected.without_tailnum), totals(source), source["name"])
+        wanted = (expected.rows - expected.without_tailnum, expected.without_tailnum)
+        host.wait_equal([wanted] * 2, lambda: [totals(s) for s in host.status()["sources"]], "their totals")
         tailnum = max(expected.aircraft, key=lambda one: expected.aircraft[one]["flights"])
         self.assertEqual((200, expected.aircraft[tailnum]), host.ask("aircraft", tailnum, "summary"))
         self.assertEqual((200, expected.aircraft[tailnum]["flights"]), host.ask("echo", tailnum, "count"))

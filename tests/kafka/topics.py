@@ -1,6 +1,7 @@
 """What tests do with topics and groups beside the host under test, through librdkafka's Python client."""
 
 import collections
+import uuid
 
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, ConfigResource, NewPartitions, NewTopic
@@ -14,24 +15,74 @@ def admin(bootstrap):
     return AdminClient({"bootstrap.servers": bootstrap})
 
 
+def answered(ask, what):
+    """The first true value of `ask()`. A broker refuses questions about what it has not learned yet."""
+    refusal = None
+
+    def answer():
+        nonlocal refusal
+        try:
+            return ask()
+        except KafkaException as error:
+            refusal = error
+            return None
+
+    return wait_until(answer, lambda: f"{what}; the last refusal: {refusal}", every=0.05)
+
+
+def counts(client):
+    """{topic: partition count} of all topics that a broker knows."""
+    return {name: len(topic.partitions) for name, topic in client.list_topics(timeout=10).topics.items()}
+
+
+def ends_of(one, topic, count):
+    """{partition: high watermark}, as soon as the leader of each partition answers."""
+
+    def ends():
+        return {p: one.get_watermark_offsets(TopicPartition(topic, p), timeout=10)[1] for p in range(count)}
+
+    return answered(ends, f"the leaders of topic {topic} answer")
+
+
+def wait_led(bootstrap, partitions_of):
+    """The controller confirms new partitions before the brokers know and lead them."""
+    one = consumer(bootstrap, "shoal-tests-look")
+    try:
+        answered(lambda: partitions_of.items() <= counts(one).items(), f"a broker knows {partitions_of}")
+        for topic, count in partitions_of.items():
+            ends_of(one, topic, count)
+    finally:
+        one.close()
+
+
+def wait_applied(bootstrap):
+    """Until a single broker goes by all rights and settings that were changed before. It applies changes
+    in batches, in order: the first topic may be in the same batch as they are, the second one cannot."""
+    for _ in range(2):
+        create(bootstrap, {f"applied-{uuid.uuid4().hex}": 1})
+
+
 def create(bootstrap, partitions_of, config=None, replicas=1):
     """Creates topics, {name: partition count}, and waits until all are there."""
     wanted = [NewTopic(name, count, replicas, config=config or {}) for name, count in partitions_of.items()]
     client = admin(bootstrap)
     for future in client.create_topics(wanted).values():
         future.result()
+    wait_led(bootstrap, partitions_of)
 
 
 def add_partitions(bootstrap, topic, total):
     client = admin(bootstrap)
     for future in client.create_partitions([NewPartitions(topic, total)]).values():
         future.result()
+    wait_led(bootstrap, {topic: total})
 
 
 def delete(bootstrap, topic):
     client = admin(bootstrap)
     for future in client.delete_topics([topic]).values():
         future.result()
+    answered(lambda: topic not in counts(client), f"topic {topic} is gone")
 
 
 def alter(bootstrap, topic, config):
@@ -41,7 +92,8 @@ def alter(bootstrap, topic, config):
 
 
 def partition_count(bootstrap, topic):
-    return len(admin(bootstrap).list_topics(topic, timeout=10).topics[topic].partitions)
+    client = admin(bootstrap)
+    return answered(lambda: counts(client).get(topic), f"a broker knows topic {topic}")
 
 
 def producer(bootstrap, partitioner="murmur2_random"):
@@ -100,8 +152,7 @@ def watermarks(bootstrap, topic):
     """{partition: high watermark}"""
     one = consumer(bootstrap, "shoal-tests-look")
     try:
-        count = partition_count(bootstrap, topic)
-        return {p: one.get_watermark_offsets(TopicPartition(topic, p), timeout=10)[1] for p in range(count)}
+        return ends_of(one, topic, partition_count(bootstrap, topic))
     finally:
         one.close()
 
@@ -114,7 +165,7 @@ def read(bootstrap, topic, start=None):
     found, open_partitions = [], set(range(count))
     try:
         while open_partitions:
-            for message in one.consume(10_000, timeout=0.2):
+            for message in one.consume(10_000, timeout=0.05):
                 if message.error() is None:
                     headers = dict(message.headers() or [])
                     found.append(
@@ -133,18 +184,8 @@ def committed(bootstrap, group, topic):
     """{partition: next offset}; 0 where the group has committed none."""
     one = consumer(bootstrap, group)
     asked = [TopicPartition(topic, p) for p in range(partition_count(bootstrap, topic))]
-    errors = []
-
-    def answers():
-        # A broker that has just started, or is asked for its first group, is no coordinator yet.
-        try:
-            return one.committed(asked, timeout=10)
-        except KafkaException as error:
-            errors.append(error)
-            return None
-
     try:
-        found = wait_until(answers, lambda: f"the offsets of group {group}: {errors[-1]}", 60, every=0.1)
+        found = answered(lambda: one.committed(asked, timeout=10), f"the offsets of group {group}")
         return {answer.partition: max(answer.offset, 0) for answer in found}
     finally:
         one.close()

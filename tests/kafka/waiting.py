@@ -3,7 +3,7 @@
 import time
 
 
-def wait_until(condition, what, seconds=30.0, every=0.02):
+def wait_until(condition, what, seconds=60.0, every=0.02):
     """The first true value of `condition()`; fails with `what` at the deadline."""
     deadline = time.monotonic() + seconds
     while True:

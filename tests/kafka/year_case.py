@@ -3,9 +3,12 @@ with what oracle.py makes of the same rows."""
 
 import collections
 import contextlib
+import gzip
+import itertools
 import os
 import random
 import subprocess
+import tempfile
 import unittest
 
 import oracle
@@ -29,10 +32,10 @@ class YearCase(unittest.TestCase):
         cls.addClassCleanup(cls.broker.close)
 
     @classmethod
-    def feed_command(cls, topic):
+    def feed_command(cls, topic, file=oracle.FLIGHTS):
         common = ["--topic", topic, "--key", "tailnum", "--bootstrap", cls.broker.bootstrap]
         limit = [] if cls.rows is None else ["--limit", str(cls.rows)]
-        return [shoal_host.SHOAL, "feed", "csv", str(oracle.FLIGHTS), *common, *limit]
+        return [shoal_host.SHOAL, "feed", "csv", str(file), *common, *limit]
 
     def make_host(self, name, lanes, tables=None, **source):
         """A host whose group, alerts and dead letters are its own."""
@@ -67,26 +70,38 @@ class YearCase(unittest.TestCase):
         host = self.make_host(name, lanes, tables, topics=[name])
         return name, host
 
-    @contextlib.contextmanager
-    def feeding(self, topic, seconds):
-        """The rows come in over so many seconds; all are there when this ends."""
-        command = [*self.feed_command(topic), "--rate", str(self.expected.rows // seconds)]
-        with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as feed:
-            try:
-                yield
-                self.assertEqual(0, feed.wait(seconds + 120))
-            finally:
-                feed.kill()
+    def portions(self, count):
+        """The rows in so many parts, each a list of lines that begins with the header. A test feeds one part
+        for each fault, so that rows are left for it however long the faults before have taken."""
+        rows = self.expected.rows
+        with gzip.open(oracle.FLIGHTS, "rb") as file:
+            header = file.readline()
+            for index in range(count):
+                yield [header, *itertools.islice(file, rows * (index + 1) // count - rows * index // count)]
 
-    def durable_under_kills(self, durability, lanes, kills, feed_seconds, **journal):
-        """The host is killed so often while the rows come in, for so many seconds."""
+    @contextlib.contextmanager
+    def feeding(self, topic, portion, seconds):
+        """The portion's rows come in over so many seconds; all are there when this ends."""
+        with tempfile.NamedTemporaryFile(prefix="shoal-flights-", suffix=".csv") as file:
+            file.writelines(portion)
+            file.flush()
+            command = [*self.feed_command(topic, file.name), "--rate", str(len(portion) // seconds)]
+            with subprocess.Popen(command, stdout=subprocess.DEVNULL) as feed:
+                try:
+                    yield
+                    self.assertEqual(0, feed.wait(seconds + 120))
+                finally:
+                    feed.kill()
+
+    def durable_under_kills(self, durability, lanes, kills, **journal):
+        """The host is killed so often, each time in the first half of a portion of the rows."""
         seed = int(os.environ.get("SHOAL_TEST_SEED", random.SystemRandom().randrange(1 << 32)))
         chance = random.Random(seed)
         name, host = self.durable_host(durability, lanes, **journal)
         host.start_ready()
-        with self.feeding(name, feed_seconds):
-            for _ in range(kills):
-                wanted = host.source()["in_total"] + chance.randrange(1, self.expected.rows // (kills + 2))
+        for portion in self.portions(kills):
+            wanted = host.source()["in_total"] + chance.randrange(1, len(portion) // 2)
+            with self.feeding(name, portion, seconds=2):
                 host.wait(lambda: host.source()["in_total"] > wanted, f"{wanted} are in, seed {seed}")
                 host.kill()
                 host.start_ready()
@@ -99,7 +114,7 @@ class YearCase(unittest.TestCase):
         def done():
             return topics.committed(self.broker.bootstrap, name, name) == ends
 
-        host.wait(done, f"all is committed, {run}", every=0.5)
+        host.wait(done, f"all is committed, {run}", 240, every=0.5)
         count = len(self.expected.aircraft)
         host.wait(lambda: host.status()["entities"] == count, f"{count} aircraft are active, {run}")
         self.check_aircraft(host)
