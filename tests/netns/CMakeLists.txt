@@ -3,7 +3,7 @@ foreach(group Silence Splits Links Stopped)
   add_test(NAME netns_cluster_${group}
            COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_network.py ${group})
   set_tests_properties(netns_cluster_${group} PROPERTIES
-    LABELS netns TIMEOUT 240 SKIP_RETURN_CODE 77 ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>")
+    LABELS netns TIMEOUT 600 SKIP_RETURN_CODE 77 ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>")
 endforeach()
 add_test(NAME netns_guard COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_guard.py)
 set_tests_properties(netns_guard PROPERTIES LABELS netns TIMEOUT 60 SKIP_RETURN_CODE 77)

@@ -7,11 +7,7 @@ import unittest
 
 from network import NETWORK
 from network_cluster import NetworkCluster
-
-PATIENT = {"downing_stable_after_ms": 60_000}  # nobody is downed within a test
-# Two that are lost at once may be called unreachable seconds apart, and all end where a split does not stand
-# still.
-SETTLED = {"downing_stable_after_ms": 5_000}
+from cluster_hosts import PATIENT, SECONDS, SETTLED  # network_cluster has put it on the path
 
 
 class NetworkTest(unittest.TestCase):
@@ -21,12 +17,13 @@ class NetworkTest(unittest.TestCase):
         return cluster.start().wait_up()
 
     def assert_ends_downed(self, host):
-        self.assertEqual(1, host.wait_end(60), host.log())
+        self.assertEqual(1, host.wait_end(), host.log())
         host.says("this host is downed")
 
     def wait_seen(self, host, other, status):
         """Up, or up where it does not answer."""
-        host.wait(lambda: host.members()[other.name] == status, f"{host.name} sees {other.name} {status}")
+        what = f"{host.name} sees {other.name} {status}"
+        host.wait(lambda: host.members()[other.name] == status, what, SECONDS)
 
     def wait_messages(self, hosts, count):
         """Until each has heard so many messages more: enough for a dozen rounds of probes."""
@@ -40,12 +37,12 @@ class NetworkTest(unittest.TestCase):
 
 class Silence(NetworkTest):
     def test_a_silent_host_is_seen_by_all_and_ends(self):
-        cluster = self.cluster(5)
+        cluster = self.cluster(5, cluster=SETTLED)
         *others, silent = cluster.hosts
         silent.place.silence()
-        for host in others:
-            self.wait_seen(host, silent, "up")
         cluster.wait_up(others)
+        for host in others:
+            host.says(f"({silent.address}) is unreachable")
         self.assert_ends_downed(silent)
 
     def test_a_host_that_hears_nobody_ends_and_the_others_go_on(self):
@@ -98,9 +95,9 @@ class Links(NetworkTest):
         self.addCleanup(cluster.close)
         for host in cluster.hosts:
             host.place.lose(5)
-        cluster.start().wait_up(seconds=60)
+        cluster.start().wait_up()
         self.wait_messages(cluster.hosts, 40)
-        cluster.wait_up(seconds=60)
+        cluster.wait_up()
         for host in cluster.hosts:
             self.assertIsNone(host.process.poll())
 

@@ -15,7 +15,7 @@ from first_module import missing, section, steps
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 HEADING = "Your first module"
-SECONDS_MAX = 1100
+SECONDS_MAX = 3500  # a whole release build, where the compiler cache is empty
 END_OF_STEP = "----- end of a step -----"
 
 

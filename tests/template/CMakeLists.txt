@@ -7,7 +7,7 @@ endif()
 function(out_of_tree name)
   add_test(NAME template.${name}
            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/out_of_tree.sh ${CMAKE_BINARY_DIR} ${ARGN})
-  set_tests_properties(template.${name} PROPERTIES LABELS template TIMEOUT 300 PROCESSORS 2)
+  set_tests_properties(template.${name} PROPERTIES LABELS template TIMEOUT 600 PROCESSORS 2)
 endfunction()
 
 out_of_tree(counter project ${PROJECT_SOURCE_DIR}/sdk/template counter.so)

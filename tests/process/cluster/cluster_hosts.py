@@ -11,6 +11,11 @@ import shoal_host  # noqa: E402
 from broker import free_ports  # noqa: E402
 from waiting import wait_until  # noqa: E402
 
+SECONDS = 120.0  # a host that stalls begins its probes and its wait for a decision anew
+PATIENT = {"downing_stable_after_ms": 600_000}  # nobody is downed within a test
+# For several that are lost at once: they may be called unreachable seconds apart.
+SETTLED = {"downing_stable_after_ms": 5_000, "downing_unstable": "wait"}
+
 
 class Member(shoal_host.Host):
     """One host. `seeds` go to the command line, so that its file says nothing of the others."""
@@ -40,13 +45,13 @@ class Member(shoal_host.Host):
             for one in self.cluster()["members"]
         }
 
-    def wait_members(self, expected, seconds=30.0):
+    def wait_members(self, expected, seconds=SECONDS):
         def seen():
             return self.members() == expected and (self.cluster()["converged"] or "up" in expected.values())
 
         return self.wait(seen, f"{self.name} sees {expected}", seconds)
 
-    def wait_end(self, seconds=30.0):
+    def wait_end(self, seconds=SECONDS):
         """The exit code."""
         wait_until(
             lambda: self.process.poll() is not None, lambda: f"{self.name} ends\n{self.log()}", seconds
@@ -70,7 +75,7 @@ class Cluster:
             host.start()
         return self
 
-    def wait_up(self, hosts=None, seconds=30.0):
+    def wait_up(self, hosts=None, seconds=SECONDS):
         hosts = hosts or self.hosts
         for host in hosts:
             host.wait_members({one.name: "Up" for one in hosts}, seconds)

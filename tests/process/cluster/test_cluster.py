@@ -12,7 +12,7 @@ import subprocess
 import tempfile
 import unittest
 
-from cluster_hosts import Cluster, Member
+from cluster_hosts import PATIENT, SETTLED, Cluster, Member
 from broker import free_ports
 from shoal_host import AIRCRAFT_MODULE, SHOAL
 from waiting import wait_until
@@ -38,9 +38,13 @@ class Forming(ClusterTest):
         cluster = self.cluster(seeds=2)
         a, b, c = cluster.hosts
         cluster.start([c, b, a]).wait_up()
-        views = [host.cluster() for host in cluster.hosts]
-        for key in ("leader", "oldest", "members"):
-            self.assertEqual(1, len({json.dumps(view[key]) for view in views}), key)
+
+        def all_say_the_same():
+            views = [host.cluster() for host in cluster.hosts]
+            keys = ("leader", "oldest", "members")
+            return all(view[key] == views[0][key] for view in views for key in keys)
+
+        a.wait(all_say_the_same, "all have the same view, also of how busy each is")
         for host in cluster.hosts:
             self.assertEqual(200, host.get("/readyz")[0])
             self.assertEqual((0, "Up"), (host.shoal("status")[0], host.status()["cluster"]["status"]))
@@ -48,9 +52,15 @@ class Forming(ClusterTest):
     def test_a_host_waits_until_a_seed_is_there_and_says_so(self):
         seed, late = free_ports(2)
         waiting = self.member("late", late, [f"127.0.0.1:{seed}"]).start()
-        waiting.wait(lambda: waiting.get("/readyz")[0] == 503, "it is not ready")
-        self.assertIn(f"it asks 127.0.0.1:{seed}", waiting.get("/readyz?verbose")[1])
-        code, out, err = waiting.shoal("cluster", "members", "--exit-when-healthy", "--timeout", "300ms")
+        asks = f"it asks 127.0.0.1:{seed}"
+        waiting.wait(lambda: asks in waiting.get("/readyz?verbose")[1], "it says whom it asks")
+        self.assertEqual(503, waiting.get("/readyz")[0])
+
+        def answered():
+            done = waiting.shoal("cluster", "members", "--exit-when-healthy", "--timeout", "300ms")
+            return None if done[0] == os.EX_UNAVAILABLE else done  # the command gives a stalled host up
+
+        code, out, err = waiting.wait(answered, "the host answers the command")
         self.assertEqual((10, ""), (code, out))
         self.assertIn("this host is Joining, not Up", err)
         first = self.member("first", seed, [f"127.0.0.1:{seed}"]).start()
@@ -110,16 +120,25 @@ class Forming(ClusterTest):
 
 
 class Going(ClusterTest):
-    def test_a_killed_host_is_unreachable_then_downed_by_the_strategy_and_may_come_back(self):
+    def assert_has_left(self, host):
+        """The cluster has let it go: it has not ended because its time was over."""
+        self.assertEqual(0, host.wait_end())
+        self.assertNotIn("does not let this host go in time", host.log(1000))
+
+    def test_a_killed_host_is_unreachable_and_the_others_stay_ready(self):
+        a, b, c = self.cluster(cluster=PATIENT).start().wait_up().hosts
+        c.kill()
+        for host in (a, b):
+            host.wait_members({"a": "Up", "b": "Up", "c": "up"})
+        shown = json.loads(a.get("/cluster/members")[1])
+        self.assertEqual([f"shoal://shoal@{c.address}"], [one["node"] for one in shown["unreachable"]])
+        self.assertEqual(200, a.get("/readyz")[0])
+
+    def test_a_killed_host_is_downed_by_the_strategy_and_may_come_back(self):
         cluster = self.cluster()
         a, b, c = cluster.start().wait_up().hosts
         was = {one["name"]: one["uid"] for one in a.cluster()["members"]}["c"]
         c.kill()
-        for host in (a, b):
-            host.wait_members({"a": "Up", "b": "Up", "c": "up"}, 10)
-        shown = json.loads(a.get("/cluster/members")[1])
-        self.assertEqual([f"shoal://shoal@{c.address}"], [one["node"] for one in shown["unreachable"]])
-        self.assertEqual(200, a.get("/readyz")[0])
         cluster.wait_up([a, b])
         # The leader acts on its decision; another may hear of the outcome before it has decided itself.
         leader = a if a.cluster()["leader"] == a.address else b
@@ -134,7 +153,7 @@ class Going(ClusterTest):
         self.assertNotEqual(was, {one["name"]: one["uid"] for one in a.cluster()["members"]}["c"])
 
     def test_a_host_that_starts_again_at_its_address_takes_the_place_of_the_former(self):
-        cluster = self.cluster(cluster={"downing_stable_after_ms": 60000})
+        cluster = self.cluster(cluster=PATIENT)
         a, b, c = cluster.start().wait_up().hosts
         c.kill()
         c.start()
@@ -151,12 +170,14 @@ class Going(ClusterTest):
         events = json.loads(a.get("/v1/cluster/events?limit=1000")[1])["events"]
         types = [one["type"] for one in events if one["type"] != "LeaderChanged"]
         self.assertEqual(["MemberLeft", "MemberExited", "MemberRemoved"], types[-3:])
-        self.assertEqual(0, a.stop(8))
+        a.process.send_signal(signal.SIGTERM)
+        self.assert_has_left(a)
         b.wait_members({"b": "Up"})
-        self.assertEqual(0, b.stop(8))
+        b.process.send_signal(signal.SIGTERM)
+        self.assert_has_left(b)
 
     def test_shards_close_before_their_host_leaves(self):
-        cluster = self.cluster(tables={"modules": [{"path": TROUBLE_MODULE}]})
+        cluster = self.cluster(tables={"modules": [{"path": TROUBLE_MODULE}]}, shutdown_grace_ms=120_000)
         a, b, c = cluster.start().wait_up().hosts
         for host in (b, c):
             os.mkfifo(host.folder / "fifo")
@@ -166,7 +187,7 @@ class Going(ClusterTest):
         self.assertEqual(0, a.shoal("cluster", "leave", "c")[0])
         for host in (b, c):
             host.says("stopping: waiting for", "lane 0")
-        self.assertEqual({"a": "Up", "b": "Up", "c": "Leaving"}, a.members())
+        a.wait(lambda: a.members() == {"a": "Up", "b": "Up", "c": "Leaving"}, "neither of them has left")
         for host in (c, b):
             (host.folder / "fifo").write_text("")
             self.assertEqual(0, host.wait_end())
@@ -178,7 +199,7 @@ class Going(ClusterTest):
         for host in cluster.hosts:
             host.process.send_signal(signal.SIGTERM)
         for host in cluster.hosts:
-            self.assertEqual(0, host.wait_end(9))
+            self.assert_has_left(host)
 
     def test_a_member_leaves_or_goes_down_by_command(self):
         cluster = self.cluster()
@@ -198,7 +219,7 @@ class Going(ClusterTest):
         self.assertIn("no member of the cluster is c", err)
 
     def test_a_minority_ends_itself_and_says_why(self):
-        cluster = self.cluster()
+        cluster = self.cluster(cluster=SETTLED)
         a, b, c = cluster.start().wait_up().hosts
         b.kill()
         c.kill()
@@ -206,11 +227,11 @@ class Going(ClusterTest):
         a.says("this host is downed, its own decision, down-reachable by keep-majority")
 
     def test_a_host_that_stands_still_for_a_while_comes_back(self):
-        cluster = self.cluster(cluster={"downing_stable_after_ms": 60000})
+        cluster = self.cluster(cluster=PATIENT)
         a, b, c = cluster.start().wait_up().hosts
         c.process.send_signal(signal.SIGSTOP)
         try:
-            a.wait_members({"a": "Up", "b": "Up", "c": "up"}, 50)  # hosts that stall themselves accuse later
+            a.wait_members({"a": "Up", "b": "Up", "c": "up"})
         finally:
             c.process.send_signal(signal.SIGCONT)
         cluster.wait_up()
@@ -222,7 +243,10 @@ class Going(ClusterTest):
         fifo = c.folder / "fifo"
         os.mkfifo(fifo)
         body = json.dumps(str(fifo))
-        self.assertEqual(1, c.shoal("ask", "trouble", "x", "block", body, "--timeout", "100ms")[0])
+        self.assertEqual(0, c.shoal("tell", "trouble", "x", "block", body)[0])
+        # This fails until the turn has its end of the fifo, and keeps it there.
+        writer = c.wait(lambda: os.open(fifo, os.O_WRONLY | os.O_NONBLOCK), "the lane is blocked")
+        self.addCleanup(os.close, writer)
         # By then anybody who does not answer is unreachable.
         before = a.status()["cluster"]["channels"][0]["messages_in"]
         a.wait(
@@ -231,8 +255,6 @@ class Going(ClusterTest):
         self.assertEqual({"a": "Up", "b": "Up", "c": "Up"}, a.members())
         for host in (a, b):
             self.assertNotIn("unreachable", host.log(1000))
-        with open(fifo, "w", encoding="utf-8"):
-            pass
 
 
 class Refusing(ClusterTest):

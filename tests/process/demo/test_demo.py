@@ -6,6 +6,7 @@ its environment, by which leftovers are found; its temporary directory is looked
 """
 
 import csv
+import functools
 import gzip
 import itertools
 import json
@@ -40,6 +41,7 @@ def whole(text):
     return None if text in ("NA", "") else int(text)
 
 
+@functools.cache
 def calculate(records):
     """The module's rules, written again: the summaries by tailnum, and the totals."""
     aircraft, alerts, dead_letters = {}, 0, 0
@@ -145,7 +147,8 @@ class DemoTest(unittest.TestCase):
             self.assertNotRegex(text, r"\d\.\d")
 
     def test_january_in_a_pipe(self):
-        code, output, errors = self.finish(self.start("--rate", "15000"))
+        # The feed takes nearly 7 s, so that a demo which stalls still shows several lines.
+        code, output, errors = self.finish(self.start("--rate", "4000"))
         self.assertEqual(code, 0, output + errors)
         self.check_numbers(output, JANUARY)
         line = (
@@ -188,7 +191,13 @@ class DemoTest(unittest.TestCase):
             number for number, words in processes_with(self.mark).items() if words[:2] == [SHOAL, "run"]
         ]
         self.assertEqual(len(hosts), 1)
+        host = os.pidfd_open(hosts[0])
+        self.addCleanup(os.close, host)
+        # The demo is held meanwhile: of a host that is still ending it would say that it does not answer.
+        process.send_signal(signal.SIGSTOP)
         os.kill(hosts[0], signal.SIGKILL)
+        self.assertTrue(select.select([host], [], [], 60)[0], "the host ends")
+        process.send_signal(signal.SIGCONT)
         code, output, errors = self.finish(process)
         self.assertEqual(code, 1, output + errors)
         self.assertIn("the host ended with exit code -9", errors)
@@ -226,7 +235,7 @@ class DemoTest(unittest.TestCase):
 
     def test_in_a_terminal_the_line_is_written_over_itself(self):
         ours, theirs = pty.openpty()
-        process = self.start("--records", "5000", "--rate", "3000", stdout=theirs, text=False)
+        process = self.start("--records", "5000", "--rate", "750", stdout=theirs, text=False)
         os.close(theirs)
         shown = b""
         while True:

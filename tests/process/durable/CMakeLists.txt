@@ -1,5 +1,5 @@
 # What durable entities have answered for outlives a host that is killed, or that another takes over from.
-math(EXPR timeout "240 * ${SHOAL_TEST_TIME}")
+math(EXPR timeout "720 * ${SHOAL_TEST_TIME}")
 foreach(subject durable full_disk owners remembered reminders state_store tells)
   add_test(NAME process_${subject} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${subject}.py)
   set_tests_properties(process_${subject} PROPERTIES

@@ -10,6 +10,9 @@ import threading
 class Client(threading.Thread):
     """Adds one to its entities, one ask after the other, until the host is gone or it is told to end."""
 
+    ask_timeout_ms = 5_000
+    silence_seconds = 20  # after which the host counts as gone
+
     def __init__(self, port, entities, tallies):
         super().__init__(daemon=True)
         self.port = port
@@ -19,7 +22,7 @@ class Client(threading.Thread):
         self.ended = threading.Event()
 
     def run(self):
-        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=20)
+        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=self.silence_seconds)
         try:
             while not self.ended.is_set():
                 for name in self.entities:
@@ -32,7 +35,7 @@ class Client(threading.Thread):
     def add(self, connection, name):
         tally = self.tallies[name]
         tally["sent"] += 1
-        body = json.dumps({"message": "add", "body": {"by": 1}})
+        body = json.dumps({"message": "add", "body": {"by": 1}, "timeout_ms": self.ask_timeout_ms})
         connection.request("POST", f"/v1/entities/{name}/ask", body, {"Content-Type": "application/json"})
         response = connection.getresponse()
         text = response.read().decode()
@@ -55,20 +58,38 @@ class Client(threading.Thread):
         self.wrong.append(f"{name}: {status} {text}")
 
 
+class PatientClient(Client):
+    """Outwaits a busy machine, and counts its answers."""
+
+    ask_timeout_ms = 60_000
+    silence_seconds = 120
+    answers = 0
+
+    def answered(self, name, changes):
+        super().answered(name, changes)
+        self.answers += 1
+
+    def has_asked_all(self):
+        return self.answers + len(self.wrong) >= len(self.entities)
+
+
 def tallies_of(names):
     return {name: {"sent": 0, "answered": 0} for name in names}
 
 
 def kill_under_asks(test, host, names, rounds, seconds):
-    """Kills the host so many times, each after some of these seconds of asks by a client for each list of
-    names, and compares what they were answered with what the entities say. Gives the tallies."""
+    """Kills the host so many times under asks by a client for each list of names, each time some of these
+    seconds after all entities have answered. Compares what the clients were answered with what the entities
+    say. Gives the tallies."""
     seed = int(os.environ.get("SHOAL_TEST_SEED", random.SystemRandom().randrange(1 << 32)))
     chance = random.Random(seed)
     tallies = tallies_of(name for each in names for name in each)
     for number in range(rounds):
-        clients = [Client(host.port, each, tallies) for each in names]
+        clients = [PatientClient(host.port, each, tallies) for each in names]
         for client in clients:
             client.start()
+        for client in clients:
+            host.wait(client.has_asked_all, "all entities have answered", 120)
         clients[0].join(chance.uniform(*seconds))
         host.kill()
         for client in clients:

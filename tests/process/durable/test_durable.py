@@ -34,7 +34,7 @@ class Durable(unittest.TestCase):
         host = Host(tables, lanes=lanes)
         self.addCleanup(host.close)
         host.enter = enter
-        return host.start_ready()
+        return host.start_ready(120)  # each shard syncs a claim, and there may be hundreds
 
     def look(self, host, name):
         kind, entity = name.split("/")
@@ -58,7 +58,7 @@ class Durable(unittest.TestCase):
             host.kill()
             host.start_ready()
         host.wait(lambda: len(list(files.glob("data/*.lock"))) == 2, "one file for each of two lanes")
-        self.assertEqual(2 * 8, len(list(files.glob("shards/*/*/*"))), "one claim for each shard")
+        host.wait(lambda: len(list(files.glob("shards/*/*/*"))) == 2 * 8, "one claim for each shard")
 
     def test_a_stop_in_order_loses_nothing_either(self):
         host = self.start_host()

@@ -2,6 +2,7 @@
 there is room again; nothing is lost that it has answered for. Method: a real host; its journal, its state
 store and its data directory in turn are on a file system of their own."""
 
+import itertools
 import json
 import os
 import pathlib
@@ -16,6 +17,7 @@ sys.path[:0] = [str(TESTS / "kafka"), str(TESTS / "netns")]
 
 from namespaces import Namespace  # noqa: E402
 from shoal_host import Host  # noqa: E402
+from waiting import wait_until  # noqa: E402
 
 MOUNTS = Namespace("mount", "--mount", ("mount",), "mount -t tmpfs -o size=1m none /mnt")
 MODULE = os.environ["SHOAL_DURABLE_MODULE"]
@@ -154,13 +156,16 @@ class StateStore(FullDisk):
 
     def fill_until_named(self, changes):
         """What the store deletes makes room again, in which it may go on for a while."""
-        for number in range(1000):
+        numbers = itertools.count()
+
+        def fill_one():
+            number = next(numbers)
             if number % 100 == 0:
                 self.take_all_room()
             changes[number % 100] = self.ask(number % 100, "fill", bytes=50_000 + number)
-            if self.is_named():
-                return
-        self.fail(f"the full disk is not named\n{self.host.log()}")
+            return self.is_named()
+
+        wait_until(fill_one, lambda: f"the full disk is named\n{self.host.log()}", 120, 0.005)
 
     def expect_changes(self, changes):
         for number, expected in enumerate(changes):

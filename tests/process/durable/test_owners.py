@@ -1,6 +1,7 @@
 """Goal: of two hosts on one journal the newer owner has the shards, and one that was stopped meanwhile, past
 its lease, answers for nothing when it goes on. Method: real hosts, SIGSTOP in the middle of asks, SIGCONT."""
 
+import copy
 import os
 import pathlib
 import signal
@@ -23,6 +24,8 @@ TYPES = {"account": "events", "register": "state"}
 class Former(Client):
     """A client of the host that is stopped: that it is refused something later is no mistake. What it is
     answered later must have counted before the newer owner read it, and so be among what that has found."""
+
+    silence_seconds = 300  # its host stands still until the newer one has started and answered
 
     def __init__(self, *arguments):
         super().__init__(*arguments)
@@ -68,7 +71,7 @@ class Owners(unittest.TestCase):
 
     def run_until(self, more):
         enough = self.answered() + more
-        wait_until(lambda: self.answered() >= enough, lambda: f"{more} answers more: {self.tallies}")
+        wait_until(lambda: self.answered() >= enough, lambda: f"{more} answers more: {self.tallies}", 120)
 
     def look(self, host, name, message="look"):
         kind, entity = name.split("/")
@@ -90,6 +93,8 @@ class Owners(unittest.TestCase):
             self.run_until(200)
             os.kill(former.process.pid, signal.SIGSTOP)
             newer = self.start_host()
+            # The clients keep the old tallies: one of them may still count an answer from before the stop.
+            self.tallies = copy.deepcopy(self.tallies)
             self.settle(newer)
             found = {name: tally["answered"] for name, tally in self.tallies.items()}
             for name, tally in self.tallies.items():

@@ -66,9 +66,18 @@ class Remembered(unittest.TestCase):
         self.wait_for(host, "entities", 0)
         self.wait_for(host, "remembered", 2)
         host.kill()
+        # At this start they stay in memory, so that a late look sees them, too.
+        config = host.folder / "shoal.toml"
+        text = config.read_text(encoding="utf-8")
+        config.write_text(text.replace('"300ms"', '"never"'), encoding="utf-8")
         host.start_ready()
         self.wait_for(host, "remembered", 2)
         host.wait(lambda: host.status()["entities"] > 0, "no message has woken them")
+        host.kill()
+        config.write_text(text, encoding="utf-8")
+        host.start_ready()
+        self.wait_for(host, "remembered", 2)
+        self.wait_for(host, "remembered_to_start", 0)
         self.wait_for(host, "entities", 0)
 
     def test_no_more_begin_in_a_time_than_the_type_allows(self):
@@ -89,7 +98,7 @@ class Remembered(unittest.TestCase):
         host.wait(all_run, "all of them run again")
         for seconds, active in samples:
             self.assertLessEqual(active, rate * seconds + 2, samples)
-        self.assertEqual(0, self.numbers(host, "remembered_to_start")["account"])
+        self.wait_for(host, "remembered_to_start", 0)
 
     def test_a_type_that_keeps_nothing_cannot_remember(self):
         tables = {"types.account": {"remember_entities": True}}

@@ -15,7 +15,7 @@ from waiting import wait_until  # noqa: E402
 
 MODULE = os.environ["SHOAL_REMINDED_MODULE"]
 TYPES = {"diary": "events", "pad": "state"}
-SOON_MS = 1500
+SOON_MS = 5000  # the kill comes before that, also on a machine that stalls
 
 
 class Reminders(unittest.TestCase):

@@ -35,7 +35,7 @@ class Sender(threading.Thread):
         self.ended = threading.Event()
 
     def run(self):
-        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=20)
+        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=120)
         try:
             while not self.ended.is_set():
                 self.send(connection)
@@ -50,7 +50,7 @@ class Sender(threading.Thread):
         order["times"] = self.chance.choice([1, 1, 1, 20])
         if self.chance.random() < 0.2:
             order["then"] = "return"
-        body = json.dumps({"message": "send", "body": order})
+        body = json.dumps({"message": "send", "body": order, "timeout_ms": 60_000})
         path = f"/v1/entities/{self.chance.choice(ENTITIES)}/ask"
         connection.request("POST", path, body, {"Content-Type": "application/json"})
         response = connection.getresponse()
@@ -88,9 +88,11 @@ class Tells(unittest.TestCase):
         books = {}
 
         def settled():
+            # Entities are asked one after the other: only two equal readings show one moment.
+            before = dict(books)
             books.update(self.books(host))
             sent, got = (sum(book[what] for book in books.values()) for what in ("sent", "got"))
-            return sent == got and self.pending(host) == 0
+            return books == before and sent == got and self.pending(host) == 0
 
         host.wait(settled, "all that was sent has come")
         return books
@@ -108,6 +110,8 @@ class Tells(unittest.TestCase):
             senders = [Sender(host.port, f"{seed} {number} {client}") for client in range(CLIENTS)]
             for sender in senders:
                 sender.start()
+            for sender in senders:
+                host.wait(lambda sender=sender: sender.answered > 1 or sender.wrong, "coins are sent")
             senders[0].join(chance.uniform(0.2, 1.0))
             host.kill()
             for sender in senders:

@@ -76,9 +76,11 @@ class StoppedFeed(unittest.TestCase):
         cluster, bootstrap = self.start_cluster()
         for number in (signal.SIGINT, signal.SIGTERM):
             with self.subTest(signal=number):
-                feed = self.start_feed(bootstrap, "--rate", "2000")
+                # The line counts what was sent. A thousand take 5 s, in which some are acknowledged.
+                feed = self.start_feed(bootstrap, "--rate", "200")
                 feed.read_until(r"flights: \d+,\d+ records")
                 cluster.send_signal(signal.SIGSTOP)
+                feed.text = ""  # it may have missed acknowledgements before
                 feed.read_until("no acknowledgement from")
                 feed.process.send_signal(number)
                 text = feed.read_until(None)

@@ -3,7 +3,9 @@ says so. Method: a real host with a limit of its own, and entities that hold rea
 
 import os
 import pathlib
+import re
 import sys
+import time
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "kafka"))
@@ -13,6 +15,7 @@ from shoal_host import Host  # noqa: E402
 MODULE = os.environ["SHOAL_HOARD_MODULE"]
 MEBIBYTE = 1024 * 1024
 HELD_KIBIBYTES = 256
+HELD_MAX = 300 * 1024 // HELD_KIBIBYTES  # so many entities fill the whole limit
 
 
 class Memory(unittest.TestCase):
@@ -24,10 +27,9 @@ class Memory(unittest.TestCase):
         return host.start_ready()
 
     def hold(self, host, entity):
-        answer = host.request(
-            "POST", f"/v1/entities/hoard/{entity}/tell", {"message": "hold", "body": str(HELD_KIBIBYTES)}
-        )
-        self.assertEqual(202, answer[0], answer)
+        tell = {"message": "hold", "body": str(HELD_KIBIBYTES), "receipt": "processed", "timeout_ms": 20_000}
+        answer = host.request("POST", f"/v1/entities/hoard/{entity}/tell", tell)
+        self.assertEqual(200, answer[0], answer)
 
     def count(self, host, entity):
         code, reply = host.ask("hoard", entity, "count", "now")
@@ -41,13 +43,22 @@ class Memory(unittest.TestCase):
     def test_the_longest_idle_leave_until_there_is_room(self):
         host = self.start_host({"on_memory_pressure": "passivate"})
         self.hold(host, "in-use")
-        held = 0
-        while host.status()["memory"]["shed_total"] == 0:
-            self.assertLess(held, 4000, "far more is held than there may be")
-            for _ in range(20):
+        self.hold(host, "n0")
+        held = 1
+        # The host keeps no order among idle times that differ by less than a quarter.
+        old = time.monotonic() + 5
+        host.wait(lambda: time.monotonic() >= old, "n0 is by far the longest idle")
+
+        def hold_more():
+            nonlocal held
+            for _ in range(min(20, HELD_MAX - held)):
                 self.hold(host, f"n{held}")
                 held += 1
             self.assertEqual(HELD_KIBIBYTES, self.count(host, "in-use"))
+            return host.status()["memory"]["shed_total"] > 0
+
+        # In steps, so that many have been idle for longer than the one in use.
+        host.wait(hold_more, "entities leave the memory", 120, 0.05)
         self.assertGreater(held * HELD_KIBIBYTES * 1024, 100 * MEBIBYTE)
 
         def calm():
@@ -57,7 +68,7 @@ class Memory(unittest.TestCase):
 
         memory = host.wait(calm, "the memory is below the target")
         self.assertEqual(300 * MEBIBYTE, memory["limit_bytes"])
-        self.assertLess(memory["used_bytes"], 300 * MEBIBYTE * 75 // 100)
+        self.assertLess(memory["used_bytes"], 300 * MEBIBYTE * 80 // 100)
         self.assertEqual(memory["shed_total"], host.status()["types"][0]["shed_total"])
         shed = self.metric(host, 'shoal_type_entities_shed_total{type="hoard"}')
         self.assertEqual(memory["shed_total"], shed)
@@ -66,14 +77,16 @@ class Memory(unittest.TestCase):
         self.assertEqual(held + 1 - memory["shed_total"], host.status()["entities"])
 
         self.assertEqual(0, self.count(host, "n0"), "it began anew")
+        host.says("entities stay again")
         log = host.log(1000)
         self.assertRegex(log, r"of 300.0 MiB \(\d+ %\) are used: entities leave it until")
         self.assertRegex(log, r"\d+ entities without a message for \d+ s or longer have left it \(hoard")
-        self.assertIn("entities stay again", log)
+        # The status is of the host's latest look, this line of the look that ended the shedding.
+        self.assertLess(int(re.search(r"\((\d+) %\) are used: entities stay again", log).group(1)), 75)
         self.assertEqual(0, host.stop())
 
     def test_a_type_that_may_not_keeps_its_entities_and_the_log_says_what_to_do(self):
-        host = self.start_host({}, limit_mebibytes=100)
+        host = self.start_host({}, limit_mebibytes=80)  # the entities alone are too much for it
         for number in range(300):
             self.hold(host, f"n{number}")
         host.wait(lambda: "no entity may leave it" in host.log(1000), "the log says that nobody may leave")

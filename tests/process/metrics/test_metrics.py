@@ -96,10 +96,12 @@ class Metrics(unittest.TestCase):
         return found
 
     def committed_samples(self):
-        """All samples, once every record is committed."""
+        """All samples, once every record is committed and the gauges that follow later have done so."""
         samples = self.samples()
         committed = samples.get("shoal_source_partition_committed_offset", {})
-        return samples if sum(committed.values()) == RECORDS else None
+        ends = samples.get("shoal_source_partition_high_watermark_offset", {})
+        is_through = sum(committed.values()) == sum(ends.values()) == RECORDS
+        return samples if is_through and samples["shoal_ready"][""] == 1 else None
 
     def test_what_happened_is_counted(self):
         bootstrap = self.start_host()
@@ -117,7 +119,7 @@ class Metrics(unittest.TestCase):
             self.assertEqual(0, ask.wait(30))
         wrong = ["ask", "aircraft", "N14228", "flight", '"no flight"']
         self.assertEqual(1, self.start(*wrong, "--management", f"127.0.0.1:{self.port}").wait(30))
-        samples = wait_until(self.committed_samples, "the offsets are not committed")
+        samples = wait_until(self.committed_samples, lambda: self.get("/v1/status"), seconds=60)
         labels = 'source="flights",type="aircraft"'
         self.assertEqual(RECORDS, samples["shoal_source_records_total"][labels])
         self.assertEqual(source["done_total"], samples["shoal_source_records_done_total"][labels])
@@ -133,9 +135,6 @@ class Metrics(unittest.TestCase):
         self.assertEqual(RECORDS, samples["shoal_record_latency_seconds_count"][""])
         self.assertEqual(RECORDS, samples["shoal_record_latency_seconds_bucket"]['le="+Inf"'])
         self.assertGreater(samples["shoal_record_latency_seconds_sum"][""], 0)
-        ends = samples["shoal_source_partition_high_watermark_offset"]
-        self.assertEqual(RECORDS, sum(ends.values()))
-        self.assertEqual(1, samples["shoal_ready"][""])
         self.assertEqual(
             json.loads(self.get("/v1/status"))["entities"], samples["shoal_type_entities"]['type="aircraft"']
         )

@@ -11,19 +11,21 @@ import unittest
 
 SHOAL = os.environ["SHOAL_BINARY"]
 SECONDS = 30
+# A socket may hold only ten datagrams: at two a second, a test that stalls still has room for STOPPING.
+WATCHDOG_USEC = 1_000_000
 
 
 class Manager:
     """What a service manager does: it starts a host and listens."""
 
-    def __init__(self, folder, name, watchdog_usec, *settings):
+    def __init__(self, folder, name, *settings):
         self.socket = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
         self.socket.bind("\0" + name[1:] if name.startswith("@") else name)
         self.socket.settimeout(SECONDS)
         command = [SHOAL, "run", "--set", f"node.data_dir={folder}", "--set", "node.management_port=0"]
         for setting in ("node.lanes=1", *settings):
             command += ["--set", setting]
-        environment = {**os.environ, "NOTIFY_SOCKET": name, "WATCHDOG_USEC": str(watchdog_usec)}
+        environment = {**os.environ, "NOTIFY_SOCKET": name, "WATCHDOG_USEC": str(WATCHDOG_USEC)}
         self.log = open(pathlib.Path(folder) / "log", "w+", encoding="utf-8")
         self.process = subprocess.Popen(command, env=environment, stderr=self.log)
 
@@ -54,7 +56,7 @@ class Notify(unittest.TestCase):
         self.addCleanup(self.folder.cleanup)
 
     def check_life(self, name):
-        with Manager(self.folder.name, name, 400_000) as manager:
+        with Manager(self.folder.name, name) as manager:
             self.assertLessEqual(set(manager.hear_until("READY=1")), {"READY=1", "WATCHDOG=1"})
             self.assertEqual(["WATCHDOG=1"] * 3, [manager.hear() for _ in range(3)])
             manager.process.send_signal(signal.SIGTERM)
@@ -69,7 +71,7 @@ class Notify(unittest.TestCase):
 
     def test_a_host_that_is_not_ready_does_not_say_so(self):
         name = str(pathlib.Path(self.folder.name) / "notify")
-        with Manager(self.folder.name, name, 100_000, 'modules=[{path="/no/such.so"}]') as manager:
+        with Manager(self.folder.name, name, 'modules=[{path="/no/such.so"}]') as manager:
             self.assertEqual(["WATCHDOG=1"] * 5, [manager.hear() for _ in range(5)])
             manager.process.send_signal(signal.SIGTERM)
             self.assertNotIn("READY=1", manager.hear_until("STOPPING=1"))

@@ -10,6 +10,7 @@ import pathlib
 import shutil
 import signal
 import sys
+import time
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "kafka"))
@@ -35,6 +36,8 @@ class Reload(unittest.TestCase):
     def hang_up(self, text):
         """Writes the file, sends SIGHUP, gives what the status then says of it."""
         before = self.host.status()["config"]["last_reload"]
+        if before:  # two reloads may differ in nothing but their millisecond
+            self.host.wait(lambda: time.time() * 1000 > before["time_ms"] + 1, "the clock has gone on")
         self.file.write_text(text, encoding="utf-8")
         self.host.process.send_signal(signal.SIGHUP)
 

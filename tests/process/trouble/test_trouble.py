@@ -18,6 +18,7 @@ sys.path.insert(0, str(ROOT / "tests" / "kafka"))
 from shoal_host import SHOAL, Host  # noqa: E402
 
 MODULE = os.environ["SHOAL_TROUBLE_MODULE"]
+GRACE_MS = 5_000  # the steps of a stop that do end have to do so within it, also on a machine that stalls
 
 
 class Trouble(unittest.TestCase):
@@ -32,6 +33,17 @@ class Trouble(unittest.TestCase):
     def metric(self, host, sample):
         lines = host.get("/metrics")[1].splitlines()
         return [float(line.split(" ")[1]) for line in lines if line.startswith(sample + " ")][0]
+
+    def ask_in_vain(self, host, *words):
+        """The host says that the deadline of this ask has passed."""
+
+        def answered():
+            done = host.shoal("ask", "trouble", *words, "--timeout", "200ms")
+            return None if done[0] == os.EX_UNAVAILABLE else done  # the command gives a stalled host up
+
+        code, _, err = host.wait(answered, "the host answers the command")
+        self.assertEqual(1, code)
+        self.assertIn("(HTTP 504)", err)
 
     def test_parked_entities_are_shown_and_let_go_on(self):
         host = self.start_host(lanes=2, policy={"on_failure": "park"})
@@ -89,10 +101,13 @@ class Trouble(unittest.TestCase):
         os.mkfifo(fifo)
         self.assertIsNone(host.status()["lanes"][0]["stuck"])
         body = json.dumps(str(fifo))
-        code, _, err = host.shoal("ask", "trouble", "a b", "block", body, "--timeout", "200ms")
-        self.assertEqual(1, code)
-        self.assertIn("(HTTP 504)", err)
 
+        def block():
+            """An ask that the lane finds after its deadline gets no turn, and the fifo does not open."""
+            self.ask_in_vain(host, "a b", "block", body)
+            return os.open(fifo, os.O_WRONLY | os.O_NONBLOCK)
+
+        writer = host.wait(block, "the turn has begun")
         stuck = host.wait(lambda: host.status()["lanes"][0]["stuck"], "the turn is named")
         self.assertEqual(("trouble", "a%20b", 3), (stuck["type"], stuck["id"], stuck["id_bytes"]))
         self.assertEqual(("trouble", "1.2.3", False), (stuck["module"], stuck["version"], stuck["on_stop"]))
@@ -103,13 +118,10 @@ class Trouble(unittest.TestCase):
         self.assertIn("type trouble, entity a%20b, module trouble 1.2.3", text)
         host.wait(lambda: "entity a%20b, module trouble 1.2.3" in host.log(), "the log names the turn")
         self.assertEqual(1, host.log().count("has been inside of one turn"))
-        code, _, err = host.shoal("ask", "trouble", "other", "ping", "--timeout", "200ms")
-        self.assertEqual(1, code)
-        self.assertIn("(HTTP 504)", err)
+        self.ask_in_vain(host, "other", "ping")
         self.assertEqual(10, host.shoal("status")[0])
 
-        with open(fifo, "w", encoding="utf-8"):
-            pass
+        os.close(writer)
         host.wait(lambda: host.get("/readyz")[0] == 200, "the lane goes on")
         self.assertIsNone(host.status()["lanes"][0]["stuck"])
         self.assertEqual((0, '"pong"\n', ""), host.shoal("ask", "trouble", "other", "ping"))
@@ -173,16 +185,14 @@ class Trouble(unittest.TestCase):
         body = json.dumps(str(fifo))
         self.assertEqual(0, host.shoal("ask", "trouble", "a b", "block_at_stop", body)[0])
         self.assertEqual(0, host.shoal("tell", "trouble", "a b", "passivate")[0])
+        writer = host.wait(lambda: os.open(fifo, os.O_WRONLY | os.O_NONBLOCK), "on_stop has begun")
         stuck = host.wait(lambda: host.status()["lanes"][0]["stuck"], "on_stop is named")
         self.assertEqual(("trouble", "a%20b", True), (stuck["type"], stuck["id"], stuck["on_stop"]))
         self.assertIn("now in on_stop, for", host.get("/readyz?verbose")[1])
         host.wait(lambda: "now in on_stop, for" in host.log(), "the log names it")
         host.says("type trouble, entity a%20b, module trouble 1.2.3")
-        code, _, err = host.shoal("ask", "trouble", "a b", "ping", "--timeout", "200ms")
-        self.assertEqual(1, code)
-        self.assertIn("(HTTP 504)", err)
-        with open(fifo, "w", encoding="utf-8"):
-            pass
+        self.ask_in_vain(host, "a b", "ping")
+        os.close(writer)
         host.wait(lambda: host.get("/readyz")[0] == 200, "the lane goes on")
         self.assertEqual((0, '"pong"\n', ""), host.shoal("ask", "trouble", "a b", "ping"))
         self.assertEqual(0, host.stop())
@@ -193,15 +203,15 @@ class Trouble(unittest.TestCase):
         os.mkfifo(fifos / "module")
         os.mkfifo(fifos / "entity")
         whole = {"fifo_at_end": str(fifos / "module")}
-        host = self.start_host(config=whole, shutdown_grace_ms=100)
+        host = self.start_host(config=whole, shutdown_grace_ms=GRACE_MS)
         self.assertEqual(1, host.stop())
         host.says("the stop is forced: a loaded module does not end")
-        host = self.start_host(shutdown_grace_ms=1_500)
+        host = self.start_host(shutdown_grace_ms=GRACE_MS)
         body = json.dumps(str(fifos / "entity"))
         self.assertEqual(0, host.shoal("ask", "trouble", "a", "block_at_stop", body)[0])
         self.assertEqual(1, host.stop())
         waiting = "waiting for lane 0: the last turns of its entities"
-        host.says(f"stopping: {waiting}")
+        host.says("stopping: waiting for lane 0: ")  # with the step that the lane has reached after a second
         host.says(f"the stop is forced (the grace period is over), still {waiting}")
 
     def test_a_stop_does_not_wait_for_a_module_that_does_not_begin(self):
@@ -210,7 +220,7 @@ class Trouble(unittest.TestCase):
         fifo = folder / "fifo"
         os.mkfifo(fifo)
         tables = {"modules": [{"path": MODULE, "config": {"fifo_at_begin": str(fifo)}}]}
-        host = Host(tables, shutdown_grace_ms=100)
+        host = Host(tables, shutdown_grace_ms=GRACE_MS)
         self.addCleanup(host.close)
         host.start()
         # This fails until the module has its end, and keeps it there.

@@ -1,6 +1,7 @@
 """Goal: a shell that has read `shoal completion` offers what the command line takes, everywhere. Method: bash
 loads the script and is asked at each command; what it offers is compared with that command's own help."""
 
+import functools
 import os
 import re
 import shutil
@@ -12,6 +13,7 @@ SHOAL = os.environ["SHOAL_BINARY"]
 GROUPS = [[], ["cluster"], ["dev"], ["feed"], ["entity"], ["journal"], ["key"], ["module"], ["type"]]
 
 
+@functools.cache
 def output(*arguments):
     return subprocess.run([SHOAL, *arguments], capture_output=True, text=True, check=True).stdout
 

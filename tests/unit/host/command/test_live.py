@@ -2,6 +2,7 @@
 out; no command outlives a stop signal. Method: the built program in a pipe and in a pseudo terminal, against
 a server whose numbers grow, and one that falls silent."""
 
+import codecs
 import http.client
 import http.server
 import json
@@ -76,6 +77,7 @@ class Reader:
 
     def __init__(self, descriptor):
         self.descriptor = descriptor
+        self.decoder = codecs.getincrementaldecoder("utf-8")()  # a read may end inside of a character
         self.text = ""
 
     def until(self, condition):
@@ -90,7 +92,7 @@ class Reader:
                 data = b""
             if not data:
                 raise EOFError(f"ended; so far: {self.text!r}")
-            self.text += data.decode()
+            self.text += self.decoder.decode(data)
         return self.text
 
     def rest(self):
@@ -218,6 +220,7 @@ class Live(unittest.TestCase):
         reader.until(lambda text: text.count("host host-1") >= 2)
         self.assertNotEqual(before, termios.tcgetattr(terminal))
         end(process, master)
+        reader.until(lambda text: LEAVE in text)  # a full terminal would keep it from ending
         self.assertEqual(exit_code, process.wait(SECONDS))
         self.assertEqual(before, termios.tcgetattr(terminal))
         os.close(terminal)

@@ -2,7 +2,6 @@
 operation is made to happen over HTTP, against a host that answers as it is told, and validated against the
 page's schemas."""
 
-import copy
 import http.client
 import json
 import os
@@ -64,6 +63,7 @@ class OpenApi(unittest.TestCase):
         cls.server = subprocess.Popen([SERVER], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
         cls.port = int(cls.server.stdout.readline())
         cls.page = json.loads(Exchange(cls.port, "GET", "/v1/openapi.json").body)
+        cls.components = strict(cls.page["components"])
         cls.seen = set()
         cls.codes = set()
 
@@ -87,8 +87,7 @@ class OpenApi(unittest.TestCase):
         return self.page["components"]["responses"][response["$ref"].rsplit("/", 1)[1]]
 
     def validator(self, schema):
-        components = strict(copy.deepcopy(self.page["components"]))
-        return jsonschema.Draft202012Validator({**strict(schema), "components": components})
+        return jsonschema.Draft202012Validator({**strict(schema), "components": self.components})
 
     def check(self, path, method, operation, exchange):
         """The response has a documented status, content type and body."""
