@@ -90,8 +90,8 @@ void Receiver::answer_questions(std::int64_t now_ms) {
       answer(*authenticator_, question, to_hex(question.key));
       continue;
     }
-    answer(*authenticator_, question, "");
     tally_.event(Tally::Event::key_refused);
+    answer(*authenticator_, question, "");
     warnings_.tell("a node from " + question.from +
                        " with a key that is not on the allow list is refused; to "
                        "let it in: shoal key allow " +

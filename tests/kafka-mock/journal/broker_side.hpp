@@ -42,6 +42,8 @@ class BrokerSide final : public LogListener {
     options.wake = [this] { wake(); };
     log = std::make_unique<KafkaLog>(std::move(client).value(), std::move(options));
   }
+  // The threads of the client call `wake` until the log has ended.
+  ~BrokerSide() override { log.reset(); }
 
   void claimed(const Claimed& outcome) override { claims.push_back(outcome); }
   void claim_refused(const ClaimRefused& outcome) override { refusals.push_back(outcome); }

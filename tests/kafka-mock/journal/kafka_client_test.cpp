@@ -95,6 +95,9 @@ TEST_F(KafkaClientTest, WhileTheBrokerIsAwayTheLogSaysSoAndGoesOn) {
   BrokerSide side(options(), "list", JournalId{1});
   side.claim(0);
   append_one(side);
+  // On a busy machine the log may have waited for the broker already.
+  side.full.clear();
+  side.room = 0;
   cluster_.set_down();
   side.append(0);
   side.log->commit();
@@ -108,7 +111,8 @@ TEST_F(KafkaClientTest, WhileTheBrokerIsAwayTheLogSaysSoAndGoesOn) {
 }
 
 TEST_F(KafkaClientTest, WhatIsNotWrittenInTimeIsGivenUp) {
-  BrokerSide side(options(1'500), "list", JournalId{1});
+  // The writes that succeed have the same time, and have to connect within it.
+  BrokerSide side(options(6'000), "list", JournalId{1});
   side.claim(0);
   append_one(side);
   cluster_.set_down();

@@ -19,6 +19,7 @@
 #include "shoal/base/bytes.hpp"
 #include "tests/kafka-mock/host/kafka/lane_fixture.hpp"
 #include "tests/kafka-mock/host/kafka/test_cluster.hpp"
+#include "tests/waiting.hpp"
 
 namespace shoal::kafka {
 namespace {
@@ -216,7 +217,12 @@ TEST_F(ProducerTest, WaitsForABrokerThatIsAbsentAtStart) {
   auto producer = make(cluster.config());
   const SinkTopic sink = producer->resolve("later").value();
   ASSERT_EQ(send(*producer, sink, 0, 1).status, SendStatus::sent);
-  const auto late = producer->flush(std::chrono::milliseconds(100));
+  // librdkafka counts its error events as records until the producer's thread has taken them.
+  Result<void> late = success();
+  EXPECT_TRUE(comes_true([&] {
+    late = producer->flush(std::chrono::milliseconds(100));
+    return late.has_value() || late.error().message.find(" 1 records") != std::string::npos;
+  }));
   ASSERT_FALSE(late);
   EXPECT_EQ(late.error().code, ErrorCode::deadline);
   EXPECT_THAT(late.error().message, HasSubstr("1 records are not acknowledged"));

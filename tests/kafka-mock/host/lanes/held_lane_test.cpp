@@ -57,7 +57,7 @@ class HeldLaneTest : private Broker, public ScriptLanes {
   // The producer has no room, and records of the lane wait for it.
   bool is_held() {
     const auto& waiting = lane_of("a0").counters().waiting.outbox_bytes;
-    return comes_true([&] { return waiting.load() > 0; }) && output().emitted.load() == queue_records;
+    return comes_true([&] { return waiting.load() > 0 && output().emitted.load() == queue_records; });
   }
 
   void set_down() { cluster_.set_down(); }

@@ -83,7 +83,7 @@ TEST_F(KeysTest, WhatIsNotThereIsSaidSo) {
 
 TEST_F(KeysTest, ASecretThatOthersMayReadIsRefused) {
   ASSERT_TRUE(write_key_pair(path_, generate_key_pair()));
-  for (const mode_t mode : {0640, 0604, 0660}) {
+  for (const mode_t mode : {0640U, 0604U, 0660U}) {
     ASSERT_EQ(::chmod(path_.c_str(), mode), 0);
     EXPECT_NE(refusal().find("chmod 600 " + path_.string()), std::string::npos);
   }

@@ -10,6 +10,7 @@
 #include "tests/unit/cluster/transport/keyed_nodes.hpp"
 #include "tests/unit/cluster/transport/raw_peer.hpp"
 #include "tests/unit/cluster/transport/relay.hpp"
+#include "tests/unit/cluster/transport/reserved_port.hpp"
 #include "tests/unit/cluster/transport/test_node.hpp"
 
 namespace shoal::transport::test {
@@ -21,15 +22,17 @@ class SecurityTest : public testing::Test {
  protected:
   SecurityTest() : keys_("security") {
     a_ = std::make_unique<TestNode>(keys_.options("a", 1));
-    b_ = std::make_unique<TestNode>(keys_.options("b", 2));
+    Options options = keys_.options("b", 2);
+    options.bind = "tcp://" + port_of_b_.address();
+    b_ = std::make_unique<TestNode>(options);
     keys_.allow_key("a", a_->address());
     keys_.allow_key("b", b_->address());
     reload();
   }
 
   void reload() {
-    EXPECT_TRUE(a_->transport().reload_allow_list());
-    EXPECT_TRUE(b_->transport().reload_allow_list());
+    EXPECT_TRUE(a_->reload_allow_list());
+    EXPECT_TRUE(b_->reload_allow_list());
   }
 
   Hello hello(const std::string& name, const std::string& address, std::uint64_t uid) {
@@ -37,6 +40,10 @@ class SecurityTest : public testing::Test {
   }
   RawPeer peer(const std::string& key_of) {
     return RawPeer(b_->address(), &keys_.key(key_of), &keys_.key("b").public_key);
+  }
+
+  bool wait_for_failed_handshake() {
+    return b_->wait([&] { return b_->transport().counters().handshakes_failed > 0; });
   }
 
   // Honest messages arrive, and they are all that ever did.
@@ -50,6 +57,7 @@ class SecurityTest : public testing::Test {
   }
 
   KeyedNodes keys_;
+  ReservedPort port_of_b_;
   std::unique_ptr<TestNode> a_;
   std::unique_ptr<TestNode> b_;
   int honest_ = 0;
@@ -61,7 +69,7 @@ TEST_F(SecurityTest, WithoutAKey) {
   EXPECT_EQ(stranger.greet(hello("a", a_->address(), 1), moment_ms), "nothing");
   stranger.send_message("evil");
   expect_only_honest();
-  EXPECT_GT(b_->transport().counters().handshakes_failed, 0);
+  EXPECT_TRUE(wait_for_failed_handshake());
   EXPECT_EQ(b_->dropped(Drop::stranger), 0) << "it does not get as far as that";
 }
 
@@ -81,14 +89,14 @@ TEST_F(SecurityTest, WithTheWrongKeyForTheOtherSide) {
   RawPeer mistaken(b_->address(), &keys_.key("c"), &keys_.key("stranger").public_key);
   EXPECT_EQ(mistaken.greet(hello("c", "127.0.0.1:1", 3), moment_ms), "nothing");
   expect_only_honest();
-  EXPECT_GT(b_->transport().counters().handshakes_failed, 0);
+  EXPECT_TRUE(wait_for_failed_handshake());
 }
 
 TEST_F(SecurityTest, ANodeDoesNotTalkToWhoHasNotTheKeyOfItsAddress) {
   // At the address of `c` on the list there is `b`.
   keys_.revoke_key("b");
   keys_.allow_key("c", b_->address());
-  EXPECT_TRUE(a_->transport().reload_allow_list());
+  EXPECT_TRUE(a_->reload_allow_list());
   ASSERT_TRUE(a_->send(*b_, "secret"));
   ASSERT_TRUE(a_->wait_for_warning(b_->address() + " ends the handshake"));
   EXPECT_EQ(b_->count("secret"), 0);
@@ -108,8 +116,10 @@ TEST_F(SecurityTest, ARevokedKey) {
   auto c = std::make_unique<TestNode>(keys_.options("c", 3));
   keys_.allow_key("c", c->address());
   reload();
-  ASSERT_TRUE(c->transport().reload_allow_list());
-  ASSERT_TRUE(c->send_until_heard(*b_, "honest once"));
+  ASSERT_TRUE(c->reload_allow_list());
+  // It is sent once: a second copy could arrive after the letters are cleared.
+  ASSERT_TRUE(c->send(*b_, "honest once"));
+  ASSERT_TRUE(b_->wait_for_text("honest once"));
   b_->letters_.clear();
   ASSERT_TRUE(b_->send_until_heard(*c, "to c"));
 
@@ -191,7 +201,7 @@ TEST_F(SecurityTest, NoiseOnTheLine) {
     EXPECT_TRUE(line.wait_for_close(20'000));
     expect_only_honest();
   }
-  EXPECT_GT(b_->transport().counters().handshakes_failed, 0);
+  EXPECT_TRUE(wait_for_failed_handshake());
 }
 
 TEST_F(SecurityTest, HandshakesThatNeverEnd) {

@@ -44,6 +44,7 @@ class StrangeListener {
 
   const std::string& address() const { return address_; }
   std::size_t frames() const { return frames_; }
+  bool has_only_greetings() const { return has_only_greetings_; }
 
  private:
   void run() {
@@ -51,6 +52,7 @@ class StrangeListener {
     zmq::message_t what;
     while (!is_stopping_) {
       if (!socket_.recv(who) || !socket_.recv(what)) continue;
+      if (!is_greeting(what.to_string_view())) has_only_greetings_ = false;
       ++frames_;
       if (parts_.empty()) continue;
       socket_.send(who, zmq::send_flags::sndmore);
@@ -66,6 +68,7 @@ class StrangeListener {
   const std::vector<std::string> parts_;
   std::string address_;
   std::atomic<std::size_t> frames_{0};
+  std::atomic<bool> has_only_greetings_{true};
   std::atomic<bool> is_stopping_{false};
   std::thread thread_;
 };
@@ -83,7 +86,11 @@ TEST(StrangeListenerTest, WhoDoesNotAnswerAHelloGetsNothingElse) {
   ASSERT_TRUE(a.send(silent.address(), "secret"));
   ASSERT_TRUE(a.wait_for_warning(silent.address() + " does not answer"));
   ASSERT_TRUE(a.wait([&] { return a.transport().counters().connections_failed > 2; })) << "it tries on";
-  EXPECT_EQ(silent.frames(), a.transport().counters().connections_failed) << "hellos and nothing else";
+  ASSERT_TRUE(a.wait([&] { return silent.frames() > 2; }));
+  EXPECT_TRUE(silent.has_only_greetings());
+  // A connection may fail before its hello, and the last one may not have failed yet.
+  const std::size_t hellos = silent.frames();
+  EXPECT_LE(hellos, a.transport().counters().connections_failed + 1) << "one hello for each connection";
   EXPECT_EQ(a.transport().counters().connections_made, 0);
 }
 
@@ -95,13 +102,13 @@ TEST(StrangeListenerTest, WhoTalksNonsenseGetsNothingElse) {
   StrangeListener parts({"one", "two"});
   ASSERT_TRUE(a.send(parts.address(), "secret"));
   ASSERT_TRUE(a.wait_for_warning(parts.address() + " does not answer"));
-  EXPECT_GE(a.dropped(Drop::malformed), 2);
+  EXPECT_TRUE(a.wait([&] { return a.dropped(Drop::malformed) >= 2; }));
   EXPECT_EQ(a.transport().counters().connections_made, 0);
 }
 
 TEST(StrangeListenerTest, ARefusalLaterEndsAConnection) {
   // A welcome for the hello, and the same for the first message: it is heard once.
-  TestNode a(impatient());
+  TestNode a(node_options("a", 1));
   StrangeListener polite({encode(Welcome{{"b", "127.0.0.1:1", cluster::Uid{2}}})});
   ASSERT_TRUE(a.send(polite.address(), "message"));
   ASSERT_TRUE(a.wait([&] { return polite.frames() == 2; }));
@@ -119,7 +126,7 @@ TEST(StrangeListenerTest, WhoHasAKeyAndAnotherName) {
   StrangeListener liar({encode(Welcome{{"c", "127.0.0.1:1", cluster::Uid{2}}})}, &keys.key("b"));
   keys.allow_key("b", liar.address());
   keys.allow_key("c");
-  ASSERT_TRUE(a.transport().reload_allow_list());
+  ASSERT_TRUE(a.reload_allow_list());
   ASSERT_TRUE(a.send(liar.address(), "secret"));
   ASSERT_TRUE(a.wait_for_warning(liar.address() + " says that it is 'c', which its key is not"));
   EXPECT_EQ(a.transport().counters().connections_made, 0);
@@ -146,9 +153,8 @@ TEST(StrangeListenerTest, AProcessWithoutDescriptorsSaysSoAndGoesOn) {
   ASSERT_TRUE(a.wait_for_warning("nowhere is no address"));
   rlimit limit{};
   ASSERT_EQ(::getrlimit(RLIMIT_NOFILE, &limit), 0);
-  const int next = ::dup(0);
-  ::close(next);
-  const rlimit none{static_cast<rlim_t>(next), limit.rlim_max};
+  // Only the standard streams fit, so a descriptor that ZeroMQ closes later makes no room.
+  const rlimit none{STDERR_FILENO + 1, limit.rlim_max};
   ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &none), 0);
   ASSERT_TRUE(a.send(c, "waits"));
   const bool told = a.wait_for_warning("raise the limit of open files");

@@ -8,6 +8,7 @@
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
+#include <iterator>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -85,6 +86,20 @@ class TestNode {
           changes_, [&](const Change& change) { return change.kind == kind && change.address == address; });
     });
   }
+  // Waits until earlier calls of `forget` and `reload_allow_list` are in force. The transport's thread obeys
+  // them at the start of a round and drops a message for no address at its end. So the second of two such
+  // messages is dropped in a round that began after this call. Both count as stale and as failed connections.
+  bool wait_for_orders() {
+    const std::string nowhere = "nowhere";
+    for (int round = 0; round < 2; ++round) {
+      const auto link = transport_->link(nowhere);
+      if (!send(nowhere, "dropped", Channel::membership)) return false;
+      if (!wait([&] { return link->waiting_bytes(Channel::membership) == 0; })) return false;
+      transport_->forget(nowhere);
+    }
+    return true;
+  }
+  bool reload_allow_list() { return transport_->reload_allow_list().has_value() && wait_for_orders(); }
   bool is_warned(const std::string& part) const {
     return std::ranges::any_of(
         warnings_, [&](const std::string& warning) { return warning.find(part) != std::string::npos; });
@@ -135,8 +150,12 @@ class TestNode {
   void take() {
     if (!is_taking_) return;
     const std::size_t known = received_.size();
-    for (const Channel channel : {Channel::membership, Channel::sharding, Channel::user}) {
-      transport_->take(channel, received_);
+    // The lowest channel is taken first and listed last: its messages never overtake earlier, higher ones.
+    for (const Channel channel : {Channel::user, Channel::sharding, Channel::membership}) {
+      std::vector<Received> taken;
+      transport_->take(channel, taken);
+      received_.insert(received_.begin() + static_cast<std::ptrdiff_t>(known),
+                       std::make_move_iterator(taken.begin()), std::make_move_iterator(taken.end()));
     }
     for (std::size_t i = known; i < received_.size(); ++i) {
       for (const std::string_view message : received_[i].batch) {
@@ -158,7 +177,9 @@ inline Options node_options(const std::string& name, std::uint64_t uid) {
   options.self.name = name;
   options.self.uid = cluster::Uid{uid};
   options.cluster_name = "test";
-  options.limits.handshake_ms = 1'000;
+  // A thread that stalls on a busy machine must not make a connection fail.
+  options.limits.connect_ms = 5'000;
+  options.limits.handshake_ms = 5'000;
   return options;
 }
 

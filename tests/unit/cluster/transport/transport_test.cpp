@@ -15,6 +15,7 @@
 #include <thread>
 #include <vector>
 
+#include "tests/unit/cluster/transport/reserved_port.hpp"
 #include "tests/unit/cluster/transport/test_node.hpp"
 
 namespace shoal::transport::test {
@@ -82,9 +83,9 @@ TEST(TransportTest, WhoSendsMuchIsNotedOnceAnInterval) {
   heard.take(signs);
   ASSERT_EQ(signs.size(), 2U);
   for (const LifeSign& sign : signs) EXPECT_EQ(sign.at_ms, sign.uid == cluster::Uid{1} ? 200 : 150);
+  const auto begin = std::chrono::steady_clock::now();
   TestNode a(node_options("a", 77));
   TestNode b(node_options("b", 2));
-  const auto begin = std::chrono::steady_clock::now();
   constexpr std::size_t messages = 2'000;
   signs.clear();
   for (std::size_t i = 1; i <= messages; ++i) {
@@ -158,8 +159,10 @@ TEST(TransportTest, OverASocketOfTheMachine) {
 TEST(TransportTest, ALostConnectionIsToldAndANewIncarnationIsReached) {
   TestNode a(node_options("a", 1));
   Options options = node_options("b", 2);
+  const ReservedPort port;
+  const std::string& address = port.address();
+  options.bind = "tcp://" + address;
   auto b = std::make_unique<TestNode>(options);
-  const std::string address = b->address();
   ASSERT_TRUE(a.send(*b, "first"));
   ASSERT_TRUE(b->wait_for_text("first"));
   ASSERT_TRUE(a.wait_for_change(Change::Kind::connected, address));
@@ -168,7 +171,6 @@ TEST(TransportTest, ALostConnectionIsToldAndANewIncarnationIsReached) {
   EXPECT_EQ(a.changes_.back().node.uid, cluster::Uid{2});
 
   a.changes_.clear();
-  options.bind = "tcp://" + address;
   options.self.uid = cluster::Uid{3};
   b = std::make_unique<TestNode>(options);
   ASSERT_TRUE(a.send_until_heard(*b, "second"));
@@ -179,15 +181,14 @@ TEST(TransportTest, ALostConnectionIsToldAndANewIncarnationIsReached) {
 TEST(TransportTest, WhatWaitsForANodeThatStartsLaterArrives) {
   TestNode a(node_options("a", 1));
   Options options = node_options("b", 2);
-  auto b = std::make_unique<TestNode>(options);
-  const std::string address = b->address();
-  b.reset();
+  const ReservedPort port;
+  const std::string& address = port.address();
   ASSERT_TRUE(a.send(address, "of the user"));
   ASSERT_TRUE(a.send(address, "of the shards", Channel::sharding));
   ASSERT_TRUE(a.send(address, "stale", Channel::membership));
   ASSERT_TRUE(a.wait([&] { return a.dropped(Drop::stale) == 1; })) << "a connection failed";
   options.bind = "tcp://" + address;
-  b = std::make_unique<TestNode>(options);
+  const auto b = std::make_unique<TestNode>(options);
   ASSERT_TRUE(b->wait_for_letters(2));
   EXPECT_EQ(b->letters_[0].text, "of the shards") << "the higher channel first";
   EXPECT_EQ(b->letters_[1].text, "of the user");
@@ -242,6 +243,7 @@ TEST(TransportTest, WhatIsNotTakenIsBoundedAndOtherChannelsGoOn) {
   ASSERT_TRUE(b.wait([&] { return b.transport().counters().messages_in[2] == 50; }));
   b.is_taking_ = true;
   ASSERT_TRUE(b.wait_for_text("membership"));
+  ASSERT_TRUE(b.wait([&] { return b.count(text) + b.dropped(Drop::inbox_full) >= 50; }));
   EXPECT_EQ(b.count(text) + b.dropped(Drop::inbox_full), 50);
   EXPECT_LE(b.count(text) * text.size(), 100'000);
 }
@@ -252,6 +254,7 @@ TEST(TransportTest, AForgottenNodeIsHeardAfterItsNextHello) {
   ASSERT_TRUE(a.send(b, "before"));
   ASSERT_TRUE(b.wait_for_text("before"));
   b.transport().forget(a.address());
+  ASSERT_TRUE(b.wait_for_orders());
   // It is not told: its first message finds nobody who listens, and with the answer it connects anew.
   ASSERT_TRUE(a.send_until_heard(b, "after"));
   EXPECT_GE(b.dropped(Drop::stranger), 1);
@@ -259,7 +262,7 @@ TEST(TransportTest, AForgottenNodeIsHeardAfterItsNextHello) {
 
 TEST(TransportTest, AnIdleConnectionIsClosedAndMadeAgain) {
   Options options = node_options("a", 1);
-  options.limits.idle_close_ms = 50;
+  options.limits.idle_close_ms = 4'000;  // closing drops what a stalled ZeroMQ has not written yet
   TestNode a(options);
   TestNode b(node_options("b", 2));
   ASSERT_TRUE(a.send(b, "one"));

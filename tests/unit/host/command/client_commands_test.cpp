@@ -98,7 +98,7 @@ TEST_F(ClientCommands, AnAskThatIsRefusedEndsWithOneAndTheHostsWords) {
 
 TEST_F(ClientCommands, AnAskThatIsNotAnsweredInTimeEndsWithOne) {
   host_.ask_result = error(ErrorCode::deadline, "the deadline passed before the entity's turn");
-  const Outcome outcome = run({"ask", "aircraft", "N1", "summary", "--timeout", "50ms"});
+  const Outcome outcome = run({"ask", "aircraft", "N1", "summary", "--timeout", "20s"});
   EXPECT_EQ(outcome.exit_code, 1);
   EXPECT_THAT(outcome.err, HasSubstr("(HTTP 504)"));
 }

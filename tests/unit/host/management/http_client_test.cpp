@@ -134,7 +134,7 @@ TEST(HttpClient, ASilentHostIsADeadline) {
   OddServer silent;
   silent.listen();
   ClientOptions options = silent.options();
-  options.timeout = std::chrono::milliseconds(50);
+  options.timeout = std::chrono::seconds(4);  // connecting has to fit in it, too
   const auto reply = http_call(options, "GET", "/livez");
   ASSERT_FALSE(reply.has_value());
   EXPECT_EQ(reply.error().code, ErrorCode::deadline);

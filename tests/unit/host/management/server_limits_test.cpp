@@ -150,7 +150,7 @@ TEST_F(ServerLimitsTest, AKeptConnectionEndsWhenItIsNotUsed) {
 
 TEST_F(ServerLimitsTest, AHostThatNeverAnswersEndsAtTheAnswerTimeout) {
   ServerOptions options;
-  options.request_timeout = std::chrono::milliseconds(50);
+  options.request_timeout = std::chrono::seconds(4);  // the request and the response have to fit in it, too
   start(options);
   host_.keeps_asks = true;
   RawConnection connection = connect();

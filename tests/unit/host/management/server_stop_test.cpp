@@ -8,6 +8,7 @@
 
 #include "host/management/server.hpp"
 #include "server_fixture.hpp"
+#include "tests/waiting.hpp"
 
 namespace shoal::management {
 namespace {
@@ -56,7 +57,7 @@ TEST_F(ServerStopTest, AnOpenRequestIsAnsweredWithinTheGrace) {
   ASSERT_EQ(callbacks.size(), 1U);
   std::thread stopping([this] { server_->stop(); });
   // The listener closes first: from then on the stop is under way.
-  while (connect().is_connected()) std::this_thread::yield();
+  EXPECT_TRUE(comes_true([&] { return !connect().is_connected(); }));
   callbacks[0](Reply{SHOAL_STATUS_OK, SHOAL_CODEC_JSON, "5", ""});
   const std::string response = connection.read_response();
   EXPECT_THAT(response, EndsWith("\r\n\r\n5"));

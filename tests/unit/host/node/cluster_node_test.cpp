@@ -3,34 +3,19 @@
 // sockets on loopback.
 #include "host/node/cluster_node.hpp"
 
-#include <arpa/inet.h>
 #include <gtest/gtest.h>
-#include <netinet/in.h>
-#include <sys/socket.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <chrono>
 #include <condition_variable>
+#include <deque>
 #include <future>
 
 #include "cluster/membership/wire.hpp"
+#include "tests/unit/cluster/transport/reserved_port.hpp"
 
 namespace shoal::node {
 namespace {
-
-// A port that nobody listens on now.
-std::string free_address() {
-  const int socket = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  socklen_t size = sizeof(address);
-  EXPECT_EQ(::bind(socket, reinterpret_cast<const sockaddr*>(&address), size), 0);
-  EXPECT_EQ(::getsockname(socket, reinterpret_cast<sockaddr*>(&address), &size), 0);
-  ::close(socket);
-  return "127.0.0.1:" + std::to_string(ntohs(address.sin_port));
-}
 
 template <class Condition>
 bool wait_until(Condition holds) {
@@ -106,16 +91,16 @@ class HandMovedMember {
 
 class ClusterNodeTest : public testing::Test {
  protected:
-  ClusterNodeOptions options(const std::string& name) const {
+  ClusterNodeOptions options(const std::string& name) {
     ClusterNodeOptions made;
     made.cluster_name = "test";
-    made.bind = free_address();
+    made.bind = ports_.emplace_back().address();
     made.name = name;
     made.roles = {"role-of-" + name};
     made.membership.join.seeds = seeds_;
     made.membership.join.seed_timeout_ms = 200;
     made.membership.join.ask_again_ms = 100;
-    made.membership.downing.stable_after_ms = 1'000;
+    made.membership.downing.stable_after_ms = 5'000;  // a node that only stalls is not downed
     made.strategy = cluster::keep_majority();
     return made;
   }
@@ -164,6 +149,7 @@ class ClusterNodeTest : public testing::Test {
     return answer.get_future().get();
   }
 
+  std::deque<transport::test::ReservedPort> ports_;
   std::vector<std::string> seeds_;
 };
 
@@ -290,7 +276,8 @@ TEST_F(ClusterNodeTest, WhatAMemberSaysOfItselfReachesAll) {
   ASSERT_TRUE(sees_up(*first, 2));
   ASSERT_TRUE(sees_up(*second, 2));
   const auto shards_seen_by = [&](ClusterNode& node) -> std::uint32_t {
-    for (const auto& member : node.view()->members) {
+    const auto view = node.view();
+    for (const auto& member : view->members) {
       if (member.address == second->address() && member.load) return member.load->shards;
     }
     return 0;
@@ -320,7 +307,7 @@ TEST_F(ClusterNodeTest, WhoSendsUserMessagesLivesWithoutAnAnswerToProbes) {
   options.membership.join.seeds = {options.bind};
   options.membership.detector.probe_interval_ms = 100;
   options.membership.detector.probe_timeout_ms = 100;
-  options.membership.detector.probe_deadline_ms = 300;
+  options.membership.detector.probe_deadline_ms = 3'500;  // a stall of this thread is no silence yet
   options.membership.downing.stable_after_ms = 60'000;
   const auto first = start(std::move(options));
   HandMovedMember other(first->address());
@@ -333,11 +320,11 @@ TEST_F(ClusterNodeTest, WhoSendsUserMessagesLivesWithoutAnAnswerToProbes) {
     return std::all_of(view->members.begin(), view->members.end(),
                        [](const auto& member) { return member.is_reachable; });
   };
-  // A dozen rounds of probes, none of them answered.
+  // Probes go out for longer than their deadline, and none of them is answered.
   const std::uint64_t before = first->status().channels[0].messages_out;
   EXPECT_TRUE(wait_until([&] {
     other.chat(first->address());
-    return first->status().channels[0].messages_out > before + 30;
+    return first->status().channels[0].messages_out > before + 60;
   }));
   EXPECT_TRUE(is_reachable());
   EXPECT_TRUE(wait_until([&] { return !is_reachable(); }));

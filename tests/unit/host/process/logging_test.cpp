@@ -12,11 +12,13 @@
 #include <thread>
 #include <vector>
 
+#include "tests/waiting.hpp"
+
 namespace shoal::process {
 namespace {
 
 std::vector<nlohmann::json> captured_lines() {
-  EXPECT_TRUE(await_log());
+  EXPECT_TRUE(comes_true(await_log));
   std::istringstream text(testing::internal::GetCapturedStderr());
   std::vector<nlohmann::json> lines;
   for (std::string line; std::getline(text, line);) {

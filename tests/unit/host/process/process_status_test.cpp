@@ -39,14 +39,17 @@ TEST(ProcessStatus, TheLimitOfOpenFilesIsRaisedAsFarAsItGoes) {
 }
 
 TEST(ProcessStatus, CountsThreads) {
-  std::thread([] {}).join();  // a sanitizer starts its own thread beside the first of the program
   std::atomic<bool> go_on{true};
+  // A sanitizer starts its own thread beside the first of the program. The first one stays, since the kernel
+  // still counts a thread for a moment after it was joined.
+  std::thread first([&] { go_on.wait(true); });
   const auto before = read_process_status().threads;
   std::thread thread([&] { go_on.wait(true); });
   EXPECT_EQ(read_process_status().threads, before + 1);
   go_on = false;
   go_on.notify_all();
   thread.join();
+  first.join();
 }
 
 TEST(ProcessStatus, ProcessorTimeGrowsWithWork) {
@@ -61,8 +64,9 @@ TEST(ProcessStatus, MemoryGrowsWithWhatIsTouched) {
   constexpr std::size_t bytes = std::size_t{64} * 1024 * 1024;
   const auto before = read_process_status();
   std::vector<char> block(bytes, 'x');
+  const char* volatile touched = block.data();  // keeps the optimizer from removing the block
   const auto after = read_process_status();
-  EXPECT_EQ(block.back(), 'x');
+  EXPECT_EQ(touched[bytes - 1], 'x');
   EXPECT_GT(after.resident_memory_bytes, before.resident_memory_bytes + bytes / 2);
   EXPECT_GE(after.virtual_memory_bytes, after.resident_memory_bytes);
 }

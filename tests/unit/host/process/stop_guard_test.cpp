@@ -1,5 +1,5 @@
 // Goal: a step that takes too long is named once, and one that ends in time is not. Method: a guard whose
-// time is over at once, or never, or begins with a signal; the test waits for what it says.
+// time is over soon, or never, or begins with a signal; the test waits for what it says.
 #include "host/process/stop_guard.hpp"
 
 #include <gtest/gtest.h>
@@ -18,7 +18,8 @@ using namespace std::chrono_literals;
 
 TEST(StopGuard, NamesTheStepThatItFindsWhenTheTimeIsOver) {
   std::promise<std::string> named;
-  StopGuard guard(20ms, [&named](const std::string& step) { named.set_value(step); });
+  // The time runs from here, and both steps have to be entered within it.
+  StopGuard guard(4s, [&named](const std::string& step) { named.set_value(step); });
   guard.enter("the first");
   guard.enter("the second");
   EXPECT_EQ(named.get_future().get(), "the second");

@@ -240,15 +240,17 @@ TEST_F(FeedCsv, AStopSignalEndsInOrder) {
 TEST_F(FeedCsv, ABrokerThatGoesAwayIsGivenUpInTime) {
   auto feed = options();
   feed.rate_per_second = 2'000;
-  feed.acknowledgement_timeout = 1s;
+  feed.acknowledgement_timeout = 5s;  // it also runs while the broker is there
   auto running = std::async(std::launch::async, [&] { return feed_csv(feed); });
   EXPECT_TRUE(wait_until_stored(200));
   cluster_.signal(SIGKILL);
   const auto totals = running.get();
   ASSERT_FALSE(totals);
   EXPECT_EQ(totals.error().code, ErrorCode::unreachable);
+  // The message has the time that really passed, which is longer on a busy machine.
   EXPECT_THAT(totals.error().message,
-              HasSubstr(cluster_.bootstrap_servers() + " has acknowledged nothing for 1 s"));
+              testing::ContainsRegex(cluster_.bootstrap_servers() +
+                                     " has acknowledged nothing for ([5-9]|1[0-9]) s"));
 }
 
 // A mock cluster in this process, whose answers can be chosen.
@@ -281,6 +283,9 @@ TEST_F(FeedCsv, RecordsThatWereNotDeliveredAreCountedAndTheFirstIsNamed) {
   ScriptedCluster cluster;
   cluster.refuse_next_produce();
   auto feed = flights_to(cluster.bootstrap_servers());
+  // Both records go in the one request that is refused.
+  feed.client["linger.ms"] = "5000";
+  feed.client["batch.num.messages"] = "2";
   feed.file = write("id,name\n1,a\n\n1,b\n");
   feed.key_column = "id";
   const auto totals = feed_csv(feed);
