@@ -36,6 +36,7 @@ if(SHOAL_SANITIZER)
   # As GCC and newer versions of clang define it.
   if(SHOAL_SANITIZER MATCHES "address")
     add_compile_definitions(__SANITIZE_ADDRESS__=1)
+    add_compile_options(-fsanitize-ignorelist=${PROJECT_SOURCE_DIR}/tests/compiling/system_headers.txt)
   endif()
   add_compile_options(-fsanitize=${SHOAL_SANITIZER} -fno-sanitize-recover=all -fno-omit-frame-pointer)
   add_link_options(-fsanitize=${SHOAL_SANITIZER})
@@ -58,7 +59,17 @@ pkg_check_modules(RDKAFKA REQUIRED IMPORTED_TARGET GLOBAL rdkafka)
 # Under the thread sanitizer a program that starts librdkafka shows it the library's threads (tests/tsan).
 function(shoal_show_threads target)
   if(SHOAL_SANITIZER STREQUAL "thread")
-    target_sources(${target} PRIVATE ${PROJECT_SOURCE_DIR}/tests/tsan/c11_threads.c)
+    set(source ${PROJECT_SOURCE_DIR}/tests/tsan/c11_threads.c)
+    target_sources(${target} PRIVATE ${source})
+    set_source_files_properties(${source} PROPERTIES SKIP_PRECOMPILE_HEADERS ON SKIP_UNITY_BUILD_INCLUSION ON)
+  endif()
+endfunction()
+
+# shoal_precompiled(TARGET libraries|tests): it takes these precompiled headers, if this build has them.
+function(shoal_precompiled target headers)
+  if(TARGET precompiled_${headers})
+    target_precompile_headers(${target} REUSE_FROM precompiled_${headers})
+    target_compile_options(${target} PRIVATE -fPIC)  # as the headers were compiled
   endif()
 endfunction()
 
@@ -69,14 +80,16 @@ function(shoal_library name)
   add_library(${name} STATIC ${ARG_SOURCES})
   target_include_directories(${name} PUBLIC ${PROJECT_SOURCE_DIR})
   target_link_libraries(${name} PUBLIC shoal_base ${ARG_LINKS} PRIVATE shoal_options)
+  shoal_precompiled(${name} libraries)
 endfunction()
 
 # shoal_test(NAME LABEL… SOURCES… THREADED… ONCE… LINKS…): one GoogleTest program, one ctest entry a test.
 # THREADED: the sources in whose tests there are threads; the thread sanitizer takes only these.
 # ONCE: those that prove something of the tests, as that planted bugs are caught; no sanitizer takes them.
 # COMPUTES: the tests never wait. `./dev test` runs two tests a processor, and such ones one.
+# PARTS: under a sanitizer, where a large program starts slowly, its tests run in so many processes.
 function(shoal_test name)
-  cmake_parse_arguments(ARG "COMPUTES" "LABEL;TIMEOUT" "SOURCES;THREADED;ONCE;LINKS" ${ARGN})
+  cmake_parse_arguments(ARG "COMPUTES" "LABEL;PARTS;TIMEOUT" "SOURCES;THREADED;ONCE;LINKS" ${ARGN})
   if(SHOAL_SANITIZER)
     set(ARG_ONCE)
   endif()
@@ -87,7 +100,7 @@ function(shoal_test name)
     endif()
   endif()
   if(NOT ARG_TIMEOUT)
-    set(ARG_TIMEOUT 60)
+    set(ARG_TIMEOUT 180)
   endif()
   math(EXPR timeout "${ARG_TIMEOUT} * ${SHOAL_TEST_TIME}")
   set(processors 1)
@@ -98,6 +111,17 @@ function(shoal_test name)
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
   target_link_libraries(${name} PRIVATE ${ARG_LINKS} shoal_options GTest::gmock GTest::gtest_main)
   shoal_show_threads(${name})
+  shoal_precompiled(${name} tests)
+  if(SHOAL_SANITIZER AND ARG_PARTS)
+    math(EXPR timeout "10 * ${timeout}")
+    foreach(part RANGE 1 ${ARG_PARTS})
+      math(EXPR index "${part} - 1")
+      add_test(NAME ${name}.part_${part} COMMAND ${name})
+      set_tests_properties(${name}.part_${part} PROPERTIES LABELS ${ARG_LABEL} TIMEOUT ${timeout}
+                           ENVIRONMENT "GTEST_TOTAL_SHARDS=${ARG_PARTS};GTEST_SHARD_INDEX=${index}")
+    endforeach()
+    return()
+  endif()
   gtest_discover_tests(${name} TEST_PREFIX ${name}. DISCOVERY_MODE PRE_TEST NO_PRETTY_VALUES
                        PROPERTIES LABELS ${ARG_LABEL} TIMEOUT ${timeout} PROCESSORS ${processors})
 endfunction()
@@ -106,6 +130,10 @@ if(SHOAL_TESTS)
   enable_testing()
   find_package(GTest REQUIRED)
   include(GoogleTest)
+  set(SHOAL_TEST_OPTIMIZATION $<$<CONFIG:Release>:-Og>)
+  if(CMAKE_UNITY_BUILD)
+    add_subdirectory(tests/compiling)
+  endif()
 endif()
 
 # Under a sanitizer only what a test needs is built.

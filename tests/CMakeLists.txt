@@ -1,4 +1,5 @@
 # One folder a label. Sanitizer builds take only the labels they run.
+add_compile_options(${SHOAL_TEST_OPTIMIZATION})
 add_subdirectory(unit)
 add_subdirectory(sim)
 add_subdirectory(kafka-mock)

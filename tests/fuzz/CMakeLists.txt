@@ -11,6 +11,7 @@ function(shoal_fuzz_program name source)
   target_include_directories(fuzz_${name} PRIVATE ${PROJECT_SOURCE_DIR})
   target_link_libraries(fuzz_${name} PRIVATE ${ARGN} shoal_options)
   target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
+  shoal_precompiled(fuzz_${name} libraries)
 endfunction()
 
 # shoal_fuzz_target(NAME LINKS…): the target in NAME.cpp with the corpus in corpus/NAME and, if there is one,

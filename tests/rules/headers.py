@@ -1,7 +1,7 @@
 """Each header compiles alone: one object of one #include each, through ccache, several at a time.
 
 By clang, which reads them in two thirds of the time; its warnings are not asked for. A header that a source
-or a unit test includes before all others compiles alone with it wherever somebody builds the dev preset,
+or a unit test includes before all others compiles alone with it wherever somebody builds preset debug,
 which takes the sources one by one: it is left out, but for SHOAL_TEST_LONG=1.
 """
 

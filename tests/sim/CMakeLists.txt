@@ -1,4 +1,10 @@
 if(SHOAL_TESTS)
+  # The simulators compute for minutes, a third of it in the C library's allocator.
+  if(NOT SHOAL_SANITIZER)
+    find_package(mimalloc REQUIRED)
+    link_libraries(mimalloc)
+    add_compile_options($<$<CONFIG:Release>:-O1>)
+  endif()
   add_subdirectory(journal)
 endif()
 # Each runs in one thread, where the thread sanitizer has nothing to see.
@@ -10,8 +16,15 @@ endif()
 add_library(shoal_sim STATIC bugs.cpp oracles.cpp scenarios.cpp world.cpp world_singleton.cpp)
 target_include_directories(shoal_sim PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(shoal_sim PUBLIC shoal_cluster PRIVATE shoal_options)
-add_executable(sim_report report.cpp)
-target_link_libraries(sim_report PRIVATE shoal_sim shoal_options)
+if(SHOAL_SANITIZER)
+  # Without optimization the scenarios take ten minutes. The precompiled headers are made without it.
+  target_compile_options(shoal_sim PRIVATE -O1)
+  target_compile_options(shoal_cluster PRIVATE -O1)
+  set_target_properties(shoal_cluster PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
+else()
+  add_executable(sim_report report.cpp)
+  target_link_libraries(sim_report PRIVATE shoal_sim shoal_options)
+endif()
 
 if(SHOAL_TESTS)
   add_subdirectory(lanes)

@@ -5,6 +5,7 @@ add_library(shoal_journal_sim STATIC fiber.cpp kafka_memory.cpp log_bugs.cpp log
 target_include_directories(shoal_journal_sim PUBLIC ${PROJECT_SOURCE_DIR})
 find_package(Boost 1.74 CONFIG REQUIRED COMPONENTS context)
 target_link_libraries(shoal_journal_sim PUBLIC shoal_journal Boost::context PRIVATE shoal_options)
+shoal_precompiled(shoal_journal_sim libraries)
 
 shoal_test(sim_journal LABEL sim TIMEOUT 300 COMPUTES
            SOURCES crash_test.cpp found_test.cpp log_world_test.cpp

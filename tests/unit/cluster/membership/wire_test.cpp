@@ -184,7 +184,7 @@ TEST(WireTest, WhatNoMemberWouldSayIsNamed) {
 TEST(WireTest, ACountAloneMakesNothing) {
   Message message;
   std::string bytes = bytes_of(message);
-  for (const std::size_t list : {55, 57, 59, 61, 63}) {
+  for (const std::size_t list : {55U, 57U, 59U, 61U, 63U}) {
     std::string changed = bytes;
     changed[list] = changed[list + 1] = '\xff';
     EXPECT_NE(refusal_of(changed).find("is cut off"), std::string::npos) << list;

@@ -1,6 +1,6 @@
 find_package(rapidcheck REQUIRED)
 
-shoal_test(unit_host_lanes LABEL unit
+shoal_test(unit_host_lanes LABEL unit PARTS 24
   SOURCES
     dead_letters_test.cpp
     lane_batches_test.cpp
