@@ -41,6 +41,14 @@ struct Gathering {
   management::Callback<std::vector<std::string>> done;
 };
 
+Result<void> check_entity_id(const std::string& id) {
+  if (id.empty() || id.size() > SHOAL_ENTITY_ID_BYTES_MAX) {
+    return error(ErrorCode::invalid_argument,
+                 "an entity id has 1 to 1024 bytes, this one has " + std::to_string(id.size()));
+  }
+  return success();
+}
+
 }  // namespace
 
 void HostControl::reload_applied(const config::Reload& reload) {
@@ -204,6 +212,10 @@ void HostControl::load_module(std::string path, management::Callback<management:
 
 Result<std::shared_ptr<const lanes::OpenType>> HostControl::find_type(const std::string& name) const {
   if (auto open = options_.types->find(name)) return open;
+  return why_not_open(name);
+}
+
+Error HostControl::why_not_open(const std::string& name) const {
   for (const management::ModuleInfo& info : options_.loading->list()) {
     if (std::find(info.types.begin(), info.types.end(), name) == info.types.end()) continue;
     const char* what = options_.loading->opens_shards() ? "the partition count of its source's topic"
@@ -216,10 +228,7 @@ Result<std::shared_ptr<const lanes::OpenType>> HostControl::find_type(const std:
 
 Result<HostControl::Addressed> HostControl::address(const std::string& type, const std::string& id) const {
   SHOAL_TRY(open, find_type(type));
-  if (id.empty() || id.size() > SHOAL_ENTITY_ID_BYTES_MAX) {
-    return error(ErrorCode::invalid_argument,
-                 "an entity id has 1 to 1024 bytes, this one has " + std::to_string(id.size()));
-  }
+  SHOAL_TRYV(check_entity_id(id));
   const ShardId shard = open->placement->home(to_bytes(id));
   return Addressed{std::move(open), shard};
 }
@@ -229,28 +238,29 @@ Result<HostControl::TypedMessage> HostControl::make_message(const management::En
     const std::lock_guard lock(mutex_);
     if (shutting_down_) return error(ErrorCode::unavailable, "the host is shutting down");
   }
-  SHOAL_TRY(addressed, address(message.type, message.id));
-  const modules::EntityType& type = *addressed.type->type;
+  auto entry = options_.types->known(message.type);
+  if (!entry) return why_not_open(message.type);
+  SHOAL_TRYV(check_entity_id(message.id));
+  const modules::KnownType& type = *entry->type;
   const modules::MessageType* known = type.find_message(message.message);
   if (known == nullptr) {
     return error(ErrorCode::not_found, "type " + message.type + " has no message '" + message.message + "'");
   }
   SHOAL_TRY(body, management::transcode(message.body, known->codec));
   lanes::Message made;
-  made.type = addressed.type->number;
-  made.shard = addressed.type->placement->place(to_bytes(message.id));
+  made.type = type.number;
+  made.shard = entry->placement->place(to_bytes(message.id));
   made.id = message.id;
   made.message = known->number;
   made.body = std::move(body);
   made.traceparent = message.traceparent;
-  return TypedMessage{std::move(addressed.type), std::move(made)};
+  return TypedMessage{std::move(*entry), std::move(made)};
 }
 
 void HostControl::ask(management::EntityMessage message, management::Callback<management::Reply> done) {
   auto made = make_message(message);
   if (!made) return done(made.error());
-  const bool is_durable = durability_of(*options_.config, message.type) != "none";
-  if (message.receipt == "persisted" && !is_durable) {
+  if (message.receipt == "persisted" && !made.value().type.is_durable) {
     return done(management::Reply{SHOAL_STATUS_UNSUPPORTED, SHOAL_CODEC_JSON, "",
                                   "no receipt says \"persisted\": the durability of type " + message.type +
                                       " is none, ask for \"processed\""});
@@ -267,14 +277,14 @@ void HostControl::ask(management::EntityMessage message, management::Callback<ma
       return done(management::Reply{turn.status, turn.codec, turn.body, ""});
     done(management::Reply{turn.status, turn.codec, "", turn.body});
   };
-  if (!options_.lanes->put(*made.value().type, asked))
+  if (!options_.lanes->put(*made.value().type.placement, asked))
     done(error(ErrorCode::overloaded, "the entity's lane has no room: try again later"));
 }
 
 void HostControl::tell(management::EntityMessage message, management::Callback<void> done) {
   auto made = make_message(message);
   if (!made) return done(made.error());
-  if (!options_.lanes->put(*made.value().type, made.value().message)) {
+  if (!options_.lanes->put(*made.value().type.placement, made.value().message)) {
     return done(error(ErrorCode::overloaded, "the entity's lane has no room: try again later"));
   }
   done(success());

@@ -81,11 +81,12 @@ class HostControl : public management::HostApi {
     ShardId shard;
   };
   struct TypedMessage {
-    std::shared_ptr<const lanes::OpenType> type;
+    lanes::Catalogue::Entry type;
     lanes::Message message;
   };
 
   Result<std::shared_ptr<const lanes::OpenType>> find_type(const std::string& name) const;
+  Error why_not_open(const std::string& name) const;
   Result<Addressed> address(const std::string& type, const std::string& id) const;
   Result<TypedMessage> make_message(const management::EntityMessage& message) const;
   std::vector<management::SinkStatus> sink_status() const;

@@ -171,11 +171,15 @@ void Lane::wait(std::chrono::milliseconds timeout, WakeFor wake_for) {
 
 // --- Orders and looks
 
+void Lane::make_known(const Catalogue::Entry& type) {
+  ctx_.catalogue.add(type);
+  blocking_.share_catalogue();
+}
+
 void Lane::open_type(TypePlan plan) {
-  ctx_.catalogue.add(plan.catalogue_entry());
   LaneType& type = ctx_.shards.add_type(std::move(plan));
   blocking_.open_port(type);
-  blocking_.share_catalogue();
+  make_known(type.plan.catalogue_entry());
   for (std::uint32_t shard = 0; shard < type.shards.size(); ++shard) {
     if (type.plan.placement->lane_of(ShardId{shard}) == ctx_.options.index)
       open_shard(type.plan.type->number, ShardId{shard});

@@ -80,7 +80,9 @@ class Lane {
   // --- Orders, which other threads give as tasks. [lane]
   // The lane looks for work so long before it sleeps, from now on.
   void set_spin(std::chrono::microseconds spin) { spin_ = spin; }
-  // Makes this lane's shards of a type. Requires: not opened before.
+  // Turns may address the type from now on.
+  void make_known(const Catalogue::Entry& type);
+  // Makes a type known, and this lane's shards of it. Requires: not opened before.
   void open_type(TypePlan plan);
   // Makes a shard of an open type. Requires: its placement says this lane, and it is not here.
   void open_shard(TypeNumber type, ShardId shard);

@@ -157,14 +157,22 @@ void LaneGroup::open_source(const OpenType& type, const SourcePlan& plan) {
   }
 }
 
-void LaneGroup::hold_source(SourceIndex source, bool holds) {
+void LaneGroup::hold_source(SourceIndex source) {
   const std::lock_guard lock(mutex_);
-  holds ? void(held_sources_.insert(source)) : void(held_sources_.erase(source));
-  for (const auto& lane : lanes_) {
-    lane->put([source, holds](Lane& self) {
-      self.with_source(source, holds ? &SourceReader::hold : &SourceReader::resume);
-    });
-  }
+  held_sources_.insert(source);
+  for (const auto& lane : lanes_)
+    lane->put([source](Lane& self) { self.with_source(source, &SourceReader::hold); });
+}
+
+void LaneGroup::resume_source(SourceIndex source) {
+  const std::lock_guard lock(mutex_);
+  held_sources_.erase(source);
+  for (const auto& lane : lanes_)
+    lane->put([source](Lane& self) { self.with_source(source, &SourceReader::resume); });
+}
+
+void LaneGroup::make_known(const Catalogue::Entry& type) {
+  for (const auto& lane : lanes_) lane->put([type](Lane& self) { self.make_known(type); });
 }
 
 std::shared_ptr<const OpenType> LaneGroup::open_type(const std::shared_ptr<const modules::EntityType>& type,
@@ -172,6 +180,7 @@ std::shared_ptr<const OpenType> LaneGroup::open_type(const std::shared_ptr<const
   const TypePolicy policy = policy_of_(*type);
   choose_lanes(*placement);
   auto opened = std::make_shared<OpenType>();
+  opened->known = TypePlan{placement, type, policy}.catalogue_entry();
   opened->number = type->number;
   opened->shard_count = placement->shard_count();
   opened->placement = placement;
@@ -190,10 +199,10 @@ std::shared_ptr<const OpenType> LaneGroup::open_type(const std::shared_ptr<const
   return opened;
 }
 
-bool LaneGroup::put(const OpenType& type, Message& message) {
+bool LaneGroup::put(const Placement& placement, Message& message) {
   auto parcel = std::make_unique<Parcel>();
   add(*parcel, message);
-  if (lane(type, message.shard).put(parcel)) return true;
+  if (lane(placement.lane_of(message.shard)).put(parcel)) return true;
   if (!parcel->callbacks.empty()) message.on_reply = std::move(parcel->callbacks.front());
   return false;
 }

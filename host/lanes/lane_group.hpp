@@ -47,6 +47,8 @@ class LaneGroup {
   // That has the shard.
   Lane& lane(const OpenType& type, ShardId shard) { return lane(type.placement->lane_of(shard)); }
 
+  // Lets entities address a type whose module is not on this host. It has no shards here until it is opened.
+  void make_known(const Catalogue::Entry& type);
   // To be asked before a type is opened. refused: its journal has another number of shards, or is another
   // service's.
   Result<void> admit_type(const modules::EntityType& type, std::uint32_t shard_count) const;
@@ -68,7 +70,8 @@ class LaneGroup {
   // opened, with its sources. [any-thread]
   void order(const OpenType& type, ShardId shard, Task task);
   // Nothing more of the source is taken, or it is again. [any-thread]
-  void hold_source(SourceIndex source, bool holds);
+  void hold_source(SourceIndex source);
+  void resume_source(SourceIndex source);
   // `failed` is called on a lane that can't read partitions it was given. Requires: no source is opened.
   using OnSourceFailed = std::function<void(const SourcePlan& plan, const Error& why)>;
   void on_source_failed(OnSourceFailed failed) { source_failed_ = std::move(failed); }
@@ -76,9 +79,9 @@ class LaneGroup {
   // Whether a lane has yet to make the shards of a type: nobody knows yet whether those have their logs.
   bool is_opening() const { return opening_.load(std::memory_order_acquire) > 0; }
 
-  // `type`: that of the message. False where the lane's inbox is full: the message is lost, its `on_reply`
-  // left.
-  bool put(const OpenType& type, Message& message);
+  // `placement`: that of the message's type. False where the lane's inbox is full: the message is lost, its
+  // `on_reply` left.
+  bool put(const Placement& placement, Message& message);
 
  private:
   using ShardKey = std::pair<TypeNumber, ShardId>;

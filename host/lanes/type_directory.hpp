@@ -1,13 +1,14 @@
 #pragma once
-// TypeDirectory: the entity types that run on this host, with their counters and threads, by name. Written on
-// the control side, read by any thread; one mutex, never held while anything else is called. Entries are
-// immutable and stay for the host's life.
+// TypeDirectory: the host's catalogue of entity types, and the counters and threads of those that run here.
+// Written on the control side, read by any thread; one mutex, never held while anything else is called. Open
+// types are immutable and stay for the host's life.
 
 #include <atomic>
 #include <cstdint>
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,6 +20,7 @@
 namespace shoal::lanes {
 
 struct OpenType {
+  Catalogue::Entry known;
   TypeNumber number;
   std::uint32_t shard_count = 0;
   std::shared_ptr<Placement> placement;  // which shard an id belongs to
@@ -39,6 +41,12 @@ struct OpenType {
 
 class TypeDirectory {
  public:
+  // All that a sender needs of a type, whether or not its module is here.
+  std::optional<Catalogue::Entry> known(std::string_view name) const {
+    const std::lock_guard lock(mutex_);
+    const Catalogue::Entry* entry = catalogue_.find(name);
+    return entry == nullptr ? std::nullopt : std::optional(*entry);
+  }
   // Null where no type of this name is open.
   std::shared_ptr<const OpenType> find(std::string_view name) const {
     const std::lock_guard lock(mutex_);
@@ -46,9 +54,15 @@ class TypeDirectory {
     return found == types_.end() ? nullptr : found->second;
   }
 
-  // Requires: no type of this name was added before.
+  // Requires: the lanes were told of it before (LaneGroup::make_known).
+  void add(const Catalogue::Entry& type) {
+    const std::lock_guard lock(mutex_);
+    catalogue_.add(type);
+  }
+  // Requires: no type of this name is open.
   void add(std::shared_ptr<const OpenType> type) {
     const std::lock_guard lock(mutex_);
+    catalogue_.add(type->known);
     types_.emplace(type->type->name, std::move(type));
   }
 
@@ -62,6 +76,7 @@ class TypeDirectory {
 
  private:
   mutable std::mutex mutex_;
+  Catalogue catalogue_;
   std::map<std::string, std::shared_ptr<const OpenType>, std::less<>> types_;
 };
 

@@ -81,9 +81,8 @@ void SourceController::watch(Source& source) {
     return refresh_topics(source);
   }
   if (fits == (source.state == State::running)) return;
-  const State state = fits ? State::running : State::held;
-  options_.lanes->hold_source(source.index, state == State::held);
-  set_state(source, state, reason);
+  fits ? options_.lanes->resume_source(source.index) : options_.lanes->hold_source(source.index);
+  set_state(source, fits ? State::running : State::held, reason);
 }
 
 // Whether every topic is known to be the one that was read, with all that was read of it. False where one is
@@ -230,7 +229,7 @@ void SourceController::hold_until_restart(Source& source, const std::string& top
     std::erase_if(source.troubles, [&topic](const auto& one) { return one.first.starts_with(topic + "/"); });
     source.questions.clear();
   }
-  options_.lanes->hold_source(source.index, true);
+  options_.lanes->hold_source(source.index);
   for (const auto& [index, start] : starts) {
     const lanes::PartitionPlan& plan = source.partitions[index];
     order(source, plan, [topic, partition = plan.partition, at = start](lanes::SourceReader& reader) {

@@ -1,6 +1,7 @@
 #pragma once
 // Catalogue: the entity types that are known, with or without their module on this host. It has all that a
-// sender needs: names, messages, and where the shards are. Each lane has a copy of its own.
+// sender needs: names, messages, and where the shards are. The host's stands in its TypeDirectory; each lane
+// has a copy, which it reads without a lock.
 
 #include <memory>
 #include <string_view>
@@ -21,8 +22,15 @@ class Catalogue {
     const modules::EntityType* loaded = nullptr;  // the same type; null: its module is not on this host
   };
 
-  // Requires: no type of this number was added before.
-  void add(const Entry& entry) { entries_.add(entry.type->number, entry); }
+  // Requires: the type is new, or was known without its module and keeps its placement.
+  void add(const Entry& entry) {
+    if (Entry* known = entries_.find(entry.type->number)) {
+      SHOAL_ASSERT(known->loaded == nullptr && known->placement == entry.placement);
+      *known = entry;
+    } else {
+      entries_.add(entry.type->number, entry);
+    }
+  }
 
   // Null where no type of this name is known. There are few types, so looking through all is the fastest.
   const Entry* find(std::string_view name) const {

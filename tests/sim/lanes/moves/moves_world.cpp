@@ -279,7 +279,7 @@ void MovesWorld::ask(const std::string& entity, const std::string& body) {
   };
   ++waiting_;
   if (bug_ == MoveBug::forgets_asks && away_.contains({type, message.shard.value})) return;
-  if (!group_->put(*types_[type], message)) --waiting_;
+  if (!group_->put(*types_[type]->placement, message)) --waiting_;
 }
 
 void MovesWorld::move_something() {

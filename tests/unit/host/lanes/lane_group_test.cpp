@@ -34,13 +34,15 @@ class LaneGroupTest : public testing::Test {
 
   // The lanes of the shards of a type that is opened now.
   std::vector<std::uint32_t> open(std::uint32_t shard_count) {
-    const auto placement = std::make_shared<Placement>(shard_count, durable_test::partition_of);
+    return open(std::make_shared<Placement>(shard_count, durable_test::partition_of));
+  }
+  std::vector<std::uint32_t> open(const std::shared_ptr<Placement>& placement) {
     shoal_entity_type& table = tables_.at(opened_);
     table.name = names.at(opened_++);
     table.slot_size = table.slot_alignment = 8;
     last_ = group_.open_type(std::make_shared<modules::EntityType>(nullptr, table, nullptr), placement);
     std::vector<std::uint32_t> lanes;
-    for (std::uint32_t shard = 0; shard < shard_count; ++shard)
+    for (std::uint32_t shard = 0; shard < placement->shard_count(); ++shard)
       lanes.push_back(placement->lane_of(ShardId{shard}).value);
     return lanes;
   }
@@ -73,6 +75,34 @@ TEST_F(LaneGroupTest, AnOrderForAClosedShardWaitsUntilItHasOpened) {
   });
   group_.open_shard(*last_, ShardId{0});
   EXPECT_TRUE(comes_true([this] { return steps_ == 2; }));
+}
+
+TEST_F(LaneGroupTest, ATypeIsKnownBeforeItsModuleIsHere) {
+  const auto placement = std::make_shared<Placement>(1, durable_test::partition_of);
+  const Catalogue::Entry far{
+      std::make_shared<modules::KnownType>("a", std::vector<modules::MessageType>{{"hello"}}), placement};
+  TypeDirectory types;
+  group_.make_known(far);
+  types.add(far);
+  group_.start();
+  EXPECT_EQ(types.find("a"), nullptr);
+  Message message;
+  message.type = types.known("a").value().type->number;
+  message.id = "one";
+  message.message = modules::message_number("hello");
+  message.deadline = std::chrono::steady_clock::now() + std::chrono::minutes(1);
+  message.on_reply = [this](const Result<Reply>& reply) {
+    EXPECT_THAT(reply ? reply.value().body : reply.error().message,
+                testing::HasSubstr("the type is not open"));
+    ++steps_;
+  };
+  ASSERT_TRUE(group_.put(*placement, message));
+  ASSERT_TRUE(comes_true([this] { return steps_ == 1; }));
+
+  open(placement);
+  types.add(last_);
+  EXPECT_EQ(types.known("a").value().loaded, last_->type.get());
+  EXPECT_TRUE(comes_true([this] { return !group_.is_opening(); }));
 }
 
 TEST_F(LaneGroupTest, LanesHaveAsManyShardsAsCanBe) {
