@@ -50,14 +50,12 @@ Growth measure(MakeAll&& make_all, Release&& release) {
 }  // namespace
 
 ActivateFigures measure_activate(const LocalLanes::Options& options) {
-  Growth floor;
-  {
-    std::unordered_map<std::string, std::uint64_t> map;
-    const auto make_all = [&map] {
-      for (std::uint32_t i = 0; i < entity_count; ++i) ++map[id_of(i)];
-    };
-    floor = measure(make_all, [] { mi_collect(true); });
-  }
+  // The map stays: entities that took its freed memory would seem smaller and faster than they are.
+  std::unordered_map<std::string, std::uint64_t> map;
+  const auto fill_map = [&map] {
+    for (std::uint32_t i = 0; i < entity_count; ++i) ++map[id_of(i)];
+  };
+  const Growth floor = measure(fill_map, [] { mi_collect(true); });
   LocalLanes lanes(options);
   lanes::Message message = lanes.make("counter", id_of(0), "add", "1");
   Sender sender(lanes);
