@@ -55,6 +55,7 @@ bool ClosingShards::do_step(Closing& closing) {
     case CloseStep::commit:
       if (!sources_.commit(shard) && !is_late) return false;
       closing.closed.sources = sources_.give_back(shard);
+      shard.states().stop_retaining();
       shard.begin_stop(SHOAL_STOP_REASON_SHUTDOWN, [this](const Retained& retained) {
         outflow_.messages().refuse(retained, DeadLetterReason::no_shard, why_closing);
       });
@@ -72,7 +73,7 @@ bool ClosingShards::do_step(Closing& closing) {
       if (ctx_.store != nullptr) shard.states().close_store();
       return true;
     case CloseStep::store:
-      while (!shard.states().drop_some()) {
+      while (!shard.drop_some()) {
         if (!has_time()) return false;
       }
       return !shard.is_durable() || ctx_.store == nullptr || ctx_.shards.durable(shard).is_store_closed;

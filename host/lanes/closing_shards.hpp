@@ -26,7 +26,7 @@ enum class CloseStep : std::uint8_t {
   stop,    // its entities end, each with its last turn
   count,   // what these left counts, and is sent
   log,     // its log closes
-  store,   // so does what the state store has of it
+  store,   // so does what the state store has of it, and its memory is freed
   asks,    // the asks of its entities are forgotten
   gone,
 };
@@ -34,7 +34,7 @@ enum class CloseStep : std::uint8_t {
 class ClosingShards {
  public:
   // All shards that close have so much of a round together. Releasing what they sent takes time, too.
-  static constexpr std::int64_t slice_ns = 1'000'000;
+  static constexpr std::int64_t slice_ns = 500'000;
 
   ClosingShards(LaneContext& ctx, Outflow& outflow, LaneSources& sources, RecordRun& records,
                 DurableShards& durable)

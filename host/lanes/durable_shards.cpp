@@ -9,6 +9,8 @@ namespace shoal::lanes {
 
 namespace {
 
+constexpr std::size_t records_between_looks = 32;  // at the clock, in a replay
+constexpr std::int64_t replay_slice_ns_max = 3'000'000;
 constexpr Backoff claim_pauses{1'000, 60'000};
 constexpr auto last_count_timeout = std::chrono::seconds(12);
 
@@ -65,7 +67,12 @@ bool DurableShards::poll() {
   std::erase_if(ctx_.surroundings.lists[ShardList::leaving],
                 [now_ns](const Shard* shard) { return shard->journal()->give_back(now_ns); });
   polled_ns_ = now_ns;
-  bool came = ctx_.log->poll(*this);
+  bool came = !unreplayed_.empty();
+  // A replay that goes on gets as much time as the lane's other work has had, so that load can't starve it.
+  const std::int64_t others_ns = came ? std::min(now_ns - replay_until_ns_, replay_slice_ns_max) : 0;
+  replay_until_ns_ = now_ns + std::max(ctx_.options.replay_slice.count(), others_ns);
+  replay();
+  if (ctx_.log->poll(*this)) came = true;
   if (ctx_.store != nullptr && ctx_.store->poll(*this)) came = true;
   if (came) outflow_.release();
   return came;
@@ -88,20 +95,53 @@ void DurableShards::claim_refused(const journal::ClaimRefused& outcome) {
 }
 
 void DurableShards::read_chunk(const journal::ReadChunk& chunk) {
-  Shard& shard = ctx_.shards.at(chunk.shard);
-  journal::EntityRecords* history = ctx_.log_reads.history_of(chunk.shard);
+  unreplayed_.push_back({chunk, chunk.bytes});
+  if (unreplayed_.size() == 1) replay();
+}
+
+void DurableShards::read_end(const journal::ReadEnd& outcome) {
+  unreplayed_.push_back({{outcome.shard, {}}, {}, true});
+  if (unreplayed_.size() == 1) replay();
+}
+
+// Takes in what was read, in its order, until the slice is over.
+void DurableShards::replay() {
+  while (!unreplayed_.empty()) {
+    Unreplayed next = unreplayed_.front();
+    unreplayed_.pop_front();
+    Shard& shard = ctx_.shards.at(next.chunk.shard);
+    if (next.is_end) {
+      end_read(shard);
+    } else if (!replay_records(shard, next.rest)) {
+      return unreplayed_.push_front(next);
+    } else if (outflow_.backlog().is_full() && !shard.is_open()) {
+      // Where entities of an open shard are read again, the store's next write may wait for the end of that.
+      outflow_.backlog().hold(next.chunk);
+    } else {
+      ctx_.log->give_back(next.chunk);
+    }
+  }
+}
+
+// Takes records off `bytes`, one at least. False where the slice is over first.
+bool DurableShards::replay_records(Shard& shard, std::string_view& bytes) {
   // Once the entities have had their last turns, none is made again.
-  std::string_view bytes = is_ending_ ? std::string_view() : chunk.bytes;
-  while (const auto bytes_of_record = journal::take_record(bytes)) {
+  if (is_ending_) return true;
+  const journal::LogShard log_shard = shard.journal()->log_shard();
+  journal::EntityRecords* history = ctx_.log_reads.history_of(log_shard);
+  for (std::size_t taken = 0;; ++taken) {
+    if (taken % records_between_looks == 1 && ctx_.steady_ns() >= replay_until_ns_) return false;
+    const auto bytes_of_record = journal::take_record(bytes);
+    if (!bytes_of_record) break;
     if (history != nullptr) {
-      history->record(chunk.shard, *bytes_of_record);
+      history->record(log_shard, *bytes_of_record);
       continue;
     }
     const auto record = decoder_.decode(*bytes_of_record);
     if (!record) {
       spdlog::error(
           "type {} shard {}: its log holds a record that cannot be read, the shard stays closed: {}",
-          shard.type().name, chunk.shard.shard.value, record.error().message);
+          shard.type().name, shard.id().value, record.error().message);
       revoke(shard, After::nothing);
       break;
     }
@@ -109,17 +149,21 @@ void DurableShards::read_chunk(const journal::ReadChunk& chunk) {
     if (!shard.is_open()) shard.journal()->replayed(*record.value(), bytes_of_record->size());
     shard.recovery().replay(ctx_.turn, *record.value(), *bytes_of_record);
   }
-  // Where entities of an open shard are read again, what the store gets next may wait for the end of that.
-  if (outflow_.backlog().is_full() && !shard.is_open()) {
-    outflow_.backlog().hold(chunk);
-  } else {
-    ctx_.log->give_back(chunk);
-  }
+  return true;
 }
 
-void DurableShards::read_end(const journal::ReadEnd& outcome) {
-  Shard& shard = ctx_.shards.at(outcome.shard);
-  if (ctx_.log_reads.end(outcome.shard)) return;
+// The shard's log is lost or closed: nothing that was read of it is replayed any more.
+void DurableShards::drop_reads(journal::LogShard shard) {
+  ctx_.log_reads.drop(shard);
+  std::erase_if(unreplayed_, [this, shard](const Unreplayed& one) {
+    if (one.chunk.shard != shard) return false;
+    if (!one.is_end) ctx_.log->give_back(one.chunk);
+    return true;
+  });
+}
+
+void DurableShards::end_read(Shard& shard) {
+  if (ctx_.log_reads.end(shard.journal()->log_shard())) return;
   if (shard.is_open()) return shard.recovery().reloaded(ctx_.turn);
   if (shard.journal()->is_recovering() && !shard.recovery().fetch_deferred()) open(shard);
 }
@@ -168,7 +212,7 @@ void DurableShards::failed(const journal::Failed& outcome) {
 void DurableShards::revoke(Shard& shard, After after) {
   ShardJournal& journal = *shard.journal();
   if (journal.is_open()) show_closed(shard, 1);
-  ctx_.log_reads.drop(journal.log_shard());
+  drop_reads(journal.log_shard());
   journal.revoke();
   forget(shard);
   if (after == After::claim && !ctx_.shards.durable(shard).is_closing) {
@@ -188,7 +232,7 @@ void DurableShards::recreate(Shard& shard) {
   ShardJournal& journal = *shard.journal();
   if (!journal.is_open() && !journal.is_recovering()) return;
   if (journal.is_open()) show_closed(shard, 1);
-  ctx_.log_reads.drop(journal.log_shard());
+  drop_reads(journal.log_shard());
   journal.leave();
   forget(shard);
   if (!journal.give_back(ctx_.steady_ns())) ctx_.surroundings.lists.add(ShardList::leaving, shard);
@@ -238,7 +282,7 @@ bool DurableShards::close_log(Shard& shard, std::int64_t now_ns) {
 }
 
 void DurableShards::shard_closed(journal::LogShard shard) {
-  ctx_.log_reads.drop(shard);
+  drop_reads(shard);
   Shard& closed = ctx_.shards.at(shard);
   ctx_.shards.durable(closed).in_log = ShardTable::InLog::no;
   if (closed.journal()->is_given_up()) return;

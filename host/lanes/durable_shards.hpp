@@ -6,8 +6,10 @@
 
 #include <chrono>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <string>
+#include <string_view>
 #include "host/lanes/lane_sources.hpp"
 #include "host/lanes/message_run.hpp"
 #include "host/lanes/record_run.hpp"
@@ -23,7 +25,8 @@ class DurableShards final : private journal::LogListener, private journal::Store
 
   // Makes a shard of a durable type, and asks for its log. Requires: the lane has one.
   void add(const TypePlan& plan, ShardId shard);
-  // Makes the claims that are due, and takes in what log and store have answered. False where nothing came.
+  // Makes the claims that are due, and takes in what log and store have answered, of records that were
+  // read one slice. False where there was nothing to do.
   bool poll();
   // When the log was asked last.
   std::int64_t polled_ns() const { return polled_ns_; }
@@ -42,6 +45,12 @@ class DurableShards final : private journal::LogListener, private journal::Store
 
  private:
   enum class After : std::uint8_t { nothing, claim };
+  // A chunk that waits for its slice, or the end of a read behind its chunks.
+  struct Unreplayed {
+    journal::ReadChunk chunk;
+    std::string_view rest;
+    bool is_end = false;
+  };
 
   void claimed(const journal::Claimed& outcome) override;
   void claim_refused(const journal::ClaimRefused& outcome) override;
@@ -63,6 +72,10 @@ class DurableShards final : private journal::LogListener, private journal::Store
   void store_goes_on() override { outflow_.backlog().store_goes_on(); }
 
   void claim(Shard& shard);
+  void replay();
+  bool replay_records(Shard& shard, std::string_view& bytes);
+  void end_read(Shard& shard);
+  void drop_reads(journal::LogShard shard);
   void open(Shard& shard);
   void revoke(Shard& shard, After after);
   void recreate(Shard& shard);
@@ -76,6 +89,8 @@ class DurableShards final : private journal::LogListener, private journal::Store
   RecordRun& records_;
   MessageRun& messages_;
   journal::RecordDecoder decoder_;
+  std::deque<Unreplayed> unreplayed_;  // the log bounds the chunks that are out
+  std::int64_t replay_until_ns_ = 0;
   std::uint64_t shards_added_ = 0;
   std::int64_t polled_ns_ = 0;
   bool is_ending_ = false;

@@ -43,6 +43,7 @@ struct LaneOptions {
   DeadLetterLog* dead_letters = nullptr;   // for people to look at; null: nobody does
   std::chrono::milliseconds lease{2'000};  // a durable shard answers so long without writing
   std::size_t checkpoint_bytes = checkpoint_bytes_default;
+  std::chrono::nanoseconds replay_slice{500'000};  // of a round, for the records that logs have read
   LaneClock clock;
   TellTimes tell_times;
 };

@@ -4,7 +4,7 @@
 //   persist_ask     median in µs of an ask that persists an event, one at a time
 //   persist_asks    such asks/s, 256 at a time; no floor
 //   replay EVENTS   events/s; no floor
-//   shard_cycle     ms that others wait for a shard that moves; no floor
+//   shard_cycle EVENTS  ms that others wait for a shard of as many entities that moves; no floor
 //   takeover        ms until the first answer; no floor
 
 #include <cstdio>
@@ -30,7 +30,7 @@ void run(const std::string& row, std::uint64_t events, const LocalLanes::Options
   } else if (row == "replay") {
     print(measure_replay(options, events));
   } else if (row == "shard_cycle") {
-    print(measure_shard_cycle(options));
+    print(measure_shard_cycle(options, events));
   } else if (row == "takeover") {
     print(measure_takeover(options));
   } else {

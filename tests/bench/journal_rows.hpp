@@ -27,7 +27,7 @@ double measure_persist_asks(LocalLanes::Options options);
 double measure_replay(LocalLanes::Options options, std::uint64_t events);
 // The longest that a message to an entity without a log waits, in milliseconds, while a durable shard with
 // 10,000 entities goes to another lane.
-double measure_shard_cycle(LocalLanes::Options options);
+double measure_shard_cycle(LocalLanes::Options options, std::uint64_t entities);
 // Milliseconds from the start of a lane until the first answer of a shard with 100,000 entities.
 double measure_takeover(LocalLanes::Options options);
 

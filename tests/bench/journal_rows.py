@@ -41,6 +41,7 @@ def beside(figures, floor):
 def measure(build, long):
     runs = 9 if long else 5
     events = {"append": 10_000_000 if long else 2_000_000, "replay": 10_000_000 if long else 2_000_000}
+    events["shard_cycle"] = 10_000
     found = {name: [] for _, _, _, name, _ in ROWS}
     for number in range(runs):
         # In turn, so that a machine that grows slower or faster does so for all.

@@ -13,12 +13,11 @@ namespace shoal::bench {
 
 namespace {
 
-constexpr std::uint32_t entities = 10'000;
 constexpr std::uint32_t shards = 16;
 constexpr std::uint32_t load_messages = 500;
 
 // In the first shard.
-std::vector<std::string> ids(const LocalLanes& lanes) {
+std::vector<std::string> ids(const LocalLanes& lanes, std::uint64_t entities) {
   std::vector<std::string> all;
   for (std::uint32_t number = 0; all.size() < entities; ++number) {
     std::string id = "entity-" + std::to_string(number);
@@ -29,11 +28,11 @@ std::vector<std::string> ids(const LocalLanes& lanes) {
 
 }  // namespace
 
-double measure_shard_cycle(LocalLanes::Options options) {
+double measure_shard_cycle(LocalLanes::Options options, std::uint64_t entities) {
   options.lanes = 2;
   options.shards = shards;
   LocalLanes lanes(options);
-  const std::vector<std::string> all = ids(lanes);
+  const std::vector<std::string> all = ids(lanes, entities);
   {
     Sender sender(lanes);
     for (const std::string& id : all) {

@@ -58,6 +58,7 @@ bool EntitySnapshots::save(const Entity& entity) {
 void EntitySnapshots::retain(Turn& turn, Entity& entity) {
   const DurableState& state = entities_.durable(entity);
   if (state.revision == 0) return;  // nothing of it is in the log
+  if (!states_.retains()) return;
   if (save(entity)) {
     return states_.retain({std::string(entity.id()), state.revision, context_.type->behaviour.state_version(),
                            std::string(snapshot_.begin(), snapshot_.end())},

@@ -4,6 +4,7 @@
 #include <bit>
 #include <cstring>
 #include <new>
+#include <utility>
 
 #include "shoal/base/assert.hpp"
 
@@ -45,11 +46,8 @@ EntityTable::~EntityTable() {
 }
 
 std::uint32_t EntityTable::take_block() {
-  if (!free_blocks_.empty()) {
-    const std::uint32_t number = free_blocks_.back();
-    free_blocks_.pop_back();
-    return number;
-  }
+  if (first_free_ != no_block)
+    return std::exchange(first_free_, static_cast<std::uint32_t>(block(first_free_)->hash_));
   if ((next_block_ >> blocks_per_chunk_log2_) == chunks_.size()) {
     const std::uint64_t bytes = stride_ << blocks_per_chunk_log2_;
     chunks_.emplace_back(static_cast<std::byte*>(::operator new(bytes, std::align_val_t{alignment_})),
@@ -88,7 +86,7 @@ void EntityTable::erase(Entity& entity) {
   std::uint64_t hole = entity.hash_ & mask_;
   while (cells_[hole].block != entity.block_) hole = (hole + 1) & mask_;
   if (!entity.is_inline()) delete[] entity.heap_id();
-  free_blocks_.push_back(entity.block_);
+  entity.hash_ = std::exchange(first_free_, entity.block_);
   entity.incarnation_ = 0;
   // Backward-shift deletion keeps every probe sequence unbroken without tombstones.
   for (std::uint64_t next = (hole + 1) & mask_; cells_[next].block != no_block; next = (next + 1) & mask_) {
@@ -100,6 +98,14 @@ void EntityTable::erase(Entity& entity) {
   }
   cells_[hole] = Cell{0, no_block};
   --size_;
+}
+
+bool EntityTable::drop_some() {
+  SHOAL_ASSERT(size_ == 0);
+  next_block_ = 0;
+  first_free_ = no_block;
+  for (std::size_t i = 0; i < chunks_at_once && !chunks_.empty(); ++i) chunks_.pop_back();
+  return chunks_.empty();
 }
 
 // The blocks are read in the order of their memory; in the order of the old cells each would miss the cache.

@@ -41,7 +41,7 @@ class Entity {
     return id;
   }
 
-  std::uint64_t hash_ = 0;
+  std::uint64_t hash_ = 0;  // of a free block: the number of the next free one
   std::uint32_t block_ = 0;
   std::uint32_t incarnation_ = 0;  // 0: the block is free
   std::uint16_t id_size_ = 0;
@@ -50,6 +50,8 @@ class Entity {
 
 class EntityTable {
  public:
+  static constexpr std::size_t chunks_at_once = 16;
+
   // Requires: `slot_size` > 0, `slot_alignment` a power of two of at most 4096.
   EntityTable(std::uint64_t slot_size, std::uint64_t slot_alignment);
   ~EntityTable();
@@ -113,7 +115,9 @@ class EntityTable {
 
   std::uint64_t size() const { return size_; }
   // Memory of blocks that are free.
-  std::uint64_t free_bytes() const { return free_blocks_.size() * stride_; }
+  std::uint64_t free_bytes() const { return (next_block_ - size_) * stride_; }
+  // Frees up to `chunks_at_once` chunks. True when none is left. Requires: the table is empty, and stays so.
+  bool drop_some();
 
   // Calls `visit(Entity&)` for each, in no order, until it returns false. `visit` must not change the table.
   template <class Visit>
@@ -185,8 +189,8 @@ class EntityTable {
   std::uint32_t blocks_per_chunk_log2_;
   std::uint32_t next_block_ = 0;
   std::uint32_t last_incarnation_ = 0;
+  std::uint32_t first_free_ = no_block;
   std::vector<Chunk> chunks_;
-  std::vector<std::uint32_t> free_blocks_;
 };
 
 }  // namespace shoal::lanes

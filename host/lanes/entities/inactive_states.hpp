@@ -44,6 +44,9 @@ class InactiveStates {
 
   // Keeps a state, which may go to the store when the record `needs` counts.
   void retain(journal::ReadState state, std::uint64_t hash, std::uint64_t needs);
+  // A shard that closes makes no entity again, and its log has their states: entities that end leave none.
+  void stop_retaining() { retains_ = false; }
+  bool retains() const { return retains_; }
   // The batch has appended what its turns did.
   void stamp();
   // The last record of the log ends the checkpoint that began at `begin`.
@@ -81,6 +84,7 @@ class InactiveStates {
 
   const ShardContext& context_;
   StoredStates stored_;
+  bool retains_ = true;
   bool is_store_open_ = false;
   bool is_store_as_left_ = false;
   journal::StoreMark mark_;  // as it is written next

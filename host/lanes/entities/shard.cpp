@@ -180,6 +180,11 @@ void Shard::stop_all(Turn& turn, shoal_stop_reason reason) {
   stop_some(turn, [] { return true; });
 }
 
+bool Shard::drop_some() {
+  return states_.drop_some() && entities_.drop_some() &&
+         (!is_durable() || context_.journal->reminders().drop_some());
+}
+
 void Shard::throw_away(const DropWaiting& drop) {
   stop_.discard_all(drop);
   const ShardJournal* journal = context_.journal.get();

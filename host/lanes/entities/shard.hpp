@@ -118,8 +118,11 @@ class Shard {
   // last turns are ready to go out afterwards.
   void stop_all(Turn& turn, shoal_stop_reason reason);
 
+  // Frees a part of the memory that states, entities and reminders had. True when none is left. Requires:
+  // all entities have ended, and the log is closed.
+  bool drop_some();
   // Destroys all entities without last turns, and forgets their states: the log is lost, or the shard has
-  // closed. This takes time for each entity and state that `stop_some` and `states().drop_some` have left.
+  // closed. This takes time for each entity and state that `stop_some` and `drop_some` have left.
   void throw_away(const DropWaiting& drop);
 
   // --- looking at entities

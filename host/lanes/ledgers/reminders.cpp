@@ -118,6 +118,16 @@ void Reminders::move(Reminder& reminder, std::int64_t at_ms) {
   reminder.at = order_.emplace(at_ms, place);
 }
 
+bool Reminders::drop_some() {
+  if (entities_.empty()) return true;
+  const auto own = entities_.extract(entities_.begin());
+  for (const auto& [name, reminder] : own.mapped()) {
+    bytes_ -= bytes_of(own.key(), name, reminder);
+    order_.erase(reminder.at);
+  }
+  return entities_.empty();
+}
+
 void Reminders::clear() {
   entities_.clear();
   order_.clear();

@@ -85,6 +85,8 @@ class Reminders {
   std::size_t size() const { return order_.size(); }
   // Names, contents and ids, and what each costs beside them.
   std::size_t bytes() const { return bytes_; }
+  // Takes away the reminders of one entity. True when none is left.
+  bool drop_some();
   void clear();
 
   // Visits all of them in steps, by entity and name; changes may come between the steps. What is there at the

@@ -157,6 +157,7 @@ void LaneWorld::Host::make_lane() {
   const bool has_longer = plan.longer_lease_ms > 0 && number_ % 2 == 0;
   options.lease = std::chrono::milliseconds(has_longer ? plan.longer_lease_ms : plan.lease_ms);
   options.checkpoint_bytes = world_.plan_.checkpoint_bytes;
+  if (plan.cuts_replays) options.replay_slice = {};
   options.clock = {read_steady, read_wall, wait, this};
   lane_ = std::make_unique<lanes::Lane>(std::move(options));
   log_ = opened_.get();

@@ -108,6 +108,7 @@ LanePlan plan_of(std::uint64_t seed, LaneBug bug) {
     plan.has_dead_letters = true;
     plan.remakes_topics = false;
   }
+  plan.cuts_replays = seed % 19 == 6 && bug == LaneBug::none;
   plan.has_last_words = seed % 26 == 18;
   if (seed % 24 == 23 || bug == LaneBug::stores_uncounted) let_stores_age(plan);
   // Topics are made anew while records wait for want of room in memory and later ones count.

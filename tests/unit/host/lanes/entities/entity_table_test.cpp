@@ -120,6 +120,15 @@ TEST_P(EntityTableRandomTest, EqualsTheModel) {
   EXPECT_EQ(visited, model.size());
 }
 
+TEST(EntityTableDropTest, AnEmptiedTableFreesItsMemoryInSteps) {
+  EntityTable table(64 * 1024, 8);  // a chunk for each entity
+  for (std::size_t id = 0; id <= EntityTable::chunks_at_once; ++id) insert(table, std::to_string(id));
+  for (std::uint32_t block = 0; block < table.block_count(); ++block) table.erase(*table.in_block(block));
+  EXPECT_FALSE(table.drop_some());
+  EXPECT_EQ(table.at(EntityTable::chunks_at_once, 1), nullptr) << "a late reference reads no freed block";
+  EXPECT_TRUE(table.drop_some());
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, EntityTableRandomTest, testing::Range<std::uint64_t>(0, 10));
 
 }  // namespace

@@ -21,6 +21,17 @@ namespace {
 
 constexpr std::int64_t cancelled_ms = journal::reminder_cancelled;
 
+TEST(RemindersTest, AreDroppedAnEntityAtATime) {
+  Reminders reminders;
+  reminders.apply("a", {"one", 10, ""});
+  reminders.apply("a", {"two", 20, ""});
+  reminders.apply("b", {"one", 30, ""});
+  EXPECT_FALSE(reminders.drop_some());
+  EXPECT_EQ(reminders.due(30).value().entity, "b");
+  EXPECT_TRUE(reminders.drop_some());
+  EXPECT_EQ(reminders.bytes(), 0U);
+}
+
 TEST(RemindersTest, AreDueInTheOrderOfTheirTimes) {
   Reminders reminders;
   reminders.apply("a", {"late", 30, "3"});

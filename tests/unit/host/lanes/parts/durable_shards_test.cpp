@@ -34,6 +34,25 @@ TEST_F(DurableShardsPart, MessagesWaitUntilTheShardHasItsLogAgain) {
   EXPECT_EQ(shard().describe("a0").value(), "2") << "the one that counted, and the one that waited";
 }
 
+TEST_F(DurableShardsPart, ALongLogIsReplayedInSlices) {
+  open_durable();
+  for (int turn = 0; turn <= 500; ++turn) {
+    journal_.failure = journal::LogFailure::storage;
+    journal_.fails_next = turn == 500;
+    tell("a0", "counts");
+    messages_.run();
+    hear_log();
+  }
+  pass_ms(1'000);
+  ns_a_look_ = ctx_.options.replay_slice.count() / 2;
+  int rounds = 0;
+  for (; !shard().is_open(); ++rounds) ASSERT_TRUE(durable_.poll()) << "the lane would sleep";
+  EXPECT_GT(rounds, 5);
+  tell("a0", "next");
+  messages_.run();
+  EXPECT_EQ(shard().describe("a0").value(), "501");
+}
+
 TEST_F(DurableShardsPart, AShardThatAnotherHostHasStaysClosed) {
   lose_log(journal::LogFailure::newer_claim);
   pass_ms(60'000);
