@@ -1,6 +1,8 @@
 #include "host/lanes/blocking_run.hpp"
+
 #include <algorithm>
 #include <utility>
+
 #include "shoal/base/assert.hpp"
 
 namespace shoal::lanes {

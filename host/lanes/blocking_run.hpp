@@ -6,6 +6,7 @@
 
 #include <memory>
 #include <vector>
+
 #include "host/lanes/entities/returned_turns.hpp"
 #include "host/lanes/message_run.hpp"
 #include "host/lanes/record_run.hpp"

@@ -1,6 +1,8 @@
 #include "host/lanes/closing_shards.hpp"
+
 #include <algorithm>
 #include <utility>
+
 #include "shoal/base/assert.hpp"
 
 namespace shoal::lanes {

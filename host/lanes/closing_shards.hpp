@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <functional>
 #include <vector>
+
 #include "host/lanes/durable_shards.hpp"
 
 namespace shoal::lanes {

@@ -1,4 +1,5 @@
 #include "host/lanes/due_turns.hpp"
+
 #include <algorithm>
 
 namespace shoal::lanes {

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <map>
+
 #include "host/lanes/outflow.hpp"
 
 namespace shoal::lanes {

@@ -1,4 +1,5 @@
 #include "host/lanes/durable_batches.hpp"
+
 #include <algorithm>
 
 namespace shoal::lanes {

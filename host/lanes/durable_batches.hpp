@@ -5,6 +5,7 @@
 // Owned and used by one lane. Requires, of all calls: the lane has a log.
 
 #include <cstdint>
+
 #include "host/lanes/lane_context.hpp"
 #include "host/lanes/message_sender.hpp"
 #include "host/lanes/output_sender.hpp"

@@ -1,7 +1,10 @@
 #include "host/lanes/durable_shards.hpp"
+
 #include <spdlog/spdlog.h>
+
 #include <algorithm>
 #include <utility>
+
 #include "host/lanes/ledgers/backoff.hpp"
 #include "shoal/base/assert.hpp"
 

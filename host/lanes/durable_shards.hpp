@@ -10,6 +10,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+
 #include "host/lanes/lane_sources.hpp"
 #include "host/lanes/message_run.hpp"
 #include "host/lanes/record_run.hpp"

@@ -1,7 +1,9 @@
 #include "host/lanes/inspection.hpp"
+
 #include <cstdint>
 #include <string>
 #include <utility>
+
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::lanes {

@@ -3,6 +3,7 @@
 // lane. [lane]
 
 #include <string_view>
+
 #include "host/lanes/outflow.hpp"
 
 namespace shoal::lanes {

@@ -1,8 +1,11 @@
 #include "host/lanes/lane.hpp"
+
 #include <pthread.h>
 #include <spdlog/spdlog.h>
+
 #include <algorithm>
 #include <utility>
+
 #include "host/lanes/inspection.hpp"
 #include "host/lanes/lane_checkpoints.hpp"
 #include "host/lanes/turns/crash_report.hpp"

@@ -14,6 +14,7 @@
 #include <string_view>
 #include <thread>
 #include <vector>
+
 #include "host/lanes/blocking_run.hpp"
 #include "host/lanes/closing_shards.hpp"
 #include "host/lanes/due_turns.hpp"

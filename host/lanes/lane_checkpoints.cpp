@@ -1,6 +1,8 @@
 #include "host/lanes/lane_checkpoints.hpp"
+
 #include <algorithm>
 #include <cstdint>
+
 #include "host/lanes/ledgers/log_keepers.hpp"
 
 namespace shoal::lanes {

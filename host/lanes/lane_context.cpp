@@ -1,4 +1,5 @@
 #include "host/lanes/lane_context.hpp"
+
 #include <utility>
 
 namespace shoal::lanes {

@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+
 #include "host/lanes/durable/held_outputs.hpp"
 #include "host/lanes/durable/log_reads.hpp"
 #include "host/lanes/durable/origins.hpp"

@@ -8,6 +8,7 @@
 #include <memory>
 #include <string>
 #include <vector>
+
 #include "host/config/config.hpp"
 #include "host/kafka/record_sender.hpp"
 #include "host/lanes/source_reader.hpp"

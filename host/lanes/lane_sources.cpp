@@ -1,6 +1,9 @@
 #include "host/lanes/lane_sources.hpp"
+
 #include <spdlog/spdlog.h>
+
 #include <utility>
+
 #include "host/kafka/lane_consumer.hpp"
 #include "shoal/base/assert.hpp"
 

@@ -8,6 +8,7 @@
 #include <functional>
 #include <memory>
 #include <vector>
+
 #include "host/lanes/lane_context.hpp"
 #include "host/lanes/source_reader.hpp"
 

@@ -1,6 +1,8 @@
 #include "host/lanes/message_run.hpp"
+
 #include <string>
 #include <utility>
+
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::lanes {

@@ -10,6 +10,7 @@
 #include <functional>
 #include <memory>
 #include <utility>
+
 #include "host/lanes/lookahead.hpp"
 #include "host/lanes/outflow.hpp"
 #include "host/lanes/reliable_tells.hpp"

@@ -1,6 +1,8 @@
 #include "host/lanes/message_sender.hpp"
+
 #include <string>
 #include <utility>
+
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
 

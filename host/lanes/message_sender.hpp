@@ -9,6 +9,7 @@
 #include <optional>
 #include <string_view>
 #include <vector>
+
 #include "host/lanes/ask_table.hpp"
 #include "host/lanes/dead_letters.hpp"
 #include "host/lanes/lane_context.hpp"

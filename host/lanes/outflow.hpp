@@ -5,6 +5,7 @@
 // Owned and used by one lane.
 
 #include <cstddef>
+
 #include "host/lanes/durable_batches.hpp"
 #include "host/lanes/message_sender.hpp"
 #include "host/lanes/output_sender.hpp"

@@ -1,5 +1,7 @@
 #include "host/lanes/output_sender.hpp"
+
 #include <spdlog/spdlog.h>
+
 #include <utility>
 
 namespace shoal::lanes {

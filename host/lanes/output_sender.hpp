@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 #include <vector>
+
 #include "host/lanes/lane_context.hpp"
 #include "host/lanes/ledgers/refused_emits.hpp"
 

@@ -1,4 +1,5 @@
 #include "host/lanes/ready_run.hpp"
+
 #include <cstdint>
 #include <utility>
 #include <vector>

@@ -1,6 +1,8 @@
 #include "host/lanes/record_run.hpp"
+
 #include <algorithm>
 #include <string>
+
 #include "host/lanes/turns/dead_letter_record.hpp"
 #include "shoal/base/bytes.hpp"
 

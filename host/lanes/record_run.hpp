@@ -9,6 +9,7 @@
 #include <optional>
 #include <span>
 #include <vector>
+
 #include "host/lanes/lane_sources.hpp"
 #include "host/lanes/lookahead.hpp"
 #include "host/lanes/outflow.hpp"

@@ -1,6 +1,9 @@
 #include "host/lanes/reliable_tells.hpp"
+
 #include <spdlog/spdlog.h>
+
 #include <utility>
+
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::lanes {

@@ -1,4 +1,5 @@
 #include "host/lanes/shard_table.hpp"
+
 #include <algorithm>
 #include <utility>
 

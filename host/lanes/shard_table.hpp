@@ -9,6 +9,7 @@
 #include <memory>
 #include <unordered_map>
 #include <vector>
+
 #include "host/lanes/entities/shard.hpp"
 #include "host/lanes/entities/shedding.hpp"
 #include "host/lanes/messages/envelope.hpp"

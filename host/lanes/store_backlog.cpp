@@ -1,5 +1,7 @@
 #include "host/lanes/store_backlog.hpp"
+
 #include <spdlog/spdlog.h>
+
 #include <algorithm>
 #include <utility>
 

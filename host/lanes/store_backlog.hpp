@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <string>
 #include <vector>
+
 #include "host/lanes/lane_context.hpp"
 
 namespace shoal::lanes {

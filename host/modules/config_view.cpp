@@ -5,7 +5,9 @@
 #include <deque>
 #include <limits>
 #include <new>
+
 #include <nlohmann/json.hpp>
+
 #include <string>
 #include <string_view>
 #include <utility>

@@ -1,4 +1,5 @@
 #include "host/modules/known_type.hpp"
+
 #include <utility>
 
 namespace shoal::modules {

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <unordered_map>
 #include <vector>
+
 #include "host/modules/number_map.hpp"
 #include "journal/ids.hpp"
 #include "shoal/abi/entity.h"

@@ -5,6 +5,7 @@
 
 #define BOOST_DLL_USE_STD_FS
 #include <boost/dll/shared_library.hpp>
+
 #include <cstddef>
 #include <string>
 #include <string_view>

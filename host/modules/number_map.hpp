@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <utility>
 #include <vector>
+
 #include "shoal/base/assert.hpp"
 
 namespace shoal::modules {

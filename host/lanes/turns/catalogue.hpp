@@ -6,6 +6,7 @@
 #include <memory>
 #include <string_view>
 #include <utility>
+
 #include "host/lanes/messages/entity_ref.hpp"
 #include "host/lanes/turns/placement.hpp"
 #include "host/modules/entity_type.hpp"

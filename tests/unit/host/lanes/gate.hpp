@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <string>
 #include <utility>
+
 #include "tests/waiting.hpp"
 
 namespace shoal::lanes {

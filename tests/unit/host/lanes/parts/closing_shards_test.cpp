@@ -1,7 +1,9 @@
 // Goal: a shard closes in slices, within the limit for its records, and leaves nothing behind. Method: fakes,
 // driven by hand.
 #include "host/lanes/closing_shards.hpp"
+
 #include <cstdint>
+
 #include "tests/unit/host/lanes/parts/lane_fakes.hpp"
 
 namespace shoal::lanes {

@@ -1,5 +1,7 @@
 #include "tests/unit/host/lanes/parts/lane_fakes.hpp"
+
 #include <cstdint>
+
 #include "host/lanes/messages/message.hpp"
 
 namespace shoal::lanes {

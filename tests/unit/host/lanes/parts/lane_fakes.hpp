@@ -4,10 +4,12 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+
 #include <cstdint>
 #include <deque>
 #include <string>
 #include <vector>
+
 #include "host/lanes/durable_shards.hpp"
 #include "tests/unit/host/lanes/memory_log.hpp"
 

@@ -1,7 +1,9 @@
 // Goal: each ask gets one answer: the reply, or why there is none. Method: fakes, driven by hand.
 #include "host/lanes/message_run.hpp"
+
 #include <array>
 #include <cstdint>
+
 #include "tests/unit/host/lanes/parts/lane_fakes.hpp"
 
 namespace shoal::lanes {

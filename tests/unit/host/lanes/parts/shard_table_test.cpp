@@ -1,6 +1,8 @@
 // Goal: a shard that is removed stands in no list. Method: fakes, driven by hand.
 #include "host/lanes/shard_table.hpp"
+
 #include <cstdint>
+
 #include "tests/unit/host/lanes/parts/lane_fakes.hpp"
 
 namespace shoal::lanes {
