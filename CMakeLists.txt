@@ -59,9 +59,7 @@ pkg_check_modules(RDKAFKA REQUIRED IMPORTED_TARGET GLOBAL rdkafka)
 # Under the thread sanitizer a program that starts librdkafka shows it the library's threads (tests/tsan).
 function(shoal_show_threads target)
   if(SHOAL_SANITIZER STREQUAL "thread")
-    set(source ${PROJECT_SOURCE_DIR}/tests/tsan/c11_threads.c)
-    target_sources(${target} PRIVATE ${source})
-    set_source_files_properties(${source} PROPERTIES SKIP_PRECOMPILE_HEADERS ON SKIP_UNITY_BUILD_INCLUSION ON)
+    target_sources(${target} PRIVATE ${PROJECT_SOURCE_DIR}/tests/tsan/c11_threads.c)
   endif()
 endfunction()
 
@@ -70,6 +68,10 @@ function(shoal_precompiled target headers)
   if(TARGET precompiled_${headers})
     target_precompile_headers(${target} REUSE_FROM precompiled_${headers})
     target_compile_options(${target} PRIVATE -fPIC)  # as the headers were compiled
+    get_target_property(in_c ${target} SOURCES)
+    list(FILTER in_c INCLUDE REGEX "\\.c$")
+    set_property(SOURCE ${in_c} PROPERTY SKIP_PRECOMPILE_HEADERS ON)
+    set_property(SOURCE ${in_c} PROPERTY SKIP_UNITY_BUILD_INCLUSION ON)
   endif()
 endfunction()
 
