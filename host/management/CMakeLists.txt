@@ -12,6 +12,8 @@ file(READ openapi.json OPENAPI_PAGE)
 string(SUBSTRING "${OPENAPI_PAGE}" 0 60000 OPENAPI_HEAD)
 string(SUBSTRING "${OPENAPI_PAGE}" 60000 -1 OPENAPI_TAIL)
 configure_file(openapi.cpp.in openapi.cpp @ONLY)
+# A unit that included it would name its build folder, and ccache would not find it again for another.
+set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # What needs no socket and no thread.
 shoal_library(shoal_management_routes
