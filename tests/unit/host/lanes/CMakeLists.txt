@@ -22,6 +22,7 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     durable/positions_test.cpp
     durable/remembered_log_test.cpp
     durable/shard_journal_test.cpp
+    durable/shard_tells_test.cpp
     durable/state_recorder_test.cpp
     entities/entity_activity_test.cpp
     entities/entity_checkpoint_test.cpp
@@ -74,6 +75,7 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     parts/lane_sources_test.cpp
     parts/message_run_test.cpp
     parts/message_sender_test.cpp
+    parts/outflow_test.cpp
     parts/output_sender_test.cpp
     parts/ready_run_test.cpp
     parts/record_run_test.cpp

@@ -34,9 +34,7 @@ class LaneGroupTest : public testing::Test {
 
   // The lanes of the shards of a type that is opened now.
   std::vector<std::uint32_t> open(std::uint32_t shard_count) {
-    return open(std::make_shared<Placement>(shard_count, durable_test::partition_of));
-  }
-  std::vector<std::uint32_t> open(const std::shared_ptr<Placement>& placement) {
+    const auto placement = std::make_shared<Placement>(shard_count, durable_test::partition_of);
     shoal_entity_type& table = tables_.at(opened_);
     table.name = names.at(opened_++);
     table.slot_size = table.slot_alignment = 8;
@@ -99,7 +97,7 @@ TEST_F(LaneGroupTest, ATypeIsKnownBeforeItsModuleIsHere) {
   ASSERT_TRUE(group_.put(*placement, message));
   ASSERT_TRUE(comes_true([this] { return steps_ == 1; }));
 
-  open(placement);
+  open(1);
   types.add(last_);
   EXPECT_EQ(types.known("a").value().loaded, last_->type.get());
   EXPECT_TRUE(comes_true([this] { return !group_.is_opening(); }));
