@@ -13,6 +13,7 @@ namespace shoal::lanes {
 namespace {
 
 constexpr std::size_t records_between_looks = 32;  // at the clock, in a replay
+constexpr std::chrono::nanoseconds deferred_record_time{500};
 constexpr std::int64_t replay_slice_ns_max = 3'000'000;
 constexpr Backoff claim_pauses{1'000, 60'000};
 constexpr auto last_count_timeout = std::chrono::seconds(12);
@@ -155,7 +156,7 @@ bool DurableShards::replay_records(Shard& shard, std::string_view& bytes) {
   return true;
 }
 
-// The shard's log is lost or closed: nothing that was read of it is replayed any more.
+// Nothing that was read of the shard's log is replayed any more.
 void DurableShards::drop_reads(journal::LogShard shard) {
   ctx_.log_reads.drop(shard);
   std::erase_if(unreplayed_, [this, shard](const Unreplayed& one) {
@@ -168,13 +169,19 @@ void DurableShards::drop_reads(journal::LogShard shard) {
 void DurableShards::end_read(Shard& shard) {
   if (ctx_.log_reads.end(shard.journal()->log_shard())) return;
   if (shard.is_open()) return shard.recovery().reloaded(ctx_.turn);
-  if (shard.journal()->is_recovering() && !shard.recovery().fetch_deferred()) open(shard);
+  fetch_or_open(shard);
 }
 
-// The shard knows all that its log holds: what waited for it may run. A shard whose lane ends knows only a
-// part, and stays closed.
+// Records that wait for states from the store are replayed a slice for each answer.
+void DurableShards::fetch_or_open(Shard& shard) {
+  if (is_ending_ || !shard.journal()->is_recovering()) return;
+  const auto records_max = 1 + static_cast<std::size_t>(ctx_.options.replay_slice / deferred_record_time);
+  if (!shard.recovery().fetch_deferred(records_max)) open(shard);
+}
+
+// The shard knows all that its log holds: what waited for it may run.
 void DurableShards::open(Shard& shard) {
-  if (is_ending_ || ctx_.shards.durable(shard).is_closing) return;
+  if (ctx_.shards.durable(shard).is_closing) return;
   if (!shard.recovery().misplaced().empty()) {
     spdlog::error("type {} shard {}: the shard stays closed: {}", shard.type().name,
                   shard.journal()->log_shard().shard.value, shard.recovery().misplaced());
@@ -261,6 +268,11 @@ void DurableShards::show_closed(const Shard& shard, std::int64_t change) {
   count(ctx_.counters.shards_closed, static_cast<std::uint64_t>(change));
   const auto& of_type = ctx_.shards.find(shard.type_number())->plan.counters;
   if (of_type) count(of_type->shards_closed, static_cast<std::uint64_t>(change));
+}
+
+void DurableShards::stop_opening() {
+  is_ending_ = true;
+  for (const auto& [key, durable] : ctx_.shards.durable()) drop_reads(key);
 }
 
 void DurableShards::begin_close(Shard& shard) {
@@ -364,9 +376,8 @@ void DurableShards::states_written(const journal::StatesWritten& outcome) {
 void DurableShards::states_read(const journal::StatesRead& outcome) {
   Shard* shard = shard_in_store(outcome.of);
   if (shard == nullptr) return;
-  const bool was_open = shard->is_open();
   shard->states_fetched(ctx_.turn, outcome);
-  if (!was_open && shard->journal()->is_recovering()) open(*shard);
+  fetch_or_open(*shard);
 }
 
 void DurableShards::states_walked(const journal::StatesWalked& outcome) {

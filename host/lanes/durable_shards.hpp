@@ -37,8 +37,8 @@ class DurableShards final : private journal::LogListener, private journal::Store
   // Gives its log back, after what was asked of it before. True once nothing more comes of it.
   bool close_log(Shard& shard, std::int64_t now_ns);
 
-  // The lane ends: no shard opens any more.
-  void stop_opening() { is_ending_ = true; }
+  // The lane ends: no shard opens any more, and no history is read.
+  void stop_opening();
   // Ends the shard's entities without last turns, and refuses what waits for them.
   void throw_away(Shard& shard);
   // Closes all logs after the last turns, within a bounded time. `wait` is called where nothing has come.
@@ -76,6 +76,7 @@ class DurableShards final : private journal::LogListener, private journal::Store
   void replay();
   bool replay_records(Shard& shard, std::string_view& bytes);
   void end_read(Shard& shard);
+  void fetch_or_open(Shard& shard);
   void drop_reads(journal::LogShard shard);
   void open(Shard& shard);
   void revoke(Shard& shard, After after);

@@ -24,6 +24,7 @@ enum class EntityMode : std::uint8_t {
   stopping,     // has its own stop message; new messages wait for the next incarnation
   backing_off,  // failed; there is no object in the slot until its time has come
   reloading,    // failed; what it was before is being read from the log
+  rebuilding,   // the same, with an object that has only the events read so far: nobody may see it
   returning,    // its state is being read from the state store
 };
 
@@ -32,7 +33,8 @@ constexpr bool has_object(EntityMode mode) {
 }
 // Messages for the entity go on waiting until its stop, or the reading of its state, has ended.
 constexpr bool holds_what_waits(EntityMode mode) {
-  return mode == EntityMode::stopping || mode == EntityMode::reloading || mode == EntityMode::returning;
+  return mode == EntityMode::stopping || mode == EntityMode::reloading || mode == EntityMode::rebuilding ||
+         mode == EntityMode::returning;
 }
 
 // A named timer of an entity.

@@ -75,7 +75,7 @@ void EntityCheckpoint::states_walked(const journal::StatesWalked& outcome) {
 void EntityCheckpoint::append_chunk() {
   for (const journal::ReadState& state : std::exchange(progress_.chunk, {})) {
     const Entity* entity = entities_.find(state.entity, hash_of(state.entity));
-    if (entity != nullptr && entities_.is_made(*entity)) continue;
+    if (entity != nullptr && entities_.is_active(*entity)) continue;
     snapshots_.append(state.view());
   }
   progress_.step = progress_.is_last_chunk ? Step::appended : Step::settling;

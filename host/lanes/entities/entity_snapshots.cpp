@@ -80,7 +80,7 @@ bool EntitySnapshots::retain_staged(const Entity& entity) {
 
 std::size_t EntitySnapshots::append_active(const Entity& entity) {
   const DurableState& state = entities_.durable(entity);
-  if (!entities_.is_made(entity) || state.revision == 0 || !save(entity)) return 0;
+  if (!entities_.is_active(entity) || state.revision == 0 || !save(entity)) return 0;
   const std::string_view bytes(reinterpret_cast<const char*>(snapshot_.data()), snapshot_.size());
   const std::uint32_t version = context_.type->behaviour.state_version();
   if (states_.ledger().has_store()) {

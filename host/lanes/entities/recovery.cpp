@@ -89,8 +89,6 @@ void Recovery::replay_events(Turn& turn, const journal::TurnRecord& record) {
   const std::uint64_t first = record.revision - record.events.size() + 1;
   const std::uint64_t hash = hash_of(record.entity);
   Entity* known = entities_.find(record.entity, hash);
-  // An entity that the closing shard has ended during its reload is not made again: nobody would end it.
-  if (known == nullptr && entities_.is_closing()) return;
   const bool has_state = known != nullptr && entities_.is_made(*known);
   const journal::SharedState stored = has_state ? nullptr : states_.ledger().find(record.entity);
   const std::uint64_t revision = has_state ? entities_.durable(*known).revision
@@ -167,6 +165,7 @@ Entity* Recovery::recover(Turn& turn, std::string_view id, std::uint64_t hash, E
     return nullptr;
   }
   life_.constructed(turn, *entity, status);
+  if (context_.is_open()) entities_.attach(*entity).mode = EntityMode::rebuilding;
   // The entity may have left memory while the log is read, for want of room.
   if (!life_.load_state(turn, *entity)) return nullptr;
   if (!context_.is_open() && turn.durable()->reminders() > 0) to_make_anew_.emplace_back(id);
@@ -187,27 +186,32 @@ bool Recovery::defer(const journal::TurnRecord& record, std::string_view bytes) 
     if (!may_be_there || entities_.find(record.entity, hash) != nullptr) return false;
     deferred_ids_.emplace(record.entity);
   }
-  deferred_.emplace_back(bytes);
+  deferred_.push_back({std::string(record.entity), std::string(bytes)});
   return true;
 }
 
-bool Recovery::fetch_deferred() {
-  if (deferred_.empty()) return false;
-  states_.read({deferred_ids_.begin(), deferred_ids_.end()});
+bool Recovery::fetch_deferred(std::size_t records_max) {
+  if (deferred_.empty() || is_abandoned()) return false;
+  fetching_ = std::min(deferred_.size(), records_max);
+  // Entities with an object are asked for, too: they may leave memory before the answer comes.
+  std::unordered_set<std::string_view> ids;
+  for (std::size_t i = 0; i < fetching_; ++i) ids.insert(deferred_[i].entity);
+  states_.read({ids.begin(), ids.end()});
   return true;
 }
 
 void Recovery::states_fetched(Turn& turn, const journal::StatesRead& outcome) {
   if (is_abandoned()) return;
   for (const auto& [id, state] : outcome.states) {
+    deferred_ids_.erase(id);
+    if (entities_.find(id, hash_of(id)) != nullptr) continue;
     const journal::SharedState known = states_.ledger().find(id);
     if (state != nullptr && (known == nullptr || known->revision < state->revision))
       states_.ledger().put(state, hash_of(id), 1);
   }
-  deferred_ids_.clear();
   journal::RecordDecoder decoder;
-  for (const std::string& bytes : std::exchange(deferred_, {})) {
-    const auto record = decoder.decode(bytes);
+  for (; fetching_ > 0; --fetching_, deferred_.pop_front()) {
+    const auto record = decoder.decode(deferred_.front().record);
     SHOAL_ASSERT(record);
     replay_events(turn, std::get<journal::TurnRecord>(record.value()->body));
   }
@@ -240,6 +244,8 @@ void Recovery::park_stateless(const Turn& turn) {
 }
 
 void Recovery::reloaded(Turn& turn) {
+  // The states that were read are older than their entities were: they stay held, and never reach the store.
+  if (is_abandoned()) return;
   park_stateless(turn);
   reloads_.finish([&](const std::string& id) {
     Entity* entity = entities_.find(id, hash_of(id));
@@ -260,6 +266,7 @@ void Recovery::clear() {
   stateless_.clear();
   to_make_anew_.clear();
   deferred_.clear();
+  fetching_ = 0;
   deferred_ids_.clear();
 }
 

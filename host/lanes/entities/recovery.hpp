@@ -2,11 +2,12 @@
 // Recovery: makes entities again from the records of their shard's log: all of them before the shard opens,
 // and later those that are reloaded after a failed turn.
 //
-//   replay… ─► fetch_deferred ─► states_fetched ─► has_found_all      or      replay… ─► reloaded
+//   replay… ─► (fetch_deferred ─► states_fetched)… ─► has_found_all    or    replay… ─► reloaded
 //
 // Owned by the shard and used only on its lane. An entity that cannot take its records is parked.
 
 #include <cstdint>
+#include <deque>
 #include <string>
 #include <string_view>
 #include <unordered_set>
@@ -37,10 +38,10 @@ class Recovery {
 
   // Takes in a record of the log. `bytes` are the record's own.
   void replay(Turn& turn, const journal::Record& record, std::string_view bytes);
-  // Records that change a state which only the store has were deferred: asks for these states. False where
-  // there are none. Requires: all of the log has been read.
-  bool fetch_deferred();
-  // The states have come: replays the deferred records.
+  // Records that change a state which only the store has were deferred: asks for the states of the next
+  // `records_max` of them. False where none is left. Requires: all of the log has been read.
+  bool fetch_deferred(std::size_t records_max);
+  // The states have come: replays these records.
   void states_fetched(Turn& turn, const journal::StatesRead& outcome);
   // Whether the shard may open. False where it closes, or where the store has lost a state that events of the
   // log follow: then store and shard are made again. Requires: all records have been replayed.
@@ -54,8 +55,13 @@ class Recovery {
   void clear();
 
  private:
-  // A shard that began to close before it opened is losing its entities: it makes none and never opens.
-  bool is_abandoned() const { return entities_.is_closing() && !context_.is_open(); }
+  struct Deferred {
+    std::string entity;
+    std::string record;
+  };
+
+  // A shard that closes is losing its entities: it makes none, reloads none and never opens.
+  bool is_abandoned() const { return entities_.is_closing(); }
   Entity* recover(Turn& turn, std::string_view id, std::uint64_t hash, Entity* entity);
   void replay_entities(Turn& turn, const journal::Record& record, std::string_view bytes);
   void replay_events(Turn& turn, const journal::TurnRecord& record);
@@ -75,7 +81,8 @@ class Recovery {
   std::string misplaced_;
   std::unordered_set<std::string> stateless_;  // of which events were read, but not yet the state before them
   std::vector<std::string> to_make_anew_;      // which set reminders as they were made again from the log
-  std::vector<std::string> deferred_;          // records
+  std::deque<Deferred> deferred_;
+  std::size_t fetching_ = 0;                      // the first so many of these wait for the store
   std::unordered_set<std::string> deferred_ids_;  // of entities they change
 };
 

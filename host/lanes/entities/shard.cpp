@@ -166,8 +166,8 @@ void Shard::states_fetched(Turn& turn, const journal::StatesRead& outcome) {
 }
 
 bool Shard::stop_some(Turn& turn, const std::function<bool()>& may_go_on) {
-  // A shard that is not open drops its states first, since they may be what leaves the lane without room.
-  while (!is_open() && !states_.drop_some()) {
+  // States that nobody needs are dropped first, since they may be what leaves the lane without room.
+  while ((!is_open() || !states_.retains()) && !states_.drop_some()) {
     if (!may_go_on()) return false;
   }
   if (!stop_.stop_some(turn, may_go_on)) return false;
@@ -201,7 +201,7 @@ void Shard::throw_away(const DropWaiting& drop) {
 Result<std::string> Shard::describe(std::string_view id) const {
   const modules::EntityType& type = *context_.type;
   const Entity* entity = entities_.find(id, hash_of(id));
-  if (entity == nullptr || !entities_.is_made(*entity)) return context_.not_active();
+  if (entity == nullptr || !entities_.is_active(*entity)) return context_.not_active();
   const WatchedTurn watch = context_.watched(id);
   return describe_slot(type, entities_.slot(*entity));
 }
@@ -214,7 +214,7 @@ void Shard::describe(std::string_view id, OnDescribed done) {
 void Shard::list(std::size_t limit, std::vector<std::string>& ids) const {
   if (ids.size() >= limit) return;
   entities_.for_each([&](const Entity& entity) {
-    if (entities_.is_made(entity)) ids.emplace_back(entity.id());
+    if (entities_.is_active(entity)) ids.emplace_back(entity.id());
     return ids.size() < limit;
   });
 }

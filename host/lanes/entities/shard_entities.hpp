@@ -62,6 +62,11 @@ class ShardEntities : private EntityTable {
     const Attachment* attachment = attachment_of(entity);
     return attachment == nullptr || has_object(attachment->mode);
   }
+  // It has an object, with all of its state.
+  bool is_active(const Entity& entity) const {
+    const Attachment* attachment = attachment_of(entity);
+    return is_made(entity) && (attachment == nullptr || attachment->mode != EntityMode::rebuilding);
+  }
 
   // Requires: the type is durable.
   DurableState& durable(Entity& entity) const {

@@ -40,10 +40,11 @@ bool ShardStop::stop_some(Turn& turn, const std::function<bool()>& may_go_on) {
 }
 
 void ShardStop::stop(Turn& turn, Entity& entity) {
+  if (!entities_.is_active(entity)) return discard(entity, drop_);
   if (Attachment* attachment = entities_.attachment_of(entity)) waiting_.drop(*attachment, drop_);
   const WatchedTurn watch = context_.watched(entity.id());
   context_.begin(turn, context_.start_of(SHOAL_PHASE_STOP, entity));
-  if (entities_.is_made(entity)) life_.last_turn(turn, entity, reason_);
+  life_.last_turn(turn, entity, reason_);
   life_.erase(entity);
 }
 

@@ -3,6 +3,7 @@
 
 #include "host/lanes/entities/recovery.hpp"
 
+#include "host/lanes/entities/shard_stop.hpp"
 #include "journal/record_codec.hpp"
 #include "tests/unit/host/lanes/entities/shard_fakes.hpp"
 
@@ -27,10 +28,15 @@ TEST_F(RecoveryPart, EventsWaitForTheStoredStateAndAreAppliedOnce) {
   states.ledger().note_in_store(hash_of("a"));
   replay("a", 1, "x");
   replay("a", 2, "y");
-  EXPECT_TRUE(recovery.fetch_deferred());
-  recovery.states_fetched(turn, answer_of("a", "X"));
+  replay("a", 3, "z");
+  for (const char* state : {"Xy", "Xyz"}) {
+    EXPECT_TRUE(recovery.fetch_deferred(2));
+    EXPECT_EQ(store.asked, Texts{"a"});
+    recovery.states_fetched(turn, answer_of("a", "X"));
+    EXPECT_EQ(object("a"), state);
+  }
+  EXPECT_FALSE(recovery.fetch_deferred(2));
   EXPECT_TRUE(recovery.has_found_all(turn));
-  EXPECT_EQ(object("a"), "Xy");
 }
 
 TEST_F(RecoveryPart, EventsWithoutTheirStateDiscardTheStore) {
@@ -53,6 +59,37 @@ TEST_F(RecoveryPart, AShardThatClosesDuringItsRecoveryMakesNoEntityAndDoesNotOpe
   replay("a", 1, "x");
   EXPECT_FALSE(find("a"));
   EXPECT_FALSE(recovery.has_found_all(turn));
+}
+
+TEST_F(RecoveryPart, AnEntityThatIsHalfReloadedHasNoTurnAndNoSnapshot) {
+  context.journal->recovered();
+  Entity& entity = entities.insert("a", hash_of("a"));
+  entities.attach(entity).mode = EntityMode::reloading;
+  waiting.add(turn, entity, tell_of("waits"));
+  reloads.add("a");
+  reloads.start();
+  replay("a", 1, "x");
+  ASSERT_EQ(object("a"), "x");
+  EXPECT_FALSE(life.take_waiting(context.ref_of(entity)));
+  snapshots.append_active(entity);
+  EXPECT_EQ(log.snapshots, Texts{});
+  ShardStop stop(context, entities, waiting, life);
+  stop.begin(SHOAL_STOP_REASON_SHUTDOWN, [](const Retained&) {});
+  EXPECT_TRUE(stop.stop_some(turn, [] { return true; }));
+  EXPECT_EQ(calls, Texts{});
+}
+
+TEST_F(RecoveryPart, AReloadThatAClosingShardEndsGivesTheStoreNoOldState) {
+  context.journal->recovered();
+  reloads.add("a");
+  reloads.start();
+  recovery.replay(turn, {{}, journal::Snapshot{{"a", 5, 1, "old"}, {}}}, "");
+  ASSERT_NE(states.ledger().find("a"), nullptr);
+  entities.begin_closing();
+  recovery.reloaded(turn);
+  count_log();
+  states.write();
+  EXPECT_TRUE(store.writes.empty());
 }
 
 TEST_F(RecoveryPart, AnEntityThatAClosingShardHasEndedIsNotReloaded) {
