@@ -72,7 +72,7 @@ std::string process_text(const Json& before, const Json& now, double seconds) {
          cell_of(*found, "threads") + ", files " + cell_of(*found, "open_fds") + "\n";
 }
 
-std::string latency_text(const Json& now) {
+std::string latency_line(const Json& now) {
   const auto found = now.find("record_latency");
   if (found == now.end() || !found->is_object()) return "";
   const auto p50 = number_of(*found, "p50_us");
@@ -91,7 +91,7 @@ std::string top_page(const Json& before, const Json& document, double seconds) {
             {{"emitted_total", "emitted"}, {"acknowledged_total", "acknowledged"}}, seconds);
   add_rates(now, before, "lanes", "lane", {{"records_total", "records"}, {"messages_total", "messages"}},
             seconds);
-  std::string page = headline_text(now) + latency_text(now) + process_text(before, now, seconds);
+  std::string page = headline_text(now) + latency_line(now) + process_text(before, now, seconds);
   const std::vector<std::string> tables = {
       table_of(now, "sources",
                {{"SOURCE", "name"},

@@ -15,7 +15,7 @@ namespace {
 
 std::string about_file(const std::filesystem::path& path) { return "module file " + path.string() + ": "; }
 
-Error failed(const std::filesystem::path& path, const std::string& reason) {
+Error not_loaded(const std::filesystem::path& path, const std::string& reason) {
   return error(ErrorCode::failed, about_file(path) + reason);
 }
 
@@ -29,20 +29,20 @@ Result<const shoal_module*> shake_hands(const Library& library) {
 
 Result<std::shared_ptr<Generation>> Generation::open(const ModuleFile& file, const Options& options) {
   if (!file.elf.exports_entry) {
-    return failed(file.source, "it does not export " SHOAL_MODULE_ENTRY_NAME
-                               ": a module needs SHOAL_MODULE(…) and the SDK's shoal_add_module()");
+    return not_loaded(file.source, "it does not export " SHOAL_MODULE_ENTRY_NAME
+                                   ": a module needs SHOAL_MODULE(…) and the SDK's shoal_add_module()");
   }
   SHOAL_TRY(copy, copy_module_file(file, options.copies_dir));
   auto library = Library::open(copy);
   if (!library) {
     const auto executable = check_executable(options.copies_dir, options.copies_key);
     const std::string& reason = executable ? library.error().message : executable.error().message;
-    return failed(file.source, "cannot be loaded: " + reason);
+    return not_loaded(file.source, "cannot be loaded: " + reason);
   }
   const auto module = shake_hands(*library.value());
   if (!module) {
     library.value()->close();  // none of its functions but the entry has run
-    return failed(file.source, module.error().message);
+    return not_loaded(file.source, module.error().message);
   }
   return std::shared_ptr<Generation>{
       new Generation(file, options, std::move(copy), std::move(library).value(), *module.value())};
@@ -82,17 +82,17 @@ Result<void> Generation::init(const config::ModuleTable& table) {
   try {
     status = module_.init(host_->abi(), view.value()->abi(), reason.abi(), &instance_);
   } catch (...) {
-    return failed(source_, "init threw an exception, which a module must not do");
+    return not_loaded(source_, "init threw an exception, which a module must not do");
   }
   if (status != SHOAL_STATUS_OK) {
-    return failed(source_,
-                  "init failed with status " + std::to_string(status) + ": " + std::string{reason.text()});
+    return not_loaded(
+        source_, "init failed with status " + std::to_string(status) + ": " + std::string{reason.text()});
   }
   initialized_ = true;
   SHOAL_TRY(offsets, factory(SHOAL_OFFSETS_FACTORY_ID));
   offsets_ = static_cast<const shoal_offsets_factory*>(offsets);
   if (const auto checked = check_offsets_factory(offsets_); !checked) {
-    return failed(source_, checked.error().message);
+    return not_loaded(source_, checked.error().message);
   }
   return success();
 }
@@ -101,7 +101,7 @@ Result<const void*> Generation::factory(const char* factory_id) const {
   try {
     return module_.get_factory(instance_, factory_id);
   } catch (...) {
-    return failed(source_, "get_factory threw an exception, which a module must not do");
+    return not_loaded(source_, "get_factory threw an exception, which a module must not do");
   }
 }
 
@@ -110,7 +110,7 @@ Result<std::vector<const shoal_entity_type*>> Generation::entity_types() const {
   SHOAL_TRY(found, factory(SHOAL_ENTITY_FACTORY_ID));
   auto types = check_entity_factory(static_cast<const shoal_entity_factory*>(found));
   if (!types) {
-    return failed(source_, types.error().message);
+    return not_loaded(source_, types.error().message);
   }
   return types;
 }

@@ -22,9 +22,9 @@ class NoFile final : public rocksdb::FSWritableFile {
   IOStatus Sync(const IOOptions&, IODebugContext*) override { return IOStatus::OK(); }
 };
 
-class File final : public rocksdb::FSWritableFileOwnerWrapper {
+class WatchedFile final : public rocksdb::FSWritableFileOwnerWrapper {
  public:
-  File(RocksDisk& disk, std::unique_ptr<rocksdb::FSWritableFile> file)
+  WatchedFile(RocksDisk& disk, std::unique_ptr<rocksdb::FSWritableFile> file)
       : FSWritableFileOwnerWrapper(std::move(file)), disk_(disk) {}
 
   IOStatus Append(const Slice& data, const IOOptions& options, IODebugContext* context) override {
@@ -101,7 +101,7 @@ IOStatus RocksDisk::open(Open&& open, std::unique_ptr<rocksdb::FSWritableFile>* 
   std::unique_ptr<rocksdb::FSWritableFile> opened;
   IOStatus status = write([&] { return open(&opened); });
   if (opened == nullptr) opened = std::make_unique<NoFile>();
-  if (status.ok()) *file = std::make_unique<File>(*this, std::move(opened));
+  if (status.ok()) *file = std::make_unique<WatchedFile>(*this, std::move(opened));
   return status;
 }
 
