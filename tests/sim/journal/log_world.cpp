@@ -39,6 +39,7 @@ LogWorld::~LogWorld() { kill_all(); }
 
 std::vector<LogWorld::Process*> LogWorld::alive() const {
   std::vector<Process*> alive;
+  alive.reserve(processes_.size());
   for (const auto& process : processes_) {
     if (process->is_alive()) alive.push_back(process.get());
   }

@@ -256,6 +256,7 @@ class MemoryProcess final : public journal::Storage {
   }
 
   static void add(std::set<std::string>& names, const std::string& directory, const std::string& path) {
+    if (directory != "." && !path.starts_with(directory)) return;  // most paths, and without a copy
     if (path != "." && MemoryDisk::directory_of(path) == directory) {
       names.insert(path.substr(path.rfind('/') + 1));
     }
