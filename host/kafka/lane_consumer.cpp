@@ -423,6 +423,7 @@ std::size_t LaneConsumer::take(PartitionSlot index, std::span<shoal_record> reco
         continue;
       }
       slot.next = Offset{message->offset + 1};
+      __builtin_prefetch(message->key);  // another thread has received it, and the lane hashes it next
       rd_kafka_timestamp_type_t timestamp_type = RD_KAFKA_TIMESTAMP_NOT_AVAILABLE;
       const std::int64_t timestamp_ms = rd_kafka_message_timestamp(message, &timestamp_type);
       records[filled++] = {

@@ -3,11 +3,15 @@
 // steps, each once the one before is there: the table of the shard, the cell where the entity is found, the
 // entity.
 //
+// Cells and entities are fetched in groups (Chen et al., "Improving Hash Join Performance through
+// Prefetching", 2004). A prefetch waits until its address is translated, and those of a group wait together.
+//
 // Lives as long as the entities' lane runs one batch or parcel. [lane]
 
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <span>
 
 #include "host/lanes/entities/shard.hpp"
 
@@ -23,8 +27,6 @@ struct Heading {
 class Lookahead {
  public:
   static constexpr std::size_t steps_ahead = 16;
-  static constexpr std::size_t cells_ahead = 8;
-  static constexpr std::size_t entities_ahead = 4;
 
   // Takes in the heading of what comes `steps_ahead` from now, and gives that of what is to run now. The
   // first `steps_ahead` calls only take in.
@@ -33,15 +35,22 @@ class Lookahead {
     const Heading now = place;
     place = last;
     if (last.shard != nullptr) last.shard->prefetch();
-    const Heading& near = headings_[(steps_ + cells_ahead) % steps_ahead];
-    if (near.shard != nullptr) near.shard->prefetch_cell(near.hash);
-    Heading& nearer = headings_[(steps_ + entities_ahead) % steps_ahead];
-    if (nearer.shard != nullptr) nearer.entity = nearer.shard->prefetch_entity(nearer.hash);
-    ++steps_;
+    if (++steps_ % group_size == 0) prefetch_groups();
     return now;
   }
 
  private:
+  static constexpr std::size_t group_size = steps_ahead / 2;
+
+  std::span<Heading> group_at(std::size_t step) { return {&headings_[step % steps_ahead], group_size}; }
+
+  [[gnu::always_inline]] void prefetch_groups() {
+    for (Heading& next : group_at(steps_))
+      if (next.shard != nullptr) next.entity = next.shard->prefetch_entity(next.hash);
+    for (const Heading& later : group_at(steps_ + group_size))
+      if (later.shard != nullptr) later.shard->prefetch_cell(later.hash);
+  }
+
   std::size_t steps_ = 0;
   std::array<Heading, steps_ahead> headings_{};
 };

@@ -86,9 +86,11 @@ class Positions {
  private:
   static constexpr std::size_t unlogged_share = 16;  // of a record of the log
 
+  // The offsets stand in the middle, or g++ reads source and partition as one word. That read has to wait
+  // for the two writes before it.
   static bool is_followed(const journal::SourcePosition& last, const journal::SourcePosition& position) {
-    return last.source == position.source && last.partition == position.partition &&
-           last.offset + 1 == position.offset;
+    return last.source == position.source && last.offset + 1 == position.offset &&
+           last.partition == position.partition;
   }
   // The position has no CRC yet.
   static journal::SourcePosition position_of(const DurableTurn::SourceMark& source,

@@ -48,6 +48,7 @@ inline void StateRecorder::stage(std::string_view id, DurableState& state, std::
 
 Recorder::Outcome StateRecorder::record(Turn& turn, std::string_view id, const void* slot,
                                         DurableState& state) {
+  if (is_staged(state)) __builtin_prefetch(&staged_[state.staged - staged_from_ - 1].size, 1);  // for `stage`
   const std::size_t bytes_max = next_.bytes_max();
   const std::size_t room = bytes_max / 2;
   const std::size_t at = bytes_.size();
