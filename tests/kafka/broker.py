@@ -23,6 +23,7 @@ FREE_PORTS = range(10_000, 20_000)
 RESERVED = []
 CLUSTER_ID = "c2hvYWwtdGVzdC1icm9rZQ"
 HEAP = ["-Xms128m", "-Xmx768m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto"]
+HEAP += ["-XX:+UseTransparentHugePages"]
 # The classes of a broker as Java has read and checked them (application class-data sharing, JEP 350). With
 # them a start takes about half of the processor time; without them, or with stale ones, it works as well.
 CLASSES = requirements.JARS / "classes.jsa"
@@ -47,6 +48,7 @@ delete.topic.enable=true
 broker.session.timeout.ms=2000
 broker.heartbeat.interval.ms=500
 log.retention.ms=-1
+log.cleaner.dedupe.buffer.size=2097152
 """
 
 
@@ -89,7 +91,16 @@ class Broker:
         text = SETTINGS + "".join(f"{name}={value}\n" for name, value in (settings or {}).items())
         text = text.format(port=self.port, controller=self.controller, folder=self.folder)
         (self.folder / "server.properties").write_text(text, encoding="utf-8")
-        self.java("kafka.tools.StorageTool", "format", "-t", CLUSTER_ID, *format_options, "-c")
+        if format_options:
+            self.java("kafka.tools.StorageTool", "format", "-t", CLUSTER_ID, *format_options, "-c")
+        else:
+            self.format_plainly((settings or {}).get("node.id", 1))
+
+    def format_plainly(self, node):
+        """A broker needs only this file of what Kafka's tool writes, and that tool takes two seconds."""
+        (self.folder / "data").mkdir()
+        text = f"version=1\ncluster.id={CLUSTER_ID}\nnode.id={node}\n"
+        (self.folder / "data" / "meta.properties").write_text(text, encoding="utf-8")
 
     def command(self, main_class, *arguments):
         jars = requirements.jars()

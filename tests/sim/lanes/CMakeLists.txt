@@ -4,5 +4,5 @@ shoal_test(sim_lanes LABEL sim TIMEOUT 300 COMPUTES
                    lane_world_quiet.cpp lane_world_test.cpp machine_states.cpp memory_topics.cpp
                    moves/moves_test.cpp moves/moves_world.cpp
                    spoiled_log.cpp
-           ONCE lane_planted_bugs_test.cpp
+           ONCE lane_planted_bugs_test.cpp moves/moves_planted_bugs_test.cpp
            LINKS shoal_journal_sim shoal_lanes shoal_module_fixtures)

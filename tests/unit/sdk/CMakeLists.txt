@@ -3,7 +3,6 @@ shoal_test(sdk_codec_test LABEL unit
            SOURCES decode_errors_test.cpp fields_test.cpp json_test.cpp json_limits_test.cpp
                    msgpack_test.cpp allocations.cpp
            LINKS shoal::sdk shoal::json shoal::msgpack)
-set_target_properties(sdk_codec_test PROPERTIES UNITY_BUILD OFF)  # its sources have structs of the same names
 shoal_test(sdk_context_test LABEL unit
            SOURCES context_test.cpp context_refusals_test.cpp context_module.cpp allocations.cpp
            LINKS shoal::testkit shoal::json)

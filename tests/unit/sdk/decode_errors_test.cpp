@@ -11,7 +11,7 @@
 #include "shoal/json.hpp"
 #include "shoal/msgpack.hpp"
 
-namespace {
+namespace decode_errors_test {
 
 struct Line {
   std::string name;
@@ -91,4 +91,4 @@ TEST(EncodeErrors, ShowNoKeyOfAMap) {
   }
 }
 
-}  // namespace
+}  // namespace decode_errors_test

@@ -10,7 +10,7 @@
 #include <type_traits>
 #include <vector>
 
-namespace {
+namespace fields_test {
 
 struct Inside {
   int first = 1;
@@ -97,4 +97,4 @@ TEST(Fields, TellWhichAreDefaulted) {
   EXPECT_FALSE(shoal::detail::is_defaulted<Inside>(first));
 }
 
-}  // namespace
+}  // namespace fields_test

@@ -10,7 +10,7 @@
 
 #include "shoal/json.hpp"
 
-namespace {
+namespace json_limits_test {
 
 struct Node {
   std::vector<Node> children;
@@ -102,4 +102,4 @@ TEST(JsonLimits, SurvivesEveryChangedByte) {
   }
 }
 
-}  // namespace
+}  // namespace json_limits_test

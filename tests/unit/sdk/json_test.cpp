@@ -13,7 +13,7 @@
 
 #include "allocations.hpp"
 
-namespace {
+namespace json_test {
 
 struct Leg {
   std::string dest;
@@ -327,4 +327,4 @@ TEST(Json, WritesBeyondTheBuffersOwnMemory) {
   EXPECT_EQ(out.view(), "1");
 }
 
-}  // namespace
+}  // namespace json_test

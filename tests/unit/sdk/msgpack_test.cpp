@@ -16,7 +16,7 @@
 #include "allocations.hpp"
 #include "tests/sanitized.hpp"
 
-namespace {
+namespace msgpack_test {
 
 using namespace std::string_literals;
 
@@ -216,4 +216,4 @@ TEST(Raw, CodecTakesNoStruct) {
   EXPECT_EQ(shoal::encode(shoal::raw, shoal::Raw{"x"}), "x");
 }
 
-}  // namespace
+}  // namespace msgpack_test

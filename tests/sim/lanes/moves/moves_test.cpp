@@ -1,7 +1,6 @@
 // Goal: shards change their lanes while all goes on, and no record, answer or timer is lost, doubled or left
-// behind. Method: the lanes of a host, run by hand; long runs drawn by seed, with and without planted bugs.
+// behind. Method: the lanes of a host, run by hand; long runs drawn by seed.
 #include <gtest/gtest.h>
-#include <spdlog/spdlog.h>
 
 #include <iostream>
 
@@ -10,13 +9,6 @@
 
 namespace shoal::sim::moves {
 namespace {
-
-MovesRun run_moves(std::uint64_t seed, MoveBug bug) {
-  spdlog::set_level(spdlog::level::off);
-  SeededChance chance(seed);
-  MovesWorld world(chance, bug);
-  return world.run();
-}
 
 TEST(MovesWorld, HoldsOverManySeeds) {
   const std::uint64_t seeds = wants_full_counts() ? 20'000 : is_sanitized ? 10 : 300;
@@ -33,21 +25,6 @@ TEST(MovesWorld, HoldsOverManySeeds) {
   EXPECT_GT(all.moves, 10 * seeds);
   EXPECT_GT(all.records, 50 * seeds);
 }
-
-class MoveBugTest : public testing::TestWithParam<MoveBug> {};
-
-TEST_P(MoveBugTest, IsCaught) {
-  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
-    const MovesRun run = run_moves(seed, GetParam());
-    if (run.breaches.empty()) continue;
-    std::cout << "caught by seed " << seed << ": " << run.breaches.front() << "\n";
-    return;
-  }
-  FAIL() << name_of(GetParam()) << " was not caught";
-}
-
-INSTANTIATE_TEST_SUITE_P(Planted, MoveBugTest, testing::ValuesIn(all_move_bugs),
-                         [](const auto& each) { return std::string(name_of(each.param)); });
 
 }  // namespace
 }  // namespace shoal::sim::moves

@@ -1,5 +1,7 @@
 #include "tests/sim/lanes/moves/moves_world.hpp"
 
+#include <spdlog/spdlog.h>
+
 #include <algorithm>
 #include <functional>
 
@@ -477,6 +479,13 @@ MovesRun MovesWorld::run() {
   for (std::size_t i = 0; i < steps && run_.breaches.empty(); ++i) step();
   if (run_.breaches.empty()) end_in_quiet();
   return run_;
+}
+
+MovesRun run_moves(std::uint64_t seed, MoveBug bug) {
+  spdlog::set_level(spdlog::level::off);
+  SeededChance chance(seed);
+  MovesWorld world(chance, bug);
+  return world.run();
 }
 
 }  // namespace shoal::sim::moves

@@ -105,4 +105,7 @@ class MovesWorld {
   std::uint64_t waiting_ = 0;  // asks
 };
 
+// Runs one world to its end, without log lines.
+MovesRun run_moves(std::uint64_t seed, MoveBug bug);
+
 }  // namespace shoal::sim::moves

@@ -1,4 +1,5 @@
 find_package(rapidcheck REQUIRED)
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 90)  # each unit compiles the lanes' headers and fakes anew
 
 shoal_test(unit_host_lanes LABEL unit PARTS 24
   SOURCES

@@ -16,7 +16,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-std::uint32_t first_partition(shoal_bytes, std::uint32_t) { return 0; }
+std::uint32_t to_first_partition(shoal_bytes, std::uint32_t) { return 0; }
 
 class LaneTest : public testing::Test {
  protected:
@@ -28,7 +28,7 @@ class LaneTest : public testing::Test {
     lane_ = std::make_unique<Lane>(std::move(options));
     lane_->connect({lane_.get()});
     lane_->start();
-    const auto placement = std::make_shared<Placement>(1, first_partition);
+    const auto placement = std::make_shared<Placement>(1, to_first_partition);
     lane_->put([this, placement](Lane& lane) { lane.open_type({placement, type_, {}, counters_}); });
   }
   ~LaneTest() override {
