@@ -206,6 +206,17 @@ class DataDirectory(FullDisk):
         self.wait_ready()
         self.assertEqual(200, host.ask("register", "a", "look")[0])
 
+    def test_a_mount_that_maps_no_code_is_named(self):
+        subprocess.run(["mount", "-o", "remount,noexec", self.disk], check=True)
+        host = self.make_host({}, data_dir=str(self.disk / "data"))
+        wanted = f"the mount {self.disk} has the option noexec: let node.data_dir name"
+        command = [host.program, "check-config", "--config", host.folder / "shoal.toml"]
+        checked = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
+        self.assertEqual(78, checked.returncode, checked.stderr)
+        self.assertIn(wanted, checked.stderr)
+        host.start()
+        host.wait(lambda: wanted in self.reasons(), "the host says why it is not ready")
+
 
 if __name__ == "__main__":
     MOUNTS.main_guard(unittest.main)
