@@ -1,4 +1,7 @@
-"""Each header compiles alone: one object of one #include each, through ccache, several at a time.
+"""Each header compiles alone: through ccache, several at a time.
+
+Headers share a unit where each one includes the one before it, directly or not. So no header sees more than
+it includes itself, and what they have in common is read once. A unit that fails is tried header by header.
 
 By clang, which reads them in two thirds of the time; its warnings are not asked for. A header that a source
 or a unit test includes before all others compiles alone with it wherever somebody builds preset debug,
@@ -59,11 +62,37 @@ def first_included(tree):
     return found
 
 
-def compile_alone(root, path, scratch, flags):
+def read_with(texts, path):
+    """The header, and those of the project that it includes, directly or not."""
+    found, waiting = {path}, [path]
+    while waiting:
+        names = re.findall(r'^#include "(.*)"', texts[waiting.pop()], re.MULTILINE)
+        new = ({folder + name for name in names for folder in INCLUDED_FROM} & texts.keys()) - found
+        found |= new
+        waiting += new
+    return found
+
+
+def chains(tree, paths):
+    """The headers in lists, in which each one includes those before it and has their languages."""
+    texts = tree.ending(".hpp", ".h")
+    read = {path: read_with(texts, path) for path in paths}
     found = []
+    for path in sorted(paths, key=lambda one: -len(read[one])):
+        fitting = [one for one in found if read[path] < read[one[0]] and languages(path) == languages(one[0])]
+        if fitting:
+            min(fitting, key=lambda one: len(read[one[0]])).insert(0, path)
+        else:
+            found.append([path])
+    return found
+
+
+def compile_chain(root, chain, scratch, flags):
+    found = []
+    path = chain[-1]
     for ending, compiler, standard in languages(path):
         source = scratch / (path.replace("/", "__") + "." + ending)
-        text = f'#include "{root / path}"\n'
+        text = "".join(f'#include "{root / one}"\n' for one in chain)
         if not source.exists() or source.read_text(encoding="utf-8") != text:
             source.write_text(text, encoding="utf-8")
         launcher = ["ccache"] if shutil.which("ccache") else []
@@ -71,6 +100,8 @@ def compile_alone(root, path, scratch, flags):
         done = subprocess.run(command, capture_output=True, text=True, cwd=scratch)
         if done.returncode != 0:
             found.append(Violation("header-alone", path, 1, done.stderr.strip()[:2000]))
+    if found and len(chain) > 1:
+        return [violation for one in chain for violation in compile_chain(root, [one], scratch, flags)]
     return found
 
 
@@ -81,5 +112,5 @@ def check(tree, root, build, scratch):
     proved = set() if os.environ.get("SHOAL_TEST_LONG") else first_included(tree)
     paths = [p for p in sorted(tree.ending(".hpp", ".h")) if p.startswith(FOLDERS) and p not in proved]
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        results = pool.map(lambda path: compile_alone(root, path, scratch, flags), paths)
+        results = pool.map(lambda chain: compile_chain(root, chain, scratch, flags), chains(tree, paths))
         return [violation for result in results for violation in result]

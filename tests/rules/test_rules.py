@@ -213,6 +213,17 @@ class HeadersAlone(unittest.TestCase):
         violations = self.check("#pragma once\nstruct Lane { std::string name; };\n")
         self.assertEqual(["header-alone"], [violation.rule for violation in violations])
 
+    def test_only_headers_that_include_each_other_share_a_unit(self):
+        texts = {"a.hpp": '#include "b.hpp"\n', "b.hpp": '#include "c.hpp"\n', "c.hpp": "", "d.hpp": ""}
+        found = headers.chains(Tree(texts), ["a.hpp", "c.hpp", "d.hpp"])
+        self.assertEqual([["c.hpp", "a.hpp"], ["d.hpp"]], found)
+
+    def test_header_that_needs_what_its_user_includes_is_found(self):
+        (self.root / "journal").mkdir()
+        (self.root / "journal" / "log.hpp").write_text("#pragma once\nstruct Log { std::string name; };\n")
+        violations = self.check('#pragma once\n#include <string>\n#include "journal/log.hpp"\n')
+        self.assertEqual(["journal/log.hpp"], [violation.path for violation in violations])
+
     def test_what_a_source_includes_first_is_left_to_it(self):
         lane, turn = '#include "host/lanes/lane.hpp"\n', '#include "host/lanes/turns/turn.hpp"\n'
         tree = Tree({"host/lanes/lane.cpp": f"// A source.\n{lane}{turn}", "tests/turn_test.cpp": turn})
