@@ -106,7 +106,7 @@ def compile_chain(root, chain, scratch, flags):
 
 
 def check(tree, root, build, scratch):
-    root, scratch = pathlib.Path(root).resolve(), pathlib.Path(scratch)
+    root, scratch = pathlib.Path(root).resolve(), pathlib.Path(scratch).resolve()
     scratch.mkdir(parents=True, exist_ok=True)
     flags = [f"-I{root}", *include_flags(build)]
     proved = set() if os.environ.get("SHOAL_TEST_LONG") else first_included(tree)
