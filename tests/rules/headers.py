@@ -17,6 +17,7 @@ import shlex
 import shutil
 import subprocess
 
+from layers import includes
 from tree import Violation
 
 FOLDERS = ("sdk/", "cluster/", "journal/", "host/", "plugins/")
@@ -66,7 +67,7 @@ def read_with(texts, path):
     """The header, and those of the project that it includes, directly or not."""
     found, waiting = {path}, [path]
     while waiting:
-        names = re.findall(r'^#include "(.*)"', texts[waiting.pop()], re.MULTILINE)
+        names = [target for _, target, quoted in includes(texts[waiting.pop()]) if quoted]
         new = ({folder + name for name in names for folder in INCLUDED_FROM} & texts.keys()) - found
         found |= new
         waiting += new
