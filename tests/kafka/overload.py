@@ -165,7 +165,10 @@ class Overload:
             source = self.host.source()
             return source["done_total"] >= records and source["lag"] == 0
 
-        self.host.wait(drained, lambda: f"all is drained: {self.report()}", seconds, every=0.02)
+        def done():
+            return self.host.source()["done_total"]
+
+        self.host.wait(drained, lambda: f"all is drained: {self.report()}", seconds, progress=done)
         return self.report()
 
     def http_answers(self):

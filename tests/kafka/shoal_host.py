@@ -97,7 +97,7 @@ class Host:
         self.wait(lambda: self.get("/readyz?verbose")[0] == 200, "the host is ready", seconds)
         return self
 
-    def wait(self, condition, what, seconds=60.0, every=0.02):
+    def wait(self, condition, what, seconds=60.0, every=0.02, progress=lambda: None):
         """Waits on a condition that may ask the (starting) host; fails at once when the host ends."""
 
         def holds():
@@ -113,7 +113,7 @@ class Host:
             seen = self.last_answer
             return f"{what() if callable(what) else what}\nthe last answer: {seen}\n{self.log()}"
 
-        return wait_until(holds, failure, seconds, every)
+        return wait_until(holds, failure, seconds, every, progress)
 
     def wait_equal(self, wanted, read, what):
         """Waits until `read()` gives what is wanted."""

@@ -3,13 +3,17 @@
 import time
 
 
-def wait_until(condition, what, seconds=60.0, every=0.02):
-    """The first true value of `condition()`; fails with `what` at the deadline."""
-    deadline = time.monotonic() + seconds
+def wait_until(condition, what, seconds=60.0, every=0.02, progress=lambda: None):
+    """The first true value of `condition()`; fails with `what` at the deadline.
+    If `progress()` has changed by then, the wait begins anew."""
+    deadline, reached = time.monotonic() + seconds, progress()
     while True:
         value = condition()
         if value:
             return value
         if time.monotonic() >= deadline:
-            raise TimeoutError(f"not within {seconds:g} s: {what() if callable(what) else what}")
+            before, reached = reached, progress()
+            if reached == before:
+                raise TimeoutError(f"not within {seconds:g} s: {what() if callable(what) else what}")
+            deadline = time.monotonic() + seconds
         time.sleep(every)
