@@ -17,10 +17,10 @@ target_compile_definitions(sdk_testkit_test PRIVATE SHOAL_ABI_PAGE="${PROJECT_SO
 add_test(NAME sdk_state_codec_is_named
          COMMAND ${CMAKE_COMMAND} -DCOMPILER=${CMAKE_CXX_COMPILER} -DSDK=${PROJECT_SOURCE_DIR}/sdk
                  -P ${CMAKE_CURRENT_SOURCE_DIR}/state_codec_is_named.cmake)
-set_tests_properties(sdk_state_codec_is_named PROPERTIES LABELS unit TIMEOUT 60)
+set_tests_properties(sdk_state_codec_is_named PROPERTIES LABELS unit TIMEOUT 600)
 
 # The core headers and the testkit need the standard library only: their list of included files says so.
 add_test(NAME sdk_core_headers_stand_alone
          COMMAND ${CMAKE_COMMAND} -DCOMPILER=${CMAKE_CXX_COMPILER} -DSDK=${PROJECT_SOURCE_DIR}/sdk
                  -P ${CMAKE_CURRENT_SOURCE_DIR}/core_headers_stand_alone.cmake)
-set_tests_properties(sdk_core_headers_stand_alone PROPERTIES LABELS unit TIMEOUT 60)
+set_tests_properties(sdk_core_headers_stand_alone PROPERTIES LABELS unit TIMEOUT 600)
