@@ -14,6 +14,7 @@ import unittest
 import requirements
 import topics
 from broker import Broker
+from confluent_kafka import OFFSET_BEGINNING
 from confluent_kafka.admin import ConfigResource
 from delete_records import delete_records
 from shoal_host import Host
@@ -206,7 +207,7 @@ class Topics(OnBroker, unittest.TestCase):
         """Kafka resets each setting that an alteration does not name: those of the operator stay."""
         host = self.make_host(self.REGISTER).start_ready()
         self.assertEqual(1, self.add(host))
-        begin = self.expire()
+        self.expire()
         self.assertEqual(2, self.add(host))
         own = {"segment.bytes": "1048576"}
         changes = (("retention.ms", "60000", "-1"), ("cleanup.policy", "compact", "delete"))
@@ -216,15 +217,21 @@ class Topics(OnBroker, unittest.TestCase):
             host.wait(lambda: f"{name}={wrong}" in host.log(1000), f"{name} is named")
             host.wait(lambda: self.settings()[name] == right, f"{name} is set back", every=0.2)
             self.assertEqual("1048576", self.settings()["segment.bytes"])
-        host.wait(lambda: self.offsets()[0] > begin, "a checkpoint is all that is left", every=0.2)
+        host.wait(self.begins_with_a_checkpoint, "a checkpoint is all that is left", every=0.2)
         host.kill()
         host.start_ready()
         self.assertEqual(3, self.add(host))
         self.assertNotIn("offset reset", host.log(1000))
         self.assertNotIn("its log is lost", host.log(1000))
 
+    def begins_with_a_checkpoint(self):
+        """Behind the claim, only a message in which a checkpoint begins ends with the name of its host."""
+        left = topics.read(self.broker.bootstrap, self.topic(), {0: OFFSET_BEGINNING})
+        return left and left[0].value.endswith(b"test")
+
     def expire(self):
-        """All that is there is deleted by its age; gives where the log begins."""
+        """All that is there is deleted by its age. So may be what is written until the broker has heard of
+        the next alteration."""
         end = self.offsets()[1]
 
         def is_gone():
@@ -232,7 +239,6 @@ class Topics(OnBroker, unittest.TestCase):
             return self.offsets()[0] >= end
 
         wait_until(is_gone, lambda: f"the log begins at {end}", every=0.2)
-        return end
 
     def test_another_services_type_is_refused(self):
         names = ["orders", "payments"]

@@ -3,6 +3,7 @@ and again becomes a dead letter where its source says so. Method: a real host wh
 overflows its stack, when a record of a mock cluster or a message tells it to; after each crash it is started
 again."""
 
+import ctypes
 import os
 import pathlib
 import resource
@@ -94,7 +95,8 @@ class Crash(unittest.TestCase):
             host.last_words(signal.SIGSEGV),
         )
         host.start_ready()
-        host.process.send_signal(signal.SIGBUS)
+        # To the main thread: any thread may take a signal that is sent to the process.
+        self.assertEqual(0, ctypes.CDLL(None).tgkill(host.process.pid, host.process.pid, int(signal.SIGBUS)))
         words = host.last_words(signal.SIGBUS)
         self.assertIn("shoal: SIGBUS ends this process outside of any turn, in thread shoal", words)
 
