@@ -82,6 +82,31 @@ TopicConfHandle compressing(rd_kafka_t* client) {
   return conf;
 }
 
+// librdkafka takes a refused batch for written when the next one is, and reports it without an offset. But a
+// broker that has nothing of a producer in a partition takes any batch, so the first may be missing
+// (confluent-kafka-go#921).
+bool is_presumed_written(const rd_kafka_message_t& message) {
+  return message.err == RD_KAFKA_RESP_ERR_NO_ERROR && message.offset == RD_KAFKA_OFFSET_INVALID;
+}
+
+// False where the client's queue does not take it.
+bool send_again(rd_kafka_t* client, const rd_kafka_message_t& message) {
+  rd_kafka_headers_t* headers = nullptr;
+  HeadersHandle copied;
+  if (rd_kafka_message_headers(&message, &headers) == RD_KAFKA_RESP_ERR_NO_ERROR) {
+    copied.reset(rd_kafka_headers_copy(headers));
+  }
+  const auto code = rd_kafka_producev(
+      client, RD_KAFKA_VTYPE_RKT, message.rkt, RD_KAFKA_VTYPE_PARTITION, message.partition,
+      RD_KAFKA_VTYPE_MSGFLAGS, static_cast<int>(RD_KAFKA_MSG_F_COPY), RD_KAFKA_VTYPE_KEY, message.key,
+      message.key_len, RD_KAFKA_VTYPE_VALUE, message.payload, message.len, RD_KAFKA_VTYPE_TIMESTAMP,
+      rd_kafka_message_timestamp(&message, nullptr), RD_KAFKA_VTYPE_OPAQUE, message._private,
+      copied ? RD_KAFKA_VTYPE_HEADERS : RD_KAFKA_VTYPE_END, copied.get(), RD_KAFKA_VTYPE_END);
+  if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return false;
+  static_cast<void>(copied.release());
+  return true;
+}
+
 // The record as it was sent. Its memory is librdkafka's, and goes with the report.
 std::shared_ptr<const RecordCopy> record_of(const rd_kafka_message_t& message) {
   const auto bytes_of = [](const void* data, std::size_t size) {
@@ -184,14 +209,16 @@ struct Producer::State {
     while (const std::size_t count = rd_kafka_event_message_array(event, messages.data(), messages.size())) {
       for (std::size_t i = 0; i < count; ++i) {
         const rd_kafka_message_t& message = *messages[i];
+        const bool is_presumed = is_presumed_written(message);
+        if (is_presumed && send_again(client.get(), message)) continue;
         DeliveryReport one;
         one.tag = tag_of(message._private);
         one.bytes = static_cast<std::uint32_t>(message.key_len + message.len);
-        one.ok = message.err == RD_KAFKA_RESP_ERR_NO_ERROR;
+        one.ok = message.err == RD_KAFKA_RESP_ERR_NO_ERROR && !is_presumed;
         if (!one.ok) {
           one.permanent = is_permanent(message.err);
           one.too_large = alone && is_size(message.err);
-          one.reason = reason_of(message.err);
+          one.reason = is_presumed ? "the broker may not have it" : reason_of(message.err);
           one.record = record_of(message);
         }
         by_lane[lane_of(message._private).value].push_back(one);

@@ -26,6 +26,7 @@ namespace {
 
 using testing::HasSubstr;
 
+constexpr int error_not_leader = 6;
 constexpr int error_message_too_large = 10;
 constexpr int error_not_enough_replicas = 19;
 
@@ -114,6 +115,33 @@ TEST_F(ProducerTest, ReportsEachRecordToItsLaneWithItsTag) {
     EXPECT_EQ(seen.begin()->first, delivery_tag_max - count + 1);
     for (const auto& [tag, times] : seen) EXPECT_EQ(times, 1) << tag;
   }
+}
+
+// As a broker does that becomes the leader between a producer's first two batches.
+TEST_F(ProducerTest, LosesNoRecordOfARefusedBatchWhenTheNextOneIsTaken) {
+  cluster.make_topic("out", 1);
+  config::Kafka kafka = cluster.config();
+  kafka.client["batch.num.messages"] = "1";
+  auto producer = make(kafka);
+  const SinkTopic sink = producer->resolve("out").value();
+  cluster.fail_requests(api_produce, error_not_leader, 1);
+  const shoal_header header{to_bytes("name"), to_bytes("content")};
+  for (const char* value : {"a", "b", "c"}) {
+    producer->send(LaneIndex{0}, 7, sink, to_bytes("key"), to_bytes(value), {&header, 1}, 1'234);
+  }
+  ASSERT_TRUE(producer->flush(test_deadline));
+  const std::vector<DeliveryReport> all = reports.wait(0, 3);
+  EXPECT_EQ(all.size(), 3U);
+  for (const DeliveryReport& report : all) EXPECT_TRUE(report.ok && report.tag == 7);
+  Lane lane(kafka, "reader");
+  std::vector<std::string> values;
+  for (const TakenRecord& record : lane.take(lane.assign("out", 0, 0), 3)) {
+    values.push_back(record.value.value());
+    EXPECT_EQ(record.key, "key");
+    EXPECT_EQ(record.headers.at(0).second, "content");
+    EXPECT_EQ(record.timestamp_ms, 1'234);
+  }
+  EXPECT_THAT(values, testing::UnorderedElementsAre("a", "b", "c"));
 }
 
 TEST_F(ProducerTest, PutsKeysWhereThePartitionerSays) {
