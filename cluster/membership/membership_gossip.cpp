@@ -164,11 +164,10 @@ void Membership::fill(Message& message) {
   message.view = table_.view();
   message.is_view_agreed = agreement_.is_acknowledged() && agreed_view_hash_ == table_.view();
   if (message.kind == MessageKind::records || message.kind == MessageKind::digest) return;
-  if (view_tellings_ > 0) {
-    --view_tellings_;
-    if (!message.is_view_agreed && agreed_view_hash_ == table_.view()) {
-      message.acknowledged = agreement_.acknowledged();
-    }
+  if (view_tellings_ > 0) --view_tellings_;
+  // Also after the last telling: all of them may have gone to members that are gone or hold another view.
+  if (!message.is_view_agreed && agreed_view_hash_ == table_.view()) {
+    message.acknowledged = agreement_.acknowledged();
   }
   const Member* accused = table_.find(message.to);
   const bool is_accused = accused != nullptr && config_.detector.lifeguard == Lifeguard::on &&

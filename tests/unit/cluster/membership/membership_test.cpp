@@ -55,6 +55,26 @@ TEST_F(MembershipTest, TwoNodesBecomeUpAndTellWhatIsThere) {
   EXPECT_EQ(oldest_of(second->table(), nullptr), Uid{1});
 }
 
+TEST_F(MembershipTest, AViewIsAgreedOnAlthoughItsFirstAcknowledgementsWereLost) {
+  const auto first = node(1, {}, {.seeds = {address(1)}});
+  const auto second = node(2, {}, {.seeds = {address(1)}});
+  first->start(0, outputs);
+  second->start(0, outputs);
+  exchange(*first, *second, 0);
+  for (std::int64_t now_ms = 100; now_ms < 10'000; now_ms += 100) {
+    first->tick(now_ms, outputs);
+    second->tick(now_ms, outputs);
+    if (now_ms < 5'000) {
+      for (Send& send : outputs.sends) send.message.acknowledged = {};
+      std::erase_if(outputs.sends, [](const Send& send) { return send.message.kind == MessageKind::ping; });
+      first->heard_from(Uid{2}, now_ms);
+      second->heard_from(Uid{1}, now_ms);
+    }
+    exchange(*first, *second, now_ms);
+  }
+  EXPECT_TRUE(first->is_converged() && second->is_converged());
+}
+
 TEST_F(MembershipTest, ARefusalNamesTheSettingThatDiffers) {
   const auto first = node(1, {{"shards", "64"}}, {.seeds = {address(1)}});
   const auto second = node(2, {{"shards", "32"}}, {.seeds = {address(1)}});
