@@ -4,12 +4,17 @@
 
 namespace shoal::cluster {
 
-Joiner::Joiner(JoinConfig config, std::string self_address)
-    : config_(std::move(config)), self_address_(std::move(self_address)) {}
+Joiner::Joiner(JoinConfig config, const std::string& self_address)
+    : config_(std::move(config)),
+      is_first_(!config_.seeds.empty() && config_.seeds.front() == self_address),
+      other_seeds_(config_.seeds.begin(), config_.seeds.end()) {
+  other_seeds_.erase(self_address);
+}
 
 void Joiner::start(std::int64_t now_ms, JoinActions& actions) {
   state_ = State::asking;
   started_ms_ = now_ms;
+  asking_since_ms_ = now_ms;
   next_ms_ = now_ms;
   tick(now_ms, actions);
 }
@@ -28,15 +33,11 @@ void Joiner::tick(std::int64_t now_ms, JoinActions& actions) {
       return;
     }
     state_ = State::asking;
+    asking_since_ms_ = now_ms;  // the cluster that did not let this node in may still be there
   }
-  if (may_form(now_ms)) {
-    state_ = State::joined;
-    actions.form_cluster();
-    return;
-  }
-  for (const std::string& seed : config_.seeds) {
-    if (seed != self_address_) actions.ask_seed(seed);
-  }
+  const bool has_waited = other_seeds_.empty() || now_ms - asking_since_ms_ >= config_.seed_timeout_ms;
+  if (is_first_ && has_waited) return form(actions);
+  ask_all(actions);
 }
 
 void Joiner::found_member(const std::string& address, std::int64_t now_ms, JoinActions& actions) {
@@ -48,9 +49,34 @@ void Joiner::found_member(const std::string& address, std::int64_t now_ms, JoinA
   actions.request_join(address);
 }
 
-bool Joiner::may_form(std::int64_t now_ms) const {
-  if (config_.seeds.empty() || config_.seeds.front() != self_address_) return false;
-  return config_.seeds.size() == 1 || now_ms - started_ms_ >= config_.seed_timeout_ms;
+void Joiner::found_outsider(const std::string& address, Uid uid, std::uint32_t round, JoinActions& actions) {
+  if (round != round_ || !awaits_answer_of(address)) return;
+  outsiders_.emplace(address, uid);
+  if (outsiders_.size() < other_seeds_.size()) return;
+  if (outsiders_ == outsiders_before_) return form(actions);
+  outsiders_before_ = outsiders_;
+  ask_all(actions);
+}
+
+void Joiner::asked_by(const std::string& address, JoinActions& actions) {
+  if (awaits_answer_of(address) && asked_back_.insert(address).second) actions.ask_seed(address, round_);
+}
+
+bool Joiner::awaits_answer_of(const std::string& address) const {
+  return is_first_ && state_ == State::asking && other_seeds_.contains(address) &&
+         !outsiders_.contains(address);
+}
+
+void Joiner::ask_all(JoinActions& actions) {
+  ++round_;
+  outsiders_.clear();
+  for (const std::string& seed : other_seeds_) actions.ask_seed(seed, round_);
+}
+
+void Joiner::form(JoinActions& actions) {
+  state_ = State::joined;
+  actions.form_cluster();
+  for (const std::string& seed : other_seeds_) actions.invite(seed);
 }
 
 }  // namespace shoal::cluster

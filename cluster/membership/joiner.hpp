@@ -4,31 +4,44 @@
 //   asking ──a seed is a member──► requesting ──welcome──► joined
 //     │  ▲                             │
 //     │  └── no welcome for retry_join_after_ms
-//     ├── this is the first seed, and no other was a member for seed_timeout_ms ──► forms a cluster of its
-//     own └── (or requesting) refused, or give_up_after_ms ──► failed
+//     ├── this is the first seed, and all others are outsiders ──► forms a cluster of its own
+//     ├── this is the first seed, and no other was a member for seed_timeout_ms ──► the same
+//     └── (or requesting) refused, or give_up_after_ms ──► failed
 //
-// Only the first of the list may begin a cluster, so that seeds which start together do not begin two. Times
-// are steady milliseconds.
+// Only the first of the list may begin a cluster, so that seeds which start together do not begin two.
+//
+// An outsider is a node that is asking and may not begin a cluster. The first seed asks in numbered rounds,
+// and begins when the same incarnations of all other seeds were outsiders in two rounds. Between these rounds
+// no seed was a member, so no seed can let another one in. One round would not do: a seed may answer, then
+// join through another seed, and that one may start again before it is asked.
+//
+// Times are steady milliseconds. Bounds: what it keeps grows with the seeds.
 
 #include <cstdint>
+#include <map>
+#include <set>
 #include <string>
 #include <vector>
+
+#include "cluster/member.hpp"
 
 namespace shoal::cluster {
 
 struct JoinConfig {
   std::vector<std::string> seeds;             // addresses, the same list in the same order on every node
   std::int64_t ask_again_ms = 1'000;          // between two questions or requests
-  std::int64_t seed_timeout_ms = 5'000;       // until the first seed begins a cluster
+  std::int64_t seed_timeout_ms = 5'000;       // until the first seed begins a cluster without all answers
   std::int64_t retry_join_after_ms = 10'000;  // until another seed is asked
   std::int64_t give_up_after_ms = 0;          // 0: never
 };
 
 class JoinActions {
  public:
-  virtual void ask_seed(const std::string& address) = 0;
+  virtual void ask_seed(const std::string& address, std::uint32_t round) = 0;
   virtual void request_join(const std::string& address) = 0;
   virtual void form_cluster() = 0;
+  // Tells a seed that this node is a member now.
+  virtual void invite(const std::string& address) = 0;
   virtual void give_up() = 0;
 
  protected:
@@ -39,26 +52,39 @@ class Joiner {
  public:
   enum class State : std::uint8_t { idle, asking, requesting, joined, failed };
 
-  Joiner(JoinConfig config, std::string self_address);
+  Joiner(JoinConfig config, const std::string& self_address);
 
   void start(std::int64_t now_ms, JoinActions& actions);
   void tick(std::int64_t now_ms, JoinActions& actions);
   // A seed says that it is a member.
   void found_member(const std::string& address, std::int64_t now_ms, JoinActions& actions);
+  // A node answers the question of `round`: it is an outsider.
+  void found_outsider(const std::string& address, Uid uid, std::uint32_t round, JoinActions& actions);
+  // A node asks this one. The first seed asks a seed that has just started at once.
+  void asked_by(const std::string& address, JoinActions& actions);
   void joined() { state_ = State::joined; }
   void failed() { state_ = State::failed; }
 
   State state() const { return state_; }
+  bool is_outsider() const { return state_ == State::asking && !is_first_; }
   std::int64_t wakeup_ms() const { return next_ms_; }
 
  private:
-  bool may_form(std::int64_t now_ms) const;
+  bool awaits_answer_of(const std::string& address) const;
+  void ask_all(JoinActions& actions);
+  void form(JoinActions& actions);
 
   JoinConfig config_;
-  std::string self_address_;
+  bool is_first_;
+  std::set<std::string> other_seeds_;
   State state_ = State::idle;
-  std::string member_address_;  // while requesting
+  std::uint32_t round_ = 0;
+  std::map<std::string, Uid> outsiders_;         // of this round, by address
+  std::map<std::string, Uid> outsiders_before_;  // of the last round that all seeds answered
+  std::set<std::string> asked_back_;             // once each, or two first seeds would never stop
+  std::string member_address_;                   // while requesting
   std::int64_t started_ms_ = 0;
+  std::int64_t asking_since_ms_ = 0;
   std::int64_t requested_ms_ = 0;
   std::int64_t next_ms_ = 0;
 };

@@ -104,13 +104,15 @@ class Membership final : private DetectorActions, private JoinActions {
   void accuse(Uid subject) override;
   void declare_unreachable(Uid subject) override;
   void quarantine(Uid subject) override;
-  void ask_seed(const std::string& address) override;
+  void ask_seed(const std::string& address, std::uint32_t round) override;
   void request_join(const std::string& address) override;
   void form_cluster() override;
+  void invite(const std::string& address) override;
   void give_up() override;
 
   // membership_join.cpp
   void receive_joining(const Message& message, const std::string& from_address);
+  void answer_seed_query(const Message& query, const std::string& from_address);
   void admit(const Message& message, const std::string& from_address);
   void add_anybody(Message& welcome);
   std::string difference_of(const Settings& theirs) const;

@@ -8,8 +8,10 @@
 
 namespace shoal::cluster {
 
-void Membership::ask_seed(const std::string& address) {
-  outputs_->sends.push_back({address, message_of(MessageKind::seed_query)});
+void Membership::ask_seed(const std::string& address, std::uint32_t round) {
+  Message query = message_of(MessageKind::seed_query);
+  query.sequence = round;
+  outputs_->sends.push_back({address, std::move(query)});
 }
 
 void Membership::request_join(const std::string& address) {
@@ -25,6 +27,12 @@ void Membership::form_cluster() {
         Spread::told);
 }
 
+void Membership::invite(const std::string& address) {
+  Message answer = message_of(MessageKind::seed_answer);
+  answer.accepted = true;
+  outputs_->sends.push_back({address, std::move(answer)});
+}
+
 void Membership::give_up() {
   stop(StopReason::join_timed_out,
        "no seed node let this node in: check that one of cluster.seeds runs and can be reached");
@@ -32,16 +40,12 @@ void Membership::give_up() {
 
 void Membership::receive_joining(const Message& message, const std::string& from_address) {
   switch (message.kind) {
-    case MessageKind::seed_query: {
-      Message answer = message_of(MessageKind::seed_answer);
-      answer.to = message.from;
-      answer.accepted = is_member();
-      outputs_->sends.push_back({from_address, std::move(answer)});
-      return;
-    }
+    case MessageKind::seed_query:
+      answer_seed_query(message, from_address);
+      return joiner_.asked_by(from_address, *this);
     case MessageKind::seed_answer:
-      if (message.accepted) joiner_.found_member(from_address, now_ms_, *this);
-      return;
+      if (message.accepted) return joiner_.found_member(from_address, now_ms_, *this);
+      return joiner_.found_outsider(from_address, message.from, message.sequence, *this);
     case MessageKind::join:
       if (is_member() && message.records.size() == 1) admit(message, from_address);
       return;
@@ -58,6 +62,16 @@ void Membership::receive_joining(const Message& message, const std::string& from
       stop(StopReason::join_refused, message.reason);
       return;
   }
+}
+
+// A node that may be a member in a moment does not answer: it has found a member, or may begin a cluster.
+void Membership::answer_seed_query(const Message& query, const std::string& from_address) {
+  if (!is_member() && !joiner_.is_outsider()) return;
+  Message answer = message_of(MessageKind::seed_answer);
+  answer.to = query.from;
+  answer.sequence = query.sequence;
+  answer.accepted = is_member();
+  outputs_->sends.push_back({from_address, std::move(answer)});
 }
 
 void Membership::admit(const Message& message, const std::string& from_address) {

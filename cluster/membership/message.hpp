@@ -11,7 +11,8 @@
 //   gossip                           news only
 //   digest                           `buckets`: the hashes of my table, for you to find where we differ
 //   records                          records you lack; `wanted`: buckets that I want of you
-//   seed_query, seed_answer          are you a member?  ·  `accepted`
+//   seed_query    x                  are you a member?
+//   seed_answer   x                  `accepted`: I am; else I am an outsider (joiner.hpp)
 //   join, welcome, refusal           let me in, with my record and `settings`  ·  you are in  ·  `reason`
 
 #include <cstdint>

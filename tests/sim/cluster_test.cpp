@@ -1,10 +1,12 @@
 // Goal: whatever the network, the clocks and crashes do, the oracles and each scenario's own end hold.
-// Method: every scenario of scenarios.cpp over many seeds; a failing seed is printed.
+// Method: every scenario of scenarios.cpp, and cases of joining and leaving, over many seeds; a failing seed
+// is printed.
 
 #include <gtest/gtest.h>
 
 #include <chrono>
 #include <iostream>
+#include <numeric>
 
 #include "tests/sanitized.hpp"
 #include "tests/sim/scenarios.hpp"
@@ -29,6 +31,87 @@ TEST_P(ScenarioTest, HoldsForEverySeed) {
 
 INSTANTIATE_TEST_SUITE_P(All, ScenarioTest, testing::ValuesIn(all_scenarios()),
                          [](const auto& each) { return std::string(each.param.name); });
+
+using Nodes = std::vector<World::NodeIndex>;
+
+// Runs a case in a world for each seed; the oracles must hold in it.
+template <class Case>
+void for_each_seed(WorldConfig config, Case run) {
+  for (config.seed = 1; config.seed <= seeds(); ++config.seed) {
+    SCOPED_TRACE("seed " + std::to_string(config.seed));
+    World world(config);
+    cluster::Random random(cluster::mix(config.seed));
+    run(world, random);
+    for (const std::string& breach : world.oracles().breaches()) ADD_FAILURE() << breach;
+  }
+}
+
+WorldConfig config_of(std::size_t nodes) {
+  WorldConfig config;
+  config.nodes = nodes;
+  config.seeds = 3;
+  config.network.duplicate = 0.05;
+  config.membership.holds_leave = true;
+  return config;
+}
+
+Nodes shuffled_nodes(const World& world, cluster::Random& random) {
+  Nodes nodes(world.nodes());
+  std::iota(nodes.begin(), nodes.end(), 0);
+  random.shuffle(nodes);
+  return nodes;
+}
+
+void run_up_to(World& world, cluster::Random& random, std::uint64_t length_ms) {
+  world.run_for(static_cast<std::int64_t>(random.below(length_ms)));
+}
+
+bool settles(World& world) {
+  return world.run_until(120'000, [&] { return world.is_settled(); });
+}
+
+bool forms(World& world) {
+  world.start_all();
+  return settles(world);
+}
+
+TEST(SeedsTest, SeedsAreMembersAsSoonAsTheLastOneRuns) {
+  for_each_seed(config_of(3), [](World& world, cluster::Random& random) {
+    for (const World::NodeIndex node : shuffled_nodes(world, random)) {
+      run_up_to(world, random, 1'500);
+      world.start(node);
+    }
+    world.run_for(100);
+    for (World::NodeIndex node = 0; node < 3; ++node) EXPECT_TRUE(world.membership(node).is_member());
+    EXPECT_TRUE(settles(world));
+  });
+}
+
+TEST(SeedsTest, SeedsThatStartAgainFindTheOneThatIsAMember) {
+  for_each_seed(config_of(5), [](World& world, cluster::Random& random) {
+    ASSERT_TRUE(forms(world));
+    world.network() = {.delay_min_ms = 1, .jitter_ms = 100, .loss = 0.02, .duplicate = 0.5};
+    world.slow(2, 0, 500);  // the outsider's answers come first
+    for (int round = 0; round < 2; ++round) {
+      world.restart(0);
+      world.restart(1);
+      run_up_to(world, random, 200);
+    }
+    EXPECT_TRUE(settles(world));
+    EXPECT_EQ(world.running(), 5U);
+  });
+}
+
+// The dead member delays the removal of the former incarnation, and so the welcome.
+TEST(SeedsTest, TheFirstSeedBeginsNoSecondClusterWhileItWaitsToBeLetIn) {
+  for_each_seed(config_of(5), [](World& world, cluster::Random&) {
+    ASSERT_TRUE(forms(world));
+    world.crash(4);
+    world.restart(0);
+    EXPECT_TRUE(settles(world));
+    EXPECT_EQ(world.running(), 4U);
+  });
+}
 
 TEST(LeaveTest, AMemberThatHoldsItsLeaveStaysUntilItHasEndedItsWork) {
   for (std::uint64_t seed = 1; seed <= seeds(); ++seed) {

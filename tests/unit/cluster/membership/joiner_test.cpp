@@ -1,5 +1,6 @@
-// Goal: only the first seed begins a cluster, and only after no other answered for the time-out; a node that
-// is not let in asks again, and gives up when it is told to. Method: the joiner with its time moved by hand.
+// Goal: only the first seed begins a cluster, and only when all others are outsiders or after the time-out; a
+// node that is not let in asks again, and gives up when it is told to. Method: the joiner with its time moved
+// by hand.
 
 #include "cluster/membership/joiner.hpp"
 
@@ -10,16 +11,27 @@ namespace {
 
 class JoinerTest : public testing::Test, protected JoinActions {
  protected:
-  void ask_seed(const std::string& address) override { asked.push_back(address); }
+  void ask_seed(const std::string& address, std::uint32_t of_round) override {
+    asked.push_back(address);
+    round = of_round;
+  }
   void request_join(const std::string& address) override { requested.push_back(address); }
   void form_cluster() override { has_formed = true; }
+  void invite(const std::string& address) override { invited.push_back(address); }
   void give_up() override { has_given_up = true; }
 
   void run(Joiner& joiner, std::int64_t from_ms, std::int64_t to_ms) {
     for (std::int64_t now_ms = from_ms; now_ms <= to_ms; now_ms += 100) joiner.tick(now_ms, *this);
   }
 
+  // Each address answers the last question, with the uid 1.
+  void answer(Joiner& joiner, const std::vector<std::string>& addresses) {
+    for (const std::string& address : addresses) joiner.found_outsider(address, Uid{1}, round, *this);
+  }
+
+  std::uint32_t round = 0;
   std::vector<std::string> asked;
+  std::vector<std::string> invited;
   std::vector<std::string> requested;
   bool has_formed = false;
   bool has_given_up = false;
@@ -35,9 +47,64 @@ TEST_F(JoinerTest, TheFirstSeedWaitsForTheOthersBeforeItBegins) {
   EXPECT_TRUE(has_formed);
 }
 
+TEST_F(JoinerTest, TheFirstSeedBeginsWhenAllOthersWereOutsidersTwice) {
+  Joiner joiner({.seeds = {"a", "b", "c", "b", "a"}}, "a");
+  joiner.start(0, *this);
+  answer(joiner, {"b", "c", "b"});
+  EXPECT_FALSE(has_formed);
+  answer(joiner, {"c"});
+  EXPECT_TRUE(has_formed);
+  EXPECT_EQ(invited, (std::vector<std::string>{"b", "c"}));
+}
+
+TEST_F(JoinerTest, NoAnswerStandsForAnotherSeed) {
+  Joiner joiner({.seeds = {"a", "b", "c"}}, "a");
+  joiner.start(0, *this);
+  answer(joiner, {"b", "b", "b", "b", "d", "d", "a", "a"});
+  EXPECT_FALSE(has_formed);
+  EXPECT_EQ(round, 1U);
+}
+
+TEST_F(JoinerTest, AnAnswerToAnEarlierRoundDoesNotCount) {
+  Joiner joiner({.seeds = {"a", "b"}}, "a");
+  joiner.start(0, *this);
+  const std::uint32_t first = round;
+  for (int copy = 0; copy < 3; ++copy) joiner.found_outsider("b", Uid{1}, first, *this);
+  EXPECT_FALSE(has_formed);
+}
+
+TEST_F(JoinerTest, ASeedThatStartedAgainBetweenTwoRoundsCostsAThird) {
+  Joiner joiner({.seeds = {"a", "b"}}, "a");
+  joiner.start(0, *this);
+  joiner.found_outsider("b", Uid{2}, round, *this);
+  answer(joiner, {"b"});
+  EXPECT_FALSE(has_formed);
+  answer(joiner, {"b"});
+  EXPECT_TRUE(has_formed);
+}
+
+TEST_F(JoinerTest, TheFirstSeedDoesNotBeginBesideAMemberThatItFound) {
+  Joiner joiner({.seeds = {"a", "b"}}, "a");
+  joiner.start(0, *this);
+  joiner.found_member("b", 0, *this);
+  answer(joiner, {"b", "b"});
+  run(joiner, 0, 14'900);
+  EXPECT_FALSE(has_formed);
+  run(joiner, 15'000, 15'000);
+  EXPECT_TRUE(has_formed) << "the member has been silent for the whole time-out";
+}
+
+TEST_F(JoinerTest, TheFirstSeedAsksASeedBackOnce) {
+  Joiner joiner({.seeds = {"a", "b"}}, "a");
+  joiner.start(0, *this);
+  for (const char* address : {"b", "b", "c"}) joiner.asked_by(address, *this);
+  EXPECT_EQ(asked, std::vector<std::string>(2, "b"));
+}
+
 TEST_F(JoinerTest, AnotherSeedNeverBegins) {
   Joiner joiner({.seeds = {"a", "b"}}, "b");
   joiner.start(0, *this);
+  answer(joiner, {"a", "a"});
   run(joiner, 0, 600'000);
   EXPECT_FALSE(has_formed);
   EXPECT_EQ(joiner.state(), Joiner::State::asking);

@@ -55,6 +55,56 @@ TEST_F(MembershipTest, TwoNodesBecomeUpAndTellWhatIsThere) {
   EXPECT_EQ(oldest_of(second->table(), nullptr), Uid{1});
 }
 
+TEST_F(MembershipTest, TwoSeedsFormTheirClusterWithoutAWait) {
+  const auto first = node(1, {}, {.seeds = {address(1), address(2)}});
+  const auto second = node(2, {}, {.seeds = {address(1), address(2)}});
+  first->start(0, outputs);
+  outputs.clear();  // the second does not run yet
+  second->start(0, outputs);
+  exchange(*first, *second, 0);
+  EXPECT_TRUE(second->is_member());
+  EXPECT_EQ(first->table().members().size(), 2U);
+}
+
+TEST_F(MembershipTest, ASeedThatIsJoiningThroughAnotherMemberIsNoOutsider) {
+  const auto first = node(1, {}, {.seeds = {address(1), address(2)}});
+  const auto second = node(2, {}, {.seeds = {address(1), address(3)}});
+  second->start(0, outputs);
+  Message answer;
+  answer.kind = MessageKind::seed_answer;
+  answer.from = Uid{3};
+  answer.accepted = true;
+  second->receive(answer, address(3), 0, outputs);
+  outputs.clear();
+  first->start(0, outputs);
+  exchange(*first, *second, 0);
+  EXPECT_FALSE(first->is_member());
+}
+
+TEST_F(MembershipTest, TwoSeedsThatEachComeFirstInTheirListAreNoOutsiders) {
+  const auto first = node(1, {}, {.seeds = {address(1), address(2)}});
+  const auto second = node(2, {}, {.seeds = {address(2), address(1)}});
+  first->start(0, outputs);
+  second->start(0, outputs);
+  exchange(*first, *second, 0);
+  EXPECT_FALSE(first->is_member() || second->is_member());
+}
+
+TEST_F(MembershipTest, AnswersForAFormerIncarnationDoNotCount) {
+  const auto first = node(1, {}, {.seeds = {address(1), address(2)}});
+  first->start(0, outputs);
+  Message answer;
+  answer.kind = MessageKind::seed_answer;
+  answer.from = Uid{2};
+  for (const Uid to : {Uid{9}, Uid{1}}) {
+    answer.to = to;
+    for (answer.sequence = 1; answer.sequence <= 2; ++answer.sequence) {
+      first->receive(answer, address(2), 0, outputs);
+    }
+    EXPECT_EQ(first->is_member(), to == Uid{1});
+  }
+}
+
 TEST_F(MembershipTest, AViewIsAgreedOnAlthoughItsFirstAcknowledgementsWereLost) {
   const auto first = node(1, {}, {.seeds = {address(1)}});
   const auto second = node(2, {}, {.seeds = {address(1)}});
