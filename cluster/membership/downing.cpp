@@ -11,6 +11,8 @@ bool is_settled(const Member& member) {
   return member.state == MemberState::down || member.state == MemberState::exiting;
 }
 
+bool is_missing(const Member& member) { return member.health.is_unreachable() && !is_settled(member); }
+
 }  // namespace
 
 Downing::Downing(DowningConfig config, std::unique_ptr<const DowningStrategy> strategy)
@@ -18,14 +20,11 @@ Downing::Downing(DowningConfig config, std::unique_ptr<const DowningStrategy> st
 
 void Downing::view_changed(const MemberTable& table, std::int64_t now_ms) {
   const auto& members = table.members();
-  const bool was_split =
-      std::exchange(is_split_, std::any_of(members.begin(), members.end(), [](const Member& member) {
-                      return member.health.is_unreachable() && !is_settled(member);
-                    }));
+  const bool was_split = std::exchange(is_split_, std::any_of(members.begin(), members.end(), is_missing));
   if (!is_split_) return;
   std::uint64_t signature = 0;
   for (const Member& member : members) {
-    if (member.health.is_unreachable() || member.state >= MemberState::up) signature += view_hash(member);
+    if (is_missing(member)) signature += view_hash(member);
   }
   if (!was_split) split_since_ms_ = now_ms;
   if (!was_split || signature != signature_) changed_ms_ = now_ms;

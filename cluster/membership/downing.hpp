@@ -5,9 +5,8 @@
 //                              └── 1.75 · stable_after_ms and still changing, with down_all_when_unstable ──►
 //                              down all
 //
-// A change is one of the states or the reachability of members; those that are joining or weakly-up and
-// reachable do not count. Members that are down or exiting are settled already. Times are steady
-// milliseconds.
+// A change is one of who is unreachable, or of the state of such a member. Reachable members may come and go
+// meanwhile. Members that are down or exiting are settled already. Times are steady milliseconds.
 
 #include <cstdint>
 #include <deque>

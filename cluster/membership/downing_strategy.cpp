@@ -129,8 +129,8 @@ Split worst_case(const Split& split) {
     if (!member.is_reachable && member.state <= MemberState::weakly_up) {
       member.state = MemberState::up;
       member.up_number = UINT64_MAX;  // the youngest
-    } else if (member.is_reachable && member.state == MemberState::leaving) {
-      member.state = MemberState::exiting;
+    } else if (member.is_reachable && member.up_number == 0) {
+      member.state = MemberState::joining;
     }
   }
   return worst;

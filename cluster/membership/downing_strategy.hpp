@@ -9,9 +9,12 @@
 //   keep-oldest     the side with the oldest member; unless that is alone there and `down_if_alone` is set
 //   down-all        nobody
 //
-// What the other side did last may be unknown here: it may have made members up that join, or let leaving
-// ones go. `decide` therefore asks the rule a second time with the worst of that (`worst_case`); where the
-// rule would then no longer keep this side, this side goes down.
+// What the other side did last may be unknown here: it may have made members up that join. `decide` therefore
+// asks the rule a second time with the worst of that (`worst_case`); where the rule would then no longer keep
+// this side, this side goes down.
+//
+// An exiting member counts for no side that knows of its exit. A member exits by its own word only, so its
+// own side knows by the time the split stands still. A side that does not know counts it for the others.
 
 #include <cstdint>
 #include <memory>
@@ -54,8 +57,8 @@ std::unique_ptr<DowningStrategy> static_quorum(std::uint32_t quorum_size);
 std::unique_ptr<DowningStrategy> keep_oldest(bool down_if_alone);
 std::unique_ptr<DowningStrategy> down_all();
 
-// The split as it is if the other side has just made up all that join there and this side's leaving ones are
-// gone.
+// The split as it is if the other side has just made up all that join there, and has never heard of those
+// that leave here without having been up.
 Split worst_case(const Split& split);
 
 // Members that are called unreachable but are connected by detours: two of them that accuse each other, and

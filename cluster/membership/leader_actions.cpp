@@ -38,9 +38,9 @@ std::vector<Member> moves_of_agreed(const MemberTable& table, const MembersMin& 
   std::uint64_t last_number = 0;
   for (const Member& member : table.members()) {
     last_number = std::max(last_number, member.up_number);
-    if (member.state < MemberState::leaving) continue;
+    if (member.state < MemberState::exiting) continue;
     moves.push_back(member);
-    moves.back().state = member.state == MemberState::leaving ? MemberState::exiting : MemberState::removed;
+    moves.back().state = MemberState::removed;
   }
   if (!are_enough(table, members_min)) return moves;
   for (Member& member : arrivals(table)) {

@@ -2,10 +2,9 @@
 // What the leader moves, as a pure function of an agreed view. All other nodes hear of it by gossip.
 //
 //   agreed on:      joining, weakly-up ─► up (in the order of addresses, each with the next up number), once
-//   there
-//                   are as many members as are asked for;  leaving ─► exiting;  exiting, down ─► removed
+//                   there are as many members as are asked for;  exiting, down ─► removed
 //   not agreed on:  joining ─► weakly-up, while an unreachable member has stood in the way for
-//   `weakly_up_after_ms`
+//                   `weakly_up_after_ms`
 
 #include <cstdint>
 #include <map>

@@ -17,6 +17,9 @@ std::uint64_t seed_of(std::uint64_t seed, SeedOf part) {
 }
 
 constexpr std::int64_t prune_interval_ms = 60'000;
+// Exiting members wait this long for each other where nobody stays: some of them may have ended already.
+constexpr std::int64_t leave_together_ms = 500;
+constexpr std::size_t told_of_exit_max = 16;
 
 }  // namespace
 
@@ -75,10 +78,6 @@ void Membership::release_leave(std::int64_t now_ms, Outputs& outputs) {
   holds_leave_ = false;
   begin(now_ms, outputs);
   settle();
-  if (!is_member()) return;
-  agreement_.acknowledge(table_, self_->uid);
-  view_tellings_ = tellings_of(config_.gossip.tellings_factor, table_.members().size());
-  settle();
 }
 
 bool Membership::down(Uid member, std::int64_t now_ms, Outputs& outputs) {
@@ -115,7 +114,7 @@ std::vector<MemberEvent> Membership::initial_events() const {
   std::vector<MemberEvent> events;
   for (const Member& member : table_.members()) {
     events.push_back({member.profile, MemberEvent::Kind::state, member.state});
-    if (member.health.is_unreachable()) {
+    if (member.health.is_unreachable() && member.state != MemberState::exiting) {
       events.push_back({member.profile, MemberEvent::Kind::unreachable, member.state});
     }
   }
@@ -146,8 +145,9 @@ void Membership::tell_change(const Record& told, const MemberTable::Change& chan
   if (is_known && (!change.was || *change.was != state)) {
     outputs_->events.push_back({told.member.profile, MemberEvent::Kind::state, state});
   }
-  const bool is_unreachable = member != nullptr && member->health.is_unreachable();
-  if (member != nullptr && is_unreachable != change.was_unreachable) {
+  if (member == nullptr || state == MemberState::exiting) return;  // its silence is no failure
+  const bool is_unreachable = member->health.is_unreachable();
+  if (is_unreachable != change.was_unreachable) {
     const auto kind = is_unreachable ? MemberEvent::Kind::unreachable : MemberEvent::Kind::reachable;
     outputs_->events.push_back({told.member.profile, kind, state});
   }
@@ -185,13 +185,35 @@ void Membership::settle() {
       if (agreed_view_hash_ == 0 || agreement_.is_agreed()) unagreed_since_ms_ = now_ms_;
       agreed_view_hash_ = table_.view();
       agreement_.begin(table_, now_ms_);
-      // The leader moves nobody on while a member has not acknowledged the view.
-      if (!holds_leave_ || self->state != MemberState::leaving) agreement_.acknowledge(table_, self_->uid);
+      agreement_.acknowledge(table_, self_->uid);
       downing_.view_changed(table_, now_ms_);
       view_tellings_ = tellings_of(config_.gossip.tellings_factor, table_.members().size());
     }
-    if (!lead()) return;
+    if (!begin_exit(*self) && !lead()) return;
   }
+}
+
+// Moves this node from leaving to exiting once its work has ended. True where it moved.
+// It waits until all have seen it leave, unless an unreachable member or the exits of others delay agreement.
+bool Membership::begin_exit(const Member& self) {
+  if (self.state != MemberState::leaving || holds_leave_) return false;
+  const bool others_exit = std::ranges::any_of(
+      table_.members(), [](const Member& member) { return member.state == MemberState::exiting; });
+  if (!agreement_.is_agreed() && !agreement_.view().is_blocked && !others_exit) return false;
+  Record record{self, 0};
+  record.member.state = MemberState::exiting;
+  apply(record, Spread::told);
+  // A rumour alone may go only to members that have just left.
+  std::vector<Uid> told;
+  while (told.size() < told_of_exit_max) {
+    const auto listener = draw_listener(told);
+    if (!listener) break;
+    Message news = message_of(MessageKind::gossip);
+    news.records.push_back(record);
+    send(*listener, std::move(news));
+    told.push_back(*listener);
+  }
+  return true;
 }
 
 // Moves members where this node is the leader. True where something moved.
@@ -235,17 +257,19 @@ void Membership::follow_downing() {
   }
   gossip();  // before this node stops: its side hears at once
   settle();
+  // No decision downs an exiting member, and it must not outlive its side.
+  const bool has_lost = record->decision.verdict != Verdict::down_unreachable;
+  if (has_lost && is_member() && exiting_since_ms_ >= 0) stop(StopReason::left, "");
 }
 
+// An exiting node waits for its removal. Where no leader can remove it, it waits only until the others know.
 void Membership::follow_leave() {
   if (!is_member() || exiting_since_ms_ < 0) return;
-  // Where all are on their way out, nobody is left who would remove the others.
-  const auto& members = table_.members();
-  const bool all_leave = std::all_of(members.begin(), members.end(), [](const Member& member) {
-    return member.state >= MemberState::exiting;
-  });
+  const View& view = agreement_.view();
+  const bool is_known = agreement_.is_acknowledged() && (view.is_blocked || !view.leader);
+  const bool is_last = !view.leader && now_ms_ - agreement_.since_ms() >= leave_together_ms;
   const bool is_late = now_ms_ - exiting_since_ms_ >= config_.leave_deadline_ms;
-  if (!is_late && !(all_leave && agreement_.is_agreed())) return;
+  if (!is_known && !is_last && !is_late) return;
   gossip();  // others may wait for the same
   stop(StopReason::left, "");
 }

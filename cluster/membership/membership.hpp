@@ -68,7 +68,7 @@ class Membership final : private DetectorActions, private JoinActions {
   void tick(std::int64_t now_ms, Outputs& outputs);
   // Gracefully: leaving, exiting, removed. False where there is no such living member.
   bool leave(Uid member, std::int64_t now_ms, Outputs& outputs);
-  // This node has ended its work: the leader may move it from leaving to exiting.
+  // This node has ended its work: once it is leaving, it moves itself to exiting.
   void release_leave(std::int64_t now_ms, Outputs& outputs);
   // For a member that is gone, or that an operator wants gone. False where there is no such living member.
   bool down(Uid member, std::int64_t now_ms, Outputs& outputs);
@@ -142,6 +142,7 @@ class Membership final : private DetectorActions, private JoinActions {
   void tell_change(const Record& told, const MemberTable::Change& change);
   void refute();
   void settle();
+  bool begin_exit(const Member& self);
   bool lead();
   void follow_downing();
   void follow_leave();

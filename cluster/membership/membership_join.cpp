@@ -91,8 +91,9 @@ void Membership::admit(const Message& message, const std::string& from_address) 
   const Member* former = table_.find_address(record.member.profile->address);
   if (former != nullptr && former->uid() != uid) {
     // Another process had this address. It is gone; the new one asks again until the old one is removed.
+    if (former->state >= MemberState::exiting) return;
     Record downed{*former, 0};
-    downed.member.state = std::max(former->state, MemberState::down);
+    downed.member.state = MemberState::down;
     apply(downed, Spread::told);
     return;
   }

@@ -42,8 +42,7 @@ View view_of(const MemberTable& table) {
     const bool is_over = member.state == MemberState::exiting || member.state == MemberState::down;
     if (member.health.is_unreachable()) {
       view.is_blocked = view.is_blocked || !is_over;
-    } else if (is_up_or_leaving(member) || member.state == MemberState::exiting ||
-               (is_forming && is_arriving(member))) {
+    } else if (is_up_or_leaving(member) || (is_forming && member.state != MemberState::down)) {
       view.required.set(rank);
     }
   }

@@ -15,8 +15,8 @@ struct View {
   // Moves members from state to state once the view is agreed on: the lowest address among reachable members
   // that are up or leaving; where there is none (a cluster that forms) among those that join.
   std::optional<Uid> leader;
-  // Whose acknowledgement convergence needs: reachable members that are up, leaving or exiting; where there
-  // is no leader that is up, every reachable one.
+  // Whose acknowledgement convergence needs: reachable members that are up or leaving; where there is none,
+  // every reachable one that is not down.
   Bits required;
   // An unreachable member that is neither down nor exiting: nothing converges until it is back or down.
   bool is_blocked = false;

@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <chrono>
 #include <iostream>
 #include <numeric>
@@ -133,6 +134,137 @@ TEST(LeaveTest, AMemberThatHoldsItsLeaveStaysUntilItHasEndedItsWork) {
     EXPECT_TRUE(world.run_until(30'000, [&] { return world.is_settled(); }));
     EXPECT_EQ(world.stop_reason(node), cluster::StopReason::left);
     for (const std::string& breach : world.oracles().breaches()) ADD_FAILURE() << breach;
+  }
+}
+
+// As a host does when it is stopped.
+void end_work_and_leave(World& world, World::NodeIndex node) {
+  world.release_leave(node);
+  world.leave(node);
+}
+
+bool forms_and_loses(World& world, World::NodeIndex dead) {
+  if (!forms(world)) return false;
+  world.crash(dead);
+  return world.run_until(20'000, [&] { return world.is_seen_gone_by_all(dead); });
+}
+
+cluster::MemberState state_seen(const World& world, World::NodeIndex by, cluster::Uid uid) {
+  const cluster::Member* member = world.membership(by).table().find(uid);
+  return member == nullptr ? cluster::MemberState::removed : member->state;
+}
+
+bool all_have_left(const World& world, const Nodes& nodes) {
+  return std::all_of(nodes.begin(), nodes.end(),
+                     [&](auto node) { return world.stop_reason(node) == cluster::StopReason::left; });
+}
+
+// One, some or all of the living leave within a moment; the leader and the singleton's node are among them by
+// chance.
+TEST(LeaveTest, MembersLeaveAtOnceBesideADeadOne) {
+  for (const std::size_t count : {1U, 2U, 4U, 6U}) {
+    SCOPED_TRACE(std::to_string(count) + " leave");
+    WorldConfig config = config_of(7);
+    config.singleton = Singleton::on_the_oldest;
+    for_each_seed(config, [&](World& world, cluster::Random& random) {
+      Nodes staying = shuffled_nodes(world, random);
+      ASSERT_TRUE(forms_and_loses(world, staying.back()));
+      staying.pop_back();
+      const Nodes leaving(staying.end() - static_cast<std::ptrdiff_t>(count), staying.end());
+      staying.resize(staying.size() - count);
+      for (const World::NodeIndex node : leaving) {
+        run_up_to(world, random, 200);
+        end_work_and_leave(world, node);
+      }
+      EXPECT_TRUE(world.run_until(1'500, [&] { return all_have_left(world, leaving); }));
+      if (staying.empty()) return;
+      for (const World::NodeIndex by : staying) {
+        for (const World::NodeIndex node : leaving) {
+          EXPECT_EQ(state_seen(world, by, world.membership(node).self().uid), cluster::MemberState::exiting);
+        }
+      }
+      EXPECT_TRUE(settles(world));
+      EXPECT_EQ(world.running(), staying.size());
+      EXPECT_TRUE(world.run_until(30'000, [&] { return world.singleton_at().size() == 1; }));
+    });
+  }
+}
+
+TEST(LeaveTest, MembersThatLeaveTogetherDoNotWaitForEachOtherInTurn) {
+  for_each_seed(config_of(16), [](World& world, cluster::Random& random) {
+    ASSERT_TRUE(forms(world));
+    Nodes leaving = shuffled_nodes(world, random);
+    leaving.resize(12 + random.below(5));
+    for (const World::NodeIndex node : leaving) end_work_and_leave(world, node);
+    EXPECT_TRUE(world.run_until(3'000, [&] { return all_have_left(world, leaving); }));
+  });
+}
+
+// The leader leaves each time, and is started again.
+TEST(LeaveTest, ARollingRestartBesideADeadMemberDownsNobodyElse) {
+  for_each_seed(config_of(7), [](World& world, cluster::Random&) {
+    ASSERT_TRUE(forms_and_loses(world, 6));
+    for (const World::NodeIndex node : {0U, 1U}) {
+      world.run_for(7'000);
+      const cluster::Uid former = world.membership(node).self().uid;
+      end_work_and_leave(world, node);
+      ASSERT_TRUE(world.run_until(1'000, [&] { return all_have_left(world, {node}); }));
+      world.start(node);
+      world.run_for(1'000);
+      EXPECT_EQ(state_seen(world, 2, former), cluster::MemberState::exiting);
+    }
+    EXPECT_TRUE(world.run_until(10'000, [&] { return world.is_settled(); }));
+    EXPECT_EQ(world.running(), 6U);
+  });
+}
+
+// The dead one has the lowest address, so the one that stays would lose alone.
+TEST(LeaveTest, AMemberThatHoldsItsLeaveCountsAndHoldsNoOtherBack) {
+  for_each_seed(config_of(4), [](World& world, cluster::Random&) {
+    ASSERT_TRUE(forms_and_loses(world, 0));
+    world.leave(1);
+    end_work_and_leave(world, 2);
+    EXPECT_TRUE(world.run_until(1'500, [&] { return all_have_left(world, {2}); }));
+    world.run_for(30'000);
+    ASSERT_EQ(world.running(), 2U);
+    EXPECT_EQ(state_seen(world, 3, world.membership(1).self().uid), cluster::MemberState::leaving);
+    EXPECT_EQ(world.membership(3).table().members().size(), 2U);
+  });
+}
+
+// Members leave just before a split and during it, so that the sides know of different exits.
+void split_while_members_leave(World& world, cluster::Random& random) {
+  ASSERT_TRUE(forms(world));
+  Nodes side = shuffled_nodes(world, random);
+  if (random.below(2) == 0) {
+    world.crash(side.back());
+    world.run_for(8'000);
+  }
+  side.resize(2 + random.below(3));
+  const Nodes order = shuffled_nodes(world, random);
+  const std::size_t before_split = random.below(4);
+  for (std::size_t i = 0; i < 4; ++i) {
+    if (i == before_split) world.cut_apart(side);
+    if (i >= before_split) run_up_to(world, random, 12'000);
+    if (!world.is_running(order[i]) || random.below(4) == 0) continue;
+    if (random.below(4) != 0) world.release_leave(order[i]);
+    world.leave(order[i]);
+    run_up_to(world, random, 10);
+  }
+  world.run_for(70'000);
+  const auto here = static_cast<std::size_t>(
+      std::count_if(side.begin(), side.end(), [&](auto node) { return world.is_running(node); }));
+  EXPECT_TRUE(here == 0 || here == world.running()) << "both sides went on";
+}
+
+TEST(LeaveTest, NoTwoSidesGoOnWhileMembersLeave) {
+  for (const Strategy strategy : {Strategy::keep_majority, Strategy::static_quorum, Strategy::keep_oldest}) {
+    SCOPED_TRACE("strategy " + std::to_string(static_cast<int>(strategy)));
+    WorldConfig config = config_of(7);
+    config.strategy = strategy;
+    config.singleton = Singleton::on_the_oldest;
+    config.network.loss = 0.02;
+    for_each_seed(config, split_while_members_leave);
   }
 }
 

@@ -125,7 +125,7 @@ class Going(ClusterTest):
         self.assertEqual(0, host.wait_end())
         self.assertNotIn("does not let this host go in time", host.log(1000))
 
-    def test_a_killed_host_is_unreachable_and_the_others_stay_ready(self):
+    def test_a_killed_host_is_unreachable_and_the_others_stay_ready_and_can_leave(self):
         a, b, c = self.cluster(cluster=PATIENT).start().wait_up().hosts
         c.kill()
         for host in (a, b):
@@ -133,6 +133,11 @@ class Going(ClusterTest):
         shown = json.loads(a.get("/cluster/members")[1])
         self.assertEqual([f"shoal://shoal@{c.address}"], [one["node"] for one in shown["unreachable"]])
         self.assertEqual(200, a.get("/readyz")[0])
+        a.process.send_signal(signal.SIGTERM)
+        self.assert_has_left(a)
+        b.wait(lambda: b.members()["a"] in ("Exiting", "exiting"), "b knows that a has left")
+        b.process.send_signal(signal.SIGTERM)
+        self.assert_has_left(b)
 
     def test_a_killed_host_is_downed_by_the_strategy_and_may_come_back(self):
         cluster = self.cluster()

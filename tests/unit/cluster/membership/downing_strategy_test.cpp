@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <array>
 
 #include "cluster/membership/downing.hpp"
 #include "tests/sanitized.hpp"
@@ -65,7 +66,7 @@ TEST(DowningStrategyTest, KeepMajority) {
                                  {"uuUU", off, on},
                                  {"UUUuujj", off, off},  // the other side may have made it up
                                  {"UUUuuJ", on, off},
-                                 {"uLUUu", off, off},  // this side's leaving one may be gone
+                                 {"uLUUu", on, off},  // a leaving one counts until it is exiting
                                  {"UUUUuuj", on, off}});
 }
 
@@ -107,6 +108,41 @@ TEST(DowningStrategyTest, NoTwoSidesGoOnHoweverTheClusterSplits) {
       ASSERT_FALSE(is_split && here && there) << strategy->name() << " " << text;
     }
   }
+}
+
+// A dash is a member that is known to be exiting.
+bool goes_on(const DowningStrategy& strategy, const std::string& letters) {
+  std::string all_there = letters;
+  std::replace(all_there.begin(), all_there.end(), '-', 'U');
+  Split split = split_of(all_there);
+  std::erase_if(split, [&](const SplitMember& member) { return letters[member.uid.value - 1] == '-'; });
+  const bool has_survivor = std::any_of(split.begin(), split.end(), [](auto& m) { return m.is_reachable; });
+  return has_survivor && decide(strategy, split, 0.5).verdict == on;
+}
+
+TEST(DowningStrategyTest, NoTwoSidesGoOnWhateverEachKnowsOfExits) {
+  const std::array strategies = {keep_majority(), static_quorum(3), keep_oldest(true), keep_oldest(false)};
+  // A member is leaving on one of the sides, or it has ended, which one side, both or none know.
+  const std::string seen_here = "Ll-u-u";
+  const std::string seen_there = "lLu--u";
+  for (std::uint32_t code = 0; code < 6 * 6 * 6 * 6 * 6; code += tries_a_part() ? 11 : 1) {
+    std::string here;
+    std::string there;
+    for (std::uint32_t rest = code, i = 0; i < 5; ++i, rest /= 6) {
+      here += seen_here[rest % 6];
+      there += seen_there[rest % 6];
+    }
+    for (const auto& strategy : strategies) {
+      ASSERT_FALSE(goes_on(*strategy, here) && goes_on(*strategy, there))
+          << strategy->name() << " " << here << " " << there;
+    }
+  }
+}
+
+TEST(DowningStrategyTest, AMemberThatLeavesWithoutHavingBeenUpWinsNoSplit) {
+  Split split = split_of("uUL");
+  split[2].up_number = 0;
+  EXPECT_EQ(decide(*keep_majority(), split, 0.5).verdict, off);
 }
 
 TEST(DowningStrategyTest, MembersThatAccuseEachOtherGoDownAndTheRestIsDecided) {

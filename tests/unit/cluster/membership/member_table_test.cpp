@@ -95,8 +95,9 @@ TEST(ViewTest, TheOldestIsTheFirstThatBecameUp) {
 }
 
 TEST(AgreementTest, NeedsEveryReachableMemberThatIsUp) {
-  const MemberTable table = table_of({record(1, MemberState::up, 1), record(2, MemberState::up, 2),
-                                      record(3, MemberState::joining), record(4, MemberState::down, 3)});
+  const MemberTable table =
+      table_of({record(1, MemberState::up, 1), record(2, MemberState::up, 2), record(3, MemberState::joining),
+                record(4, MemberState::down, 3), record(5, MemberState::exiting, 4)});
   Agreement agreement;
   agreement.begin(table, 0);
   agreement.acknowledge(table, Uid{1});
@@ -128,10 +129,10 @@ TEST(LeaderActionsTest, MovesEachStateOneStepInTheOrderOfAddresses) {
   std::map<std::uint64_t, std::pair<MemberState, std::uint64_t>> moved;
   for (const Member& move : moves_of_agreed(table, {}))
     moved[move.uid().value] = {move.state, move.up_number};
-  EXPECT_EQ(moved.size(), 5U);
+  EXPECT_EQ(moved.size(), 4U);
   EXPECT_EQ(moved[2], std::pair(MemberState::up, std::uint64_t{5}));
   EXPECT_EQ(moved[3], std::pair(MemberState::up, std::uint64_t{6}));
-  EXPECT_EQ(moved[5].first, MemberState::exiting);
+  EXPECT_FALSE(moved.contains(5)) << "a leaving member moves itself";
   EXPECT_EQ(moved[6].first, MemberState::removed);
   EXPECT_EQ(moved[7].first, MemberState::removed);
 }

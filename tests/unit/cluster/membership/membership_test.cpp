@@ -173,6 +173,42 @@ TEST_F(MembershipTest, WhoLeavesAloneOrWithAllOthersDoesNotWaitToBeRemoved) {
   EXPECT_EQ(outputs.stop->reason, StopReason::left);
 }
 
+// The first node is exiting beside two unreachable members, and a third never acknowledges that.
+TEST_F(MembershipTest, AnExitingNodeEndsWhenItsSideLoses) {
+  const auto first = node(1, {}, {.seeds = {address(1)}});
+  first->start(0, outputs);
+  Message news;
+  news.from = Uid{2};
+  for (const std::uint64_t uid : {2U, 3U, 4U}) {
+    auto profile = std::make_shared<const Profile>(Profile{"n", address(uid), Uid{uid}, {}});
+    const Health health{.refutation = 0, .unreachable_through = uid == 2 ? 0U : 1U, .accusers = {}};
+    news.records.push_back({Member{profile, MemberState::up, uid, health}, 0});
+  }
+  first->receive(news, address(2), 0, outputs);
+  for (std::int64_t now_ms = 100; now_ms <= 20'000; now_ms += 100) {
+    ASSERT_FALSE(first->is_over()) << now_ms;
+    if (now_ms == 19'000) first->leave(Uid{1}, now_ms, outputs);
+    first->heard_from(Uid{2}, now_ms);
+    first->tick(now_ms, outputs);
+  }
+  ASSERT_TRUE(outputs.stop.has_value());
+  EXPECT_EQ(outputs.stop->reason, StopReason::left);
+}
+
+TEST_F(MembershipTest, TheSilenceOfAnExitingMemberIsNoEvent) {
+  const auto first = node(1, {}, {.seeds = {address(1)}});
+  first->start(0, outputs);
+  outputs.clear();
+  Message news;
+  news.from = Uid{2};
+  const auto profile = std::make_shared<const Profile>(Profile{"n", address(2), Uid{2}, {}});
+  const Health silent{.refutation = 0, .unreachable_through = 1, .accusers = {}};
+  news.records.push_back({Member{profile, MemberState::exiting, 2, silent}, 0});
+  first->receive(news, address(2), 0, outputs);
+  ASSERT_FALSE(outputs.events.empty());
+  for (const MemberEvent& event : outputs.events) EXPECT_EQ(event.kind, MemberEvent::Kind::state);
+}
+
 TEST_F(MembershipTest, ARemovedIncarnationIsRefused) {
   const auto first = node(1, {}, {.seeds = {address(1)}});
   first->start(0, outputs);
