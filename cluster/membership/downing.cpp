@@ -56,6 +56,16 @@ const DowningRecord* Downing::tick(const MemberTable& table, const Bits& acknowl
   return &records_.back();
 }
 
+bool Downing::would_keep(Uid member, const MemberTable& table, const Bits& acknowledged) const {
+  if (!is_split_) return true;
+  Split split = split_of(table, acknowledged);
+  for (SplitMember& each : split) {
+    if (each.is_reachable && !each.accusers.empty()) each.is_reachable = each.has_acknowledged = false;
+  }
+  const SplitDecision decision = decide(*strategy_, split, config_.down_all_when_indirectly_connected);
+  return std::ranges::find(decision.to_down, member) == decision.to_down.end();
+}
+
 std::optional<std::int64_t> Downing::wakeup_ms() const {
   if (!is_split_) return std::nullopt;
   const std::int64_t stable_ms = changed_ms_ + config_.stable_after_ms;

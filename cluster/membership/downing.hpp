@@ -46,6 +46,9 @@ class Downing {
   void start_over(std::int64_t now_ms);
   // The record of a decision that is due now. Valid until the next one.
   const DowningRecord* tick(const MemberTable& table, const Bits& acknowledged, std::int64_t now_ms);
+  // Whether the strategy, asked now, would keep that member. True where nothing is unreachable.
+  // Suspect members count as unreachable: a node that is cut off calls the others unreachable one by one.
+  bool would_keep(Uid member, const MemberTable& table, const Bits& acknowledged) const;
   // When a decision may be due; empty where nothing is unreachable.
   std::optional<std::int64_t> wakeup_ms() const;
 

@@ -110,6 +110,15 @@ std::int64_t Membership::wakeup_ms() const {
   return wakeup_ms;
 }
 
+std::int64_t Membership::removal_margin_ms() const {
+  const DetectorConfig& detector = config_.detector;
+  const std::int64_t blind_ms =
+      detector.probe_deadline_ms * (1 + detector.local_health_worst) +
+      suspicion_ms(detector.suspicion, detector.probe_interval_ms, table_.members().size(), 1);
+  const std::int64_t stable_after_ms = config_.downing.stable_after_ms;
+  return std::max(stable_after_ms, blind_ms + stable_after_ms * 3 / 4);
+}
+
 std::vector<MemberEvent> Membership::initial_events() const {
   std::vector<MemberEvent> events;
   for (const Member& member : table_.members()) {
@@ -132,6 +141,10 @@ bool Membership::apply(const Record& told, Spread spread) {
   const Uid uid = told.member.uid();
   if (spread == Spread::told) rumours_.add(uid);
   tell_change(told, change);
+  // Nobody speaks to a member that is down, and it may have no working link to those who would answer it.
+  const bool goes_down =
+      change.was && *change.was < MemberState::exiting && told.member.state >= MemberState::down;
+  if (goes_down && detector_.watches(uid)) send_farewell(told);
   detector_.table_changed(table_, uid, now_ms_, *this);
   if (told.member.state == MemberState::removed) metrics_.forget(uid);
   if (uid == self_->uid) refute();
@@ -231,15 +244,17 @@ bool Membership::lead() {
   for (Member& move : moves) {
     const bool is_removed = move.state == MemberState::removed;
     const Record record{std::move(move), 0};
-    if (is_removed) {
-      // It may be waiting to hear this, and nobody gossips to one that is gone.
-      Message farewell = message_of(MessageKind::gossip);
-      farewell.records.push_back(record);
-      send(record.member.uid(), std::move(farewell));
-    }
+    // It may be waiting to hear this, and nobody gossips to one that is gone.
+    if (is_removed) send_farewell(record);
     apply(record, spread);
   }
   return !moves.empty();
+}
+
+void Membership::send_farewell(const Record& record) {
+  Message farewell = message_of(MessageKind::gossip);
+  farewell.records.push_back(record);
+  send(record.member.uid(), std::move(farewell));
 }
 
 void Membership::follow_downing() {

@@ -86,6 +86,12 @@ class Membership final : private DetectorActions, private JoinActions {
   bool is_over() const { return is_over_; }
   // All that must hold this node's view do, and nobody unreachable stands in the way.
   bool is_converged() const { return is_member() && agreement_.is_agreed(); }
+  // The downing strategy, asked now, would let this node go on. In a split this looks at every member.
+  bool would_go_on() const { return downing_.would_keep(self_->uid, table_, agreement_.acknowledged()); }
+  // So long a member that was cut off may still run after it is downed. It needs up to the slowest probe and
+  // the longest suspicion to call anybody unreachable, and ends 1.75 · stable_after_ms later at the latest.
+  // This side has waited one stable_after_ms of that. Requires: `down_all_when_unstable`.
+  std::int64_t removal_margin_ms() const;
   const Agreement& agreement() const { return agreement_; }
   const FailureDetector& detector() const { return detector_; }
   const Downing& downing() const { return downing_; }
@@ -144,6 +150,7 @@ class Membership final : private DetectorActions, private JoinActions {
   void settle();
   bool begin_exit(const Member& self);
   bool lead();
+  void send_farewell(const Record& record);
   void follow_downing();
   void follow_leave();
   void stop(StopReason reason, std::string text);
