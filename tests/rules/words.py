@@ -10,6 +10,7 @@ SLEEP = r"\b(sleep_for|sleep_until)\b|\b(usleep|nanosleep)\s*\(|(?<![.>])\bsleep
 PURE_FILES = (
     "cluster/*",
     "cluster/membership/*",
+    "cluster/sharding/*",
     "cluster/singleton/*",
     "cluster/transport/admission.*",
     "cluster/transport/allow_list.*",

@@ -6,4 +6,10 @@ shoal_test(unit_cluster LABEL unit
                    membership/wire_test.cpp
            LINKS shoal_cluster)
 
+shoal_test(unit_sharding LABEL unit
+           SOURCES sharding/election_test.cpp sharding/home_table_test.cpp sharding/placement_test.cpp
+                   sharding/planner_test.cpp sharding/region_test.cpp sharding/roster_test.cpp
+                   sharding/sharding_test.cpp sharding/wire_test.cpp
+           LINKS shoal_sharding)
+
 add_subdirectory(transport)

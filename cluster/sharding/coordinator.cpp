@@ -1,0 +1,205 @@
+#include "cluster/sharding/coordinator.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "cluster/sharding/wire.hpp"
+#include "shoal/base/assert.hpp"
+
+namespace shoal::sharding {
+
+namespace {
+
+// A review looks at every shard, so reports that come close together share one.
+constexpr std::int64_t review_interval_ms = 5;
+// A new coordinator waits so long for reports: else the first member to report would get all free shards.
+constexpr std::int64_t report_patience_ms = 1'000;
+// A checkpoint is written when the log has grown by the size of the last one and this.
+constexpr std::size_t checkpoint_after_bytes = 64 * 1024;
+
+}  // namespace
+
+Coordinator::Coordinator(const Config& config, const Roster& roster, const HomeTable& last, Attempt attempt,
+                         std::uint64_t epoch_seen)
+    : config_(config),
+      roster_(roster),
+      last_(last),
+      attempt_(attempt),
+      epoch_(epoch_seen + 1),
+      epoch_seen_(epoch_seen),
+      number_seen_(last.version().number) {}
+
+Result<void> Coordinator::log_claimed(std::uint64_t log_epoch, const std::vector<std::string>& records) {
+  SHOAL_ASSERT(state_ == State::claiming);
+  for (const std::string& record : records) {
+    SHOAL_TRY(message, decode(record));
+    const Update* update = std::get_if<Update>(&message);
+    const auto applied = update == nullptr ? HomeTable::Applied::invalid : table_.apply(*update);
+    if (applied == HomeTable::Applied::gap || applied == HomeTable::Applied::invalid) {
+      return error(ErrorCode::failed, "a record does not follow the one before it");
+    }
+    logged_bytes_ += record.size();
+  }
+  epoch_ = std::max({log_epoch, epoch_seen_ + 1, table_.version().epoch + 1});
+  number_seen_ = std::max(number_seen_, table_.version().number);
+  state_ = State::claimed;
+  return success();
+}
+
+void Coordinator::log_counted() {
+  SHOAL_ASSERT(state_ == State::appending);
+  state_ = State::counted;
+}
+
+void Coordinator::hear_epoch(std::uint64_t epoch) {
+  epoch_seen_ = std::max(epoch_seen_, epoch);
+  // A claim under way goes on: it may have fenced the other one already.
+  if (epoch >= epoch_ && state_ > State::claiming) is_superseded_ = true;
+}
+
+void Coordinator::take_report(Uid from, const Report& report, std::int64_t now_ms) {
+  if (report.coordinator != roster_.self() || report.epoch != epoch_) return hear_epoch(report.epoch);
+  if (roster_.presence(from) == Presence::gone) return;
+  Report& known = reports_[from];
+  if (report.sequence <= known.sequence) return;
+  if (report.offers != known.offers) planner_.unsettle(now_ms);
+  known = report;
+  needs_review_ = true;
+  for (const LocalShard& shard : report.shards) {
+    number_seen_ = std::max({number_seen_, shard.decision.number, shard.standing.number});
+    if (shard.standing.epoch > epoch_) hear_epoch(shard.standing.epoch);
+  }
+}
+
+void Coordinator::step(Now now, Outputs& outputs) {
+  follow_roster(now.ms);
+  if (state_ == State::idle) {
+    state_ = config_.has_journal ? State::claiming : State::gathering;
+    if (config_.has_journal) outputs.log.push_back({LogOrder::Kind::claim, attempt_, {}});
+  }
+  if (state_ == State::claimed) {
+    Update opening;
+    opening.base = table_.version();
+    opening.version = next_version();
+    append(std::move(opening), now.ms, outputs);
+  }
+  if (state_ == State::gathering && roster_.may_decide() && has_all_reports()) {
+    const auto applied = table_.apply(planner_.rebuild(last_, next_version(), now));
+    SHOAL_ASSERT(applied == HomeTable::Applied::changed);
+    number_seen_ = table_.version().number;
+    reports_due_ms_ = now.ms;
+    state_ = State::deciding;
+    send_whole(reachable(), outputs);
+  }
+  if (state_ == State::counted) publish(now.ms, outputs);
+  if (now.ms >= review_due_ms()) review(now, outputs);
+  if (!may_speak()) return;
+  if (!wanting_.empty() && state_ != State::gathering)
+    send_whole({wanting_.begin(), wanting_.end()}, outputs);
+  wanting_.clear();
+  send_heartbeats(now.ms, outputs);
+}
+
+void Coordinator::follow_roster(std::int64_t now_ms) {
+  if (std::exchange(roster_revision_, roster_.revision()) == roster_.revision()) return;
+  std::erase_if(reports_, [&](const auto& each) { return roster_.presence(each.first) == Presence::gone; });
+  planner_.unsettle(now_ms);
+  needs_review_ = true;
+  greets_ = true;
+}
+
+bool Coordinator::has_all_reports() const {
+  const auto is_known = [&](Uid member) {
+    return member == Uid{} || reports_.contains(member) || roster_.presence(member) == Presence::gone;
+  };
+  if (!std::ranges::all_of(roster_.entries(), [&](const auto& each) { return is_known(each.first); })) {
+    return false;
+  }
+  if (last_.version() == Decision{}) return roster_.are_strangers_gone();
+  for (const auto& [number, type] : last_.types()) {
+    for (const Home& home : type.homes) {
+      if (!is_known(home.owner.member) || !is_known(home.former.member)) return false;
+    }
+  }
+  return true;
+}
+
+std::int64_t Coordinator::review_due_ms() const {
+  if (state_ != State::deciding || !roster_.may_decide()) return never_ms;
+  if (!needs_review_) return std::max(next_review_ms_, planner_.wakeup_ms());
+  const auto has_reported = [&](Uid member) { return reports_.contains(member); };
+  const bool waits =
+      reports_due_ms_ > next_review_ms_ && !std::ranges::all_of(roster_.active(), has_reported);
+  return waits ? reports_due_ms_ : next_review_ms_;
+}
+
+void Coordinator::review(Now now, Outputs& outputs) {
+  reports_due_ms_ = now.ms;
+  needs_review_ = false;
+  next_review_ms_ = now.ms + review_interval_ms;
+  Update update = planner_.review(table_, next_version(), now);
+  if (!update.types.empty() || !update.homes.empty()) return append(std::move(update), now.ms, outputs);
+  if (logged_bytes_ < 2 * checkpoint_bytes_ + checkpoint_after_bytes) return;
+  LogOrder order{LogOrder::Kind::checkpoint, attempt_, {}};
+  logged_bytes_ = 0;
+  for (Update& piece : table_.whole()) {
+    logged_bytes_ += order.records.emplace_back(encode(std::move(piece))).size();
+  }
+  checkpoint_bytes_ = logged_bytes_;
+  outputs.log.push_back(std::move(order));
+  state_ = State::appending;
+  appended_ms_ = now.ms;
+}
+
+void Coordinator::append(Update update, std::int64_t now_ms, Outputs& outputs) {
+  pending_ = std::move(update);
+  if (!config_.has_journal) return publish(now_ms, outputs);
+  outputs.log.push_back({LogOrder::Kind::append, attempt_, {encode(*pending_)}});
+  logged_bytes_ += outputs.log.back().records.front().size();
+  state_ = State::appending;
+  appended_ms_ = now_ms;
+}
+
+void Coordinator::publish(std::int64_t now_ms, Outputs& outputs) {
+  state_ = State::deciding;
+  if (!pending_) return;
+  const auto applied = table_.apply(*pending_);
+  SHOAL_ASSERT(applied == HomeTable::Applied::changed);
+  number_seen_ = std::max(number_seen_, table_.version().number);
+  reports_due_ms_ = std::min(reports_due_ms_, now_ms + report_patience_ms);
+  needs_review_ = true;
+  outputs.sends.push_back({reachable(), std::move(*pending_)});
+  pending_.reset();
+}
+
+void Coordinator::send_whole(const std::vector<Uid>& to, Outputs& outputs) const {
+  for (Update& piece : table_.whole()) outputs.sends.push_back({to, std::move(piece)});
+}
+
+// A coordinator whose log does not answer falls silent, so that another member tries.
+void Coordinator::send_heartbeats(std::int64_t now_ms, Outputs& outputs) {
+  const bool is_due = now_ms >= next_heartbeat_ms_;
+  if (!std::exchange(greets_, false) && !is_due) return;
+  if (is_due) next_heartbeat_ms_ = now_ms + config_.heartbeat_interval_ms;
+  if (state_ == State::appending && now_ms - appended_ms_ >= config_.heartbeat_interval_ms) return;
+  for (const Uid member : reachable()) {
+    const auto report = reports_.find(member);
+    const std::uint64_t sequence = report == reports_.end() ? 0 : report->second.sequence;
+    if (!is_due && sequence != 0) continue;
+    outputs.sends.push_back({{member}, Heartbeat{{epoch_, table_.version().number}, sequence}});
+  }
+}
+
+std::vector<Uid> Coordinator::reachable() const {
+  std::vector<Uid> members;
+  for (const auto& [uid, entry] : roster_.entries()) {
+    if (entry.presence == Presence::reachable) members.push_back(uid);
+  }
+  return members;
+}
+
+std::int64_t Coordinator::wakeup_ms() const {
+  return may_speak() ? std::min(next_heartbeat_ms_, review_due_ms()) : never_ms;
+}
+
+}  // namespace shoal::sharding

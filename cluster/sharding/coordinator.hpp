@@ -1,0 +1,90 @@
+#pragma once
+// Coordinator: one epoch of deciding homes. The planner says what to decide; this writes it to the log, and
+// tells the members once it counts.
+//
+//   with a log:     claiming ──log read──► deciding ⇄ appending        (the first update only opens the
+//   epoch) without one:    gathering ──every member has reported or is gone──► deciding
+//
+// A member that has reported for an epoch takes no table of an earlier one. So a coordinator without a log
+// that has all reports knows every shard that is open, or that an earlier coordinator's decision may yet
+// open.
+//
+// The owner ends it when the log is lost or `is_superseded`. Bounds: one update under way, one report a
+// member.
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "cluster/sharding/outputs.hpp"
+#include "cluster/sharding/planner.hpp"
+#include "shoal/base/result.hpp"
+
+namespace shoal::sharding {
+
+class Coordinator {
+ public:
+  // `last` is this host's own table. All three outlive it. `epoch_seen`: the highest that this host knows of.
+  Coordinator(const Config& config, const Roster& roster, const HomeTable& last, Attempt attempt,
+              std::uint64_t epoch_seen);
+  Coordinator(const Coordinator&) = delete;
+  Coordinator& operator=(const Coordinator&) = delete;
+
+  // failed: a record cannot be read, or does not follow the one before it.
+  Result<void> log_claimed(std::uint64_t log_epoch, const std::vector<std::string>& records);
+  void log_counted();
+  void take_report(Uid from, const Report& report, std::int64_t now_ms);
+  void want_table(Uid member) { wanting_.insert(member); }
+  // Another coordinator has spoken.
+  void hear_epoch(std::uint64_t epoch);
+  void step(Now now, Outputs& outputs);
+
+  std::int64_t wakeup_ms() const;
+  Attempt attempt() const { return attempt_; }
+  bool is_superseded() const { return is_superseded_; }
+  std::uint64_t epoch_seen() const { return epoch_seen_; }
+
+ private:
+  enum class State : std::uint8_t { idle, claiming, claimed, gathering, deciding, appending, counted };
+
+  void follow_roster(std::int64_t now_ms);
+  bool has_all_reports() const;
+  std::int64_t review_due_ms() const;
+  void review(Now now, Outputs& outputs);
+  void append(Update update, std::int64_t now_ms, Outputs& outputs);
+  void publish(std::int64_t now_ms, Outputs& outputs);
+  void send_whole(const std::vector<Uid>& to, Outputs& outputs) const;
+  void send_heartbeats(std::int64_t now_ms, Outputs& outputs);
+  std::vector<Uid> reachable() const;
+  bool may_speak() const { return state_ == State::gathering || table_.version().epoch == epoch_; }
+  Decision next_version() const { return {epoch_, number_seen_ + 1}; }
+
+  const Config& config_;
+  const Roster& roster_;
+  const HomeTable& last_;
+  Attempt attempt_;
+  State state_ = State::idle;
+  std::uint64_t epoch_;
+  std::uint64_t epoch_seen_;
+  std::uint64_t number_seen_;
+  bool is_superseded_ = false;
+  HomeTable table_;                // what counts
+  std::optional<Update> pending_;  // what is appended; empty for a checkpoint
+  Reports reports_;
+  Planner planner_{config_, roster_, reports_};
+  std::set<Uid> wanting_;
+  std::uint64_t roster_revision_ = 0;
+  std::size_t logged_bytes_ = 0;  // since the last checkpoint began
+  std::size_t checkpoint_bytes_ = 0;
+  bool needs_review_ = true;
+  bool greets_ = false;  // members without a report get a heartbeat at once
+  std::int64_t reports_due_ms_ = never_ms;
+  std::int64_t next_review_ms_ = 0;
+  std::int64_t next_heartbeat_ms_ = 0;
+  std::int64_t appended_ms_ = 0;
+};
+
+}  // namespace shoal::sharding

@@ -1,0 +1,104 @@
+#include "cluster/sharding/home_table.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace shoal::sharding {
+
+HomeTable::Applied HomeTable::apply(const Update& update) {
+  if (update.version <= version_) return Applied::old;
+  if (update.is_whole()) return assemble(update);
+  if (update.base != version_) return Applied::gap;
+  if (!is_valid(update)) return Applied::invalid;
+  change(update);
+  return Applied::changed;
+}
+
+HomeTable::Applied HomeTable::assemble(const Update& piece) {
+  if (!pieces_.empty()) {
+    const Update& held = pieces_.begin()->second;
+    if (piece.version < held.version) return Applied::old;
+    if (piece.version != held.version || piece.pieces != held.pieces) pieces_.clear();
+  }
+  pieces_[piece.piece] = piece;
+  if (pieces_.size() < piece.pieces) return Applied::incomplete;
+  HomeTable next;
+  for (const auto& [index, each] : std::exchange(pieces_, {})) {
+    if (!next.is_valid(each)) return Applied::invalid;
+    next.change(each);
+  }
+  *this = std::move(next);
+  return Applied::changed;
+}
+
+bool HomeTable::is_valid(const Update& update) const {
+  std::map<TypeNumber, std::uint32_t> counts;
+  for (const auto& [number, type] : types_) counts[number] = type.shape.shards;
+  for (const TypeRecord& type : update.types) counts[type.number] = type.shape.shards;
+  std::erase_if(counts, [](const auto& count) { return count.second == 0; });
+  std::size_t shards = 0;
+  for (const auto& [number, count] : counts) shards += count;
+  if (counts.size() > types_max || shards > shards_max) return false;
+  return std::ranges::all_of(update.homes, [&](const HomeRecord& record) {
+    const auto count = counts.find(record.key.type);
+    return count != counts.end() && record.key.shard.value < count->second;
+  });
+}
+
+void HomeTable::change(const Update& update) {
+  for (const TypeRecord& type : update.types) {
+    types_.erase(type.number);
+    if (type.shape.shards > 0) types_[type.number] = {type.shape, std::vector<Home>(type.shape.shards)};
+  }
+  for (const auto& [key, home] : update.homes) types_[key.type].homes[key.shard.value] = home;
+  version_ = update.version;
+}
+
+std::vector<Update> HomeTable::whole() const {
+  std::vector<Update> pieces(1);
+  std::size_t bytes = 0;
+  for (const auto& [number, type] : types_) {
+    pieces.front().types.push_back({number, type.shape});
+    for (std::uint32_t shard = 0; shard < type.homes.size(); ++shard) {
+      if (bytes >= update_bytes) {
+        pieces.emplace_back();
+        bytes = 0;
+      }
+      pieces.back().homes.push_back({{number, ShardId{shard}}, type.homes[shard]});
+      bytes += pieces.back().homes.back().bytes();
+    }
+  }
+  for (std::size_t index = 0; index < pieces.size(); ++index) {
+    pieces[index].version = version_;
+    pieces[index].piece = static_cast<std::uint16_t>(index);
+    pieces[index].pieces = static_cast<std::uint16_t>(pieces.size());
+  }
+  return pieces;
+}
+
+const HomeTable::Type* HomeTable::find(TypeNumber type) const {
+  const auto found = types_.find(type);
+  return found == types_.end() ? nullptr : &found->second;
+}
+
+const Home* HomeTable::find(ShardKey key) const {
+  const Type* type = find(key.type);
+  return type == nullptr || key.shard.value >= type->homes.size() ? nullptr : &type->homes[key.shard.value];
+}
+
+std::size_t HomeTable::shard_count() const {
+  std::size_t count = 0;
+  for (const auto& [number, type] : types_) count += type.homes.size();
+  return count;
+}
+
+bool HomeTable::names(Uid member) const {
+  for (const auto& [number, type] : types_) {
+    for (const Home& home : type.homes) {
+      if (home.owner.member == member || home.former.member == member) return true;
+    }
+  }
+  return false;
+}
+
+}  // namespace shoal::sharding

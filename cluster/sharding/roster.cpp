@@ -1,0 +1,110 @@
+#include "cluster/sharding/roster.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+namespace shoal::sharding {
+
+using cluster::MemberState;
+
+namespace {
+
+// A member that returns brings its accusations of all others along. They need this long to refute them. The
+// same time passes between two such waits, so that members that come and go cannot stop all decisions.
+constexpr std::int64_t healing_ms = 1'500;
+
+}  // namespace
+
+void Roster::follow(const MembersView& view, std::int64_t now_ms) {
+  const cluster::Member* self = view.table.find(self_);
+  const bool learns_all =
+      !knows_all_ && view.is_acknowledged && self != nullptr && self->state >= MemberState::up;
+  if (!learns_all && view.table.view() == view_hash_ && view.would_go_on == would_go_on_) return;
+  if (learns_all) {
+    knows_all_ = true;
+    strangers_gone_ms_ = self->up_number == 1 ? now_ms : now_ms + view.removal_margin_ms;
+  }
+  view_hash_ = view.table.view();
+  would_go_on_ = view.would_go_on;
+  take_members(view, now_ms);
+  update_presence(now_ms);
+}
+
+void Roster::tick(std::int64_t now_ms) {
+  if (now_ms >= wakeup_ms_) update_presence(now_ms);
+}
+
+void Roster::take_members(const MembersView& view, std::int64_t now_ms) {
+  const cluster::MemberTable& table = view.table;
+  active_.clear();
+  for (const cluster::Member& member : table.members()) {
+    Entry& entry = entries_[member.uid()];
+    const bool answers = !member.health.is_unreachable() && member.state < MemberState::down;
+    const bool returns = answers && entry.presence == Presence::unreachable;
+    if (returns && now_ms >= healed_ms_ + healing_ms) healed_ms_ = now_ms + healing_ms;
+    entry = {member.profile, member.state, member.up_number,
+             answers ? Presence::reachable : Presence::unreachable,
+             member.state == MemberState::exiting ? now_ms : entry.gone_ms};
+    if (member.state == MemberState::down) {
+      entry.gone_ms = std::min(entry.gone_ms, now_ms + view.removal_margin_ms);
+    }
+    if (answers && member.state == MemberState::up) active_.push_back(member.uid());
+  }
+  for (auto& [uid, entry] : entries_) {
+    if (table.find(uid) != nullptr) continue;
+    const bool is_replaced = table.find_address(entry.profile->address) != nullptr;
+    entry.state = MemberState::removed;
+    entry.presence = Presence::unreachable;
+    entry.gone_ms = std::min(entry.gone_ms, is_replaced ? now_ms : now_ms + view.removal_margin_ms);
+  }
+  std::ranges::sort(active_, {}, [&](Uid uid) {
+    const cluster::Member& member = *table.find(uid);
+    return std::tie(member.up_number, member.profile->address);
+  });
+}
+
+void Roster::update_presence(std::int64_t now_ms) {
+  ++revision_;
+  are_strangers_gone_ = now_ms >= strangers_gone_ms_;
+  wakeup_ms_ = are_strangers_gone_ ? never_ms : strangers_gone_ms_;
+  is_healing_ = now_ms < healed_ms_;
+  if (is_healing_) wakeup_ms_ = std::min(wakeup_ms_, healed_ms_);
+  for (auto& [uid, entry] : entries_) {
+    if (now_ms >= entry.gone_ms) {
+      entry.presence = Presence::gone;
+    } else {
+      wakeup_ms_ = std::min(wakeup_ms_, entry.gone_ms);
+    }
+  }
+  if (!are_strangers_gone_) return;
+  std::erase_if(entries_, [](const auto& each) {
+    return each.second.state == MemberState::removed && each.second.presence == Presence::gone;
+  });
+}
+
+const Roster::Entry* Roster::find(Uid member) const {
+  const auto found = entries_.find(member);
+  return found == entries_.end() ? nullptr : &found->second;
+}
+
+Presence Roster::presence(Uid member) const {
+  if (const Entry* entry = find(member)) return entry->presence;
+  return are_strangers_gone_ ? Presence::gone : Presence::unreachable;
+}
+
+bool Roster::is_living(Uid member) const {
+  const Entry* entry = find(member);
+  return entry != nullptr && entry->state < MemberState::down;
+}
+
+bool Roster::is_leaving(Uid member) const {
+  const Entry* entry = find(member);
+  return entry != nullptr && entry->state >= MemberState::leaving;
+}
+
+std::string Roster::name_of(Uid member) const {
+  const Entry* entry = find(member);
+  return entry == nullptr ? "a former member" : entry->profile->name.substr(0, name_bytes_max);
+}
+
+}  // namespace shoal::sharding

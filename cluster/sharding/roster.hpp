@@ -1,0 +1,85 @@
+#pragma once
+// Roster: the members as sharding needs them: who answers, and who can no longer run anything.
+//
+// A member is gone when it is exiting, when another incarnation is a member at its address, or
+// `removal_margin_ms` after it was seen down or removed. Until then it is only unreachable: it may be the
+// losing side of a split, which has yet to end.
+//
+// Bounds: the living members, and removed ones for the margin.
+
+#include <cstdint>
+#include <limits>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "cluster/membership/member_table.hpp"
+#include "cluster/sharding/config.hpp"
+#include "cluster/sharding/home.hpp"
+
+namespace shoal::sharding {
+
+// What the membership of this host knows. Requires: all members run with `holds_leave`.
+struct MembersView {
+  const cluster::MemberTable& table;
+  bool is_acknowledged = false;        // `Agreement::is_acknowledged`
+  bool would_go_on = true;             // `Membership::would_go_on`
+  std::int64_t removal_margin_ms = 0;  // `Membership::removal_margin_ms`
+};
+
+enum class Presence : std::uint8_t { reachable, unreachable, gone };
+
+class Roster {
+ public:
+  struct Entry {
+    std::shared_ptr<const cluster::Profile> profile;
+    cluster::MemberState state = cluster::MemberState::joining;
+    std::uint64_t up_number = 0;
+    Presence presence = Presence::reachable;
+    std::int64_t gone_ms = never_ms;
+  };
+
+  explicit Roster(Uid self) : self_(self) {}
+
+  void follow(const MembersView& view, std::int64_t now_ms);
+  void tick(std::int64_t now_ms);
+  std::int64_t wakeup_ms() const { return wakeup_ms_; }
+  // Grows with each change.
+  std::uint64_t revision() const { return revision_; }
+
+  Uid self() const { return self_; }
+  const std::map<Uid, Entry>& entries() const { return entries_; }
+  const Entry* find(Uid member) const;
+  // A member that this host has never seen was removed before this host joined. So it is gone after the
+  // margin, and at once where this host is the first member: then it was of an earlier run of the cluster.
+  Presence presence(Uid member) const;
+  bool are_strangers_gone() const { return are_strangers_gone_; }
+  bool is_living(Uid member) const;  // neither down nor removed
+  bool is_leaving(Uid member) const;
+  // Those that are up and reachable, the oldest first.
+  const std::vector<Uid>& active() const { return active_; }
+  // This host knows every member that is up, its side of a split would go on, and no split has just healed.
+  bool may_decide() const { return knows_all_ && would_go_on_ && !is_healing_; }
+  bool would_go_on() const { return would_go_on_; }
+  std::string name_of(Uid member) const;
+
+ private:
+  void take_members(const MembersView& view, std::int64_t now_ms);
+  void update_presence(std::int64_t now_ms);
+
+  Uid self_;
+  std::map<Uid, Entry> entries_;
+  std::vector<Uid> active_;
+  std::uint64_t view_hash_ = 0;
+  bool knows_all_ = false;
+  bool would_go_on_ = true;
+  bool is_healing_ = false;
+  std::int64_t healed_ms_ = std::numeric_limits<std::int64_t>::min();
+  bool are_strangers_gone_ = false;
+  std::int64_t strangers_gone_ms_ = never_ms;
+  std::int64_t wakeup_ms_ = never_ms;
+  std::uint64_t revision_ = 0;
+};
+
+}  // namespace shoal::sharding

@@ -1,0 +1,215 @@
+#include "cluster/sharding/sharding.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "cluster/sharding/troubles.hpp"
+#include "shoal/base/assert.hpp"
+
+namespace shoal::sharding {
+
+namespace {
+
+// A report names all shards of the host, so changes that come close together share one.
+constexpr std::int64_t report_interval_ms = 5;
+// The whole table may be on its way already.
+constexpr std::int64_t wish_interval_ms = 100;
+
+}  // namespace
+
+Sharding::Sharding(Uid self, Config config)
+    : config_(std::move(config)), roster_(self), region_(self, table_) {
+  SHOAL_ASSERT(config_.lanes > 0);
+}
+
+Result<void> Sharding::offer(std::vector<Offer> offers) {
+  if (offers.size() > types_max) {
+    return error(ErrorCode::invalid_argument,
+                 "a cluster has " + std::to_string(types_max) + " entity types at most: load fewer modules");
+  }
+  for (const Offer& offer : offers) {
+    const TypeShape& shape = offer.shape;
+    if (shape.shards == 0 || shape.shards > shards_max) {
+      return error(ErrorCode::invalid_argument, "type " + shape.name + " has " +
+                                                    std::to_string(shape.shards) + " shards: give it 1 to " +
+                                                    std::to_string(shards_max));
+    }
+    if (std::max({shape.name.size(), shape.partitioner.size(), offer.role.size()}) > name_bytes_max) {
+      return error(ErrorCode::invalid_argument, "type " + shape.name + ": shorten its name and its role to " +
+                                                    std::to_string(name_bytes_max) + " bytes");
+    }
+    if (shape.has_log() && !config_.has_journal) {
+      return error(ErrorCode::invalid_argument,
+                   "type " + shape.name + " is durable: give the cluster a journal that its members share");
+    }
+  }
+  offers_ = std::move(offers);
+  owes_report_ = true;
+  return success();
+}
+
+Result<void> Sharding::receive(Uid from, const Message& message, std::int64_t now_ms) {
+  if (!roster_.is_living(from)) return success();
+  if (const auto* update = std::get_if<Update>(&message)) return take_update(from, *update, now_ms);
+  if (const auto* heartbeat = std::get_if<Heartbeat>(&message)) take_heartbeat(from, *heartbeat, now_ms);
+  if (!coordinator_) return success();
+  if (const auto* report = std::get_if<Report>(&message)) coordinator_->take_report(from, *report, now_ms);
+  if (std::holds_alternative<TableWanted>(message)) coordinator_->want_table(from);
+  return success();
+}
+
+// False where a later coordinator is known.
+bool Sharding::hear_coordinator(Uid from, std::uint64_t epoch, std::int64_t now_ms) {
+  const Election::Heard heard = election_.hear(from, epoch, now_ms);
+  if (coordinator_ && from != roster_.self()) coordinator_->hear_epoch(epoch);
+  if (heard == Election::Heard::superseded) superseded_ = from;
+  if (heard == Election::Heard::new_epoch) {
+    owes_report_ = true;
+    next_wish_ms_ = now_ms;
+  }
+  return heard != Election::Heard::superseded;
+}
+
+Result<void> Sharding::take_update(Uid from, const Update& update, std::int64_t now_ms) {
+  if (!hear_coordinator(from, update.version.epoch, now_ms)) return success();
+  const HomeTable::Applied applied = table_.apply(update);
+  if (applied == HomeTable::Applied::invalid) {
+    return error(ErrorCode::invalid_argument, roster_.name_of(from) + " has sent a table of homes with a " +
+                                                  "shard that is none: run hosts of one release line");
+  }
+  if (applied == HomeTable::Applied::changed) region_.follow(update);
+  if (applied == HomeTable::Applied::changed && update.is_whole()) wants_table_ = false;
+  if (applied == HomeTable::Applied::gap) wants_table_ = true;
+  return success();
+}
+
+void Sharding::take_heartbeat(Uid from, const Heartbeat& heartbeat, std::int64_t now_ms) {
+  if (!hear_coordinator(from, heartbeat.version.epoch, now_ms)) return;
+  if (heartbeat.version.number > 0 && heartbeat.version > table_.version()) wants_table_ = true;
+  if (heartbeat.report_sequence != report_sequence_) owes_report_ = true;
+}
+
+bool Sharding::is_current(Attempt attempt) const {
+  return coordinator_ && coordinator_->attempt() == attempt && !log_trouble_;
+}
+
+void Sharding::log_claimed(Attempt attempt, std::uint64_t epoch, const std::vector<std::string>& records) {
+  if (!is_current(attempt)) return;
+  const Result<void> read = coordinator_->log_claimed(epoch, records);
+  if (!read) log_trouble_ = "it cannot be read: " + read.error().message;
+}
+
+void Sharding::log_counted(Attempt attempt) {
+  if (is_current(attempt)) coordinator_->log_counted();
+}
+
+void Sharding::log_lost(Attempt attempt, std::string why) {
+  if (is_current(attempt)) log_trouble_ = std::move(why);
+}
+
+void Sharding::step(Now now, Outputs& outputs) {
+  roster_.tick(now.ms);
+  if (roster_.is_leaving(roster_.self())) {
+    region_.stop_opening();
+    // No member can take a shard, so they close where they are.
+    if (roster_.active().empty() || !roster_.would_go_on()) region_.close_all();
+  }
+  std::size_t first = 0;
+  do {
+    first = outputs.sends.size();
+    step_coordinator(now, outputs);
+    step_member(now.ms, outputs);
+  } while (deliver_own(outputs.sends, first, now.ms));
+  std::erase_if(outputs.sends, [](const Send& send) { return send.to.empty(); });
+}
+
+void Sharding::step_coordinator(Now now, Outputs& outputs) {
+  if (coordinator_ && (log_trouble_ || coordinator_->is_superseded())) {
+    if (config_.has_journal) outputs.log.push_back({LogOrder::Kind::release, last_attempt_, {}});
+    epoch_seen_ = coordinator_->epoch_seen();
+    coordinator_.reset();
+    election_.lost(now.ms);
+  }
+  if (!coordinator_) {
+    election_due_ms_ = election_.due_ms(now.ms);
+    if (now.ms < election_due_ms_) return;
+    last_attempt_ = Attempt{last_attempt_.value + 1};
+    log_trouble_.reset();
+    coordinator_.emplace(config_, roster_, table_, last_attempt_, std::max(epoch_seen_, election_.epoch()));
+  }
+  coordinator_->step(now, outputs);
+}
+
+void Sharding::step_member(std::int64_t now_ms, Outputs& outputs) {
+  region_.step(now_ms, outputs);
+  if (std::exchange(reported_revision_, region_.revision()) != region_.revision()) owes_report_ = true;
+  if (superseded_ != Uid{}) outputs.sends.push_back({{std::exchange(superseded_, Uid{})}, make_report()});
+  const Uid holder = election_.holder();
+  // A report that is not sent has its number all the same. So the next heartbeat shows that it is missing.
+  const bool listens = roster_.is_living(holder) && roster_.presence(holder) != Presence::unreachable;
+  if (owes_report_ && now_ms >= next_report_ms_) {
+    owes_report_ = false;
+    next_report_ms_ = now_ms + report_interval_ms;
+    ++report_sequence_;
+    if (listens) outputs.sends.push_back({{holder}, make_report()});
+  }
+  if (wants_table_ && now_ms >= next_wish_ms_) {
+    wants_table_ = false;
+    next_wish_ms_ = now_ms + wish_interval_ms;
+    if (listens) outputs.sends.push_back({{holder}, TableWanted{}});
+  }
+}
+
+Report Sharding::make_report() const {
+  return {.sequence = report_sequence_,
+          .epoch = election_.epoch(),
+          .coordinator = election_.holder(),
+          .version = table_.version(),
+          .lanes = config_.lanes,
+          .offers = offers_,
+          .shards = region_.report()};
+}
+
+// The coordinator's own host gets its messages as all others do, but not over the network.
+bool Sharding::deliver_own(std::vector<Send>& sends, std::size_t first, std::int64_t now_ms) {
+  bool has_delivered = false;
+  for (std::size_t index = first; index < sends.size(); ++index) {
+    if (std::erase(sends[index].to, roster_.self()) == 0) continue;
+    has_delivered = true;
+    const Result<void> taken = receive(roster_.self(), sends[index].message, now_ms);
+    SHOAL_ASSERT(taken.has_value());
+  }
+  return has_delivered;
+}
+
+std::int64_t Sharding::wakeup_ms() const {
+  return std::min({roster_.wakeup_ms(), region_.wakeup_ms(),
+                   coordinator_ ? coordinator_->wakeup_ms() : election_due_ms_,
+                   owes_report_ ? next_report_ms_ : never_ms, wants_table_ ? next_wish_ms_ : never_ms});
+}
+
+// While the table names this host, the next owners have yet to get its handovers.
+bool Sharding::may_leave() const {
+  return roster_.is_leaving(roster_.self()) && !region_.has_running_shards() &&
+         (region_.closes_all() || !table_.names(roster_.self()));
+}
+
+std::vector<std::string> Sharding::troubles(std::int64_t now_ms) const {
+  std::vector<std::string> found;
+  if (!roster_.would_go_on()) {
+    found.emplace_back("this side of a split would not go on, so no shard moves: restore the network");
+  } else if (!election_.has_holder(now_ms)) {
+    found.push_back(log_trouble_
+                        ? "no coordinator: this host has lost the coordinator's log: " + *log_trouble_
+                        : "no coordinator has been heard: shards stay where they are until there is one");
+  } else if (table_.version().epoch < election_.epoch()) {
+    found.push_back("coordinator " + roster_.name_of(election_.holder()) +
+                    " has no table yet: it waits until every member has reported or is gone");
+  }
+  add_troubles_of_offers(table_, offers_, found);
+  add_troubles_of_homes(table_, roster_, found);
+  add_troubles_of_region(table_, region_, now_ms - config_.handover_timeout_ms, found);
+  return found;
+}
+
+}  // namespace shoal::sharding

@@ -1,0 +1,89 @@
+#pragma once
+// Sharding: one host's part in sharing the shards of a cluster. It puts the pieces of this folder together.
+//
+//   members ─► Roster ─► Election ─► Coordinator (on one host) ─► log ─► updates ─┐
+//                                         ▲                                       ▼
+//                                      reports ◄── Region: opens, closes ◄── HomeTable
+//
+// Pure: inputs only change what it knows, and `step` gives the outputs. Call `step` after any number of
+// inputs, and at `wakeup_ms`. One thread at a time; it takes no lock.
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cluster/sharding/coordinator.hpp"
+#include "cluster/sharding/election.hpp"
+#include "cluster/sharding/region.hpp"
+#include "shoal/base/result.hpp"
+
+namespace shoal::sharding {
+
+class Sharding {
+ public:
+  Sharding(Uid self, Config config);
+  Sharding(const Sharding&) = delete;
+  Sharding& operator=(const Sharding&) = delete;
+
+  // Whenever the table of members has changed, or its view has been acknowledged.
+  void follow(const MembersView& view, std::int64_t now_ms) { roster_.follow(view, now_ms); }
+  // All types whose modules this host has. invalid_argument: a bound of home.hpp is passed; nothing changes.
+  Result<void> offer(std::vector<Offer> offers);
+  // `from` is who the transport knows to have sent it. A message of somebody who is no member is ignored.
+  // invalid_argument: an update names a shard that is none; it is dropped.
+  Result<void> receive(Uid from, const Message& message, std::int64_t now_ms);
+
+  // The answers to `Outputs::log`. `why` is for people.
+  void log_claimed(Attempt attempt, std::uint64_t epoch, const std::vector<std::string>& records);
+  void log_counted(Attempt attempt);
+  void log_lost(Attempt attempt, std::string why);
+  // The region takes the answers to `Outputs::shards`. A host whose time to leave runs out calls `close_all`.
+  Region& region() { return region_; }
+
+  void step(Now now, Outputs& outputs);
+  std::int64_t wakeup_ms() const;
+
+  const HomeTable& table() const { return table_; }
+  const Region& region() const { return region_; }
+  // The one that this host follows; 0 before it has heard of any.
+  Uid coordinator() const { return election_.holder(); }
+  // This host is leaving and has no shard any more: `Membership::release_leave` is due.
+  bool may_leave() const;
+  // A sentence for each thing that keeps a shard from running, with the next step. Empty: all is well.
+  std::vector<std::string> troubles(std::int64_t now_ms) const;
+
+ private:
+  bool hear_coordinator(Uid from, std::uint64_t epoch, std::int64_t now_ms);
+  Result<void> take_update(Uid from, const Update& update, std::int64_t now_ms);
+  void take_heartbeat(Uid from, const Heartbeat& heartbeat, std::int64_t now_ms);
+  bool is_current(Attempt attempt) const;
+  void step_coordinator(Now now, Outputs& outputs);
+  void step_member(std::int64_t now_ms, Outputs& outputs);
+  Report make_report() const;
+  bool deliver_own(std::vector<Send>& sends, std::size_t first, std::int64_t now_ms);
+
+  Config config_;
+  Roster roster_;
+  Election election_{config_, roster_};
+  HomeTable table_;
+  Region region_;
+  std::vector<Offer> offers_;
+
+  std::optional<Coordinator> coordinator_;
+  Attempt last_attempt_;
+  std::uint64_t epoch_seen_ = 0;
+  std::optional<std::string> log_trouble_;  // why the last attempt has lost the log
+  std::int64_t election_due_ms_ = never_ms;
+
+  std::uint64_t report_sequence_ = 0;
+  std::uint64_t reported_revision_ = 0;  // of the region
+  bool owes_report_ = false;
+  std::int64_t next_report_ms_ = 0;
+  Uid superseded_;  // a coordinator that has to hear of its successor
+  bool wants_table_ = false;
+  std::int64_t next_wish_ms_ = 0;
+};
+
+}  // namespace shoal::sharding

@@ -1,0 +1,24 @@
+#pragma once
+// Troubles: sentences for people that say which shards do not run, why, and what to do. Shards of one type
+// with the same trouble share a sentence.
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "cluster/sharding/home_table.hpp"
+#include "cluster/sharding/region.hpp"
+#include "cluster/sharding/roster.hpp"
+
+namespace shoal::sharding {
+
+// Types of this host that the table lacks, or has in another shape.
+void add_troubles_of_offers(const HomeTable& table, const std::vector<Offer>& offers,
+                            std::vector<std::string>& troubles);
+// Shards without a home, with an unreachable one, or with a former owner that does not close them.
+void add_troubles_of_homes(const HomeTable& table, const Roster& roster, std::vector<std::string>& troubles);
+// Shards of this host that began to open or to close before `late_before_ms`.
+void add_troubles_of_region(const HomeTable& table, const Region& region, std::int64_t late_before_ms,
+                            std::vector<std::string>& troubles);
+
+}  // namespace shoal::sharding

@@ -1,0 +1,241 @@
+#include "cluster/sharding/wire.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+#include <vector>
+
+#include "cluster/wire_fields.hpp"
+
+namespace shoal::sharding {
+
+namespace {
+
+using cluster::WireReader;
+using cluster::WireWriter;
+
+constexpr std::uint8_t wire_version = 1;
+constexpr std::uint8_t about_homes = 2;
+// Epochs and numbers count up from what was heard, and must never wrap around.
+constexpr std::uint64_t counter_max = std::uint64_t{1} << 62;
+constexpr std::uint32_t lanes_max = 65'536;
+
+// Each struct lists its fields once, in `fields`. An Encoder writes them, a Decoder reads and checks them.
+class Encoder {
+ public:
+  template <class Value>
+  using Field = const Value;
+
+  explicit Encoder(std::string& bytes) : writer_(bytes) {}
+
+  template <class Number>
+  void number(const char*, Number value) {
+    writer_.put(value);
+  }
+  template <class Enum>
+  void choice(const char*, Enum value, Enum) {
+    writer_.put(static_cast<std::uint8_t>(value));
+  }
+  void text(const char*, const std::string& value, std::size_t) { cluster::put_text(writer_, value); }
+  void require(bool, const char*, const char*) {}
+
+  template <class Element>
+  void list(const char*, const std::vector<Element>& elements, std::size_t);
+
+ private:
+  WireWriter writer_;
+};
+
+class Decoder {
+ public:
+  template <class Value>
+  using Field = Value;
+
+  explicit Decoder(std::string_view bytes) : reader_(bytes) {}
+
+  template <class Number>
+  void number(const char* field, Number& value) {
+    value = reader_.number<Number>(field);
+  }
+  template <class Enum>
+  void choice(const char* field, Enum& value, Enum last) {
+    const auto read = reader_.number<std::uint8_t>(field);
+    require(read <= static_cast<std::uint8_t>(last), field, "is none");
+    if (reader_.ok()) value = static_cast<Enum>(read);
+  }
+  void text(const char* field, std::string& value, std::size_t bytes_max) {
+    value = reader_.text(field);
+    require(value.size() <= bytes_max, field, "is too long");
+  }
+  void require(bool condition, const char* field, const char* problem) {
+    reader_.require(condition, field, problem);
+  }
+
+  template <class Element>
+  void list(const char* field, std::vector<Element>& elements, std::size_t count_max);
+
+  const std::string& error() const { return reader_.error(); }
+
+ private:
+  WireReader reader_;
+};
+
+template <class Codec, class Value>
+using Field = typename Codec::template Field<Value>;
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, Decision>& decision) {
+  codec.number("epoch", decision.epoch);
+  codec.number("number", decision.number);
+  codec.require(decision.epoch < counter_max && decision.number < counter_max, "a decision", "is too high");
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, ShardKey>& key) {
+  codec.number("type", key.type.value);
+  codec.number("shard", key.shard.value);
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, TypeShape>& shape) {
+  codec.text("name", shape.name, name_bytes_max);
+  codec.number("shards", shape.shards);
+  codec.require(shape.shards <= shards_max, "shards", "are too many");
+  codec.choice("durability", shape.durability, Durability::events);
+  codec.text("partitioner", shape.partitioner, name_bytes_max);
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, TypeRecord>& type) {
+  codec.number("type", type.number.value);
+  fields(codec, type.shape);
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, HomeRecord>& record) {
+  auto& home = record.home;
+  fields(codec, record.key);
+  for (auto* owner : {&home.owner, &home.former}) {
+    codec.number("member", owner->member.value);
+    fields(codec, owner->decision);
+  }
+  codec.choice("cause", home.cause, Cause{0xff});
+  codec.choice("overdue", home.is_overdue, true);
+  codec.number("state version", home.state_version);
+  codec.number("time", home.decided_at_ms);
+  codec.text("text", home.text, text_bytes_max);
+  codec.text("handover", home.handover, handover_bytes_max);
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, Offer>& offer) {
+  codec.number("type", offer.number.value);
+  fields(codec, offer.shape);
+  codec.require(offer.shape.shards > 0, "shards", "are none");
+  codec.text("role", offer.role, name_bytes_max);
+  codec.number("state version", offer.state_version);
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, LocalShard>& shard) {
+  fields(codec, shard.key);
+  fields(codec, shard.decision);
+  codec.choice("phase", shard.phase, Phase::refused);
+  codec.number("state version", shard.state_version);
+  fields(codec, shard.standing);
+  codec.text("handover", shard.handover, handover_bytes_max);
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, Update>& update) {
+  fields(codec, update.base);
+  fields(codec, update.version);
+  codec.require(update.base < update.version, "version", "is not above its base");
+  codec.number("piece", update.piece);
+  codec.number("pieces", update.pieces);
+  codec.require(update.piece < update.pieces && update.pieces <= (update.is_whole() ? pieces_max : 1),
+                "piece", "is none");
+  codec.list("types", update.types, 2 * types_max);
+  codec.list("homes", update.homes, shards_max);
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, Heartbeat>& heartbeat) {
+  fields(codec, heartbeat.version);
+  codec.number("report", heartbeat.report_sequence);
+}
+
+template <class Codec>
+void fields(Codec&, Field<Codec, TableWanted>&) {}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, Report>& report) {
+  codec.number("sequence", report.sequence);
+  codec.number("epoch", report.epoch);
+  codec.require(report.epoch < counter_max, "epoch", "is too high");
+  codec.number("coordinator", report.coordinator.value);
+  fields(codec, report.version);
+  codec.number("lanes", report.lanes);
+  codec.require(report.lanes > 0 && report.lanes <= lanes_max, "lanes", "are none, or too many");
+  codec.list("offers", report.offers, types_max);
+  codec.list("shards", report.shards, cluster::wire_list_max);
+  const auto disorder = std::ranges::adjacent_find(report.shards, std::greater_equal{}, &LocalShard::key);
+  codec.require(disorder == report.shards.end(), "shards", "are out of order");
+}
+
+// Each element is a part: its size, then its fields.
+template <class Element>
+void Encoder::list(const char*, const std::vector<Element>& elements, std::size_t) {
+  cluster::put_count(writer_, elements.size());
+  std::string part;
+  for (const Element& element : elements) {
+    part.clear();
+    Encoder encoder(part);
+    fields(encoder, element);
+    cluster::put_text(writer_, part);
+  }
+}
+
+template <class Element>
+void Decoder::list(const char* field, std::vector<Element>& elements, std::size_t count_max) {
+  const std::size_t count = reader_.count(field, cluster::wire_text_bytes_min);
+  require(count <= count_max, field, "are too many");
+  for (std::size_t index = 0; index < count && reader_.ok(); ++index) {
+    const std::string part = reader_.text(field);
+    Decoder decoder(part);
+    fields(decoder, elements.emplace_back());
+    if (!decoder.error().empty()) reader_.fail(field, ("have an element whose " + decoder.error()).c_str());
+  }
+}
+
+}  // namespace
+
+std::string encode(const Message& message) {
+  std::string bytes;
+  Encoder encoder(bytes);
+  for (const std::uint8_t byte : {wire_version, about_homes, static_cast<std::uint8_t>(message.index())}) {
+    encoder.number("head", byte);
+  }
+  std::visit([&](const auto& body) { fields(encoder, body); }, message);
+  return bytes;
+}
+
+Result<Message> decode(std::string_view bytes) {
+  Decoder decoder(bytes);
+  decoder.require(bytes.size() <= message_bytes_max, "message", "is too long");
+  std::uint8_t version = 0;
+  std::uint8_t about = 0;
+  std::uint8_t kind = 0;
+  decoder.number("version", version);
+  decoder.require(version == wire_version, "version", "is not 1: run hosts of one release line");
+  decoder.number("subject", about);
+  decoder.require(about == about_homes, "subject", "is not homes");
+  decoder.choice("kind", kind, std::uint8_t{std::variant_size_v<Message> - 1});
+  const Message kinds[] = {Update{}, Heartbeat{}, TableWanted{}, Report{}};
+  Message message = kinds[kind];
+  std::visit([&](auto& body) { fields(decoder, body); }, message);
+  if (decoder.error().empty()) return message;
+  return error(ErrorCode::invalid_argument, "a message about homes: " + decoder.error());
+}
+
+}  // namespace shoal::sharding

@@ -1,0 +1,136 @@
+// Goal: the planner decides by its rules. Method: members and reports by hand, and no log.
+
+#include "cluster/sharding/planner.hpp"
+
+#include <gmock/gmock.h>
+
+#include "tests/unit/cluster/sharding/samples.hpp"
+
+namespace shoal::sharding {
+namespace {
+
+class PlannerTest : public testing::Test {
+ protected:
+  void join(std::uint64_t uid, const TypeShape& shape) {
+    set_state(uid, cluster::MemberState::up);
+    reports_[Uid{uid}].offers = {{cars, shape, "", 1}};
+    planner_.unsettle(now_ms_);
+  }
+  void set_state(std::uint64_t uid, cluster::MemberState state) {
+    members_.set(uid, state);
+    roster_.follow(members_.view(), now_ms_);
+  }
+  // Until nothing is left to decide.
+  void review() {
+    while (true) {
+      const Update update = planner_.review(table_, next_of(table_).version, {now_ms_, 77});
+      if (update.types.empty() && update.homes.empty()) return;
+      ASSERT_EQ(table_.apply(update), HomeTable::Applied::changed);
+    }
+  }
+  // The member has done all that the table says.
+  void comply(std::uint64_t uid) {
+    Report& report = reports_[Uid{uid}];
+    report.version = table_.version();
+    report.shards.clear();
+    for (std::uint32_t shard = 0; shard < table_.shard_count(); ++shard) {
+      const Home& home = home_of(shard);
+      if (home.owner.member != Uid{uid} || home.former.exists()) continue;
+      report.shards.push_back({car_shard(shard), home.owner.decision, Phase::open, 1, {}, {}});
+    }
+    review();
+  }
+  const Home& home_of(std::uint32_t shard) const { return *table_.find(car_shard(shard)); }
+  std::int64_t shards_at(std::uint64_t uid) const {
+    return std::ranges::count(table_.find(cars)->homes, Uid{uid},
+                              [](const Home& home) { return home.owner.member; });
+  }
+
+  Config config_;
+  Members members_;
+  Roster roster_{Uid{1}};
+  Reports reports_;
+  Planner planner_{config_, roster_, reports_};
+  HomeTable table_;
+  std::int64_t now_ms_ = 0;
+};
+
+TEST_F(PlannerTest, MovesForBalanceWaitForQuietAndForEachOther) {
+  join(1, cars_shape(40));
+  review();
+  comply(1);
+  join(2, cars_shape(40));
+  review();
+  EXPECT_EQ(shards_at(2), 0);
+  ASSERT_EQ(now_ms_ = planner_.wakeup_ms(), 2'000);
+  review();
+  for (const int moved : {8, 16, 20, 20}) {
+    EXPECT_EQ(shards_at(2), moved);
+    comply(1);
+    EXPECT_EQ(shards_at(2), moved);
+    comply(2);
+  }
+  EXPECT_EQ(home_of(39).cause, Cause::balance);
+  EXPECT_EQ(home_of(39).decided_at_ms, 77U);
+  EXPECT_EQ(home_of(39).text, "host-1 had more shards a lane");
+}
+
+TEST_F(PlannerTest, ShardsOfAHostThatLeavesWaitForNeither) {
+  join(1, cars_shape(40));
+  join(2, cars_shape(40));
+  review();
+  set_state(2, cluster::MemberState::leaving);
+  review();
+  EXPECT_EQ(shards_at(1), 40);
+}
+
+TEST_F(PlannerTest, AReportFromBeforeTheDecisionReleasesNothing) {
+  join(2, cars_shape(1, Durability::none));
+  review();
+  reports_[Uid{2}].version = table_.version();
+  join(1, cars_shape(1, Durability::none));
+  set_state(2, cluster::MemberState::leaving);
+  review();
+  EXPECT_EQ(home_of(0).former.member, Uid{2});
+  comply(2);
+  EXPECT_FALSE(home_of(0).former.exists());
+}
+
+TEST_F(PlannerTest, AnotherShapeGetsNoHomeUntilNobodyHasTheFirst) {
+  join(1, cars_shape(4));
+  join(2, cars_shape(6));
+  review();
+  EXPECT_EQ(shards_at(1), 4);
+  reports_[Uid{1}].offers.clear();
+  review();
+  EXPECT_EQ(home_of(0).text, "no member can run type cars: load a module that has it on a member");
+  EXPECT_EQ(table_.shard_count(), 4U);
+  comply(1);
+  EXPECT_EQ(shards_at(2), 6);
+}
+
+TEST_F(PlannerTest, ALargeChangeIsCutIntoUpdates) {
+  join(1, cars_shape(shards_max));
+  table_.apply(planner_.review(table_, {1, 1}, {}));
+  EXPECT_LT(planner_.review(table_, {1, 2}, {}).homes.size(), shards_max / 2);
+  review();
+  EXPECT_EQ(shards_at(1), static_cast<std::int64_t>(shards_max));
+}
+
+// orleans#11030
+TEST_F(PlannerTest, OfThreeReportedHomesTwoAreStoppedFirst) {
+  for (const std::uint64_t uid : {1U, 2U, 3U}) {
+    join(uid, cars_shape(1, Durability::none));
+    reports_[Uid{uid}].shards = {{car_shard(0), {1, uid == 2 ? 9 : uid}, Phase::open, 0, {}, {}}};
+  }
+  table_.apply(planner_.rebuild(HomeTable{}, {1, 10}, {}));
+  for (const std::uint64_t loser : {1U, 3U}) {
+    EXPECT_EQ(home_of(0).owner.member, Uid{2});
+    EXPECT_EQ(home_of(0).former.member, Uid{loser});
+    comply(loser);
+  }
+  EXPECT_FALSE(home_of(0).former.exists());
+}
+
+}  // namespace
+}  // namespace shoal::sharding

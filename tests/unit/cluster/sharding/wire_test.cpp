@@ -1,0 +1,76 @@
+// Goal: messages of sharding read back as they were written, and bad bytes are refused by name. Method: a
+// sample of each kind, cut off, extended and spoiled.
+
+#include "cluster/sharding/wire.hpp"
+
+#include <gmock/gmock.h>
+
+#include "tests/unit/cluster/sharding/samples.hpp"
+
+namespace shoal::sharding {
+namespace {
+
+Update sample_update() {
+  const Home home{{Uid{1}, {2, 3}}, {Uid{4}, {1, 5}}, Cause::leaving, true, 6, 7, "text", "handover"};
+  return {{2, 2}, {2, 3}, 0, 1, {{cars, cars_shape(4)}}, {{car_shard(3), home}}};
+}
+
+Report sample_report() {
+  const LocalShard shard{car_shard(1), {2, 3}, Phase::refused, 4, {5, 6}, "handover"};
+  return {1, 2, Uid{3}, {2, 4}, 5, {{cars, cars_shape(4), "back", 6}}, {shard}};
+}
+
+std::string refusal_of(const std::string& bytes) {
+  const auto decoded = decode(bytes);
+  return decoded ? "" : decoded.error().message;
+}
+
+TEST(ShardingWireTest, EachKindReadsBackAndIsRefusedWhenCutOff) {
+  for (const Message& message :
+       std::vector<Message>{sample_update(), Heartbeat{{1, 2}, 3}, TableWanted{}, sample_report()}) {
+    const std::string bytes = encode(message);
+    ASSERT_EQ(refusal_of(bytes), "");
+    EXPECT_TRUE(decode(bytes).value() == message);
+    for (std::size_t size = 0; size < bytes.size(); ++size) {
+      EXPECT_THAT(refusal_of(bytes.substr(0, size)), testing::HasSubstr("cut off"));
+    }
+  }
+}
+
+TEST(ShardingWireTest, TheBytesOfAHeartbeatStayAsTheyAre) {
+  using namespace std::string_literals;
+  EXPECT_EQ(encode(Heartbeat{{4, 5}, 6}), "\1\2\1\4\0\0\0\0\0\0\0\5\0\0\0\0\0\0\0\6\0\0\0\0\0\0\0"s);
+}
+
+TEST(ShardingWireTest, WhatALaterVersionAddsIsPassedOver) {
+  Update update = sample_update();
+  update.homes.front().home.cause = Cause{200};
+  Update without_homes = update;
+  without_homes.homes.clear();
+  std::string bytes = encode(update);
+  bytes[encode(without_homes).size()] += 5;  // the size of the one home
+  bytes += "field, and a part";
+  ASSERT_EQ(refusal_of(bytes), "");
+  EXPECT_TRUE(decode(bytes).value() == Message{update});
+}
+
+TEST(ShardingWireTest, NamesWhatIsWrong) {
+  std::string bytes = encode(TableWanted{});
+  EXPECT_THAT(refusal_of(bytes + std::string(message_bytes_max, 0)), testing::HasSubstr("too long"));
+  bytes[2] = 4;
+  EXPECT_THAT(refusal_of(bytes), testing::HasSubstr("kind is none"));
+  bytes[0] = 2;
+  EXPECT_THAT(refusal_of(bytes), testing::HasSubstr("version is not 1"));
+  EXPECT_THAT(refusal_of(encode(Heartbeat{{1, ~std::uint64_t{0}}, 0})), testing::HasSubstr("too high"));
+  Update update = sample_update();
+  update.pieces = 2;
+  EXPECT_THAT(refusal_of(encode(update)), testing::HasSubstr("piece is none"));
+  Report report = sample_report();
+  report.shards.push_back(report.shards.front());
+  EXPECT_THAT(refusal_of(encode(report)), testing::HasSubstr("out of order"));
+  report.lanes = 0;
+  EXPECT_THAT(refusal_of(encode(report)), testing::HasSubstr("lanes"));
+}
+
+}  // namespace
+}  // namespace shoal::sharding
