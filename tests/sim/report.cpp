@@ -13,6 +13,8 @@
 #include <thread>
 #include <vector>
 
+#include "shoal/base/assert.hpp"
+#include "tests/sim/sharding/sharding_world.hpp"
 #include "tests/sim/world.hpp"
 
 namespace shoal::sim {
@@ -232,6 +234,35 @@ Figures lifeguard_ratio(Length length) {
            std::to_string(with) + " with, " + std::to_string(without) + " without"}};
 }
 
+// The work is that of all hosts together, from the crash until each table has the new homes.
+Figures homes(Length) {
+  std::vector<double> work_ms;
+  std::uint64_t updates_max = 0;
+  for (std::uint64_t seed = 1; seed <= 5; ++seed) {
+    shards::Setup setup;
+    setup.world = quiet_world(100);
+    setup.world.seed = seed;
+    setup.types = {{"big", 10'000, sharding::Durability::state, "murmur2"}};
+    shards::ShardingWorld hosts(setup);
+    hosts.world().start_formed();
+    hosts.expect_settled(minute_ms, "at first");
+    hosts.world().run_for(5 * second_ms);
+    const cluster::Uid dead = hosts.uid(42);
+    hosts.world().crash(42);
+    const std::size_t coordinator = hosts.coordinator();
+    while (!hosts.world().is_seen_gone(coordinator, 42)) {
+      hosts.reset_counts();
+      hosts.world().run_for(1);
+    }
+    while (hosts.is_named(dead)) hosts.world().run_for(1);
+    SHOAL_ASSERT(hosts.outcome().breaches.empty());
+    work_ms.push_back(std::chrono::duration<double, std::milli>(hosts.counts().work).count());
+    updates_max = std::max(updates_max, hosts.counts().updates);
+  }
+  std::sort(work_ms.begin(), work_ms.end());
+  return {{"sim_homes_ms", work_ms[2], "ms", std::to_string(updates_max) + " update of the table"}};
+}
+
 struct Measurement {
   const char* name;
   Figures (*measure)(Length);
@@ -245,6 +276,7 @@ constexpr Measurement measurements[] = {
     {"speed", speed},
     {"false_removals", false_removals},
     {"lifeguard_ratio", lifeguard_ratio},
+    {"homes", homes},
 };
 
 int report(const std::vector<std::string>& arguments) {

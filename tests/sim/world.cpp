@@ -25,8 +25,9 @@ cluster::Message through_bytes(const cluster::Message& message) {
 
 }  // namespace
 
-World::World(WorldConfig config)
+World::World(WorldConfig config, Program* program)
     : config_(std::move(config)),
+      program_(program),
       random_(config_.seed),
       nodes_(config_.nodes),
       cut_(config_.nodes * config_.nodes) {
@@ -48,7 +49,7 @@ std::unique_ptr<Membership> World::make_membership(NodeIndex index) {
   if (config_.bug != Bug::reused_uid || node.uid == 0) node.uid = drawn_uid;
   by_uid_[Uid{node.uid}] = index;
   auto profile = std::make_shared<const cluster::Profile>(
-      cluster::Profile{"node-" + std::to_string(index), node.address, Uid{node.uid}, {}});
+      cluster::Profile{"node-" + std::to_string(index), node.address, Uid{node.uid}, config_.roles[index]});
   cluster::MembershipConfig membership = config_.membership;
   spoil(config_.bug, membership, node.address);
   node.is_running = true;
@@ -64,6 +65,7 @@ std::unique_ptr<Membership> World::make_membership(NodeIndex index) {
 void World::start(NodeIndex index) {
   Node& node = nodes_[index];
   node.membership = make_membership(index);
+  if (program_ != nullptr) program_->start(index);
   node.membership->start(clock_of(node), outputs_);
   finish_step(index);
 }
@@ -78,6 +80,7 @@ void World::start_formed() {
   for (NodeIndex index = 0; index < nodes_.size(); ++index) {
     Node& node = nodes_[index];
     node.membership = make_membership(index);
+    if (program_ != nullptr) program_->start(index);
     cluster::Record record;
     record.member.profile = std::make_shared<const cluster::Profile>(node.membership->self());
     record.member.state = cluster::MemberState::up;
@@ -250,6 +253,12 @@ void World::deliver(NodeIndex index, const Delivery& delivery) {
   if (const auto* about_singleton = std::get_if<cluster::SingletonMessage>(&delivery.parcel)) {
     return deliver_singleton(index, *about_singleton);
   }
+  if (const auto* for_program = std::get_if<ProgramMessage>(&delivery.parcel)) {
+    if (for_program->to != Uid{node.uid}) return;
+    program_->receive(index, for_program->from, *for_program->bytes);
+    program_->step(index);
+    return plan_wake(index);
+  }
   const auto& message = std::get<cluster::Message>(delivery.parcel);
   trace(message.from.value ^ static_cast<std::uint64_t>(message.kind));
   trace(message.content);
@@ -293,7 +302,16 @@ void World::finish_step(NodeIndex index) {
     return;
   }
   if (node.singleton != nullptr) follow_singleton(index);
+  if (program_ != nullptr) program_->step(index);
   plan_wake(index);
+}
+
+void World::send(NodeIndex from, Uid to, const std::shared_ptr<const std::string>& bytes) {
+  const NodeIndex node = by_uid_.at(to);
+  if (is_lost(from, node)) return;
+  const Delivery delivery{from, ProgramMessage{Uid{nodes_[from].uid}, to, bytes}};
+  if (random_.unit() < config_.network.duplicate) post(node, delivery, draw_delay_ms(from, node));
+  post(node, delivery, draw_delay_ms(from, node));
 }
 
 void World::carry(NodeIndex from, cluster::Send& send) {
@@ -345,6 +363,9 @@ void World::plan_wake(NodeIndex index) {
   if (!node.is_running || now_ms_ < node.paused_until_ms) return;
   std::int64_t asked_ms = node.membership->wakeup_ms() - node.clock_ahead_ms;
   if (node.singleton != nullptr) asked_ms = std::min(asked_ms, singleton_wakeup_ms(node));
+  if (program_ != nullptr) {
+    asked_ms = std::min(asked_ms + node.clock_ahead_ms, program_->wakeup_ms(index)) - node.clock_ahead_ms;
+  }
   const std::int64_t wake_ms = std::max(asked_ms, now_ms_ + 1);
   if (wake_ms == node.wake_ms) return;
   node.wake_ms = wake_ms;

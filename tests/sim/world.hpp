@@ -48,17 +48,32 @@ struct WorldConfig {
   NetworkConfig network;
   Strategy strategy = Strategy::keep_majority;
   cluster::MembershipConfig membership;
+  std::map<std::size_t, std::vector<std::string>> roles;  // by node
   std::int64_t metrics_interval_ms = 5'000;
   Singleton singleton = Singleton::none;
   Bug bug = Bug::none;
   Oracle oracle = Oracle::every_step;  // what it keeps grows with the square of the nodes
 };
 
+// What runs on each node beside its membership, and speaks over the same network.
+class Program {
+ public:
+  // The node is a new incarnation.
+  virtual void start(std::size_t node) = 0;
+  virtual void receive(std::size_t node, cluster::Uid from, const std::string& bytes) = 0;
+  // After each message, each step of the membership, and at `wakeup_ms`.
+  virtual void step(std::size_t node) = 0;
+  virtual std::int64_t wakeup_ms(std::size_t node) const = 0;  // by the node's clock
+
+ protected:
+  ~Program() = default;
+};
+
 class World {
  public:
   using NodeIndex = std::size_t;
 
-  explicit World(WorldConfig config);
+  explicit World(WorldConfig config, Program* program = nullptr);
 
   void start(NodeIndex node);
   void start_all();
@@ -80,6 +95,12 @@ class World {
   // What goes from one to the other takes so much longer; the other way it does not.
   void slow(NodeIndex from, NodeIndex to, std::int64_t more_ms) { slow_[{from, to}] = more_ms; }
   NetworkConfig& network() { return config_.network; }
+
+  // For the program: its message goes to that incarnation or to nobody; its `wakeup_ms` has changed.
+  void send(NodeIndex from, cluster::Uid to, const std::shared_ptr<const std::string>& bytes);
+  void plan_wake(NodeIndex node);
+  std::int64_t clock_ms(NodeIndex node) const { return clock_of(nodes_[node]); }
+  void trace(std::uint64_t what);
 
   void run_for(std::int64_t length_ms);
   // Runs until it holds, looking every 100 ms. False where it did not within the time.
@@ -122,7 +143,12 @@ class World {
   std::uint64_t undisturbed_called_unreachable() const { return undisturbed_called_unreachable_; }
 
  private:
-  using Parcel = std::variant<cluster::Message, cluster::SingletonMessage>;
+  struct ProgramMessage {
+    cluster::Uid from;
+    cluster::Uid to;
+    std::shared_ptr<const std::string> bytes;
+  };
+  using Parcel = std::variant<cluster::Message, cluster::SingletonMessage, ProgramMessage>;
   struct Delivery {
     NodeIndex from;
     Parcel parcel;
@@ -173,13 +199,12 @@ class World {
   void look_at_singleton(NodeIndex node);
   std::int64_t singleton_wakeup_ms(const Node& node) const;
   void post(NodeIndex to, Delivery delivery, std::int64_t delay_ms);
-  void plan_wake(NodeIndex node);
   void publish_metrics(Node& node);
-  void trace(std::uint64_t what);
   std::int64_t clock_of(const Node& node) const { return now_ms_ + node.clock_ahead_ms; }
   std::unique_ptr<const cluster::DowningStrategy> strategy() const;
 
   WorldConfig config_;
+  Program* program_;
   cluster::Random random_;
   std::vector<Node> nodes_;
   std::unordered_map<std::string, NodeIndex> by_address_;

@@ -1,0 +1,8 @@
+add_library(shoal_sharding_sim STATIC sharding_bugs.cpp sharding_oracle.cpp sharding_world.cpp)
+target_link_libraries(shoal_sharding_sim PUBLIC shoal_sharding shoal_sim PRIVATE shoal_options)
+
+if(SHOAL_TESTS)
+  shoal_test(sim_sharding LABEL sim TIMEOUT 300 COMPUTES
+             SOURCES random_runs.cpp sharding_test.cpp stories.cpp
+             ONCE large_cluster_test.cpp sharding_planted_bugs_test.cpp LINKS shoal_sharding_sim)
+endif()

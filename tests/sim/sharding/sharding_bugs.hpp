@@ -1,0 +1,55 @@
+#pragma once
+// Bugs of sharding: mistakes planted around the production objects, to prove that the oracle sees them. A bug
+// spoils what a host says, hears or is configured with, or how it carries out an order.
+
+#include <cstdint>
+#include <vector>
+
+#include "cluster/membership/membership.hpp"
+#include "cluster/sharding/sharding.hpp"
+
+namespace shoal::sim::shards {
+
+enum class ShardingBug : std::uint8_t {
+  none,
+  told_before_it_counts,          // takes an append for counted when it is handed over
+  log_does_not_fence,             // a former coordinator's append counts
+  older_table_believed,           // takes the homes of an update that comes late
+  minority_takes_over,            // takes its side of a split for the one that goes on
+  former_owner_ignored,           // opens a shard as soon as the table names this host
+  open_before_it_is_read,         // says that a shard is open when it begins to open
+  closed_before_it_has,           // says that a shard has closed when it begins to close
+  leaves_with_its_shards,         // leaves the cluster without waiting for its shards
+  former_incarnation_waited_for,  // never hears that a member is down or removed
+  margin_left_out,                // takes a removed member for gone at once
+  never_by_force,                 // waits for a former owner without end
+  refusal_not_reported,           // takes a refused claim for any failure
+  gap_not_mended,                 // never asks for the whole table
+  reports_not_repeated,           // takes each heartbeat for the answer to its last report
+  reports_without_shards,         // reports that it has nothing
+  state_version_overstated,       // offers to read any state version
+  first_handover_kept,            // passes on where its sources stood when it opened the shard
+  count
+};
+
+const char* name_of(ShardingBug bug);
+
+// The bug of one incarnation, with what it has to remember.
+class Spoiler {
+ public:
+  explicit Spoiler(ShardingBug bug) : bug_(bug) {}
+
+  sharding::Config spoil(sharding::Config config) const;
+  sharding::MembersView view_of(const cluster::Membership& membership);
+  // False where the message is lost to the bug.
+  bool spoil_sent(sharding::Message& message);
+  void spoil_heard(sharding::Message& message, const sharding::HomeTable& table);
+
+ private:
+  ShardingBug bug_;
+  cluster::MemberTable undying_{0};
+  std::vector<sharding::HomeRecord> late_homes_;
+  std::uint64_t last_report_ = 0;
+};
+
+}  // namespace shoal::sim::shards

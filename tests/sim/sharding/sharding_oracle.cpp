@@ -1,0 +1,70 @@
+#include "tests/sim/sharding/sharding_oracle.hpp"
+
+namespace shoal::sim::shards {
+
+std::string text_of(ShardKey key) {
+  return "shard " + std::to_string(key.shard.value) + " of type " + std::to_string(key.type.value);
+}
+
+void ShardingOracle::decided(std::size_t node, const sharding::Update& update) {
+  if (!update.homes.empty() && !world_.membership(node).would_go_on()) {
+    breach("a side that would not go on decides homes");
+  }
+  for (const auto& [key, home] : update.homes) {
+    if (home.former.exists()) told_to_close_ms_.try_emplace({key, home.former.member}, world_.now_ms());
+  }
+}
+
+void ShardingOracle::sent(const sharding::Message& message, const RunningShards& shards) {
+  const auto* update = std::get_if<sharding::Update>(&message);
+  if (update != nullptr && config_.has_journal && !counted_.contains(update->version)) {
+    breach("a decision is told that does not count");
+  }
+  const auto* report = std::get_if<sharding::Report>(&message);
+  if (report == nullptr) return;
+  for (const sharding::LocalShard& shard : report->shards) {
+    const auto real = shards.find(shard.key);
+    if (shard.phase == sharding::Phase::open && (real == shards.end() || !real->second.is_open)) {
+      breach(text_of(shard.key) + " is reported open before it is");
+    }
+  }
+}
+
+void ShardingOracle::look_at_view(const cluster::Membership& membership) {
+  for (const cluster::Member& member : membership.table().members()) {
+    if (member.health.is_unreachable() || member.state == cluster::MemberState::down) {
+      suspected_.insert(member.uid());
+    }
+  }
+}
+
+void ShardingOracle::opens_beside(const sharding::ShardOrder& order, const sharding::TypeShape& shape,
+                                  Uid other) {
+  if (!shape.has_log()) return breach(text_of(order.key) + " has no log and runs on two hosts");
+  const auto told = told_to_close_ms_.find({order.key, other});
+  const bool is_overdue = told != told_to_close_ms_.end() &&
+                          world_.now_ms() - told->second + jumped_ms_ >= config_.handover_timeout_ms;
+  if (!is_overdue && !suspected_.contains(other)) {
+    breach(text_of(order.key) + " is taken from a host that answers and has had no time to close it");
+  }
+}
+
+void ShardingOracle::opens(Uid host, const sharding::ShardOrder& order) {
+  // Without a log, a cluster that begins anew counts its decisions anew.
+  if (config_.has_journal && owners_.try_emplace({order.key, order.decision}, host).first->second != host) {
+    breach("one decision gives " + text_of(order.key) + " to two hosts");
+  }
+  const auto last = handovers_.find(order.key);
+  if (!order.handover.empty() && (last == handovers_.end() || last->second != order.handover)) {
+    breach(text_of(order.key) + " opens with a handover that is not the last");
+  }
+  if (last != handovers_.end()) handovers_.erase(last);
+}
+
+void ShardingOracle::forget_faults() {
+  told_to_close_ms_.clear();
+  suspected_.clear();
+  jumped_ms_ = 0;
+}
+
+}  // namespace shoal::sim::shards

@@ -1,0 +1,64 @@
+#pragma once
+// ShardingOracle: what must hold of the shards of all hosts after every step. It is told what really happens:
+// what the logs hold, and where a shard runs. Each breach is kept as a sentence.
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "cluster/sharding/sharding.hpp"
+#include "tests/sim/world.hpp"
+
+namespace shoal::sim::shards {
+
+using cluster::Uid;
+using sharding::Decision;
+using sharding::ShardKey;
+
+// A shard as it really is on a host.
+struct RunningShard {
+  Decision decision;
+  bool is_open = false;  // its log is read
+  bool is_closing = false;
+  std::uint64_t opening = 0;  // numbers the openings of all shards
+  std::string handover;       // that it was given
+};
+using RunningShards = std::map<ShardKey, RunningShard>;
+
+class ShardingOracle {
+ public:
+  ShardingOracle(World& world, const sharding::Config& config) : world_(world), config_(config) {}
+
+  void breach(const std::string& text) { world_.oracles().add(text, world_.now_ms()); }
+  // The coordinator hands it to its log; without a log, it tells it.
+  void decided(std::size_t node, const sharding::Update& update);
+  // It stands in the log, and no newer claim stands before it.
+  void counts(const sharding::Update& update) { counted_.insert(update.version); }
+  void sent(const sharding::Message& message, const RunningShards& shards);
+  void look_at_view(const cluster::Membership& membership);
+  // The host begins to open a shard while `other` has it, and no log has fenced that one.
+  void opens_beside(const sharding::ShardOrder& order, const sharding::TypeShape& shape, Uid other);
+  void opens(Uid host, const sharding::ShardOrder& order);
+  void closed(ShardKey key, std::string handover) { handovers_[key] = std::move(handover); }
+  // After a jump, a host's time limits are over early.
+  void clock_jumped(std::int64_t ahead_ms) { jumped_ms_ += ahead_ms; }
+  // All is quiet and settled: no earlier fault excuses anything.
+  void forget_faults();
+
+ private:
+  World& world_;
+  const sharding::Config& config_;
+  std::set<Decision> counted_;
+  std::map<std::pair<ShardKey, Decision>, Uid> owners_;
+  std::map<std::pair<ShardKey, Uid>, std::int64_t> told_to_close_ms_;
+  std::map<ShardKey, std::string> handovers_;  // of the last closing, until the shard opens again
+  std::set<Uid> suspected_;                    // that anybody has called unreachable or down
+  std::int64_t jumped_ms_ = 0;
+};
+
+std::string text_of(ShardKey key);
+
+}  // namespace shoal::sim::shards

@@ -1,0 +1,49 @@
+// Goal: whatever hosts, the network and the logs do, no shard runs twice without a fence, and every shard is
+// open at one home after quiet. Method: random runs and stories over many seeds; a failing seed is printed.
+
+#include <gtest/gtest.h>
+
+#include "tests/sanitized.hpp"
+#include "tests/sim/sharding/sharding_scenarios.hpp"
+
+namespace shoal::sim::shards {
+namespace {
+
+void expect_to_hold(const ShardingScenario& scenario, std::uint64_t seeds) {
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    const Outcome outcome = scenario.run(seed, ShardingBug::none);
+    EXPECT_TRUE(outcome.breaches.empty()) << "seed " << seed << ": " << outcome.breaches.front();
+  }
+}
+
+const auto name_of_scenario = [](const auto& each) { return std::string(each.param.name); };
+
+class RandomRunTest : public testing::TestWithParam<ShardingScenario> {};
+
+TEST_P(RandomRunTest, HoldsForEverySeed) {
+  expect_to_hold(GetParam(), is_sanitized ? 2 : wants_full_counts() ? 10'000 : 100);
+}
+
+// 5650 and 5895: a report that was not sent was never missed. 2792 and 8343: a downed host was not told so.
+TEST_P(RandomRunTest, HoldsForSeedsThatOnceFailed) {
+  for (const std::uint64_t seed : {2'792U, 5'650U, 5'895U, 8'343U}) {
+    const Outcome outcome = GetParam().run(seed, ShardingBug::none);
+    EXPECT_TRUE(outcome.breaches.empty()) << "seed " << seed << ": " << outcome.breaches.front();
+  }
+}
+
+TEST_P(RandomRunTest, ReplaysToTheBit) {
+  const std::uint64_t hash = GetParam().run(1, ShardingBug::none).trace_hash;
+  EXPECT_EQ(GetParam().run(1, ShardingBug::none).trace_hash, hash);
+}
+
+INSTANTIATE_TEST_SUITE_P(All, RandomRunTest, testing::ValuesIn(random_runs()), name_of_scenario);
+
+class StoryTest : public testing::TestWithParam<ShardingScenario> {};
+
+TEST_P(StoryTest, EndsWell) { expect_to_hold(GetParam(), is_sanitized ? 1 : wants_full_counts() ? 500 : 6); }
+
+INSTANTIATE_TEST_SUITE_P(All, StoryTest, testing::ValuesIn(stories()), name_of_scenario);
+
+}  // namespace
+}  // namespace shoal::sim::shards

@@ -1,0 +1,381 @@
+#include "tests/sim/sharding/sharding_world.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "cluster/sharding/wire.hpp"
+#include "shoal/base/assert.hpp"
+
+namespace shoal::sim::shards {
+
+using sharding::LogOrder;
+using sharding::ShardOrder;
+using sharding::TypeNumber;
+
+namespace {
+
+WorldConfig holding_leave(WorldConfig config) {
+  config.membership.holds_leave = true;
+  return config;
+}
+
+sharding::Update update_of(const std::string& record) {
+  return std::get<sharding::Update>(sharding::decode(record).value());
+}
+
+template <class Work>
+void timed(std::chrono::nanoseconds& sum, Work work) {
+  const auto start = std::chrono::steady_clock::now();
+  work();
+  sum += std::chrono::steady_clock::now() - start;
+}
+
+}  // namespace
+
+ShardingWorld::ShardingWorld(Setup setup)
+    : setup_(std::move(setup)),
+      world_(holding_leave(setup_.world), this),
+      random_(cluster::mix(setup_.world.seed)),
+      hosts_(setup_.world.nodes) {}
+
+void ShardingWorld::start(std::size_t node) {
+  Host& host = hosts_[node];
+  const Machine machine = host.machine;
+  host = {};
+  host.machine = machine;
+  host.lanes = machine.lanes;
+  host.state_version = machine.state_version;
+  host.spoiler = Spoiler(setup_.bug);
+  sharding::Config config = host.spoiler.spoil(setup_.sharding);
+  config.lanes = host.lanes;
+  host.sharding = std::make_unique<sharding::Sharding>(uid(node), config);
+  std::vector<sharding::Offer> offers;
+  for (std::uint32_t type = 0; type < setup_.types.size(); ++type) {
+    offers.push_back({TypeNumber{type}, setup_.types[type], setup_.role, host.state_version});
+  }
+  const Result<void> offered = host.sharding->offer(std::move(offers));
+  SHOAL_ASSERT(offered.has_value());
+}
+
+void ShardingWorld::receive(std::size_t node, Uid from, const std::string& bytes) {
+  Host& host = hosts_[node];
+  host.has_input = true;
+  timed(counts_.work, [&] {
+    auto message = sharding::decode(bytes);
+    SHOAL_ASSERT(message.has_value());
+    host.spoiler.spoil_heard(message.value(), host.sharding->table());
+    const Result<void> taken = host.sharding->receive(from, message.value(), world_.clock_ms(node));
+    if (!taken) oracle_.breach(taken.error().message);
+  });
+}
+
+void ShardingWorld::step(std::size_t node) {
+  Host& host = hosts_[node];
+  const cluster::Membership& membership = world_.membership(node);
+  const std::int64_t now_ms = world_.clock_ms(node);
+  const std::pair view{membership.table().content(), membership.agreement().is_acknowledged()};
+  if (std::exchange(host.view, view) != view) {
+    oracle_.look_at_view(membership);
+    timed(counts_.work, [&] { host.sharding->follow(host.spoiler.view_of(membership), now_ms); });
+    host.has_input = true;
+  }
+  while (!host.tasks.empty() && host.tasks.begin()->first <= now_ms) {
+    host.tasks.extract(host.tasks.begin()).mapped()();
+    host.has_input = true;
+  }
+  if (!std::exchange(host.has_input, false) && now_ms < host.wakeup_ms) return;
+  sharding::Outputs outputs;
+  timed(counts_.work, [&] {
+    host.sharding->step({now_ms, static_cast<std::uint64_t>(world_.now_ms())}, outputs);
+  });
+  for (sharding::Send& each : outputs.sends) send(node, each);
+  for (const LogOrder& order : outputs.log) obey(node, order);
+  for (const ShardOrder& order : outputs.shards) {
+    world_.trace(order.key.shard.value ^ order.decision.number << 20);
+    order.kind == ShardOrder::Kind::open ? open(node, order) : close(node, order.key);
+  }
+  host.wakeup_ms = host.has_input ? now_ms : host.sharding->wakeup_ms();
+  if (!host.has_input && host.wakeup_ms <= now_ms) oracle_.breach("a host asks to be woken in the past");
+  const cluster::Member* self = membership.table().find(uid(node));
+  const bool is_leaving = self != nullptr && self->state == cluster::MemberState::leaving;
+  if (host.has_released || !is_leaving) return;
+  host.has_released = host.sharding->may_leave() || has(ShardingBug::leaves_with_its_shards);
+  if (host.has_released) world_.release_leave(node);
+}
+
+std::int64_t ShardingWorld::wakeup_ms(std::size_t node) const {
+  const Host& host = hosts_[node];
+  return host.tasks.empty() ? host.wakeup_ms : std::min(host.wakeup_ms, host.tasks.begin()->first);
+}
+
+void ShardingWorld::later(std::size_t node, std::int64_t about_ms, std::function<void()> task) {
+  const auto more_ms = static_cast<std::int64_t>(random_.below(static_cast<std::uint64_t>(about_ms) + 1));
+  hosts_[node].tasks.emplace(world_.clock_ms(node) + about_ms + more_ms, std::move(task));
+}
+
+void ShardingWorld::later_for(std::size_t node, ShardKey key, std::int64_t about_ms,
+                              std::function<void()> task) {
+  const RunningShards& shards = hosts_[node].shards;
+  later(node, about_ms, [&shards, key, opening = shards.at(key).opening, task = std::move(task)] {
+    const auto found = shards.find(key);
+    if (found != shards.end() && found->second.opening == opening) task();
+  });
+}
+
+void ShardingWorld::send(std::size_t node, sharding::Send& send) {
+  if (!hosts_[node].spoiler.spoil_sent(send.message)) return;
+  const auto* update = std::get_if<sharding::Update>(&send.message);
+  if (update != nullptr && !update->is_whole() && !setup_.sharding.has_journal) {
+    oracle_.decided(node, *update);
+  }
+  oracle_.sent(send.message, hosts_[node].shards);
+  std::shared_ptr<const std::string> bytes;
+  timed(counts_.work, [&] { bytes = std::make_shared<const std::string>(sharding::encode(send.message)); });
+  for (const Uid to : send.to) {
+    if (++counts_.messages != lost_message_) world_.send(node, to, bytes);
+  }
+}
+
+// An order takes effect after some time, and its answer comes after some more.
+void ShardingWorld::obey(std::size_t node, const LogOrder& order) {
+  Host& host = hosts_[node];
+  if (order.kind == LogOrder::Kind::release) {
+    host.appending.reset();
+    return;
+  }
+  const sharding::Attempt attempt = order.attempt;
+  if (order.kind == LogOrder::Kind::claim) {
+    return later(node, host.machine.log_ms, [this, &host, node, attempt] {
+      host.log_epoch = ++log_epoch_;
+      later(node, 5, [&host, attempt, epoch = log_epoch_, records = log_] {
+        host.sharding->log_claimed(attempt, epoch, records);
+      });
+    });
+  }
+  if (order.kind == LogOrder::Kind::append) {
+    const sharding::Update update = update_of(order.records.front());
+    oracle_.decided(node, update);
+    if (!update.homes.empty()) ++counts_.updates;
+  }
+  host.appending = order;
+  const bool is_early = has(ShardingBug::told_before_it_counts);
+  if (is_early) later(node, 0, [&host, attempt] { host.sharding->log_counted(attempt); });
+  later(node, host.machine.log_ms, [this, &host, node, order, is_early, epoch = host.log_epoch] {
+    const bool counts = epoch == host.log_epoch && write(host, order);
+    later(node, 2, [&host, attempt = order.attempt, counts, is_early] {
+      if (!counts) return host.sharding->log_lost(attempt, "a newer claim stands");
+      if (!is_early) host.sharding->log_counted(attempt);
+    });
+  });
+}
+
+bool ShardingWorld::write(Host& host, const LogOrder& order) {
+  host.appending.reset();
+  const bool counts = host.log_epoch == log_epoch_;
+  if (!counts) {
+    ++counts_.void_appends;
+    return has(ShardingBug::log_does_not_fence);
+  }
+  if (order.kind == LogOrder::Kind::checkpoint) {
+    ++counts_.checkpoints;
+    log_.clear();
+  }
+  log_.insert(log_.end(), order.records.begin(), order.records.end());
+  oracle_.counts(update_of(order.records.front()));
+  return true;
+}
+
+void ShardingWorld::crash(std::size_t node) {
+  Host& host = hosts_[node];
+  const auto order = host.appending;
+  if (order && world_.is_running(node) && random_.below(2) == 0) write(host, *order);
+  world_.crash(node);
+}
+
+void ShardingWorld::open(std::size_t node, const ShardOrder& order) {
+  Host& host = hosts_[node];
+  const ShardKey key = order.key;
+  const sharding::TypeShape& shape = setup_.types[key.type.value];
+  for (std::size_t other = 0; other < hosts_.size(); ++other) {
+    const auto there = hosts_[other].shards.find(key);
+    if (there == hosts_[other].shards.end() || !world_.is_running(other)) continue;
+    if (other == node) return oracle_.breach(text_of(key) + " opens on a host that still has it");
+    const Decision claimed = shard_logs_[key].decision;
+    const bool is_fenced = there->second.decision < claimed || order.decision < there->second.decision;
+    if (!shape.has_log() || !is_fenced) oracle_.opens_beside(order, shape, uid(other));
+  }
+  oracle_.opens(uid(node), order);
+  ++counts_.opens;
+  if (!order.handover.empty()) ++counts_.handovers;
+  host.shards[key] = {.decision = order.decision, .opening = ++openings_, .handover = order.handover};
+  if (has(ShardingBug::open_before_it_is_read)) {
+    later_for(node, key, 0, [&host, key] { host.sharding->region().opened(key); });
+  }
+  later_for(node, key, host.machine.log_ms, [this, node, key] { claim(node, key); });
+}
+
+void ShardingWorld::claim(std::size_t node, ShardKey key) {
+  Host& host = hosts_[node];
+  sharding::Region& region = host.sharding->region();
+  if (host.shards.at(key).is_closing) return;
+  if (random_.unit() < host.machine.failing) return lose(node, key);
+  if (setup_.types[key.type.value].has_log()) {
+    ShardLog& log = shard_logs_[key];
+    const Decision decision = host.shards.at(key).decision;
+    if (decision < log.decision || (decision == log.decision && log.owner != uid(node))) {
+      if (has(ShardingBug::refusal_not_reported)) return lose(node, key);
+      host.shards.erase(key);
+      return region.refused(key, log.decision);
+    }
+    if (log.owner != uid(node)) fence(key);
+    log = {decision, uid(node), node, std::max(log.state_version, host.state_version)};
+    region.found_state_version(key, log.state_version);
+    if (log.state_version > host.state_version) return lose(node, key);
+  }
+  later_for(node, key, 20, [&host, &region, key] {
+    if (host.shards.at(key).is_closing) return;
+    host.shards.at(key).is_open = true;
+    region.opened(key);
+  });
+}
+
+// The owner of the last claim finds out at its next append.
+void ShardingWorld::fence(ShardKey key) {
+  const ShardLog& log = shard_logs_[key];
+  const std::size_t node = log.node;
+  if (log.owner == Uid{} || !world_.is_running(node) || log.owner != uid(node)) return;
+  const auto there = hosts_[node].shards.find(key);
+  if (there == hosts_[node].shards.end() || there->second.is_closing) return;
+  later_for(node, key, 100, [this, node, key] {
+    if (!hosts_[node].shards.at(key).is_closing) lose(node, key);
+  });
+  world_.plan_wake(node);
+}
+
+void ShardingWorld::claim_from_outside(ShardKey key) {
+  fence(key);
+  ShardLog& log = shard_logs_[key];
+  log.decision.number += 1 + random_.below(1'000);
+  log.owner = Uid{};
+}
+
+void ShardingWorld::lose(std::size_t node, ShardKey key) {
+  hosts_[node].shards.erase(key);
+  hosts_[node].sharding->region().lost(key, world_.clock_ms(node));
+}
+
+void ShardingWorld::close(std::size_t node, ShardKey key) {
+  Host& host = hosts_[node];
+  if (!host.shards.contains(key)) return;
+  ++counts_.closes;
+  host.shards.at(key).is_closing = true;
+  if (has(ShardingBug::closed_before_it_has)) {
+    host.sharding->region().closed(key, "");
+    host.has_input = true;
+  }
+  later_for(node, key, host.machine.close_ms, [this, node, key] { finish_closing(node, key); });
+}
+
+void ShardingWorld::finish_closing(std::size_t node, ShardKey key) {
+  Host& host = hosts_[node];
+  if (host.machine.is_stuck) {
+    return later_for(node, key, 200, [this, node, key] { finish_closing(node, key); });
+  }
+  const RunningShard shard = std::move(host.shards.extract(key).mapped());
+  if (has(ShardingBug::closed_before_it_has)) return;
+  std::string handover;
+  if (!setup_.types[key.type.value].has_log()) handover = "after " + std::to_string(shard.opening);
+  if (!handover.empty()) oracle_.closed(key, handover);
+  host.sharding->region().closed(
+      key, has(ShardingBug::first_handover_kept) && !shard.handover.empty() ? shard.handover : handover);
+}
+
+std::size_t ShardingWorld::coordinator() const {
+  std::size_t first = 0;
+  while (!world_.is_running(first)) ++first;
+  for (std::size_t node = 0; node < hosts_.size(); ++node) {
+    if (world_.is_running(node) && uid(node) == sharding(first).coordinator()) return node;
+  }
+  return first;
+}
+
+bool ShardingWorld::is_named(Uid member) const {
+  for (std::size_t node = 0; node < hosts_.size(); ++node) {
+    if (world_.is_running(node) && sharding(node).table().names(member)) return true;
+  }
+  return false;
+}
+
+bool ShardingWorld::may_have(std::size_t node, ShardKey key) const {
+  const auto log = shard_logs_.find(key);
+  return world_.is_running(node) &&
+         (setup_.role.empty() || world_.membership(node).self().has_role(setup_.role)) &&
+         (log == shard_logs_.end() || log->second.state_version <= hosts_[node].state_version);
+}
+
+std::string ShardingWorld::disorder() const {
+  if (!world_.is_settled()) return "the members do not agree";
+  const sharding::HomeTable& table = sharding(coordinator()).table();
+  std::size_t running = 0;
+  for (std::size_t node = 0; node < hosts_.size(); ++node) {
+    if (!world_.is_running(node)) continue;
+    if (sharding(node).table().version() != table.version()) return "the tables have different versions";
+    running += shards(node).size();
+  }
+  if (table.types().size() != setup_.types.size()) return "the table lacks a type";
+  for (const auto& [number, type] : table.types()) {
+    if (std::string found = disorder_of(number, type); !found.empty()) return found;
+  }
+  if (running != table.shard_count()) return "a host has a shard that is not its own";
+  for (std::size_t node = 0; node < hosts_.size(); ++node) {
+    if (!world_.is_running(node)) continue;
+    if (sharding(node).table().types() != table.types()) return "tables of one version differ";
+    const std::vector<std::string> troubles = sharding(node).troubles(world_.clock_ms(node));
+    if (!troubles.empty()) return troubles.front();
+  }
+  return "";
+}
+
+std::string ShardingWorld::disorder_of(TypeNumber number, const sharding::HomeTable::Type& type) const {
+  std::map<Uid, std::size_t> nodes;
+  for (std::size_t node = 0; node < hosts_.size(); ++node) {
+    if (world_.is_running(node)) nodes[uid(node)] = node;
+  }
+  std::vector<std::uint64_t> counts(hosts_.size());
+  bool is_restricted = false;
+  for (std::uint32_t shard = 0; shard < type.homes.size(); ++shard) {
+    const ShardKey key{number, ShardId{shard}};
+    const sharding::Home& home = type.homes[shard];
+    const auto owner = nodes.find(home.owner.member);
+    if (owner == nodes.end() || home.former.exists()) return text_of(key) + " has no home: " + home.text;
+    const std::size_t node = owner->second;
+    const auto there = shards(node).find(key);
+    if (there == shards(node).end() || !there->second.is_open || there->second.is_closing) {
+      return text_of(key) + " is not open at its home";
+    }
+    if (!may_have(node, key)) return text_of(key) + " is at a home that may not have it";
+    if (type.shape.has_log() && shard_logs_.at(key).owner != uid(node)) return text_of(key) + " is fenced";
+    is_restricted = is_restricted || home.state_version > 1;
+    ++counts[node];
+  }
+  for (const auto& [unused, to] : nodes) {
+    if (is_restricted || !may_have(to, {number, ShardId{0}})) continue;
+    for (const auto& [other, from] : nodes) {
+      if ((counts[to] + 1) * hosts_[from].lanes < counts[from] * hosts_[to].lanes) {
+        return "type " + type.shape.name + " is out of balance";
+      }
+    }
+  }
+  return "";
+}
+
+void ShardingWorld::expect_settled(std::int64_t within_ms, const std::string& when) {
+  if (world_.run_until(within_ms, [&] { return disorder().empty(); })) return;
+  oracle_.breach(when + ": " + disorder());
+}
+
+void ShardingWorld::expect(bool holds, const std::string& text) {
+  if (!holds) oracle_.breach("expected: " + text);
+}
+
+}  // namespace shoal::sim::shards

@@ -1,0 +1,139 @@
+#pragma once
+// ShardingWorld: the production Sharding of each host beside its production Membership, in a `World`. Shards
+// and logs are models that take time, fail, and fence as the journal does. Messages go as bytes over the
+// world's network, which loses, doubles and reorders them.
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tests/sim/scenarios.hpp"
+#include "tests/sim/sharding/sharding_bugs.hpp"
+#include "tests/sim/sharding/sharding_oracle.hpp"
+
+namespace shoal::sim::shards {
+
+struct Setup {
+  WorldConfig world;
+  sharding::Config sharding{.has_journal = true, .coordinator_role = {}};
+  std::vector<sharding::TypeShape> types;  // the first has number 0
+  std::string role;                        // that the homes of all types need
+  ShardingBug bug = ShardingBug::none;
+};
+
+// What a machine is like. It holds for all incarnations at its address; lanes and version from the next one
+// on.
+struct Machine {
+  std::uint32_t lanes = 2;
+  std::uint32_t state_version = 1;
+  std::int64_t log_ms = 10;    // a claim or an append takes up to twice as long
+  std::int64_t close_ms = 30;  // the same
+  bool is_stuck = false;       // no shard finishes closing
+  double failing = 0;          // of openings, 0..1
+};
+
+class ShardingWorld final : private Program {
+ public:
+  struct Counts {
+    std::uint64_t opens = 0;
+    std::uint64_t closes = 0;
+    std::uint64_t handovers = 0;  // openings with one
+    std::uint64_t messages = 0;
+    std::uint64_t updates = 0;  // with homes
+    std::uint64_t checkpoints = 0;
+    std::uint64_t void_appends = 0;
+    std::chrono::nanoseconds work{};  // of the production objects and their messages' bytes; for figures only
+  };
+
+  explicit ShardingWorld(Setup setup);
+
+  World& world() { return world_; }
+  ShardingOracle& oracle() { return oracle_; }
+  Machine& machine(std::size_t node) { return hosts_[node].machine; }
+  Uid uid(std::size_t node) const { return world_.membership(node).self().uid; }
+  const sharding::Sharding& sharding(std::size_t node) const { return *hosts_[node].sharding; }
+  const RunningShards& shards(std::size_t node) const { return hosts_[node].shards; }
+  // The one that the first running host follows.
+  std::size_t coordinator() const;
+  // Whether the table of any running host names it.
+  bool is_named(Uid member) const;
+
+  // An append under way reaches the log or does not.
+  void crash(std::size_t node);
+  void lose_message(std::uint64_t after_so_many) { lost_message_ = counts_.messages + after_so_many + 1; }
+  // A process that is no member claims a shard's log, deciding for itself.
+  void claim_from_outside(ShardKey key);
+  void fail_coordinator_log() { ++log_epoch_; }
+
+  // What is not as it should be in a quiet cluster; empty where all is.
+  std::string disorder() const;
+  void expect_settled(std::int64_t within_ms, const std::string& when);
+  void expect(bool holds, const std::string& text);
+  const Counts& counts() const { return counts_; }
+  void reset_counts() { counts_ = {}; }
+  Outcome outcome() { return {world_.oracles().breaches(), world_.trace_hash()}; }
+
+ private:
+  struct Host {
+    Machine machine;
+    std::uint32_t lanes = 0;
+    std::uint32_t state_version = 0;
+    std::unique_ptr<sharding::Sharding> sharding;
+    Spoiler spoiler{ShardingBug::none};
+    std::multimap<std::int64_t, std::function<void()>> tasks;  // by its own clock
+    RunningShards shards;
+    std::uint64_t log_epoch = 0;
+    std::optional<sharding::LogOrder> appending;
+    std::pair<std::uint64_t, bool> view;  // the hash of its members, and whether its view is acknowledged
+    bool has_input = false;
+    bool has_released = false;
+    std::int64_t wakeup_ms = 0;
+  };
+  struct ShardLog {
+    Decision decision;
+    Uid owner;
+    std::size_t node = 0;
+    std::uint32_t state_version = 0;
+  };
+
+  void start(std::size_t node) override;
+  void receive(std::size_t node, Uid from, const std::string& bytes) override;
+  void step(std::size_t node) override;
+  std::int64_t wakeup_ms(std::size_t node) const override;
+
+  void later(std::size_t node, std::int64_t about_ms, std::function<void()> task);
+  // The task is void once that opening of the shard has ended.
+  void later_for(std::size_t node, ShardKey key, std::int64_t about_ms, std::function<void()> task);
+  void send(std::size_t node, sharding::Send& send);
+  void obey(std::size_t node, const sharding::LogOrder& order);
+  bool write(Host& host, const sharding::LogOrder& order);
+  void open(std::size_t node, const sharding::ShardOrder& order);
+  void claim(std::size_t node, ShardKey key);
+  void fence(ShardKey key);
+  void lose(std::size_t node, ShardKey key);
+  void close(std::size_t node, ShardKey key);
+  void finish_closing(std::size_t node, ShardKey key);
+  bool may_have(std::size_t node, ShardKey key) const;
+  std::string disorder_of(sharding::TypeNumber number, const sharding::HomeTable::Type& type) const;
+  bool has(ShardingBug bug) const { return setup_.bug == bug; }
+
+  Setup setup_;
+  World world_;
+  ShardingOracle oracle_{world_, setup_.sharding};
+  cluster::Random random_;
+  std::vector<Host> hosts_;
+  std::uint64_t log_epoch_ = 0;
+  std::vector<std::string> log_;
+  std::map<ShardKey, ShardLog> shard_logs_;
+  std::uint64_t openings_ = 0;
+  std::uint64_t lost_message_ = 0;
+  Counts counts_;
+};
+
+}  // namespace shoal::sim::shards
