@@ -5,14 +5,14 @@ find_path(MOODYCAMEL_INCLUDE_DIR concurrentqueue.h
 
 # What needs no socket: for the fuzz targets.
 shoal_library(shoal_transport_frames
-  SOURCES frame.cpp hello.cpp)
+  SOURCES frame.cpp hello.cpp outbox.cpp session.cpp)
 
 shoal_library(shoal_transport_keys
   SOURCES allow_list.cpp key_file.cpp keys.cpp)
 target_link_libraries(shoal_transport_keys PRIVATE PkgConfig::LIBSODIUM)
 
 shoal_library(shoal_transport
-  SOURCES admission.cpp counters.cpp link.cpp outbox.cpp peer.cpp poller.cpp receiver.cpp send_queue.cpp
+  SOURCES admission.cpp counters.cpp link.cpp peer.cpp poller.cpp receiver.cpp send_queue.cpp
           transport.cpp transport_loop.cpp zeromq.cpp
   LINKS shoal_transport_frames shoal_transport_keys Threads::Threads)
 # Debian and Ubuntu keep the queue's header in different folders.

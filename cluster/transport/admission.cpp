@@ -86,11 +86,13 @@ Result<void> Admission::check_key(const Caller& caller, const Node& claimed) con
                  in_quotes(claimed.name) + " says that it is there: correct its address or the allow list");
 }
 
-// With keys a name is one node wherever it is, without them an address is, whatever its name.
+const std::string& Admission::known_by(const Node& node) const {
+  return allow_list_ == nullptr ? node.address : node.name;
+}
+
 Admission::Admitted* Admission::find(const Node& claimed) {
   const auto found = std::ranges::find_if(admitted_, [&](const auto& admitted) {
-    return allow_list_ == nullptr ? admitted->speaker.node->address == claimed.address
-                                  : admitted->speaker.node->name == claimed.name;
+    return known_by(*admitted->speaker.node) == known_by(claimed);
   });
   return found == admitted_.end() ? nullptr : found->get();
 }

@@ -18,6 +18,7 @@
 #include "cluster/transport/allow_list.hpp"
 #include "cluster/transport/hello.hpp"
 #include "cluster/transport/node.hpp"
+#include "cluster/transport/session.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::transport {
@@ -31,7 +32,8 @@ struct Caller {
 // The node that speaks on a connection.
 struct Speaker {
   std::shared_ptr<const Node> node;
-  std::int64_t noted_ms = 0;  // when it was last noted as heard
+  ReceivingSessions::Session session;  // of its last hello
+  std::int64_t noted_ms = 0;           // when it was last noted as heard
 };
 
 class Admission {
@@ -47,6 +49,11 @@ class Admission {
   // For whom a connection speaks; null: for nobody.
   Speaker* speaker(const Caller& caller);
 
+  // With keys a name is one node wherever it is, without them an address is, whatever its name.
+  const std::string& known_by(const Node& node) const;
+
+  // The connection speaks for nobody until its next hello.
+  void dismiss(const Caller& caller) { by_connection_.erase(caller.connection); }
   void forget(std::string_view address);
   // Another allow list: whom it does not let in is not heard any more.
   void allow(const AllowList* allow_list);

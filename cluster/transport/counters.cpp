@@ -14,12 +14,18 @@ const char* name_of(Drop drop) {
       return "stale";
     case Drop::forgotten:
       return "forgotten";
+    case Drop::replaced:
+      return "replaced";
     case Drop::inbox_full:
       return "inbox_full";
     case Drop::stranger:
       return "stranger";
     case Drop::malformed:
       return "malformed";
+    case Drop::duplicate:
+      return "duplicate";
+    case Drop::misnumbered:
+      return "misnumbered";
   }
   return "none";
 }

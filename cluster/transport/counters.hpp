@@ -13,19 +13,23 @@ namespace shoal::transport {
 
 // Why messages went nowhere.
 enum class Drop : std::uint8_t {
-  link_full,  // refused by `send`: too much waits for the address
-  too_long,   // refused by `send`
-  closed,     // refused by `send`: stopped or forgotten
-  stale,  // gone with a connection: membership's that waited when it failed, what it did not take after all
-  forgotten,   // waited for an address that was forgotten, or when the transport stopped
-  inbox_full,  // received, and not taken fast enough
-  stranger,    // received without an accepted hello, or of a key or an incarnation that no longer counts
-  malformed,   // received, and no frame of ours
+  link_full,    // refused by `send`: too much waits for the address
+  too_long,     // refused by `send`, or received
+  closed,       // refused by `send`: stopped or forgotten
+  stale,        // of membership: waited when a connection failed
+  forgotten,    // waited or was kept when its address or session was forgotten, or the transport stopped
+  replaced,     // waited or was kept for an incarnation at whose address another one answers
+  inbox_full,   // received, of membership and not taken fast enough, or of a node that ignores its bound
+  stranger,     // received without an accepted hello, or on a connection that no longer counts
+  malformed,    // received, and no frame of ours
+  duplicate,    // received before
+  misnumbered,  // received with a number from the future, or an acknowledgement of what was never sent
 };
-inline constexpr std::size_t drops = 8;
+inline constexpr std::size_t drops = 11;
 const char* name_of(Drop drop);
 
 struct Counters {
+  // A message of a reliable channel is out when the other side has taken it.
   std::array<std::uint64_t, channels> messages_out{}, messages_in{}, bytes_out{}, bytes_in{};
   std::array<std::uint64_t, drops> dropped{};  // messages; frames where they are no messages
   std::uint64_t connections_made = 0, connections_lost = 0, connections_failed = 0;
@@ -61,7 +65,7 @@ class Tally {
 
   static void add(Count& count, std::uint64_t more) { count.fetch_add(more, std::memory_order_relaxed); }
   static void count(Traffic& traffic, const Batch& batch) {
-    const auto channel = static_cast<std::size_t>(batch.channel());
+    const auto channel = index_of(batch.channel());
     add(traffic.messages[channel], batch.count());
     add(traffic.bytes[channel], batch.body().size());
   }

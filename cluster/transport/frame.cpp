@@ -5,6 +5,12 @@
 
 namespace shoal::transport {
 
+namespace {
+
+constexpr std::size_t number_offset = 2;
+
+}  // namespace
+
 const char* name_of(Channel channel) {
   switch (channel) {
     case Channel::membership:
@@ -17,9 +23,9 @@ const char* name_of(Channel channel) {
   return "none";
 }
 
-Batch::Batch(Channel channel) {
-  bytes_ += static_cast<char>(FrameKind::messages);
-  bytes_ += static_cast<char>(channel);
+Batch::Batch(Channel channel) : bytes_(frame_header_bytes, '\0') {
+  bytes_[0] = static_cast<char>(FrameKind::messages);
+  bytes_[1] = static_cast<char>(channel);
 }
 
 Result<Batch> Batch::decode(std::string frame) {
@@ -28,6 +34,9 @@ Result<Batch> Batch::decode(std::string frame) {
   reader.require(kind == static_cast<std::uint8_t>(FrameKind::messages), "kind", "is not that of messages");
   const auto channel = reader.number<std::uint8_t>("channel");
   reader.require(channel < channels, "channel", "is none");
+  const auto number = reader.number<std::uint64_t>("number");
+  reader.require(number == 0 || is_reliable(Channel{channel}), "number",
+                 "is not 0 on the channel membership");
   std::size_t count = 0;
   do {
     reader.skip(reader.number<std::uint32_t>("length of a message"), "message");
@@ -43,6 +52,17 @@ void Batch::add(std::string_view message) {
   writer.put(static_cast<std::uint32_t>(message.size()));
   writer.put_bytes(message);
   ++count_;
+}
+
+void Batch::set_number(FrameNumber number) {
+  std::string field;
+  cluster::WireWriter(field).put(number.value);
+  field.copy(&bytes_[number_offset], field.size());
+}
+
+FrameNumber Batch::number() const {
+  cluster::WireReader reader(std::string_view(bytes_).substr(number_offset));
+  return FrameNumber{reader.number<std::uint64_t>("number")};
 }
 
 std::size_t Batch::Iterator::size() const {

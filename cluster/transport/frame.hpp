@@ -11,13 +11,17 @@
 #include <utility>
 
 #include "cluster/transport/node.hpp"
+#include "shoal/base/ids.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::transport {
 
-enum class FrameKind : std::uint8_t { hello, welcome, refusal, messages };
+enum class FrameKind : std::uint8_t { hello, welcome, refusal, messages, acknowledgement, reminder };
 
-inline constexpr std::size_t frame_header_bytes = 2;    // kind, channel
+// Of a frame in its session and channel, from 1; 0: none.
+using FrameNumber = StrongId<struct FrameNumberTag, std::uint64_t>;
+
+inline constexpr std::size_t frame_header_bytes = 10;   // kind, channel, number
 inline constexpr std::size_t message_header_bytes = 4;  // length
 
 // Messages of one channel, in order.
@@ -28,9 +32,11 @@ class Batch {
   static Result<Batch> decode(std::string frame);
 
   void add(std::string_view message);
+  void set_number(FrameNumber number);
   void reserve(std::size_t bytes) { bytes_.reserve(bytes); }
 
   Channel channel() const { return static_cast<Channel>(static_cast<std::uint8_t>(bytes_[1])); }
+  FrameNumber number() const;
   bool empty() const { return bytes_.size() == frame_header_bytes; }
   std::size_t count() const { return count_; }
   const std::string& frame() const { return bytes_; }

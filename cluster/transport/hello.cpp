@@ -1,11 +1,22 @@
 #include "cluster/transport/hello.hpp"
 
-#include "cluster/transport/frame.hpp"
+#include <algorithm>
+
 #include "cluster/wire_fields.hpp"
 
 namespace shoal::transport {
 
 namespace {
+
+// In the order of the alternatives of Greeting.
+constexpr std::array greeting_kinds{FrameKind::hello, FrameKind::welcome, FrameKind::refusal,
+                                    FrameKind::acknowledgement, FrameKind::reminder};
+// A sender counts on from the number in a welcome, and must not come to the end of a u64.
+constexpr std::uint64_t frame_number_max = UINT64_MAX / 2;
+
+bool is_greeting_kind(std::uint8_t kind) {
+  return std::ranges::find(greeting_kinds, FrameKind{kind}) != greeting_kinds.end();
+}
 
 void put(cluster::WireWriter& writer, const Node& node) {
   cluster::put_text(writer, node.name);
@@ -24,17 +35,34 @@ Node read_node(cluster::WireReader& reader) {
   return node;
 }
 
-FrameKind kind_of(const Greeting& greeting) {
-  if (std::holds_alternative<Hello>(greeting)) return FrameKind::hello;
-  return std::holds_alternative<Welcome>(greeting) ? FrameKind::welcome : FrameKind::refusal;
+void put(cluster::WireWriter& writer, const Progresses& progress) {
+  for (const Channel channel : reliable_channels) {
+    writer.put(progress[index_of(channel)].received.value);
+    writer.put(progress[index_of(channel)].taken.value);
+  }
+}
+
+Progresses read_progress(cluster::WireReader& reader) {
+  Progresses progress{};
+  for (const Channel channel : reliable_channels) {
+    const auto received = reader.number<std::uint64_t>("received");
+    reader.require(received <= frame_number_max, "received", "is too high");
+    const auto taken = reader.number<std::uint64_t>("taken");
+    reader.require(taken <= received, "taken", "is more than received");
+    progress[index_of(channel)] = {FrameNumber{received}, FrameNumber{taken}};
+  }
+  return progress;
 }
 
 Greeting read_fields(FrameKind kind, cluster::WireReader& reader) {
   if (kind == FrameKind::refusal) return Refusal{reader.text("reason")};
-  if (kind == FrameKind::welcome) return Welcome{read_node(reader)};
+  if (kind == FrameKind::welcome) return Welcome{read_node(reader), read_progress(reader)};
+  if (kind == FrameKind::acknowledgement) return Acknowledgement{read_progress(reader)};
+  if (kind == FrameKind::reminder) return Reminder{};
   Hello hello;
   hello.cluster_name = reader.text("cluster's name");
   hello.from = read_node(reader);
+  hello.session = SessionId{reader.number<std::uint64_t>("session")};
   return hello;
 }
 
@@ -43,28 +71,31 @@ Greeting read_fields(FrameKind kind, cluster::WireReader& reader) {
 std::string encode(const Greeting& greeting) {
   std::string bytes;
   cluster::WireWriter writer(bytes);
-  writer.put(static_cast<std::uint8_t>(kind_of(greeting)));
+  writer.put(static_cast<std::uint8_t>(greeting_kinds[greeting.index()]));
   writer.put(transport_version);
   if (const auto* hello = std::get_if<Hello>(&greeting)) {
     cluster::put_text(writer, hello->cluster_name);
     put(writer, hello->from);
+    writer.put(hello->session.value);
   } else if (const auto* welcome = std::get_if<Welcome>(&greeting)) {
     put(writer, welcome->from);
-  } else {
-    cluster::put_text(writer, std::get<Refusal>(greeting).reason);
+    put(writer, welcome->progress);
+  } else if (const auto* refusal = std::get_if<Refusal>(&greeting)) {
+    cluster::put_text(writer, refusal->reason);
+  } else if (const auto* acknowledgement = std::get_if<Acknowledgement>(&greeting)) {
+    put(writer, acknowledgement->progress);
   }
   return bytes;
 }
 
 bool is_greeting(std::string_view frame) {
-  return !frame.empty() &&
-         static_cast<unsigned char>(frame[0]) < static_cast<unsigned char>(FrameKind::messages);
+  return !frame.empty() && is_greeting_kind(static_cast<std::uint8_t>(frame[0]));
 }
 
 Result<Greeting> decode_greeting(std::string_view frame) {
   cluster::WireReader reader(frame);
   const auto kind = reader.number<std::uint8_t>("kind");
-  reader.require(kind < static_cast<std::uint8_t>(FrameKind::messages), "kind", "is not that of a greeting");
+  reader.require(is_greeting_kind(kind), "kind", "is not that of a greeting");
   const auto version = reader.number<std::uint8_t>("version");
   if (reader.ok() && version != transport_version) {
     return error(ErrorCode::invalid_argument, "a greeting of version " + std::to_string(version) +

@@ -1,6 +1,6 @@
 #pragma once
-// Inbox: what was received on one channel and waits for the thread that takes it. Bounded in bytes: what does
-// not fit is dropped, so that one channel's flood never holds up another's.
+// Inbox: what was received on one channel and waits for the thread that takes it, in order. It counts the
+// frames that were taken, so that the transport thread can acknowledge them.
 
 #include <concurrentqueue.h>
 
@@ -14,37 +14,37 @@ namespace shoal::transport {
 
 class Inbox {
  public:
-  explicit Inbox(std::size_t bytes_max) : bytes_max_(bytes_max) {}
-
-  // False where it is full. [transport]
-  bool put(Received received) {
-    const std::size_t bytes = received.batch.waiting_bytes();
-    if (bytes_.fetch_add(bytes, std::memory_order_relaxed) + bytes > bytes_max_) {
-      bytes_.fetch_sub(bytes, std::memory_order_relaxed);
-      return false;
-    }
+  // [transport]
+  void put(Received received) {
+    bytes_.fetch_add(received.batch.waiting_bytes(), std::memory_order_relaxed);
     items_.enqueue(std::move(received));
-    return true;
   }
+  std::size_t bytes() const { return bytes_.load(std::memory_order_relaxed); }
 
   // True where whoever takes has to be woken: something was put since it last looked. [transport]
   bool must_wake() { return !is_woken_.exchange(true, std::memory_order_acq_rel); }
 
-  // Appends all that waits. [taker]
-  void take(std::vector<Received>& received) {
+  // Appends all that waits. True where these are the first frames taken since `count_taken`. [taker]
+  bool take(std::vector<Received>& received) {
     is_woken_.exchange(false, std::memory_order_acq_rel);
     Received next;
-    while (items_.try_dequeue(next)) {
+    std::size_t frames = 0;
+    for (; items_.try_dequeue(next); ++frames) {
       bytes_.fetch_sub(next.batch.waiting_bytes(), std::memory_order_relaxed);
       received.push_back(std::move(next));
     }
+    return frames > 0 && taken_.fetch_add(frames) == 0;
   }
 
+  // The frames that were taken since the last call. [transport]
+  std::size_t count_taken() { return taken_.exchange(0); }
+  bool has_taken() const { return taken_.load() > 0; }
+
  private:
-  const std::size_t bytes_max_;
   // Without a producer token: its queue reuses memory behind a fence, which the thread sanitizer cannot see.
   moodycamel::ConcurrentQueue<Received> items_;
   std::atomic<std::size_t> bytes_{0};
+  std::atomic<std::size_t> taken_{0};
   std::atomic<bool> is_woken_{false};
 };
 

@@ -12,9 +12,9 @@ Link::Link(std::string address, LinkBounds bounds, std::shared_ptr<SendQueue> qu
            std::shared_ptr<Tally> tally)
     : address_(std::move(address)), bounds_(bounds), queue_(std::move(queue)), tally_(std::move(tally)) {}
 
-Result<void> Link::send(Batch& batch) {
+Result<void> Link::send(Batch& batch, cluster::Uid to) {
   SHOAL_ASSERT(!batch.empty());
-  const std::size_t channel = static_cast<std::size_t>(batch.channel());
+  const std::size_t channel = index_of(batch.channel());
   if (is_closed_.load(std::memory_order_relaxed)) {
     tally_->drop(Drop::closed, batch.count());
     return error(ErrorCode::unavailable, "");
@@ -30,17 +30,16 @@ Result<void> Link::send(Batch& batch) {
     tally_->drop(Drop::link_full, batch.count());
     return error(ErrorCode::overloaded, "");
   }
-  queue_->put({shared_from_this(), std::exchange(batch, Batch(batch.channel()))});
+  queue_->put({shared_from_this(), std::exchange(batch, Batch(batch.channel())), to});
   return success();
 }
 
 std::size_t Link::waiting_bytes(Channel channel) const {
-  return waiting_[static_cast<std::size_t>(channel)].load(std::memory_order_relaxed);
+  return waiting_[index_of(channel)].load(std::memory_order_relaxed);
 }
 
 void Link::release(const Batch& batch) {
-  waiting_[static_cast<std::size_t>(batch.channel())].fetch_sub(batch.waiting_bytes(),
-                                                                std::memory_order_relaxed);
+  waiting_[index_of(batch.channel())].fetch_sub(batch.waiting_bytes(), std::memory_order_relaxed);
 }
 
 }  // namespace shoal::transport

@@ -1,6 +1,7 @@
 #pragma once
 // Node: who is at the other end, and which kinds of traffic go there.
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -20,6 +21,12 @@ struct Node {
 // In the order in which what waits is sent.
 enum class Channel : std::uint8_t { membership, sharding, user };
 inline constexpr std::size_t channels = 3;
+inline constexpr std::array all_channels{Channel::membership, Channel::sharding, Channel::user};
+// Their frames are numbered, and kept until the other side has taken them.
+inline constexpr std::array reliable_channels{Channel::sharding, Channel::user};
+
+constexpr bool is_reliable(Channel channel) { return channel != Channel::membership; }
+constexpr std::size_t index_of(Channel channel) { return static_cast<std::size_t>(channel); }
 
 const char* name_of(Channel channel);
 

@@ -12,35 +12,74 @@ std::string how_to_allow(const PublicKey& key, const std::string& name, const st
   return "shoal key allow " + to_hex(key) + " " + name + " " + address;
 }
 
+Drop drop_of(Fate fate) {
+  if (fate == Fate::stale) return Drop::stale;
+  return fate == Fate::replaced ? Drop::replaced : Drop::forgotten;
+}
+
 }  // namespace
+
+void settle(Link& link, Settled settled, PeerSurroundings& around) {
+  link.release(settled.batch);
+  if (settled.fate == Fate::delivered) return around.tally.out(settled.batch);
+  around.tally.drop(drop_of(settled.fate), settled.batch.count());
+  if (!is_reliable(settled.batch.channel()) || !around.undelivered) return;
+  around.undelivered({link.address(), settled.to, std::move(settled.batch), settled.was_sent});
+}
 
 std::string endpoint_of(const std::string& address) {
   return address.starts_with("ipc://") ? address : "tcp://" + address;
 }
 
-Peer::Peer(std::shared_ptr<Link> link, PeerSurroundings& around, std::uint64_t token)
-    : link_(std::move(link)), around_(around), token_(token) {}
+Peer::Peer(std::shared_ptr<Link> link, PeerSurroundings& around, std::uint64_t token, SessionId session)
+    : link_(std::move(link)), around_(around), token_(token), session_(session) {}
 
 Peer::~Peer() {
   disconnect();
-  for (std::size_t i = 0; i < channels; ++i) {
-    drop(outbox_.take_all(static_cast<Channel>(static_cast<std::uint8_t>(i))), Drop::forgotten);
-  }
+  outbox_.drop_all();
+  settle_all();
 }
 
 bool Peer::serve(std::int64_t now_ms) {
   if (!connection_ && !outbox_.empty() && now_ms >= retry_ms_) open(now_ms);
-  if (!connection_) return false;
+  const bool has_more = connection_ && exchange(now_ms);
+  if (settle_all()) {
+    around_.warnings.tell("messages for a former incarnation at " + link_->address() +
+                              " are dropped: another process answers there",
+                          now_ms);
+  }
+  return has_more;
+}
+
+// True where a batch was for an incarnation that is replaced.
+bool Peer::settle_all() {
+  outbox_.take_settled(settled_);
+  const bool has_replaced = std::ranges::find(settled_, Fate::replaced, &Settled::fate) != settled_.end();
+  for (Settled& settled : settled_) settle(*link_, std::move(settled), around_);
+  return has_replaced;
+}
+
+// Reads and sends on the connection. True: there is more to do.
+bool Peer::exchange(std::int64_t now_ms) {
+  remind(now_ms);
   for (std::size_t sent = 0; sent < frames_at_once; ++sent) {
     hear(now_ms);
     if (sent == 0 && connection_) watch(now_ms);
     if (!connection_ || !connection_->welcomed) break;
-    if (outbox_.empty()) {
-      if (now_ms - connection_->used_ms >= around_.options.limits.idle_close_ms) disconnect();
+    if (outbox_.is_in_doubt()) {
+      disconnect();
+      return true;
+    }
+    if (!outbox_.has_frame()) {
+      const bool is_idle = now_ms - connection_->used_ms >= around_.options.limits.idle_close_ms;
+      if (is_idle && outbox_.empty()) disconnect();
       return false;
     }
     const Socket::Ready ready = connection_->socket.ready();
-    if (ready.out && !send_frame(now_ms)) return false;
+    if (ready.out) {
+      outbox_.send_frame([this](auto pieces) { return connection_->socket.send(pieces); });
+      connection_->used_ms = now_ms;
+    }
     if (!ready.in && !ready.out) return false;
   }
   if (connection_ && !connection_->welcomed && now_ms >= connection_->deadline_ms) {
@@ -52,6 +91,7 @@ bool Peer::serve(std::int64_t now_ms) {
 std::int64_t Peer::wakeup_ms() const {
   if (!connection_) return outbox_.empty() ? never_ms : retry_ms_;
   if (!connection_->welcomed) return connection_->deadline_ms;
+  if (outbox_.keeps_frames()) return connection_->remind_ms;
   // The socket says when there is room.
   if (!outbox_.empty()) return never_ms;
   return connection_->used_ms + around_.options.limits.idle_close_ms;
@@ -81,14 +121,13 @@ Result<void> Peer::connect(std::int64_t now_ms) {
   SHOAL_TRY(socket, around_.zeromq.connector(around_.bounds, own, other ? &*other : nullptr));
   SHOAL_TRY(monitor, socket.monitor());
   SHOAL_TRYV(socket.connect(endpoint_of(link_->address())));
-  const std::string hello = encode(Hello{options.cluster_name, options.self});
-  const std::array<std::string_view, 1> pieces{hello};
-  socket.send(pieces);
   around_.poller.add(socket.fd(), token_);
   around_.poller.add(monitor.fd(), token_);
   const std::int64_t patience_ms = options.limits.connect_ms + options.limits.handshake_ms;
   connection_.emplace(
       Connection{std::move(socket), std::move(monitor), other, {}, now_ms + patience_ms, now_ms});
+  outbox_.connecting();
+  send_greeting(Hello{options.cluster_name, options.self, session_});
   return success();
 }
 
@@ -136,16 +175,16 @@ void Peer::take_greeting(std::string_view frame, std::int64_t now_ms) {
     around_.tally.drop(Drop::malformed, 1);
     fail(now_ms, link_->address() + " sent " + greeting.error().message);
   } else if (const auto* welcomed = std::get_if<Welcome>(&greeting.value())) {
-    welcome(welcomed->from, now_ms);
+    welcome(*welcomed, now_ms);
+  } else if (const auto* acknowledgement = std::get_if<Acknowledgement>(&greeting.value())) {
+    if (!connection_->welcomed || !outbox_.acknowledge(acknowledgement->progress)) refuse_progress(now_ms);
   } else if (const auto* refusal = std::get_if<Refusal>(&greeting.value())) {
-    const bool was_welcomed = connection_->welcomed.has_value();
-    const std::string warning = link_->address() + " refuses this node: " + refusal->reason;
-    if (was_welcomed) end(now_ms);
-    fail(now_ms, warning);
+    fail(now_ms, link_->address() + " refuses this node: " + refusal->reason);
   }
 }
 
-void Peer::welcome(const Node& node, std::int64_t now_ms) {
+void Peer::welcome(const Welcome& welcome, std::int64_t now_ms) {
+  const Node& node = welcome.from;
   if (connection_->welcomed) return;
   if (connection_->key) {
     const AllowedNode* allowed = around_.allow_list.find(*connection_->key);
@@ -156,7 +195,9 @@ void Peer::welcome(const Node& node, std::int64_t now_ms) {
       return;
     }
   }
+  if (!outbox_.welcome(welcome)) return refuse_progress(now_ms);
   connection_->welcomed = node;
+  connection_->remind_ms = now_ms + around_.options.limits.remind_ms;
   connection_->used_ms = now_ms;
   failures_ = 0;
   link_->set_connected(true);
@@ -164,41 +205,36 @@ void Peer::welcome(const Node& node, std::int64_t now_ms) {
   around_.changes.push_back({Change::Kind::connected, link_->address(), node});
 }
 
-// False where the connection took nothing after all.
-bool Peer::send_frame(std::int64_t now_ms) {
-  outbox_.take_frame(frame_);
-  std::array<std::string_view, 64> few;
-  std::vector<std::string_view> many;
-  std::span<std::string_view> pieces(few);
-  if (frame_.size() > few.size()) {
-    many.resize(frame_.size());
-    pieces = many;
+void Peer::refuse_progress(std::int64_t now_ms) {
+  around_.tally.drop(Drop::misnumbered, 1);
+  fail(now_ms, link_->address() + " acknowledges a frame that was never sent: run hosts of one release line");
+}
+
+// The answer makes up for a lost acknowledgement, or says that the connection no longer counts.
+void Peer::remind(std::int64_t now_ms) {
+  if (!connection_->welcomed) return;
+  if (outbox_.keeps_frames()) {
+    if (now_ms < connection_->remind_ms) return;
+    send_greeting(Reminder{});
   }
-  pieces = pieces.first(frame_.size());
-  // The first with the header, of the others their messages.
-  pieces[0] = frame_[0].frame();
-  for (std::size_t i = 1; i < frame_.size(); ++i) pieces[i] = frame_[i].body();
-  const bool sent = connection_->socket.send(pieces);
-  connection_->used_ms = now_ms;
-  for (const Batch& batch : frame_) {
-    if (sent) {
-      link_->release(batch);
-      around_.tally.out(batch);
-    }
-  }
-  if (!sent) drop(frame_, Drop::stale);
-  return sent;
+  connection_->remind_ms = now_ms + around_.options.limits.remind_ms;
+}
+
+void Peer::send_greeting(const Greeting& greeting) {
+  const std::string frame = encode(greeting);
+  const std::array<std::string_view, 1> pieces{frame};
+  connection_->socket.send(pieces);
 }
 
 void Peer::fail(std::int64_t now_ms, const std::string& warning) {
-  disconnect();
+  close(now_ms);
   if (!warning.empty()) around_.warnings.tell(warning, now_ms);
   const Limits& limits = around_.options.limits;
   const std::int64_t pause_ms = limits.reconnect_ms << std::min(failures_, 10U);
   retry_ms_ = now_ms + std::min(pause_ms, limits.reconnect_ms_max);
   ++failures_;
   around_.tally.event(Tally::Event::connection_failed);
-  drop(outbox_.take_all(Channel::membership), Drop::stale);
+  outbox_.drop_stale();
 }
 
 void Peer::end(std::int64_t now_ms) {
@@ -230,13 +266,6 @@ bool Peer::is_revoked() const {
 
 void Peer::set_linger(std::int64_t linger_ms) {
   if (connection_) connection_->socket.set_linger(linger_ms);
-}
-
-void Peer::drop(const std::vector<Batch>& batches, Drop why) {
-  for (const Batch& batch : batches) {
-    link_->release(batch);
-    around_.tally.drop(why, batch.count());
-  }
 }
 
 }  // namespace shoal::transport

@@ -6,10 +6,11 @@
 //        └── failed: later each time; membership's is stale ────┴── lost, or idle ──────┘
 //
 // A connection is made once and not made again by ZeroMQ, so that its first message is always the hello and
-// what waits here is still in order of priority when it goes.
+// what waits here is still in order of priority when it goes. A peer is one session. It needs a connection as
+// long as it keeps frames: their acknowledgements come back on it.
 
 #include <cstdint>
-#include <limits>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -24,13 +25,11 @@
 #include "cluster/transport/options.hpp"
 #include "cluster/transport/outbox.hpp"
 #include "cluster/transport/poller.hpp"
+#include "cluster/transport/undelivered.hpp"
 #include "cluster/transport/warnings.hpp"
 #include "cluster/transport/zeromq.hpp"
 
 namespace shoal::transport {
-
-// The time of a wake-up that is not due.
-inline constexpr std::int64_t never_ms = std::numeric_limits<std::int64_t>::max();
 
 // The parts of a transport that all its peers use. It outlives them.
 struct PeerSurroundings {
@@ -43,18 +42,22 @@ struct PeerSurroundings {
   Tally& tally;
   Warnings& warnings;
   std::vector<Change>& changes;
+  const std::function<void(Undelivered)>& undelivered;
 };
+
+// Gives the batch's room back to its link, counts it, and reports it where it is undelivered.
+void settle(Link& link, Settled settled, PeerSurroundings& around);
 
 class Peer {
  public:
   static constexpr std::size_t frames_at_once = 32;
 
-  Peer(std::shared_ptr<Link> link, PeerSurroundings& around, std::uint64_t token);
-  ~Peer();  // drops what waits
+  Peer(std::shared_ptr<Link> link, PeerSurroundings& around, std::uint64_t token, SessionId session);
+  ~Peer();  // drops what waits and what is kept
   Peer(const Peer&) = delete;
   Peer& operator=(const Peer&) = delete;
 
-  void put(Batch batch) { outbox_.put(std::move(batch)); }
+  void put(Batch batch, cluster::Uid to) { outbox_.put(std::move(batch), to); }
   // Does what can be done now. True: there is more that can.
   bool serve(std::int64_t now_ms);
   // When to serve it, if nothing else happens.
@@ -63,7 +66,7 @@ class Peer {
   // The allow list has changed: true where the other side's key is not on it any more.
   bool is_revoked() const;
   void close(std::int64_t now_ms);
-  bool must_linger() const { return connection_ && connection_->welcomed && !outbox_.empty(); }
+  bool must_linger() const { return connection_ && connection_->welcomed && !outbox_.is_all_received(); }
   void set_linger(std::int64_t linger_ms);
 
  private:
@@ -74,26 +77,31 @@ class Peer {
     std::optional<Node> welcomed{};  // who is there, once its welcome came
     std::int64_t deadline_ms = 0;    // for the welcome
     std::int64_t used_ms = 0;
+    std::int64_t remind_ms = 0;  // when the next reminder is due
   };
 
+  bool exchange(std::int64_t now_ms);
   void open(std::int64_t now_ms);
   Result<void> connect(std::int64_t now_ms);
   void hear(std::int64_t now_ms);
   void watch(std::int64_t now_ms);
   void take_greeting(std::string_view frame, std::int64_t now_ms);
-  void welcome(const Node& node, std::int64_t now_ms);
-  bool send_frame(std::int64_t now_ms);
+  void welcome(const Welcome& welcome, std::int64_t now_ms);
+  void refuse_progress(std::int64_t now_ms);
+  void remind(std::int64_t now_ms);
+  void send_greeting(const Greeting& greeting);
   void fail(std::int64_t now_ms, const std::string& warning);
   void end(std::int64_t now_ms);
   void disconnect();
-  void drop(const std::vector<Batch>& batches, Drop why);
+  bool settle_all();
 
   const std::shared_ptr<Link> link_;
   PeerSurroundings& around_;
   const std::uint64_t token_;
+  const SessionId session_;
   Outbox outbox_;
-  std::vector<Batch> frame_;  // reused
-  Parts parts_;               // reused
+  std::vector<Settled> settled_;  // reused
+  Parts parts_;                   // reused
   std::optional<Connection> connection_;
   std::int64_t retry_ms_ = 0;
   unsigned failures_ = 0;

@@ -2,9 +2,13 @@
 // Poller: waits for several descriptors at once. One thread's.
 
 #include <cstdint>
+#include <limits>
 #include <vector>
 
 namespace shoal::transport {
+
+// The time of a wake-up that is not due.
+inline constexpr std::int64_t never_ms = std::numeric_limits<std::int64_t>::max();
 
 class Poller {
  public:

@@ -1,5 +1,6 @@
 #include "cluster/transport/receiver.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace shoal::transport {
@@ -21,6 +22,8 @@ std::string address_of(const std::string& endpoint) {
   return address;
 }
 
+std::string in_words(const Node& node) { return "'" + node.name + "' at " + node.address; }
+
 }  // namespace
 
 Result<std::unique_ptr<Receiver>> Receiver::bind(Options& options, const SocketBounds& bounds, ZeroMq& zeromq,
@@ -33,15 +36,17 @@ Result<std::unique_ptr<Receiver>> Receiver::bind(Options& options, const SocketB
   SHOAL_TRY(endpoint, listener.bind(options.bind));
   std::string address = address_of(endpoint);
   if (options.self.address.empty()) options.self.address = address;
-  return std::unique_ptr<Receiver>(new Receiver(options, std::move(listener), std::move(monitor),
+  return std::unique_ptr<Receiver>(new Receiver(options, bounds, std::move(listener), std::move(monitor),
                                                 std::move(authenticator), std::move(address), allow_list,
                                                 tally, warnings));
 }
 
-Receiver::Receiver(const Options& options, Socket listener, Socket monitor,
+Receiver::Receiver(const Options& options, const SocketBounds& bounds, Socket listener, Socket monitor,
                    std::optional<Socket> authenticator, std::string bound_address,
                    const AllowList& allow_list, Tally& tally, Warnings& warnings)
     : self_(options.self),
+      limits_(options.limits),
+      frame_bytes_max_(bounds.frame_bytes_max),
       listener_(std::move(listener)),
       monitor_(std::move(monitor)),
       authenticator_(std::move(authenticator)),
@@ -50,11 +55,8 @@ Receiver::Receiver(const Options& options, Socket listener, Socket monitor,
       tally_(tally),
       warnings_(warnings),
       admission_(options.self, options.cluster_name, options.security ? &allow_list : nullptr,
-                 options.limits.links_max) {
-  for (std::size_t i = 0; i < channels; ++i) {
-    inboxes_[i] = std::make_unique<Inbox>(options.limits.receive_bytes_max[i]);
-  }
-}
+                 options.limits.links_max),
+      sessions_(options.limits.receive_bytes_max, options.limits.links_max) {}
 
 void Receiver::add_to(Poller& poller, std::uint64_t token) {
   poller.add(listener_.fd(), token);
@@ -69,6 +71,7 @@ void Receiver::close() {
 }
 
 bool Receiver::serve(std::int64_t now_ms) {
+  if (now_ms >= wakeup_ms()) acknowledge(now_ms);
   if (authenticator_) answer_questions(now_ms);
   while (monitor_.receive(parts_, listener_parts)) {
     if (connection_event(parts_) == ConnectionEvent::handshake_failed) {
@@ -80,6 +83,20 @@ bool Receiver::serve(std::int64_t now_ms) {
     take_frame(now_ms);
   }
   return true;
+}
+
+std::int64_t Receiver::wakeup_ms() const {
+  const auto has_taken = [&](Channel channel) { return inboxes_[index_of(channel)].has_taken(); };
+  return std::ranges::any_of(reliable_channels, has_taken) ? next_acknowledgement_ms_ : never_ms;
+}
+
+// An acknowledgement that does not get through is made up for by the next one, a reminder or a welcome.
+void Receiver::acknowledge(std::int64_t now_ms) {
+  next_acknowledgement_ms_ = now_ms + limits_.acknowledge_ms;
+  for (const Channel channel : reliable_channels)
+    sessions_.taken(channel, inbox(channel).count_taken(), due_);
+  for (const auto& session : due_) reply(session->connection, Acknowledgement{session->progress});
+  due_.clear();
 }
 
 void Receiver::answer_questions(std::int64_t now_ms) {
@@ -103,6 +120,7 @@ void Receiver::answer_questions(std::int64_t now_ms) {
 void Receiver::take_frame(std::int64_t now_ms) {
   if (parts_.parts.size() != listener_parts) {
     tally_.drop(Drop::malformed, 1);
+    warnings_.tell("a node sent a frame of several parts: run hosts of one release line", now_ms);
     return;
   }
   caller_.connection.swap(parts_.parts[0]);
@@ -116,6 +134,11 @@ void Receiver::take_frame(std::int64_t now_ms) {
 
 void Receiver::take_greeting(std::string_view frame, std::int64_t now_ms) {
   const auto greeting = decode_greeting(frame);
+  if (greeting && std::holds_alternative<Reminder>(greeting.value())) {
+    const Speaker* speaker = admission_.speaker(caller_);
+    if (speaker == nullptr) return turn_away();
+    return reply(caller_.connection, Acknowledgement{speaker->session->progress});
+  }
   const Hello* hello = greeting ? std::get_if<Hello>(&greeting.value()) : nullptr;
   Result<void> admitted = success();
   if (hello != nullptr) {
@@ -126,15 +149,17 @@ void Receiver::take_greeting(std::string_view frame, std::int64_t now_ms) {
   } else {
     admitted = error(ErrorCode::refused, "who connects begins with a hello");
   }
-  if (admitted) {
-    reply(Welcome{self_});
-    return;
-  }
+  if (admitted) return welcome(*hello);
   tally_.event(Tally::Event::hello_refused);
-  const std::string who =
-      hello != nullptr ? "'" + hello->from.name + "' at " + hello->from.address : "a node";
+  const std::string who = hello != nullptr ? in_words(hello->from) : "a node";
   warnings_.tell(who + " is refused: " + admitted.error().message, now_ms);
-  reply(Refusal{admitted.error().message});
+  reply(caller_.connection, Refusal{admitted.error().message});
+}
+
+void Receiver::welcome(const Hello& hello) {
+  Speaker& speaker = *admission_.speaker(caller_);
+  speaker.session = sessions_.open(admission_.known_by(hello.from), hello, caller_.connection);
+  reply(caller_.connection, Welcome{self_, speaker.session->progress});
 }
 
 void Receiver::take_messages(std::string frame, std::int64_t now_ms) {
@@ -142,34 +167,71 @@ void Receiver::take_messages(std::string frame, std::int64_t now_ms) {
   auto batch = Batch::decode(std::move(frame));
   if (!batch) {
     tally_.drop(Drop::malformed, 1);
-    warnings_.tell(
-        (speaker != nullptr ? "'" + speaker->node->name + "' at " + speaker->node->address : "a stranger") +
-            " sent " + batch.error().message,
-        now_ms);
+    const std::string who = speaker != nullptr ? in_words(*speaker->node) : "a stranger";
+    warnings_.tell(who + " sent " + batch.error().message, now_ms);
     return;
   }
-  const std::uint64_t messages = batch.value().count();
   if (speaker == nullptr) {
-    tally_.drop(Drop::stranger, messages);
-    reply(Refusal{"this connection does not count here any more: connect anew"});
-    return;
+    tally_.drop(Drop::stranger, batch.value().count());
+    return turn_away();
   }
   if (now_ms - speaker->noted_ms >= Heard::interval_ms) {
     speaker->noted_ms = now_ms;
     heard_.note(speaker->node->uid, now_ms);
   }
+  if (!accept(*speaker, batch.value(), now_ms)) return;
   const Channel channel = batch.value().channel();
-  // A message that is dropped for want of room has been received, too.
   tally_.in(batch.value());
-  if (!inbox(channel).put({speaker->node, std::move(batch).value()})) {
-    tally_.drop(Drop::inbox_full, messages);
-    return;
-  }
-  arrived_[static_cast<std::size_t>(channel)] = true;
+  inbox(channel).put({speaker->node, std::move(batch).value()});
+  arrived_[index_of(channel)] = true;
 }
 
-void Receiver::reply(const Greeting& greeting) {
-  const std::array<std::string_view, 1> who{caller_.connection};
+// False where the frame is dropped; it is counted then.
+bool Receiver::accept(const Speaker& speaker, const Batch& batch, std::int64_t now_ms) {
+  const Channel channel = batch.channel();
+  if (batch.frame().size() > frame_bytes_max_) {
+    tally_.drop(Drop::too_long, batch.count());
+    dismiss(speaker, "a frame of more than " + std::to_string(frame_bytes_max_) + " bytes", now_ms);
+    return false;
+  }
+  if (!is_reliable(channel)) {
+    const std::size_t bytes = inbox(channel).bytes() + batch.waiting_bytes();
+    if (bytes <= limits_.receive_bytes_max[index_of(channel)]) return true;
+    tally_.drop(Drop::inbox_full, batch.count());
+    return false;
+  }
+  switch (sessions_.receive(speaker.session, batch)) {
+    case ReceivingSessions::Verdict::accepted:
+      return true;
+    case ReceivingSessions::Verdict::duplicate:
+      tally_.drop(Drop::duplicate, batch.count());
+      warnings_.tell(in_words(*speaker.node) + " sent a frame twice: run hosts of one release line", now_ms);
+      break;
+    case ReceivingSessions::Verdict::from_future:
+      tally_.drop(Drop::misnumbered, batch.count());
+      dismiss(speaker, "a frame with a number from the future", now_ms);
+      break;
+    case ReceivingSessions::Verdict::over_bound:
+      tally_.drop(Drop::inbox_full, batch.count());
+      dismiss(speaker, std::string("more than may wait on the channel ") + name_of(channel), now_ms);
+      break;
+  }
+  return false;
+}
+
+// The sender still keeps what was dropped, and its next connection goes on behind the last good frame.
+void Receiver::dismiss(const Speaker& speaker, const std::string& what, std::int64_t now_ms) {
+  warnings_.tell(in_words(*speaker.node) + " sent " + what + ": run hosts of one release line", now_ms);
+  reply(caller_.connection, Refusal{"it sent " + what});
+  admission_.dismiss(caller_);
+}
+
+void Receiver::turn_away() {
+  reply(caller_.connection, Refusal{"this connection does not count here any more: connect anew"});
+}
+
+void Receiver::reply(std::string_view connection, const Greeting& greeting) {
+  const std::array<std::string_view, 1> who{connection};
   if (!listener_.send(who, Socket::More::yes)) return;
   const std::string frame = encode(greeting);
   const std::array<std::string_view, 1> pieces{frame};

@@ -1,6 +1,6 @@
 #pragma once
 // Receiver: the transport thread's part for what others send: the listener, who may connect to it, who may
-// speak, and what waits to be taken.
+// speak, what waits to be taken, and the acknowledgements of what was.
 
 #include <array>
 #include <cstddef>
@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "cluster/transport/admission.hpp"
 #include "cluster/transport/allow_list.hpp"
@@ -18,6 +19,7 @@
 #include "cluster/transport/inbox.hpp"
 #include "cluster/transport/options.hpp"
 #include "cluster/transport/poller.hpp"
+#include "cluster/transport/session.hpp"
 #include "cluster/transport/warnings.hpp"
 #include "cluster/transport/zeromq.hpp"
 
@@ -34,15 +36,17 @@ class Receiver {
                                                 Warnings& warnings);
 
   void add_to(Poller& poller, std::uint64_t token);
-  // Takes what has come. True: there is more. [transport]
+  // Acknowledges what is due and takes what has come. True: there is more. [transport]
   bool serve(std::int64_t now_ms);
+  // When to serve it, if nothing comes. [transport]
+  std::int64_t wakeup_ms() const;
   void forget(std::string_view address) { admission_.forget(address); }
   void allow_list_changed() { admission_.allow(&allow_list_); }
 
   // Listens no more; what was received can still be taken.
   void close();
 
-  Inbox& inbox(Channel channel) { return *inboxes_[static_cast<std::size_t>(channel)]; }
+  Inbox& inbox(Channel channel) { return inboxes_[index_of(channel)]; }
   // The senders of messages that were let in. [any-thread]
   Heard& heard() { return heard_; }
   // Channels that something was put into since this was asked. [transport]
@@ -50,16 +54,24 @@ class Receiver {
   const std::string& bound_address() const { return bound_address_; }
 
  private:
-  Receiver(const Options& options, Socket listener, Socket monitor, std::optional<Socket> authenticator,
-           std::string bound_address, const AllowList& allow_list, Tally& tally, Warnings& warnings);
+  Receiver(const Options& options, const SocketBounds& bounds, Socket listener, Socket monitor,
+           std::optional<Socket> authenticator, std::string bound_address, const AllowList& allow_list,
+           Tally& tally, Warnings& warnings);
 
   void answer_questions(std::int64_t now_ms);
+  void acknowledge(std::int64_t now_ms);
   void take_frame(std::int64_t now_ms);
   void take_greeting(std::string_view frame, std::int64_t now_ms);
+  void welcome(const Hello& hello);
   void take_messages(std::string frame, std::int64_t now_ms);
-  void reply(const Greeting& greeting);
+  bool accept(const Speaker& speaker, const Batch& batch, std::int64_t now_ms);
+  void dismiss(const Speaker& speaker, const std::string& what, std::int64_t now_ms);
+  void turn_away();
+  void reply(std::string_view connection, const Greeting& greeting);
 
   const Node self_;
+  const Limits limits_;
+  const std::size_t frame_bytes_max_;
   Socket listener_;
   Socket monitor_;
   std::optional<Socket> authenticator_;
@@ -68,8 +80,11 @@ class Receiver {
   Tally& tally_;
   Warnings& warnings_;
   Admission admission_;
+  ReceivingSessions sessions_;
+  std::vector<ReceivingSessions::Session> due_;  // reused
+  std::int64_t next_acknowledgement_ms_ = 0;
   Heard heard_;
-  std::array<std::unique_ptr<Inbox>, channels> inboxes_;
+  std::array<Inbox, channels> inboxes_;
   std::array<bool, channels> arrived_{};
   Parts parts_;    // reused
   Caller caller_;  // reused: who sent `parts_`

@@ -14,7 +14,7 @@ SendQueue::SendQueue() : wake_fd_(::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)) { SH
 SendQueue::~SendQueue() { ::close(wake_fd_); }
 
 void SendQueue::put(Item item) {
-  auto& items = items_[static_cast<std::size_t>(item.batch.channel())];
+  auto& items = items_[index_of(item.batch.channel())];
   items.enqueue(std::move(item));
   wake();
   // Either `close` has seen what was put in, or this sees that it was closed.
@@ -39,9 +39,7 @@ void SendQueue::wake() {
   if (!is_woken_.exchange(true)) ::eventfd_write(wake_fd_, 1);
 }
 
-bool SendQueue::take(Channel channel, Item& item) {
-  return items_[static_cast<std::size_t>(channel)].try_dequeue(item);
-}
+bool SendQueue::take(Channel channel, Item& item) { return items_[index_of(channel)].try_dequeue(item); }
 
 void SendQueue::clear_wake() {
   eventfd_t count = 0;

@@ -19,6 +19,7 @@ class SendQueue {
   struct Item {
     std::shared_ptr<Link> link;
     Batch batch{Channel::user};
+    cluster::Uid to;
   };
 
   SendQueue();

@@ -96,12 +96,13 @@ const std::string& Transport::bound_address() const { return loop_->bound_addres
 
 std::shared_ptr<Link> Transport::link(const std::string& address) { return loop_->link(address); }
 
-Result<void> Transport::send(const std::string& address, Channel channel, std::string_view message) {
+Result<void> Transport::send(const std::string& address, Channel channel, std::string_view message,
+                             cluster::Uid to) {
   const std::shared_ptr<Link> link = loop_->link(address);
   if (!link) return error(ErrorCode::overloaded, "");
   Batch batch(channel);
   batch.add(message);
-  return link->send(batch);
+  return link->send(batch, to);
 }
 
 void Transport::introduce(const std::string& address, const std::string& name) {
@@ -129,9 +130,8 @@ std::vector<LinkStatus> Transport::links() const {
   std::vector<LinkStatus> statuses;
   for (const auto& link : loop_->links()) {
     LinkStatus status{link->address(), link->is_connected(), {}};
-    for (std::size_t i = 0; i < channels; ++i) {
-      status.waiting_bytes[i] = link->waiting_bytes(static_cast<Channel>(static_cast<std::uint8_t>(i)));
-    }
+    for (const Channel channel : all_channels)
+      status.waiting_bytes[index_of(channel)] = link->waiting_bytes(channel);
     statuses.push_back(std::move(status));
   }
   return statuses;

@@ -1,10 +1,10 @@
 #pragma once
 // Transport: carries messages between the nodes of a cluster. README.md of this folder says how and why.
 //
-// One thread, "transport", owns all sockets. What is sent is delivered at most once, in order for each
-// channel of a connection; who sends learns nothing of what a broken connection lost. A connection is made
-// when there is something to send, and again when it broke. A node is heard only after its hello was
-// accepted; from then on everything on that connection is its.
+// One thread, "transport", owns all sockets. Messages of membership are delivered at most once. Those of
+// sharding and user are delivered once and in order while both incarnations live, whatever connections break;
+// what is given up is reported. A connection is made when there is something to send, and again when it
+// broke. A node is heard only after its hello was accepted; everything on that connection is then its.
 //
 // With keys every connection is encrypted and both ends are proved; without, only a loopback address or ipc
 // can be bound.
@@ -24,6 +24,7 @@
 #include "cluster/transport/link.hpp"
 #include "cluster/transport/options.hpp"
 #include "cluster/transport/received.hpp"
+#include "cluster/transport/undelivered.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::transport {
@@ -35,6 +36,9 @@ struct Hooks {
   std::function<void(Channel)> arrived;          // `take` has something; only wakes
   std::function<void()> changed;                 // `take_changes` has something; only wakes
   std::function<void(const std::string&)> warn;  // for the log: names the node and the next step
+  // Another incarnation answers at the address, the address is forgotten, or the transport stops. The batches
+  // for one incarnation come in the order of their channel.
+  std::function<void(Undelivered)> undelivered;
 };
 
 struct LinkStatus {
@@ -63,15 +67,17 @@ class Transport {
   // [any-thread; takes a lock]
   std::shared_ptr<Link> link(const std::string& address);
   // Sends one message through `link`: for what is rare. [any-thread; takes a lock]
-  Result<void> send(const std::string& address, Channel channel, std::string_view message);
+  Result<void> send(const std::string& address, Channel channel, std::string_view message,
+                    cluster::Uid to = {});
   // The node of that name is at that address: where the allow list has no address for it, this finds its key.
   // Needed before sending there, with keys only. [any-thread; takes a lock]
   void introduce(const std::string& address, const std::string& name);
-  // Closes the connection, drops what waits, and takes nothing from the node at that address until it says
-  // hello again. [any-thread; takes a lock]
+  // Closes the connection, gives up what waits or is kept for the address, and takes nothing from the node
+  // there until it says hello again. That node loses nothing by it. [any-thread; takes a lock]
   void forget(const std::string& address);
 
-  // The messages received, in order. A channel is taken by one thread. [owner of the channel]
+  // The messages received, in order. Their senders get the room back, so an owner that cannot keep up holds
+  // them by not calling this. A channel is taken by one thread. [owner of the channel]
   void take(Channel channel, std::vector<Received>& received);
   // The senders of all that has come since, on any channel, taken or not; wakes nobody. Whoever takes changes
   // takes them before, so that no sign is older than a change that it did not see. [one thread]
@@ -86,7 +92,8 @@ class Transport {
   Counters counters() const;              // [any-thread]
   std::vector<LinkStatus> links() const;  // [any-thread; takes a lock]
 
-  // Sends what waits on connections that are there, for at most `linger_ms`, then ends the thread.
+  // Sends what waits on connections that are there and waits until that of reliable channels is received,
+  // for at most `linger_ms`; then ends the thread.
   void stop(std::int64_t linger_ms = 0);
 
  private:

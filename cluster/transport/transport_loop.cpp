@@ -61,8 +61,9 @@ Result<void> TransportLoop::bind() {
   const SocketBounds bounds = bounds_of(options_.limits);
   SHOAL_TRY(receiver, Receiver::bind(options_, bounds, *zeromq_, allow_list_, *tally_, warnings_));
   receiver_ = std::move(receiver);
-  around_ = std::make_unique<PeerSurroundings>(PeerSurroundings{
-      options_, bounds, *zeromq_, poller_, directory_, allow_list_, *tally_, warnings_, new_changes_});
+  around_ = std::make_unique<PeerSurroundings>(PeerSurroundings{options_, bounds, *zeromq_, poller_,
+                                                                directory_, allow_list_, *tally_, warnings_,
+                                                                new_changes_, hooks_.undelivered});
   poller_.add(send_queue_->wake_fd(), wake_event);
   receiver_->add_to(poller_, receiver_event);
   return success();
@@ -73,6 +74,10 @@ std::shared_ptr<Link> TransportLoop::link(const std::string& address) {
     const LinkBounds bounds{options_.limits.send_bytes_max, bounds_of(options_.limits).frame_bytes_max};
     return std::make_shared<Link>(address, bounds, send_queue_, tally_);
   });
+}
+
+void TransportLoop::take(Channel channel, std::vector<Received>& received) {
+  if (receiver_->inbox(channel).take(received) && is_reliable(channel)) send_queue_->wake();
 }
 
 void TransportLoop::tell(Order order) {
@@ -103,7 +108,9 @@ void TransportLoop::allow(AllowList allow_list) {
 void TransportLoop::revoke() {
   receiver_->allow_list_changed();
   for (const auto& [link, peer] : peers_) {
-    if (peer->is_revoked()) peer->close(now_ms());
+    if (!peer->is_revoked()) continue;
+    peer->close(now_ms());
+    busy_.insert(peer.get());
   }
 }
 
@@ -132,13 +139,15 @@ void TransportLoop::run() {
       if (found != peers_.end()) busy_.insert(found->second.get());
     }
     obey();
-    hand_out();
+    if (hand_out()) send_queue_->wake();
     serve(now);
     report();
   } while (!has_ended(now));
   for (const auto& [link, peer] : peers_) peer->set_linger(std::max<std::int64_t>(stop_ms_ - now, 0));
   busy_.clear();
   peers_.clear();
+  // The links are closed, so what is still in the queue is given up.
+  for (bool has_more = true; has_more;) has_more = hand_out();
 }
 
 void TransportLoop::obey() {
@@ -155,32 +164,31 @@ Peer* TransportLoop::peer_of(const std::shared_ptr<Link>& link) {
   const auto found = peers_.find(link.get());
   if (found != peers_.end()) return found->second.get();
   if (link->is_closed()) return nullptr;
-  auto peer = std::make_unique<Peer>(link, *around_, token_of(link.get()));
+  auto peer = std::make_unique<Peer>(link, *around_, token_of(link.get()), SessionId{++session_count_});
   return peers_.emplace(link.get(), std::move(peer)).first->second.get();
 }
 
-void TransportLoop::hand_out() {
+// True: there may be more.
+bool TransportLoop::hand_out() {
   SendQueue::Item item;
   std::size_t taken = 0;
-  for (std::size_t i = 0; i < channels; ++i) {
-    const auto channel = static_cast<Channel>(static_cast<std::uint8_t>(i));
+  for (const Channel channel : all_channels) {
     while (taken < items_at_once && send_queue_->take(channel, item)) {
       ++taken;
       Peer* peer = peer_of(item.link);
       if (peer == nullptr) {
-        item.link->release(item.batch);
-        tally_->drop(Drop::forgotten, item.batch.count());
+        settle(*item.link, {std::move(item.batch), Fate::forgotten, item.to}, *around_);
         continue;
       }
-      peer->put(std::move(item.batch));
+      peer->put(std::move(item.batch), item.to);
       busy_.insert(peer);
     }
   }
-  if (taken == items_at_once) send_queue_->wake();
+  return taken == items_at_once;
 }
 
 void TransportLoop::serve(std::int64_t now_ms) {
-  if (receiver_is_busy_) receiver_is_busy_ = receiver_->serve(now_ms);
+  if (receiver_is_busy_ || now_ms >= receiver_->wakeup_ms()) receiver_is_busy_ = receiver_->serve(now_ms);
   if (now_ms >= next_wakeup_ms_) {
     next_wakeup_ms_ = never_ms;
     for (const auto& [link, peer] : peers_) {
@@ -197,9 +205,9 @@ void TransportLoop::serve(std::int64_t now_ms) {
 
 void TransportLoop::report() {
   const auto arrived = receiver_->take_arrived();
-  for (std::size_t i = 0; i < channels; ++i) {
-    const auto channel = static_cast<Channel>(static_cast<std::uint8_t>(i));
-    if (arrived[i] && receiver_->inbox(channel).must_wake() && hooks_.arrived) hooks_.arrived(channel);
+  for (const Channel channel : all_channels) {
+    const bool must_wake = arrived[index_of(channel)] && receiver_->inbox(channel).must_wake();
+    if (must_wake && hooks_.arrived) hooks_.arrived(channel);
   }
   bool must_wake = false;
   for (Change& change : new_changes_) must_wake = changes_.put(std::move(change)) || must_wake;
@@ -209,7 +217,7 @@ void TransportLoop::report() {
 
 std::int64_t TransportLoop::rest_ms(std::int64_t now_ms) const {
   if (receiver_is_busy_ || !busy_.empty()) return 0;
-  return std::min({stop_ms_, next_wakeup_ms_, now_ms + rest_max_ms}) - now_ms;
+  return std::min({stop_ms_, next_wakeup_ms_, receiver_->wakeup_ms(), now_ms + rest_max_ms}) - now_ms;
 }
 
 bool TransportLoop::has_ended(std::int64_t now_ms) const {

@@ -36,7 +36,7 @@ class TransportLoop {
   std::shared_ptr<Link> link(const std::string& address);
   void introduce(const std::string& address, const std::string& name) { directory_.introduce(address, name); }
   void forget(const std::string& address);
-  void take(Channel channel, std::vector<Received>& received) { receiver_->inbox(channel).take(received); }
+  void take(Channel channel, std::vector<Received>& received);
   void take_heard(std::vector<LifeSign>& signs) { receiver_->heard().take(signs); }
   void take_changes(std::vector<Change>& changes) { changes_.take(changes); }
   void allow(AllowList allow_list);
@@ -53,7 +53,7 @@ class TransportLoop {
 
   void run();
   void obey();
-  void hand_out();
+  bool hand_out();
   void serve(std::int64_t now_ms);
   void report();
   std::int64_t rest_ms(std::int64_t now_ms) const;
@@ -81,6 +81,7 @@ class TransportLoop {
   std::unique_ptr<PeerSurroundings> around_;
   std::unordered_map<const Link*, std::unique_ptr<Peer>> peers_;
   std::unordered_set<Peer*> busy_;  // to be served in this round
+  std::uint64_t session_count_ = 0;
   bool receiver_is_busy_ = true;
   std::int64_t next_wakeup_ms_ = 0;  // of a peer
   std::int64_t stop_ms_;             // when to end at the latest

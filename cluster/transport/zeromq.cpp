@@ -21,6 +21,9 @@ constexpr int zap_enforce_domain = 93;
 
 constexpr int frames_max = 8;                  // of one connection, on each side
 constexpr int greeting_bytes_max = 64 * 1024;  // what who connects takes
+// The library aborts where a heartbeat is due on a broken connection whose queue of received frames is full.
+// Acknowledgements need seconds to fill this one.
+constexpr int greetings_max = 1'024;
 constexpr int heartbeat_interval_ms = 5'000;
 constexpr int heartbeat_timeout_ms = 10'000;
 constexpr int heartbeat_ttl_ms = 20'000;
@@ -194,7 +197,8 @@ Socket ZeroMq::listener(const SocketBounds& bounds, const KeyPair* own) {
   auto made = std::make_unique<Socket::Implementation>(context_->context, zmq::socket_type::router);
   zmq::socket_t& socket = made->socket_;
   set_bounds(socket, bounds);
-  socket.set(zmq::sockopt::maxmsgsize, static_cast<std::int64_t>(bounds.frame_bytes_max));
+  // The library counts what encryption adds, and does not say whose frame was too long: the receiver does.
+  socket.set(zmq::sockopt::maxmsgsize, static_cast<std::int64_t>(2 * bounds.frame_bytes_max));
   socket.set(zmq::sockopt::router_mandatory, true);
   socket.set(zmq::sockopt::router_handover, false);
   if (own != nullptr) {
@@ -218,6 +222,7 @@ Result<Socket> ZeroMq::connector(const SocketBounds& bounds, const KeyPair* own,
   zmq::socket_t& socket = made->socket_;
   set_bounds(socket, bounds);
   socket.set(zmq::sockopt::maxmsgsize, std::int64_t{greeting_bytes_max});
+  socket.set(zmq::sockopt::rcvhwm, greetings_max);
   socket.set(zmq::sockopt::reconnect_ivl, -1);
   socket.set(zmq::sockopt::heartbeat_ivl, heartbeat_interval_ms);
   socket.set(zmq::sockopt::heartbeat_timeout, heartbeat_timeout_ms);

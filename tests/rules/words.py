@@ -17,6 +17,7 @@ PURE_FILES = (
     "cluster/transport/frame.*",
     "cluster/transport/hello.*",
     "cluster/transport/outbox.*",
+    "cluster/transport/session.*",
     "cluster/transport/warnings.*",
     "tests/sim/world.*",
     "tests/sim/oracles.*",

@@ -39,7 +39,9 @@ TEST(FrameTest, TheBytesStayWhatTheyAre) {
   Batch batch(Channel::user);
   batch.add("ab");
   batch.add("");
-  EXPECT_EQ(batch.frame(), std::string("\x03\x02\x02\0\0\0ab\0\0\0\0", 12));
+  batch.set_number(FrameNumber{0x0807060504030201});
+  EXPECT_EQ(batch.number(), FrameNumber{0x0807060504030201});
+  EXPECT_EQ(batch.frame(), std::string("\x03\x02\x01\x02\x03\x04\x05\x06\x07\x08\x02\0\0\0ab\0\0\0\0", 20));
 }
 
 TEST(FrameTest, TwoFramesJoin) {
@@ -57,9 +59,14 @@ TEST(FrameTest, WhatIsNoFrameIsRefusedByName) {
   EXPECT_EQ(frame_refusal(""), "a frame of messages: kind is cut off");
   EXPECT_EQ(frame_refusal(std::string("\x02\x00", 2)), "a frame of messages: kind is not that of messages");
   EXPECT_EQ(frame_refusal(std::string("\x03\x03\0\0\0\0", 6)), "a frame of messages: channel is none");
-  EXPECT_EQ(frame_refusal(std::string("\x03\x02", 2)), "a frame of messages: length of a message is cut off");
-  EXPECT_EQ(frame_refusal(std::string("\x03\x02\xff\xff\xff\xff", 6)),
-            "a frame of messages: message is cut off");
+  EXPECT_EQ(frame_refusal("\x03\x02\x01"), "a frame of messages: number is cut off");
+  const std::string header = Batch(Channel::user).frame();
+  EXPECT_EQ(frame_refusal(header), "a frame of messages: length of a message is cut off");
+  EXPECT_EQ(frame_refusal(header + "\xff\xff\xff\xff"), "a frame of messages: message is cut off");
+  Batch numbered(Channel::membership);
+  numbered.set_number(FrameNumber{1});
+  EXPECT_EQ(frame_refusal(numbered.frame()),
+            "a frame of messages: number is not 0 on the channel membership");
   Batch batch(Channel::user);
   batch.add("some text");
   for (std::size_t size = 0; size < batch.frame().size(); ++size) {

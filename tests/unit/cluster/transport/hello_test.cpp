@@ -9,7 +9,8 @@
 namespace shoal::transport {
 namespace {
 
-const Hello hello{"c", {"n", "h:1", cluster::Uid{0x0102030405060708}}};
+const Hello hello{"c", {"n", "h:1", cluster::Uid{0x0102030405060708}}, SessionId{9}};
+const Progresses some_progress{{{}, {FrameNumber{2}, FrameNumber{1}}, {FrameNumber{4}, FrameNumber{3}}}};
 
 std::string hello_refusal(const std::string& frame) {
   const auto greeting = decode_greeting(frame);
@@ -21,16 +22,22 @@ TEST(HelloTest, EachKindComesAsItWent) {
   ASSERT_TRUE(came);
   EXPECT_EQ(std::get<Hello>(came.value()).cluster_name, hello.cluster_name);
   EXPECT_EQ(std::get<Hello>(came.value()).from, hello.from);
-  const auto welcome = decode_greeting(encode(Welcome{hello.from}));
+  EXPECT_EQ(std::get<Hello>(came.value()).session, hello.session);
+  const auto welcome = decode_greeting(encode(Welcome{hello.from, some_progress}));
   ASSERT_TRUE(welcome);
   EXPECT_EQ(std::get<Welcome>(welcome.value()).from, hello.from);
+  EXPECT_EQ(std::get<Welcome>(welcome.value()).progress, some_progress);
   const auto refusal = decode_greeting(encode(Refusal{"because"}));
   ASSERT_TRUE(refusal);
   EXPECT_EQ(std::get<Refusal>(refusal.value()).reason, "because");
 }
 
 TEST(HelloTest, TheBytesStayWhatTheyAre) {
-  EXPECT_EQ(encode(hello), std::string("\0\x01\x01\0c\x01\0n\x03\0h:1\x08\x07\x06\x05\x04\x03\x02\x01", 21));
+  const auto u64 = [](char low) { return low + std::string(7, '\0'); };
+  EXPECT_EQ(encode(hello),
+            std::string("\0\x01\x01\0c\x01\0n\x03\0h:1\x08\x07\x06\x05\x04\x03\x02\x01", 21) + u64(9));
+  EXPECT_EQ(encode(Acknowledgement{some_progress}), "\x04\x01" + u64(2) + u64(1) + u64(4) + u64(3));
+  EXPECT_EQ(encode(Reminder{}), "\x05\x01");
   EXPECT_EQ(encode(Welcome{hello.from}).substr(0, 2), std::string("\x01\x01", 2));
   EXPECT_EQ(encode(Refusal{"no"}), std::string("\x02\x01\x02\0no", 6));
 }
@@ -44,7 +51,8 @@ TEST(HelloTest, AGreetingIsToldByItsFirstByte) {
 }
 
 TEST(HelloTest, WhatIsNoneIsRefusedByName) {
-  for (const Greeting& greeting : {Greeting{hello}, Greeting{Welcome{hello.from}}, Greeting{Refusal{"no"}}}) {
+  for (const Greeting& greeting : {Greeting{hello}, Greeting{Welcome{hello.from}}, Greeting{Refusal{"no"}},
+                                   Greeting{Acknowledgement{}}, Greeting{Reminder{}}}) {
     const std::string bytes = encode(greeting);
     for (std::size_t size = 0; size < bytes.size(); ++size)
       EXPECT_NE(hello_refusal(bytes.substr(0, size)), "") << size;
@@ -64,6 +72,11 @@ TEST(HelloTest, WhatIsNoneIsRefusedByName) {
   wrong = hello;
   wrong.from.uid = cluster::Uid{};
   EXPECT_EQ(hello_refusal(encode(wrong)), "a greeting: uid is 0");
+  Acknowledgement odd;
+  odd.progress[1].taken = FrameNumber{1};
+  EXPECT_EQ(hello_refusal(encode(odd)), "a greeting: taken is more than received");
+  odd.progress[1].received = FrameNumber{UINT64_MAX};
+  EXPECT_EQ(hello_refusal(encode(odd)), "a greeting: received is too high");
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 // Goal: what waits goes in the order of channels, in its own order, and in frames that are no larger than
-// they should be. Method: batches of known sizes put in and frames taken out.
+// they should be; what the other side claims is checked. Method: batches of known sizes put in and frames
+// taken out.
 #include "cluster/transport/outbox.hpp"
 
 #include <gtest/gtest.h>
@@ -10,60 +11,119 @@
 namespace shoal::transport {
 namespace {
 
-Batch batch_of(Channel channel, const std::string& text) {
+void put_text(Outbox& outbox, Channel channel, const std::string& text, cluster::Uid to = {}) {
   Batch batch(channel);
   batch.add(text);
-  return batch;
+  outbox.put(std::move(batch), to);
+}
+
+// Of the channel user: so many frames are received, and none is taken.
+Welcome welcome_with(std::uint64_t received) {
+  Welcome welcome{{"b", "h:1", cluster::Uid{1}}};
+  welcome.progress[index_of(Channel::user)].received = FrameNumber{received};
+  return welcome;
+}
+
+Outbox welcomed_outbox() {
+  Outbox outbox;
+  outbox.welcome(welcome_with(0));
+  return outbox;
 }
 
 std::vector<std::string> next_frame(Outbox& outbox) {
-  std::vector<Batch> frame;
-  outbox.take_frame(frame);
+  std::string frame;
+  outbox.send_frame([&](auto pieces) {
+    for (const std::string_view piece : pieces) frame += piece;
+    return true;
+  });
+  const Batch batch = Batch::decode(frame).value();
   std::vector<std::string> texts;
-  for (const Batch& batch : frame) texts.emplace_back(*batch.begin());
+  for (const std::string_view text : batch) texts.emplace_back(text);
   return texts;
 }
 
+std::vector<Fate> fates_of(Outbox& outbox) {
+  std::vector<Settled> settled;
+  outbox.take_settled(settled);
+  std::vector<Fate> fates;
+  for (const Settled& each : settled) fates.push_back(each.fate);
+  return fates;
+}
+
 TEST(OutboxTest, MembershipThenShardingThenUser) {
-  Outbox outbox;
+  Outbox outbox = welcomed_outbox();
   EXPECT_TRUE(outbox.empty());
-  outbox.put(batch_of(Channel::user, "u1"));
-  outbox.put(batch_of(Channel::sharding, "s1"));
-  outbox.put(batch_of(Channel::membership, "m1"));
-  outbox.put(batch_of(Channel::user, "u2"));
+  put_text(outbox, Channel::user, "u1");
+  put_text(outbox, Channel::sharding, "s1");
+  put_text(outbox, Channel::membership, "m1");
+  put_text(outbox, Channel::user, "u2");
   EXPECT_EQ(next_frame(outbox), std::vector<std::string>{"m1"});
   EXPECT_EQ(next_frame(outbox), std::vector<std::string>{"s1"});
-  outbox.put(batch_of(Channel::membership, "m2"));
+  put_text(outbox, Channel::membership, "m2");
   EXPECT_EQ(next_frame(outbox), std::vector<std::string>{"m2"}) << "before what has waited longer";
   EXPECT_EQ(next_frame(outbox), (std::vector<std::string>{"u1", "u2"}));
-  EXPECT_TRUE(outbox.empty());
+  EXPECT_FALSE(outbox.has_frame());
 }
 
 TEST(OutboxTest, AFrameIsFilledAndNotMore) {
-  Outbox outbox;
+  Outbox outbox = welcomed_outbox();
   const std::size_t third = Outbox::frame_bytes_joined / 3;
   for (const char* text : {"a", "b", "c", "d"})
-    outbox.put(batch_of(Channel::user, text + std::string(third, '.')));
+    put_text(outbox, Channel::user, text + std::string(third, '.'));
   EXPECT_EQ(next_frame(outbox).size(), 2);
   EXPECT_EQ(next_frame(outbox).size(), 2);
-  outbox.put(batch_of(Channel::user, "small"));
-  outbox.put(batch_of(Channel::user, std::string(10 * third, 'x')));
-  outbox.put(batch_of(Channel::user, "after"));
+  put_text(outbox, Channel::user, "small");
+  put_text(outbox, Channel::user, std::string(10 * third, 'x'));
+  put_text(outbox, Channel::user, "after");
   EXPECT_EQ(next_frame(outbox), std::vector<std::string>{"small"});
   EXPECT_EQ(next_frame(outbox), std::vector<std::string>{std::string(10 * third, 'x')})
       << "a large one alone";
   EXPECT_EQ(next_frame(outbox), std::vector<std::string>{"after"});
 }
 
-TEST(OutboxTest, AChannelIsTakenWhole) {
-  Outbox outbox;
-  outbox.put(batch_of(Channel::membership, "m1"));
-  outbox.put(batch_of(Channel::membership, "m2"));
-  outbox.put(batch_of(Channel::user, "u"));
-  EXPECT_EQ(outbox.take_all(Channel::membership).size(), 2);
-  EXPECT_TRUE(outbox.take_all(Channel::membership).empty());
+TEST(OutboxTest, OnlyMembershipGetsStale) {
+  Outbox outbox = welcomed_outbox();
+  put_text(outbox, Channel::membership, "m");
+  put_text(outbox, Channel::user, "u");
+  outbox.drop_stale();
+  EXPECT_EQ(fates_of(outbox), std::vector{Fate::stale});
   EXPECT_EQ(next_frame(outbox), std::vector<std::string>{"u"});
-  EXPECT_TRUE(outbox.empty());
+}
+
+TEST(OutboxTest, MembershipGoesBeforeWhatIsRepeated) {
+  Outbox outbox = welcomed_outbox();
+  for (const char* text : {"u1", "u2"}) {
+    put_text(outbox, Channel::user, text);
+    next_frame(outbox);
+  }
+  put_text(outbox, Channel::membership, "m");
+  EXPECT_FALSE(outbox.welcome(welcome_with(3))) << "it was never sent";
+  EXPECT_FALSE(outbox.acknowledge(welcome_with(3).progress));
+  ASSERT_TRUE(outbox.welcome(welcome_with(1)));
+  EXPECT_EQ(next_frame(outbox), std::vector<std::string>{"m"});
+  EXPECT_EQ(next_frame(outbox), std::vector<std::string>{"u2"});
+}
+
+TEST(OutboxTest, NothingIsRepeatedToWhoHasForgottenTheSession) {
+  Outbox outbox = welcomed_outbox();
+  put_text(outbox, Channel::user, "received");
+  next_frame(outbox);
+  ASSERT_TRUE(outbox.acknowledge(welcome_with(1).progress));
+  put_text(outbox, Channel::user, "waits");
+  ASSERT_TRUE(outbox.welcome(welcome_with(0)));
+  EXPECT_EQ(fates_of(outbox), std::vector{Fate::forgotten});
+  EXPECT_EQ(next_frame(outbox), std::vector<std::string>{"waits"});
+}
+
+TEST(OutboxTest, AnIncarnationThatIsGoneCostsOneConnection) {
+  Outbox outbox = welcomed_outbox();
+  put_text(outbox, Channel::user, "first", cluster::Uid{7});
+  EXPECT_TRUE(outbox.is_in_doubt());
+  outbox.connecting();
+  ASSERT_TRUE(outbox.welcome(welcome_with(0)));
+  put_text(outbox, Channel::user, "second", cluster::Uid{7});
+  EXPECT_FALSE(outbox.is_in_doubt());
+  EXPECT_EQ(fates_of(outbox), (std::vector{Fate::replaced, Fate::replaced}));
 }
 
 }  // namespace

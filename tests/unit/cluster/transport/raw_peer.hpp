@@ -37,8 +37,9 @@ class RawPeer {
   void send(std::string_view frame, zmq::send_flags flags = zmq::send_flags::dontwait) {
     socket_.send(zmq::buffer(frame), flags);
   }
-  void send_message(std::string_view text) {
+  void send_message(std::string_view text, FrameNumber number = FrameNumber{1}) {
     Batch batch(Channel::user);
+    batch.set_number(number);
     batch.add(text);
     send(batch.frame());
   }

@@ -49,7 +49,7 @@ class SecurityTest : public testing::Test {
   // Honest messages arrive, and they are all that ever did.
   void expect_only_honest() {
     const std::string text = "honest " + std::to_string(++honest_);
-    ASSERT_TRUE(a_->send_until_heard(*b_, text));
+    ASSERT_TRUE(a_->send_and_wait(*b_, text));
     for (const Letter& letter : b_->letters_) {
       EXPECT_EQ(letter.from, "a");
       EXPECT_TRUE(letter.text.starts_with("honest")) << letter.text;
@@ -109,7 +109,7 @@ TEST_F(SecurityTest, AnAddressWithoutAKeyIsNotSpokenTo) {
   ASSERT_TRUE(a_->wait_for_warning("has no key for " + c.address() + ": shoal key allow KEY NAME"));
   // Who is there is known: then it is the key of that name.
   a_->transport().introduce(c.address(), "c");
-  ASSERT_TRUE(a_->send_until_heard(c, "to c"));
+  ASSERT_TRUE(a_->send_and_wait(c, "to c"));
 }
 
 TEST_F(SecurityTest, ARevokedKey) {
@@ -117,11 +117,10 @@ TEST_F(SecurityTest, ARevokedKey) {
   keys_.allow_key("c", c->address());
   reload();
   ASSERT_TRUE(c->reload_allow_list());
-  // It is sent once: a second copy could arrive after the letters are cleared.
   ASSERT_TRUE(c->send(*b_, "honest once"));
   ASSERT_TRUE(b_->wait_for_text("honest once"));
   b_->letters_.clear();
-  ASSERT_TRUE(b_->send_until_heard(*c, "to c"));
+  ASSERT_TRUE(b_->send_and_wait(*c, "to c"));
 
   keys_.revoke_key("c");
   reload();
@@ -159,18 +158,28 @@ TEST_F(SecurityTest, AReplayedSession) {
   expect_only_honest();
 }
 
+TEST_F(SecurityTest, TheLargestMessageFitsWhenItIsEncrypted) {
+  EXPECT_TRUE(a_->send_and_wait(*b_, std::string(Limits{}.message_bytes_max, 'x')));
+}
+
 TEST_F(SecurityTest, AnOversizeFrame) {
   keys_.allow_key("c");
   reload();
   RawPeer large = peer("c");
   ASSERT_EQ(large.greet(hello("c", "127.0.0.1:1", 3)), "welcome");
-  large.send_message(std::string(2 * Limits{}.message_bytes_max, 'x'));
+  large.send_message(std::string(Limits{}.message_bytes_max + 1, 'x'));
+  ASSERT_TRUE(b_->wait_for_warning("'c' at 127.0.0.1:1 sent a frame of more than"));
+  EXPECT_EQ(b_->dropped(Drop::too_long), 1);
+  RawPeer larger = peer("c");
+  ASSERT_EQ(larger.greet(hello("c", "127.0.0.1:1", 3)), "welcome");
+  larger.send_message(std::string(3 * Limits{}.message_bytes_max, 'x'));
   expect_only_honest();
-  // Its connection is gone: the next one has said no hello.
+  // That frame was never read: its connection is gone, and the next one has said no hello.
   ASSERT_TRUE(b_->wait([&] {
-    large.send_message("evil");
+    larger.send_message("evil");
     return b_->dropped(Drop::stranger) > 0;
   }));
+  EXPECT_EQ(b_->dropped(Drop::too_long), 1);
   expect_only_honest();
 }
 
@@ -267,24 +276,25 @@ TEST_F(SecurityTest, AnIncarnationWhosePlaceWasTaken) {
 
 TEST_F(SecurityTest, ANodeChangesItsKey) {
   const std::string address = b_->address();
-  ASSERT_TRUE(a_->send_until_heard(*b_, "before"));
+  ASSERT_TRUE(a_->send_and_wait(*b_, "before"));
   // The new key is allowed first; until the node has it, the old one is found.
   const KeyPair next = generate_key_pair();
   ASSERT_TRUE(allow(keys_.list_, {next.public_key, "b", address}));
   reload();
   a_->transport().forget(address);
-  ASSERT_TRUE(a_->send_until_heard(*b_, "with the old key"));
+  ASSERT_TRUE(a_->send_and_wait(*b_, "with the old key"));
   b_.reset();
+  ASSERT_TRUE(a_->wait_for_change(Change::Kind::disconnected, address));
   Options options = keys_.options("b", 5);
   ASSERT_TRUE(allow(keys_.list_, {keys_.key("b").public_key, "b", address}));
   options.security->own = next;
   options.bind = "tcp://" + address;
   b_ = std::make_unique<TestNode>(options);
-  ASSERT_TRUE(a_->send_until_heard(*b_, "with the new key"));
-  ASSERT_TRUE(b_->send_until_heard(*a_, "back"));
+  ASSERT_TRUE(a_->send_and_wait(*b_, "with the new key"));
+  ASSERT_TRUE(b_->send_and_wait(*a_, "back"));
   keys_.revoke_key("b");
   reload();
-  ASSERT_TRUE(a_->send_until_heard(*b_, "without the old key"));
+  ASSERT_TRUE(a_->send_and_wait(*b_, "without the old key"));
 }
 
 TEST_F(SecurityTest, StartWantsItsOwnKeyOnTheList) {

@@ -111,12 +111,23 @@ TEST(StrangeListenerTest, ARefusalLaterEndsAConnection) {
   TestNode a(node_options("a", 1));
   StrangeListener polite({encode(Welcome{{"b", "127.0.0.1:1", cluster::Uid{2}}})});
   ASSERT_TRUE(a.send(polite.address(), "message"));
-  ASSERT_TRUE(a.wait([&] { return polite.frames() == 2; }));
+  ASSERT_TRUE(a.wait([&] { return polite.frames() >= 2; }));
   EXPECT_EQ(a.transport().counters().connections_made, 1);
   // To one that refuses whatever is said.
   StrangeListener rude({encode(Refusal{"not you"})});
   ASSERT_TRUE(a.send(rude.address(), "message"));
   ASSERT_TRUE(a.wait_for_warning(rude.address() + " refuses this node: not you"));
+}
+
+TEST(StrangeListenerTest, WhoAcknowledgesWhatWasNeverSent) {
+  TestNode a(node_options("a", 1));
+  Acknowledgement forged;
+  forged.progress[index_of(Channel::user)] = {FrameNumber{1}, FrameNumber{1}};
+  StrangeListener eager({encode(forged)});
+  ASSERT_TRUE(a.send(eager.address(), "message"));
+  ASSERT_TRUE(a.wait_for_warning(eager.address() + " acknowledges a frame that was never sent"));
+  EXPECT_GE(a.dropped(Drop::misnumbered), 1);
+  EXPECT_GT(a.transport().link(eager.address())->waiting_bytes(Channel::user), 0);
 }
 
 TEST(StrangeListenerTest, WhoHasAKeyAndAnotherName) {
@@ -139,14 +150,14 @@ TEST(StrangeListenerTest, AnAddressThatIsNone) {
   }
   ASSERT_TRUE(a.wait_for_warning("tcp://no port is no address"));
   TestNode b(node_options("b", 2));
-  EXPECT_TRUE(a.send_until_heard(b, "goes on"));
+  EXPECT_TRUE(a.send_and_wait(b, "goes on"));
 }
 
 TEST(StrangeListenerTest, AProcessWithoutDescriptorsSaysSoAndGoesOn) {
   TestNode a(node_options("a", 1));
   TestNode b(node_options("b", 2));
   TestNode c(node_options("c", 3));
-  ASSERT_TRUE(a.send_until_heard(b, "before"));
+  ASSERT_TRUE(a.send_and_wait(b, "before"));
   // A sanitizer looks at the first exception of a type through a pipe: it is thrown while there are
   // descriptors.
   ASSERT_TRUE(a.send("nowhere", "lost"));
@@ -158,7 +169,7 @@ TEST(StrangeListenerTest, AProcessWithoutDescriptorsSaysSoAndGoesOn) {
   ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &none), 0);
   ASSERT_TRUE(a.send(c, "waits"));
   const bool told = a.wait_for_warning("raise the limit of open files");
-  const bool goes_on = a.send_until_heard(b, "meanwhile");
+  const bool goes_on = a.send_and_wait(b, "meanwhile");
   ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &limit), 0);
   EXPECT_TRUE(told);
   EXPECT_TRUE(goes_on);

@@ -40,6 +40,11 @@ class TestNode {
       warnings_.push_back(text);
       condition_.notify_all();
     };
+    hooks.undelivered = [this](Undelivered undelivered) {
+      const std::lock_guard lock(mutex_);
+      undelivered_.push_back(std::move(undelivered));
+      condition_.notify_all();
+    };
     auto started = Transport::start(std::move(options), std::move(hooks));
     if (started) {
       transport_ = std::move(started).value();
@@ -114,18 +119,8 @@ class TestNode {
       return is_warned(part);
     });
   }
-  // Sends again and again until it arrives: a message may get lost with a connection.
-  bool send_until_heard(TestNode& to, const std::string& text) {
-    const auto deadline = std::chrono::steady_clock::now() + patience;
-    while (std::chrono::steady_clock::now() < deadline) {
-      static_cast<void>(send(to, text));
-      const auto next = std::chrono::steady_clock::now() + std::chrono::milliseconds(50);
-      if (to.wait([&] { return to.count(text) > 0 || std::chrono::steady_clock::now() >= next; }) &&
-          to.count(text) > 0) {
-        return true;
-      }
-    }
-    return false;
+  bool send_and_wait(TestNode& to, const std::string& text) {
+    return send(to, text) && to.wait_for_text(text);
   }
 
   std::size_t count(const std::string& text) const {
@@ -140,6 +135,7 @@ class TestNode {
   std::vector<Received> received_;  // as it came
   std::vector<Change> changes_;
   std::vector<std::string> warnings_;
+  std::vector<Undelivered> undelivered_;
   bool is_taking_ = true;  // or lets what arrives wait
 
  private:

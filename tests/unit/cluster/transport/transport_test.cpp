@@ -89,7 +89,7 @@ TEST(TransportTest, WhoSendsMuchIsNotedOnceAnInterval) {
   constexpr std::size_t messages = 2'000;
   signs.clear();
   for (std::size_t i = 1; i <= messages; ++i) {
-    ASSERT_TRUE(a.send_until_heard(b, std::to_string(i)));
+    ASSERT_TRUE(a.send_and_wait(b, std::to_string(i)));
     b.transport().take_heard(signs);
   }
   const auto took = std::chrono::steady_clock::now() - begin;
@@ -173,7 +173,7 @@ TEST(TransportTest, ALostConnectionIsToldAndANewIncarnationIsReached) {
   a.changes_.clear();
   options.self.uid = cluster::Uid{3};
   b = std::make_unique<TestNode>(options);
-  ASSERT_TRUE(a.send_until_heard(*b, "second"));
+  ASSERT_TRUE(a.send_and_wait(*b, "second"));
   ASSERT_TRUE(a.wait_for_change(Change::Kind::connected, address));
   EXPECT_EQ(a.changes_.back().node.uid, cluster::Uid{3});
 }
@@ -229,21 +229,18 @@ TEST(TransportTest, ANodeThatDoesNotReadHoldsUpNobodyElse) {
   ::close(stuck);
 }
 
-TEST(TransportTest, WhatIsNotTakenIsBoundedAndOtherChannelsGoOn) {
+TEST(TransportTest, MembershipThatIsNotTakenIsDroppedAtItsBound) {
   TestNode a(node_options("a", 1));
   Options options = node_options("b", 2);
-  options.limits.receive_bytes_max = {1024 * 1024, 1024 * 1024, 100'000};
+  options.limits.receive_bytes_max[0] = 100'000;
   TestNode b(options);
   b.is_taking_ = false;
   const std::string text(10'000, 'x');
-  for (int i = 0; i < 50; ++i) ASSERT_TRUE(a.send(b, text));
-  ASSERT_TRUE(b.wait([&] { return b.dropped(Drop::inbox_full) > 0; }));
-  ASSERT_TRUE(a.send(b, "membership", Channel::membership));
-  ASSERT_TRUE(b.wait([&] { return b.transport().counters().messages_in[0] == 1; }));
-  ASSERT_TRUE(b.wait([&] { return b.transport().counters().messages_in[2] == 50; }));
+  for (int i = 0; i < 50; ++i) ASSERT_TRUE(a.send(b, text, Channel::membership));
+  ASSERT_TRUE(
+      b.wait([&] { return b.transport().counters().messages_in[0] + b.dropped(Drop::inbox_full) == 50; }));
   b.is_taking_ = true;
-  ASSERT_TRUE(b.wait_for_text("membership"));
-  ASSERT_TRUE(b.wait([&] { return b.count(text) + b.dropped(Drop::inbox_full) >= 50; }));
+  ASSERT_TRUE(a.send_and_wait(b, "another channel"));
   EXPECT_EQ(b.count(text) + b.dropped(Drop::inbox_full), 50);
   EXPECT_LE(b.count(text) * text.size(), 100'000);
 }
@@ -255,14 +252,14 @@ TEST(TransportTest, AForgottenNodeIsHeardAfterItsNextHello) {
   ASSERT_TRUE(b.wait_for_text("before"));
   b.transport().forget(a.address());
   ASSERT_TRUE(b.wait_for_orders());
-  // It is not told: its first message finds nobody who listens, and with the answer it connects anew.
-  ASSERT_TRUE(a.send_until_heard(b, "after"));
-  EXPECT_GE(b.dropped(Drop::stranger), 1);
+  // It is not told: its next frame finds nobody who listens, and with the answer it connects anew.
+  ASSERT_TRUE(a.send_and_wait(b, "after"));
+  EXPECT_EQ(b.count("before"), 1);
 }
 
 TEST(TransportTest, AnIdleConnectionIsClosedAndMadeAgain) {
   Options options = node_options("a", 1);
-  options.limits.idle_close_ms = 4'000;  // closing drops what a stalled ZeroMQ has not written yet
+  options.limits.idle_close_ms = 100;
   TestNode a(options);
   TestNode b(node_options("b", 2));
   ASSERT_TRUE(a.send(b, "one"));
