@@ -23,6 +23,7 @@ PURE_FILES = (
     "tests/sim/oracles.*",
     "tests/sim/scenarios.*",
     "tests/sim/bugs.*",
+    "tests/sim/sessions/session_world.*",
     "host/process/log_line.*",
     "host/command/completion.*",
     "host/command/json_table.*",

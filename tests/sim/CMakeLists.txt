@@ -29,6 +29,7 @@ endif()
 
 if(SHOAL_TESTS)
   add_subdirectory(lanes)
+  add_subdirectory(sessions)
   shoal_test(sim_cluster LABEL sim TIMEOUT 300 COMPUTES
              SOURCES cluster_test.cpp ONCE planted_bugs_test.cpp replay_test.cpp LINKS shoal_sim)
   if(NOT SHOAL_SANITIZER)
