@@ -28,6 +28,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -66,6 +67,9 @@ struct ClaimRefused {
   ShardId shard;
   ClaimRefusal reason = ClaimRefusal::newer_claim;
   std::string message;
+  // The decision of the claim that is in the way: the next claim needs a newer one. `stale_decision` always
+  // has it. `newer_claim` has it if the log has read that claim. The other reasons have none.
+  std::optional<Decision> standing{};
 };
 
 // Everything of this shard up to and with `through` counts.

@@ -33,35 +33,24 @@ Result<std::unique_ptr<FileLog>> FileLog::open(Storage& storage, const FileLogOp
 
 // --- Claiming -------------------------------------------------------------------------------------
 
-std::variant<Claimed, ClaimRefused> FileLog::claim(const ClaimRequest& request) {
+ClaimOutcome FileLog::claim(const ClaimRequest& request) {
   if (!broken_.empty()) return ClaimRefused{request.type, request.shard, ClaimRefusal::broken, broken_};
-  auto claimed = try_claim(request);
-  if (claimed) return claimed.value();
-  ClaimRefused refused{request.type, request.shard, ClaimRefusal::storage, claimed.error().message};
-  switch (claimed.error().code) {
-    case ErrorCode::already_exists:
-      refused.reason = ClaimRefusal::newer_claim;
-      break;
-    case ErrorCode::invalid_argument:
-      refused.reason = ClaimRefusal::stale_decision;
-      break;
-    case ErrorCode::refused:
-      refused.reason = ClaimRefusal::damaged;
-      break;
-    default:
-      break;
-  }
-  return refused;
+  auto outcome = try_claim(request);
+  if (outcome) return std::move(outcome).value();
+  const bool is_damaged = outcome.error().code == ErrorCode::refused;
+  return ClaimRefused{request.type, request.shard, is_damaged ? ClaimRefusal::damaged : ClaimRefusal::storage,
+                      outcome.error().message};
 }
 
 namespace {
 
-Error stale(const ClaimRequest& request, const Claim& standing) {
-  return error(ErrorCode::invalid_argument,
-               "shard " + std::to_string(request.shard.value) + " of " + request.type + ": decision " +
-                   std::to_string(request.decision->number) + " of coordinator epoch " +
-                   std::to_string(request.decision->coordinator_epoch) + " is older than the one of epoch " +
-                   std::to_string(standing.epoch.value));
+ClaimOutcome stale(const ClaimRequest& request, const Claim& standing) {
+  return ClaimRefused{request.type, request.shard, ClaimRefusal::stale_decision,
+                      "shard " + std::to_string(request.shard.value) + " of " + request.type + ": decision " +
+                          std::to_string(request.decision->number) + " of coordinator epoch " +
+                          std::to_string(request.decision->coordinator_epoch) +
+                          " is older than the one of epoch " + std::to_string(standing.epoch.value),
+                      standing.decision};
 }
 
 // The host that has opened the type last has taken its shards.
@@ -70,16 +59,23 @@ std::string new_owner(Storage& storage, const std::string& type) {
   return host.empty() ? "another host" : "host " + host;
 }
 
-Error overtaken(Storage& storage, const ClaimRequest& request, Epoch epoch) {
-  return error(ErrorCode::already_exists, "shard " + std::to_string(request.shard.value) + " of " +
-                                              request.type + ": " + new_owner(storage, request.type) +
-                                              " claims it, from epoch " + std::to_string(epoch.value) +
-                                              " on");
+ClaimOutcome overtaken(Storage& storage, const ClaimRequest& request, const FoundClaim& newer) {
+  ClaimRefused refused{request.type, request.shard, ClaimRefusal::newer_claim,
+                       "shard " + std::to_string(request.shard.value) + " of " + request.type + ": " +
+                           new_owner(storage, request.type) + " claims it, from epoch " +
+                           std::to_string(newer.epoch.value) + " on"};
+  if (newer.claim) refused.standing = newer.claim->decision;
+  return refused;
+}
+
+bool is_overtaken(const Result<ClaimOutcome>& outcome) {
+  const auto* refused = outcome ? std::get_if<ClaimRefused>(&outcome.value()) : nullptr;
+  return refused != nullptr && refused->reason == ClaimRefusal::newer_claim;
 }
 
 }  // namespace
 
-Result<Claimed> FileLog::try_claim(const ClaimRequest& request) {
+Result<ClaimOutcome> FileLog::try_claim(const ClaimRequest& request) {
   const LogShard shard{type_number(request.type), request.shard};
   SHOAL_ASSERT(!owned_.contains(shard));
   SHOAL_TRY(directory, claims_.directory(request.type, request.shard));
@@ -99,23 +95,23 @@ Result<Claimed> FileLog::try_claim(const ClaimRequest& request) {
   } else {
     epoch = Epoch(epoch.value + 1);
     auto made = claims_.create(directory, epoch);
-    if (!made && made.error().code == ErrorCode::already_exists) return overtaken(storage_, request, epoch);
+    if (!made && made.error().code == ErrorCode::already_exists) {
+      return overtaken(storage_, request, {epoch, std::nullopt});
+    }
     if (!made) return std::move(made).error();
     file = std::move(made).value();
   }
-  auto claimed = seal(request, shard, directory, epoch, file);
-  if (!claimed && file != nullptr && claimed.error().code != ErrorCode::already_exists) {
-    begun_[shard] = {epoch, std::move(file)};
-  }
-  return claimed;
+  auto outcome = seal(request, shard, directory, epoch, file);
+  if (file != nullptr && !is_overtaken(outcome)) begun_[shard] = {epoch, std::move(file)};
+  return outcome;
 }
 
 // From here on the claim's file stands, and the predecessor can answer nothing more. `file` is taken once
 // anything is written for the claim: until then another try may go on with it.
-Result<Claimed> FileLog::seal(const ClaimRequest& request, LogShard shard, const std::string& directory,
-                              Epoch epoch, std::unique_ptr<File>& file) {
+Result<ClaimOutcome> FileLog::seal(const ClaimRequest& request, LogShard shard, const std::string& directory,
+                                   Epoch epoch, std::unique_ptr<File>& file) {
   SHOAL_TRY(found, claims_.read(directory));
-  if (!found.empty() && found.back().epoch > epoch) return overtaken(storage_, request, found.back().epoch);
+  if (!found.empty() && found.back().epoch > epoch) return overtaken(storage_, request, found.back());
   SHOAL_TRY(chain, valid_chain(found));
   Claim claim{shard,           epoch,        options_.owner, request.decision.value_or(Decision{0, 1}),
               data_->volume(), data_->end(), Sequence(1),    std::nullopt,
@@ -151,12 +147,12 @@ Result<Claimed> FileLog::seal(const ClaimRequest& request, LogShard shard, const
               std::move(own), ClaimFiles::path(directory, Epoch(epoch.value + 1)),
               claim.start,    {}};
   SHOAL_TRY(look, claims_.look(*owned.file, owned.next_path));
-  if (!counts(look)) return overtaken(storage_, request, Epoch(epoch.value + 1));
+  if (!counts(look)) return overtaken(storage_, request, {Epoch(epoch.value + 1), std::nullopt});
   owned.chain.push_back({claim, again_end, next});
   Claimed claimed{shard,   epoch, claim.decision, next, predecessor.lease_ms, owned_epochs(owned.chain, next),
                   journal_};
   owned_.emplace(shard, std::move(owned));
-  return claimed;
+  return ClaimOutcome(std::move(claimed));
 }
 
 Result<VolumeIndex*> FileLog::refreshed(Volume volume) {

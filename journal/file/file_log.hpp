@@ -32,6 +32,8 @@ struct FileLogOptions {
   std::function<void(const std::string& why)> on_undeleted;
 };
 
+using ClaimOutcome = std::variant<Claimed, ClaimRefused>;
+
 enum class CommitState : std::uint8_t {
   done,
   disk_full,  // nothing counts; the same buffer is to be tried again
@@ -56,7 +58,7 @@ class FileLog {
   const DataFile& data() const { return *data_; }
   DataFile& data() { return *data_; }
 
-  std::variant<Claimed, ClaimRefused> claim(const ClaimRequest& request);
+  ClaimOutcome claim(const ClaimRequest& request);
 
   // Writes, syncs and looks. The buffer may be cleared afterwards, unless the disk is full. `beside_sync` is
   // as in DataFile::commit. Requires: no record is longer than data().commit_bytes_max().
@@ -120,9 +122,9 @@ class FileLog {
   FileLog(Storage& storage, const JournalId& journal, const FileLogOptions& options)
       : storage_(storage), journal_(journal), options_(options), claims_(storage, journal) {}
 
-  Result<Claimed> try_claim(const ClaimRequest& request);
-  Result<Claimed> seal(const ClaimRequest& request, LogShard shard, const std::string& directory, Epoch epoch,
-                       std::unique_ptr<File>& file);
+  Result<ClaimOutcome> try_claim(const ClaimRequest& request);
+  Result<ClaimOutcome> seal(const ClaimRequest& request, LogShard shard, const std::string& directory,
+                            Epoch epoch, std::unique_ptr<File>& file);
   Result<Predecessor> read_predecessor(LogShard shard, const Link& link);
   Result<void> append_again(LogShard shard, Epoch epoch, std::string_view records);
   Result<VolumeIndex*> refreshed(Volume volume);

@@ -62,7 +62,8 @@ void KafkaShard::refuse_void() {
   const bool is_stale = request_.decision && *request_.decision < owner.decision;
   refuse(is_stale ? ClaimRefusal::stale_decision : ClaimRefusal::newer_claim,
          is_stale ? "a newer decision stands in epoch " + std::to_string(owner.epoch.value)
-                  : owner_named() + " claims it, from epoch " + std::to_string(owner.epoch.value) + " on");
+                  : owner_named() + " claims it, from epoch " + std::to_string(owner.epoch.value) + " on",
+         owner.decision);
 }
 
 void KafkaShard::note_owner(const KafkaMessage& message, KafkaTaken taken) {
@@ -132,8 +133,8 @@ void KafkaShard::own(std::uint32_t earlier_lease_ms) {
   delete_what_may_go();
 }
 
-void KafkaShard::refuse(ClaimRefusal reason, const std::string& what) {
-  shared_.outcomes.emplace_back(ClaimRefused{request_.type, request_.shard, reason, named(what)});
+void KafkaShard::refuse(ClaimRefusal reason, const std::string& what, std::optional<Decision> standing) {
+  shared_.outcomes.emplace_back(ClaimRefused{request_.type, request_.shard, reason, named(what), standing});
   end();
 }
 

@@ -138,7 +138,7 @@ class KafkaShard {
   void miss_claim();
   void claim_written(const KafkaWritten& outcome);
   void own(std::uint32_t earlier_lease_ms);
-  void refuse(ClaimRefusal reason, const std::string& what);
+  void refuse(ClaimRefusal reason, const std::string& what, std::optional<Decision> standing = {});
   void refuse_void();
   void note_owner(const KafkaMessage& message, KafkaTaken taken);
   std::string owner_named() const;

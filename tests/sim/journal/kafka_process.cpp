@@ -167,6 +167,9 @@ void KafkaProcess::claim_refused(const ClaimRefused& outcome) {
   if (outcome.reason == ClaimRefusal::damaged) {
     world_.oracles[outcome.shard.value].breach("a claim is refused: " + outcome.message);
   }
+  if (outcome.reason == ClaimRefusal::stale_decision && !outcome.standing) {
+    world_.oracles[outcome.shard.value].breach("a stale claim is not told which decision stands");
+  }
   shards_[outcome.shard.value] = {};
 }
 

@@ -177,6 +177,9 @@ bool LogWorld::Process::refused(std::uint32_t number, const ClaimRefused& refuse
   if (refused.reason == ClaimRefusal::damaged && !is_overtaken(number)) {
     oracle(number).breach("a claim is refused: " + refused.message);
   }
+  if (refused.reason == ClaimRefusal::stale_decision && !refused.standing) {
+    oracle(number).breach("a stale claim is not told which decision stands");
+  }
   return refused.reason != ClaimRefusal::storage || world_.is_disk_sound_;
 }
 

@@ -408,5 +408,35 @@ TEST_F(FileLogTest, AStaleDecisionIsRefusedAndTakesNothing) {
   EXPECT_EQ(claimed(second.claim(0, Decision{3, 1})).epoch, Epoch(2));
 }
 
+TEST_F(FileLogTest, AStaleClaimSaysWhichDecisionStands) {
+  claimed(owner(1).claim(0, Decision{2, 5}));
+  claimed(owner(2).claim(0, Decision{3, 1}));
+  Owner& late = owner(3);
+  EXPECT_EQ(refused(late.claim(0, Decision{2, 9})).standing, (Decision{3, 1}));
+  EXPECT_EQ(refused(late.claim(0, Decision{3, 1})).standing, (Decision{3, 1}));
+  claimed(late.claim(0, Decision{3, 2}));
+}
+
+TEST_F(FileLogTest, AClaimThatIsOvertakenSaysTheDecisionThatItHasRead) {
+  Owner& slow = owner(1);
+  Owner& fast = owner(2);
+  const auto overtaken_before = [&](Call moment, std::uint32_t shard) {
+    bool is_overtaken = false;
+    disk_.set_hook([&](const DiskCall& call) {
+      const bool is_due =
+          call.call == moment && call.path.starts_with("shards/list/" + std::to_string(shard));
+      if (is_due && !std::exchange(is_overtaken, true)) claimed(fast.claim(shard, Decision{4, 2}));
+      return Fault::none;
+    });
+    const ClaimRefused refusal = refused(slow.claim(shard, Decision{4, 1}));
+    disk_.set_hook(nullptr);
+    EXPECT_EQ(refusal.reason, ClaimRefusal::newer_claim);
+    return refusal.standing;
+  };
+  EXPECT_EQ(overtaken_before(Call::sync_directory, 0), (Decision{4, 2}));
+  EXPECT_EQ(overtaken_before(Call::datasync, 1), std::nullopt) << "it has only seen that the file is there";
+  EXPECT_EQ(refused(slow.claim(1, Decision{4, 1})).standing, (Decision{4, 2}));
+}
+
 }  // namespace
 }  // namespace shoal::journal

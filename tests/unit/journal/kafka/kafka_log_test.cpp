@@ -163,9 +163,11 @@ TEST_F(KafkaLogTest, AStaleDecisionIsRefusedBeforeAnythingIsWritten) {
   two_.claim(Decision{4, 9});
   ASSERT_EQ(two_.refusals.size(), 1U);
   EXPECT_EQ(two_.refusals.front().reason, ClaimRefusal::stale_decision);
+  EXPECT_EQ(two_.refusals.front().standing, (Decision{5, 1}));
   EXPECT_EQ(kafka_.end(0), 1);
   two_.claim(Decision{5, 1});
   EXPECT_EQ(two_.refusals.back().reason, ClaimRefusal::newer_claim) << "each decision names one home";
+  EXPECT_EQ(two_.refusals.back().standing, (Decision{5, 1}));
   one_.append_and_commit(1);
   EXPECT_EQ(one_.through, Sequence(1));
 }
@@ -179,9 +181,10 @@ TEST_F(KafkaLogTest, OfTwoClaimsAtOnceTheFirstOffsetWins) {
   EXPECT_TRUE(one_.client->land(0, Landing::acknowledged));
   one_.settle();
   two_.settle();
-  EXPECT_EQ(two_.claims.size(), 1U);
+  ASSERT_EQ(two_.claims.size(), 1U);
   ASSERT_EQ(one_.refusals.size(), 1U);
   EXPECT_EQ(one_.refusals.front().reason, ClaimRefusal::newer_claim);
+  EXPECT_EQ(one_.refusals.front().standing, two_.claims.front().decision);
 }
 
 TEST_F(KafkaLogTest, AnAcknowledgementWithoutAnOffsetCountsOnceItIsRead) {
@@ -229,6 +232,7 @@ TEST_F(KafkaLogTest, AClaimThatIsNotWrittenIsRefused) {
   one_.hear();
   ASSERT_EQ(one_.refusals.size(), 1U);
   EXPECT_EQ(one_.refusals.front().reason, ClaimRefusal::storage);
+  EXPECT_EQ(one_.refusals.front().standing, std::nullopt);
 }
 
 TEST_F(KafkaLogTest, ChunksAreBoundedAndARecordMayFillAMessage) {
