@@ -2,6 +2,7 @@
 // Claim: the record that opens an ownership of a shard's log. Pure; FORMAT.md has the bytes of the file
 // log's.
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -30,10 +31,16 @@ struct Claim {
   Position start;  // none of them is before this
   Sequence first;  // the sequence of its first record
   std::optional<Seal> predecessor;
-  // So long after the next claim its owner, or one before it, may still answer, unless it says `closed`.
-  std::uint32_t lease_ms = 0;
+  std::uint32_t lease_ms = 0;          // its owner's
+  std::uint32_t earlier_lease_ms = 0;  // the longest of earlier owners that may still run; 0: none does
   friend bool operator==(const Claim&, const Claim&) = default;
 };
+
+// So long after the next claim this one's owner, or an earlier one, may still answer. Nobody does once the
+// owner has appended `closed`.
+inline std::uint32_t longest_lease_ms(const Claim& claim) {
+  return std::max(claim.lease_ms, claim.earlier_lease_ms);
+}
 
 struct ClaimRequest {
   std::string type;

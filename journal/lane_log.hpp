@@ -163,7 +163,8 @@ class LaneLog {
   // The log's share of the host's disk; nothing where it is not there.
   virtual LogSpace space() const { return {}; }
 
-  // Appends `closed` and commits; shard_closed or failed comes of it. Requires: claimed, not failed.
+  // Appends `closed` and commits; shard_closed or failed comes of it. Requires: claimed, not failed; no
+  // earlier owner answers any more (`earlier_lease_ms`), because the next owner will wait for no lease.
   virtual void close(LogShard shard) = 0;
 
   // Calls the listener for all that came of anything so far; false where there was nothing. The wake function

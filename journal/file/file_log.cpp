@@ -126,7 +126,7 @@ Result<ClaimOutcome> FileLog::seal(const ClaimRequest& request, LogShard shard, 
     predecessor = std::move(read);
     claim.first = Sequence(predecessor.last_synced.value + 1);
     claim.predecessor = Seal{last.epoch, *predecessor.link.end};
-    claim.lease_ms = std::max(request.lease_ms, predecessor.lease_ms);
+    claim.earlier_lease_ms = predecessor.lease_ms;
     chain.back() = predecessor.link;
     chain.back().end_sequence = claim.first;
   }
@@ -149,8 +149,8 @@ Result<ClaimOutcome> FileLog::seal(const ClaimRequest& request, LogShard shard, 
   SHOAL_TRY(look, claims_.look(*owned.file, owned.next_path));
   if (!counts(look)) return overtaken(storage_, request, {Epoch(epoch.value + 1), std::nullopt});
   owned.chain.push_back({claim, again_end, next});
-  Claimed claimed{shard,   epoch, claim.decision, next, predecessor.lease_ms, owned_epochs(owned.chain, next),
-                  journal_};
+  Claimed claimed{
+      shard, epoch, claim.decision, next, claim.earlier_lease_ms, owned_epochs(owned.chain, next), journal_};
   owned_.emplace(shard, std::move(owned));
   return ClaimOutcome(std::move(claimed));
 }
@@ -163,7 +163,7 @@ Result<VolumeIndex*> FileLog::refreshed(Volume volume) {
 
 Result<FileLog::Predecessor> FileLog::read_predecessor(LogShard shard, const Link& link) {
   SHOAL_TRY(index, refreshed(link.claim.volume));
-  Predecessor predecessor{link, Sequence(link.claim.first.value - 1), "", link.claim.lease_ms};
+  Predecessor predecessor{link, Sequence(link.claim.first.value - 1), "", longest_lease_ms(link.claim)};
   predecessor.link.end = std::max(index->synced_end(), link.claim.start);
   const EpochSummary* summary = index->find(shard, link.claim.epoch);
   if (summary == nullptr) return predecessor;

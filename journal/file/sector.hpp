@@ -16,7 +16,7 @@
 namespace shoal::journal {
 
 inline constexpr std::size_t sector_bytes = 512;
-inline constexpr std::uint32_t format_version = 1;
+inline constexpr std::uint32_t format_version = 2;
 
 using Sector = std::array<char, sector_bytes>;
 

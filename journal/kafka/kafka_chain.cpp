@@ -1,18 +1,18 @@
 #include "journal/kafka/kafka_chain.hpp"
 
-#include <algorithm>
 #include <string>
 
 namespace shoal::journal {
 namespace {
 
-Claim claim_of(const KafkaHead& head, Epoch epoch) {
+Claim claim_of(const KafkaHead& head, Epoch epoch, std::uint32_t earlier_lease_ms) {
   Claim claim;
   claim.shard = head.shard;
   claim.epoch = epoch;
   claim.owner = head.owner;
   claim.decision = head.decision;
   claim.lease_ms = head.lease_ms;
+  claim.earlier_lease_ms = earlier_lease_ms;
   return claim;
 }
 
@@ -50,7 +50,7 @@ Result<void> KafkaChain::begin(Offset offset, const KafkaHead& head, const Kafka
                      "is the first that is left, and no checkpoint begins in it: something else than the "
                      "journal has deleted what was before; restore the topic");
   }
-  owner_ = claim_of(head, head.epoch);
+  owner_ = claim_of(head, head.epoch, head.earlier_lease_ms);
   next_ = head.first;
   epochs_.push_back({head.epoch, head.owner, next_, next_});
   is_cut_ = true;
@@ -59,9 +59,7 @@ Result<void> KafkaChain::begin(Offset offset, const KafkaHead& head, const Kafka
 
 KafkaTaken KafkaChain::take_claim(Offset offset, const KafkaHead& head) {
   if (owner_ && !may_follow(head.decision, head.owner, *owner_)) return KafkaTaken::claim_void;
-  const std::uint32_t earlier_ms = lease_ms();
-  owner_ = claim_of(head, epoch_at(offset));
-  owner_->lease_ms = std::max(owner_->lease_ms, earlier_ms);
+  owner_ = claim_of(head, epoch_at(offset), lease_ms());
   epochs_.push_back({owner_->epoch, owner_->owner, next_, next_});
   has_gap_ = false;
   is_closed_ = false;

@@ -48,7 +48,7 @@ class KafkaChain {
   // Of the first message that was left.
   std::optional<Offset> first_offset() const { return first_offset_; }
   // So long after a claim that comes now earlier owners may still answer on their leases.
-  std::uint32_t lease_ms() const { return owner_ && !is_closed_ ? owner_->lease_ms : 0; }
+  std::uint32_t lease_ms() const { return owner_ && !is_closed_ ? longest_lease_ms(*owner_) : 0; }
   const std::optional<KafkaCheckpoint>& checkpoint() const { return checkpoint_; }
   // Nothing is missing that it takes to recover: not where the log begins with a checkpoint that has no end.
   bool is_whole() const { return !is_cut_ || checkpoint_.has_value(); }

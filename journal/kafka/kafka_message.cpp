@@ -11,7 +11,7 @@ namespace shoal::journal {
 namespace {
 
 constexpr std::uint32_t kafka_magic = 0x4c4b4853;  // "SHKL"
-constexpr std::uint32_t kafka_version = 1;
+constexpr std::uint32_t kafka_version = 2;
 constexpr std::size_t kafka_sum_at = 4;
 constexpr std::size_t kafka_summed_from = 8;
 constexpr std::size_t kafka_version_at = 8;
@@ -27,7 +27,8 @@ constexpr std::size_t kafka_attempt_at = 72;
 constexpr std::size_t kafka_first_at = 80;
 constexpr std::size_t kafka_count_at = 88;
 constexpr std::size_t kafka_lease_at = 92;
-constexpr std::size_t kafka_writer_bytes_at = 96;
+constexpr std::size_t kafka_earlier_lease_at = 96;
+constexpr std::size_t kafka_writer_bytes_at = 100;
 
 Error not_ours(const char* what) { return error(ErrorCode::refused, std::string("a message ") + what); }
 
@@ -98,13 +99,15 @@ void seal_kafka_message(const KafkaHead& head, std::string_view writer, std::str
   store(to + kafka_first_at, head.first.value);
   store(to + kafka_count_at, head.count);
   store(to + kafka_lease_at, head.lease_ms);
+  store(to + kafka_earlier_lease_at, head.earlier_lease_ms);
   store(to + kafka_writer_bytes_at, static_cast<std::uint32_t>(writer.size()));
   store(to + kafka_sum_at, crc32c(std::string_view(message).substr(kafka_summed_from)));
 }
 
 Result<KafkaMessage> decode_kafka_message(std::string_view bytes) {
   const char* const from = bytes.data();
-  if (bytes.size() < kafka_head_bytes || load<std::uint32_t>(from) != kafka_magic) {
+  // The version is read before the head's size is checked: the head of another version may be shorter.
+  if (bytes.size() < kafka_kind_at || load<std::uint32_t>(from) != kafka_magic) {
     return not_ours("is not one of a journal: somebody else writes to the topic");
   }
   if (load<std::uint32_t>(from + kafka_sum_at) != crc32c(bytes.substr(kafka_summed_from))) {
@@ -113,6 +116,7 @@ Result<KafkaMessage> decode_kafka_message(std::string_view bytes) {
   if (load<std::uint32_t>(from + kafka_version_at) != kafka_version) {
     return not_ours("is of another version of the journal: run the version that wrote it");
   }
+  if (bytes.size() < kafka_head_bytes) return not_ours("is cut short");
   KafkaMessage message;
   KafkaHead& head = message.head;
   const auto kind = load<std::uint32_t>(from + kafka_kind_at);
@@ -129,6 +133,7 @@ Result<KafkaMessage> decode_kafka_message(std::string_view bytes) {
   head.first = Sequence(load<std::uint64_t>(from + kafka_first_at));
   head.count = load<std::uint32_t>(from + kafka_count_at);
   head.lease_ms = load<std::uint32_t>(from + kafka_lease_at);
+  head.earlier_lease_ms = load<std::uint32_t>(from + kafka_earlier_lease_at);
   message.records = bytes.substr(kafka_head_bytes);
   const auto writer_bytes = load<std::uint32_t>(from + kafka_writer_bytes_at);
   if (writer_bytes > message.records.size()) return not_ours("is cut short");

@@ -13,7 +13,7 @@
 
 namespace shoal::journal {
 
-inline constexpr std::size_t kafka_head_bytes = 100;
+inline constexpr std::size_t kafka_head_bytes = 104;
 
 // The numbers stand in topics: none is given a second meaning.
 enum class KafkaMessageKind : std::uint32_t {
@@ -34,7 +34,8 @@ struct KafkaHead {
   std::uint64_t attempt = 0;  // tells claims of one owner apart, and identities
   Sequence first;             // records: of the first of them
   std::uint32_t count = 0;
-  std::uint32_t lease_ms = 0;  // as in Claim; in a claim itself its owner's alone
+  std::uint32_t lease_ms = 0;          // the owner's
+  std::uint32_t earlier_lease_ms = 0;  // records: their claim's
   friend bool operator==(const KafkaHead&, const KafkaHead&) = default;
 };
 

@@ -76,7 +76,6 @@ std::string KafkaShard::owner_named() const {
 }
 
 void KafkaShard::take_for_claim(Offset offset, const KafkaMessage& message) {
-  const std::uint32_t earlier_lease_ms = chain_.lease_ms();
   const auto taken = chain_.take(offset, message.head, message.marks);
   if (!taken) return refuse(ClaimRefusal::damaged, taken.error().message);
   note_owner(message, taken.value());
@@ -98,7 +97,7 @@ void KafkaShard::take_for_claim(Offset offset, const KafkaMessage& message) {
             " here: the topic was made anew, or has lost what it had acknowledged; stop all hosts of "
             "this journal and start them again to go on with what is there");
   }
-  own(earlier_lease_ms);
+  own();
 }
 
 void KafkaShard::claim_written(const KafkaWritten& outcome) {
@@ -119,15 +118,15 @@ void KafkaShard::miss_claim() {
   if (*chain_.next_offset() > *claim_offset_) refuse(ClaimRefusal::storage, claim_is_missing);
 }
 
-void KafkaShard::own(std::uint32_t earlier_lease_ms) {
+void KafkaShard::own() {
   phase_ = Phase::owned;
   epoch_ = chain_.owner()->epoch;
   next_ = chain_.next();
   committed_ = counted_ = Sequence(next_.value - 1);
   in_flight_.clear();  // the claim, where it was found before it was acknowledged
   end_fetch();
-  shared_.outcomes.emplace_back(
-      Claimed{shard_, epoch_, claim_.decision, next_, earlier_lease_ms, chain_.epochs(), journal_});
+  shared_.outcomes.emplace_back(Claimed{shard_, epoch_, claim_.decision, next_,
+                                        chain_.owner()->earlier_lease_ms, chain_.epochs(), journal_});
   if (chain_.checkpoint() && chain_.checkpoint()->offset > *chain_.first_offset())
     deletable_ = Deletable{chain_.checkpoint()->offset, counted_};
   delete_what_may_go();
@@ -167,7 +166,7 @@ void KafkaShard::finish_message() {
   KafkaHead head = claim_;
   head.kind = KafkaMessageKind::records;
   head.epoch = epoch_;
-  head.lease_ms = chain_.owner()->lease_ms;
+  head.earlier_lease_ms = chain_.owner()->earlier_lease_ms;
   head.first = header_of(std::string_view(filling_).substr(kafka_head_bytes))->sequence;
   head.count = filling_count_;
   seal(head, filling_marks_, filling_);

@@ -137,7 +137,7 @@ class KafkaShard {
   void take_for_claim(Offset offset, const KafkaMessage& message);
   void miss_claim();
   void claim_written(const KafkaWritten& outcome);
-  void own(std::uint32_t earlier_lease_ms);
+  void own();
   void refuse(ClaimRefusal reason, const std::string& what, std::optional<Decision> standing = {});
   void refuse_void();
   void note_owner(const KafkaMessage& message, KafkaTaken taken);

@@ -106,6 +106,20 @@ TEST_F(FileLogTest, TheLongestLeaseIsWaitedForUntilAnOwnerHasClosed) {
   EXPECT_EQ(claimed(owner(5).claim(0)).earlier_lease_ms, 1'000U);
 }
 
+TEST_F(FileLogTest, AClaimKeepsItsOwnersLeaseApartFromEarlierOnes) {
+  const auto leases_written = [&](std::uint32_t process, std::uint32_t lease_ms) {
+    const Claimed outcome = claimed(owner(process).claim(0, std::nullopt, lease_ms));
+    const std::string& bytes = disk_.bytes(ClaimFiles::path("shards/list/0", outcome.epoch));
+    const Claim claim = decode_claim(bytes, outcome.journal).value().value();
+    EXPECT_EQ(outcome.earlier_lease_ms, claim.earlier_lease_ms);
+    return std::pair(claim.lease_ms, claim.earlier_lease_ms);
+  };
+  EXPECT_EQ(leases_written(1, 500), std::pair(500U, 0U));
+  EXPECT_EQ(leases_written(2, 9'000), std::pair(9'000U, 500U));
+  EXPECT_EQ(leases_written(3, 1'000), std::pair(1'000U, 9'000U));
+  EXPECT_EQ(leases_written(4, 700), std::pair(700U, 9'000U));
+}
+
 TEST_F(FileLogTest, AnOwnerThatWasOvertakenCountsNothingMore) {
   Owner& first = owner(1);
   take_over(first);

@@ -7,6 +7,9 @@
 
 #include <functional>
 
+#include "journal/crc32c.hpp"
+#include "journal/fields.hpp"
+
 namespace shoal::journal {
 namespace {
 
@@ -22,7 +25,8 @@ Claim sample_claim() {
           Position(1024),
           Sequence(77),
           Seal{Epoch(40), Position(512)},
-          2'500};
+          2'500,
+          9'000};
 }
 
 constexpr SegmentHead sample_head = {journal, Volume(5), 3, 64 * 1024, Position(180'000)};
@@ -70,6 +74,15 @@ TEST(SectorTest, WhatIsCutOffOrOfAnotherKindOrJournalIsRefused) {
   EXPECT_THAT(text(decode_claim(view_of(sector).substr(0, 300), journal)), testing::HasSubstr("300 bytes"));
   EXPECT_THAT(text(decode_claim(view_of(sector), other_journal)), testing::HasSubstr("another journal"));
   EXPECT_THAT(text(decode_segment_head(view_of(sector), journal)), testing::HasSubstr("does not begin with"));
+}
+
+TEST(SectorTest, AClaimOfTheFormatWithOneLeaseIsRefusedByName) {
+  Sector sector = encode_claim(journal, sample_claim());
+  store(&sector[8], std::uint32_t{1});
+  store(&sector[12], crc32c(view_of(sector).substr(16), crc32c(view_of(sector).substr(0, 12))));
+  const auto claim = decode_claim(view_of(sector), journal);
+  ASSERT_FALSE(claim);
+  EXPECT_THAT(claim.error().message, testing::HasSubstr("it is of format 1"));
 }
 
 TEST(SectorTest, ASegmentHeadComesBackAsItWas) {

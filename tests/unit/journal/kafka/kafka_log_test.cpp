@@ -386,6 +386,15 @@ TEST_F(KafkaLogTest, TheLongestLeaseIsWaitedForUntilAnOwnerHasClosed) {
   EXPECT_EQ(five.claims.back().earlier_lease_ms, 1'000U);
 }
 
+TEST_F(KafkaLogTest, RecordsKeepTheirOwnersLeaseApartFromEarlierOnes) {
+  one_.claim(std::nullopt, 9'000);
+  two_.claim(std::nullopt, 1'000);
+  two_.append_and_commit(1);
+  const KafkaHead head = decode_kafka_message(kafka_.at(0, 2)).value().head;
+  EXPECT_EQ(head.lease_ms, 1'000U);
+  EXPECT_EQ(head.earlier_lease_ms, 9'000U);
+}
+
 TEST_F(KafkaLogTest, ThereIsNoRoomWhileTooMuchWaitsOrKafkaTakesNothing) {
   one_.claim();
   for (int i = 0; i < 7; ++i) {

@@ -48,6 +48,7 @@ KafkaHead records_head(std::uint64_t first) {
   head.kind = KafkaMessageKind::records;
   head.epoch = Epoch(11);
   head.first = Sequence(first);
+  head.earlier_lease_ms = 9'000;
   return head;
 }
 
@@ -93,6 +94,8 @@ TEST(KafkaMessageTest, RecordsGoThereAndBackWithWhatMatters) {
   ASSERT_TRUE(message) << message.error().message;
   EXPECT_EQ(message.value().head.first, Sequence(20));
   EXPECT_EQ(message.value().head.count, 4U);
+  EXPECT_EQ(message.value().head.lease_ms, 2'500U);
+  EXPECT_EQ(message.value().head.earlier_lease_ms, 9'000U);
   EXPECT_EQ(message.value().writer, "host");
   KafkaMarks marks;
   marks.begins_checkpoint = Sequence(20);
@@ -121,13 +124,16 @@ TEST(KafkaMessageTest, WhatIsNotOursIsNamed) {
   EXPECT_THAT(refusal(""), HasSubstr("somebody else writes"));
   EXPECT_THAT(refusal(std::string(200, 'x')), HasSubstr("somebody else writes"));
   const std::string records = message_of(records_head(1), {Renew{}});
-  EXPECT_THAT(refusal(changed(records, 8, 2)), HasSubstr("another version"));
+  EXPECT_THAT(refusal(changed(records, 8, 3)), HasSubstr("another version"));
+  const std::string shorter = records.substr(0, 100);  // as the head of version 1
+  EXPECT_THAT(refusal(changed(shorter, 8, 1)), HasSubstr("another version"));
+  EXPECT_THAT(refusal(changed(shorter, 8, 2)), HasSubstr("cut short"));
   EXPECT_THAT(refusal(changed(records, 12, 4)), HasSubstr("kind that this version"));
   EXPECT_THAT(refusal(changed(records, 12, 2)), HasSubstr("its kind does not have"));
   EXPECT_THAT(refusal(changed(records, 88, 2)), HasSubstr("not as many records"));
   EXPECT_THAT(refusal(changed(records, 80, 2)), HasSubstr("not of its epoch"));
   EXPECT_THAT(refusal(changed(records, kafka_head_bytes, 400)), HasSubstr("cut short"));
-  EXPECT_THAT(refusal(changed(records, 96, 400)), HasSubstr("cut short"));
+  EXPECT_THAT(refusal(changed(records, 100, 400)), HasSubstr("cut short"));
   EXPECT_THAT(refusal(changed(records, kafka_head_bytes + 32, 99)), HasSubstr("kind that this version"));
   EXPECT_THAT(refusal(message_of(claim_head(), {Renew{}})), HasSubstr("its kind does not have"));
   std::string end = message_of(records_head(1), {CheckpointEnd{Sequence(1)}});
