@@ -101,6 +101,19 @@ struct Reminder {
   friend bool operator==(const Reminder&, const Reminder&) = default;
 };
 
+inline constexpr std::size_t answer_bytes_max = 4 * 1024;
+
+// What an ask was answered, kept so that the same ask need not run again at the shard's next owner.
+struct AskAnswer {
+  std::string_view entity;
+  std::string_view id;        // of the ask, as its sender gave it
+  std::int64_t asked_ms = 0;  // since 1970
+  std::uint32_t status = 0;   // a shoal_status
+  std::uint32_t codec = 0;    // a shoal_codec, of the body
+  std::string_view body;      // at most answer_bytes_max
+  friend bool operator==(const AskAnswer&, const AskAnswer&) = default;
+};
+
 struct StoredState {
   std::string_view entity;
   std::uint64_t revision =
@@ -118,6 +131,7 @@ struct Effects {
   std::span<const Emit> emits;
   std::span<const Reminder> reminders;
   std::optional<EmitId> emits_done;  // this one and all before it, beside tells, need not be sent again
+  std::span<const AskAnswer> answers{};
 };
 
 struct TurnRecord {
@@ -144,6 +158,7 @@ struct CheckpointPart {
   std::span<const SourceProgress> sources;
   std::span<const PendingEmit> emits;
   std::span<const Reminder> reminders;
+  std::span<const AskAnswer> answers{};
 };
 struct CheckpointEnd {
   Sequence begin;  // of its checkpoint_begin

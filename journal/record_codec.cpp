@@ -71,6 +71,16 @@ class BodyWriter {
     put_text(sink_, reminder.payload);
   }
 
+  void put(const AskAnswer& answer) {
+    SHOAL_ASSERT(answer.body.size() <= answer_bytes_max);
+    put_text(sink_, answer.entity);
+    put_text(sink_, answer.id);
+    put_signed(sink_, answer.asked_ms);
+    sink_.put(answer.status);
+    sink_.put(answer.codec);
+    put_text(sink_, answer.body);
+  }
+
   void put(const StoredState& state) {
     put_text(sink_, state.entity);
     sink_.put(state.revision);
@@ -82,6 +92,12 @@ class BodyWriter {
   void put_all(std::span<const Element> elements) {
     sink_.put(elements.size());
     for (const Element& element : elements) put(element);
+  }
+
+  // Answers end their record, so a record without any leaves out their count, too.
+  void put_answers(std::span<const AskAnswer> answers) {
+    if (!answers.empty()) [[unlikely]]
+      put_all(answers);
   }
 
   void put(const SourceProgress& progress) {
@@ -109,6 +125,7 @@ class BodyWriter {
     put_all(effects.emits);
     put_all(effects.reminders);
     put(effects.emits_done);
+    put_answers(effects.answers);
   }
 
   void put(const TurnRecord& turn) {
@@ -133,6 +150,7 @@ class BodyWriter {
     put_all(part.sources);
     put_all(part.emits);
     put_all(part.reminders);
+    put_answers(part.answers);
   }
 
   void put(const CheckpointEnd& end) { sink_.put(end.begin.value); }
@@ -283,6 +301,24 @@ void RecordDecoder::read_reminders(FieldReader& reader) {
   }
 }
 
+std::span<const AskAnswer> RecordDecoder::read_answers(FieldReader& reader) {
+  if (reader.at_end()) [[likely]]
+    return {};
+  answers_.clear();
+  for (std::size_t left = reader.count(); left > 0 && reader.ok(); --left) {
+    AskAnswer& answer = answers_.emplace_back();
+    answer.entity = reader.text();
+    answer.id = reader.text();
+    answer.asked_ms = reader.signed_number();
+    answer.status = reader.number_of<std::uint32_t>();
+    answer.codec = reader.number_of<std::uint32_t>();
+    answer.body = reader.text();
+    if (answer.body.size() > answer_bytes_max) reader.fail();
+  }
+  if (answers_.empty()) reader.fail();  // an empty list is never written
+  return answers_;
+}
+
 void RecordDecoder::read_effects(FieldReader& reader, Effects& effects) {
   effects.now_ms = reader.signed_number();
   effects.module_version = reader.text();
@@ -293,6 +329,7 @@ void RecordDecoder::read_effects(FieldReader& reader, Effects& effects) {
     emits_.push_back(read_emit(reader));
   read_reminders(reader);
   effects.emits_done = read_optional_emit_id(reader);
+  effects.answers = read_answers(reader);
   lay_headers();
   effects.sources = sources_;
   effects.emits = emits_;
@@ -359,7 +396,7 @@ bool RecordDecoder::read(std::string_view fields, CheckpointPart& part) {
     progress_[i].finished_above = std::span(ranges_).subspan(first, ranges_end_[i] - first);
     first = ranges_end_[i];
   }
-  part = {progress_, pending_, reminders_};
+  part = {progress_, pending_, reminders_, read_answers(reader)};
   return is_done(reader);
 }
 

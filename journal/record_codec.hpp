@@ -21,7 +21,7 @@ std::size_t encoded_bytes(const RecordBody& body);
 std::size_t encoded_bytes_max(const RecordBody& body);
 
 // Writes encoded_bytes(body) bytes, which it gives, without their checksum: record_sums puts that in.
-// Requires: header.kind is the body's.
+// Requires: header.kind is the body's; no answer is longer than answer_bytes_max.
 std::size_t encode(const RecordHeader& header, const RecordBody& body, char* to);
 
 Error unknown_kind();
@@ -42,6 +42,7 @@ class RecordDecoder {
   bool read(std::string_view fields, CheckpointPart& part);
   void read_effects(FieldReader& reader, Effects& effects);
   void read_reminders(FieldReader& reader);
+  std::span<const AskAnswer> read_answers(FieldReader& reader);
   Emit read_emit(FieldReader& reader);
   std::span<const std::string_view> read_entities(FieldReader& reader);
   void lay_headers();
@@ -54,6 +55,7 @@ class RecordDecoder {
   std::vector<Header> headers_;
   std::vector<std::size_t> headers_end_;  // after each emit
   std::vector<Reminder> reminders_;
+  std::vector<AskAnswer> answers_;
   std::vector<StoredState> states_;
   std::vector<SourceProgress> progress_;
   std::vector<OffsetRange> ranges_;

@@ -113,6 +113,15 @@ Json json_of_reminder(const journal::Reminder& reminder) {
   return object;
 }
 
+Json json_of_answer(const journal::AskAnswer& answer) {
+  return {{"entity", management::percent_encode(answer.entity)},
+          {"id", json_of_bytes(answer.id)},
+          {"asked_ms", answer.asked_ms},
+          {"status", answer.status},
+          {"codec", answer.codec},
+          {"body", json_of_bytes(answer.body)}};
+}
+
 void add_state(Json& object, const journal::StoredState& state) {
   object["entity"] = management::percent_encode(state.entity);
   object["revision"] = state.revision;
@@ -127,6 +136,7 @@ void add_effects(Json& object, const journal::Effects& effects) {
   add_list(object, "emits", effects.emits, json_of_emit);
   add_list(object, "reminders", effects.reminders, json_of_reminder);
   if (effects.emits_done) object["emits_done"] = json_of_id(*effects.emits_done);
+  add_list(object, "answers", effects.answers, json_of_answer);
 }
 
 // Adds the fields of a body to the record's object.
@@ -167,6 +177,7 @@ struct AddBody {
       return each;
     });
     add_list(object, "reminders", part.reminders, json_of_reminder);
+    add_list(object, "answers", part.answers, json_of_answer);
   }
   void operator()(const journal::CheckpointEnd& end) const { object["begin"] = end.begin.value; }
   void operator()(const journal::Renew& renew) const {

@@ -1,4 +1,5 @@
-// The fields of a checkpoint's part, with positions, emits and reminders: lists in lists, of one form.
+// The fields of a checkpoint's part, with positions, emits, reminders and answers: lists in lists, of one
+// form.
 #include <array>
 
 #include "journal_laws.hpp"

@@ -5,6 +5,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <array>
 #include <limits>
 #include <string>
@@ -94,6 +95,56 @@ TEST(RecordCodecTest, TheFieldsAreThoseThatWereGiven) {
   EXPECT_EQ(turn.effects.emits[1].value, "");
   EXPECT_EQ(turn.effects.reminders[0], reminders[0]);
   EXPECT_EQ(turn.effects.emits_done, (EmitId{Sequence(4), 2}));
+}
+
+// Each kind that can have answers.
+std::array<RecordBody, 3> bodies_with(std::span<const AskAnswer> answers) {
+  Effects effects = all_effects();
+  effects.answers = answers;
+  return {TurnRecord{"N14228", 12, 3, two_events, effects}, States{{}, effects},
+          CheckpointPart{{}, {}, reminders, answers}};
+}
+
+std::span<const AskAnswer> answers_of(const RecordBody& body) {
+  if (const auto* turn = std::get_if<TurnRecord>(&body)) return turn->effects.answers;
+  if (const auto* states = std::get_if<States>(&body)) return states->effects.answers;
+  return std::get<CheckpointPart>(body).answers;
+}
+
+TEST(RecordCodecTest, AnswersComeBackAndDoNotStayForTheNextRecord) {
+  const std::string longest(answer_bytes_max, 'x');
+  const std::array answers = {AskAnswer{"N14228", "ask-1", 1'700'000'000'000, 0, 2, longest},
+                              AskAnswer{"", "ask-2", 0, 300, 0, ""}};
+  RecordDecoder decoder;
+  for (std::size_t kind = 0; kind < 3; ++kind) {
+    for (const std::size_t count : {2U, 1U, 0U}) {
+      const auto given = std::span(answers).first(count);
+      const std::string bytes = encoded(bodies_with(given)[kind]);
+      const auto record = decoder.decode(bytes);
+      ASSERT_TRUE(record) << record.error().message;
+      EXPECT_TRUE(std::ranges::equal(answers_of(record.value()->body), given)) << kind << ", " << count;
+    }
+  }
+}
+
+TEST(RecordCodecTest, AnswersTakeBytesOnlyWhereThereAreAny) {
+  constexpr std::array answers = {AskAnswer{"e", "id", 3, 4, 5, "yes"}};
+  EXPECT_EQ(encoded(CheckpointPart{}).substr(record_header_bytes), std::string(3, '\0'));
+  EXPECT_EQ(encoded(TurnRecord{}).substr(record_header_bytes), std::string(10, '\0'));
+  EXPECT_EQ(encoded(CheckpointPart{{}, {}, {}, answers}).substr(record_header_bytes),
+            std::string(3, '\0') + "\1\1e\2id\6\4\5\3yes");
+}
+
+TEST(RecordCodecTest, AnAnswerThatIsCutOffOrTooLongIsRefused) {
+  const std::string longest(answer_bytes_max, 'x');
+  const std::array answers = {AskAnswer{"e", "id", 3, 4, 5, longest}};
+  RecordDecoder decoder;
+  for (const RecordBody& body : bodies_with(answers)) {
+    std::string bytes = encoded(body);
+    EXPECT_FALSE(decoder.decode(std::string_view(bytes).substr(0, bytes.size() - 1)));
+    ++bytes[bytes.size() - answer_bytes_max - 2];  // the low byte of the body's length
+    EXPECT_FALSE(decoder.decode(bytes + 'x'));
+  }
 }
 
 // The bytes are a file format: a change here breaks every journal that was ever written.
