@@ -208,19 +208,24 @@ bool FileLaneLog::has_orders() const {
          (reading_ != nullptr && chunks_out_ < options_.chunks_out_max);
 }
 
+// Takes over the reads that were ordered, and the next commit. Requires: `mutex_` is held.
+void FileLaneLog::take_reads_and_commit() {
+  for (const FileLog::ReadRequest& request : reads_ordered_) {
+    reads_.push_back(request);
+    unread_.erase(request.shard);
+  }
+  reads_ordered_.clear();
+  if (writing_ == nullptr && !waiting_.empty()) {
+    writing_ = std::move(waiting_.front());
+    waiting_.pop_front();
+  }
+}
+
 bool FileLaneLog::work() {
   {
     const std::lock_guard lock(mutex_);
-    claims_.swap(claims_ordered_);
-    for (const FileLog::ReadRequest& request : reads_ordered_) {
-      reads_.push_back(request);
-      unread_.erase(request.shard);
-    }
-    reads_ordered_.clear();
-    if (writing_ == nullptr && !waiting_.empty()) {
-      writing_ = std::move(waiting_.front());
-      waiting_.pop_front();
-    }
+    if (claims_.empty()) claims_.swap(claims_ordered_);
+    take_reads_and_commit();
   }
   const bool has_claimed = !claims_.empty();
   do_claims();
@@ -250,19 +255,27 @@ void FileLaneLog::idle() {
   if (!log_->broken().empty()) fail_all(log_->broken());
 }
 
+// Stops when a commit waits, but does one claim at least.
 void FileLaneLog::do_claims() {
   if (!claims_.empty()) take_segment();  // a claim may need one as well
-  for (const ClaimRequest& request : claims_) {
-    auto outcome = log_->claim(request);
-    show_end();
-    const auto* claimed = std::get_if<Claimed>(&outcome);
-    const bool is_claimed = claimed != nullptr;
-    if (is_claimed) unread_[claimed->shard] = claimed->epoch;
-    std::visit([this](auto&& each) { report(std::forward<decltype(each)>(each)); }, std::move(outcome));
-    if (is_claimed) report_needed({type_number(request.type), request.shard});
-    is_marked_ = false;
+  while (!claims_.empty()) {
+    do_claim(claims_.front());
+    claims_.pop_front();
+    const std::lock_guard lock(mutex_);
+    take_reads_and_commit();
+    if (writing_ != nullptr) return;
   }
-  claims_.clear();
+}
+
+void FileLaneLog::do_claim(const ClaimRequest& request) {
+  ClaimOutcome outcome = log_->claim(request);
+  show_end();
+  const auto* claimed = std::get_if<Claimed>(&outcome);
+  const bool is_claimed = claimed != nullptr;
+  if (is_claimed) unread_[claimed->shard] = claimed->epoch;
+  std::visit([this](auto&& each) { report(std::forward<decltype(each)>(each)); }, std::move(outcome));
+  if (is_claimed) report_needed({type_number(request.type), request.shard});
+  is_marked_ = false;
 }
 
 // False: the disk is full, the buffer stays.
@@ -344,11 +357,11 @@ void FileLaneLog::hold_what_is_read() {
 }
 
 // Begins the reads whose commits count, one of each shard; the others stay. Shards that are taken over
-// together are read in one go, where their records stand among each other: so it begins when all that were
-// claimed are asked for.
+// together are read in one go, where their records stand among each other: so it begins when their claims are
+// done, and all that were claimed are asked for.
 void FileLaneLog::start_reading() {
   std::erase_if(unread_, [this](const auto& claimed) { return !log_->owns(claimed.first, claimed.second); });
-  if (!unread_.empty()) return;
+  if (!claims_.empty() || !unread_.empty()) return;
   std::vector<FileLog::ReadRequest> requests;
   std::vector<ReadPlan> plans;
   std::erase_if(reads_, [&](const FileLog::ReadRequest& request) {
@@ -432,7 +445,7 @@ bool FileLaneLog::read_on() {
       return true;
     }
     const std::lock_guard lock(mutex_);
-    if (!waiting_.empty() || !claims_ordered_.empty() || is_stopping_) return true;
+    if (!waiting_.empty() || !claims_.empty() || !claims_ordered_.empty() || is_stopping_) return true;
   }
 }
 

@@ -10,6 +10,9 @@
 // While the log writes, what is committed gathers, so that one sync does for all of it. What has gathered
 // enough waits as it is: the next commit, whose records are written while the one before is synced.
 //
+// Claims and commits take turns: the next commit waits for one claim at most, and the next claim for one
+// commit.
+//
 // A read begins when all has counted whose commit was handed over before it: it waits with its shard's last
 // such sequence, and later commits overtake it.
 
@@ -70,7 +73,7 @@ class FileLaneLog : public LaneLog {
   void close(LogShard shard) override;
   bool poll(LogListener& listener) override;
 
-  // Does one thing after the other: claims, then what is to be written, then a piece of what is to be read.
+  // Does one thing after the other: claims until a commit waits, then that commit, then a piece of a read.
   // False: there was nothing to do, or it waits for the lane or for room on the disk. [log]
   bool work();
   // To be called when there has been nothing to do for a moment: notes in the file that all of it is synced.
@@ -126,7 +129,9 @@ class FileLaneLog : public LaneLog {
   void deliver(Outcome& outcome, LogListener& listener);
 
   // [log]
+  void take_reads_and_commit();
   void do_claims();
+  void do_claim(const ClaimRequest& request);
   bool write(CommitBuffer& buffer);
   void report(Outcome outcome);
   void report_needed(LogShard shard) { report(NeededFrom{shard, log_->needed_from(shard)}); }
@@ -165,7 +170,7 @@ class FileLaneLog : public LaneLog {
 
   // [log]
   std::unique_ptr<FileLog> log_;
-  std::deque<ClaimRequest> claims_;
+  std::deque<ClaimRequest> claims_;  // taken together; later ones wait, so that reads can begin in between
   std::vector<FileLog::ReadRequest> reads_;
   std::map<LogShard, Epoch> unread_;  // claimed, and not yet asked for
   BufferPointer writing_;

@@ -404,6 +404,8 @@ KafkaShard::Fetching KafkaShard::wanted() const {
 }
 
 void KafkaShard::fetch_on() {
+  // A look does not keep the place of a read that waits: it goes to the front below.
+  if (wants_look_ && std::exchange(is_queued_, false)) std::erase(shared_.to_fetch, this);
   if (fetching_ != Fetching::nothing || is_queued_) return;
   // Nothing to be read needs no fetch.
   while (wanted() == Fetching::read && reads_.front().first > reads_.front().through) {

@@ -28,10 +28,12 @@ std::string name(const char* what, LogShard shard) {
   return std::string(what) + " " + std::to_string(shard.shard.value);
 }
 
-// What it hears, but for claims, in words.
+// What it hears, in words.
 class Heard final : public LogListener {
  public:
-  void claimed(const Claimed&) override {}
+  void claimed(const Claimed& outcome) override {
+    if (hears_claims) lines.push_back(name("claimed", outcome.shard));
+  }
   void claim_refused(const ClaimRefused& outcome) override { lines.push_back("refused: " + outcome.message); }
   void counted(const Counted& outcome) override { lines.push_back(name("counted", outcome.shard)); }
   void failed(const Failed& outcome) override { lines.push_back(name("failed", outcome.shard)); }
@@ -42,6 +44,7 @@ class Heard final : public LogListener {
   void disk_has_room() override { lines.emplace_back("room"); }
 
   LaneLog* log = nullptr;
+  bool hears_claims = false;
   std::vector<std::string> lines;
 };
 
@@ -70,8 +73,11 @@ class FileLaneLogTest : public testing::Test {
     EXPECT_TRUE(opened) << opened.error().message;
     log_ = std::move(opened).value();
     heard_.log = log_.get();
-    for (const std::uint32_t shard : {0U, 1U}) log_->claim({sim::type_name, ShardId(shard), std::nullopt, 0});
+    claim({0, 1});
     return settle();
+  }
+  void claim(std::initializer_list<std::uint32_t> shards) {
+    for (const std::uint32_t shard : shards) log_->claim({sim::type_name, ShardId(shard), std::nullopt, 0});
   }
   void append(std::uint32_t shard) {
     const std::array events{Event{0, 1, "a"}};
@@ -172,6 +178,83 @@ TEST_F(FileLaneLogTest, WhatIsCommittedWhileTheLogWritesIsSyncedTogether) {
   EXPECT_EQ(syncs, 2);
 }
 
+TEST_F(FileLaneLogTest, ACommitWaitsForOneClaimAtMost) {
+  open(1);
+  heard_.hears_claims = true;
+  disk_.set_hook([this](const DiskCall& call) {
+    if (call.call == Call::create && call.path.starts_with("shards/")) append(0);  // during each claim
+    return Fault::none;
+  });
+  claim({2, 3, 4});
+  EXPECT_THAT(settle(),
+              ElementsAre("claimed 2", "counted 0", "claimed 3", "counted 0", "claimed 4", "counted 0"));
+}
+
+TEST_F(FileLaneLogTest, AClaimWaitsForOneCommitAtMost) {
+  gather_bytes_ = 1;
+  open(1);
+  heard_.hears_claims = true;
+  for (int i = 0; i < 3; ++i) append(0);
+  claim({2, 3});
+  EXPECT_THAT(settle(), ElementsAre("claimed 2", "counted 0", "claimed 3", "counted 0", "counted 0"));
+}
+
+TEST_F(FileLaneLogTest, ClaimsGoOnWhileACommitWaitsForRoom) {
+  open(1);
+  heard_.hears_claims = true;
+  disk_.set_hook([](const DiskCall& call) {
+    return call.call == Call::write && call.path.starts_with("data/") ? Fault::disk_full : Fault::none;
+  });
+  append(0);
+  claim({2, 3});
+  EXPECT_THAT(settle(), ElementsAre("claimed 2", "full", "claimed 3"));
+}
+
+TEST_F(FileLaneLogTest, ShardsWhoseClaimsLetCommitsPassAreStillReadInOneGo) {
+  owner(2).claim(3, Decision{5, 1});
+  open(1);
+  for (const std::uint32_t shard : {0U, 1U}) log_->read(sim::log_shard(shard), Sequence(0));
+  settle();
+  claim({2});
+  log_->claim({sim::type_name, ShardId(3), Decision{1, 1}, 0});
+  claim({4});
+  const auto claim_and_commit = [this] {
+    append(0);
+    log_->work();
+    log_->poll(heard_);
+    return std::exchange(heard_.lines, {});
+  };
+  claim_and_commit();
+  log_->read(sim::log_shard(2), Sequence(0));
+  EXPECT_THAT(claim_and_commit(), ElementsAre(testing::StartsWith("refused"), "counted 0"))
+      << "all that are claimed are asked for, but one claim is still to come";
+  claim_and_commit();
+  log_->read(sim::log_shard(4), Sequence(0));
+  EXPECT_THAT(settle(), UnorderedElementsAre("read 2", "read 4"));
+}
+
+TEST_F(FileLaneLogTest, AnotherOwnersVolumeIsScannedOnceForAllClaims) {
+  sim::Owner& before = owner(2);
+  for (const std::uint32_t shard : {2U, 3U, 4U}) before.claim(shard);
+  while (before.log().data().segments() < 4) {
+    for (const std::uint32_t shard : {2U, 3U, 4U}) before.append(shard, std::string(1'000, 'x'));
+    before.commit();
+  }
+  open(1);
+  const std::string middle = segment_path(before.log().data().volume(), 1);
+  int reads = 0;
+  disk_.set_hook([&](const DiskCall& call) {
+    if (call.call == Call::read && call.path == middle) ++reads;
+    return Fault::none;
+  });
+  claim({2});
+  EXPECT_THAT(settle(), ElementsAre());
+  EXPECT_GT(std::exchange(reads, 0), 0);
+  claim({3, 4});
+  EXPECT_THAT(settle(), ElementsAre());
+  EXPECT_EQ(reads, 0);
+}
+
 // It appends again what its predecessor may not have synced, for which there is no room in the first segment.
 TEST_F(FileLaneLogTest, AClaimTakesTheSegmentThatWasOrderedForTheNextCommit) {
   sim::Owner& before = owner(2);
@@ -194,7 +277,7 @@ TEST_F(FileLaneLogTest, AClaimTakesTheSegmentThatWasOrderedForTheNextCommit) {
     while (disk_.files().size() == files && std::chrono::steady_clock::now() < until)
       std::this_thread::yield();
   }
-  log_->claim({sim::type_name, ShardId(2), std::nullopt, 0});
+  claim({2});
   EXPECT_THAT(settle(), ElementsAre());
   for (int i = 0; i < 200; ++i) append_one();
   sim::Owner& next = owner(3);

@@ -203,6 +203,28 @@ TEST_F(KafkaLogTest, AnAcknowledgementWithoutAnOffsetCountsOnceItIsRead) {
   EXPECT_EQ(one_.through, Sequence(2));
 }
 
+// Eight claims take all fetches, and end only when the test lets them land.
+TEST_F(KafkaLogTest, ACommitDoesNotWaitBehindClaims) {
+  constexpr std::uint32_t shards = 12;
+  MemoryKafka kafka(shards);
+  KafkaSide side(kafka, 1);
+  side.claim();
+  for (std::uint32_t shard = 1; shard < shards; ++shard)
+    side.log->claim({"list", ShardId(shard), std::nullopt});
+  side.append_and_commit(1);
+  EXPECT_EQ(side.through, Sequence(1));
+
+  side.log->read(side.shard, Sequence(1));  // waits behind the claims
+  side.append();
+  side.log->commit();
+  EXPECT_TRUE(side.client->land(0, Landing::acknowledged_without_offset));
+  side.hear();
+  EXPECT_TRUE(side.client->land(1, Landing::acknowledged));
+  side.hear();
+  EXPECT_EQ(side.through, Sequence(2)) << "its look gets the first fetch that is free";
+  EXPECT_THAT(side.ends, ElementsAre(1));
+}
+
 TEST_F(KafkaLogTest, AFailureEndsTheEpochAndTheShardMayBeClaimedAgain) {
   one_.claim();
   one_.append_and_commit(1);
