@@ -115,8 +115,7 @@ std::int64_t Membership::removal_margin_ms() const {
   const std::int64_t blind_ms =
       detector.probe_deadline_ms * (1 + detector.local_health_worst) +
       suspicion_ms(detector.suspicion, detector.probe_interval_ms, table_.members().size(), 1);
-  const std::int64_t stable_after_ms = config_.downing.stable_after_ms;
-  return std::max(stable_after_ms, blind_ms + stable_after_ms * 3 / 4);
+  return std::max(stable_after_ms(), blind_ms + stable_after_ms() * 3 / 4);
 }
 
 std::vector<MemberEvent> Membership::initial_events() const {

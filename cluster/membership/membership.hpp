@@ -90,8 +90,10 @@ class Membership final : private DetectorActions, private JoinActions {
   bool would_go_on() const { return downing_.would_keep(self_->uid, table_, agreement_.acknowledged()); }
   // So long a member that was cut off may still run after it is downed. It needs up to the slowest probe and
   // the longest suspicion to call anybody unreachable, and ends 1.75 · stable_after_ms later at the latest.
-  // This side has waited one stable_after_ms of that. Requires: `down_all_when_unstable`.
+  // A strategy has waited one stable_after_ms of that; an operator has not. Without `down_all_when_unstable`
+  // there is no such bound, and this is an estimate.
   std::int64_t removal_margin_ms() const;
+  std::int64_t stable_after_ms() const { return config_.downing.stable_after_ms; }
   const Agreement& agreement() const { return agreement_; }
   const FailureDetector& detector() const { return detector_; }
   const Downing& downing() const { return downing_; }

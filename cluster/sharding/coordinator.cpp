@@ -40,6 +40,9 @@ Result<void> Coordinator::log_claimed(std::uint64_t log_epoch, const std::vector
     }
     logged_bytes_ += record.size();
   }
+  if (!records.empty() && table_.version() == Decision{}) {
+    return error(ErrorCode::failed, "it begins with a checkpoint that is not whole");
+  }
   epoch_ = std::max({log_epoch, epoch_seen_ + 1, table_.version().epoch + 1});
   number_seen_ = std::max(number_seen_, table_.version().number);
   state_ = State::claimed;
@@ -115,7 +118,10 @@ bool Coordinator::has_all_reports() const {
   if (!std::ranges::all_of(roster_.entries(), [&](const auto& each) { return is_known(each.first); })) {
     return false;
   }
-  if (last_.version() == Decision{}) return roster_.are_strangers_gone();
+  // Only a table says which members that this host has never seen may have shards.
+  const auto has_table = [](const auto& each) { return each.second.version != Decision{}; };
+  if (last_.version() == Decision{} && std::ranges::any_of(reports_, has_table))
+    return roster_.are_strangers_gone();
   for (const auto& [number, type] : last_.types()) {
     for (const Home& home : type.homes) {
       if (!is_known(home.owner.member) || !is_known(home.former.member)) return false;

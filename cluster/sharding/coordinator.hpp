@@ -2,8 +2,8 @@
 // Coordinator: one epoch of deciding homes. The planner says what to decide; this writes it to the log, and
 // tells the members once it counts.
 //
-//   with a log:     claiming ──log read──► deciding ⇄ appending        (the first update only opens the
-//   epoch) without one:    gathering ──every member has reported or is gone──► deciding
+//   with a log:    claiming ──log read──► deciding ⇄ appending
+//   without one:   gathering ──every member has reported or is gone──► deciding
 //
 // A member that has reported for an epoch takes no table of an earlier one. So a coordinator without a log
 // that has all reports knows every shard that is open, or that an earlier coordinator's decision may yet

@@ -36,24 +36,35 @@ bool Election::has_holder(std::int64_t now_ms) const {
 }
 
 std::int64_t Election::due_ms(std::int64_t now_ms) {
-  const bool is_held = has_holder(now_ms) && !roster_.is_leaving(holder_);
+  // Without a log, a successor needs the holder's report. So it does not help against a silent one.
+  const bool may_be_silent = !config_.has_journal && holder_ != roster_.self();
+  const bool is_there = may_be_silent ? roster_.presence(holder_) == Presence::reachable : has_holder(now_ms);
+  const bool is_held = is_there && !roster_.is_leaving(holder_);
   const std::optional<std::uint32_t> own = is_held ? std::nullopt : rank();
   if (!own) {
     vacant_since_ms_.reset();
-    return is_held ? silent_at_ms_ : never_ms;
+    return is_held && !may_be_silent ? silent_at_ms_ : never_ms;
   }
   if (!vacant_since_ms_) vacant_since_ms_ = now_ms;
   const std::int64_t delay_ms = *own == 0 ? 0 : stagger_ms << std::min(*own - 1, doublings_max);
   return std::max(*vacant_since_ms_, backoff_until_ms_) + delay_ms;
 }
 
+bool Election::has_role(Uid member) const {
+  return config_.coordinator_role.empty() ||
+         roster_.find(member)->profile->has_role(config_.coordinator_role);
+}
+
+bool Election::has_candidate() const {
+  return std::ranges::any_of(roster_.active(), [&](Uid member) { return has_role(member); });
+}
+
 // How many candidates are older than this host. Empty where it is none. A silent holder is passed over.
 std::optional<std::uint32_t> Election::rank() const {
   if (!roster_.may_decide()) return std::nullopt;
-  const std::string& role = config_.coordinator_role;
   std::uint32_t older = 0;
   for (const Uid member : roster_.active()) {
-    if (!role.empty() && !roster_.find(member)->profile->has_role(role)) continue;
+    if (!has_role(member)) continue;
     if (member == roster_.self()) return older;
     if (member != holder_) ++older;
   }

@@ -2,9 +2,10 @@
 // Election: whom this host follows as coordinator, and when it tries to become that itself. Safety does not
 // depend on it: of two that try, the log or the members' reports let only one decide.
 //
-// The seat is vacant while its holder is not up, is unreachable, or has been silent for `silence_ms`. The
-// oldest candidate then tries at once, the next after 1 s, the others after 2, 4, 8 … s. So a claim that
-// takes long gets through in the end. Who has lost the seat first waits 1 s, doubled each time up to 16 s.
+// The seat is vacant while its holder is not up, is unreachable, or has a log and has been silent for
+// `silence_ms`. The oldest candidate then tries at once, the next after 1 s, the others after 2, 4, 8 … s. So
+// a claim that takes long gets through in the end. Who has lost the seat first waits 1 s, doubled each time
+// up to 16 s.
 
 #include <cstdint>
 #include <optional>
@@ -31,8 +32,10 @@ class Election {
   Uid holder() const { return holder_; }
   std::uint64_t epoch() const { return epoch_; }
   bool has_holder(std::int64_t now_ms) const;
+  bool has_candidate() const;
 
  private:
+  bool has_role(Uid member) const;
   std::optional<std::uint32_t> rank() const;
 
   const Config& config_;

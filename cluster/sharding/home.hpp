@@ -60,7 +60,7 @@ struct Owner {
 
 // Why a shard got its home, or lost the one before. A later version may add causes.
 enum class Cause : std::uint8_t {
-  first,          // it had none yet
+  first,          // it had no home
   balance,        // the placement wants it elsewhere
   leaving,        // its home leaves the cluster
   unreachable,    // its home does not answer

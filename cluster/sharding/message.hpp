@@ -46,7 +46,7 @@ struct Update {
   friend bool operator==(const Update&, const Update&) = default;
 };
 
-// From the coordinator, while it can decide.
+// From the coordinator, unless its log hangs.
 struct Heartbeat {
   Decision version;                   // of its table; number 0: it has none yet
   std::uint64_t report_sequence = 0;  // of the last report that it has of this member

@@ -62,6 +62,7 @@ Update Planner::review(const HomeTable& table, Decision version, Now now) {
 
 Update Planner::rebuild(const HomeTable& last, Decision version, Now now) {
   begin({}, version, now);
+  has_placed_ = !last.types().empty();
   const auto has_shards = [](const auto& each) { return !each.second.shards.empty(); };
   if (std::ranges::none_of(reports_, has_shards)) return std::move(update_);
   for (const auto& [number, type] : last.types()) update_.types.push_back({number, type.shape});
@@ -150,6 +151,11 @@ void Planner::review_type(TypeNumber number, const HomeTable::Type& type) {
     const bool stays = !cause || cause == Cause::claim_refused;
     shards.push_back({stays ? home.owner.member : Uid{}, !is_open(key, home), state_version_of(key, home)});
     --counts_[home.owner.member];
+    if (home.former.exists()) {
+      overdue_at_ms_.try_emplace(key, now_.ms + config_.handover_timeout_ms);
+    } else {
+      overdue_at_ms_.erase(key);
+    }
   }
   const std::vector<Uid> goal = candidates.place(shards, counts_);
   for (std::uint32_t shard = 0; shard < type.homes.size(); ++shard) {
@@ -200,8 +206,8 @@ std::optional<Cause> Planner::cause_to_leave(ShardKey key, const Home& home, con
   return std::nullopt;
 }
 
-// An owner that still waited for a former one has opened nothing. So there is never more than one to wait
-// for.
+// An owner that still waited for a former one has opened nothing, so one member is waited for. A second one,
+// as after a rebuild, is found by `wait_for_other_holder`.
 void Planner::decide(Home& home, Uid member, Cause cause) const {
   if (!home.is_overdue) home.text = text_of(cause, roster_.name_of(home.owner.member));
   if (!home.former.exists() && home.owner.exists()) home.former = home.owner;
@@ -221,8 +227,8 @@ void Planner::follow_former(ShardKey key, Home& home, const TypeShape& shape) {
     const LocalShard* there = reported(member, key);
     const bool has_closed = report != reports_.end() && report->second.version >= home.owner.decision &&
                             (there == nullptr || there->phase == Phase::closed);
-    const std::int64_t overdue_at_ms =
-        overdue_at_ms_.try_emplace(key, now_.ms + config_.handover_timeout_ms).first->second;
+    const auto limit = overdue_at_ms_.find(key);
+    const std::int64_t overdue_at_ms = limit == overdue_at_ms_.end() ? never_ms : limit->second;
     const bool is_overdue = now_.ms >= overdue_at_ms;
     if (has_closed) {
       const bool is_current = there != nullptr && there->decision == home.former.decision;
@@ -240,7 +246,6 @@ void Planner::follow_former(ShardKey key, Home& home, const TypeShape& shape) {
   if (home.is_overdue) home.text = "its former home was late in closing it";
   home.former = {};
   home.is_overdue = false;
-  overdue_at_ms_.erase(key);
 }
 
 // A coordinator without a log knows only from the reports who else has a shard.

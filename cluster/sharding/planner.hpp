@@ -53,7 +53,7 @@ class Planner {
   const Reports& reports_;
   bool has_placed_ = false;
   std::int64_t quiet_at_ms_ = 0;
-  std::map<ShardKey, std::int64_t> overdue_at_ms_;  // of shards with a former owner
+  std::map<ShardKey, std::int64_t> overdue_at_ms_;  // of shards that the table gives a former owner
   std::int64_t wakeup_ms_ = never_ms;
 
   // Of the review under way.

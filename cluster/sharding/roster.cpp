@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 namespace shoal::sharding {
 
@@ -22,7 +23,8 @@ void Roster::follow(const MembersView& view, std::int64_t now_ms) {
   if (!learns_all && view.table.view() == view_hash_ && view.would_go_on == would_go_on_) return;
   if (learns_all) {
     knows_all_ = true;
-    strangers_gone_ms_ = self->up_number == 1 ? now_ms : now_ms + view.removal_margin_ms;
+    strangers_gone_ms_ =
+        self->up_number == 1 ? now_ms : now_ms + view.stable_after_ms + view.removal_margin_ms;
   }
   view_hash_ = view.table.view();
   would_go_on_ = view.would_go_on;
@@ -36,31 +38,42 @@ void Roster::tick(std::int64_t now_ms) {
 
 void Roster::take_members(const MembersView& view, std::int64_t now_ms) {
   const cluster::MemberTable& table = view.table;
+  for (const cluster::MemberEvent& event : view.events) {
+    const auto known = entries_.find(event.profile->uid);
+    if (event.state == MemberState::exiting && known != entries_.end()) known->second.gone_ms = now_ms;
+  }
   active_.clear();
   for (const cluster::Member& member : table.members()) {
     Entry& entry = entries_[member.uid()];
-    const bool answers = !member.health.is_unreachable() && member.state < MemberState::down;
-    const bool returns = answers && entry.presence == Presence::unreachable;
-    if (returns && now_ms >= healed_ms_ + healing_ms) healed_ms_ = now_ms + healing_ms;
-    entry = {member.profile, member.state, member.up_number,
-             answers ? Presence::reachable : Presence::unreachable,
-             member.state == MemberState::exiting ? now_ms : entry.gone_ms};
-    if (member.state == MemberState::down) {
-      entry.gone_ms = std::min(entry.gone_ms, now_ms + view.removal_margin_ms);
+    entry.profile = member.profile;
+    entry.state = member.state;
+    if (member.state == MemberState::exiting) entry.gone_ms = now_ms;
+    if (member.health.is_unreachable() || member.state == MemberState::down) {
+      silence(entry, view, now_ms);
+      continue;
     }
-    if (answers && member.state == MemberState::up) active_.push_back(member.uid());
+    const bool returns = std::exchange(entry.presence, Presence::reachable) == Presence::unreachable;
+    if (returns && now_ms >= healed_ms_ + healing_ms) healed_ms_ = now_ms + healing_ms;
+    if (member.state == MemberState::up) active_.push_back(member.uid());
   }
   for (auto& [uid, entry] : entries_) {
     if (table.find(uid) != nullptr) continue;
-    const bool is_replaced = table.find_address(entry.profile->address) != nullptr;
     entry.state = MemberState::removed;
-    entry.presence = Presence::unreachable;
-    entry.gone_ms = std::min(entry.gone_ms, is_replaced ? now_ms : now_ms + view.removal_margin_ms);
+    silence(entry, view, now_ms);
+    if (table.find_address(entry.profile->address) != nullptr) entry.gone_ms = now_ms;
   }
   std::ranges::sort(active_, {}, [&](Uid uid) {
     const cluster::Member& member = *table.find(uid);
     return std::tie(member.up_number, member.profile->address);
   });
+}
+
+void Roster::silence(Entry& entry, const MembersView& view, std::int64_t now_ms) {
+  if (entry.presence == Presence::reachable) entry.silent_since_ms = now_ms;
+  entry.presence = Presence::unreachable;
+  if (entry.state < MemberState::down) return;
+  const std::int64_t downed_ms = std::max(now_ms, entry.silent_since_ms + view.stable_after_ms);
+  entry.gone_ms = std::min(entry.gone_ms, downed_ms + view.removal_margin_ms);
 }
 
 void Roster::update_presence(std::int64_t now_ms) {

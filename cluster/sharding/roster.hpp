@@ -3,7 +3,8 @@
 //
 // A member is gone when it is exiting, when another incarnation is a member at its address, or
 // `removal_margin_ms` after it was seen down or removed. Until then it is only unreachable: it may be the
-// losing side of a split, which has yet to end.
+// losing side of a split, which has yet to end. Where an operator has downed it before it was unreachable for
+// `stable_after_ms`, the margin begins only then.
 //
 // Bounds: the living members, and removed ones for the margin.
 
@@ -11,10 +12,12 @@
 #include <limits>
 #include <map>
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "cluster/membership/member_table.hpp"
+#include "cluster/membership/outputs.hpp"
 #include "cluster/sharding/config.hpp"
 #include "cluster/sharding/home.hpp"
 
@@ -23,9 +26,13 @@ namespace shoal::sharding {
 // What the membership of this host knows. Requires: all members run with `holds_leave`.
 struct MembersView {
   const cluster::MemberTable& table;
-  bool is_acknowledged = false;        // `Agreement::is_acknowledged`
-  bool would_go_on = true;             // `Membership::would_go_on`
-  std::int64_t removal_margin_ms = 0;  // `Membership::removal_margin_ms`
+  // All since the last view. A member may exit and be removed between two views.
+  std::span<const cluster::MemberEvent> events;
+  // As `Agreement` and `Membership` say them.
+  bool is_acknowledged = false;
+  bool would_go_on = true;
+  std::int64_t stable_after_ms = 0;
+  std::int64_t removal_margin_ms = 0;
 };
 
 enum class Presence : std::uint8_t { reachable, unreachable, gone };
@@ -35,8 +42,8 @@ class Roster {
   struct Entry {
     std::shared_ptr<const cluster::Profile> profile;
     cluster::MemberState state = cluster::MemberState::joining;
-    std::uint64_t up_number = 0;
     Presence presence = Presence::reachable;
+    std::int64_t silent_since_ms = 0;  // while it is unreachable
     std::int64_t gone_ms = never_ms;
   };
 
@@ -66,6 +73,7 @@ class Roster {
 
  private:
   void take_members(const MembersView& view, std::int64_t now_ms);
+  static void silence(Entry& entry, const MembersView& view, std::int64_t now_ms);
   void update_presence(std::int64_t now_ms);
 
   Uid self_;

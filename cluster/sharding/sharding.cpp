@@ -15,6 +15,26 @@ constexpr std::int64_t report_interval_ms = 5;
 // The whole table may be on its way already.
 constexpr std::int64_t wish_interval_ms = 100;
 
+// Epochs and numbers count up from the highest that was heard. One message must not use them up.
+constexpr std::uint64_t jump_max = std::uint64_t{1} << 32;
+constexpr std::uint64_t first_heard_max = std::uint64_t{1} << 60;
+
+// The highest epoch or number that a message names as seen.
+std::uint64_t highest_of(const Message& message) {
+  std::uint64_t highest = 0;
+  const auto see = [&](Decision decision) { highest = std::max({highest, decision.epoch, decision.number}); };
+  if (const auto* update = std::get_if<Update>(&message)) see(update->version);
+  if (const auto* heartbeat = std::get_if<Heartbeat>(&message)) see(heartbeat->version);
+  if (const auto* report = std::get_if<Report>(&message)) {
+    highest = report->epoch;
+    for (const LocalShard& shard : report->shards) {
+      see(shard.decision);
+      see(shard.standing);
+    }
+  }
+  return highest;
+}
+
 }  // namespace
 
 Sharding::Sharding(Uid self, Config config)
@@ -29,6 +49,11 @@ Result<void> Sharding::offer(std::vector<Offer> offers) {
   }
   for (const Offer& offer : offers) {
     const TypeShape& shape = offer.shape;
+    const Offer& first = *std::ranges::find(offers, offer.number, &Offer::number);
+    if (&first != &offer) {
+      return error(ErrorCode::invalid_argument,
+                   "types " + first.shape.name + " and " + shape.name + " have one number: rename one");
+    }
     if (shape.shards == 0 || shape.shards > shards_max) {
       return error(ErrorCode::invalid_argument, "type " + shape.name + " has " +
                                                     std::to_string(shape.shards) + " shards: give it 1 to " +
@@ -50,6 +75,11 @@ Result<void> Sharding::offer(std::vector<Offer> offers) {
 
 Result<void> Sharding::receive(Uid from, const Message& message, std::int64_t now_ms) {
   if (!roster_.is_living(from)) return success();
+  const std::uint64_t known = std::max(election_.epoch(), table_.version().number);
+  if (from != roster_.self() && highest_of(message) > (known == 0 ? first_heard_max : known + jump_max)) {
+    return error(ErrorCode::invalid_argument,
+                 roster_.name_of(from) + " has sent a decision from the far future: restart that host");
+  }
   if (const auto* update = std::get_if<Update>(&message)) return take_update(from, *update, now_ms);
   if (const auto* heartbeat = std::get_if<Heartbeat>(&message)) take_heartbeat(from, *heartbeat, now_ms);
   if (!coordinator_) return success();
@@ -111,8 +141,9 @@ void Sharding::step(Now now, Outputs& outputs) {
   roster_.tick(now.ms);
   if (roster_.is_leaving(roster_.self())) {
     region_.stop_opening();
-    // No member can take a shard, so they close where they are.
-    if (roster_.active().empty() || !roster_.would_go_on()) region_.close_all();
+    // Shards close where they are if no member can take them, or no coordinator can give them away.
+    const bool has_coordinator = coordinator_ || election_.has_holder(now.ms) || election_.has_candidate();
+    if (roster_.active().empty() || !roster_.would_go_on() || !has_coordinator) region_.close_all();
   }
   std::size_t first = 0;
   do {

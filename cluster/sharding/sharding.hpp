@@ -27,12 +27,12 @@ class Sharding {
   Sharding(const Sharding&) = delete;
   Sharding& operator=(const Sharding&) = delete;
 
-  // Whenever the table of members has changed, or its view has been acknowledged.
+  // Whenever there are events, the table of members has changed, or its view has been acknowledged.
   void follow(const MembersView& view, std::int64_t now_ms) { roster_.follow(view, now_ms); }
   // All types whose modules this host has. invalid_argument: a bound of home.hpp is passed; nothing changes.
   Result<void> offer(std::vector<Offer> offers);
   // `from` is who the transport knows to have sent it. A message of somebody who is no member is ignored.
-  // invalid_argument: an update names a shard that is none; it is dropped.
+  // invalid_argument: it names a shard that is none, or a decision from the far future; it is dropped.
   Result<void> receive(Uid from, const Message& message, std::int64_t now_ms);
 
   // The answers to `Outputs::log`. `why` is for people.

@@ -178,6 +178,8 @@ void fields(Codec& codec, Field<Codec, Report>& report) {
   codec.number("lanes", report.lanes);
   codec.require(report.lanes > 0 && report.lanes <= lanes_max, "lanes", "are none, or too many");
   codec.list("offers", report.offers, types_max);
+  const auto is_first = [&](const Offer& offer) { return report.find(offer.number) == &offer; };
+  codec.require(std::ranges::all_of(report.offers, is_first), "offers", "name a type twice");
   codec.list("shards", report.shards, cluster::wire_list_max);
   const auto disorder = std::ranges::adjacent_find(report.shards, std::greater_equal{}, &LocalShard::key);
   codec.require(disorder == report.shards.end(), "shards", "are out of order");

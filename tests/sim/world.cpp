@@ -150,6 +150,12 @@ void World::release_leave(NodeIndex index) {
   finish_step(index);
 }
 
+void World::down(NodeIndex by, NodeIndex node) {
+  outputs_.clear();
+  nodes_[by].membership->down(Uid{nodes_[node].uid}, clock_of(nodes_[by]), outputs_);
+  finish_step(by);
+}
+
 void World::cut(NodeIndex from, NodeIndex to) { cut_[from * nodes_.size() + to] = true; }
 
 void World::cut_apart(const std::vector<NodeIndex>& side) {
@@ -256,7 +262,7 @@ void World::deliver(NodeIndex index, const Delivery& delivery) {
   if (const auto* for_program = std::get_if<ProgramMessage>(&delivery.parcel)) {
     if (for_program->to != Uid{node.uid}) return;
     program_->receive(index, for_program->from, *for_program->bytes);
-    program_->step(index);
+    program_->step(index, {});
     return plan_wake(index);
   }
   const auto& message = std::get<cluster::Message>(delivery.parcel);
@@ -302,7 +308,7 @@ void World::finish_step(NodeIndex index) {
     return;
   }
   if (node.singleton != nullptr) follow_singleton(index);
-  if (program_ != nullptr) program_->step(index);
+  if (program_ != nullptr) program_->step(index, outputs_.events);
   plan_wake(index);
 }
 

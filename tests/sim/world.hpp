@@ -14,6 +14,7 @@
 #include <memory>
 #include <optional>
 #include <queue>
+#include <span>
 #include <string>
 #include <unordered_map>
 #include <variant>
@@ -62,7 +63,7 @@ class Program {
   virtual void start(std::size_t node) = 0;
   virtual void receive(std::size_t node, cluster::Uid from, const std::string& bytes) = 0;
   // After each message, each step of the membership, and at `wakeup_ms`.
-  virtual void step(std::size_t node) = 0;
+  virtual void step(std::size_t node, std::span<const cluster::MemberEvent> events) = 0;
   virtual std::int64_t wakeup_ms(std::size_t node) const = 0;  // by the node's clock
 
  protected:
@@ -88,6 +89,8 @@ class World {
   void jump_clock(NodeIndex node, std::int64_t ahead_ms);
   void leave(NodeIndex node);
   void release_leave(NodeIndex node);
+  // As an operator does, at the node `by`.
+  void down(NodeIndex by, NodeIndex node);
   // Nothing goes from one to the other any more, and again does.
   void cut(NodeIndex from, NodeIndex to);
   void cut_apart(const std::vector<NodeIndex>& side);

@@ -27,6 +27,7 @@ class Episodes {
                           .duplicate = 0.05};
       start_ended();
       hosts_.expect_settled(120'000, "before episode " + std::to_string(episode));
+      if (world_.network().loss == 0) hosts_.oracle().forget_faults();
       for (std::int64_t faults = 1 + draw(4); faults > 0; --faults) {
         strike(random_.below(3) == 0 && world_.running() > 0 ? hosts_.coordinator() : random_.below(nodes_));
         world_.run_for(draw(2) == 0 ? draw(300) : draw(8'000));
@@ -36,6 +37,11 @@ class Episodes {
     }
     start_ended();
     hosts_.expect_settled(120'000, "at the end");
+    world_.network() = {};
+    world_.run_for(15'000);
+    hosts_.reset_counts();
+    world_.run_for(15'000);
+    hosts_.expect(hosts_.counts().updates + hosts_.counts().opens == 0, "a quiet cluster decides nothing");
     return hosts_.outcome();
   }
 
@@ -56,7 +62,10 @@ class Episodes {
   // cluster which it cannot reach begins a second one.
   void heal() {
     world_.heal();
-    for (std::size_t node = 0; node < nodes_; ++node) mend(node);
+    for (std::size_t node = 0; node < nodes_; ++node) {
+      mend(node);
+      hosts_.offer(node, 2);
+    }
     const auto has_settled = [&] {
       for (std::size_t node = 0; node < nodes_; ++node) {
         if (world_.is_running(node) && world_.membership(node).is_member()) return world_.is_settled();
@@ -86,7 +95,7 @@ class Episodes {
   void strike(std::size_t node) {
     if (!world_.is_running(node) || !world_.membership(node).is_member()) return;
     const std::size_t other = (node + 1 + random_.below(nodes_ - 1)) % nodes_;
-    switch (draw(13)) {
+    switch (draw(15)) {
       case 0:
         return hosts_.crash(node);
       case 1:
@@ -117,6 +126,10 @@ class Episodes {
       case 11:
         return hosts_.claim_from_outside(
             {sharding::TypeNumber{1}, ShardId{static_cast<std::uint32_t>(draw(16))}});
+      case 12:
+        return hosts_.offer(node, random_.below(2));
+      case 13:
+        return world_.down(node, other);
       default:
         hosts_.oracle().clock_jumped(3'000);
         return world_.jump_clock(node, draw(3'000));

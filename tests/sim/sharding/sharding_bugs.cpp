@@ -33,15 +33,19 @@ sharding::Config Spoiler::spoil(sharding::Config config) const {
   return config;
 }
 
-sharding::MembersView Spoiler::view_of(const cluster::Membership& membership) {
+sharding::MembersView Spoiler::view_of(const cluster::Membership& membership,
+                                       std::span<const cluster::MemberEvent> events) {
   const bool is_deaf = bug_ == ShardingBug::former_incarnation_waited_for;
   if (is_deaf) {
     for (const cluster::Member& member : membership.table().members()) {
       if (member.state != cluster::MemberState::down) undying_.merge({member, 0}, 0);
     }
   }
-  return {is_deaf ? undying_ : membership.table(), membership.agreement().is_acknowledged(),
+  return {is_deaf ? undying_ : membership.table(),
+          events,
+          membership.agreement().is_acknowledged(),
           bug_ == ShardingBug::minority_takes_over || membership.would_go_on(),
+          membership.stable_after_ms(),
           bug_ == ShardingBug::margin_left_out ? 0 : membership.removal_margin_ms()};
 }
 

@@ -3,6 +3,7 @@
 // spoils what a host says, hears or is configured with, or how it carries out an order.
 
 #include <cstdint>
+#include <span>
 #include <vector>
 
 #include "cluster/membership/membership.hpp"
@@ -40,7 +41,8 @@ class Spoiler {
   explicit Spoiler(ShardingBug bug) : bug_(bug) {}
 
   sharding::Config spoil(sharding::Config config) const;
-  sharding::MembersView view_of(const cluster::Membership& membership);
+  sharding::MembersView view_of(const cluster::Membership& membership,
+                                std::span<const cluster::MemberEvent> events);
   // False where the message is lost to the bug.
   bool spoil_sent(sharding::Message& message);
   void spoil_heard(sharding::Message& message, const sharding::HomeTable& table);

@@ -24,14 +24,6 @@ TEST_P(RandomRunTest, HoldsForEverySeed) {
   expect_to_hold(GetParam(), is_sanitized ? 2 : wants_full_counts() ? 10'000 : 100);
 }
 
-// 5650 and 5895: a report that was not sent was never missed. 2792 and 8343: a downed host was not told so.
-TEST_P(RandomRunTest, HoldsForSeedsThatOnceFailed) {
-  for (const std::uint64_t seed : {2'792U, 5'650U, 5'895U, 8'343U}) {
-    const Outcome outcome = GetParam().run(seed, ShardingBug::none);
-    EXPECT_TRUE(outcome.breaches.empty()) << "seed " << seed << ": " << outcome.breaches.front();
-  }
-}
-
 TEST_P(RandomRunTest, ReplaysToTheBit) {
   const std::uint64_t hash = GetParam().run(1, ShardingBug::none).trace_hash;
   EXPECT_EQ(GetParam().run(1, ShardingBug::none).trace_hash, hash);

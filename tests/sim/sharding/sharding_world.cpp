@@ -49,8 +49,14 @@ void ShardingWorld::start(std::size_t node) {
   sharding::Config config = host.spoiler.spoil(setup_.sharding);
   config.lanes = host.lanes;
   host.sharding = std::make_unique<sharding::Sharding>(uid(node), config);
+  offer(node, setup_.types.size());
+}
+
+void ShardingWorld::offer(std::size_t node, std::size_t types) {
+  Host& host = hosts_[node];
+  host.has_input = true;
   std::vector<sharding::Offer> offers;
-  for (std::uint32_t type = 0; type < setup_.types.size(); ++type) {
+  for (std::uint32_t type = 0; type < std::min(types, setup_.types.size()); ++type) {
     offers.push_back({TypeNumber{type}, setup_.types[type], setup_.role, host.state_version});
   }
   const Result<void> offered = host.sharding->offer(std::move(offers));
@@ -69,14 +75,14 @@ void ShardingWorld::receive(std::size_t node, Uid from, const std::string& bytes
   });
 }
 
-void ShardingWorld::step(std::size_t node) {
+void ShardingWorld::step(std::size_t node, std::span<const cluster::MemberEvent> events) {
   Host& host = hosts_[node];
   const cluster::Membership& membership = world_.membership(node);
   const std::int64_t now_ms = world_.clock_ms(node);
   const std::pair view{membership.table().content(), membership.agreement().is_acknowledged()};
-  if (std::exchange(host.view, view) != view) {
+  if (std::exchange(host.view, view) != view || !events.empty()) {
     oracle_.look_at_view(membership);
-    timed(counts_.work, [&] { host.sharding->follow(host.spoiler.view_of(membership), now_ms); });
+    timed(counts_.work, [&] { host.sharding->follow(host.spoiler.view_of(membership, events), now_ms); });
     host.has_input = true;
   }
   while (!host.tasks.empty() && host.tasks.begin()->first <= now_ms) {

@@ -66,6 +66,9 @@ class ShardingWorld final : private Program {
 
   // An append under way reaches the log or does not.
   void crash(std::size_t node);
+  // The host has the modules of the first so many types.
+  void offer(std::size_t node, std::size_t types);
+  void close_all(std::size_t node) { hosts_[node].sharding->region().close_all(); }
   void lose_message(std::uint64_t after_so_many) { lost_message_ = counts_.messages + after_so_many + 1; }
   // A process that is no member claims a shard's log, deciding for itself.
   void claim_from_outside(ShardKey key);
@@ -104,7 +107,7 @@ class ShardingWorld final : private Program {
 
   void start(std::size_t node) override;
   void receive(std::size_t node, Uid from, const std::string& bytes) override;
-  void step(std::size_t node) override;
+  void step(std::size_t node, std::span<const cluster::MemberEvent> events) override;
   std::int64_t wakeup_ms(std::size_t node) const override;
 
   void later(std::size_t node, std::int64_t about_ms, std::function<void()> task);

@@ -163,7 +163,7 @@ Outcome two_hosts_leave_with_the_coordinator(std::uint64_t seed, ShardingBug bug
 
 // akka.net#8583
 Outcome the_coordinator_moves_and_its_host_stays(std::uint64_t seed, ShardingBug bug) {
-  ShardingWorld hosts(setup_of(3, journal_of(seed), seed, bug));
+  ShardingWorld hosts(setup_of(3, Journal::shared, seed, bug));
   form(hosts, 3);
   hosts.world().cut(0, 1);
   hosts.world().run_for(7'000);
@@ -211,6 +211,52 @@ Outcome a_downed_host_has_one_way_links(std::uint64_t seed, ShardingBug bug) {
   hosts.world().cut(0, 1);
   hosts.world().cut(1, 2);
   hosts.world().run_for(90'000);
+  return hosts.outcome();
+}
+
+Outcome an_operator_downs_a_host_that_is_cut_off(std::uint64_t seed, ShardingBug bug) {
+  ShardingWorld hosts(setup_of(12, journal_of(seed), seed, bug));
+  form(hosts, 12);
+  hosts.world().cut_apart({5});
+  hosts.world().down(0, 5);
+  hosts.expect_settled(60'000, "after the downing");
+  return hosts.outcome();
+}
+
+// The last host removes the other in the step in which it hears of its exit.
+Outcome all_but_one_leave(std::uint64_t seed, ShardingBug bug) {
+  ShardingWorld hosts(setup_of(3, journal_of(seed), seed, bug));
+  form(hosts, 3);
+  hosts.world().leave(2);
+  hosts.expect_settled(5'000, "after the first has left");
+  hosts.close_all(0);
+  hosts.world().leave(0);
+  hosts.expect_settled(5'000, "after the second has closed its shards and left");
+  return hosts.outcome();
+}
+
+Outcome all_that_may_coordinate_leave(std::uint64_t seed, ShardingBug bug) {
+  Setup setup = setup_of(3, journal_of(seed), seed, bug);
+  setup.sharding.coordinator_role = "back";
+  setup.world.roles = {{0, {"back"}}, {1, {"back"}}};
+  ShardingWorld hosts(setup);
+  form(hosts, 3);
+  hosts.machine(1).close_ms = 2'000;
+  hosts.world().leave(0);
+  hosts.world().leave(1);
+  hosts.expect(hosts.world().run_until(8'000, [&] { return hosts.world().running() == 1; }), "both leave");
+  return hosts.outcome();
+}
+
+Outcome one_link_of_the_coordinator_stays_broken(std::uint64_t seed, ShardingBug bug) {
+  ShardingWorld hosts(setup_of(5, journal_of(seed), seed, bug));
+  form(hosts, 5);
+  hosts.world().cut(0, 1);
+  hosts.world().cut(1, 0);
+  hosts.world().run_for(30'000);
+  hosts.world().leave(3);
+  hosts.expect(hosts.world().run_until(30'000, [&] { return !hosts.world().is_running(3); }),
+               "a host leaves");
   return hosts.outcome();
 }
 
@@ -376,6 +422,10 @@ const std::vector<ShardingScenario>& stories() {
       {"an_isolated_host_returns", an_isolated_host_returns},
       {"a_minority_is_downed", a_minority_is_downed},
       {"a_downed_host_has_one_way_links", a_downed_host_has_one_way_links},
+      {"an_operator_downs_a_host_that_is_cut_off", an_operator_downs_a_host_that_is_cut_off},
+      {"all_but_one_leave", all_but_one_leave},
+      {"all_that_may_coordinate_leave", all_that_may_coordinate_leave},
+      {"one_link_of_the_coordinator_stays_broken", one_link_of_the_coordinator_stays_broken},
       {"a_claim_is_refused", a_claim_is_refused},
       {"an_owner_no_longer_runs_anything", an_owner_no_longer_runs_anything},
       {"a_third_host_falls_silent_during_a_move", a_third_host_falls_silent_during_a_move},

@@ -17,7 +17,7 @@ struct Voter {
   }
 
   Members members;
-  Config config;
+  Config config{.has_journal = true, .coordinator_role = {}};
   Roster roster;
   Election election{config, roster};
 };

@@ -117,6 +117,28 @@ TEST_F(PlannerTest, ALargeChangeIsCutIntoUpdates) {
   EXPECT_EQ(shards_at(1), static_cast<std::int64_t>(shards_max));
 }
 
+TEST_F(PlannerTest, AllShardsOfAStuckHostAreTakenAfterOneTimeLimit) {
+  join(2, cars_shape(6'000));
+  review();
+  comply(2);
+  join(1, cars_shape(6'000));
+  set_state(2, cluster::MemberState::leaving);
+  review();
+  now_ms_ += config_.handover_timeout_ms;
+  review();
+  EXPECT_FALSE(table_.names(Uid{2}));
+}
+
+TEST_F(PlannerTest, ARebuildWithoutShardsDoesNotWaitForTheMinimumAgain) {
+  join(1, cars_shape(1, Durability::none));
+  review();
+  config_.members_min = 3;
+  Planner next(config_, roster_, reports_);
+  HomeTable table;
+  table.apply(next.rebuild(table_, {2, 1}, {}));
+  EXPECT_EQ(next.review(table, {2, 2}, {}).types.size(), 1U);
+}
+
 // orleans#11030
 TEST_F(PlannerTest, OfThreeReportedHomesTwoAreStoppedFirst) {
   for (const std::uint64_t uid : {1U, 2U, 3U}) {

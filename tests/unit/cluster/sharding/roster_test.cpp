@@ -29,12 +29,19 @@ class RosterTest : public testing::Test {
 };
 
 TEST_F(RosterTest, ADownedMemberIsGoneAfterTheMargin) {
-  EXPECT_EQ(after(MemberState::down, 1'000), Presence::unreachable);
-  EXPECT_EQ(after(MemberState::removed, 5'000), Presence::unreachable);
-  EXPECT_EQ(roster_.wakeup_ms(), 21'000);
-  roster_.tick(21'000);
+  members_.set_unreachable(3);
+  roster_.follow(members_.view(), 0);
+  EXPECT_EQ(after(MemberState::down, 11'000), Presence::unreachable);
+  EXPECT_EQ(after(MemberState::removed, 15'000), Presence::unreachable);
+  EXPECT_EQ(roster_.wakeup_ms(), 31'000);
+  roster_.tick(31'000);
   EXPECT_EQ(roster_.presence(Uid{3}), Presence::gone);
   EXPECT_EQ(roster_.entries().size(), 2U);
+}
+
+TEST_F(RosterTest, AnOperatorDoesNotShortenTheWait) {
+  after(MemberState::down, 1'000);
+  EXPECT_EQ(roster_.wakeup_ms(), 31'000);
 }
 
 TEST_F(RosterTest, AMemberThatHasLeftIsGoneAtOnce) {
@@ -53,7 +60,7 @@ TEST_F(RosterTest, OnlyTheFirstMemberTakesAStrangerForGoneAtOnce) {
   Roster later(Uid{2});
   later.follow(members_.view(), 1'000);
   EXPECT_EQ(later.presence(Uid{9}), Presence::unreachable);
-  later.tick(21'000);
+  later.tick(31'000);
   EXPECT_EQ(later.presence(Uid{9}), Presence::gone);
 }
 

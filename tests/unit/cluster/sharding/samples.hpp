@@ -50,7 +50,7 @@ class Members {
     member.health.unreachable_through = member.health.refutation + 1;
     table_.merge({member, 0}, 0);
   }
-  MembersView view() const { return {table_, true, true, 20'000}; }
+  MembersView view() const { return {table_, {}, true, true, 10'000, 20'000}; }
 
  private:
   cluster::MemberTable table_{1'000'000};

@@ -88,6 +88,13 @@ TEST_F(ShardingTest, AReportThatCouldNotBeSentFollowsTheNextHeartbeat) {
   EXPECT_EQ(reports_after_heartbeat(1'000), 1U);
 }
 
+TEST_F(ShardingTest, ADecisionFromTheFarFutureIsDroppedAndNamed) {
+  run_until(2'000);
+  const Heartbeat heartbeat{{std::uint64_t{1} << 40, 1}, 0};
+  EXPECT_THAT(host_.receive(Uid{2}, heartbeat, now_ms_).error().message, HasSubstr("far future"));
+  EXPECT_EQ(host_.coordinator(), Uid{1});
+}
+
 TEST_F(ShardingTest, BothShapesOfATypeAreNamed) {
   Update update = next_of(host_.table());
   update.types = {{cars, cars_shape(3)}};
@@ -108,6 +115,8 @@ TEST_F(ShardingTest, OffersBeyondTheBoundsAreRefused) {
   EXPECT_THAT(refusal_of({cars, cars_shape(shards_max + 1), "", 1}), HasSubstr("give it 1 to 16384"));
   EXPECT_THAT(refusal_of({cars, cars_shape(1), std::string(129, 'r'), 1}), HasSubstr("shorten"));
   EXPECT_THAT(host_.offer(std::vector<Offer>(types_max + 1)).error().message, HasSubstr("256 entity types"));
+  const Offer twice{cars, cars_shape(1), "", 1};
+  EXPECT_THAT(host_.offer({twice, twice}).error().message, HasSubstr("one number"));
   Sharding without_journal(Uid{1}, {});
   EXPECT_THAT(without_journal.offer({{cars, cars_shape(1), "", 1}}).error().message, HasSubstr("journal"));
   EXPECT_TRUE(host_.offer({{cars, cars_shape(2), "", 1}, {TypeNumber{8}, cars_shape(shards_max), "", 1}}));

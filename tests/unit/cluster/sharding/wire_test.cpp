@@ -68,6 +68,8 @@ TEST(ShardingWireTest, NamesWhatIsWrong) {
   Report report = sample_report();
   report.shards.push_back(report.shards.front());
   EXPECT_THAT(refusal_of(encode(report)), testing::HasSubstr("out of order"));
+  report.offers.push_back(report.offers.front());
+  EXPECT_THAT(refusal_of(encode(report)), testing::HasSubstr("a type twice"));
   report.lanes = 0;
   EXPECT_THAT(refusal_of(encode(report)), testing::HasSubstr("lanes"));
 }
