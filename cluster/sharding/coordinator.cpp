@@ -132,11 +132,14 @@ bool Coordinator::has_all_reports() const {
 
 std::int64_t Coordinator::review_due_ms() const {
   if (state_ != State::deciding || !roster_.may_decide()) return never_ms;
-  if (!needs_review_) return std::max(next_review_ms_, planner_.wakeup_ms());
-  const auto has_reported = [&](Uid member) { return reports_.contains(member); };
-  const bool waits =
-      reports_due_ms_ > next_review_ms_ && !std::ranges::all_of(roster_.active(), has_reported);
-  return waits ? reports_due_ms_ : next_review_ms_;
+  const std::int64_t due_ms =
+      needs_review_ ? next_review_ms_ : std::max(next_review_ms_, planner_.wakeup_ms());
+  if (due_ms == never_ms) return never_ms;
+  const auto silent = static_cast<std::size_t>(
+      std::ranges::count_if(roster_.active(), [&](Uid member) { return !reports_.contains(member); }));
+  // A host that is cut off may claim the log before it calls anybody unreachable.
+  if (2 * silent > roster_.active().size()) return never_ms;
+  return silent == 0 ? due_ms : std::max(due_ms, reports_due_ms_);
 }
 
 void Coordinator::review(Now now, Outputs& outputs) {

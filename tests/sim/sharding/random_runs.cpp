@@ -28,6 +28,7 @@ class Episodes {
       start_ended();
       hosts_.expect_settled(120'000, "before episode " + std::to_string(episode));
       if (world_.network().loss == 0) hosts_.oracle().forget_faults();
+      if (draw(8) == 0) down_one();
       for (std::int64_t faults = 1 + draw(4); faults > 0; --faults) {
         strike(random_.below(3) == 0 && world_.running() > 0 ? hosts_.coordinator() : random_.below(nodes_));
         world_.run_for(draw(2) == 0 ? draw(300) : draw(8'000));
@@ -95,7 +96,7 @@ class Episodes {
   void strike(std::size_t node) {
     if (!world_.is_running(node) || !world_.membership(node).is_member()) return;
     const std::size_t other = (node + 1 + random_.below(nodes_ - 1)) % nodes_;
-    switch (draw(15)) {
+    switch (draw(14)) {
       case 0:
         return hosts_.crash(node);
       case 1:
@@ -106,6 +107,7 @@ class Episodes {
       case 3:
         return world_.leave(node);
       case 4:
+        if (hosts_.uid(node) == downed_) return;  // it would outlast the margin
         return world_.pause(node, 1'000 + draw(9'000), draw(2) == 0 ? ClockWhile::runs : ClockWhile::stands);
       case 5:
         return world_.cut_apart(draw(2) == 0 ? std::vector{node} : std::vector{node, other});
@@ -128,12 +130,20 @@ class Episodes {
             {sharding::TypeNumber{1}, ShardId{static_cast<std::uint32_t>(draw(16))}});
       case 12:
         return hosts_.offer(node, random_.below(2));
-      case 13:
-        return world_.down(node, other);
       default:
         hosts_.oracle().clock_jumped(3'000);
         return world_.jump_clock(node, draw(3'000));
     }
+  }
+
+  // Before the other faults: an operator who downs a member from the losing side of a split makes two
+  // clusters.
+  void down_one() {
+    const std::size_t node = random_.below(nodes_);
+    if (draw(2) == 0) world_.cut_apart({node});
+    downed_ = hosts_.uid(node);
+    world_.down((node + 1) % nodes_, node);
+    world_.run_for(2'000);
   }
 
   void flap(std::size_t node) {
@@ -149,6 +159,7 @@ class Episodes {
   std::size_t nodes_;
   ShardingWorld hosts_;
   World& world_ = hosts_.world();
+  Uid downed_;
 };
 
 }  // namespace

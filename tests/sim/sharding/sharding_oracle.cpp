@@ -30,10 +30,10 @@ void ShardingOracle::sent(const sharding::Message& message, const RunningShards&
   }
 }
 
-void ShardingOracle::look_at_view(const cluster::Membership& membership) {
-  for (const cluster::Member& member : membership.table().members()) {
-    if (member.health.is_unreachable() || member.state == cluster::MemberState::down) {
-      suspected_.insert(member.uid());
+void ShardingOracle::look_at(std::span<const cluster::MemberEvent> events) {
+  for (const cluster::MemberEvent& event : events) {
+    if (event.kind == cluster::MemberEvent::Kind::unreachable || event.state == cluster::MemberState::down) {
+      suspected_.insert(event.profile->uid);
     }
   }
 }

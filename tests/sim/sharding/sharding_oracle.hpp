@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <set>
+#include <span>
 #include <string>
 #include <utility>
 
@@ -38,7 +39,7 @@ class ShardingOracle {
   // It stands in the log, and no newer claim stands before it.
   void counts(const sharding::Update& update) { counted_.insert(update.version); }
   void sent(const sharding::Message& message, const RunningShards& shards);
-  void look_at_view(const cluster::Membership& membership);
+  void look_at(std::span<const cluster::MemberEvent> events);
   // The host begins to open a shard while `other` has it, and no log has fenced that one.
   void opens_beside(const sharding::ShardOrder& order, const sharding::TypeShape& shape, Uid other);
   void opens(Uid host, const sharding::ShardOrder& order);

@@ -81,7 +81,7 @@ void ShardingWorld::step(std::size_t node, std::span<const cluster::MemberEvent>
   const std::int64_t now_ms = world_.clock_ms(node);
   const std::pair view{membership.table().content(), membership.agreement().is_acknowledged()};
   if (std::exchange(host.view, view) != view || !events.empty()) {
-    oracle_.look_at_view(membership);
+    oracle_.look_at(events);
     timed(counts_.work, [&] { host.sharding->follow(host.spoiler.view_of(membership, events), now_ms); });
     host.has_input = true;
   }
