@@ -125,7 +125,7 @@ Result<void> Peer::connect(std::int64_t now_ms) {
   around_.poller.add(monitor.fd(), token_);
   const std::int64_t patience_ms = options.limits.connect_ms + options.limits.handshake_ms;
   connection_.emplace(
-      Connection{std::move(socket), std::move(monitor), other, {}, now_ms + patience_ms, now_ms});
+      Connection{std::move(monitor), std::move(socket), other, {}, now_ms + patience_ms, now_ms});
   outbox_.connecting();
   send_greeting(Hello{options.cluster_name, options.self, session_});
   return success();

@@ -71,8 +71,9 @@ class Peer {
 
  private:
   struct Connection {
-    Socket socket;
+    // The monitor ends after its socket: ZeroMQ's thread would wait for ever with an event that nobody takes.
     Socket monitor;
+    Socket socket;
     std::optional<PublicKey> key;    // of the other side
     std::optional<Node> welcomed{};  // who is there, once its welcome came
     std::int64_t deadline_ms = 0;    // for the welcome
