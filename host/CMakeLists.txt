@@ -2,7 +2,7 @@
 find_package(spdlog REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
 
-foreach(folder config process modules kafka lanes management node sources control)
+foreach(folder config process modules kafka lanes management node sharding sources control)
   add_subdirectory(${folder})
 endforeach()
 

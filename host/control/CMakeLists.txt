@@ -17,5 +17,5 @@ shoal_library(shoal_control
     shard_logs.cpp
     start_check.cpp
     type_policies.cpp
-  LINKS shoal_journal_kafka shoal_management shoal_node shoal_sources shoal_state_store)
+  LINKS shoal_host_sharding shoal_journal_kafka shoal_management shoal_node shoal_sources shoal_state_store)
 target_link_libraries(shoal_control PRIVATE nlohmann_json::nlohmann_json)

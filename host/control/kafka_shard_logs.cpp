@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "host/kafka/client_config.hpp"
+#include "host/sharding/coordinator_log.hpp"
 #include "journal/kafka/kafka_client.hpp"
 #include "journal/kafka/kafka_log.hpp"
 
@@ -52,20 +53,33 @@ KafkaShardLogs::KafkaShardLogs(journal::KafkaClientOptions client, std::uint64_t
 
 KafkaShardLogs::~KafkaShardLogs() { keeper_->stop(); }
 
-Result<void> KafkaShardLogs::give(lanes::Lane& lane) {
-  SHOAL_TRY(client, journal::KafkaClient::create(client_, lane.waker()));
+Result<std::unique_ptr<journal::LaneLog>> KafkaShardLogs::make_log(std::function<void()> wake) {
+  SHOAL_TRY(client, journal::KafkaClient::create(client_, wake));
   journal::KafkaLogOptions options;
   options.owner = journal::OwnerId{owner_};
   options.random = [random = std::mt19937_64(std::random_device{}())]() mutable { return random(); };
   options.journal_of = [keeper = keeper_](const std::string& type) { return keeper->journal_of(type); };
   options.writer_of = [keeper = keeper_](const std::string& type) { return keeper->writer_of(type); };
-  options.wake = lane.waker();
-  keeper_->add_wake(lane.waker());
+  options.wake = wake;
+  keeper_->add_wake(std::move(wake));
+  return std::unique_ptr<journal::LaneLog>(
+      std::make_unique<journal::KafkaLog>(std::move(client), std::move(options)));
+}
+
+Result<void> KafkaShardLogs::give(lanes::Lane& lane) {
+  SHOAL_TRY(log, make_log(lane.waker()));
   keeper_->on_cut([&lane](const journal::LogShard& shard) {
     lane.put([shard](lanes::Lane& self) { self.make_checkpoint(shard); });
   });
-  lane.use_log(std::make_unique<journal::KafkaLog>(std::move(client), std::move(options)));
+  lane.use_log(std::move(log));
   return success();
+}
+
+Result<std::unique_ptr<journal::LaneLog>> KafkaShardLogs::coordinator_log(const std::string& host,
+                                                                          std::function<void()> wake) {
+  SHOAL_TRY(log, make_log(std::move(wake)));
+  open_type(host_sharding::coordinator_type, 1, {host, {}}, journal::OtherTopics::accept);
+  return log;
 }
 
 }  // namespace shoal::control

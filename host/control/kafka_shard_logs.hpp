@@ -3,6 +3,7 @@
 // types. [control]
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
@@ -26,6 +27,11 @@ class KafkaShardLogs {
 
   // Gives a lane its logs. Requires: the lane has not been started, and no type is opened.
   Result<void> give(lanes::Lane& lane);
+  // A log for `host_sharding::CoordinatorLog`. Its topic is made or checked from now on, and a claim waits
+  // for that. Any thread calls `wake`, until both the log and this have gone. Requires: all lanes have their
+  // logs.
+  Result<std::unique_ptr<journal::LaneLog>> coordinator_log(const std::string& host,
+                                                            std::function<void()> wake);
   // Makes or checks its topic, until it is right; until then its shards have no logs. [any-thread]
   void open_type(const std::string& type, std::uint32_t shards, journal::Writer writer,
                  journal::OtherTopics answer) {
@@ -37,6 +43,7 @@ class KafkaShardLogs {
  private:
   KafkaShardLogs(journal::KafkaClientOptions client, std::uint64_t owner,
                  std::shared_ptr<journal::KafkaTopicKeeper> keeper);
+  Result<std::unique_ptr<journal::LaneLog>> make_log(std::function<void()> wake);
 
   journal::KafkaClientOptions client_;
   std::uint64_t owner_;

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "host/config/type_settings.hpp"
+#include "host/sharding/coordinator_log.hpp"
 #include "journal/file/log_thread.hpp"
 #include "journal/file/writer_file.hpp"
 
@@ -16,6 +17,7 @@ namespace shoal::control {
 namespace {
 
 constexpr std::uint64_t log_segment_bytes = 16 * 1024 * 1024;
+constexpr std::uint64_t coordinator_segment_bytes = 2 * 1024 * 1024;  // the longest record fits
 constexpr std::uint64_t slow_log_ms = 5'000;
 
 std::uint64_t random_number() {
@@ -34,26 +36,38 @@ Error other_count(const std::filesystem::path& directory, const std::string& typ
 
 }  // namespace
 
-Result<void> ShardLogs::give(lanes::Lane& lane) {
+Result<std::unique_ptr<journal::LaneLog>> ShardLogs::start_log(std::uint64_t segment_bytes,
+                                                               std::function<void()> wake) {
   if (!storage_) {
     SHOAL_TRY(storage, journal::PosixStorage::open(directory_));
     storage_ = std::move(storage);
   }
   journal::LogThreadOptions options;
   options.log.owner = journal::OwnerId{owner_};
-  options.log.data.segment_bytes = log_segment_bytes;
+  options.log.data.segment_bytes = segment_bytes;
   options.log.data.random = random_number;
   options.log.on_undeleted = [](const std::string& why) {
     spdlog::warn("journal: files that nobody needs any more stay for now: {}", why);
   };
-  options.wake = lane.waker();
+  options.wake = std::move(wake);
   auto log = journal::LogThread::start(*storage_, std::move(options));
   if (!log) {
     return error(log.error().code, "the journal in " + directory_.string() + " cannot be written: " +
                                        log.error().message + ": see to its disk, then start the host again");
   }
-  lane.use_log(std::move(log).value());
+  return std::unique_ptr<journal::LaneLog>(std::move(log).value());
+}
+
+Result<void> ShardLogs::give(lanes::Lane& lane) {
+  SHOAL_TRY(log, start_log(log_segment_bytes, lane.waker()));
+  lane.use_log(std::move(log));
   return success();
+}
+
+Result<std::unique_ptr<journal::LaneLog>> ShardLogs::coordinator_log(std::function<void()> wake) {
+  SHOAL_TRY(log, start_log(coordinator_segment_bytes, std::move(wake)));
+  SHOAL_TRYV(journal::keep_shard_count(*storage_, host_sharding::coordinator_type, 1, random_number));
+  return log;
 }
 
 Result<void> ShardLogs::open_type(const std::string& type, std::uint32_t shards, journal::Writer writer,

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -24,6 +25,9 @@ class ShardLogs {
 
   // Gives a lane its logs. Requires: the lane has not been started; this outlives it.
   Result<void> give(lanes::Lane& lane);
+  // A log for `host_sharding::CoordinatorLog`; its data file is made now. This outlives it. `wake` is called
+  // by the log's thread until the log has gone.
+  Result<std::unique_ptr<journal::LaneLog>> coordinator_log(std::function<void()> wake);
   // How many shards the journal has of it; none: it does not know the type. Requires: a lane has its logs.
   // [any-thread]
   Result<std::optional<std::uint32_t>> shard_count(const std::string& type) const {
@@ -35,6 +39,9 @@ class ShardLogs {
                          journal::OtherTopics answer) const;
 
  private:
+  Result<std::unique_ptr<journal::LaneLog>> start_log(std::uint64_t segment_bytes,
+                                                      std::function<void()> wake);
+
   std::filesystem::path directory_;
   std::uint64_t owner_;
   std::unique_ptr<journal::PosixStorage> storage_;

@@ -26,6 +26,11 @@ void KafkaTopicKeeper::stop() {
   if (thread_.joinable()) thread_.join();
 }
 
+void KafkaTopicKeeper::add_wake(std::function<void()> wake) {
+  const std::lock_guard lock(mutex_);
+  wakes_.push_back(std::move(wake));
+}
+
 void KafkaTopicKeeper::keep(KafkaAdmin::TopicRequest request) {
   request.replication_factor = options_.replication_factor;
   const std::string type = request.type;
@@ -146,14 +151,16 @@ void KafkaTopicKeeper::look_at_settings(const Topic& topic) {
 }
 
 void KafkaTopicKeeper::set_trouble(const Topic& topic, const std::string& trouble) {
+  std::vector<std::function<void()>> wakes;
   {
     const std::lock_guard lock(mutex_);
+    wakes = wakes_;
     std::string& known = topics_[topic.request.type].trouble;
     if (known == trouble) return;
     known = trouble;
   }
   if (!trouble.empty()) return options_.client.log(KafkaLogLevel::error, trouble);
-  for (const auto& wake : wakes_) wake();
+  for (const auto& wake : wakes) wake();
 }
 
 }  // namespace shoal::journal

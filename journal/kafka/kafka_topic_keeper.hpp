@@ -45,10 +45,10 @@ class KafkaTopicKeeper {
   // Ends the thread, after what it is at: nothing is woken any more.
   void stop();
 
-  // Called when a topic is ready. [keeper] Requires: no topic is kept yet.
-  void add_wake(std::function<void()> wake) { wakes_.push_back(std::move(wake)); }
+  // Called when a topic is ready. [keeper] It may be added by any thread, at any time.
+  void add_wake(std::function<void()> wake);
   // Called of each shard of which Kafka has deleted what its owner would recover from: a checkpoint says it
-  // anew. [keeper] Requires: as before.
+  // anew. [keeper] Requires: no topic is kept yet.
   void on_cut(std::function<void(const LogShard&)> cut) { cuts_.push_back(std::move(cut)); }
   // The replication factor is that of the options. [any-thread]
   void keep(KafkaAdmin::TopicRequest request);

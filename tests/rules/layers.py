@@ -26,7 +26,18 @@ HOST_LAYERS = {
     "lanes": ("config", "kafka", "management", "modules", "process"),
     "sources": ("config", "kafka", "lanes", "management", "modules", "process"),
     "node": ("config", "management", "modules", "process"),
-    "control": ("config", "kafka", "lanes", "management", "modules", "node", "process", "sources"),
+    "sharding": ("config", "lanes", "management", "modules", "node", "process"),
+    "control": (
+        "config",
+        "kafka",
+        "lanes",
+        "management",
+        "modules",
+        "node",
+        "process",
+        "sharding",
+        "sources",
+    ),
     "command": ("", "config", "control", "kafka", "kafka/feed", "management", "modules", "process"),
 }
 # The same for folders below one of them.
