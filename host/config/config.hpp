@@ -47,7 +47,7 @@ struct Kafka {
 struct Journal {
   std::string log = "file";                     // file, kafka
   std::filesystem::path directory;              // empty: `journal` in node.data_dir
-  std::uint32_t lease_ms = 2'000;               // a durable shard answers so long without writing
+  std::uint32_t lease_ms = 500;                 // a durable shard answers so long without writing
   std::uint32_t checkpoint_mib = 4;             // so much of its log makes a shard write the next one
   std::string state_store = "rocksdb";          // rocksdb, memory
   std::filesystem::path state_store_directory;  // empty: `state-store` in node.data_dir
@@ -90,6 +90,12 @@ struct Cluster {
   bool is_on() const { return !bind.empty() || !seeds.empty(); }
 };
 
+struct Sharding {
+  std::uint32_t moves_max = 8;                 // for balance, at a time
+  std::uint32_t quiet_ms = 2'000;              // from the last change of members to a move for balance
+  std::uint32_t handover_timeout_ms = 10'000;  // for a former home to close a shard
+};
+
 struct Module {
   std::filesystem::path path;
   ModuleTable config;
@@ -98,6 +104,7 @@ struct Module {
 struct EntityType {
   std::string name;
   std::string module;                     // id of the module that must provide it; empty: any
+  std::string role;                       // that its homes must have in a cluster; empty: any member
   std::optional<std::uint32_t> shards;    // without a source; with one the partition count rules
   std::string partitioner = "auto";       // auto, murmur2, crc32, fnv1a: which shard an entity id belongs to
   std::string durability = "none";        // none, state, events
@@ -173,6 +180,7 @@ struct Config {
   Kafka kafka;
   Journal journal;
   Cluster cluster;
+  Sharding sharding;
   std::vector<Module> modules;
   std::vector<EntityType> types;
   std::vector<Source> sources;

@@ -31,17 +31,6 @@ void check_memory(const Node& node, std::vector<Problem>& problems) {
                                     std::to_string(node.memory_shed_percent)});
 }
 
-// Without shared ownership each member would claim the logs of all shards.
-void check_durability(const Config& config, std::vector<Problem>& problems) {
-  if (!config.cluster.is_on()) return;
-  for (const EntityType& type : config.types) {
-    if (type.durability == "none") continue;
-    problems.push_back({Origin{}, "types." + type.name +
-                                      ".durability must be \"none\" in a cluster, whose members do "
-                                      "not share their shards yet: or run one host without cluster.seeds"});
-  }
-}
-
 // A type that keeps nothing cannot be remembered.
 void check_remembered(const Config& config, std::vector<Problem>& problems) {
   for (const EntityType& type : config.types) {
@@ -79,7 +68,6 @@ void check_consistency(const Config& config, const Places& places, std::vector<P
   check_sources(config, places, problems);
   check_memory(config.node, problems);
   check_cluster(config.cluster, problems);
-  check_durability(config, problems);
   check_remembered(config, problems);
   check_journal(config, problems);
   if (!config.kafka.bootstrap_servers.empty()) return;

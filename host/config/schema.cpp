@@ -93,6 +93,8 @@ constexpr auto to_kafka = &store_in<&Target::config, &Config::kafka, member>;
 template <auto member>
 constexpr auto to_cluster = &store_in<&Target::config, &Config::cluster, member>;
 template <auto member>
+constexpr auto to_sharding = &store_in<&Target::config, &Config::sharding, member>;
+template <auto member>
 constexpr auto to_journal = &store_in<&Target::config, &Config::journal, member>;
 template <auto member>
 constexpr auto to_module = &store_in<&Target::module, member>;
@@ -124,12 +126,13 @@ constexpr std::array<std::string_view, 2> journal_logs = {"file", "kafka"};
 constexpr std::array<std::string_view, 2> state_stores = {"rocksdb", "memory"};
 constexpr std::array<std::string_view, 3> durabilities = {"none", "state", "events"};
 
-constexpr std::array<Section, 9> all_sections = {{
+constexpr std::array<Section, 10> all_sections = {{
     {"node", SectionKind::table, "this host"},
     {"log", SectionKind::table, "the host's log, written to stderr"},
     {"kafka", SectionKind::table, "the Kafka cluster of sources and sinks"},
     {"journal", SectionKind::table, "the shard logs"},
     {"cluster", SectionKind::table, "the other hosts"},
+    {"sharding", SectionKind::table, "how shards move between the hosts of a cluster"},
     {"modules", SectionKind::list, "a shared library loaded at start"},
     {"types", SectionKind::named, "settings of an entity type"},
     {"sources", SectionKind::list, "Kafka topics that feed an entity type"},
@@ -300,7 +303,7 @@ constexpr std::array all_keys = {
         .default_rule = Default::absent,
         .store = to_journal<&Journal::directory>,
         .doc = "Where the shard logs are."},
-    integer("journal", to_journal<&Journal::lease_ms>, "lease_ms", "2000", 100, 60'000, "ms",
+    integer("journal", to_journal<&Journal::lease_ms>, "lease_ms", "500", 100, 60'000, "ms",
             "How long a durable shard answers without writing."),
     integer("journal", to_journal<&Journal::checkpoint_mib>, "checkpoint_mib", "4", 1, 1'024, "MiB",
             "After how much of its log a durable shard writes a checkpoint."),
@@ -412,6 +415,13 @@ constexpr std::array all_keys = {
         "downing_indirect_percent", "50", 1, 100, "percent",
         "From this share of members that are reached by detours only, all go down."),
 
+    integer("sharding", to_sharding<&Sharding::moves_max>, "moves_max", "8", 1, 16'384, "shards",
+            "How many shards move for balance at a time."),
+    integer("sharding", to_sharding<&Sharding::quiet_ms>, "quiet_ms", "2_000", 0, day_ms, "ms",
+            "How long after the last change of members shards move for balance."),
+    integer("sharding", to_sharding<&Sharding::handover_timeout_ms>, "handover_timeout_ms", "10_000", 100,
+            day_ms, "ms", "How long a host may take to close a shard that it gives away."),
+
     Key{.section = "modules",
         .name = "path",
         .kind = Kind::path,
@@ -430,6 +440,12 @@ constexpr std::array all_keys = {
         .literal = "\"\"",
         .store = to_type<&EntityType::module>,
         .doc = "The id of the module that must provide the type; empty: any."},
+    Key{.section = "types",
+        .name = "role",
+        .literal = "\"\"",
+        .problem = element_name_or_empty_problem,
+        .store = to_type<&EntityType::role>,
+        .doc = "The role that a member must have to be a home of the type's shards; empty: any member."},
     Key{.section = "types",
         .name = "shards",
         .kind = Kind::integer,

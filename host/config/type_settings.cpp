@@ -28,4 +28,12 @@ bool has_durable_types(const Config& config) {
   return std::ranges::any_of(config.types, [](const auto& type) { return type.durability != "none"; });
 }
 
+bool needs_journal(const Config& config) {
+  const std::vector<std::string>& roles = config.cluster.roles;
+  return std::ranges::any_of(config.types, [&](const EntityType& type) {
+    const bool has_role = type.role.empty() || std::ranges::find(roles, type.role) != roles.end();
+    return type.durability != "none" && (has_role || !config.cluster.is_on());
+  });
+}
+
 }  // namespace shoal::config

@@ -52,7 +52,7 @@ Error no_member_now() {
 transport::Options transport_options(const ClusterNodeOptions& from) {
   transport::Options options;
   options.bind = "tcp://" + from.bind;
-  options.self = {from.name, from.advertise, new_uid()};
+  options.self = {from.name, from.advertise, from.uid == cluster::Uid{} ? new_uid() : from.uid};
   options.cluster_name = from.cluster_name;
   options.security = from.security;
   return options;
@@ -88,7 +88,9 @@ Result<void> ClusterNode::open() {
   transport::Options options = transport_options(options_);
   const auto hooks = [this] {
     transport::Hooks made;
-    made.arrived = [this](transport::Channel) { wake(); };
+    made.arrived = [this](transport::Channel channel) {
+      channel == transport::Channel::membership ? wake() : tell_owner(channel);
+    };
     made.changed = [this] { wake(); };
     made.warn = [](const std::string& text) { spdlog::warn("cluster: {}", text); };
     return made;
@@ -124,6 +126,19 @@ void ClusterNode::wake() const {
   SHOAL_ASSERT(written == static_cast<ssize_t>(sizeof one) || errno == EAGAIN);
 }
 
+void ClusterNode::listen(transport::Channel channel, std::function<void()> arrived) {
+  {
+    const std::lock_guard lock(owners_mutex_);
+    owners_[transport::index_of(channel)] = std::move(arrived);
+  }
+  tell_owner(channel);
+}
+
+void ClusterNode::tell_owner(transport::Channel channel) {
+  const std::lock_guard lock(owners_mutex_);
+  if (const auto& arrived = owners_[transport::index_of(channel)]) arrived();
+}
+
 bool ClusterNode::put(std::function<void()> order) {
   {
     const std::lock_guard lock(mutex_);
@@ -139,8 +154,13 @@ std::optional<cluster::Stop> ClusterNode::ended() const {
   return ended_;
 }
 
+void ClusterNode::begin_leave() {
+  begins_leave_ = true;
+  wake();
+}
+
 void ClusterNode::leave() {
-  is_leaving_.store(true, std::memory_order_release);
+  releases_leave_ = true;
   wake();
 }
 
@@ -231,12 +251,13 @@ void ClusterNode::run() {
   if (!options_.membership.join.seeds.empty()) begin(options_.membership.join.seeds);
   while (!is_stopping_.load(std::memory_order_acquire)) {
     run_orders();
-    if (is_leaving_.exchange(false, std::memory_order_acquire)) leave_now();
+    take_leave();
     take_signs_and_changes();
     take_messages();
     tick();
     forget_former();
     publish();
+    tell_members();
     wait();
   }
 }
@@ -260,8 +281,10 @@ void ClusterNode::run_orders() {
   for (const auto& order : orders) order();
 }
 
-void ClusterNode::leave_now() {
-  if (membership_) membership_->release_leave(steady_ms(), outputs_);
+void ClusterNode::take_leave() {
+  const bool releases = releases_leave_.exchange(false);
+  if (!begins_leave_.exchange(false) && !releases) return;
+  if (membership_ && releases) membership_->release_leave(steady_ms(), outputs_);
   const bool is_leaving = membership_ && membership_->leave(self_->uid, steady_ms(), outputs_);
   follow();
   if (!is_leaving) end({cluster::StopReason::left, ""});  // nobody knows it yet
@@ -366,6 +389,7 @@ void ClusterNode::note(const cluster::MemberEvent& event) {
       profile.address,
       is_state ? cluster::name_of(event.state) : (is_unreachable ? "unreachable" : "reachable again"));
   events_.push_back(std::move(shown));
+  untold_events_.push_back(event);
 }
 
 void ClusterNode::end(cluster::Stop stop) {
@@ -400,6 +424,17 @@ void ClusterNode::publish() {
   has_new_metrics_ = false;
   next_metrics_ms_ = steady_ms() + metrics_interval_ms;
   history_->publish(view_of(*membership_, options_.cluster_name), std::exchange(events_, {}), unix_ms());
+}
+
+void ClusterNode::tell_members() {
+  if (!membership_) return;
+  const cluster::Membership& known = *membership_;
+  const std::tuple now{known.table().view(), known.agreement().is_acknowledged(), known.would_go_on()};
+  if (std::exchange(told_, now) == now && untold_events_.empty()) return;
+  auto events = std::exchange(untold_events_, {});
+  if (!options_.on_members) return;
+  options_.on_members({known.table(), std::move(events), std::get<1>(now), std::get<2>(now),
+                       known.stable_after_ms(), known.removal_margin_ms()});
 }
 
 void ClusterNode::wait() const {

@@ -9,6 +9,7 @@
 //
 // Bounds: `orders_max` orders wait, more are refused; what the transport holds is its own.
 
+#include <array>
 #include <atomic>
 #include <cstdint>
 #include <deque>
@@ -26,6 +27,7 @@
 #include "cluster/transport/transport.hpp"
 #include "host/management/cluster_api.hpp"
 #include "host/node/cluster_history.hpp"
+#include "host/node/members.hpp"
 
 namespace shoal::node {
 
@@ -35,10 +37,13 @@ struct ClusterNodeOptions {
   bool takes_any_port = false;  // where the port of `bind` is taken
   std::string advertise;        // HOST:PORT; empty: what is bound
   std::string name;             // of this host
+  cluster::Uid uid;             // that no process had before; 0: one is drawn
   std::vector<std::string> roles;
   std::optional<transport::Security> security;
   cluster::MembershipConfig membership;  // without seeds it waits for `join`
   std::unique_ptr<const cluster::DowningStrategy> strategy;
+  // Hears of every change of the members and of the agreement on them. It must not wait. [membership]
+  std::function<void(Members)> on_members;
 };
 
 // The others act as if this node were gone: downed, or removed, which is all that it may hear of that.
@@ -60,11 +65,20 @@ class ClusterNode final : public management::ClusterApi {
   ClusterNode& operator=(const ClusterNode&) = delete;
 
   const std::string& address() const { return self_->address; }  // [any-thread]
+  cluster::Uid uid() const { return self_->uid; }                // [any-thread]
+  // For the owners of the other channels. It lives as long as this. [any-thread]
+  transport::Transport& transport() { return *transport_; }
+  // Calls `arrived` now, and on the transport's thread whenever `Transport::take` has something of the
+  // channel; never two calls at a time. It must not wait. Empty: no call follows the return. Requires: the
+  // channel is not that of the membership. [any-thread]
+  void listen(transport::Channel channel, std::function<void()> arrived);
   // Why this node's part is over, with words for the log; empty while it is not. [any-thread]
   std::optional<cluster::Stop> ended() const;
   // An operator wants this host to leave. It stays a member until `leave` is called. [any-thread]
   bool is_told_to_leave() const { return history_->view()->self.status == "Leaving"; }
-  // Gracefully; `ended` says when. [any-thread]
+  // Makes this host `leaving`, as an operator would. A host that is no member has ended then. [any-thread]
+  void begin_leave();
+  // The host has no shards any more, and goes; `ended` says when. [any-thread]
   void leave();
   // Sets this host's numbers of itself; nothing where it is no member. [any-thread]
   void tell(cluster::NodeMetrics metrics);
@@ -89,13 +103,14 @@ class ClusterNode final : public management::ClusterApi {
   explicit ClusterNode(ClusterNodeOptions options);
   Result<void> open();
   void wake() const;
+  void tell_owner(transport::Channel channel);
   bool put(std::function<void()> order);
 
   // [membership]
   void run();
   void begin(std::vector<std::string> seeds);
   void run_orders();
-  void leave_now();
+  void take_leave();
   void take_signs_and_changes();
   void take_messages();
   void take_message(const transport::Received& received, std::string_view bytes);
@@ -106,6 +121,7 @@ class ClusterNode final : public management::ClusterApi {
   void end(cluster::Stop stop);
   void forget_former();
   void publish();
+  void tell_members();
   void wait() const;
   std::string words_of(const cluster::Stop& stop) const;
   management::MemberExplanation explanation_of(const std::string& node) const;
@@ -116,11 +132,15 @@ class ClusterNode final : public management::ClusterApi {
   std::shared_ptr<const cluster::Profile> self_;
   std::optional<ClusterHistory> history_;
 
+  std::mutex owners_mutex_;  // held while an owner is called
+  std::array<std::function<void()>, transport::channels> owners_;
+
   mutable std::mutex mutex_;  // of the orders and of what has ended
   std::deque<std::function<void()>> orders_;
   std::optional<cluster::Stop> ended_;
   std::atomic<std::uint64_t> refused_messages_{0};  // unreadable, or their sender speaks for another
-  std::atomic<bool> is_leaving_{false};
+  std::atomic<bool> begins_leave_{false};
+  std::atomic<bool> releases_leave_{false};
   std::atomic<bool> is_stopping_{false};
 
   // [membership]
@@ -129,7 +149,9 @@ class ClusterNode final : public management::ClusterApi {
   std::vector<transport::Received> received_;
   std::vector<transport::Change> changes_;
   std::vector<transport::LifeSign> signs_;
-  std::vector<management::ClusterEvent> events_;  // since the last `publish`
+  std::vector<management::ClusterEvent> events_;     // since the last `publish`
+  std::vector<cluster::MemberEvent> untold_events_;  // since the last `tell_members`
+  std::tuple<std::uint64_t, bool, bool> told_{};     // the view's hash, acknowledged, would go on
   std::map<cluster::Uid, cluster::MemberState> states_;
   std::map<std::string, std::shared_ptr<transport::Link>> links_;
   std::map<std::string, std::int64_t> forget_ms_;  // addresses of no members: when they are forgotten

@@ -6,6 +6,7 @@
 
 #include "host/config/cluster_values.hpp"
 #include "host/config/consistency.hpp"
+#include "host/config/type_settings.hpp"
 
 namespace shoal::config {
 namespace {
@@ -48,19 +49,20 @@ TEST(ClusterValues, RolesHaveANumberOfMembers) {
 }
 
 // Each member would claim the logs of all shards.
-TEST(ClusterConsistency, DurableTypesNeedOneHost) {
+TEST(ClusterConsistency, AMemberNeedsAJournalOnlyWithTheRoleOfADurableType) {
   Config config;
   config.types.resize(1);
   config.types[0].name = "account";
   config.types[0].durability = "state";
+  config.types[0].role = "backend";
+  EXPECT_TRUE(needs_journal(config));
+  config.cluster.seeds = {"127.0.0.1:1"};
+  EXPECT_FALSE(needs_journal(config));
+  config.cluster.roles = {"web", "backend"};
+  EXPECT_TRUE(needs_journal(config));
   std::vector<Problem> problems;
   check_consistency(config, {}, problems);
   EXPECT_TRUE(problems.empty());
-  config.cluster.seeds = {"127.0.0.1:1"};
-  check_consistency(config, {}, problems);
-  ASSERT_EQ(problems.size(), 1U);
-  EXPECT_NE(problems[0].text.find("types.account.durability must be \"none\" in a cluster"),
-            std::string::npos);
 }
 
 TEST(ClusterConsistency, AHostAloneAndOnesOnOneMachineNeedNothing) {

@@ -1,0 +1,60 @@
+#pragma once
+// ShardingView: what this host knows of the cluster's shards at one moment. It never changes, so any thread
+// may read it for as long as it holds it.
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "cluster/sharding/home_table.hpp"
+#include "cluster/sharding/roster.hpp"
+
+namespace shoal::host_sharding {
+
+// By `sharding::Cause`.
+inline constexpr std::array cause_names{"first", "balance",    "leaving",       "unreachable",
+                                        "gone",  "ineligible", "claim_refused", "reported"};
+
+struct ShardingView {
+  struct Member {
+    cluster::Uid uid;
+    std::string name;
+    std::string address;
+    cluster::MemberState state = cluster::MemberState::joining;
+    sharding::Presence presence = sharding::Presence::reachable;
+  };
+  // A shard that this host has, or has had until now.
+  struct Shard {
+    sharding::Phase phase = sharding::Phase::opening;
+    std::uint64_t since_ms = 0;  // in this phase; since 1970
+  };
+
+  // Null where the member is not known, or no longer.
+  const Member* find(cluster::Uid uid) const {
+    const auto found = std::ranges::find(members, uid, &Member::uid);
+    return found == members.end() ? nullptr : &*found;
+  }
+  std::size_t count(sharding::Phase phase) const {
+    return static_cast<std::size_t>(
+        std::ranges::count_if(shards, [phase](const auto& each) { return each.second.phase == phase; }));
+  }
+
+  cluster::Uid self;
+  cluster::Uid coordinator;  // 0: none has been heard
+  // Never null. Its version is 0 until a coordinator has sent one.
+  std::shared_ptr<const sharding::HomeTable> table = std::make_shared<const sharding::HomeTable>();
+  std::vector<Member> members;  // this host too, and removed ones until they are gone; ascending uids
+  std::map<sharding::ShardKey, Shard> shards;
+  // A sentence for each thing that keeps a shard from running, with the next step.
+  std::vector<std::string> troubles;
+  // Shards that came to this host, by `sharding::Cause`.
+  std::array<std::uint64_t, cause_names.size()> moves{};
+  std::uint64_t refused_messages = 0;  // of the channel `sharding`, which could not be read or were wrong
+};
+
+}  // namespace shoal::host_sharding
