@@ -19,6 +19,8 @@ const char* name_of(Channel channel) {
       return "sharding";
     case Channel::user:
       return "user";
+    case Channel::management:
+      return "management";
   }
   return "none";
 }

@@ -18,12 +18,13 @@ struct Node {
   friend bool operator==(const Node&, const Node&) = default;
 };
 
+enum class Channel : std::uint8_t { membership, sharding, user, management };
+inline constexpr std::size_t channels = 4;
 // In the order in which what waits is sent.
-enum class Channel : std::uint8_t { membership, sharding, user };
-inline constexpr std::size_t channels = 3;
-inline constexpr std::array all_channels{Channel::membership, Channel::sharding, Channel::user};
+inline constexpr std::array all_channels{Channel::membership, Channel::sharding, Channel::management,
+                                         Channel::user};
 // Their frames are numbered, and kept until the other side has taken them.
-inline constexpr std::array reliable_channels{Channel::sharding, Channel::user};
+inline constexpr std::array reliable_channels{Channel::sharding, Channel::user, Channel::management};
 
 constexpr bool is_reliable(Channel channel) { return channel != Channel::membership; }
 constexpr std::size_t index_of(Channel channel) { return static_cast<std::size_t>(channel); }

@@ -20,10 +20,12 @@ struct Limits {
   // An entity's message of 1 MiB or a record of 1.1 MB, with room for id, key and headers.
   std::size_t message_bytes_max = 2 * 1024 * 1024;
   // Bytes of each channel that may wait for one address, or be kept until they are taken there.
-  std::array<std::size_t, channels> send_bytes_max{1024 * 1024, 8 * 1024 * 1024, 8 * 1024 * 1024};
+  std::array<std::size_t, channels> send_bytes_max{1024 * 1024, 8 * 1024 * 1024, 8 * 1024 * 1024,
+                                                   8 * 1024 * 1024};
   // Bytes that may wait to be taken here: of membership from all nodes, of a reliable channel from each node.
   // That is 4 × what a link keeps, since frames of the node's former incarnations may wait as well.
-  std::array<std::size_t, channels> receive_bytes_max{4 * 1024 * 1024, 32 * 1024 * 1024, 32 * 1024 * 1024};
+  std::array<std::size_t, channels> receive_bytes_max{4 * 1024 * 1024, 32 * 1024 * 1024, 32 * 1024 * 1024,
+                                                      32 * 1024 * 1024};
   std::size_t links_max = 8'192;      // addresses to which something was sent and not forgotten
   std::int64_t handshake_ms = 3'000;  // for the handshake of a connection, before the hello
   std::int64_t connect_ms = 2'000;    // until an address that does not answer counts as a failure

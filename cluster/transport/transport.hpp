@@ -2,7 +2,7 @@
 // Transport: carries messages between the nodes of a cluster. README.md of this folder says how and why.
 //
 // One thread, "transport", owns all sockets. Messages of membership are delivered at most once. Those of
-// sharding and user are delivered once and in order while both incarnations live, whatever connections break;
+// other channels are delivered once and in order while both incarnations live, whatever connections break;
 // what is given up is reported. A connection is made when there is something to send, and again when it
 // broke. A node is heard only after its hello was accepted; everything on that connection is then its.
 //

@@ -67,7 +67,7 @@ class Listener {
   }
 
  private:
-  ReceivingSessions sessions_{{0, held_bytes_max, held_bytes_max}, 2};
+  ReceivingSessions sessions_{{0, held_bytes_max, held_bytes_max, held_bytes_max}, 2};
   ReceivingSessions::Session session_ = sessions_.open("node", {}, "");
   std::array<std::size_t, channels> frames_{}, bytes_{};
 };

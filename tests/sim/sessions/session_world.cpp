@@ -65,7 +65,7 @@ struct Host {
 
   Node node;
   Admission admission;
-  ReceivingSessions sessions{{0, room_bytes, room_bytes}, 1'000};
+  ReceivingSessions sessions{{0, room_bytes, room_bytes, room_bytes}, 1'000};
   std::array<std::deque<Received>, channels> inboxes;
   std::array<std::size_t, channels> taken_frames{};  // not yet acknowledged
   std::array<Way, host_count> ways;

@@ -58,7 +58,7 @@ TEST(FrameTest, TwoFramesJoin) {
 TEST(FrameTest, WhatIsNoFrameIsRefusedByName) {
   EXPECT_EQ(frame_refusal(""), "a frame of messages: kind is cut off");
   EXPECT_EQ(frame_refusal(std::string("\x02\x00", 2)), "a frame of messages: kind is not that of messages");
-  EXPECT_EQ(frame_refusal(std::string("\x03\x03\0\0\0\0", 6)), "a frame of messages: channel is none");
+  EXPECT_EQ(frame_refusal(std::string("\x03\x04\0\0\0\0", 6)), "a frame of messages: channel is none");
   EXPECT_EQ(frame_refusal("\x03\x02\x01"), "a frame of messages: number is cut off");
   const std::string header = Batch(Channel::user).frame();
   EXPECT_EQ(frame_refusal(header), "a frame of messages: length of a message is cut off");

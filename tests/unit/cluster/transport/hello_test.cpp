@@ -10,7 +10,10 @@ namespace shoal::transport {
 namespace {
 
 const Hello hello{"c", {"n", "h:1", cluster::Uid{0x0102030405060708}}, SessionId{9}};
-const Progresses some_progress{{{}, {FrameNumber{2}, FrameNumber{1}}, {FrameNumber{4}, FrameNumber{3}}}};
+const Progresses some_progress{{{},
+                                {FrameNumber{2}, FrameNumber{1}},
+                                {FrameNumber{4}, FrameNumber{3}},
+                                {FrameNumber{6}, FrameNumber{5}}}};
 
 std::string hello_refusal(const std::string& frame) {
   const auto greeting = decode_greeting(frame);
@@ -36,7 +39,8 @@ TEST(HelloTest, TheBytesStayWhatTheyAre) {
   const auto u64 = [](char low) { return low + std::string(7, '\0'); };
   EXPECT_EQ(encode(hello),
             std::string("\0\x01\x01\0c\x01\0n\x03\0h:1\x08\x07\x06\x05\x04\x03\x02\x01", 21) + u64(9));
-  EXPECT_EQ(encode(Acknowledgement{some_progress}), "\x04\x01" + u64(2) + u64(1) + u64(4) + u64(3));
+  EXPECT_EQ(encode(Acknowledgement{some_progress}),
+            "\x04\x01" + u64(2) + u64(1) + u64(4) + u64(3) + u64(6) + u64(5));
   EXPECT_EQ(encode(Reminder{}), "\x05\x01");
   EXPECT_EQ(encode(Welcome{hello.from}).substr(0, 2), std::string("\x01\x01", 2));
   EXPECT_EQ(encode(Refusal{"no"}), std::string("\x02\x01\x02\0no", 6));

@@ -22,7 +22,7 @@ using cluster::Uid;
 
 Options narrow(const std::string& name, std::uint64_t uid) {
   Options options = node_options(name, uid);
-  options.limits.send_bytes_max = {100'000, 100'000, 100'000};
+  options.limits.send_bytes_max = {100'000, 100'000, 100'000, 100'000};
   options.limits.receive_bytes_max = options.limits.send_bytes_max;
   options.limits.reconnect_ms = 1;
   options.limits.remind_ms = 20;

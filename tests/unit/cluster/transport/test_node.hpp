@@ -147,7 +147,8 @@ class TestNode {
     if (!is_taking_) return;
     const std::size_t known = received_.size();
     // The lowest channel is taken first and listed last: its messages never overtake earlier, higher ones.
-    for (const Channel channel : {Channel::user, Channel::sharding, Channel::membership}) {
+    for (const Channel channel :
+         {Channel::user, Channel::management, Channel::sharding, Channel::membership}) {
       std::vector<Received> taken;
       transport_->take(channel, taken);
       received_.insert(received_.begin() + static_cast<std::ptrdiff_t>(known),

@@ -32,7 +32,7 @@ TEST(TransportTest, BothWaysInOrderOnEachChannel) {
   }
   for (TestNode* node : {&a, &b}) {
     ASSERT_TRUE(node->wait_for_letters(messages));
-    std::array<std::size_t, channels> next{0, 1, 2};
+    std::array<std::size_t, channels> next{0, 1, 2, 3};
     for (const Letter& letter : node->letters_) {
       EXPECT_EQ(letter.from, node == &a ? "b" : "a");
       std::size_t& expected = next[static_cast<std::size_t>(letter.channel)];
@@ -57,7 +57,7 @@ TEST(TransportTest, WhatArrivesSaysWhoSentIt) {
 }
 
 TEST(TransportTest, WhoSendsAnythingIsHeard) {
-  for (const Channel channel : {Channel::membership, Channel::sharding, Channel::user}) {
+  for (const Channel channel : all_channels) {
     TestNode a(node_options("a", 77));
     TestNode b(node_options("b", 2));
     b.is_taking_ = false;  // what nobody takes counts, too
@@ -196,7 +196,7 @@ TEST(TransportTest, WhatWaitsForANodeThatStartsLaterArrives) {
 
 TEST(TransportTest, ANodeThatDoesNotReadHoldsUpNobodyElse) {
   Options options = node_options("a", 1);
-  options.limits.send_bytes_max = {1024 * 1024, 1024 * 1024, 1024 * 1024};
+  options.limits.send_bytes_max = {1024 * 1024, 1024 * 1024, 1024 * 1024, 1024 * 1024};
   TestNode a(options);
   TestNode quick(node_options("quick", 2));
   // Bound, and never read: connections come to be in the kernel alone.
