@@ -44,6 +44,8 @@ struct KnownType {
     return *found;
   }
 
+  const std::vector<MessageType>& messages() const { return messages_.values(); }
+
   const std::string name;
   const journal::TypeNumber number{event_number(name)};
 

@@ -132,6 +132,7 @@ class Shard {
   // The same for every type; one that blocks answers between two turns of the entity.
   void describe(std::string_view id, OnDescribed done);
 
+  std::uint64_t entity_count() const { return entities_.size(); }
   // Appends ids of active entities until `ids` has `limit`.
   void list(std::size_t limit, std::vector<std::string>& ids) const;
 

@@ -23,12 +23,11 @@ class Catalogue {
     const modules::EntityType* loaded = nullptr;  // the same type; null: its module is not on this host
   };
 
-  // Requires: the type is new, or was known without its module and keeps its number of shards.
+  // Replaces what was known of the type, unless its module is here. Requires: no module comes twice.
   void add(const Entry& entry) {
     if (Entry* known = entries_.find(entry.type->number)) {
-      SHOAL_ASSERT(known->loaded == nullptr &&
-                   known->placement->shard_count() == entry.placement->shard_count());
-      *known = entry;
+      SHOAL_ASSERT(known->loaded == nullptr || entry.loaded == nullptr);
+      if (known->loaded == nullptr) *known = entry;
     } else {
       entries_.add(entry.type->number, entry);
     }
