@@ -24,6 +24,7 @@ shoal_test(unit_host LABEL unit
     process/data_directory_test.cpp
     process/log_line_test.cpp
     process/service_notifier_test.cpp
+    sharding/coordinator_log_test.cpp
     sources/commit_note_test.cpp
     sources/crashed_records_test.cpp
     sources/group_watch_test.cpp
@@ -41,5 +42,5 @@ shoal_test(unit_host LABEL unit
     process/process_status_test.cpp
     process/stop_guard_test.cpp
     sources/module_offsets_test.cpp
-  LINKS shoal_app shoal_module_fixtures nlohmann_json::nlohmann_json spdlog::spdlog)
+  LINKS shoal_app shoal_journal_sim shoal_module_fixtures nlohmann_json::nlohmann_json spdlog::spdlog)
 target_compile_definitions(unit_host PRIVATE SHOAL_SERVICE_UNIT="${PROJECT_SOURCE_DIR}/configs/shoal.service")
