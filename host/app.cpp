@@ -210,6 +210,7 @@ Result<void> Host::make_lanes() {
               control::LaneStores::open(process::state_store_directory(config_),
                                         std::size_t{config_.journal.state_store_cache_mib} * 1024 * 1024));
     stores_ = std::move(stores);
+    if (config_.cluster.is_on()) stores_->sweep_every(control::store_sweep_interval);
   }
   std::vector<std::unique_ptr<lanes::Lane>> made;
   for (std::uint32_t index = 0; index < config_.node.lanes; ++index) {

@@ -28,12 +28,44 @@ Result<std::unique_ptr<LaneStores>> LaneStores::open(const std::filesystem::path
                                                      std::size_t cache_bytes) {
   SHOAL_TRY(opened, journal::open_rocks_state_store({directory.string(), cache_bytes}));
   if (opened.beginning == journal::StoreBeginning::damaged) spdlog::warn("{}", opened.message);
-  return std::unique_ptr<LaneStores>(new LaneStores(directory, std::move(opened.store), opened.beginning));
+  return std::unique_ptr<LaneStores>(new LaneStores(directory, std::move(opened)));
+}
+
+LaneStores::LaneStores(std::filesystem::path directory, journal::OpenedStore opened)
+    : directory_(std::move(directory)),
+      store_(std::move(opened.store)),
+      beginning_(opened.beginning),
+      sweeper_(*store_, opened.shards) {}
+
+LaneStores::~LaneStores() {
+  {
+    const std::lock_guard lock(mutex_);
+    is_ending_ = true;
+  }
+  ended_.notify_one();
+  if (sweeping_.joinable()) sweeping_.join();
+}
+
+void LaneStores::sweep_every(std::chrono::milliseconds interval) {
+  sweeping_ = std::thread([this, interval] {
+    while (waits(interval)) {
+      if (const std::size_t dropped = sweeper_.sweep(); dropped > 0)
+        spdlog::info("the state store has deleted the states of {} shards that are not on this host",
+                     dropped);
+    }
+  });
+}
+
+// False: the thread is to end.
+bool LaneStores::waits(std::chrono::milliseconds interval) {
+  std::unique_lock lock(mutex_);
+  return !ended_.wait_for(lock, interval, [this] { return is_ending_; });
 }
 
 void LaneStores::give(lanes::Lane& lane, std::size_t unwritten_bytes_max) {
   journal::StoreThreadOptions options;
   options.wake = lane.waker();
+  options.sweeper = &sweeper_;
   lane.use_store(std::make_unique<journal::StoreThread>(*store_, std::move(options)), unwritten_bytes_max);
 }
 

@@ -91,6 +91,17 @@ struct Opening {
   bool is_writable = false;
 
   bool takes_writes() const { return is_writable && !disk->has_stopped(); }
+  std::vector<LogShard> shards() const {
+    std::vector<LogShard> found;
+    if (database == nullptr) return found;
+    const std::unique_ptr<rocksdb::Iterator> at(database->NewIterator({}));
+    for (at->Seek(slice(mark_key({}))); at->Valid(); at->Next()) {
+      const std::optional<LogShard> shard = shard_of_mark(view(at->key()));
+      if (!shard) break;
+      found.push_back(*shard);
+    }
+    return found;
+  }
 };
 
 struct Found {
@@ -479,8 +490,9 @@ Result<OpenedStore> open_rocks_state_store(const StoreOptions& options) {
   }
   SHOAL_TRY(begun, begin(options));
   const Found found = begun.found;
+  std::vector<LogShard> shards = begun.opening.shards();
   return OpenedStore{std::make_unique<RocksStateStore>(options, std::move(begun)), found.beginning,
-                     found.why.empty() ? "" : name + " is made anew: " + found.why};
+                     found.why.empty() ? "" : name + " is made anew: " + found.why, std::move(shards)};
 }
 
 }  // namespace shoal::journal

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "journal/state_store.hpp"
 
@@ -29,7 +30,8 @@ enum class StoreBeginning : std::uint8_t {
 struct OpenedStore {
   std::unique_ptr<StateStore> store;
   StoreBeginning beginning = StoreBeginning::as_left;
-  std::string message;  // for the log of the host, where it is not as it was left
+  std::string message;           // for the log of the host, where it is not as it was left
+  std::vector<LogShard> shards;  // that it has
 };
 
 // already_exists: another process has the database open; it is left alone. failed: not even a new one can be

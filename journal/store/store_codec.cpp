@@ -21,6 +21,13 @@ void put_ordered(std::string& key, std::uint32_t number) {
   for (int shift = 24; shift >= 0; shift -= 8) key.push_back(static_cast<char>(number >> shift & 0xff));
 }
 
+std::uint32_t ordered_at(std::string_view key, std::size_t at) {
+  std::uint32_t number = 0;
+  for (const char byte : key.substr(at, sizeof number))
+    number = number << 8 | static_cast<unsigned char>(byte);
+  return number;
+}
+
 std::string key_of(char kind, LogShard shard) {
   std::string key(1, kind);
   put_ordered(key, shard.type.value);
@@ -52,6 +59,11 @@ std::optional<FieldReader> fields_of(std::string_view key, std::string_view valu
 std::string version_key() { return {format_prefix}; }
 std::string mark_key(LogShard shard) { return key_of(mark_prefix, shard); }
 std::string states_begin(LogShard shard) { return key_of(state_prefix, shard); }
+
+std::optional<LogShard> shard_of_mark(std::string_view key) {
+  if (key.size() != 1 + shard_bytes || key.front() != mark_prefix) return std::nullopt;
+  return LogShard{TypeNumber(ordered_at(key, 1)), ShardId(ordered_at(key, 1 + shard_bytes / 2))};
+}
 
 // The key after all that begin as those of the shard: one more, carried over. The kind's byte takes the last
 // carry.

@@ -17,6 +17,8 @@ namespace shoal::journal {
 // Of the value that says which version of the format this is.
 std::string version_key();
 std::string mark_key(LogShard shard);
+// None: it is no key of a mark. The keys of all marks follow each other.
+std::optional<LogShard> shard_of_mark(std::string_view key);
 // The bytes that the keys of all states of the shard begin with, and the first key behind them.
 std::string states_begin(LogShard shard);
 std::string states_end(LogShard shard);

@@ -115,6 +115,7 @@ bool StoreQueue::done(Order& order) {
     do_walk(*walk);
   } else if (const auto* close = std::get_if<Close>(&order)) {
     walks_.erase(close->of.shard);
+    if (sweeper_ != nullptr) sweeper_->closed(close->of.shard);
     report(StoreClosed{close->of});
   } else if (const auto* discard = std::get_if<Discard>(&order)) {
     if (!has_failed(discard->of)) fail(discard->of, error(ErrorCode::refused, discard->why));
@@ -128,6 +129,7 @@ void StoreQueue::do_open(const Open& order) {
   const LogShard shard = order.of.shard;
   failed_.erase(shard);
   walks_.erase(shard);
+  if (sweeper_ != nullptr) sweeper_->opened(shard);
   const auto mark = store_.mark(shard);
   std::string why;
   if (!mark) {

@@ -18,13 +18,16 @@
 #include <vector>
 
 #include "journal/lane_store.hpp"
+#include "journal/store/store_sweeper.hpp"
 
 namespace shoal::journal {
 
 class StoreQueue : public LaneStore {
  public:
   // `store` outlives it. `wake`: there is something to be polled after there was nothing. [store]
-  StoreQueue(StateStore& store, std::function<void()> wake) : store_(store), wake_(std::move(wake)) {}
+  // `sweeper`, if there is one, outlives it too, and hears which shards are opened and closed.
+  StoreQueue(StateStore& store, std::function<void()> wake, StoreSweeper* sweeper = nullptr)
+      : store_(store), wake_(std::move(wake)), sweeper_(sweeper) {}
   // Requires: nobody is in `work`. What has not been written by then is not: it is read from the log again.
   ~StoreQueue() override = default;
   StoreQueue(const StoreQueue&) = delete;
@@ -99,6 +102,7 @@ class StoreQueue : public LaneStore {
 
   StateStore& store_;
   const std::function<void()> wake_;
+  StoreSweeper* const sweeper_;
   std::vector<Outcome> delivering_;  // [lane]
 
   // Between both.

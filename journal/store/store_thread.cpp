@@ -15,7 +15,9 @@ constexpr std::int64_t pauses_max = 16;
 }  // namespace
 
 StoreThread::StoreThread(StateStore& store, StoreThreadOptions options)
-    : StoreQueue(store, std::move(options.wake)), retry_ms_(options.retry_ms), thread_([this] { run(); }) {}
+    : StoreQueue(store, std::move(options.wake), options.sweeper),
+      retry_ms_(options.retry_ms),
+      thread_([this] { run(); }) {}
 
 StoreThread::~StoreThread() {
   {

@@ -11,8 +11,9 @@
 namespace shoal::journal {
 
 struct StoreThreadOptions {
-  std::int64_t retry_ms = 500;  // after a write that failed
-  std::function<void()> wake;   // [store]
+  std::int64_t retry_ms = 500;      // after a write that failed
+  std::function<void()> wake;       // [store]
+  StoreSweeper* sweeper = nullptr;  // outlives it; null: the store keeps every shard
 };
 
 class StoreThread final : public StoreQueue {

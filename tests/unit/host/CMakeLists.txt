@@ -34,6 +34,7 @@ shoal_test(unit_host LABEL unit
     sources/retry_test.cpp
   THREADED
     control/control_loop_test.cpp
+    control/lane_stores_test.cpp
     control/module_loading_test.cpp
     control/start_check_test.cpp
     lanes/lane_group_test.cpp

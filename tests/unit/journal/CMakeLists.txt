@@ -14,5 +14,5 @@ shoal_test(unit_journal LABEL unit TIMEOUT 300
 shoal_test(unit_journal_kafka LABEL unit SOURCES kafka/kafka_connections_test.cpp
            LINKS shoal_journal_kafka PkgConfig::RDKAFKA)
 
-shoal_test(unit_state_store LABEL unit SOURCES store/rocks_state_store_test.cpp
+shoal_test(unit_state_store LABEL unit SOURCES store/rocks_state_store_test.cpp store/store_sweeper_test.cpp
            LINKS shoal_state_store PkgConfig::ROCKSDB)
