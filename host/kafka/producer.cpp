@@ -2,6 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <array>
 #include <atomic>
 #include <map>
@@ -89,6 +90,32 @@ bool is_presumed_written(const rd_kafka_message_t& message) {
   return message.err == RD_KAFKA_RESP_ERR_NO_ERROR && message.offset == RD_KAFKA_OFFSET_INVALID;
 }
 
+shoal_bytes bytes_of(const void* data, std::size_t size) {
+  return {static_cast<const std::uint8_t*>(data), size};
+}
+
+struct Outgoing {
+  rd_kafka_topic_t* topic;
+  std::int32_t partition;
+  shoal_bytes key;
+  shoal_bytes value;
+  std::int64_t timestamp_ms;  // 0: now
+  void* opaque;               // comes back with the report
+};
+
+// librdkafka copies key and value. It takes the headers where it takes the record, and only there.
+rd_kafka_resp_err_t produce(rd_kafka_t* client, const Outgoing& record, HeadersHandle headers) {
+  const auto code = rd_kafka_producev(
+      client, RD_KAFKA_VTYPE_RKT, record.topic, RD_KAFKA_VTYPE_PARTITION, record.partition,
+      RD_KAFKA_VTYPE_MSGFLAGS, static_cast<int>(RD_KAFKA_MSG_F_COPY), RD_KAFKA_VTYPE_KEY, record.key.data,
+      static_cast<std::size_t>(record.key.size), RD_KAFKA_VTYPE_VALUE, record.value.data,
+      static_cast<std::size_t>(record.value.size), RD_KAFKA_VTYPE_TIMESTAMP, record.timestamp_ms,
+      RD_KAFKA_VTYPE_OPAQUE, record.opaque, headers ? RD_KAFKA_VTYPE_HEADERS : RD_KAFKA_VTYPE_END,
+      headers.get(), RD_KAFKA_VTYPE_END);
+  if (code == RD_KAFKA_RESP_ERR_NO_ERROR) static_cast<void>(headers.release());
+  return code;
+}
+
 // False where the client's queue does not take it.
 bool send_again(rd_kafka_t* client, const rd_kafka_message_t& message) {
   rd_kafka_headers_t* headers = nullptr;
@@ -96,22 +123,17 @@ bool send_again(rd_kafka_t* client, const rd_kafka_message_t& message) {
   if (rd_kafka_message_headers(&message, &headers) == RD_KAFKA_RESP_ERR_NO_ERROR) {
     copied.reset(rd_kafka_headers_copy(headers));
   }
-  const auto code = rd_kafka_producev(
-      client, RD_KAFKA_VTYPE_RKT, message.rkt, RD_KAFKA_VTYPE_PARTITION, message.partition,
-      RD_KAFKA_VTYPE_MSGFLAGS, static_cast<int>(RD_KAFKA_MSG_F_COPY), RD_KAFKA_VTYPE_KEY, message.key,
-      message.key_len, RD_KAFKA_VTYPE_VALUE, message.payload, message.len, RD_KAFKA_VTYPE_TIMESTAMP,
-      rd_kafka_message_timestamp(&message, nullptr), RD_KAFKA_VTYPE_OPAQUE, message._private,
-      copied ? RD_KAFKA_VTYPE_HEADERS : RD_KAFKA_VTYPE_END, copied.get(), RD_KAFKA_VTYPE_END);
-  if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return false;
-  static_cast<void>(copied.release());
-  return true;
+  const Outgoing record{message.rkt,
+                        message.partition,
+                        bytes_of(message.key, message.key_len),
+                        bytes_of(message.payload, message.len),
+                        rd_kafka_message_timestamp(&message, nullptr),
+                        message._private};
+  return produce(client, record, std::move(copied)) == RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 
 // The record as it was sent. Its memory is librdkafka's, and goes with the report.
 std::shared_ptr<const RecordCopy> record_of(const rd_kafka_message_t& message) {
-  const auto bytes_of = [](const void* data, std::size_t size) {
-    return shoal_bytes{static_cast<const std::uint8_t*>(data), size};
-  };
   std::vector<shoal_header> headers;
   rd_kafka_headers_t* list = nullptr;
   if (rd_kafka_message_headers(&message, &list) == RD_KAFKA_RESP_ERR_NO_ERROR) {
@@ -303,17 +325,11 @@ SendResult Producer::send(LaneIndex lane, std::uint64_t tag, SinkTopic topic, sh
                           static_cast<ssize_t>(header.value.size));
     }
   }
-  // librdkafka takes the headers where it takes the record, and leaves them where it does not.
-  const auto code = rd_kafka_producev(
-      state_->client.get(), RD_KAFKA_VTYPE_RKT, static_cast<rd_kafka_topic_t*>(topic.handle_),
-      RD_KAFKA_VTYPE_PARTITION, static_cast<int>(RD_KAFKA_PARTITION_UA), RD_KAFKA_VTYPE_MSGFLAGS,
-      static_cast<int>(RD_KAFKA_MSG_F_COPY), RD_KAFKA_VTYPE_KEY, key.data, static_cast<std::size_t>(key.size),
-      RD_KAFKA_VTYPE_VALUE, value.data, static_cast<std::size_t>(value.size), RD_KAFKA_VTYPE_TIMESTAMP,
-      timestamp_ms < 0 ? std::int64_t{0} : timestamp_ms, RD_KAFKA_VTYPE_OPAQUE, pack(lane, tag),
-      copied ? RD_KAFKA_VTYPE_HEADERS : RD_KAFKA_VTYPE_END, copied.get(), RD_KAFKA_VTYPE_END);
+  const Outgoing record{static_cast<rd_kafka_topic_t*>(topic.handle_), RD_KAFKA_PARTITION_UA, key, value,
+                        std::max<std::int64_t>(timestamp_ms, 0),       pack(lane, tag)};
+  const auto code = produce(state_->client.get(), record, std::move(copied));
   switch (code) {
     case RD_KAFKA_RESP_ERR_NO_ERROR:
-      static_cast<void>(copied.release());
       return {SendStatus::sent, {}};
     case RD_KAFKA_RESP_ERR__QUEUE_FULL:
       state_->waiting[lane.value] = true;
