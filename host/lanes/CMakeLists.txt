@@ -18,6 +18,7 @@ shoal_library(shoal_lanes
     inspection.cpp
     lane.cpp
     lane_checkpoints.cpp
+    lane_choice.cpp
     lane_context.cpp
     lane_group.cpp
     lane_sources.cpp
@@ -28,6 +29,8 @@ shoal_library(shoal_lanes
     ready_run.cpp
     record_run.cpp
     reliable_tells.cpp
+    remote_mail.cpp
+    remote_receiver.cpp
     shard_table.cpp
     source_reader.cpp
     store_backlog.cpp
@@ -86,9 +89,13 @@ shoal_library(shoal_lanes
     ledgers/tell_windows.cpp
     ledgers/timer_queue.cpp
     messages/entity_ref.cpp
+    messages/hosts.cpp
     messages/inbox.cpp
     messages/message.cpp
     messages/outbox.cpp
+    remote/host_queues.cpp
+    remote/routes.cpp
+    remote/wire.cpp
     telemetry/dead_letter_log.cpp
     turns/crash_report.cpp
     turns/dead_letter_record.cpp
@@ -112,7 +119,7 @@ foreach(source ${sources})
   set(group lane)
   if(SHOAL_SANITIZER)
     set(group all)  # without optimization, much of a unit's time goes to what all three have
-  elseif(source MATCHES "^(durable/|turns/durable_turn|ledgers/(re|source|tell|unlogged))")
+  elseif(source MATCHES "^(remote/|durable/|turns/durable_turn|ledgers/(re|source|tell|unlogged))")
     set(group durable)
   elseif(source MATCHES "^(entities/|eviction/|turns/|ledgers/(failure|stored))")
     set(group entities)

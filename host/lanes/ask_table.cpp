@@ -17,13 +17,14 @@ ReplyAddress AskTable::open(Ask ask) {
     slot = static_cast<std::uint32_t>(slots_.size());
     slots_.emplace_back();
   }
-  slots_[slot].number = ++last_number_;
+  if (++last_number_ == 0) ++last_number_;
+  slots_[slot].number = last_number_;
   slots_[slot].ask = std::move(ask);
-  return {lane_, slot, last_number_};
+  return {lane_, this_host, slot, last_number_};
 }
 
 Ask* AskTable::find(const ReplyAddress& address) {
-  if (address.lane != lane_ || address.slot >= slots_.size()) return nullptr;
+  if (address.lane != lane_ || address.host != this_host || address.slot >= slots_.size()) return nullptr;
   Slot& slot = slots_[address.slot];
   return slot.number == address.number && slot.number != 0 ? &slot.ask : nullptr;
 }
@@ -38,7 +39,7 @@ std::optional<Ask> AskTable::close(const ReplyAddress& address) {
 
 ReplyAddress AskTable::in_slot(std::uint32_t slot) const {
   if (slot >= slots_.size() || slots_[slot].number == 0) return {};
-  return {lane_, slot, slots_[slot].number};
+  return {lane_, this_host, slot, slots_[slot].number};
 }
 
 std::vector<Ask> AskTable::close_all() {

@@ -1,8 +1,8 @@
 #pragma once
 // AskTable: the asks of one lane that wait for their reply, of its entities and of callers outside the lanes.
 //
-// Pure data, owned and used by one lane. A slot is used again, its number never: a reply that comes too late
-// finds nobody. Bounded by `asks_max`.
+// Pure data, owned and used by one lane. A slot is used again with another number: a reply that comes too
+// late finds nobody. Bounded by `asks_max`.
 
 #include <cstdint>
 #include <optional>
@@ -18,17 +18,26 @@ namespace shoal::lanes {
 
 inline constexpr std::size_t asks_max = 1'000'000;
 
+// The shard that an ask is for, where that is on another host or moves.
+struct AskTarget {
+  TypeNumber type;
+  ShardId shard;
+  DecisionStamp decision = 0;
+  enum class Place : std::uint8_t { here, waits, sent } place = Place::here;
+};
+
 struct Ask {
   EntityRef asker;  // incarnation 0: `on_reply` waits instead
   std::uint32_t continuation_id = 0;
   std::string payload;
   OnReply on_reply;
   TimerId deadline;  // set by the lane
+  AskTarget target{};
 };
 
 class AskTable {
  public:
-  explicit AskTable(std::uint32_t lane) : lane_(lane) {}
+  explicit AskTable(std::uint32_t lane) : lane_(static_cast<std::uint16_t>(lane)) {}
 
   // Where the reply must go. Requires: room() > 0.
   ReplyAddress open(Ask ask);
@@ -52,12 +61,12 @@ class AskTable {
 
  private:
   struct Slot {
-    std::uint64_t number = 0;  // 0: free
+    std::uint32_t number = 0;  // 0: free
     Ask ask;
   };
 
-  std::uint32_t lane_;
-  std::uint64_t last_number_ = 0;
+  std::uint16_t lane_;
+  std::uint32_t last_number_ = 0;
   std::vector<Slot> slots_;
   std::vector<std::uint32_t> free_;
 };

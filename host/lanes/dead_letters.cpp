@@ -82,6 +82,20 @@ void DeadLetters::add_reply(const Envelope& reply) {
   keep(std::move(entry), DeadLetterReason::nobody_waits, "");
 }
 
+void DeadLetters::add_in_doubt(std::uint64_t tells) {
+  const std::string detail =
+      std::to_string(tells) +
+      " tells were on their way to a host that was lost: they may have run, and are not sent again";
+  count(counters_.message_dead_letters);
+  count_reason(counters_.message_dead_letters_by_reason, DeadLetterReason::home_lost);
+  if (keeps_next()) {
+    DeadLetterEntry entry;
+    entry.kind = DeadLetterKind::tell;
+    keep(std::move(entry), DeadLetterReason::home_lost, detail);
+  }
+  spdlog::warn("lane {}: {}", options_.lane.value, detail);
+}
+
 void DeadLetters::add_turn(std::string_view type, DeadLetterReason reason, std::string_view detail) {
   const bool is_reply = reason == DeadLetterReason::nobody_waits;
   count_reason(counters_.message_dead_letters_by_reason, reason);

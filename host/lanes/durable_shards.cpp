@@ -20,11 +20,13 @@ constexpr auto last_count_timeout = std::chrono::seconds(12);
 
 }  // namespace
 
-void DurableShards::add(const TypePlan& plan, ShardId shard) {
+void DurableShards::add(const TypePlan& plan, ShardId shard,
+                        const std::optional<journal::Decision>& decision) {
   SHOAL_ASSERT(ctx_.log != nullptr);
   ShardJournal::Options options;
   options.type = plan.type;
   options.shard = shard;
+  options.decision = decision;
   options.remembers = plan.policy.remembers();
   options.takes_events = plan.policy.durability == Durability::events;
   options.log = ctx_.log.get();
@@ -38,6 +40,7 @@ void DurableShards::add(const TypePlan& plan, ShardId shard) {
   options.ownership = ++shards_added_ << 32U;
   Shard& added = ctx_.shards.add(plan.type->number, shard, std::make_unique<ShardJournal>(std::move(options)),
                                  ctx_.steady_ns());
+  if (decision) added.set_decision(stamp_of(decision->number));
   show_closed(added, 1);
   claim(added);
 }
@@ -91,6 +94,8 @@ void DurableShards::claimed(const journal::Claimed& outcome) {
 void DurableShards::claim_refused(const journal::ClaimRefused& outcome) {
   Shard& shard = ctx_.shards.at(journal::LogShard{journal::type_number(outcome.type), outcome.shard});
   ctx_.shards.durable(shard).in_log = ShardTable::InLog::no;
+  const bool is_taken = outcome.standing || outcome.reason == journal::ClaimRefusal::newer_claim;
+  if (is_taken && hand_back(shard, outcome.standing, outcome.message)) return;
   const bool is_final =
       outcome.reason == journal::ClaimRefusal::newer_claim || outcome.reason == journal::ClaimRefusal::broken;
   spdlog::error("type {} shard {}: its log cannot be had, {}: {}", outcome.type, outcome.shard.value,
@@ -201,6 +206,7 @@ void DurableShards::open(Shard& shard) {
   ctx_.surroundings.lists.add(ShardList::resending, shard);
   sources_.align(shard);
   messages_.take_up_waiting(shard);
+  ctx_.report({ShardEvent::Kind::opened, shard.type_number(), shard.id()});
 }
 
 void DurableShards::counted(const journal::Counted& outcome) {
@@ -212,9 +218,23 @@ void DurableShards::failed(const journal::Failed& outcome) {
   ctx_.shards.durable(shard).in_log = ShardTable::InLog::no;
   // The host that has taken the log has a newer decision than this one could make.
   const bool is_taken = outcome.reason == journal::LogFailure::newer_claim;
+  if (is_taken && hand_back(shard, std::nullopt, outcome.message)) return;
   spdlog::error("type {} shard {}: its log is lost, {}: {}", shard.type().name, outcome.shard.shard.value,
                 is_taken ? "the shard stays closed here" : "it is claimed again", outcome.message);
   revoke(shard, is_taken ? After::nothing : After::claim);
+}
+
+// In a cluster the table of homes says what becomes of a shard whose log another host has claimed. False on
+// a host that runs alone.
+bool DurableShards::hand_back(Shard& shard, const std::optional<journal::Decision>& standing,
+                              const std::string& why) {
+  if (ctx_.options.hosts == nullptr) return false;
+  spdlog::warn("type {} shard {}: another host has claimed its log, the cluster decides where it runs: {}",
+               shard.type().name, shard.id().value, why);
+  ctx_.shards.durable(shard).is_taken = true;
+  revoke(shard, After::nothing);
+  ctx_.report({ShardEvent::Kind::taken, shard.type_number(), shard.id(), standing});
+  return true;
 }
 
 // Nothing of the shard leaves any more. Its entities are thrown away, and its records are read again if it

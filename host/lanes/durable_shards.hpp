@@ -25,7 +25,7 @@ class DurableShards final : private journal::LogListener, private journal::Store
       : ctx_(ctx), outflow_(outflow), sources_(sources), records_(records), messages_(messages) {}
 
   // Makes a shard of a durable type, and asks for its log. Requires: the lane has one.
-  void add(const TypePlan& plan, ShardId shard);
+  void add(const TypePlan& plan, ShardId shard, const std::optional<journal::Decision>& decision);
   // Makes the claims that are due, and takes in what log and store have answered, of records that were
   // read one slice. False where there was nothing to do.
   bool poll();
@@ -80,6 +80,7 @@ class DurableShards final : private journal::LogListener, private journal::Store
   void drop_reads(journal::LogShard shard);
   void open(Shard& shard);
   void revoke(Shard& shard, After after);
+  bool hand_back(Shard& shard, const std::optional<journal::Decision>& standing, const std::string& why);
   void recreate(Shard& shard);
   void forget(Shard& shard);
   void show_closed(const Shard& shard, std::int64_t change);

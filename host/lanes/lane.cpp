@@ -86,6 +86,7 @@ bool Lane::work() {
   bool worked = outflow_.outputs().take_reports();
   worked |= run_tasks();
   worked |= durable_.poll();
+  if (remote_ != nullptr) worked |= run_moves();
   outflow_.release();
   worked |= closing_.run();
   if (outflow_.waits_for_producer()) return worked;
@@ -107,6 +108,13 @@ bool Lane::run_tasks() {
   return ran;
 }
 
+bool Lane::run_moves() {
+  if (!remote_->has_moves()) return false;
+  const std::set<ShardKey> reached = remote_->run(ctx_.inbox.idle() && !messages_.is_paused());
+  if (!reached.empty()) tells_.hurry(reached);
+  return !reached.empty();
+}
+
 void Lane::tick() {
   const auto now = ctx_.options.clock.now();
   ctx_.wall_clock_ahead_ns = ctx_.options.clock.wall_ns() - ctx_.steady_ns();
@@ -122,6 +130,11 @@ void Lane::tick() {
   due_.passivate_idle();
   outflow_.backlog().write();
   write_checkpoints(ctx_, outflow_.backlog());
+  if (remote_ != nullptr) {
+    remote_->tick();
+    messages_.tick();
+    was_idle_ = false;  // the next round sends what these have left
+  }
   due_.show();
   show_waiting();
   if (now >= rotate_due_) {
@@ -161,8 +174,10 @@ void Lane::sleep() {
       std::chrono::ceil<std::chrono::milliseconds>(std::max(due - now, Clock::duration::zero()));
   const PostOffice& post_office = outflow_.messages().post_office();
   // A full lane does not tell when it has room again.
-  wait(post_office.blocked() ? blocked_interval : timeout,
-       outflow_.waits_for_producer() || post_office.full() ? WakeFor::no_messages : WakeFor::messages);
+  const bool polls = post_office.blocked() || (remote_ != nullptr && remote_->needs_retry());
+  const bool is_full = post_office.full() || (remote_ != nullptr && remote_->holds_messages());
+  wait(polls ? blocked_interval : timeout,
+       outflow_.waits_for_producer() || is_full ? WakeFor::no_messages : WakeFor::messages);
 }
 
 // The lane sleeps here, and nowhere else.
@@ -183,23 +198,36 @@ void Lane::open_type(TypePlan plan) {
   LaneType& type = ctx_.shards.add_type(std::move(plan));
   blocking_.open_port(type);
   make_known(type.plan.catalogue_entry());
+  if (ctx_.options.hosts != nullptr) return;
   for (std::uint32_t shard = 0; shard < type.shards.size(); ++shard) {
     if (type.plan.placement->lane_of(ShardId{shard}) == ctx_.options.index)
       open_shard(type.plan.type->number, ShardId{shard});
   }
 }
 
-void Lane::open_shard(TypeNumber type, ShardId shard) {
+void Lane::open_shard(TypeNumber type, ShardId shard, const std::optional<journal::Decision>& decision) {
   if (step() != LaneStep::runs) return;
   const TypePlan& plan = ctx_.shards.find(type)->plan;
-  if (plan.policy.durability != Durability::none) return durable_.add(plan, shard);
-  ctx_.shards.add(type, shard, nullptr, ctx_.steady_ns());
+  if (plan.policy.durability != Durability::none) return durable_.add(plan, shard, decision);
+  Shard& added = ctx_.shards.add(type, shard, nullptr, ctx_.steady_ns());
+  if (decision) added.set_decision(stamp_of(decision->number));
+  messages_.take_up_waiting(added);
+  ctx_.report({ShardEvent::Kind::opened, type, shard});
 }
 
 void Lane::close_shard(TypeNumber type, ShardId shard, std::chrono::milliseconds limit, OnShardClosed done) {
   Shard* open = find_shard(type, shard);
   if (open == nullptr) return done({});
-  closing_.close(*open, limit, std::move(done));
+  closing_.close(*open, limit,
+                 [this, key = ShardKey(type, shard), done = std::move(done)](ClosedShard closed) {
+                   messages_.take_up_waiting(key);
+                   done(std::move(closed));
+                 });
+}
+
+void Lane::follow(const std::shared_ptr<const Homes>& homes) {
+  remote_->follow(homes);
+  messages_.take_up_waiting();
 }
 
 Result<void> Lane::open_source(SourcePlan plan) {
@@ -257,7 +285,8 @@ bool Lane::is_drained() {
   if (!ctx_.is_draining() || records_.paused() != nullptr || messages_.is_paused()) return false;
   const PostOffice& post_office = outflow_.messages().post_office();
   return ctx_.outbox().empty() && ctx_.held.empty() && ctx_.inbox.idle() && !post_office.has_local() &&
-         !post_office.blocked() && blocking_.is_idle() && sources_.is_drained();
+         !post_office.blocked() && blocking_.is_idle() && sources_.is_drained() &&
+         (remote_ == nullptr || remote_->is_drained());
 }
 
 void Lane::end() {
@@ -270,6 +299,10 @@ void Lane::end() {
   turn_away();
   ctx_.begin_turns(ctx_.steady_ns());
   messages_.refuse_waiting();
+  if (remote_ != nullptr) {
+    remote_->end();
+    outflow_.messages().send_own();
+  }
   ctx_.shards.for_each([this](Shard& shard) {
     // Entities of a shard whose log is still being read have no last turns.
     if (!shard.is_open()) durable_.throw_away(shard);

@@ -66,9 +66,11 @@ class Lane {
 
   // False where the inbox is full: the parcel is left with the caller.
   bool put(std::unique_ptr<Parcel>& parcel) { return ctx_.inbox.put(parcel); }
+  void put_remote(std::unique_ptr<Parcel> parcel) { ctx_.inbox.put_always(std::move(parcel)); }
   void put(Task task) { ctx_.inbox.put(std::move(task)); }
   void put(std::span<const kafka::DeliveryReport> reports) { ctx_.inbox.put(reports); }
 
+  const Options& options() const { return ctx_.options; }
   const LaneCounters& counters() const { return ctx_.counters; }
   // Of the messages and replies that wait in its inbox.
   std::size_t inbox_bytes() const { return ctx_.inbox.bytes(); }
@@ -83,12 +85,16 @@ class Lane {
   void set_spin(std::chrono::microseconds spin) { spin_ = spin; }
   // Turns may address the type from now on.
   void make_known(const Catalogue::Entry& type);
-  // Makes a type known, and this lane's shards of it. Requires: not opened before.
+  // Makes a type known, and this lane's shards of it; in a cluster none. Requires: not opened before.
   void open_type(TypePlan plan);
-  // Makes a shard of an open type. Requires: its placement says this lane, and it is not here.
-  void open_shard(TypeNumber type, ShardId shard);
+  // Makes a shard of an open type. Requires: its placement says this lane, and it is not here. In a
+  // cluster it needs the decision for this host.
+  void open_shard(TypeNumber type, ShardId shard, const std::optional<journal::Decision>& decision = {});
   // See ClosingShards::close.
   void close_shard(TypeNumber type, ShardId shard, std::chrono::milliseconds limit, OnShardClosed done);
+  // In a cluster: see LaneGroup::follow, and HostQueues::credit.
+  void follow(const std::shared_ptr<const Homes>& homes);
+  void credit(HostIndex host, const Credit& credit) { remote_->credit(host, credit); }
   // See LaneSources::open.
   Result<void> open_source(SourcePlan plan);
   // Does something with a source that is read here; nothing where it is not.
@@ -116,6 +122,7 @@ class Lane {
  private:
   bool work();
   bool run_tasks();
+  bool run_moves();
   void tick();
   void show_waiting();
   void sleep();
@@ -129,6 +136,7 @@ class Lane {
   // A part knows only parts that stand before it.
   LaneContext ctx_;
   Outflow outflow_{ctx_};
+  RemoteMail* const remote_ = outflow_.messages().remote();  // null: the host runs alone
   LaneSources sources_{ctx_};
   RecordRun records_{ctx_, outflow_, sources_};
   ReliableTells tells_{ctx_, outflow_};

@@ -20,7 +20,7 @@ LaneContext::LaneContext(LaneOptions given)
       output_names(names_in_logs(options)),
       counters(options.outputs.size()),
       turn({&options.sinks, &outbox(), &mail(), &catalogue, options.record_bytes_max, options.random_seed,
-            options.host_number}),
+            options.host_number, options.hosts.get()}),
       wall_clock_ahead_ns(options.clock.wall_ns() - steady_ns()) {
   surroundings.turn_watch.set_turn(turn);
 }

@@ -34,6 +34,9 @@ struct LaneContext {
   // Turns that wait for no log send here; those of durable shards send to `held`.
   Outbox& outbox() { return surroundings.outputs.records; }
   Mail& mail() { return surroundings.outputs.mail; }
+  void report(const ShardEvent& event) const {
+    if (options.on_shard) options.on_shard(event);
+  }
   const Origin& origin_of(std::uint64_t tag) const { return origins[origin_number_of(tag)]; }
 
   const LaneOptions options;

@@ -6,6 +6,7 @@
 #include <iterator>
 #include <utility>
 
+#include "host/lanes/remote_receiver.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::lanes {
@@ -31,12 +32,18 @@ void make_pool(OpenType& opened, const TypePolicy& policy, std::uint32_t lanes) 
 }  // namespace
 
 LaneGroup::LaneGroup(std::vector<std::unique_ptr<Lane>> lanes, PolicyOf policy_of, ActiveLimits& limits)
-    : lanes_(std::move(lanes)), policy_of_(std::move(policy_of)), limits_(limits), shards_(lanes_.size()) {
+    : lanes_(std::move(lanes)),
+      policy_of_(std::move(policy_of)),
+      limits_(limits),
+      choice_(count(), is_in_cluster() ? LaneChoice::Keeps::always : LaneChoice::Keeps::while_open) {
   std::vector<Lane*> all;
   all.reserve(lanes_.size());
   for (const auto& lane : lanes_) all.push_back(lane.get());
   for (const auto& lane : lanes_) lane->connect(all);
+  if (is_in_cluster()) receiver_ = std::make_unique<RemoteReceiver>(std::move(all), choice_);
 }
+
+LaneGroup::~LaneGroup() = default;
 
 void LaneGroup::start() {
   for (const auto& lane : lanes_) lane->start();
@@ -69,33 +76,13 @@ Result<void> LaneGroup::admit_type(const modules::EntityType& type, std::uint32_
   return admit_durable_(type.name, shard_count);
 }
 
-// The lane with the fewest shards of the type; of those, the one with the fewest of all.
-LaneIndex LaneGroup::choose_lane(const std::vector<std::uint32_t>& of_type) {
-  std::uint32_t best = 0;
-  for (std::uint32_t lane = 1; lane < count(); ++lane) {
-    if (std::pair(of_type[lane], shards_[lane]) < std::pair(of_type[best], shards_[best])) best = lane;
-  }
-  ++shards_[best];
-  return LaneIndex{best};
-}
-
-void LaneGroup::choose_lanes(Placement& placement) {
-  const std::lock_guard lock(mutex_);
-  std::vector<std::uint32_t> of_type(lanes_.size());
-  for (std::uint32_t shard = 0; shard < placement.shard_count(); ++shard) {
-    const LaneIndex lane = choose_lane(of_type);
-    ++of_type[lane.value];
-    placement.set_lane(ShardId{shard}, lane);
-  }
-}
-
 void LaneGroup::close_shard(const OpenType& type, ShardId shard, std::chrono::milliseconds limit,
-                            std::function<void()> done) {
+                            std::function<void(std::string handover)> done) {
   const ShardKey key(type.number, shard);
   const std::lock_guard lock(mutex_);
   SHOAL_ASSERT(away_.try_emplace(key).second);
   const LaneIndex index = type.placement->lane_of(shard);
-  --shards_[index.value];
+  choice_.release(*type.placement, shard);
   lane(index).put([this, key, limit, done = std::move(done)](Lane& self) {
     self.close_shard(key.first, key.second, limit, [this, key, done](ClosedShard closed) {
       {
@@ -104,23 +91,19 @@ void LaneGroup::close_shard(const OpenType& type, ShardId shard, std::chrono::mi
         away.has_closed = true;
         std::ranges::move(closed.sources, std::back_inserter(away.sources));
       }
-      done();
+      done({});
     });
   });
 }
 
-void LaneGroup::open_shard(const OpenType& type, ShardId shard) {
+void LaneGroup::open_shard(const OpenType& type, ShardId shard, const ShardOpening& opening) {
   const std::lock_guard lock(mutex_);
   auto away = away_.extract(ShardKey(type.number, shard));
   SHOAL_ASSERT(!away.empty() && away.mapped().has_closed);
-  std::vector<std::uint32_t> of_type(lanes_.size());
-  for (std::uint32_t other = 0; other < type.shard_count; ++other) {
-    const bool is_here = other != shard.value && !away_.contains(ShardKey(type.number, ShardId{other}));
-    if (is_here) ++of_type[type.placement->lane_of(ShardId{other}).value];
-  }
-  const LaneIndex index = choose_lane(of_type);
-  type.placement->set_lane(shard, index);
-  lane(index).put([type = type.number, shard](Lane& self) { self.open_shard(type, shard); });
+  const LaneIndex index = choice_.take(*type.placement, shard);
+  lane(index).put([type = type.number, shard, decision = opening.decision](Lane& self) {
+    self.open_shard(type, shard, decision);
+  });
   for (SourcePlan& plan : away.mapped().sources) put_source(index, std::move(plan));
   for (Task& task : away.mapped().orders) lane(index).put(std::move(task));
 }
@@ -173,17 +156,22 @@ void LaneGroup::resume_source(SourceIndex source) {
 
 void LaneGroup::make_known(const Catalogue::Entry& type) {
   for (const auto& lane : lanes_) lane->put([type](Lane& self) { self.make_known(type); });
+  if (receiver_) receiver_->make_known(type);
 }
 
 std::shared_ptr<const OpenType> LaneGroup::open_type(const std::shared_ptr<const modules::EntityType>& type,
-                                                     const std::shared_ptr<Placement>& placement) {
+                                                     const std::shared_ptr<Placement>& placement,
+                                                     std::string partitioner) {
   const TypePolicy policy = policy_of_(*type);
-  choose_lanes(*placement);
+  for (std::uint32_t shard = 0; shard < placement->shard_count() && !is_in_cluster(); ++shard)
+    choice_.take(*placement, ShardId{shard});
   auto opened = std::make_shared<OpenType>();
   opened->known = TypePlan{placement, type, policy}.catalogue_entry();
   opened->number = type->number;
   opened->shard_count = placement->shard_count();
   opened->placement = placement;
+  opened->partitioner = std::move(partitioner);
+  opened->durability = policy.durability;
   opened->type = type;
   opened->active_max = limits_.of(type->name);
   if (type->behaviour.may_block()) make_pool(*opened, policy, count());
@@ -196,13 +184,61 @@ std::shared_ptr<const OpenType> LaneGroup::open_type(const std::shared_ptr<const
       opening_.fetch_sub(1, std::memory_order_release);
     });
   }
+  if (receiver_) receiver_->make_known(opened->known);
+
+  std::unique_lock lock(mutex_);
+  for (std::uint32_t shard = 0; shard < opened->shard_count && is_in_cluster(); ++shard)
+    away_[ShardKey(opened->number, ShardId{shard})].has_closed = true;
+  types_.push_back(opened);
+  const std::function<void()> type_opened = type_opened_;
+  lock.unlock();
+  if (type_opened) type_opened();
   return opened;
+}
+
+std::vector<std::shared_ptr<const OpenType>> LaneGroup::types() const {
+  const std::lock_guard lock(mutex_);
+  return types_;
+}
+
+void LaneGroup::on_type_opened(std::function<void()> opened) {
+  const std::lock_guard lock(mutex_);
+  type_opened_ = std::move(opened);
+}
+
+// A shard has its lane before any lane sends to it.
+void LaneGroup::follow(const std::shared_ptr<const Homes>& homes) {
+  const LaneOptions& options = lanes_.front()->options();
+  std::vector<std::uint64_t> members;
+  members.reserve(homes->members.size());
+  for (const Homes::Member& member : homes->members) members.push_back(member.uid);
+  options.hosts->keep(members);
+  for (const std::uint64_t member : members) options.hosts->add(member);
+  for (const auto& type : types()) {
+    const auto found = homes->types.find(type->number);
+    if (found == homes->types.end()) continue;
+    SHOAL_ASSERT(found->second.size() == type->shard_count);
+    for (std::uint32_t shard = 0; shard < type->shard_count; ++shard) {
+      const bool comes = found->second[shard].host == options.host_number;
+      if (comes && !type->placement->has_lane(ShardId{shard})) choice_.take(*type->placement, ShardId{shard});
+    }
+  }
+  for (const auto& lane : lanes_) lane->put([homes](Lane& self) { self.follow(homes); });
+}
+
+Result<void> LaneGroup::receive(std::uint64_t from, std::string_view bytes) {
+  auto received = receiver_->receive(from, bytes);
+  if (!received) bad_frames_.fetch_add(1, std::memory_order_relaxed);
+  return received;
 }
 
 bool LaneGroup::put(const Placement& placement, Message& message) {
   auto parcel = std::make_unique<Parcel>();
   add(*parcel, message);
-  if (lane(placement.lane_of(message.shard)).put(parcel)) return true;
+  // In a cluster always the same lane routes for a shard, so that the order is kept.
+  const LaneIndex first =
+      is_in_cluster() ? LaneIndex{message.shard.value % count()} : placement.lane_of(message.shard);
+  if (lane(first).put(parcel)) return true;
   if (!parcel->callbacks.empty()) message.on_reply = std::move(parcel->callbacks.front());
   return false;
 }

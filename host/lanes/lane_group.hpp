@@ -16,17 +16,28 @@
 
 #include "host/lanes/active_limits.hpp"
 #include "host/lanes/lane.hpp"
+#include "host/lanes/lane_choice.hpp"
+#include "host/lanes/remote/homes.hpp"
 #include "host/lanes/type_directory.hpp"
 
 namespace shoal::lanes {
 
 using PolicyOf = std::function<TypePolicy(const modules::EntityType&)>;
 
+// How a shard comes to a host of a cluster.
+struct ShardOpening {
+  std::optional<journal::Decision> decision;  // none: the host runs alone
+  std::string handover;                       // of its former home; empty where that has left none
+};
+
+class RemoteReceiver;
+
 class LaneGroup {
  public:
   // Started by `start`.
   // `policy_of` says how the entities of a type live, `limits` how many may be active; it outlives this.
   LaneGroup(std::vector<std::unique_ptr<Lane>> lanes, PolicyOf policy_of, ActiveLimits& limits);
+  ~LaneGroup();
 
   // `admit` hears of each durable type, before its shards ask for their logs, and may refuse it. Requires: no
   // type is opened.
@@ -52,17 +63,33 @@ class LaneGroup {
   // To be asked before a type is opened. refused: its journal has another number of shards, or is another
   // service's.
   Result<void> admit_type(const modules::EntityType& type, std::uint32_t shard_count) const;
-  // Gives each shard of a type a lane, which makes it, and gives the type's entry. Requires: it was admitted,
-  // and no two callers open the same type.
+  // Gives each shard of a type a lane, which makes it, and gives the type's entry. In a cluster no shard is
+  // made: each waits for `open_shard`, and `partitioner` names the placement's one way. Requires: it was
+  // admitted, and no two callers open the same type.
   std::shared_ptr<const OpenType> open_type(const std::shared_ptr<const modules::EntityType>& type,
-                                            const std::shared_ptr<Placement>& placement);
-  // Closes a shard, as Lane::close_shard does; `done` is called on its lane. Messages for it are refused
-  // until it is opened again. Requires: it is open, and `drain` was not called. [any-thread]
+                                            const std::shared_ptr<Placement>& placement,
+                                            std::string partitioner = {});
+  // All that were opened. `opened` is called behind each, on the thread that has opened it.
+  std::vector<std::shared_ptr<const OpenType>> types() const;
+  void on_type_opened(std::function<void()> opened);
+
+  // Closes a shard, as Lane::close_shard does; `done` is called on its lane, with the handover for its next
+  // home. Without a cluster, messages for it are refused until it is opened again. Requires: it was ordered
+  // to open and not to close, and `drain` was not called. [any-thread]
   void close_shard(const OpenType& type, ShardId shard, std::chrono::milliseconds limit,
-                   std::function<void()> done);
-  // Opens a shard that has closed, with its sources, on the lane with the fewest shards of its type, and of
-  // those on the one with the fewest of all. [any-thread]
-  void open_shard(const OpenType& type, ShardId shard);
+                   std::function<void(std::string handover)> done);
+  // Opens a shard that is not here, with its sources, on the lane that LaneChoice gives it. [any-thread]
+  void open_shard(const OpenType& type, ShardId shard, const ShardOpening& opening = {});
+
+  // --- In a cluster
+  bool is_in_cluster() const { return lanes_.front()->options().hosts != nullptr; }
+  // The lanes route by these homes from now on. Requires: called before the orders that follow from them.
+  // [one thread]
+  void follow(const std::shared_ptr<const Homes>& homes);
+  // Takes what the HostLink of the host with that uid was given, and never waits. invalid_argument: some or
+  // all of it is dropped, and counted in `bad_frames`; the text says why. [one thread]
+  Result<void> receive(std::uint64_t from, std::string_view bytes);
+  std::uint64_t bad_frames() const { return bad_frames_.load(std::memory_order_relaxed); }
 
   // Lets each lane read those partitions of the plan whose shards it has. [any-thread]
   void open_source(const OpenType& type, const SourcePlan& plan);
@@ -84,15 +111,12 @@ class LaneGroup {
   bool put(const Placement& placement, Message& message);
 
  private:
-  using ShardKey = std::pair<TypeNumber, ShardId>;
   struct AwayShard {
     bool has_closed = false;
     std::vector<SourcePlan> sources;  // that go with it, or have come since
     std::vector<Task> orders;
   };
 
-  void choose_lanes(Placement& placement);
-  LaneIndex choose_lane(const std::vector<std::uint32_t>& of_type);
   void put_source(LaneIndex lane, SourcePlan plan);
 
   std::vector<std::unique_ptr<Lane>> lanes_;
@@ -100,9 +124,13 @@ class LaneGroup {
   ActiveLimits& limits_;
   AdmitDurable admit_durable_;
   OnSourceFailed source_failed_;
-  std::mutex mutex_;                    // of what follows
-  std::vector<std::uint32_t> shards_;   // of all types, by lane
-  std::map<ShardKey, AwayShard> away_;  // that close, or have closed
+  LaneChoice choice_;
+  std::unique_ptr<RemoteReceiver> receiver_;  // null: the host runs alone
+  std::atomic<std::uint64_t> bad_frames_{0};
+  mutable std::mutex mutex_;  // of what follows
+  std::vector<std::shared_ptr<const OpenType>> types_;
+  std::function<void()> type_opened_;
+  std::map<ShardKey, AwayShard> away_;  // that close, or are not here
   std::set<SourceIndex> held_sources_;
   std::atomic<std::uint32_t> opening_{0};  // types, each as often as lanes have yet to open it
 };

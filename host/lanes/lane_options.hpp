@@ -6,11 +6,13 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "host/config/config.hpp"
 #include "host/kafka/record_sender.hpp"
+#include "host/lanes/messages/hosts.hpp"
 #include "host/lanes/source_reader.hpp"
 #include "host/lanes/telemetry/dead_letter_log.hpp"
 
@@ -27,6 +29,21 @@ struct Output {
 // Makes the consumer with which a lane reads a source.
 using MakeReader = std::function<Result<std::unique_ptr<kafka::PartitionReader>>(const SourcePlan& plan)>;
 
+// What a lane of a cluster says of one of its shards, between the orders to open and to close it.
+struct ShardEvent {
+  enum class Kind : std::uint8_t {
+    opened,         // its log is read, and it runs; said again whenever it has had to read its log again
+    taken,          // another claim of its log stands: it runs no more, and waits for the order to close
+    state_version,  // its log holds states or events of `state_version`
+  };
+
+  Kind kind = Kind::opened;
+  TypeNumber type;
+  ShardId shard;
+  std::optional<journal::Decision> standing{};  // taken: of that claim, if it is known
+  std::uint32_t state_version = 0;
+};
+
 struct LaneOptions {
   LaneIndex index;
   std::uint32_t lane_count = 1;
@@ -38,7 +55,7 @@ struct LaneOptions {
   MakeReader make_reader;  // empty: a LaneConsumer of `kafka`
   std::size_t record_bytes_max = 1'000'000;
   std::uint64_t random_seed = 0;
-  std::uint64_t host_number = 0;               // random, of this start of the host
+  std::uint64_t host_number = 0;               // random, of this start of the host; its uid in a cluster
   std::chrono::milliseconds tell_hold{1'000};  // messages to a full lane wait this long
   OnTrouble on_trouble;
   DeadLetterLog* dead_letters = nullptr;   // for people to look at; null: nobody does
@@ -47,6 +64,11 @@ struct LaneOptions {
   std::chrono::nanoseconds replay_slice{500'000};  // of a round, for the records that logs have read
   LaneClock clock;
   TellTimes tell_times;
+
+  // In a cluster.
+  std::shared_ptr<Hosts> hosts;                        // null: the host runs alone
+  std::function<void(const ShardEvent&)> on_shard;     // called on the lane; may be empty
+  std::chrono::milliseconds handover_timeout{10'000};  // so long a former home has to give messages back
 };
 
 }  // namespace shoal::lanes

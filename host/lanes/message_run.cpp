@@ -11,6 +11,7 @@ namespace {
 
 constexpr std::size_t parcels_at_once = 64;
 constexpr std::size_t unopened_bytes_max = 16 * 1024 * 1024;
+constexpr std::int64_t unplaced_patience_ns = 60'000 * ns_per_ms;
 
 // The error of a status that the host, not an entity, gives as the answer.
 ErrorCode code_of(shoal_status status) {
@@ -53,16 +54,18 @@ bool MessageRun::run() {
 bool MessageRun::next_parcel() {
   if (parcel_) return true;
   parcel_at_ = 0;
-  if (!opened_.empty()) {
-    parcel_ = std::move(opened_.front());
-    opened_.pop_front();
-    return true;
+  if (next_.empty()) {
+    parcel_ = sender_.post_office().take_local();
+    if (parcel_) return true;
+    parcel_ = ctx_.inbox.take_parcel();
+    if (!parcel_) return false;
+    if (parcel_->from.somebody()) remote_->taken(*parcel_);
+    run_tasks_();
+    if (parcel_) return true;
   }
-  parcel_ = sender_.post_office().take_local();
-  if (parcel_) return true;
-  parcel_ = ctx_.inbox.take_parcel();
-  if (!parcel_) return false;
-  run_tasks_();
+  parcel_ = std::move(next_.front().parcel);
+  parcel_at_ = next_.front().at;
+  next_.pop_front();
   return true;
 }
 
@@ -102,10 +105,8 @@ void MessageRun::run_parcel() {
 }
 
 [[gnu::always_inline]] inline void MessageRun::run_envelope(Envelope& envelope, const Heading& heading) {
-  if (!envelope.is_message()) {
-    return envelope.kind() == EnvelopeKind::reply ? run_reply(envelope)
-                                                  : tells_.run_acknowledgement(envelope);
-  }
+  if (!envelope.is_message())
+    return envelope.kind() == EnvelopeKind::reply ? run_reply(envelope) : run_other(envelope);
   if (envelope.reply_to().lane == ReplyAddress::callback_lane) {
     OnReply on_reply = std::move(parcel_->callbacks[envelope.reply_to().slot]);
     if (sender_.ask_room() == 0)
@@ -117,13 +118,9 @@ void MessageRun::run_parcel() {
 
 [[gnu::always_inline]] inline void MessageRun::run_message(Envelope& message, const Heading& heading) {
   if (sender_.refuse_late(message)) return;
-  if (heading.shard == nullptr) [[unlikely]]
-    return sender_.refuse(message, DeadLetterReason::no_shard,
-                          ctx_.shards.find(message.type()) == nullptr
-                              ? "the type is not open"
-                              : "the shard of its entity is not open here");
-  if (!heading.shard->takes_messages()) [[unlikely]]
-    return run_unopened(*heading.shard, message);
+  if (heading.shard == nullptr || !heading.shard->takes_messages() ||
+      heading.shard->decision() != message.decision()) [[unlikely]]
+    return run_unopened(heading.shard, message);
   if (message.receipt() == Receipt::accepted) [[unlikely]]
     return run_accepted(*heading.shard, message);
   if (message.has_tell_mark()) [[unlikely]]
@@ -185,8 +182,11 @@ void MessageRun::expire_ask(std::uint32_t slot, TimerId deadline) {
   const ReplyAddress address = sender_.asks().in_slot(slot);
   Ask* found = sender_.asks().find(address);
   if (found == nullptr || found->deadline != deadline) return;
+  std::string text = "no reply came before the deadline";
+  if (const std::string why = remote_ == nullptr ? "" : remote_->why_unanswered(*found); !why.empty())
+    text += ": " + why;
   const shoal_reply reply{sizeof(shoal_reply), SHOAL_STATUS_DEADLINE, SHOAL_CODEC_BYTES, 0,
-                          to_bytes(std::string_view("no reply came before the deadline"))};
+                          to_bytes(std::string_view(text))};
   answer(*sender_.asks().close(address), reply, true);
 }
 
@@ -202,35 +202,106 @@ void MessageRun::answer(const Ask& ask, const shoal_reply& reply, bool from_host
   sender_.settle_own(shard, result);
 }
 
-// A message for a shard that is not open waits, in order, if the shard may yet open.
-void MessageRun::run_unopened(Shard& shard, const Envelope& message) {
-  if (!shard.is_durable() || ctx_.shards.durable(shard).is_closing)
-    return sender_.refuse(message, DeadLetterReason::no_shard, why_closing);
-  if (shard.journal()->is_given_up()) {
-    return sender_.refuse(message, DeadLetterReason::shard_lost, ShardJournal::why_given_up);
+void MessageRun::run_other(Envelope& envelope) {
+  switch (envelope.kind()) {
+    case EnvelopeKind::acknowledgement:
+      return tells_.run_acknowledgement(envelope);
+    case EnvelopeKind::marker:
+      return run_marker(envelope);
+    case EnvelopeKind::returned:
+      return remote_->returned(envelope);
+    case EnvelopeKind::echo:
+      return remote_->echoed(envelope);
+    default:
+      return run_unfit(envelope);
   }
-  EnvelopeBuffer& waiting = ctx_.shards.durable(shard).unopened;
-  if (waiting.bytes() + message.size() > unopened_bytes_max)
-    return sender_.refuse(message, DeadLetterReason::overloaded,
-                          "too many messages wait for the shard to recover");
-  waiting.add(message);
 }
 
-void MessageRun::take_up_waiting(const Shard& shard) {
-  EnvelopeBuffer& waiting = ctx_.shards.durable(shard).unopened;
-  if (waiting.bytes() == 0) return;
-  opened_.push_back(std::make_unique<Parcel>());
-  opened_.back()->envelopes = std::exchange(waiting, {});
+void MessageRun::run_unfit(const Envelope& message) {
+  sender_.drop(ctx_.mail(), message, DeadLetterReason::undecodable,
+               "the module at its home does not have this message, or has it with another codec: load the "
+               "same version on all hosts");
+}
+
+// The echo leaves when the shard has gone, and so behind all that the shard gives back.
+void MessageRun::run_marker(const Envelope& marker) {
+  const Shard* shard = ctx_.shards.find(marker.type(), marker.shard());
+  const bool is_here = shard != nullptr && shard->decision() == marker.decision();
+  if (is_here || !remote_->is_outdated(marker)) return wait(marker);
+  remote_->give_back(marker);
+}
+
+// A message that its shard does not take now waits, in order, if the shard may yet open. In a cluster it also
+// waits while the shard closes, and for a table that is as new as its sender's.
+void MessageRun::run_unopened(const Shard* shard, const Envelope& message) {
+  if (remote_ != nullptr) {
+    if (!message.sender().somebody()) return route(message);
+    if (shard == nullptr || shard->decision() != message.decision())
+      return remote_->is_outdated(message) ? remote_->give_back(message) : wait(message);
+  } else if (shard == nullptr) {
+    const bool has_type = ctx_.shards.find(message.type()) != nullptr;
+    return sender_.refuse(message, DeadLetterReason::no_shard,
+                          has_type ? "the shard of its entity is not open here" : "the type is not open");
+  }
+  const ShardTable::Durable* durable = shard->is_durable() ? &ctx_.shards.durable(*shard) : nullptr;
+  const bool closes = durable == nullptr || durable->is_closing || durable->is_taken;
+  if (closes && remote_ == nullptr) return sender_.refuse(message, DeadLetterReason::no_shard, why_closing);
+  if (!closes && shard->journal()->is_given_up())
+    return sender_.refuse(message, DeadLetterReason::shard_lost, ShardJournal::why_given_up);
+  wait(message);
+}
+
+// This lane stands for the caller outside that has sent the message.
+void MessageRun::route(const Envelope& message) {
+  const modules::MessageType* known = ctx_.catalogue.at(message.type()).type->find_message(message.message());
+  if (known == nullptr) return run_unfit(message);
+  ctx_.mail().add_copy(message, nullptr).set_codec(known->codec);
+}
+
+void MessageRun::wait(const Envelope& envelope) {
+  Waiting& waiting = waiting_[{envelope.type(), envelope.shard()}];
+  if (waiting.envelopes.empty()) waiting.since_ns = ctx_.turn.steady_now_ns();
+  if (envelope.is_message() && waiting.envelopes.bytes() + envelope.size() > unopened_bytes_max)
+    return sender_.refuse(envelope, DeadLetterReason::overloaded,
+                          "too many messages wait for the shard to recover");
+  waiting.envelopes.add(envelope);
+}
+
+void MessageRun::take_up_waiting(const ShardKey& key) {
+  auto waiting = waiting_.extract(key);
+  if (waiting.empty()) return;
+  if (parcel_) next_.push_front({std::move(parcel_), parcel_at_});
+  next_.push_front({std::make_unique<Parcel>()});
+  next_.front().parcel->envelopes = std::move(waiting.mapped().envelopes);
+}
+
+void MessageRun::take_up_waiting() {
+  while (!waiting_.empty()) take_up_waiting(waiting_.begin()->first);
+}
+
+void MessageRun::refuse(Waiting& waiting, DeadLetterReason reason, std::string_view text) {
+  waiting.envelopes.for_each([&](const Envelope& envelope) {
+    if (envelope.is_message()) sender_.refuse(envelope, reason, text);
+  });
+}
+
+void MessageRun::tick() {
+  const std::int64_t now_ns = ctx_.steady_ns();
+  for (auto next = waiting_.begin(); next != waiting_.end();) {
+    const auto at = next++;
+    auto& [key, waiting] = *at;
+    if (now_ns - waiting.since_ns < unplaced_patience_ns || remote_->is_home(key) ||
+        ctx_.shards.find(key.first, key.second) != nullptr)
+      continue;
+    refuse(waiting, DeadLetterReason::no_shard,
+           "its sender takes this host for its home, and no table has said so");
+    waiting_.erase(at);
+  }
 }
 
 void MessageRun::refuse_waiting() {
-  for (auto& [key, durable] : ctx_.shards.durable()) {
-    EnvelopeBuffer waiting = std::exchange(durable.unopened, {});
-    for (std::size_t at = 0; at < waiting.bytes(); at += waiting.at(at).size()) {
-      sender_.refuse(waiting.at(at), DeadLetterReason::shard_lost,
-                     "the host ends before its shard had its log");
-    }
-  }
+  for (auto& [key, waiting] : std::exchange(waiting_, {}))
+    refuse(waiting, DeadLetterReason::shard_lost, "the host ends before its shard had its log");
 }
 
 }  // namespace shoal::lanes

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <utility>
 
@@ -26,25 +27,46 @@ class MessageRun {
   // Runs a bounded number of parcels. False where there is none, or no room.
   bool run();
   // A parcel pauses for want of room.
-  bool is_paused() const { return parcel_ != nullptr; }
+  bool is_paused() const { return parcel_ != nullptr || !next_.empty(); }
 
   // The message has had its turn: its asker is told where the behaviour has not replied.
   void settle(const Envelope& message, const TurnResult& result);
   // The timer `deadline` of the ask in that slot is due.
   void expire_ask(std::uint32_t slot, TimerId deadline);
 
-  // Messages that have waited for a durable shard run next, before newer ones. Where the shard stays closed
-  // they are refused.
-  void take_up_waiting(const Shard& shard);
+  // Messages that have waited for the shard run next, before newer ones. Where it does not take them they are
+  // given back or refused, or wait on.
+  void take_up_waiting(const Shard& shard) { take_up_waiting({shard.type_number(), shard.id()}); }
+  void take_up_waiting(const ShardKey& key);
+  // The same for all shards, since their homes may have changed.
+  void take_up_waiting();
+  // In a cluster: refuses what has long waited for a shard that no table gives to this host.
+  void tick();
   // Refuses all that wait so, since the lane ends.
   void refuse_waiting();
 
  private:
+  // A parcel, and the next envelope in it.
+  struct Rest {
+    std::unique_ptr<Parcel> parcel;
+    std::size_t at = 0;
+  };
+  struct Waiting {
+    EnvelopeBuffer envelopes;  // messages and markers, in the order in which they came
+    std::int64_t since_ns = 0;
+  };
+
   bool next_parcel();
   void run_parcel();
   void run_envelope(Envelope& envelope, const Heading& heading);
   void run_message(Envelope& message, const Heading& heading);
-  void run_unopened(Shard& shard, const Envelope& message);
+  void run_other(Envelope& envelope);
+  void run_unfit(const Envelope& message);
+  void run_marker(const Envelope& marker);
+  void run_unopened(const Shard* shard, const Envelope& message);
+  void route(const Envelope& message);
+  void wait(const Envelope& envelope);
+  void refuse(Waiting& waiting, DeadLetterReason reason, std::string_view text);
   void run_accepted(Shard& shard, Envelope& message);
   void give_receipt(const ReplyAddress& sender) const;
   void run_reply(const Envelope& reply);
@@ -53,11 +75,13 @@ class MessageRun {
   LaneContext& ctx_;
   Outflow& outflow_;
   MessageSender& sender_ = outflow_.messages();
+  RemoteMail* const remote_ = sender_.remote();
   ReliableTells& tells_;
   std::function<void()> run_tasks_;
-  std::unique_ptr<Parcel> parcel_;              // being run
-  std::size_t parcel_at_ = 0;                   // next envelope in it
-  std::deque<std::unique_ptr<Parcel>> opened_;  // messages that have waited for their shards to open
+  std::unique_ptr<Parcel> parcel_;  // being run
+  std::size_t parcel_at_ = 0;       // next envelope in it
+  std::deque<Rest> next_;           // what has waited for a shard, and the parcels that it has gone before
+  std::map<ShardKey, Waiting> waiting_;  // for shards that are not open
 };
 
 }  // namespace shoal::lanes

@@ -27,27 +27,19 @@ shoal_status status_of(DeadLetterReason reason) {
   }
 }
 
-void add_host_reply(Mail& mail, const ReplyAddress& address, shoal_status status, std::string_view text) {
-  EnvelopeParts parts;
-  parts.kind = EnvelopeKind::reply;
-  parts.reply_to = address;
-  parts.status = status;
-  parts.from_host = true;
-  parts.body = to_bytes(text);
-  mail.add_reply(parts);
-}
-
 MessageSender::MessageSender(LaneContext& ctx)
     : ctx_(ctx),
       asks_(ctx.options.index.value),
       dead_letters_({ctx.options.index, ctx.options.clock, ctx.options.dead_letters,
                      [this](const Envelope& ask) { return sender_of(ask); }},
-                    ctx.counters) {}
+                    ctx.counters) {
+  if (ctx.options.hosts != nullptr) remote_ = std::make_unique<RemoteMail>(ctx, asks_, dead_letters_);
+}
 
 void MessageSender::connect(std::vector<Inbox*> inboxes) {
   const LaneOptions& options = ctx_.options;
   post_office_.emplace(PostOffice::Options{options.index.value, std::move(inboxes), &ctx_.catalogue,
-                                           options.tell_hold, options.clock});
+                                           options.tell_hold, options.clock, remote_.get()});
   share_ask_room();
 }
 
@@ -56,10 +48,16 @@ void MessageSender::send(Mail& mail) {
     return open({start.asker, start.continuation_id, std::string(start.payload), {}, {}}, deadline_ns);
   };
   post_office_->deliver(mail, open_it);
-  for (const EnvelopeBuffer& refused : post_office_->take_refused()) {
-    for (std::size_t at = 0; at < refused.bytes(); at += refused.at(at).size()) {
-      refuse(refused.at(at), DeadLetterReason::overloaded, "the target's lane has no room");
-    }
+  for (EnvelopeBuffer& refused : post_office_->take_refused()) {
+    refused.for_each([this](const Envelope& message) {
+      if (message.is_message())
+        refuse(message, DeadLetterReason::overloaded, "the target's lane has no room");
+    });
+  }
+  if (remote_ != nullptr) {
+    for (RemoteMail::Refusal& refusal : remote_->take_refused())
+      refusal.messages.for_each(
+          [&](const Envelope& message) { drop(ctx_.mail(), message, refusal.reason, refusal.text); });
   }
   share_ask_room();
 }
@@ -94,6 +92,8 @@ void MessageSender::share_ask_room() {
 
 void MessageSender::refuse(const Envelope& message, DeadLetterReason reason, std::string_view text) {
   if (message.has_tell_mark()) return;
+  if (reason == DeadLetterReason::no_shard && remote_ != nullptr && remote_->is_outdated(message))
+    return remote_->give_back(message);
   drop(ctx_.mail(), message, reason, text);
 }
 

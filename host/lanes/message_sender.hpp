@@ -14,13 +14,12 @@
 #include "host/lanes/dead_letters.hpp"
 #include "host/lanes/lane_context.hpp"
 #include "host/lanes/post_office.hpp"
+#include "host/lanes/remote_mail.hpp"
 
 namespace shoal::lanes {
 
 // The status with which an asker is told of a dead letter.
 shoal_status status_of(DeadLetterReason reason);
-// Adds a reply of the host's own: why there is no answer.
-void add_host_reply(Mail& mail, const ReplyAddress& address, shoal_status status, std::string_view text);
 
 class MessageSender {
  public:
@@ -31,6 +30,8 @@ class MessageSender {
   // `inboxes`: of all lanes, by number. Requires: called before anything is sent.
   void connect(std::vector<Inbox*> inboxes);
   PostOffice& post_office() { return *post_office_; }
+  // Null where the host runs alone.
+  RemoteMail* remote() { return remote_.get(); }
   AskTable& asks() { return asks_; }
   DeadLetters& dead_letters() { return dead_letters_; }
 
@@ -38,7 +39,8 @@ class MessageSender {
   void send(Mail& mail);
   // Sends the lane's own mail, with the refusals that this causes, and tries lanes again that were full.
   void send_own() {
-    if (ctx_.mail().empty() && !post_office_->blocked()) return;
+    if (ctx_.mail().empty() && !post_office_->blocked() && (remote_ == nullptr || !remote_->has_work()))
+      return;
     send(ctx_.mail());
     if (!ctx_.mail().empty()) send(ctx_.mail());
   }
@@ -50,7 +52,8 @@ class MessageSender {
   // Gives each mail that turns fill now its share of the room for asks, whatever the other takes.
   void share_ask_room();
 
-  // The message gets no turn. A reliable tell comes again; any other is a dead letter.
+  // The message gets no turn. A reliable tell comes again, and one whose shard has moved goes back to its
+  // sender; any other is a dead letter.
   void refuse(const Envelope& message, DeadLetterReason reason, std::string_view text);
   // The same for what waited for an entity. A record is read again instead.
   void refuse(const Retained& retained, DeadLetterReason reason, std::string_view text);
@@ -76,6 +79,7 @@ class MessageSender {
   AskTable asks_;
   std::optional<PostOffice> post_office_;
   DeadLetters dead_letters_;
+  std::unique_ptr<RemoteMail> remote_;
 };
 
 }  // namespace shoal::lanes

@@ -55,11 +55,13 @@ class Outflow {
 
   Room room() {
     const PostOffice& post_office = messages_.post_office();
+    const RemoteMail* remote = messages_.remote();
     return {.in_producer = !waits_for_producer_,
             .in_log = ctx_.log == nullptr || !(batches_.is_full() || backlog_.is_full()),
             .in_other_lanes = !post_office.blocked(),
-            .for_waiting_mail = !post_office.full(),
+            .for_waiting_mail = !post_office.full() && (remote == nullptr || !remote->holds_messages()),
             .for_own_mail = !post_office.local_is_full(),
+            .in_other_hosts = remote == nullptr || !remote->holds_records(),
             .for_tells = ctx_.tells_holding == 0};
   }
   // The last release has left outputs, for want of room.

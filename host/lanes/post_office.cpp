@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "host/lanes/remote_mail.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::lanes {
@@ -35,13 +36,14 @@ void PostOffice::reuse(std::unique_ptr<Parcel> parcel) {
 
 std::uint32_t PostOffice::lane_of(const Envelope& envelope) const {
   if (envelope.kind() == EnvelopeKind::reply) return envelope.reply_to().lane;
+  if (goes_back(envelope.kind())) return envelope.sender().lane;
   return options_.catalogue->at(envelope.type()).placement->lane_of(envelope.shard()).value;
 }
 
 Parcel& PostOffice::parcel_for(const Envelope& envelope, std::uint32_t lane) {
   if (lane == options_.lane) return *local_;
   Destination& destination = destinations_[lane];
-  return envelope.is_message() ? *destination.messages : *destination.replies;
+  return stays_behind_messages(envelope.kind()) ? *destination.messages : *destination.replies;
 }
 
 // Of the messages that found no room.
@@ -53,25 +55,34 @@ std::size_t PostOffice::waiting_bytes() const {
   return bytes;
 }
 
+// `waiting`: the bytes that wait for lanes without room.
+[[gnu::always_inline]] inline void PostOffice::post(const Envelope& envelope, std::size_t& waiting) {
+  const std::uint32_t lane = lane_of(envelope);
+  SHOAL_ASSERT(lane < destinations_.size());
+  Parcel& parcel = parcel_for(envelope, lane);
+  bool has_room = true;
+  if (envelope.is_message()) {
+    const bool waits = destinations_[lane].blocked_since_ns != 0;
+    has_room = (waits ? waiting : parcel.bytes()) + envelope.size() <= mail_bytes_max;
+    if (waits && has_room) waiting += envelope.size();
+  }
+  if (!has_room && refused_.empty()) refused_.emplace_back();
+  (has_room ? parcel.envelopes : refused_.back()).add(envelope);
+}
+
 void PostOffice::deliver(Mail& mail, const OpenAsk& open_ask) {
   std::size_t waiting = blocked() ? waiting_bytes() : 0;
+  RemoteMail* const remote = options_.remote;
+  if (remote != nullptr)
+    remote->take_local().for_each([&](const Envelope& envelope) { post(envelope, waiting); });
   mail.take_all([&](Envelope& envelope, const AskStart* start) {
-    const std::uint32_t lane = lane_of(envelope);
-    SHOAL_ASSERT(lane < destinations_.size());
     if (start != nullptr) envelope.set_reply_to(open_ask(*start, envelope.deadline_ns()));
-    Parcel& parcel = parcel_for(envelope, lane);
-    bool has_room = true;
-    if (envelope.is_message()) {
-      const bool waits = destinations_[lane].blocked_since_ns != 0;
-      has_room = (waits ? waiting : parcel.bytes()) + envelope.size() <= mail_bytes_max;
-      if (waits && has_room) waiting += envelope.size();
-    }
-    if (!has_room && refused_.empty()) refused_.emplace_back();
-    (has_room ? parcel.envelopes : refused_.back()).add(envelope);
+    if (remote == nullptr || !remote->takes(envelope)) post(envelope, waiting);
   });
   for (std::uint32_t lane = 0; lane < destinations_.size(); ++lane) {
     if (lane != options_.lane) hand_over(lane);
   }
+  if (remote != nullptr) remote->flush();
 }
 
 void PostOffice::hand_over(std::uint32_t lane) {
@@ -94,6 +105,12 @@ void PostOffice::hand_over(std::uint32_t lane) {
   }
   if (now_ns - destination.blocked_since_ns < options_.hold.count()) return;
   refused_.push_back(std::exchange(destination.messages->envelopes, {}));
+  // A marker is never refused. The messages before it are, so it overtakes none.
+  auto markers = std::make_unique<Parcel>();
+  refused_.back().for_each([&markers](const Envelope& envelope) {
+    if (!envelope.is_message()) markers->envelopes.add(envelope);
+  });
+  if (!markers->empty()) inbox.put_always(std::move(markers));
   destination.blocked_since_ns = 0;
   --blocked_;
 }

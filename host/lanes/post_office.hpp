@@ -26,6 +26,8 @@
 
 namespace shoal::lanes {
 
+class RemoteMail;
+
 class PostOffice {
  public:
   struct Options {
@@ -33,7 +35,8 @@ class PostOffice {
     std::vector<Inbox*> inboxes;           // of all lanes, by number; that of this lane is not used
     const Catalogue* catalogue = nullptr;  // of the lane: it says which lane has a shard
     std::chrono::nanoseconds hold{0};
-    LaneClock clock;  // only read where a lane has no room
+    LaneClock clock;               // only read where a lane has no room
+    RemoteMail* remote = nullptr;  // takes what is not for this host; null: the host runs alone
   };
   // Makes an ask outstanding.
   using OpenAsk = std::function<ReplyAddress(const AskStart&, std::int64_t deadline_ns)>;
@@ -72,6 +75,7 @@ class PostOffice {
   std::size_t waiting_bytes() const;
   Parcel& parcel_for(const Envelope& envelope, std::uint32_t lane);
   std::uint32_t lane_of(const Envelope& envelope) const;
+  void post(const Envelope& envelope, std::size_t& waiting);
   void hand_over(std::uint32_t lane);
 
   Options options_;

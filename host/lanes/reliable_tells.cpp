@@ -77,6 +77,15 @@ void ReliableTells::send_again() {
   ctx_.counters.waiting.tells = pending;
 }
 
+void ReliableTells::hurry(const std::set<ShardKey>& targets) {
+  for (const auto& [key, durable] : ctx_.shards.durable()) {
+    durable.shard->journal()->tells().windows().hurry([&targets](const TellWindows::Window& window) {
+      return targets.contains({journal::type_number(window.type()), window.shard});
+    });
+  }
+  send_again();
+}
+
 void ReliableTells::send_again(Shard& shard) {
   ShardJournal& journal = *shard.journal();
   const auto send = [&](TellWindows::Window& window, const StoredTell& tell, std::uint64_t number) {
@@ -89,6 +98,7 @@ void ReliableTells::send_again(Shard& shard) {
     parts.type = entry->type->number;
     parts.shard = window.shard;
     parts.message = message->number;
+    parts.codec = message->codec;
     parts.id = tell.id;
     parts.hash = hash_of(tell.id);
     parts.body = tell.body ? to_bytes(*tell.body) : null_bytes;

@@ -4,6 +4,8 @@
 //
 // Owned and used by one lane.
 
+#include <set>
+
 #include "host/lanes/outflow.hpp"
 
 namespace shoal::lanes {
@@ -21,6 +23,8 @@ class ReliableTells {
   // Sends again what nobody has acknowledged in time, and asks for what was refused here and has room now.
   // With each tick.
   void send_again();
+  // Sends the tells for these shards again at once: they have new homes.
+  void hurry(const std::set<ShardKey>& targets);
 
  private:
   void acknowledge_later(Shard& shard);

@@ -62,11 +62,11 @@ class ShardTable {
   // A durable shard, with what its lane keeps for it while it does not have its log.
   struct Durable {
     Shard* shard = nullptr;
-    EnvelopeBuffer unopened;          // messages that wait for it
     std::uint32_t claims_failed = 0;  // since it was open
     std::int64_t claim_at_ns = 0;     // where it stands in `to_claim`
     InLog in_log = InLog::no;
     bool is_closing = false;       // its log is given back, and not claimed again
+    bool is_taken = false;         // in a cluster, by another host: it is about to close
     bool is_store_closed = false;  // then: nothing of it is written to the state store any more
   };
   using ByLog = std::unordered_map<journal::LogShard, Durable>;

@@ -24,6 +24,8 @@ struct OpenType {
   TypeNumber number;
   std::uint32_t shard_count = 0;
   std::shared_ptr<Placement> placement;  // which shard an id belongs to
+  std::string partitioner;               // the name of its way; in a cluster it has one
+  Durability durability = Durability::none;
   std::shared_ptr<const modules::EntityType> type;
   std::vector<std::shared_ptr<TypeCounters>> counters;     // one a lane
   std::shared_ptr<std::atomic<std::uint32_t>> active_max;  // entities; 0: any number

@@ -89,7 +89,8 @@ Sent read_sent(Input& input, EnvelopeKind kind, std::size_t body_bytes_max) {
   sent.fields.codec = static_cast<shoal_codec>(input.byte() % 4);
   sent.fields.hash = input.number(8);
   sent.fields.deadline_ns = static_cast<std::int64_t>(input.number(6));
-  sent.fields.reply_to = {static_cast<std::uint32_t>(input.number(4)), input.byte(), input.number(8)};
+  sent.fields.reply_to = {static_cast<std::uint16_t>(input.number(2)), input.byte(), input.byte(),
+                          static_cast<std::uint32_t>(input.number(4))};
   sent.id = input.text(input.number(2) % (SHOAL_ENTITY_ID_BYTES_MAX + 1));
   if ((flags & 16) == 0) {
     const std::size_t size = input.number(2) << ((flags >> 5) & 3);
@@ -285,7 +286,7 @@ class Lane {
     Envelope& envelope = parcel_.at(at);
     EnvelopeParts& fields = arrived_[wanted].fields;
     if (input.byte() % 2 == 0) {
-      fields.reply_to = {input.byte(), input.byte(), input.byte()};
+      fields.reply_to = {input.byte(), input.byte(), input.byte(), input.byte()};
       envelope.set_reply_to(fields.reply_to);
     } else if (fields.receipt != Receipt::none && fields.kind != EnvelopeKind::reply) {
       require(envelope.take_receipt() == fields.reply_to, "who waits for a receipt is known");

@@ -36,7 +36,8 @@ class Mover {
     closing_ = 2;
     // Half of them get no time for the records that they have taken.
     for (const ShardId shard : away_)
-      lanes.close_shard(*type, shard, std::chrono::seconds(draw(2)), [this] { --closing_; });
+      lanes.close_shard(*type, shard, std::chrono::seconds(draw(2)),
+                        [this](const std::string&) { --closing_; });
   }
 
  private:

@@ -44,9 +44,10 @@ HOST_LAYERS = {
 INNER_LAYERS = {
     "kafka": ("",),
     "kafka/feed": ("",),
-    "lanes": ("entities", "durable", "eviction", "turns", "ledgers", "telemetry", "messages"),
+    "lanes": ("remote", "entities", "durable", "eviction", "turns", "ledgers", "telemetry", "messages"),
     "lanes/entities": ("durable", "eviction", "turns", "ledgers", "telemetry", "messages"),
     "lanes/durable": ("turns", "ledgers", "telemetry", "messages"),
+    "lanes/remote": ("turns", "ledgers", "telemetry", "messages"),
     "lanes/eviction": (),
     "lanes/turns": ("ledgers", "telemetry", "messages"),
     "lanes/ledgers": ("telemetry", "messages"),

@@ -41,7 +41,7 @@ ShardJournal::ShardJournal(Options options)
 void ShardJournal::claim() {
   ownership_.claim();
   const auto lease_ms = static_cast<std::uint32_t>(options_.lease_ns / ns_per_ms);
-  options_.log->claim({options_.type->name, options_.shard, std::nullopt, lease_ms});
+  options_.log->claim({options_.type->name, options_.shard, options_.decision, lease_ms});
 }
 
 void ShardJournal::claimed(const journal::Claimed& outcome, std::int64_t now_ns) {

@@ -52,6 +52,7 @@ class ShardJournal {
     TellTimes tell_times;
     std::size_t* tells_holding = nullptr;  // windows of the lane's shards that hold it
     std::uint64_t ownership = 0;  // the first; no other life of the shard on this lane has its number
+    std::optional<journal::Decision> decision{};  // of its claims; none: the host runs alone
   };
 
   explicit ShardJournal(Options options);

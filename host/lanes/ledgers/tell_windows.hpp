@@ -98,6 +98,16 @@ class TellWindows {
   template <class Send>
   void resend(std::int64_t now_ns, std::uint64_t counted, Send&& send);
 
+  // The windows for which `has_new_home(const Window&)` says so are due at once.
+  template <class HasNewHome>
+  void hurry(HasNewHome&& has_new_home) {
+    for (auto& [target, window] : windows_) {
+      if (window.queue.empty() || !has_new_home(window)) continue;
+      window.due_ns = 0;
+      window.pause_ns = times_.resend_after_ns;
+    }
+  }
+
   // Somebody's windows are half full and may empty soon: nothing new should come that fills them.
   bool holds() const { return holding_ > 0; }
   std::size_t size() const { return size_; }

@@ -16,21 +16,62 @@
 
 namespace shoal::lanes {
 
+// The number of a host in this process (hosts.hpp).
+using HostIndex = std::uint16_t;
+inline constexpr HostIndex this_host = 0;
+
+// A lane of any host.
+struct LaneAddress {
+  static constexpr std::uint16_t nobody_lane = UINT16_MAX;
+
+  std::uint16_t lane = nobody_lane;
+  HostIndex host = this_host;
+
+  bool somebody() const { return lane != nobody_lane; }
+  friend auto operator<=>(const LaneAddress&, const LaneAddress&) = default;
+};
+
 // The address of a reply: a slot of a lane's table of asks. It may outlive the ask: the number tells.
 struct ReplyAddress {
-  static constexpr std::uint32_t nobody_lane = UINT32_MAX;
-  static constexpr std::uint32_t callback_lane = UINT32_MAX - 1;  // `slot` is one of the parcel's callbacks
+  static constexpr std::uint16_t nobody_lane = LaneAddress::nobody_lane;
+  static constexpr std::uint16_t callback_lane = nobody_lane - 1;  // `slot` is one of the parcel's callbacks
 
-  std::uint32_t lane = nobody_lane;
+  std::uint16_t lane = nobody_lane;
+  HostIndex host = this_host;
   std::uint32_t slot = 0;
-  std::uint64_t number = 0;  // of the ask, never used again
+  std::uint32_t number = 0;  // of the ask; its lane uses it again after 2^32 asks
 
   bool somebody() const { return lane != nobody_lane; }
   bool operator==(const ReplyAddress&) const = default;
 };
 
-// An acknowledgement goes to a shard that sent reliable tells.
-enum class EnvelopeKind : std::uint8_t { tell, ask, reply, acknowledgement };
+// The low bits of the number of a decision, which gave a shard its home. 0 on a host without a cluster.
+using DecisionStamp = std::uint32_t;
+constexpr DecisionStamp stamp_of(std::uint64_t decision) { return static_cast<DecisionStamp>(decision); }
+constexpr bool is_older(DecisionStamp one, DecisionStamp than) {
+  return static_cast<std::int32_t>(one - than) < 0;
+}
+
+// Those from `marker` on exist only in a cluster (remote/README.md).
+enum class EnvelopeKind : std::uint8_t {
+  tell,
+  ask,
+  reply,
+  acknowledgement,  // to a shard that sent reliable tells
+  marker,           // behind a lane's last message to a former home
+  returned,         // a tell or an ask, back to its sender
+  echo,             // a marker, back to its sender behind all that was returned
+  unfit,            // a tell or an ask that this host's modules do not have
+};
+
+// It goes to the lane that has routed a message or a marker.
+constexpr bool goes_back(EnvelopeKind kind) {
+  return kind == EnvelopeKind::returned || kind == EnvelopeKind::echo;
+}
+// It must not overtake the messages of its sender.
+constexpr bool stays_behind_messages(EnvelopeKind kind) {
+  return kind < EnvelopeKind::reply || kind == EnvelopeKind::marker;
+}
 
 // Which one of its sender's reliable tells it is; of an acknowledgement: which of them it is about.
 struct TellMark {
@@ -66,7 +107,7 @@ struct EnvelopeParts {
   ReplyAddress reply_to{};                // of a reply: where it goes
   std::int64_t deadline_ns = 0;           // of an ask: steady clock
   shoal_status status = SHOAL_STATUS_OK;  // of a reply
-  shoal_codec codec = SHOAL_CODEC_BYTES;  // of a reply
+  shoal_codec codec = SHOAL_CODEC_BYTES;  // of its body
   bool from_host = false;                 // of a reply: the host says why there is no answer
   const TellMark* tell = nullptr;         // of a reliable tell, and of an acknowledgement
 };
@@ -85,8 +126,16 @@ class Envelope {
   Receipt receipt() const {
     return Receipt{static_cast<std::uint8_t>((flags_ & receipt_bits) >> receipt_shift)};
   }
-  // A tell or an ask: else it goes back to a sender of one, and always finds room.
+  // A tell or an ask. All others always find room, since what they answer was bounded.
   bool is_message() const { return kind_ < EnvelopeKind::reply; }
+  void set_kind(EnvelopeKind kind) { kind_ = kind; }
+  // In a cluster: the lane that has routed it, and the decision by which it did.
+  const LaneAddress& sender() const { return sender_; }
+  DecisionStamp decision() const { return decision_; }
+  void set_route(const LaneAddress& sender, DecisionStamp decision) {
+    sender_ = sender;
+    decision_ = decision;
+  }
   // A reliable tell, or an acknowledgement.
   bool has_tell_mark() const { return (flags_ & tell_mark_flag) != 0; }
   // Requires: it has one.
@@ -97,6 +146,7 @@ class Envelope {
   MessageNumber message() const { return MessageNumber{message_or_status_}; }
   shoal_status status() const { return message_or_status_; }
   shoal_codec codec() const { return codec_; }
+  void set_codec(shoal_codec codec) { codec_ = static_cast<std::uint16_t>(codec); }
   std::uint64_t hash() const { return hash_; }
   std::int64_t deadline_ns() const { return deadline_ns_; }
   void move_deadline(std::int64_t by_ns) { deadline_ns_ += by_ns; }
@@ -145,11 +195,12 @@ class Envelope {
   std::uint32_t message_or_status_ = 0;
   std::uint32_t body_size_ = 0;
   ReplyAddress reply_to_;
+  LaneAddress sender_;
   std::int64_t deadline_ns_ = 0;
   std::uint16_t codec_ = 0;
   std::uint8_t traceparent_size_ = 0;
   std::uint8_t request_id_size_ = 0;
-  [[maybe_unused]] std::uint32_t unused_ = 0;
+  DecisionStamp decision_ = 0;
 };
 static_assert(sizeof(Envelope) == 64 && alignof(Envelope) == 8);
 
@@ -179,6 +230,11 @@ class EnvelopeBuffer {
     return *reinterpret_cast<const Envelope*>(words_.get() + at / sizeof(std::uint64_t));
   }
 
+  // Calls `visit(Envelope&)` for each, in order. `visit` must not add here.
+  template <class Visit>
+  void for_each(Visit&& visit) {
+    for (std::size_t next = 0; next < bytes(); next += at(next).size()) visit(at(next));
+  }
   // Drops all from `bytes` on.
   void cut(std::size_t bytes) { used_ = bytes / sizeof(std::uint64_t); }
 

@@ -42,7 +42,7 @@ bool Inbox::put(std::unique_ptr<Parcel>& parcel) {
 }
 
 void Inbox::put_always(std::unique_ptr<Parcel> parcel) {
-  parcel_bytes_.fetch_add(parcel->bytes(), std::memory_order_acq_rel);
+  bytes_of(*parcel).fetch_add(parcel->bytes(), std::memory_order_acq_rel);
   parcels_.enqueue(std::move(parcel));
   wake();
 }
@@ -63,7 +63,7 @@ void Inbox::put(std::span<const kafka::DeliveryReport> reports) {
 
 std::unique_ptr<Parcel> Inbox::take_parcel() {
   std::unique_ptr<Parcel> parcel;
-  if (parcels_.try_dequeue(parcel)) parcel_bytes_.fetch_sub(parcel->bytes(), std::memory_order_acq_rel);
+  if (parcels_.try_dequeue(parcel)) bytes_of(*parcel).fetch_sub(parcel->bytes(), std::memory_order_acq_rel);
   return parcel;
 }
 

@@ -36,7 +36,7 @@ class Inbox {
 
   // False where it is full: the parcel is left with the caller. [any-thread]
   bool put(std::unique_ptr<Parcel>& parcel);
-  // Replies: never refused. [any-thread]
+  // Replies, and parcels of other hosts, whose senders have bounds of their own: never refused. [any-thread]
   void put_always(std::unique_ptr<Parcel> parcel);
   void put(Task task);                                       // [any-thread]
   void put(std::span<const kafka::DeliveryReport> reports);  // [producer's thread]; empty only wakes
@@ -47,9 +47,13 @@ class Inbox {
   std::size_t take_reports(std::span<kafka::DeliveryReport> reports);
 
   // No parcel waits. Others may put one in the next moment. [lane]
-  bool idle() const { return parcel_bytes_.load(std::memory_order_acquire) == 0; }
+  bool idle() const {
+    return parcel_bytes_.load(std::memory_order_acquire) + remote_bytes_.load(std::memory_order_acquire) == 0;
+  }
   // Of the parcels that wait. [any-thread]
-  std::size_t bytes() const { return parcel_bytes_.load(std::memory_order_relaxed); }
+  std::size_t bytes() const {
+    return parcel_bytes_.load(std::memory_order_relaxed) + remote_bytes_.load(std::memory_order_relaxed);
+  }
 
   // Waits until something is put in, Kafka writes `wake_fd`, or the time is over. [lane]
   void sleep(std::chrono::milliseconds timeout, WakeFor wake_for);
@@ -57,13 +61,17 @@ class Inbox {
 
  private:
   void wake();
+  std::atomic<std::size_t>& bytes_of(const Parcel& parcel) {
+    return parcel.from.somebody() ? remote_bytes_ : parcel_bytes_;
+  }
   bool empty(WakeFor wake_for) const;
 
   moodycamel::ConcurrentQueue<std::unique_ptr<Parcel>> parcels_;
   TaskQueue tasks_;
   moodycamel::ConcurrentQueue<kafka::DeliveryReport> reports_;
   std::atomic<std::size_t> parcel_bytes_{0};
-  std::atomic<bool> room_again_{false};  // an empty report came
+  std::atomic<std::size_t> remote_bytes_{0};  // apart, so that other hosts leave this one's lanes their room
+  std::atomic<bool> room_again_{false};       // an empty report came
   std::atomic<bool> sleeping_{false};
   int wake_fd_;
   int epoll_fd_;  // watches wake_fd_ for edges: each write wakes once, and nothing is read

@@ -4,6 +4,7 @@
 #include <cstddef>
 
 #include "shoal/base/assert.hpp"
+#include "shoal/base/bytes.hpp"
 
 namespace shoal::lanes {
 
@@ -57,6 +58,16 @@ Envelope& Mail::add_copy(const Envelope& envelope, const AskStart* start) {
     payloads_.insert(payloads_.end(), start->payload.begin(), start->payload.end());
   }
   return added;
+}
+
+void add_host_reply(Mail& mail, const ReplyAddress& address, shoal_status status, std::string_view text) {
+  EnvelopeParts parts;
+  parts.kind = EnvelopeKind::reply;
+  parts.reply_to = address;
+  parts.status = status;
+  parts.from_host = true;
+  parts.body = to_bytes(text);
+  mail.add_reply(parts);
 }
 
 }  // namespace shoal::lanes

@@ -107,4 +107,7 @@ class Mail {
   std::size_t lent_asks_ = 0;
 };
 
+// Adds a reply of the host's own: why there is no answer.
+void add_host_reply(Mail& mail, const ReplyAddress& address, shoal_status status, std::string_view text);
+
 }  // namespace shoal::lanes

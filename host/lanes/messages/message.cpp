@@ -20,7 +20,8 @@ void add(Parcel& parcel, Message& message) {
     parts.kind = EnvelopeKind::ask;
     parts.deadline_ns =
         std::chrono::duration_cast<std::chrono::nanoseconds>(message.deadline.time_since_epoch()).count();
-    parts.reply_to = {ReplyAddress::callback_lane, static_cast<std::uint32_t>(parcel.callbacks.size()), 0};
+    parts.reply_to = {ReplyAddress::callback_lane, this_host,
+                      static_cast<std::uint32_t>(parcel.callbacks.size()), 0};
     parcel.callbacks.push_back(std::move(message.on_reply));
   }
   parcel.envelopes.add(parts);

@@ -24,18 +24,35 @@ struct Reply {
 // Called once, on a lane.
 using OnReply = std::function<void(Result<Reply>)>;
 
+// Room that a lane of another host gets back when its messages have been taken.
+struct Credit {
+  std::uint32_t bytes = 0;  // of their envelopes
+  std::uint32_t tells = 0;  // those among them that nobody waits for and nobody sends again
+
+  void add(const Envelope& message) {
+    bytes += message.size();
+    if (!message.reply_to().somebody() && !message.has_tell_mark()) ++tells;
+  }
+};
+
 struct Parcel {
   Parcel() = default;
   explicit Parcel(std::size_t bytes_expected) : envelopes(bytes_expected) {}
 
   EnvelopeBuffer envelopes;
   std::vector<OnReply> callbacks;  // of asks from outside the lanes: ReplyAddress::callback_lane
+  LaneAddress from;                // of a parcel from another host; else nobody
+  Credit credit;                   // of such a parcel
+  std::uint32_t messages = 0;      // likewise
 
   bool empty() const { return envelopes.empty(); }
   std::size_t bytes() const { return envelopes.bytes(); }
   void clear() {
     envelopes.clear();
     callbacks.clear();
+    from = {};
+    credit = {};
+    messages = 0;
   }
 };
 

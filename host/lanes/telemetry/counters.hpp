@@ -79,12 +79,24 @@ struct WaitCounters {
   std::atomic<std::uint64_t> tells{0};         // reliable ones, for their acknowledgement
 };
 
+// The tells and asks of one lane that have to do with other hosts.
+struct RemoteCounters {
+  std::atomic<std::uint64_t> sent{0};  // handed to the transport
+  std::atomic<std::uint64_t> received{0};
+  std::atomic<std::uint64_t> held{0};        // that had to wait for their shard to have a home
+  std::atomic<std::uint64_t> held_bytes{0};  // that wait so, or for another host; as at the last tick
+  std::atomic<std::uint64_t> returned{0};    // given back to this lane by a former home
+  std::atomic<std::uint64_t> refused{0};     // for want of room, or of a home
+  std::atomic<std::uint64_t> in_doubt{0};    // sent to a home that was lost then: they may have run
+};
+
 // The counters of one lane.
 struct LaneCounters {
   explicit LaneCounters(std::size_t output_count) : outputs(output_count) {}
 
   std::vector<OutputCounters> outputs;
   WaitCounters waiting;
+  RemoteCounters remote;
   std::atomic<std::uint64_t> shards_closed{0};   // durable ones that do not have their logs
   std::atomic<std::uint64_t> shards_growing{0};  // open ones that write no checkpoint: their logs only grow
   std::atomic<std::uint64_t> log_full{0};        // 1: their logs take nothing for want of room

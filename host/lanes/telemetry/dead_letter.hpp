@@ -27,9 +27,10 @@ enum class DeadLetterReason : std::uint8_t {
   no_shard,          // its shard is not open on the lane, or closes
   shard_lost,        // its shard lost its log before it could run
   crashed,           // the process has ended in its turn too often
+  home_lost,         // its shard's home has ended, or was replaced without its word
 };
 
-inline constexpr std::size_t dead_letter_reasons = 19;
+inline constexpr std::size_t dead_letter_reasons = 20;
 
 // In logs, before the name of a dead-letter topic: no sink can be called that.
 inline constexpr std::string_view dead_letters_prefix = "dead-letters:";
@@ -74,6 +75,8 @@ constexpr std::string_view name_of(DeadLetterReason reason) {
       return "shard_lost";
     case DeadLetterReason::crashed:
       return "crashed";
+    case DeadLetterReason::home_lost:
+      return "home_lost";
   }
   return "unknown";
 }

@@ -17,6 +17,12 @@ namespace shoal::lanes {
 class Catalogue {
  public:
   struct Entry {
+    // The type has the message, with that codec.
+    bool takes(MessageNumber message, shoal_codec codec) const {
+      const modules::MessageType* found = type->find_message(message);
+      return found != nullptr && found->codec == codec;
+    }
+
     std::shared_ptr<const modules::KnownType> type;
     std::shared_ptr<Placement> placement;
     bool is_durable = false;

@@ -18,8 +18,9 @@ constexpr std::size_t tell_bytes_beside = 40;  // of a tell in a record of the l
 // The content of a reply token. The bytes are the host's own business: modules store them and give them
 // back.
 struct Token {
-  std::uint64_t host_number;
-  ReplyAddress address;
+  std::uint64_t host_number;  // of the asker
+  ReplyAddress address;       // without its host, whose index means nothing to another process
+  std::uint32_t unused = 0;
 };
 static_assert(sizeof(Token) <= SHOAL_REPLY_TOKEN_BYTES_MAX && std::is_trivially_copyable_v<Token>);
 
@@ -75,7 +76,9 @@ shoal_status MessageEffects::reply_token(const shoal_turn* abi, shoal_reply_toke
   if (!legal(abi, SHOAL_EFFECT_REPLY_TOKEN)) return SHOAL_STATUS_WRONG_PHASE;
   if (abi->expects_reply == 0) return SHOAL_STATUS_NOT_FOUND;
   Turn& turn = of(abi);
-  const Token content{turn.options_.host_number, turn.asker()};
+  Token content{turn.options_.host_number, turn.asker()};
+  if (const HostIndex host = std::exchange(content.address.host, this_host); host != this_host)
+    content.host_number = turn.options_.hosts->uid_of(host);
   token->token_size = sizeof content;
   std::memcpy(token->bytes, &content, sizeof content);
   turn.token_taken_ = true;
@@ -90,8 +93,13 @@ shoal_status MessageEffects::reply_to(const shoal_turn* abi, const shoal_reply_t
   if (token->token_size != sizeof content) return SHOAL_STATUS_INVALID_ARGUMENT;
   std::memcpy(&content, token->bytes, sizeof content);
   Turn& turn = of(abi);
-  // The asker has gone with the host in which it waited.
-  if (content.host_number != turn.options_.host_number) return SHOAL_STATUS_NOT_FOUND;
+  if (content.address.host != this_host) return SHOAL_STATUS_INVALID_ARGUMENT;
+  if (content.host_number != turn.options_.host_number) {
+    const Hosts* hosts = turn.options_.hosts;
+    const auto host = hosts == nullptr ? std::nullopt : hosts->find(content.host_number);
+    if (!host) return SHOAL_STATUS_NOT_FOUND;  // the asker has gone with the host in which it waited
+    content.address.host = *host;
+  }
   if (!content.address.somebody()) return SHOAL_STATUS_INVALID_ARGUMENT;
   turn.begin_sending();
   turn.options_.mail->add_reply(parts_of(content.address, *reply));
@@ -118,6 +126,7 @@ shoal_status MessageEffects::address(const shoal_turn* abi, const shoal_message*
   parts.shard = entry->placement->place(message->id);
   parts.is_to_durable = entry->is_durable;
   parts.message = known->number;
+  parts.codec = known->codec;
   parts.id = to_view(message->id);
   parts.hash = hash_of(parts.id);
   parts.body = message->body;

@@ -41,10 +41,11 @@ class Placement {
   // The lane that has the shard, or is about to: that takes its messages and reads its partitions. The first
   // one of the host, where nobody has said another. Who opens a shard says it before.
   LaneIndex lane_of(ShardId shard) const {
-    return LaneIndex{lanes_[shard.value].load(std::memory_order_relaxed)};
+    return LaneIndex{lanes_[shard.value].load(std::memory_order_relaxed) & ~lane_is_set};
   }
+  bool has_lane(ShardId shard) const { return lanes_[shard.value].load(std::memory_order_relaxed) != 0; }
   void set_lane(ShardId shard, LaneIndex lane) {
-    lanes_[shard.value].store(lane.value, std::memory_order_relaxed);
+    lanes_[shard.value].store(lane.value | lane_is_set, std::memory_order_relaxed);
   }
 
   // Only one way is left.
@@ -67,6 +68,8 @@ class Placement {
   }
 
  private:
+  static constexpr std::uint32_t lane_is_set = 1U << 31U;
+
   // std::has_single_bit is a call into libgcc where the build may not count on the instruction.
   static bool is_one_way(std::uint32_t left) { return (left & (left - 1)) == 0; }
   ShardId home(std::uint32_t left, shoal_bytes id) const {

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "host/lanes/messages/hosts.hpp"
 #include "host/lanes/messages/mail.hpp"
 #include "host/lanes/messages/outputs.hpp"
 #include "host/lanes/turns/catalogue.hpp"
@@ -70,7 +71,8 @@ class Turn {
     const Catalogue* catalogue = nullptr;
     std::size_t record_bytes_max = 0;  // the largest record a sink takes
     std::uint64_t random_seed = 0;
-    std::uint64_t host_number = 0;  // of this start of the host: tokens of another one are refused
+    std::uint64_t host_number = 0;  // of this start of the host
+    const Hosts* hosts = nullptr;   // whose reply tokens hold here, too; null: the host runs alone
   };
 
   // All that the options point to outlives the turn.

@@ -301,7 +301,8 @@ void MovesWorld::close(const ShardKey& key) {
   ++run_.moves;
   away_[key] = false;
   const std::chrono::milliseconds limit(gives_time_ ? 60'000 : chance_.below(10));
-  group_->close_shard(*types_[key.first], shard, limit, [this, key] { away_[key] = has_closed_ = true; });
+  group_->close_shard(*types_[key.first], shard, limit,
+                      [this, key](const std::string&) { away_[key] = has_closed_ = true; });
   plant_remains(key);
   if (bug_ == MoveBug::opens_early) open_beside(key);
 }

@@ -21,7 +21,7 @@ class DeadLettersTest : public testing::Test {
     parts.kind = kind;
     parts.id = "N1";
     parts.body = to_bytes(std::string_view("secret"));
-    if (kind != EnvelopeKind::tell) parts.reply_to = {0, 3, 1};
+    if (kind != EnvelopeKind::tell) parts.reply_to = {0, this_host, 3, 1};
     return buffer.add(parts);
   }
 

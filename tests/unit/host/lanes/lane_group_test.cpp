@@ -65,7 +65,7 @@ TEST_F(LaneGroupTest, ATypeIsBeingOpenedUntilEachLaneHasMadeItsShards) {
 TEST_F(LaneGroupTest, AnOrderForAClosedShardWaitsUntilItHasOpened) {
   open(1);
   group_.start();
-  group_.close_shard(*last_, ShardId{0}, {}, [this] { ++steps_; });
+  group_.close_shard(*last_, ShardId{0}, {}, [this](const std::string&) { ++steps_; });
   ASSERT_TRUE(comes_true([this] { return steps_ == 1; }));
   group_.order(*last_, ShardId{0}, [this](Lane& lane) {
     EXPECT_NE(lane.find_shard(last_->number, ShardId{0}), nullptr);

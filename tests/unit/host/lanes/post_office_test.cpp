@@ -52,7 +52,7 @@ class PostOfficeTest : public testing::Test {
     parts.shard = ShardId{lane};
     parts.id = "id";
     parts.body = to_bytes(body_);
-    if (kind == EnvelopeKind::reply) parts.reply_to = {lane, 0, 1};
+    if (kind == EnvelopeKind::reply) parts.reply_to = {static_cast<std::uint16_t>(lane), this_host, 0, 1};
     return parts;
   }
 

@@ -49,7 +49,7 @@ class ShardTest : public testing::Test {
     parts.hash = hash_of(id);
     parts.body = to_bytes(body);
     parts.traceparent = traceparent;
-    parts.reply_to = {0, 1, 1};
+    parts.reply_to = {0, this_host, 1, 1};
     EnvelopeBuffer envelope;
     return shard_->run(turn_, envelope.add(parts), nullptr).reason;
   }

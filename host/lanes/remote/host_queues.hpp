@@ -1,0 +1,104 @@
+#pragma once
+// HostQueues: what one lane has for other hosts, in a queue for each, and the room that it owes their lanes.
+//
+// Messages leave while the lane has less than `window_bytes` under way to that host; a credit says that the
+// lanes there have taken them. So the other host never has to refuse a section, and one that takes nothing
+// delays no other. Replies, and all else that answers something, need no room and may overtake messages.
+//
+// Owned and used by one lane; time comes in. A queue has `queue_bytes_max` of messages, and
+// `answers_bytes_max` of the rest.
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "host/lanes/messages/parcel.hpp"
+#include "host/lanes/remote/homes.hpp"
+#include "host/lanes/remote/wire.hpp"
+
+namespace shoal::lanes {
+
+class HostQueues {
+ public:
+  static constexpr std::size_t window_bytes = 2 * 1024 * 1024;
+  static constexpr std::size_t queue_bytes_max = 16 * 1024 * 1024;
+  static constexpr std::size_t answers_bytes_max = 128 * 1024 * 1024;
+
+  struct Options {
+    const Hosts* hosts = nullptr;
+    LaneIndex lane;
+    std::uint32_t lane_count = 1;
+    std::function<void(const Envelope& ask)> on_sent;  // the transport has taken it
+  };
+
+  explicit HostQueues(Options options);
+
+  void follow(const Homes& homes);
+
+  bool has_room(HostIndex host, const Envelope& envelope);
+  // Messages and markers keep their order, and so do all others among themselves.
+  void add(HostIndex host, const Envelope& envelope);
+  // Sends what may leave. Gives the number of messages.
+  std::size_t flush(std::int64_t now_ns);
+  // Something waits.
+  bool is_busy() const { return !busy_.empty(); }
+  // Something waits for the transport, which does not say when it has room again.
+  bool needs_retry() const;
+
+  // The lane has taken a parcel of another host.
+  void owe(const LaneAddress& from, const Credit& credit);
+  void credit(HostIndex host, const Credit& credit);
+  // Pays what is owed, however little, and forgets hosts that have long been no members.
+  void tick(std::int64_t now_ns);
+
+  // Takes the messages and markers out for which `takes` says so.
+  void take_back(HostIndex host, const std::function<bool(Envelope&)>& takes);
+  // The tells for which no credit has come. Each is counted once.
+  std::uint64_t take_tells_in_doubt(HostIndex host);
+  // All messages and markers, since the lane ends.
+  EnvelopeBuffer take_all();
+
+  std::size_t bytes() const;
+  // Since when a host has taken nothing for which more than `bytes` wait; of the newest such.
+  std::optional<std::int64_t> waits_since_ns(std::size_t bytes) const;
+
+ private:
+  // Envelopes that leave from the front.
+  struct Backlog {
+    std::size_t bytes() const { return envelopes.bytes() - first; }
+    void pop_until(std::size_t at);
+
+    EnvelopeBuffer envelopes;
+    std::size_t first = 0;
+  };
+  struct Queue {
+    std::shared_ptr<HostLink> link;  // null: the lane has not heard of that host yet
+    bool is_member = false;
+    bool is_reachable = true;
+    bool is_busy = false;  // it stands in `busy_`
+    Backlog messages;
+    Backlog answers;
+    std::map<std::uint16_t, Credit> owed;  // by lane of that host
+    bool pays = false;                     // with the next section
+    std::size_t sent_bytes = 0;            // for which no credit has come
+    std::uint64_t sent_tells = 0;
+    std::int64_t retry_ns = 0;  // 0: the transport has taken the last section
+    std::optional<std::int64_t> waits_since_ns;
+    std::optional<std::int64_t> stranger_since_ns;
+  };
+
+  Queue& queue_of(HostIndex host);
+  void make_busy(Queue& queue);
+  bool send_section(Queue& queue, std::int64_t now_ns, std::size_t& sent);
+  std::size_t write(Backlog& backlog, std::size_t bytes_max);
+
+  Options options_;
+  SectionWriter writer_;
+  std::vector<std::unique_ptr<Queue>> queues_;  // by host; null: none
+  std::vector<Queue*> busy_;
+};
+
+}  // namespace shoal::lanes

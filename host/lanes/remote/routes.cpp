@@ -1,0 +1,233 @@
+#include "host/lanes/remote/routes.hpp"
+
+#include <algorithm>
+
+#include "host/lanes/messages/lane_clock.hpp"
+
+namespace shoal::lanes {
+namespace {
+
+// A lane that is never quiet has taken what a lost home sent before, so long after it has heard of that.
+constexpr std::int64_t quiet_patience_ns = 200 * ns_per_ms;
+// A home has given messages back, so a newer table is on its way. The same home is tried again after this.
+constexpr std::int64_t table_patience_ns = 1'000 * ns_per_ms;
+
+ShardKey shard_key_of(const Envelope& envelope) { return {envelope.type(), envelope.shard()}; }
+
+}  // namespace
+
+void Routes::follow(std::shared_ptr<const Homes> homes) {
+  homes_ = std::move(homes);
+  members_ = {{hosts_.uid_of(this_host), {this_host, nullptr}}};
+  for (const Homes::Member& member : homes_->members) {
+    if (const auto host = hosts_.find(member.uid)) members_.try_emplace(member.uid, *host, &member);
+  }
+  for (const auto& [type, shards] : homes_->types) {
+    for (std::uint32_t shard = 0; shard < shards.size(); ++shard) {
+      const ShardKey key(type, ShardId{shard});
+      const Route& route = route_of(key);
+      const std::optional<Route> next = wanted(key);
+      const bool stays =
+          route.is_direct ? next && next->host == route.host && next->decision == route.decision : !next;
+      if (!stays) move_of(key);
+    }
+  }
+}
+
+const ShardHome* Routes::home_of(const ShardKey& key) const {
+  const auto type = homes_->types.find(key.first);
+  if (type == homes_->types.end() || key.second.value >= type->second.size()) return nullptr;
+  return &type->second[key.second.value];
+}
+
+// Null also of this host.
+const Homes::Member* Routes::member_of(std::uint64_t uid) const {
+  const auto found = members_.find(uid);
+  return found == members_.end() ? nullptr : found->second.second;
+}
+
+std::optional<HostIndex> Routes::owner(const ShardKey& key) const {
+  const ShardHome* home = home_of(key);
+  const auto found = home == nullptr ? members_.end() : members_.find(home->host);
+  return found == members_.end() ? std::nullopt : std::optional(found->second.first);
+}
+
+// The direct route that the table allows.
+std::optional<Routes::Route> Routes::wanted(const ShardKey& key) const {
+  const std::optional<HostIndex> host = owner(key);
+  if (!host || !home_of(key)->is_settled) return std::nullopt;
+  return Route{*host, true, false, stamp_of(home_of(key)->decision)};
+}
+
+Routes::Type& Routes::type_of(TypeNumber type) {
+  Type* found = types_.find(type);
+  return found != nullptr ? *found : types_.add(type, {});
+}
+
+Routes::Route& Routes::route_of(const ShardKey& key) {
+  std::vector<Route>& routes = type_of(key.first).routes;
+  if (routes.size() <= key.second.value) routes.resize(key.second.value + std::size_t{1});
+  return routes[key.second.value];
+}
+
+// From here on the route is not direct.
+Routes::Move& Routes::move_of(const ShardKey& key) {
+  const auto [move, is_new] = moves_.try_emplace(key);
+  Route& route = route_of(key);
+  if (is_new && route.is_used) move->second.step = Move::Step::needs_marker;
+  route.is_direct = false;
+  return move->second;
+}
+
+void Routes::keep(EnvelopeBuffer& buffer, const Envelope& message, std::int64_t now_ns) {
+  Type& type = type_of(message.type());
+  if (type.held_bytes == 0) type.held_since_ns = now_ns;
+  type.held_bytes += message.size();
+  buffer.add(message);
+}
+
+bool Routes::hold(const Envelope& message, std::int64_t now_ns) {
+  if (type_of(message.type()).held_bytes + message.size() > held_bytes_max) return false;
+  keep(move_of(shard_key_of(message)).held, message, now_ns);
+  return true;
+}
+
+bool Routes::put_back(const Envelope& message, std::int64_t now_ns) {
+  const ShardKey key = shard_key_of(message);
+  const Route& route = route_of(key);
+  if (!route.is_used || route.decision != message.decision()) return false;
+  keep(move_of(key).returned, message, now_ns);
+  return true;
+}
+
+void Routes::echoed(const Envelope& echo, std::int64_t now_ns) {
+  const auto found = moves_.find(shard_key_of(echo));
+  if (found == moves_.end() || found->second.step != Move::Step::draining) return;
+  Route& route = route_of(found->first);
+  if (route.decision != echo.decision()) return;
+  route.is_used = false;
+  found->second.step = Move::Step::waiting;
+  found->second.retry_ns = now_ns + table_patience_ns;
+}
+
+std::vector<Routes::Target> Routes::take_markers(std::int64_t now_ns) {
+  std::vector<Target> markers;
+  for (auto& [key, move] : moves_) {
+    if (move.step != Move::Step::needs_marker) continue;
+    move.step = Move::Step::draining;
+    move.marked_ns = now_ns;
+    const Route& route = route_of(key);
+    markers.push_back({key, route.host, route.decision});
+  }
+  return markers;
+}
+
+// A former home that is only unreachable, or late, is waited for as long as the coordinator waits for it.
+std::vector<Routes::Target> Routes::take_cut(std::int64_t now_ns, bool is_quiet) {
+  std::vector<Target> cut;
+  for (auto& [key, move] : moves_) {
+    if (move.step != Move::Step::draining) continue;
+    const Route& route = route_of(key);
+    const bool is_gone = !members_.contains(hosts_.uid_of(route.host));
+    const bool is_late = is_lost(route.host) || now_ns - move.marked_ns >= patience_ns_;
+    if (!is_gone && !(is_late && wanted(key))) {
+      move.hopeless_ns.reset();
+      continue;
+    }
+    if (!move.hopeless_ns) move.hopeless_ns = now_ns;
+    if (!is_quiet && now_ns - *move.hopeless_ns < quiet_patience_ns) continue;
+    move.step = Move::Step::cut;
+    cut.push_back({key, route.host, route.decision});
+  }
+  return cut;
+}
+
+std::vector<Routes::Opened> Routes::take_opened(std::int64_t now_ns) {
+  std::vector<Opened> opened;
+  for (auto next = moves_.begin(); next != moves_.end();) {
+    const auto at = next++;
+    auto& [key, move] = *at;
+    Route& route = route_of(key);
+    if (move.step == Move::Step::cut) {
+      move.step = Move::Step::waiting;
+      route.is_used = false;
+    }
+    if (move.step != Move::Step::waiting) continue;
+    const std::size_t bytes = move.returned.bytes() + move.held.bytes();
+    const std::optional<Route> direct = wanted(key);
+    if (direct && (direct->decision != route.decision || now_ns >= move.retry_ns)) {
+      route = *direct;
+      route.is_used = bytes > 0;
+      type_of(key.first).held_bytes -= bytes;
+      opened.push_back({{key, route.host, route.decision}, std::move(move.returned), std::move(move.held)});
+      moves_.erase(at);
+    } else if (!direct && bytes == 0) {
+      moves_.erase(at);
+    }
+  }
+  return opened;
+}
+
+std::vector<EnvelopeBuffer> Routes::take_all() {
+  std::vector<EnvelopeBuffer> all;
+  for (auto& [key, move] : moves_) {
+    all.push_back(std::exchange(move.returned, {}));
+    all.push_back(std::exchange(move.held, {}));
+    type_of(key.first).held_bytes = 0;
+  }
+  return all;
+}
+
+bool Routes::is_outdated(const Envelope& envelope) const {
+  const ShardHome* home = home_of(shard_key_of(envelope));
+  return home != nullptr && is_older(envelope.decision(), stamp_of(home->decision));
+}
+
+bool Routes::is_unreachable(const ShardKey& key, DecisionStamp decision) const {
+  const Type* type = types_.find(key.first);
+  if (type == nullptr || key.second.value >= type->routes.size()) return false;
+  const Route& route = type->routes[key.second.value];
+  const Homes::Member* member = member_of(hosts_.uid_of(route.host));
+  return route.is_used && route.decision == decision && member != nullptr && !member->is_reachable;
+}
+
+bool Routes::is_lost(HostIndex host) const {
+  const Homes::Member* member = member_of(hosts_.uid_of(host));
+  return host != this_host && (member == nullptr || !member->is_reachable);
+}
+
+bool Routes::is_beyond_split(const ShardKey& key) const {
+  if (homes_->goes_on) return false;
+  const std::optional<HostIndex> host = owner(key);
+  return host && is_lost(*host);
+}
+
+std::string Routes::why(const ShardKey& key) const {
+  const std::string shard = "shard " + std::to_string(key.second.value);
+  const ShardHome* home = home_of(key);
+  if (home == nullptr) return shard + " has no home, since the cluster has not placed its type: see /readyz";
+  const std::string detail = home->why.empty() ? "see 'shoal shard list'" : home->why;
+  if (!owner(key)) return shard + " has no home: " + detail;
+  if (const Homes::Member* member = member_of(home->host); member != nullptr && !member->is_reachable) {
+    return "the home of " + shard + ", " + member->name + ", does not answer" +
+           (homes_->goes_on ? ""
+                            : ", and this side of the split does not go on: ask a host of the other side");
+  }
+  return !home->is_settled || moves_.contains(key) ? shard + " is moving: " + detail : "";
+}
+
+std::size_t Routes::held_bytes() const {
+  std::size_t bytes = 0;
+  for (const Type& type : types_.values()) bytes += type.held_bytes;
+  return bytes;
+}
+
+std::optional<std::int64_t> Routes::held_since_ns(std::size_t bytes) const {
+  std::optional<std::int64_t> since;
+  for (const Type& type : types_.values()) {
+    if (type.held_bytes > bytes) since = std::max(since, std::optional(type.held_since_ns));
+  }
+  return since;
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,127 @@
+#pragma once
+// Routes: where one lane sends the messages of each shard, and what it holds while a shard moves.
+//
+//   direct ──another home, or a message came back──► draining ──echo, or cut──► waiting ──settled──► direct
+//
+// A route that has carried nothing needs no draining. Pure: time comes in. Owned and used by one lane. The
+// messages that wait for the shards of a type are bounded by `held_bytes_max`; those that come back were
+// bounded when they were sent.
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "host/lanes/messages/envelope.hpp"
+#include "host/lanes/messages/hosts.hpp"
+#include "host/lanes/remote/homes.hpp"
+#include "host/modules/number_map.hpp"
+
+namespace shoal::lanes {
+
+using ShardKey = std::pair<TypeNumber, ShardId>;
+
+class Routes {
+ public:
+  static constexpr std::size_t held_bytes_max = 16 * 1024 * 1024;
+
+  struct Route {
+    HostIndex host = this_host;
+    bool is_direct = false;
+    bool is_used = false;  // something was sent that no echo has answered for
+    DecisionStamp decision = 0;
+  };
+  struct Target {
+    ShardKey key;
+    HostIndex host = this_host;
+    DecisionStamp decision = 0;
+  };
+  // A route has become direct. What has waited goes first, in this order.
+  struct Opened {
+    Target target;
+    EnvelopeBuffer returned;
+    EnvelopeBuffer held;
+  };
+
+  // `hosts` outlives it. `patience_ns`: for the echo of a former home that is reachable.
+  Routes(const Hosts& hosts, std::int64_t patience_ns) : hosts_(hosts), patience_ns_(patience_ns) {}
+
+  void follow(std::shared_ptr<const Homes> homes);
+
+  // Null where messages have to wait. Who sends by it sets `is_used`.
+  Route* direct(TypeNumber type, ShardId shard) {
+    Type* found = types_.find(type);
+    if (found == nullptr || shard.value >= found->routes.size()) return nullptr;
+    Route& route = found->routes[shard.value];
+    return route.is_direct ? &route : nullptr;
+  }
+  // False where there is no room. Requires: its route is not direct.
+  bool hold(const Envelope& message, std::int64_t now_ns);
+  // A message is back from its former home, or has never left. False where it is too late for that.
+  bool put_back(const Envelope& message, std::int64_t now_ns);
+  void echoed(const Envelope& echo, std::int64_t now_ns);
+
+  // --- The steps that go on with moves, in this order.
+  bool has_moves() const { return !moves_.empty(); }
+  // The former homes that are to get a marker now.
+  std::vector<Target> take_markers(std::int64_t now_ns);
+  // The former homes whose echo is no longer waited for. `put_back` takes their messages until `take_opened`.
+  // `is_quiet`: nothing waits for the lane that they may have sent before.
+  std::vector<Target> take_cut(std::int64_t now_ns, bool is_quiet);
+  std::vector<Opened> take_opened(std::int64_t now_ns);
+  // All that waits, since the lane ends.
+  std::vector<EnvelopeBuffer> take_all();
+
+  // --- What the table says.
+  // The owner, also where it is not settled. None: there is none that can be sent to.
+  std::optional<HostIndex> owner(const ShardKey& key) const;
+  // The shard has got another decision since the message or marker was routed.
+  bool is_outdated(const Envelope& envelope) const;
+  // The route still has that decision, and its host is a member that does not answer.
+  bool is_unreachable(const ShardKey& key, DecisionStamp decision) const;
+  // It does not answer, or is no member.
+  bool is_lost(HostIndex host) const;
+  // The shard's home does not answer, and no other will be chosen.
+  bool is_beyond_split(const ShardKey& key) const;
+  // For people: why messages for the shard do not get through. Empty: nothing is known.
+  std::string why(const ShardKey& key) const;
+
+  std::size_t held_bytes() const;
+  // Since when the messages of a type have waited of which there are more than `bytes`; of the newest such.
+  std::optional<std::int64_t> held_since_ns(std::size_t bytes) const;
+
+ private:
+  struct Type {
+    std::vector<Route> routes;  // by shard
+    std::size_t held_bytes = 0;
+    std::int64_t held_since_ns = 0;
+  };
+  struct Move {
+    enum class Step : std::uint8_t { needs_marker, draining, cut, waiting } step = Step::waiting;
+    std::int64_t marked_ns = 0;
+    std::optional<std::int64_t> hopeless_ns;  // since when no echo can be expected
+    std::int64_t retry_ns = 0;                // before this it does not open for the same decision
+    EnvelopeBuffer returned;
+    EnvelopeBuffer held;
+  };
+
+  const ShardHome* home_of(const ShardKey& key) const;
+  const Homes::Member* member_of(std::uint64_t uid) const;
+  std::optional<Route> wanted(const ShardKey& key) const;
+  Type& type_of(TypeNumber type);
+  Route& route_of(const ShardKey& key);
+  Move& move_of(const ShardKey& key);
+  void keep(EnvelopeBuffer& buffer, const Envelope& message, std::int64_t now_ns);
+
+  const Hosts& hosts_;
+  std::int64_t patience_ns_;
+  std::shared_ptr<const Homes> homes_ = std::make_shared<Homes>();
+  std::map<std::uint64_t, std::pair<HostIndex, const Homes::Member*>> members_;  // by uid; null: this host
+  modules::NumberMap<TypeNumber, Type> types_;
+  std::map<ShardKey, Move> moves_;
+};
+
+}  // namespace shoal::lanes

@@ -1,0 +1,232 @@
+#include "host/lanes/remote/wire.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "host/lanes/ledgers/request_window.hpp"
+#include "host/lanes/messages/entity_ref.hpp"
+#include "host/lanes/messages/lane_clock.hpp"
+#include "host/lanes/turns/turn_effects.hpp"
+#include "journal/fields.hpp"
+#include "shoal/base/assert.hpp"
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::lanes {
+namespace {
+
+constexpr std::uint8_t section_version = 1;
+constexpr std::size_t section_header_bytes = 3;
+constexpr std::size_t entry_header_bytes = 5;  // size, kind
+constexpr std::size_t entry_numbers_bytes_max = 256;
+
+// The kinds below it are those of EnvelopeKind.
+constexpr std::uint8_t credit_kind = 7;
+static_assert(static_cast<std::uint8_t>(EnvelopeKind::echo) + 1 == credit_kind);
+
+constexpr std::uint32_t only_if_active_bit = 1;
+constexpr std::uint32_t from_host_bit = 2;
+constexpr std::uint32_t address_bit = 4;
+constexpr std::uint32_t tell_mark_bit = 8;
+constexpr std::uint32_t null_body_bit = 16;
+constexpr std::uint32_t receipt_unit = 32;  // two bits
+
+// 0: no deadline. One that has passed has no time left.
+std::uint64_t time_field(std::int64_t deadline_ns, std::int64_t now_ns) {
+  if (deadline_ns == 0) return 0;
+  const std::int64_t left_ms = (std::max<std::int64_t>(deadline_ns - now_ns, 0) + ns_per_ms - 1) / ns_per_ms;
+  return static_cast<std::uint64_t>(std::min<std::int64_t>(left_ms + 1, UINT32_MAX));
+}
+
+void put_tell_mark(journal::FieldWriter& fields, const TellMark& mark) {
+  fields.put(mark.source);
+  fields.put(mark.peer_type.value);
+  fields.put(mark.peer_shard.value);
+  fields.put(mark.again ? 1 : 0);
+  fields.put(mark.number);
+  fields.put(mark.first_pending);
+}
+
+TellMark take_tell_mark(journal::FieldReader& fields) {
+  TellMark mark;
+  mark.source = fields.number_of<std::uint32_t>();
+  mark.peer_type = TypeNumber{fields.number_of<std::uint32_t>()};
+  mark.peer_shard = ShardId{fields.number_of<std::uint32_t>()};
+  mark.again = fields.number() != 0;
+  mark.number = fields.number();
+  mark.first_pending = fields.number();
+  return mark;
+}
+
+bool is_within_bounds(const EnvelopeParts& parts) {
+  return parts.id.size() <= SHOAL_ENTITY_ID_BYTES_MAX && parts.body.size <= body_bytes_max &&
+         parts.traceparent.size() <= UINT8_MAX && parts.request_id.size() <= request_id_bytes_max &&
+         parts.codec <= SHOAL_CODEC_MSGPACK && parts.receipt <= Receipt::processed;
+}
+
+bool has_what_its_kind_needs(const EnvelopeParts& parts) {
+  const bool has_address = parts.reply_to.somebody();
+  const bool has_mark = parts.tell != nullptr;
+  if (parts.receipt != Receipt::none && !has_address) return false;
+  switch (parts.kind) {
+    case EnvelopeKind::tell:
+      return !parts.id.empty() && !has_address;
+    case EnvelopeKind::ask:
+      return !parts.id.empty() && has_address && !has_mark;
+    case EnvelopeKind::returned:
+      return !parts.id.empty() && !has_mark;
+    case EnvelopeKind::reply:
+      return has_address && !has_mark && parts.status <= SHOAL_STATUS_OUT_OF_MEMORY;
+    case EnvelopeKind::acknowledgement:
+      return !has_address && has_mark;
+    default:
+      return !has_address && !has_mark;
+  }
+}
+
+Error unreadable(std::string what) { return error(ErrorCode::invalid_argument, std::move(what)); }
+
+}  // namespace
+
+void SectionWriter::begin(std::int64_t now_ns) {
+  now_ns_ = now_ns;
+  size_ = section_header_bytes;
+  if (bytes_.size() < size_) bytes_.resize(size_);
+  journal::store(bytes_.data(), section_version);
+  journal::store(bytes_.data() + 1, lane_);
+}
+
+// Gives where the entry's fields go.
+char* SectionWriter::begin_entry(std::size_t bytes_max) {
+  const std::size_t needed = size_ + entry_numbers_bytes_max + bytes_max;
+  if (bytes_.size() < needed) bytes_.resize(std::max(needed, 2 * bytes_.size()));
+  return bytes_.data() + size_ + entry_header_bytes;
+}
+
+void SectionWriter::end_entry(const char* end) {
+  char* entry = bytes_.data() + size_;
+  const auto size = static_cast<std::size_t>(end - entry);
+  journal::store(entry, static_cast<std::uint32_t>(size));
+  size_ += size;
+}
+
+void SectionWriter::add(const Envelope& envelope) {
+  SHOAL_ASSERT(envelope.kind() != EnvelopeKind::unfit);
+  char* const first = begin_entry(envelope.size());
+  first[-1] = static_cast<char>(envelope.kind());
+  journal::FieldWriter fields(first);
+  const ReplyAddress& address = envelope.reply_to();
+  fields.put((envelope.only_if_active() ? only_if_active_bit : 0) |
+             (envelope.from_host() ? from_host_bit : 0) | (address.somebody() ? address_bit : 0) |
+             (envelope.has_tell_mark() ? tell_mark_bit : 0) | (is_null(envelope.body()) ? null_body_bit : 0) |
+             static_cast<std::uint32_t>(envelope.receipt()) * receipt_unit);
+  fields.put(envelope.type().value);
+  fields.put(envelope.shard().value);
+  fields.put(envelope.decision());
+  fields.put(envelope.message().value);
+  fields.put(envelope.codec());
+  journal::put_text(fields, envelope.id());
+  journal::put_text(fields, to_view(envelope.body()));
+  journal::put_text(fields, envelope.traceparent());
+  journal::put_text(fields, envelope.request_id());
+  if (goes_back(envelope.kind())) fields.put(envelope.sender().lane);
+  if (address.somebody()) {
+    fields.put(hosts_.uid_of(address.host));
+    fields.put(address.lane);
+    fields.put(address.slot);
+    fields.put(address.number);
+    fields.put(time_field(envelope.deadline_ns(), now_ns_));
+  }
+  if (envelope.has_tell_mark()) put_tell_mark(fields, envelope.tell_mark());
+  end_entry(fields.end());
+}
+
+void SectionWriter::add(std::uint16_t to_lane, const Credit& credit) {
+  char* const first = begin_entry(0);
+  first[-1] = static_cast<char>(credit_kind);
+  journal::FieldWriter fields(first);
+  fields.put(to_lane);
+  fields.put(credit.bytes);
+  fields.put(credit.tells);
+  end_entry(fields.end());
+}
+
+Result<SectionReader> SectionReader::open(std::string_view bytes, Hosts& hosts, std::int64_t now_ns) {
+  if (bytes.size() < section_header_bytes) return unreadable("a section is cut off");
+  if (const auto version = journal::load<std::uint8_t>(bytes.data()); version != section_version) {
+    return unreadable("a section has version " + std::to_string(version) + ", and this host reads version " +
+                      std::to_string(section_version) + ": run the same release on all hosts");
+  }
+  const auto lane = journal::load<std::uint16_t>(bytes.data() + 1);
+  if (lane >= ReplyAddress::callback_lane) return unreadable("a section is of a lane that can't be");
+  return SectionReader(bytes.substr(section_header_bytes), hosts, now_ns, lane);
+}
+
+Result<bool> SectionReader::next(SectionEntry& entry) {
+  while (!rest_.empty()) {
+    const std::size_t size =
+        rest_.size() < entry_header_bytes ? 0 : journal::load<std::uint32_t>(rest_.data());
+    if (size < entry_header_bytes || size > rest_.size()) {
+      rest_ = {};
+      return unreadable("an entry is cut off");
+    }
+    const auto kind = journal::load<std::uint8_t>(rest_.data() + entry_header_bytes - 1);
+    const std::string_view bytes = rest_.substr(entry_header_bytes, size - entry_header_bytes);
+    rest_.remove_prefix(size);
+    if (kind > credit_kind) continue;
+    entry.is_credit = kind == credit_kind;
+    if (entry.is_credit) {
+      journal::FieldReader fields(bytes);
+      entry.lane = fields.number_of<std::uint16_t>();
+      entry.credit.bytes = fields.number_of<std::uint32_t>();
+      entry.credit.tells = fields.number_of<std::uint32_t>();
+      if (fields.ok()) return true;
+    } else {
+      entry.parts = {.kind = EnvelopeKind{kind}};
+      if (read_envelope(bytes, entry)) return true;
+    }
+    return unreadable("an entry of kind " + std::to_string(kind) +
+                      " is cut off, too long or not of its kind");
+  }
+  return false;
+}
+
+bool SectionReader::read_envelope(std::string_view bytes, SectionEntry& entry) const {
+  journal::FieldReader fields(bytes);
+  EnvelopeParts& parts = entry.parts;
+  const auto flags = fields.number_of<std::uint32_t>();
+  parts.only_if_active = (flags & only_if_active_bit) != 0;
+  parts.from_host = (flags & from_host_bit) != 0;
+  parts.receipt = Receipt{static_cast<std::uint8_t>(flags / receipt_unit % 4)};
+  parts.type = TypeNumber{fields.number_of<std::uint32_t>()};
+  parts.shard = ShardId{fields.number_of<std::uint32_t>()};
+  entry.decision = fields.number_of<DecisionStamp>();
+  parts.status = fields.number_of<std::uint32_t>();
+  parts.message = MessageNumber{parts.status};
+  parts.codec = fields.number_of<shoal_codec>();
+  parts.id = fields.text();
+  const std::string_view body = fields.text();
+  parts.body = (flags & null_body_bit) != 0 ? null_bytes : to_bytes(body);
+  parts.traceparent = fields.text();
+  parts.request_id = fields.text();
+  if (goes_back(parts.kind)) entry.lane = fields.number_of<std::uint16_t>();
+  std::uint64_t asker = 0;
+  if ((flags & address_bit) != 0) {
+    asker = fields.number();
+    parts.reply_to.lane = fields.number_of<std::uint16_t>();
+    parts.reply_to.slot = fields.number_of<std::uint32_t>();
+    parts.reply_to.number = fields.number_of<std::uint32_t>();
+    const std::int64_t time = fields.number_of<std::uint32_t>();
+    if (time != 0) parts.deadline_ns = now_ns_ + (time - 1) * ns_per_ms;
+    if (asker == 0 || parts.reply_to.lane >= ReplyAddress::callback_lane) return false;
+  }
+  if ((flags & tell_mark_bit) != 0) {
+    entry.tell = take_tell_mark(fields);
+    parts.tell = &entry.tell;
+  }
+  if (!fields.ok() || !is_within_bounds(parts) || !has_what_its_kind_needs(parts)) return false;
+  if (asker != 0) parts.reply_to.host = hosts_->add(asker);
+  if (!parts.id.empty()) parts.hash = hash_of(parts.id);
+  return true;
+}
+
+}  // namespace shoal::lanes
