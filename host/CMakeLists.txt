@@ -11,7 +11,7 @@ shoal_library(shoal_app SOURCES app.cpp LINKS shoal_control shoal_management sho
 add_subdirectory(command)
 
 # No record and no message passes through these. With less optimization a user's first build is shorter.
-foreach(library app command command_text config control module_input node sources)
+foreach(library app command command_text config control host_sharding module_input node sources)
   target_compile_options(shoal_${library} PRIVATE $<$<CONFIG:Release>:-O1>)
 endforeach()
 

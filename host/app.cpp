@@ -39,6 +39,7 @@
 #include "host/process/service_notifier.hpp"
 #include "host/process/stop_guard.hpp"
 #include "host/process/version.hpp"
+#include "host/sharding/sharding_thread.hpp"
 #include "host/sources/crashed_records.hpp"
 #include "host/sources/output_topics.hpp"
 #include "host/sources/source_controller.hpp"
@@ -63,6 +64,12 @@ void log_of_module(shoal_log_level level, std::string_view module, std::string_v
                         : level == SHOAL_LOG_INFO    ? spdlog::level::info
                                                      : spdlog::level::debug;
   spdlog::log(severity, "module {}: {}", module, text);
+}
+
+// 0 is nobody's.
+std::uint64_t draw_host_number() {
+  std::random_device random;
+  return std::max<std::uint64_t>(std::uint64_t{random()} << 32 | random(), 1);
 }
 
 // Threads of the parts that did start must not be waited for.
@@ -93,9 +100,10 @@ class Host {
   Result<void> join();
   Result<void> make_cluster();
   Result<void> make_management();
-  bool is_member() const { return !config_.cluster.is_on() || (cluster_ && cluster_->view()->is_up()); }
+  bool has_joined() const { return cluster_ && !cluster_->view()->members.empty(); }
   bool has_left() const { return cluster_ && cluster_->ended().has_value(); }
-  void open_shards();
+  void open_types();
+  Result<void> start_sharding();
   void end_if_downed() const;
   bool is_ready() const;
   void look_around();
@@ -103,6 +111,7 @@ class Host {
   void reload();
   int stop();
   void leave(steady_clock::time_point deadline);
+  std::string unleft() const;
   void wait_for(const std::function<std::string()>& what, const std::function<bool()>& is_over,
                 steady_clock::time_point deadline);
   void guard_signals();
@@ -118,6 +127,7 @@ class Host {
   config::Loaded loaded_;                    // what runs: only `reload` changes it
   const config::Config& config_ = loaded_.config;
   const ReadAgain& read_again_;
+  const std::uint64_t host_number_ = draw_host_number();  // of this start; the uid of the member
   control::ControlLoop control_;  // first: it blocks the signals before any thread starts
   process::ServiceNotifier notifier_{process::ServiceNotifier::options_of_environment()};
   std::optional<process::DataDirectory> data_;
@@ -132,7 +142,8 @@ class Host {
   std::unique_ptr<control::LaneStores> stores_;  // there, unless states stay in memory
   // Reports and troubles come from other threads as soon as the producer and the lanes run.
   std::unique_ptr<lanes::LaneGroup> lanes_;
-  std::unique_ptr<control::KafkaShardLogs> kafka_logs_;  // instead of logs_
+  std::unique_ptr<control::KafkaShardLogs> kafka_logs_;      // instead of logs_
+  std::unique_ptr<host_sharding::ShardingThread> sharding_;  // null: the host runs alone
   std::optional<lanes::TurnWatchdog> watchdog_;
   std::optional<control::MemoryShedder> shedder_;
   std::unique_ptr<sources::SourceController> sources_;
@@ -165,6 +176,7 @@ Result<void> Host::start() {
     producer_ = std::move(producer);
     SHOAL_TRYV(make_outputs());
   }
+  if (config_.cluster.is_on()) sharding_ = std::make_unique<host_sharding::ShardingThread>();
   SHOAL_TRYV(make_lanes());
   make_watchdog();
   make_shedder();
@@ -173,7 +185,7 @@ Result<void> Host::start() {
                                                    sources_.get(), [this] { control_.put([] {}); }});
   host_control_ = std::make_unique<control::HostControl>(control::HostControl::Options{
       &config_, &control_, lanes_.get(), &types_, sources_.get(), &*watchdog_, &*shedder_, &*dead_letters_,
-      stores_.get(), kafka_logs_.get(), &*loading_});
+      stores_.get(), kafka_logs_.get(), &*loading_, sharding_.get()});
   lanes_->start();
   loading_->load_configured(config_.modules);
   join_due_ = steady_clock::now() + join_patience;
@@ -197,21 +209,21 @@ Result<void> Host::make_outputs() {
 
 Result<void> Host::make_lanes() {
   std::random_device random;
-  const std::uint64_t host_number = std::uint64_t{random()} << 32 | random();
   dead_letters_.emplace(config_.node.lanes);
-  if (has_durable_types(config_) && config_.journal.log == "kafka") {
-    SHOAL_TRY(logs, control::KafkaShardLogs::create(config_, host_number));
+  if (needs_journal(config_) && config_.journal.log == "kafka") {
+    SHOAL_TRY(logs, control::KafkaShardLogs::create(config_, host_number_));
     kafka_logs_ = std::move(logs);
-  } else if (has_durable_types(config_)) {
-    logs_.emplace(process::journal_directory(config_), host_number);
+  } else if (needs_journal(config_)) {
+    logs_.emplace(process::journal_directory(config_), host_number_);
   }
-  if (has_durable_types(config_) && config_.journal.state_store == "rocksdb") {
+  if (needs_journal(config_) && config_.journal.state_store == "rocksdb") {
     SHOAL_TRY(stores,
               control::LaneStores::open(process::state_store_directory(config_),
                                         std::size_t{config_.journal.state_store_cache_mib} * 1024 * 1024));
     stores_ = std::move(stores);
     if (config_.cluster.is_on()) stores_->sweep_every(control::store_sweep_interval);
   }
+  const auto hosts = sharding_ ? std::make_shared<lanes::Hosts>(host_number_) : nullptr;
   std::vector<std::unique_ptr<lanes::Lane>> made;
   for (std::uint32_t index = 0; index < config_.node.lanes; ++index) {
     lanes::Lane::Options options;
@@ -223,12 +235,15 @@ Result<void> Host::make_lanes() {
     options.producer = producer_.get();
     options.kafka = config_.kafka;
     options.random_seed = std::uint64_t{random()} << 32 | random();
-    options.host_number = host_number;
+    options.host_number = host_number_;
     options.tell_hold = std::chrono::milliseconds(config_.node.tell_hold_ms);
     options.on_trouble = [this](lanes::Trouble trouble) { sources_->report_trouble(std::move(trouble)); };
     options.dead_letters = &*dead_letters_;
     options.lease = std::chrono::milliseconds(config_.journal.lease_ms);
     options.checkpoint_bytes = std::size_t{config_.journal.checkpoint_mib} * 1024 * 1024;
+    options.hosts = hosts;
+    if (sharding_) options.on_shard = [this](const lanes::ShardEvent& event) { sharding_->hear(event); };
+    options.handover_timeout = std::chrono::milliseconds(config_.sharding.handover_timeout_ms);
     made.push_back(std::make_unique<lanes::Lane>(std::move(options)));
     if (logs_) SHOAL_TRYV(logs_->give(*made.back()));
     if (kafka_logs_) SHOAL_TRYV(kafka_logs_->give(*made.back()));
@@ -327,26 +342,44 @@ Result<void> Host::make_sources() {
 }
 
 // The types of the configured modules are compared with the other members'. Those of a module that begins
-// late, or is loaded by hand, are not.
+// late, or is loaded by hand, are compared with the table of homes. A host that is to be refused opens no
+// type, in the journal or in Kafka.
 Result<void> Host::join() {
-  if (cluster_ || !config_.cluster.is_on()) return success();
-  if (!loading_->has_loaded() && steady_clock::now() < join_due_) return success();
-  return make_cluster();
+  if (!sharding_) {
+    open_types();
+    return success();
+  }
+  if (!cluster_ && (loading_->has_loaded() || steady_clock::now() >= join_due_)) return make_cluster();
+  if (sharding_->is_started() || !has_joined()) return success();
+  open_types();
+  return start_sharding();
 }
 
 Result<void> Host::make_cluster() {
   SHOAL_TRY(options, node::options_of(config_, node::cluster_settings(config_, registry_->list())));
+  options.uid = cluster::Uid{host_number_};
+  options.on_members = [this](node::Members members) { sharding_->follow(std::move(members)); };
   SHOAL_TRY(cluster, node::ClusterNode::start(std::move(options)));
   cluster_ = std::move(cluster);
   host_control_->take_part(*cluster_);
   return success();
 }
 
-// A host that is to be refused has touched nothing.
-void Host::open_shards() {
-  if (loading_->opens_shards() || !is_member()) return;
-  loading_->open_shards();
+void Host::open_types() {
+  if (loading_->opens_types()) return;
+  loading_->open_types();
   if (sources_) sources_->start();
+}
+
+Result<void> Host::start_sharding() {
+  host_sharding::ShardingThread::Options options{&config_, cluster_.get(), lanes_.get(), nullptr};
+  if (logs_ || kafka_logs_) {
+    SHOAL_TRY(log, logs_ ? logs_->coordinator_log(sharding_->waker())
+                         : kafka_logs_->coordinator_log(config_.node.name, sharding_->waker()));
+    options.log = std::move(log);
+  }
+  sharding_->start(std::move(options));
+  return success();
 }
 
 Result<void> Host::make_management() {
@@ -429,7 +462,7 @@ void Host::tell_load() {
     const LaneIndex lane{index};
     sample.lanes.push_back({lanes_->lane(lane).cpu_seconds(), watchdog_->state(lane, sample.at).seconds});
   }
-  for (const auto& type : types_.all()) sample.shards += type->shard_count;
+  sample.shards = static_cast<std::uint32_t>(sharding_->view()->count(sharding::Phase::open));
   if (sources_) {
     for (const management::SourceStatus& source : sources_->status()) {
       sample.lag += static_cast<std::uint64_t>(source.lag.value_or(0));
@@ -445,7 +478,6 @@ int Host::wait(const MoveShards& move_shards) {
     look_around();
     joined = join();
     if (!joined) return true;
-    open_shards();
     if (move_shards) move_shards(*lanes_, types_);
     return has_left() || (cluster_ && cluster_->is_told_to_leave());
   };
@@ -454,9 +486,9 @@ int Host::wait(const MoveShards& move_shards) {
   return stop();
 }
 
-// In order: no new records, orders or asks; what was taken finishes, is acknowledged and committed; modules
-// that keep offsets are told them; the outputs of the entities' last turns are acknowledged; the host leaves
-// its cluster; threads end.
+// In order: no new orders or asks; the host gives its shards away and leaves its cluster; no new records;
+// what was taken finishes, is acknowledged and committed; modules that keep offsets are told them; the
+// outputs of the entities' last turns are acknowledged; threads end.
 int Host::stop() {
   end_if_downed();
   spdlog::info("stopping: intake ends, what was taken finishes, at most {} ms",
@@ -466,6 +498,8 @@ int Host::stop() {
   control_.on_hangup([] { spdlog::info("stopping: the configuration is not read again"); });
   host_control_->shut_down();
   loading_->shut_down();
+  leave(deadline);
+  if (sharding_) sharding_->stop();
   if (sources_) {
     sources_->begin_stop();
     wait_for([] { return std::string("a broker's answer to what the sources asked last"); },
@@ -492,7 +526,6 @@ int Host::stop() {
         [this] { return producer_->flush(flush_slice).has_value(); }, deadline);
   }
   if (stop_ != control::ControlLoop::End::condition) force_stop(late_step_);
-  leave(deadline);
   const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - steady_clock::now());
   return end_parts(std::max(left, end_timeout_min));
 }
@@ -571,6 +604,7 @@ int Host::end_parts(std::chrono::milliseconds timeout) {
   end("the cluster's threads", cluster_);
   end("the producer's handle", producer_);
   end("the sources' handle, or a module that keeps offsets", sources_);
+  end("the coordinator's log", sharding_);
   end("the journal's topics", kafka_logs_);
   end("the lanes", lanes_);
   end("the state store", stores_);
@@ -579,21 +613,37 @@ int Host::end_parts(std::chrono::milliseconds timeout) {
   return code;
 }
 
-// The others hear that this host goes, so that they need not find out.
+// The shards move to other members while the lanes still work. After half of the time, those that are left
+// close where they are. Only a host without shards exits, since the others then open them at once.
 void Host::leave(steady_clock::time_point deadline) {
+  using End = control::ControlLoop::End;
   if (!cluster_ || has_left()) return;
   spdlog::info("stopping: this host leaves the cluster");
-  cluster_->leave();
-  const auto left = [this] {
-    look_around();
-    return has_left();
+  sharding_->is_started() ? cluster_->begin_leave() : cluster_->leave();
+  const auto what = [this] { return unleft(); };
+  const auto leaves_in_half_of_the_time = [&] {
+    const auto now = steady_clock::now();
+    wait_for(
+        what, [this] { return has_left(); }, now + (deadline - now) / 2);
+    if (stop_ == End::signal) force_stop(late_step_);
+    return std::exchange(stop_, End::condition) == End::condition;
   };
-  // A cluster that does not answer leaves half of the time to the ends of threads and handles.
-  const auto now = steady_clock::now();
-  stop_ = control_.run_until(left, now + (deadline - now) / 2);
-  if (stop_ == control::ControlLoop::End::signal) force_stop("the cluster to let it go");
-  if (stop_ != control::ControlLoop::End::deadline) return;
+  if (leaves_in_half_of_the_time()) return;
+  sharding_->close_all();
+  wait_for(
+      what, [this] { return sharding_->view()->running() == 0; }, deadline);
+  if (stop_ != End::condition) force_stop(late_step_);
+  if (leaves_in_half_of_the_time()) return;
   spdlog::warn("stopping: the cluster does not let this host go in time, it will call it unreachable");
+}
+
+std::string Host::unleft() const {
+  const auto view = sharding_->view();
+  const std::size_t closing = view->count(sharding::Phase::closing);
+  if (closing > 0) return std::to_string(closing) + " shards to close";
+  if (view->running() > 0)
+    return "the coordinator to give " + std::to_string(view->running()) + " shards new homes";
+  return "the cluster to let this host go";
 }
 
 int Host::exit_code_of_cluster() const {

@@ -46,6 +46,7 @@ class Sharding {
   std::int64_t wakeup_ms() const;
 
   const HomeTable& table() const { return table_; }
+  const Roster& roster() const { return roster_; }
   const Region& region() const { return region_; }
   // The one that this host follows; 0 before it has heard of any.
   Uid coordinator() const { return election_.holder(); }

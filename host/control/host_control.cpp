@@ -79,7 +79,7 @@ std::vector<management::Check> HostControl::readiness() {
     const std::string trouble = shutting_down_ ? "the host is shutting down" : lane_trouble();
     checks.push_back({"lanes", trouble.empty(), trouble});
   }
-  if (has_durable_types(*options_.config)) {
+  if (needs_journal(*options_.config)) {
     const std::string trouble = journal_trouble(
         *options_.lanes,
         options_.kafka_logs == nullptr ? std::nullopt : std::optional(options_.kafka_logs->trouble()));
@@ -92,6 +92,10 @@ std::vector<management::Check> HostControl::readiness() {
   if (options_.config->cluster.is_on()) {
     const std::string trouble = cluster_trouble();
     checks.push_back({"cluster", trouble.empty(), trouble});
+  }
+  if (options_.sharding != nullptr) {
+    const std::string trouble = sharding_trouble();
+    checks.push_back({"sharding", trouble.empty(), trouble});
   }
   std::move(of_sources.begin(), of_sources.end(), std::back_inserter(checks));
   return checks;
@@ -107,8 +111,7 @@ Result<management::ClusterApi*> HostControl::cluster() {
 std::string HostControl::cluster_trouble() const {
   if (cluster_ == nullptr) return std::string(joins_later);
   const auto view = cluster_.load()->view();
-  if (view->is_up())
-    return options_.loading->opens_shards() ? "" : "this host has joined, and opens its shards";
+  if (view->is_up()) return "";
   if (view->self.status != "Joining")
     return "this host is on its way out of the cluster: " + view->self.status;
   const auto& seeds = options_.config->cluster.seeds;
@@ -117,6 +120,20 @@ std::string HostControl::cluster_trouble() const {
   std::string asked;
   for (const std::string& seed : seeds) asked += (asked.empty() ? "" : ", ") + seed;
   return "this host is no member yet: it asks " + asked + "; one of them must run and be reachable";
+}
+
+// Empty where every shard has a home that runs it, and those of this host are open.
+std::string HostControl::sharding_trouble() const {
+  const auto view = options_.sharding->view();
+  std::string text;
+  for (const std::string& trouble : view->troubles) text += (text.empty() ? "" : "; ") + trouble;
+  if (!text.empty()) return text;
+  for (const auto& type : options_.types->all()) {
+    if (view->table->find(sharding::TypeNumber{type->number.value}) == nullptr)
+      return "type " + type->type->name + " has no homes yet";
+  }
+  const std::size_t coming = view->coming();
+  return coming == 0 ? "" : std::to_string(coming) + " shards of this host are not open yet";
 }
 
 management::Status HostControl::status() {
@@ -218,8 +235,8 @@ Result<std::shared_ptr<const lanes::OpenType>> HostControl::find_type(const std:
 Error HostControl::why_not_open(const std::string& name) const {
   for (const management::ModuleInfo& info : options_.loading->list()) {
     if (std::find(info.types.begin(), info.types.end(), name) == info.types.end()) continue;
-    const char* what = options_.loading->opens_shards() ? "the partition count of its source's topic"
-                                                        : "this host to join its cluster";
+    const char* what = options_.loading->opens_types() ? "the partition count of its source's topic"
+                                                       : "this host to join its cluster";
     return error(ErrorCode::unavailable, "type " + name + " waits for " + what + ": see /readyz");
   }
   return error(ErrorCode::not_found,

@@ -24,6 +24,7 @@
 #include "host/lanes/type_directory.hpp"
 #include "host/management/host_api.hpp"
 #include "host/node/cluster_node.hpp"
+#include "host/sharding/sharding_thread.hpp"
 #include "host/sources/source_controller.hpp"
 
 namespace shoal::control {
@@ -42,6 +43,7 @@ class HostControl : public management::HostApi {
     const LaneStores* stores = nullptr;          // null where states stay in memory
     const KafkaShardLogs* kafka_logs = nullptr;  // null: the journal is not in Kafka
     ModuleLoading* loading = nullptr;
+    const host_sharding::ShardingThread* sharding = nullptr;  // null: the host runs alone
   };
 
   explicit HostControl(Options options) : options_(options) {}
@@ -93,6 +95,7 @@ class HostControl : public management::HostApi {
   management::LatencyStatus latency() const;
   std::string lane_trouble() const;
   std::string cluster_trouble() const;
+  std::string sharding_trouble() const;
   std::vector<management::LaneStatus> lane_status() const;
   using CountsOfReasons = std::array<std::atomic<std::uint64_t>, lanes::dead_letter_reasons>;
   std::vector<management::ReasonCount> count_reasons(CountsOfReasons lanes::LaneCounters::*counts) const;

@@ -50,7 +50,7 @@ Result<management::ModuleInfo> ModuleLoading::open(modules::Registry::Begun begu
     if (options_.sources != nullptr) options_.sources->type_loaded(type);
     if (!has_source(*type)) unopened_.push_back(type);
   }
-  if (opens_shards_) open_shards();
+  if (opens_types_) open_types();
   std::vector<management::ModuleInfo> listed;
   for (const modules::ModuleInfo& info : options_.registry->list()) listed.push_back(to_management(info));
   const std::lock_guard lock(mutex_);
@@ -60,27 +60,39 @@ Result<management::ModuleInfo> ModuleLoading::open(modules::Registry::Begun begu
   return modules_.back();
 }
 
-void ModuleLoading::open_shards() {
-  for (const auto& type : std::exchange(unopened_, {}))
-    options_.types->add(options_.lanes->open_type(type, placement_without_source(type->name)));
-  opens_shards_ = true;
+void ModuleLoading::open_types() {
+  for (const auto& type : std::exchange(unopened_, {})) {
+    const Result<void> admitted = waits_for_join() ? admit_to_journal(*type) : success();
+    if (admitted) {
+      open_type(type);
+      continue;
+    }
+    spdlog::error("{}", admitted.error().message);
+    const std::lock_guard lock(mutex_);
+    refused_types_.push_back(admitted.error().message);
+  }
+  opens_types_ = true;
 }
 
 // All that may be wrong with the types of a module, before any of them is there.
 Result<void> ModuleLoading::admit_types(const modules::Registry::Types& types) const {
   for (const auto& type : types) SHOAL_TRYV(type_policy(*options_.config, *type));
   for (const auto& type : types) {
-    if (has_source(*type)) continue;
-    SHOAL_TRYV(options_.lanes->admit_type(*type, shards_without_source(*options_.config, type->name)));
+    if (!has_source(*type) && !waits_for_join()) SHOAL_TRYV(admit_to_journal(*type));
   }
   return success();
 }
 
-std::shared_ptr<lanes::Placement> ModuleLoading::placement_without_source(const std::string& type) const {
-  const std::string partitioner = settings_of(*options_.config, type).partitioner;
-  const lanes::PartitionOf way =
-      partitioner == "auto" ? kafka::partition_of : kafka::partitioner_of(partitioner).partition_of;
-  return std::make_shared<lanes::Placement>(shards_without_source(*options_.config, type), way);
+Result<void> ModuleLoading::admit_to_journal(const modules::EntityType& type) const {
+  return options_.lanes->admit_type(type, shards_without_source(*options_.config, type.name));
+}
+
+void ModuleLoading::open_type(const std::shared_ptr<const modules::EntityType>& type) const {
+  const std::string& name = settings_of(*options_.config, type->name).partitioner;
+  const kafka::Partitioner& way = name == "auto" ? kafka::partitioners.front() : kafka::partitioner_of(name);
+  const auto placement = std::make_shared<lanes::Placement>(
+      shards_without_source(*options_.config, type->name), way.partition_of);
+  options_.types->add(options_.lanes->open_type(type, placement, std::string(way.name)));
 }
 
 bool ModuleLoading::has_source(const modules::EntityType& type) const {
@@ -177,6 +189,7 @@ std::string ModuleLoading::trouble() const {
   }
   const std::lock_guard lock(mutex_);
   for (const auto& [path, why] : failed_modules_) text += (text.empty() ? "" : "; ") + why;
+  for (const std::string& why : refused_types_) text += (text.empty() ? "" : "; ") + why;
   return text;
 }
 

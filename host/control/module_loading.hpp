@@ -48,9 +48,10 @@ class ModuleLoading {
   // Goes on with modules that have begun, and tries those again whose copies found no room. To be called
   // again and again.
   void look(Clock::time_point now);
-  // Types without a source get their shards, now and from now on. A host of a cluster joins it before.
-  void open_shards();
-  bool opens_shards() const { return opens_shards_; }  // [any-thread]
+  // Types without a source are opened, now and from now on. A host of a cluster joins it before, and the
+  // journal hears of no type until then.
+  void open_types();
+  bool opens_types() const { return opens_types_; }  // [any-thread]
   // No module is opened any more.
   void shut_down() { is_shut_down_ = true; }
 
@@ -71,7 +72,9 @@ class ModuleLoading {
   void load_failed(const config::Module& module, const Error& why);
   Result<void> check_directory(const std::string& path) const;
   Result<void> admit_types(const modules::Registry::Types& types) const;
-  std::shared_ptr<lanes::Placement> placement_without_source(const std::string& type) const;
+  Result<void> admit_to_journal(const modules::EntityType& type) const;
+  bool waits_for_join() const { return options_.config->cluster.is_on() && !opens_types_; }
+  void open_type(const std::shared_ptr<const modules::EntityType>& type) const;
   bool has_source(const modules::EntityType& type) const;
   Result<void> check_provider(const modules::Generation& generation) const;
   std::string late_module() const;
@@ -81,11 +84,12 @@ class ModuleLoading {
   std::vector<management::ModuleInfo> modules_;                          // what the registry listed last
   std::vector<std::shared_ptr<const modules::Generation>> generations_;  // of them
   std::map<std::string, std::string> failed_modules_;  // of the configuration: path and reason
-  std::vector<config::Module> waiting_modules_;        // of these, those to be tried again [control]
+  std::vector<std::string> refused_types_;       // why, of those that the journal refused after the join
+  std::vector<config::Module> waiting_modules_;  // of the failed ones, those to be tried again [control]
   sources::Retry retry_{{500, 5'000}};
   std::atomic<std::size_t> loading_configured_{0};  // modules
-  modules::Registry::Types unopened_;               // until `open_shards`
-  std::atomic<bool> opens_shards_{false};
+  modules::Registry::Types unopened_;               // until `open_types`
+  std::atomic<bool> opens_types_{false};
   bool is_shut_down_ = false;
   std::string named_;    // late, by the log's last line of one [control]
   ModuleThread thread_;  // last: it uses the registry

@@ -74,8 +74,11 @@ class ClusterNode final : public management::ClusterApi {
   void listen(transport::Channel channel, std::function<void()> arrived);
   // Why this node's part is over, with words for the log; empty while it is not. [any-thread]
   std::optional<cluster::Stop> ended() const;
-  // An operator wants this host to leave. It stays a member until `leave` is called. [any-thread]
-  bool is_told_to_leave() const { return history_->view()->self.status == "Leaving"; }
+  // An operator wants this host to leave. It stays `leaving` until `leave` is called. [any-thread]
+  bool is_told_to_leave() const {
+    const auto known = history_->view();
+    return known->self.status == "Leaving" || known->self.status == "Exiting";
+  }
   // Makes this host `leaving`, as an operator would. A host that is no member has ended then. [any-thread]
   void begin_leave();
   // The host has no shards any more, and goes; `ended` says when. [any-thread]

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "host/config/type_settings.hpp"
+
 namespace shoal::node {
 
 namespace {
@@ -44,6 +46,9 @@ Result<ClusterNodeOptions> options_of(const config::Config& config, cluster::Set
   options.advertise = from.advertise;
   options.name = config.node.name;
   options.roles = from.roles;
+  if (needs_journal(config)) options.roles.emplace_back(journal_role);
+  // A coordinator without a log and one with a log cannot take over from each other.
+  settings.emplace_back("whether any types.NAME.durability is set", has_durable_types(config) ? "yes" : "no");
   if (!from.key_file.empty()) {
     auto own = transport::read_key_pair(from.key_file);
     if (!own) return error(ErrorCode::bad_config, "cluster.key_file: " + own.error().message);

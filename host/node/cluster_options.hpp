@@ -6,6 +6,9 @@
 
 namespace shoal::node {
 
+// Of the members that have the journal, and so may be the coordinator. No configuration can name it.
+inline constexpr const char* journal_role = "_journal";
+
 // `settings` are what all members must have alike. Requires: the cluster is on.
 Result<ClusterNodeOptions> options_of(const config::Config& config, cluster::Settings settings);
 

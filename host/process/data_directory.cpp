@@ -75,14 +75,14 @@ Result<void> check_directories(const config::Config& config) {
   const Result<void> own = check_directory("node.data_dir", config.node.data_dir);
   Problems problems;
   problems.add(own);
-  if (has_durable_types(config) && config.journal.log == "file") {
+  if (needs_journal(config) && config.journal.log == "file") {
     const fs::path journal = journal_directory(config);
     if (own || !config.journal.directory.empty()) problems.add(check_directory("journal.directory", journal));
     const auto local = journal::check_file_system(nearest_that_exists(journal));
     if (!local) problems.add("journal.directory: " + local.error().message);
   }
   const fs::path& store = config.journal.state_store_directory;
-  if (has_durable_types(config) && config.journal.state_store == "rocksdb" && (own || !store.empty()))
+  if (needs_journal(config) && config.journal.state_store == "rocksdb" && (own || !store.empty()))
     problems.add(check_directory("journal.state_store_directory", state_store_directory(config)));
   return problems.result();
 }

@@ -1,4 +1,10 @@
 shoal_library(shoal_host_sharding
   SOURCES
     coordinator_log.cpp
-  LINKS shoal_journal shoal_sharding)
+    local_shards.cpp
+    offered_types.cpp
+    shard_keeper.cpp
+    sharding_thread.cpp
+    sharding_view.cpp
+  LINKS shoal_journal shoal_lanes shoal_node shoal_sharding)
+target_link_libraries(shoal_host_sharding PRIVATE spdlog::spdlog)

@@ -8,23 +8,21 @@
 //
 // It has no thread and no clock, so a host and the simulator run the same object. One thread at a time calls
 // it, except where it says [any-thread]. `step` is due after any input, after `wake`, and at `wakeup_ms`.
-// It outlives the threads of the lanes. Bounds: a few answers wait for each shard that was ordered to open.
+// It outlives the threads of the lanes.
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "cluster/sharding/sharding.hpp"
+#include "host/sharding/coordinator_log.hpp"
+#include "host/sharding/local_shards.hpp"
+#include "host/sharding/offered_types.hpp"
 #include "host/sharding/sharding_view.hpp"
-#include "journal/lane_log.hpp"
-
-namespace shoal::lanes {
-class HostLink;
-class LaneGroup;
-struct ShardEvent;
-}  // namespace shoal::lanes
 
 namespace shoal::host_sharding {
 
@@ -36,8 +34,7 @@ class ShardKeeper {
     lanes::LaneGroup* lanes = nullptr;
     // For the coordinator; it calls `wake`, too. Null: this host has no journal.
     std::unique_ptr<journal::LaneLog> log;
-    // The value of types.NAME.role. Empty: no type has a role.
-    std::function<std::string(const std::string& type)> role_of;
+    OfferedTypes::RoleOf role_of;
     // Sends a message of the channel `sharding`. It may be lost.
     std::function<void(const cluster::Profile& to, std::string_view bytes)> send;
     // The way of the lanes to another member. Null: there is none now, and it is asked for again.
@@ -51,18 +48,49 @@ class ShardKeeper {
   // One message of the channel `sharding`. invalid_argument: it is dropped and counted; the text says why.
   Result<void> receive(cluster::Uid from, std::string_view bytes, std::int64_t now_ms);
   // For `LaneOptions::on_shard`. [any-thread]
-  void hear(const lanes::ShardEvent& event);
+  void hear(const lanes::ShardEvent& event) { shards_.hear(event); }
   // Every shard closes where it is, and none opens any more.
-  void close_all();
+  void close_all() { sharding_.region().close_all(); }
 
   void step(sharding::Now now);
   std::int64_t wakeup_ms() const;
 
   // This host is leaving and has no shard any more: `Membership::release_leave` is due.
-  bool may_leave() const;
-  const sharding::Sharding& sharding() const;
-  // As of the last step. [any-thread]
-  std::shared_ptr<const ShardingView> view() const;
+  bool may_leave() const { return sharding_.may_leave(); }
+  const sharding::Sharding& sharding() const { return sharding_; }
+  // As of the last step.
+  std::shared_ptr<const ShardingView> view() const { return view_; }
+
+ private:
+  // Another member.
+  struct Peer {
+    std::shared_ptr<const cluster::Profile> profile;
+    bool is_reachable = true;
+    std::shared_ptr<lanes::HostLink> link;
+  };
+
+  void send(const sharding::Send& send);
+  void tell_homes();
+  bool carry_out(std::int64_t now_ms);
+  bool open(const sharding::ShardOrder& order);
+  void publish(sharding::Now now);
+
+  Options options_;
+  sharding::Sharding sharding_;
+  sharding::Outputs outputs_;
+  OfferedTypes types_;
+  LocalShards shards_;
+  std::optional<CoordinatorLog> log_;
+  std::map<cluster::Uid, Peer> peers_;
+  std::int64_t next_look_ms_ = 0;
+
+  bool owes_homes_ = false;
+  sharding::Decision homes_version_;  // of the table that the lanes have
+
+  std::map<sharding::ShardKey, sharding::Decision> opened_with_;  // last; a second try is no move
+  decltype(ShardingView::moves) moves_{};
+  std::uint64_t refused_messages_ = 0;
+  std::shared_ptr<const ShardingView> view_ = std::make_shared<const ShardingView>();
 };
 
 }  // namespace shoal::host_sharding

@@ -43,6 +43,10 @@ struct ShardingView {
     return static_cast<std::size_t>(
         std::ranges::count_if(shards, [phase](const auto& each) { return each.second.phase == phase; }));
   }
+  // Shards of this host that open, are open, or close.
+  std::size_t running() const;
+  // Shards that the table gives to this host, and that are not open yet.
+  std::size_t coming() const;
 
   cluster::Uid self;
   cluster::Uid coordinator;  // 0: none has been heard

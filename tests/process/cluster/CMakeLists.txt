@@ -1,6 +1,8 @@
 # Hosts that are a cluster.
-add_test(NAME process_cluster COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_cluster.py)
-set_tests_properties(process_cluster PROPERTIES
-  LABELS process TIMEOUT 1200 PROCESSORS 4
-  ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_AIRCRAFT_MODULE=$<TARGET_FILE:aircraft>;\
-SHOAL_TROUBLE_MODULE=$<TARGET_FILE:trouble>")
+foreach(subject cluster homes)
+  add_test(NAME process_${subject} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${subject}.py)
+  set_tests_properties(process_${subject} PROPERTIES
+    LABELS process TIMEOUT 1200 PROCESSORS 4
+    ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_AIRCRAFT_MODULE=$<TARGET_FILE:aircraft>;\
+SHOAL_TROUBLE_MODULE=$<TARGET_FILE:trouble>;SHOAL_DURABLE_MODULE=$<TARGET_FILE:test_module_durable>")
+endforeach()

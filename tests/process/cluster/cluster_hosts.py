@@ -1,5 +1,6 @@
 """Hosts of one cluster as processes on loopback, for tests and benchmarks. Not thread safe."""
 
+import collections
 import json
 import pathlib
 import sys
@@ -50,6 +51,15 @@ class Member(shoal_host.Host):
             return self.members() == expected and (self.cluster()["converged"] or "up" in expected.values())
 
         return self.wait(seen, f"{self.name} sees {expected}", seconds)
+
+    def open_shards(self, entity_type):
+        """The name of each home, and how many shards of the type are open there."""
+        code, text = self.get(f"/v1/shards/{entity_type}")
+        shards = json.loads(text)["shards"] if code == 200 else []
+        return dict(collections.Counter(one["home"]["name"] for one in shards if one["phase"] == "open"))
+
+    def wait_shards(self, entity_type, expected):
+        self.wait_equal(expected, lambda: self.open_shards(entity_type), f"the open shards of {entity_type}")
 
     def wait_end(self, seconds=SECONDS):
         """The exit code."""

@@ -19,6 +19,7 @@ from waiting import wait_until
 
 TROUBLE_MODULE = os.environ["SHOAL_TROUBLE_MODULE"]
 NAMES = ("a", "b", "c")
+TROUBLE = {"modules": [{"path": TROUBLE_MODULE}], "types.trouble": {"shards": 3}, "sharding": {"quiet_ms": 0}}
 
 
 class ClusterTest(unittest.TestCase):
@@ -31,6 +32,16 @@ class ClusterTest(unittest.TestCase):
         host = Member(*arguments, **options)
         self.addCleanup(host.close)
         return host
+
+    def entity_at(self, host):
+        """The id of a new entity of type trouble that runs there, once each of three hosts has a shard."""
+        host.wait_shards("trouble", dict.fromkeys(NAMES, 1))
+        for number in range(100):
+            entity = f"{host.name}{number}"
+            self.assertEqual(0, host.shoal("ask", "trouble", entity, "ping", '""')[0])
+            if host.status()["entities"] > 0:
+                return entity
+        self.fail(f"no entity runs at {host.name}")
 
 
 class Forming(ClusterTest):
@@ -182,21 +193,23 @@ class Going(ClusterTest):
         self.assert_has_left(b)
 
     def test_shards_close_before_their_host_leaves(self):
-        cluster = self.cluster(tables={"modules": [{"path": TROUBLE_MODULE}]}, shutdown_grace_ms=120_000)
+        cluster = self.cluster(tables=TROUBLE, shutdown_grace_ms=240_000)
         a, b, c = cluster.start().wait_up().hosts
         for host in (b, c):
             os.mkfifo(host.folder / "fifo")
             body = json.dumps(str(host.folder / "fifo"))
-            self.assertEqual(0, host.shoal("ask", "trouble", "x", "block_at_stop", body)[0])
+            entity = self.entity_at(host)
+            self.assertEqual(0, host.shoal("ask", "trouble", entity, "block_at_stop", body)[0])
         b.process.send_signal(signal.SIGTERM)
         self.assertEqual(0, a.shoal("cluster", "leave", "c")[0])
         for host in (b, c):
-            host.says("stopping: waiting for", "lane 0")
-        a.wait(lambda: a.members() == {"a": "Up", "b": "Up", "c": "Leaving"}, "neither of them has left")
+            host.says("stopping: waiting for")
+        a.wait(lambda: a.members() == {"a": "Up", "b": "Leaving", "c": "Leaving"}, "neither has left")
         for host in (c, b):
             (host.folder / "fifo").write_text("")
             self.assertEqual(0, host.wait_end())
         cluster.wait_up([a])
+        a.wait_shards("trouble", {"a": 3})
         self.assertNotIn("unreachable", a.log(1000))
 
     def test_all_leave_at_once(self):
@@ -243,12 +256,12 @@ class Going(ClusterTest):
         self.assertIsNone(c.process.poll())
 
     def test_a_blocked_lane_does_not_make_its_host_unreachable(self):
-        cluster = self.cluster(tables={"modules": [{"path": TROUBLE_MODULE}]})
+        cluster = self.cluster(tables=TROUBLE)
         a, b, c = cluster.start().wait_up().hosts
         fifo = c.folder / "fifo"
         os.mkfifo(fifo)
         body = json.dumps(str(fifo))
-        self.assertEqual(0, c.shoal("tell", "trouble", "x", "block", body)[0])
+        self.assertEqual(0, c.shoal("tell", "trouble", self.entity_at(c), "block", body)[0])
         # This fails until the turn has its end of the fifo, and keeps it there.
         writer = c.wait(lambda: os.open(fifo, os.O_WRONLY | os.O_NONBLOCK), "the lane is blocked")
         self.addCleanup(os.close, writer)

@@ -28,7 +28,7 @@ class ModuleLoadingTest : public testing::Test {
     options.wake = [this] { ++wakes_; };
     options.patience = std::chrono::seconds(0);
     loading_.emplace(std::move(options));
-    loading_->open_shards();
+    loading_->open_types();
   }
 
   static std::vector<std::unique_ptr<lanes::Lane>> make_lane() {

@@ -1,0 +1,25 @@
+#pragma once
+// The values that both the lanes and sharding have, converted. Pure.
+
+#include "cluster/sharding/home.hpp"
+#include "host/lanes/type_directory.hpp"
+#include "journal/ids.hpp"
+
+namespace shoal::host_sharding {
+
+inline sharding::TypeNumber to_sharding(journal::TypeNumber type) { return sharding::TypeNumber{type.value}; }
+inline journal::TypeNumber to_lanes(sharding::TypeNumber type) { return journal::TypeNumber{type.value}; }
+
+inline sharding::Decision to_sharding(journal::Decision decision) {
+  return {decision.coordinator_epoch, decision.number};
+}
+inline journal::Decision to_lanes(sharding::Decision decision) { return {decision.epoch, decision.number}; }
+
+inline sharding::TypeShape shape_of(const lanes::OpenType& type) {
+  const auto durability = type.durability == lanes::Durability::none    ? sharding::Durability::none
+                          : type.durability == lanes::Durability::state ? sharding::Durability::state
+                                                                        : sharding::Durability::events;
+  return {type.type->name, type.shard_count, durability, type.partitioner};
+}
+
+}  // namespace shoal::host_sharding

@@ -1,0 +1,82 @@
+#include "host/sharding/local_shards.hpp"
+
+#include <utility>
+
+#include "host/sharding/conversion.hpp"
+
+namespace shoal::host_sharding {
+
+void LocalShards::open(std::shared_ptr<const lanes::OpenType> type, const sharding::ShardOrder& order) {
+  lanes_.open_shard(*type, order.key.shard, {to_lanes(order.decision), order.handover});
+  shards_[order.key] = {.type = std::move(type)};
+}
+
+void LocalShards::close(sharding::ShardKey key) {
+  const auto found = shards_.find(key);
+  if (found == shards_.end()) return;
+  found->second.is_given_away = true;
+  begin_close(key, found->second, close_limit_);
+}
+
+void LocalShards::begin_close(sharding::ShardKey key, Local& local, std::chrono::milliseconds limit) {
+  if (std::exchange(local.is_closing, true)) return;
+  lanes_.close_shard(*local.type, key.shard, limit, [this, key](std::string handover) {
+    put(Closed{key, std::move(handover)});
+  });
+}
+
+void LocalShards::put(Answer answer) {
+  {
+    const std::lock_guard lock(mutex_);
+    answers_.push_back(std::move(answer));
+  }
+  wake_();
+}
+
+void LocalShards::answer(sharding::Region& region, std::int64_t now_ms) {
+  std::vector<Answer> answers;
+  {
+    const std::lock_guard lock(mutex_);
+    answers.swap(answers_);
+  }
+  for (Answer& each : answers) {
+    if (auto* closed = std::get_if<Closed>(&each)) {
+      take(std::move(*closed), region, now_ms);
+    } else {
+      take(std::get<lanes::ShardEvent>(each), region);
+    }
+  }
+}
+
+void LocalShards::take(const lanes::ShardEvent& event, sharding::Region& region) {
+  const sharding::ShardKey key{to_sharding(event.type), event.shard};
+  const auto found = shards_.find(key);
+  if (found == shards_.end()) return;
+  Local& local = found->second;
+  switch (event.kind) {
+    case lanes::ShardEvent::Kind::opened:
+      if (!local.is_closing) region.opened(key);
+      break;
+    case lanes::ShardEvent::Kind::taken:
+      if (event.standing) local.standing = to_sharding(*event.standing);
+      begin_close(key, local, {});
+      break;
+    case lanes::ShardEvent::Kind::state_version:
+      region.found_state_version(key, event.state_version);
+      if (event.state_version > local.type->type->behaviour.state_version()) begin_close(key, local, {});
+      break;
+  }
+}
+
+void LocalShards::take(Closed closed, sharding::Region& region, std::int64_t now_ms) {
+  const Local local = std::move(shards_.extract(closed.key).mapped());
+  if (local.is_given_away) {
+    region.closed(closed.key, std::move(closed.handover));
+  } else if (local.standing) {
+    region.refused(closed.key, *local.standing);
+  } else {
+    region.lost(closed.key, now_ms);
+  }
+}
+
+}  // namespace shoal::host_sharding

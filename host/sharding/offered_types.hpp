@@ -1,0 +1,45 @@
+#pragma once
+// OfferedTypes: the entity types that the lanes have, as the coordinator is told of them.
+//
+// One thread at a time. Bounds: the types of the loaded modules.
+
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "cluster/sharding/sharding.hpp"
+#include "host/lanes/lane_group.hpp"
+
+namespace shoal::host_sharding {
+
+class OfferedTypes {
+ public:
+  // The value of types.NAME.role. Empty: no type has a role.
+  using RoleOf = std::function<std::string(const std::string& type)>;
+
+  explicit OfferedTypes(RoleOf role_of) : role_of_(std::move(role_of)) {}
+
+  // Offers the types that the lanes have opened since the last call. False where there is none.
+  bool offer(const lanes::LaneGroup& lanes, sharding::Sharding& sharding);
+  // Null where the lanes don't have the type in this shape.
+  std::shared_ptr<const lanes::OpenType> find(sharding::TypeNumber type,
+                                              const sharding::TypeShape& shape) const;
+  // Whether the lanes have the type in another shape, and so must not send by its homes.
+  bool differs(sharding::TypeNumber type, const sharding::TypeShape& shape) const {
+    return types_.contains(type) && find(type, shape) == nullptr;
+  }
+  // Why types could not be offered, with the next step.
+  const std::vector<std::string>& refusals() const { return refusals_; }
+
+ private:
+  RoleOf role_of_;
+  std::map<sharding::TypeNumber, std::shared_ptr<const lanes::OpenType>> types_;
+  std::vector<sharding::Offer> offers_;
+  std::vector<std::string> refusals_;
+};
+
+}  // namespace shoal::host_sharding

@@ -1,0 +1,172 @@
+#include "host/sharding/shard_keeper.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "cluster/sharding/wire.hpp"
+#include "host/sharding/conversion.hpp"
+
+namespace shoal::host_sharding {
+
+namespace {
+
+// Troubles come with time alone, and a link that was refused is asked for again.
+constexpr std::int64_t look_interval_ms = 500;
+
+lanes::ShardHome home_for_lanes(const sharding::Home& home, const sharding::Roster& roster) {
+  lanes::ShardHome made{home.owner.member.value, home.owner.decision.number, !home.former.exists(), {}};
+  if (!home.owner.exists() || home.is_overdue) {
+    made.why = home.text.empty() ? "no home is decided yet" : home.text;
+  } else if (home.former.exists()) {
+    made.why =
+        "it moves from " + roster.name_of(home.former.member) + " to " + roster.name_of(home.owner.member);
+  }
+  return made;
+}
+
+}  // namespace
+
+ShardKeeper::ShardKeeper(Options options)
+    : options_(std::move(options)),
+      sharding_(options_.self, options_.config),
+      types_(options_.role_of),
+      // The other half is for the last turns and the log, before the shard is taken by force.
+      shards_(*options_.lanes, std::chrono::milliseconds(options_.config.handover_timeout_ms / 2),
+              options_.wake) {
+  if (options_.log) log_.emplace(std::move(options_.log));
+  options_.lanes->on_type_opened(options_.wake);
+}
+
+void ShardKeeper::follow(const sharding::MembersView& members, std::int64_t now_ms) {
+  sharding_.follow(members, now_ms);
+  std::map<cluster::Uid, Peer> peers;
+  for (const cluster::Member& member : members.table.members()) {
+    if (member.uid() == options_.self) continue;
+    const bool is_reachable = !member.health.is_unreachable() && member.state != cluster::MemberState::down;
+    const auto known = peers_.find(member.uid());
+    peers[member.uid()] = {member.profile, is_reachable,
+                           known == peers_.end() ? nullptr : known->second.link};
+  }
+  peers_ = std::move(peers);
+  owes_homes_ = true;
+}
+
+Result<void> ShardKeeper::receive(cluster::Uid from, std::string_view bytes, std::int64_t now_ms) {
+  const Result<sharding::Message> message = sharding::decode(bytes);
+  Result<void> taken =
+      message ? sharding_.receive(from, message.value(), now_ms) : Result<void>(message.error());
+  if (!taken) ++refused_messages_;
+  return taken;
+}
+
+void ShardKeeper::step(sharding::Now now) {
+  if (types_.offer(*options_.lanes, sharding_)) owes_homes_ = true;
+  shards_.answer(sharding_.region(), now.ms);
+  if (log_) log_->poll(sharding_);
+  do {
+    outputs_.clear();
+    sharding_.step(now, outputs_);
+    for (const sharding::Send& each : outputs_.sends) send(each);
+    tell_homes();
+  } while (carry_out(now.ms));
+  publish(now);
+  next_look_ms_ = now.ms + look_interval_ms;
+}
+
+std::int64_t ShardKeeper::wakeup_ms() const { return std::min(sharding_.wakeup_ms(), next_look_ms_); }
+
+void ShardKeeper::send(const sharding::Send& send) {
+  const std::string bytes = sharding::encode(send.message);
+  for (const cluster::Uid to : send.to) {
+    if (const auto peer = peers_.find(to); peer != peers_.end()) options_.send(*peer->second.profile, bytes);
+  }
+}
+
+void ShardKeeper::tell_homes() {
+  for (auto& [uid, peer] : peers_) {
+    if (!peer.link && (peer.link = options_.link_to(*peer.profile))) owes_homes_ = true;
+  }
+  const sharding::Decision version = sharding_.table().version();
+  if (std::exchange(homes_version_, version) != version) owes_homes_ = true;
+  if (!std::exchange(owes_homes_, false)) return;
+  auto homes = std::make_shared<lanes::Homes>();
+  homes->goes_on = sharding_.roster().would_go_on();
+  for (const auto& [uid, peer] : peers_) {
+    if (peer.link) homes->members.push_back({uid.value, peer.profile->name, peer.is_reachable, peer.link});
+  }
+  for (const auto& [number, type] : sharding_.table().types()) {
+    if (types_.differs(number, type.shape)) continue;
+    std::vector<lanes::ShardHome>& of_type = homes->types[to_lanes(number)];
+    of_type.reserve(type.homes.size());
+    for (const sharding::Home& home : type.homes) of_type.push_back(home_for_lanes(home, sharding_.roster()));
+  }
+  options_.lanes->follow(std::move(homes));
+}
+
+// True where an order has its answer already, so that another step is due.
+bool ShardKeeper::carry_out(std::int64_t now_ms) {
+  bool is_answered = false;
+  std::size_t closed = 0;
+  std::size_t opened = 0;
+  for (const sharding::ShardOrder& order : outputs_.shards) {
+    if (order.kind == sharding::ShardOrder::Kind::close) {
+      shards_.close(order.key);
+      ++closed;
+    } else if (open(order)) {
+      ++opened;
+    } else {
+      sharding_.region().lost(order.key, now_ms);
+      is_answered = true;
+    }
+  }
+  if (opened + closed > 0) spdlog::info("sharding: {} shards open here, {} close", opened, closed);
+  for (const sharding::LogOrder& order : outputs_.log) {
+    if (log_) {
+      log_->carry_out(order);
+    } else if (order.kind != sharding::LogOrder::Kind::release) {
+      sharding_.log_lost(order.attempt, "this host has no journal");
+      is_answered = true;
+    }
+  }
+  return (log_ && log_->poll(sharding_)) || is_answered;
+}
+
+// False where the table gives this host a shard of a type that it has not offered in that shape.
+bool ShardKeeper::open(const sharding::ShardOrder& order) {
+  const sharding::HomeTable& table = sharding_.table();
+  auto type = types_.find(order.key.type, table.find(order.key.type)->shape);
+  if (!type) return false;
+  shards_.open(std::move(type), order);
+  const auto cause = static_cast<std::size_t>(table.find(order.key)->cause);
+  const bool is_new = std::exchange(opened_with_[order.key], order.decision) != order.decision;
+  if (is_new && cause < moves_.size()) ++moves_[cause];
+  return true;
+}
+
+void ShardKeeper::publish(sharding::Now now) {
+  auto view = std::make_shared<ShardingView>();
+  const sharding::HomeTable& table = sharding_.table();
+  view->self = options_.self;
+  view->coordinator = sharding_.coordinator();
+  if (view->coordinator != view_->coordinator)
+    spdlog::info("sharding: {} is the coordinator", sharding_.roster().name_of(view->coordinator));
+  const bool is_same = table.version() == view_->table->version();
+  view->table = is_same ? view_->table : std::make_shared<const sharding::HomeTable>(table);
+  for (const auto& [uid, entry] : sharding_.roster().entries()) {
+    view->members.push_back({uid, entry.profile->name, entry.profile->address, entry.state, entry.presence});
+  }
+  for (const auto& [key, entry] : sharding_.region().entries()) {
+    const auto before = view_->shards.find(key);
+    const bool stays = before != view_->shards.end() && before->second.phase == entry.shard.phase;
+    view->shards[key] = stays ? before->second : ShardingView::Shard{entry.shard.phase, now.wall_ms};
+  }
+  view->troubles = sharding_.troubles(now.ms);
+  view->troubles.insert(view->troubles.begin(), types_.refusals().begin(), types_.refusals().end());
+  view->moves = moves_;
+  view->refused_messages = refused_messages_;
+  view_ = std::move(view);
+}
+
+}  // namespace shoal::host_sharding

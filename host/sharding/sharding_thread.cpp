@@ -1,0 +1,193 @@
+#include "host/sharding/sharding_thread.hpp"
+
+#include <pthread.h>
+#include <spdlog/spdlog.h>
+
+#include <chrono>
+#include <map>
+#include <utility>
+
+#include "host/config/type_settings.hpp"
+#include "host/node/cluster_options.hpp"
+#include "host/sharding/shard_keeper.hpp"
+
+namespace shoal::host_sharding {
+
+namespace {
+
+using transport::Channel;
+
+constexpr std::int64_t warning_interval_ms = 10'000;
+
+template <class Clock>
+std::int64_t clock_ms() {
+  return std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now().time_since_epoch()).count();
+}
+
+class TransportLink final : public lanes::HostLink {
+ public:
+  TransportLink(std::shared_ptr<transport::Link> link, cluster::Uid to) : link_(std::move(link)), to_(to) {}
+
+  bool is_open() const override { return link_->is_connected() || link_->waiting_bytes(Channel::user) == 0; }
+  bool send(std::string_view bytes) override {
+    transport::Batch batch(Channel::user);
+    batch.add(bytes);
+    return link_->send(batch, to_).has_value();
+  }
+
+ private:
+  const std::shared_ptr<transport::Link> link_;
+  const cluster::Uid to_;
+};
+
+// Gives `take` each message that waits on a channel. One that it refuses is named now and then.
+template <class Take>
+void take_all(transport::Transport& transport, Channel channel, std::int64_t& next_warning_ms, Take take) {
+  std::vector<transport::Received> all;
+  transport.take(channel, all);
+  for (const transport::Received& received : all) {
+    for (const std::string_view bytes : received.batch) {
+      const Result<void> taken = take(received.from->uid, bytes);
+      if (taken || clock_ms<std::chrono::steady_clock>() < next_warning_ms) continue;
+      next_warning_ms = clock_ms<std::chrono::steady_clock>() + warning_interval_ms;
+      spdlog::warn("cluster: a message of {} at {} on the channel {} is dropped: {}", received.from->name,
+                   received.from->address, transport::name_of(channel), taken.error().message);
+    }
+  }
+}
+
+sharding::Config sharding_config(const config::Config& config) {
+  sharding::Config made;
+  made.lanes = config.node.lanes;
+  made.has_journal = has_durable_types(config);
+  if (made.has_journal) made.coordinator_role = node::journal_role;
+  made.members_min = config.cluster.members_min;
+  made.moves_max = config.sharding.moves_max;
+  made.quiet_ms = config.sharding.quiet_ms;
+  made.handover_timeout_ms = config.sharding.handover_timeout_ms;
+  return made;
+}
+
+}  // namespace
+
+void ShardingThread::Alarm::ring() {
+  {
+    const std::lock_guard lock(mutex);
+    has_rung = true;
+  }
+  rung.notify_one();
+}
+
+void ShardingThread::Alarm::wait(std::int64_t at_most_ms) {
+  std::unique_lock lock(mutex);
+  rung.wait_for(lock, std::chrono::milliseconds(at_most_ms), [this] { return has_rung; });
+  has_rung = false;
+}
+
+ShardingThread::ShardingThread() {
+  auto first = std::make_shared<ShardingView>();
+  first->troubles.emplace_back("this host gets the table of homes when it has joined its cluster");
+  view_ = std::move(first);
+}
+
+ShardingThread::~ShardingThread() { stop(); }
+
+std::function<void()> ShardingThread::waker() const {
+  return [alarm = alarm_] { alarm->ring(); };
+}
+
+void ShardingThread::follow(node::Members members) {
+  {
+    const std::lock_guard lock(mutex_);
+    if (members_)
+      members.events.insert(members.events.begin(), members_->events.begin(), members_->events.end());
+    members_ = std::move(members);
+  }
+  alarm_->ring();
+}
+
+void ShardingThread::hear(const lanes::ShardEvent& event) { keeper_->hear(event); }
+
+void ShardingThread::start(Options options) {
+  node_ = options.node;
+  transport::Transport& transport = node_->transport();
+  std::map<std::string, std::string> roles;
+  for (const config::EntityType& type : options.config->types) roles[type.name] = type.role;
+
+  ShardKeeper::Options made;
+  made.self = node_->uid();
+  made.config = sharding_config(*options.config);
+  made.lanes = options.lanes;
+  made.log = std::move(options.log);
+  made.role_of = [roles = std::move(roles)](const std::string& type) mutable { return roles[type]; };
+  // A message that finds no room is lost. The next heartbeat shows what is missing.
+  made.send = [&transport](const cluster::Profile& to, std::string_view bytes) {
+    static_cast<void>(transport.send(to.address, Channel::sharding, bytes, to.uid));
+  };
+  made.link_to = [&transport](const cluster::Profile& to) {
+    auto link = transport.link(to.address);
+    return link ? std::make_shared<TransportLink>(std::move(link), to.uid) : nullptr;
+  };
+  made.wake = waker();
+  keeper_ = std::make_unique<ShardKeeper>(std::move(made));
+
+  node_->listen(Channel::sharding, waker());
+  node_->listen(Channel::user, [&transport, lanes = options.lanes,
+                                next_warning_ms = std::int64_t{0}]() mutable {
+    take_all(transport, Channel::user, next_warning_ms, [lanes](cluster::Uid from, std::string_view bytes) {
+      return lanes->receive(from.value, bytes);
+    });
+  });
+  thread_ = std::thread([this] { run(); });
+}
+
+void ShardingThread::close_all() {
+  closes_all_ = true;
+  alarm_->ring();
+}
+
+void ShardingThread::stop() {
+  is_stopping_ = true;
+  alarm_->ring();
+  if (thread_.joinable()) thread_.join();
+}
+
+std::shared_ptr<const ShardingView> ShardingThread::view() const {
+  const std::lock_guard lock(mutex_);
+  return view_;
+}
+
+void ShardingThread::run() {
+  pthread_setname_np(pthread_self(), "sharding");
+  bool has_let_go = false;
+  while (!is_stopping_) {
+    const std::int64_t now_ms = clock_ms<std::chrono::steady_clock>();
+    take_members(now_ms);
+    take_messages(now_ms);
+    if (closes_all_) keeper_->close_all();
+    keeper_->step({now_ms, static_cast<std::uint64_t>(clock_ms<std::chrono::system_clock>())});
+    {
+      const std::lock_guard lock(mutex_);
+      view_ = keeper_->view();
+    }
+    if (keeper_->may_leave() && !std::exchange(has_let_go, true)) node_->leave();
+    alarm_->wait(keeper_->wakeup_ms() - clock_ms<std::chrono::steady_clock>());
+  }
+}
+
+void ShardingThread::take_members(std::int64_t now_ms) {
+  std::unique_lock lock(mutex_);
+  const std::optional<node::Members> members = std::exchange(members_, std::nullopt);
+  lock.unlock();
+  if (!members) return;
+  keeper_->follow({members->table, members->events, members->is_acknowledged, members->would_go_on,
+                   members->stable_after_ms, members->removal_margin_ms},
+                  now_ms);
+}
+
+void ShardingThread::take_messages(std::int64_t now_ms) {
+  take_all(node_->transport(), Channel::sharding, next_warning_ms_,
+           [&](cluster::Uid from, std::string_view bytes) { return keeper_->receive(from, bytes, now_ms); });
+}
+
+}  // namespace shoal::host_sharding

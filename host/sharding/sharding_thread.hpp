@@ -1,0 +1,93 @@
+#pragma once
+// ShardingThread: runs a ShardKeeper on a thread of its own, "sharding", between a ClusterNode and the lanes.
+// It also gives the lanes what arrives for them, on the transport's thread.
+//
+// The composition root makes it before the node, starts it when the host has joined, and stops it before the
+// lanes drain. It goes after the threads of the lanes have ended. Bounds: one copy of the members waits, with
+// all events since the last; messages wait in the transport.
+
+#include <atomic>
+#include <condition_variable>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <thread>
+#include <vector>
+
+#include "host/config/config.hpp"
+#include "host/node/cluster_node.hpp"
+#include "host/sharding/sharding_view.hpp"
+#include "journal/lane_log.hpp"
+
+namespace shoal::lanes {
+class LaneGroup;
+struct ShardEvent;
+}  // namespace shoal::lanes
+
+namespace shoal::host_sharding {
+
+class ShardKeeper;
+
+class ShardingThread {
+ public:
+  struct Options {
+    const config::Config* config = nullptr;  // read by `start` only
+    node::ClusterNode* node = nullptr;
+    lanes::LaneGroup* lanes = nullptr;
+    std::unique_ptr<journal::LaneLog> log;  // for the coordinator; null: this host has no journal
+  };
+
+  ShardingThread();
+  ~ShardingThread();
+  ShardingThread(const ShardingThread&) = delete;
+  ShardingThread& operator=(const ShardingThread&) = delete;
+
+  // For the coordinator's log. It may be called after this has gone. [any-thread]
+  std::function<void()> waker() const;
+  // For `ClusterNodeOptions::on_members`. [any-thread]
+  void follow(node::Members members);
+  // For `LaneOptions::on_shard`. [lane]
+  void hear(const lanes::ShardEvent& event);
+
+  // Once the host is leaving and has no shard any more, the thread lets the node go. [control]
+  void start(Options options);
+  bool is_started() const { return keeper_ != nullptr; }  // [control]
+  // Every shard closes where it is. [any-thread]
+  void close_all();
+  // The lanes get no more orders and no more homes. They get messages as long as the node lives. [control]
+  void stop();
+
+  // Never null. [any-thread]
+  std::shared_ptr<const ShardingView> view() const;
+
+ private:
+  struct Alarm {
+    void ring();
+    void wait(std::int64_t at_most_ms);
+
+    std::mutex mutex;
+    std::condition_variable rung;
+    bool has_rung = false;
+  };
+
+  void run();
+  void take_members(std::int64_t now_ms);
+  void take_messages(std::int64_t now_ms);
+
+  const std::shared_ptr<Alarm> alarm_ = std::make_shared<Alarm>();
+  node::ClusterNode* node_ = nullptr;
+  std::unique_ptr<ShardKeeper> keeper_;
+  std::atomic<bool> closes_all_{false};
+  std::atomic<bool> is_stopping_{false};
+
+  mutable std::mutex mutex_;  // of the members and the view
+  std::optional<node::Members> members_;
+  std::shared_ptr<const ShardingView> view_;
+
+  std::int64_t next_warning_ms_ = 0;  // [sharding]
+  std::thread thread_;                // last: it uses all of the above
+};
+
+}  // namespace shoal::host_sharding

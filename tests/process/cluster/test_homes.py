@@ -1,0 +1,149 @@
+"""Goal: only a member with the role, the module and the cluster's shape of a type is a home of its shards.
+A host that stops gives its shards away or closes them. Method: real hosts on loopback with one journal
+directory and a few shards; the list of shards and the sums of durable accounts say what has happened."""
+
+import os
+import pathlib
+import signal
+import tempfile
+import unittest
+
+from cluster_hosts import PATIENT, Member
+from broker import free_ports
+from shoal_host import DURABLE_MODULE
+
+TROUBLE_MODULE = os.environ["SHOAL_TROUBLE_MODULE"]
+ACCOUNTS = [f"account-{number}" for number in range(12)]
+
+
+class Homes(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory(prefix="shoal-journal-")
+        self.addCleanup(folder.cleanup)
+        self.journal = pathlib.Path(folder.name)
+        self.ports = free_ports(3)
+
+    def member(self, name, roles=(), tables=None, **node):
+        """Host a is the seed. `tables` replace those of a host with the durable type account."""
+        whole = {
+            "modules": [{"path": DURABLE_MODULE}],
+            "journal": {"directory": str(self.journal), "lease_ms": 100, "state_store": "memory"},
+            "sharding": {"quiet_ms": 0},
+            "types.account": {"durability": "events", "shards": 6},
+            "types.register": {"shards": 6},
+            **(tables or {}),
+        }
+        cluster = {**PATIENT, "roles": list(roles)}
+        seeds = [f"127.0.0.1:{self.ports[0]}"]
+        node = {"shutdown_grace_ms": 120_000, **node}
+        host = Member(name, self.ports["abc".index(name)], seeds, cluster, whole, **node)
+        self.addCleanup(host.close)
+        return host.start()
+
+    def three(self):
+        hosts = [self.member(name) for name in "abc"]
+        hosts[0].wait_shards("account", dict.fromkeys("abc", 2))
+        return hosts
+
+    def add(self, host, total):
+        """Adds 1 to each account, which then has that sum."""
+        for account in ACCOUNTS:
+            code, reply = host.ask("account", account, "add", {"by": 1})
+            self.assertEqual(200, code, reply)
+            self.assertEqual(total, host.ask("account", account, "look")[1]["sum"], account)
+
+    def wait_unready(self, host, words):
+        host.wait(lambda: words in host.get("/readyz?verbose")[1], f"/readyz says {words}")
+        self.assertEqual(503, host.get("/readyz")[0])
+
+    def assert_has_left(self, host):
+        self.assertEqual(0, host.wait_end(), host.log())
+        self.assertNotIn("does not let this host go in time", host.log(1000))
+
+    def test_a_role_limits_the_homes_and_the_others_need_no_journal(self):
+        account = {"types.account": {"durability": "events", "shards": 6, "role": "bank"}}
+        unused = self.journal / "unused"
+        a = self.member("a", ["web"], {**account, "journal": {"directory": str(unused)}})
+        b = self.member("b", ["bank"], account)
+        a.wait_shards("account", {"b": 6})
+        a.wait_shards("register", {"a": 3, "b": 3})
+        self.add(a, 1)
+        self.assertFalse(unused.exists())
+        b.wait(lambda: [one["load"] and one["load"]["shards"] for one in b.cluster()["members"]
+                        if one["name"] == "b"] == [9], "b counts the shards that it has")
+
+    def test_a_type_whose_role_nobody_has_is_named(self):
+        a = self.member("a", tables={"types.register": {"shards": 6, "role": "bank"}})
+        self.wait_unready(a, "load a module that has it on a member of role bank")
+        a.wait_shards("account", {"a": 6})
+
+    def test_a_module_that_comes_later_makes_a_home_only_in_the_shape_of_the_cluster(self):
+        a = self.member("a")
+        a.wait_shards("register", {"a": 6})
+        tables = {"modules": [], "types.register": {"shards": 4}}
+        b = self.member("b", tables=tables, module_directories=[os.path.dirname(DURABLE_MODULE)])
+        b.wait(lambda: b.get("/readyz")[0] == 200, "b is ready")
+        self.assertEqual({"a": 6}, b.open_shards("account"))
+        self.assertEqual(0, b.shoal("module", "load", DURABLE_MODULE)[0])
+        self.wait_unready(b, "this host has type register with 4 shards, durability none and partitioner "
+                             "murmur2, the cluster has register with 6 shards")
+        a.wait_shards("account", {"a": 3, "b": 3})
+        self.assertEqual({"a": 6}, a.open_shards("register"))
+        self.add(b, 1)
+
+    def test_a_host_that_is_refused_opens_no_type_in_the_journal(self):
+        a = self.member("a", tables={"types.register": {"durability": "state", "shards": 6}})
+        a.wait_shards("register", {"a": 6})
+        other = {"types.register": {"durability": "state", "shards": 4}}
+        b = self.member("b", tables=other)
+        self.assertEqual(78, b.wait_end())
+        self.assertIn("types.register.shards is '4' on the joining node and '6' in the cluster", b.log())
+        self.assertNotIn("shards in the journal", b.log())
+
+    def test_a_host_that_knows_no_durable_type_is_refused(self):
+        self.member("a")
+        b = self.member("b", tables={"modules": [], "types.account": {}})
+        self.assertEqual(78, b.wait_end())
+        self.assertIn("whether any types.NAME.durability is set is 'no' on the joining node", b.log())
+
+    def test_a_type_that_the_journal_refuses_after_the_join_is_named(self):
+        a = self.member("a")
+        a.wait_shards("account", {"a": 6})
+        self.assertEqual(0, a.stop())
+        a = self.member("a", tables={"types.account": {"durability": "events", "shards": 4}})
+        self.wait_unready(a, "type account has 6 shards in the journal")
+
+    def test_hosts_leave_one_after_the_other_and_all_together(self):
+        a, b, c = self.three()
+        self.add(c, 1)
+        a.process.send_signal(signal.SIGTERM)  # the coordinator
+        self.assert_has_left(a)
+        c.wait_shards("account", {"b": 3, "c": 3})
+        self.add(c, 2)
+        self.assertEqual(0, c.shoal("cluster", "leave", "b")[0])
+        self.assert_has_left(b)
+        c.wait_shards("register", {"c": 6})
+        self.add(c, 3)
+        c.process.send_signal(signal.SIGTERM)
+        self.assert_has_left(c)
+
+        hosts = self.three()
+        self.add(hosts[1], 4)
+        for host in hosts:
+            host.process.send_signal(signal.SIGTERM)
+        for host in hosts:
+            self.assert_has_left(host)
+
+    def test_a_host_whose_shard_does_not_close_ends_by_force_and_has_not_left(self):
+        tables = {"modules": [{"path": TROUBLE_MODULE}], "types.trouble": {"shards": 1}}
+        a = self.member("a", tables=tables, shutdown_grace_ms=1_000)
+        a.wait_shards("trouble", {"a": 1})
+        os.mkfifo(a.folder / "fifo")
+        self.assertEqual(0, a.shoal("ask", "trouble", "x", "block_at_stop", f'"{a.folder / "fifo"}"')[0])
+        self.assertEqual(1, a.stop())
+        self.assertRegex(a.log(), "the stop is forced .* shards")
+        self.assertNotIn("is exiting", a.log())
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
