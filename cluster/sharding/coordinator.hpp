@@ -43,7 +43,6 @@ class Coordinator {
   void step(Now now, Outputs& outputs);
 
   std::int64_t wakeup_ms() const;
-  Attempt attempt() const { return attempt_; }
   bool is_superseded() const { return is_superseded_; }
   std::uint64_t epoch_seen() const { return epoch_seen_; }
 

@@ -120,7 +120,7 @@ void Sharding::take_heartbeat(Uid from, const Heartbeat& heartbeat, std::int64_t
 }
 
 bool Sharding::is_current(Attempt attempt) const {
-  return coordinator_ && coordinator_->attempt() == attempt && !log_trouble_;
+  return coordinator_ && attempt == last_attempt_ && !log_trouble_;
 }
 
 void Sharding::log_claimed(Attempt attempt, std::uint64_t epoch, const std::vector<std::string>& records) {
