@@ -42,6 +42,7 @@ shoal_test(unit_host LABEL unit
     process/logging_test.cpp
     process/process_status_test.cpp
     process/stop_guard_test.cpp
+    sharding/shard_keeper_test.cpp
     sources/module_offsets_test.cpp
   LINKS shoal_app shoal_journal_sim shoal_module_fixtures nlohmann_json::nlohmann_json spdlog::spdlog)
 target_compile_definitions(unit_host PRIVATE SHOAL_SERVICE_UNIT="${PROJECT_SOURCE_DIR}/configs/shoal.service")

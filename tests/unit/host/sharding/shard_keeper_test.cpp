@@ -1,0 +1,161 @@
+// Goal: a host opens and closes what the table says, reports why a shard has ended, and outlives what a
+// coordinator must not send. Method: a lane with its thread; the test is member 1, the coordinator.
+#include "host/sharding/shard_keeper.hpp"
+
+#include <gmock/gmock.h>
+
+#include <array>
+
+#include "cluster/sharding/wire.hpp"
+#include "host/kafka/partitioner.hpp"
+#include "host/sharding/conversion.hpp"
+#include "tests/unit/cluster/sharding/samples.hpp"
+#include "tests/waiting.hpp"
+
+namespace shoal::host_sharding {
+namespace {
+
+class ShardKeeperTest : public testing::Test {
+ protected:
+  using Phase = sharding::Phase;
+  static constexpr cluster::Uid coordinator{1};
+  static constexpr cluster::Uid self{2};
+
+  ShardKeeperTest() {
+    lanes_.start();
+    sharding::Members members;
+    members.set(coordinator.value, cluster::MemberState::up);
+    members.set(self.value, cluster::MemberState::up);
+    keeper_.follow(members.view(), 0);
+  }
+  ~ShardKeeperTest() override {
+    lanes_.drain();
+    lanes_.join();
+  }
+
+  std::vector<std::unique_ptr<lanes::Lane>> make_lane() {
+    lanes::Lane::Options options;
+    options.host_number = self.value;
+    options.hosts = std::make_shared<lanes::Hosts>(self.value);
+    options.on_shard = [this](const lanes::ShardEvent& event) { keeper_.hear(event); };
+    std::vector<std::unique_ptr<lanes::Lane>> made;
+    made.push_back(std::make_unique<lanes::Lane>(std::move(options)));
+    return made;
+  }
+
+  ShardKeeper::Options keeper_options() {
+    ShardKeeper::Options options;
+    options.self = self;
+    options.lanes = &lanes_;
+    options.send = [this](const cluster::Profile&, std::string_view bytes) {
+      sharding::Message message = sharding::decode(bytes).value();
+      if (auto* report = std::get_if<sharding::Report>(&message)) report_ = std::move(*report);
+    };
+    options.link_to = [](const cluster::Profile&) { return nullptr; };
+    options.wake = [] {};
+    return options;
+  }
+
+  void open_type(const char* name, std::uint32_t shards) {
+    shoal_entity_type& table = tables_.at(lanes_.types().size());
+    table.name = name;
+    table.slot_size = table.slot_alignment = 8;
+    lanes_.open_type(std::make_shared<modules::EntityType>(nullptr, table, nullptr),
+                     std::make_shared<lanes::Placement>(shards, kafka::partition_of), "murmur2");
+  }
+
+  // The next table has one shard of cars, at that member.
+  void give_to(cluster::Uid member, sharding::Owner former = {}) {
+    sharding::Update update = sharding::next_of(keeper_.sharding().table());
+    if (update.is_whole()) update.types = {{key_.type, sharding::cars_shape(1, sharding::Durability::none)}};
+    update.homes = {{key_, sharding::home_at(member.value, update.version, former)}};
+    ASSERT_TRUE(keeper_.receive(coordinator, sharding::encode(update), now_ms_).has_value());
+  }
+
+  // Each step is later than the pause between two reports, and earlier than a second try.
+  void step() { keeper_.step({now_ms_ += 10, 0}); }
+  bool reports(Phase phase) {
+    const bool is_reached = comes_true([&] {
+      keeper_.step({now_ms_, 0});
+      return keeper_.view()->count(phase) == 1;
+    });
+    step();
+    return is_reached && report_.shards.size() == 1 && report_.shards.front().phase == phase;
+  }
+
+  const sharding::ShardKey key_{to_sharding(journal::type_number("cars")), ShardId{0}};
+  std::array<shoal_entity_type, 2> tables_{};
+  lanes::ActiveLimits limits_;
+  lanes::LaneGroup lanes_{make_lane(), [](const modules::EntityType&) { return lanes::TypePolicy{}; },
+                          limits_};
+  ShardKeeper keeper_{keeper_options()};
+  sharding::Report report_;  // the last one
+  std::int64_t now_ms_ = 0;
+};
+
+TEST_F(ShardKeeperTest, AShardOpensAndClosesAsTheTableSays) {
+  open_type("cars", 1);
+  give_to(self);
+  ASSERT_TRUE(reports(Phase::open));
+  EXPECT_EQ(keeper_.view()->coming(), 0U);
+  give_to(coordinator, {self, {1, 1}});
+  ASSERT_TRUE(reports(Phase::closed));
+  EXPECT_EQ(keeper_.view()->running(), 0U);
+  give_to(self, {coordinator, {1, 2}});
+  step();
+  EXPECT_EQ(keeper_.view()->coming(), 1U);
+}
+
+TEST_F(ShardKeeperTest, AShardWhoseClaimIsRefusedClosesAndNamesTheDecisionThatStands) {
+  open_type("cars", 1);
+  give_to(self);
+  ASSERT_TRUE(reports(Phase::open));
+  keeper_.hear({lanes::ShardEvent::Kind::taken, to_lanes(key_.type), key_.shard, journal::Decision{3, 4}});
+  ASSERT_TRUE(reports(Phase::refused));
+  EXPECT_EQ(report_.shards.front().standing, (sharding::Decision{3, 4}));
+  give_to(self);
+  EXPECT_TRUE(reports(Phase::open));
+}
+
+TEST_F(ShardKeeperTest, AShardWithANewerStateVersionClosesAndASecondTryIsNoMove) {
+  open_type("cars", 1);
+  give_to(self);
+  ASSERT_TRUE(reports(Phase::open));
+  keeper_.hear({lanes::ShardEvent::Kind::state_version, to_lanes(key_.type), key_.shard, {}, 7});
+  ASSERT_TRUE(reports(Phase::waiting));
+  EXPECT_EQ(report_.shards.front().state_version, 7U);
+  now_ms_ += 100;
+  ASSERT_TRUE(reports(Phase::open));
+  EXPECT_EQ(keeper_.view()->moves.at(static_cast<std::size_t>(sharding::Cause::first)), 1U);
+}
+
+TEST_F(ShardKeeperTest, AShardOfATypeInAnotherShapeDoesNotOpen) {
+  open_type("cars", 2);
+  give_to(self);
+  EXPECT_TRUE(reports(Phase::waiting));
+}
+
+TEST_F(ShardKeeperTest, ATypeWithTooManyShardsIsNamedAndOthersAreOffered) {
+  open_type("trucks", sharding::shards_max + 1);
+  open_type("cars", 1);
+  give_to(coordinator);
+  step();
+  ASSERT_EQ(report_.offers.size(), 1U);
+  EXPECT_EQ(report_.offers.front().shape.name, "cars");
+  EXPECT_THAT(keeper_.view()->troubles, testing::ElementsAre(testing::HasSubstr("trucks has 16385 shards")));
+}
+
+TEST_F(ShardKeeperTest, WhatCannotBeReadOrNamesNoShardIsDroppedAndCounted) {
+  sharding::Update update = sharding::next_of(keeper_.sharding().table());
+  update.homes = {{key_, {}}};
+  const std::string bytes = sharding::encode(update);
+  EXPECT_THAT(keeper_.receive(coordinator, bytes, 0).error().message,
+              testing::HasSubstr("shard that is none"));
+  EXPECT_FALSE(keeper_.receive(coordinator, bytes.substr(0, bytes.size() - 1), 0).has_value());
+  step();
+  EXPECT_EQ(keeper_.view()->refused_messages, 2U);
+  EXPECT_EQ(keeper_.view()->table->version(), sharding::Decision{});
+}
+
+}  // namespace
+}  // namespace shoal::host_sharding
