@@ -15,6 +15,7 @@ shoal_library(shoal_lanes
     due_turns.cpp
     durable_batches.cpp
     durable_shards.cpp
+    handover.cpp
     inspection.cpp
     lane.cpp
     lane_checkpoints.cpp

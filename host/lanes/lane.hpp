@@ -97,6 +97,8 @@ class Lane {
   void credit(HostIndex host, const Credit& credit) { remote_->credit(host, credit); }
   // See LaneSources::open.
   Result<void> open_source(SourcePlan plan);
+  // See LaneSources::begin.
+  void begin_partition(const FoundStart& found) { sources_.begin(found); }
   // Does something with a source that is read here; nothing where it is not.
   void with_source(SourceIndex source, const std::function<void(SourceReader&)>& act);
   // Counts the entities that may leave memory for want of it; passivates some of them. Bounded steps, one a

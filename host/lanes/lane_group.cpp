@@ -83,15 +83,17 @@ void LaneGroup::close_shard(const OpenType& type, ShardId shard, std::chrono::mi
   SHOAL_ASSERT(away_.try_emplace(key).second);
   const LaneIndex index = type.placement->lane_of(shard);
   choice_.release(*type.placement, shard);
-  lane(index).put([this, key, limit, done = std::move(done)](Lane& self) {
-    self.close_shard(key.first, key.second, limit, [this, key, done](ClosedShard closed) {
+  // The log of a durable shard knows where its partitions have ended.
+  const bool hands_over = is_in_cluster() && type.durability == Durability::none;
+  lane(index).put([this, key, limit, hands_over, done = std::move(done)](Lane& self) {
+    self.close_shard(key.first, key.second, limit, [this, key, hands_over, done](ClosedShard closed) {
       {
         const std::lock_guard lock_of_lane(mutex_);
         AwayShard& away = away_.at(key);
         away.has_closed = true;
-        std::ranges::move(closed.sources, std::back_inserter(away.sources));
+        if (!is_in_cluster()) std::ranges::move(closed.sources, std::back_inserter(away.sources));
       }
-      done({});
+      done(hands_over ? handover_of(closed.sources) : "");
     });
   });
 }
@@ -104,6 +106,7 @@ void LaneGroup::open_shard(const OpenType& type, ShardId shard, const ShardOpeni
   lane(index).put([type = type.number, shard, decision = opening.decision](Lane& self) {
     self.open_shard(type, shard, decision);
   });
+  if (is_in_cluster()) away.mapped().sources = shard_sources_.arrive(type.number, shard, opening.handover);
   for (SourcePlan& plan : away.mapped().sources) put_source(index, std::move(plan));
   for (Task& task : away.mapped().orders) lane(index).put(std::move(task));
 }
@@ -112,7 +115,12 @@ void LaneGroup::order(const OpenType& type, ShardId shard, Task task) {
   const std::lock_guard lock(mutex_);
   const auto away = away_.find(ShardKey(type.number, shard));
   if (away == away_.end()) return lane(type, shard).put(std::move(task));
-  away->second.orders.push_back(std::move(task));
+  if (!is_in_cluster()) away->second.orders.push_back(std::move(task));
+}
+
+void LaneGroup::give_start(const OpenType& type, Partition partition, FoundStart found) {
+  order(type, type.placement->shard_of(partition),
+        [found = std::move(found)](Lane& self) { self.begin_partition(found); });
 }
 
 // Requires: mutex_ is held, so that a lane gets its orders in the order in which they were decided.
@@ -131,6 +139,13 @@ void LaneGroup::open_source(const OpenType& type, const SourcePlan& plan) {
   for (const PartitionPlan& partition : plan.partitions) {
     const ShardId shard = type.placement->shard_of(partition.partition);
     const auto away = away_.find(ShardKey(type.number, shard));
+    if (is_in_cluster()) {
+      SourcePlan own = empty;
+      own.partitions.push_back(partition);
+      own = shard_sources_.add(type.number, shard, std::move(own));
+      if (away == away_.end()) put_source(type.placement->lane_of(shard), std::move(own));
+      continue;
+    }
     SourcePlan& taker = away == away_.end() ? of_lanes[type.placement->lane_of(shard).value]
                                             : away->second.sources.emplace_back(empty);
     taker.partitions.push_back(partition);

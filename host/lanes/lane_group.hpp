@@ -18,6 +18,7 @@
 #include "host/lanes/lane.hpp"
 #include "host/lanes/lane_choice.hpp"
 #include "host/lanes/remote/homes.hpp"
+#include "host/lanes/shard_sources.hpp"
 #include "host/lanes/type_directory.hpp"
 
 namespace shoal::lanes {
@@ -91,10 +92,13 @@ class LaneGroup {
   Result<void> receive(std::uint64_t from, std::string_view bytes);
   std::uint64_t bad_frames() const { return bad_frames_.load(std::memory_order_relaxed); }
 
-  // Lets each lane read those partitions of the plan whose shards it has. [any-thread]
+  // Lets each lane read those partitions of the plan whose shards it has, now and later. In a cluster the
+  // plan's starts are void: a partition begins where its shard's log or handover says, else its lane reports
+  // `Trouble::Kind::start_wanted`, and waits for `give_start`. [any-thread]
   void open_source(const OpenType& type, const SourcePlan& plan);
+  void give_start(const OpenType& type, Partition partition, FoundStart found);
   // Gives an order to the lane of a shard. While the shard closes or is closed, the order waits until it has
-  // opened, with its sources. [any-thread]
+  // opened, with its sources; in a cluster it is dropped. [any-thread]
   void order(const OpenType& type, ShardId shard, Task task);
   // Nothing more of the source is taken, or it is again. [any-thread]
   void hold_source(SourceIndex source);
@@ -113,7 +117,7 @@ class LaneGroup {
  private:
   struct AwayShard {
     bool has_closed = false;
-    std::vector<SourcePlan> sources;  // that go with it, or have come since
+    std::vector<SourcePlan> sources;  // without a cluster: that go with it, or have come since
     std::vector<Task> orders;
   };
 
@@ -131,6 +135,7 @@ class LaneGroup {
   std::vector<std::shared_ptr<const OpenType>> types_;
   std::function<void()> type_opened_;
   std::map<ShardKey, AwayShard> away_;  // that close, or are not here
+  ShardSources shard_sources_;          // in a cluster
   std::set<SourceIndex> held_sources_;
   std::atomic<std::uint32_t> opening_{0};  // types, each as often as lanes have yet to open it
 };

@@ -73,22 +73,40 @@ void LaneSources::align(const Shard& shard) {
                      [this](SourceReader& reader, LanePartition& partition) { align(reader, partition); });
 }
 
+void LaneSources::begin(const FoundStart& found) {
+  SourceReader* reader = find(found.source);
+  if (reader == nullptr) return;
+  for (const auto& partition : reader->partitions()) {
+    if (partition->stay != found.stay || !partition->plan.needs_start) continue;
+    partition->plan.start = found.start;
+    partition->plan.lost_reason = found.lost_reason;
+    partition->plan.needs_start = false;
+    align(*reader, *partition);
+  }
+}
+
 void LaneSources::align(SourceReader& reader, LanePartition& partition) {
   if (!partition.shard->recovery().misplaced().empty())
     return reader.fail(partition, partition.shard->recovery().misplaced());
   ShardJournal* journal = partition.shard->journal();
-  if (journal == nullptr || !journal->is_open()) return;
+  if (journal == nullptr) {
+    if (partition.plan.needs_start) return reader.ask_for_start(partition);
+    if (partition.is_assigned()) return;
+    return reader.read_from(partition, partition.plan.start, std::nullopt, partition.origin);
+  }
+  if (!journal->is_open()) return;
   partition.source_number = journal::type_number(partition.plan.topic).value;
   const Partition number = partition.plan.partition;
   const auto* position = journal->positions().find(partition.source_number, number);
   if (position == nullptr) {
+    if (partition.plan.needs_start) return reader.ask_for_start(partition);
     if (!partition.plan.lost_reason.empty()) return reader.fail(partition, partition.plan.lost_reason);
     journal->positions().begin_partition(partition.source_number, number, partition.plan.start);
   }
   const Offset from = position == nullptr ? partition.plan.start : position->low;
   partition.replayed_up_to =
       position == nullptr || position->above.empty() ? from : Offset{position->above.back().value + 1};
-  const bool is_known = ctx_.origins[partition.origin].partition == &partition;
+  const bool is_known = partition.is_assigned() && ctx_.origins[partition.origin].partition == &partition;
   const bool has_last = position != nullptr && position->last.offset >= Offset{0};
   if (is_known && !has_last && partition.position == from && partition.ledger.window() == 0) return;
   ctx_.origins.forget(partition.origin);

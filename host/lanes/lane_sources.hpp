@@ -31,6 +31,8 @@ class LaneSources {
 
   // The partitions of a durable shard are read from where its log says, whatever the group has.
   void align(const Shard& shard);
+  // The partition that has asked for its start begins. Nothing follows where it has left since.
+  void begin(const FoundStart& found);
   // The shard's log is empty, though records of its partitions have finished: its entities would answer, and
   // go on, from nothing. Each such partition is held by name, and the log notes nothing, so that the next
   // start finds the same.

@@ -147,11 +147,17 @@ void RecordRun::stop_before(const shoal_record& record) {
   running_->reader->give_back(*running_->partition, Offset{record.offset}, untaken);
   const Shard& shard = *running_->partition->shard;
   const std::string& type = shard.type().name;
+  std::string first_step =
+      shard.is_durable() ? "" : "restart the host, which then follows the topic as it is, or ";
+  // A member that starts takes the cluster's shard count and partitioner.
+  if (running_->reader->plan().follows_shards) {
+    first_step = "stop all members and " +
+                 (shard.is_durable() ? "" : "set types." + type + ".shards to the topic's partitions, or ");
+  }
   running_->reader->fail(
       *running_->partition,
       ctx_.turn.error() + ": partitions were added to the topic while type " + type +
-          " kept its shards, or a producer uses another partitioner; " +
-          (shard.is_durable() ? "" : "restart the host, which then follows the topic as it is, or ") +
+          " kept its shards, or a producer uses another partitioner; " + first_step +
           "name the partitioner in types." + type +
           ".partitioner, or set misplaced_records = \"refuse\" in the source, which makes such records dead "
           "letters");

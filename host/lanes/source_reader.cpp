@@ -42,20 +42,35 @@ Result<void> SourceReader::assign(std::span<const PartitionPlan> partitions,
   std::vector<kafka::PartitionStart> starts;
   starts.reserve(partitions.size());
   for (const PartitionPlan& partition : partitions) {
-    starts.push_back({partition.topic, partition.partition, partition.start});
+    if (!partition.needs_start) starts.push_back({partition.topic, partition.partition, partition.start});
   }
   SHOAL_TRY(slots, consumer_->assign(starts));
-  for (std::size_t i = 0; i < slots.size(); ++i) {
-    const PartitionPlan& partition = partitions[i];
-    partition.counters->position.store(partition.start.value);
-    partition.counters->next_commit.store(partition.start.value);
-    partitions_.push_back(
-        std::make_unique<LanePartition>(partition, slots[i], shard_of(partition.partition)));
-    partitions_.back()->failed = partitions_.back()->stopped = partition.is_stopped;
-    if (partition.is_anew) start_anew(partition.topic, partition.partition, partition.start);
+  auto slot = slots.begin();
+  for (const PartitionPlan& plan : partitions) {
+    LanePartition& partition = *partitions_.emplace_back(std::make_unique<LanePartition>(
+        plan, plan.needs_start ? LanePartition::no_slot : *slot++, shard_of(plan.partition)));
+    partition.stay = ++stays_;
+    partition.failed = partition.stopped = plan.is_stopped;
+    if (plan.needs_start) {
+      plan.counters->reading = Reading::not_yet;
+    } else {
+      show_begun(partition);
+    }
+    if (plan.is_anew) start_anew(plan.topic, plan.partition, plan.start);
   }
   schedule_commit();
   return success();
+}
+
+// In a cluster the group gets the start at once: the next home goes on there if this host dies.
+void SourceReader::show_begun(LanePartition& partition) {
+  PartitionCounters& counters = *partition.plan.counters;
+  counters.position = partition.position.value;
+  counters.next_commit = partition.position.value;
+  if (!plan_.follows_shards) return;
+  counters.reading = Reading::here;
+  partition.asked = partition.confirmed = no_offset;
+  commit_due_ = clock_.now();
 }
 
 std::optional<SourceReader::Batch> SourceReader::take() {
@@ -86,6 +101,7 @@ std::optional<SourceReader::Batch> SourceReader::take_from(LanePartition& partit
 TakesNone SourceReader::takes_none(const LanePartition& partition) const {
   if (held_ || partition.failed || partition.is_leaving) return TakesNone::told;
   if (!partition.shard->takes_records()) return TakesNone::journal;
+  if (!partition.is_assigned()) return TakesNone::told;
   if (partition.ledger.window() >= plan_.in_flight_records_max) return TakesNone::unfinished;
   return partition.retained_bytes >= partition_retained_bytes_max ? TakesNone::retained : TakesNone::no;
 }
@@ -153,13 +169,27 @@ PartitionPlan SourceReader::leave(LanePartition& partition) {
   plan.start = partition.anew.value_or(partition.ledger.committable());
   plan.is_stopped = partition.stopped;
   plan.is_anew = partition.anew.has_value();
+  if (plan_.follows_shards) {
+    const std::optional<Offset> end = reached(partition);
+    plan.needs_start = !end;
+    partition.position = end.value_or(no_offset);
+    plan.counters->forget_offsets();
+    tell(partition, Trouble::Kind::left, "");
+  }
   partition.forget_unfinished(plan.start);
-  const kafka::PartitionSlot slot = partition.slot;
-  if (const auto unassigned = consumer_->unassign(std::span(&slot, 1)); !unassigned)
+  if (const auto unassigned = unassign(partition); !unassigned)
     spdlog::error("source {}: {}: {}", plan_.name, name_of(partition.plan), unassigned.error().message);
   std::erase_if(partitions_, [&partition](const auto& one) { return one.get() == &partition; });
   next_partition_ = 0;
   return plan;
+}
+
+Result<void> SourceReader::unassign(const LanePartition& partition) {
+  return partition.is_assigned() ? consumer_->unassign(std::span(&partition.slot, 1)) : success();
+}
+
+void SourceReader::ask_for_start(const LanePartition& partition) const {
+  tell(partition, Trouble::Kind::start_wanted, "");
 }
 
 void SourceReader::schedule_commit() {
@@ -182,7 +212,7 @@ void SourceReader::report(LanePartition& partition, Trouble::Kind kind, std::str
 
 void SourceReader::tell(const LanePartition& partition, Trouble::Kind kind, std::string reason) const {
   on_trouble_({kind, plan_.source, partition.plan.topic, partition.plan.partition, partition.position,
-               std::move(reason)});
+               std::move(reason), partition.stay});
 }
 
 void SourceReader::go_on(const std::string& topic, Partition number, Offset at) {
@@ -231,18 +261,26 @@ void SourceReader::start_anew(const std::string& topic, Partition number, Offset
   schedule_commit();
 }
 
+// Where the next reader goes on; none where this host can't say that. Another host may have the partition of
+// a shard that has lost its log.
+std::optional<Offset> SourceReader::reached(const LanePartition& partition) const {
+  const ShardJournal* journal = partition.shard->journal();
+  if (!partition.is_assigned() || (plan_.follows_shards && journal != nullptr && !journal->is_open()))
+    return std::nullopt;
+  if (partition.anew || partition.unsure) return partition.anew;
+  return partition.ledger.committable();
+}
+
 // The offset that the group may have; none where it may not have any.
 std::optional<Offset> SourceReader::committable(const LanePartition& partition) const {
   if (!plan_.commits) return std::nullopt;
-  if (partition.anew) return partition.anew;
-  if (partition.unsure) return std::nullopt;
   // A log that does not know a partition of which the group has an offset counts as lost: the group gets its
   // first one when the log knows the partition.
   if (const ShardJournal* journal = partition.shard->journal();
-      journal != nullptr && partition.plan.counters->committed == unknown_offset &&
+      journal != nullptr && !partition.anew && partition.plan.counters->committed == unknown_offset &&
       !journal->positions().knows(partition.source_number, partition.plan.partition))
     return std::nullopt;
-  return partition.ledger.committable();
+  return reached(partition);
 }
 
 std::vector<kafka::CommitPosition> SourceReader::behind(Offset LanePartition::*known) const {
@@ -300,6 +338,7 @@ void SourceReader::tick(Clock::time_point now) {
       if (!partition->failed && !partition->is_leaving) pass_over(*partition, end);
     }
     partition->plan.counters->takes_none.store(takes_none(*partition), std::memory_order_relaxed);
+    if (!partition->is_assigned()) continue;
     if (const auto end = consumer_->high_watermark(partition->slot)) {
       partition->plan.counters->high_watermark.store(*end, std::memory_order_relaxed);
     }
@@ -400,12 +439,11 @@ void SourceReader::handle(const kafka::ConsumerEvent& event) {
 }
 
 void SourceReader::assign_anew(LanePartition& partition) {
-  const kafka::PartitionSlot slot = partition.slot;
   const bool wants_proof = partition.proof && partition.proof_step != ProofStep::follower;
   const Offset from = wants_proof ? partition.proof->offset : partition.position;
   const kafka::PartitionStart start{partition.plan.topic, partition.plan.partition, from};
-  const auto unassigned = consumer_->unassign(std::span(&slot, 1));
-  if (!unassigned) return fail(partition, unassigned.error().message);
+  if (const auto unassigned = unassign(partition); !unassigned)
+    return fail(partition, unassigned.error().message);
   const auto slots = consumer_->assign(std::span(&start, 1));
   if (!slots) return fail(partition, slots.error().message);
   partition.slot = slots.value().front();
@@ -420,8 +458,8 @@ void SourceReader::read_from(LanePartition& partition, Offset at, const std::opt
   partition.proof_step = ProofStep::record;
   partition.forget_unfinished(at);
   partition.position = at;
-  partition.plan.counters->position.store(at.value);
-  partition.plan.counters->next_commit.store(at.value);
+  partition.plan.needs_start = false;
+  show_begun(partition);
   if (partition.failed) return;  // where it goes on, it goes on from there
   assign_anew(partition);
   schedule_commit();

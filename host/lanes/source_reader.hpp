@@ -43,6 +43,7 @@ struct SourcePlan {
   std::string last_commit_note;  // and when the lane has ended
   bool holds_misplaced = true;   // records whose keys belong elsewhere; else they become dead letters
   bool is_held = false;          // nothing is taken before `resume`
+  bool follows_shards = false;   // its partitions come from other hosts and go there, with their shards
   std::chrono::milliseconds commit_interval{1'000};
   // Offsets are committed again so often, changed or not: Kafka forgets those of groups without members that
   // nobody has committed for `offsets.retention.minutes`.
@@ -62,6 +63,8 @@ struct Trouble {
     fetch_failed,   // it is tried again
     commit_failed,  // of its offset; it is tried again
     committed,      // after that: it has succeeded
+    start_wanted,   // it has come with its shard, and nothing here knows its start: a `FoundStart` follows
+    left,           // with its shard, and its troubles with it; `next` is where it has ended, or -1
   };
   Kind kind = Kind::stopped;
   SourceIndex source;
@@ -69,6 +72,15 @@ struct Trouble {
   Partition partition;
   Offset next;  // that is to be read
   std::string reason;
+  std::uint64_t stay = 0;  // tells this time that the partition is here from earlier ones
+};
+
+// The answer to `start_wanted`.
+struct FoundStart {
+  SourceIndex source;
+  std::uint64_t stay = 0;  // of the question
+  Offset start;
+  std::string lost_reason = {};  // as in PartitionPlan
 };
 
 // The operator's next step where the topic is not the one that the journal knows.
@@ -98,6 +110,9 @@ enum class ProofStep : std::uint8_t {
 
 // A partition being read.
 struct LanePartition {
+  // Of a partition that the consumer does not have, since its start is not known.
+  static constexpr kafka::PartitionSlot no_slot{0xffff'ffffU};
+
   LanePartition(PartitionPlan from, kafka::PartitionSlot at, Shard& to)
       : plan(std::move(from)),
         slot(at),
@@ -108,10 +123,12 @@ struct LanePartition {
 
   // Records that were taken finish no more, and are not in flight: the ledger begins anew at `at`.
   void forget_unfinished(Offset at);
+  bool is_assigned() const { return slot != no_slot; }
 
   PartitionPlan plan;
   kafka::PartitionSlot slot;
   Shard* shard;
+  std::uint64_t stay = 0;    // as in Trouble
   std::uint64_t origin = 0;  // labels outputs, so that a report finds its ledger
   OffsetLedger ledger;
   Offset position;                  // next to take
@@ -179,8 +196,11 @@ class SourceReader {
   // not got that offset, records are read again.
   void begin_to_leave(LanePartition& partition);
   bool has_committed(const LanePartition& partition) const;
-  // Gives the partition's plan, which begins where its reading goes on.
+  // Gives the partition's plan, which begins where its reading goes on, or needs a start.
   PartitionPlan leave(LanePartition& partition);
+
+  // Asks the control side where the partition begins.
+  void ask_for_start(const LanePartition& partition) const;
 
   // The last records that were taken, from `first` on, are none that were: they have had no turn. Requires:
   // the partition fails now.
@@ -226,13 +246,16 @@ class SourceReader {
   TakesNone takes_none(const LanePartition& partition) const;
   // Where `known` of a partition is behind what may be committed.
   std::vector<kafka::CommitPosition> behind(Offset LanePartition::*known) const;
+  std::optional<Offset> reached(const LanePartition& partition) const;
   std::optional<Offset> committable(const LanePartition& partition) const;
   void start_commit(Clock::time_point now);
   void handle(const kafka::ConsumerEvent& event);
   LanePartition* find(kafka::PartitionSlot slot);
   LanePartition* find(const std::string& topic, Partition partition);
   void schedule_commit();
+  void show_begun(LanePartition& partition);
   void commit_failures(const std::vector<kafka::ConsumerEvent>& events);
+  Result<void> unassign(const LanePartition& partition);
   void assign_anew(LanePartition& partition);
   std::span<shoal_record> after_proof(LanePartition& partition, std::span<shoal_record> taken);
 
@@ -244,6 +267,7 @@ class SourceReader {
   std::vector<shoal_record> records_;
   std::vector<kafka::ConsumerEvent> events_;
   std::size_t next_partition_ = 0;
+  std::uint64_t stays_ = 0;
   bool held_;
   bool batch_is_out_ = false;
   std::uint64_t finished_since_commit_ = 0;

@@ -10,7 +10,7 @@
 namespace shoal::sources {
 
 struct CommitNote {
-  std::uint64_t run = 0;  // random, of this start of the host
+  std::uint64_t run = 0;  // random, of this start of the host; of a member its uid
   std::uint32_t process = 0;
   std::string machine;
   std::string node;        // its node.name

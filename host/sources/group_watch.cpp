@@ -17,7 +17,7 @@ bool GroupWatch::look(std::span<const Found> all, Clock::time_point now) {
     const auto note = read_commit_note(found.note);
     if (note && note->run == options_.run) continue;
     has_foreign = true;
-    if (note && note->has_ended) continue;
+    if (note && (note->has_ended || (options_.is_member && options_.is_member(note->run)))) continue;
     if (!note) {
       if (set++ == 0) first_set = &found;
       continue;
@@ -40,7 +40,8 @@ std::vector<std::string> GroupWatch::warnings() const {
 std::string GroupWatch::text_of_host(const CommitNote& other, const Found& found) const {
   return "host " + other.node + " (process " + std::to_string(other.process) + " on " + other.machine +
          ") reads " + found.partition + " as group " + options_.group +
-         ", too: each record is done by both hosts; stop one of them, or give each its own partitions";
+         ", too: each record is done by both hosts; stop one of them, or make them one cluster "
+         "(cluster.seeds), which shares the partitions";
 }
 
 std::string GroupWatch::text_of_reset(const Found& found, std::size_t count) const {

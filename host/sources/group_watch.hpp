@@ -5,10 +5,12 @@
 // A host learns of it from what the group has for partitions whose offsets it has committed before itself.
 // Whatever it finds there that is not its own, it commits its own again: so the other host finds it, too, and
 // a restart reads nothing again. A host that has stopped in order, as one does in a rolling update, is no
-// second one. Pure; used by one thread.
+// second one, nor is a member of this host's cluster: its commit has come after it lost the partition.
+// Pure; used by one thread.
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <span>
@@ -24,11 +26,14 @@ class GroupWatch {
  public:
   using Clock = std::chrono::steady_clock;
 
+  using IsMember = std::function<bool(std::uint64_t run)>;
+
   struct Options {
     std::string group;
     std::uint64_t run = 0;  // of this host
     bool is_durable = false;
     std::chrono::milliseconds patience{60'000};  // another host counts until it was not seen for so long
+    IsMember is_member = {};                     // empty: this host runs alone
   };
   // The group's commit of a partition.
   struct Found {

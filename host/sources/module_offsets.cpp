@@ -164,7 +164,21 @@ void ModuleOffsets::release(const Question& question, const std::vector<Offset>&
   const std::lock_guard lock(mutex_);
   const auto module = find(question.module);
   if (!module) return;  // it was never asked, so nothing was read
-  put([generation = module.value(), question, next] { tell(*generation, question, next); });
+  const auto [untold, is_first] = untold_.try_emplace(question.source);
+  for (std::size_t i = 0; i < next.size(); ++i)
+    untold->second[{question.partitions[i].topic, question.partitions[i].partition}] = next[i];
+  if (!is_first) return;
+  put([this, generation = module.value(), all = Question{question.module, question.source, {}}]() mutable {
+    std::unique_lock call_lock(mutex_);
+    const auto ends = untold_.extract(all.source);
+    call_lock.unlock();
+    std::vector<Offset> offsets;
+    for (const auto& [partition, end] : ends.mapped()) {
+      all.partitions.push_back({partition.first, partition.second});
+      offsets.push_back(end);
+    }
+    tell(*generation, all, offsets);
+  });
 }
 
 // Requires: the mutex is held.

@@ -3,8 +3,9 @@
 //
 // A module may wait for its database in these calls, so they have a thread of their own [offsets], one call
 // at a time: neither a lane nor another source's requests to Kafka wait for them. Who asks does not wait
-// either, but asks again until the answer is there. Bounds: one open question a source, one release a source.
-// A call that never ends keeps its source waiting, by name, and makes the stop of the host a forced one.
+// either, but asks again until the answer is there. Bounds: one open question a source, one release a
+// partition. A call that never ends keeps its source waiting, by name, and makes the stop of the host a
+// forced one.
 
 #include <chrono>
 #include <condition_variable>
@@ -17,6 +18,7 @@
 #include <optional>
 #include <string>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include "host/kafka/topics.hpp"
@@ -56,8 +58,8 @@ class ModuleOffsets {
   // [any-thread]
   Result<Starts> starts(const Question& question);
 
-  // Tells the module of `question` where its partitions have ended. A failure is an error in the log.
-  // [any-thread]
+  // Tells the module of `question` where its partitions have ended. What waits to be told goes
+  // together, and of one partition the newest. A failure is an error in the log. [any-thread]
   void release(const Question& question, const std::vector<Offset>& next);
 
   // Whether no call is in progress or waits. [any-thread]
@@ -72,6 +74,8 @@ class ModuleOffsets {
     std::optional<Result<Starts>> answer;
   };
 
+  using Ends = std::map<std::pair<std::string, Partition>, Offset>;  // by topic and partition
+
   Error not_yet(const Asked& asked) const;
   void put(std::function<void()> call);
   void run();
@@ -81,6 +85,7 @@ class ModuleOffsets {
   std::condition_variable changed_;
   std::map<std::string, std::shared_ptr<const modules::Generation>> modules_;  // by id, that keep offsets
   std::map<std::string, Asked> asked_;                                         // by source
+  std::map<std::string, Ends> untold_;                                         // by source
   std::deque<std::function<void()>> calls_;
   std::uint64_t tickets_ = 0;
   bool calling_ = false;

@@ -86,7 +86,8 @@ SourceController::SourceController(Options options)
           ProgressWatch(std::min<std::chrono::milliseconds>(
               output_patience, std::chrono::milliseconds(options_.config->node.progress_warning_ms)))),
       random_(options_.random_seed),
-      note_(note_of(options_.config->node.name, random_())),
+      note_(note_of(options_.config->node.name,
+                    is_in_cluster() ? options_.lanes->lane(LaneIndex{0}).options().host_number : random_())),
       module_offsets_(
           {std::chrono::milliseconds(options_.config->node.turn_warning_ms), [this] { look_soon(); }}) {
   options_.lanes->on_source_failed([this](const lanes::SourcePlan& plan, const Error& why) {
@@ -94,6 +95,9 @@ SourceController::SourceController(Options options)
     report_trouble(
         {lanes::Trouble::Kind::stopped, plan.source, first.topic, first.partition, first.start, why.message});
   });
+  const auto is_member = [this](std::uint64_t run) {
+    return is_in_cluster() && options_.sharding()->find(cluster::Uid{run}) != nullptr;
+  };
   for (const config::Source& configured : options_.config->sources) {
     auto source = std::make_unique<Source>();
     source->config = &configured;
@@ -101,7 +105,7 @@ SourceController::SourceController(Options options)
     source->progress = std::make_unique<SourceProgress>(SourceProgress::Options{
         &configured, options_.config->kafka.bootstrap_servers,
         durability_of(*options_.config, configured.type) != "none", note_.run,
-        std::chrono::milliseconds(options_.config->node.progress_warning_ms), request_timeout});
+        std::chrono::milliseconds(options_.config->node.progress_warning_ms), request_timeout, is_member});
     for (const std::string& topic : configured.topics) {
       if (config::is_topic_pattern(topic)) {
         source->patterns.emplace_back(topic);
@@ -175,13 +179,23 @@ std::vector<std::string> SourceController::topics_of(std::string_view type) cons
   return topics;
 }
 
+bool SourceController::has_a_type() const {
+  const std::lock_guard lock(mutex_);
+  return std::ranges::any_of(sources_,
+                             [this](const auto& one) { return loaded_.contains(one->config->type); });
+}
+
 void SourceController::loop() {
   std::unique_lock lock(mutex_);
   while (!stopping_) {
     const bool has_changed = std::exchange(look_now_, false);
     lock.unlock();
+    for (const auto& source : sources_) {
+      if (has_changed) source->starting.hurry();
+      if (!is_stopping()) give_starts(*source);
+    }
     look_at_outputs();
-    if (sources_.empty()) look_at_sinks();
+    if (is_in_cluster() ? !has_a_type() : sources_.empty()) look_at_sinks();
     for (const auto& source : sources_) {
       if (is_stopping()) break;
       if (has_changed) source->opening.hurry();
@@ -201,6 +215,7 @@ SourceController::Clock::time_point SourceController::next_look(Clock::time_poin
   for (const auto& source : sources_) {
     is_in_trouble = is_in_trouble || source->state == State::held;
     if (source->state == State::waiting) next = std::min(next, source->opening.due());
+    if (!source->startless.empty()) next = std::min(next, source->starting.due());
   }
   return std::min(next, now + (is_in_trouble ? trouble_interval : watch_interval));
 }
@@ -241,7 +256,7 @@ Result<void> SourceController::open(Source& source) {
     const std::lock_guard lock(mutex_);
     source.partitions = std::move(partitions);
   }
-  source.counts = std::move(counts);
+  source.counts = source.first_counts = std::move(counts);
   source.type = std::move(open_type);
   source.message = message;
   source.refresh_due = Clock::now() + std::chrono::milliseconds(config.topic_refresh_interval_ms);
@@ -321,7 +336,8 @@ void SourceController::set_state(Source& source, State state, std::string reason
   source.state = state;
   source.reason = std::move(reason);
   if (state == State::running) {
-    spdlog::info("source {}: reads {} partitions{}", source.config->name, source.partitions.size(),
+    spdlog::info("source {}: {} {} partitions{}", source.config->name,
+                 is_in_cluster() ? "the cluster reads" : "reads", source.partitions.size(),
                  text_of_keeper(*source.config));
   } else {
     spdlog::warn("source {}: {}", source.config->name, source.reason);
@@ -336,19 +352,52 @@ void SourceController::set_kafka(std::string reason) {
 void SourceController::report_trouble(lanes::Trouble trouble) {
   Source& source = *sources_[trouble.source.value];
   if (is_tried_again(trouble.kind)) return source.progress->report(trouble, Clock::now());
+  if (trouble.kind == lanes::Trouble::Kind::left) return forget(source, trouble);
   const std::lock_guard lock(mutex_);
+  if (trouble.kind == lanes::Trouble::Kind::start_wanted) {
+    source.startless[name_of(trouble.topic, trouble.partition)] = trouble;
+    look_now_ = true;
+    return changed_.notify_all();
+  }
   source.troubles[name_of(trouble.topic, trouble.partition)] = trouble.reason;
   if (trouble.kind != lanes::Trouble::Kind::stopped) source.questions.push_back(std::move(trouble));
 }
 
+// Empty where a member is a home of the source's type, and without a cluster. Requires: the mutex is locked.
+std::string SourceController::why_nobody_reads(const Source& source) const {
+  if (!is_in_cluster()) return "";
+  const std::string& type = source.config->type;
+  if (const auto why = why_no_homes(*options_.sharding(), type)) return *why;
+  if (loaded_.contains(type)) return "type " + type + " has no homes yet";
+  const std::string& role = settings_of(*options_.config, type).role;
+  return "no member can run type " + type + ": load a module that has it on a member" +
+         (role.empty() ? "" : " of role " + role);
+}
+
 // Why the source is not read, or not all of it, or does not go on. Requires: the mutex is locked.
-std::string SourceController::whole_reason(const Source& source) {
-  std::string whole = source.reason;
+std::string SourceController::whole_reason(const Source& source) const {
+  if (is_in_cluster() && !loaded_.contains(source.config->type)) return why_nobody_reads(source);
+  std::string whole = source.state == State::running ? why_nobody_reads(source) : source.reason;
+  if (const std::size_t count = source.startless.size(); count > 0) {
+    const std::string more = count == 1 ? "" : " and " + std::to_string(count - 1) + " more";
+    append_trouble(
+        whole, source.startless.begin()->first + more,
+        "the start is not known yet" + (source.why_startless.empty() ? "" : ": " + source.why_startless));
+  }
   for (const auto& [partition, trouble] : source.troubles) append_trouble(whole, partition, trouble);
   for (const auto& [topic, why] : source.refused) whole += (whole.empty() ? "" : "; ") + why;
   if (const std::string why = source.progress->reason(); !why.empty())
     whole += (whole.empty() ? "" : "; ") + why;
   return whole;
+}
+
+// A member without the source's type has none of its partitions to read. Requires: the mutex is locked.
+std::string SourceController::state_of(const Source& source) const {
+  const bool lacks_type = is_in_cluster() && !loaded_.contains(source.config->type);
+  if (source.state == State::waiting && !lacks_type) return "waiting";
+  const bool is_held =
+      source.state == State::held || !source.troubles.empty() || !why_nobody_reads(source).empty();
+  return is_held ? "held" : "running";
 }
 
 std::vector<management::Check> SourceController::checks() const {
@@ -377,10 +426,7 @@ std::vector<management::SourceStatus> SourceController::status() const {
     status.name = source->config->name;
     status.type = source->config->type;
     status.topics = source->topics.empty() ? source->config->topics : source->topics;
-    status.state = source->state == State::running ? "running"
-                   : source->state == State::held  ? "held"
-                                                   : "waiting";
-    if (!source->troubles.empty()) status.state = "held";
+    status.state = state_of(*source);
     status.reason = whole_reason(*source);
     status.warnings = source->progress->warnings();
     std::int64_t lag = 0;
@@ -391,6 +437,7 @@ std::vector<management::SourceStatus> SourceController::status() const {
       status.dead_letters_total += plan.counters->dead_letters.load(std::memory_order_acquire);
       status.lost_total += plan.counters->lost.load(std::memory_order_acquire);
       status.in_total += plan.counters->in.load(std::memory_order_acquire);
+      if (plan.counters->reading == lanes::Reading::elsewhere) continue;
       status.partitions.push_back(status_of(plan));
       lag_known = lag_known && status.partitions.back().lag.has_value();
       lag += status.partitions.back().lag.value_or(0);

@@ -3,9 +3,9 @@
 // and keeps watching its topics.
 //
 // A thread of its own [sources], since Kafka's administrative requests wait for their answers. It decides,
-// the lanes read: the shards of this host are all shards, partition n of a topic is shard n of the source's
-// type, and shard n belongs to one lane. States of a source, each with a reason that says the operator's next
-// step:
+// the lanes read: partition n of a topic is shard n of the source's type, and shard n belongs to one lane. In
+// a cluster it plans all partitions, and watches those whose shards are here. States of a source, each with a
+// reason that says the operator's next step:
 //
 //   waiting (for its module, a broker, its topics, its sinks' and dead-letter topics) → running ⇄ held
 //
@@ -42,6 +42,7 @@
 #include "host/lanes/source_reader.hpp"
 #include "host/management/host_api.hpp"
 #include "host/modules/registry.hpp"
+#include "host/sources/cluster_type.hpp"
 #include "host/sources/crashed_records.hpp"
 #include "host/sources/log_identity.hpp"
 #include "host/sources/module_offsets.hpp"
@@ -71,6 +72,7 @@ class SourceController {
     JournalShards journal_shards;  // empty: no type is durable, or their logs are in Kafka
     std::uint64_t random_seed = 0;
     const CrashedRecords* crashed = nullptr;
+    ViewOfSharding sharding = {};
   };
 
   explicit SourceController(Options options);
@@ -78,6 +80,7 @@ class SourceController {
   SourceController(const SourceController&) = delete;
   SourceController& operator=(const SourceController&) = delete;
 
+  // Requires: in a cluster, this host has a table of homes.
   void start();
   // Nothing new begins: the thread ends when the request that it waits for has ended, which `has_stopped`
   // tells. Sources that are read go on being read.
@@ -93,12 +96,12 @@ class SourceController {
   // The topics of its sources, as far as they are known. [any-thread]
   std::vector<std::string> topics_of(std::string_view type) const;
 
-  // Tells modules that keep offsets where their sources have ended. Requires: stopped, and the lanes have
-  // ended. [control]
+  // Tells modules that keep offsets where the partitions that are still here have ended. Requires: stopped,
+  // and the lanes have ended. [control]
   void release_offsets();
   bool are_offsets_released() const { return module_offsets_.is_idle(); }
 
-  // A partition stands still, or something about it fails again and again. [lane]
+  // A partition stands still, something about it fails again and again, or it comes or goes. [lane]
   void report_trouble(lanes::Trouble trouble);
 
   std::vector<management::Check> checks() const;         // [any-thread]
@@ -122,15 +125,20 @@ class SourceController {
     State state = State::waiting;
     std::string reason;
     std::unique_ptr<SourceProgress> progress;
-    std::map<std::string, std::string> troubles;   // by "topic/partition"
-    std::vector<lanes::Trouble> questions;         // troubles that wait for an answer
-    std::vector<std::string> topics;               // that are read
-    std::map<std::string, std::string> refused;    // topics that match and are not read: why
-    std::vector<lanes::PartitionPlan> partitions;  // that are read
+    std::map<std::string, std::string> troubles;      // by "topic/partition"
+    std::vector<lanes::Trouble> questions;            // troubles that wait for an answer
+    std::vector<std::string> topics;                  // that are read
+    std::map<std::string, std::string> refused;       // topics that match and are not read: why
+    std::vector<lanes::PartitionPlan> partitions;     // that are read, here or by other members
+    std::map<std::string, lanes::Trouble> startless;  // partitions that wait for their start, by name
+    std::string why_startless;                        // of the last search
     // Of [sources] alone.
     Retry opening{{500, 5'000}};
+    Retry starting{{500, 5'000}};
+    std::vector<lanes::Trouble> searched;  // of `startless`: those whose starts are being searched
     std::shared_ptr<const lanes::OpenType> type;
-    PartitionCounts counts;  // of the topics that are read
+    PartitionCounts counts;        // of the topics that are read
+    PartitionCounts first_counts;  // when the source was opened
     lanes::MessageNumber message;
     Clock::time_point refresh_due;  // when topics are looked for again
     std::vector<LogIdentity> logs;  // of `partitions`
@@ -138,12 +146,20 @@ class SourceController {
     std::set<std::string> gone;     // topics that did not exist when they were last looked for
     bool anew = false;              // a topic has other records: held until the host is restarted
   };
+  // Where a partition begins unless its shard's log knows it.
+  struct Beginning {
+    Offset start;
+    std::optional<Offset> committed;
+    std::string lost_reason;  // as in PartitionPlan
+  };
   enum class Same { yes, no, unanswered };
   struct LogFinding {
     LogAnswer answer = LogAnswer::unknown;
     Offset first;  // that the log has answered
   };
 
+  bool is_in_cluster() const { return static_cast<bool>(options_.sharding); }
+  bool has_a_type() const;
   void loop();
   Clock::time_point next_look(Clock::time_point now) const;
   bool is_stopping() const;
@@ -170,8 +186,15 @@ class SourceController {
                                                             const std::vector<PartitionRange>& ranges,
                                                             config::Start start);
   void tell_of_crashes(const config::Source& source, const lanes::PartitionPlan& plan) const;
-  Result<void> own_starts(const Source& source, const std::vector<kafka::TopicPartition>& partitions,
-                          std::vector<std::optional<Offset>>& own);
+  Result<ModuleOffsets::Starts> own_starts(const config::Source& source,
+                                           const std::vector<kafka::TopicPartition>& partitions);
+  Result<std::vector<Beginning>> beginnings(const config::Source& source,
+                                            std::vector<kafka::TopicPartition> partitions,
+                                            const ModuleOffsets::Starts& own, config::Start start) const;
+  static config::Start start_of(const Source& source, const std::string& topic, Partition partition);
+  void give_starts(Source& source);
+  Result<void> search_starts(const Source& source);
+  void forget(Source& source, const lanes::Trouble& left);
 
   Result<void> require_outputs(const Source& source, std::uint32_t partition_count) const;
   Result<void> require_sinks() const;
@@ -203,7 +226,9 @@ class SourceController {
   bool answer(Source& source, const lanes::Trouble& question);
   void order(const Source& source, const lanes::PartitionPlan& partition,
              std::function<void(lanes::SourceReader&)> act) const;
-  static std::string whole_reason(const Source& source);
+  std::string why_nobody_reads(const Source& source) const;
+  std::string whole_reason(const Source& source) const;
+  std::string state_of(const Source& source) const;
   void set_state(Source& source, State state, std::string reason);
   void set_kafka(std::string reason);
   void look_soon();

@@ -43,12 +43,16 @@ bool is_own_without_note(const kafka::GroupOffset& found, const lanes::Partition
 SourceProgress::SourceProgress(Options options)
     : options_(std::move(options)),
       connections_(std::make_shared<journal::KafkaConnections>(options_.bootstrap_servers)),
-      group_({options_.source->group, options_.run, options_.is_durable, options_.patience}) {}
+      group_({options_.source->group, options_.run, options_.is_durable, options_.patience,
+              options_.is_member}) {}
 
 void SourceProgress::report(const lanes::Trouble& trouble, Clock::time_point now) {
   const std::string partition = name_of(trouble.topic, trouble.partition);
   const std::lock_guard lock(mutex_);
-  if (trouble.kind == lanes::Trouble::Kind::committed) {
+  const bool has_left = trouble.kind == lanes::Trouble::Kind::left;
+  if (has_left) fetches_.erase(partition);
+  if (has_left && still_.starts_with(partition + " ")) still_.clear();
+  if (has_left || trouble.kind == lanes::Trouble::Kind::committed) {
     commits_.erase(partition);
     if (commits_.empty()) uncommitted_.clear();
     return;
@@ -83,11 +87,18 @@ bool SourceProgress::cannot_be_fetched(const lanes::PartitionPlan& partition) {
 std::vector<bool> SourceProgress::find_behind(kafka::TopicClient& topics, const Partitions& partitions,
                                               std::chrono::milliseconds timeout) {
   std::vector<kafka::TopicPartition> asked;
-  for (const lanes::PartitionPlan& plan : partitions) asked.push_back({plan.topic, plan.partition});
+  std::vector<std::size_t> indices;
+  for (std::size_t i = 0; i < partitions.size(); ++i) {
+    if (!partitions[i].is_read_here()) continue;
+    asked.push_back({partitions[i].topic, partitions[i].partition});
+    indices.push_back(i);
+  }
   std::vector<bool> behind(partitions.size());
+  if (asked.empty()) return behind;
   const auto ends = topics.ends(asked, timeout);
-  for (std::size_t i = 0; ends && i < partitions.size(); ++i)
-    behind[i] = ends.value()[i] && *ends.value()[i] > Offset{partitions[i].counters->position};
+  for (std::size_t i = 0; ends && i < asked.size(); ++i)
+    behind[indices[i]] =
+        ends.value()[i] && *ends.value()[i] > Offset{partitions[indices[i]].counters->position};
   return behind;
 }
 
@@ -101,7 +112,8 @@ void SourceProgress::find_still(kafka::TopicClient& topics, const Partitions& pa
     const std::int64_t end = counters.high_watermark.load(std::memory_order_relaxed);
     const bool may_have_records = end == lanes::unknown_offset || end > counters.position || behind[i] ||
                                   cannot_be_fetched(partitions[i]);
-    const bool waits = may_have_records && counters.takes_none != lanes::TakesNone::told;
+    const bool waits =
+        partitions[i].is_read_here() && may_have_records && counters.takes_none != lanes::TakesNone::told;
     watches_[i].look(waits ? 1 : 0, progress_of(counters), now);
     if (watches_[i].stuck() > 0) still.push_back(i);
   }

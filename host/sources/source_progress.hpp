@@ -38,6 +38,7 @@ class SourceProgress {
     std::uint64_t run = 0;  // of this host
     std::chrono::milliseconds patience{60'000};
     std::chrono::milliseconds request_timeout{3'000};
+    GroupWatch::IsMember is_member = {};
   };
 
   explicit SourceProgress(Options options);
@@ -45,7 +46,7 @@ class SourceProgress {
   // The brokers that the lanes' consumers do not reach, as they tell it. [any-thread]
   const std::shared_ptr<journal::KafkaConnections>& connections() const { return connections_; }
 
-  // Something about a partition fails again and again, or does so no more. [any-thread]
+  // Something about a partition fails again and again, or does so no more, or it has left. [any-thread]
   void report(const lanes::Trouble& trouble, Clock::time_point now);
 
   // How the search for more topics has ended: why not in order, or empty. [sources]

@@ -3,6 +3,7 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "host/config/type_settings.hpp"
 #include "host/sources/source_controller.hpp"
@@ -31,6 +32,20 @@ std::string lost_reason(const config::Source& source, Offset committed) {
          "and restart the host";
 }
 
+ModuleOffsets::Starts configured_starts(const config::Source& source,
+                                        const std::vector<kafka::TopicPartition>& partitions) {
+  ModuleOffsets::Starts own(partitions.size());
+  for (std::size_t i = 0; i < partitions.size(); ++i) {
+    for (const config::StartOffset& start : source.start_offsets) {
+      if (start.topic != partitions[i].topic) continue;
+      if (static_cast<std::int32_t>(start.partition) == partitions[i].partition.value) {
+        own[i] = Offset{start.offset};
+      }
+    }
+  }
+  return own;
+}
+
 }  // namespace
 
 // The partitions of the ranges that the source reads.
@@ -54,57 +69,54 @@ Result<std::vector<kafka::TopicPartition>> SourceController::chosen(
 }
 
 // The configuration's or a module's answer comes before anything that Kafka says.
-Result<void> SourceController::own_starts(const Source& source,
-                                          const std::vector<kafka::TopicPartition>& partitions,
-                                          std::vector<std::optional<Offset>>& own) {
-  const config::Source& config = *source.config;
-  if (config.offsets == config::OffsetKeeper::module) {
-    SHOAL_TRY(kept, module_offsets_.starts({config.offsets_module, config.name, partitions}));
-    own = std::move(kept);
-    return success();
-  }
-  own.resize(partitions.size());
-  for (std::size_t i = 0; i < partitions.size(); ++i) {
-    for (const config::StartOffset& start : config.start_offsets) {
-      if (start.topic != partitions[i].topic) continue;
-      if (static_cast<std::int32_t>(start.partition) == partitions[i].partition.value) {
-        own[i] = Offset{start.offset};
-      }
-    }
-  }
-  return success();
+Result<ModuleOffsets::Starts> SourceController::own_starts(
+    const config::Source& source, const std::vector<kafka::TopicPartition>& partitions) {
+  if (source.offsets != config::OffsetKeeper::module) return configured_starts(source, partitions);
+  return module_offsets_.starts({source.offsets_module, source.name, partitions});
 }
 
+Result<std::vector<SourceController::Beginning>> SourceController::beginnings(
+    const config::Source& source, std::vector<kafka::TopicPartition> partitions,
+    const ModuleOffsets::Starts& own, config::Start start) const {
+  kafka::StartQuestion question{std::nullopt, std::move(partitions), start, source.start_time_ms};
+  if (source.offsets == config::OffsetKeeper::group) question.group = source.group;
+  SHOAL_TRY(starts, options_.topics->start_offsets(
+                        question, start == config::Start::time ? times_timeout : request_timeout));
+  const bool is_durable = durability_of(*options_.config, source.type) != "none";
+  const bool asks_journal = is_durable && start == config::Start::committed && source.lost_journal == "hold";
+  std::vector<Beginning> all;
+  for (std::size_t i = 0; i < starts.size(); ++i) {
+    const std::optional<Offset> committed = starts[i].committed;
+    Beginning& one = all.emplace_back(Beginning{own[i].value_or(starts[i].start), committed, ""});
+    if (!committed) continue;
+    if (asks_journal && !own[i] && *committed > Offset{0}) one.lost_reason = lost_reason(source, *committed);
+    // Another member may have read up to there, and died. Of a durable type the log would say so.
+    if (is_in_cluster() && !is_durable) one.start = *committed;
+  }
+  return all;
+}
+
+// In a cluster these starts are void: a partition asks again when its shard comes. Only `lost_reason` counts,
+// which keeps a shard with an empty log closed.
 Result<std::vector<lanes::PartitionPlan>> SourceController::plan_partitions(
     const Source& source, const std::vector<PartitionRange>& ranges, config::Start start) {
   const config::Source& config = *source.config;
-  kafka::StartQuestion question;
   SHOAL_TRY(partitions, chosen(config, ranges));
-  std::vector<std::optional<Offset>> own;
-  SHOAL_TRYV(own_starts(source, partitions, own));
-  if (config.offsets == config::OffsetKeeper::group) question.group = config.group;
-  question.partitions = std::move(partitions);
-  question.start = start;
-  question.time_ms = config.start_time_ms;
-  SHOAL_TRY(starts, options_.topics->start_offsets(
-                        question, start == config::Start::time ? times_timeout : request_timeout));
-  // The configuration or a module has said where to begin.
-  const bool asks_journal = durability_of(*options_.config, config.type) != "none" &&
-                            start == config::Start::committed && config.lost_journal == "hold";
+  SHOAL_TRY(own, is_in_cluster() ? Result<ModuleOffsets::Starts>(configured_starts(config, partitions))
+                                 : own_starts(config, partitions));
+  SHOAL_TRY(starts, beginnings(config, partitions, own, start));
   std::vector<lanes::PartitionPlan> plans;
   for (std::size_t i = 0; i < starts.size(); ++i) {
-    const std::string& topic = question.partitions[i].topic;
+    const auto& [topic, partition] = partitions[i];
     const auto letters = dead_letter_topic(config, topic);
-    lanes::PartitionPlan plan{topic, starts[i].partition, own[i].value_or(starts[i].start), std::nullopt,
+    lanes::PartitionPlan plan{topic, partition, starts[i].start, std::nullopt,
                               std::make_shared<lanes::PartitionCounters>()};
     plan.is_named = std::ranges::count(config.topics, topic) > 0;
     if (letters) plan.dead_letters = options_.outputs.at(*letters);
-    const std::optional<Offset> committed = starts[i].committed;
-    if (committed) plan.counters->committed.store(committed->value);
-    if (asks_journal && !own[i] && committed && *committed > Offset{0})
-      plan.lost_reason = lost_reason(config, *committed);
-    plan.counters->position.store(plan.start.value);
-    plan.counters->next_commit.store(plan.start.value);
+    plan.lost_reason = starts[i].lost_reason;
+    plan.counters->committed = starts[i].committed.value_or(Offset{lanes::unknown_offset}).value;
+    plan.counters->position = plan.counters->next_commit = plan.start.value;
+    if (is_in_cluster()) plan.counters->forget_offsets();
     if (config.crashing_records == "refuse") {
       for (const CrashedRecord& record : options_.crashed->of(topic, plan.partition)) {
         if (record.count >= crashes_max) plan.crashing.push_back(record.offset);
@@ -113,6 +125,81 @@ Result<std::vector<lanes::PartitionPlan>> SourceController::plan_partitions(
     plans.push_back(std::move(plan));
   }
   return plans;
+}
+
+// All records of a topic or partition that was not there before are newer than the end at which the source
+// began.
+config::Start SourceController::start_of(const Source& source, const std::string& topic,
+                                         Partition partition) {
+  const auto first = source.first_counts.find(topic);
+  const bool is_new =
+      first == source.first_counts.end() || static_cast<std::uint32_t>(partition.value) >= first->second;
+  return is_new && source.config->start == config::Start::latest ? config::Start::earliest
+                                                                 : source.config->start;
+}
+
+// Answers the partitions that have come with their shards and have no start. Those that one request can
+// answer go together.
+void SourceController::give_starts(Source& source) {
+  if (!source.starting.is_due(Clock::now())) return;
+  std::unique_lock lock(mutex_);
+  if (source.searched.empty()) {
+    for (const auto& [name, one] : source.startless) {
+      const lanes::Trouble& first = source.searched.empty() ? one : source.searched.front();
+      if (start_of(source, one.topic, one.partition) == start_of(source, first.topic, first.partition))
+        source.searched.push_back(one);
+    }
+  }
+  if (source.searched.empty()) return;
+  lock.unlock();
+  const auto found = search_starts(source);
+  lock.lock();
+  if (!found) {
+    source.starting.failed(Clock::now(), random_());
+    source.why_startless = found.error().message;
+    // A module that has yet to answer is asked the same again.
+    if (found.error().code == ErrorCode::unavailable) return;
+    spdlog::warn("source {}: {} partitions wait for their start: {}", source.config->name,
+                 source.searched.size(), source.why_startless);
+    return source.searched.clear();
+  }
+  source.starting.succeeded();
+  source.why_startless.clear();
+  for (const lanes::Trouble& one : std::exchange(source.searched, {})) {
+    const auto waits = source.startless.find(name_of(one.topic, one.partition));
+    if (waits != source.startless.end() && waits->second.stay == one.stay) source.startless.erase(waits);
+  }
+}
+
+Result<void> SourceController::search_starts(const Source& source) {
+  std::vector<kafka::TopicPartition> partitions;
+  partitions.reserve(source.searched.size());
+  for (const lanes::Trouble& one : source.searched) partitions.push_back({one.topic, one.partition});
+  const config::Start start = start_of(source, partitions.front().topic, partitions.front().partition);
+  SHOAL_TRY(own, own_starts(*source.config, partitions));
+  SHOAL_TRY(starts, beginnings(*source.config, partitions, own, start));
+  for (std::size_t i = 0; i < starts.size(); ++i) {
+    options_.lanes->give_start(
+        *source.type, partitions[i].partition,
+        {source.index, source.searched[i].stay, starts[i].start, starts[i].lost_reason});
+  }
+  return success();
+}
+
+// A partition has left with its shard. [lane]
+void SourceController::forget(Source& source, const lanes::Trouble& left) {
+  const config::Source& config = *source.config;
+  if (config.offsets == config::OffsetKeeper::module && left.next >= Offset{0})
+    module_offsets_.release({config.offsets_module, config.name, {{left.topic, left.partition}}},
+                            {left.next});
+  source.progress->report(left, Clock::now());
+  const std::string name = name_of(left.topic, left.partition);
+  const std::lock_guard lock(mutex_);
+  source.troubles.erase(name);
+  source.startless.erase(name);
+  std::erase_if(source.questions, [&left](const lanes::Trouble& one) {
+    return one.topic == left.topic && one.partition == left.partition;
+  });
 }
 
 // Once of each partition that is read, and of what is read of it.
@@ -133,14 +220,15 @@ void SourceController::tell_of_crashes(const config::Source& source, const lanes
 
 void SourceController::release_offsets() {
   for (const auto& source : sources_) {
-    if (source->config->offsets != config::OffsetKeeper::module || source->partitions.empty()) continue;
+    if (source->config->offsets != config::OffsetKeeper::module) continue;
     ModuleOffsets::Question question{source->config->offsets_module, source->config->name, {}};
     std::vector<Offset> next;
     for (const lanes::PartitionPlan& plan : source->partitions) {
+      if (!plan.is_read_here()) continue;
       question.partitions.push_back({plan.topic, plan.partition});
       next.emplace_back(plan.counters->next_commit.load(std::memory_order_relaxed));
     }
-    module_offsets_.release(question, next);
+    if (!next.empty()) module_offsets_.release(question, next);
   }
 }
 

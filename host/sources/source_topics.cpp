@@ -27,10 +27,10 @@ std::string partitions_of(const std::string& topic, std::uint32_t count) {
 }  // namespace
 
 // Whether topics with so many partitions can feed so many shards: those of a durable type stay as many when
-// its topics grow.
+// its topics grow, and so do those of a cluster.
 bool SourceController::takes(const config::Source& source, std::uint32_t partition_count,
                              std::uint32_t shard_count) const {
-  const bool keeps_shards = durability_of(*options_.config, source.type) != "none";
+  const bool keeps_shards = is_in_cluster() || durability_of(*options_.config, source.type) != "none";
   return partition_count == shard_count || (keeps_shards && partition_count > shard_count);
 }
 
@@ -168,12 +168,9 @@ void SourceController::refresh_topics(Source& source) {
   source.refresh_due = Clock::now() + std::chrono::milliseconds(source.config->topic_refresh_interval_ms);
 }
 
-// All records of a topic or partition that was not there before are newer than the end at which the source
-// began.
 Result<void> SourceController::read_more(Source& source, const std::vector<PartitionRange>& ranges) {
-  const config::Start start =
-      source.config->start == config::Start::latest ? config::Start::earliest : source.config->start;
-  SHOAL_TRY(partitions, plan_partitions(source, ranges, start));
+  const Partition added{static_cast<std::int32_t>(ranges.front().first)};
+  SHOAL_TRY(partitions, plan_partitions(source, ranges, start_of(source, ranges.front().topic, added)));
   {
     const std::lock_guard lock(mutex_);
     for (const PartitionRange& range : ranges) {

@@ -26,8 +26,8 @@ std::string names_of(const std::vector<kafka::Partitioner>& partitioners) {
 // The partitioners that fit, the preferred one first. All sources of the type have a say.
 Result<std::vector<kafka::Partitioner>> SourceController::choose_partitioners(const Source& source) {
   const std::string& type = source.config->type;
-  const std::string configured = settings_of(*options_.config, type).partitioner;
-  if (configured != "auto") return std::vector{kafka::partitioner_of(configured)};
+  const std::string agreed = agreed_shape(*options_.config, options_.sharding, type).partitioner;
+  if (!agreed.empty()) return std::vector{kafka::partitioner_of(agreed)};
   std::map<std::string, std::uint32_t> topics;
   for (const auto& other : sources_) {
     if (other->config->type != type) continue;
@@ -39,6 +39,10 @@ Result<std::vector<kafka::Partitioner>> SourceController::choose_partitioners(co
   }
   const std::string client_id = "shoal-" + options_.config->node.name + "-keys";
   SHOAL_TRY(keys, kafka::newest_keys(options_.config->kafka, client_id, topics, request_timeout));
+  // Another member may have brought the type meanwhile.
+  if (const AgreedShape now = agreed_shape(*options_.config, options_.sharding, type);
+      !now.partitioner.empty())
+    return std::vector{kafka::partitioner_of(now.partitioner)};
   auto fitting = kafka::fitting_partitioners(keys);
   if (fitting.empty() && source.config->misplaced_records == "refuse")
     fitting = {kafka::closest_partitioner(keys)};
@@ -48,7 +52,13 @@ Result<std::vector<kafka::Partitioner>> SourceController::choose_partitioners(co
                                          "): let all its producers use one, or name the right one in types." +
                                          type + ".partitioner");
   }
-  if (!keys.empty()) {
+  if (is_in_cluster() && fitting.size() > 1) {
+    fitting.resize(1);
+    spdlog::info(
+        "type {}: too few keys tell how producers place its ids, the cluster takes {}; if they use another "
+        "partitioner, name it in types.{}.partitioner",
+        type, fitting.front().name, type);
+  } else if (!keys.empty()) {
     spdlog::info("type {}: producers place its ids by {} ({})", type, names_of(fitting),
                  kafka::describe_fits(keys));
   }
@@ -62,6 +72,7 @@ bool SourceController::is_placement_known(const lanes::OpenType& type) const {
 
 // Where the keys leave it open how ids are placed, a durable type's entities tell: nobody may address it
 // before all of its shards have their logs. That takes a moment; where it takes longer, `watch` looks again.
+// In a cluster the placement is settled from the beginning.
 void SourceController::let_address(const std::shared_ptr<const lanes::OpenType>& type,
                                    std::chrono::milliseconds timeout) {
   if (options_.types->find(type->type->name) != nullptr) return;
@@ -83,14 +94,19 @@ Result<std::shared_ptr<const lanes::OpenType>> SourceController::require_type(
   for (const kafka::Partitioner& one : fitting) ways.push_back(one.partition_of);
   if (shard_count == 1) ways.resize(1);
   SHOAL_TRYV(options_.lanes->admit_type(*type, shard_count));
-  opened = options_.lanes->open_type(type, std::make_shared<lanes::Placement>(shard_count, ways));
+  opened = options_.lanes->open_type(type, std::make_shared<lanes::Placement>(shard_count, ways),
+                                     std::string(fitting.front().name));
   return opened;
 }
 
-// How many shards the type has for good: here, or in its journal. None: its topics decide.
+// How many shards the type has for good: here, in its cluster, or in its journal. None: its topics decide.
 Result<std::optional<std::uint32_t>> SourceController::standing_shards(const std::string& type) {
   if (const auto opened = opened_.find(type); opened != opened_.end() && opened->second != nullptr)
     return std::optional(opened->second->shard_count);
+  if (is_in_cluster()) {
+    if (const auto agreed = agreed_shape(*options_.config, options_.sharding, type).shard_count)
+      return agreed;
+  }
   if (durability_of(*options_.config, type) == "none") return std::optional<std::uint32_t>();
   if (options_.journal_shards) return options_.journal_shards(type);
   const auto counted =
@@ -114,9 +130,11 @@ Result<std::uint32_t> SourceController::shards_for(const Source& source, const P
       return error(ErrorCode::refused,
                    has + "topic " + first + others + ": topics of one source need equal partition counts");
     }
-    return error(ErrorCode::refused, has + "type " + type + others +
-                                         " shards: make the topic anew with as many partitions, or give it a "
-                                         "type of its own");
+    return error(ErrorCode::refused,
+                 has + "type " + type + others +
+                     " shards: make the topic anew with as many partitions, or give it a "
+                     "type of its own" +
+                     (is_in_cluster() ? ", or stop all members and set types." + type + ".shards" : ""));
   }
   const std::optional<std::uint32_t> configured = settings_of(*options_.config, type).shards;
   if (configured && *configured != shard_count) {

@@ -10,6 +10,14 @@
 
 namespace shoal::sources {
 
+namespace {
+
+bool is_read_of(const lanes::PartitionPlan& plan, const std::string& topic) {
+  return plan.topic == topic && plan.is_read_here();
+}
+
+}  // namespace
+
 void SourceController::look_at_outputs() {
   const auto now = ProgressWatch::Clock::now();
   const std::string unreached = options_.producer->connection_failure();
@@ -116,7 +124,7 @@ SourceController::Same SourceController::is_same(Source& source, const std::stri
   if (!source.gone.contains(topic)) return Same::yes;
   for (std::size_t i = 0; i < source.partitions.size(); ++i) {
     const lanes::PartitionPlan& plan = source.partitions[i];
-    if (plan.topic != topic || (comparable[i] && (*found)[i].answer == LogAnswer::same)) continue;
+    if (!is_read_of(plan, topic) || (comparable[i] && (*found)[i].answer == LogAnswer::same)) continue;
     const auto marks = options_.topics->watermarks(topic, plan.partition, request_timeout);
     if (!marks) return Same::unanswered;
     const Offset next{plan.counters->position.load(std::memory_order_relaxed)};
@@ -133,7 +141,8 @@ std::optional<std::vector<SourceController::LogFinding>> SourceController::ask(
   std::vector<std::size_t> asked;
   for (std::size_t i = 0; i < source.partitions.size(); ++i) {
     const lanes::PartitionPlan& plan = source.partitions[i];
-    if (plan.topic != topic) continue;
+    if (!plan.is_read_here()) logs[i] = LogIdentity();
+    if (!is_read_of(plan, topic)) continue;
     const Offset next{plan.counters->position.load(std::memory_order_acquire)};
     const std::int64_t last = plan.counters->last_timestamp.load(std::memory_order_relaxed);
     const auto time = logs[i].question(last < 0 ? std::nullopt : std::optional(last), next);
@@ -167,7 +176,7 @@ bool SourceController::has_its_end(Source& source, const std::string& topic) {
   bool has_grown = false;
   for (std::size_t i = 0; i < source.partitions.size(); ++i) {
     const lanes::PartitionPlan& plan = source.partitions[i];
-    if (plan.topic != topic || source.ends[i].asked_at() == Offset{plan.counters->position}) continue;
+    if (!is_read_of(plan, topic) || source.ends[i].asked_at() == Offset{plan.counters->position}) continue;
     source.ends[i] = LogIdentity();
     has_grown = true;
   }
@@ -176,15 +185,15 @@ bool SourceController::has_its_end(Source& source, const std::string& topic) {
 
 // Where nobody says where the new topic begins, nothing follows: it is tried again.
 void SourceController::declare_anew(Source& source, const std::string& topic) {
-  std::map<std::size_t, Offset> beginnings;
+  std::map<std::size_t, Offset> lows;
   for (std::size_t i = 0; i < source.partitions.size(); ++i) {
-    if (source.partitions[i].topic != topic) continue;
+    if (!is_read_of(source.partitions[i], topic)) continue;
     const auto marks = options_.topics->watermarks(topic, source.partitions[i].partition, request_timeout);
     if (!marks) return;
-    beginnings[i] = marks.value().low;
+    lows[i] = marks.value().low;
   }
   hold_until_restart(
-      source, topic, beginnings,
+      source, topic, lows,
       "topic " + topic +
           " was deleted and made anew while it was read: its offsets mean other records now; restart the "
           "host, it then reads the new topic from " +
@@ -198,7 +207,7 @@ void SourceController::declare_cut(Source& source, const std::string& topic,
                                    std::map<std::size_t, Offset> lost) {
   for (std::size_t i = 0; i < source.partitions.size(); ++i) {
     const lanes::PartitionPlan& plan = source.partitions[i];
-    if (plan.topic != topic || lost.contains(i)) continue;
+    if (!is_read_of(plan, topic) || lost.contains(i)) continue;
     const auto marks = options_.topics->watermarks(topic, plan.partition, request_timeout);
     if (!marks) return;
     if (marks.value().high < Offset{plan.counters->position}) lost[i] = marks.value().high;

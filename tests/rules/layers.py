@@ -24,7 +24,7 @@ HOST_LAYERS = {
     "modules": ("config", "management", "process"),
     "kafka": ("config", "management", "process"),
     "lanes": ("config", "kafka", "management", "modules", "process"),
-    "sources": ("config", "kafka", "lanes", "management", "modules", "process"),
+    "sources": ("config", "kafka", "lanes", "management", "modules", "process", "sharding"),
     "node": ("config", "management", "modules", "process"),
     "sharding": ("config", "lanes", "management", "modules", "node", "process"),
     "control": (

@@ -32,8 +32,23 @@ enum class TakesNone : std::uint8_t {
   retained,    // its entities keep as many bytes of them as they may
 };
 
+// Whether this host reads a partition. A host without a cluster reads all.
+enum class Reading : std::uint8_t {
+  here,
+  not_yet,    // its shard is here, and it waits for its start
+  elsewhere,  // its shard is not here
+};
+
 // The counters of one partition of a source.
 struct PartitionCounters {
+  // The partition is another host's now: only the totals stay.
+  void forget_offsets() {
+    reading = Reading::elsewhere;
+    commits = 0;
+    committed = position = next_commit = high_watermark = last_timestamp = unknown_offset;
+  }
+
+  std::atomic<Reading> reading{Reading::here};
   std::atomic<std::uint64_t> in{0};            // records taken
   std::atomic<std::uint64_t> done{0};          // finished, not as dead letters
   std::atomic<std::uint64_t> dead_letters{0};  // finished as dead letters

@@ -13,6 +13,8 @@
 namespace shoal::lanes {
 
 struct PartitionPlan {
+  bool is_read_here() const { return counters->reading == Reading::here; }  // [any-thread]
+
   std::string topic;
   Partition partition;
   Offset start;
@@ -27,6 +29,8 @@ struct PartitionPlan {
   // before.
   bool is_stopped = false;
   bool is_anew = false;
+  // In a cluster: `start` is void. The shard's log says where reading begins; else the lane asks for it.
+  bool needs_start = false;
 };
 
 }  // namespace shoal::lanes

@@ -27,13 +27,15 @@ typedef struct shoal_offsets_factory {
   uint32_t reserved;
   /* Where a source begins in these partitions of a topic: sets `offset` of each, which is
    * SHOAL_OFFSET_UNKNOWN at first; left so, the source's `start` counts. Called before any record of them is
-   * read. After a failure it is called again, twice a second at most. */
+   * read; in a cluster for those whose shards come to this host, unless their logs or their former homes say
+   * it. After a failure it is called again, twice a second at most. */
   shoal_status (*start_offsets)(void* instance, shoal_bytes source, shoal_bytes topic,
                                 shoal_partition_offset* partitions, uint32_t partition_count,
                                 const shoal_writer* error);
   /* The host reads these partitions no more: all records before each `offset` have finished, none after it is
-   * certain to have. Called once at the end of an orderly stop, while no turn runs. A host that is killed
-   * does not call it: what has to be exact is kept by the turns themselves. */
+   * certain to have. Called once at the end of an orderly stop, while no turn runs; in a cluster also for
+   * partitions whose shards go elsewhere, so all members need one store. A host that is killed does not call
+   * it: what has to be exact is kept by the turns themselves. */
   shoal_status (*released)(void* instance, shoal_bytes source, shoal_bytes topic,
                            const shoal_partition_offset* partitions, uint32_t partition_count,
                            const shoal_writer* error);

@@ -27,12 +27,12 @@ TEST(ClusterSettings, NameEachTypeWithItsShards) {
     }
     return std::string("nothing");
   };
-  EXPECT_EQ(settings.size(), 12U);
+  EXPECT_EQ(settings.size(), 11U);
   EXPECT_EQ(value_of("types.counter.partitioner"), "crc32");
   EXPECT_EQ(value_of("types.other.partitioner"), "auto");
   EXPECT_EQ(value_of("types.counter.shards"), "8");
   EXPECT_EQ(value_of("types.other.shards"), "64");
-  EXPECT_EQ(value_of("types.aircraft.shards"), "the partitions of early late");
+  EXPECT_EQ(value_of("types.aircraft.shards"), "nothing") << "a member may have other topics";
   EXPECT_EQ(value_of("types.counter.durability"), "none");
   EXPECT_NE(value_of("the module ABI of type counter"), "nothing");
 }

@@ -1,0 +1,33 @@
+#pragma once
+// What the cluster's table of homes says of a type, for who opens it here. Pure.
+//
+// All homes of a type have one shard count and one partitioner. A host whose configuration leaves them open
+// takes the cluster's.
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "host/config/config.hpp"
+#include "host/sharding/sharding_view.hpp"
+
+namespace shoal::sources {
+
+// The view of this moment, never null. Empty: the host runs alone. [any-thread]
+using ViewOfSharding = std::function<std::shared_ptr<const host_sharding::ShardingView>()>;
+
+// None and empty where neither the configuration nor the cluster says it.
+struct AgreedShape {
+  std::optional<std::uint32_t> shard_count;
+  std::string partitioner;
+};
+AgreedShape agreed_shape(const config::Config& config, const ViewOfSharding& sharding,
+                         const std::string& type);
+
+// Why no shard of the type has a home, with the next step. Empty where one has; none where the cluster does
+// not have the type.
+std::optional<std::string> why_no_homes(const host_sharding::ShardingView& view, const std::string& type);
+
+}  // namespace shoal::sources
