@@ -6,6 +6,7 @@
 // Pure, but for the log. Owned and used by one lane. [lane]
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>

@@ -52,6 +52,11 @@ shoal_fuzz_target(percent shoal_management_routes)
 shoal_fuzz_target(sdk_json shoal::json shoal::msgpack)
 shoal_fuzz_target(sdk_msgpack shoal::msgpack)
 shoal_fuzz_target(sdk_state shoal::testkit shoal::json shoal::msgpack)
+shoal_fuzz_target(section shoal_mail)
+set(section_sources messages/entity_ref.cpp messages/hosts.cpp remote/wire.cpp)
+list(TRANSFORM section_sources PREPEND ${PROJECT_SOURCE_DIR}/host/lanes/)
+target_sources(fuzz_section PRIVATE ${section_sources})  # the lanes' library needs Kafka and threads
+target_compile_definitions(fuzz_section PRIVATE XXH_INLINE_ALL)
 
 # The proof that a bug is found.
 shoal_fuzz_program(planted_bug planted_bug.cpp)

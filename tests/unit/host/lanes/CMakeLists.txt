@@ -84,6 +84,7 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     parts/shard_table_test.cpp
     parts/source_reader_test.cpp
     parts/store_backlog_test.cpp
+    remote/wire_test.cpp
     telemetry/latency_histogram_test.cpp
     telemetry/latency_window_test.cpp
     telemetry/log_bound_test.cpp
@@ -104,6 +105,7 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     receipt_test.cpp
     remember_test.cpp
     reminder_test.cpp
+    remote_mail_test.cpp
     stored_test.cpp
     tell_test.cpp
     waiting_test.cpp

@@ -181,7 +181,7 @@ void LanePartTest::add_shards(const TypePolicy& policy) {
     if (policy.durability == Durability::none) {
       ctx_.shards.add(type_, number, nullptr, now_ns_);
     } else {
-      durable_.add(type.plan, number);
+      durable_.add(type.plan, number, std::nullopt);
     }
   }
 }

@@ -1,0 +1,40 @@
+// Goal: no bytes of another host's section get past its reader that an envelope cannot hold, and what was
+// read is written so that it reads back the same. Method: read, pack, write, twice.
+#include <string>
+
+#include "host/lanes/remote/wire.hpp"
+#include "tests/fuzz/target.hpp"
+
+namespace shoal::fuzz {
+namespace {
+
+std::string rewritten(std::string_view bytes, lanes::Hosts& hosts) {
+  constexpr std::int64_t now_ns = 1'000;
+  auto reader = lanes::SectionReader::open(bytes, hosts, now_ns);
+  if (!reader) return "";
+  lanes::SectionWriter writer(hosts, reader.value().lane());
+  writer.begin(now_ns);
+  lanes::EnvelopeBuffer envelopes;
+  for (lanes::SectionEntry entry;;) {
+    const Result<bool> next = reader.value().next(entry);
+    if (!next) continue;
+    if (!next.value()) return std::string(writer.bytes());
+    if (entry.is_credit) {
+      writer.add(entry.lane, entry.credit);
+      continue;
+    }
+    lanes::Envelope& envelope = envelopes.add(entry.parts);
+    envelope.set_route({entry.lane, lanes::this_host}, entry.decision);
+    writer.add(envelope);
+  }
+}
+
+}  // namespace
+
+void run(std::string_view input) {
+  lanes::Hosts hosts(1);
+  const std::string once = rewritten(input, hosts);
+  require(rewritten(once, hosts) == once, "a section reads back as it was written");
+}
+
+}  // namespace shoal::fuzz
