@@ -153,6 +153,7 @@ class Host {
   node::NodeLoad load_;
   std::optional<control::ModuleLoading> loading_;
   std::unique_ptr<control::HostControl> host_control_;
+  std::optional<control::OtherMembers> other_members_;
   std::optional<management::Server> server_;
 };
 
@@ -362,6 +363,9 @@ Result<void> Host::make_cluster() {
   SHOAL_TRY(cluster, node::ClusterNode::start(std::move(options)));
   cluster_ = std::move(cluster);
   host_control_->take_part(*cluster_);
+  other_members_.emplace(
+      *cluster_, [this] { return sharding_->view(); }, *host_control_);
+  host_control_->take_part(*other_members_);
   return success();
 }
 
@@ -446,6 +450,7 @@ void Host::look_around() {
   }
   shedder_->look(steady_clock::now());
   loading_->look(steady_clock::now());
+  host_control_->look(steady_clock::now());
   if (cluster_ && load_.is_due(steady_clock::now())) tell_load();
   notifier_.look(steady_clock::now(), [this] { return is_ready(); });
 }
@@ -486,7 +491,7 @@ int Host::wait(const MoveShards& move_shards) {
   return stop();
 }
 
-// In order: no new orders or asks; the host gives its shards away and leaves its cluster; no new records;
+// In order: no new orders; the host gives its shards away and leaves its cluster; no new asks or records;
 // what was taken finishes, is acknowledged and committed; modules that keep offsets are told them; the
 // outputs of the entities' last turns are acknowledged; threads end.
 int Host::stop() {
@@ -499,6 +504,7 @@ int Host::stop() {
   host_control_->shut_down();
   loading_->shut_down();
   leave(deadline);
+  host_control_->refuse_messages();
   if (sharding_) sharding_->stop();
   if (sources_) {
     sources_->begin_stop();
@@ -590,6 +596,7 @@ int Host::end_parts(std::chrono::milliseconds timeout) {
     part.reset();
   };
   end("the management port", server_);
+  end("the calls of other members", other_members_);
   const std::string module = loading_->current();
   guard_->enter(module.empty() ? "the thread of the modules"
                                : "module " + module + ", which is being loaded,");

@@ -8,6 +8,7 @@ shoal_library(shoal_command_text
     cluster_text.cpp
     json_line.cpp
     json_table.cpp
+    shards_text.cpp
     status_text.cpp
     text_table.cpp
   LINKS shoal_config nlohmann_json::nlohmann_json
@@ -33,6 +34,7 @@ shoal_library(shoal_command
     pages.cpp
     parked_commands.cpp
     report.cpp
+    shard_commands.cpp
     status_command.cpp
     terminal.cpp
     top_command.cpp

@@ -62,6 +62,7 @@ class CommandTree {
     add_entity_commands(root);
     add_dead_letters(root);
     add_type_commands(root);
+    add_shard_commands(root);
     add_module_commands(root);
     add_cluster_commands(root);
     add_key_commands(root);
@@ -297,13 +298,21 @@ class CommandTree {
 
   void add_type_commands(CLI::App& root) {
     CLI::App& type = group(root, "type", "Change entity types of a running host");
-    CLI::App& set = leaf(type, "set", "Change a type in all shards until the host starts again", type_set_);
+    CLI::App& set = leaf(type, "set", "Change a type on each host, until that one starts again", type_set_);
     set.add_option("type", type_set_.type, "The type")->required();
     add_read(set, "setting", type_set_.active_entities_max, read_type_setting,
              "How many entities may be active at once; none: any number")
         ->required()
         ->option_text("active_entities_max=N");
     add_client(set, type_set_.client);
+  }
+
+  void add_shard_commands(CLI::App& root) {
+    CLI::App& shard = group(root, "shard", "Look at shards");
+    CLI::App& list = leaf(shard, "list", "Show where each shard is, or why it does not run", shard_list_);
+    list.add_option("type", shard_list_.type, "The shards of this type alone");
+    add_client(list, shard_list_.client);
+    add_watch(list, shard_list_.watch);
   }
 
   void add_module_commands(CLI::App& root) {
@@ -439,6 +448,7 @@ class CommandTree {
   EntityUnpark entity_unpark_;
   DeadLetters dead_letters_;
   TypeSet type_set_;
+  ShardList shard_list_;
   ModuleCheck module_check_;
   ModuleLoad module_load_;
   ModuleList module_list_;

@@ -5,6 +5,7 @@
 #include "host/command/json_line.hpp"
 #include "host/command/perform.hpp"
 #include "host/command/report.hpp"
+#include "host/command/shards_text.hpp"
 #include "host/command/text_table.hpp"
 #include "host/command/watch.hpp"
 #include "host/management/percent.hpp"
@@ -77,8 +78,7 @@ int perform(const EntityList& request, const Process&) {
         found.page += (id.is_string() ? printable(id.get<std::string>()) : id.dump()) + "\n";
       }
     }
-    const auto truncated = document.find("truncated");
-    if (truncated != document.end() && *truncated == true) found.note = "there are more: raise --limit";
+    found.note = list_note(document);
     return found;
   });
 }

@@ -5,6 +5,7 @@
 #include "host/command/json_table.hpp"
 #include "host/command/perform.hpp"
 #include "host/command/report.hpp"
+#include "host/command/shards_text.hpp"
 #include "host/command/utc_text.hpp"
 #include "host/command/watch.hpp"
 #include "host/management/percent.hpp"
@@ -39,8 +40,7 @@ int perform(const EntityParked& request, const Process&) {
     SHOAL_TRY(document, call_host_for_json(request.client, {"GET", target, ""}));
     if (request.client.format == Format::json) return Look{document.dump() + "\n", process::exit_ok};
     Look found{parked_text(document), process::exit_ok};
-    const auto truncated = document.find("truncated");
-    if (truncated != document.end() && *truncated == true) found.note = "there are more: raise --limit";
+    found.note = list_note(document);
     return found;
   });
 }

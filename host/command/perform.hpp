@@ -33,6 +33,7 @@ int perform(const EntityParked& request, const Process& process);
 int perform(const EntityUnpark& request, const Process& process);
 int perform(const DeadLetters& request, const Process& process);
 int perform(const TypeSet& request, const Process& process);
+int perform(const ShardList& request, const Process& process);
 int perform(const ClusterMembers& request, const Process& process);
 int perform(const ClusterJoin& request, const Process& process);
 int perform(const ClusterChange& request, const Process& process);

@@ -126,6 +126,12 @@ struct TypeSet {
   std::optional<std::uint32_t> active_entities_max;  // none: any number
 };
 
+struct ShardList {
+  Client client;
+  Watch watch;
+  std::string type;  // empty: all
+};
+
 struct ClusterMembers {
   Client client;
   Watch watch;
@@ -230,8 +236,8 @@ struct Completion {
 
 using Request =
     std::variant<Run, CheckConfig, PrintConfig, DevKafka, FeedCsv, Ask, Tell, EntityShow, EntityList,
-                 EntityHistory, EntityParked, EntityUnpark, DeadLetters, TypeSet, ModuleCheck, ModuleLoad,
-                 ModuleList, Status, Top, Completion, ClusterMembers, ClusterJoin, ClusterChange,
+                 EntityHistory, EntityParked, EntityUnpark, DeadLetters, TypeSet, ShardList, ModuleCheck,
+                 ModuleLoad, ModuleList, Status, Top, Completion, ClusterMembers, ClusterJoin, ClusterChange,
                  ClusterExplain, ClusterEvents, KeyGenerate, KeyAllow, KeyRevoke, KeyRotate, JournalList,
                  JournalStat, JournalVerify, JournalDump, JournalCompact>;
 

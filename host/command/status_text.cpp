@@ -77,6 +77,7 @@ std::string status_text(const Json& status) {
                                                      {"MODULE", "module"},
                                                      {"GENERATION", "generation"},
                                                      {"SHARDS", "shards"},
+                                                     {"HERE", "shards_here"},
                                                      {"ENTITIES", "entities"},
                                                      {"PARKED", "parked"}}),
                                            latency_text(status)};

@@ -3,6 +3,7 @@ shoal_library(shoal_control
     blocking_status.cpp
     control_loop.cpp
     entity_history.cpp
+    foreign_types.cpp
     free_memory.cpp
     host_control.cpp
     host_status.cpp
@@ -13,7 +14,9 @@ shoal_library(shoal_control
     memory_shedder.cpp
     module_loading.cpp
     module_thread.cpp
+    other_members.cpp
     parked_entities.cpp
+    shard_directory.cpp
     shard_logs.cpp
     start_check.cpp
     type_policies.cpp

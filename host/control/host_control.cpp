@@ -10,6 +10,7 @@
 #include "host/config/type_settings.hpp"
 #include "host/control/blocking_status.hpp"
 #include "host/control/entity_history.hpp"
+#include "host/control/lane_gathering.hpp"
 #include "host/control/parked_entities.hpp"
 #include "host/control/shard_logs.hpp"
 #include "host/control/type_policies.hpp"
@@ -28,18 +29,6 @@ std::int64_t unix_time_ms() {
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   return std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
 }
-
-constexpr std::string_view joins_later = "this host joins its cluster when its modules are loaded";
-
-// Ids gathered from all lanes; the last one to answer calls `done`.
-struct Gathering {
-  Gathering(std::size_t lanes, management::Callback<std::vector<std::string>> callback)
-      : outstanding(lanes), ids(lanes), done(std::move(callback)) {}
-
-  std::atomic<std::size_t> outstanding;
-  std::vector<std::vector<std::string>> ids;  // by lane
-  management::Callback<std::vector<std::string>> done;
-};
 
 Result<void> check_entity_id(const std::string& id) {
   if (id.empty() || id.size() > SHOAL_ENTITY_ID_BYTES_MAX) {
@@ -72,7 +61,8 @@ std::vector<management::Check> HostControl::readiness() {
   std::vector<management::Check> of_sources;
   if (options_.sources != nullptr) of_sources = options_.sources->checks();
   std::vector<management::Check> checks;
-  const std::string of_modules = options_.loading->trouble();
+  std::string of_modules = options_.loading->trouble();
+  if (of_modules.empty()) of_modules = foreign_types_.trouble();
   checks.push_back({"modules", of_modules.empty(), of_modules});
   {
     const std::lock_guard lock(mutex_);
@@ -153,6 +143,7 @@ management::Status HostControl::status() {
     one.module = generation.id();
     one.generation = generation.number().value;
     one.shards = type->shard_count;
+    one.shards_here = shards_.open_here(*type);
     one.entities = type->sum(&lanes::TypeCounters::entities);
     one.parked = type->sum(&lanes::TypeCounters::parked);
     one.kept_bytes = type->sum(&lanes::TypeCounters::retained_bytes);
@@ -178,6 +169,7 @@ management::Status HostControl::status() {
   status.memory = options_.shedder->status();
   if (options_.stores != nullptr) status.state_store = options_.stores->status(*options_.lanes);
   if (node::ClusterNode* cluster = cluster_) status.cluster = cluster->status();
+  status.sharding = shards_.status();
   status.module_metrics = options_.loading->metrics();
   const std::lock_guard lock(mutex_);
   status.last_reload = last_reload_;
@@ -229,18 +221,7 @@ void HostControl::load_module(std::string path, management::Callback<management:
 
 Result<std::shared_ptr<const lanes::OpenType>> HostControl::find_type(const std::string& name) const {
   if (auto open = options_.types->find(name)) return open;
-  return why_not_open(name);
-}
-
-Error HostControl::why_not_open(const std::string& name) const {
-  for (const management::ModuleInfo& info : options_.loading->list()) {
-    if (std::find(info.types.begin(), info.types.end(), name) == info.types.end()) continue;
-    const char* what = options_.loading->opens_types() ? "the partition count of its source's topic"
-                                                       : "this host to join its cluster";
-    return error(ErrorCode::unavailable, "type " + name + " waits for " + what + ": see /readyz");
-  }
-  return error(ErrorCode::not_found,
-               "no loaded module has a type '" + name + "': load the module that has it");
+  return shards_.why_not_open(name);
 }
 
 Result<HostControl::Addressed> HostControl::address(const std::string& type, const std::string& id) const {
@@ -251,17 +232,21 @@ Result<HostControl::Addressed> HostControl::address(const std::string& type, con
 }
 
 Result<HostControl::TypedMessage> HostControl::make_message(const management::EntityMessage& message) const {
-  {
-    const std::lock_guard lock(mutex_);
-    if (shutting_down_) return error(ErrorCode::unavailable, "the host is shutting down");
-  }
+  if (refuses_messages_) return error(ErrorCode::unavailable, "the host is shutting down");
   auto entry = options_.types->known(message.type);
-  if (!entry) return why_not_open(message.type);
+  if (!entry) {
+    const std::string learns = foreign_types_.trouble(message.type);
+    return learns.empty() ? shards_.why_not_open(message.type)
+                          : error(ErrorCode::unavailable, learns + ": try again");
+  }
+  SHOAL_TRYV(shards_.check_runs(message.type));
   SHOAL_TRYV(check_entity_id(message.id));
   const modules::KnownType& type = *entry->type;
   const modules::MessageType* known = type.find_message(message.message);
   if (known == nullptr) {
-    return error(ErrorCode::not_found, "type " + message.type + " has no message '" + message.message + "'");
+    const std::string advice = options_.config->cluster.is_on() ? ": " + shards_.advice(message.type) : "";
+    return error(ErrorCode::not_found,
+                 "type " + message.type + " has no message '" + message.message + "'" + advice);
   }
   SHOAL_TRY(body, management::transcode(message.body, known->codec));
   lanes::Message made;
@@ -311,19 +296,16 @@ void HostControl::list_entities(std::string type, std::size_t limit,
                                 management::Callback<std::vector<std::string>> done) {
   const auto open = find_type(type);
   if (!open) return done(open.error());
-  auto gathering = std::make_shared<Gathering>(options_.lanes->count(), std::move(done));
-  for (std::uint32_t index = 0; index < options_.lanes->count(); ++index) {
-    options_.lanes->lane(LaneIndex{index})
-        .put([gathering, limit, index, number = open.value()->number](lanes::Lane& lane) {
-          std::vector<std::string>& ids = gathering->ids[index];
-          lane.for_each_shard(number, [&](lanes::Shard& shard) { shard.list(limit, ids); });
-          if (gathering->outstanding.fetch_sub(1) > 1) return;
-          std::vector<std::string> all;
-          for (const auto& of_lane : gathering->ids) all.insert(all.end(), of_lane.begin(), of_lane.end());
-          all.resize(std::min(all.size(), limit));
-          gathering->done(std::move(all));
-        });
-  }
+  const auto read = [limit, number = open.value()->number](lanes::Lane& lane) {
+    std::vector<std::string> ids;
+    lane.for_each_shard(number, [&](lanes::Shard& shard) { shard.list(limit, ids); });
+    return ids;
+  };
+  gather_from_lanes<std::string>(*options_.lanes, read,
+                                 [limit, done = std::move(done)](std::vector<std::string> all) {
+                                   all.resize(std::min(all.size(), limit));
+                                   done(std::move(all));
+                                 });
 }
 
 void HostControl::describe_entity(std::string type, std::string id, management::Callback<std::string> done) {

@@ -2,7 +2,8 @@
 // HostControl: what the management port may ask of this host, joined from the parts that know it.
 //
 // Made and owned by the composition root; called on the management thread, answers from lanes or `control`.
-// Loading a module is work of `control`; asks, tells and look-ups go to the lane that has the shard.
+// Loading a module is work of `control`; asks, tells and look-ups go to the lane that has the shard. In a
+// cluster the routes have found the home of a look-up before, and the lanes find that of an ask or tell.
 
 #include <array>
 #include <atomic>
@@ -15,6 +16,7 @@
 
 #include "host/config/reload.hpp"
 #include "host/control/control_loop.hpp"
+#include "host/control/foreign_types.hpp"
 #include "host/control/kafka_shard_logs.hpp"
 #include "host/control/lane_stores.hpp"
 #include "host/control/memory_shedder.hpp"
@@ -55,11 +57,19 @@ class HostControl : public management::HostApi {
   // The host's part in a cluster, which outlives this. [control]
   void take_part(node::ClusterNode& cluster) { cluster_ = &cluster; }
 
+  // The same for the other members, as long as anybody calls this. [control]
+  void take_part(OtherMembers& others) { shards_.take_part(others); }
+  // Now and then: learns the cluster's types whose modules are not here. [control]
+  void look(ForeignTypes::Clock::time_point now) { foreign_types_.look(now); }
+
   // From now on the host is not ready. [control]
   void shut_down();
+  // From now on it takes no ask and no tell. [control]
+  void refuse_messages() { refuses_messages_ = true; }
 
   std::vector<management::Check> readiness() override;
   Result<management::ClusterApi*> cluster() override;
+  management::ShardsApi& shards() override { return shards_; }
   management::Status status() override;
   std::vector<management::ModuleInfo> modules() override;
   management::DeadLetterPage dead_letters(std::optional<std::uint64_t> after, std::size_t limit) override;
@@ -88,7 +98,6 @@ class HostControl : public management::HostApi {
   };
 
   Result<std::shared_ptr<const lanes::OpenType>> find_type(const std::string& name) const;
-  Error why_not_open(const std::string& name) const;
   Result<Addressed> address(const std::string& type, const std::string& id) const;
   Result<TypedMessage> make_message(const management::EntityMessage& message) const;
   std::vector<management::SinkStatus> sink_status() const;
@@ -101,7 +110,10 @@ class HostControl : public management::HostApi {
   std::vector<management::ReasonCount> count_reasons(CountsOfReasons lanes::LaneCounters::*counts) const;
 
   Options options_;
+  ShardDirectory shards_{{options_.config, options_.lanes, options_.types, options_.loading}};
+  ForeignTypes foreign_types_{shards_, *options_.lanes, *options_.types};
   std::atomic<node::ClusterNode*> cluster_{nullptr};  // null: the host runs alone, or has not joined yet
+  std::atomic<bool> refuses_messages_{false};
   mutable std::mutex mutex_;
   std::optional<management::ReloadStatus> last_reload_;
   bool shutting_down_ = false;

@@ -1,11 +1,9 @@
 #include "host/control/parked_entities.hpp"
 
 #include <algorithm>
-#include <atomic>
-#include <iterator>
-#include <memory>
 #include <utility>
 
+#include "host/control/lane_gathering.hpp"
 #include "host/lanes/messages/lane_clock.hpp"
 
 namespace shoal::control {
@@ -14,17 +12,6 @@ namespace {
 
 using management::Callback;
 using management::ParkedEntity;
-
-// Gathered from all lanes; the last one to answer calls `done`.
-struct Collection {
-  Collection(std::size_t lanes, std::size_t count_max, Callback<std::vector<ParkedEntity>> callback)
-      : outstanding(lanes), limit(count_max), of_lanes(lanes), done(std::move(callback)) {}
-
-  std::atomic<std::size_t> outstanding;
-  std::size_t limit;
-  std::vector<std::vector<ParkedEntity>> of_lanes;
-  Callback<std::vector<ParkedEntity>> done;
-};
 
 // The entities that have failed too often, and those that could not be made again from the log.
 std::vector<ParkedEntity> read(lanes::Lane& lane, lanes::TypeNumber type, std::uint32_t shard_count,
@@ -44,29 +31,20 @@ std::vector<ParkedEntity> read(lanes::Lane& lane, lanes::TypeNumber type, std::u
   return parked;
 }
 
-void finish(const Collection& collection) {
-  std::vector<ParkedEntity> all;
-  for (const auto& of_lane : collection.of_lanes) {
-    all.insert(all.end(), of_lane.begin(), of_lane.end());
-  }
-  std::sort(all.begin(), all.end(),
-            [](const ParkedEntity& left, const ParkedEntity& right) { return left.id < right.id; });
-  all.resize(std::min(all.size(), collection.limit));
-  collection.done(std::move(all));
-}
-
 }  // namespace
 
 void list_parked(lanes::LaneGroup& lanes, const lanes::OpenType& type, std::size_t limit,
                  Callback<std::vector<ParkedEntity>> done) {
-  auto collection = std::make_shared<Collection>(lanes.count(), limit, std::move(done));
-  for (std::uint32_t index = 0; index < lanes.count(); ++index) {
-    lanes.lane(LaneIndex{index})
-        .put([collection, index, number = type.number, shards = type.shard_count](lanes::Lane& lane) {
-          collection->of_lanes[index] = read(lane, number, shards, collection->limit);
-          if (collection->outstanding.fetch_sub(1) == 1) finish(*collection);
-        });
-  }
+  const auto read_lane = [number = type.number, shards = type.shard_count, limit](lanes::Lane& lane) {
+    return read(lane, number, shards, limit);
+  };
+  gather_from_lanes<ParkedEntity>(
+      lanes, read_lane, [limit, done = std::move(done)](std::vector<ParkedEntity> all) {
+        std::sort(all.begin(), all.end(),
+                  [](const ParkedEntity& left, const ParkedEntity& right) { return left.id < right.id; });
+        all.resize(std::min(all.size(), limit));
+        done(std::move(all));
+      });
 }
 
 void unpark_entity(lanes::LaneGroup& lanes, const lanes::OpenType& type, ShardId shard, std::string id,

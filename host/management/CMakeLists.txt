@@ -24,18 +24,22 @@ shoal_library(shoal_management_routes
     dead_letters.cpp
     history.cpp
     json_text.cpp
+    member_wire.cpp
     metrics.cpp
     metrics_text.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp
     page_query.cpp
     parked_json.cpp
+    passing_on.cpp
     percent.cpp
     problem.cpp
     request_body.cpp
     request_guard.cpp
     route_call.cpp
     routes.cpp
+    shard_routes.cpp
     status_json.cpp
+    type_messages.cpp
 )
 target_link_libraries(shoal_management_routes PRIVATE nlohmann_json::nlohmann_json PkgConfig::libsodium)
 
@@ -44,6 +48,7 @@ shoal_library(shoal_management
     answer_queue.cpp
     http_client.cpp
     management_port.cpp
+    member_calls.cpp
     server.cpp
   LINKS shoal_management_routes Threads::Threads)
 target_include_directories(shoal_management SYSTEM PRIVATE ${MOODYCAMEL_INCLUDE_DIR})

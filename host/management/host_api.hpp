@@ -11,6 +11,7 @@
 
 #include "host/management/callback.hpp"
 #include "host/management/cluster_api.hpp"
+#include "host/management/shards_api.hpp"
 #include "shoal/abi/base.h"
 #include "shoal/base/result.hpp"
 
@@ -92,6 +93,7 @@ struct TypeStatus {
   std::uint64_t reminders_run_total = 0;     // their turns that have ended well
   std::uint32_t active_entities_max = 0;     // 0: any number
   std::optional<BlockingStatus> blocking{};  // of a type whose turns may block
+  std::uint32_t shards_here = 0;             // that are open on this host
 };
 
 // How many of all records since the start took at most so long.
@@ -202,6 +204,7 @@ struct Status {
   MemoryStatus memory;
   std::optional<StateStoreStatus> state_store;  // empty: there is none
   std::optional<ClusterStatus> cluster;         // empty: the host runs alone
+  std::optional<ShardingStatus> sharding;       // likewise
   std::optional<ReloadStatus> last_reload;      // empty: the configuration is the one of the start
   std::vector<ModuleMetric> module_metrics;
 };
@@ -307,11 +310,12 @@ inline Error runs_alone() {
       "this host runs alone: start it with --seed HOST:PORT, or set cluster.seeds, to have a cluster");
 }
 
-// The host as the routes see it. Every function is called on the management thread [management] and returns
-// without waiting for a lane. A callback is called exactly once, from any thread, also before the function
-// returns; it never blocks and never throws. A callback that comes after the caller's deadline, or after the
-// server has stopped, does nothing. Whoever implements this outlives the server. Bounds: the implementation
-// refuses with ErrorCode::overloaded what it has no room for.
+// The host as the routes see it. Every function is called on the management thread [management], in a cluster
+// also on that of MemberCalls, and returns without waiting for a lane. Only asks and tells go beyond this
+// host. A callback is called exactly once, from any thread, also before the function returns; it never blocks
+// and never throws. A callback that comes after the caller's deadline, or after the server has stopped, does
+// nothing. Whoever implements this outlives the server. Bounds: the implementation refuses with
+// ErrorCode::overloaded what it has no room for.
 class HostApi {
  public:
   virtual ~HostApi() = default;
@@ -320,6 +324,8 @@ class HostApi {
   virtual std::vector<Check> readiness() = 0;
   // It lives as long as the host. not_found: the host runs alone; unavailable: it has yet to join.
   virtual Result<ClusterApi*> cluster() = 0;
+  // It lives as long as the host.
+  virtual ShardsApi& shards() = 0;
   virtual Status status() = 0;
   virtual std::vector<ModuleInfo> modules() = 0;
   // The first `limit` dead letters after a number; without one the last `limit`.

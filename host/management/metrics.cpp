@@ -103,6 +103,8 @@ const Metric<TypeStatus> type_metrics[] = {
     {"shoal_type_reminders_run_total", counter, "Turns of reminders that have ended well.",
      read<&TypeStatus::reminders_run_total>},
     {"shoal_type_shards", gauge, "Shards of the type.", read<&TypeStatus::shards>},
+    {"shoal_type_shards_here", gauge, "Of these, those that are open on this host.",
+     read<&TypeStatus::shards_here>},
     {"shoal_type_generation", gauge, "Generation of the module that provides the type.",
      read<&TypeStatus::generation>},
 };
@@ -203,6 +205,38 @@ const Metric<ChannelTraffic> channel_metrics[] = {
 const Metric<ReasonCount> drop_metrics[] = {
     {"shoal_cluster_messages_dropped_total", counter, "Messages between hosts that were dropped, by reason.",
      read<&ReasonCount::count>},
+};
+
+const Metric<ReasonCount> phase_metrics[] = {
+    {"shoal_sharding_shards", gauge, "Shards on this host, by phase.", read<&ReasonCount::count>},
+};
+
+const Metric<ReasonCount> move_metrics[] = {
+    {"shoal_sharding_moves_total", counter, "Shards that came to this host, by cause.",
+     read<&ReasonCount::count>},
+};
+
+const Metric<ShardingStatus> sharding_metrics[] = {
+    {"shoal_sharding_homeless_shards", gauge, "Shards of the cluster without a home.",
+     read<&ShardingStatus::shards_homeless>},
+    {"shoal_sharding_moving_shards", gauge, "Shards of the cluster whose home waits for the former one.",
+     read<&ShardingStatus::shards_moving>},
+    {"shoal_sharding_messages_sent_total", counter, "Tells and asks sent to other hosts.",
+     read<&ShardingStatus::sent_total>},
+    {"shoal_sharding_messages_received_total", counter, "Tells and asks that came from other hosts.",
+     read<&ShardingStatus::received_total>},
+    {"shoal_sharding_messages_held_total", counter, "Tells and asks that had to wait for a home.",
+     read<&ShardingStatus::held_total>},
+    {"shoal_sharding_held_bytes", gauge, "Tells and asks that wait for a home, or for another host.",
+     read<&ShardingStatus::held_bytes>},
+    {"shoal_sharding_messages_returned_total", counter, "Tells and asks that a former home gave back.",
+     read<&ShardingStatus::returned_total>},
+    {"shoal_sharding_messages_refused_total", counter,
+     "Tells and asks refused for want of room, or of a home.", read<&ShardingStatus::refused_total>},
+    {"shoal_sharding_messages_in_doubt_total", counter,
+     "Tells and asks whose home was lost: they may have run.", read<&ShardingStatus::in_doubt_total>},
+    {"shoal_sharding_bad_frames_total", counter, "Frames of other hosts that were unreadable or wrong.",
+     read<&ShardingStatus::bad_frames_total>},
 };
 
 const Metric<MemoryStatus> memory_metrics[] = {
@@ -317,6 +351,21 @@ void add_cluster(MetricsText& text, const std::optional<ClusterStatus>& cluster)
                    }));
 }
 
+// Likewise.
+void add_sharding(MetricsText& text, const std::optional<ShardingStatus>& sharding) {
+  const auto phases = sharding ? counts_of(sharding->shards_here) : std::vector<ReasonCount>{};
+  const auto moves = sharding ? counts_of(sharding->moves) : std::vector<ReasonCount>{};
+  Labelled<ShardingStatus> whole;
+  if (sharding) whole.emplace_back(MetricLabels{}, &*sharding);
+  add<ReasonCount>(text, phase_metrics, labelled(phases, [](const ReasonCount& one) {
+                     return MetricLabels{{"phase", one.reason}};
+                   }));
+  add<ReasonCount>(text, move_metrics, labelled(moves, [](const ReasonCount& one) {
+                     return MetricLabels{{"cause", one.reason}};
+                   }));
+  add<ShardingStatus>(text, sharding_metrics, whole);
+}
+
 // Modules may give one name to a counter and to a gauge: only their numbers are served then, without a type.
 void add_modules(MetricsText& text, const std::vector<ModuleMetric>& metrics) {
   std::map<std::string, std::vector<const ModuleMetric*>> families;
@@ -358,6 +407,7 @@ std::string metrics_page(const Status& status) {
   add<ReasonCount>(text, reason_metrics, labelled(status.message_dead_letters, by_reason));
   add<ReasonCount>(text, record_reason_metrics, labelled(status.record_dead_letters, by_reason));
   add_cluster(text, status.cluster);
+  add_sharding(text, status.sharding);
   add<MemoryStatus>(text, memory_metrics, {{{}, &status.memory}});
   const StateStoreStatus store = status.state_store.value_or(StateStoreStatus{});
   add<StateStoreStatus>(text, state_store_metrics, {{{}, &store}});

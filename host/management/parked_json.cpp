@@ -19,8 +19,7 @@ std::string parked_json(const std::string& type, const std::vector<ParkedEntity>
   }
   const Json document = {
       {"type", type}, {"parked", std::move(shown)}, {"truncated", entities.size() > count_max}};
-  // A reason is a module's text: what is not UTF-8 is shown as U+FFFD rather than refused.
-  return document.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
+  return line_of(document);
 }
 
 }  // namespace shoal::management

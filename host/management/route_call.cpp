@@ -6,9 +6,9 @@
 
 namespace shoal::management {
 
-Handling Routes::Call::refuse(const Error& cause) const { return answer(problem(cause, request.target)); }
+Handling RouteCall::refuse(const Error& cause) const { return answer(problem(cause, request.target)); }
 
-Handling Routes::Call::no_room() const {
+Handling RouteCall::no_room() const {
   return refuse(error(ErrorCode::overloaded, "too many calls wait for the host: try again later"));
 }
 

@@ -17,10 +17,11 @@ struct Target {
 };
 
 // A request on its way through its handler. Views live as long as the request.
-struct Routes::Call {
+struct RouteCall {
   const Request& request;
   const Deliver& deliver;
   Target target;
+  Asker asker = Asker::client;
   std::string type;  // of a path that names one
   std::string id;    // likewise
 

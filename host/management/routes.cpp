@@ -16,6 +16,7 @@
 #include "host/management/openapi.hpp"
 #include "host/management/page_query.hpp"
 #include "host/management/parked_json.hpp"
+#include "host/management/passing_on.hpp"
 #include "host/management/percent.hpp"
 #include "host/management/problem.hpp"
 #include "host/management/request_body.hpp"
@@ -130,18 +131,31 @@ std::string verbose_checks(const std::vector<Check>& checks, std::string_view su
 }  // namespace
 
 Handling Routes::handle(const Request& request, const Deliver& deliver) {
-  const Request plain = in_origin_form(request);
+  return handle(in_origin_form(request), Asker::client, deliver);
+}
+
+Handling Routes::handle(const MemberRequest& request, const Deliver& deliver) {
+  return handle({request.method, request.target, "localhost", {}, "application/json", {}, request.body},
+                Asker::member, deliver);
+}
+
+Handling Routes::handle(const Request& plain, Asker asker, const Deliver& deliver) {
   if (plain.target.empty() || plain.target[0] != '/' || plain.target.find('#') != std::string::npos) {
     return answer(problem(400, "invalid_argument", "the request target is not a path", plain.target));
   }
   if (auto refusal = refuse_foreign_host(plain, options_.port)) return answer(std::move(*refusal));
-  Call call{plain, deliver, split_target(plain.target), {}, {}};
+  Call call{plain, deliver, split_target(plain.target), asker, {}, {}};
   auto& segments = call.target.segments;
   // Akka's own page writes it with a slash at the end.
   if (segments == std::vector<std::string_view>{"cluster", "members", ""}) segments.pop_back();
-  const bool is_of_type = segments.size() >= 3 && segments[0] == "v1" &&
-                          (segments[1] == "entities" || segments[1] == "parked" || segments[1] == "types");
-  if (is_of_type) {
+  const std::string_view second = segments.size() >= 2 ? segments[1] : "";
+  const bool is_of_types =
+      second == "shards" ||
+      (segments[0] == "v1" && (second == "entities" || second == "parked" || second == "types"));
+  if (asker == Asker::member && !is_of_types) {
+    return call.refuse(error(ErrorCode::refused, "a member may ask for entities, types and shards only"));
+  }
+  if (is_of_types && segments.size() >= 3) {
     const std::optional<std::string> type = percent_decode(segments[2]);
     const std::optional<std::string> id = percent_decode(segments.size() > 3 ? segments[3] : "-");
     if (!type || !id) {
@@ -193,7 +207,7 @@ std::vector<std::pair<std::string_view, Routes::Route::Handler>> Routes::Route::
 }
 
 std::span<const Routes::Route> Routes::table() {
-  static const std::array<Route, 21> routes{{
+  static const std::array<Route, 25> routes{{
       {{"livez"}, &Routes::livez, nullptr},
       {{"readyz"}, &Routes::readyz, nullptr},
       {{"metrics"}, &Routes::metrics, nullptr},
@@ -208,7 +222,11 @@ std::span<const Routes::Route> Routes::table() {
       {{"v1", "entities", "{type}", "{id}", "tell"}, nullptr, &Routes::ask_or_tell},
       {{"v1", "entities", "{type}", "{id}", "unpark"}, nullptr, &Routes::unpark_entity},
       {{"v1", "parked", "{type}"}, &Routes::list_parked, nullptr},
-      {{"v1", "types", "{type}"}, nullptr, &Routes::change_type},
+      {{"v1", "types", "{type}"}, &Routes::type_messages, &Routes::change_type},
+      {{"v1", "shards"}, &Routes::shards, nullptr},
+      {{"v1", "shards", "{type}"}, &Routes::shards, nullptr},
+      {{"cluster", "shards"}, &Routes::akka_shard_types, nullptr},
+      {{"cluster", "shards", "{type}"}, &Routes::akka_shards, nullptr},
       {{"v1", "cluster"}, &Routes::cluster, nullptr},
       {{"v1", "cluster", "events"}, &Routes::cluster_events, nullptr},
       {{"v1", "cluster", "explain", "{node}"}, &Routes::explain_member, nullptr},
@@ -331,6 +349,8 @@ Handling Routes::list_entities(const Call& call) {
   const Result<std::size_t> limit = read_limit(call.target.query);
   if (!limit.has_value()) return call.refuse(limit.error());
   if (!call.deliver) return call.no_room();
+  if (auto gathered = gather(host_.shards(), call, list_merger("ids", limit.value())))
+    return std::move(*gathered);
   const auto done = [deliver = call.deliver, type = call.type, count_max = limit.value(),
                      target = call.request.target](Result<std::vector<std::string>> result) {
     deliver([result = std::move(result), type, count_max, target] {
@@ -346,6 +366,7 @@ Handling Routes::describe_entity(const Call& call) {
   const auto none = query_value(call.target.query, "");
   if (!none.has_value()) return call.refuse(none.error());
   if (!call.deliver) return call.no_room();
+  if (auto passed = pass_to_home(host_.shards(), call, options_.answer_timeout)) return std::move(*passed);
   const auto done = [deliver = call.deliver, type = call.type, id = call.id,
                      target = call.request.target](Result<std::string> result) {
     deliver(
@@ -359,6 +380,7 @@ Handling Routes::entity_history(const Call& call) {
   const Result<PageQuery> query = read_page_query(call.target.query, "from");
   if (!query.has_value()) return call.refuse(query.error());
   if (!call.deliver) return call.no_room();
+  if (auto passed = pass_to_home(host_.shards(), call, options_.answer_timeout)) return std::move(*passed);
   const auto done = [deliver = call.deliver, type = call.type, id = call.id,
                      target = call.request.target](Result<EntityHistory> result) {
     deliver([result = std::move(result), type, id, target] {
@@ -408,6 +430,8 @@ Handling Routes::list_parked(const Call& call) {
   const Result<std::size_t> limit = read_limit(call.target.query);
   if (!limit.has_value()) return call.refuse(limit.error());
   if (!call.deliver) return call.no_room();
+  if (auto gathered = gather(host_.shards(), call, list_merger("parked", limit.value())))
+    return std::move(*gathered);
   const auto done = [deliver = call.deliver, type = call.type, count_max = limit.value(),
                      target = call.request.target](Result<std::vector<ParkedEntity>> result) {
     deliver([result = std::move(result), type, count_max, target] {
@@ -426,6 +450,7 @@ Handling Routes::unpark_entity(const Call& call) {
   const Result<void> nothing = read_nothing(call.request.body);
   if (!nothing.has_value()) return call.refuse(nothing.error());
   if (!call.deliver) return call.no_room();
+  if (auto passed = pass_to_home(host_.shards(), call, options_.answer_timeout)) return std::move(*passed);
   const auto done = [deliver = call.deliver, target = call.request.target](Result<void> result) {
     deliver([result = std::move(result), target] {
       return result.has_value() ? Response{204, {}, {}, {}} : problem(result.error(), target);
@@ -441,6 +466,7 @@ Handling Routes::change_type(const Call& call) {
   const Result<TypeChange> change = read_type_change(call.request.body);
   if (!change.has_value()) return call.refuse(change.error());
   if (!call.deliver) return call.no_room();
+  if (auto gathered = gather(host_.shards(), call, alike_merger())) return std::move(*gathered);
   const auto done = [deliver = call.deliver, type = call.type,
                      target = call.request.target](Result<TypeChange> result) {
     deliver([result = std::move(result), type, target] {

@@ -52,7 +52,12 @@ struct RouteOptions {
   std::chrono::milliseconds answer_timeout{30'000};  // where the request has no deadline of its own
 };
 
-// Owned by the server, which outlives no host. [management]
+// Another member gets what this host has itself: its request is never passed on.
+enum class Asker : std::uint8_t { client, member };
+
+struct RouteCall;
+
+// It has no state, and outlives no host. [management]
 class Routes {
  public:
   Routes(HostApi& host, RouteOptions options) : host_(host), options_(options) {}
@@ -61,15 +66,19 @@ class Routes {
   // with 503.
   Handling handle(const Request& request, const Deliver& deliver);
 
+  // The same for what another member has passed on: of entities, types and shards only.
+  Handling handle(const MemberRequest& request, const Deliver& deliver);
+
   // Method and path of every route, a variable segment in braces: "GET /v1/entities/{type}". HEAD goes where
   // GET goes and is left out.
   static std::vector<std::string> list();
 
  private:
-  struct Call;
+  using Call = RouteCall;
   struct Route;
 
   static std::span<const Route> table();
+  Handling handle(const Request& plain, Asker asker, const Deliver& deliver);
   Handling dispatch(const Call& call);
   Handling livez(const Call& call);
   Handling readyz(const Call& call);
@@ -86,6 +95,12 @@ class Routes {
   Handling unpark_entity(const Call& call);
   Handling change_type(const Call& call);
   Handling dead_letters(const Call& call);
+
+  // shard_routes.cpp
+  Handling shards(const Call& call);
+  Handling type_messages(const Call& call);
+  Handling akka_shard_types(const Call& call);
+  Handling akka_shards(const Call& call);
 
   // cluster_routes.cpp
   Handling cluster(const Call& call);

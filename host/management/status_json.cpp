@@ -12,11 +12,6 @@ Json or_null(std::optional<std::int64_t> number) { return number ? Json(*number)
 
 Json limit_or_null(std::uint64_t limit) { return limit == 0 ? Json(nullptr) : Json(limit); }
 
-// Names come from configuration and modules: what is not UTF-8 is shown as U+FFFD rather than refused.
-std::string line_of(const Json& document) {
-  return document.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
-}
-
 Json json_of(const PartitionStatus& partition) {
   return {{"topic", partition.topic},
           {"partition", partition.partition},
@@ -76,6 +71,7 @@ Json json_of(const TypeStatus& type) {
           {"module", type.module},
           {"generation", type.generation},
           {"shards", type.shards},
+          {"shards_here", type.shards_here},
           {"entities", type.entities},
           {"parked", type.parked},
           {"kept_bytes", type.kept_bytes},
@@ -184,6 +180,23 @@ Json json_of(const std::optional<ClusterStatus>& cluster) {
           {"dropped", cluster->dropped}};
 }
 
+Json json_of(const std::optional<ShardingStatus>& sharding) {
+  if (!sharding) return nullptr;
+  return {{"coordinator", text_or_null(sharding->coordinator)},
+          {"shards_here", sharding->shards_here},
+          {"shards_homeless", sharding->shards_homeless},
+          {"shards_moving", sharding->shards_moving},
+          {"moves", sharding->moves},
+          {"messages_sent_total", sharding->sent_total},
+          {"messages_received_total", sharding->received_total},
+          {"messages_held_total", sharding->held_total},
+          {"messages_held_bytes", sharding->held_bytes},
+          {"messages_returned_total", sharding->returned_total},
+          {"messages_refused_total", sharding->refused_total},
+          {"messages_in_doubt_total", sharding->in_doubt_total},
+          {"bad_frames_total", sharding->bad_frames_total}};
+}
+
 }  // namespace
 
 std::string status_json(const Status& status) {
@@ -206,6 +219,7 @@ std::string status_json(const Status& status) {
       {"memory", json_of(status.memory)},
       {"state_store", json_of(status.state_store)},
       {"cluster", json_of(status.cluster)},
+      {"sharding", json_of(status.sharding)},
       {"config", {{"last_reload", json_of(status.last_reload)}}}};
   return line_of(document);
 }

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "host/command/json_line.hpp"
+#include "host/command/shards_text.hpp"
 #include "host/command/status_text.hpp"
 #include "target.hpp"
 
@@ -21,6 +22,8 @@ void run(std::string_view input) {
   if (document.is_discarded() || !is_json(input)) return;
   require(steers_no_terminal(command::status_text(document)), "no status can steer a terminal");
   require(steers_no_terminal(command::modules_text(document)), "no list of modules can");
+  require(steers_no_terminal(command::shards_text(document) + command::list_note(document)),
+          "no list of shards can");
   const std::string line = command::on_one_line(input);
   require(line.find('\n') == std::string::npos, "one line is one line");
   require(nlohmann::ordered_json::parse(line, nullptr, false) == document, "and says the same");

@@ -1,5 +1,5 @@
 # Hosts that are a cluster.
-foreach(subject cluster homes)
+foreach(subject any_host cluster homes)
   add_test(NAME process_${subject} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${subject}.py)
   set_tests_properties(process_${subject} PROPERTIES
     LABELS process TIMEOUT 1200 PROCESSORS 4

@@ -253,6 +253,44 @@ TEST_F(ClientCommands, TypeSetSaysWhatCountsNowOrWhyNot) {
   EXPECT_THAT(outcome.err, HasSubstr("no such type (HTTP 404)"));
 }
 
+TEST_F(ClientCommands, ShardListShowsHomesAndWhatKeepsShardsFromRunning) {
+  management::FakeShards& shards = host_.fake_shards;
+  const auto a = shards.add_member("a", management::MemberAnswer{200, R"({"shards": [
+    {"type": "t", "shard": 0, "phase": "open", "since_ms": 1384000000250, "entities": 12}]})"});
+  const auto b = shards.add_member("b", error(ErrorCode::unreachable, "it is unreachable"));
+  shards.table_result = management::ShardTable{
+      a, {{"t", 0, a}, {"t", 1, a, b, 0, "leaving", "b leaves"}, {"t", 2, {}, {}, 0, "", "nobody"}}, {"oh"}};
+  const Outcome outcome = run({"shard", "list", "t"});
+  EXPECT_EQ(outcome.exit_code, 0);
+  EXPECT_EQ(
+      outcome.out,
+      "coordinator: a (a:1)\n"
+      "  oh\n"
+      "\n"
+      "TYPE  SHARD  HOME  ADDRESS  PHASE     SINCE                 ENTITIES  REASON\n"
+      "t     0      a     a:1      open      2013-11-09T12:26:40Z  12        -\n"
+      "t     1      a     a:1      moving    -                     -         waits for b (b:1): b leaves\n"
+      "t     2      -     -        homeless  -                     0         nobody\n");
+  EXPECT_THAT(outcome.err, HasSubstr("no answer of b (b:1): it is unreachable"));
+  EXPECT_EQ(json::parse(run({"shard", "list", "--format", "json"}).out)["shards"].size(), 3U);
+  EXPECT_EQ(stopped_host().fake_shards.called.at(0).target, "/v1/shards/t");
+  EXPECT_EQ(shards.called.at(1).target, "/v1/shards");
+}
+
+TEST_F(ClientCommands, AMemberThatDoesNotAnswerIsNamedAndFailsAChange) {
+  host_.fake_shards.add_member(
+      "a", management::MemberAnswer{200, R"({"type": "t", "ids": ["x"], "parked": [], "truncated": true})"});
+  host_.fake_shards.add_member("b", error(ErrorCode::deadline, "it is silent"));
+  for (const char* list : {"list", "parked"}) {
+    const Outcome listed = run({"entity", list, "t"});
+    EXPECT_EQ(listed.exit_code, 0);
+    EXPECT_THAT(listed.err, HasSubstr("no answer of b (b:1): it is silent; there are more"));
+  }
+  const Outcome changed = run({"type", "set", "t", "active_entities_max=7"});
+  EXPECT_EQ(changed.exit_code, 1);
+  EXPECT_THAT(changed.err, HasSubstr("no answer of b (b:1): it is silent"));
+}
+
 TEST_F(ClientCommands, StatusEndsWithTenUntilTheHostIsReady) {
   host_.status_value.node = "a";
   host_.status_value.reasons = {"source flights: no broker"};

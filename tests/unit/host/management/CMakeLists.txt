@@ -12,11 +12,13 @@ shoal_test(test_unit_host_management LABEL unit
     percent_test.cpp
     request_guard_test.cpp
     routes_test.cpp
+    shard_routes_test.cpp
     status_json_test.cpp
   THREADED
     answer_queue_test.cpp
     event_stream_test.cpp
     http_client_test.cpp
+    member_calls_test.cpp
     server_limits_test.cpp
     server_stop_test.cpp
     server_test.cpp

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
+#include <map>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -88,8 +89,47 @@ class FakeCluster : public ClusterApi {
   std::string explained;
 };
 
+// Alone, unless the test gives it members; those answer at once.
+class FakeShards : public ShardsApi {
+ public:
+  Result<ShardTable> table(const std::string& type) override {
+    table_type = type;
+    return table_result;
+  }
+  void shards_here(const std::string&, Callback<std::vector<ShardHere>> done) override { done(here); }
+  Result<std::vector<MessageInfo>> messages(const std::string&) override { return message_list; }
+  std::vector<MemberName> members() override { return member_list; }
+  Result<std::optional<MemberName>> other_home(const std::string&, const std::string&) override {
+    return home;
+  }
+  void call(const MemberName& member, MemberRequest request, std::chrono::milliseconds timeout,
+            Callback<MemberAnswer> done) override {
+    called.push_back(std::move(request));
+    call_timeout = timeout;
+    done(answers.at(member.name));
+  }
+
+  // The member is at NAME:1.
+  MemberName add_member(const std::string& name, Result<MemberAnswer> answer) {
+    answers.insert_or_assign(name, std::move(answer));
+    return member_list.emplace_back(MemberName{member_list.size() + 1, name, name + ":1"});
+  }
+
+  Result<ShardTable> table_result = ShardTable{};
+  std::vector<ShardHere> here;
+  std::vector<MessageInfo> message_list;
+  std::vector<MemberName> member_list;
+  Result<std::optional<MemberName>> home = std::optional<MemberName>();
+  std::map<std::string, Result<MemberAnswer>> answers;  // by name
+
+  std::string table_type;
+  std::vector<MemberRequest> called;
+  std::chrono::milliseconds call_timeout{0};
+};
+
 class FakeHost : public HostApi {
  public:
+  ShardsApi& shards() override { return fake_shards; }
   Result<ClusterApi*> cluster() override {
     if (is_alone) return runs_alone();
     return &fake_cluster;
@@ -177,6 +217,7 @@ class FakeHost : public HostApi {
   }
 
   FakeCluster fake_cluster;
+  FakeShards fake_shards;
   bool is_alone = false;
   std::vector<Check> checks{{"broker", true, ""}};
   Status status_value;

@@ -36,7 +36,7 @@ Status full_status() {
   source.partitions.push_back({"flights", 1, 4, 5, 6, 2});
   status.sources.push_back(source);
   status.sinks.push_back({"alerts", "out", 5, 3, 1, 1, 90});
-  status.types.push_back({"aircraft", "flying", 2, 8, 12, 3, 70, 6, 4, 11, 5, 17, 19, 900});
+  status.types.push_back({"aircraft", "flying", 2, 8, 12, 3, 70, 6, 4, 11, 5, 17, 19, 900, {}, 3});
   status.types.push_back({"invoice", "invoices", 3, 4, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0,
                           BlockingStatus{16, 2, 700, 9, 4'096, 61.5, {}}});
   status.record_latency.buckets = {{1e-06, 4}, {10, 9}};
@@ -54,6 +54,7 @@ Status full_status() {
   cluster.dropped = {{"stranger", 3}};
   cluster.connections_lost = 4;
   status.cluster = cluster;
+  status.sharding = ShardingStatus{"a", {{"open", 1}}, 2, 3, {{"first", 4}}, 5, 6, 7, 8, 9, 10, 11, 12};
   status.memory = {1'000, 820, 30, true, 6};
   status.state_store = StateStoreStatus{7, 8, 9, 10, "made"};
   status.process = {1.5, 4'096, 8'192, 1'384'000'000.25, 7, 1'024, 3};
@@ -229,6 +230,22 @@ TEST(Metrics, Cluster) {
   EXPECT_FALSE(MetricsParser::parse(metrics_page({})).contains("shoal_cluster_converged"));
 }
 
+TEST(Metrics, Sharding) {
+  const std::string page = metrics_page(full_status());
+  EXPECT_EQ(value_of(page, "shoal_type_shards_here", {{"type", "aircraft"}}), 3);
+  EXPECT_EQ(value_of(page, "shoal_sharding_shards", {{"phase", "open"}}), 1);
+  EXPECT_EQ(value_of(page, "shoal_sharding_homeless_shards"), 2);
+  EXPECT_EQ(value_of(page, "shoal_sharding_moving_shards"), 3);
+  EXPECT_EQ(value_of(page, "shoal_sharding_moves_total", {{"cause", "first"}}), 4);
+  int expected = 5;
+  for (const std::string name :
+       {"messages_sent_total", "messages_received_total", "messages_held_total", "held_bytes",
+        "messages_returned_total", "messages_refused_total", "messages_in_doubt_total", "bad_frames_total"}) {
+    EXPECT_EQ(value_of(page, "shoal_sharding_" + name), expected++) << name;
+  }
+  EXPECT_FALSE(MetricsParser::parse(metrics_page({})).contains("shoal_sharding_held_bytes"));
+}
+
 TEST(Metrics, AHostWithNothingServesAPage) {
   const auto families = MetricsParser::parse(metrics_page({}));
   EXPECT_TRUE(families.contains("process_open_fds"));
@@ -244,7 +261,7 @@ TEST(Metrics, NamesKeepPrometheusRules) {
     for (const ParsedSample& sample : family.samples) {
       for (const auto& [label, value] : sample.labels) {
         EXPECT_THAT(label, testing::AnyOf("source", "type", "topic", "partition", "sink", "lane", "reason",
-                                          "le", "version", "abi", "status", "channel"))
+                                          "le", "version", "abi", "status", "channel", "phase", "cause"))
             << name;
       }
     }

@@ -259,7 +259,6 @@ TEST_F(RoutesTest, ChangesTheLimitOfAType) {
   for (const char* body : {"", "{}", "{\"shards\":1}", "5"}) {
     expect_problem(post("/v1/types/aircraft", body), 400, "invalid_argument");
   }
-  expect_problem(get("/v1/types/aircraft"), 405, "method_not_allowed");
   expect_problem(post("/v1/types/No-Type", "{\"active_entities_max\":1}"), 404, "not_found");
 }
 

@@ -81,6 +81,7 @@ Status a_status(std::uint64_t looks) {
   cluster.channels = {{"membership", 10, 20, 100, 200 * looks}};
   cluster.dropped = {{"stranger", 3}};
   status.cluster = cluster;
+  status.sharding = ShardingStatus{"host-1", {{"open", 8}}, 0, 0, {{"first", 8}}};
   status.last_reload = {1'700'000'000'000, true, "", {"log.level"}, {"node.lanes"}};
   return status;
 }
@@ -135,8 +136,40 @@ class ScriptedCluster : public ClusterApi {
   }
 };
 
+// Alone. The table of all types is unavailable at every second look.
+class ScriptedShards : public ShardsApi {
+ public:
+  Result<ShardTable> table(const std::string& type) override {
+    const MemberName home{0, "m", "10.0.0.1:25520"};
+    const ShardTable shown{home,
+                           {{"aircraft", 0, home, {}, 5, "first", ""},
+                            {"aircraft", 1, home, home, 5, "balance", ""},
+                            {"aircraft", 2, {}, {}, 0, "", "nobody can"}},
+                           {"a trouble"}};
+    return answer_to(type.empty() && ++looks_ % 2 == 0 ? "fail-unavailable" : type, shown);
+  }
+  void shards_here(const std::string&, Callback<std::vector<ShardHere>> done) override {
+    done(std::vector<ShardHere>{{"aircraft", 0, "open", 6, 12}});
+  }
+  Result<std::vector<MessageInfo>> messages(const std::string& type) override {
+    return answer_to(type, std::vector<MessageInfo>{{"flight", SHOAL_CODEC_JSON, 1}});
+  }
+  std::vector<MemberName> members() override { return {}; }
+  Result<std::optional<MemberName>> other_home(const std::string&, const std::string&) override {
+    return std::optional<MemberName>();
+  }
+  void call(const MemberName&, MemberRequest, std::chrono::milliseconds,
+            Callback<MemberAnswer> done) override {
+    done(runs_alone());
+  }
+
+ private:
+  std::uint64_t looks_ = 0;
+};
+
 class ScriptedHost : public HostApi {
  public:
+  ShardsApi& shards() override { return shards_; }
   // None at the look after `go-alone` or `go-later` was joined.
   Result<ClusterApi*> cluster() override {
     if (cluster_.refusal) return *std::exchange(cluster_.refusal, std::nullopt);
@@ -218,6 +251,7 @@ class ScriptedHost : public HostApi {
 
  private:
   ScriptedCluster cluster_;
+  ScriptedShards shards_;
   bool is_ready_ = false;
   std::uint64_t looks_ = 0;
 };

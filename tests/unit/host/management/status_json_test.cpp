@@ -38,7 +38,7 @@ TEST(StatusJson, HasEveryMember) {
   status.record_latency.p99_us = 99.0;
   status.sources.push_back(source_of_flights());
   status.sinks.push_back({"alerts", "alerts", 5, 3, 1, 1, 90});
-  status.types.push_back({"aircraft", "aircraft", 2, 8, 12, 3, 70, 6, 4, 11, 5, 17, 19, 900});
+  status.types.push_back({"aircraft", "aircraft", 2, 8, 12, 3, 70, 6, 4, 11, 5, 17, 19, 900, {}, 3});
   const StuckTurn long_turn{"invoice", "a/b", 3, "invoices", "1.0", 1'384'000'000'250, true};
   status.types.push_back({"invoice", "invoices", 3, 4, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0,
                           BlockingStatus{16, 2, 700, 9, 4'096, 61.5, {long_turn}}});
@@ -63,10 +63,12 @@ TEST(StatusJson, HasEveryMember) {
     "sinks": [{"name": "alerts", "topic": "alerts", "emitted_total": 5, "acknowledged_total": 3,
                "failed_total": 1, "in_flight": 1, "in_flight_bytes": 90}],
     "types": [{"name": "aircraft", "module": "aircraft", "generation": 2, "shards": 8, "entities": 12,
+               "shards_here": 3,
                "parked": 3, "kept_bytes": 70, "shed_total": 6, "stop_timeouts_total": 4,
                "remembered": 11, "remembered_to_start": 5, "reminders": 17,
                "reminders_run_total": 19, "active_entities_max": 900, "blocking": null},
               {"name": "invoice", "module": "invoices", "generation": 3, "shards": 4, "entities": 2,
+               "shards_here": 0,
                "parked": 0, "kept_bytes": 0, "shed_total": 0, "stop_timeouts_total": 0,
                "remembered": 0, "remembered_to_start": 0, "reminders": 0,
                "reminders_run_total": 0, "active_entities_max": null,
@@ -94,7 +96,7 @@ TEST(StatusJson, HasEveryMember) {
                "shed_total": 6},
     "state_store": {"entities": 7, "disk_bytes": 8, "backlog_bytes": 9, "rebuilds_total": 10,
                     "beginning": "made"},
-    "cluster": null, "config": {"last_reload": null}})"));
+    "cluster": null, "sharding": null, "config": {"last_reload": null}})"));
 }
 
 TEST(StatusJson, ACluster) {
@@ -120,6 +122,16 @@ TEST(StatusJson, ACluster) {
     "strangers_refused_total": 10, "dropped": {"stranger": 5},
     "channels": [{"channel": "membership", "messages_out": 1, "messages_in": 2, "bytes_out": 3,
                   "bytes_in": 4}]})"));
+}
+
+TEST(StatusJson, Sharding) {
+  Status status;
+  status.sharding = ShardingStatus{"a", {{"open", 1}}, 2, 3, {{"first", 4}}, 5, 6, 7, 8, 9, 10, 11, 12};
+  EXPECT_EQ(Json::parse(status_json(status))["sharding"], Json::parse(R"({
+    "coordinator": "a", "shards_here": {"open": 1}, "shards_homeless": 2, "shards_moving": 3,
+    "moves": {"first": 4}, "messages_sent_total": 5, "messages_received_total": 6, "messages_held_total": 7,
+    "messages_held_bytes": 8, "messages_returned_total": 9, "messages_refused_total": 10,
+    "messages_in_doubt_total": 11, "bad_frames_total": 12})"));
 }
 
 TEST(StatusJson, SaysWhatCameOfReadingTheConfigurationAgain) {

@@ -176,7 +176,9 @@ class OpenApi(unittest.TestCase):
                 form = {"Content-Type": "application/x-www-form-urlencoded"}
                 for body in ("operation=Leave", "a"):
                     exchanges.append(self.ask_for(path, method, headers=form, body=body))
-            if "cluster" in path:
+            if path.endswith("/shards"):
+                exchanges.append(self.ask_for(path, method))
+            if "cluster" in path and "shards" not in path:
                 for how in ("go-alone", "go-later"):
                     self.ask_for("/cluster/members", "POST", name=how)
                     exchanges.append(self.ask_for(path, method))

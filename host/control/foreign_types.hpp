@@ -1,0 +1,45 @@
+#pragma once
+// ForeignTypes: lets this host send to the types of its cluster whose modules it lacks. It asks a home of
+// each for the messages, and makes the type known to the lanes. It outlives the calls of members.
+
+#include <chrono>
+#include <cstddef>
+#include <map>
+#include <mutex>
+#include <string>
+
+#include "host/control/shard_directory.hpp"
+
+namespace shoal::control {
+
+class ForeignTypes {
+ public:
+  using Clock = std::chrono::steady_clock;
+
+  ForeignTypes(ShardDirectory& shards, lanes::LaneGroup& lanes, lanes::TypeDirectory& types)
+      : shards_(shards), lanes_(lanes), types_(types) {}
+
+  // Asks for what is missing. After a failure another home is asked, a moment later. [control]
+  void look(Clock::time_point now);
+  // Which types have a home and are not known here yet: all, or the one named. Empty: none. [any-thread]
+  std::string trouble(const std::string& type = {}) const;
+
+ private:
+  struct Question {
+    sharding::TypeShape learnt;  // without shards: none
+    Clock::time_point due{};
+    std::size_t count = 0;
+    std::string failure;  // the last one
+  };
+
+  void learn(const sharding::TypeShape& shape, const management::MemberName& home,
+             const Result<management::MemberAnswer>& answer);
+
+  ShardDirectory& shards_;
+  lanes::LaneGroup& lanes_;
+  lanes::TypeDirectory& types_;
+  mutable std::mutex mutex_;
+  std::map<std::string, Question> questions_;  // by type
+};
+
+}  // namespace shoal::control

@@ -1,0 +1,260 @@
+#include "host/control/shard_directory.hpp"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <tuple>
+#include <utility>
+
+#include "host/config/type_settings.hpp"
+#include "host/control/lane_gathering.hpp"
+#include "host/kafka/partitioner.hpp"
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+using host_sharding::ShardingView;
+using management::ShardHere;
+
+// By `sharding::Phase`.
+constexpr std::array phase_names{"opening", "open", "closing", "closed", "waiting", "refused"};
+
+const sharding::HomeTable::Type* type_in(const ShardingView& view, const std::string& name) {
+  const auto* type = view.table->find(sharding::TypeNumber{event_number(name)});
+  return type != nullptr && type->shape.name == name ? type : nullptr;
+}
+
+management::ShardHome shown_home(const ShardingView& view, const sharding::HomeTable::Type& type,
+                                 std::uint32_t shard) {
+  const sharding::Home& home = type.homes[shard];
+  const auto cause = static_cast<std::size_t>(home.cause);
+  management::ShardHome shown{type.shape.name, shard};
+  if (home.owner.exists()) shown.home = name_in(view, home.owner.member);
+  if (home.former.exists()) shown.former = name_in(view, home.former.member);
+  shown.since_ms = home.decided_at_ms;
+  if (cause < host_sharding::cause_names.size()) shown.cause = host_sharding::cause_names.at(cause);
+  shown.reason = home.text;
+  return shown;
+}
+
+// In a cluster the phases are those of the view, and the lanes only count.
+std::vector<ShardHere> with_phases(const ShardingView& view, const std::string& type,
+                                   const std::vector<ShardHere>& on_lanes) {
+  std::map<std::pair<std::string, std::uint32_t>, std::uint64_t> entities;
+  for (const ShardHere& shard : on_lanes) entities[{shard.type, shard.shard}] = shard.entities;
+  std::vector<ShardHere> all;
+  for (const auto& [key, shard] : view.shards) {
+    const sharding::HomeTable::Type* of = view.table->find(key.type);
+    if (of == nullptr || (!type.empty() && of->shape.name != type)) continue;
+    all.push_back({of->shape.name, key.shard.value, phase_names.at(static_cast<std::size_t>(shard.phase)),
+                   shard.since_ms, entities[{of->shape.name, key.shard.value}]});
+  }
+  return all;
+}
+
+template <class Shard>
+void sort_shards(std::vector<Shard>& shards) {
+  std::sort(shards.begin(), shards.end(), [](const Shard& left, const Shard& right) {
+    return std::tie(left.type, left.shard) < std::tie(right.type, right.shard);
+  });
+}
+
+}  // namespace
+
+management::MemberName name_in(const ShardingView& view, cluster::Uid member) {
+  const ShardingView::Member* known = view.find(member);
+  if (known == nullptr) return {member.value, "a former member", ""};
+  return {member.value, known->name, known->address};
+}
+
+lanes::PartitionOf way_of(const sharding::TypeShape& shape) {
+  for (const kafka::Partitioner& partitioner : kafka::partitioners) {
+    if (partitioner.name == shape.partitioner) return partitioner.partition_of;
+  }
+  return nullptr;
+}
+
+std::shared_ptr<const ShardingView> ShardDirectory::view() const {
+  const OtherMembers* others = others_;
+  return others == nullptr ? nullptr : others->view();
+}
+
+std::string ShardDirectory::advice(const std::string& type) const {
+  const std::string& role = config::settings_of(*options_.config, type).role;
+  return "load a module that has it on a member" + (role.empty() ? "" : " of role " + role);
+}
+
+Error ShardDirectory::why_not_open(const std::string& type) const {
+  for (const management::ModuleInfo& info : options_.loading->list()) {
+    if (std::find(info.types.begin(), info.types.end(), type) == info.types.end()) continue;
+    const char* what = options_.loading->opens_types() ? "the partition count of its source's topic"
+                                                       : "this host to join its cluster";
+    return error(ErrorCode::unavailable, "type " + type + " waits for " + what + ": see /readyz");
+  }
+  if (!options_.config->cluster.is_on())
+    return error(ErrorCode::not_found,
+                 "no loaded module has a type '" + type + "': load the module that has it");
+  if (const auto now = view(); !now || now->table->version() == sharding::Decision{})
+    return error(ErrorCode::unavailable, "this host has no table of homes yet: see /readyz");
+  return error(ErrorCode::not_found, "no member can run type " + type + ": " + advice(type));
+}
+
+Error ShardDirectory::why_not_in_table(const std::string& type) const {
+  if (options_.types->find(type) == nullptr) return why_not_open(type);
+  return error(ErrorCode::unavailable, "type " + type + " has no homes yet: see /readyz");
+}
+
+// The coordinator says in each home why nobody may have it.
+Result<void> ShardDirectory::check_runs(const std::string& type) const {
+  const auto now = view();
+  const sharding::HomeTable::Type* of = now ? type_in(*now, type) : nullptr;
+  const auto is_hopeless = [](const sharding::Home& home) {
+    return !home.owner.exists() && !home.former.exists() && !home.text.empty();
+  };
+  if (of == nullptr || !std::ranges::all_of(of->homes, is_hopeless)) return success();
+  return error(ErrorCode::not_found, of->homes.front().text);
+}
+
+std::vector<std::shared_ptr<const lanes::OpenType>> ShardDirectory::open_types(
+    const std::string& type) const {
+  auto types = options_.types->all();
+  std::erase_if(types, [&](const auto& open) { return !type.empty() && open->type->name != type; });
+  return types;
+}
+
+std::uint32_t ShardDirectory::open_here(const lanes::OpenType& type) const {
+  if (!options_.config->cluster.is_on()) return type.shard_count;
+  const auto now = view();
+  if (!now) return 0;
+  return static_cast<std::uint32_t>(std::ranges::count_if(now->shards, [&](const auto& shard) {
+    return shard.first.type.value == type.number.value && shard.second.phase == sharding::Phase::open;
+  }));
+}
+
+std::optional<management::ShardingStatus> ShardDirectory::status() const {
+  const OtherMembers* others = others_;
+  if (others == nullptr) return std::nullopt;
+  const auto now = others->view();
+  management::ShardingStatus status;
+  if (now->coordinator != cluster::Uid{}) status.coordinator = name_in(*now, now->coordinator).name;
+  for (std::size_t phase = 0; phase < phase_names.size(); ++phase)
+    status.shards_here[phase_names.at(phase)] = now->count(static_cast<sharding::Phase>(phase));
+  for (std::size_t cause = 0; cause < now->moves.size(); ++cause)
+    status.moves[host_sharding::cause_names.at(cause)] = now->moves.at(cause);
+  for (const auto& [number, type] : now->table->types()) {
+    for (const sharding::Home& home : type.homes) {
+      if (!home.owner.exists()) ++status.shards_homeless;
+      if (home.owner.exists() && home.former.exists()) ++status.shards_moving;
+    }
+  }
+  for (std::uint32_t lane = 0; lane < options_.lanes->count(); ++lane) {
+    const lanes::RemoteCounters& remote = options_.lanes->lane(LaneIndex{lane}).counters().remote;
+    status.sent_total += remote.sent.load(std::memory_order_relaxed);
+    status.received_total += remote.received.load(std::memory_order_relaxed);
+    status.held_total += remote.held.load(std::memory_order_relaxed);
+    status.held_bytes += remote.held_bytes.load(std::memory_order_relaxed);
+    status.returned_total += remote.returned.load(std::memory_order_relaxed);
+    status.refused_total += remote.refused.load(std::memory_order_relaxed);
+    status.in_doubt_total += remote.in_doubt.load(std::memory_order_relaxed);
+  }
+  status.bad_frames_total = options_.lanes->bad_frames() + now->refused_messages + others->unreadable_total();
+  return status;
+}
+
+Result<management::ShardTable> ShardDirectory::table(const std::string& type) {
+  management::ShardTable shown;
+  if (const auto now = view()) {
+    if (now->coordinator != cluster::Uid{}) shown.coordinator = name_in(*now, now->coordinator);
+    shown.troubles = now->troubles;
+    for (const auto& [number, of] : now->table->types()) {
+      if (!type.empty() && of.shape.name != type) continue;
+      for (std::uint32_t shard = 0; shard < of.homes.size(); ++shard)
+        shown.shards.push_back(shown_home(*now, of, shard));
+    }
+  } else if (options_.config->cluster.is_on()) {
+    return error(ErrorCode::unavailable, joins_later);
+  } else {
+    const management::MemberName self{0, options_.config->node.name, ""};
+    for (const auto& open : open_types(type)) {
+      for (std::uint32_t shard = 0; shard < open->shard_count; ++shard)
+        shown.shards.push_back({open->type->name, shard, self});
+    }
+  }
+  if (!type.empty() && shown.shards.empty()) return why_not_in_table(type);
+  sort_shards(shown.shards);
+  return shown;
+}
+
+void ShardDirectory::shards_here(const std::string& type, management::Callback<std::vector<ShardHere>> done) {
+  const auto read = [types = open_types(type)](lanes::Lane& lane) {
+    std::vector<ShardHere> found;
+    for (const auto& open : types) {
+      lane.for_each_shard(open->number, [&](const lanes::Shard& shard) {
+        found.push_back({open->type->name, shard.id().value, shard.is_open() ? "open" : "opening", 0,
+                         shard.entity_count()});
+      });
+    }
+    return found;
+  };
+  gather_from_lanes<ShardHere>(*options_.lanes, read,
+                               [now = view(), type, done = std::move(done)](std::vector<ShardHere> all) {
+                                 if (now) all = with_phases(*now, type, all);
+                                 sort_shards(all);
+                                 done(std::move(all));
+                               });
+}
+
+Result<std::vector<management::MessageInfo>> ShardDirectory::messages(const std::string& type) {
+  const auto known = options_.types->known(type);
+  if (!known) return why_not_open(type);
+  std::vector<management::MessageInfo> all;
+  for (const modules::MessageType& message : known->type->messages())
+    all.push_back({message.name, message.codec, message.flags});
+  return all;
+}
+
+std::vector<management::MemberName> ShardDirectory::members() {
+  std::vector<management::MemberName> all;
+  const auto now = view();
+  if (!now) return all;
+  for (const ShardingView::Member& member : now->members) {
+    const bool is_in =
+        member.state == cluster::MemberState::up || member.state == cluster::MemberState::leaving;
+    if (member.uid == now->self || (is_in && member.presence != sharding::Presence::gone))
+      all.push_back({member.uid.value, member.name, member.address});
+  }
+  return all;
+}
+
+Result<std::optional<management::MemberName>> ShardDirectory::other_home(const std::string& type,
+                                                                         const std::string& id) {
+  using Other = std::optional<management::MemberName>;
+  if (!options_.config->cluster.is_on()) return Other();
+  const auto now = view();
+  const sharding::HomeTable::Type* of = now ? type_in(*now, type) : nullptr;
+  if (of == nullptr) return why_not_in_table(type);
+  SHOAL_TRYV(check_runs(type));
+  const lanes::PartitionOf way = way_of(of->shape);
+  if (way == nullptr) {
+    return error(ErrorCode::unavailable, "this host does not know partitioner " + of->shape.partitioner +
+                                             " of type " + type + ": ask another host");
+  }
+  const management::ShardHome home = shown_home(*now, *of, way(to_bytes(id), of->shape.shards));
+  const std::string shard = "shard " + std::to_string(home.shard) + " of type " + type;
+  if (!home.home) return error(ErrorCode::unavailable, shard + " has no home: " + home.reason);
+  if (home.former) {
+    return error(ErrorCode::unavailable,
+                 shard + " moves from " + home.former->text() + " to " + home.home->text() + ": try again");
+  }
+  return home.home->uid == now->self.value ? Other() : home.home;
+}
+
+void ShardDirectory::call(const management::MemberName& member, management::MemberRequest request,
+                          std::chrono::milliseconds timeout,
+                          management::Callback<management::MemberAnswer> done) {
+  others_.load()->calls().call(member, std::move(request), timeout, std::move(done));
+}
+
+}  // namespace shoal::control

@@ -1,0 +1,71 @@
+#pragma once
+// ShardDirectory: where the shards are, for the management port: by the cluster's table of homes, or all on
+// this host where it runs alone. [any-thread]
+
+#include <atomic>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "host/config/config.hpp"
+#include "host/control/module_loading.hpp"
+#include "host/control/other_members.hpp"
+#include "host/lanes/lane_group.hpp"
+#include "host/management/shards_api.hpp"
+
+namespace shoal::control {
+
+inline constexpr const char* joins_later = "this host joins its cluster when its modules are loaded";
+
+class ShardDirectory : public management::ShardsApi {
+ public:
+  struct Options {
+    const config::Config* config = nullptr;
+    lanes::LaneGroup* lanes = nullptr;
+    const lanes::TypeDirectory* types = nullptr;
+    const ModuleLoading* loading = nullptr;
+  };
+
+  explicit ShardDirectory(Options options) : options_(options) {}
+
+  // Requires: nobody calls this object once `others` has ended.
+  void take_part(OtherMembers& others) { others_ = &others; }
+  // Null where the host runs alone, or has yet to join.
+  std::shared_ptr<const host_sharding::ShardingView> view() const;
+
+  // Why this host runs no shards of the type.
+  Error why_not_open(const std::string& type) const;
+  // not_found: the table says that no member can run the type.
+  Result<void> check_runs(const std::string& type) const;
+  // The next step where nobody has a type, or one of its messages.
+  std::string advice(const std::string& type) const;
+
+  std::uint32_t open_here(const lanes::OpenType& type) const;
+  std::optional<management::ShardingStatus> status() const;
+
+  Result<management::ShardTable> table(const std::string& type) override;
+  void shards_here(const std::string& type,
+                   management::Callback<std::vector<management::ShardHere>> done) override;
+  Result<std::vector<management::MessageInfo>> messages(const std::string& type) override;
+  std::vector<management::MemberName> members() override;
+  Result<std::optional<management::MemberName>> other_home(const std::string& type,
+                                                           const std::string& id) override;
+  void call(const management::MemberName& member, management::MemberRequest request,
+            std::chrono::milliseconds timeout, management::Callback<management::MemberAnswer> done) override;
+
+ private:
+  // All where `type` is empty.
+  std::vector<std::shared_ptr<const lanes::OpenType>> open_types(const std::string& type) const;
+  Error why_not_in_table(const std::string& type) const;
+
+  Options options_;
+  std::atomic<OtherMembers*> others_{nullptr};
+};
+
+management::MemberName name_in(const host_sharding::ShardingView& view, cluster::Uid member);
+// Of the type's shape; null where this host does not know it.
+lanes::PartitionOf way_of(const sharding::TypeShape& shape);
+
+}  // namespace shoal::control

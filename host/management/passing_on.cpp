@@ -1,0 +1,174 @@
+#include "host/management/passing_on.hpp"
+
+#include <algorithm>
+#include <atomic>
+#include <map>
+#include <utility>
+#include <vector>
+
+#include "host/management/json_text.hpp"
+#include "host/management/percent.hpp"
+#include "host/management/problem.hpp"
+
+namespace shoal::management {
+namespace {
+
+// The calls end first, and name who is silent.
+constexpr std::chrono::milliseconds passing_margin{5'000};
+
+// The response to HEAD says how long that to GET is.
+MemberRequest passed_request(const Request& request) {
+  if (request.method == "POST") return {request.method, request.target, request.body};
+  return {"GET", request.target};
+}
+
+Response passed_response(const MemberAnswer& given) {
+  Response response = json_response(given.status, given.body);
+  if (given.status >= 400) response.content_type = "application/problem+json";
+  if (given.body.empty()) response.content_type.clear();
+  return response;
+}
+
+class ListMerger : public Merger {
+ public:
+  ListMerger(std::string list, std::size_t limit) : list_(std::move(list)), limit_(limit) {}
+
+  void add(const MemberName&, const Json& part) override {
+    type_ = part.at("type").get<std::string>();
+    is_truncated_ = part.at("truncated").get<bool>() || is_truncated_;
+    for (const Json& item : part.at(list_)) {
+      const auto id = (item.is_object() ? item.at("id") : item).get<std::string>();
+      items_.emplace(percent_decode(id).value_or(id), item);
+      if (items_.size() <= limit_) continue;
+      items_.erase(std::prev(items_.end()));
+      is_truncated_ = true;
+    }
+  }
+
+  std::optional<Json> whole() override {
+    if (type_.empty()) return std::nullopt;
+    Json shown = Json::array();
+    for (auto& [id, item] : items_) shown.push_back(std::move(item));
+    return std::make_optional<Json>(
+        {{"type", type_}, {list_, std::move(shown)}, {"truncated", is_truncated_}});
+  }
+
+ private:
+  std::string list_;
+  std::size_t limit_;
+  std::string type_;
+  std::map<std::string, Json> items_;
+  bool is_truncated_ = false;
+};
+
+class AlikeMerger : public Merger {
+ public:
+  void add(const MemberName&, const Json& part) override {
+    if (!first_ && part.is_object()) first_.emplace(part);
+  }
+  std::optional<Json> whole() override { return first_; }
+
+ private:
+  std::optional<Json> first_;
+};
+
+// The last call that ends hands it to the management thread.
+struct Gathered {
+  std::vector<MemberName> members;
+  std::vector<Result<MemberAnswer>> answers;  // by member
+  std::atomic<std::size_t> outstanding{0};
+  std::shared_ptr<Merger> merger;
+  std::string target;
+};
+
+// Why the member has no part in the document; empty where it has.
+std::string merge_answer(Merger& merger, const MemberName& member, const Result<MemberAnswer>& given) {
+  if (!given) return given.error().message;
+  constexpr const char* unreadable = "its answer cannot be read: run hosts of one release line";
+  if (!check_json(given.value().body)) return unreadable;
+  try {
+    const Json document = Json::parse(given.value().body);
+    if (given.value().status != 200) return document.at("detail").get<std::string>();
+    merger.add(member, document);
+  } catch (const Json::exception&) {
+    return unreadable;
+  }
+  return "";
+}
+
+Response gathered_response(const Gathered& gathered) {
+  Json unanswered = Json::array();
+  std::string reasons;
+  const MemberAnswer* not_found = nullptr;
+  for (std::size_t index = 0; index < gathered.members.size(); ++index) {
+    const MemberName& member = gathered.members[index];
+    const Result<MemberAnswer>& given = gathered.answers[index];
+    if (given && given.value().status == 404) {
+      not_found = &given.value();
+    } else if (const std::string why = merge_answer(*gathered.merger, member, given); !why.empty()) {
+      unanswered.push_back({{"name", member.name}, {"address", member.address}, {"reason", why}});
+      reasons += "; " + member.text() + ": " + why;
+    }
+  }
+  if (std::optional<Json> whole = gathered.merger->whole()) {
+    (*whole)["unanswered"] = std::move(unanswered);
+    return json_response(200, line_of(*whole));
+  }
+  if (reasons.empty() && not_found != nullptr) return passed_response(*not_found);
+  return problem(error(ErrorCode::unavailable, "no member has answered for the type" + reasons),
+                 gathered.target);
+}
+
+}  // namespace
+
+std::optional<Handling> pass_to_home(ShardsApi& shards, const RouteCall& call,
+                                     std::chrono::milliseconds timeout) {
+  const Result<std::optional<MemberName>> found = shards.other_home(call.type, call.id);
+  if (!found) return call.refuse(found.error());
+  const std::optional<MemberName>& other = found.value();
+  if (!other) return std::nullopt;
+  if (call.asker == Asker::member) {
+    return call.refuse(error(ErrorCode::unavailable,
+                             "the entity's shard moves, the hosts do not agree on its home yet: try again"));
+  }
+  const auto done = [deliver = call.deliver, home = *other,
+                     target = call.request.target](Result<MemberAnswer> given) {
+    deliver([given = std::move(given), home, target] {
+      if (given) return passed_response(given.value());
+      return problem(error(given.error().code, "the entity's home is " + home.text() + ", and " +
+                                                   given.error().message + ": see 'shoal shard list'"),
+                     target);
+    });
+  };
+  shards.call(*other, passed_request(call.request), timeout, done);
+  return wait_for(timeout + passing_margin);
+}
+
+std::shared_ptr<Merger> list_merger(std::string list, std::size_t limit) {
+  return std::make_shared<ListMerger>(std::move(list), limit);
+}
+
+std::shared_ptr<Merger> alike_merger() { return std::make_shared<AlikeMerger>(); }
+
+std::optional<Handling> gather(ShardsApi& shards, const RouteCall& call, std::shared_ptr<Merger> merger) {
+  if (call.asker == Asker::member) return std::nullopt;
+  const auto gathered = std::make_shared<Gathered>();
+  gathered->members = shards.members();
+  const std::size_t count = gathered->members.size();
+  if (count == 0) return std::nullopt;
+  gathered->answers.assign(count, MemberAnswer{});
+  gathered->outstanding = count;
+  gathered->merger = std::move(merger);
+  gathered->target = call.request.target;
+  for (std::size_t index = 0; index < count; ++index) {
+    const auto done = [gathered, index, deliver = call.deliver](Result<MemberAnswer> given) {
+      gathered->answers[index] = std::move(given);
+      if (gathered->outstanding.fetch_sub(1) == 1)
+        deliver([gathered] { return gathered_response(*gathered); });
+    };
+    shards.call(gathered->members[index], passed_request(call.request), gather_timeout, done);
+  }
+  return wait_for(gather_timeout + passing_margin);
+}
+
+}  // namespace shoal::management

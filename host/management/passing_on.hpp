@@ -1,0 +1,41 @@
+#pragma once
+// Passing on: a request that this host cannot answer alone goes to the home of its entity, or to all members.
+// Each of them answers it for itself.
+
+#include <chrono>
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "host/management/json.hpp"
+#include "host/management/route_call.hpp"
+
+namespace shoal::management {
+
+inline constexpr std::chrono::milliseconds gather_timeout{3'000};
+
+// The home's response is this host's. None: this host is the home, and answers itself.
+std::optional<Handling> pass_to_home(ShardsApi& shards, const RouteCall& call,
+                                     std::chrono::milliseconds timeout);
+
+// Makes one document of those of the members. [management]
+class Merger {
+ public:
+  virtual ~Merger() = default;
+  // Throws Json::exception at a document of another form.
+  virtual void add(const MemberName& member, const Json& part) = 0;
+  // None: there is nothing to show without a part.
+  virtual std::optional<Json> whole() = 0;
+};
+
+// The first `limit` items of the lists named `list`, in the order of their ids.
+std::shared_ptr<Merger> list_merger(std::string list, std::size_t limit);
+// The first document stands for all.
+std::shared_ptr<Merger> alike_merger();
+
+// The merged document, and in its `unanswered` the members without a part in it. One that does not have the
+// type is not among them. None: this host runs alone, or answers for itself.
+std::optional<Handling> gather(ShardsApi& shards, const RouteCall& call, std::shared_ptr<Merger> merger);
+
+}  // namespace shoal::management

@@ -1,0 +1,141 @@
+"""Goal: whichever host is asked, the answer is that of the entity's home or of all members, also where the
+host lacks the type's module. Method: two real hosts share the shards, a third without modules is asked."""
+
+import json
+import os
+import pathlib
+import tempfile
+import unittest
+
+from cluster_hosts import PATIENT, Member, free_ports
+
+MODULES = [os.environ["SHOAL_DURABLE_MODULE"], os.environ["SHOAL_TROUBLE_MODULE"]]
+IDS = [f"e{number}" for number in range(10)]
+
+
+class AnyHost(unittest.TestCase):
+    def setUp(self):
+        journal = self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-journal-"))
+        ports = free_ports(3)
+        tables = {
+            "journal": {"directory": journal, "state_store": "memory"},
+            "sharding": {"quiet_ms": 100},
+            "types.account": {"durability": "events", "shards": 6},
+            "types.register": {"shards": 1},
+            "types.trouble": {"shards": 4, "on_failure": "park"},
+            "types.trouble-blocking": {"shards": 1, "role": "nobody"},
+        }
+        homes = {**tables, "modules": [{"path": path} for path in MODULES]}
+        bare = {**tables, "types.trouble": {"shards": 2}}
+        node = {"module_directories": [str(pathlib.Path(path).parent) for path in MODULES]}
+        self.a, self.b, self.c = self.hosts = [
+            Member(name, port, [f"127.0.0.1:{ports[0]}"], PATIENT, own, lanes=2, **node)
+            for name, port, own in zip("abc", ports, (homes, homes, bare))
+        ]
+        for host in self.hosts:
+            self.addCleanup(host.close)
+            host.start()
+        for host in self.hosts:
+            host.wait_shards("account", {"a": 3, "b": 3})
+            host.wait_shards("trouble", {"a": 2, "b": 2})
+        self.c.wait(lambda: "[+]modules ok" in self.c.get("/readyz?verbose")[1], "c knows the types")
+
+    def document(self, host, path):
+        """A look that a busy machine has cut short is repeated."""
+
+        def whole():
+            code, text = host.get(path)
+            return json.loads(text) if code == 200 and not json.loads(text).get("unanswered") else None
+
+        return host.wait(whole, f"all members answer {path}")
+
+    def sums(self, message, body=None):
+        return [self.c.ask("account", one, message, body)[1].get("sum") for one in IDS]
+
+    def test_a_host_without_modules_answers_as_the_homes_do(self):
+        self.assertEqual([2] * len(IDS), self.sums("add", {"by": 2}))
+        self.check_entities()
+        self.check_shards()
+        self.check_parked()
+        self.check_change()
+        self.check_what_nobody_has()
+
+    def check_entities(self):
+        for host in self.hosts:
+            self.assertEqual(IDS, self.document(host, "/v1/entities/account")["ids"])
+            for one in IDS:
+                path = f"/v1/entities/account/{one}"
+                self.assertEqual(2, self.document(host, path)["state"]["sum"])
+                self.assertEqual(1, len(self.document(host, f"{path}/history")["records"]))
+            self.assertEqual(404, host.get("/v1/entities/account/nobody")[0])
+        self.assertEqual(200, self.c.ask("account", "long", "fill", {"bytes": 600_000})[0])
+        self.assertGreater(len(self.c.get("/v1/entities/account/long")[1]), 600_000)
+
+    def check_shards(self):
+        listed = self.document(self.c, "/v1/shards/account")
+        self.assertIn(listed["coordinator"]["name"], "abc")
+        self.assertEqual(len(IDS) + 1, sum(one["entities"] for one in listed["shards"]))
+        of_b = [one for one in listed["shards"] if one["home"]["address"] == self.b.address]
+        regions = [{"shardId": str(one["shard"]), "numEntities": one["entities"]} for one in of_b]
+        self.assertEqual({"regions": regions}, self.document(self.b, "/cluster/shards/account"))
+        self.assertIn("account", self.document(self.c, "/cluster/shards")["entityTypeKeys"])
+        self.assertEqual(3, self.b.status()["types"][0]["shards_here"])
+        self.assertGreater(self.c.status()["sharding"]["messages_sent_total"], len(IDS))
+        self.assertIn("shoal_sharding_homeless_shards 1\n", self.c.get("/metrics")[1])
+        self.assertRegex(self.c.shoal("shard", "list")[1], r"blocking +0 .* homeless .* of role nobody")
+
+    def check_parked(self):
+        for one in IDS:
+            self.assertEqual(500, self.c.ask("trouble", one, "fail", "told so")[0])
+        self.assertEqual(IDS, [one["id"] for one in self.document(self.c, "/v1/parked/trouble")["parked"]])
+        for one in IDS:
+            self.assertEqual((204, ""), self.a.request("POST", f"/v1/entities/trouble/{one}/unpark", {}))
+        self.assertEqual([], self.document(self.b, "/v1/parked/trouble")["parked"])
+
+    def check_change(self):
+        command = ("type", "set", "account", "active_entities_max=70")
+        self.c.wait(lambda: self.c.shoal(*command)[0] == 0, "all members have the limit")
+        for host in (self.a, self.b):
+            self.assertEqual(70, host.status()["types"][0]["active_entities_max"])
+
+    def check_what_nobody_has(self):
+        for host in (self.a, self.c):
+            for kind, message, words in (
+                ("nothing", "m", "no member can run type nothing: load a module that has it on a member"),
+                ("account", "m", "no message 'm': load a module that has it on a member"),
+                ("trouble-blocking", "crash", "load a module that has it on a member of role nobody"),
+            ):
+                code, problem = host.ask(kind, "x", message)
+                self.assertEqual(404, code, problem)
+                self.assertIn(words, problem["detail"])
+
+    def test_a_member_that_stands_still_is_named(self):
+        self.b.pause()
+        for path in ("/v1/entities/trouble", "/v1/parked/trouble", "/v1/shards/trouble"):
+            self.c.wait_equal(
+                [self.b.address],
+                lambda: [one["address"] for one in json.loads(self.c.get(path)[1]).get("unanswered", [])],
+                f"who does not answer {path}",
+            )
+        phases = [one["phase"] for one in json.loads(self.c.get("/v1/shards/trouble")[1])["shards"]]
+        self.assertEqual(2, phases.count("unknown"))
+        looks = [self.c.get(f"/v1/entities/trouble/{one}") for one in IDS]
+        self.assertEqual({404, 503}, {code for code, _ in looks})
+        self.assertIn(f"home is b ({self.b.address}), and it is unreachable", max(looks)[1])
+        code, _, err = self.c.shoal("type", "set", "trouble", "active_entities_max=70")
+        self.assertEqual(1, code)
+        self.assertIn(f"b ({self.b.address}): it is unreachable", err)
+
+    def test_modules_come_to_a_host_that_has_sent_without_them(self):
+        self.assertEqual([2] * len(IDS), self.sums("add", {"by": 2}))
+        self.assertEqual((200, "pong"), self.c.ask("trouble", "x", "ping", "-"))
+        for path in MODULES:
+            self.assertEqual(201, self.c.request("POST", "/v1/modules", {"path": path})[0])
+        self.c.wait_shards("account", {"a": 2, "b": 2, "c": 2})
+        self.assertEqual([2] * len(IDS), self.sums("look"))
+        self.c.wait(lambda: "trouble with 2 shards" in self.c.get("/readyz")[1], "both shapes are named")
+        self.assertEqual({"a": 2, "b": 2}, self.c.open_shards("trouble"))
+
+
+if __name__ == "__main__":
+    unittest.main()
