@@ -215,6 +215,13 @@ void Lane::open_shard(TypeNumber type, ShardId shard, const std::optional<journa
   ctx_.report({ShardEvent::Kind::opened, type, shard});
 }
 
+void Lane::renew_shard(TypeNumber type, ShardId shard, journal::Decision decision) {
+  Shard* open = find_shard(type, shard);
+  if (open == nullptr) return;
+  open->set_decision(stamp_of(decision.number));
+  messages_.take_up_waiting(*open);
+}
+
 void Lane::close_shard(TypeNumber type, ShardId shard, std::chrono::milliseconds limit, OnShardClosed done) {
   Shard* open = find_shard(type, shard);
   if (open == nullptr) return done({});

@@ -231,14 +231,18 @@ void LaneGroup::follow(const std::shared_ptr<const Homes>& homes) {
   for (const std::uint64_t member : members) options.hosts->add(member);
   for (const auto& type : types()) {
     const auto found = homes->types.find(type->number);
-    if (found == homes->types.end()) continue;
-    SHOAL_ASSERT(found->second.size() == type->shard_count);
+    // A type that has opened just now may differ from the cluster's. The next homes leave it out.
+    if (found == homes->types.end() || found->second.size() != type->shard_count) continue;
     for (std::uint32_t shard = 0; shard < type->shard_count; ++shard) {
       const bool comes = found->second[shard].host == options.host_number;
       if (comes && !type->placement->has_lane(ShardId{shard})) choice_.take(*type->placement, ShardId{shard});
     }
   }
   for (const auto& lane : lanes_) lane->put([homes](Lane& self) { self.follow(homes); });
+}
+
+void LaneGroup::renew_shard(const OpenType& type, ShardId shard, journal::Decision decision) {
+  lane(type, shard).put([=, number = type.number](Lane& self) { self.renew_shard(number, shard, decision); });
 }
 
 Result<void> LaneGroup::receive(std::uint64_t from, std::string_view bytes) {

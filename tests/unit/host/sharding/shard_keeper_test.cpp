@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 
 #include <array>
+#include <future>
 
 #include "cluster/sharding/wire.hpp"
 #include "host/kafka/partitioner.hpp"
@@ -104,6 +105,20 @@ TEST_F(ShardKeeperTest, AShardOpensAndClosesAsTheTableSays) {
   give_to(self, {coordinator, {1, 2}});
   step();
   EXPECT_EQ(keeper_.view()->coming(), 1U);
+}
+
+TEST_F(ShardKeeperTest, AShardWithoutALogThatStaysTakesTheMessagesOfItsNewDecision) {
+  open_type("cars", 1);
+  give_to(self);
+  ASSERT_TRUE(reports(Phase::open));
+  give_to(self);
+  ASSERT_TRUE(reports(Phase::open));
+  std::promise<lanes::DecisionStamp> stamp;
+  auto told = stamp.get_future();
+  lanes_.lane(LaneIndex{0}).put([&](lanes::Lane& lane) {
+    stamp.set_value(lane.find_shard(to_lanes(key_.type), key_.shard)->decision());
+  });
+  EXPECT_EQ(told.get(), lanes::stamp_of(2));
 }
 
 TEST_F(ShardKeeperTest, AShardWhoseClaimIsRefusedClosesAndNamesTheDecisionThatStands) {
