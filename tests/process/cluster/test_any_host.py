@@ -126,6 +126,24 @@ class AnyHost(unittest.TestCase):
         self.assertEqual(1, code)
         self.assertIn(f"b ({self.b.address}): it is unreachable", err)
 
+    def test_a_host_takes_asks_while_it_gives_its_shards_away(self):
+        """The last turn of one entity holds the leave, and one of the two lanes."""
+        for one in IDS:
+            self.assertEqual((200, "pong"), self.c.ask("trouble", one, "ping", "-"))
+            if self.b.status()["entities"] > 0:
+                break
+        fifo = self.b.folder / "fifo"
+        os.mkfifo(fifo)
+        self.assertEqual((200, "done"), self.c.ask("trouble", one, "block_at_stop", str(fifo)))
+        self.b.process.terminate()
+        writer = self.b.wait(lambda: os.open(fifo, os.O_WRONLY | os.O_NONBLOCK), "the last turn has begun")
+        ping = {"message": "ping", "body": "-", "timeout_ms": 200}
+        paths = [f"/v1/entities/trouble/{one}/ask" for one in IDS]
+        self.b.wait(lambda: any(self.b.request("POST", path, ping)[0] == 200 for path in paths), "b answers")
+        self.assertEqual(503, self.b.get("/readyz")[0])
+        os.close(writer)
+        self.assertEqual(0, self.b.wait_end())
+
     def test_modules_come_to_a_host_that_has_sent_without_them(self):
         self.assertEqual([2] * len(IDS), self.sums("add", {"by": 2}))
         self.assertEqual((200, "pong"), self.c.ask("trouble", "x", "ping", "-"))

@@ -76,6 +76,16 @@ class Trouble(unittest.TestCase):
         self.assertIn("there are more", err)
         self.assertEqual(0, host.stop())
 
+    def test_a_host_that_runs_alone_is_the_home_of_all_its_shards(self):
+        host = self.start_host(lanes=2, policy={"shards": 3})
+        self.assertEqual(0, host.shoal("ask", "trouble", "a b", "ping")[0])
+        shards = json.loads(host.shoal("shard", "list", "trouble", "--format", "json")[1])["shards"]
+        seen = [(one["shard"], one["home"]["name"], one["phase"]) for one in shards]
+        self.assertEqual([(shard, "test", "open") for shard in range(3)], seen)
+        self.assertEqual(1, sum(one["entities"] for one in shards))
+        self.assertEqual(3, host.status()["types"][0]["shards_here"])
+        self.assertEqual(404, host.get("/v1/shards/nothing")[0])
+
     def test_a_receipt_says_what_became_of_a_tell(self):
         host = self.start_host(policy={"on_failure": "park"})
 

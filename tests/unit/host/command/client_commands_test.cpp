@@ -274,7 +274,7 @@ TEST_F(ClientCommands, ShardListShowsHomesAndWhatKeepsShardsFromRunning) {
   EXPECT_THAT(outcome.err, HasSubstr("no answer of b (b:1): it is unreachable"));
   EXPECT_EQ(json::parse(run({"shard", "list", "--format", "json"}).out)["shards"].size(), 3U);
   EXPECT_EQ(stopped_host().fake_shards.called.at(0).target, "/v1/shards/t");
-  EXPECT_EQ(shards.called.at(1).target, "/v1/shards");
+  EXPECT_EQ(shards.called.back().target, "/v1/shards");
 }
 
 TEST_F(ClientCommands, AMemberThatDoesNotAnswerIsNamedAndFailsAChange) {
