@@ -102,6 +102,8 @@ class Host {
   Result<void> make_management();
   bool has_joined() const { return cluster_ && !cluster_->view()->members.empty(); }
   bool has_left() const { return cluster_ && cluster_->ended().has_value(); }
+  bool awaits_table() const;
+  sources::ViewOfSharding view_of_sharding() const;
   void open_types();
   Result<void> start_sharding();
   void end_if_downed() const;
@@ -182,8 +184,10 @@ Result<void> Host::start() {
   make_watchdog();
   make_shedder();
   if (producer_) SHOAL_TRYV(make_sources());
-  loading_.emplace(control::ModuleLoading::Options{&config_, &*registry_, lanes_.get(), &types_,
-                                                   sources_.get(), [this] { control_.put([] {}); }});
+  control::ModuleLoading::Options loading{&config_, &*registry_,    lanes_.get(),
+                                          &types_,  sources_.get(), [this] { control_.put([] {}); }};
+  loading.sharding = view_of_sharding();
+  loading_.emplace(std::move(loading));
   host_control_ = std::make_unique<control::HostControl>(control::HostControl::Options{
       &config_, &control_, lanes_.get(), &types_, sources_.get(), &*watchdog_, &*shedder_, &*dead_letters_,
       stores_.get(), kafka_logs_.get(), &*loading_, sharding_.get()});
@@ -338,7 +342,7 @@ Result<void> Host::make_sources() {
   if (logs_) journal_shards = [this](const std::string& type) { return logs_->shard_count(type); };
   sources_ = std::make_unique<sources::SourceController>(sources::SourceController::Options{
       &config_, lanes_.get(), &types_, std::move(topics), dead_letter_outputs_, std::move(output_topics),
-      producer_.get(), std::move(journal_shards), std::random_device{}(), &crashed_});
+      producer_.get(), std::move(journal_shards), std::random_device{}(), &crashed_, view_of_sharding()});
   return success();
 }
 
@@ -351,9 +355,25 @@ Result<void> Host::join() {
     return success();
   }
   if (!cluster_ && (loading_->has_loaded() || steady_clock::now() >= join_due_)) return make_cluster();
-  if (sharding_->is_started() || !has_joined()) return success();
-  open_types();
-  return start_sharding();
+  if (!has_joined()) return success();
+  if (!loading_->opens_types() && !awaits_table()) open_types();
+  // The first report names the types of sources, too: else the fastest host would get all their shards.
+  const bool awaits_sources = loading_->opens_types() && sources_ && !sources_->has_tried();
+  return sharding_->is_started() || awaits_sources ? success() : start_sharding();
+}
+
+// A cluster that runs already has shard counts and partitioners, which this host takes.
+bool Host::awaits_table() const {
+  const auto is_up = [this](const auto& member) {
+    return member.uid != host_number_ && member.status == "Up";
+  };
+  const auto view = cluster_->view();
+  return sharding_->view()->table->version().epoch == 0 && std::ranges::any_of(view->members, is_up);
+}
+
+sources::ViewOfSharding Host::view_of_sharding() const {
+  if (!sharding_) return {};
+  return [this] { return sharding_->view(); };
 }
 
 Result<void> Host::make_cluster() {

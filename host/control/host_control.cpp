@@ -118,6 +118,7 @@ std::string HostControl::sharding_trouble() const {
   std::string text;
   for (const std::string& trouble : view->troubles) text += (text.empty() ? "" : "; ") + trouble;
   if (!text.empty()) return text;
+  if (!options_.loading->opens_types()) return "this host waits for the table of homes";
   for (const auto& type : options_.types->all()) {
     if (view->table->find(sharding::TypeNumber{type->number.value}) == nullptr)
       return "type " + type->type->name + " has no homes yet";

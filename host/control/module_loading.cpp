@@ -83,15 +83,19 @@ Result<void> ModuleLoading::admit_types(const modules::Registry::Types& types) c
   return success();
 }
 
+std::uint32_t ModuleLoading::shard_count_of(const modules::EntityType& type) const {
+  return sources::agreed_shape(*options_.config, options_.sharding, type.name)
+      .shard_count.value_or(shards_without_source(*options_.config, type.name));
+}
+
 Result<void> ModuleLoading::admit_to_journal(const modules::EntityType& type) const {
-  return options_.lanes->admit_type(type, shards_without_source(*options_.config, type.name));
+  return options_.lanes->admit_type(type, shard_count_of(type));
 }
 
 void ModuleLoading::open_type(const std::shared_ptr<const modules::EntityType>& type) const {
-  const std::string& name = settings_of(*options_.config, type->name).partitioner;
-  const kafka::Partitioner& way = name == "auto" ? kafka::partitioners.front() : kafka::partitioner_of(name);
-  const auto placement = std::make_shared<lanes::Placement>(
-      shards_without_source(*options_.config, type->name), way.partition_of);
+  const std::string name = sources::agreed_shape(*options_.config, options_.sharding, type->name).partitioner;
+  const kafka::Partitioner& way = name.empty() ? kafka::partitioners.front() : kafka::partitioner_of(name);
+  const auto placement = std::make_shared<lanes::Placement>(shard_count_of(*type), way.partition_of);
   options_.types->add(options_.lanes->open_type(type, placement, std::string(way.name)));
 }
 

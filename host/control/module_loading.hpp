@@ -6,6 +6,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -36,6 +37,7 @@ class ModuleLoading {
     sources::SourceController* sources = nullptr;  // null without Kafka
     std::function<void()> wake;                    // lets `look` be called soon [any-thread]
     std::chrono::seconds patience{30};             // a module that takes longer to begin is named
+    sources::ViewOfSharding sharding = {};
   };
 
   explicit ModuleLoading(Options options);
@@ -72,6 +74,7 @@ class ModuleLoading {
   void load_failed(const config::Module& module, const Error& why);
   Result<void> check_directory(const std::string& path) const;
   Result<void> admit_types(const modules::Registry::Types& types) const;
+  std::uint32_t shard_count_of(const modules::EntityType& type) const;
   Result<void> admit_to_journal(const modules::EntityType& type) const;
   bool waits_for_join() const { return options_.config->cluster.is_on() && !opens_types_; }
   void open_type(const std::shared_ptr<const modules::EntityType>& type) const;

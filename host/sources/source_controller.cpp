@@ -202,6 +202,7 @@ void SourceController::loop() {
       step(*source);
       if (source->state != State::waiting) look_at_progress(*source);
     }
+    has_tried_ = true;
     lock.lock();
     changed_.wait_until(lock, next_look(Clock::now()), [this] { return stopping_ || look_now_; });
   }

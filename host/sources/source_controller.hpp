@@ -80,8 +80,9 @@ class SourceController {
   SourceController(const SourceController&) = delete;
   SourceController& operator=(const SourceController&) = delete;
 
-  // Requires: in a cluster, this host has a table of homes.
   void start();
+  // Each source is read, or has found out what it waits for. [any-thread]
+  bool has_tried() const { return has_tried_; }
   // Nothing new begins: the thread ends when the request that it waits for has ended, which `has_stopped`
   // tells. Sources that are read go on being read.
   void begin_stop();
@@ -247,6 +248,7 @@ class SourceController {
   std::string kafka_reason_ = "no broker has answered yet";  // empty: it answers
   bool stopping_ = false;
   std::atomic<bool> has_stopped_{true};  // no thread runs
+  std::atomic<bool> has_tried_{false};
   bool look_now_ = false;
   std::mt19937_64 random_;        // of [sources] alone
   CommitNote note_;               // beside this host's commits
