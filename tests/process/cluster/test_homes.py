@@ -134,6 +134,16 @@ class Homes(unittest.TestCase):
         for host in hosts:
             self.assert_has_left(host)
 
+    def test_shards_close_where_they_are_when_the_coordinator_does_not_answer(self):
+        tables = {"modules": [{"path": TROUBLE_MODULE}], "types.trouble": {"shards": 2}}
+        a = self.member("a", tables=tables)
+        a.wait_shards("trouble", {"a": 2})
+        b = self.member("b", tables=tables, shutdown_grace_ms=6_000)
+        b.wait_shards("trouble", {"a": 1, "b": 1})
+        a.pause()
+        self.assertEqual(0, b.stop(), b.log())
+        self.assertRegex(b.log(), r"0 shards open here, \d+ close")
+
     def test_a_host_whose_shard_does_not_close_ends_by_force_and_has_not_left(self):
         tables = {"modules": [{"path": TROUBLE_MODULE}], "types.trouble": {"shards": 1}}
         a = self.member("a", tables=tables, shutdown_grace_ms=1_000)
