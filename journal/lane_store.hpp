@@ -51,6 +51,7 @@ struct StoreOpened {
   StoreShard of;
   std::optional<StoreMark> mark;  // that stands; none: the store has nothing of the shard now
   std::string dropped;            // why it was dropped; empty: it was not there, or it stands
+  bool was_outdated = false;      // it was dropped since the log no longer has the epoch of its mark
 };
 
 // Through that number.

@@ -155,7 +155,10 @@ bool DurableShards::replay_records(Shard& shard, std::string_view& bytes) {
       break;
     }
     if (!shard.is_open() && !shard.journal()->is_recovering()) break;
-    if (!shard.is_open()) shard.journal()->replayed(*record.value(), bytes_of_record->size());
+    if (!shard.is_open()) {
+      shard.journal()->replayed(*record.value(), bytes_of_record->size());
+      if (is_log_too_new(shard)) break;
+    }
     shard.recovery().replay(ctx_.turn, *record.value(), *bytes_of_record);
   }
   return true;
@@ -206,11 +209,41 @@ void DurableShards::open(Shard& shard) {
   ctx_.surroundings.lists.add(ShardList::resending, shard);
   sources_.align(shard);
   messages_.take_up_waiting(shard);
+  report_state_version(shard);
   ctx_.report({ShardEvent::Kind::opened, shard.type_number(), shard.id()});
 }
 
 void DurableShards::counted(const journal::Counted& outcome) {
-  ctx_.shards.at(outcome.shard).journal()->log_ownership().count_through(outcome.through);
+  Shard& shard = ctx_.shards.at(outcome.shard);
+  shard.journal()->log_ownership().count_through(outcome.through);
+  report_state_version(shard);
+}
+
+// A newer module that has written nothing yet keeps no older one from the shard.
+void DurableShards::report_state_version(Shard& shard) {
+  if (ctx_.options.hosts == nullptr) return;
+  const std::uint32_t version = shard.journal()->state_version();
+  if (std::exchange(ctx_.shards.durable(shard).state_version, version) == version) return;
+  ctx_.report({ShardEvent::Kind::state_version, shard.type_number(), shard.id(), std::nullopt, version});
+}
+
+// In a cluster the shard then waits for the order to close. A host that runs alone goes on, and parks the
+// entities that it cannot read.
+bool DurableShards::is_log_too_new(Shard& shard) {
+  if (ctx_.options.hosts == nullptr) return false;
+  const modules::EntityType& type = shard.type();
+  const std::uint32_t version = shard.journal()->state_version();
+  if (version <= type.behaviour.state_version()) return false;
+  spdlog::warn(
+      "type {} shard {}: its log has state version {}, module {} {} reads up to {}: the shard goes to a "
+      "member "
+      "with a newer module",
+      type.name, shard.id().value, version, type.module_id, type.module_version,
+      type.behaviour.state_version());
+  ctx_.shards.durable(shard).is_taken = true;
+  revoke(shard, After::nothing);
+  report_state_version(shard);
+  return true;
 }
 
 void DurableShards::failed(const journal::Failed& outcome) {
@@ -380,7 +413,9 @@ Shard* DurableShards::shard_in_store(const journal::StoreShard& of) const {
 void DurableShards::store_opened(const journal::StoreOpened& outcome) {
   Shard* shard = shard_in_store(outcome.of);
   if (shard == nullptr) return;
-  if (!outcome.dropped.empty()) {
+  // In a cluster that is usual for a shard that comes back.
+  const bool is_expected = outcome.was_outdated && ctx_.options.hosts != nullptr;
+  if (!outcome.dropped.empty() && !is_expected) {
     ctx_.counters.store_rebuilds.fetch_add(1, std::memory_order_relaxed);
     spdlog::warn("type {} shard {}: what the state store has of it is made again from its log: {}",
                  shard->type().name, outcome.of.shard.shard.value, outcome.dropped);

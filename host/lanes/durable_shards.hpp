@@ -81,6 +81,8 @@ class DurableShards final : private journal::LogListener, private journal::Store
   void open(Shard& shard);
   void revoke(Shard& shard, After after);
   bool hand_back(Shard& shard, const std::optional<journal::Decision>& standing, const std::string& why);
+  void report_state_version(Shard& shard);
+  bool is_log_too_new(Shard& shard);
   void recreate(Shard& shard);
   void forget(Shard& shard);
   void show_closed(const Shard& shard, std::int64_t change);

@@ -64,9 +64,10 @@ class ShardTable {
     Shard* shard = nullptr;
     std::uint32_t claims_failed = 0;  // since it was open
     std::int64_t claim_at_ns = 0;     // where it stands in `to_claim`
+    std::uint32_t state_version = 0;  // of its log, as the cluster was told last
     InLog in_log = InLog::no;
     bool is_closing = false;       // its log is given back, and not claimed again
-    bool is_taken = false;         // in a cluster, by another host: it is about to close
+    bool is_taken = false;         // in a cluster, by another host or for one: it is about to close
     bool is_store_closed = false;  // then: nothing of it is written to the state store any more
   };
   using ByLog = std::unordered_map<journal::LogShard, Durable>;

@@ -132,16 +132,18 @@ void StoreQueue::do_open(const Open& order) {
   if (sweeper_ != nullptr) sweeper_->opened(shard);
   const auto mark = store_.mark(shard);
   std::string why;
+  bool was_outdated = false;
   if (!mark) {
     why = mark.error().message;
   } else if (mark.value()) {
     const MarkVerdict verdict = judge(*mark.value(), order.epochs);
     if (verdict == MarkVerdict::stands) return report(StoreOpened{order.of, mark.value(), {}});
     why = text_of(verdict);
+    was_outdated = verdict == MarkVerdict::unknown_epoch;
   }
   const auto dropped = store_.drop(shard);
   if (!dropped) return fail(order.of, dropped.error());
-  report(StoreOpened{order.of, std::nullopt, std::move(why)});
+  report(StoreOpened{order.of, std::nullopt, std::move(why), was_outdated});
 }
 
 bool StoreQueue::do_write(const StoreWrite& order) {

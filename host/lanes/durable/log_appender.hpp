@@ -1,10 +1,13 @@
 #pragma once
 // LogAppender: the one way by which a shard's records enter the lane's log. It counts their bytes, which
-// decide when a checkpoint is due.
+// decide when a checkpoint is due, and notes the newest state version in them.
 //
 // Owned by the shard's journal and used only on its lane.
 
+#include <algorithm>
 #include <cstddef>
+#include <cstdint>
+#include <variant>
 
 #include "host/lanes/durable/log_ownership.hpp"
 #include "journal/lane_log.hpp"
@@ -34,6 +37,19 @@ class LogAppender {
   // Records that a recovery reads count as new.
   void replayed(std::size_t bytes) { new_bytes_ += bytes; }
 
+  // Of a record that was read, or is appended. The states of one record have one version.
+  void note_state_version(const journal::RecordBody& body) {
+    if (const auto* turn = std::get_if<journal::TurnRecord>(&body)) {
+      if (!turn->events.empty()) state_version_ = std::max(state_version_, turn->state_version);
+    } else if (const auto* states = std::get_if<journal::States>(&body)) {
+      if (!states->entities.empty()) state_version_ = std::max(state_version_, states->entities[0].version);
+    } else if (const auto* snapshot = std::get_if<journal::Snapshot>(&body)) {
+      state_version_ = std::max(state_version_, snapshot->state.version);
+    }
+  }
+  // The newest of the states and events that were read or appended; 0: there were none.
+  std::uint32_t state_version() const { return state_version_; }
+
   std::size_t new_bytes() const { return new_bytes_; }
   std::size_t repeated_bytes() const { return repeated_bytes_; }
   void reset_new_bytes() { new_bytes_ = 0; }
@@ -44,6 +60,7 @@ class LogAppender {
     const journal::Sequence sequence = log_->append(shard_, body);
     SHOAL_ASSERT(sequence == next());
     ownership_.advance();
+    note_state_version(body);
     return journal::encoded_bytes(body);
   }
 
@@ -52,6 +69,7 @@ class LogAppender {
   LogOwnership& ownership_;
   std::size_t new_bytes_ = 0;
   std::size_t repeated_bytes_ = 0;
+  std::uint32_t state_version_ = 0;
 };
 
 }  // namespace shoal::lanes

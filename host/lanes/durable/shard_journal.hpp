@@ -83,6 +83,7 @@ class ShardJournal {
   std::uint64_t ownership() const { return ownership_.number(); }
   std::uint64_t counted() const { return ownership_.counted(); }
   std::uint64_t appended() const { return ownership_.appended(); }
+  std::uint32_t state_version() const { return appender_.state_version(); }
   bool may_speak(std::int64_t now_ns) const { return ownership_.may_speak(now_ns); }
   // The record that has to count before all turns so far do.
   std::uint64_t needed() const { return next_.has_content() ? ownership_.next() : appended(); }
@@ -98,6 +99,7 @@ class ShardJournal {
   // A record of so many bytes has been read.
   void replayed(const journal::Record& record, std::size_t bytes) {
     appender_.replayed(bytes);
+    appender_.note_state_version(record.body);
     ownership_.replayed(record.header.kind);
     if (options_.remembers) remembered_.replay(record.body);
   }
