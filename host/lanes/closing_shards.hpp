@@ -4,6 +4,7 @@
 //
 // Owned and used by one lane.
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -46,6 +47,7 @@ class ClosingShards {
   // tells come again. `done` is called when nothing of the shard is left here. Requires: it does not close
   // yet.
   void close(Shard& shard, std::chrono::milliseconds limit, OnShardClosed done);
+  bool has(const Shard& shard) const { return std::ranges::count(closing_, &shard, &Closing::shard) > 0; }
   // Does a slice. False where all shards wait for something else than the lane.
   bool run() { return !closing_.empty() && run_slice(); }
   // The lane has ended all shards: those who wait for one are told.

@@ -215,13 +215,6 @@ void Lane::open_shard(TypeNumber type, ShardId shard, const std::optional<journa
   ctx_.report({ShardEvent::Kind::opened, type, shard});
 }
 
-void Lane::renew_shard(TypeNumber type, ShardId shard, journal::Decision decision) {
-  Shard* open = find_shard(type, shard);
-  if (open == nullptr) return;
-  open->set_decision(stamp_of(decision.number));
-  messages_.take_up_waiting(*open);
-}
-
 void Lane::close_shard(TypeNumber type, ShardId shard, std::chrono::milliseconds limit, OnShardClosed done) {
   Shard* open = find_shard(type, shard);
   if (open == nullptr) return done({});
@@ -233,7 +226,13 @@ void Lane::close_shard(TypeNumber type, ShardId shard, std::chrono::milliseconds
 }
 
 void Lane::follow(const std::shared_ptr<const Homes>& homes) {
-  remote_->follow(homes);
+  const std::set<ShardKey> reached = remote_->follow(homes);
+  // A shard without a log stays open when this host gets it anew.
+  ctx_.shards.for_each([this](Shard& shard) {
+    const auto decision = remote_->decision_here({shard.type_number(), shard.id()});
+    if (decision && !shard.is_durable() && !closing_.has(shard)) shard.set_decision(*decision);
+  });
+  if (!reached.empty()) tells_.hurry(reached);
   messages_.take_up_waiting();
 }
 
@@ -350,6 +349,7 @@ void Lane::turn_away() {
   run_tasks();
   while (const auto parcel = ctx_.inbox.take_parcel()) {
     for (const OnReply& on_reply : parcel->callbacks) refuse_stopping(on_reply);
+    if (parcel->from.somebody()) outflow_.messages().turn_away(parcel->envelopes);
   }
 }
 

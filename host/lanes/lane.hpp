@@ -90,8 +90,6 @@ class Lane {
   // Makes a shard of an open type. Requires: its placement says this lane, and it is not here. In a
   // cluster it needs the decision for this host.
   void open_shard(TypeNumber type, ShardId shard, const std::optional<journal::Decision>& decision = {});
-  // See LaneGroup::renew_shard.
-  void renew_shard(TypeNumber type, ShardId shard, journal::Decision decision);
   // See ClosingShards::close.
   void close_shard(TypeNumber type, ShardId shard, std::chrono::milliseconds limit, OnShardClosed done);
   // In a cluster: see LaneGroup::follow, and HostQueues::credit.

@@ -241,10 +241,6 @@ void LaneGroup::follow(const std::shared_ptr<const Homes>& homes) {
   for (const auto& lane : lanes_) lane->put([homes](Lane& self) { self.follow(homes); });
 }
 
-void LaneGroup::renew_shard(const OpenType& type, ShardId shard, journal::Decision decision) {
-  lane(type, shard).put([=, number = type.number](Lane& self) { self.renew_shard(number, shard, decision); });
-}
-
 Result<void> LaneGroup::receive(std::uint64_t from, std::string_view bytes) {
   auto received = receiver_->receive(from, bytes);
   if (!received) bad_frames_.fetch_add(1, std::memory_order_relaxed);

@@ -87,8 +87,6 @@ class LaneGroup {
   // The lanes route by these homes from now on. Requires: called before the orders that follow from them.
   // [one thread]
   void follow(const std::shared_ptr<const Homes>& homes);
-  // A shard without a log stays open here under a newer decision. Requires: as for `close_shard`.
-  void renew_shard(const OpenType& type, ShardId shard, journal::Decision decision);
   // Takes what the HostLink of the host with that uid was given, and never waits. invalid_argument: some or
   // all of it is dropped, and counted in `bad_frames`; the text says why. [one thread]
   Result<void> receive(std::uint64_t from, std::string_view bytes);

@@ -1,5 +1,7 @@
 #include "host/lanes/message_run.hpp"
 
+#include <spdlog/spdlog.h>
+
 #include <string>
 #include <utility>
 
@@ -217,7 +219,16 @@ void MessageRun::run_other(Envelope& envelope) {
   }
 }
 
+// A reliable tell stays in its sender's log, and comes again.
 void MessageRun::run_unfit(const Envelope& message) {
+  if (message.has_tell_mark()) {
+    if (std::exchange(has_named_unfit_tells_, true)) return;
+    const Catalogue::Entry* known = ctx_.catalogue.find(message.type());
+    return spdlog::error(
+        "type {}: tells of another host wait, since the type is not durable here or lacks their message: "
+        "load the same version of its module on all hosts",
+        known == nullptr ? "?" : known->type->name);
+  }
   sender_.drop(ctx_.mail(), message, DeadLetterReason::undecodable,
                "the module at its home does not have this message, or has it with another codec: load the "
                "same version on all hosts");
@@ -228,7 +239,7 @@ void MessageRun::run_marker(const Envelope& marker) {
   const Shard* shard = ctx_.shards.find(marker.type(), marker.shard());
   const bool is_here = shard != nullptr && shard->decision() == marker.decision();
   if (is_here || !remote_->is_outdated(marker)) return wait(marker);
-  remote_->give_back(marker);
+  remote_->give_back(marker, marker.decision());
 }
 
 // A message that its shard does not take now waits, in order, if the shard may yet open. In a cluster it also
@@ -237,7 +248,7 @@ void MessageRun::run_unopened(const Shard* shard, const Envelope& message) {
   if (remote_ != nullptr) {
     if (!message.sender().somebody()) return route(message);
     if (shard == nullptr || shard->decision() != message.decision())
-      return remote_->is_outdated(message) ? remote_->give_back(message) : wait(message);
+      return remote_->is_outdated(message) ? remote_->give_back(message, message.decision()) : wait(message);
   } else if (shard == nullptr) {
     const bool has_type = ctx_.shards.find(message.type()) != nullptr;
     return sender_.refuse(message, DeadLetterReason::no_shard,

@@ -82,6 +82,7 @@ class MessageRun {
   std::size_t parcel_at_ = 0;       // next envelope in it
   std::deque<Rest> next_;           // what has waited for a shard, and the parcels that it has gone before
   std::map<ShardKey, Waiting> waiting_;  // for shards that are not open
+  bool has_named_unfit_tells_ = false;
 };
 
 }  // namespace shoal::lanes

@@ -92,13 +92,24 @@ void MessageSender::share_ask_room() {
 
 void MessageSender::refuse(const Envelope& message, DeadLetterReason reason, std::string_view text) {
   if (message.has_tell_mark()) return;
-  if (reason == DeadLetterReason::no_shard && remote_ != nullptr && remote_->is_outdated(message))
-    return remote_->give_back(message);
+  if (reason == DeadLetterReason::no_shard && remote_ != nullptr && remote_->is_outdated(message)) {
+    // It has waited in a shard that may have got a newer decision since, which its sender goes by.
+    const Shard* shard = ctx_.shards.find(message.type(), message.shard());
+    return remote_->give_back(message, shard == nullptr ? message.decision() : shard->decision());
+  }
   drop(ctx_.mail(), message, reason, text);
 }
 
 void MessageSender::refuse(const Retained& retained, DeadLetterReason reason, std::string_view text) {
   if (retained.record() == nullptr) refuse(retained.envelope(), reason, text);
+}
+
+void MessageSender::turn_away(EnvelopeBuffer& envelopes) {
+  Mail unsent;
+  envelopes.for_each([&](const Envelope& envelope) {
+    if ((envelope.is_message() || envelope.kind() == EnvelopeKind::returned) && !envelope.has_tell_mark())
+      drop(unsent, envelope, DeadLetterReason::no_shard, "the host ends");
+  });
 }
 
 void MessageSender::drop(Mail& mail, const Envelope& message, DeadLetterReason reason,

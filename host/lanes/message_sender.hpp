@@ -57,6 +57,8 @@ class MessageSender {
   void refuse(const Envelope& message, DeadLetterReason reason, std::string_view text);
   // The same for what waited for an entity. A record is read again instead.
   void refuse(const Retained& retained, DeadLetterReason reason, std::string_view text);
+  // The messages of another host that come while the lane ends are dead letters. No asker can be told.
+  void turn_away(EnvelopeBuffer& envelopes);
   // Refuses a message whose deadline has passed. False where it has not.
   bool refuse_late(const Envelope& message) {
     if (message.deadline_ns() == 0 || ctx_.turn.steady_now_ns() < message.deadline_ns()) return false;

@@ -8,6 +8,7 @@ namespace {
 
 constexpr std::size_t waiting_bytes_to_hold_records = 1024 * 1024;
 constexpr std::size_t waiting_bytes_to_hold_messages = HostQueues::queue_bytes_max / 2;
+constexpr const char* why_ending = "the host ends before it has left";
 constexpr std::int64_t moves_interval_ns = 5 * ns_per_ms;
 
 ShardKey target_key(const Envelope& envelope) { return {envelope.type(), envelope.shard()}; }
@@ -23,7 +24,7 @@ RemoteMail::RemoteMail(LaneContext& ctx, AskTable& asks, DeadLetters& dead_lette
       queues_({ctx.options.hosts.get(), ctx.options.index, ctx.options.lane_count,
                [this](const Envelope& ask) { note(ask, AskTarget::Place::sent); }}) {}
 
-void RemoteMail::follow(const std::shared_ptr<const Homes>& homes) {
+std::set<ShardKey> RemoteMail::follow(const std::shared_ptr<const Homes>& homes) {
   routes_.follow(homes);
   queues_.follow(*homes);
   run_due_ns_ = 0;
@@ -31,8 +32,20 @@ void RemoteMail::follow(const std::shared_ptr<const Homes>& homes) {
   for (const Homes::Member& member : homes->members) {
     if (!member.is_reachable) unreachable_.insert(member.uid);
   }
-  if (std::ranges::includes(before, unreachable_)) return;
-  fail_asks([this](const AskTarget& to) { return routes_.is_unreachable({to.type, to.shard}, to.decision); });
+  if (!std::ranges::includes(before, unreachable_))
+    fail_asks([this](const AskTarget& to) {
+      return routes_.is_unreachable({to.type, to.shard}, to.decision);
+    });
+
+  std::set<ShardKey> reached;
+  if (std::ranges::includes(unreachable_, before)) return reached;
+  for (const auto& [type, shards] : homes->types) {
+    for (std::uint32_t shard = 0; shard < shards.size(); ++shard) {
+      const std::uint64_t host = shards[shard].host;
+      if (before.contains(host) && !unreachable_.contains(host)) reached.emplace(type, ShardId{shard});
+    }
+  }
+  return reached;
 }
 
 // --- Sending
@@ -120,22 +133,24 @@ void RemoteMail::note(const Envelope& message, AskTarget::Place place) {
 // --- Receiving
 
 // A reliable tell comes again by itself.
-void RemoteMail::give_back(const Envelope& envelope) {
+void RemoteMail::give_back(const Envelope& envelope, DecisionStamp decision) {
   if (envelope.has_tell_mark()) return;
-  ctx_.mail()
-      .add_copy(envelope, nullptr)
-      .set_kind(envelope.is_message() ? EnvelopeKind::returned : EnvelopeKind::echo);
+  Envelope& back = ctx_.mail().add_copy(envelope, nullptr);
+  back.set_kind(envelope.is_message() ? EnvelopeKind::returned : EnvelopeKind::echo);
+  back.set_route(envelope.sender(), decision);
 }
 
 void RemoteMail::returned(Envelope& message) {
   message.set_kind(message.reply_to().somebody() ? EnvelopeKind::ask : EnvelopeKind::tell);
   count(ctx_.counters.remote.returned);
-  if (!routes_.put_back(message, ctx_.steady_ns())) {
-    return refuse(message, DeadLetterReason::home_lost,
-                  "it came back from a former home after newer messages had gone to the next one");
-  }
-  note(message, AskTarget::Place::waits);
+  put_back(message.sender().host, message);
   run_due_ns_ = 0;
+}
+
+void RemoteMail::put_back(HostIndex from, const Envelope& message) {
+  if (routes_.put_back(from, message, ctx_.steady_ns())) return note(message, AskTarget::Place::waits);
+  refuse(message, DeadLetterReason::home_lost,
+         "it came back from a former home after newer messages had gone to the next one");
 }
 
 void RemoteMail::echoed(const Envelope& echo) {
@@ -155,7 +170,7 @@ std::set<ShardKey> RemoteMail::run(bool is_quiet) {
     send(former,
          marker.add({.kind = EnvelopeKind::marker, .type = former.key.first, .shard = former.key.second}));
   }
-  if (const auto lost = routes_.take_cut(now_ns, is_quiet); !lost.empty()) cut(lost, now_ns);
+  if (const auto lost = routes_.take_cut(now_ns, is_quiet); !lost.empty()) cut(lost);
   std::set<ShardKey> reached;
   for (Routes::Opened& opened : routes_.take_opened(now_ns)) {
     const auto send_on = [&](Envelope& message) { send(opened.target, message); };
@@ -168,7 +183,7 @@ std::set<ShardKey> RemoteMail::run(bool is_quiet) {
 }
 
 // What has not left for these former homes goes to the next ones. What has left may have run.
-void RemoteMail::cut(const std::vector<Routes::Target>& targets, std::int64_t now_ns) {
+void RemoteMail::cut(const std::vector<Routes::Target>& targets) {
   std::map<ShardKey, DecisionStamp> decisions;
   std::set<HostIndex> hosts;
   for (const Routes::Target& target : targets) {
@@ -178,8 +193,7 @@ void RemoteMail::cut(const std::vector<Routes::Target>& targets, std::int64_t no
   for (const HostIndex host : hosts) {
     queues_.take_back(host, [&](const Envelope& envelope) {
       if (!decisions.contains(target_key(envelope))) return false;
-      if (envelope.is_message() && !envelope.has_tell_mark())
-        SHOAL_ASSERT(routes_.put_back(envelope, now_ns));
+      if (envelope.is_message() && !envelope.has_tell_mark()) put_back(host, envelope);
       return true;
     });
     const std::uint64_t tells = routes_.is_lost(host) ? queues_.take_tells_in_doubt(host) : 0;
@@ -207,7 +221,7 @@ void RemoteMail::fail_asks(const std::function<bool(const AskTarget&)>& is_lost)
 
 void RemoteMail::tick() {
   const std::int64_t now_ns = ctx_.steady_ns();
-  queues_.tick(now_ns);
+  refuse_all(queues_.tick(now_ns), "its shard has moved, and its sender's host is gone");
   weigh(now_ns);
   ctx_.counters.remote.held_bytes = routes_.held_bytes() + queues_.bytes();
 }
@@ -229,17 +243,20 @@ void RemoteMail::weigh(std::int64_t now_ns) {
 
 bool RemoteMail::is_drained() const {
   const std::int64_t now_ns = ctx_.steady_ns();
-  return local_.empty() && !is_recent(queues_.waits_since_ns(0), now_ns) &&
-         !is_recent(routes_.held_since_ns(0), now_ns);
+  return local_.empty() && !is_recent(routes_.marked_ns(), now_ns) &&
+         !is_recent(queues_.waits_since_ns(0), now_ns) && !is_recent(routes_.held_since_ns(0), now_ns);
+}
+
+void RemoteMail::refuse_all(EnvelopeBuffer envelopes, const std::string& text) {
+  envelopes.for_each([&](const Envelope& envelope) {
+    if (envelope.is_message() || envelope.kind() == EnvelopeKind::returned)
+      refuse(envelope, DeadLetterReason::no_shard, text);
+  });
 }
 
 void RemoteMail::end() {
-  const auto refuse_ending = [this](const Envelope& envelope) {
-    if (envelope.is_message())
-      refuse(envelope, DeadLetterReason::no_shard, "the host ends before it has left");
-  };
-  for (EnvelopeBuffer& waiting : routes_.take_all()) waiting.for_each(refuse_ending);
-  queues_.take_all().for_each(refuse_ending);
+  for (EnvelopeBuffer& waiting : routes_.take_all()) refuse_all(std::move(waiting), why_ending);
+  refuse_all(queues_.take_all(), why_ending);
 }
 
 }  // namespace shoal::lanes

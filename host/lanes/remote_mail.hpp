@@ -32,7 +32,8 @@ class RemoteMail {
   RemoteMail(const RemoteMail&) = delete;
   RemoteMail& operator=(const RemoteMail&) = delete;
 
-  void follow(const std::shared_ptr<const Homes>& homes);
+  // Gives the shards whose homes answer again.
+  std::set<ShardKey> follow(const std::shared_ptr<const Homes>& homes);
 
   // --- Sending. `deliver` of the post office calls these three, in this order.
   // Markers, and messages that have waited, for lanes of this host.
@@ -66,8 +67,10 @@ class RemoteMail {
   // The shard has got another decision since the message or marker was routed.
   bool is_outdated(const Envelope& envelope) const { return routes_.is_outdated(envelope); }
   bool is_home(const ShardKey& key) const { return routes_.owner(key) == this_host; }
+  // The decision, if the shard is settled on this host.
+  std::optional<DecisionStamp> decision_here(const ShardKey& key) const { return routes_.decision_here(key); }
   // Sends a message back to its sender, or the echo of a marker.
-  void give_back(const Envelope& envelope);
+  void give_back(const Envelope& envelope, DecisionStamp decision);
   void returned(Envelope& message);
   void echoed(const Envelope& echo);
 
@@ -95,8 +98,10 @@ class RemoteMail {
   void enqueue(HostIndex host, const Envelope& message);
   void send(const Routes::Target& target, Envelope& envelope);
   void refuse(const Envelope& message, DeadLetterReason reason, std::string text);
+  void refuse_all(EnvelopeBuffer envelopes, const std::string& text);
+  void put_back(HostIndex from, const Envelope& message);
   void note(const Envelope& message, AskTarget::Place place);
-  void cut(const std::vector<Routes::Target>& targets, std::int64_t now_ns);
+  void cut(const std::vector<Routes::Target>& targets);
   void fail_asks(const std::function<bool(const AskTarget&)>& is_lost);
   bool is_recent(std::optional<std::int64_t> since_ns, std::int64_t now_ns) const;
   void weigh(std::int64_t now_ns);

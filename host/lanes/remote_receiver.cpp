@@ -50,7 +50,13 @@ Result<void> RemoteReceiver::take(const Catalogue& catalogue, const LaneAddress&
     return success();
   }
   const bool is_message = entry.parts.kind < EnvelopeKind::reply;
-  SHOAL_TRY(lane, lane_for(catalogue, entry));
+  const ReplyAddress& asker = entry.parts.reply_to;
+  if (asker.somebody() && asker.host == this_host) SHOAL_TRYV(own_lane(asker.lane));
+  const Result<std::uint32_t> found = lane_for(catalogue, entry);
+  if (!found && !is_message) return found.error();
+  // A message gets its credit and its dead letter all the same.
+  if (!found) entry.parts.kind = EnvelopeKind::unfit;
+  const std::uint32_t lane = found ? found.value() : 0;
   std::unique_ptr<Parcel>& parcel = parcels_[lane];
   if (parcel == nullptr) {
     parcel = std::make_unique<Parcel>(2 * section_bytes_ / lanes_.size());
@@ -61,6 +67,7 @@ Result<void> RemoteReceiver::take(const Catalogue& catalogue, const LaneAddress&
   if (!is_message) return success();
   parcel->credit.add(envelope);
   ++parcel->messages;
+  if (!found) return found.error();
   return success();
 }
 
@@ -72,10 +79,8 @@ Result<std::uint32_t> RemoteReceiver::own_lane(std::uint16_t lane) const {
 // A message that its type does not have here becomes `unfit`, so that its asker is told.
 Result<std::uint32_t> RemoteReceiver::lane_for(const Catalogue& catalogue, SectionEntry& entry) {
   EnvelopeParts& parts = entry.parts;
-  const bool waits_here = parts.reply_to.somebody() && parts.reply_to.host == this_host;
-  if (waits_here) SHOAL_TRYV(own_lane(parts.reply_to.lane));
   if (parts.kind == EnvelopeKind::reply) {
-    if (!waits_here) return bad_entry("is a reply for another host");
+    if (parts.reply_to.host != this_host) return bad_entry("is a reply for another host");
     return std::uint32_t{parts.reply_to.lane};
   }
 

@@ -8,7 +8,7 @@ namespace shoal::host_sharding {
 
 void LocalShards::open(std::shared_ptr<const lanes::OpenType> type, const sharding::ShardOrder& order) {
   lanes_.open_shard(*type, order.key.shard, {to_lanes(order.decision), order.handover});
-  shards_[order.key] = {.type = std::move(type), .decision = order.decision};
+  shards_[order.key] = {.type = std::move(type)};
 }
 
 void LocalShards::close(sharding::ShardKey key) {
@@ -16,14 +16,6 @@ void LocalShards::close(sharding::ShardKey key) {
   if (found == shards_.end()) return;
   found->second.is_given_away = true;
   begin_close(key, found->second, close_limit_);
-}
-
-void LocalShards::renew(const sharding::Region& region) {
-  for (auto& [key, local] : shards_) {
-    const sharding::Decision decision = region.entries().at(key).shard.decision;
-    if (std::exchange(local.decision, decision) != decision && !local.is_closing)
-      lanes_.renew_shard(*local.type, key.shard, to_lanes(decision));
-  }
 }
 
 void LocalShards::begin_close(sharding::ShardKey key, Local& local, std::chrono::milliseconds limit) {

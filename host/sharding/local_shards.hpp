@@ -32,8 +32,6 @@ class LocalShards {
 
   void open(std::shared_ptr<const lanes::OpenType> type, const sharding::ShardOrder& order);
   void close(sharding::ShardKey key);
-  // A shard without a log may get a new decision and stay. Its lane has to hear of that.
-  void renew(const sharding::Region& region);
   void hear(const lanes::ShardEvent& event) { put(event); }  // [any-thread]
   // Tells the region all that the lanes have said.
   void answer(sharding::Region& region, std::int64_t now_ms);
@@ -46,7 +44,6 @@ class LocalShards {
   using Answer = std::variant<lanes::ShardEvent, Closed>;
   struct Local {
     std::shared_ptr<const lanes::OpenType> type;
-    sharding::Decision decision;
     bool is_closing = false;
     bool is_given_away = false;                    // the region has ordered it to close
     std::optional<sharding::Decision> standing{};  // of the claim for which its own was refused

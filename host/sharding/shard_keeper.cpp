@@ -71,7 +71,6 @@ void ShardKeeper::step(sharding::Now now) {
     for (const sharding::Send& each : outputs_.sends) send(each);
     tell_homes();
   } while (carry_out(now.ms));
-  shards_.renew(sharding_.region());
   publish(now);
   next_look_ms_ = now.ms + look_interval_ms;
 }

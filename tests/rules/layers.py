@@ -47,7 +47,7 @@ INNER_LAYERS = {
     "lanes": ("remote", "entities", "durable", "eviction", "turns", "ledgers", "telemetry", "messages"),
     "lanes/entities": ("durable", "eviction", "turns", "ledgers", "telemetry", "messages"),
     "lanes/durable": ("turns", "ledgers", "telemetry", "messages"),
-    "lanes/remote": ("turns", "ledgers", "telemetry", "messages"),
+    "lanes/remote": ("ledgers", "messages"),
     "lanes/eviction": (),
     "lanes/turns": ("ledgers", "telemetry", "messages"),
     "lanes/ledgers": ("telemetry", "messages"),

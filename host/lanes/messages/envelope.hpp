@@ -16,6 +16,8 @@
 
 namespace shoal::lanes {
 
+inline constexpr std::size_t body_bytes_max = 1024 * 1024;  // of a message or a reply
+
 // The number of a host in this process (hosts.hpp).
 using HostIndex = std::uint16_t;
 inline constexpr HostIndex this_host = 0;

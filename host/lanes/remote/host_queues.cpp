@@ -23,9 +23,13 @@ void HostQueues::Backlog::pop_until(std::size_t at) {
     first = 0;
   } else if (first > bytes() && (bytes() == 0 || first > backlog_kept_bytes)) {
     EnvelopeBuffer rest;
-    for (; first < envelopes.bytes(); first += envelopes.at(first).size()) rest.add(envelopes.at(first));
+    move_to(rest);
     *this = {std::move(rest), 0};
   }
+}
+
+void HostQueues::Backlog::move_to(EnvelopeBuffer& buffer) {
+  for (; first < envelopes.bytes(); first += envelopes.at(first).size()) buffer.add(envelopes.at(first));
 }
 
 HostQueues::HostQueues(Options options)
@@ -155,7 +159,8 @@ void HostQueues::credit(HostIndex host, const Credit& credit) {
   queue.waits_since_ns.reset();
 }
 
-void HostQueues::tick(std::int64_t now_ns) {
+EnvelopeBuffer HostQueues::tick(std::int64_t now_ns) {
+  EnvelopeBuffer dropped;
   for (std::unique_ptr<Queue>& queue : queues_) {
     if (queue == nullptr) continue;
     if (!queue->owed.empty()) {
@@ -166,9 +171,11 @@ void HostQueues::tick(std::int64_t now_ns) {
     if (!queue->stranger_since_ns) queue->stranger_since_ns = now_ns;
     // Its messages are taken back when their routes are cut.
     if (now_ns - *queue->stranger_since_ns < stranger_patience_ns || queue->messages.bytes() > 0) continue;
+    queue->answers.move_to(dropped);
     std::erase(busy_, queue.get());
     queue.reset();
   }
+  return dropped;
 }
 
 void HostQueues::take_back(HostIndex host, const std::function<bool(Envelope&)>& takes) {
@@ -187,12 +194,10 @@ std::uint64_t HostQueues::take_tells_in_doubt(HostIndex host) {
 
 EnvelopeBuffer HostQueues::take_all() {
   EnvelopeBuffer all;
-  for (std::size_t host = 0; host < queues_.size(); ++host) {
-    if (queues_[host] == nullptr) continue;
-    take_back(static_cast<HostIndex>(host), [&all](const Envelope& envelope) {
-      all.add(envelope);
-      return true;
-    });
+  for (const auto& queue : queues_) {
+    if (queue == nullptr) continue;
+    queue->messages.move_to(all);
+    queue->answers.move_to(all);
   }
   return all;
 }

@@ -51,14 +51,15 @@ class HostQueues {
   // The lane has taken a parcel of another host.
   void owe(const LaneAddress& from, const Credit& credit);
   void credit(HostIndex host, const Credit& credit);
-  // Pays what is owed, however little, and forgets hosts that have long been no members.
-  void tick(std::int64_t now_ns);
+  // Pays what is owed, however little, and forgets hosts that have long been no members. Gives the answers
+  // that waited for those.
+  EnvelopeBuffer tick(std::int64_t now_ns);
 
   // Takes the messages and markers out for which `takes` says so.
   void take_back(HostIndex host, const std::function<bool(Envelope&)>& takes);
   // The tells for which no credit has come. Each is counted once.
   std::uint64_t take_tells_in_doubt(HostIndex host);
-  // All messages and markers, since the lane ends.
+  // All that waits, since the lane ends.
   EnvelopeBuffer take_all();
 
   std::size_t bytes() const;
@@ -70,6 +71,7 @@ class HostQueues {
   struct Backlog {
     std::size_t bytes() const { return envelopes.bytes() - first; }
     void pop_until(std::size_t at);
+    void move_to(EnvelopeBuffer& buffer);
 
     EnvelopeBuffer envelopes;
     std::size_t first = 0;

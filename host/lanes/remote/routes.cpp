@@ -9,6 +9,8 @@ namespace {
 
 // A lane that is never quiet has taken what a lost home sent before, so long after it has heard of that.
 constexpr std::int64_t quiet_patience_ns = 200 * ns_per_ms;
+// A former home that was late in closing, and not replaced by force, echoes so long after the table says it.
+constexpr std::int64_t echo_patience_ns = 1'000 * ns_per_ms;
 // A home has given messages back, so a newer table is on its way. The same home is tried again after this.
 constexpr std::int64_t table_patience_ns = 1'000 * ns_per_ms;
 
@@ -22,15 +24,26 @@ void Routes::follow(std::shared_ptr<const Homes> homes) {
   for (const Homes::Member& member : homes_->members) {
     if (const auto host = hosts_.find(member.uid)) members_.try_emplace(member.uid, *host, &member);
   }
-  for (const auto& [type, shards] : homes_->types) {
-    for (std::uint32_t shard = 0; shard < shards.size(); ++shard) {
-      const ShardKey key(type, ShardId{shard});
-      const Route& route = route_of(key);
-      const std::optional<Route> next = wanted(key);
-      const bool stays =
-          route.is_direct ? next && next->host == route.host && next->decision == route.decision : !next;
+  for (const auto& [number, shards] : homes_->types) {
+    std::vector<Route>& routes = type_of(number).routes;
+    routes.resize(std::max(routes.size(), shards.size()));
+  }
+  for (const Type& type : types_.values()) {
+    for (std::uint32_t shard = 0; shard < type.routes.size(); ++shard) {
+      const ShardKey key(type.number, ShardId{shard});
+      const Route& route = type.routes[shard];
+      const bool stays = route.is_direct
+                             ? owner(key) == route.host && stamp_of(home_of(key)->decision) == route.decision
+                             : !wanted(key);
       if (!stays) move_of(key);
     }
+  }
+  for (auto& [key, move] : moves_) {
+    const std::size_t bytes = move.bytes();
+    const std::int64_t since_ns = pool_of(key, move).since_ns;
+    pool_of(key, move).bytes -= bytes;
+    move.is_homeless = !owner(key);
+    pool_of(key, move).add(bytes, since_ns);
   }
 }
 
@@ -61,7 +74,7 @@ std::optional<Routes::Route> Routes::wanted(const ShardKey& key) const {
 
 Routes::Type& Routes::type_of(TypeNumber type) {
   Type* found = types_.find(type);
-  return found != nullptr ? *found : types_.add(type, {});
+  return found != nullptr ? *found : types_.add(type, {.number = type});
 }
 
 Routes::Route& Routes::route_of(const ShardKey& key) {
@@ -74,29 +87,36 @@ Routes::Route& Routes::route_of(const ShardKey& key) {
 Routes::Move& Routes::move_of(const ShardKey& key) {
   const auto [move, is_new] = moves_.try_emplace(key);
   Route& route = route_of(key);
-  if (is_new && route.is_used) move->second.step = Move::Step::needs_marker;
+  if (is_new) {
+    move->second.step = route.is_used ? Move::Step::needs_marker : Move::Step::waiting;
+    move->second.was_used = route.is_used;
+    move->second.is_homeless = !owner(key);
+  }
   route.is_direct = false;
   return move->second;
 }
 
-void Routes::keep(EnvelopeBuffer& buffer, const Envelope& message, std::int64_t now_ns) {
-  Type& type = type_of(message.type());
-  if (type.held_bytes == 0) type.held_since_ns = now_ns;
-  type.held_bytes += message.size();
-  buffer.add(message);
+Routes::Pool& Routes::pool_of(const ShardKey& key, const Move& move) {
+  Type& type = type_of(key.first);
+  return move.is_homeless ? type.homeless : type.moving;
 }
 
 bool Routes::hold(const Envelope& message, std::int64_t now_ns) {
-  if (type_of(message.type()).held_bytes + message.size() > held_bytes_max) return false;
-  keep(move_of(shard_key_of(message)).held, message, now_ns);
+  const ShardKey key = shard_key_of(message);
+  Move& move = move_of(key);
+  Pool& pool = pool_of(key, move);
+  if (pool.bytes + message.size() > held_bytes_max) return false;
+  pool.add(move.held.add(message).size(), now_ns);
   return true;
 }
 
-bool Routes::put_back(const Envelope& message, std::int64_t now_ns) {
+bool Routes::put_back(HostIndex from, const Envelope& message, std::int64_t now_ns) {
   const ShardKey key = shard_key_of(message);
   const Route& route = route_of(key);
-  if (!route.is_used || route.decision != message.decision()) return false;
-  keep(move_of(key).returned, message, now_ns);
+  if (!route.is_used || route.host != from || route.decision != message.decision()) return false;
+  Move& move = move_of(key);
+  if (move.returned.bytes() + message.size() > returned_bytes_max) return false;
+  pool_of(key, move).add(move.returned.add(message).size(), now_ns);
   return true;
 }
 
@@ -104,7 +124,7 @@ void Routes::echoed(const Envelope& echo, std::int64_t now_ns) {
   const auto found = moves_.find(shard_key_of(echo));
   if (found == moves_.end() || found->second.step != Move::Step::draining) return;
   Route& route = route_of(found->first);
-  if (route.decision != echo.decision()) return;
+  if (route.host != echo.sender().host || route.decision != echo.decision()) return;
   route.is_used = false;
   found->second.step = Move::Step::waiting;
   found->second.retry_ns = now_ns + table_patience_ns;
@@ -135,7 +155,8 @@ std::vector<Routes::Target> Routes::take_cut(std::int64_t now_ns, bool is_quiet)
       continue;
     }
     if (!move.hopeless_ns) move.hopeless_ns = now_ns;
-    if (!is_quiet && now_ns - *move.hopeless_ns < quiet_patience_ns) continue;
+    const std::int64_t wait_ns = !is_lost(route.host) ? echo_patience_ns : is_quiet ? 0 : quiet_patience_ns;
+    if (now_ns - *move.hopeless_ns < wait_ns) continue;
     move.step = Move::Step::cut;
     cut.push_back({key, route.host, route.decision});
   }
@@ -153,15 +174,17 @@ std::vector<Routes::Opened> Routes::take_opened(std::int64_t now_ns) {
       route.is_used = false;
     }
     if (move.step != Move::Step::waiting) continue;
-    const std::size_t bytes = move.returned.bytes() + move.held.bytes();
+    const std::size_t bytes = move.bytes();
     const std::optional<Route> direct = wanted(key);
     if (direct && (direct->decision != route.decision || now_ns >= move.retry_ns)) {
+      // A shard without a log may have stayed open, with messages that wait in its entities.
+      const bool is_used = bytes > 0 || (move.was_used && direct->host == route.host);
       route = *direct;
-      route.is_used = bytes > 0;
-      type_of(key.first).held_bytes -= bytes;
+      route.is_used = is_used;
+      pool_of(key, move).bytes -= bytes;
       opened.push_back({{key, route.host, route.decision}, std::move(move.returned), std::move(move.held)});
       moves_.erase(at);
-    } else if (!direct && bytes == 0) {
+    } else if (!direct && bytes == 0 && !move.was_used) {
       moves_.erase(at);
     }
   }
@@ -173,9 +196,14 @@ std::vector<EnvelopeBuffer> Routes::take_all() {
   for (auto& [key, move] : moves_) {
     all.push_back(std::exchange(move.returned, {}));
     all.push_back(std::exchange(move.held, {}));
-    type_of(key.first).held_bytes = 0;
+    pool_of(key, move).bytes = 0;
   }
   return all;
+}
+
+std::optional<DecisionStamp> Routes::decision_here(const ShardKey& key) const {
+  const std::optional<Route> route = wanted(key);
+  return route && route->host == this_host ? std::optional(route->decision) : std::nullopt;
 }
 
 bool Routes::is_outdated(const Envelope& envelope) const {
@@ -216,16 +244,26 @@ std::string Routes::why(const ShardKey& key) const {
   return !home->is_settled || moves_.contains(key) ? shard + " is moving: " + detail : "";
 }
 
+std::optional<std::int64_t> Routes::marked_ns() const {
+  std::optional<std::int64_t> newest;
+  for (const auto& [key, move] : moves_) {
+    if (move.step == Move::Step::draining) newest = std::max(newest, std::optional(move.marked_ns));
+  }
+  return newest;
+}
+
 std::size_t Routes::held_bytes() const {
   std::size_t bytes = 0;
-  for (const Type& type : types_.values()) bytes += type.held_bytes;
+  for (const Type& type : types_.values()) bytes += type.moving.bytes + type.homeless.bytes;
   return bytes;
 }
 
 std::optional<std::int64_t> Routes::held_since_ns(std::size_t bytes) const {
   std::optional<std::int64_t> since;
   for (const Type& type : types_.values()) {
-    if (type.held_bytes > bytes) since = std::max(since, std::optional(type.held_since_ns));
+    for (const Pool& pool : {type.moving, type.homeless}) {
+      if (pool.bytes > bytes) since = std::max(since, std::optional(pool.since_ns));
+    }
   }
   return since;
 }

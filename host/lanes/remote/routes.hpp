@@ -4,8 +4,8 @@
 //   direct ──another home, or a message came back──► draining ──echo, or cut──► waiting ──settled──► direct
 //
 // A route that has carried nothing needs no draining. Pure: time comes in. Owned and used by one lane. The
-// messages that wait for the shards of a type are bounded by `held_bytes_max`; those that come back were
-// bounded when they were sent.
+// messages for the moving shards of a type are bounded by `held_bytes_max`, and so are those for its shards
+// without a home. What comes back for a shard is bounded by `returned_bytes_max`.
 
 #include <cstdint>
 #include <map>
@@ -27,6 +27,8 @@ using ShardKey = std::pair<TypeNumber, ShardId>;
 class Routes {
  public:
   static constexpr std::size_t held_bytes_max = 16 * 1024 * 1024;
+  // More than a former home keeps in and for the entities of a shard, with what is on its way there.
+  static constexpr std::size_t returned_bytes_max = 128 * 1024 * 1024;
 
   struct Route {
     HostIndex host = this_host;
@@ -61,7 +63,7 @@ class Routes {
   // False where there is no room. Requires: its route is not direct.
   bool hold(const Envelope& message, std::int64_t now_ns);
   // A message is back from its former home, or has never left. False where it is too late for that.
-  bool put_back(const Envelope& message, std::int64_t now_ns);
+  bool put_back(HostIndex from, const Envelope& message, std::int64_t now_ns);
   void echoed(const Envelope& echo, std::int64_t now_ns);
 
   // --- The steps that go on with moves, in this order.
@@ -78,6 +80,8 @@ class Routes {
   // --- What the table says.
   // The owner, also where it is not settled. None: there is none that can be sent to.
   std::optional<HostIndex> owner(const ShardKey& key) const;
+  // The decision, if the shard is settled on this host.
+  std::optional<DecisionStamp> decision_here(const ShardKey& key) const;
   // The shard has got another decision since the message or marker was routed.
   bool is_outdated(const Envelope& envelope) const;
   // The route still has that decision, and its host is a member that does not answer.
@@ -89,18 +93,34 @@ class Routes {
   // For people: why messages for the shard do not get through. Empty: nothing is known.
   std::string why(const ShardKey& key) const;
 
+  // When the newest marker left that has no echo yet.
+  std::optional<std::int64_t> marked_ns() const;
   std::size_t held_bytes() const;
   // Since when the messages of a type have waited of which there are more than `bytes`; of the newest such.
   std::optional<std::int64_t> held_since_ns(std::size_t bytes) const;
 
  private:
+  struct Pool {
+    void add(std::size_t more, std::int64_t now_ns) {
+      if (bytes == 0) since_ns = now_ns;
+      bytes += more;
+    }
+
+    std::size_t bytes = 0;
+    std::int64_t since_ns = 0;
+  };
   struct Type {
-    std::vector<Route> routes;  // by shard
-    std::size_t held_bytes = 0;
-    std::int64_t held_since_ns = 0;
+    TypeNumber number;
+    std::vector<Route> routes{};  // by shard
+    Pool moving{};
+    Pool homeless{};
   };
   struct Move {
+    std::size_t bytes() const { return returned.bytes() + held.bytes(); }
+
     enum class Step : std::uint8_t { needs_marker, draining, cut, waiting } step = Step::waiting;
+    bool was_used = false;
+    bool is_homeless = false;
     std::int64_t marked_ns = 0;
     std::optional<std::int64_t> hopeless_ns;  // since when no echo can be expected
     std::int64_t retry_ns = 0;                // before this it does not open for the same decision
@@ -114,7 +134,7 @@ class Routes {
   Type& type_of(TypeNumber type);
   Route& route_of(const ShardKey& key);
   Move& move_of(const ShardKey& key);
-  void keep(EnvelopeBuffer& buffer, const Envelope& message, std::int64_t now_ns);
+  Pool& pool_of(const ShardKey& key, const Move& move);
 
   const Hosts& hosts_;
   std::int64_t patience_ns_;

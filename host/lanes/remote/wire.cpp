@@ -6,7 +6,6 @@
 #include "host/lanes/ledgers/request_window.hpp"
 #include "host/lanes/messages/entity_ref.hpp"
 #include "host/lanes/messages/lane_clock.hpp"
-#include "host/lanes/turns/turn_effects.hpp"
 #include "journal/fields.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"

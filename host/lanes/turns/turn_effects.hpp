@@ -10,7 +10,6 @@ namespace shoal::lanes {
 
 const shoal_effects& turn_effects();
 
-inline constexpr std::size_t body_bytes_max = 1024 * 1024;
 inline constexpr std::size_t events_bytes_max = 1024 * 1024;  // of one turn, with its reminders
 inline constexpr std::size_t continuation_bytes_max = 64 * 1024;
 

@@ -203,6 +203,22 @@ TEST_F(ThreeHosts, AShardThatHasGoneAndComeBackKeepsTheOrderOfASenderThatMissedI
   EXPECT_EQ(ask(0, "a1", "read").get(), "1,2");
 }
 
+TEST_F(ThreeHosts, AShardWithoutALogKeepsItsEntitiesAndWhatWaitsInThemWhenItsHostGetsItAnew) {
+  tell(0, "a1", "note 1;gate g");
+  EXPECT_EQ(ask(0, "a1", "read").get(), "1");
+  table_[1].decision = ++decision_;
+  publish();
+  EXPECT_EQ(ask(0, "a1", "read").get(), "1");
+
+  table_[1] = {3, ++decision_, false, ""};
+  publish();
+  close(1, 1);
+  table_[1].is_settled = true;
+  publish();
+  open(1);
+  EXPECT_EQ(ask(0, "a1", "read").get(), "1");
+}
+
 TEST_F(ThreeHosts, AMessageWaitsForATableAsNewAsItsSenders) {
   table_[1] = {3, ++decision_, true, ""};
   publish_to(0);
@@ -241,6 +257,18 @@ TEST_F(ThreeHosts, AnAskerIsToldWhyItsShardCannotBeReached) {
   for (int i = 0; i < 16; ++i) tell(0, "a2", large);
   EXPECT_THAT(ask(0, "a2", large).get(),
               testing::AllOf(testing::StartsWith("overloaded"), testing::HasSubstr("role big")));
+
+  // Another shard of the type still has room to move.
+  table_[0] = {3, ++decision_, false, ""};
+  publish();
+  close(0, 0);
+  const std::uint64_t held = counted(0, &RemoteCounters::held);
+  auto reply = ask(0, "a0", large + ";reply moved");
+  EXPECT_TRUE(comes_to(0, &RemoteCounters::held, held + 1));
+  table_[0].is_settled = true;
+  publish();
+  open(0);
+  EXPECT_EQ(reply.get(), "moved");
 }
 
 TEST_F(ThreeHosts, AHostThatTakesNothingFillsItsOwnQueueOnly) {
@@ -280,8 +308,9 @@ TEST_F(ThreeHosts, EntriesForWhatIsNotHereAreDroppedAndCounted) {
   EXPECT_EQ(receive({.type = type, .message = MessageNumber{5}, .id = "a0"}), "taken");
   EXPECT_EQ(receive({.type = type, .message = modules::message_number("do"), .id = "a0", .tell = &mark}),
             "taken");
-  const LaneCounters& counters = hosts_[0].lanes->lane(*hosts_[0].type, ShardId{0}).counters();
-  EXPECT_TRUE(comes_true([&] { return counters.message_dead_letters == 2; }));
+  // Those of an unknown type, shard and message. The reliable tell is not lost.
+  EXPECT_TRUE(
+      comes_true([&] { return hosts_[0].lanes->lane(LaneIndex{0}).counters().message_dead_letters == 3; }));
   EXPECT_EQ(ask(1, "a0", "reply alive").get(), "alive");
 }
 

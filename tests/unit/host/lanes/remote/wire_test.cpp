@@ -6,7 +6,6 @@
 #include <gtest/gtest.h>
 
 #include "host/lanes/messages/lane_clock.hpp"
-#include "host/lanes/turns/turn_effects.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::lanes {
