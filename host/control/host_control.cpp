@@ -250,11 +250,6 @@ Result<HostControl::TypedMessage> HostControl::make_message(const management::En
                  "type " + message.type + " has no message '" + message.message + "'" + advice);
   }
   SHOAL_TRY(body, management::transcode(message.body, known->codec));
-  if (body.size() > lanes::body_bytes_max) {
-    return error(ErrorCode::invalid_argument, "the body has " + std::to_string(body.size()) +
-                                                  " bytes in the codec of message '" + message.message +
-                                                  "', and a message has 1 MiB at most: send less");
-  }
   lanes::Message made;
   made.type = type.number;
   made.shard = entry->placement->place(to_bytes(message.id));

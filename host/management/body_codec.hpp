@@ -14,7 +14,7 @@ namespace shoal::management {
 // A request's JSON text in the codec of its message. Empty text is "no body given": an empty object, or no
 // bytes for the codec `bytes`. For `bytes` the JSON is a string, meaning its UTF-8 text, or {"base64":
 // "..."}, meaning any bytes. ErrorCode::invalid_argument: the text is not one JSON value, is too deep, or
-// does not fit the codec.
+// does not fit the codec or, in it, a message.
 Result<std::string> transcode(std::string_view json, shoal_codec to);
 
 // A reply's body as JSON text. JSON stays as it is; MessagePack is converted: binary becomes {"base64":

@@ -36,6 +36,14 @@ TEST(BodyCodec, JsonBecomesMessagePack) {
             bytes({0x81, 0xa1, 'a', 0x94, 0x01, 0xc3, 0xc0, 0xa1, 'x'}));
 }
 
+TEST(BodyCodec, RefusesWhatGrowsBeyondTheLargestMessage) {
+  std::string numbers = "[0.1";
+  for (int i = 0; i < 120'000; ++i) numbers += ",0.1";
+  const auto packed = transcode(numbers + "]", SHOAL_CODEC_MSGPACK);
+  ASSERT_FALSE(packed.has_value());
+  EXPECT_NE(packed.error().message.find("1 MiB at most"), std::string::npos);
+}
+
 TEST(BodyCodec, JsonStringsBecomeBytes) {
   EXPECT_EQ(transcode("\"a\\u0000b\"", SHOAL_CODEC_BYTES).value(), std::string("a\0b", 3));
   EXPECT_EQ(transcode("{\"base64\":\"AP8=\"}", SHOAL_CODEC_BYTES).value(), bytes({0x00, 0xff}));
