@@ -15,6 +15,7 @@
 #include "host/control/control_loop.hpp"
 #include "host/control/free_memory.hpp"
 #include "host/control/host_control.hpp"
+#include "host/control/journal_lock.hpp"
 #include "host/control/kafka_shard_logs.hpp"
 #include "host/control/lane_stores.hpp"
 #include "host/control/memory_limit.hpp"
@@ -32,6 +33,7 @@
 #include "host/node/cluster_options.hpp"
 #include "host/node/cluster_settings.hpp"
 #include "host/node/node_load.hpp"
+#include "host/node/shared_journal.hpp"
 #include "host/process/data_directory.hpp"
 #include "host/process/exit_code.hpp"
 #include "host/process/logging.hpp"
@@ -133,6 +135,7 @@ class Host {
   control::ControlLoop control_;  // first: it blocks the signals before any thread starts
   process::ServiceNotifier notifier_{process::ServiceNotifier::options_of_environment()};
   std::optional<process::DataDirectory> data_;
+  std::optional<control::JournalLock> journal_lock_;  // of file logs
   sources::CrashedRecords crashed_;
   std::optional<modules::Registry> registry_;
   lanes::TypeDirectory types_;
@@ -219,6 +222,8 @@ Result<void> Host::make_lanes() {
     SHOAL_TRY(logs, control::KafkaShardLogs::create(config_, host_number_));
     kafka_logs_ = std::move(logs);
   } else if (needs_journal(config_)) {
+    SHOAL_TRY(lock, control::JournalLock::take(process::journal_directory(config_), config_.cluster));
+    journal_lock_.emplace(std::move(lock));
     logs_.emplace(process::journal_directory(config_), host_number_);
   }
   if (needs_journal(config_) && config_.journal.state_store == "rocksdb") {
@@ -356,6 +361,10 @@ Result<void> Host::join() {
   }
   if (!cluster_ && (loading_->has_loaded() || steady_clock::now() >= join_due_)) return make_cluster();
   if (!has_joined()) return success();
+  if (!sharding_->is_started()) {
+    SHOAL_TRY(may_use_journal, node::has_journal_of_cluster(*cluster_->view()));
+    if (!may_use_journal) return success();
+  }
   if (!loading_->opens_types() && !awaits_table()) open_types();
   // The first report names the types of sources, too: else the fastest host would get all their shards.
   const bool awaits_sources = loading_->opens_types() && sources_ && !sources_->has_tried();
@@ -378,6 +387,8 @@ sources::ViewOfSharding Host::view_of_sharding() const {
 
 Result<void> Host::make_cluster() {
   SHOAL_TRY(options, node::options_of(config_, node::cluster_settings(config_, registry_->list())));
+  if (needs_journal(config_))
+    node::name_journal(config_, journal_lock_ ? journal_lock_->place() : "", options);
   options.uid = cluster::Uid{host_number_};
   options.on_members = [this](node::Members members) { sharding_->follow(std::move(members)); };
   SHOAL_TRY(cluster, node::ClusterNode::start(std::move(options)));
@@ -507,8 +518,9 @@ int Host::wait(const MoveShards& move_shards) {
     return has_left() || (cluster_ && cluster_->is_told_to_leave());
   };
   control_.run_until(go_on, steady_clock::time_point::max());
-  if (!joined) end_at_start(joined.error());
-  return stop();
+  if (joined) return stop();
+  leave(steady_clock::now() + std::chrono::milliseconds(config_.node.shutdown_grace_ms));
+  end_at_start(joined.error());
 }
 
 // In order: no new orders; the host gives its shards away and leaves its cluster; no new asks or records;

@@ -14,6 +14,7 @@
 // Requires: `wakeup_ms` is kept: `tick` is called then, or soon after.
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 
@@ -50,6 +51,7 @@ struct MembershipConfig {
   DowningConfig downing;
   MembersMin members_min;
   Settings settings;                             // must be alike on all members
+  std::map<std::string, std::string> advice;     // by setting: what a node that differs is told to do
   std::int64_t weakly_up_after_ms = 7'000;       // 0: never
   std::int64_t leave_deadline_ms = 10'000;       // of waiting, once exiting, to hear of one's removal
   std::int64_t tombstone_ms = 24 * 3'600'000LL;  // of memory of a removed incarnation

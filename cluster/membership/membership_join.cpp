@@ -126,8 +126,9 @@ std::string Membership::difference_of(const Settings& theirs) const {
     const auto there = std::find_if(theirs.begin(), theirs.end(),
                                     [&](const auto& setting) { return setting.first == here.first; });
     if (there == theirs.end() || there->second == here.second) continue;
+    const auto advice = config_.advice.find(here.first);
     return here.first + " is '" + there->second + "' on the joining node and '" + here.second +
-           "' in the cluster: make them alike";
+           "' in the cluster: " + (advice == config_.advice.end() ? "make them alike" : advice->second);
   }
   return {};
 }

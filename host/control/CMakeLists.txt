@@ -7,6 +7,7 @@ shoal_library(shoal_control
     free_memory.cpp
     host_control.cpp
     host_status.cpp
+    journal_lock.cpp
     journal_text.cpp
     kafka_shard_logs.cpp
     lane_stores.cpp

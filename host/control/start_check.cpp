@@ -8,6 +8,7 @@
 
 #include "host/config/topic_pattern.hpp"
 #include "host/config/type_settings.hpp"
+#include "host/control/journal_lock.hpp"
 #include "host/control/kafka_shard_logs.hpp"
 #include "host/control/shard_logs.hpp"
 #include "host/control/type_policies.hpp"
@@ -63,11 +64,15 @@ std::vector<std::string> topics_of(const config::Config& config, const std::stri
   return topics;
 }
 
+bool has_file_logs(const config::Config& config) {
+  return needs_journal(config) && config.journal.log == "file";
+}
+
 // How many shards the type of a source has, its topics say.
 void check_type(const config::Config& config, const modules::EntityType& type, process::Problems& problems) {
   const auto policy = type_policy(config, type);
   problems.add(policy);
-  if (!policy || policy.value().durability == lanes::Durability::none || config.journal.log != "file") return;
+  if (!policy || policy.value().durability == lanes::Durability::none || !has_file_logs(config)) return;
   std::optional<std::uint32_t> shards;
   if (std::ranges::count(config.sources, type.name, &config::Source::type) == 0)
     shards = shards_without_source(config, type.name);
@@ -76,10 +81,12 @@ void check_type(const config::Config& config, const modules::EntityType& type, p
                              other_topics(config, type.name)));
 }
 
-// A host with this configuration may run, and have it.
-void check_port(const config::Config& config, process::Problems& problems) {
+// A host with this configuration may run, and have them.
+void check_port_and_journal(const config::Config& config, process::Problems& problems) {
   if (process::DataDirectory::is_locked(config.node.data_dir)) return;
   problems.add(management::check_port(management::ServerOptions().address, config.node.management_port));
+  if (has_file_logs(config))
+    problems.add(JournalLock::check(process::journal_directory(config), config.cluster));
 }
 
 // A type that no module here has may come with one that is loaded while the host runs.
@@ -124,7 +131,7 @@ Result<void> check_start(const config::Config& config) {
   problems.add(process::check_directories(config));
   if (!config.modules.empty())
     problems.add(modules::check_executable(process::module_copies_directory(config), "node.data_dir"));
-  check_port(config, problems);
+  check_port_and_journal(config, problems);
   check_cluster(config, problems);
   check_modules(config, problems);
   return problems.result();

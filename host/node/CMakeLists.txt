@@ -6,5 +6,6 @@ shoal_library(shoal_node
     cluster_settings.cpp
     member_view.cpp
     node_load.cpp
-  LINKS shoal_cluster shoal_config shoal_modules shoal_transport Threads::Threads)
+    shared_journal.cpp
+  LINKS shoal_cluster shoal_config shoal_journal shoal_modules shoal_transport Threads::Threads)
 target_link_libraries(shoal_node PRIVATE spdlog::spdlog)

@@ -13,7 +13,7 @@ import unittest
 
 import requirements
 import topics
-from broker import Broker
+from broker import Broker, free_ports
 from confluent_kafka import OFFSET_BEGINNING
 from confluent_kafka.admin import ConfigResource
 from delete_records import delete_records
@@ -50,7 +50,7 @@ class OnBroker:
         self.prefix = next(prefixes)
         super().setUp()
 
-    def make_host(self, types, lanes=2, lease_ms=100, **journal):
+    def make_host(self, types, lanes=2, lease_ms=100, cluster=None, **journal):
         own = {"log": "kafka", "lease_ms": lease_ms, "kafka_topic_prefix": self.prefix, **journal}
         tables = {
             "kafka": {"bootstrap_servers": self.broker.bootstrap},
@@ -58,7 +58,7 @@ class OnBroker:
             "journal": own,
             **{f"types.{name}": policy for name, policy in types.items()},
         }
-        host = Host(tables, lanes=lanes)
+        host = Host({**tables, "cluster": cluster} if cluster else tables, lanes=lanes)
         self.addCleanup(host.close)
         return host
 
@@ -91,6 +91,23 @@ class Owners(OnBroker, test_owners.Owners):
         kinds = test_owners.TYPES.items()
         policies = {name: {"durability": kind, "shards": SHARDS} for name, kind in kinds}
         return self.make_host(policies, lease_ms=500).start_ready()
+
+    def test_a_member_takes_back_what_a_host_without_a_cluster_has_taken(self):
+        policies = {"register": {"durability": "state", "shards": 1}}
+        seed, other = (f"127.0.0.1:{port}" for port in free_ports(2))
+        member = self.make_host(policies, cluster={"bind": seed, "seeds": [seed]}).start_ready()
+        self.assertEqual(1, self.look(member, "register/a", "add")[1]["changes"])
+        alone = self.make_host(policies).start_ready()
+        self.assertEqual(2, self.look(alone, "register/a", "add")[1]["changes"])
+        member.wait_equal(2, lambda: self.look(member, "register/a")[1].get("changes"), "the member has it")
+        member.says("another host has claimed its log")
+        self.assertNotEqual(200, self.look(alone, "register/a", "add")[0])
+        alone.says("the shard stays closed here", "has it since epoch")
+        self.assertEqual(3, self.look(member, "register/a", "add")[1]["changes"])
+
+        stranger = self.make_host(policies, cluster={"bind": other, "seeds": [seed]}, kafka_topic_prefix="x-")
+        self.assertEqual(78, stranger.start().process.wait(120))
+        stranger.says("journal.kafka_topic_prefix is 'x-' on the joining node")
 
 
 class Unhurried(Client):

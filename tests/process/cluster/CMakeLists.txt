@@ -6,3 +6,10 @@ foreach(subject any_host cluster homes)
     ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_AIRCRAFT_MODULE=$<TARGET_FILE:aircraft>;\
 SHOAL_TROUBLE_MODULE=$<TARGET_FILE:trouble>;SHOAL_DURABLE_MODULE=$<TARGET_FILE:test_module_durable>")
 endforeach()
+
+add_test(NAME process_shared_journal
+         COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_shared_journal.py)
+set_tests_properties(process_shared_journal PROPERTIES
+  LABELS process TIMEOUT 1200
+  ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_WALLET_1_MODULE=$<TARGET_FILE:test_module_wallet_1>;\
+SHOAL_WALLET_2_MODULE=$<TARGET_FILE:test_module_wallet_2>")

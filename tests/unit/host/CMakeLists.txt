@@ -13,6 +13,7 @@ endif()
 # The folders whose tests need no program of their own.
 shoal_test(unit_host LABEL unit
   SOURCES
+    control/journal_lock_test.cpp
     control/journal_text_test.cpp
     control/memory_limit_test.cpp
     control/memory_pressure_test.cpp
@@ -21,6 +22,7 @@ shoal_test(unit_host LABEL unit
     lanes/turn_watchdog_test.cpp
     node/cluster_settings_test.cpp
     node/node_load_test.cpp
+    node/shared_journal_test.cpp
     process/data_directory_test.cpp
     process/log_line_test.cpp
     process/service_notifier_test.cpp
