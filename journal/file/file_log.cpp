@@ -53,17 +53,18 @@ ClaimOutcome stale(const ClaimRequest& request, const Claim& standing) {
                       standing.decision};
 }
 
-// The host that has opened the type last has taken its shards.
-std::string new_owner(Storage& storage, const std::string& type) {
-  const std::string host = read_writer(storage, type).host;
+// The host that has opened the type last has taken its shards. Where a coordinator decides, any member may
+// have.
+std::string new_owner(Storage& storage, const std::string& type, const Decision& own) {
+  const std::string host = own.coordinator_epoch == 0 ? read_writer(storage, type).host : "";
   return host.empty() ? "another host" : "host " + host;
 }
 
 ClaimOutcome overtaken(Storage& storage, const ClaimRequest& request, const FoundClaim& newer) {
   ClaimRefused refused{request.type, request.shard, ClaimRefusal::newer_claim,
                        "shard " + std::to_string(request.shard.value) + " of " + request.type + ": " +
-                           new_owner(storage, request.type) + " claims it, from epoch " +
-                           std::to_string(newer.epoch.value) + " on"};
+                           new_owner(storage, request.type, request.decision.value_or(Decision{})) +
+                           " claims it, from epoch " + std::to_string(newer.epoch.value) + " on"};
   if (newer.claim) refused.standing = newer.claim->decision;
   return refused;
 }
@@ -226,7 +227,7 @@ std::optional<Failed> FileLog::look(LogShard shard) {
   if (look) {
     failed.reason = LogFailure::newer_claim;
     failed.message = "shard " + std::to_string(shard.shard.value) + " of " + owned.type + ": " +
-                     new_owner(storage_, owned.type) + " has it since epoch " +
+                     new_owner(storage_, owned.type, owned.claim.decision) + " has it since epoch " +
                      std::to_string(failed.epoch.value + 1);
   } else {
     failed.message = look.error().message;

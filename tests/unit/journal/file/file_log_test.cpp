@@ -7,6 +7,7 @@
 
 #include <random>
 
+#include "journal/file/writer_file.hpp"
 #include "tests/sim/journal/memory_disk.hpp"
 #include "tests/sim/journal/owner.hpp"
 
@@ -135,6 +136,20 @@ TEST_F(FileLogTest, AnOwnerThatWasOvertakenCountsNothingMore) {
 
   Owner& third = owner(3);
   EXPECT_EQ(take_over(third), (Texts{{1, "a"}}));
+}
+
+TEST_F(FileLogTest, TheLastWriterIsNamedAsTheNewOwnerOnlyWithoutACoordinator) {
+  Owner& first = owner(1);
+  claimed(first.claim(0));
+  claimed(first.claim(1, Decision{1, 1}));
+  ASSERT_TRUE(
+      keep_writer(*storages_[0], sim::type_name, {"last", {}}, OtherTopics::accept, std::ref(random_)));
+  Owner& second = owner(2);
+  claimed(second.claim(0));
+  claimed(second.claim(1, Decision{1, 2}));
+  EXPECT_THAT(first.log().look(sim::log_shard(0)).value_or(Failed{}).message, HasSubstr("host last has it"));
+  EXPECT_THAT(first.log().look(sim::log_shard(1)).value_or(Failed{}).message,
+              HasSubstr("another host has it"));
 }
 
 TEST_F(FileLogTest, OneOwnerKeepsManyShardsApart) {
