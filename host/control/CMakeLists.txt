@@ -11,6 +11,7 @@ shoal_library(shoal_control
     journal_text.cpp
     kafka_shard_logs.cpp
     lane_stores.cpp
+    member_differences.cpp
     memory_limit.cpp
     memory_shedder.cpp
     module_loading.cpp

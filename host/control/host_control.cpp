@@ -171,6 +171,10 @@ management::Status HostControl::status() {
   if (options_.stores != nullptr) status.state_store = options_.stores->status(*options_.lanes);
   if (node::ClusterNode* cluster = cluster_) status.cluster = cluster->status();
   status.sharding = shards_.status();
+  if (status.sharding) {
+    status.sharding->sources_and_sinks = sources_and_sinks_;
+    status.sharding->differences = differences_.sentences();
+  }
   status.module_metrics = options_.loading->metrics();
   const std::lock_guard lock(mutex_);
   status.last_reload = last_reload_;

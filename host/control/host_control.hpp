@@ -19,6 +19,7 @@
 #include "host/control/foreign_types.hpp"
 #include "host/control/kafka_shard_logs.hpp"
 #include "host/control/lane_stores.hpp"
+#include "host/control/member_differences.hpp"
 #include "host/control/memory_shedder.hpp"
 #include "host/control/module_loading.hpp"
 #include "host/lanes/lane_group.hpp"
@@ -59,8 +60,12 @@ class HostControl : public management::HostApi {
 
   // The same for the other members, as long as anybody calls this. [control]
   void take_part(OtherMembers& others) { shards_.take_part(others); }
-  // Now and then: learns the cluster's types whose modules are not here. [control]
-  void look(ForeignTypes::Clock::time_point now) { foreign_types_.look(now); }
+  // Now and then: learns the cluster's types whose modules are not here, and the members' sources and sinks.
+  // [control]
+  void look(ForeignTypes::Clock::time_point now) {
+    foreign_types_.look(now);
+    differences_.look(now);
+  }
 
   // From now on the host is not ready. [control]
   void shut_down();
@@ -112,6 +117,8 @@ class HostControl : public management::HostApi {
   Options options_;
   ShardDirectory shards_{{options_.config, options_.lanes, options_.types, options_.loading}};
   ForeignTypes foreign_types_{shards_, *options_.lanes, *options_.types};
+  const std::vector<std::string> sources_and_sinks_ = sources_and_sinks(*options_.config);
+  MemberDifferences differences_{shards_};
   std::atomic<node::ClusterNode*> cluster_{nullptr};  // null: the host runs alone, or has not joined yet
   std::atomic<bool> refuses_messages_{false};
   mutable std::mutex mutex_;

@@ -152,8 +152,9 @@ Handling Routes::handle(const Request& plain, Asker asker, const Deliver& delive
   const bool is_of_types =
       second == "shards" ||
       (segments[0] == "v1" && (second == "entities" || second == "parked" || second == "types"));
-  if (asker == Asker::member && !is_of_types) {
-    return call.refuse(error(ErrorCode::refused, "a member may ask for entities, types and shards only"));
+  if (asker == Asker::member && !is_of_types && plain.target != "/v1/status") {
+    return call.refuse(
+        error(ErrorCode::refused, "a member may ask for entities, types, shards and the status only"));
   }
   if (is_of_types && segments.size() >= 3) {
     const std::optional<std::string> type = percent_decode(segments[2]);

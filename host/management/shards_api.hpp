@@ -58,12 +58,14 @@ struct ShardingStatus {
   std::map<std::string, std::uint64_t> moves;        // shards that came here, by cause
   std::uint64_t sent_total = 0;
   std::uint64_t received_total = 0;
-  std::uint64_t held_total = 0;        // that had to wait for a home
-  std::uint64_t held_bytes = 0;        // that wait for a home, or for another host
-  std::uint64_t returned_total = 0;    // given back by a former home
-  std::uint64_t refused_total = 0;     // for want of room, or of a home
-  std::uint64_t in_doubt_total = 0;    // sent to a home that was lost then
-  std::uint64_t bad_frames_total = 0;  // of sharding, lanes and management
+  std::uint64_t held_total = 0;                  // that had to wait for a home
+  std::uint64_t held_bytes = 0;                  // that wait for a home, or for another host
+  std::uint64_t returned_total = 0;              // given back by a former home
+  std::uint64_t refused_total = 0;               // for want of room, or of a home
+  std::uint64_t in_doubt_total = 0;              // sent to a home that was lost then
+  std::uint64_t bad_frames_total = 0;            // of sharding, lanes and management
+  std::vector<std::string> sources_and_sinks{};  // of this host's configuration, a line each
+  std::vector<std::string> differences{};        // a sentence for each such line that a member lacks
 };
 
 // All that a sender has to know of a message.

@@ -194,7 +194,9 @@ Json json_of(const std::optional<ShardingStatus>& sharding) {
           {"messages_returned_total", sharding->returned_total},
           {"messages_refused_total", sharding->refused_total},
           {"messages_in_doubt_total", sharding->in_doubt_total},
-          {"bad_frames_total", sharding->bad_frames_total}};
+          {"bad_frames_total", sharding->bad_frames_total},
+          {"sources_and_sinks", sharding->sources_and_sinks},
+          {"differences", sharding->differences}};
 }
 
 }  // namespace

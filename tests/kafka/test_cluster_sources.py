@@ -107,6 +107,9 @@ class ClusterSources(HostCase):
         b = self.member("b", {name: table for name, table in self.echo().items() if name != "sources"})
         self.wait_reads(a, 2)
         self.wait_ready(b)
+        missing = "source records from topic differs to type echo is missing on b"
+        for host in (a, b):
+            host.wait(lambda host=host: missing in host.shoal("status")[1], "the status names the source")
         topics.produce(self.bootstrap, "differs", records(100), PYTHON)
         self.assertEqual(0, b.stop(), b.log())
         self.wait_done([a], 200)

@@ -15,6 +15,7 @@ shoal_test(unit_host LABEL unit
   SOURCES
     control/journal_lock_test.cpp
     control/journal_text_test.cpp
+    control/member_differences_test.cpp
     control/memory_limit_test.cpp
     control/memory_pressure_test.cpp
     control/memory_shedder_test.cpp
@@ -27,6 +28,7 @@ shoal_test(unit_host LABEL unit
     process/log_line_test.cpp
     process/service_notifier_test.cpp
     sharding/coordinator_log_test.cpp
+    sources/cluster_type_test.cpp
     sources/commit_note_test.cpp
     sources/crashed_records_test.cpp
     sources/group_watch_test.cpp

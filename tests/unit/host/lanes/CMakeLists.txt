@@ -4,6 +4,7 @@ set(CMAKE_UNITY_BUILD_BATCH_SIZE 90)  # each unit compiles the lanes' headers an
 shoal_test(unit_host_lanes LABEL unit PARTS 24
   SOURCES
     dead_letters_test.cpp
+    handover_test.cpp
     lane_batches_test.cpp
     lane_journal_test.cpp
     lost_journal_test.cpp

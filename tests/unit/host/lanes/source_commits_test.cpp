@@ -1,9 +1,11 @@
 // Goal: the group has each partition's offset from the beginning on, gets it again before Kafka forgets it
 // and whenever it is asked for, and moves past what ends a log and is no record. What fails again and again
-// is told, and its end. Method: a lane that is run by hand, and a reader that keeps what is committed.
+// is told, and its end. In a cluster a partition begins where its log, its former home or an answer says.
+// Method: a lane that is run by hand, and a reader that keeps what is committed.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "host/lanes/shard_sources.hpp"
 #include "tests/unit/host/lanes/durable_host.hpp"
 
 namespace shoal::lanes::durable_test {
@@ -34,6 +36,7 @@ class GroupReader final : public kafka::PartitionReader {
     for (const kafka::PartitionStart& start : starts) {
       slots.emplace_back(static_cast<std::uint32_t>(next_.size()));
       next_.push_back(start.offset.value);
+      partitions_.push_back(start.partition.value);
     }
     return slots;
   }
@@ -44,9 +47,10 @@ class GroupReader final : public kafka::PartitionReader {
     for (; next < group_.records; ++next) {
       records[count] = {};
       records[count].size = sizeof(shoal_record);
-      records[count].partition = static_cast<std::int32_t>(slot.value);
+      records[count].partition = partitions_[slot.value];
       records[count].offset = next;
-      records[count].key = to_bytes(slot.value == 0 ? std::string_view("a0") : std::string_view("a1"));
+      records[count].key =
+          to_bytes(partitions_[slot.value] == 0 ? std::string_view("a0") : std::string_view("a1"));
       records[count++].value = to_bytes(std::string_view("{\"by\":1}"));
     }
     return count;
@@ -77,7 +81,8 @@ class GroupReader final : public kafka::PartitionReader {
 
  private:
   Group& group_;
-  std::vector<std::int64_t> next_;
+  std::vector<std::int64_t> next_;        // by slot
+  std::vector<std::int32_t> partitions_;  // likewise
 };
 
 class SourceCommitsTest : public testing::Test {
@@ -100,22 +105,53 @@ class SourceCommitsTest : public testing::Test {
     while (lane_->run_once()) continue;
   }
 
-  // Two partitions that the group knows up to 5 and not at all.
-  void open_source(Durability durability) {
+  // Gives a source of it without partitions.
+  SourcePlan open_type(Durability durability) {
     TypePlan type;
     type.placement = std::make_shared<Placement>(shard_count, partition_of);
     type.type = registry_.find_type("register");
     type.policy.durability = durability;
     lane_->open_type(type);
     SourcePlan source;
-    source.type = type.type->number;
+    source.type = type_ = type.type->number;
     source.message = modules::message_number("add");
+    return source;
+  }
+  // Two partitions that the group knows up to 5 and not at all.
+  void open_source(Durability durability) {
+    SourcePlan source = open_type(durability);
     for (const auto& counters : counters_) {
       const Partition partition{static_cast<std::int32_t>(source.partitions.size())};
       source.partitions.push_back({"topic", partition, Offset{partition.value == 0 ? 5 : 0}, {}, counters});
     }
     counters_[0]->committed = 5;
     EXPECT_TRUE(lane_->open_source(source));
+  }
+  // Partition 0 comes with its shard, as in a cluster.
+  void arrive(std::string handover = "") {
+    for (const SourcePlan& plan : feeds_.arrive(type_, ShardId{0}, std::move(handover)))
+      EXPECT_TRUE(lane_->open_source(plan));
+    run(5s);
+  }
+  void follow_shards(Durability durability) {
+    SourcePlan source = open_type(durability);
+    source.partitions.push_back({"topic", Partition{0}, Offset{1}, {}, counters_[0]});
+    feeds_.add(type_, ShardId{0}, source);
+    arrive();
+  }
+  // The shard closes, and opens again without its partition. Gives its handover.
+  std::string leave() {
+    std::string handover = "not closed";
+    lane_->close_shard(type_, ShardId{0}, 1s,
+                       [&](const ClosedShard& closed) { handover = handover_of(closed.sources); });
+    run(5s);
+    lane_->open_shard(type_, ShardId{0});
+    return handover;
+  }
+  void answer(const Trouble& question, Offset start, std::string lost_reason = "") {
+    EXPECT_EQ(question.kind, Trouble::Kind::start_wanted);
+    lane_->begin_partition({question.source, question.stay, start, std::move(lost_reason)});
+    run(5s);
   }
   // Most of the time passes at once.
   void run(std::chrono::nanoseconds time) {
@@ -127,6 +163,8 @@ class SourceCommitsTest : public testing::Test {
   void with_source(const std::function<void(SourceReader&)>& act) { lane_->with_source({}, act); }
 
   Group group_;
+  TypeNumber type_;
+  ShardSources feeds_;
   std::vector<Trouble> troubles_;
   std::vector<std::shared_ptr<PartitionCounters>> counters_{std::make_shared<PartitionCounters>(),
                                                             std::make_shared<PartitionCounters>()};
@@ -207,6 +245,80 @@ TEST_F(SourceCommitsTest, CommitsThatFailAreToldUntilOneSucceeds) {
   troubles_.clear();
   run(2h);
   EXPECT_THAT(troubles_, IsEmpty());
+}
+
+TEST_F(SourceCommitsTest, APartitionWithoutAStartIsNeitherReadNorCommitted) {
+  group_.records = 8;
+  follow_shards(Durability::none);
+  ASSERT_THAT(troubles_, SizeIs(1));
+  const Trouble first = troubles_.back();
+  EXPECT_EQ(leave(), "");
+  EXPECT_EQ(troubles_.back().kind, Trouble::Kind::left);
+  EXPECT_EQ(troubles_.back().next, Offset{-1});
+  arrive();
+  answer(first, Offset{2});
+  EXPECT_EQ(counters_[0]->reading, Reading::not_yet) << "the answer is of an earlier stay";
+  EXPECT_THAT(group_.commits, IsEmpty());
+
+  answer(troubles_.back(), Offset{6});
+  EXPECT_EQ(counters_[0]->in, 2U);
+  EXPECT_EQ(counters_[0]->committed, 8);
+}
+
+TEST_F(SourceCommitsTest, APartitionGoesOnWhereItsFormerHomeEnded) {
+  group_.records = 8;
+  follow_shards(Durability::none);
+  answer(troubles_.back(), Offset{0});
+  const std::string handover = leave();
+  EXPECT_EQ(troubles_.back().next, Offset{8});
+  EXPECT_EQ(counters_[0]->reading, Reading::elsewhere);
+  group_.commits.clear();
+  group_.records = 11;
+  run(2h);
+  EXPECT_THAT(group_.commits, IsEmpty()) << "it was given away";
+
+  troubles_.clear();
+  arrive(handover);
+  EXPECT_THAT(troubles_, IsEmpty());
+  EXPECT_EQ(counters_[0]->in, 11U);
+  EXPECT_EQ(counters_[0]->committed, 11);
+}
+
+TEST_F(SourceCommitsTest, APartitionThatItsLogKnowsAsksNobody) {
+  group_.records = 8;
+  follow_shards(Durability::state);
+  answer(troubles_.at(0), Offset{3});
+  leave();
+  troubles_.clear();
+  group_.records = 11;
+  arrive();
+  EXPECT_THAT(troubles_, IsEmpty());
+  EXPECT_EQ(counters_[0]->in, 8U);
+  EXPECT_EQ(counters_[0]->committed, 11);
+}
+
+TEST_F(SourceCommitsTest, APartitionThatOnlyTheGroupKnowsIsHeld) {
+  group_.records = 8;
+  follow_shards(Durability::state);
+  answer(troubles_.at(0), Offset{3}, "the journal was lost");
+  EXPECT_EQ(troubles_.back().reason, "the journal was lost");
+  EXPECT_EQ(counters_[0]->in, 0U);
+  EXPECT_THAT(group_.commits, IsEmpty());
+}
+
+TEST_F(SourceCommitsTest, AShardThatHasLostItsLogCommitsNothing) {
+  group_.records = 8;
+  follow_shards(Durability::state);
+  answer(troubles_.at(0), Offset{0});
+  journal_.failure = journal::LogFailure::newer_claim;
+  journal_.fails_next = true;
+  group_.records = 11;
+  run(5s);
+  group_.commits.clear();
+  run(2h);
+  EXPECT_EQ(leave(), "");
+  EXPECT_THAT(group_.commits, IsEmpty());
+  EXPECT_EQ(counters_[0]->in, counters_[0]->done);
 }
 
 }  // namespace

@@ -49,6 +49,14 @@ TEST_F(GroupWatchTest, AHostThatHasStoppedInOrderIsNoSecondOne) {
   EXPECT_THAT(watch_.warnings(), IsEmpty());
 }
 
+TEST_F(GroupWatchTest, ALateCommitOfAMemberIsOverwrittenAndNoNews) {
+  watch_ = GroupWatch({"g", 1, false, 60s, [](std::uint64_t run) { return run == 2; }});
+  EXPECT_TRUE(look({{"t/0", Offset{5}, other}}));
+  EXPECT_THAT(watch_.warnings(), IsEmpty());
+  EXPECT_TRUE(look({{"t/0", Offset{5}, text_of({3, 30, "there", "c", false})}}));
+  EXPECT_THAT(watch_.warnings(), ElementsAre(AllOf(HasSubstr("host c"), HasSubstr("one cluster"))));
+}
+
 TEST_F(GroupWatchTest, OffsetsThatAPersonHasSetAreNamed) {
   EXPECT_TRUE(look({{"t/0", Offset{3}, ""}}));
   EXPECT_THAT(watch_.warnings(), ElementsAre(AllOf(HasSubstr("the offset of t/0 in group g was set to 3"),

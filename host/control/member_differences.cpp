@@ -1,0 +1,82 @@
+#include "host/control/member_differences.hpp"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "host/management/json_text.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+constexpr std::chrono::milliseconds status_timeout{3'000};
+
+std::optional<std::set<std::string>> lines_of_status(const Result<management::MemberAnswer>& answer) {
+  if (!answer || !management::check_json(answer.value().body)) return std::nullopt;
+  try {
+    const auto status = nlohmann::json::parse(answer.value().body);
+    return status.at("sharding").at("sources_and_sinks").get<std::set<std::string>>();
+  } catch (const nlohmann::json::exception&) {
+    return std::nullopt;
+  }
+}
+
+}  // namespace
+
+std::vector<std::string> sources_and_sinks(const config::Config& config) {
+  std::vector<std::string> lines;
+  for (const config::Source& source : config.sources) {
+    for (const std::string& topic : source.topics)
+      lines.push_back("source " + source.name + " from topic " + topic + " to type " + source.type);
+  }
+  for (const config::Sink& sink : config.sinks)
+    lines.push_back("sink " + sink.name + " to topic " + sink.topic);
+  return lines;
+}
+
+void MemberDifferences::look(Clock::time_point now) {
+  const std::vector<management::MemberName> all = shards_.members();
+  std::unique_lock lock(mutex_);
+  std::erase_if(members_, [&all](const auto& known) {
+    return std::ranges::count(all, known.first, &management::MemberName::uid) == 0;
+  });
+  for (const management::MemberName& name : all) {
+    Member& member = members_.try_emplace(name.uid, Member{name.name}).first->second;
+    if (member.lines || now < member.due) continue;
+    member.due = now + status_timeout;
+    lock.unlock();
+    shards_.call(name, {"GET", "/v1/status"}, status_timeout,
+                 [this, uid = name.uid](const auto& answer) { hear(uid, answer); });
+    lock.lock();
+  }
+}
+
+void MemberDifferences::hear(std::uint64_t uid, const Result<management::MemberAnswer>& answer) {
+  const auto lines = lines_of_status(answer);
+  const std::lock_guard lock(mutex_);
+  if (const auto member = members_.find(uid); member != members_.end() && lines) member->second.lines = lines;
+}
+
+std::vector<std::string> MemberDifferences::sentences() const {
+  const std::lock_guard lock(mutex_);
+  std::set<std::string> lines;
+  for (const auto& [uid, member] : members_) {
+    if (member.lines) lines.insert(member.lines->begin(), member.lines->end());
+  }
+  std::vector<std::string> all;
+  for (const std::string& line : lines) {
+    std::multiset<std::string> lacking;
+    for (const auto& [uid, member] : members_) {
+      if (member.lines && !member.lines->contains(line)) lacking.insert(member.name);
+    }
+    if (lacking.empty()) continue;
+    std::string& text = all.emplace_back(line + " is missing on");
+    for (const std::string& name : lacking) text.append(" ").append(name).append(",");
+    text += line.starts_with("source") ? " so the partitions of the shards there are not read"
+                                       : " so the shards there can't emit to it";
+    text += ": make the files alike";
+  }
+  return all;
+}
+
+}  // namespace shoal::control
