@@ -174,7 +174,11 @@ void SourceProgress::find_uncommitted(const Partitions& partitions, Clock::time_
   for (std::size_t i = 0; i < partitions.size(); ++i) {
     const lanes::PartitionCounters& counters = *partitions[i].counters;
     const std::int64_t committed = counters.committed.load(std::memory_order_relaxed);
-    const bool waits = counters.next_commit > committed && counters.takes_none != lanes::TakesNone::told;
+    // The group gets its first offset of a durable type when the log has a record of the partition.
+    const bool has_none = options_.is_durable && committed == lanes::unknown_offset &&
+                          counters.done + counters.dead_letters == 0;
+    const bool waits =
+        counters.next_commit > committed && !has_none && counters.takes_none != lanes::TakesNone::told;
     ProgressWatch& watch = commit_watches_[i];
     watch.look(waits ? 1 : 0, static_cast<std::uint64_t>(committed), now);
     const std::string partition = name_of(partitions[i].topic, partitions[i].partition);

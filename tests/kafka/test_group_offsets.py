@@ -10,8 +10,9 @@ import unittest
 from confluent_kafka import Producer
 
 import requirements
+import shoal_host
 import topics
-from host_case import HostCase, records
+from host_case import HostCase, Quiet, records
 
 ANYBODY = "User:ANONYMOUS"
 
@@ -126,6 +127,17 @@ class GroupOffsets(HostCase):
             one.produce(topic, key=key, value=value, partition=0)
         one.flush(60)
         return one
+
+    def test_an_empty_partition_of_a_durable_type_waits_for_no_commit(self):
+        topics.create(self.bootstrap, {"empty": 1})
+        source = {"name": "adds", "topics": ["empty"], "type": "register", "message": "add"}
+        source |= {"commit_interval_ms": 50, "dead_letter_topic": ""}
+        tables = shoal_host.configuration(self.bootstrap, shoal_host.DURABLE_MODULE, source, {})
+        tables["types.register"] = {"durability": "state"}
+        with shoal_host.Host(tables, progress_warning_ms=1_000) as host:
+            host.start_ready()
+            Quiet(host).check(3)
+            self.wait_ready(host)
 
     def test_a_log_that_ends_with_no_record_has_no_lag(self):
         host = self.begin("marked", partitions=1)
