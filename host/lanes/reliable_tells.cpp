@@ -62,7 +62,8 @@ void ReliableTells::run_acknowledgement(const Envelope& acknowledgement) {
 }
 
 void ReliableTells::send_again() {
-  if (ctx_.shards.durable().empty() || ctx_.is_draining()) return;
+  if (ctx_.shards.durable().empty()) return ctx_.counters.waiting.tells.store(0, std::memory_order_relaxed);
+  if (ctx_.is_draining()) return;
   const Outflow::Turns turns(outflow_);
   std::size_t pending = 0;
   for (const auto& [key, durable] : ctx_.shards.durable()) {
