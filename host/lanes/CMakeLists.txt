@@ -94,6 +94,7 @@ shoal_library(shoal_lanes
     messages/inbox.cpp
     messages/message.cpp
     messages/outbox.cpp
+    remote/farewells.cpp
     remote/host_queues.cpp
     remote/routes.cpp
     remote/wire.cpp

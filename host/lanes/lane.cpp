@@ -109,9 +109,10 @@ bool Lane::run_tasks() {
 }
 
 bool Lane::run_moves() {
-  if (!remote_->has_moves()) return false;
-  const std::set<ShardKey> reached = remote_->run(ctx_.inbox.idle() && !messages_.is_paused());
+  std::set<ShardKey> reached;
+  if (remote_->has_moves()) reached = remote_->run(ctx_.inbox.idle() && !messages_.is_paused());
   if (!reached.empty()) tells_.hurry(reached);
+  if (remote_->has_farewells() && !messages_.is_paused()) remote_->run_farewells();
   return !reached.empty();
 }
 

@@ -247,6 +247,11 @@ Result<void> LaneGroup::receive(std::uint64_t from, std::string_view bytes) {
   return received;
 }
 
+bool LaneGroup::has_parted() const {
+  return std::ranges::all_of(lanes_,
+                             [](const auto& lane) { return lane->counters().remote.has_parted.load(); });
+}
+
 bool LaneGroup::put(const Placement& placement, Message& message) {
   auto parcel = std::make_unique<Parcel>();
   add(*parcel, message);

@@ -90,6 +90,8 @@ class LaneGroup {
   // Takes what the HostLink of the host with that uid was given, and never waits. invalid_argument: some or
   // all of it is dropped, and counted in `bad_frames`; the text says why. [one thread]
   Result<void> receive(std::uint64_t from, std::string_view bytes);
+  // After `Homes::is_leaving`: the other members have all that the lanes sent, and send them nothing more.
+  bool has_parted() const;
   std::uint64_t bad_frames() const { return bad_frames_.load(std::memory_order_relaxed); }
 
   // Lets each lane read those partitions of the plan whose shards it has, now and later. In a cluster the

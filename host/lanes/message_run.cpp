@@ -236,6 +236,7 @@ void MessageRun::run_unfit(const Envelope& message) {
 
 // The echo leaves when the shard has gone, and so behind all that the shard gives back.
 void MessageRun::run_marker(const Envelope& marker) {
+  if (marker.shard() == every_shard) return remote_->hear_farewell(marker);
   const Shard* shard = ctx_.shards.find(marker.type(), marker.shard());
   const bool is_here = shard != nullptr && shard->decision() == marker.decision();
   if (is_here || !remote_->is_outdated(marker)) return wait(marker);

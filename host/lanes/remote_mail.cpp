@@ -27,7 +27,8 @@ RemoteMail::RemoteMail(LaneContext& ctx, AskTable& asks, DeadLetters& dead_lette
 std::set<ShardKey> RemoteMail::follow(const std::shared_ptr<const Homes>& homes) {
   routes_.follow(homes);
   queues_.follow(*homes);
-  run_due_ns_ = 0;
+  farewells_.follow(*homes);
+  run_due_ns_ = farewells_due_ns_ = 0;
   const std::set<std::uint64_t> before = std::exchange(unreachable_, {});
   for (const Homes::Member& member : homes->members) {
     if (!member.is_reachable) unreachable_.insert(member.uid);
@@ -135,6 +136,12 @@ void RemoteMail::note(const Envelope& message, AskTarget::Place place) {
 // A reliable tell comes again by itself.
 void RemoteMail::give_back(const Envelope& envelope, DecisionStamp decision) {
   if (envelope.has_tell_mark()) return;
+  if (envelope.is_message() && farewells_.has_departed(envelope.sender())) {
+    ctx_.mail().add_copy(envelope, nullptr);
+    return;
+  }
+  if (envelope.is_message() && farewells_.has_ended(envelope.sender().host))
+    return refuse(envelope, DeadLetterReason::no_shard, "its shard has moved, and its sender's host is gone");
   Envelope& back = ctx_.mail().add_copy(envelope, nullptr);
   back.set_kind(envelope.is_message() ? EnvelopeKind::returned : EnvelopeKind::echo);
   back.set_route(envelope.sender(), decision);
@@ -154,8 +161,17 @@ void RemoteMail::put_back(HostIndex from, const Envelope& message) {
 }
 
 void RemoteMail::echoed(const Envelope& echo) {
-  routes_.echoed(echo, ctx_.steady_ns());
-  run_due_ns_ = 0;
+  if (echo.shard() == every_shard) {
+    farewells_.echoed(echo.sender().host, echo.message().value);
+  } else {
+    routes_.echoed(echo, ctx_.steady_ns());
+  }
+  run_due_ns_ = farewells_due_ns_ = 0;
+}
+
+void RemoteMail::hear_farewell(const Envelope& farewell) {
+  farewells_.hear(farewell.sender(), farewell.decision());
+  farewells_due_ns_ = 0;
 }
 
 // --- Moves and time
@@ -180,6 +196,34 @@ std::set<ShardKey> RemoteMail::run(bool is_quiet) {
   }
   weigh(now_ns);
   return reached;
+}
+
+// No echo leaves while a shard closes: else some of a sender's messages would go back, and later ones on.
+void RemoteMail::run_farewells() {
+  const std::int64_t now_ns = ctx_.steady_ns();
+  if (now_ns < farewells_due_ns_) return;
+  farewells_due_ns_ = now_ns + moves_interval_ns;
+
+  bool closes = false;
+  ctx_.shards.for_each([&](const Shard& shard) {
+    closes = closes || routes_.is_outdated({shard.type_number(), shard.id()}, shard.decision());
+  });
+  EnvelopeBuffer made;
+  const auto is_done_with = [&](HostIndex host) { return !closes && !routes_.uses(host); };
+  for (const LaneAddress& departed : farewells_.take_departed(is_done_with)) {
+    Envelope& echo = made.add({.kind = EnvelopeKind::echo,
+                               .shard = every_shard,
+                               .message = MessageNumber{ctx_.options.lane_count}});
+    echo.set_route(departed, 0);
+    ctx_.mail().add_copy(echo, nullptr);
+  }
+
+  const bool holds_nothing = farewells_.is_leaving() && !routes_.has_moves() && ctx_.mail().bytes() == 0;
+  if (holds_nothing) {
+    for (const HostIndex host : farewells_.take_unsaid())
+      send({{}, host, farewells_.version()}, made.add({.kind = EnvelopeKind::marker, .shard = every_shard}));
+  }
+  ctx_.counters.remote.has_parted = holds_nothing && farewells_.is_echoed() && queues_.is_all_taken();
 }
 
 // What has not left for these former homes goes to the next ones. What has left may have run.

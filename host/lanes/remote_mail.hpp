@@ -15,6 +15,7 @@
 #include "host/lanes/ask_table.hpp"
 #include "host/lanes/dead_letters.hpp"
 #include "host/lanes/lane_context.hpp"
+#include "host/lanes/remote/farewells.hpp"
 #include "host/lanes/remote/host_queues.hpp"
 #include "host/lanes/remote/routes.hpp"
 
@@ -69,16 +70,20 @@ class RemoteMail {
   bool is_home(const ShardKey& key) const { return routes_.owner(key) == this_host; }
   // The decision, if the shard is settled on this host.
   std::optional<DecisionStamp> decision_here(const ShardKey& key) const { return routes_.decision_here(key); }
-  // Sends a message back to its sender, or the echo of a marker.
+  // Sends a message back to its sender, or the echo of a marker. This lane stands for a sender that has left.
   void give_back(const Envelope& envelope, DecisionStamp decision);
   void returned(Envelope& message);
   void echoed(const Envelope& echo);
+  void hear_farewell(const Envelope& farewell);
 
   // --- Moves and time
   // Goes on with the moves, if anything has changed. Gives the shards that can be reached again since the
   // last call. `is_quiet`: no parcel waits for the lane.
   std::set<ShardKey> run(bool is_quiet);
   bool has_moves() const { return routes_.has_moves(); }
+  // Says and echoes farewells. Requires: no parcel is paused, since that may have messages to give back.
+  void run_farewells();
+  bool has_farewells() const { return farewells_.is_busy(); }
   void tick();
   bool needs_retry() const { return queues_.needs_retry(); }
   // For people: why the ask has no reply, as far as that is known.
@@ -112,10 +117,12 @@ class RemoteMail {
   const LaneAddress self_;
   Routes routes_;
   HostQueues queues_;
+  Farewells farewells_{*ctx_.options.hosts};
   EnvelopeBuffer local_;
   std::vector<Refusal> refused_;
   std::set<std::uint64_t> unreachable_;  // members
   std::int64_t run_due_ns_ = 0;
+  std::int64_t farewells_due_ns_ = 0;
   bool holds_records_ = false;
   bool holds_messages_ = false;
 };

@@ -49,6 +49,10 @@ Result<void> RemoteReceiver::take(const Catalogue& catalogue, const LaneAddress&
     lanes_[lane]->put([host = from.host, credit = entry.credit](Lane& self) { self.credit(host, credit); });
     return success();
   }
+  if (entry.parts.kind == EnvelopeKind::marker && entry.parts.shard == every_shard) {
+    for (std::uint32_t lane = 0; lane < lanes_.size(); ++lane) pack(lane, from, entry);
+    return success();
+  }
   const bool is_message = entry.parts.kind < EnvelopeKind::reply;
   const ReplyAddress& asker = entry.parts.reply_to;
   if (asker.somebody() && asker.host == this_host) SHOAL_TRYV(own_lane(asker.lane));
@@ -57,6 +61,15 @@ Result<void> RemoteReceiver::take(const Catalogue& catalogue, const LaneAddress&
   // A message gets its credit and its dead letter all the same.
   if (!found) entry.parts.kind = EnvelopeKind::unfit;
   const std::uint32_t lane = found ? found.value() : 0;
+  const Envelope& envelope = pack(lane, from, entry);
+  if (!is_message) return success();
+  parcels_[lane]->credit.add(envelope);
+  ++parcels_[lane]->messages;
+  if (!found) return found.error();
+  return success();
+}
+
+const Envelope& RemoteReceiver::pack(std::uint32_t lane, const LaneAddress& from, const SectionEntry& entry) {
   std::unique_ptr<Parcel>& parcel = parcels_[lane];
   if (parcel == nullptr) {
     parcel = std::make_unique<Parcel>(2 * section_bytes_ / lanes_.size());
@@ -64,11 +77,7 @@ Result<void> RemoteReceiver::take(const Catalogue& catalogue, const LaneAddress&
   }
   Envelope& envelope = parcel->envelopes.add(entry.parts);
   envelope.set_route(from, entry.decision);
-  if (!is_message) return success();
-  parcel->credit.add(envelope);
-  ++parcel->messages;
-  if (!found) return found.error();
-  return success();
+  return envelope;
 }
 
 Result<std::uint32_t> RemoteReceiver::own_lane(std::uint16_t lane) const {
@@ -83,6 +92,7 @@ Result<std::uint32_t> RemoteReceiver::lane_for(const Catalogue& catalogue, Secti
     if (parts.reply_to.host != this_host) return bad_entry("is a reply for another host");
     return std::uint32_t{parts.reply_to.lane};
   }
+  if (parts.kind == EnvelopeKind::echo && parts.shard == every_shard) return own_lane(entry.lane);
 
   const Catalogue::Entry* type = catalogue.find(parts.type);
   if (type == nullptr || (type->loaded == nullptr && !goes_back(parts.kind)))

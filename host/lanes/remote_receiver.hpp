@@ -29,6 +29,7 @@ class RemoteReceiver {
 
  private:
   Result<void> take(const Catalogue& catalogue, const LaneAddress& from, SectionEntry& entry);
+  const Envelope& pack(std::uint32_t lane, const LaneAddress& from, const SectionEntry& entry);
   Result<std::uint32_t> lane_for(const Catalogue& catalogue, SectionEntry& entry);
   Result<std::uint32_t> own_lane(std::uint16_t lane) const;
 

@@ -14,6 +14,7 @@ namespace {
 
 // Troubles come with time alone, and a link that was refused is asked for again.
 constexpr std::int64_t look_interval_ms = 500;
+constexpr std::int64_t parting_interval_ms = 10;
 
 lanes::ShardHome home_for_lanes(const sharding::Home& home, const sharding::Roster& roster) {
   lanes::ShardHome made{home.owner.member.value, home.owner.decision.number, !home.former.exists(), {}};
@@ -69,10 +70,11 @@ void ShardKeeper::step(sharding::Now now) {
     outputs_.clear();
     sharding_.step(now, outputs_);
     for (const sharding::Send& each : outputs_.sends) send(each);
+    part(now.ms);
     tell_homes();
   } while (carry_out(now.ms));
   publish(now);
-  next_look_ms_ = now.ms + look_interval_ms;
+  next_look_ms_ = now.ms + (sharding_.may_leave() && !has_parted_ ? parting_interval_ms : look_interval_ms);
 }
 
 std::int64_t ShardKeeper::wakeup_ms() const { return std::min(sharding_.wakeup_ms(), next_look_ms_); }
@@ -84,6 +86,22 @@ void ShardKeeper::send(const sharding::Send& send) {
   }
 }
 
+// Where no member stays, no message has anywhere to go.
+void ShardKeeper::part(std::int64_t now_ms) {
+  if (has_parted_ || !sharding_.may_leave()) return;
+  if (!parts_until_ms_) {
+    parts_until_ms_ = now_ms + options_.config.handover_timeout_ms;
+    owes_homes_ = true;
+  }
+  const bool has_heir = std::ranges::any_of(peers_, [this](const auto& peer) {
+    return peer.second.is_reachable && !sharding_.roster().is_leaving(peer.first);
+  });
+  has_parted_ = !has_heir || sharding_.region().closes_all() || options_.lanes->has_parted();
+  if (has_parted_ || now_ms < *parts_until_ms_) return;
+  spdlog::warn("sharding: a member has not confirmed its last messages, this host leaves without that");
+  has_parted_ = true;
+}
+
 void ShardKeeper::tell_homes() {
   for (auto& [uid, peer] : peers_) {
     if (!peer.link && (peer.link = options_.link_to(*peer.profile))) owes_homes_ = true;
@@ -92,6 +110,8 @@ void ShardKeeper::tell_homes() {
   if (std::exchange(homes_version_, version) != version) owes_homes_ = true;
   if (!std::exchange(owes_homes_, false)) return;
   auto homes = std::make_shared<lanes::Homes>();
+  homes->version = version.number;
+  homes->is_leaving = parts_until_ms_.has_value();
   homes->goes_on = sharding_.roster().would_go_on();
   for (const auto& [uid, peer] : peers_) {
     if (peer.link) homes->members.push_back({uid.value, peer.profile->name, peer.is_reachable, peer.link});

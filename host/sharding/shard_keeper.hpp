@@ -55,8 +55,9 @@ class ShardKeeper {
   void step(sharding::Now now);
   std::int64_t wakeup_ms() const;
 
-  // This host is leaving and has no shard any more: `Membership::release_leave` is due.
-  bool may_leave() const { return sharding_.may_leave(); }
+  // This host is leaving and has no shard any more, and its lanes have parted from the other members, or have
+  // had `handover_timeout_ms` for that: `Membership::release_leave` is due.
+  bool may_leave() const { return sharding_.may_leave() && has_parted_; }
   const sharding::Sharding& sharding() const { return sharding_; }
   // As of the last step.
   std::shared_ptr<const ShardingView> view() const { return view_; }
@@ -70,6 +71,7 @@ class ShardKeeper {
   };
 
   void send(const sharding::Send& send);
+  void part(std::int64_t now_ms);
   void tell_homes();
   bool carry_out(std::int64_t now_ms);
   bool open(const sharding::ShardOrder& order);
@@ -83,6 +85,9 @@ class ShardKeeper {
   std::optional<CoordinatorLog> log_;
   std::map<cluster::Uid, Peer> peers_;
   std::int64_t next_look_ms_ = 0;
+
+  std::optional<std::int64_t> parts_until_ms_;
+  bool has_parted_ = false;
 
   bool owes_homes_ = false;
   sharding::Decision homes_version_;  // of the table that the lanes have

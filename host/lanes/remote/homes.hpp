@@ -44,6 +44,8 @@ struct Homes {
   std::map<TypeNumber, std::vector<ShardHome>> types;
   std::vector<Member> members;  // all others that are not removed
   bool goes_on = true;          // false: this host's side of a split would not, so no home is replaced
+  std::uint64_t version = 0;    // the number of the table's version
+  bool is_leaving = false;      // this host has given all its shards away: its lanes say farewell
 };
 
 }  // namespace shoal::lanes

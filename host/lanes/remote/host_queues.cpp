@@ -134,6 +134,13 @@ bool HostQueues::send_section(Queue& queue, std::int64_t now_ns, std::size_t& se
   return true;
 }
 
+bool HostQueues::is_all_taken() const {
+  return std::ranges::none_of(queues_, [](const std::unique_ptr<Queue>& queue) {
+    return queue != nullptr && queue->is_member && queue->is_reachable &&
+           queue->sent_bytes + queue->messages.bytes() + queue->answers.bytes() > 0;
+  });
+}
+
 bool HostQueues::needs_retry() const {
   return std::ranges::any_of(busy_, [](const Queue* queue) {
     return queue->retry_ns != 0 && queue->is_member && queue->is_reachable;

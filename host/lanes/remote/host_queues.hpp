@@ -45,6 +45,8 @@ class HostQueues {
   std::size_t flush(std::int64_t now_ns);
   // Something waits.
   bool is_busy() const { return !busy_.empty(); }
+  // The reachable members have taken all that this lane had for them.
+  bool is_all_taken() const;
   // Something waits for the transport, which does not say when it has room again.
   bool needs_retry() const;
 

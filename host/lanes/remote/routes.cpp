@@ -207,8 +207,19 @@ std::optional<DecisionStamp> Routes::decision_here(const ShardKey& key) const {
 }
 
 bool Routes::is_outdated(const Envelope& envelope) const {
-  const ShardHome* home = home_of(shard_key_of(envelope));
-  return home != nullptr && is_older(envelope.decision(), stamp_of(home->decision));
+  return is_outdated(shard_key_of(envelope), envelope.decision());
+}
+
+bool Routes::is_outdated(const ShardKey& key, DecisionStamp decision) const {
+  const ShardHome* home = home_of(key);
+  return home != nullptr && is_older(decision, stamp_of(home->decision));
+}
+
+bool Routes::uses(HostIndex host) const {
+  return std::ranges::any_of(types_.values(), [host](const Type& type) {
+    return std::ranges::any_of(type.routes,
+                               [host](const Route& route) { return route.is_used && route.host == host; });
+  });
 }
 
 bool Routes::is_unreachable(const ShardKey& key, DecisionStamp decision) const {

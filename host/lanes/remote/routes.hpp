@@ -84,6 +84,9 @@ class Routes {
   std::optional<DecisionStamp> decision_here(const ShardKey& key) const;
   // The shard has got another decision since the message or marker was routed.
   bool is_outdated(const Envelope& envelope) const;
+  bool is_outdated(const ShardKey& key, DecisionStamp decision) const;
+  // Something was sent to the host that no echo has answered for.
+  bool uses(HostIndex host) const;
   // The route still has that decision, and its host is a member that does not answer.
   bool is_unreachable(const ShardKey& key, DecisionStamp decision) const;
   // It does not answer, or is no member.

@@ -103,6 +103,7 @@ struct RemoteCounters {
   std::atomic<std::uint64_t> returned{0};    // given back to this lane by a former home
   std::atomic<std::uint64_t> refused{0};     // for want of room, or of a home
   std::atomic<std::uint64_t> in_doubt{0};    // sent to a home that was lost then: they may have run
+  std::atomic<bool> has_parted{false};       // its host leaves, and no message depends on the lane any more
 };
 
 // The counters of one lane.

@@ -1,0 +1,66 @@
+#pragma once
+// Farewells: what one lane knows of hosts that leave, its own among them. A farewell is a marker for all
+// shards. Each lane of the other host echoes it, once it has nothing more to do with the host that leaves.
+//
+// Pure. Owned and used by one lane. Bounded by the lanes of `Hosts::hosts_max` hosts.
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
+#include <vector>
+
+#include "host/lanes/messages/hosts.hpp"
+#include "host/lanes/remote/homes.hpp"
+
+namespace shoal::lanes {
+
+// The shard of a farewell and of its echo.
+inline constexpr ShardId every_shard{UINT32_MAX};
+
+class Farewells {
+ public:
+  // `hosts` outlives it.
+  explicit Farewells(const Hosts& hosts) : hosts_(hosts) {}
+
+  void follow(const Homes& homes);
+  bool is_busy() const { return is_leaving_ || !heard_.empty(); }
+
+  // --- This host leaves.
+  bool is_leaving() const { return is_leaving_; }
+  // Of the table, as a farewell names it.
+  DecisionStamp version() const { return version_; }
+  // The reachable members that are to get a farewell now.
+  std::vector<HostIndex> take_unsaid();
+  void echoed(HostIndex host, std::uint32_t lane_count);
+  // By every lane of every reachable member.
+  bool is_echoed() const;
+
+  // --- Another host leaves.
+  void hear(const LaneAddress& from, DecisionStamp version) { heard_[from] = version; }
+  // The lanes that are to get their echo now: this lane's table is as new as theirs, and `is_done_with` their
+  // host.
+  std::vector<LaneAddress> take_departed(const std::function<bool(HostIndex)>& is_done_with);
+  // It has had its echo, so nothing can be given back to it.
+  bool has_departed(const LaneAddress& sender) const;
+  // It has been a member, and is removed.
+  bool has_ended(HostIndex host) const;
+
+ private:
+  struct Echoes {
+    std::uint32_t count = 0;
+    std::uint32_t lane_count = 1;
+  };
+
+  const Hosts& hosts_;
+  DecisionStamp version_ = 0;
+  bool is_leaving_ = false;
+  std::vector<HostIndex> reachable_;
+  std::set<std::uint64_t> members_;
+  std::map<HostIndex, std::uint64_t> known_;  // all that were ever members, with their uids
+  std::map<HostIndex, Echoes> said_;
+  std::map<LaneAddress, DecisionStamp> heard_;
+  std::map<LaneAddress, std::uint64_t> departed_;  // with the uid, since a host's number is used again
+};
+
+}  // namespace shoal::lanes
