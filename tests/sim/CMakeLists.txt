@@ -28,6 +28,7 @@ else()
 endif()
 
 if(SHOAL_TESTS)
+  add_subdirectory(hosts)
   add_subdirectory(lanes)
   add_subdirectory(sessions)
   shoal_test(sim_cluster LABEL sim TIMEOUT 300 COMPUTES

@@ -113,6 +113,12 @@ void World::crash(NodeIndex node) {
   nodes_[node].runs_singleton = false;
 }
 
+void World::lose_connection(NodeIndex by, NodeIndex node) {
+  outputs_.clear();
+  nodes_[by].membership->connection_lost(Uid{nodes_[node].uid}, clock_of(nodes_[by]), outputs_);
+  finish_step(by);
+}
+
 void World::restart(NodeIndex node) {
   crash(node);
   start(node);
@@ -341,7 +347,7 @@ void World::carry(NodeIndex from, cluster::Send& send) {
 }
 
 bool World::is_lost(NodeIndex from, NodeIndex to) {
-  return cut_[from * nodes_.size() + to] || random_.unit() < config_.network.loss;
+  return is_cut(from, to) || random_.unit() < config_.network.loss;
 }
 
 std::int64_t World::draw_delay_ms(NodeIndex from, NodeIndex to) {

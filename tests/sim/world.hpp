@@ -81,6 +81,8 @@ class World {
   // As members of one cluster, all up, each with the whole table.
   void start_formed();
   void crash(NodeIndex node);
+  // The node `by` finds that its connection to the other one has closed.
+  void lose_connection(NodeIndex by, NodeIndex node);
   // Another incarnation at the same address.
   void restart(NodeIndex node);
   void pause(NodeIndex node, std::int64_t length_ms, ClockWhile clock);
@@ -95,6 +97,7 @@ class World {
   void cut(NodeIndex from, NodeIndex to);
   void cut_apart(const std::vector<NodeIndex>& side);
   void heal();
+  bool is_cut(NodeIndex from, NodeIndex to) const { return cut_[from * nodes_.size() + to]; }
   // What goes from one to the other takes so much longer; the other way it does not.
   void slow(NodeIndex from, NodeIndex to, std::int64_t more_ms) { slow_[{from, to}] = more_ms; }
   NetworkConfig& network() { return config_.network; }
@@ -120,6 +123,7 @@ class World {
   // All running nodes hold the same table, agreed on, with themselves as its members, all up.
   bool is_settled() const;
   bool is_running(NodeIndex node) const { return nodes_[node].is_running; }
+  bool is_paused(NodeIndex node) const { return now_ms_ < nodes_[node].paused_until_ms; }
   std::size_t running() const;
   std::size_t nodes() const { return nodes_.size(); }
   const cluster::Membership& membership(NodeIndex node) const { return *nodes_[node].membership; }

@@ -49,6 +49,12 @@ bool MemoryClient::land(std::uint32_t partition, Landing landing) {
   return true;
 }
 
+bool MemoryClient::has_news() const {
+  return !written_.empty() || std::ranges::any_of(fetches_, [this](const auto& each) {
+    return !each.second.is_end_reported || each.second.next < kafka_.end(each.first);
+  });
+}
+
 void MemoryClient::leave() {
   for (auto& [partition, sent] : under_way_) {
     for (Sent& message : sent) kafka_.strays.push_back({partition, std::move(message.message)});

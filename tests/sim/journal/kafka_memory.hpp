@@ -39,6 +39,8 @@ class MemoryKafka {
     std::string message;
   };
   std::vector<Stray> strays;
+  // Where several types share the partitions: that of each type's shard 0.
+  std::map<std::string, std::uint32_t> first_partitions;
 
  private:
   struct Partition {
@@ -63,8 +65,8 @@ class MemoryClient final : public journal::KafkaTopics {
   MemoryClient(MemoryKafka& kafka, Chance& chance, bool has_early_ends)
       : kafka_(kafka), chance_(chance), has_early_ends_(has_early_ends) {}
 
-  journal::KafkaPlace open(const std::string&, ShardId shard) override {
-    return journal::KafkaPlace(shard.value);
+  journal::KafkaPlace open(const std::string& type, ShardId shard) override {
+    return journal::KafkaPlace(kafka_.first_partitions[type] + shard.value);
   }
   bool produce(journal::KafkaPlace place, journal::KafkaTicket ticket, std::string_view message) override;
   void fetch(journal::KafkaPlace place, std::optional<Offset> from) override;
@@ -78,6 +80,8 @@ class MemoryClient final : public journal::KafkaTopics {
 
   // The next message of a partition that is under way; false: there is none.
   bool land(std::uint32_t partition, Landing landing);
+  // A poll may find something.
+  bool has_news() const;
   // Told with the next poll: what a client says by itself.
   using Notice = std::function<void(journal::KafkaEvents&)>;
   void inject(Notice notice) { notices_.push_back(std::move(notice)); }

@@ -1,0 +1,238 @@
+#include "tests/sim/hosts/clients.hpp"
+
+#include <array>
+#include <utility>
+
+namespace shoal::sim::hosts {
+
+namespace {
+
+using Kind = MessageOracle::Kind;
+
+constexpr std::int64_t forwarded_timeout_ms = 30'000;
+
+// The commands that make a message known; `between` stands for ';'.
+std::string commands_of(const std::string& entity, std::uint64_t number, Kind kind,
+                        const char* between = ";") {
+  const std::string text = std::to_string(number);
+  if (is_durable(entity)) return "note " + text + between + "emit";
+  return "emit " + text + (kind == Kind::ask ? between + ("reply #" + text) : "");
+}
+
+// Its messages wait in its stash until it is told to open.
+std::string gated_entity(std::uint64_t shard) { return "script/g" + std::to_string(shard); }
+
+}  // namespace
+
+std::string Clients::draw_entity(std::size_t type) {
+  return type_names[type] + ("/a" + std::to_string(chance_.below(shard_count)));
+}
+
+std::uint64_t Clients::draw_number(std::size_t node, const std::string& entity, Kind kind) {
+  return oracle_.will_send({.entity = entity, .kind = kind, .client = hosts_.host(node)->uid()});
+}
+
+std::uint64_t Clients::tell(std::size_t node, const std::string& entity, const Extra& extra) {
+  const std::uint64_t number = draw_number(node, entity, Kind::tell);
+  put_tell(node, entity, number, extra.before + commands_of(entity, number, Kind::tell) + extra.after);
+  return number;
+}
+
+std::uint64_t Clients::ask(std::size_t node, const std::string& entity, const Extra& extra) {
+  const std::uint64_t number = draw_number(node, entity, Kind::ask);
+  const Kind kind = extra.before == "token;" ? Kind::tell : Kind::ask;  // a later turn replies
+  put_ask(node, {entity, number, extra.before + commands_of(entity, number, kind) + extra.after});
+  return number;
+}
+
+void Clients::put_tell(std::size_t node, const std::string& entity, std::uint64_t number,
+                       const std::string& commands) {
+  hosts_.trace(node, "tells " + entity + ": " + commands);
+  if (!hosts_.host(node)->put(entity, commands, 0, {})) oracle_.was_refused(number);
+}
+
+void Clients::put_ask(std::size_t node, const Ask& ask) {
+  hosts_.trace(node, "asks " + ask.entity + ": " + ask.commands);
+  const bool is_forwarded = ask.answered != ask.number;
+  const LaneOracle::Question question = oracle_.durable().ask(ask.answerer, ask.answered);
+  const auto on_reply = [this, ask, question](const Result<lanes::Reply>& reply) {
+    ended(ask, question, reply);
+  };
+  Host& host = *hosts_.host(node);
+  if (!host.put(ask.entity, ask.commands, is_forwarded ? forwarded_timeout_ms : patient_ms, on_reply))
+    return oracle_.was_refused(ask.number);
+  waiting_[ask.number] = {host.uid(), is_forwarded};
+}
+
+// A host that has left ends the asks that still wait on it.
+bool Clients::may_fail(const Error& why) const {
+  return !oracle_.is_gentle() || why.message == "the host is shutting down";
+}
+
+void Clients::ended(const Ask& ask, const LaneOracle::Question& question, const Result<lanes::Reply>& reply) {
+  const std::string name = "ask " + std::to_string(ask.number);
+  const std::string& text = outcomes_[ask.number] =
+      reply ? reply.value().body : "not: " + reply.error().message;
+  if (hosts_.plan().trace != nullptr) *hosts_.plan().trace << "  " << name << " ends: " << text << "\n";
+  if (waiting_.erase(ask.number) == 0) return oracle_.breach(name + " ends twice");
+  if (!reply) {
+    if (!may_fail(reply.error())) oracle_.breach(name + " fails: " + reply.error().message);
+    return;
+  }
+  ++answers_;
+  if (is_durable(ask.answerer)) return oracle_.durable().answered(question, text, false);
+  if (text != "#" + std::to_string(ask.answered)) oracle_.breach(name + " gets the reply " + text);
+}
+
+std::optional<std::string> Clients::outcome(std::uint64_t ask) const {
+  const auto found = outcomes_.find(ask);
+  return found == outcomes_.end() ? std::nullopt : std::optional(found->second);
+}
+
+// It writes nothing, so that only a lease keeps a former home from answering.
+void Clients::look(std::size_t node, const std::string& entity) {
+  const LaneOracle::Question question = oracle_.durable().ask(entity, std::nullopt);
+  hosts_.host(node)->put(entity, "", patient_ms, [this, question](const Result<lanes::Reply>& reply) {
+    if (!reply) {
+      if (!may_fail(reply.error()))
+        oracle_.breach("a look at " + question.entity + " fails: " + reply.error().message);
+      return;
+    }
+    oracle_.durable().answered(question, reply.value().body, hosts_.has_stood_still());
+    seen_[question.entity] = numbers_of(reply.value().body);
+  });
+}
+
+// Commands by which the entity sends one to three messages to another one.
+std::string Clients::sent_by(const std::string& entity, std::uint64_t carrier) {
+  const std::string target = draw_entity(chance_.below(type_names.size()));
+  std::string commands;
+  for (std::uint64_t left = 1 + chance_.below(3); left > 0; --left) {
+    const Kind kind = !is_durable(entity) && chance_.once_in(3) ? Kind::ask : Kind::tell;
+    const std::uint64_t number = oracle_.will_send(
+        {.entity = target, .kind = kind, .carrier = carrier, .is_emitted = !is_durable(entity)});
+    if (is_durable(entity)) {
+      commands += ";send " + target + (is_durable(target) ? " note " : " emit ") + std::to_string(number);
+    } else {
+      commands += kind == Kind::ask ? ";loud;ask " + std::to_string(patient_ms) + " " : ";tell ";
+      commands += target + " " + commands_of(target, number, kind, "|");
+    }
+  }
+  return commands;
+}
+
+void Clients::carry(std::size_t node, const std::string& entity) {
+  const std::uint64_t number = draw_number(node, entity, Kind::tell);
+  put_tell(node, entity, number, commands_of(entity, number, Kind::tell) + sent_by(entity, number));
+}
+
+void Clients::forward(std::size_t node, const std::string& entity) {
+  const std::uint64_t number = draw_number(node, entity, Kind::ask);
+  const std::string target = draw_entity(chance_.below(type_names.size()));
+  const std::uint64_t next = oracle_.will_send({.entity = target, .kind = Kind::ask, .carrier = number});
+  const std::string commands = commands_of(entity, number, Kind::tell) + ";forward " + target + " " +
+                               commands_of(target, next, Kind::ask, "|");
+  put_ask(node, {entity, number, commands, target, next});
+}
+
+// A record without a log may run again, so it sends nothing.
+void Clients::add_record(const std::string& entity) {
+  const std::uint64_t number = oracle_.will_send({.entity = entity, .kind = Kind::record});
+  std::string commands = commands_of(entity, number, Kind::record);
+  if (is_durable(entity) && chance_.once_in(2)) commands += sent_by(entity, number);
+  if (hosts_.plan().trace != nullptr)
+    *hosts_.plan().trace << "  a record for " << entity << ": " << commands << "\n";
+  hosts_.topics().add(entity, number, std::move(commands));
+}
+
+void Clients::send_something() {
+  const std::vector<std::size_t> nodes = hosts_.serving();
+  if (nodes.empty()) return;
+  const std::size_t node = nodes[chance_.below(nodes.size())];
+  const std::string entity = draw_entity(chance_.once_in(2) ? 0 : 1 + chance_.below(2));
+  const std::string gated = gated_entity(chance_.below(shard_count));
+  constexpr std::array endings = {";stop", ";passivate", ";slow;passivate"};
+  const std::uint64_t what = chance_.below(20);
+  if (what < 5) {
+    for (std::uint64_t left = 1 + chance_.below(3); left > 0; --left) tell(node, entity, {});
+  } else if (what < 8) {
+    ask(node, entity, {});
+  } else if (what < 12) {
+    carry(node, entity);
+  } else if (what < 14) {
+    add_record(entity);
+  } else if (what < 16) {
+    is_durable(entity) ? look(node, entity) : forward(node, entity);
+  } else if (what < 17) {
+    tell(node, entity, {.after = endings[is_durable(entity) ? 0 : chance_.below(endings.size())]});
+  } else if (what < 19) {
+    chance_.once_in(3) ? ask(node, gated, {.before = "gate;"}) : tell(node, gated, {.before = "gate;"});
+  } else {
+    hosts_.host(node)->put(gated, chance_.once_in(3) ? "open" : "close", 0, {});
+  }
+}
+
+void Clients::send_for(std::int64_t length_ms) {
+  const World& world = hosts_.world();
+  for (const std::int64_t end_ms = world.now_ms() + length_ms;
+       world.now_ms() < end_ms && oracle_.breaches().empty();) {
+    if (std::exchange(changes_, hosts_.changes()) != hosts_.changes()) busy_until_ms_ = world.now_ms() + 30;
+    if (world.now_ms() < busy_until_ms_ || chance_.once_in(40)) send_something();
+    hosts_.run_for(2);
+  }
+}
+
+bool Clients::send_until(std::int64_t within_ms, const std::function<std::string()>& disorder) {
+  for (; within_ms > 0 && oracle_.breaches().empty() && !disorder().empty(); within_ms -= 100) send_for(100);
+  return wait_until(0, disorder);
+}
+
+bool Clients::wait_until(std::int64_t within_ms, const std::function<std::string()>& disorder) {
+  for (; oracle_.breaches().empty(); within_ms -= 20) {
+    const std::string found = disorder();
+    if (found.empty()) return true;
+    if (within_ms <= 0) oracle_.breach("it stays so: " + found);
+    hosts_.run_for(20);
+  }
+  return false;
+}
+
+std::string Clients::disorder_of_asks() {
+  for (const std::size_t node : hosts_.serving()) {
+    for (const auto& [number, ask] : waiting_) {
+      if (ask.host == hosts_.host(node)->uid() && (!ask.may_hang || oracle_.is_gentle()))
+        return "ask " + std::to_string(number) + " has not ended";
+    }
+  }
+  return "";
+}
+
+// Lanes show what they hold at their ticks, and a passivation may keep messages waiting: so all has to be in
+// order for some time.
+void Clients::check_in_quiet() {
+  const World& world = hosts_.world();
+  std::int64_t since_ms = world.now_ms();
+  const auto stays = [&](const std::string& found) {
+    if (!found.empty() || std::exchange(changes_, hosts_.changes()) != hosts_.changes())
+      since_ms = world.now_ms();
+    return found.empty() && world.now_ms() - since_ms < 500 ? "it is not quiet" : found;
+  };
+  const auto disorder = [&] {
+    const std::string found = hosts_.disorder_of_shards();
+    return found.empty() ? hosts_.disorder_of_messages() : found;
+  };
+  if (!wait_until(60'000, [&] { return stays(disorder()); })) return;
+  const std::size_t node = hosts_.serving().front();
+  for (std::uint32_t shard = 0; shard < shard_count; ++shard)
+    hosts_.host(node)->put(gated_entity(shard), "open", 0, {});
+  seen_.clear();
+  for (std::uint32_t at = 0; at < 2 * shard_count; ++at)
+    look(node, type_names[1 + at / shard_count] + ("/a" + std::to_string(at % shard_count)));
+  const auto unseen = [&] { return seen_.size() == 2 * shard_count ? "" : "an entity does not answer"; };
+  if (!wait_until(2'000, unseen) || !wait_until(2'000, [&] { return disorder_of_asks(); })) return;
+  hosts_.run_for(50);
+  const std::uint64_t before = std::exchange(dead_letters_, hosts_.dead_letters());
+  oracle_.check(seen_, dead_letters_ - before);
+}
+
+}  // namespace shoal::sim::hosts

@@ -1,0 +1,341 @@
+#include "tests/sim/hosts/host.hpp"
+
+#include <algorithm>
+
+#include "host/lanes/messages/hosts.hpp"
+#include "host/lanes/turns/durable_turn.hpp"
+#include "host/modules/registry.hpp"
+#include "shoal/base/assert.hpp"
+#include "tests/modules/fixtures/test_modules.hpp"
+
+namespace shoal::sim::hosts {
+
+namespace {
+
+using std::chrono::milliseconds;
+
+// A lane that sleeps has found nothing to do in its round before.
+constexpr std::uint32_t idle_rounds_to_sleep = 2;
+
+struct LoadedModules {
+  LoadedModules() {
+    SHOAL_ASSERT(registry.load(tests::test_module("diary"), {}, {}).has_value());
+    SHOAL_ASSERT(registry.load(tests::test_module("script"), {}, {}).has_value());
+  }
+  tests::TestDirectory directory;
+  modules::Registry registry{modules::Registry::Options{
+      directory / "copies", [](shoal_log_level, std::string_view, std::string_view) {}, "0.1.0"}};
+};
+
+const modules::Registry& loaded_modules() {
+  static const LoadedModules modules;
+  return modules.registry;
+}
+
+lanes::TypePolicy policy_of(const modules::EntityType& type) {
+  lanes::TypePolicy policy;
+  if (type.name == type_names[0]) {
+    policy.stop_message = modules::message_number("bye");
+    policy.stop_timeout = milliseconds(200);
+  } else {
+    policy.durability = type.name == type_names[1] ? lanes::Durability::events : lanes::Durability::state;
+  }
+  return policy;
+}
+
+}  // namespace
+
+void Surroundings::trace(std::size_t node, const std::string& what) const {
+  if (plan.trace != nullptr) *plan.trace << world.now_ms() << " node-" << node << " " << what << "\n";
+}
+
+// The oracle sees a record at once, so it sees the turns of all hosts in their order. The report comes later.
+class Host::Sink final : public kafka::RecordSender {
+ public:
+  explicit Sink(Host& host) : host_(host) {}
+
+  kafka::SendResult send(LaneIndex, std::uint64_t tag, kafka::SinkTopic, shoal_bytes key, shoal_bytes value,
+                         std::span<const shoal_header> headers, std::int64_t) override {
+    SunkRecord record{"", std::string(to_view(value)), "", {}};
+    for (const shoal_header& header : headers) {
+      if (to_view(header.name) == lanes::emit_id_header) record.id = to_view(header.value);
+    }
+    Surroundings& around = host_.around_;
+    if (around.plan.trace != nullptr)
+      around.trace(host_.node_, std::string(to_view(key)) + " emits " + record.value);
+    around.world.trace(std::hash<std::string>{}(record.value));
+    around.oracle.emitted(host_.uid_, to_view(key), record);
+    reports.push_back({tag, true, false, static_cast<std::uint32_t>(key.size + value.size), ""});
+    return {};
+  }
+
+  std::vector<kafka::DeliveryReport> reports;
+
+ private:
+  Host& host_;
+};
+
+Host::Host(Surroundings& around, std::size_t node)
+    : around_(around),
+      node_(node),
+      uid_(around.world.membership(node).self().uid),
+      logs_(around.journal, around.chance),
+      lanes_(around.plan.lanes.empty() ? 1 + around.chance.below(3) : around.plan.lanes[node]) {
+  const auto hosts = std::make_shared<lanes::Hosts>(uid_.value);
+  std::vector<std::unique_ptr<lanes::Lane>> made;
+  for (std::uint32_t index = 0; index < lanes_.size(); ++index) made.push_back(make_lane(index, hosts));
+  group_.emplace(std::move(made), policy_of, limits_);
+  group_->on_source_failed([this](const lanes::SourcePlan& plan, const Error& why) {
+    around_.oracle.breach("source " + plan.name + ": " + why.message);
+  });
+  make_keeper();
+  for (std::uint32_t type = 0; type < type_names.size(); ++type) open_type(type);
+}
+
+Host::~Host() {
+  for (std::uint32_t lane = 0; lane < lanes_.size(); ++lane) {
+    for (const auto& type : types_) {
+      group_->lane(LaneIndex{lane}).for_each_shard(type->number, [](lanes::Shard& shard) {
+        shard.throw_away([](const lanes::Retained&) {});
+      });
+    }
+  }
+}
+
+// Each look at the clock takes a microsecond.
+std::int64_t Host::steady_ns() {
+  return steady_ns_ = std::max(steady_ns_ + 1'000, now_ms() * lanes::ns_per_ms);
+}
+
+std::unique_ptr<lanes::Lane> Host::make_lane(std::uint32_t index,
+                                             const std::shared_ptr<lanes::Hosts>& hosts) {
+  LaneState& state = lanes_[index];
+  state.host = this;
+  state.sink = std::make_unique<Sink>(*this);
+  lanes::Lane::Options options;
+  options.index = LaneIndex{index};
+  options.lane_count = static_cast<std::uint32_t>(lanes_.size());
+  options.sinks = {"out"};
+  options.outputs = {{"out", {}}};
+  options.producer = state.sink.get();
+  options.make_reader = [this](const lanes::SourcePlan&) -> Result<std::unique_ptr<kafka::PartitionReader>> {
+    return around_.topics.make_reader();
+  };
+  options.random_seed = around_.chance.below(UINT32_MAX);
+  options.host_number = uid_.value;
+  options.tell_hold = milliseconds(tell_hold_ms);
+  options.on_trouble = [this](const lanes::Trouble& trouble) { hear(trouble); };
+  options.lease = milliseconds(500);
+  options.checkpoint_bytes = 20'000;
+  options.clock.context = &state;
+  options.clock.steady = [](void* lane) { return static_cast<LaneState*>(lane)->host->steady_ns(); };
+  options.clock.wall = [](void* lane) {
+    return static_cast<LaneState*>(lane)->host->around_.world.now_ms() * lanes::ns_per_ms;
+  };
+  options.clock.wait = [](void* context, milliseconds timeout) {
+    LaneState& lane = *static_cast<LaneState*>(context);
+    lane.due_ms = lane.host->now_ms() + timeout.count();
+    ++lane.idle_rounds;
+  };
+  options.hosts = hosts;
+  options.on_shard = [this, index](const lanes::ShardEvent& event) { hear(index, event); };
+  options.handover_timeout = milliseconds(handover_timeout_ms);
+  auto lane = std::make_unique<lanes::Lane>(std::move(options));
+  lane->use_log(logs_.open());
+  return lane;
+}
+
+void Host::make_keeper() {
+  host_sharding::ShardKeeper::Options options;
+  options.self = uid_;
+  options.config.lanes = static_cast<std::uint32_t>(lanes_.size());
+  options.config.has_journal = true;
+  options.config.quiet_ms = 300;
+  options.config.handover_timeout_ms = handover_timeout_ms;
+  options.lanes = &*group_;
+  options.log = logs_.open();
+  options.send = [this](const cluster::Profile& to, std::string_view bytes) {
+    around_.world.send(node_, to.uid, std::make_shared<const std::string>(bytes));
+  };
+  options.link_to = [this](const cluster::Profile& to) { return around_.link(uid_, to.uid); };
+  options.wake = [this] { is_keeper_due_ = true; };
+  keeper_.emplace(std::move(options));
+}
+
+void Host::open_type(std::uint32_t type) {
+  const auto partition_of = [](shoal_bytes key, std::uint32_t) { return shard_of(to_view(key)); };
+  const std::string name = type_names[type];
+  types_.push_back(group_->open_type(loaded_modules().find_type(name),
+                                     std::make_shared<lanes::Placement>(shard_count, partition_of), "digit"));
+  lanes::SourcePlan source;
+  source.source = lanes::SourceIndex{type};
+  source.name = source.group = name;
+  source.type = types_.back()->number;
+  source.message = modules::message_number("do");
+  source.commit_interval = milliseconds(200);
+  for (std::int32_t partition = 0; partition < std::int32_t{shard_count}; ++partition) {
+    source.partitions.push_back(
+        {name, Partition{partition}, Offset{0}, std::nullopt, std::make_shared<lanes::PartitionCounters>()});
+  }
+  group_->open_source(*types_.back(), source);
+}
+
+void Host::hear(std::uint32_t lane, const lanes::ShardEvent& event) {
+  const lanes::Shard& shard = *group_->lane(LaneIndex{lane}).find_shard(event.type, event.shard);
+  const std::string name = shard.type().name + "/" + std::to_string(event.shard.value);
+  if (event.kind == lanes::ShardEvent::Kind::opened) {
+    around_.trace(node_, "has opened " + name + " on lane " + std::to_string(lane));
+    if (logs_.has_failed()) around_.oracle.has_forgotten(uid_);
+    if (!shard.is_open()) around_.oracle.breach(name + " is reported open before its log is read");
+  } else if (event.kind == lanes::ShardEvent::Kind::taken) {
+    around_.trace(node_, "has lost " + name);
+    around_.oracle.has_forgotten(uid_);
+  }
+  keeper_->hear(event);
+}
+
+// The group's offset of this moment, as the controller of the sources finds it.
+void Host::hear(const lanes::Trouble& trouble) {
+  if (trouble.kind == lanes::Trouble::Kind::stopped)
+    around_.oracle.breach(trouble.topic + ": " + trouble.reason);
+  if (trouble.kind != lanes::Trouble::Kind::start_wanted) return;
+  const Offset start{around_.topics.committed(trouble.topic, trouble.partition)};
+  const char* lost_reason = start > Offset{0} ? "records have finished that no log knows of" : "";
+  group_->give_start(*types_[trouble.source.value], trouble.partition,
+                     {trouble.source, trouble.stay, start, lost_reason});
+}
+
+void Host::receive_sharding(Uid from, const std::string& bytes) {
+  for_keeper_.emplace_back(from, bytes);
+  is_keeper_due_ = true;
+}
+
+void Host::receive_user(Uid from, const std::string& bytes) {
+  around_.oracle.arrived(uid_, bytes);
+  if (const auto taken = group_->receive(from.value, bytes); !taken)
+    around_.oracle.breach("a frame is dropped: " + taken.error().message);
+  wake_lanes();
+}
+
+bool Host::put(const std::string& entity, std::string commands, std::int64_t timeout_ms,
+               lanes::OnReply on_reply) {
+  const std::size_t slash = entity.find('/');
+  const auto& type = types_[static_cast<std::size_t>(std::ranges::find(type_names, entity.substr(0, slash)) -
+                                                     type_names.begin())];
+  lanes::Message message;
+  message.type = type->number;
+  message.shard = ShardId{shard_of(entity)};
+  message.id = entity.substr(slash + 1);
+  message.message = modules::message_number("do");
+  message.body = std::move(commands);
+  message.deadline = lanes::Clock::time_point(milliseconds(now_ms() + timeout_ms));
+  message.on_reply = std::move(on_reply);
+  wake_lanes();
+  around_.world.plan_wake(node_);
+  return group_->put(*type->placement, message);
+}
+
+void Host::stall(Part part, std::int64_t length_ms) {
+  around_.trace(node_, "stalls part " + std::to_string(static_cast<int>(part)) + " for " +
+                           std::to_string(length_ms) + " ms");
+  stalled_until_ms_[static_cast<std::size_t>(part)] = now_ms() + length_ms;
+}
+
+void Host::drain() {
+  group_->drain();
+  for (int round = 0; round < 1'000 && !group_->ended(); ++round) {
+    steady_ns_ += 20 * lanes::ns_per_ms;
+    for (std::uint32_t index = 0; index < lanes_.size(); ++index) {
+      lanes::Lane& lane = group_->lane(LaneIndex{index});
+      lane.put(std::exchange(lanes_[index].sink->reports, {}));
+      if (!lane.ended()) lane.run_once();
+    }
+  }
+  if (!group_->ended()) around_.oracle.breach("a host that has left does not end: " + group_->unended());
+}
+
+std::int64_t Host::stalled_until_ms(std::uint32_t lane) const {
+  return std::max(stalled_until_ms(Part::lanes), lane == 0 ? stalled_until_ms(Part::first_lane) : 0);
+}
+
+void Host::wake_lanes() {
+  for (LaneState& lane : lanes_) lane.idle_rounds = 0;
+}
+
+void Host::step(std::span<const cluster::MemberEvent> events) {
+  step_keeper(events);
+  const std::uint64_t first = around_.chance.below(lanes_.size());
+  for (std::size_t turn = 0; turn < lanes_.size(); ++turn)
+    step_lane(static_cast<std::uint32_t>((first + turn) % lanes_.size()));
+}
+
+void Host::step_keeper(std::span<const cluster::MemberEvent> events) {
+  const cluster::Membership& membership = around_.world.membership(node_);
+  events_.insert(events_.end(), events.begin(), events.end());
+  if (now_ms() >= stalled_until_ms(Part::coordinator_log) && logs_.work(lanes_.size())) is_keeper_due_ = true;
+  if (now_ms() < stalled_until_ms(Part::keeper)) return;
+  const std::pair view{membership.table().content(), membership.agreement().is_acknowledged()};
+  if (std::exchange(view_, view) != view || !events_.empty()) {
+    keeper_->follow({membership.table(), events_, view.second, membership.would_go_on(),
+                     membership.stable_after_ms(), membership.removal_margin_ms()},
+                    now_ms());
+    events_.clear();
+    is_keeper_due_ = true;
+  }
+  if (!std::exchange(is_keeper_due_, false) && now_ms() < keeper_->wakeup_ms()) return;
+  for (const auto& [from, bytes] : std::exchange(for_keeper_, {})) {
+    if (const auto taken = keeper_->receive(from, bytes, now_ms()); !taken)
+      around_.oracle.breach(taken.error().message);
+  }
+  keeper_->step({now_ms(), static_cast<std::uint64_t>(around_.world.now_ms())});
+  if (now_ms() >= stalled_until_ms(Part::coordinator_log) && logs_.work(lanes_.size())) is_keeper_due_ = true;
+  wake_lanes();
+}
+
+// A lane that has worked may have sent something to the others.
+void Host::step_lane(std::uint32_t index) {
+  LaneState& state = lanes_[index];
+  if (now_ms() >= state.due_ms && state.idle_rounds >= idle_rounds_to_sleep) state.idle_rounds = 0;
+  if (state.idle_rounds >= idle_rounds_to_sleep || around_.chance.once_in(4)) return;
+  lanes::Lane& lane = group_->lane(LaneIndex{index});
+  bool has_worked = false;
+  if (now_ms() >= stalled_until_ms(index)) {
+    const std::uint32_t idle_rounds = state.idle_rounds;
+    lane.run_once();
+    has_worked = state.idle_rounds == idle_rounds;
+  }
+  if (now_ms() >= stalled_until_ms(Part::lane_logs) && logs_.work(index)) has_worked = true;
+  if (!state.sink->reports.empty()) {
+    if (around_.chance.once_in(2)) lane.put(std::exchange(state.sink->reports, {}));
+    has_worked = true;
+  }
+  if (has_worked) wake_lanes();
+}
+
+// What stands still is looked at now and then.
+std::int64_t Host::wakeup_ms() const {
+  std::int64_t due_ms = std::max(is_keeper_due_ ? 0 : keeper_->wakeup_ms(), stalled_until_ms(Part::keeper));
+  for (std::uint32_t index = 0; index < lanes_.size(); ++index) {
+    const LaneState& lane = lanes_[index];
+    const std::int64_t wanted_ms = lane.idle_rounds < idle_rounds_to_sleep ? 0 : lane.due_ms;
+    due_ms = std::min(due_ms, std::max(wanted_ms, std::min(stalled_until_ms(index), now_ms() + 20)));
+  }
+  return due_ms;
+}
+
+std::uint64_t Host::sum(const std::function<std::uint64_t(const lanes::LaneCounters&)>& of_lane) const {
+  std::uint64_t all = 0;
+  for (std::uint32_t lane = 0; lane < lanes_.size(); ++lane)
+    all += of_lane(group_->lane(LaneIndex{lane}).counters());
+  return all;
+}
+
+bool Host::has(std::size_t type, std::uint32_t shard) const {
+  for (std::uint32_t lane = 0; lane < lanes_.size(); ++lane) {
+    if (group_->lane(LaneIndex{lane}).find_shard(types_[type]->number, ShardId{shard}) != nullptr)
+      return true;
+  }
+  return false;
+}
+
+}  // namespace shoal::sim::hosts

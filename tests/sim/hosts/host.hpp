@@ -1,0 +1,104 @@
+#pragma once
+// Host: one incarnation of a host, without its threads: the production lanes, ShardKeeper and logs, which
+// take turns in `step`. Its clock is that of its node in the world.
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "host/lanes/lane_group.hpp"
+#include "host/sharding/shard_keeper.hpp"
+#include "tests/sim/hosts/host_logs.hpp"
+#include "tests/sim/hosts/watched_topics.hpp"
+#include "tests/sim/world.hpp"
+
+namespace shoal::sim::hosts {
+
+// What the hosts of a run share. It outlives them.
+struct Surroundings {
+  const Plan& plan;
+  World& world;
+  Chance& chance;
+  SharedJournal& journal;
+  WatchedTopics& topics;
+  MessageOracle& oracle;
+  std::function<std::shared_ptr<lanes::HostLink>(Uid from, Uid to)> link;
+
+  void trace(std::size_t node, const std::string& what) const;
+};
+
+class Host {
+ public:
+  // The parts that can stand still while the membership goes on.
+  enum class Part : std::uint8_t { lanes, first_lane, lane_logs, coordinator_log, keeper, count };
+
+  Host(Surroundings& around, std::size_t node);
+  // Its entities get no last turns.
+  ~Host();
+  Host(const Host&) = delete;
+  Host& operator=(const Host&) = delete;
+
+  void receive_sharding(Uid from, const std::string& bytes);
+  void receive_user(Uid from, const std::string& bytes);
+  void step(std::span<const cluster::MemberEvent> events);
+  std::int64_t wakeup_ms() const;
+
+  // False where the host refuses it. Without `on_reply` it is a tell.
+  bool put(const std::string& entity, std::string commands, std::int64_t timeout_ms, lanes::OnReply on_reply);
+  void stall(Part part, std::int64_t length_ms);
+  // It has left its cluster: its lanes end, under a clock that races.
+  void drain();
+  HostLogs& logs() { return logs_; }
+
+  Uid uid() const { return uid_; }
+  const host_sharding::ShardKeeper& keeper() const { return *keeper_; }
+  std::uint64_t sum(const std::function<std::uint64_t(const lanes::LaneCounters&)>& of_lane) const;
+  // The shard is on a lane, in whatever phase.
+  bool has(std::size_t type, std::uint32_t shard) const;
+
+ private:
+  class Sink;
+  struct LaneState {
+    Host* host = nullptr;
+    std::unique_ptr<Sink> sink;
+    std::int64_t due_ms = 0;
+    std::uint32_t idle_rounds = 0;  // one after the other
+  };
+
+  std::unique_ptr<lanes::Lane> make_lane(std::uint32_t index, const std::shared_ptr<lanes::Hosts>& hosts);
+  void make_keeper();
+  void open_type(std::uint32_t type);
+  void hear(std::uint32_t lane, const lanes::ShardEvent& event);
+  void hear(const lanes::Trouble& trouble);
+  void step_keeper(std::span<const cluster::MemberEvent> events);
+  void step_lane(std::uint32_t index);
+  void wake_lanes();
+  std::int64_t now_ms() const { return around_.world.clock_ms(node_); }
+  std::int64_t steady_ns();
+  std::int64_t stalled_until_ms(Part part) const { return stalled_until_ms_[static_cast<std::size_t>(part)]; }
+  std::int64_t stalled_until_ms(std::uint32_t lane) const;
+
+  Surroundings& around_;
+  const std::size_t node_;
+  const Uid uid_;
+  HostLogs logs_;
+  lanes::ActiveLimits limits_;
+  std::vector<LaneState> lanes_;
+  std::optional<lanes::LaneGroup> group_;
+  std::optional<host_sharding::ShardKeeper> keeper_;
+  std::vector<std::shared_ptr<const lanes::OpenType>> types_;
+  std::vector<std::pair<Uid, std::string>> for_keeper_;
+  std::vector<cluster::MemberEvent> events_;  // for the keeper
+  std::pair<std::uint64_t, bool> view_;       // the hash of its members, and whether its view is acknowledged
+  std::array<std::int64_t, static_cast<std::size_t>(Part::count)> stalled_until_ms_{};
+  std::int64_t steady_ns_ = 0;
+  bool is_keeper_due_ = true;
+};
+
+}  // namespace shoal::sim::hosts

@@ -1,0 +1,99 @@
+#include "tests/sim/hosts/host_logs.hpp"
+
+#include <array>
+#include <utility>
+
+#include "host/sharding/coordinator_log.hpp"
+#include "journal/kafka/kafka_log.hpp"
+#include "shoal/base/assert.hpp"
+
+namespace shoal::sim::hosts {
+
+namespace {
+
+constexpr std::size_t log_record_bytes = 64 * 1024;
+
+}  // namespace
+
+SharedJournal::SharedJournal(LogKind of) : kind(of) {
+  kafka.first_partitions = {
+      {type_names[1], 0}, {type_names[2], shard_count}, {host_sharding::coordinator_type, 2 * shard_count}};
+}
+
+void SharedJournal::land_a_stray(Chance& chance) {
+  if (kafka.strays.empty()) return;
+  if (chance.once_in(2)) kafka.append(kafka.strays.front().partition, kafka.strays.front().message);
+  kafka.strays.erase(kafka.strays.begin());
+}
+
+HostLogs::HostLogs(SharedJournal& journal, Chance& chance)
+    : journal_(journal),
+      chance_(chance),
+      process_(++journal.process_count),
+      storage_(journal.disk.process(process_)) {}
+
+std::unique_ptr<journal::LaneLog> HostLogs::open() {
+  const auto random = [&chance = chance_] { return 1 + chance.below(UINT64_MAX); };
+  if (journal_.kind == LogKind::kafka) {
+    auto client = std::make_unique<MemoryClient>(journal_.kafka, chance_, false);
+    clients_.push_back(client.get());
+    journal::KafkaLogOptions options;
+    options.owner = journal::OwnerId{random()};
+    options.random = random;
+    options.journal_of = [](const std::string&) { return std::optional(journal::JournalId{7}); };
+    options.record_bytes_max = log_record_bytes;
+    options.chunk_bytes = 2'048;
+    options.wake = [] {};
+    return std::make_unique<journal::KafkaLog>(std::move(client), std::move(options));
+  }
+  journal::FileLaneLogOptions options;
+  options.log.owner = journal::OwnerId{random()};
+  options.log.data.segment_bytes = 2 * log_record_bytes;
+  options.log.data.spare_segments_max = 1;
+  options.log.data.random = random;
+  options.record_bytes_max = log_record_bytes;
+  options.chunk_bytes = 2'048;
+  options.ahead = std::launch::deferred;
+  options.wake = [] {};
+  auto log = journal::FileLaneLog::open(*storage_, std::move(options));
+  SHOAL_ASSERT(log.has_value());
+  files_.push_back(log.value().get());
+  return std::move(log).value();
+}
+
+bool HostLogs::work(std::size_t log) {
+  if (journal_.kind == LogKind::file) {
+    if (files_[log]->work()) return true;
+    files_[log]->idle();
+    return false;
+  }
+  constexpr std::array failures = {Landing::written_and_failed, Landing::failed, Landing::failed_and_stray};
+  bool has_landed = false;
+  for (std::uint32_t partition = 0; partition < SharedJournal::partition_count; ++partition) {
+    const Landing landing = fails_ ? failures[chance_.below(failures.size())] : Landing::acknowledged;
+    if (!clients_[log]->land(partition, landing)) continue;
+    has_landed = true;
+    if (std::exchange(fails_, false)) has_failed_ = true;
+  }
+  return has_landed || clients_[log]->has_news();
+}
+
+void HostLogs::die() {
+  for (MemoryClient* client : clients_) client->leave();
+  MemoryDisk& disk = journal_.disk;
+  std::uint64_t calls_left = chance_.below(6);
+  disk.set_hook([&](const DiskCall& call) {
+    if (calls_left == 0) disk.kill(process_);
+    if (calls_left == 0 || --calls_left > 0) return Fault::none;
+    return call.call == Call::write ? Fault::input_output : Fault::none;
+  });
+  try {
+    for (journal::FileLaneLog* file : files_) file->work();
+  } catch (const Killed&) {
+    calls_left = 0;
+  }
+  disk.set_hook({});
+  disk.kill(process_);
+}
+
+}  // namespace shoal::sim::hosts

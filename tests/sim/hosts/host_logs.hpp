@@ -1,0 +1,55 @@
+#pragma once
+// HostLogs: the production logs of one host, on a journal in memory that all hosts share: files on one disk,
+// or a Kafka topic. They go on only when `work` is called.
+
+#include <cstdint>
+#include <memory>
+#include <vector>
+
+#include "journal/file/file_lane_log.hpp"
+#include "tests/sim/hosts/plan.hpp"
+#include "tests/sim/journal/kafka_memory.hpp"
+#include "tests/sim/journal/memory_disk.hpp"
+
+namespace shoal::sim::hosts {
+
+struct SharedJournal {
+  static constexpr std::uint32_t partition_count = 2 * shard_count + 1;
+
+  explicit SharedJournal(LogKind of);
+  // A message whose writer has given it up, or has died, lands now or never.
+  void land_a_stray(Chance& chance);
+
+  LogKind kind;
+  MemoryDisk disk;
+  MemoryKafka kafka{partition_count};
+  std::uint32_t process_count = 0;
+};
+
+class HostLogs {
+ public:
+  HostLogs(SharedJournal& journal, Chance& chance);
+
+  // The log does not outlive this, and is there for every later call.
+  std::unique_ptr<journal::LaneLog> open();
+  // One step of the log that was opened as that one. False: it had nothing to do.
+  bool work(std::size_t log);
+  // Kafka fails one of the next writes. A file log is not affected.
+  void fail_a_write() { fails_ = true; }
+  void heal() { fails_ = false; }
+  bool has_failed() const { return has_failed_; }
+  // The host dies in the middle of what its logs have to do: a write may be torn, a sync left out.
+  void die();
+
+ private:
+  SharedJournal& journal_;
+  Chance& chance_;
+  std::uint32_t process_;
+  std::unique_ptr<journal::Storage> storage_;
+  std::vector<journal::FileLaneLog*> files_;
+  std::vector<MemoryClient*> clients_;
+  bool fails_ = false;
+  bool has_failed_ = false;
+};
+
+}  // namespace shoal::sim::hosts

@@ -1,0 +1,38 @@
+#pragma once
+// Mistakes planted around the production objects, which have no switch for any of them. Each spoils the
+// entries that one lane sends to another host.
+
+#include <array>
+#include <cstdint>
+
+namespace shoal::sim::hosts {
+
+enum class HostsBug : std::uint8_t {
+  none,
+  marker_overtakes,         // a marker passes the messages before it
+  echo_overtakes,           // an echo passes the messages that come back
+  returned_behind_held,     // a tell that comes back is sent like a new one
+  waiting_forgotten,        // what has waited in an entity does not come back
+  former_self_answered,     // a reply for a former incarnation is taken by its successor
+  credit_lost,              // room is not given back
+  acknowledgement_dropped,  // nobody hears that a reliable tell has arrived
+};
+
+inline constexpr std::array all_hosts_bugs = {HostsBug::marker_overtakes,       HostsBug::echo_overtakes,
+                                              HostsBug::returned_behind_held,   HostsBug::waiting_forgotten,
+                                              HostsBug::former_self_answered,   HostsBug::credit_lost,
+                                              HostsBug::acknowledgement_dropped};
+
+inline const char* name_of(HostsBug bug) {
+  constexpr std::array names = {"none",
+                                "marker_overtakes",
+                                "echo_overtakes",
+                                "returned_behind_held",
+                                "waiting_forgotten",
+                                "former_self_answered",
+                                "credit_lost",
+                                "acknowledgement_dropped"};
+  return names[static_cast<std::size_t>(bug)];
+}
+
+}  // namespace shoal::sim::hosts

@@ -1,0 +1,35 @@
+// Goal: the world of whole hosts finds each planted bug. Method: the scenario that is made for the bug, over
+// the seeds that it has without one.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <iostream>
+
+#include "tests/sim/hosts/scenarios.hpp"
+
+namespace shoal::sim::hosts {
+namespace {
+
+std::string_view scenario_for(HostsBug bug) {
+  if (bug == HostsBug::former_self_answered) return "tokens_outlast_their_asker";
+  return bug == HostsBug::credit_lost ? "full_host_costs_one_hold" : "messages_in_every_phase_then_silence";
+}
+
+class HostsBugTest : public testing::TestWithParam<HostsBug> {};
+
+TEST_P(HostsBugTest, IsCaught) {
+  const Scenario& scenario = *std::ranges::find(stories(), scenario_for(GetParam()), &Scenario::name);
+  for (std::uint64_t seed = 1; seed <= scenario.seeds; ++seed) {
+    const Outcome outcome = run(scenario, seed, GetParam());
+    if (outcome.breaches.empty()) continue;
+    std::cout << "caught by seed " << seed << ": " << outcome.breaches.front() << "\n";
+    return;
+  }
+  FAIL() << name_of(GetParam()) << " was not caught";
+}
+
+INSTANTIATE_TEST_SUITE_P(Planted, HostsBugTest, testing::ValuesIn(all_hosts_bugs),
+                         [](const auto& each) { return std::string(name_of(each.param)); });
+
+}  // namespace
+}  // namespace shoal::sim::hosts

@@ -1,0 +1,53 @@
+// Goal: messages between hosts keep their order and are not lost unseen, whatever becomes of hosts, links and
+// logs. Method: whole hosts in one thread; each scenario over many seeds, each of which can be run again.
+#include <gtest/gtest.h>
+
+#include <cstdlib>
+#include <iostream>
+
+#include "tests/sanitized.hpp"
+#include "tests/sim/hosts/scenarios.hpp"
+
+namespace shoal::sim::hosts {
+
+void PrintTo(const Scenario& scenario, std::ostream* to) { *to << scenario.name; }
+
+namespace {
+
+class HostsTest : public testing::TestWithParam<Scenario> {};
+
+TEST_P(HostsTest, Holds) {
+  const Scenario& scenario = GetParam();
+  if (const char* seed = std::getenv("SHOAL_SIM_SEED")) {
+    const Outcome traced = run(scenario, std::strtoull(seed, nullptr, 10), HostsBug::none, &std::cout);
+    ASSERT_TRUE(traced.breaches.empty()) << traced.breaches.front();
+    return;
+  }
+  const std::uint64_t seeds = is_sanitized ? 2 : scenario.seeds * (wants_full_counts() ? 50 : 1);
+  Outcome all;
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    const Outcome one = run(scenario, seed, HostsBug::none);
+    EXPECT_TRUE(one.breaches.empty()) << "seed " << seed << ": " << one.breaches.front();
+    all.messages += one.messages;
+    all.answers += one.answers;
+    all.lost += one.lost;
+  }
+  std::cout << seeds << " seeds, " << all.messages << " messages, " << all.answers << " answers, " << all.lost
+            << " lost\n";
+  EXPECT_GT(all.answers, 0U);
+}
+
+std::string name_of_test(const testing::TestParamInfo<Scenario>& each) { return each.param.name; }
+
+INSTANTIATE_TEST_SUITE_P(Random, HostsTest, testing::ValuesIn(random_runs()), name_of_test);
+INSTANTIATE_TEST_SUITE_P(Story, HostsTest, testing::ValuesIn(stories()), name_of_test);
+
+TEST(HostsWorld, ReplaysToTheBit) {
+  for (std::uint64_t seed = 1; seed <= (is_sanitized ? 1 : 2); ++seed) {
+    const std::uint64_t hash = run(random_runs().back(), seed, HostsBug::none).hash;
+    EXPECT_EQ(hash, run(random_runs().back(), seed, HostsBug::none).hash) << "seed " << seed;
+  }
+}
+
+}  // namespace
+}  // namespace shoal::sim::hosts

@@ -1,0 +1,286 @@
+#include "tests/sim/hosts/hosts_world.hpp"
+
+#include <algorithm>
+
+namespace shoal::sim::hosts {
+
+namespace {
+
+// The first seed must not begin a second cluster because a member is paused, or its answers are lost.
+WorldConfig config_of(const Plan& plan) {
+  WorldConfig config;
+  config.nodes = plan.nodes;
+  config.seed = plan.seed;
+  config.seeds = plan.nodes;
+  config.membership.holds_leave = true;
+  config.membership.join.seed_timeout_ms = 60'000;
+  config.membership.downing.stable_after_ms = 8'000;
+  config.membership.leave_deadline_ms = 4'000;
+  config.oracle = Oracle::none;
+  return config;
+}
+
+// One dead letter stands for all tells that were on their way to a lost host.
+std::uint64_t dead_letters_of(const lanes::LaneCounters& lane) {
+  return lane.message_dead_letters + lane.remote.in_doubt;
+}
+
+std::uint64_t signature_of(const host_sharding::ShardingView& view) {
+  std::uint64_t signature = view.table->version().number;
+  for (const auto& [key, shard] : view.shards)
+    signature = cluster::mix(signature) + static_cast<std::uint64_t>(shard.phase);
+  return signature;
+}
+
+// For each shard: its owner, and behind '<' its former one.
+std::string text_of_table(const sharding::HomeTable& table, const std::map<Uid, std::size_t>& nodes) {
+  const auto name = [&](const sharding::Owner& owner) {
+    return owner.exists() ? std::to_string(nodes.at(owner.member)) : "-";
+  };
+  std::string text = std::to_string(table.version().number);
+  for (const auto& [number, type] : table.types()) {
+    text += " " + type.shape.name;
+    for (const sharding::Home& home : type.homes)
+      text += " " + name(home.owner) + (home.former.exists() ? "<" + name(home.former) : "");
+  }
+  return text;
+}
+
+const sharding::HomeTable::Type* type_in(const sharding::HomeTable& table, std::string_view name) {
+  for (const auto& [number, type] : table.types()) {
+    if (type.shape.name == name) return &type;
+  }
+  return nullptr;
+}
+
+}  // namespace
+
+HostsWorld::HostsWorld(const Plan& plan)
+    : plan_(plan),
+      world_(config_of(plan), this),
+      around_{plan_,
+              world_,
+              chance_,
+              journal_,
+              topics_,
+              oracle_,
+              [this](Uid from, Uid to) { return way(from, to); }},
+      signatures_(plan.nodes),
+      hosts_(plan.nodes) {}
+
+std::shared_ptr<Way> HostsWorld::way(Uid from, Uid to) {
+  std::shared_ptr<Way>& found = ways_[to][from];
+  if (found) return found;
+  const std::pair nodes{nodes_.at(from), nodes_.at(to)};
+  const auto delay_ms = [this, nodes] {
+    return static_cast<std::int64_t>(chance_.below(static_cast<std::uint64_t>(3 + delays_ms_[nodes])));
+  };
+  const auto answer_successor = [this, from, to, node = nodes.second](const Entry& reply) {
+    Host* host = hosts_[node].get();
+    if (host != nullptr && host->uid() != to) host->receive_user(from, readdressed(reply, host->uid()));
+  };
+  found = std::make_shared<Way>(Way::Options{&world_, nodes.first, nodes.second, plan_.link_bytes_max,
+                                             delay_ms, plan_.bug, answer_successor});
+  if (!node_of(to)) found->break_until(INT64_MAX);
+  return found;
+}
+
+void HostsWorld::start(std::size_t node) {
+  trace(node, "starts");
+  nodes_[world_.membership(node).self().uid] = node;
+  hosts_[node] = std::make_unique<Host>(around_, node);
+}
+
+void HostsWorld::receive(std::size_t node, Uid from, const std::string& bytes) {
+  hosts_[node]->receive_sharding(from, bytes);
+}
+
+void HostsWorld::deliver(std::size_t node, Uid from, const std::string& section) {
+  if (plan_.trace != nullptr)
+    trace(node, "gets of node-" + std::to_string(nodes_[from]) + text_of_section(section));
+  if (plan_.bug == HostsBug::returned_behind_held) {
+    const Entry entry = entries_of(section).front();
+    const bool is_put = entry.is(lanes::EnvelopeKind::returned) && !entry.is_awaited &&
+                        hosts_[node]->put(entry.entity, entry.body, 0, {});
+    if (is_put) return;
+  }
+  hosts_[node]->receive_user(from, section);
+}
+
+void HostsWorld::step(std::size_t node, std::span<const cluster::MemberEvent> events) {
+  Host& host = *hosts_[node];
+  for (const cluster::MemberEvent& event : events) {
+    if (plan_.trace == nullptr) break;
+    using Kind = cluster::MemberEvent::Kind;
+    const char* how = event.kind == Kind::unreachable ? "unreachable" : "reachable";
+    trace(node,
+          "sees " + event.profile->name + " " + (event.kind == Kind::state ? name_of(event.state) : how));
+  }
+  for (const auto& [from, incoming] : ways_[host.uid()]) {
+    while (const auto section = incoming->take()) deliver(node, from, *section);
+  }
+  host.step(events);
+  const auto view = host.keeper().view();
+  if (const std::uint64_t now = signature_of(*view); std::exchange(signatures_[node], now) != now) {
+    ++changes_;
+    if (plan_.trace != nullptr) trace(node, "has table " + text_of_table(*view->table, nodes_));
+  }
+  if (host.keeper().may_leave() && released_.insert(host.uid()).second) world_.release_leave(node);
+}
+
+std::int64_t HostsWorld::wakeup_ms(std::size_t node) const {
+  const Host* host = hosts_[node].get();
+  if (host == nullptr) return sharding::never_ms;
+  std::int64_t due_ms = world_.now_ms() + 1'000;
+  if (const auto ways = ways_.find(host->uid()); ways != ways_.end()) {
+    for (const auto& [from, incoming] : ways->second) due_ms = std::min(due_ms, incoming->due_ms());
+  }
+  return std::min(host->wakeup_ms(), due_ms - world_.now_ms() + world_.clock_ms(node));
+}
+
+// A host whose membership has ended is taken down. One that was downed had no say in that, as in a crash.
+void HostsWorld::run_for(std::int64_t length_ms) {
+  for (; length_ms > 0; length_ms -= 5) {
+    world_.run_for(std::min<std::int64_t>(length_ms, 5));
+    if (chance_.once_in(20)) journal_.land_a_stray(chance_);
+    for (std::size_t node = 0; node < hosts_.size(); ++node) {
+      if (!hosts_[node] || world_.is_running(node)) continue;
+      if (world_.stop_reason(node) == cluster::StopReason::left) {
+        trace(node, "has left");
+        hosts_[node]->drain();
+        remove(node);
+      } else {
+        if (oracle_.is_gentle()) oracle_.breach("a host is downed without a fault");
+        crash(node);
+      }
+    }
+  }
+}
+
+void HostsWorld::remove(std::size_t node) {
+  for (const auto& [from, incoming] : ways_[hosts_[node]->uid()]) incoming->break_until(INT64_MAX);
+  former_dead_letters_ += hosts_[node]->sum(dead_letters_of);
+  hosts_[node]->logs().die();
+  hosts_[node].reset();
+}
+
+void HostsWorld::crash(std::size_t node) {
+  trace(node, "dies");
+  const Uid uid = hosts_[node]->uid();
+  oracle_.expect_faults();
+  oracle_.has_forgotten(uid);
+  world_.crash(node);
+  remove(node);
+  for (auto& [to, ways] : ways_) {
+    if (const auto outgoing = ways.find(uid); outgoing != ways.end())
+      outgoing->second->keep_only(chance_.below(4));
+  }
+  if (chance_.once_in(4)) return;  // its machine is gone, and closes no connection
+  for (std::size_t other = 0; other < hosts_.size(); ++other) {
+    if (world_.is_running(other) && !world_.is_paused(other) && !world_.is_cut(node, other))
+      world_.lose_connection(other, node);
+  }
+}
+
+void HostsWorld::leave(std::size_t node) {
+  trace(node, "leaves");
+  leaving_.insert(hosts_[node]->uid());
+  world_.leave(node);
+}
+
+void HostsWorld::pause(std::size_t node, std::int64_t length_ms, ClockWhile clock) {
+  trace(node, "pauses for " + std::to_string(length_ms) + " ms");
+  if (clock == ClockWhile::stands) has_stood_still_ = true;
+  world_.pause(node, length_ms, clock);
+}
+
+void HostsWorld::break_way(std::size_t from, std::size_t to, std::int64_t length_ms) {
+  if (!hosts_[from] || !hosts_[to]) return;
+  trace(from,
+        "has no connection to node-" + std::to_string(to) + " for " + std::to_string(length_ms) + " ms");
+  way(hosts_[from]->uid(), hosts_[to]->uid())->break_until(world_.now_ms() + length_ms);
+}
+
+void HostsWorld::heal() {
+  world_.heal();
+  delays_ms_.clear();
+  for (std::size_t from = 0; from < hosts_.size(); ++from) {
+    if (hosts_[from]) hosts_[from]->logs().heal();
+    for (std::size_t to = 0; to < hosts_.size(); ++to) world_.slow(from, to, 0);
+  }
+}
+
+std::vector<std::size_t> HostsWorld::serving() const {
+  std::vector<std::size_t> nodes;
+  for (std::size_t node = 0; node < hosts_.size(); ++node) {
+    if (world_.is_running(node) && !world_.is_paused(node) && world_.membership(node).is_member() &&
+        !leaving_.contains(hosts_[node]->uid()))
+      nodes.push_back(node);
+  }
+  return nodes;
+}
+
+std::optional<std::size_t> HostsWorld::node_of(Uid uid) const {
+  const auto found = nodes_.find(uid);
+  if (found == nodes_.end() || !hosts_[found->second] || hosts_[found->second]->uid() != uid)
+    return std::nullopt;
+  return found->second;
+}
+
+std::optional<std::size_t> HostsWorld::home_of(const std::string& entity, std::size_t by) const {
+  const auto* type = type_in(hosts_[by]->keeper().sharding().table(), entity.substr(0, entity.find('/')));
+  return type == nullptr ? std::nullopt : node_of(type->homes[shard_of(entity)].owner.member);
+}
+
+std::optional<std::size_t> HostsWorld::coordinator(std::size_t by) const {
+  return node_of(hosts_[by]->keeper().sharding().coordinator());
+}
+
+std::string HostsWorld::disorder_of_shards() {
+  const std::vector<std::size_t> nodes = serving();
+  if (!world_.is_settled() || nodes.size() != world_.running()) return "the members do not agree";
+  for (const std::size_t node : nodes) {
+    const auto view = hosts_[node]->keeper().view();
+    const std::string host = "node-" + std::to_string(node);
+    if (view->table->version() != hosts_[nodes.front()]->keeper().view()->table->version())
+      return "the tables have different versions";
+    if (!view->troubles.empty()) return host + ": " + view->troubles.front();
+    if (view->count(sharding::Phase::open) != view->shards.size())
+      return host + " has a shard that is not open";
+    for (std::size_t type = 0; type < type_names.size(); ++type) {
+      for (std::uint32_t shard = 0; shard < shard_count; ++shard) {
+        const std::string name = type_names[type] + ("/" + std::to_string(shard));
+        const std::optional<std::size_t> home = home_of(name, node);
+        if (!home) return name + " has no home";
+        if (hosts_[node]->has(type, shard) != (home == node)) return name + " is not at its home alone";
+      }
+    }
+  }
+  return "";
+}
+
+std::string HostsWorld::disorder_of_messages() {
+  using Counters = lanes::LaneCounters;
+  for (const std::size_t node : serving()) {
+    const Host& host = *hosts_[node];
+    const std::string name = "node-" + std::to_string(node);
+    if (host.sum([](const Counters& lane) { return lane.waiting.tells.load(); }) > 0)
+      return name + " has reliable tells that are not acknowledged";
+    if (host.sum([](const Counters& lane) { return lane.waiting.mail_bytes + lane.remote.held_bytes; }) > 0)
+      return name + " holds messages";
+    if (host.sum([](const Counters& lane) { return lane.shards_closed.load(); }) > 0)
+      return name + " has a shard without its log";
+    for (const auto& [from, incoming] : ways_[host.uid()]) {
+      if (!incoming->is_empty()) return "frames are on their way to " + name;
+    }
+  }
+  return topics_.disorder();
+}
+
+std::uint64_t HostsWorld::dead_letters() const {
+  std::uint64_t all = former_dead_letters_;
+  for (const auto& host : hosts_) all += host ? host->sum(dead_letters_of) : 0;
+  return all;
+}
+
+}  // namespace shoal::sim::hosts

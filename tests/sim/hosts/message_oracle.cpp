@@ -1,0 +1,142 @@
+#include "tests/sim/hosts/message_oracle.hpp"
+
+#include <utility>
+
+namespace shoal::sim::hosts {
+
+namespace {
+
+std::string name_of_message(std::uint64_t number, const MessageOracle::Letter& letter) {
+  const char* kind = letter.kind == MessageOracle::Kind::tell  ? "tell "
+                     : letter.kind == MessageOracle::Kind::ask ? "ask "
+                                                               : "record ";
+  return kind + std::to_string(number) + " for " + letter.entity;
+}
+
+}  // namespace
+
+bool MessageOracle::is_reliable(const Letter& letter) const {
+  return letter.carrier != 0 && is_durable(letter.entity) &&
+         is_durable(sent_.at(letter.carrier).letter.entity);
+}
+
+std::uint64_t MessageOracle::will_send(const Letter& letter) {
+  const std::uint64_t number = sent_.size() + 1;
+  sent_[number] = {.letter = letter, .holders = {letter.client}};
+  if (!is_durable(letter.entity)) return number;
+  LaneOracle::Note note;
+  note.entity = letter.entity;
+  note.is_emitted = letter.is_emitted;
+  if (is_reliable(letter)) note.told_by = letter.carrier;
+  if (letter.kind == Kind::record) note.record = {{letter.entity, 0}, 0};
+  durable_.will_note(number, std::move(note));
+  return number;
+}
+
+// A message's number stands in its body, behind one of two verbs.
+void MessageOracle::arrived(Uid host, std::string_view bytes) {
+  for (const std::string_view verb : {"note ", "emit "}) {
+    for (std::size_t at = bytes.find(verb); at != std::string_view::npos; at = bytes.find(verb, at + 1)) {
+      const Numbers numbers = numbers_of(bytes.substr(at + verb.size(), 12));
+      const auto sent = numbers.empty() ? sent_.end() : sent_.find(numbers.front());
+      if (sent != sent_.end()) sent->second.holders.insert(host);
+    }
+  }
+}
+
+void MessageOracle::emitted(Uid host, std::string_view id, const SunkRecord& record) {
+  const std::string_view value = record.value;
+  if (!record.id.empty()) {
+    durable_.sunk(record);
+    if (!breaches().empty()) return;
+    Sent& sent = sent_.at(numbers_of(value.substr(value.find(' ') + 1)).back());
+    if (sent.host == Uid{}) sent.host = host;
+    return;
+  }
+  const std::string entity = "script/" + std::string(id);
+  if (value.starts_with("not ")) {
+    if (is_gentle_) breach("an ask of " + entity + " has failed: " + record.value);
+  } else if (value.starts_with("got #")) {
+    const std::uint64_t number = numbers_of(value.substr(5)).front();
+    const auto carrier = sent_.find(sent_.at(number).letter.carrier);
+    if (carrier == sent_.end() || carrier->second.letter.entity != entity || !replied_.insert(number).second)
+      breach(entity + " gets a reply that is not its own: " + record.value);
+  } else if (!value.starts_with("got ")) {
+    ran_without_log(host, entity, numbers_of(value).front());
+  }
+}
+
+void MessageOracle::ran_without_log(Uid host, const std::string& entity, std::uint64_t number) {
+  Sent& sent = sent_.at(number);
+  if (sent.letter.entity != entity)
+    return breach(name_of_message(number, sent.letter) + " runs in " + entity);
+  if (sent.host == Uid{}) {
+    sent.host = host;
+    return turns_[entity].push_back(number);
+  }
+  if (is_gentle_ || sent.letter.kind != Kind::record)
+    breach(name_of_message(number, sent.letter) + " runs twice");
+}
+
+void MessageOracle::has_forgotten(Uid host) {
+  for (auto& [number, sent] : sent_) {
+    // A durable turn that nobody has seen may count all the same, and its plain tells never leave.
+    const Sent* carrier = sent.letter.carrier == 0 ? nullptr : &sent_.at(sent.letter.carrier);
+    const bool has_sent_it =
+        carrier != nullptr &&
+        (carrier->host == host || (carrier->host == Uid{} && is_durable(carrier->letter.entity)));
+    if (has_sent_it || sent.holders.contains(host)) sent.is_forgotten = true;
+  }
+}
+
+void MessageOracle::check(const std::map<std::string, Numbers>& last, std::uint64_t dead_letters) {
+  durable_.check_end(last);
+  for (const auto& [entity, numbers] : last) turns_[entity] = numbers;
+  for (const auto& [entity, turns] : turns_) {
+    for (std::size_t at = 0; at < turns.size(); ++at) sent_.at(turns[at]).place = at + 1;
+  }
+  for (const auto& [entity, turns] : turns_) check_order(entity, turns);
+  check_losses(dead_letters);
+}
+
+// An entity that has moved is a new sender, except for its reliable tells.
+void MessageOracle::check_order(const std::string& entity, const Numbers& turns) {
+  std::map<Stream, std::pair<std::size_t, std::uint64_t>> last;
+  for (const std::uint64_t number : turns) {
+    const Letter& letter = sent_.at(number).letter;
+    Stream stream{letter.client, "", false};
+    std::pair<std::size_t, std::uint64_t> rank{0, number};
+    if (letter.carrier != 0) {
+      const Sent& carrier = sent_.at(letter.carrier);
+      if (carrier.place == 0)
+        return breach(name_of_message(number, letter) + " has left a turn that does not count");
+      stream = {is_reliable(letter) ? Uid{} : carrier.host, carrier.letter.entity, is_reliable(letter)};
+      rank.first = carrier.place;
+    }
+    const auto before = std::exchange(last[stream], rank);
+    if (rank < before) {
+      return breach(entity + " runs " + std::to_string(number) + " after " + std::to_string(before.second) +
+                    ", which its sender sent later");
+    }
+  }
+}
+
+void MessageOracle::check_losses(std::uint64_t dead_letters) {
+  std::string uncounted;
+  std::uint64_t to_count = 0;
+  for (auto& [number, sent] : sent_) {
+    const Letter& letter = sent.letter;
+    if (std::exchange(sent.is_settled, true) || sent.place != 0) continue;
+    if (letter.carrier != 0 && sent_.at(letter.carrier).place == 0) continue;  // it was never sent
+    if (is_gentle_ || letter.kind == Kind::record || is_reliable(letter))
+      return breach(name_of_message(number, letter) + " is lost");
+    ++lost_;
+    if (letter.kind == Kind::ask || sent.is_forgotten) continue;
+    ++to_count;
+    uncounted += " " + std::to_string(number);
+  }
+  if (to_count > dead_letters)
+    breach("there are " + std::to_string(dead_letters) + " dead letters for these lost tells:" + uncounted);
+}
+
+}  // namespace shoal::sim::hosts

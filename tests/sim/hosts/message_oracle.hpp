@@ -1,0 +1,85 @@
+#pragma once
+// MessageOracle: what must hold of tells, asks and records between hosts. It stands outside the hosts. Each
+// message has a number. An entity without a log emits it in its turn; a durable one keeps it, and LaneOracle
+// checks what that one says.
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <vector>
+
+#include "cluster/member.hpp"
+#include "tests/sim/lanes/lane_oracle.hpp"
+
+namespace shoal::sim::hosts {
+
+using cluster::Uid;
+
+inline bool is_durable(std::string_view entity) { return !entity.starts_with("script/"); }
+
+class MessageOracle {
+ public:
+  enum class Kind : std::uint8_t { tell, ask, record };
+  struct Letter {
+    std::string entity;  // TYPE/ID
+    Kind kind = Kind::tell;
+    Uid client{};               // from outside: the host that took it
+    std::uint64_t carrier = 0;  // from an entity: the message whose turn sends it
+    bool is_emitted = true;     // by a durable entity
+  };
+
+  // Gives the number. Call it before anybody is told that.
+  std::uint64_t will_send(const Letter& letter);
+  // The host has refused to take it.
+  void was_refused(std::uint64_t number) { sent_.at(number).is_settled = true; }
+  // These bytes have come to the host from another one.
+  void arrived(Uid host, std::string_view bytes);
+  void emitted(Uid host, std::string_view id, const SunkRecord& record);
+  bool has_run(std::uint64_t number) const { return sent_.at(number).host != Uid{}; }
+  // Of the first turn that has emitted the number.
+  Uid host_of(std::uint64_t number) const { return sent_.at(number).host; }
+
+  // From now on messages may be lost, asks may fail, and records without a log may run again.
+  void expect_faults() { is_gentle_ = false; }
+  bool is_gentle() const { return is_gentle_; }
+  // The host has crashed, or has lost a log: nobody can count the messages that it had.
+  void has_forgotten(Uid host);
+
+  // In quiet. `last`: what each durable entity has. `dead_letters`: of all hosts since the last call.
+  void check(const std::map<std::string, Numbers>& last, std::uint64_t dead_letters);
+
+  LaneOracle& durable() { return durable_; }
+  void breach(const std::string& what) { durable_.breach(what); }
+  const std::vector<std::string>& breaches() const { return durable_.breaches(); }
+  std::uint64_t sent() const { return sent_.size(); }
+  std::uint64_t lost() const { return lost_; }
+
+ private:
+  struct Sent {
+    Letter letter;
+    Uid host{};
+    std::set<Uid> holders{};
+    std::size_t place = 0;  // among the turns of its entity, from 1
+    bool is_forgotten = false;
+    bool is_settled = false;  // it has been checked for loss
+  };
+  // The messages of one stream keep their order: a host, and an entity that sends.
+  using Stream = std::tuple<Uid, std::string, bool>;
+
+  void ran_without_log(Uid host, const std::string& entity, std::uint64_t number);
+  bool is_reliable(const Letter& letter) const;
+  void check_order(const std::string& entity, const Numbers& turns);
+  void check_losses(std::uint64_t dead_letters);
+
+  LaneOracle durable_;
+  std::map<std::uint64_t, Sent> sent_;
+  std::map<std::string, Numbers> turns_;  // by entity
+  std::set<std::uint64_t> replied_;       // asks of entities
+  std::uint64_t lost_ = 0;
+  bool is_gentle_ = true;
+};
+
+}  // namespace shoal::sim::hosts

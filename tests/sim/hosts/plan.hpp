@@ -1,0 +1,36 @@
+#pragma once
+// Plan: what a run of hosts is made of. It has a type of each durability, each with a topic of its name.
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <ostream>
+#include <string_view>
+#include <vector>
+
+#include "tests/sim/hosts/hosts_bugs.hpp"
+
+namespace shoal::sim::hosts {
+
+inline constexpr std::array<const char*, 3> type_names = {"script", "diary", "board"};  // none, events, state
+inline constexpr std::uint32_t shard_count = 6;
+
+// An entity's shard is the last digit of its id.
+inline std::uint32_t shard_of(std::string_view id) { return static_cast<std::uint32_t>(id.back() - '0'); }
+
+inline constexpr std::int64_t handover_timeout_ms = 3'000;
+inline constexpr std::int64_t tell_hold_ms = 1'000;
+
+enum class LogKind : std::uint8_t { file, kafka };
+
+struct Plan {
+  std::uint64_t seed = 1;
+  std::size_t nodes = 3;
+  std::vector<std::size_t> lanes;  // by node; empty: each incarnation has one to three
+  LogKind log = LogKind::file;
+  std::size_t link_bytes_max = 8 * 1024 * 1024;
+  HostsBug bug = HostsBug::none;
+  std::ostream* trace = nullptr;
+};
+
+}  // namespace shoal::sim::hosts

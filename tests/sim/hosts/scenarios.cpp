@@ -1,0 +1,31 @@
+#include "tests/sim/hosts/scenarios.hpp"
+
+#include <spdlog/spdlog.h>
+
+namespace shoal::sim::hosts {
+
+Outcome run(const Scenario& scenario, std::uint64_t seed, HostsBug bug, std::ostream* trace) {
+  spdlog::set_level(trace == nullptr ? spdlog::level::off : spdlog::level::info);
+  Plan plan;
+  plan.seed = seed;
+  plan.nodes = scenario.nodes == 0 ? 3 + seed / 2 % 3 : scenario.nodes;
+  plan.log = seed % 2 == 0 ? LogKind::kafka : LogKind::file;
+  if (scenario.nodes == 0 && seed % 5 == 0) plan.link_bytes_max = 300;
+  if (scenario.nodes != 0)
+    plan.lanes = {1, 2, 2 + seed / 2 % 2, 2};  // so that each host gets a shard of each type
+  plan.bug = bug;
+  plan.trace = trace;
+  HostsWorld hosts(plan);
+  Clients clients(hosts);
+  scenario.play(hosts, clients);
+  const MessageOracle& oracle = hosts.oracle();
+  return {oracle.breaches(), hosts.world().trace_hash(), oracle.sent(), clients.answers(), oracle.lost()};
+}
+
+bool begin_with(std::size_t nodes, HostsWorld& hosts, Clients& clients) {
+  for (std::size_t node = nodes; node > 0; --node) hosts.world().start(node - 1);
+  hosts.run_for(2'000);
+  return clients.wait_until(0, [&] { return hosts.disorder_of_shards(); });
+}
+
+}  // namespace shoal::sim::hosts

@@ -1,0 +1,38 @@
+#pragma once
+// Scenarios: what happens to the hosts of a run. A run with the same seed is the same to the bit.
+
+#include <cstdint>
+#include <ostream>
+#include <string>
+#include <vector>
+
+#include "tests/sim/hosts/clients.hpp"
+
+namespace shoal::sim::hosts {
+
+struct Scenario {
+  const char* name;
+  void (*play)(HostsWorld& hosts, Clients& clients);
+  std::uint64_t seeds;  // of preset dev
+  std::size_t nodes;    // 0: three to five, by seed
+};
+
+const std::vector<Scenario>& random_runs();
+const std::vector<Scenario>& stories();
+
+struct Outcome {
+  std::vector<std::string> breaches;
+  std::uint64_t hash = 0;
+  std::uint64_t messages = 0;
+  std::uint64_t answers = 0;
+  std::uint64_t lost = 0;
+};
+
+// Every other seed has Kafka logs. `trace` gets what happens.
+Outcome run(const Scenario& scenario, std::uint64_t seed, HostsBug bug, std::ostream* trace = nullptr);
+
+// Starts the first so many hosts, and waits until all shards are open. False, with a breach, where they are
+// not.
+bool begin_with(std::size_t nodes, HostsWorld& hosts, Clients& clients);
+
+}  // namespace shoal::sim::hosts

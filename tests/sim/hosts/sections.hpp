@@ -1,0 +1,32 @@
+#pragma once
+// Sections, taken apart for planted bugs and for traces.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cluster/member.hpp"
+#include "host/lanes/messages/envelope.hpp"
+
+namespace shoal::sim::hosts {
+
+struct Entry {
+  std::string section;  // that has only this entry
+  bool is_credit = false;
+  lanes::EnvelopeKind kind = lanes::EnvelopeKind::tell;
+  bool is_awaited = false;
+  std::string entity;  // TYPE/ID; without an id TYPE/SHARD
+  std::string body;
+  lanes::DecisionStamp decision = 0;
+
+  bool is(lanes::EnvelopeKind wanted) const { return !is_credit && kind == wanted; }
+};
+
+// Requires: the production code has written it.
+std::vector<Entry> entries_of(std::string_view section);
+std::string text_of_section(std::string_view section);
+// The same reply, for an ask of another host.
+std::string readdressed(const Entry& reply, cluster::Uid to);
+
+}  // namespace shoal::sim::hosts

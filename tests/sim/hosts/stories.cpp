@@ -1,0 +1,181 @@
+// Stories: one course of events each. The seed chooses the delays, the lanes and the kind of log.
+
+#include <algorithm>
+
+#include "tests/sim/hosts/scenarios.hpp"
+
+namespace shoal::sim::hosts {
+
+namespace {
+
+std::int64_t draw_ms(HostsWorld& hosts, std::uint64_t bound) {
+  return static_cast<std::int64_t>(hosts.chance().below(bound));
+}
+
+// An entity whose id begins like this, and whose home is that node. There is one for the hosts of a story.
+std::string entity_at(const HostsWorld& hosts, std::size_t node, const std::string& beginning) {
+  std::uint32_t shard = 0;
+  while (hosts.home_of(beginning + std::to_string(shard), node) != node) SHOAL_ASSERT(++shard < shard_count);
+  return beginning + std::to_string(shard);
+}
+
+bool wait_for_outcome(Clients& clients, std::uint64_t ask, std::int64_t within_ms) {
+  return clients.wait_until(within_ms, [&] {
+    return clients.outcome(ask) ? "" : "ask " + std::to_string(ask) + " has no outcome";
+  });
+}
+
+bool wait_for_reply(HostsWorld& hosts, Clients& clients, std::uint64_t ask, std::int64_t within_ms) {
+  if (!wait_for_outcome(clients, ask, within_ms)) return false;
+  const std::string outcome = clients.outcome(ask).value_or("");
+  if (outcome.starts_with("not: ")) hosts.oracle().breach("an ask fails, " + outcome);
+  return hosts.oracle().breaches().empty();
+}
+
+void delay_all_ways(HostsWorld& hosts, std::uint64_t bound_ms) {
+  for (std::size_t from = 0; from < hosts.plan().nodes; ++from) {
+    for (std::size_t to = 0; to < hosts.plan().nodes; ++to)
+      hosts.delay_way(from, to, draw_ms(hosts, bound_ms));
+  }
+}
+
+// Some wait in an entity, some for one that stops, some are on their way. The last one is sent at any moment
+// of the move, and no later message may be needed to bring it home.
+void messages_in_every_phase_then_silence(HostsWorld& hosts, Clients& clients) {
+  if (!begin_with(3, hosts, clients)) return;
+  delay_all_ways(hosts, 60);
+  const std::string gated = entity_at(hosts, 2, "script/g");
+  const std::string stopping = entity_at(hosts, 2, "script/a");
+  const std::string durable = entity_at(hosts, 2, "diary/a");
+  clients.tell(0, stopping, {.after = ";slow;passivate"});
+  const std::int64_t end_ms = hosts.world().now_ms() + 20 + draw_ms(hosts, 400);
+  for (int round = 0; hosts.world().now_ms() < end_ms && hosts.oracle().breaches().empty(); ++round) {
+    if (round == 2) hosts.leave(2);
+    for (const std::size_t node : hosts.serving()) {
+      clients.tell(node, gated, {.before = "gate;"});
+      clients.ask(node, gated, {.before = "gate;"});
+      clients.tell(node, stopping, {});
+      clients.tell(node, durable, {});
+    }
+    clients.send_for(6);
+  }
+  clients.check_in_quiet();
+}
+
+// One sender hears of neither move before both are over.
+void away_and_back_at_once(HostsWorld& hosts, Clients& clients) {
+  if (!begin_with(4, hosts, clients)) return;
+  hosts.leave(3);
+  if (!clients.wait_until(30'000, [&] { return hosts.disorder_of_shards(); })) return;
+  delay_all_ways(hosts, 100);
+  hosts.world().start(3);
+  const std::size_t coordinator = hosts.coordinator(0).value_or(0);
+  const auto has_moved = [&] {
+    for (std::uint32_t shard = 0; shard < shard_count; ++shard) {
+      if (hosts.home_of("script/a" + std::to_string(shard), coordinator) == 3) return true;
+    }
+    return false;
+  };
+  for (int round = 0; round < 5'000 && !has_moved(); ++round) clients.send_for(2);
+  if (!has_moved()) return hosts.oracle().breach("a host that has joined gets no shard");
+  hosts.host((coordinator + 1) % 3)->stall(Host::Part::keeper, draw_ms(hosts, 1'500));
+  clients.send_for(draw_ms(hosts, 100));
+  hosts.leave(3);
+  if (clients.send_until(30'000, [&] { return hosts.disorder_of_shards(); })) clients.check_in_quiet();
+}
+
+// Both incarnations ask from the same lane, slot and number, and the first one's reply comes first.
+void tokens_outlast_their_asker(HostsWorld& hosts, Clients& clients) {
+  if (!begin_with(3, hosts, clients)) return;
+  const std::size_t home = hosts.home_of("script/a0", 0).value_or(0);
+  const std::size_t asker = home == 1 ? 2 : 1;
+  const std::uint64_t first = clients.ask(asker, "script/a0", {.before = "token;"});
+  hosts.run_for(100);
+  hosts.crash(asker);
+  hosts.world().start(asker);
+  const auto is_back = [&] { return hosts.home_of("script/a0", asker) ? "" : "the host gets no table"; };
+  if (!clients.wait_until(30'000, is_back)) return;
+  const std::uint64_t second = clients.ask(asker, "script/b0", {.before = "token;"});
+  if (!clients.wait_until(1'000,
+                          [&] { return hosts.oracle().has_run(second) ? "" : "the ask does not run"; }))
+    return;
+  if (hosts.oracle().host_of(first) != hosts.oracle().host_of(second)) return;  // a move has ended the token
+  clients.tell(3 - home - asker, "script/a0", {.after = ";answer #" + std::to_string(first)});
+  hosts.run_for(20);
+  clients.tell(3 - home - asker, "script/b0", {.after = ";answer #" + std::to_string(second)});
+  wait_for_reply(hosts, clients, second, 1'000);
+}
+
+void asks_end_when_their_home_dies(HostsWorld& hosts, Clients& clients) {
+  if (!begin_with(3, hosts, clients)) return;
+  const std::string durable = entity_at(hosts, 2, "board/a");
+  hosts.host(2)->stall(Host::Part::lane_logs, 60'000);
+  const std::uint64_t stashed = clients.ask(0, entity_at(hosts, 2, "script/g"), {.before = "gate;"});
+  const std::uint64_t uncounted = clients.ask(0, durable, {});
+  hosts.run_for(100);
+  hosts.crash(2);
+  const auto is_noticed = [&] { return hosts.world().is_seen_gone(0, 2) ? "" : "nobody notices a crash"; };
+  if (!clients.wait_until(30'000, is_noticed)) return;
+  for (const std::uint64_t ask : {stashed, uncounted}) {
+    if (!wait_for_outcome(clients, ask, 40)) return;
+    if (clients.outcome(ask).value_or("").find("may have run") == std::string::npos)
+      return hosts.oracle().breach("an asker is not told that its ask may have run");
+  }
+  if (wait_for_reply(hosts, clients, clients.ask(0, durable, {}), 4'000)) clients.check_in_quiet();
+}
+
+// Its membership, its keeper and its logs go on.
+void owner_without_turns_is_forced(HostsWorld& hosts, Clients& clients) {
+  if (!begin_with(3, hosts, clients)) return;
+  hosts.oracle().expect_faults();
+  const std::string entity = entity_at(hosts, 2, "diary/a");
+  clients.send_for(500);
+  if (!wait_for_reply(hosts, clients, clients.ask(0, entity, {}), 1'000)) return;
+  hosts.host(2)->stall(Host::Part::lanes, 4 * handover_timeout_ms);
+  const std::uint64_t stuck = clients.ask(0, entity, {});
+  hosts.leave(2);
+  clients.send_for(1'000);
+  const std::uint64_t next = clients.ask(0, entity, {});
+  if (!wait_for_reply(hosts, clients, next, handover_timeout_ms + 1'000) ||
+      !wait_for_outcome(clients, stuck, 0))
+    return;
+  if (clients.send_until(30'000, [&] { return hosts.disorder_of_shards(); })) clients.check_in_quiet();
+}
+
+// The one lane of node 0 floods node 2, and asks node 1.
+void full_host_costs_one_hold(HostsWorld& hosts, Clients& clients) {
+  if (!begin_with(3, hosts, clients)) return;
+  hosts.oracle().expect_faults();
+  const std::string full = entity_at(hosts, 2, "script/a");
+  const std::string well = entity_at(hosts, 1, "script/a");
+  hosts.host(2)->stall(Host::Part::lanes, 6 * tell_hold_ms);
+  const std::string filling = ";note " + std::string(512 * 1024, 'x');
+  std::int64_t delayed_ms = 0;
+  for (int round = 0; round < 48; ++round) {
+    clients.tell(0, full, {.after = filling});
+    const std::int64_t asked_ms = hosts.world().now_ms();
+    if (!wait_for_reply(hosts, clients, clients.ask(0, well, {}), 2 * tell_hold_ms)) return;
+    delayed_ms += std::max<std::int64_t>(hosts.world().now_ms() - asked_ms - 60, 0);
+  }
+  if (delayed_ms > tell_hold_ms)
+    return hosts.oracle().breach("asks to another host wait " + std::to_string(delayed_ms) + " ms");
+  if (hosts.dead_letters() == 0) return hosts.oracle().breach("a queue takes more than its bound");
+  clients.check_in_quiet();
+  wait_for_reply(hosts, clients, clients.ask(0, full, {}), 100);
+}
+
+}  // namespace
+
+const std::vector<Scenario>& stories() {
+  static const std::vector<Scenario> all = {
+      {"messages_in_every_phase_then_silence", messages_in_every_phase_then_silence, 12, 3},
+      {"away_and_back_at_once", away_and_back_at_once, 8, 4},
+      {"tokens_outlast_their_asker", tokens_outlast_their_asker, 4, 3},
+      {"asks_end_when_their_home_dies", asks_end_when_their_home_dies, 4, 3},
+      {"owner_without_turns_is_forced", owner_without_turns_is_forced, 4, 3},
+      {"full_host_costs_one_hold", full_host_costs_one_hold, 2, 3},
+  };
+  return all;
+}
+
+}  // namespace shoal::sim::hosts
