@@ -37,6 +37,7 @@ class Child:
                 preexec_fn=lambda: c_library.prctl(PR_SET_PDEATHSIG, signal.SIGKILL),
             )
         self._descriptor = os.pidfd_open(self._process.pid)
+        self._is_told = False
 
     def fileno(self):
         """Readable once the program has ended."""
@@ -60,14 +61,19 @@ class Child:
         if self.exit_code() is not None:
             raise self.failure(f"ended with exit code {self.exit_code()}")
 
+    def tell_to_stop(self, number):
+        """Once only: a second signal would force a host's stop."""
+        if not self._is_told and self.exit_code() is None:
+            self._process.send_signal(number)
+        self._is_told = True
+
     def stop(self, stops, number, grace_seconds):
         """Ends the program with a signal, by force after the grace time or at another stop signal.
 
         Gives its exit code.
         """
         deadline = time.monotonic() + grace_seconds
-        if self.exit_code() is None:
-            self._process.send_signal(number)
+        self.tell_to_stop(number)
         while self.exit_code() is None:
             again = stops.take(deadline - time.monotonic(), also=[self])
             if self.exit_code() is None and (again is not None or time.monotonic() >= deadline):

@@ -1,14 +1,19 @@
-"""The demo: an embedded Kafka (or yours), a host with the aircraft module, and a month of real flights.
+"""The demo: three hosts share the aircraft of a month of real flights. One is killed, and a fourth joins.
 
-Starts everything, shows a live line, asks two aircraft for their state, prints totals, stops everything in
-order and leaves nothing behind. README.md beside this file says more. Needs Python 3.11 alone.
+Starts an embedded Kafka (or uses yours), shows a live line, checks every aircraft against the file, stops
+everything in order and leaves nothing behind. README.md beside this file says more. Needs Python 3.11 alone.
 """
 
 import argparse
+import collections
+import contextlib
+import csv
+import functools
+import gzip
+import itertools
 import json
 import os
 import signal
-import socket
 import sys
 import tempfile
 import time
@@ -16,25 +21,24 @@ import time
 sys.dont_write_bytecode = True
 
 from child import Child, ChildFailed  # noqa: E402
-from host_status import Rates, live_text, read_status  # noqa: E402
+from host import Host, NoAnswer  # noqa: E402
 from live_line import LiveLine  # noqa: E402
+from progress import Progress  # noqa: E402
 from stop import Stopped, StopSignals  # noqa: E402
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 FLIGHTS = os.path.join(ROOT, "tests", "data", "flights-2013.csv.gz")
 TOPICS = ("flights", "alerts", "flights.dead-letters")
 PARTITIONS = 8
-MANAGEMENT_PORT = 8558
 JANUARY_RECORDS = 27_004
 YEAR_RECORDS = 336_776
-RECORDS_PER_SECOND = 4_000
+RECORDS_PER_SECOND = 3_000
 # One with a usual month, and the one with January's longest delay.
 AIRCRAFT = ("N14228", "N384HA")
 
-START_SECONDS = 30
-FEED_SECONDS_BEYOND_SCHEDULE = 60
-DRAIN_SECONDS = 60
-LOOK_SECONDS = 0.5
+STEP_SECONDS = 90  # the longest that any one step may take
+POLL_SECONDS = 0.05
+LINE_SECONDS = 1.0
 HOST_GRACE_SECONDS = 30
 OTHER_GRACE_SECONDS = 10
 
@@ -58,10 +62,10 @@ def parse_arguments(arguments):
         "--shoal", default=os.path.join(ROOT, "build", "release", "shoal"), help="the shoal binary"
     )
     parser.add_argument(
-        "--config", default=os.path.join(ROOT, "configs", "aircraft.toml"), help="the host's config"
+        "--config", default=os.path.join(ROOT, "configs", "aircraft.toml"), help="the hosts' config"
     )
     parser.add_argument(
-        "--set", action="append", default=[], metavar="KEY=VALUE", help="passed to the host"
+        "--set", action="append", default=[], metavar="KEY=VALUE", help="passed to each host"
     )
     options = parser.parse_args(arguments)
     if not 1 <= options.records <= YEAR_RECORDS or options.rate <= 0:
@@ -69,17 +73,15 @@ def parse_arguments(arguments):
     return options
 
 
-def free_port():
-    """The one that `shoal top` and its like look at by themselves, if nobody has it."""
-    for port in (MANAGEMENT_PORT, 0):
-        with socket.socket() as listener:
-            listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-            try:
-                listener.bind(("127.0.0.1", port))
-                return listener.getsockname()[1]
-            except OSError:
-                continue
-    raise DemoFailed("this machine has no free port")
+def flights_by_tailnum(records):
+    """What the aircraft must have counted in the end, from the file alone."""
+    with gzip.open(FLIGHTS, "rt", encoding="utf-8", newline="") as file:
+        tailnums = [row["tailnum"] for row in itertools.islice(csv.DictReader(file), records)]
+    return collections.Counter(tailnum for tailnum in tailnums if tailnum not in ("", "NA"))
+
+
+def shares_text(homes):
+    return ", ".join(f"{letter} has {count}" for letter, count in sorted(collections.Counter(homes).items()))
 
 
 class Demo:
@@ -89,11 +91,12 @@ class Demo:
         self._directory = directory
         self._line = LiveLine()
         self._kafka = None
-        self._host = None
+        self._hosts = []  # those that run
         self._feed = None
         self._short = None
         self._bootstrap = options.kafka
-        self._management = f"127.0.0.1:{free_port()}"
+        self._progress = None  # there while the live line is shown
+        self._line_due = 0.0
 
     def run(self):
         if not os.access(self._options.shoal, os.X_OK):
@@ -102,11 +105,20 @@ class Demo:
             self._check_topics()
         else:
             self._start_kafka()
-        self._start_host()
-        seconds = self._feed_and_watch()
-        self._ask_aircraft()
-        self._print_totals(seconds)
+        self._start_cluster()
+        flights = flights_by_tailnum(self._options.records)
+        earlier = self._earlier_flights(flights)
+        self._start_feed()
+        self._kill_host()
+        self._add_host()
+        self._finish_feed()
+        self._check_aircraft(flights, earlier)
+        self._show_aircraft()
         self._stop_in_order()
+
+    def _say(self, text):
+        self._line.end()
+        print(text)
 
     # --- Starting
 
@@ -115,14 +127,10 @@ class Demo:
         topics = [word for topic in TOPICS for word in ("--topic", f"{topic}:{PARTITIONS}")]
         command = [self._options.shoal, "dev", "kafka", *topics, "--bootstrap-file", bootstrap_file]
         self._kafka = Child("embedded Kafka", command, self._directory)
-        deadline = time.monotonic() + START_SECONDS
-        while not os.path.exists(bootstrap_file):
-            self._wait(
-                0.05, deadline, lambda: self._kafka.failure(f"did not start within {START_SECONDS} s")
-            )
+        self._wait(lambda: os.path.exists(bootstrap_file), "start", self._kafka)
         with open(bootstrap_file, encoding="utf-8") as file:
             self._bootstrap = file.read().strip()
-        print(f"embedded Kafka at {self._bootstrap}")
+        self._say(f"embedded Kafka at {self._bootstrap}")
 
     def _check_topics(self):
         """A feed of no rows checks broker and topic and names the command that creates a missing one."""
@@ -132,157 +140,201 @@ class Demo:
                 raise DemoFailed(
                     f"the demo needs topic {topic} on your broker:\n{check.errors().strip()}"
                 )
-        print(f"your Kafka at {self._bootstrap}")
+        self._say(f"your Kafka at {self._bootstrap}")
 
-    def _start_host(self):
+    def _start_host(self, letter):
         settings = [
             f"kafka.bootstrap_servers={self._bootstrap}",
-            f"node.data_dir={os.path.join(self._directory, 'data')}",
-            f"node.management_port={self._management.rpartition(':')[2]}",
+            f"journal.directory={self._directory}/journal",
+            "cluster.members_min=3",
             "sources.0.lost_journal=continue",  # that of the run before went with its directory
             *self._options.set,
         ]
         command = [self._options.shoal, "run", "--config", self._options.config]
         command += [word for setting in settings for word in ("--set", setting)]
-        self._host = Child("the host", command, self._directory)
-        deadline = time.monotonic() + START_SECONDS
-        status = None
-        while status is None or not status.ready:
-            reasons = "nothing answers" if status is None else "; ".join(status.reasons)
-            late = f"was not ready within {START_SECONDS} s ({reasons})"
-            self._wait(0.05, deadline, lambda what=late: self._host.failure(what))
-            status = read_status(self._management)
-        print(f"host with module aircraft, management at {self._management}")
+        self._hosts.append(Host(letter, command, self._directory, self._hosts))
+        return self._hosts[-1]
+
+    def _start_cluster(self):
+        for letter in "abc":
+            self._start_host(letter)
+        for host in self._hosts:
+            self._wait(host.is_ready, "get ready", host)
+        homes = self._wait(self._even_homes, "see the shards shared")
+        self._say("hosts " + ", ".join(f"{host.letter} at {host.management}" for host in self._hosts))
+        self._say(f"they share the {len(homes)} shards of type aircraft: {shares_text(homes)}")
+
+    def _open_homes(self):
+        """The home of each shard, once all are open on hosts that run."""
+        homes = self._hosts[0].homes()
+        return homes if homes and set(homes) <= {host.letter for host in self._hosts} else None
+
+    def _even_homes(self):
+        """The same, once each host has its share."""
+        homes = self._open_homes() or []
+        counts = [homes.count(host.letter) for host in self._hosts]
+        return homes if max(counts) - min(counts) <= 1 else None
+
+    def _earlier_flights(self, tailnums):
+        """What aircraft have counted of records that a stopped run has left in the topic."""
+        self._wait(self._is_through, "get through the topic")
+        counts = self._wait(lambda: [host.counts() for host in self._hosts], "answer")
+        if not any(each.taken for each in counts):
+            return collections.Counter()
+        return {tailnum: self._flights_of(self._hosts[0], tailnum) for tailnum in tailnums}
 
     # --- The month
 
     def _feed_command(self, topic, limit):
-        columns = [
-            "--topic",
-            topic,
-            "--key",
-            "tailnum",
-            "--bootstrap",
-            self._bootstrap,
-            "--limit",
-            str(limit),
-        ]
-        return [self._options.shoal, "feed", "csv", FLIGHTS, *columns]
+        target = ["--topic", topic, "--key", "tailnum", "--bootstrap", self._bootstrap]
+        return [self._options.shoal, "feed", "csv", FLIGHTS, *target, "--limit", str(limit)]
 
-    def _feed_and_watch(self):
-        """Replays the flights and shows the line until all are finished; the seconds that took."""
+    def _start_feed(self):
         options = self._options
-        print(f"replaying {options.records:,} flights at {options.rate:,.0f}/s")
-        began = time.monotonic()
-        rates = Rates(self._status(), began)
+        self._say(f"replaying {options.records:,} flights at {options.rate:,.0f}/s")
         command = [*self._feed_command("flights", options.records), "--rate", str(options.rate)]
         self._feed = Child("the feed", command, self._directory)
-        deadline = began + options.records / options.rate + FEED_SECONDS_BEYOND_SCHEDULE
-        while self._feed.exit_code() is None:
-            self._wait(
-                LOOK_SECONDS, deadline, lambda: self._feed.failure("did not end in time"), [self._feed]
-            )
-            self._show(rates)
-        if self._feed.exit_code() != 0:
-            raise self._feed.failure(f"ended with exit code {self._feed.exit_code()}")
+        self._progress = Progress(time.monotonic())
+        self._line_due = time.monotonic() + LINE_SECONDS
 
-        self._drain()
-        seconds = time.monotonic() - began
-        self._line.end()
-        return seconds
+    def _feed_seconds(self):
+        return self._options.records / self._options.rate + STEP_SECONDS
 
-    def _drain(self):
-        """Until every record is finished and every alert acknowledged, which comes after the record where
-        the log holds both. The lag alone may be that of a moment before the feed's end."""
-        deadline = time.monotonic() + DRAIN_SECONDS
-        status = self._status()
-        while not status.is_through(self._options.records):
-            late = f"was not through after {DRAIN_SECONDS} s (lag {status.lag}, in flight {status.in_flight})"
-            self._wait(0.1, deadline, lambda what=late: self._host.failure(what))
-            status = self._status()
+    def _kill_host(self):
+        """The first host stays: it is the one that a user's commands reach."""
+        enough = self._options.records / 5
+        self._wait(lambda: self._progress.finished() >= enough, "take flights", seconds=self._feed_seconds())
+        victim = self._hosts.pop(1)
+        victim.stop(self._stops, signal.SIGKILL, OTHER_GRACE_SECONDS)
+        began = time.monotonic()
+        self._say(f"kill -9 host {victim.letter}")
+        homes = self._wait(self._open_homes, "see its shards taken over")
+        self._say(f"its shards are open again after {time.monotonic() - began:.1f} s: {shares_text(homes)}")
+        # The cluster would remove it after 20 s. Until then no new host becomes a full member.
+        self._say(f"shoal cluster down {victim.letter}")
+        self._command(self._hosts[0], "cluster", "down", victim.letter)
 
-    def _status(self):
-        status = read_status(self._management)
-        if status is None:
-            self._host.check_running()
-            raise self._host.failure(f"does not answer at {self._management}")
-        return status
+    def _add_host(self):
+        began = time.monotonic()
+        host = self._start_host("d")
+        self._say(f"host {host.letter} joins at {host.management}")
+        self._wait(host.is_ready, "get ready", host)
+        homes = self._wait(self._even_homes, "see the shards shared")
+        self._say(f"it has its share after {time.monotonic() - began:.1f} s: {shares_text(homes)}")
 
-    def _show(self, rates):
-        status = self._status()
-        self._line.show(live_text(status, rates.next(status, time.monotonic())))
-        return status
+    def _finish_feed(self):
+        self._wait(lambda: self._feed.exit_code() == 0, "end", self._feed, self._feed_seconds())
+        self._wait(self._is_through, "get through the topic")
+        self._progress = None
 
-    def _ask_aircraft(self):
-        for tailnum in AIRCRAFT:
-            command = [
-                self._options.shoal,
-                "ask",
-                "aircraft",
-                tailnum,
-                "summary",
-                "--management",
-                self._management,
-            ]
-            answer = self._run("the question to " + tailnum, command)
-            if answer.exit_code() != 0:
-                raise answer.failure(f"ended with exit code {answer.exit_code()}")
-            summary = json.loads(answer.output())
-            print(f"aircraft {tailnum}: {json.dumps(summary)}")
+    def _is_through(self):
+        """Every record is finished and every alert acknowledged, as of the hosts' last look at the topic."""
+        counts = [host.counts() for host in self._hosts]
+        return all(each.lag == 0 and each.in_flight == 0 for each in counts)
 
-    def _print_totals(self, seconds):
-        status = self._status()
-        print(
-            f"totals: {status.taken:,} records, {status.dead_letters:,} dead letters (rows without tailnum), "
-            f"{status.entities:,} aircraft, {status.alerts:,} alerts, {seconds:.1f} s"
+    def _show_line(self):
+        if self._progress is None or time.monotonic() < self._line_due:
+            return
+        self._line_due = time.monotonic() + LINE_SECONDS
+        living = {}
+        for host in self._hosts:
+            with contextlib.suppress(NoAnswer):  # one that has just been started
+                living[host.letter] = host.counts()
+        if living:
+            self._line.show(self._progress.text(living, time.monotonic()))
+
+    # --- The aircraft
+
+    def _flights_of(self, host, tailnum, at_least=0):
+        def summary():
+            answer = host.summary(tailnum)
+            return answer if answer["flights"] >= at_least else None
+
+        return self._wait(summary, f"see {at_least} flights of aircraft {tailnum}", host)["flights"]
+
+    def _check_aircraft(self, flights, earlier):
+        """Asks every aircraft, at each host in turn. The last records may still be on their way."""
+        for (tailnum, count), host in zip(flights.items(), itertools.cycle(self._hosts)):
+            wanted = earlier[tailnum] + count
+            counted = self._flights_of(host, tailnum, wanted)
+            if counted != wanted:
+                raise DemoFailed(f"aircraft {tailnum} has counted {counted} flights instead of {wanted}")
+        self._say(
+            f"checked: {len(flights):,} aircraft have counted {flights.total():,} flights, none lost, none "
+            f"twice ({self._options.records - flights.total():,} rows have no tailnum)"
         )
+
+    def _show_aircraft(self):
+        for tailnum, host in zip(AIRCRAFT, (self._hosts[0], self._hosts[-1])):
+            summary = self._wait(functools.partial(host.summary, tailnum), "answer", host)
+            self._say(f"{tailnum}, asked at {host.letter}: {json.dumps(summary)}")
 
     # --- Waiting and stopping
 
     def _run(self, name, command):
         """A short command, to its end."""
         child = self._short = Child(name, command, self._directory)
-        deadline = time.monotonic() + START_SECONDS
-        while child.exit_code() is None:
-            self._wait(START_SECONDS, deadline, lambda: child.failure("did not end in time"), [child])
+        self._wait(lambda: child.exit_code() is not None, "end", child)
         child.close()
         return child
 
-    def _wait(self, seconds, deadline, late, also=()):
-        """Raises what ends the demo early: a stop signal, a program that died, `late()` at the deadline."""
-        self._stops.wait(min(seconds, max(deadline - time.monotonic(), 0)), also)
-        for child in (self._kafka, self._host):
+    def _command(self, host, *words):
+        command = [self._options.shoal, *words, "--management", host.management]
+        child = self._run("shoal " + " ".join(words), command)
+        if child.exit_code() != 0:
+            raise child.failure(f"ended with exit code {child.exit_code()}")
+
+    def _wait(self, condition, verb, child=None, seconds=STEP_SECONDS):
+        """The first true value of `condition()`. Raises what ends the demo early: a stop signal, a program
+        that died, or that `child` (else the first host) did not do what `verb` says in time."""
+        deadline = time.monotonic() + seconds
+        pause = 0
+        while True:
+            self._stops.wait(pause)
+            self._check_programs()
+            self._show_line()
+            try:
+                value, why = condition(), ""
+            except NoAnswer as silence:
+                value, why = None, f" ({silence})"
+            if value:
+                return value
+            if time.monotonic() >= deadline:
+                raise (child or self._hosts[0]).failure(f"did not {verb} within {seconds:.0f} s{why}")
+            pause = POLL_SECONDS
+
+    def _check_programs(self):
+        for child in filter(None, (self._kafka, *self._hosts)):
+            child.check_running()
+        if self._feed is not None and self._feed.exit_code():
+            self._feed.check_running()
+
+    def _stop_all(self):
+        """The reverse of the start. Hosts finish what they have taken, so Kafka goes last. They stop
+        together, so that no shard moves to a host that is about to go."""
+        for child, number in ((self._short, signal.SIGTERM), (self._feed, signal.SIGINT)):
             if child is not None:
-                child.check_running()
-        if time.monotonic() >= deadline:
-            raise late()
+                child.stop(self._stops, number, OTHER_GRACE_SECONDS)
+        for host in self._hosts:
+            host.tell_to_stop(signal.SIGTERM)
+        for host in self._hosts:
+            host.stop(self._stops, signal.SIGTERM, HOST_GRACE_SECONDS)
+        if self._kafka is not None:
+            self._kafka.stop(self._stops, signal.SIGTERM, OTHER_GRACE_SECONDS)
 
     def _stop_in_order(self):
-        """The reverse of the start. The host finishes what it has taken, so Kafka goes last."""
-        print("stopping")
-        code = self._host.stop(self._stops, signal.SIGTERM, HOST_GRACE_SECONDS)
-        if code != 0:
-            raise self._host.failure(
-                f"ended with exit code {code} instead of 0 when it was asked to stop"
-            )
-        if self._kafka is not None:
-            code = self._kafka.stop(self._stops, signal.SIGTERM, OTHER_GRACE_SECONDS)
-            if code != 0:
-                raise self._kafka.failure(
-                    f"ended with exit code {code} instead of 0 when it was asked to stop"
+        self._say("stopping")
+        self._stop_all()
+        for child in filter(None, (*self._hosts, self._kafka)):
+            if child.exit_code() != 0:
+                raise child.failure(
+                    f"ended with exit code {child.exit_code()} instead of 0 when it was asked to stop"
                 )
-        print("stopped, nothing is left behind")
+        self._say("stopped, nothing is left behind")
 
     def end(self):
         """Whatever is still running ends. For every way out."""
-        for child, number, grace in (
-            (self._short, signal.SIGTERM, OTHER_GRACE_SECONDS),
-            (self._feed, signal.SIGINT, OTHER_GRACE_SECONDS),
-            (self._host, signal.SIGTERM, HOST_GRACE_SECONDS),
-            (self._kafka, signal.SIGTERM, OTHER_GRACE_SECONDS),
-        ):
-            if child is not None:
-                child.stop(self._stops, number, grace)
+        self._stop_all()
         self._line.end()
 
 
@@ -297,7 +349,7 @@ def main(arguments):
         except Stopped as stopped:
             print(f"\n{stopped}: stopping", file=sys.stderr)
             return 128 + stopped.number
-        except (DemoFailed, ChildFailed) as failed:
+        except (DemoFailed, ChildFailed, OSError) as failed:
             demo.end()
             print(f"demo: {failed}", file=sys.stderr)
             return 1

@@ -1,4 +1,4 @@
-"""The README's own lines of *Your first module* work: they run in a fresh copy, and print what the page says.
+"""The README's lines of a first module and cluster work: they run in a fresh copy, and print what it says.
 
 All steps run in one bash with -e, in a copy of the project without its build, below a temporary home.
 """
@@ -14,7 +14,7 @@ import unittest
 from first_module import missing, section, steps
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-HEADING = "Your first module"
+HEADINGS = ("Your first module", "Your first cluster")
 SECONDS_MAX = 3500  # a whole release build, where the compiler cache is empty
 END_OF_STEP = "----- end of a step -----"
 
@@ -43,7 +43,8 @@ class FirstModule(unittest.TestCase):
     def setUp(self):
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="shoal-readme-"))
         self.addCleanup(shutil.rmtree, self.folder, ignore_errors=True)
-        self.steps = steps(section((ROOT / "README.md").read_text(encoding="utf-8"), HEADING))
+        page = (ROOT / "README.md").read_text(encoding="utf-8")
+        self.steps = [step for heading in HEADINGS for step in steps(section(page, heading))]
         skipped = shutil.ignore_patterns("build", ".git", "__pycache__", "shoal-data")
         shutil.copytree(ROOT, self.folder / "shoal", ignore=skipped, symlinks=True)
         (self.folder / "home").mkdir()

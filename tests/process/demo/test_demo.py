@@ -1,4 +1,4 @@
-"""Goal: the demo shows the right numbers and leaves nothing behind, on every way out.
+"""Goal: the demo loses a host, gains one, shows the right numbers and leaves nothing behind on every way out.
 
 Method: it runs as a user runs it, in a pipe and in a terminal, with an embedded Kafka and with another one.
 Its numbers are compared with an own calculation over the CSV file. Every process it starts carries a mark in
@@ -25,15 +25,14 @@ import uuid
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 SHOAL = os.environ["SHOAL_BINARY"]
 MODULE = os.environ["SHOAL_AIRCRAFT_MODULE"]
+FLIGHTS = ROOT / "tests" / "data" / "flights-2013.csv.gz"
 MARK = "SHOAL_DEMO_TEST_MARK"
 JANUARY = 27_004
 TOPICS = ["--topic", "flights:8", "--topic", "alerts:8", "--topic", "flights.dead-letters:8"]
 
 
 def flights(records):
-    with gzip.open(
-        ROOT / "tests" / "data" / "flights-2013.csv.gz", "rt", encoding="utf-8", newline=""
-    ) as file:
+    with gzip.open(FLIGHTS, "rt", encoding="utf-8", newline="") as file:
         yield from itertools.islice(csv.DictReader(file), records)
 
 
@@ -43,11 +42,10 @@ def whole(text):
 
 @functools.cache
 def calculate(records):
-    """The module's rules, written again: the summaries by tailnum, and the totals."""
-    aircraft, alerts, dead_letters = {}, 0, 0
+    """The module's rules, written again: the summaries by tailnum."""
+    aircraft = {}
     for row in flights(records):
         if row["tailnum"] in ("NA", ""):
-            dead_letters += 1
             continue
         state = aircraft.setdefault(
             row["tailnum"],
@@ -71,13 +69,7 @@ def calculate(records):
             state["arr_delay_minutes"] += delay
             longest = state["longest_delay_minutes"]
             state["longest_delay_minutes"] = delay if longest is None else max(longest, delay)
-            alerts += delay >= 180
-    return aircraft, {
-        "records": records,
-        "dead letters": dead_letters,
-        "aircraft": len(aircraft),
-        "alerts": alerts,
-    }
+    return aircraft
 
 
 def processes_with(mark):
@@ -130,41 +122,60 @@ class DemoTest(unittest.TestCase):
         return kafka.stdout.readline().removeprefix("bootstrap servers: ").strip()
 
     def check_numbers(self, output, records):
-        aircraft, totals = calculate(records)
-        shown = re.search(r"^totals: (.*)$", output, re.MULTILINE)
-        self.assertIsNotNone(shown, output)
-        numbers = {
-            name: int(number.replace(",", ""))
-            for number, name in re.findall(
-                r"([\d,]+) (records|dead letters|aircraft|alerts)\b", shown.group(1)
-            )
-        }
-        self.assertEqual(numbers, totals)
-        summaries = dict(re.findall(r"^aircraft (\w+): (.*)$", output, re.MULTILINE))
+        aircraft = calculate(records)
+        counted = sum(state["flights"] for state in aircraft.values())
+        self.assertIn(
+            f"checked: {len(aircraft):,} aircraft have counted {counted:,} flights, none lost, none twice "
+            f"({records - counted:,} rows have no tailnum)",
+            output,
+        )
+        summaries = dict(re.findall(r"^(\w+), asked at \w: (.*)$", output, re.MULTILINE))
         self.assertEqual(set(summaries), {"N14228", "N384HA"})
         for tailnum, text in summaries.items():
             self.assertEqual(json.loads(text), aircraft[tailnum], tailnum)
             self.assertNotRegex(text, r"\d\.\d")
 
     def test_january_in_a_pipe(self):
-        # The feed takes nearly 7 s, so that a demo which stalls still shows several lines.
-        code, output, errors = self.finish(self.start("--rate", "4000"))
+        # The feed takes 9 s, so that a demo which stalls still shows several lines.
+        code, output, errors = self.finish(self.start())
         self.assertEqual(code, 0, output + errors)
         self.check_numbers(output, JANUARY)
-        line = (
-            r"^in [\d,]+/s  done [\d,]+/s  lag ([\d,]+|\?)  entities [\d,]+  "
-            r"p50 [\d,.]+ µs  p99 [\d,.]+ µs  alerts out [\d,]+$"
-        )
+        for step in (
+            r"they share the 8 shards of type aircraft: a has [23], b has [23], c has [23]",
+            r"its shards are open again after [\d.]+ s: a has \d, c has \d",
+            r"it has its share after [\d.]+ s: a has [23], c has [23], d has [23]",
+        ):
+            self.assertRegex(output, f"(?m)^{step}$")
+        line = r"^done [\d,]+/s  lag [\d,]+  p99 [\d,]+ µs  alerts [\d,]+  aircraft:( +[a-d] [\d,]+)+$"
         self.assertGreaterEqual(len(re.findall(line, output, re.MULTILINE)), 3, output)
         self.assertNotIn("\r", output)
         self.assertEqual(errors, "")
 
     def test_another_kafka_twice(self):
         kafka = self.start_kafka(TOPICS)
-        for _ in range(2):
-            code, output, errors = self.finish(self.start("--kafka", kafka, "--rate", "15000"))
-            self.assertEqual(code, 0, output + errors)
-            self.check_numbers(output, JANUARY)
+        arguments = ["--kafka", kafka, "--records", "5000", "--rate", "2500"]
+        code, output, errors = self.finish(self.start(*arguments))
+        self.assertEqual(code, 0, output + errors)
+        self.check_numbers(output, 5000)
+        # As a run leaves them that is stopped. They fly, and do not spoil the check.
+        left = ["--topic", "flights", "--key", "tailnum", "--bootstrap", kafka, "--limit", "1"]
+        subprocess.run([SHOAL, "feed", "csv", FLIGHTS, *left], check=True, capture_output=True)
+        code, output, errors = self.finish(self.start(*arguments))
+        self.assertEqual(code, 0, output + errors)
+        flown = calculate(5000)["N14228"]["flights"] + 1
+        self.assertIn(f'N14228, asked at a: {{"flights": {flown},', output)
+
+    def test_flights_that_count_twice_are_found(self):
+        kafka = self.start_kafka(TOPICS)
+        process = self.start("--kafka", kafka, "--records", "2000", "--rate", "500")
+        self.wait_for_line(process)
+        process.send_signal(signal.SIGSTOP)
+        again = ["--topic", "flights", "--key", "tailnum", "--bootstrap", kafka, "--limit", "1"]
+        subprocess.run([SHOAL, "feed", "csv", FLIGHTS, *again], check=True, capture_output=True)
+        process.send_signal(signal.SIGCONT)
+        code, output, errors = self.finish(process)
+        self.assertEqual(code, 1, output + errors)
+        self.assertIn("aircraft N14228 has counted 2 flights instead of 1", errors)
 
     def test_a_missing_topic_names_the_command(self):
         kafka = self.start_kafka(["--topic", "flights:8"])
@@ -181,15 +192,13 @@ class DemoTest(unittest.TestCase):
     def test_a_host_that_does_not_start(self):
         code, output, errors = self.finish(self.start("--set", "node.no_such_key=1"))
         self.assertEqual(code, 1, output + errors)
-        self.assertIn("the host ended with exit code 78", errors)
+        self.assertRegex(errors, "host [abc] ended with exit code 78")
         self.assertIn("no_such_key", errors)
 
-    def test_a_host_that_is_killed(self):
+    def test_a_host_that_somebody_else_kills(self):
         process = self.start("--rate", "500")
         self.wait_for_line(process)
-        hosts = [
-            number for number, words in processes_with(self.mark).items() if words[:2] == [SHOAL, "run"]
-        ]
+        hosts = [number for number, words in processes_with(self.mark).items() if "node.name=a" in words]
         self.assertEqual(len(hosts), 1)
         host = os.pidfd_open(hosts[0])
         self.addCleanup(os.close, host)
@@ -200,7 +209,7 @@ class DemoTest(unittest.TestCase):
         process.send_signal(signal.SIGCONT)
         code, output, errors = self.finish(process)
         self.assertEqual(code, 1, output + errors)
-        self.assertIn("the host ended with exit code -9", errors)
+        self.assertIn("host a ended with exit code -9", errors)
 
     def test_stop_signals(self):
         for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
@@ -250,15 +259,15 @@ class DemoTest(unittest.TestCase):
         self.assertEqual(process.wait(), 0, shown + process.stderr.read())
         process.stderr.close()
         self.check_nothing_left()
-        self.assertGreaterEqual(shown.count(b"\rin "), 3, shown)
+        self.assertGreaterEqual(shown.count(b"\rdone "), 3, shown)
         self.assertEqual(shown.count(b"\n") - shown.count(b"\r\n"), 0)
-        self.assertIn(b"totals: 5,000 records", shown)
+        self.assertIn(b"none lost, none twice", shown)
 
     @staticmethod
     def wait_for_line(process):
         """Until the live line shows that the walk is under way."""
         for line in process.stdout:
-            if "done" in line:
+            if line.startswith("done"):
                 return
         raise AssertionError("the demo ended before it showed a line: " + process.stderr.read())
 
