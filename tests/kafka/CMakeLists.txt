@@ -18,7 +18,7 @@ set(environment SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_AIRCRAFT_MODULE=$<TARGET
     SHOAL_ECHO_MODULE=$<TARGET_FILE:echo> SHOAL_OVERLOAD_MODULE=$<TARGET_FILE:overload>
     SHOAL_DURABLE_MODULE=$<TARGET_FILE:test_module_durable> SHOAL_LOGBOOK_MODULE=$<TARGET_FILE:logbook>
     SHOAL_SCRIPT_MODULE=$<TARGET_FILE:test_module_script> SHOAL_MOVING_HOST=$<TARGET_FILE:moving_host>
-    SHOAL_KEEPER_MODULE=$<TARGET_FILE:test_module_keeper>)
+    SHOAL_KEEPER_MODULE=$<TARGET_FILE:test_module_keeper> SHOAL_BANK_MODULE=$<TARGET_FILE:test_module_bank>)
 
 # shoal_kafka_test(NAME TIMEOUT seconds COMMAND…): a program that starts or is given a broker. As many run at
 # a time as tests/resources.json has brokers. All together they take the longest, so they begin first.
@@ -39,6 +39,7 @@ shoal_kafka_test(behaviours TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test
 shoal_kafka_test(blocking TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_blocking.py)
 shoal_kafka_test(broker_faults TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_broker_faults.py)
 shoal_kafka_test(cluster_sources TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_cluster_sources.py)
+shoal_kafka_test(cluster_year TIMEOUT 1800 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_cluster_year.py)
 shoal_kafka_test(dead_letters TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_dead_letters.py)
 shoal_kafka_test(durable_kill TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_durable_kill.py)
 shoal_kafka_test(entity_life TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_entity_life.py)

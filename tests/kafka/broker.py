@@ -30,8 +30,8 @@ CLASSES = requirements.JARS / "classes.jsa"
 SETTINGS = """
 process.roles=broker,controller
 node.id=1
-listeners=PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller}
-advertised.listeners=PLAINTEXT://127.0.0.1:{port}
+listeners=PLAINTEXT://{ip}:{port},CONTROLLER://127.0.0.1:{controller}
+advertised.listeners=PLAINTEXT://{ip}:{port}
 controller.listener.names=CONTROLLER
 controller.quorum.voters=1@127.0.0.1:{controller}
 log.dirs={folder}/data
@@ -78,18 +78,19 @@ def free_ports(count):
 
 
 class Broker:
-    def __init__(self, settings=None, port=None, format_options=(), heap=HEAP):
+    def __init__(self, settings=None, port=None, format_options=(), heap=HEAP, ip="127.0.0.1"):
         """`settings`: broker properties that replace or add to those above, with the same places to fill;
-        `format_options`: of the storage's first formatting."""
+        `format_options`: of the storage's first formatting; `ip`: where clients reach it."""
         self.heap = heap
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="shoal-kafka-"))
         self.log_path = self.folder / "broker.log"
         self.port, self.controller = free_ports(2)
         self.port = port or self.port
-        self.bootstrap = f"127.0.0.1:{self.port}"
+        self.ip = ip
+        self.bootstrap = f"{ip}:{self.port}"
         self.process = None
         text = SETTINGS + "".join(f"{name}={value}\n" for name, value in (settings or {}).items())
-        text = text.format(port=self.port, controller=self.controller, folder=self.folder)
+        text = text.format(ip=ip, port=self.port, controller=self.controller, folder=self.folder)
         (self.folder / "server.properties").write_text(text, encoding="utf-8")
         if format_options:
             self.java("kafka.tools.StorageTool", "format", "-t", CLUSTER_ID, *format_options, "-c")
@@ -134,7 +135,7 @@ class Broker:
         if self.process.poll() is not None:
             raise RuntimeError("the broker has ended: " + child.log_tail(self.log_path))
         try:
-            socket.create_connection(("127.0.0.1", self.port), 1).close()
+            socket.create_connection((self.ip, self.port), 1).close()
             quiet = {"bootstrap.servers": self.bootstrap, "log_level": 0}
             return len(AdminClient(quiet).list_topics(timeout=2).brokers) == brokers
         except (OSError, KafkaException):

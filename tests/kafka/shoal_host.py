@@ -2,7 +2,7 @@
 
 The programs come from the build that runs the tests: SHOAL_BINARY, SHOAL_AIRCRAFT_MODULE,
 SHOAL_ECHO_MODULE, SHOAL_SCRIPT_MODULE, SHOAL_KEEPER_MODULE, SHOAL_LOGBOOK_MODULE,
-SHOAL_DURABLE_MODULE. One management connection is kept alive. Not thread safe.
+SHOAL_DURABLE_MODULE, SHOAL_BANK_MODULE. One management connection is kept alive. Not thread safe.
 """
 
 import http.client
@@ -26,6 +26,7 @@ ECHO_MODULE = os.environ.get("SHOAL_ECHO_MODULE", "")
 SCRIPT_MODULE = os.environ.get("SHOAL_SCRIPT_MODULE", "")
 KEEPER_MODULE = os.environ.get("SHOAL_KEEPER_MODULE", "")
 DURABLE_MODULE = os.environ.get("SHOAL_DURABLE_MODULE", "")
+BANK_MODULE = os.environ.get("SHOAL_BANK_MODULE", "")
 LOGBOOK_MODULE = os.environ.get("SHOAL_LOGBOOK_MODULE", "")
 
 

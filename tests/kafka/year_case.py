@@ -24,11 +24,12 @@ PARTITIONS = 8
 
 class YearCase(unittest.TestCase):
     rows = None  # so many of the year; None: all
+    broker_ip = "127.0.0.1"
 
     @classmethod
     def setUpClass(cls):
         cls.expected = oracle.read(limit=cls.rows)
-        cls.broker = Broker().start()
+        cls.broker = Broker(ip=cls.broker_ip).start()
         cls.addClassCleanup(cls.broker.close)
 
     @classmethod
@@ -109,20 +110,26 @@ class YearCase(unittest.TestCase):
 
     def check_durable(self, host, name, run):
         """The oracle and the host agree. All aircraft are in memory, since they are remembered."""
+        self.wait_committed(host, name, run)
+        count = len(self.expected.aircraft)
+        host.wait(lambda: host.status()["entities"] == count, f"{count} aircraft are active, {run}")
+        self.check_aircraft(host)
+        host.wait(lambda: host.source()["in_flight"] == 0, f"no record is in flight, {run}")
+        self.check_alerts(name, run)
+        self.check_stop(host, name, name)
+
+    def wait_committed(self, host, name, run):
         ends = topics.watermarks(self.broker.bootstrap, name)
 
         def done():
             return topics.committed(self.broker.bootstrap, name, name) == ends
 
         host.wait(done, f"all is committed, {run}", 240, every=0.5)
-        count = len(self.expected.aircraft)
-        host.wait(lambda: host.status()["entities"] == count, f"{count} aircraft are active, {run}")
-        self.check_aircraft(host)
-        host.wait(lambda: host.source()["in_flight"] == 0, f"no record is in flight, {run}")
+
+    def check_alerts(self, name, run):
         wanted = collections.defaultdict(list)
         for alert in self.expected.alerts:
             wanted[alert[0]].append(alert)
         alerts = Alerts(self.broker.bootstrap, f"{name}.alerts")
         alerts.refresh()
         self.assertEqual(wanted, alerts.of, run)
-        self.check_stop(host, name, name)

@@ -7,3 +7,11 @@ foreach(group Silence Splits Links Stopped)
 endforeach()
 add_test(NAME netns_guard COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_guard.py)
 set_tests_properties(netns_guard PROPERTIES LABELS netns TIMEOUT 60 SKIP_RETURN_CODE 77)
+
+# With a real broker, of which only so many run at a time.
+math(EXPR timeout "1200 * ${SHOAL_TEST_TIME}")
+add_test(NAME netns_split_year COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_split_year.py)
+set_tests_properties(netns_split_year PROPERTIES
+  LABELS netns TIMEOUT ${timeout} SKIP_RETURN_CODE 77 DEPENDS kafka.jars RESOURCE_GROUPS brokers:1 COST 1000
+  ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_AIRCRAFT_MODULE=$<TARGET_FILE:aircraft>;\
+SHOAL_DURABLE_MODULE=$<TARGET_FILE:test_module_durable>;SHOAL_BANK_MODULE=$<TARGET_FILE:test_module_bank>")

@@ -12,6 +12,7 @@ from namespaces import Namespace
 
 CLONE_NEWNET = 0x40000000
 LIBC = ctypes.CDLL(None, use_errno=True)
+SERVICES_IP = "10.77.0.254"
 PROBE = "ip link add name probe type bridge && ip link add type veth && nft add table inet probe"
 NETWORK = Namespace("network", "--net", ("ip", "nft"), PROBE)
 
@@ -36,6 +37,12 @@ def returning():
     finally:
         check(LIBC.setns(home, CLONE_NEWNET))
         os.close(home)
+
+
+def open_services():
+    """What the test's own programs offer at SERVICES_IP is reached from all places, over every split."""
+    run("ip", "link", "set", "lo", "up")
+    run("ip", "address", "replace", f"{SERVICES_IP}/32", "dev", "lo")
 
 
 class Place:
@@ -97,6 +104,7 @@ class Network:
     def __init__(self, count):
         run("ip", "link", "add", "name", self.BRIDGE, "type", "bridge")
         run("ip", "link", "set", self.BRIDGE, "up")
+        run("ip", "route", "add", "10.77.0.0/24", "dev", self.BRIDGE)
         self.places = [self.add(number) for number in range(1, count + 1)]
 
     def add(self, number):

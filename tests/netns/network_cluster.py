@@ -35,9 +35,9 @@ class NetworkMember(Member):
 
 class NetworkCluster(Cluster):
     """`count` hosts, a, b, c and so on, all of them seeds; `delay_ms` and up to `jitter_ms` more are between
-    any two, each way."""
+    any two, each way. `options` are those of a Member."""
 
-    def __init__(self, count, cluster=None, delay_ms=0, jitter_ms=0):
+    def __init__(self, count, cluster=None, delay_ms=0, jitter_ms=0, **options):
         self.network = Network(count)
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="shoal-keys-"))
         self.seeds = [f"{place.ip}:{PORT}" for place in self.network.places]
@@ -50,7 +50,7 @@ class NetworkCluster(Cluster):
             if delay_ms > 0:
                 settings["bind"] = f"{place.ip}:{PORT_BEHIND_PROXY}"
                 self.proxies.append(self.start_proxy(place, delay_ms, jitter_ms))
-            self.hosts.append(NetworkMember(place, name, PORT, self.seeds, settings))
+            self.hosts.append(NetworkMember(place, name, PORT, self.seeds, settings, **options))
 
     def make_key(self, name, address):
         key_file, allow_list = self.folder / f"{name}.key", self.folder / "allowed"
