@@ -1,13 +1,14 @@
 """Measures Shoal, each figure beside its floor of the same run.
 
-    bench.py --build DIR [GROUP] [--json FILE] [--long]
+    bench.py --build DIR [GROUP] [--json FILE] [--long] [--row ID]… [--runs N]
 
-Groups: cluster, journal, kafka, local. The figures are medians; no speed fails a run. The JSON is an array of
-{id, value, unit, floor, ratio, command}; the ratio is value by floor, over variants of a row (1 and 2 lanes)
-the worst counts.
+Groups: cluster, journal, kafka, local, sharding. The figures are medians; no speed fails a run. The JSON is
+an array of {id, value, unit, floor, ratio, command}; the ratio is value by floor, over variants of a row
+(1 and 2 lanes) the worst counts.
 """
 
 import argparse
+import functools
 import json
 import pathlib
 import sys
@@ -19,12 +20,14 @@ import journal_rows  # noqa: E402
 import kafka_rows  # noqa: E402
 import local_rows  # noqa: E402
 import requirements  # noqa: E402
+import sharding_rows  # noqa: E402
 
 GROUPS = {
     "cluster": cluster_rows.measure,
     "journal": journal_rows.measure,
     "kafka": kafka_rows.measure,
     "local": local_rows.measure,
+    "sharding": sharding_rows.measure,
 }
 
 
@@ -46,10 +49,18 @@ def main():
     parser.add_argument("--build", type=pathlib.Path, required=True, help="the release build's folder")
     parser.add_argument("--json", type=pathlib.Path, help="write the rows there instead of a table")
     parser.add_argument("--long", action="store_true", help="more records and runs")
+    parser.add_argument("--row", action="append", choices=sharding_rows.ROWS, help="of sharding: only these")
+    parser.add_argument("--runs", type=int, help="of sharding: so many of each row")
     options = parser.parse_args()
+    groups = dict(GROUPS)
+    if options.row or options.runs is not None:
+        if options.group != "sharding" or (options.runs is not None and options.runs < 1):
+            parser.error("--row and --runs go with the group sharding, and --runs is at least 1")
+        groups["sharding"] = functools.partial(sharding_rows.measure, names=options.row, runs=options.runs)
     rows = []
     for name in [options.group] if options.group else sorted(GROUPS):
-        rows += GROUPS[name](options.build.resolve(), options.long)
+        rows += groups[name](options.build.resolve(), options.long)
+    rows = list({row["id"]: row for row in rows}.values())  # sim_homes_ms is of two groups
     if options.json:
         options.json.write_text(json.dumps(rows, indent=2) + "\n", encoding="utf-8")
     else:

@@ -23,13 +23,13 @@ FORMING = 30
 COMMAND = "./dev bench cluster"
 
 
-def seen_unreachable_ms(host, address, since_ms):
-    """Unix time at which the host called that address unreachable; None while it has not."""
+def event_ms(host, kind, address, since_ms):
+    """Unix time of the host's first event of this kind about that address; None while it has had none."""
     events = json.loads(host.get("/v1/cluster/events?limit=1000")[1])["events"]
     times = [
         event["time_ms"]
         for event in events
-        if event["type"] == "UnreachableMember"
+        if event["type"] == kind
         and event["member"]["address"] == address
         and event["time_ms"] >= since_ms
     ]
@@ -45,7 +45,8 @@ def until_unreachable(cluster, victim, act):
         if host is victim:
             continue
         seen_ms = host.wait(
-            lambda host=host: seen_unreachable_ms(host, victim.address, began_ms - 1), "it is unreachable", 60
+            lambda host=host: event_ms(host, "UnreachableMember", victim.address, began_ms - 1),
+            "it is unreachable",
         )
         found.append(seen_ms - began_ms)
     return found

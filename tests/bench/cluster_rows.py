@@ -22,9 +22,9 @@ TRANSPORT_ROWS = (
 MORE_IS_BETTER = ("sim_speed", "sim_lifeguard_ratio")
 
 
-def simulated(build, long):
+def simulated(build, long, names):
     """What sim_report prints: an object of each figure."""
-    command = [str(build / "sim_report"), *(["--long"] if long else [])]
+    command = [str(build / "sim_report"), *(["--long"] if long else []), *names]
     figures = []
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
         for line in process.stdout:
@@ -35,11 +35,12 @@ def simulated(build, long):
     return figures
 
 
-def simulated_rows(build, long):
+def simulated_rows(build, long, names=(), command=COMMAND):
+    """Of these measurements; without names, of all."""
     rows = []
-    for figure in simulated(build, long):
+    for figure in simulated(build, long, names):
         more_is_better = figure["id"] in MORE_IS_BETTER
-        rows.append(row(figure["id"], figure["unit"], [[(figure["value"], None)]], COMMAND, more_is_better))
+        rows.append(row(figure["id"], figure["unit"], [[(figure["value"], None)]], command, more_is_better))
     return rows
 
 

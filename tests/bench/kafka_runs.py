@@ -52,39 +52,44 @@ class Runs:
 
     # Hosts
 
-    def host(
-        self, entity_type, topic, lanes, sinks=None, start="earliest", binary="shoal", durability="none"
-    ):
-        """One whose group and journal are new; it is not started."""
+    def tables(self, entity_type, topic, sinks=None, start="earliest", durability="none"):
+        """The configuration of a host whose group is new."""
         name = f"bench-{next(self.numbers)}"
         source = {"name": "bench", "topics": [topic], "type": entity_type, "message": "record"}
         source |= {"group": name, "start": start, "dead_letter_topic": ""}
         tables = self.shoal_host.configuration(self.bootstrap, self.module, source, sinks or {})
-        tables[f"types.{entity_type}"] = {"durability": durability}
-        self.shoal_host.SHOAL = str(self.build / binary)
-        return self.shoal_host.Host(tables, lanes)
+        return {**tables, f"types.{entity_type}": {"durability": durability}}
 
-    def rate(self, host, records, first):
-        """Records a second that the host has done, in its steady part. Everything is committed in the end."""
-        with host:
-            host.start()
+    def host(self, entity_type, topic, lanes, sinks=None, binary="shoal", **more):
+        """One whose group and journal are new; it is not started."""
+        self.shoal_host.SHOAL = str(self.build / binary)
+        return self.shoal_host.Host(self.tables(entity_type, topic, sinks, **more), lanes)
+
+    def rate(self, hosts, records, first):
+        """Records a second that the hosts have done together, in the steady part. Everything is committed in
+        the end."""
+        with contextlib.ExitStack() as stack:
+            for host in hosts:
+                stack.enter_context(host).start()
             looks = []
 
             def done():
-                count = host.source()["done_total"]
+                count = sum(host.source()["done_total"] for host in hosts)
                 if first <= count < records:
                     looks.append((time.perf_counter(), count))
                 return count >= records
 
-            host.wait(done, "all records are done", 300, every=LOOK_S)
-            host.wait(lambda: host.source()["lag"] == 0, "everything is committed")
-            assert host.stop() == 0, host.log()
+            hosts[0].wait(done, "all records are done", 300, every=LOOK_S)
+            for host in hosts:
+                host.wait(lambda host=host: host.source()["lag"] == 0, "everything is committed")
+            for host in hosts:
+                assert host.stop() == 0, host.log()
         (begin, count_before), (end, count_after) = looks[0], looks[-1]
         return (count_after - count_before) / (end - begin)
 
     def count(self, topic, records, first, lanes, **more):
-        return self.rate(self.host("counted", topic, lanes, **more), records, first)
+        return self.rate([self.host("counted", topic, lanes, **more)], records, first)
 
     def transform(self, topic, records, first, lanes):
         with self.new_topic() as out:
-            return self.rate(self.host("copied", topic, lanes, {"copies": out}), records, first)
+            return self.rate([self.host("copied", topic, lanes, {"copies": out})], records, first)

@@ -4,6 +4,9 @@
 //   round_trip         median in µs, one at a time; floor: raw ZeroMQ, DEALER to ROUTER and back
 //   hostile            99th percentile of the round trip in µs, with keys, while strangers connect; floor:
 //                      the same without them, in turns of the same run
+// These print a floor alone, for the rows of sharding:
+//   raw_one_way MESSAGES, raw_round_trip     as above
+//   raw_round_trips MESSAGES                 round trips a second of raw ZeroMQ, so many at a time
 
 #include <arpa/inet.h>
 #include <netinet/in.h>
@@ -39,6 +42,7 @@ using Clock = std::chrono::steady_clock;
 constexpr std::size_t message_bytes = 100;
 constexpr std::size_t one_way_messages = 2'000'000;
 constexpr std::size_t round_trips = 20'000;
+constexpr std::size_t overlapping_round_trips = 200'000;
 constexpr std::size_t warm_up_rounds = 2'000;
 constexpr std::size_t turn_count = 20;  // with strangers, and as many without
 constexpr int silent_connections = 50;
@@ -262,13 +266,23 @@ double round_trip() {
   return median_of(round_trip_of(node, address.read()));
 }
 
-double round_trip_floor() {
-  const Pipe address;
-  const Process other([&] {
+// A DEALER, and a ROUTER in another process that gives each message back.
+class RawEcho {
+ public:
+  RawEcho() { socket_.connect(address_.read()); }
+
+  void send() { socket_.send(zmq::buffer(text_)); }
+  void receive() {
+    zmq::message_t reply;
+    if (!socket_.recv(reply)) fail("nothing received");
+  }
+
+ private:
+  void serve() const {
     zmq::context_t context;
     zmq::socket_t socket(context, zmq::socket_type::router);
     socket.bind("tcp://127.0.0.1:*");
-    address.write(socket.get(zmq::sockopt::last_endpoint));
+    address_.write(socket.get(zmq::sockopt::last_endpoint));
     zmq::message_t who;
     zmq::message_t what;
     for (;;) {
@@ -276,16 +290,33 @@ double round_trip_floor() {
       socket.send(who, zmq::send_flags::sndmore);
       socket.send(what, zmq::send_flags::none);
     }
-  });
-  zmq::context_t context;
-  zmq::socket_t socket(context, zmq::socket_type::dealer);
-  socket.connect(address.read());
-  const std::string text(message_bytes, 'x');
+  }
+
+  const Pipe address_;
+  const Process other_{[this] { serve(); }};
+  zmq::context_t context_;
+  zmq::socket_t socket_{context_, zmq::socket_type::dealer};
+  const std::string text_ = std::string(message_bytes, 'x');
+};
+
+double round_trip_floor() {
+  RawEcho raw;
   return median_of([&] {
-    socket.send(zmq::buffer(text));
-    zmq::message_t reply;
-    if (!socket.recv(reply)) fail("nothing received");
+    raw.send();
+    raw.receive();
   });
+}
+
+double round_trips_floor(std::size_t outstanding) {
+  RawEcho raw;
+  for (std::size_t i = 0; i < outstanding; ++i) raw.send();
+  raw.receive();
+  const auto begin = Clock::now();
+  for (std::size_t i = 0; i < overlapping_round_trips; ++i) {
+    raw.send();
+    raw.receive();
+  }
+  return static_cast<double>(overlapping_round_trips) / seconds_since(begin);
 }
 
 int connect_to(const std::string& address) {
@@ -392,9 +423,17 @@ int main(int argument_count, char** arguments) {
   } else if (row == "round_trip") {
     const double floor = round_trip_floor();
     std::printf("%.3f %.3f\n", round_trip(), floor);
+  } else if (row == "raw_one_way" && argument_count > 2) {
+    std::printf("%.3f\n", one_way_floor(std::stoul(arguments[2])));
+  } else if (row == "raw_round_trip") {
+    std::printf("%.3f\n", round_trip_floor());
+  } else if (row == "raw_round_trips" && argument_count > 2) {
+    std::printf("%.3f\n", round_trips_floor(std::stoul(arguments[2])));
   } else if (row == "hostile") {
     hostile();
   } else {
-    fail("usage: bench_transport one_way MESSAGES | round_trip | hostile");
+    fail(
+        "usage: bench_transport [raw_]one_way MESSAGES | [raw_]round_trip | raw_round_trips MESSAGES | "
+        "hostile");
   }
 }

@@ -1,0 +1,130 @@
+"""The rows of sharding: messages between real hosts, Kafka with three of them, and hosts that go and come.
+
+What a run is stands in sharding_runs.py; here is which runs there are, and their floors.
+"""
+
+import os
+import subprocess
+import sys
+
+import cluster_rows
+import kafka_rows
+from kafka_runs import Runs
+from rows import row
+
+COMMAND = "./dev bench sharding"
+TELL_TARGETS = 10_000
+DURABLE_TARGETS = 30_000
+TELLS = 5_000_000
+ASKS_ALONE = 20_000
+ASKS_TOGETHER = 500_000
+OUTSTANDING = 64
+FAILOVERS = 30
+
+
+class Sharding:
+    """A method for each of ROWS; it gives that row, and those that its runs measure as well."""
+
+    def __init__(self, build, long, runs):
+        os.environ["SHOAL_BINARY"] = str(build / "shoal")
+        import sharding_runs
+
+        self.hosts = sharding_runs
+        self.build = build
+        self.long = long
+        self.runs = runs or (9 if long else 5)
+        self.failovers = runs or FAILOVERS
+
+    def repeated(self, name, run, count=None):
+        found = []
+        for number in range(count or self.runs):
+            found.append(run(number))
+            print(f"{name}: run {number + 1} of {count or self.runs}: {found[-1]}", file=sys.stderr)
+        return found
+
+    def beside_zeromq(self, name, figure, *floor):
+        """Runs of `figure(driver)`, each with hosts of its own, and of bench_transport with these words."""
+
+        def run(_):
+            with self.hosts.remote_driver(self.build) as driver:
+                figure(driver)  # the entities begin, and the connections
+                value = figure(driver)
+            command = [str(self.build / "bench_transport"), *map(str, floor)]
+            return value, float(subprocess.run(command, check=True, capture_output=True, text=True).stdout)
+
+        return [self.repeated(name, run)]
+
+    def tell_remote(self):
+        def figure(driver):
+            return self.hosts.tells_per_second(driver, TELL_TARGETS, TELLS)
+
+        runs = self.beside_zeromq("tell_remote", figure, "raw_one_way", 64)
+        return [row("tell_remote", "messages/s", runs, COMMAND)]
+
+    def ask_remote(self):
+        def figure(driver):
+            return self.hosts.ask_median_us(driver, ASKS_ALONE)
+
+        runs = self.beside_zeromq("ask_remote", figure, "raw_round_trip")
+        return [row("ask_remote", "us p50", runs, COMMAND, more_is_better=False)]
+
+    def asks_remote(self):
+        def figure(driver):
+            return self.hosts.asks_per_second(driver, ASKS_TOGETHER, OUTSTANDING)
+
+        runs = self.beside_zeromq("asks_remote", figure, "raw_round_trips", OUTSTANDING)
+        return [row("asks_remote", "asks/s", runs, COMMAND)]
+
+    def kafka_three_hosts(self):
+        records = kafka_rows.Sizes(self.long).counted
+        with kafka_rows.start_broker(self.build) as broker:
+            runs = Runs(self.build, broker.bootstrap)
+            runs.fill("counted", records, kafka_rows.KEYS)
+            runs.raw_count("counted", records, records // 4)  # brings the log into the page cache
+
+            def run(_):
+                three = runs.rate(self.hosts.three(runs.tables("counted", "counted")), records, records // 4)
+                return three, runs.count("counted", records, records // 4, lanes=2)
+
+            return [row("kafka_three_hosts", "records/s", [self.repeated("kafka_three_hosts", run)], COMMAND)]
+
+    def failover_ms(self):
+        with self.hosts.durable_cluster(self.build, DURABLE_TARGETS) as shards:
+
+            def run(number):
+                return self.hosts.failover_ms(shards, shards.cluster.hosts[number % 3], DURABLE_TARGETS)
+
+            found = self.repeated("failover_ms", run, self.failovers)
+        return [
+            row("failover_ms", "ms p50", [found], COMMAND, more_is_better=False),
+            row("failover_max_ms", "ms largest", [[max(found)]], COMMAND, more_is_better=False),
+        ]
+
+    def join_ms(self):
+        with self.hosts.durable_cluster(self.build, DURABLE_TARGETS) as shards:
+            found = self.repeated("join_ms", lambda _: self.hosts.join(shards, DURABLE_TARGETS))
+        opened, longest, lost = zip(*found)
+        return [
+            row("join_ms", "ms", [opened], COMMAND, more_is_better=False),
+            row("join_ask_ms", "ms largest", [[max(longest)]], COMMAND, more_is_better=False),
+            row("join_lost", "asks", [[(sum(lost), None)]], COMMAND, more_is_better=False),
+        ]
+
+    def sim_homes_ms(self):
+        return cluster_rows.simulated_rows(self.build, self.long, ["homes"], COMMAND)
+
+
+ROWS = (
+    "tell_remote",
+    "ask_remote",
+    "asks_remote",
+    "kafka_three_hosts",
+    "failover_ms",
+    "join_ms",
+    "sim_homes_ms",
+)
+
+
+def measure(build, long, names=None, runs=None):
+    sharding = Sharding(build, long, runs)
+    return [one for name in names or ROWS for one in getattr(sharding, name)()]
