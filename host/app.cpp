@@ -104,7 +104,7 @@ class Host {
   Result<void> make_management();
   bool has_joined() const { return cluster_ && !cluster_->view()->members.empty(); }
   bool has_left() const { return cluster_ && cluster_->ended().has_value(); }
-  bool awaits_table() const;
+  bool is_another_up() const;
   sources::ViewOfSharding view_of_sharding() const;
   void open_types();
   Result<void> start_sharding();
@@ -155,6 +155,7 @@ class Host {
   std::unique_ptr<kafka::Producer> producer_;
   std::unique_ptr<node::ClusterNode> cluster_;  // null: the host runs alone, or has not joined yet
   steady_clock::time_point join_due_{};         // with the modules that are loaded then
+  std::optional<bool> has_joined_late_;         // another member was up then; none: it has not joined
   node::NodeLoad load_;
   std::optional<control::ModuleLoading> loading_;
   std::unique_ptr<control::HostControl> host_control_;
@@ -361,23 +362,25 @@ Result<void> Host::join() {
   }
   if (!cluster_ && (loading_->has_loaded() || steady_clock::now() >= join_due_)) return make_cluster();
   if (!has_joined()) return success();
+  if (!has_joined_late_) has_joined_late_ = is_another_up();
   if (!sharding_->is_started()) {
     SHOAL_TRY(may_use_journal, node::has_journal_of_cluster(*cluster_->view()));
     if (!may_use_journal) return success();
   }
-  if (!loading_->opens_types() && !awaits_table()) open_types();
+  // A cluster that runs already has shard counts and partitioners, which this host takes. Those who begin a
+  // cluster do not wait: the first placement would go without them.
+  if (!*has_joined_late_ || sharding_->view()->table->version().epoch != 0) open_types();
   // The first report names the types of sources, too: else the fastest host would get all their shards.
   const bool awaits_sources = loading_->opens_types() && sources_ && !sources_->has_tried();
   return sharding_->is_started() || awaits_sources ? success() : start_sharding();
 }
 
-// A cluster that runs already has shard counts and partitioners, which this host takes.
-bool Host::awaits_table() const {
+bool Host::is_another_up() const {
   const auto is_up = [this](const auto& member) {
     return member.uid != host_number_ && member.status == "Up";
   };
   const auto view = cluster_->view();
-  return sharding_->view()->table->version().epoch == 0 && std::ranges::any_of(view->members, is_up);
+  return std::ranges::any_of(view->members, is_up);
 }
 
 sources::ViewOfSharding Host::view_of_sharding() const {

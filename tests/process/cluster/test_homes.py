@@ -23,7 +23,7 @@ class Homes(unittest.TestCase):
         self.journal = pathlib.Path(folder.name)
         self.ports = free_ports(3)
 
-    def member(self, name, roles=(), tables=None, **node):
+    def member(self, name, roles=(), tables=None, members_min=1, **node):
         """Host a is the seed. `tables` replace those of a host with the durable type account."""
         whole = {
             "modules": [{"path": DURABLE_MODULE}],
@@ -33,7 +33,7 @@ class Homes(unittest.TestCase):
             "types.register": {"shards": 6},
             **(tables or {}),
         }
-        cluster = {**PATIENT, "roles": list(roles)}
+        cluster = {**PATIENT, "roles": list(roles), "members_min": members_min}
         seeds = [f"127.0.0.1:{self.ports[0]}"]
         node = {"shutdown_grace_ms": 120_000, **node}
         host = Member(name, self.ports["abc".index(name)], seeds, cluster, whole, **node)
@@ -59,6 +59,16 @@ class Homes(unittest.TestCase):
     def assert_has_left(self, host):
         self.assertEqual(0, host.wait_end(), host.log())
         self.assertNotIn("does not let this host go in time", host.log(1000))
+
+    def test_the_first_placement_has_all_who_have_waited_for_it(self):
+        no_moves = {"sharding": {"quiet_ms": 600_000}}
+        waiting = [self.member(name, tables=no_moves, members_min=3) for name in "ab"]
+        for host in waiting:
+            host.wait(lambda host=host: len(host.members()) == 2, "two have joined")
+        self.member("c", tables=no_moves, members_min=3)
+        a = waiting[0]
+        a.wait(lambda: sum(a.open_shards("account").values()) == 6, "all shards are open")
+        self.assertLessEqual({"a", "b"}, set(a.open_shards("account")))
 
     def test_a_role_limits_the_homes_and_the_others_need_no_journal(self):
         account = {"types.account": {"durability": "events", "shards": 6, "role": "bank"}}
