@@ -141,6 +141,14 @@ class SharedShards:
         self.running.append(host.start())
         self.wait_settled()
 
+    def kill_all(self):
+        """The first three start again, as a new cluster on the same journal."""
+        self.story.append("all are killed")
+        for host in self.running:
+            host.kill()
+        self.running = self.cluster.hosts[:3]
+        self.start()
+
     def pause(self, host, meanwhile):
         """It stands still until its shards are taken and `meanwhile(the others)` has returned."""
         self.story.append(f"{host.name} stands still")

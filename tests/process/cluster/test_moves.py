@@ -1,5 +1,6 @@
-"""Goal: shards that are given away in order cost no client an answer. Method: real hosts on one file journal
-join and leave under the clients of traffic.py; no host that stays may refuse an ask."""
+"""Goal: shards that are given away in order cost no client an answer, and a move that a death cuts short
+loses nothing that was answered. Method: real hosts on one file journal join, leave and are killed under the
+clients of traffic.py."""
 
 import tempfile
 import unittest
@@ -39,6 +40,19 @@ class Moves(unittest.TestCase):
                     self.assertEqual([], refused[:3], f"{shards}{shards.logs()}")
         clients.check()
         shards.stop()
+
+    def test_nothing_is_lost_where_hosts_die_while_shards_move_or_all_at_once(self):
+        shards = self.shards
+        with Traffic(shards) as clients:
+            clients.run_on(shards.running)
+            fourth = shards.cluster.hosts[3]
+            shards.running.append(fourth.start())
+            shards.wait(lambda: "shards open here" in fourth.log(), "shards move to the fourth host")
+            shards.kill(shards.anyone())
+            clients.run_on(shards.running)
+            shards.kill_all()
+            clients.run_on(shards.running)
+        clients.check()
 
 
 if __name__ == "__main__":
