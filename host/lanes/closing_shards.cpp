@@ -11,6 +11,13 @@ namespace {
 
 constexpr std::size_t asks_at_once = 1'024;
 
+// In a cluster a durable shard that closes late is taken by force. Its log tells the next home where to go
+// on.
+std::chrono::milliseconds commit_limit(const LaneOptions& options, const Shard& shard) {
+  if (options.hosts == nullptr || !shard.is_durable()) return last_commit_timeout;
+  return std::min<std::chrono::milliseconds>(last_commit_timeout, options.handover_timeout / 4);
+}
+
 }  // namespace
 
 void ClosingShards::close(Shard& shard, std::chrono::milliseconds limit, OnShardClosed done) {
@@ -52,7 +59,7 @@ bool ClosingShards::do_step(Closing& closing) {
     case CloseStep::finish:
       if ((records_.paused() == &shard || !sources_.has_finished(shard)) && !is_late) return false;
       records_.abandon(shard);
-      closing.until = now + last_commit_timeout;
+      closing.until = now + commit_limit(ctx_.options, shard);
       return true;
     case CloseStep::commit:
       if (!sources_.commit(shard) && !is_late) return false;
