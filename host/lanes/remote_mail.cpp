@@ -211,6 +211,7 @@ void RemoteMail::run_farewells() {
   EnvelopeBuffer made;
   const auto is_done_with = [&](HostIndex host) { return !closes && !routes_.uses(host); };
   for (const LaneAddress& departed : farewells_.take_departed(is_done_with)) {
+    routes_.retire(departed.host);
     Envelope& echo = made.add({.kind = EnvelopeKind::echo,
                                .shard = every_shard,
                                .message = MessageNumber{ctx_.options.lane_count}});

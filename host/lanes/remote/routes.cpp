@@ -24,6 +24,7 @@ void Routes::follow(std::shared_ptr<const Homes> homes) {
   for (const Homes::Member& member : homes_->members) {
     if (const auto host = hosts_.find(member.uid)) members_.try_emplace(member.uid, *host, &member);
   }
+  std::erase_if(retired_, [this](std::uint64_t uid) { return !members_.contains(uid); });
   for (const auto& [number, shards] : homes_->types) {
     std::vector<Route>& routes = type_of(number).routes;
     routes.resize(std::max(routes.size(), shards.size()));
@@ -44,6 +45,16 @@ void Routes::follow(std::shared_ptr<const Homes> homes) {
     pool_of(key, move).bytes -= bytes;
     move.is_homeless = !owner(key);
     pool_of(key, move).add(bytes, since_ns);
+  }
+}
+
+void Routes::retire(HostIndex host) {
+  if (!retired_.insert(hosts_.uid_of(host)).second) return;
+  for (const Type& type : types_.values()) {
+    for (std::uint32_t shard = 0; shard < type.routes.size(); ++shard) {
+      const Route& route = type.routes[shard];
+      if (route.is_direct && route.host == host) move_of({type.number, ShardId{shard}});
+    }
   }
 }
 
@@ -68,7 +79,7 @@ std::optional<HostIndex> Routes::owner(const ShardKey& key) const {
 // The direct route that the table allows.
 std::optional<Routes::Route> Routes::wanted(const ShardKey& key) const {
   const std::optional<HostIndex> host = owner(key);
-  if (!host || !home_of(key)->is_settled) return std::nullopt;
+  if (!host || !home_of(key)->is_settled || retired_.contains(home_of(key)->host)) return std::nullopt;
   return Route{*host, true, false, stamp_of(home_of(key)->decision)};
 }
 

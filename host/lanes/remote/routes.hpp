@@ -11,6 +11,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -52,6 +53,10 @@ class Routes {
   Routes(const Hosts& hosts, std::int64_t patience_ns) : hosts_(hosts), patience_ns_(patience_ns) {}
 
   void follow(std::shared_ptr<const Homes> homes);
+
+  // The member leaves and opens nothing. A coordinator that has not heard of that may still give it shards;
+  // their messages wait for the next home. Requires: it is not used.
+  void retire(HostIndex host);
 
   // Null where messages have to wait. Who sends by it sets `is_used`.
   Route* direct(TypeNumber type, ShardId shard) {
@@ -145,6 +150,7 @@ class Routes {
   std::map<std::uint64_t, std::pair<HostIndex, const Homes::Member*>> members_;  // by uid; null: this host
   modules::NumberMap<TypeNumber, Type> types_;
   std::map<ShardKey, Move> moves_;
+  std::set<std::uint64_t> retired_;  // uids of members
 };
 
 }  // namespace shoal::lanes
