@@ -25,7 +25,7 @@ std::string gated_entity(std::uint64_t shard) { return "script/g" + std::to_stri
 }  // namespace
 
 std::string Clients::draw_entity(std::size_t type) {
-  return type_names[type] + ("/a" + std::to_string(chance_.below(shard_count)));
+  return type_names[type % hosts_.plan().type_count()] + ("/a" + std::to_string(chance_.below(shard_count)));
 }
 
 std::uint64_t Clients::draw_number(std::size_t node, const std::string& entity, Kind kind) {
@@ -207,30 +207,35 @@ std::string Clients::disorder_of_asks() {
   return "";
 }
 
-// Lanes show what they hold at their ticks, and a passivation may keep messages waiting: so all has to be in
-// order for some time.
-void Clients::check_in_quiet() {
+// Lanes show what they hold at their ticks, and a balance waits for quiet: so it has to last.
+bool Clients::wait_until_it_lasts(const std::function<std::string()>& disorder) {
   const World& world = hosts_.world();
   std::int64_t since_ms = world.now_ms();
-  const auto stays = [&](const std::string& found) {
-    if (!found.empty() || std::exchange(changes_, hosts_.changes()) != hosts_.changes())
+  return wait_until(60'000, [&] {
+    const std::string found = disorder();
+    if (std::exchange(changes_, hosts_.changes()) != hosts_.changes() || !found.empty())
       since_ms = world.now_ms();
     return found.empty() && world.now_ms() - since_ms < 500 ? "it is not quiet" : found;
-  };
-  const auto disorder = [&] {
-    const std::string found = hosts_.disorder_of_shards();
-    return found.empty() ? hosts_.disorder_of_messages() : found;
-  };
-  if (!wait_until(60'000, [&] { return stays(disorder()); })) return;
+  });
+}
+
+void Clients::check_in_quiet() {
+  if (!wait_until_it_lasts([this] { return hosts_.disorder_of_shards(); })) return;
   const std::size_t node = hosts_.serving().front();
-  for (std::uint32_t shard = 0; shard < shard_count; ++shard)
-    hosts_.host(node)->put(gated_entity(shard), "open", 0, {});
+  // A late "close" may follow an "open".
+  const auto opens_gates = [&] {
+    const std::string found = hosts_.disorder_of_messages();
+    for (std::uint32_t shard = 0; shard < shard_count && found.starts_with("messages wait"); ++shard)
+      hosts_.host(node)->put(gated_entity(shard), "open", 0, {});
+    return found;
+  };
+  if (!wait_until_it_lasts(opens_gates)) return;
   seen_.clear();
-  for (std::uint32_t at = 0; at < 2 * shard_count; ++at)
+  const std::size_t durable_count = (hosts_.plan().type_count() - 1) * shard_count;
+  for (std::size_t at = 0; at < durable_count; ++at)
     look(node, type_names[1 + at / shard_count] + ("/a" + std::to_string(at % shard_count)));
-  const auto unseen = [&] { return seen_.size() == 2 * shard_count ? "" : "an entity does not answer"; };
+  const auto unseen = [&] { return seen_.size() == durable_count ? "" : "an entity does not answer"; };
   if (!wait_until(2'000, unseen) || !wait_until(2'000, [&] { return disorder_of_asks(); })) return;
-  hosts_.run_for(50);
   const std::uint64_t before = std::exchange(dead_letters_, hosts_.dead_letters());
   oracle_.check(seen_, dead_letters_ - before);
 }

@@ -27,6 +27,7 @@ class Clients {
   };
   std::uint64_t tell(std::size_t node, const std::string& entity, const Extra& extra);
   std::uint64_t ask(std::size_t node, const std::string& entity, const Extra& extra);
+  void add_record(const std::string& entity);
   // How the ask has ended: its reply, or "not: " and why. None while it waits.
   std::optional<std::string> outcome(std::uint64_t ask) const;
 
@@ -48,7 +49,6 @@ class Clients {
 
   std::string draw_entity(std::size_t type);
   void send_something();
-  void add_record(const std::string& entity);
   void carry(std::size_t node, const std::string& entity);
   void forward(std::size_t node, const std::string& entity);
   std::string sent_by(const std::string& entity, std::uint64_t carrier);
@@ -67,6 +67,7 @@ class Clients {
   bool may_fail(const Error& why) const;
   void ended(const Ask& ask, const LaneOracle::Question& question, const Result<lanes::Reply>& reply);
   void look(std::size_t node, const std::string& entity);
+  bool wait_until_it_lasts(const std::function<std::string()>& disorder);
   std::string disorder_of_asks();
 
   HostsWorld& hosts_;

@@ -89,7 +89,7 @@ Host::Host(Surroundings& around, std::size_t node)
     around_.oracle.breach("source " + plan.name + ": " + why.message);
   });
   make_keeper();
-  for (std::uint32_t type = 0; type < type_names.size(); ++type) open_type(type);
+  for (std::uint32_t type = 0; type < around.plan.type_count(); ++type) open_type(type);
 }
 
 Host::~Host() {
@@ -141,7 +141,7 @@ std::unique_ptr<lanes::Lane> Host::make_lane(std::uint32_t index,
   options.on_shard = [this, index](const lanes::ShardEvent& event) { hear(index, event); };
   options.handover_timeout = milliseconds(handover_timeout_ms);
   auto lane = std::make_unique<lanes::Lane>(std::move(options));
-  lane->use_log(logs_.open());
+  if (auto log = logs_.open()) lane->use_log(std::move(log));
   return lane;
 }
 
@@ -149,7 +149,7 @@ void Host::make_keeper() {
   host_sharding::ShardKeeper::Options options;
   options.self = uid_;
   options.config.lanes = static_cast<std::uint32_t>(lanes_.size());
-  options.config.has_journal = true;
+  options.config.has_journal = around_.plan.log != LogKind::none;
   options.config.quiet_ms = 300;
   options.config.handover_timeout_ms = handover_timeout_ms;
   options.lanes = &*group_;
@@ -328,6 +328,11 @@ std::uint64_t Host::sum(const std::function<std::uint64_t(const lanes::LaneCount
   for (std::uint32_t lane = 0; lane < lanes_.size(); ++lane)
     all += of_lane(group_->lane(LaneIndex{lane}).counters());
   return all;
+}
+
+bool Host::retains() const {
+  return std::ranges::any_of(
+      types_, [](const auto& type) { return type->sum(&lanes::TypeCounters::retained_bytes) > 0; });
 }
 
 bool Host::has(std::size_t type, std::uint32_t shard) const {

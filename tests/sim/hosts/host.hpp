@@ -2,6 +2,8 @@
 // Host: one incarnation of a host, without its threads: the production lanes, ShardKeeper and logs, which
 // take turns in `step`. Its clock is that of its node in the world.
 
+#include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -54,11 +56,15 @@ class Host {
   void stall(Part part, std::int64_t length_ms);
   // It has left its cluster: its lanes end, under a clock that races.
   void drain();
+  bool is_stalled() const { return now_ms() < std::ranges::max(stalled_until_ms_); }
   HostLogs& logs() { return logs_; }
 
   Uid uid() const { return uid_; }
   const host_sharding::ShardKeeper& keeper() const { return *keeper_; }
   std::uint64_t sum(const std::function<std::uint64_t(const lanes::LaneCounters&)>& of_lane) const;
+  bool has_parted() const { return group_->has_parted(); }
+  // Messages wait in or for its entities.
+  bool retains() const;
   // The shard is on a lane, in whatever phase.
   bool has(std::size_t type, std::uint32_t shard) const;
 

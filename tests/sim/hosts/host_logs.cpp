@@ -33,6 +33,7 @@ HostLogs::HostLogs(SharedJournal& journal, Chance& chance)
       storage_(journal.disk.process(process_)) {}
 
 std::unique_ptr<journal::LaneLog> HostLogs::open() {
+  if (journal_.kind == LogKind::none) return nullptr;
   const auto random = [&chance = chance_] { return 1 + chance.below(UINT64_MAX); };
   if (journal_.kind == LogKind::kafka) {
     auto client = std::make_unique<MemoryClient>(journal_.kafka, chance_, false);
@@ -62,6 +63,7 @@ std::unique_ptr<journal::LaneLog> HostLogs::open() {
 }
 
 bool HostLogs::work(std::size_t log) {
+  if (journal_.kind == LogKind::none) return false;
   if (journal_.kind == LogKind::file) {
     if (files_[log]->work()) return true;
     files_[log]->idle();

@@ -30,7 +30,7 @@ class HostLogs {
  public:
   HostLogs(SharedJournal& journal, Chance& chance);
 
-  // The log does not outlive this, and is there for every later call.
+  // The log does not outlive this, and is there for every later call. Null without a journal.
   std::unique_ptr<journal::LaneLog> open();
   // One step of the log that was opened as that one. False: it had nothing to do.
   bool work(std::size_t log);

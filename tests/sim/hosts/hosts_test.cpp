@@ -42,6 +42,12 @@ std::string name_of_test(const testing::TestParamInfo<Scenario>& each) { return 
 INSTANTIATE_TEST_SUITE_P(Random, HostsTest, testing::ValuesIn(random_runs()), name_of_test);
 INSTANTIATE_TEST_SUITE_P(Story, HostsTest, testing::ValuesIn(stories()), name_of_test);
 
+// In this one a host gets shards after its farewell.
+TEST(HostsWorld, HoldsOverASeedThatOnceFailed) {
+  const Outcome outcome = run(random_runs().front(), 769, HostsBug::none);
+  EXPECT_TRUE(outcome.breaches.empty()) << outcome.breaches.front();
+}
+
 TEST(HostsWorld, ReplaysToTheBit) {
   for (std::uint64_t seed = 1; seed <= (is_sanitized ? 1 : 2); ++seed) {
     const std::uint64_t hash = run(random_runs().back(), seed, HostsBug::none).hash;

@@ -123,6 +123,7 @@ void HostsWorld::step(std::size_t node, std::span<const cluster::MemberEvent> ev
   const auto view = host.keeper().view();
   if (const std::uint64_t now = signature_of(*view); std::exchange(signatures_[node], now) != now) {
     ++changes_;
+    if (host.logs().has_failed()) oracle_.has_forgotten(host.uid());
     if (plan_.trace != nullptr) trace(node, "has table " + text_of_table(*view->table, nodes_));
   }
   if (host.keeper().may_leave() && released_.insert(host.uid()).second) world_.release_leave(node);
@@ -147,6 +148,7 @@ void HostsWorld::run_for(std::int64_t length_ms) {
       if (!hosts_[node] || world_.is_running(node)) continue;
       if (world_.stop_reason(node) == cluster::StopReason::left) {
         trace(node, "has left");
+        if (!hosts_[node]->has_parted()) oracle_.has_forgotten(hosts_[node]->uid());
         hosts_[node]->drain();
         remove(node);
       } else {
@@ -244,10 +246,11 @@ std::string HostsWorld::disorder_of_shards() {
     const std::string host = "node-" + std::to_string(node);
     if (view->table->version() != hosts_[nodes.front()]->keeper().view()->table->version())
       return "the tables have different versions";
+    if (hosts_[node]->is_stalled()) return "a part of " + host + " stands still";
     if (!view->troubles.empty()) return host + ": " + view->troubles.front();
     if (view->count(sharding::Phase::open) != view->shards.size())
       return host + " has a shard that is not open";
-    for (std::size_t type = 0; type < type_names.size(); ++type) {
+    for (std::size_t type = 0; type < plan_.type_count(); ++type) {
       for (std::uint32_t shard = 0; shard < shard_count; ++shard) {
         const std::string name = type_names[type] + ("/" + std::to_string(shard));
         const std::optional<std::size_t> home = home_of(name, node);
@@ -268,13 +271,14 @@ std::string HostsWorld::disorder_of_messages() {
       return name + " has reliable tells that are not acknowledged";
     if (host.sum([](const Counters& lane) { return lane.waiting.mail_bytes + lane.remote.held_bytes; }) > 0)
       return name + " holds messages";
+    if (host.retains()) return "messages wait for entities of " + name;
     if (host.sum([](const Counters& lane) { return lane.shards_closed.load(); }) > 0)
       return name + " has a shard without its log";
     for (const auto& [from, incoming] : ways_[host.uid()]) {
-      if (!incoming->is_empty()) return "frames are on their way to " + name;
+      if (!incoming->is_empty() || incoming->is_broken()) return "a way to " + name + " is not clear";
     }
   }
-  return topics_.disorder();
+  return topics_.disorder(plan_.type_count());
 }
 
 std::uint64_t HostsWorld::dead_letters() const {

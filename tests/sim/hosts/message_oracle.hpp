@@ -45,7 +45,7 @@ class MessageOracle {
   // From now on messages may be lost, asks may fail, and records without a log may run again.
   void expect_faults() { is_gentle_ = false; }
   bool is_gentle() const { return is_gentle_; }
-  // The host has crashed, or has lost a log: nobody can count the messages that it had.
+  // The host has crashed, lost a log, or left unconfirmed: nobody can count the messages that it had.
   void has_forgotten(Uid host);
 
   // In quiet. `last`: what each durable entity has. `dead_letters`: of all hosts since the last call.

@@ -21,9 +21,12 @@ inline std::uint32_t shard_of(std::string_view id) { return static_cast<std::uin
 inline constexpr std::int64_t handover_timeout_ms = 3'000;
 inline constexpr std::int64_t tell_hold_ms = 1'000;
 
-enum class LogKind : std::uint8_t { file, kafka };
+enum class LogKind : std::uint8_t { file, kafka, none };
 
 struct Plan {
+  // Without a journal there is only the first type.
+  std::size_t type_count() const { return log == LogKind::none ? 1 : type_names.size(); }
+
   std::uint64_t seed = 1;
   std::size_t nodes = 3;
   std::vector<std::size_t> lanes;  // by node; empty: each incarnation has one to three

@@ -169,14 +169,17 @@ class Episodes {
   const std::size_t nodes_ = world_.nodes();
 };
 
+void run_gently(HostsWorld& hosts, Clients& clients) { Episodes(hosts, clients).run_gently(); }
+void run_with_faults(HostsWorld& hosts, Clients& clients) { Episodes(hosts, clients).run_with_faults(); }
+
 }  // namespace
 
 const std::vector<Scenario>& random_runs() {
   static const std::vector<Scenario> all = {
-      {"joins_and_leaves", [](HostsWorld& hosts, Clients& clients) { Episodes(hosts, clients).run_gently(); },
-       30, 0},
-      {"faults", [](HostsWorld& hosts, Clients& clients) { Episodes(hosts, clients).run_with_faults(); }, 30,
-       0},
+      {"joins_and_leaves", run_gently, 60, 0},
+      {"joins_and_leaves_without_a_journal", run_gently, 40, 0, false},
+      {"faults_without_a_journal", run_with_faults, 40, 0, false},
+      {"faults", run_with_faults, 80, 0},
   };
   return all;
 }

@@ -10,6 +10,7 @@ Outcome run(const Scenario& scenario, std::uint64_t seed, HostsBug bug, std::ost
   plan.seed = seed;
   plan.nodes = scenario.nodes == 0 ? 3 + seed / 2 % 3 : scenario.nodes;
   plan.log = seed % 2 == 0 ? LogKind::kafka : LogKind::file;
+  if (!scenario.has_journal) plan.log = LogKind::none;
   if (scenario.nodes == 0 && seed % 5 == 0) plan.link_bytes_max = 300;
   if (scenario.nodes != 0)
     plan.lanes = {1, 2, 2 + seed / 2 % 2, 2};  // so that each host gets a shard of each type

@@ -15,6 +15,7 @@ struct Scenario {
   void (*play)(HostsWorld& hosts, Clients& clients);
   std::uint64_t seeds;  // of preset dev
   std::size_t nodes;    // 0: three to five, by seed
+  bool has_journal = true;
 };
 
 const std::vector<Scenario>& random_runs();

@@ -142,6 +142,20 @@ void owner_without_turns_is_forced(HostsWorld& hosts, Clients& clients) {
   if (clients.send_until(30'000, [&] { return hosts.disorder_of_shards(); })) clients.check_in_quiet();
 }
 
+// The oracle allows no force here.
+void moves_without_a_commit(HostsWorld& hosts, Clients& clients) {
+  if (!begin_with(3, hosts, clients)) return;
+  const std::string entity = entity_at(hosts, 2, "board/a");
+  hosts.topics().hold_commits();
+  clients.add_record(entity);
+  hosts.run_for(500);
+  hosts.leave(2);
+  hosts.run_for(400);
+  if (!wait_for_reply(hosts, clients, clients.ask(0, entity, {}), handover_timeout_ms / 2)) return;
+  hosts.topics().release_commits();
+  clients.check_in_quiet();
+}
+
 // The one lane of node 0 floods node 2, and asks node 1.
 void full_host_costs_one_hold(HostsWorld& hosts, Clients& clients) {
   if (!begin_with(3, hosts, clients)) return;
@@ -173,6 +187,7 @@ const std::vector<Scenario>& stories() {
       {"tokens_outlast_their_asker", tokens_outlast_their_asker, 4, 3},
       {"asks_end_when_their_home_dies", asks_end_when_their_home_dies, 4, 3},
       {"owner_without_turns_is_forced", owner_without_turns_is_forced, 4, 3},
+      {"moves_without_a_commit", moves_without_a_commit, 2, 3},
       {"full_host_costs_one_hold", full_host_costs_one_hold, 2, 3},
   };
   return all;

@@ -49,6 +49,7 @@ class WatchedTopics::Reader final : public kafka::PartitionReader {
   }
   void release() override {}
   kafka::CommitStart commit(std::span<const kafka::CommitPosition> positions) override {
+    if (topics_.holds_commits_) return kafka::CommitStart::busy;
     check(positions);
     return reader_.commit(positions);
   }
@@ -106,8 +107,8 @@ void WatchedTopics::check_commit(const MemoryTopics::PartitionKey& key, std::int
   }
 }
 
-std::string WatchedTopics::disorder() {
-  for (const char* topic : type_names) {
+std::string WatchedTopics::disorder(std::size_t type_count) {
+  for (const char* topic : std::span(type_names).first(type_count)) {
     for (std::int32_t partition = 0; partition < std::int32_t{shard_count}; ++partition) {
       const MemoryTopics::PartitionKey key{topic, partition};
       const Watch& watch = watches_[key];

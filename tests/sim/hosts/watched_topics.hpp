@@ -24,8 +24,12 @@ class WatchedTopics {
     return topics_.partition(topic, partition.value).committed;
   }
 
-  // What is not as it should be in quiet; empty where all is.
-  std::string disorder();
+  // Meanwhile no commit of offsets begins.
+  void hold_commits() { holds_commits_ = true; }
+  void release_commits() { holds_commits_ = false; }
+
+  // What is not as it should be in quiet, with the topics of the first so many types; empty where all is.
+  std::string disorder(std::size_t type_count);
 
  private:
   class Reader;
@@ -43,6 +47,7 @@ class WatchedTopics {
   Chance& chance_;
   MemoryTopics topics_;
   std::map<MemoryTopics::PartitionKey, Watch> watches_;
+  bool holds_commits_ = false;
 };
 
 }  // namespace shoal::sim::hosts

@@ -32,7 +32,7 @@ class Way final : public lanes::HostLink {
   };
   explicit Way(Options options) : options_(std::move(options)) {}
 
-  bool is_open() const override { return frames_.empty() || now_ms() >= broken_until_ms_; }
+  bool is_open() const override { return frames_.empty() || !is_broken(); }
   bool send(std::string_view bytes) override {
     if (!frames_.empty() && bytes_ + bytes.size() > options_.bytes_max) return false;
     if (options_.bug == HostsBug::none) {
@@ -56,12 +56,13 @@ class Way final : public lanes::HostLink {
     bytes_ -= bytes.size();
     return bytes;
   }
+  bool is_broken() const { return now_ms() < broken_until_ms_; }
   bool is_empty() const { return frames_.empty(); }
 
   void break_until(std::int64_t until_ms) { broken_until_ms_ = std::max(broken_until_ms_, until_ms); }
   // Its sender has died. So many frames at most had reached the wire.
   void keep_only(std::size_t frame_count) {
-    if (is_cut() || now_ms() < broken_until_ms_) frame_count = 0;
+    if (is_cut() || is_broken()) frame_count = 0;
     frames_.resize(std::min(frames_.size(), frame_count));
   }
 
