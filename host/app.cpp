@@ -104,7 +104,7 @@ class Host {
   Result<void> make_management();
   bool has_joined() const { return cluster_ && !cluster_->view()->members.empty(); }
   bool has_left() const { return cluster_ && cluster_->ended().has_value(); }
-  bool is_another_up() const;
+  bool awaits_table() const;
   sources::ViewOfSharding view_of_sharding() const;
   void open_types();
   Result<void> start_sharding();
@@ -155,7 +155,6 @@ class Host {
   std::unique_ptr<kafka::Producer> producer_;
   std::unique_ptr<node::ClusterNode> cluster_;  // null: the host runs alone, or has not joined yet
   steady_clock::time_point join_due_{};         // with the modules that are loaded then
-  std::optional<bool> has_joined_late_;         // another member was up then; none: it has not joined
   node::NodeLoad load_;
   std::optional<control::ModuleLoading> loading_;
   std::unique_ptr<control::HostControl> host_control_;
@@ -362,25 +361,28 @@ Result<void> Host::join() {
   }
   if (!cluster_ && (loading_->has_loaded() || steady_clock::now() >= join_due_)) return make_cluster();
   if (!has_joined()) return success();
-  if (!has_joined_late_) has_joined_late_ = is_another_up();
   if (!sharding_->is_started()) {
     SHOAL_TRY(may_use_journal, node::has_journal_of_cluster(*cluster_->view()));
     if (!may_use_journal) return success();
+    SHOAL_TRYV(start_sharding());
   }
-  // A cluster that runs already has shard counts and partitioners, which this host takes. Those who begin a
-  // cluster do not wait: the first placement would go without them.
-  if (!*has_joined_late_ || sharding_->view()->table->version().epoch != 0) open_types();
+  if (!loading_->opens_types() && !awaits_table()) open_types();
   // The first report names the types of sources, too: else the fastest host would get all their shards.
-  const bool awaits_sources = loading_->opens_types() && sources_ && !sources_->has_tried();
-  return sharding_->is_started() || awaits_sources ? success() : start_sharding();
+  const bool has_types = loading_->opens_types() && (!sources_ || sources_->has_tried());
+  // A coordinator without a log has no table until every member has reported.
+  if (has_types || (!loading_->opens_types() && !has_durable_types(config_))) sharding_->release_reports();
+  return success();
 }
 
-bool Host::is_another_up() const {
+// This host takes the shard counts and partitioners of a cluster that runs already, or of the coordinator's
+// log.
+bool Host::awaits_table() const {
   const auto is_up = [this](const auto& member) {
     return member.uid != host_number_ && member.status == "Up";
   };
+  if (sharding_->view()->table->version().epoch != 0) return false;
   const auto view = cluster_->view();
-  return std::ranges::any_of(view->members, is_up);
+  return has_durable_types(config_) || std::ranges::any_of(view->members, is_up);
 }
 
 sources::ViewOfSharding Host::view_of_sharding() const {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <limits>
 #include <string>
+#include <vector>
 
 namespace shoal::sharding {
 
@@ -24,6 +25,8 @@ struct Config {
   std::int64_t handover_timeout_ms = 10'000;  // for a former owner to close a shard
   std::int64_t heartbeat_interval_ms = 1'000;
   std::int64_t silence_ms = 5'000;  // without a heartbeat, until another member becomes coordinator
+  // By name. The table keeps their shapes while no member offers them.
+  std::vector<std::string> durable_types = {};
 };
 
 }  // namespace shoal::sharding

@@ -109,16 +109,21 @@ void Planner::admit_types(const HomeTable& table) {
   }
 }
 
-// A type that nobody runs or offers in this shape leaves the table. It may then come back in another.
+// A type that nobody runs or offers in this shape leaves the table. It may then come back in another. A
+// durable type leaves only for another shape, since nothing else keeps the partitioner of its logs.
 bool Planner::is_abandoned(TypeNumber number, const HomeTable::Type& type) const {
   const auto is_used = [](const Home& home) { return home.owner.exists() || home.former.exists(); };
   if (std::ranges::any_of(type.homes, is_used)) return false;
-  return std::ranges::all_of(roster_.active(), [&](Uid member) {
+  bool is_kept = type.shape.has_log() && std::ranges::count(config_.durable_types, type.shape.name) > 0;
+  for (const Uid member : roster_.active()) {
     const auto report = reports_.find(member);
     if (report == reports_.end()) return false;
     const Offer* offer = report->second.find(number);
-    return offer == nullptr || offer->shape != type.shape;
-  });
+    if (offer == nullptr) continue;
+    if (offer->shape == type.shape) return false;
+    is_kept = false;
+  }
+  return !is_kept;
 }
 
 // A move for balance is under way until its new home has opened the shard.
@@ -215,7 +220,8 @@ void Planner::decide(Home& home, Uid member, Cause cause) const {
   home.owner = {member, update_.version};
   home.cause = cause;
   home.decided_at_ms = now_.wall_ms;
-  home.handover.clear();
+  // The handover still holds if the former owner turns out not to have opened the shard.
+  if (!home.owner.exists() || !home.former.exists()) home.handover.clear();
 }
 
 // Lets the owner open the shard once the former one has closed it, or can do no harm.
@@ -232,7 +238,7 @@ void Planner::follow_former(ShardKey key, Home& home, const TypeShape& shape) {
     const bool is_overdue = now_.ms >= overdue_at_ms;
     if (has_closed) {
       const bool is_current = there != nullptr && there->decision == home.former.decision;
-      if (is_current && home.owner.exists()) home.handover = there->handover;
+      if (there != nullptr) home.handover = is_current && home.owner.exists() ? there->handover : "";
     } else if (presence == Presence::reachable && shape.has_log() && is_overdue) {
       home.text = roster_.name_of(member) + " did not close it in time, so it was taken by force";
     } else if (presence == Presence::reachable || (presence == Presence::unreachable && !shape.has_log())) {
@@ -242,6 +248,7 @@ void Planner::follow_former(ShardKey key, Home& home, const TypeShape& shape) {
       home.text = roster_.name_of(member) + " does not close it: look at that host's log, or stop that host";
       return;
     }
+    if (!has_closed) home.handover.clear();
   }
   if (home.is_overdue) home.text = "its former home was late in closing it";
   home.former = {};

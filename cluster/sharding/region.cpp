@@ -105,8 +105,14 @@ void Region::look(ShardKey key, std::int64_t now_ms, Outputs& outputs) {
   if (entry != nullptr && is_running(entry->shard.phase)) return look_at_running(*entry, now_ms, outputs);
   const Home* home = table_.find(key);
   if (!opens_ || home == nullptr || home->owner.member != self_ || home->former.exists()) {
-    const bool is_awaited = home != nullptr && home->former.member == self_;
-    if (entry != nullptr && !(is_awaited && entry->shard.phase == Phase::closed)) entries_.erase(found);
+    if (entry == nullptr) return;
+    // The coordinator takes a former owner that does not report a shard for one that has never opened it.
+    if (home != nullptr &&
+        (home->former.member == self_ || home->owner == Owner{self_, entry->shard.decision})) {
+      entry->shard.phase = Phase::closed;
+    } else {
+      entries_.erase(found);
+    }
     return;
   }
   const bool is_again = entry != nullptr && entry->shard.decision == home->owner.decision;

@@ -178,7 +178,7 @@ void Sharding::step_member(std::int64_t now_ms, Outputs& outputs) {
   const Uid holder = election_.holder();
   // A report that is not sent has its number all the same. So the next heartbeat shows that it is missing.
   const bool listens = roster_.is_living(holder) && roster_.presence(holder) != Presence::unreachable;
-  if (owes_report_ && now_ms >= next_report_ms_) {
+  if (now_ms >= report_due_ms()) {
     owes_report_ = false;
     next_report_ms_ = now_ms + report_interval_ms;
     ++report_sequence_;
@@ -215,8 +215,8 @@ bool Sharding::deliver_own(std::vector<Send>& sends, std::size_t first, std::int
 
 std::int64_t Sharding::wakeup_ms() const {
   return std::min({roster_.wakeup_ms(), region_.wakeup_ms(),
-                   coordinator_ ? coordinator_->wakeup_ms() : election_due_ms_,
-                   owes_report_ ? next_report_ms_ : never_ms, wants_table_ ? next_wish_ms_ : never_ms});
+                   coordinator_ ? coordinator_->wakeup_ms() : election_due_ms_, report_due_ms(),
+                   wants_table_ ? next_wish_ms_ : never_ms});
 }
 
 // While the table names this host, the next owners have yet to get its handovers.

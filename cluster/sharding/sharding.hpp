@@ -31,6 +31,10 @@ class Sharding {
   void follow(const MembersView& view, std::int64_t now_ms) { roster_.follow(view, now_ms); }
   // All types whose modules this host has. invalid_argument: a bound of home.hpp is passed; nothing changes.
   Result<void> offer(std::vector<Offer> offers);
+  // The host does not know its types yet. It gets the table, and the coordinator hears nothing of it until
+  // `release_reports`. Requires: no step was made.
+  void hold_reports() { holds_reports_ = true; }
+  void release_reports() { holds_reports_ = false; }
   // `from` is who the transport knows to have sent it. A message of somebody who is no member is ignored.
   // invalid_argument: it names a shard that is none, or a decision from the far future; it is dropped.
   Result<void> receive(Uid from, const Message& message, std::int64_t now_ms);
@@ -62,6 +66,7 @@ class Sharding {
   bool is_current(Attempt attempt) const;
   void step_coordinator(Now now, Outputs& outputs);
   void step_member(std::int64_t now_ms, Outputs& outputs);
+  std::int64_t report_due_ms() const { return owes_report_ && !holds_reports_ ? next_report_ms_ : never_ms; }
   Report make_report() const;
   bool deliver_own(std::vector<Send>& sends, std::size_t first, std::int64_t now_ms);
 
@@ -81,6 +86,7 @@ class Sharding {
   std::uint64_t report_sequence_ = 0;
   std::uint64_t reported_revision_ = 0;  // of the region
   bool owes_report_ = false;
+  bool holds_reports_ = false;
   std::int64_t next_report_ms_ = 0;
   Uid superseded_;  // a coordinator that has to hear of its successor
   bool wants_table_ = false;

@@ -61,8 +61,14 @@ Result<management::ModuleInfo> ModuleLoading::open(modules::Registry::Begun begu
 }
 
 void ModuleLoading::open_types() {
+  std::vector<std::string> awaited;
   for (const auto& type : std::exchange(unopened_, {})) {
-    const Result<void> admitted = waits_for_join() ? admit_to_journal(*type) : success();
+    if (awaits_shape(*type)) {
+      unopened_.push_back(type);
+      awaited.push_back(sources::nobody_can_run(*options_.config, type->name));
+      continue;
+    }
+    const Result<void> admitted = is_admitted_late(*type) ? admit_to_journal(*type) : success();
     if (admitted) {
       open_type(type);
       continue;
@@ -71,14 +77,29 @@ void ModuleLoading::open_types() {
     const std::lock_guard lock(mutex_);
     refused_types_.push_back(admitted.error().message);
   }
+  const std::lock_guard lock(mutex_);
+  awaited_types_ = std::move(awaited);
   opens_types_ = true;
+}
+
+bool ModuleLoading::lacks_role(const modules::EntityType& type) const {
+  const config::Config& config = *options_.config;
+  const std::string& role = settings_of(config, type.name).role;
+  return config.cluster.is_on() && !role.empty() && std::ranges::count(config.cluster.roles, role) == 0;
+}
+
+// The homes may have a source that this host lacks. A default that it offered would bind them.
+bool ModuleLoading::awaits_shape(const modules::EntityType& type) const {
+  if (!lacks_role(type)) return false;
+  const sources::AgreedShape shape = sources::agreed_shape(*options_.config, options_.sharding, type.name);
+  return !shape.shard_count || shape.partitioner.empty();
 }
 
 // All that may be wrong with the types of a module, before any of them is there.
 Result<void> ModuleLoading::admit_types(const modules::Registry::Types& types) const {
   for (const auto& type : types) SHOAL_TRYV(type_policy(*options_.config, *type));
   for (const auto& type : types) {
-    if (!has_source(*type) && !waits_for_join()) SHOAL_TRYV(admit_to_journal(*type));
+    if (!has_source(*type) && !is_admitted_late(*type)) SHOAL_TRYV(admit_to_journal(*type));
   }
   return success();
 }
@@ -140,6 +161,7 @@ void ModuleLoading::load_file(const std::string& path, const Loaded& done) {
 void ModuleLoading::look(Clock::time_point now) {
   if (is_shut_down_) return;
   thread_.look();
+  if (opens_types_ && !unopened_.empty()) open_types();
   if (std::string late = late_module(); late != named_) {
     named_ = std::move(late);
     if (!named_.empty()) spdlog::error("{}", named_);
@@ -194,6 +216,7 @@ std::string ModuleLoading::trouble() const {
   const std::lock_guard lock(mutex_);
   for (const auto& [path, why] : failed_modules_) text += (text.empty() ? "" : "; ") + why;
   for (const std::string& why : refused_types_) text += (text.empty() ? "" : "; ") + why;
+  for (const std::string& why : awaited_types_) text += (text.empty() ? "" : "; ") + why;
   return text;
 }
 

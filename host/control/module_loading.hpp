@@ -51,7 +51,7 @@ class ModuleLoading {
   // again and again.
   void look(Clock::time_point now);
   // Types without a source are opened, now and from now on. A host of a cluster joins it before, and the
-  // journal hears of no type until then.
+  // journal hears of no type until then. A member without a type's role waits for the type's shape.
   void open_types();
   bool opens_types() const { return opens_types_; }  // [any-thread]
   // No module is opened any more.
@@ -77,6 +77,11 @@ class ModuleLoading {
   std::uint32_t shard_count_of(const modules::EntityType& type) const;
   Result<void> admit_to_journal(const modules::EntityType& type) const;
   bool waits_for_join() const { return options_.config->cluster.is_on() && !opens_types_; }
+  bool lacks_role(const modules::EntityType& type) const;
+  bool is_admitted_late(const modules::EntityType& type) const {
+    return waits_for_join() || lacks_role(type);
+  }
+  bool awaits_shape(const modules::EntityType& type) const;
   void open_type(const std::shared_ptr<const modules::EntityType>& type) const;
   bool has_source(const modules::EntityType& type) const;
   Result<void> check_provider(const modules::Generation& generation) const;
@@ -88,10 +93,11 @@ class ModuleLoading {
   std::vector<std::shared_ptr<const modules::Generation>> generations_;  // of them
   std::map<std::string, std::string> failed_modules_;  // of the configuration: path and reason
   std::vector<std::string> refused_types_;       // why, of those that the journal refused after the join
+  std::vector<std::string> awaited_types_;       // why, of those that wait for their shapes
   std::vector<config::Module> waiting_modules_;  // of the failed ones, those to be tried again [control]
   sources::Retry retry_{{500, 5'000}};
   std::atomic<std::size_t> loading_configured_{0};  // modules
-  modules::Registry::Types unopened_;               // until `open_types`
+  modules::Registry::Types unopened_;               // until `open_types`, or until their shapes are known
   std::atomic<bool> opens_types_{false};
   bool is_shut_down_ = false;
   std::string named_;    // late, by the log's last line of one [control]

@@ -87,8 +87,10 @@ std::string ShardDirectory::advice(const std::string& type) const {
 }
 
 Error ShardDirectory::why_not_open(const std::string& type) const {
+  const bool is_fed = std::ranges::count(options_.config->sources, type, &config::Source::type) > 0;
   for (const management::ModuleInfo& info : options_.loading->list()) {
     if (std::find(info.types.begin(), info.types.end(), type) == info.types.end()) continue;
+    if (options_.loading->opens_types() && !is_fed) break;
     const char* what = options_.loading->opens_types() ? "the partition count of its source's topic"
                                                        : "this host to join its cluster";
     return error(ErrorCode::unavailable, "type " + type + " waits for " + what + ": see /readyz");

@@ -11,10 +11,10 @@ namespace {
 
 constexpr std::size_t asks_at_once = 1'024;
 
-// In a cluster a durable shard that closes late is taken by force. Its log tells the next home where to go
-// on.
-std::chrono::milliseconds commit_limit(const LaneOptions& options, const Shard& shard) {
-  if (options.hosts == nullptr || !shard.is_durable()) return last_commit_timeout;
+// In a cluster the records have half of the handover's time. The last quarter is for the last turns and the
+// log.
+std::chrono::milliseconds commit_limit(const LaneOptions& options) {
+  if (!options.hosts) return last_commit_timeout;
   return std::min<std::chrono::milliseconds>(last_commit_timeout, options.handover_timeout / 4);
 }
 
@@ -59,7 +59,7 @@ bool ClosingShards::do_step(Closing& closing) {
     case CloseStep::finish:
       if ((records_.paused() == &shard || !sources_.has_finished(shard)) && !is_late) return false;
       records_.abandon(shard);
-      closing.until = now + commit_limit(ctx_.options, shard);
+      closing.until = now + commit_limit(ctx_.options);
       return true;
     case CloseStep::commit:
       if (!sources_.commit(shard) && !is_late) return false;

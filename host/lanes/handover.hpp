@@ -21,7 +21,8 @@ namespace shoal::lanes {
 inline constexpr std::size_t handover_partitions_max = 51;
 
 // Of the partitions that need no start. Where there are too many, those that no group knows come first.
-std::string handover_of(std::span<const SourcePlan> sources);
+// Last come the entries of `earlier` for partitions that the sources don't have.
+std::string handover_of(std::span<const SourcePlan> sources, std::string_view earlier = {});
 
 // None where the handover does not name the partition.
 std::optional<Offset> handed_start(std::string_view handover, const SourcePlan& source,

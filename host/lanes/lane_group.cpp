@@ -87,13 +87,15 @@ void LaneGroup::close_shard(const OpenType& type, ShardId shard, std::chrono::mi
   const bool hands_over = is_in_cluster() && type.durability == Durability::none;
   lane(index).put([this, key, limit, hands_over, done = std::move(done)](Lane& self) {
     self.close_shard(key.first, key.second, limit, [this, key, hands_over, done](ClosedShard closed) {
+      std::string handover;
       {
         const std::lock_guard lock_of_lane(mutex_);
         AwayShard& away = away_.at(key);
         away.has_closed = true;
+        if (hands_over) handover = shard_sources_.depart(key.first, key.second, closed.sources);
         if (!is_in_cluster()) std::ranges::move(closed.sources, std::back_inserter(away.sources));
       }
-      done(hands_over ? handover_of(closed.sources) : "");
+      done(std::move(handover));
     });
   });
 }

@@ -5,6 +5,7 @@
 // Pure; owned by the LaneGroup and used under its mutex. Bounds: a plan a partition, a handover a shard.
 
 #include <map>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -30,6 +31,11 @@ class ShardSources {
     plans.reserve(feeds.plans.size());
     for (const SourcePlan& plan : feeds.plans) plans.push_back(with_starts(plan, feeds.handover));
     return plans;
+  }
+
+  // The shard has closed. Gives its handover, which passes on what this host had no source for.
+  std::string depart(TypeNumber type, ShardId shard, std::span<const SourcePlan> ended) {
+    return handover_of(ended, std::exchange(shards_[{type, shard}].handover, {}));
   }
 
  private:

@@ -33,7 +33,7 @@ ShardKeeper::ShardKeeper(Options options)
     : options_(std::move(options)),
       sharding_(options_.self, options_.config),
       types_(options_.role_of),
-      // The other half is for the last turns and the log, before the shard is taken by force.
+      // The other half is for the commit, the last turns and the log, before the shard is taken by force.
       shards_(*options_.lanes, std::chrono::milliseconds(options_.config.handover_timeout_ms / 2),
               options_.wake) {
   if (options_.log) log_.emplace(std::move(options_.log));

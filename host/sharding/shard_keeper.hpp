@@ -49,6 +49,9 @@ class ShardKeeper {
   Result<void> receive(cluster::Uid from, std::string_view bytes, std::int64_t now_ms);
   // For `LaneOptions::on_shard`. [any-thread]
   void hear(const lanes::ShardEvent& event) { shards_.hear(event); }
+  // As those of `sharding::Sharding`. The first report names all types that the lanes have by then.
+  void hold_reports() { sharding_.hold_reports(); }
+  void release_reports() { sharding_.release_reports(); }
   // Every shard closes where it is, and none opens any more.
   void close_all() { sharding_.region().close_all(); }
 

@@ -65,6 +65,9 @@ sharding::Config sharding_config(const config::Config& config) {
   made.moves_max = config.sharding.moves_max;
   made.quiet_ms = config.sharding.quiet_ms;
   made.handover_timeout_ms = config.sharding.handover_timeout_ms;
+  for (const config::EntityType& type : config.types) {
+    if (type.durability != "none") made.durable_types.push_back(type.name);
+  }
   return made;
 }
 
@@ -130,6 +133,7 @@ void ShardingThread::start(Options options) {
   };
   made.wake = waker();
   keeper_ = std::make_unique<ShardKeeper>(std::move(made));
+  keeper_->hold_reports();
 
   node_->listen(Channel::sharding, waker());
   node_->listen(Channel::user, [&transport, lanes = options.lanes,
@@ -139,6 +143,10 @@ void ShardingThread::start(Options options) {
     });
   });
   thread_ = std::thread([this] { run(); });
+}
+
+void ShardingThread::release_reports() {
+  if (!may_report_.exchange(true)) alarm_->ring();
 }
 
 void ShardingThread::close_all() {
@@ -164,6 +172,7 @@ void ShardingThread::run() {
     const std::int64_t now_ms = clock_ms<std::chrono::steady_clock>();
     take_members(now_ms);
     take_messages(now_ms);
+    if (may_report_) keeper_->release_reports();
     if (closes_all_) keeper_->close_all();
     keeper_->step({now_ms, static_cast<std::uint64_t>(clock_ms<std::chrono::system_clock>())});
     {

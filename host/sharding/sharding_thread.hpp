@@ -54,6 +54,8 @@ class ShardingThread {
   // Once the host is leaving and has no shard any more, the thread lets the node go. [control]
   void start(Options options);
   bool is_started() const { return keeper_ != nullptr; }  // [control]
+  // Until this is called the host gets the table, and does not report to the coordinator. [control]
+  void release_reports();
   // Every shard closes where it is. [any-thread]
   void close_all();
   // The lanes get no more orders and no more homes. They get messages as long as the node lives. [control]
@@ -79,6 +81,7 @@ class ShardingThread {
   const std::shared_ptr<Alarm> alarm_ = std::make_shared<Alarm>();
   node::ClusterNode* node_ = nullptr;
   std::unique_ptr<ShardKeeper> keeper_;
+  std::atomic<bool> may_report_{false};
   std::atomic<bool> closes_all_{false};
   std::atomic<bool> is_stopping_{false};
 

@@ -35,6 +35,12 @@ AgreedShape agreed_shape(const config::Config& config, const ViewOfSharding& sha
   return shape;
 }
 
+std::string nobody_can_run(const config::Config& config, const std::string& type) {
+  const std::string& role = settings_of(config, type).role;
+  return "no member can run type " + type + ": load a module that has it on a member" +
+         (role.empty() ? "" : " of role " + role);
+}
+
 std::optional<std::string> why_no_homes(const host_sharding::ShardingView& view, const std::string& type) {
   const sharding::HomeTable::Type* known = find_in_table(view, type);
   if (known == nullptr) return std::nullopt;

@@ -26,6 +26,9 @@ struct AgreedShape {
 AgreedShape agreed_shape(const config::Config& config, const ViewOfSharding& sharding,
                          const std::string& type);
 
+// What is said of a type that the cluster does not have, with the next step.
+std::string nobody_can_run(const config::Config& config, const std::string& type);
+
 // Why no shard of the type has a home, with the next step. Empty where one has; none where the cluster does
 // not have the type.
 std::optional<std::string> why_no_homes(const host_sharding::ShardingView& view, const std::string& type);

@@ -370,9 +370,7 @@ std::string SourceController::why_nobody_reads(const Source& source) const {
   const std::string& type = source.config->type;
   if (const auto why = why_no_homes(*options_.sharding(), type)) return *why;
   if (loaded_.contains(type)) return "type " + type + " has no homes yet";
-  const std::string& role = settings_of(*options_.config, type).role;
-  return "no member can run type " + type + ": load a module that has it on a member" +
-         (role.empty() ? "" : " of role " + role);
+  return nobody_can_run(*options_.config, type);
 }
 
 // Why the source is not read, or not all of it, or does not go on. Requires: the mutex is locked.

@@ -1,7 +1,9 @@
 """Goal: in a cluster each partition is read at the home of its shard, and goes on where it was when the shard
 moves or its home dies; members may have other sources, sinks and modules. Method: real hosts with a type that
-is not durable, so that no log helps; every finished record can be seen in a topic."""
+is not durable, so that no log helps; every finished record can be seen in a topic. Sums show that a type has
+kept the shape of its topic."""
 
+import json
 import pathlib
 import sys
 import tempfile
@@ -11,6 +13,7 @@ import requirements
 import shoal_host
 import topics
 from broker import free_ports
+from delete_records import delete_records
 from host_case import HostCase, records
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process" / "cluster"))
@@ -20,6 +23,7 @@ from cluster_hosts import Member  # noqa: E402
 PARTITIONS = 4
 PYTHON = "consistent_random"  # crc32
 PATIENT = {"downing_stable_after_ms": 600_000}
+ONES = records(50, json.dumps({"by": 1}).encode())
 
 
 class ClusterSources(HostCase):
@@ -31,6 +35,19 @@ class ClusterSources(HostCase):
     def echo(self, **source):
         own = {"group": self.topic, "commit_interval_ms": 50, "dead_letter_topic": "", **source}
         return shoal_host.echo(self.bootstrap, self.topic, f"{self.topic}.out", **own)
+
+    def adding(self, **settings):
+        """The tables of a host whose type register adds the records up."""
+        source = {"name": "records", "topics": [self.topic], "type": "register", "message": "add"}
+        source.update(group=self.topic, dead_letter_topic="")
+        tables = shoal_host.configuration(self.bootstrap, shoal_host.DURABLE_MODULE, source, {})
+        return {**tables, "types.register": settings}
+
+    def check_sums(self, host):
+        self.wait_ready(host)
+        for number in range(len(ONES)):
+            code, state = host.ask("register", f"key-{number}", "look")
+            self.assertEqual((200, 1), (code, state.get("sum")), host.log())
 
     def member(self, name, tables, cluster=None):
         """Starts it. The first one is the seed."""
@@ -114,6 +131,57 @@ class ClusterSources(HostCase):
         self.assertEqual(0, b.stop(), b.log())
         self.wait_done([a], 200)
         self.check()
+
+    def test_a_home_without_the_source_passes_on_where_a_partition_ended(self):
+        self.begin("passed")
+        self.produce("passed", records(100))
+        tables = self.echo(offsets="none")
+        a = self.member("a", tables)
+        self.wait_done([a], 100)
+        b = self.member("b", {name: table for name, table in tables.items() if name != "sources"})
+        self.wait_reads(a, 2)
+        self.wait_ready(b)
+        self.assertEqual(0, b.stop(), b.log())
+        self.produce("passed", records(100))
+        self.wait_reads(a, PARTITIONS)
+        self.wait_done([a], 200)
+        self.assertEqual(0, a.stop(), a.log())
+        self.check()
+
+    def test_a_first_member_without_the_role_and_the_source_takes_the_shape_of_the_homes(self):
+        self.begin("front")
+        topics.produce(self.bootstrap, "front", ONES, PYTHON)
+        tables = self.adding(role="back")
+        a = self.member("a", {name: table for name, table in tables.items() if name != "sources"})
+        a.wait(lambda: "on a member of role back" in a.get("/readyz?verbose")[1], "a has no home to ask")
+        b = self.member("b", tables, {**PATIENT, "roles": ["back"]})
+        self.wait_done([b], len(ONES))
+        self.check_sums(a)
+
+    def test_a_cluster_keeps_the_partitioner_of_a_durable_type_when_no_key_tells(self):
+        self.begin("shape")
+        topics.produce(self.bootstrap, "shape", ONES, PYTHON)
+        folder = tempfile.TemporaryDirectory(prefix="shoal-journal-")
+        self.addCleanup(folder.cleanup)
+        journal = {"journal": {"directory": folder.name, "lease_ms": 100}}
+        tables = {**self.adding(durability="state"), **journal}
+        alone = shoal_host.Host(tables, 2)
+        self.addCleanup(alone.close)
+        alone.start_ready()
+        alone.wait_finished(len(ONES))
+        self.assertEqual(0, alone.stop())
+        delete_records(self.bootstrap, "shape", topics.watermarks(self.bootstrap, "shape"))
+
+        def run(tables, check):
+            self.seeds = []
+            host = self.member("a", tables)
+            check(host)
+            self.assertEqual(0, host.stop(), host.log())
+
+        run(tables, lambda host: self.wait_unready(host, "by crc32", "types.register.partitioner"))
+        run({**self.adding(durability="state", partitioner="crc32"), **journal}, self.check_sums)
+        run({**tables, "modules": []}, lambda host: self.wait_unready(host, "2, 3: no member can run"))
+        run(tables, self.check_sums)
 
     def test_a_member_without_the_module_is_ready_while_another_reads(self):
         self.begin("lacks")

@@ -23,7 +23,7 @@ class AnyHost(unittest.TestCase):
             "types.account": {"durability": "events", "shards": 6},
             "types.register": {"shards": 1},
             "types.trouble": {"shards": 4, "on_failure": "park"},
-            "types.trouble-blocking": {"shards": 1, "role": "nobody"},
+            "types.trouble-blocking": {"shards": 1, "partitioner": "murmur2", "role": "nobody"},
         }
         homes = {**tables, "modules": [{"path": path} for path in MODULES]}
         bare = {**tables, "types.trouble": {"shards": 2}}

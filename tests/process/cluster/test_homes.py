@@ -85,6 +85,9 @@ class Homes(unittest.TestCase):
     def test_a_type_whose_role_nobody_has_is_named(self):
         a = self.member("a", tables={"types.register": {"shards": 6, "role": "bank"}})
         self.wait_unready(a, "load a module that has it on a member of role bank")
+        code, problem = a.ask("register", "x", "look")
+        self.assertEqual(404, code, problem)
+        self.assertIn("on a member of role bank", problem["detail"])
         a.wait_shards("account", {"a": 6})
 
     def test_a_module_that_comes_later_makes_a_home_only_in_the_shape_of_the_cluster(self):

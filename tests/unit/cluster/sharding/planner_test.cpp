@@ -109,6 +109,67 @@ TEST_F(PlannerTest, AnotherShapeGetsNoHomeUntilNobodyHasTheFirst) {
   EXPECT_EQ(shards_at(2), 6);
 }
 
+TEST_F(PlannerTest, ADurableTypeOfTheConfigurationLeavesOnlyForAnotherShape) {
+  config_.durable_types = {"cars"};
+  join(1, cars_shape(4));
+  review();
+  reports_[Uid{1}].offers.clear();
+  review();
+  comply(1);
+  EXPECT_EQ(table_.shard_count(), 4U);
+  join(2, cars_shape(6));
+  review();
+  EXPECT_EQ(shards_at(2), 6);
+  config_.durable_types.clear();
+  reports_[Uid{2}].offers.clear();
+  review();
+  comply(2);
+  EXPECT_EQ(table_.shard_count(), 0U);
+}
+
+// Host 1 has closed the shard for host 2, which then leaves it to host 3.
+class PassedOnTest : public PlannerTest {
+ protected:
+  PassedOnTest() {
+    join(1, cars_shape(1, Durability::none));
+    review();
+    comply(1);
+    pass_on(1);
+    close(1, "of 1");
+    pass_on(2);
+  }
+  void pass_on(std::uint64_t uid) {
+    join(uid + 1, cars_shape(1, Durability::none));
+    set_state(uid, cluster::MemberState::leaving);
+    review();
+  }
+  void close(std::uint64_t uid, const std::string& handover) {
+    reports_[Uid{uid}].version = table_.version();
+    reports_[Uid{uid}].shards = {{car_shard(0), home_of(0).former.decision, Phase::closed, 1, {}, handover}};
+    review();
+  }
+};
+
+TEST_F(PassedOnTest, AHandoverOutlastsAnOwnerThatNeverOpened) {
+  comply(2);
+  EXPECT_FALSE(home_of(0).former.exists());
+  EXPECT_EQ(home_of(0).handover, "of 1");
+}
+
+TEST_F(PassedOnTest, AHandoverEndsWithAnOwnerThatHasOpened) {
+  close(2, "");
+  EXPECT_EQ(home_of(0).handover, "");
+}
+
+TEST_F(PassedOnTest, AHandoverEndsWithAnOwnerThatMayHaveOpened) {
+  members_.set(4, cluster::MemberState::joining, "host-2");
+  set_state(2, cluster::MemberState::removed);
+  reports_.erase(Uid{2});
+  review();
+  EXPECT_FALSE(home_of(0).former.exists());
+  EXPECT_EQ(home_of(0).handover, "");
+}
+
 TEST_F(PlannerTest, ALargeChangeIsCutIntoUpdates) {
   join(1, cars_shape(shards_max));
   table_.apply(planner_.review(table_, {1, 1}, {}));

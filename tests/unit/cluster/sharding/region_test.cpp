@@ -84,6 +84,18 @@ TEST_F(RegionTest, ARefusedShardWaitsForANewerDecision) {
   EXPECT_EQ(decide(1), "open 2");
 }
 
+TEST_F(RegionTest, AShardThatWasOpenedIsReportedWhileTheTableNamesThisHost) {
+  decide(1);
+  region_.close_all();
+  EXPECT_EQ(orders(), "close");
+  region_.closed(key_, "ends");
+  orders();
+  decide(2, 1);
+  EXPECT_EQ(region_.report().at(0).handover, "ends");
+  decide(2);
+  EXPECT_TRUE(region_.report().empty());
+}
+
 TEST_F(RegionTest, TheLargestReportFitsAMessage) {
   shape_.shards = shards_max;
   decide(1);

@@ -55,6 +55,16 @@ TEST_F(ShardingTest, AMemberThatNeverReportsDelaysTheFirstHomesByASecond) {
   EXPECT_THAT(host_.troubles(now_ms_), testing::IsEmpty());
 }
 
+TEST_F(ShardingTest, AHostThatHoldsItsReportsGetsTheTableAndNoShard) {
+  host_.hold_reports();
+  run_until(5'000);
+  EXPECT_NE(host_.table().version(), Decision{});
+  EXPECT_TRUE(opens_.empty());
+  host_.release_reports();
+  run_until(5'100);
+  EXPECT_EQ(opens_.size(), 2U);
+}
+
 TEST_F(ShardingTest, ALogThatCannotBeReadIsNamedAndTriedAgain) {
   log_ = {"rubbish"};
   run_until(100);

@@ -44,6 +44,17 @@ TEST(HandoverTest, OfTooManyPartitionsThoseWithoutAGroupAreKept) {
   EXPECT_EQ(handed_start(handover, sources[0], sources[0].partitions[49]), std::nullopt);
 }
 
+TEST(HandoverTest, AHostPassesOnWhatItHasNoSourceFor) {
+  const std::vector first{ended("a", "", 1), ended("b", "", 2)};
+  std::vector second{first[1]};
+  second[0].partitions[0].start = Offset{500};
+  second[0].partitions[1].needs_start = true;
+  const std::string handover = handover_of(second, handover_of(first));
+  EXPECT_EQ(handed_start(handover, first[0], first[0].partitions[0]), Offset{100});
+  EXPECT_EQ(handed_start(handover, first[1], first[1].partitions[0]), Offset{500});
+  EXPECT_EQ(handed_start(handover, first[1], first[1].partitions[1]), std::nullopt);
+}
+
 TEST(HandoverTest, LongerEntriesAreReadAndBrokenOnesAreNot) {
   const std::vector sources{ended("a", "group", 1)};
   const auto start = [&](std::string_view bytes) {

@@ -40,7 +40,11 @@ class GroupReader final : public kafka::PartitionReader {
     }
     return slots;
   }
-  Result<void> unassign(std::span<const kafka::PartitionSlot>) override { return success(); }
+  Result<void> unassign(std::span<const kafka::PartitionSlot> slots) override {
+    std::erase_if(group_.events,
+                  [&](const auto& event) { return std::ranges::count(slots, event.slot) > 0; });
+    return success();
+  }
   std::size_t take(kafka::PartitionSlot slot, std::span<shoal_record> records) override {
     std::int64_t& next = next_[slot.value];
     std::size_t count = 0;
@@ -89,7 +93,12 @@ class SourceCommitsTest : public testing::Test {
  protected:
   SourceCommitsTest() {
     EXPECT_TRUE(registry_.load(tests::test_module("durable"), {}, {}));
+    make_lane(nullptr);
+  }
+  void make_lane(std::shared_ptr<Hosts> hosts) {
     Lane::Options options;
+    options.hosts = std::move(hosts);
+    options.host_number = 1;
     options.clock = clock_by_hand(now_ns_);
     options.make_reader = [this](const SourcePlan&) -> Result<std::unique_ptr<kafka::PartitionReader>> {
       return std::unique_ptr<kafka::PartitionReader>(std::make_unique<GroupReader>(group_));
@@ -282,6 +291,26 @@ TEST_F(SourceCommitsTest, APartitionGoesOnWhereItsFormerHomeEnded) {
   EXPECT_THAT(troubles_, IsEmpty());
   EXPECT_EQ(counters_[0]->in, 11U);
   EXPECT_EQ(counters_[0]->committed, 11);
+}
+
+TEST_F(SourceCommitsTest, InAClusterACommitThatFailsLeavesTimeForTheHandover) {
+  stop();
+  make_lane(std::make_shared<Hosts>(1));
+  group_.records = 8;
+  group_.failure = "no coordinator";
+  SourcePlan source = open_type(Durability::none);
+  source.partitions.push_back({"topic", Partition{0}, Offset{0}, {}, counters_[0]});
+  lane_->open_shard(type_, ShardId{0});
+  EXPECT_TRUE(lane_->open_source(source));
+  run(5s);
+  std::optional<Offset> end;
+  lane_->close_shard(type_, ShardId{0}, 1s,
+                     [&](const ClosedShard& closed) { end = closed.sources.at(0).partitions.at(0).start; });
+  run(2s);
+  EXPECT_EQ(end, std::nullopt);
+  run(2s);
+  EXPECT_EQ(end, Offset{8});
+  stop();
 }
 
 TEST_F(SourceCommitsTest, APartitionThatItsLogKnowsAsksNobody) {
