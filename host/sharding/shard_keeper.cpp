@@ -104,7 +104,9 @@ void ShardKeeper::part(std::int64_t now_ms) {
 
 void ShardKeeper::tell_homes() {
   for (auto& [uid, peer] : peers_) {
-    if (!peer.link && (peer.link = options_.link_to(*peer.profile))) owes_homes_ = true;
+    if (peer.link) continue;
+    peer.link = options_.link_to(*peer.profile);
+    if (peer.link) owes_homes_ = true;
   }
   const sharding::Decision version = sharding_.table().version();
   if (std::exchange(homes_version_, version) != version) owes_homes_ = true;
