@@ -60,6 +60,10 @@ Result<std::unique_ptr<journal::LaneLog>> KafkaShardLogs::make_log(std::function
   options.random = [random = std::mt19937_64(std::random_device{}())]() mutable { return random(); };
   options.journal_of = [keeper = keeper_](const std::string& type) { return keeper->journal_of(type); };
   options.writer_of = [keeper = keeper_](const std::string& type) { return keeper->writer_of(type); };
+  options.watch = [keeper = keeper_](const std::string& type) { keeper->watch(type); };
+  options.ends = [keeper = keeper_, revision = std::uint64_t{0}]() mutable {
+    return keeper->ends_after(revision);
+  };
   options.wake = wake;
   keeper_->add_wake(std::move(wake));
   return std::unique_ptr<journal::LaneLog>(

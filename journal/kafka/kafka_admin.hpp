@@ -11,6 +11,7 @@
 
 #include "journal/ids.hpp"
 #include "journal/kafka/kafka_options.hpp"
+#include "journal/kafka/kafka_topic.hpp"
 #include "journal/writer.hpp"
 #include "shoal/base/result.hpp"
 
@@ -69,6 +70,9 @@ class KafkaAdmin {
   // can recover from the rest.
   Result<std::vector<ShardId>> cut_shards(const std::string& type, std::uint32_t shards,
                                           std::chrono::milliseconds timeout);
+  // Of all shards of the types, with one request to each broker. `shards`: how many, by type.
+  Result<KafkaEnds> ends(const std::map<std::string, std::uint32_t>& shards,
+                         std::chrono::milliseconds timeout);
 
  private:
   struct State;

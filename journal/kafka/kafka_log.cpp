@@ -104,12 +104,21 @@ void KafkaLog::close(LogShard shard) {
 bool KafkaLog::poll(LogListener& listener) {
   start_claims();
   const bool came = topics_->poll(*this);
+  take_ends();
   go_on();
   delivering_.swap(shared_.outcomes);
   for (KafkaOutcome& outcome : delivering_) deliver(outcome, listener);
   const bool has_delivered = !delivering_.empty();
   delivering_.clear();
   return came || has_delivered;
+}
+
+void KafkaLog::take_ends() {
+  const auto ends = options_.ends();
+  if (!ends) return;
+  for (const auto& [shard, entry] : shards_) {
+    if (const auto end = ends->find(shard); end != ends->end()) entry.shard->ends_at(end->second);
+  }
 }
 
 // With what had to wait for others.

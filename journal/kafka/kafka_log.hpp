@@ -56,6 +56,7 @@ class KafkaLog final : public LaneLog, private KafkaEvents {
   void start_claims();
   void start(ClaimRequest request, const JournalId& journal);
   void broker_answers();
+  void take_ends();
   void go_on();
   void wake_for(std::size_t outcomes_before);
   void deliver(KafkaOutcome& outcome, LogListener& listener);

@@ -130,6 +130,8 @@ void KafkaShard::own() {
   if (chain_.checkpoint() && chain_.checkpoint()->offset > *chain_.first_offset())
     deletable_ = Deletable{chain_.checkpoint()->offset, counted_};
   delete_what_may_go();
+  if (claim_.decision.coordinator_epoch > 0) shared_.options.watch(request_.type);
+  fetch_on();
 }
 
 void KafkaShard::refuse(ClaimRefusal reason, const std::string& what, std::optional<Decision> standing) {
@@ -197,6 +199,7 @@ void KafkaShard::send() {
       shared_.is_blocked = true;
       return;
     }
+    if (fetching_ == Fetching::peek) end_fetch();  // the acknowledgement tells the same
     if (shared_.spare.size() < spare_max) shared_.spare.push_back(std::move(message.bytes));
     message.bytes = {};
     in_flight_.push_back(std::move(message));
@@ -288,6 +291,18 @@ void KafkaShard::look_on(bool is_found, bool is_at_end) {
   count_front();
   settle();
   fetch_on();
+}
+
+void KafkaShard::ends_at(Offset end) {
+  seen_end_ = end;
+  fetch_on();
+}
+
+void KafkaShard::take_for_peek(Offset offset, const KafkaMessage& message) {
+  const auto taken = chain_.take(offset, message.head, message.marks);
+  if (!taken) return fail(LogFailure::damaged, taken.error().message);
+  note_owner(message, taken.value());
+  if (chain_.owner()->epoch != epoch_) fail_overtaken(*chain_.owner());
 }
 
 // An own claim that came late is no other owner: the shard may be claimed again.
@@ -400,7 +415,8 @@ KafkaShard::Fetching KafkaShard::wanted() const {
   if (phase_ == Phase::scanning || phase_ == Phase::claiming) return Fetching::claim;
   if (phase_ != Phase::owned) return Fetching::nothing;
   if (wants_look_) return Fetching::look;
-  return !reads_.empty() && reads_.front().is_ready ? Fetching::read : Fetching::nothing;
+  if (!reads_.empty() && reads_.front().is_ready) return Fetching::read;
+  return in_flight_.empty() && seen_end_ > *chain_.next_offset() ? Fetching::peek : Fetching::nothing;
 }
 
 void KafkaShard::fetch_on() {
@@ -449,6 +465,7 @@ void KafkaShard::fetched(Offset offset, std::string_view bytes) {
   }
   if (fetching_ == Fetching::claim) return take_for_claim(offset, message.value());
   if (fetching_ == Fetching::look) return take_for_look(offset, message.value());
+  if (fetching_ == Fetching::peek) return take_for_peek(offset, message.value());
   take_for_read(offset, message.value());
 }
 
@@ -462,6 +479,9 @@ void KafkaShard::fetched_all() {
       return;
     case Fetching::look:
       return look_on(false, true);
+    case Fetching::peek:
+      end_fetch();
+      return ends_at(*chain_.next_offset());
     case Fetching::read:
       return fail(LogFailure::damaged,
                   "record " + std::to_string(reading_->chain.next().value) + " is missing in its topic");

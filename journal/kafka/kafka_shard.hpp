@@ -4,11 +4,13 @@
 //
 //   scanning ─► claiming ─► owned ─► over (closed, refused or failed: said once, nothing comes after it)
 //
-// One fetch at a time: for the claim, for a look (offset_rule.hpp), or for a read.
+// One fetch at a time: for the claim, for a look (offset_rule.hpp), for a read, or for a peek at what
+// others have written while the owner had nothing under way.
 
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -33,6 +35,10 @@ struct KafkaLogOptions {
   std::function<std::string(const std::string& type)> writer_of = [](const std::string&) {
     return std::string();
   };
+  // Called when a shard is claimed that a cluster has had: `ends` is to tell of its type from now on.
+  std::function<void(const std::string& type)> watch = [](const std::string&) {};
+  // Called by each poll. Null: no end has moved since the last call.
+  std::function<std::shared_ptr<const KafkaEnds>()> ends = [] { return nullptr; };
   std::size_t append_bytes_max = 8 * 1024 * 1024;
   std::size_t record_bytes_max = record_bytes_max_default;
   std::size_t chunk_bytes = 512 * 1024;  // a chunk may be longer by one message
@@ -91,6 +97,8 @@ class KafkaShard {
   void read(Sequence from);
   bool has_appended() const { return next_.value != committed_.value + 1; }
 
+  // The partition has been seen to end here.
+  void ends_at(Offset end);
   void start_fetch();
   // Hands over what waits, if it may.
   void hand_over();
@@ -104,7 +112,7 @@ class KafkaShard {
 
  private:
   enum class Phase : std::uint8_t { scanning, claiming, owned, over };
-  enum class Fetching : std::uint8_t { nothing, claim, look, read };
+  enum class Fetching : std::uint8_t { nothing, claim, look, read, peek };
 
   struct Message {
     KafkaTicket ticket;
@@ -149,6 +157,7 @@ class KafkaShard {
   void count_front();
   void take_for_look(Offset offset, const KafkaMessage& message);
   void look_on(bool is_found, bool is_at_end);
+  void take_for_peek(Offset offset, const KafkaMessage& message);
   void fail(LogFailure reason, const std::string& what);
   void fail_overtaken(const Claim& newer);
   // Reading
@@ -190,6 +199,7 @@ class KafkaShard {
   std::deque<Message> ready_;      // to be handed to Kafka
   std::deque<Message> in_flight_;  // with Kafka
   bool wants_look_ = false;
+  Offset seen_end_;
 
   std::deque<ReadOrder> reads_;
   std::optional<Reading> reading_;

@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 
 #include "journal/ids.hpp"
 #include "shoal/base/ids.hpp"
@@ -20,6 +21,9 @@ namespace shoal::journal {
 using KafkaPlace = StrongId<struct KafkaPlaceTag, std::uint32_t>;
 // Names a message that was handed over.
 using KafkaTicket = StrongId<struct KafkaTicketTag, std::uint64_t>;
+
+// Where partitions ended at some moment: the offset of the next message.
+using KafkaEnds = std::unordered_map<LogShard, Offset>;
 
 struct KafkaWritten {
   KafkaPlace place;

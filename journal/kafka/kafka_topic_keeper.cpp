@@ -1,5 +1,6 @@
 #include "journal/kafka/kafka_topic_keeper.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace shoal::journal {
@@ -64,14 +65,59 @@ std::string KafkaTopicKeeper::trouble() const {
   return text.empty() ? unanswered_ : text;
 }
 
+void KafkaTopicKeeper::watch(const std::string& type) {
+  {
+    const std::lock_guard lock(mutex_);
+    if (std::exchange(topics_.at(type).is_watched, true)) return;
+    ask_ends_at_ = std::chrono::steady_clock::now();
+  }
+  changed_.notify_one();
+}
+
+std::shared_ptr<const KafkaEnds> KafkaTopicKeeper::ends_after(std::uint64_t& revision) const {
+  if (revision == ends_revision_) return nullptr;
+  const std::lock_guard lock(mutex_);
+  revision = ends_revision_;
+  return ends_;
+}
+
+// A broker that does not answer is named by `look`.
+void KafkaTopicKeeper::ask_ends() {
+  std::map<std::string, std::uint32_t> shards;
+  std::unique_lock lock(mutex_);
+  for (const auto& [type, topic] : topics_) {
+    if (topic.is_watched && topic.trouble.empty()) shards[type] = topic.request.shards;
+  }
+  lock.unlock();
+  auto ends = shards.empty() ? Result<KafkaEnds>(KafkaEnds{}) : admin_->ends(shards, options_.timeout);
+  lock.lock();
+  ask_ends_at_ = std::chrono::steady_clock::now() + options_.ask_ends_after;
+  if (!ends || (ends_ && *ends_ == ends.value())) return;
+  ends_ = std::make_shared<const KafkaEnds>(std::move(ends).value());
+  ++ends_revision_;
+  lock.unlock();
+  wake_all();
+}
+
 // The next topic to look at: new ones; after a while all that are not right, and now and then all. None: the
-// thread ends.
+// thread ends. Meanwhile it asks for the ends.
 std::optional<KafkaTopicKeeper::Topic> KafkaTopicKeeper::next_topic() {
   std::unique_lock lock(mutex_);
-  const auto is_wanted = [this] { return is_stopping_ || !to_try_.empty(); };
-  while (!is_wanted()) {
-    if (changed_.wait_for(lock, options_.try_again_after, is_wanted)) break;
+  auto try_at = std::chrono::steady_clock::now() + options_.try_again_after;
+  while (!is_stopping_) {
     const auto now = std::chrono::steady_clock::now();
+    if (now >= ask_ends_at_) {
+      lock.unlock();
+      ask_ends();
+      lock.lock();
+      continue;
+    }
+    if (!to_try_.empty()) break;
+    if (now < try_at) {
+      changed_.wait_until(lock, std::min(try_at, ask_ends_at_));
+      continue;
+    }
+    try_at = now + options_.try_again_after;
     const bool looks = now >= look_at_;
     if (looks) look_at_ = now + options_.look_again_after;
     for (const auto& [type, topic] : topics_) {
@@ -151,15 +197,20 @@ void KafkaTopicKeeper::look_at_settings(const Topic& topic) {
 }
 
 void KafkaTopicKeeper::set_trouble(const Topic& topic, const std::string& trouble) {
-  std::vector<std::function<void()>> wakes;
   {
     const std::lock_guard lock(mutex_);
-    wakes = wakes_;
     std::string& known = topics_[topic.request.type].trouble;
     if (known == trouble) return;
     known = trouble;
   }
   if (!trouble.empty()) return options_.client.log(KafkaLogLevel::error, trouble);
+  wake_all();
+}
+
+void KafkaTopicKeeper::wake_all() {
+  std::unique_lock lock(mutex_);
+  const std::vector<std::function<void()>> wakes = wakes_;
+  lock.unlock();
   for (const auto& wake : wakes) wake();
 }
 

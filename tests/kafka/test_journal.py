@@ -97,13 +97,11 @@ class Owners(OnBroker, test_owners.Owners):
         seed, other = (f"127.0.0.1:{port}" for port in free_ports(2))
         member = self.make_host(policies, cluster={"bind": seed, "seeds": [seed]}).start_ready()
         self.assertEqual(1, self.look(member, "register/a", "add")[1]["changes"])
-        alone = self.make_host(policies).start_ready()
-        self.assertEqual(2, self.look(alone, "register/a", "add")[1]["changes"])
-        member.wait_equal(2, lambda: self.look(member, "register/a")[1].get("changes"), "the member has it")
+        alone = self.make_host(policies).start()  # neither gets a message from here on
         member.says("another host has claimed its log")
-        self.assertNotEqual(200, self.look(alone, "register/a", "add")[0])
         alone.says("the shard stays closed here", "has it since epoch")
-        self.assertEqual(3, self.look(member, "register/a", "add")[1]["changes"])
+        self.assertNotEqual(200, self.look(alone, "register/a", "add")[0])
+        self.assertEqual(2, self.look(member, "register/a", "add")[1]["changes"])
 
         stranger = self.make_host(policies, cluster={"bind": other, "seeds": [seed]}, kafka_topic_prefix="x-")
         self.assertEqual(78, stranger.start().process.wait(120))

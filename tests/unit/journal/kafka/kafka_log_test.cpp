@@ -38,6 +38,8 @@ class KafkaSide final : public LogListener {
     options.owner = OwnerId(owner);
     options.random = [next = owner * 100]() mutable { return ++next; };
     options.journal_of = [this](const std::string&) { return journal; };
+    options.watch = [this](const std::string& type) { watched.push_back(type); };
+    options.ends = [this] { return std::exchange(seen_ends, nullptr); };
     options.record_bytes_max = 400;
     options.append_bytes_max = 2'000;
     options.chunk_bytes = 300;
@@ -89,6 +91,9 @@ class KafkaSide final : public LogListener {
       settle();
     }
   }
+  void see_end(std::int64_t end) {
+    seen_ends = std::make_shared<const KafkaEnds>(KafkaEnds{{shard, Offset(end)}});
+  }
   void checkpoint() {
     const Sequence begin = log->append(shard, CheckpointBegin{});
     log->append(shard, CheckpointEnd{begin});
@@ -112,6 +117,8 @@ class KafkaSide final : public LogListener {
   std::vector<LogShard> closed;
   std::vector<std::string> full;
   int room = 0;
+  std::vector<std::string> watched;
+  std::shared_ptr<const KafkaEnds> seen_ends;
 };
 
 class KafkaLogTest : public testing::Test {
@@ -142,6 +149,39 @@ TEST_F(KafkaLogTest, WhatCountedIsReadByTheNext) {
   EXPECT_EQ(one_.failures.front().reason, LogFailure::newer_claim);
   EXPECT_THAT(one_.failures.front().message, HasSubstr("another host has it since epoch 5"));
   EXPECT_EQ(one_.through, Sequence(3));
+}
+
+TEST_F(KafkaLogTest, OnlyShardsThatAClusterHasHadAreWatched) {
+  one_.claim();
+  EXPECT_THAT(one_.watched, IsEmpty());
+  two_.claim(Decision{5, 1});
+  EXPECT_THAT(two_.watched, ElementsAre("list"));
+}
+
+TEST_F(KafkaLogTest, AnIdleOwnerFindsANewerClaimByTheEndOfItsPartition) {
+  one_.claim(Decision{5, 1});
+  two_.claim();
+  EXPECT_THAT(two_.watched, ElementsAre("list"));
+  one_.see_end(kafka_.end(0));
+  one_.hear();
+  one_.hear();
+  ASSERT_EQ(one_.failures.size(), 1U);
+  EXPECT_EQ(one_.failures.front().reason, LogFailure::newer_claim);
+}
+
+TEST_F(KafkaLogTest, AZombiesRecordsAtTheEndCostTheOwnerNothing) {
+  one_.claim();
+  two_.claim(Decision{5, 1});
+  one_.append_and_commit(1);
+  two_.see_end(kafka_.end(0));
+  two_.log->poll(two_);
+  two_.append_and_commit(1);  // while it peeks
+  two_.see_end(kafka_.end(0) + 1);
+  two_.hear();
+  two_.hear();
+  two_.append_and_commit(1);
+  EXPECT_THAT(two_.failures, IsEmpty());
+  EXPECT_EQ(two_.through, Sequence(2));
 }
 
 TEST_F(KafkaLogTest, AClaimWaitsForItsTopicAndAReadOfNothingEndsAtOnce) {
