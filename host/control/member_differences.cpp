@@ -35,7 +35,9 @@ std::vector<std::string> sources_and_sinks(const config::Config& config) {
 }
 
 void MemberDifferences::look(Clock::time_point now) {
-  const std::vector<management::MemberName> all = shards_.members();
+  const auto members = shards_.members();
+  if (!members) return;
+  const std::vector<management::MemberName>& all = members.value();
   std::unique_lock lock(mutex_);
   std::erase_if(members_, [&all](const auto& known) {
     return std::ranges::count(all, known.first, &management::MemberName::uid) == 0;

@@ -217,10 +217,13 @@ Result<std::vector<management::MessageInfo>> ShardDirectory::messages(const std:
   return all;
 }
 
-std::vector<management::MemberName> ShardDirectory::members() {
+Result<std::vector<management::MemberName>> ShardDirectory::members() {
   std::vector<management::MemberName> all;
+  if (!options_.config->cluster.is_on()) return all;
   const auto now = view();
-  if (!now) return all;
+  if (!now || now->find(now->self) == nullptr)
+    return error(ErrorCode::unavailable,
+                 "this host does not know the members of its cluster yet: see /readyz");
   for (const ShardingView::Member& member : now->members) {
     const bool is_in =
         member.state == cluster::MemberState::up || member.state == cluster::MemberState::leaving;

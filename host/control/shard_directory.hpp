@@ -49,7 +49,7 @@ class ShardDirectory : public management::ShardsApi {
   void shards_here(const std::string& type,
                    management::Callback<std::vector<management::ShardHere>> done) override;
   Result<std::vector<management::MessageInfo>> messages(const std::string& type) override;
-  std::vector<management::MemberName> members() override;
+  Result<std::vector<management::MemberName>> members() override;
   Result<std::optional<management::MemberName>> other_home(const std::string& type,
                                                            const std::string& id) override;
   void call(const management::MemberName& member, management::MemberRequest request,

@@ -119,14 +119,15 @@ Response gathered_response(const Gathered& gathered) {
                  gathered.target);
 }
 
-}  // namespace
-
-std::optional<Handling> pass_to_home(ShardsApi& shards, const RouteCall& call,
-                                     std::chrono::milliseconds timeout) {
+Handling try_at_home(ShardsApi& shards, const RouteCall& call, std::chrono::milliseconds timeout,
+                     const std::function<void()>& ask_here) {
   const Result<std::optional<MemberName>> found = shards.other_home(call.type, call.id);
   if (!found) return call.refuse(found.error());
   const std::optional<MemberName>& other = found.value();
-  if (!other) return std::nullopt;
+  if (!other) {
+    ask_here();
+    return wait_for(timeout);
+  }
   if (call.asker == Asker::member) {
     return call.refuse(error(ErrorCode::unavailable,
                              "the entity's shard moves, the hosts do not agree on its home yet: try again"));
@@ -144,6 +145,16 @@ std::optional<Handling> pass_to_home(ShardsApi& shards, const RouteCall& call,
   return wait_for(timeout + passing_margin);
 }
 
+}  // namespace
+
+Handling at_home(ShardsApi& shards, const RouteCall& call, std::chrono::milliseconds timeout,
+                 const std::function<void()>& ask_here) {
+  Handling handling = try_at_home(shards, call, timeout, ask_here);
+  if (const auto members = shards.members(); members && !members.value().empty())
+    handling.patience = move_patience;
+  return handling;
+}
+
 std::shared_ptr<Merger> list_merger(std::string list, std::size_t limit) {
   return std::make_shared<ListMerger>(std::move(list), limit);
 }
@@ -152,8 +163,10 @@ std::shared_ptr<Merger> alike_merger() { return std::make_shared<AlikeMerger>();
 
 std::optional<Handling> gather(ShardsApi& shards, const RouteCall& call, std::shared_ptr<Merger> merger) {
   if (call.asker == Asker::member) return std::nullopt;
+  Result<std::vector<MemberName>> members = shards.members();
+  if (!members) return call.refuse(members.error());
   const auto gathered = std::make_shared<Gathered>();
-  gathered->members = shards.members();
+  gathered->members = std::move(members).value();
   const std::size_t count = gathered->members.size();
   if (count == 0) return std::nullopt;
   gathered->answers.assign(count, MemberAnswer{});

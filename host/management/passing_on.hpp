@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -14,10 +15,12 @@
 namespace shoal::management {
 
 inline constexpr std::chrono::milliseconds gather_timeout{3'000};
+inline constexpr std::chrono::milliseconds move_patience{5'000};
 
-// The home's response is this host's. None: this host is the home, and answers itself.
-std::optional<Handling> pass_to_home(ShardsApi& shards, const RouteCall& call,
-                                     std::chrono::milliseconds timeout);
+// The home's response is this host's. Where this host is the home, `ask_here` sees to the delivery. In a
+// cluster the handling has `move_patience`.
+Handling at_home(ShardsApi& shards, const RouteCall& call, std::chrono::milliseconds timeout,
+                 const std::function<void()>& ask_here);
 
 // Makes one document of those of the members. [management]
 class Merger {

@@ -367,21 +367,19 @@ Handling Routes::describe_entity(const Call& call) {
   const auto none = query_value(call.target.query, "");
   if (!none.has_value()) return call.refuse(none.error());
   if (!call.deliver) return call.no_room();
-  if (auto passed = pass_to_home(host_.shards(), call, options_.answer_timeout)) return std::move(*passed);
   const auto done = [deliver = call.deliver, type = call.type, id = call.id,
                      target = call.request.target](Result<std::string> result) {
     deliver(
         [result = std::move(result), type, id, target] { return entity_response(result, type, id, target); });
   };
-  host_.describe_entity(call.type, call.id, done);
-  return wait_for(options_.answer_timeout);
+  return at_home(host_.shards(), call, options_.answer_timeout,
+                 [&] { host_.describe_entity(call.type, call.id, done); });
 }
 
 Handling Routes::entity_history(const Call& call) {
   const Result<PageQuery> query = read_page_query(call.target.query, "from");
   if (!query.has_value()) return call.refuse(query.error());
   if (!call.deliver) return call.no_room();
-  if (auto passed = pass_to_home(host_.shards(), call, options_.answer_timeout)) return std::move(*passed);
   const auto done = [deliver = call.deliver, type = call.type, id = call.id,
                      target = call.request.target](Result<EntityHistory> result) {
     deliver([result = std::move(result), type, id, target] {
@@ -389,8 +387,9 @@ Handling Routes::entity_history(const Call& call) {
                                 : problem(result.error(), target);
     });
   };
-  host_.entity_history(call.type, call.id, {query.value().number.value_or(1), query.value().limit}, done);
-  return wait_for(options_.answer_timeout);
+  return at_home(host_.shards(), call, options_.answer_timeout, [&] {
+    host_.entity_history(call.type, call.id, {query.value().number.value_or(1), query.value().limit}, done);
+  });
 }
 
 Handling Routes::ask_or_tell(const Call& call) {
@@ -451,14 +450,13 @@ Handling Routes::unpark_entity(const Call& call) {
   const Result<void> nothing = read_nothing(call.request.body);
   if (!nothing.has_value()) return call.refuse(nothing.error());
   if (!call.deliver) return call.no_room();
-  if (auto passed = pass_to_home(host_.shards(), call, options_.answer_timeout)) return std::move(*passed);
   const auto done = [deliver = call.deliver, target = call.request.target](Result<void> result) {
     deliver([result = std::move(result), target] {
       return result.has_value() ? Response{204, {}, {}, {}} : problem(result.error(), target);
     });
   };
-  host_.unpark_entity(call.type, call.id, done);
-  return wait_for(options_.answer_timeout);
+  return at_home(host_.shards(), call, options_.answer_timeout,
+                 [&] { host_.unpark_entity(call.type, call.id, done); });
 }
 
 Handling Routes::change_type(const Call& call) {

@@ -45,6 +45,8 @@ using Deliver = std::function<void(std::function<Response()>)>;
 struct Handling {
   std::optional<Response> response;
   std::chrono::milliseconds timeout{0};
+  // While the response is 503, the server repeats the request for so long after it came.
+  std::chrono::milliseconds patience{0};
 };
 
 struct RouteOptions {

@@ -46,6 +46,7 @@ constexpr std::size_t calls_max = 1'024;  // calls of the host without an answer
 constexpr std::size_t streams_max = 64;   // responses without an end
 constexpr std::chrono::milliseconds drain_timeout{2'000};
 constexpr std::chrono::milliseconds accept_retry_interval{100};
+constexpr std::chrono::milliseconds repeat_interval{50};
 
 using Parser = http::request_parser<http::string_body>;
 
@@ -156,6 +157,8 @@ class Server::Impl::Connection : public std::enable_shared_from_this<Connection>
   void read_body();
   void refuse(error_code failure);
   void handle();
+  void attempt();
+  void respond_or_repeat(Response response);
   void watch_client(std::uint64_t number);
   void await_answer(std::chrono::milliseconds timeout);
   void respond(Response response);
@@ -173,6 +176,9 @@ class Server::Impl::Connection : public std::enable_shared_from_this<Connection>
   beast::flat_buffer buffer_{buffer_bytes_max};
   std::optional<Parser> parser_;
   std::string target_;
+  Request request_;
+  std::chrono::steady_clock::time_point came_at_;
+  std::chrono::milliseconds patience_{0};
   bool is_head_ = false;
   bool keep_alive_ = false;
   http::response<http::string_body> response_;
@@ -234,17 +240,37 @@ void Server::Impl::Connection::handle() {
   Parser::value_type message = parser_->release();
   keep_alive_ = message.keep_alive();
   is_head_ = message.method() == http::verb::head;
-  ++request_number_;
+  request_ = request_of(message);
+  came_at_ = std::chrono::steady_clock::now();
   state_ = State::waiting;
+  attempt();
+}
+
+void Server::Impl::Connection::attempt() {
+  ++request_number_;
   Handling handling;
   try {
-    handling = server_.routes_->handle(request_of(message), server_.answers_->ticket({id_, request_number_}));
+    handling = server_.routes_->handle(request_, server_.answers_->ticket({id_, request_number_}));
   } catch (const std::exception& failure) {
     handling.response = problem(error(ErrorCode::failed, failure.what()), target_);
   }
-  if (handling.response) return respond(std::move(*handling.response));
+  patience_ = handling.patience;
+  if (patience_.count() == 0) request_ = {};  // its body may be large
+  if (handling.response) return respond_or_repeat(std::move(*handling.response));
   await_answer(handling.timeout);
   watch_client(request_number_);
+}
+
+void Server::Impl::Connection::respond_or_repeat(Response response) {
+  const bool is_patient = !server_.is_stopping_ && std::chrono::steady_clock::now() < came_at_ + patience_;
+  if (response.status != 503 || !is_patient) return respond(std::move(response));
+  ++request_number_;  // nothing more counts of this attempt
+  error_code ignored;
+  stream_.socket().cancel(ignored);
+  deadline_.expires_after(repeat_interval);
+  deadline_.async_wait([self = shared_from_this()](error_code failure) {
+    if (!failure && self->state_ == State::waiting) self->attempt();
+  });
 }
 
 void Server::Impl::Connection::await_answer(std::chrono::milliseconds timeout) {
@@ -275,9 +301,10 @@ void Server::Impl::Connection::watch_client(std::uint64_t number) {
 void Server::Impl::Connection::take_answer(const Answer& answer) {
   if (state_ != State::waiting || request_number_ != answer.request.number) return;
   try {
-    respond(answer.make ? answer.make()
-                        : problem(error(ErrorCode::failed, "the host dropped the request without an answer"),
-                                  target_));
+    respond_or_repeat(
+        answer.make
+            ? answer.make()
+            : problem(error(ErrorCode::failed, "the host dropped the request without an answer"), target_));
   } catch (const std::exception& failure) {
     respond(problem(error(ErrorCode::failed, failure.what()), target_));
   }

@@ -102,8 +102,8 @@ class ShardsApi {
   // not_found: this host does not know the type.
   virtual Result<std::vector<MessageInfo>> messages(const std::string& type) = 0;
 
-  // Who may have shards, and this host. Empty: it runs alone, or has yet to join.
-  virtual std::vector<MemberName> members() = 0;
+  // Who may have shards, and this host. Empty: it runs alone. unavailable: it has yet to join.
+  virtual Result<std::vector<MemberName>> members() = 0;
   // The home of an entity's shard; none where this host is to answer. unavailable: the shard has no home, or
   // moves.
   virtual Result<std::optional<MemberName>> other_home(const std::string& type, const std::string& id) = 0;

@@ -119,9 +119,10 @@ class AnyHost(unittest.TestCase):
             )
         phases = [one["phase"] for one in json.loads(self.c.get("/v1/shards/trouble")[1])["shards"]]
         self.assertEqual(2, phases.count("unknown"))
-        looks = [self.c.get(f"/v1/entities/trouble/{one}") for one in IDS]
-        self.assertEqual({404, 503}, {code for code, _ in looks})
-        self.assertIn(f"home is b ({self.b.address}), and it is unreachable", max(looks)[1])
+        looks = (self.c.get(f"/v1/entities/trouble/{one}") for one in IDS)
+        code, text = next(look for look in looks if look[0] != 404)
+        self.assertEqual(503, code)
+        self.assertIn(f"home is b ({self.b.address}), and it is unreachable", text)
         code, _, err = self.c.shoal("type", "set", "trouble", "active_entities_max=70")
         self.assertEqual(1, code)
         self.assertIn(f"b ({self.b.address}): it is unreachable", err)

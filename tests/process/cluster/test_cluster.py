@@ -105,6 +105,11 @@ class Forming(ClusterTest):
         host = self.member("alone", port, [], tables={"modules": [{"path": TROUBLE_MODULE}]}).start()
         host.wait(lambda: "cluster join" in host.get("/readyz?verbose")[1], "it waits for the command")
         self.assertEqual([], host.status()["types"])
+        change = ("POST", "/v1/types/trouble", {"active_entities_max": 7})
+        for request in (("GET", "/v1/entities/trouble"), ("GET", "/v1/parked/trouble"), change):
+            code, text = host.request(*request)
+            self.assertEqual(503, code)
+            self.assertIn("does not know the members of its cluster yet", text)
         self.assertIn("waits for this host to join", host.shoal("ask", "trouble", "x", "ping", '""')[2])
         self.assertEqual(0, host.shoal("cluster", "join", host.address)[0])
         host.wait(lambda: host.get("/readyz")[0] == 200, "it is ready")

@@ -1,6 +1,7 @@
 #pragma once
 // A HostApi for tests: what it answers is set by the test, what it was asked is kept.
 
+#include <atomic>
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
@@ -98,8 +99,9 @@ class FakeShards : public ShardsApi {
   }
   void shards_here(const std::string&, Callback<std::vector<ShardHere>> done) override { done(here); }
   Result<std::vector<MessageInfo>> messages(const std::string&) override { return message_list; }
-  std::vector<MemberName> members() override { return member_list; }
+  Result<std::vector<MemberName>> members() override { return member_list; }
   Result<std::optional<MemberName>> other_home(const std::string&, const std::string&) override {
+    if (moving_looks-- > 0) return error(ErrorCode::unavailable, "the shard moves");
     return home;
   }
   void call(const MemberName& member, MemberRequest request, std::chrono::milliseconds timeout,
@@ -121,6 +123,7 @@ class FakeShards : public ShardsApi {
   std::vector<MemberName> member_list;
   Result<std::optional<MemberName>> home = std::optional<MemberName>();
   std::map<std::string, Result<MemberAnswer>> answers;  // by name
+  std::atomic<int> moving_looks{0};                     // so many come before `home`
 
   std::string table_type;
   std::vector<MemberRequest> called;

@@ -154,7 +154,7 @@ class ScriptedShards : public ShardsApi {
   Result<std::vector<MessageInfo>> messages(const std::string& type) override {
     return answer_to(type, std::vector<MessageInfo>{{"flight", SHOAL_CODEC_JSON, 1}});
   }
-  std::vector<MemberName> members() override { return {}; }
+  Result<std::vector<MemberName>> members() override { return std::vector<MemberName>(); }
   Result<std::optional<MemberName>> other_home(const std::string&, const std::string&) override {
     return std::optional<MemberName>();
   }

@@ -28,6 +28,22 @@ TEST_F(ServerTest, AnswersAndKeepsTheConnection) {
   }
 }
 
+TEST_F(ServerTest, RepeatsARequestWhileItsShardMovesButNotOnAHostThatRunsAlone) {
+  FakeShards& shards = host_.fake_shards;
+  const std::string target = "/v1/entities/t/x/unpark";
+  server_.reset();
+  shards.home = std::optional(shards.add_member("b", MemberAnswer{204, ""}));
+  shards.moving_looks = 2;
+  start({});
+  EXPECT_EQ(call("POST", target, "{}").value().status, 204U);
+  server_.reset();
+  EXPECT_EQ(shards.called, (std::vector<MemberRequest>{{"POST", target, "{}"}}));
+  shards.member_list.clear();
+  shards.moving_looks = 1;
+  start({});
+  EXPECT_EQ(call("POST", target, "{}").value().status, 503U);
+}
+
 TEST_F(ServerTest, ClosesWhereTheClientWantsIt) {
   RawConnection connection = connect();
   ASSERT_TRUE(connection.send(get_text("/livez", "Connection: close\r\n")));
