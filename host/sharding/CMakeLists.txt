@@ -1,6 +1,6 @@
 shoal_library(shoal_host_sharding
   SOURCES
-    coordinator_log.cpp
+    coordinator_log.cpp downed_hosts.cpp
     local_shards.cpp
     offered_types.cpp
     shard_keeper.cpp

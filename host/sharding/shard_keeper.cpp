@@ -41,6 +41,7 @@ ShardKeeper::ShardKeeper(Options options)
 }
 
 void ShardKeeper::follow(const sharding::MembersView& members, std::int64_t now_ms) {
+  downed_.follow(members.events);
   sharding_.follow(members, now_ms);
   std::map<cluster::Uid, Peer> peers;
   for (const cluster::Member& member : members.table.members()) {
@@ -60,6 +61,12 @@ Result<void> ShardKeeper::receive(cluster::Uid from, std::string_view bytes, std
       message ? sharding_.receive(from, message.value(), now_ms) : Result<void>(message.error());
   if (!taken) ++refused_messages_;
   return taken;
+}
+
+Result<void> ShardKeeper::receive_section(cluster::Uid from, std::string_view bytes) {
+  if (!downed_.contains(from)) return options_.lanes->receive(from.value, bytes);
+  ++refused_messages_;
+  return error(ErrorCode::refused, "the cluster has downed that host: end its process, and start it again");
 }
 
 void ShardKeeper::step(sharding::Now now) {

@@ -10,6 +10,7 @@
 // it, except where it says [any-thread]. `step` is due after any input, after `wake`, and at `wakeup_ms`.
 // It outlives the threads of the lanes.
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -20,6 +21,7 @@
 
 #include "cluster/sharding/sharding.hpp"
 #include "host/sharding/coordinator_log.hpp"
+#include "host/sharding/downed_hosts.hpp"
 #include "host/sharding/local_shards.hpp"
 #include "host/sharding/offered_types.hpp"
 #include "host/sharding/sharding_view.hpp"
@@ -47,6 +49,8 @@ class ShardKeeper {
   void follow(const sharding::MembersView& members, std::int64_t now_ms);
   // One message of the channel `sharding`. invalid_argument: it is dropped and counted; the text says why.
   Result<void> receive(cluster::Uid from, std::string_view bytes, std::int64_t now_ms);
+  // One message of the channel `user`, for the lanes. An error: it is dropped and counted. [transport]
+  Result<void> receive_section(cluster::Uid from, std::string_view bytes);
   // For `LaneOptions::on_shard`. [any-thread]
   void hear(const lanes::ShardEvent& event) { shards_.hear(event); }
   // As those of `sharding::Sharding`. The first report names all types that the lanes have by then.
@@ -87,6 +91,7 @@ class ShardKeeper {
   LocalShards shards_;
   std::optional<CoordinatorLog> log_;
   std::map<cluster::Uid, Peer> peers_;
+  DownedHosts downed_;
   std::int64_t next_look_ms_ = 0;
 
   std::optional<std::int64_t> parts_until_ms_;
@@ -97,7 +102,7 @@ class ShardKeeper {
 
   std::map<sharding::ShardKey, sharding::Decision> opened_with_;  // last; a second try is no move
   decltype(ShardingView::moves) moves_{};
-  std::uint64_t refused_messages_ = 0;
+  std::atomic<std::uint64_t> refused_messages_{0};
   std::shared_ptr<const ShardingView> view_ = std::make_shared<const ShardingView>();
 };
 

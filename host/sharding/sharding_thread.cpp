@@ -136,10 +136,9 @@ void ShardingThread::start(Options options) {
   keeper_->hold_reports();
 
   node_->listen(Channel::sharding, waker());
-  node_->listen(Channel::user, [&transport, lanes = options.lanes,
-                                next_warning_ms = std::int64_t{0}]() mutable {
-    take_all(transport, Channel::user, next_warning_ms, [lanes](cluster::Uid from, std::string_view bytes) {
-      return lanes->receive(from.value, bytes);
+  node_->listen(Channel::user, [this, &transport, next_warning_ms = std::int64_t{0}]() mutable {
+    take_all(transport, Channel::user, next_warning_ms, [this](cluster::Uid from, std::string_view bytes) {
+      return keeper_->receive_section(from, bytes);
     });
   });
   thread_ = std::thread([this] { run(); });

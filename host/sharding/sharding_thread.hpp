@@ -3,8 +3,8 @@
 // It also gives the lanes what arrives for them, on the transport's thread.
 //
 // The composition root makes it before the node, starts it when the host has joined, and stops it before the
-// lanes drain. It goes after the threads of the lanes have ended. Bounds: one copy of the members waits, with
-// all events since the last; messages wait in the transport.
+// lanes drain. It goes after the node, and after the threads of the lanes have ended. Bounds: one copy of the
+// members waits, with all events since the last; messages wait in the transport.
 
 #include <atomic>
 #include <condition_variable>

@@ -58,7 +58,7 @@ struct ShardingView {
   std::vector<std::string> troubles;
   // Shards that came to this host, by `sharding::Cause`.
   std::array<std::uint64_t, cause_names.size()> moves{};
-  std::uint64_t refused_messages = 0;  // of the channel `sharding`, which could not be read or were wrong
+  std::uint64_t refused_messages = 0;  // wrong ones of the channel `sharding`; sections of downed hosts
 };
 
 }  // namespace shoal::host_sharding

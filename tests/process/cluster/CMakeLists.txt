@@ -1,6 +1,6 @@
 # Hosts that are a cluster.
 math(EXPR timeout "1200 * ${SHOAL_TEST_TIME}")
-foreach(subject any_host cluster homes moves)
+foreach(subject any_host cluster homes strangers moves)
   add_test(NAME process_${subject} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${subject}.py)
   set_tests_properties(process_${subject} PROPERTIES
     LABELS process TIMEOUT ${timeout} PROCESSORS 4

@@ -160,6 +160,33 @@ TEST_F(ShardKeeperTest, ATypeWithTooManyShardsIsNamedAndOthersAreOffered) {
   EXPECT_THAT(keeper_.view()->troubles, testing::ElementsAre(testing::HasSubstr("trucks has 16385 shards")));
 }
 
+TEST_F(ShardKeeperTest, TheLanesGetNoSectionOfAHostThatWasDowned) {
+  using enum cluster::MemberState;
+  std::uint64_t uid = 10;
+  // The lanes count each section, since it is none.
+  const auto reaches_lanes = [&](std::initializer_list<cluster::MemberState> states) {
+    const auto host =
+        std::make_shared<const cluster::Profile>(cluster::Profile{"x", "x", cluster::Uid{++uid}, {}});
+    std::vector<cluster::MemberEvent> events;
+    for (const auto state : states) events.push_back({host, cluster::MemberEvent::Kind::state, state});
+    const sharding::Members members;
+    sharding::MembersView view = members.view();
+    view.events = events;
+    keeper_.follow(view, 0);
+    const std::uint64_t before = lanes_.bad_frames();
+    EXPECT_FALSE(keeper_.receive_section(host->uid, "?").has_value());
+    return lanes_.bad_frames() > before;
+  };
+  EXPECT_TRUE(reaches_lanes({}));
+  EXPECT_TRUE(reaches_lanes({up, leaving, exiting, removed}));
+  EXPECT_TRUE(reaches_lanes({up, leaving, removed}));
+  EXPECT_FALSE(reaches_lanes({up, down}));
+  EXPECT_FALSE(reaches_lanes({up, removed}));
+  EXPECT_FALSE(reaches_lanes({up, leaving, down, removed}));
+  step();
+  EXPECT_EQ(keeper_.view()->refused_messages, 3U);
+}
+
 TEST_F(ShardKeeperTest, WhatCannotBeReadOrNamesNoShardIsDroppedAndCounted) {
   sharding::Update update = sharding::next_of(keeper_.sharding().table());
   update.homes = {{key_, {}}};

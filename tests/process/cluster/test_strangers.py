@@ -1,0 +1,111 @@
+"""Goal: what is unreadable, and what a stranger or a downed host sends, does not run: it is dropped, counted
+and named, and the host goes on. Method: a socket speaks cluster/WIRE.md to real hosts, as a stranger, and as
+a member that was killed."""
+
+import os
+import socket
+import struct
+import unittest
+
+from cluster_hosts import PATIENT, SECONDS, Cluster
+
+SHARDING, USER, MANAGEMENT = 1, 2, 3
+WELCOME, ACKNOWLEDGEMENT = 1, 4
+TABLES = {
+    "modules": [{"path": os.environ["SHOAL_TROUBLE_MODULE"]}],
+    "types.trouble": {"shards": 1, "active_entities_max": 50},
+}
+
+
+def sized(form, *parts):
+    return b"".join(struct.pack(form, len(part)) + part for part in parts)
+
+
+def change_of_limit(limit):
+    body = b'{"active_entities_max": %d}' % limit
+    return struct.pack("<BBQ", 1, 0, limit) + sized("<I", b"POST", b"/v1/types/trouble", body)
+
+
+class Speaker:
+    """A DEALER of ZMTP 3.1 without keys, which has said hello."""
+
+    def __init__(self, host, name, address, uid):
+        ip, port = host.address.split(":")
+        self.socket = socket.create_connection((ip, int(port)), SECONDS)
+        self.input = self.socket.makefile("rb")
+        self.numbers = {SHARDING: 0, USER: 0, MANAGEMENT: 0}
+        self.socket.sendall(b"\xff" + bytes(8) + b"\x7f\x03\x01" + b"NULL".ljust(52, b"\0"))
+        self.input.read(64)
+        self.write(sized("B", b"READY", b"Socket-Type") + sized(">I", b"DEALER"), flags=4)
+        self.read()
+        who = sized("<H", b"shoal", name.encode(), address.encode())
+        self.write(b"\0\1" + who + struct.pack("<QQ", uid, 77))
+        while self.read()[0] != WELCOME:
+            pass
+
+    def close(self):
+        self.input.close()
+        self.socket.close()
+
+    def write(self, frame, flags=0):
+        self.socket.sendall(bytes([flags]) + sized("B", frame))
+
+    def read(self):
+        is_long = self.input.read(1)[0] & 2
+        return self.input.read(int.from_bytes(self.input.read(8 if is_long else 1), "big"))
+
+    def send(self, channel, message):
+        """Returns when the owner of the channel has taken it."""
+        self.numbers[channel] += 1
+        self.write(struct.pack("<BBQ", 3, channel, self.numbers[channel]) + sized("<I", message))
+        while True:
+            frame = self.read()
+            if frame[0] != ACKNOWLEDGEMENT:
+                continue
+            if struct.unpack("<6Q", frame[2:])[2 * channel - 1] == self.numbers[channel]:
+                return
+            self.write(b"\5\1")
+
+
+class Strangers(unittest.TestCase):
+    def speaker(self, *who):
+        made = Speaker(*who)
+        self.addCleanup(made.close)
+        return made
+
+    def wait_counted(self, host, count):
+        host.wait_equal(count, lambda: host.status()["sharding"]["bad_frames_total"], "what is dropped")
+
+    def limit(self, host):
+        return next(one for one in host.status()["types"] if one["name"] == "trouble")["active_entities_max"]
+
+    def test_only_what_a_member_says_clearly_is_carried_out(self):
+        cluster = Cluster("abc", cluster=PATIENT, tables=TABLES)
+        self.addCleanup(cluster.close)
+        a, b, c = cluster.start().wait_up().hosts
+        uid = next(int(one["uid"]) for one in a.cluster()["members"] if one["name"] == "c")
+        c.kill()
+
+        member = self.speaker(a, "c", c.address, uid)
+        member.send(MANAGEMENT, change_of_limit(60))
+        a.wait_equal(60, lambda: self.limit(a), "a member may change the limit")
+        self.speaker(a, "stranger", "127.0.0.1:1", 9).send(MANAGEMENT, change_of_limit(70))
+        for channel in (MANAGEMENT, SHARDING, USER):
+            member.send(channel, b"\xff?")
+        self.wait_counted(a, 3)
+        self.assertEqual(60, self.limit(a), "a stranger may not")
+        a.says(f"a message of c ({c.address}) is dropped (1 so far)")
+        for channel in ("sharding", "user"):
+            a.says(f"a message of c at {c.address} on the channel {channel} is dropped")
+
+        self.assertEqual(0, a.shoal("cluster", "down", c.address)[0])
+        b.wait_members({"a": "Up", "b": "Up"})
+        b.wait(lambda: c.address not in b.get("/v1/entities/trouble")[1], "its shards know that c is down")
+        self.speaker(b, "c", c.address, uid).send(USER, b"\xff?")
+        b.says("on the channel user is dropped: the cluster has downed that host")
+        self.wait_counted(b, 1)
+        self.assertEqual((0, 0), (a.stop(), b.stop()))
+
+
+if __name__ == "__main__":
+    unittest.main()
