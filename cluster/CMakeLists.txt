@@ -7,5 +7,5 @@ shoal_library(shoal_cluster
           singleton/singleton_message.cpp singleton/singleton_proxy.cpp membership/suspicion.cpp
           membership/view.cpp membership/watch_ring.cpp membership/wire.cpp)
 
-add_subdirectory(sharding EXCLUDE_FROM_ALL)
+add_subdirectory(sharding)
 add_subdirectory(transport)
