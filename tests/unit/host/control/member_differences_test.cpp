@@ -20,7 +20,7 @@ struct Members final : management::ShardsApi {
   Result<std::optional<management::MemberName>> other_home(const std::string&, const std::string&) override {
     return none;
   }
-  std::vector<management::MemberName> members() override {
+  Result<std::vector<management::MemberName>> members() override {
     std::vector<management::MemberName> all;
     all.reserve(lines.size());
     for (const auto& [name, text] : lines) all.push_back({static_cast<std::uint64_t>(name[0]), name, ""});
