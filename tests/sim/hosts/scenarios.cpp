@@ -26,7 +26,7 @@ Outcome run(const Scenario& scenario, std::uint64_t seed, HostsBug bug, std::ost
 bool begin_with(std::size_t nodes, HostsWorld& hosts, Clients& clients) {
   for (std::size_t node = nodes; node > 0; --node) hosts.world().start(node - 1);
   hosts.run_for(2'000);
-  return clients.wait_until(0, [&] { return hosts.disorder_of_shards(); });
+  return clients.wait_until(30'000, [&] { return hosts.disorder_of_shards(); });
 }
 
 }  // namespace shoal::sim::hosts
