@@ -231,7 +231,8 @@ void Lane::follow(const std::shared_ptr<const Homes>& homes) {
   // A shard without a log stays open when this host gets it anew.
   ctx_.shards.for_each([this](Shard& shard) {
     const auto decision = remote_->decision_here({shard.type_number(), shard.id()});
-    if (decision && !shard.is_durable() && !closing_.has(shard)) shard.set_decision(*decision);
+    if (decision && is_older(shard.decision(), *decision) && !shard.is_durable() && !closing_.has(shard))
+      shard.renew(*decision);
   });
   if (!reached.empty()) tells_.hurry(reached);
   messages_.take_up_waiting();

@@ -121,7 +121,7 @@ void MessageRun::run_parcel() {
 [[gnu::always_inline]] inline void MessageRun::run_message(Envelope& message, const Heading& heading) {
   if (sender_.refuse_late(message)) return;
   if (heading.shard == nullptr || !heading.shard->takes_messages() ||
-      heading.shard->decision() != message.decision()) [[unlikely]]
+      !heading.shard->serves(message.decision())) [[unlikely]]
     return run_unopened(heading.shard, message);
   if (message.receipt() == Receipt::accepted) [[unlikely]]
     return run_accepted(*heading.shard, message);
@@ -234,12 +234,16 @@ void MessageRun::run_unfit(const Envelope& message) {
                "same version on all hosts");
 }
 
-// The echo leaves when the shard has gone, and so behind all that the shard gives back.
+// The echo leaves when the shard has gone, and so behind all that the shard gives back. A shard that stays
+// under a newer decision gives nothing back, and its echo says so.
 void MessageRun::run_marker(const Envelope& marker) {
   if (marker.shard() == every_shard) return remote_->hear_farewell(marker);
   const Shard* shard = ctx_.shards.find(marker.type(), marker.shard());
-  const bool is_here = shard != nullptr && shard->decision() == marker.decision();
-  if (is_here || !remote_->is_outdated(marker)) return wait(marker);
+  if (shard != nullptr && shard->serves(marker.decision())) {
+    const bool stays = shard->decision() != marker.decision() && shard->takes_messages();
+    return stays ? remote_->echo_staying(marker, shard->decision()) : wait(marker);
+  }
+  if (!remote_->is_outdated(marker)) return wait(marker);
   remote_->give_back(marker, marker.decision());
 }
 
@@ -248,7 +252,7 @@ void MessageRun::run_marker(const Envelope& marker) {
 void MessageRun::run_unopened(const Shard* shard, const Envelope& message) {
   if (remote_ != nullptr) {
     if (!message.sender().somebody()) return route(message);
-    if (shard == nullptr || shard->decision() != message.decision())
+    if (shard == nullptr || !shard->serves(message.decision()))
       return remote_->is_outdated(message) ? remote_->give_back(message, message.decision()) : wait(message);
   } else if (shard == nullptr) {
     const bool has_type = ctx_.shards.find(message.type()) != nullptr;

@@ -92,7 +92,12 @@ void MessageSender::share_ask_room() {
 
 void MessageSender::refuse(const Envelope& message, DeadLetterReason reason, std::string_view text) {
   if (message.has_tell_mark()) return;
-  if (reason == DeadLetterReason::no_shard && remote_ != nullptr && remote_->is_outdated(message)) {
+  // A new coordinator without a log begins with a table that has no homes.
+  const auto has_moved = [&] {
+    return remote_->is_outdated(message) ||
+           (message.sender().somebody() && !remote_->is_home({message.type(), message.shard()}));
+  };
+  if (reason == DeadLetterReason::no_shard && remote_ != nullptr && has_moved()) {
     // It has waited in a shard that may have got a newer decision since, which its sender goes by.
     const Shard* shard = ctx_.shards.find(message.type(), message.shard());
     return remote_->give_back(message, shard == nullptr ? message.decision() : shard->decision());

@@ -147,6 +147,16 @@ void RemoteMail::give_back(const Envelope& envelope, DecisionStamp decision) {
   back.set_route(envelope.sender(), decision);
 }
 
+void RemoteMail::echo_staying(const Envelope& marker, DecisionStamp decision) {
+  EnvelopeBuffer made;
+  Envelope& echo = made.add({.kind = EnvelopeKind::echo,
+                             .type = marker.type(),
+                             .shard = marker.shard(),
+                             .message = MessageNumber{decision - marker.decision()}});
+  echo.set_route(marker.sender(), marker.decision());
+  ctx_.mail().add_copy(echo, nullptr);
+}
+
 void RemoteMail::returned(Envelope& message) {
   message.set_kind(message.reply_to().somebody() ? EnvelopeKind::ask : EnvelopeKind::tell);
   count(ctx_.counters.remote.returned);
@@ -247,7 +257,7 @@ void RemoteMail::cut(const std::vector<Routes::Target>& targets) {
   }
   fail_asks([&decisions](const AskTarget& to) {
     const auto found = decisions.find({to.type, to.shard});
-    return found != decisions.end() && found->second == to.decision;
+    return found != decisions.end() && !is_older(found->second, to.decision);
   });
 }
 

@@ -72,6 +72,7 @@ class RemoteMail {
   std::optional<DecisionStamp> decision_here(const ShardKey& key) const { return routes_.decision_here(key); }
   // Sends a message back to its sender, or the echo of a marker. This lane stands for a sender that has left.
   void give_back(const Envelope& envelope, DecisionStamp decision);
+  void echo_staying(const Envelope& marker, DecisionStamp decision);
   void returned(Envelope& message);
   void echoed(const Envelope& echo);
   void hear_farewell(const Envelope& farewell);

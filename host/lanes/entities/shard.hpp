@@ -48,9 +48,14 @@ class Shard {
   bool is_durable() const { return journal() != nullptr; }
   // The shard has its log, or needs none: its entities may have turns.
   bool is_open() const { return context_.is_open(); }
-  // In a cluster it runs only messages that were routed by the decision for which it was opened.
+  // In a cluster it runs only messages that were routed by a decision of its stay on this host. A shard
+  // without a log may get newer ones while it stays.
+  bool serves(DecisionStamp decision) const {
+    return decision - first_decision_ <= decision_ - first_decision_;
+  }
   DecisionStamp decision() const { return decision_; }
-  void set_decision(DecisionStamp decision) { decision_ = decision; }
+  void set_decision(DecisionStamp decision) { first_decision_ = decision_ = decision; }
+  void renew(DecisionStamp decision) { decision_ = decision; }
   bool takes_messages() const { return is_open() && !entities_.is_closing(); }
   bool takes_records() const { return journal() == nullptr || (journal()->is_open() && !journal()->holds()); }
 
@@ -172,6 +177,7 @@ class Shard {
   EntityCheckpoint checkpoint_{context_, entities_, states_, unrecovered_, reloads_, snapshots_};
   ShardStop stop_{context_, entities_, waiting_, life_};
   PoolTurns pool_turns_{context_, entities_, activity_, waiting_, life_, own_turns_, stop_};
+  DecisionStamp first_decision_ = 0;
   DecisionStamp decision_ = 0;
 };
 

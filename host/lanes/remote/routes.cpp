@@ -100,7 +100,6 @@ Routes::Move& Routes::move_of(const ShardKey& key) {
   Route& route = route_of(key);
   if (is_new) {
     move->second.step = route.is_used ? Move::Step::needs_marker : Move::Step::waiting;
-    move->second.was_used = route.is_used;
     move->second.is_homeless = !owner(key);
   }
   route.is_direct = false;
@@ -124,8 +123,9 @@ bool Routes::hold(const Envelope& message, std::int64_t now_ns) {
 bool Routes::put_back(HostIndex from, const Envelope& message, std::int64_t now_ns) {
   const ShardKey key = shard_key_of(message);
   const Route& route = route_of(key);
-  if (!route.is_used || route.host != from || route.decision != message.decision()) return false;
+  if (!route.is_used || route.host != from || is_older(message.decision(), route.decision)) return false;
   Move& move = move_of(key);
+  if (move.step == Move::Step::waiting) move.step = Move::Step::needs_marker;
   if (move.returned.bytes() + message.size() > returned_bytes_max) return false;
   pool_of(key, move).add(move.returned.add(message).size(), now_ns);
   return true;
@@ -136,18 +136,23 @@ void Routes::echoed(const Envelope& echo, std::int64_t now_ns) {
   if (found == moves_.end() || found->second.step != Move::Step::draining) return;
   Route& route = route_of(found->first);
   if (route.host != echo.sender().host || route.decision != echo.decision()) return;
-  route.is_used = false;
+  // Messages may still wait in the entities of a shard that stays.
+  const DecisionStamp newer_by = echo.message().value;
+  route.decision += newer_by;
+  route.is_used = newer_by != 0;
   found->second.step = Move::Step::waiting;
-  found->second.retry_ns = now_ns + table_patience_ns;
+  found->second.retry_ns = route.is_used ? 0 : now_ns + table_patience_ns;
 }
 
 std::vector<Routes::Target> Routes::take_markers(std::int64_t now_ns) {
   std::vector<Target> markers;
   for (auto& [key, move] : moves_) {
-    if (move.step != Move::Step::needs_marker) continue;
+    const Route& route = route_of(key);
+    const bool moves_on =
+        move.step == Move::Step::waiting && route.is_used && is_outdated(key, route.decision);
+    if (move.step != Move::Step::needs_marker && !moves_on) continue;
     move.step = Move::Step::draining;
     move.marked_ns = now_ns;
-    const Route& route = route_of(key);
     markers.push_back({key, route.host, route.decision});
   }
   return markers;
@@ -187,15 +192,15 @@ std::vector<Routes::Opened> Routes::take_opened(std::int64_t now_ns) {
     if (move.step != Move::Step::waiting) continue;
     const std::size_t bytes = move.bytes();
     const std::optional<Route> direct = wanted(key);
+    if (route.is_used && (!direct || direct->decision != route.decision)) continue;
     if (direct && (direct->decision != route.decision || now_ns >= move.retry_ns)) {
-      // A shard without a log may have stayed open, with messages that wait in its entities.
-      const bool is_used = bytes > 0 || (move.was_used && direct->host == route.host);
+      const bool is_used = bytes > 0 || route.is_used;
       route = *direct;
       route.is_used = is_used;
       pool_of(key, move).bytes -= bytes;
       opened.push_back({{key, route.host, route.decision}, std::move(move.returned), std::move(move.held)});
       moves_.erase(at);
-    } else if (!direct && bytes == 0 && !move.was_used) {
+    } else if (!direct && bytes == 0) {
       moves_.erase(at);
     }
   }
@@ -238,7 +243,7 @@ bool Routes::is_unreachable(const ShardKey& key, DecisionStamp decision) const {
   if (type == nullptr || key.second.value >= type->routes.size()) return false;
   const Route& route = type->routes[key.second.value];
   const Homes::Member* member = member_of(hosts_.uid_of(route.host));
-  return route.is_used && route.decision == decision && member != nullptr && !member->is_reachable;
+  return route.is_used && !is_older(route.decision, decision) && member != nullptr && !member->is_reachable;
 }
 
 bool Routes::is_lost(HostIndex host) const {

@@ -92,7 +92,7 @@ class Routes {
   bool is_outdated(const ShardKey& key, DecisionStamp decision) const;
   // Something was sent to the host that no echo has answered for.
   bool uses(HostIndex host) const;
-  // The route still has that decision, and its host is a member that does not answer.
+  // The route has that decision or a newer one, and its host is a member that does not answer.
   bool is_unreachable(const ShardKey& key, DecisionStamp decision) const;
   // It does not answer, or is no member.
   bool is_lost(HostIndex host) const;
@@ -127,7 +127,6 @@ class Routes {
     std::size_t bytes() const { return returned.bytes() + held.bytes(); }
 
     enum class Step : std::uint8_t { needs_marker, draining, cut, waiting } step = Step::waiting;
-    bool was_used = false;
     bool is_homeless = false;
     std::int64_t marked_ns = 0;
     std::optional<std::int64_t> hopeless_ns;  // since when no echo can be expected
