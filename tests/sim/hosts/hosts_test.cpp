@@ -48,6 +48,14 @@ TEST(HostsWorld, HoldsOverASeedThatOnceFailed) {
   EXPECT_TRUE(outcome.breaches.empty()) << outcome.breaches.front();
 }
 
+// In these a new coordinator takes over in the middle of a move.
+TEST(HostsWorld, HoldsOverSeedsWithoutAJournalThatOnceFailed) {
+  for (const std::uint64_t seed : {233ULL, 497ULL, 1'055ULL}) {
+    const Outcome outcome = run(random_runs()[1], seed, HostsBug::none);
+    EXPECT_TRUE(outcome.breaches.empty()) << "seed " << seed << ": " << outcome.breaches.front();
+  }
+}
+
 TEST(HostsWorld, ReplaysToTheBit) {
   for (std::uint64_t seed = 1; seed <= (is_sanitized ? 1 : 2); ++seed) {
     const std::uint64_t hash = run(random_runs().back(), seed, HostsBug::none).hash;
