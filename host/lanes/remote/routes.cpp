@@ -166,7 +166,8 @@ std::vector<Routes::Target> Routes::take_cut(std::int64_t now_ns, bool is_quiet)
     const Route& route = route_of(key);
     const bool is_gone = !members_.contains(hosts_.uid_of(route.host));
     const bool is_late = is_lost(route.host) || now_ns - move.marked_ns >= patience_ns_;
-    if (!is_gone && !(is_late && wanted(key))) {
+    const std::optional<Route> next = wanted(key);
+    if (!is_gone && !(is_late && next && next->decision != route.decision)) {
       move.hopeless_ns.reset();
       continue;
     }
