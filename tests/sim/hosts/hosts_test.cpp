@@ -56,6 +56,14 @@ TEST(HostsWorld, HoldsOverSeedsWithoutAJournalThatOnceFailed) {
   }
 }
 
+// In these a former home gives messages back and becomes unreachable, before their sender has the new table.
+TEST(HostsWorld, HoldsOverSeedsWithFaultsThatOnceFailed) {
+  for (const std::uint64_t seed : {242ULL, 956ULL}) {
+    const Outcome outcome = run(random_runs()[2], seed, HostsBug::none);
+    EXPECT_TRUE(outcome.breaches.empty()) << "seed " << seed << ": " << outcome.breaches.front();
+  }
+}
+
 TEST(HostsWorld, ReplaysToTheBit) {
   for (std::uint64_t seed = 1; seed <= (is_sanitized ? 1 : 2); ++seed) {
     const std::uint64_t hash = run(random_runs().back(), seed, HostsBug::none).hash;

@@ -74,7 +74,7 @@ void MessageOracle::ran_without_log(Uid host, const std::string& entity, std::ui
     sent.host = host;
     return turns_[entity].push_back(number);
   }
-  if (is_gentle_ || sent.letter.kind != Kind::record)
+  if ((is_gentle_ && !may_repeat_) || sent.letter.kind != Kind::record)
     breach(name_of_message(number, sent.letter) + " runs twice");
 }
 

@@ -44,6 +44,8 @@ class MessageOracle {
 
   // From now on messages may be lost, asks may fail, and records without a log may run again.
   void expect_faults() { is_gentle_ = false; }
+  // Without a journal a handover may be lost with its coordinator.
+  void let_records_repeat() { may_repeat_ = true; }
   bool is_gentle() const { return is_gentle_; }
   // The host has crashed, lost a log, or left unconfirmed: nobody can count the messages that it had.
   void has_forgotten(Uid host);
@@ -80,6 +82,7 @@ class MessageOracle {
   std::set<std::uint64_t> replied_;       // asks of entities
   std::uint64_t lost_ = 0;
   bool is_gentle_ = true;
+  bool may_repeat_ = false;
 };
 
 }  // namespace shoal::sim::hosts

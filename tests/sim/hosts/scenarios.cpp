@@ -18,6 +18,7 @@ Outcome run(const Scenario& scenario, std::uint64_t seed, HostsBug bug, std::ost
   plan.trace = trace;
   HostsWorld hosts(plan);
   Clients clients(hosts);
+  if (!scenario.has_journal) hosts.oracle().let_records_repeat();
   scenario.play(hosts, clients);
   const MessageOracle& oracle = hosts.oracle();
   return {oracle.breaches(), hosts.world().trace_hash(), oracle.sent(), clients.answers(), oracle.lost()};
