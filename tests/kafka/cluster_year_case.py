@@ -62,7 +62,7 @@ class ClusterYearCase(YearCase):
 
             self.assertEqual(summary, shards.wait(answer, f"{tailnum} answers"), f"{tailnum}, {shards}")
         shards.stop()
-        self.check_alerts(name, shards)
+        self.check_durable_alerts(name, shards)
         letters = [letter.headers for letter in topics.read(self.broker.bootstrap, f"{name}.dead")]
         places = {(each["shoal-source-partition"], each["shoal-source-offset"]) for each in letters}
         self.assertEqual(self.expected.without_tailnum, len(places), f"dead letters, {shards}")

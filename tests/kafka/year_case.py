@@ -115,7 +115,7 @@ class YearCase(unittest.TestCase):
         host.wait(lambda: host.status()["entities"] == count, f"{count} aircraft are active, {run}")
         self.check_aircraft(host)
         host.wait(lambda: host.source()["in_flight"] == 0, f"no record is in flight, {run}")
-        self.check_alerts(name, run)
+        self.check_durable_alerts(name, run)
         self.check_stop(host, name, name)
 
     def wait_committed(self, host, name, run):
@@ -126,7 +126,7 @@ class YearCase(unittest.TestCase):
 
         host.wait(done, f"all is committed, {run}", 240, every=0.5)
 
-    def check_alerts(self, name, run):
+    def check_durable_alerts(self, name, run):
         wanted = collections.defaultdict(list)
         for alert in self.expected.alerts:
             wanted[alert[0]].append(alert)
