@@ -167,7 +167,8 @@ std::vector<Routes::Target> Routes::take_cut(std::int64_t now_ns, bool is_quiet)
     const bool is_gone = !members_.contains(hosts_.uid_of(route.host));
     const bool is_late = is_lost(route.host) || now_ns - move.marked_ns >= patience_ns_;
     const std::optional<Route> next = wanted(key);
-    if (!is_gone && !(is_late && next && next->decision != route.decision)) {
+    const bool is_replaced = next && (next->host != route.host || next->decision != route.decision);
+    if (!is_gone && !(is_late && is_replaced)) {
       move.hopeless_ns.reset();
       continue;
     }
