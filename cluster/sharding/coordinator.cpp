@@ -16,6 +16,9 @@ constexpr std::int64_t review_interval_ms = 5;
 constexpr std::int64_t report_patience_ms = 1'000;
 // A checkpoint is written when the log has grown by the size of the last one and this.
 constexpr std::size_t checkpoint_after_bytes = 64 * 1024;
+// Lanes tell decisions apart by their numbers alone. Without a log a predecessor may have used numbers that
+// nobody has reported, so a new coordinator leaves these out.
+constexpr std::uint64_t numbers_left_out = 10'000;
 
 }  // namespace
 
@@ -87,6 +90,7 @@ void Coordinator::step(Now now, Outputs& outputs) {
     append(std::move(opening), now.ms, outputs);
   }
   if (state_ == State::gathering && roster_.may_decide() && has_all_reports()) {
+    if (epoch_seen_ > 0) number_seen_ += numbers_left_out;
     const auto applied = table_.apply(planner_.rebuild(last_, next_version(), now));
     SHOAL_ASSERT(applied == HomeTable::Applied::changed);
     number_seen_ = table_.version().number;
