@@ -168,7 +168,9 @@ std::vector<Routes::Target> Routes::take_cut(std::int64_t now_ns, bool is_quiet)
     const bool is_late = is_lost(route.host) || now_ns - move.marked_ns >= patience_ns_;
     const std::optional<Route> next = wanted(key);
     const bool is_replaced = next && (next->host != route.host || next->decision != route.decision);
-    if (!is_gone && !(is_late && is_replaced)) {
+    // A move that a new coordinator has taken back has no echo.
+    const bool is_revoked = next && !is_lost(route.host) && move.returned.empty();
+    if (!is_gone && !(is_late && (is_replaced || is_revoked))) {
       move.hopeless_ns.reset();
       continue;
     }

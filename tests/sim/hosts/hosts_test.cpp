@@ -56,9 +56,9 @@ TEST(HostsWorld, HoldsOverSeedsWithoutAJournalThatOnceFailed) {
   }
 }
 
-// In these a former home gives messages back and becomes unreachable, before their sender has the new table.
+// In these a sender waits for the echo of a former home that is cut off, or whose move is taken back.
 TEST(HostsWorld, HoldsOverSeedsWithFaultsThatOnceFailed) {
-  for (const std::uint64_t seed : {242ULL, 956ULL}) {
+  for (const std::uint64_t seed : {242ULL, 305ULL, 956ULL, 1'422ULL}) {
     const Outcome outcome = run(random_runs()[2], seed, HostsBug::none);
     EXPECT_TRUE(outcome.breaches.empty()) << "seed " << seed << ": " << outcome.breaches.front();
   }
