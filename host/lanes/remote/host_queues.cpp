@@ -8,8 +8,8 @@
 namespace shoal::lanes {
 namespace {
 
-constexpr std::size_t section_bytes = 128 * 1024;  // and one envelope more
-constexpr std::size_t backlog_kept_bytes = 1024 * 1024;
+constexpr std::size_t section_bytes = 128 * 1024;                         // and one envelope more
+constexpr std::size_t backlog_kept_bytes = 2 * HostQueues::window_bytes;  // of memory, until the next tick
 constexpr std::int64_t link_retry_ns = ns_per_ms;
 // A host that has left still waits for replies, and one that has joined may ask before this lane knows it.
 constexpr std::int64_t stranger_patience_ns = 10'000 * ns_per_ms;
@@ -170,6 +170,10 @@ EnvelopeBuffer HostQueues::tick(std::int64_t now_ns) {
   EnvelopeBuffer dropped;
   for (std::unique_ptr<Queue>& queue : queues_) {
     if (queue == nullptr) continue;
+    if (!queue->is_busy) {
+      queue->messages = {};
+      queue->answers = {};
+    }
     if (!queue->owed.empty()) {
       queue->pays = true;
       make_busy(*queue);

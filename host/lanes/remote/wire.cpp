@@ -16,6 +16,7 @@ namespace {
 constexpr std::uint8_t section_version = 1;
 constexpr std::size_t section_header_bytes = 3;
 constexpr std::size_t entry_header_bytes = 5;  // size, kind
+constexpr std::size_t entry_names_bytes = 8;   // type and message: checksums, which no shorter form holds
 constexpr std::size_t entry_numbers_bytes_max = 256;
 
 // The kinds below it are those of EnvelopeKind.
@@ -112,16 +113,16 @@ void SectionWriter::add(const Envelope& envelope) {
   SHOAL_ASSERT(envelope.kind() != EnvelopeKind::unfit);
   char* const first = begin_entry(envelope.size());
   first[-1] = static_cast<char>(envelope.kind());
-  journal::FieldWriter fields(first);
+  journal::store(first, envelope.type().value);
+  journal::store(first + sizeof(std::uint32_t), envelope.message().value);
+  journal::FieldWriter fields(first + entry_names_bytes);
   const ReplyAddress& address = envelope.reply_to();
   fields.put((envelope.only_if_active() ? only_if_active_bit : 0) |
              (envelope.from_host() ? from_host_bit : 0) | (address.somebody() ? address_bit : 0) |
              (envelope.has_tell_mark() ? tell_mark_bit : 0) | (is_null(envelope.body()) ? null_body_bit : 0) |
              static_cast<std::uint32_t>(envelope.receipt()) * receipt_unit);
-  fields.put(envelope.type().value);
   fields.put(envelope.shard().value);
   fields.put(envelope.decision());
-  fields.put(envelope.message().value);
   fields.put(envelope.codec());
   journal::put_text(fields, envelope.id());
   journal::put_text(fields, to_view(envelope.body()));
@@ -189,18 +190,19 @@ Result<bool> SectionReader::next(SectionEntry& entry) {
   return false;
 }
 
-bool SectionReader::read_envelope(std::string_view bytes, SectionEntry& entry) const {
-  journal::FieldReader fields(bytes);
+[[gnu::flatten]] bool SectionReader::read_envelope(std::string_view bytes, SectionEntry& entry) const {
+  if (bytes.size() < entry_names_bytes) return false;
   EnvelopeParts& parts = entry.parts;
+  parts.type = TypeNumber{journal::load<std::uint32_t>(bytes.data())};
+  parts.status = journal::load<std::uint32_t>(bytes.data() + sizeof(std::uint32_t));
+  parts.message = MessageNumber{parts.status};
+  journal::FieldReader fields(bytes.substr(entry_names_bytes));
   const auto flags = fields.number_of<std::uint32_t>();
   parts.only_if_active = (flags & only_if_active_bit) != 0;
   parts.from_host = (flags & from_host_bit) != 0;
   parts.receipt = Receipt{static_cast<std::uint8_t>(flags / receipt_unit % 4)};
-  parts.type = TypeNumber{fields.number_of<std::uint32_t>()};
   parts.shard = ShardId{fields.number_of<std::uint32_t>()};
   entry.decision = fields.number_of<DecisionStamp>();
-  parts.status = fields.number_of<std::uint32_t>();
-  parts.message = MessageNumber{parts.status};
   parts.codec = fields.number_of<shoal_codec>();
   parts.id = fields.text();
   const std::string_view body = fields.text();
