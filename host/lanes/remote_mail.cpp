@@ -251,14 +251,18 @@ void RemoteMail::cut(const std::vector<Routes::Target>& targets) {
       if (envelope.is_message() && !envelope.has_tell_mark()) put_back(host, envelope);
       return true;
     });
-    const std::uint64_t tells = routes_.is_lost(host) ? queues_.take_tells_in_doubt(host) : 0;
-    count(ctx_.counters.remote.in_doubt, tells);
-    if (tells > 0) dead_letters_.add_in_doubt(tells);
+    if (routes_.is_lost(host)) count_in_doubt(host);
   }
   fail_asks([&decisions](const AskTarget& to) {
     const auto found = decisions.find({to.type, to.shard});
     return found != decisions.end() && !is_older(found->second, to.decision);
   });
+}
+
+void RemoteMail::count_in_doubt(HostIndex host) {
+  const std::uint64_t tells = queues_.take_tells_in_doubt(host);
+  count(ctx_.counters.remote.in_doubt, tells);
+  if (tells > 0) dead_letters_.add_in_doubt(tells);
 }
 
 void RemoteMail::fail_asks(const std::function<bool(const AskTarget&)>& is_lost) {
@@ -312,6 +316,9 @@ void RemoteMail::refuse_all(EnvelopeBuffer envelopes, const std::string& text) {
 void RemoteMail::end() {
   for (EnvelopeBuffer& waiting : routes_.take_all()) refuse_all(std::move(waiting), why_ending);
   refuse_all(queues_.take_all(), why_ending);
+  for (const std::uint64_t member : unreachable_) {
+    if (const auto host = ctx_.options.hosts->find(member)) count_in_doubt(*host);
+  }
 }
 
 }  // namespace shoal::lanes

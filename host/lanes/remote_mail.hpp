@@ -108,6 +108,7 @@ class RemoteMail {
   void put_back(HostIndex from, const Envelope& message);
   void note(const Envelope& message, AskTarget::Place place);
   void cut(const std::vector<Routes::Target>& targets);
+  void count_in_doubt(HostIndex host);
   void fail_asks(const std::function<bool(const AskTarget&)>& is_lost);
   bool is_recent(std::optional<std::int64_t> since_ns, std::int64_t now_ns) const;
   void weigh(std::int64_t now_ns);

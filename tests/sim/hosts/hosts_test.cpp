@@ -64,6 +64,14 @@ TEST(HostsWorld, HoldsOverSeedsWithFaultsThatOnceFailed) {
   }
 }
 
+// In these a host ends while its tells are on their way to one that is lost.
+TEST(HostsWorld, CountsTheTellsInDoubtOfAHostThatEnds) {
+  for (const auto& [scenario, seed] : {std::pair(3UL, 522UL), std::pair(2UL, 1'368UL)}) {
+    const Outcome outcome = run(random_runs()[scenario], seed, HostsBug::none);
+    EXPECT_TRUE(outcome.breaches.empty()) << "seed " << seed << ": " << outcome.breaches.front();
+  }
+}
+
 TEST(HostsWorld, ReplaysToTheBit) {
   for (std::uint64_t seed = 1; seed <= (is_sanitized ? 1 : 2); ++seed) {
     const std::uint64_t hash = run(random_runs().back(), seed, HostsBug::none).hash;
