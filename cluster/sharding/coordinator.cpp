@@ -71,6 +71,7 @@ void Coordinator::take_report(Uid from, const Report& report, std::int64_t now_m
   if (report.offers != known.offers) planner_.unsettle(now_ms);
   known = report;
   needs_review_ = true;
+  number_seen_ = std::max(number_seen_, report.version.number);
   for (const LocalShard& shard : report.shards) {
     number_seen_ = std::max({number_seen_, shard.decision.number, shard.standing.number});
     if (shard.standing.epoch > epoch_) hear_epoch(shard.standing.epoch);

@@ -50,7 +50,7 @@ TEST(HostsWorld, HoldsOverASeedThatOnceFailed) {
 
 // In these a new coordinator takes over in the middle of a move.
 TEST(HostsWorld, HoldsOverSeedsWithoutAJournalThatOnceFailed) {
-  for (const std::uint64_t seed : {233ULL, 497ULL, 1'055ULL}) {
+  for (const std::uint64_t seed : {233ULL, 497ULL, 1'055ULL, 1'898ULL}) {
     const Outcome outcome = run(random_runs()[1], seed, HostsBug::none);
     EXPECT_TRUE(outcome.breaches.empty()) << "seed " << seed << ": " << outcome.breaches.front();
   }
