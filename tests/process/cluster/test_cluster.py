@@ -36,10 +36,11 @@ class ClusterTest(unittest.TestCase):
     def entity_at(self, host):
         """The id of a new entity of type trouble that runs there, once each of three hosts has a shard."""
         host.wait_shards("trouble", dict.fromkeys(NAMES, 1))
+        before = host.status()["entities"]
         for number in range(100):
             entity = f"{host.name}{number}"
             self.assertEqual(0, host.shoal("ask", "trouble", entity, "ping", '""')[0])
-            if host.status()["entities"] > 0:
+            if host.status()["entities"] > before:
                 return entity
         self.fail(f"no entity runs at {host.name}")
 
