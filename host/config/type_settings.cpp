@@ -28,11 +28,14 @@ bool has_durable_types(const Config& config) {
   return std::ranges::any_of(config.types, [](const auto& type) { return type.durability != "none"; });
 }
 
+bool may_be_home(const Config& config, const EntityType& type) {
+  return !config.cluster.is_on() || type.role.empty() ||
+         std::ranges::count(config.cluster.roles, type.role) > 0;
+}
+
 bool needs_journal(const Config& config) {
-  const std::vector<std::string>& roles = config.cluster.roles;
   return std::ranges::any_of(config.types, [&](const EntityType& type) {
-    const bool has_role = type.role.empty() || std::ranges::find(roles, type.role) != roles.end();
-    return type.durability != "none" && (has_role || !config.cluster.is_on());
+    return type.durability != "none" && may_be_home(config, type);
   });
 }
 

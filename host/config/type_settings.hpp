@@ -18,7 +18,9 @@ std::uint32_t shards_without_source(const Config& config, std::string_view type)
 // The value of types.NAME.durability.
 std::string durability_of(const Config& config, std::string_view type);
 bool has_durable_types(const Config& config);
-// Whether this host may be the home of a durable type: it runs alone, or has the role of one.
+// Whether this host runs alone, or has the role that the type asks for.
+bool may_be_home(const Config& config, const EntityType& type);
+// Whether this host may be the home of a durable type.
 bool needs_journal(const Config& config);
 
 }  // namespace shoal::config

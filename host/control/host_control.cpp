@@ -19,6 +19,7 @@
 #include "host/process/logging.hpp"
 #include "host/process/process_status.hpp"
 #include "host/process/version.hpp"
+#include "host/sources/cluster_type.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::control {
@@ -249,7 +250,8 @@ Result<HostControl::TypedMessage> HostControl::make_message(const management::En
   const modules::KnownType& type = *entry->type;
   const modules::MessageType* known = type.find_message(message.message);
   if (known == nullptr) {
-    const std::string advice = options_.config->cluster.is_on() ? ": " + shards_.advice(message.type) : "";
+    const std::string advice =
+        options_.config->cluster.is_on() ? ": " + sources::module_advice(*options_.config, message.type) : "";
     return error(ErrorCode::not_found,
                  "type " + message.type + " has no message '" + message.message + "'" + advice);
   }

@@ -83,9 +83,7 @@ void ModuleLoading::open_types() {
 }
 
 bool ModuleLoading::lacks_role(const modules::EntityType& type) const {
-  const config::Config& config = *options_.config;
-  const std::string& role = settings_of(config, type.name).role;
-  return config.cluster.is_on() && !role.empty() && std::ranges::count(config.cluster.roles, role) == 0;
+  return !may_be_home(*options_.config, settings_of(*options_.config, type.name));
 }
 
 // The homes may have a source that this host lacks. A default that it offered would bind them.

@@ -6,9 +6,9 @@
 #include <tuple>
 #include <utility>
 
-#include "host/config/type_settings.hpp"
 #include "host/control/lane_gathering.hpp"
 #include "host/kafka/partitioner.hpp"
+#include "host/sources/cluster_type.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::control {
@@ -20,11 +20,6 @@ using management::ShardHere;
 
 // By `sharding::Phase`.
 constexpr std::array phase_names{"opening", "open", "closing", "closed", "waiting", "refused"};
-
-const sharding::HomeTable::Type* type_in(const ShardingView& view, const std::string& name) {
-  const auto* type = view.table->find(sharding::TypeNumber{event_number(name)});
-  return type != nullptr && type->shape.name == name ? type : nullptr;
-}
 
 management::ShardHome shown_home(const ShardingView& view, const sharding::HomeTable::Type& type,
                                  std::uint32_t shard) {
@@ -81,11 +76,6 @@ std::shared_ptr<const ShardingView> ShardDirectory::view() const {
   return others == nullptr ? nullptr : others->view();
 }
 
-std::string ShardDirectory::advice(const std::string& type) const {
-  const std::string& role = config::settings_of(*options_.config, type).role;
-  return "load a module that has it on a member" + (role.empty() ? "" : " of role " + role);
-}
-
 Error ShardDirectory::why_not_open(const std::string& type) const {
   const bool is_fed = std::ranges::count(options_.config->sources, type, &config::Source::type) > 0;
   for (const management::ModuleInfo& info : options_.loading->list()) {
@@ -100,7 +90,7 @@ Error ShardDirectory::why_not_open(const std::string& type) const {
                  "no loaded module has a type '" + type + "': load the module that has it");
   if (const auto now = view(); !now || now->table->version() == sharding::Decision{})
     return error(ErrorCode::unavailable, "this host has no table of homes yet: see /readyz");
-  return error(ErrorCode::not_found, "no member can run type " + type + ": " + advice(type));
+  return error(ErrorCode::not_found, sources::nobody_can_run(*options_.config, type));
 }
 
 Error ShardDirectory::why_not_in_table(const std::string& type) const {
@@ -111,7 +101,7 @@ Error ShardDirectory::why_not_in_table(const std::string& type) const {
 // The coordinator says in each home why nobody may have it.
 Result<void> ShardDirectory::check_runs(const std::string& type) const {
   const auto now = view();
-  const sharding::HomeTable::Type* of = now ? type_in(*now, type) : nullptr;
+  const sharding::HomeTable::Type* of = now ? sources::find_in_table(*now, type) : nullptr;
   const auto is_hopeless = [](const sharding::Home& home) {
     return !home.owner.exists() && !home.former.exists() && !home.text.empty();
   };
@@ -238,7 +228,7 @@ Result<std::optional<management::MemberName>> ShardDirectory::other_home(const s
   using Other = std::optional<management::MemberName>;
   if (!options_.config->cluster.is_on()) return Other();
   const auto now = view();
-  const sharding::HomeTable::Type* of = now ? type_in(*now, type) : nullptr;
+  const sharding::HomeTable::Type* of = now ? sources::find_in_table(*now, type) : nullptr;
   if (of == nullptr) return why_not_in_table(type);
   SHOAL_TRYV(check_runs(type));
   const lanes::PartitionOf way = way_of(of->shape);

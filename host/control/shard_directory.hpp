@@ -39,9 +39,6 @@ class ShardDirectory : public management::ShardsApi {
   Error why_not_open(const std::string& type) const;
   // not_found: the table says that no member can run the type.
   Result<void> check_runs(const std::string& type) const;
-  // The next step where nobody has a type, or one of its messages.
-  std::string advice(const std::string& type) const;
-
   std::uint32_t open_here(const lanes::OpenType& type) const;
   std::optional<management::ShardingStatus> status() const;
 

@@ -275,7 +275,7 @@ void MessageRun::route(const Envelope& message) {
 }
 
 void MessageRun::wait(const Envelope& envelope) {
-  Waiting& waiting = waiting_[{envelope.type(), envelope.shard()}];
+  Waiting& waiting = waiting_[shard_key_of(envelope)];
   if (waiting.envelopes.empty()) waiting.since_ns = ctx_.turn.steady_now_ns();
   if (envelope.is_message() && waiting.envelopes.bytes() + envelope.size() > unopened_bytes_max)
     return sender_.refuse(envelope, DeadLetterReason::overloaded,

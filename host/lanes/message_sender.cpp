@@ -95,7 +95,7 @@ void MessageSender::refuse(const Envelope& message, DeadLetterReason reason, std
   // A new coordinator without a log begins with a table that has no homes.
   const auto has_moved = [&] {
     return remote_->is_outdated(message) ||
-           (message.sender().somebody() && !remote_->is_home({message.type(), message.shard()}));
+           (message.sender().somebody() && !remote_->is_home(shard_key_of(message)));
   };
   if (reason == DeadLetterReason::no_shard && remote_ != nullptr && has_moved()) {
     // It has waited in a shard that may have got a newer decision since, which its sender goes by.

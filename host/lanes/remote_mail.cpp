@@ -11,8 +11,6 @@ constexpr std::size_t waiting_bytes_to_hold_messages = HostQueues::queue_bytes_m
 constexpr const char* why_ending = "the host ends before it has left";
 constexpr std::int64_t moves_interval_ns = 5 * ns_per_ms;
 
-ShardKey target_key(const Envelope& envelope) { return {envelope.type(), envelope.shard()}; }
-
 }  // namespace
 
 RemoteMail::RemoteMail(LaneContext& ctx, AskTable& asks, DeadLetters& dead_letters)
@@ -55,7 +53,7 @@ std::set<ShardKey> RemoteMail::follow(const std::shared_ptr<const Homes>& homes)
 bool RemoteMail::takes_answer(const Envelope& envelope) {
   std::optional<HostIndex> host = envelope.sender().host;
   if (envelope.kind() == EnvelopeKind::reply) host = envelope.reply_to().host;
-  if (envelope.kind() == EnvelopeKind::acknowledgement) host = routes_.owner(target_key(envelope));
+  if (envelope.kind() == EnvelopeKind::acknowledgement) host = routes_.owner(shard_key_of(envelope));
   if (host == this_host) return false;
   if (host && queues_.has_room(*host, envelope)) {
     queues_.add(*host, envelope);
@@ -71,7 +69,7 @@ bool RemoteMail::takes_answer(const Envelope& envelope) {
 // A reliable tell does not wait here: it is sent again when its shard has a home.
 void RemoteMail::hold(const Envelope& message) {
   if (message.has_tell_mark()) return;
-  const ShardKey key = target_key(message);
+  const ShardKey key = shard_key_of(message);
   const std::int64_t now_ns = ctx_.steady_ns();
   if (message.kind() == EnvelopeKind::ask && routes_.is_beyond_split(key))
     return refuse(message, DeadLetterReason::no_shard, routes_.why(key));
@@ -85,11 +83,11 @@ void RemoteMail::hold(const Envelope& message) {
 void RemoteMail::enqueue(HostIndex host, const Envelope& message) {
   if (!unreachable_.empty() && routes_.is_lost(host)) [[unlikely]] {
     if (message.has_tell_mark()) return;
-    if (message.kind() == EnvelopeKind::ask && routes_.is_beyond_split(target_key(message)))
-      return refuse(message, DeadLetterReason::no_shard, routes_.why(target_key(message)));
+    if (message.kind() == EnvelopeKind::ask && routes_.is_beyond_split(shard_key_of(message)))
+      return refuse(message, DeadLetterReason::no_shard, routes_.why(shard_key_of(message)));
   }
   if (!queues_.has_room(host, message)) [[unlikely]] {
-    const std::string why = routes_.why(target_key(message));
+    const std::string why = routes_.why(shard_key_of(message));
     return refuse(
         message, DeadLetterReason::overloaded,
         "too many messages wait, and " + (why.empty() ? "the home of their shard takes none" : why));
@@ -247,7 +245,7 @@ void RemoteMail::cut(const std::vector<Routes::Target>& targets) {
   }
   for (const HostIndex host : hosts) {
     queues_.take_back(host, [&](const Envelope& envelope) {
-      if (!decisions.contains(target_key(envelope))) return false;
+      if (!decisions.contains(shard_key_of(envelope))) return false;
       if (envelope.is_message() && !envelope.has_tell_mark()) put_back(host, envelope);
       return true;
     });

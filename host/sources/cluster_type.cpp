@@ -7,8 +7,6 @@
 
 namespace shoal::sources {
 
-namespace {
-
 const sharding::HomeTable::Type* find_in_table(const host_sharding::ShardingView& view,
                                                const std::string& type) {
   for (const auto& [number, known] : view.table->types()) {
@@ -16,8 +14,6 @@ const sharding::HomeTable::Type* find_in_table(const host_sharding::ShardingView
   }
   return nullptr;
 }
-
-}  // namespace
 
 AgreedShape agreed_shape(const config::Config& config, const ViewOfSharding& sharding,
                          const std::string& type) {
@@ -35,10 +31,13 @@ AgreedShape agreed_shape(const config::Config& config, const ViewOfSharding& sha
   return shape;
 }
 
-std::string nobody_can_run(const config::Config& config, const std::string& type) {
+std::string module_advice(const config::Config& config, const std::string& type) {
   const std::string& role = settings_of(config, type).role;
-  return "no member can run type " + type + ": load a module that has it on a member" +
-         (role.empty() ? "" : " of role " + role);
+  return "load a module that has it on a member" + (role.empty() ? "" : " of role " + role);
+}
+
+std::string nobody_can_run(const config::Config& config, const std::string& type) {
+  return "no member can run type " + type + ": " + module_advice(config, type);
 }
 
 std::optional<std::string> why_no_homes(const host_sharding::ShardingView& view, const std::string& type) {

@@ -18,6 +18,10 @@ namespace shoal::sources {
 // The view of this moment, never null. Empty: the host runs alone. [any-thread]
 using ViewOfSharding = std::function<std::shared_ptr<const host_sharding::ShardingView>()>;
 
+// Null where the table does not have the type.
+const sharding::HomeTable::Type* find_in_table(const host_sharding::ShardingView& view,
+                                               const std::string& type);
+
 // None and empty where neither the configuration nor the cluster says it.
 struct AgreedShape {
   std::optional<std::uint32_t> shard_count;
@@ -26,6 +30,8 @@ struct AgreedShape {
 AgreedShape agreed_shape(const config::Config& config, const ViewOfSharding& sharding,
                          const std::string& type);
 
+// The next step where nobody has a type, or one of its messages.
+std::string module_advice(const config::Config& config, const std::string& type);
 // What is said of a type that the cluster does not have, with the next step.
 std::string nobody_can_run(const config::Config& config, const std::string& type);
 

@@ -14,8 +14,6 @@ constexpr std::int64_t echo_patience_ns = 1'000 * ns_per_ms;
 // A home has given messages back, so a newer table is on its way. The same home is tried again after this.
 constexpr std::int64_t table_patience_ns = 1'000 * ns_per_ms;
 
-ShardKey shard_key_of(const Envelope& envelope) { return {envelope.type(), envelope.shard()}; }
-
 }  // namespace
 
 void Routes::follow(std::shared_ptr<const Homes> homes) {

@@ -24,6 +24,7 @@
 namespace shoal::lanes {
 
 using ShardKey = std::pair<TypeNumber, ShardId>;
+inline ShardKey shard_key_of(const Envelope& envelope) { return {envelope.type(), envelope.shard()}; }
 
 class Routes {
  public:
