@@ -23,6 +23,8 @@ namespace shoal::lanes {
 
 // The reason, and what was said of it, if anything was.
 std::string text_of(DeadLetterReason reason, std::string_view detail);
+// In the place of a reason, where the host can't tell an asker whether its message has had an effect.
+inline constexpr std::string_view in_doubt_prefix = "in_doubt: ";
 
 // What is wrong with a value that its codec could not read because it has a schema registry's framing: a
 // codec can only say that it finds no value of its own. None: it is something else.

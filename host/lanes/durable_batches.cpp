@@ -1,6 +1,7 @@
 #include "host/lanes/durable_batches.hpp"
 
 #include <algorithm>
+#include <string>
 
 namespace shoal::lanes {
 
@@ -89,7 +90,8 @@ bool DurableBatches::release(Batch& batch) {
     batch.drop_lost([this](const ReplyAddress& asker) {
       add_host_reply(
           ctx_.mail(), asker, SHOAL_STATUS_FAILED,
-          "the shard lost its log before the turn counted: it may have taken effect, ask for the state");
+          std::string(in_doubt_prefix) +
+              "the shard lost its log before the turn counted: it may have taken effect, ask for the state");
     });
   }
   if (!outputs_.send(batch.outputs.records)) return false;

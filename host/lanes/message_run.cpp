@@ -33,6 +33,17 @@ ErrorCode code_of(shoal_status status) {
   }
 }
 
+// Another host may have the shard in a moment, so a caller of a member is told whether it may try again. An
+// entity gets FAILED for all of these, and has the same words to go by.
+ErrorCode code_in_cluster(shoal_status status, std::string_view text) {
+  if (status != SHOAL_STATUS_FAILED) return code_of(status);
+  for (const auto reason :
+       {DeadLetterReason::no_shard, DeadLetterReason::shard_lost, DeadLetterReason::home_lost}) {
+    if (text.starts_with(name_of(reason))) return ErrorCode::unavailable;
+  }
+  return text.starts_with(in_doubt_prefix) ? ErrorCode::unreachable : ErrorCode::failed;
+}
+
 // The message gets no turn, now or later.
 bool is_turned_away(DeadLetterReason reason) {
   return reason == DeadLetterReason::parked || reason == DeadLetterReason::not_active ||
@@ -195,8 +206,9 @@ void MessageRun::expire_ask(std::uint32_t slot, TimerId deadline) {
 void MessageRun::answer(const Ask& ask, const shoal_reply& reply, bool from_host) {
   if (ask.on_reply) {
     std::string body(to_view(reply.body));
-    if (from_host) return ask.on_reply(error(code_of(reply.status), body));
-    return ask.on_reply(Reply{reply.status, reply.codec, std::move(body)});
+    if (!from_host) return ask.on_reply(Reply{reply.status, reply.codec, std::move(body)});
+    const ErrorCode code = remote_ == nullptr ? code_of(reply.status) : code_in_cluster(reply.status, body);
+    return ask.on_reply(error(code, body));
   }
   Shard& shard = ctx_.shards.at(ask.asker);
   const shoal_continuation continuation{ask.continuation_id, 0, to_bytes(ask.payload)};

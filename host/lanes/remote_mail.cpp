@@ -272,7 +272,8 @@ void RemoteMail::fail_asks(const std::function<bool(const AskTarget&)>& is_lost)
     count(ctx_.counters.remote.in_doubt);
     add_host_reply(
         ctx_.mail(), address, SHOAL_STATUS_FAILED,
-        "the home of its shard was lost before it replied: the ask may have run, ask for the state");
+        std::string(in_doubt_prefix) +
+            "the home of its shard was lost before it replied: the ask may have run, ask for the state");
   }
 }
 

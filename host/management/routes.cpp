@@ -80,6 +80,9 @@ bool is_type_name(std::string_view name) {
 }
 
 Response reply_response(const Result<Reply>& result, const std::string& target) {
+  // Not 503, which proxies and clients take for leave to send the request again.
+  if (!result.has_value() && result.error().code == ErrorCode::unreachable)
+    return problem(504, "in_doubt", result.error().message, target);
   if (!result.has_value()) return problem(result.error(), target);
   const Reply& reply = result.value();
   if (reply.status != SHOAL_STATUS_OK) return problem(reply.status, reply.error, target);

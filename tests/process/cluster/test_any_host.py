@@ -127,6 +127,29 @@ class AnyHost(unittest.TestCase):
         self.assertEqual(1, code)
         self.assertIn(f"b ({self.b.address}): it is unreachable", err)
 
+    def test_an_ask_that_a_lost_home_may_have_run_is_told_from_one_that_found_no_home(self):
+        for one in IDS:
+            self.assertEqual((200, "pong"), self.c.ask("trouble", one, "ping", "-"))
+            if self.b.status()["entities"] > 0:
+                break
+        fifo = self.b.folder / "fifo"
+        os.mkfifo(fifo)
+        connection = self.c.connect()
+        self.addCleanup(connection.close)
+        ask = json.dumps({"message": "block", "body": str(fifo), "timeout_ms": 120_000})
+        headers = {"Content-Type": "application/json"}
+        connection.request("POST", f"/v1/entities/trouble/{one}/ask", ask, headers)
+        writer = self.b.wait(lambda: os.open(fifo, os.O_WRONLY | os.O_NONBLOCK), "the turn has begun")
+        self.addCleanup(os.close, writer)
+        self.b.kill()
+        answer = connection.getresponse()
+        self.assertEqual((504, "in_doubt"), (answer.status, json.loads(answer.read())["code"]))
+
+        self.a.kill()
+        self.c.wait(lambda: "would not go on" in self.c.get("/readyz")[1], "c is a minority")
+        code, problem = self.c.ask("trouble", one, "ping", "-")
+        self.assertEqual((503, "unavailable"), (code, problem["code"]), problem)
+
     def test_a_host_takes_asks_while_it_gives_its_shards_away(self):
         """The last turn of one entity holds the leave, and one of the two lanes."""
         for one in IDS:

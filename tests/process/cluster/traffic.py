@@ -23,8 +23,6 @@ COINS = 1000  # each account has at first
 PAUSE_SECONDS = 0.005  # between two asks of a client
 ASK_TIMEOUT_MS = 100_000
 JSON = {"Content-Type": "application/json"}
-# What status 500 says where a home is lost, or beyond a split.
-LOST_HOME = ("may have run", "may have taken effect", "no_shard: ", "home_lost: ", "shard_lost: ")
 
 Refusal = collections.namedtuple("Refusal", "host text")
 
@@ -114,8 +112,7 @@ class Client(threading.Thread):
             self.answers += 1
             return json.loads(text)
         detail = json.loads(text)["detail"]
-        is_excused = response.status in (503, 504) or any(words in detail for words in LOST_HOME)
-        found = self.traffic.refusals if is_excused else self.traffic.wrong
+        found = self.traffic.refusals if response.status in (503, 504) else self.traffic.wrong
         found.append(Refusal(self.host.name, f"{response.status} {detail}"))
         return None
 

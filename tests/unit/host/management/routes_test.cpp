@@ -140,7 +140,9 @@ TEST_F(RoutesTest, ErrorsOfTheHostHaveTheirStatus) {
     host_.unpark_result = cause;
     host_.change_result = cause;
     expect_problem(post("/v1/modules", "{\"path\":\"a\"}"), status, name);
-    expect_problem(post("/v1/entities/aircraft/N1/ask", "{\"message\":\"m\"}"), status, name);
+    const bool is_in_doubt = code == ErrorCode::unreachable;
+    expect_problem(post("/v1/entities/aircraft/N1/ask", "{\"message\":\"m\"}"), is_in_doubt ? 504 : status,
+                   is_in_doubt ? "in_doubt" : name);
     expect_problem(post("/v1/entities/aircraft/N1/tell", "{\"message\":\"m\"}"), status, name);
     expect_problem(get("/v1/entities/aircraft"), status, name);
     expect_problem(get("/v1/entities/aircraft/N1"), status, name);
