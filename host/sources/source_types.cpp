@@ -130,11 +130,13 @@ Result<std::uint32_t> SourceController::shards_for(const Source& source, const P
       return error(ErrorCode::refused,
                    has + "topic " + first + others + ": topics of one source need equal partition counts");
     }
-    return error(ErrorCode::refused,
-                 has + "type " + type + others +
-                     " shards: make the topic anew with as many partitions, or give it a "
-                     "type of its own" +
-                     (is_in_cluster() ? ", or stop all members and set types." + type + ".shards" : ""));
+    std::string text = has + "type " + type + others +
+                       " shards: make the topic anew with as many partitions, or give it a type of its own";
+    if (is_in_cluster() && durability_of(*options_.config, type) == "none") {
+      text += ", or give source " + source.config->name +
+              " to all members: the type takes the topic's number once no member has it with another";
+    }
+    return error(ErrorCode::refused, text);
   }
   const std::optional<std::uint32_t> configured = settings_of(*options_.config, type).shards;
   if (configured && *configured != shard_count) {

@@ -158,6 +158,20 @@ class ClusterSources(HostCase):
         self.wait_done([b], len(ONES))
         self.check_sums(a)
 
+    def test_a_type_takes_the_shape_of_its_topic_when_the_last_member_without_the_source_has_gone(self):
+        self.begin("rolled")
+        topics.produce(self.bootstrap, "rolled", ONES, PYTHON)
+        tables = self.adding()
+        a = self.member("a", {name: table for name, table in tables.items() if name != "sources"})
+        a.wait_shards("register", {"a": 64})
+        b = self.member("b", tables)
+        words = ("has 4 partitions, type register has 64 shards", "give source records to all members")
+        b.wait(lambda: all(each in b.get("/readyz?verbose")[1] for each in words), "b says what to do")
+        self.assertEqual(0, a.stop(), a.log())
+        b.wait_shards("register", {"b": PARTITIONS})
+        self.wait_done([b], len(ONES))
+        self.check_sums(b)
+
     def test_a_cluster_keeps_the_partitioner_of_a_durable_type_when_no_key_tells(self):
         self.begin("shape")
         topics.produce(self.bootstrap, "shape", ONES, PYTHON)
