@@ -56,7 +56,7 @@ bool Election::has_role(Uid member) const {
 }
 
 bool Election::has_candidate() const {
-  return std::ranges::any_of(roster_.active(), [&](Uid member) { return has_role(member); });
+  return std::ranges::any_of(roster_.heirs(), [&](Uid member) { return has_role(member); });
 }
 
 // How many candidates are older than this host. Empty where it is none. A silent holder is passed over.

@@ -32,6 +32,7 @@ class Election {
   Uid holder() const { return holder_; }
   std::uint64_t epoch() const { return epoch_; }
   bool has_holder(std::int64_t now_ms) const;
+  // A member may become coordinator, now or once it is up.
   bool has_candidate() const;
 
  private:

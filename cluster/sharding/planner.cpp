@@ -163,6 +163,7 @@ void Planner::review_type(TypeNumber number, const HomeTable::Type& type) {
     }
   }
   const std::vector<Uid> goal = candidates.place(shards, counts_);
+  const bool is_heir_near = awaits_heir();
   for (std::uint32_t shard = 0; shard < type.homes.size(); ++shard) {
     const ShardKey key{number, ShardId{shard}};
     const Home& before = type.homes[shard];
@@ -170,8 +171,9 @@ void Planner::review_type(TypeNumber number, const HomeTable::Type& type) {
     Home home = before;
     home.state_version = shards[shard].state_version;
     if (goal[shard] == Uid{}) {
-      // An unreachable owner may come back, which is better than none.
-      if (before.owner.exists() && cause != Cause::unreachable) decide(home, Uid{}, *cause);
+      // An unreachable owner may come back, and one that leaves may yet hand over. Both are better than none.
+      const bool keeps = cause == Cause::unreachable || (cause == Cause::leaving && is_heir_near);
+      if (before.owner.exists() && !keeps) decide(home, Uid{}, *cause);
       if (!home.owner.exists() && !home.is_overdue) home.text = candidates.why_nobody(home.state_version);
     } else if (cause) {
       decide(home, goal[shard], *cause);
@@ -211,12 +213,18 @@ std::optional<Cause> Planner::cause_to_leave(ShardKey key, const Home& home, con
   return std::nullopt;
 }
 
+// A member still joins, or has not said yet what it can run.
+bool Planner::awaits_heir() const {
+  return std::ranges::any_of(roster_.heirs(), [this](Uid member) {
+    return roster_.find(member)->state != cluster::MemberState::up || !reports_.contains(member);
+  });
+}
+
 // An owner that still waited for a former one has opened nothing, so one member is waited for. A second one,
 // as after a rebuild, is found by `wait_for_other_holder`.
 void Planner::decide(Home& home, Uid member, Cause cause) const {
   if (!home.is_overdue) home.text = text_of(cause, roster_.name_of(home.owner.member));
   if (!home.former.exists() && home.owner.exists()) home.former = home.owner;
-  if (home.former.member == member) home.former = {};
   home.owner = {member, update_.version};
   home.cause = cause;
   home.decided_at_ms = now_.wall_ms;
@@ -224,21 +232,26 @@ void Planner::decide(Home& home, Uid member, Cause cause) const {
   if (!home.owner.exists() || !home.former.exists()) home.handover.clear();
 }
 
-// Lets the owner open the shard once the former one has closed it, or can do no harm.
+// Lets the owner open the shard once the former one has closed it, or can do no harm. A member that gets a
+// shard without a log back is waited for like any other, since only its report has the handover.
 void Planner::follow_former(ShardKey key, Home& home, const TypeShape& shape) {
-  if (home.former.exists()) {
-    const Uid member = home.former.member;
+  const Uid member = home.former.member;
+  const LocalShard* there = reported(member, key);
+  const bool has_stayed =
+      there != nullptr && there->phase <= Phase::open && there->decision == home.owner.decision;
+  if (member == home.owner.member && (shape.has_log() || has_stayed)) {
+    home.handover.clear();
+  } else if (home.former.exists()) {
     const Presence presence = roster_.presence(member);
     const auto report = reports_.find(member);
-    const LocalShard* there = reported(member, key);
     const bool has_closed = report != reports_.end() && report->second.version >= home.owner.decision &&
                             (there == nullptr || there->phase == Phase::closed);
     const auto limit = overdue_at_ms_.find(key);
     const std::int64_t overdue_at_ms = limit == overdue_at_ms_.end() ? never_ms : limit->second;
     const bool is_overdue = now_.ms >= overdue_at_ms;
     if (has_closed) {
-      const bool is_current = there != nullptr && there->decision == home.former.decision;
-      if (there != nullptr) home.handover = is_current && home.owner.exists() ? there->handover : "";
+      const bool has_opened = there != nullptr && there->decision >= home.former.decision;
+      if (has_opened && home.owner.exists()) home.handover = there->handover;
     } else if (presence == Presence::reachable && shape.has_log() && is_overdue) {
       home.text = roster_.name_of(member) + " did not close it in time, so it was taken by force";
     } else if (presence == Presence::reachable || (presence == Presence::unreachable && !shape.has_log())) {

@@ -41,6 +41,7 @@ class Planner {
   void review_type(TypeNumber number, const HomeTable::Type& type);
   std::optional<Cause> cause_to_leave(ShardKey key, const Home& home, const TypeShape& shape,
                                       const Candidates& candidates) const;
+  bool awaits_heir() const;
   void decide(Home& home, Uid member, Cause cause) const;
   void follow_former(ShardKey key, Home& home, const TypeShape& shape);
   void wait_for_other_holder(ShardKey key, Home& home) const;

@@ -46,8 +46,6 @@ Region::Entry& Region::end(ShardKey key, Phase phase) {
 void Region::closed(ShardKey key, std::string handover) {
   Entry& entry = end(key, Phase::closed);
   if (handover.size() <= handover_bytes_max) entry.shard.handover = std::move(handover);
-  const Home* home = table_.find(key);
-  entry.is_back = home != nullptr && home->owner.member == self_ && !home->former.exists();
 }
 
 void Region::lost(ShardKey key, std::int64_t now_ms) {
@@ -108,7 +106,6 @@ void Region::look(ShardKey key, std::int64_t now_ms, Outputs& outputs) {
   const Home* home = table_.find(key);
   if (!opens_ || home == nullptr || home->owner.member != self_ || home->former.exists()) {
     if (entry == nullptr) return;
-    entry->is_back = false;
     // The coordinator takes a former owner that does not report a shard for one that has never opened it.
     if (home != nullptr &&
         (home->former.member == self_ || home->owner == Owner{self_, entry->shard.decision})) {
@@ -126,7 +123,6 @@ void Region::look(ShardKey key, std::int64_t now_ms, Outputs& outputs) {
   }
   // A handover says where the sources stood before the first opening.
   std::string handover = is_again ? "" : home->handover;
-  if (!is_again && handover.empty() && entry != nullptr && entry->is_back) handover = entry->shard.handover;
   if (!is_again) entry = &(entries_[key] = Entry{.shard = {}, .since_ms = now_ms});
   entry->shard = {key, home->owner.decision, Phase::opening, entry->shard.state_version, {}, {}};
   outputs.shards.push_back({ShardOrder::Kind::open, key, home->owner.decision, std::move(handover)});

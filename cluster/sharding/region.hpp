@@ -27,7 +27,6 @@ class Region {
     std::int64_t since_ms = 0;  // since when it has been opening, or closing
     std::int64_t pause_ms = 0;
     std::int64_t retry_ms = never_ms;
-    bool is_back = false;  // it was given back while it closed, so its own handover holds
   };
 
   // The table outlives it.

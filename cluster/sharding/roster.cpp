@@ -43,6 +43,7 @@ void Roster::take_members(const MembersView& view, std::int64_t now_ms) {
     if (event.state == MemberState::exiting && known != entries_.end()) known->second.gone_ms = now_ms;
   }
   active_.clear();
+  heirs_.clear();
   for (const cluster::Member& member : table.members()) {
     Entry& entry = entries_[member.uid()];
     entry.profile = member.profile;
@@ -55,6 +56,7 @@ void Roster::take_members(const MembersView& view, std::int64_t now_ms) {
     const bool returns = std::exchange(entry.presence, Presence::reachable) == Presence::unreachable;
     if (returns && now_ms >= healed_ms_ + healing_ms) healed_ms_ = now_ms + healing_ms;
     if (member.state == MemberState::up) active_.push_back(member.uid());
+    if (member.state <= MemberState::up) heirs_.push_back(member.uid());
   }
   for (auto& [uid, entry] : entries_) {
     if (table.find(uid) != nullptr) continue;

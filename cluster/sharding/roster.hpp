@@ -66,6 +66,8 @@ class Roster {
   bool is_leaving(Uid member) const;
   // Those that are up and reachable, the oldest first.
   const std::vector<Uid>& active() const { return active_; }
+  // Those that are reachable, and join or are up: a host that leaves may give them its shards.
+  const std::vector<Uid>& heirs() const { return heirs_; }
   // This host knows every member that is up, its side of a split would go on, and no split has just healed.
   bool may_decide() const { return knows_all_ && would_go_on_ && !is_healing_; }
   bool would_go_on() const { return would_go_on_; }
@@ -79,6 +81,7 @@ class Roster {
   Uid self_;
   std::map<Uid, Entry> entries_;
   std::vector<Uid> active_;
+  std::vector<Uid> heirs_;
   std::uint64_t view_hash_ = 0;
   bool knows_all_ = false;
   bool would_go_on_ = true;

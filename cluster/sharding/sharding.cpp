@@ -143,7 +143,7 @@ void Sharding::step(Now now, Outputs& outputs) {
     region_.stop_opening();
     // Shards close where they are if no member can take them, or no coordinator can give them away.
     const bool has_coordinator = coordinator_ || election_.has_holder(now.ms) || election_.has_candidate();
-    if (roster_.active().empty() || !roster_.would_go_on() || !has_coordinator) region_.close_all();
+    if (roster_.heirs().empty() || !roster_.would_go_on() || !has_coordinator) region_.close_all();
   }
   std::size_t first = 0;
   do {

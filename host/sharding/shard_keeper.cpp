@@ -20,6 +20,8 @@ lanes::ShardHome home_for_lanes(const sharding::Home& home, const sharding::Rost
   lanes::ShardHome made{home.owner.member.value, home.owner.decision.number, !home.former.exists(), {}};
   if (!home.owner.exists() || home.is_overdue) {
     made.why = home.text.empty() ? "no home is decided yet" : home.text;
+  } else if (home.former.member == home.owner.member) {
+    made.why = "it comes back to " + roster.name_of(home.owner.member) + ", which still closes it";
   } else if (home.former.exists()) {
     made.why =
         "it moves from " + roster.name_of(home.former.member) + " to " + roster.name_of(home.owner.member);
@@ -93,17 +95,14 @@ void ShardKeeper::send(const sharding::Send& send) {
   }
 }
 
-// Where no member stays, no message has anywhere to go.
+// Where shards close where they are, no message has anywhere to go.
 void ShardKeeper::part(std::int64_t now_ms) {
   if (has_parted_ || !sharding_.may_leave()) return;
   if (!parts_until_ms_) {
     parts_until_ms_ = now_ms + options_.config.handover_timeout_ms;
     owes_homes_ = true;
   }
-  const bool has_heir = std::ranges::any_of(peers_, [this](const auto& peer) {
-    return peer.second.is_reachable && !sharding_.roster().is_leaving(peer.first);
-  });
-  has_parted_ = !has_heir || sharding_.region().closes_all() || options_.lanes->has_parted();
+  has_parted_ = sharding_.region().closes_all() || options_.lanes->has_parted();
   if (has_parted_ || now_ms < *parts_until_ms_) return;
   spdlog::warn("sharding: a member has not confirmed its last messages, this host leaves without that");
   has_parted_ = true;

@@ -211,7 +211,7 @@ void Host::receive_sharding(Uid from, const std::string& bytes) {
 }
 
 void Host::receive_user(Uid from, const std::string& bytes) {
-  around_.oracle.arrived(uid_, bytes);
+  around_.oracle.arrived({from, uid_}, bytes);
   if (const auto taken = group_->receive(from.value, bytes); !taken)
     around_.oracle.breach("a frame is dropped: " + taken.error().message);
   wake_lanes();

@@ -33,13 +33,16 @@ std::uint64_t MessageOracle::will_send(const Letter& letter) {
   return number;
 }
 
-// A message's number stands in its body, behind one of two verbs.
-void MessageOracle::arrived(Uid host, std::string_view bytes) {
+// A message's number stands in its body, behind one of two verbs. Its carrier names its entity before that.
+void MessageOracle::arrived(const Hop& hop, std::string_view bytes) {
   for (const std::string_view verb : {"note ", "emit "}) {
     for (std::size_t at = bytes.find(verb); at != std::string_view::npos; at = bytes.find(verb, at + 1)) {
       const Numbers numbers = numbers_of(bytes.substr(at + verb.size(), 12));
       const auto sent = numbers.empty() ? sent_.end() : sent_.find(numbers.front());
-      if (sent != sent_.end()) sent->second.holders.insert(host);
+      if (sent == sent_.end()) continue;
+      sent->second.holders.insert(hop.to);
+      const bool is_carried = bytes.substr(0, at).ends_with(sent->second.letter.entity + " ");
+      if (!is_carried && sent->second.first_left == Uid{}) sent->second.first_left = hop.from;
     }
   }
 }
@@ -99,6 +102,14 @@ void MessageOracle::check(const std::map<std::string, Numbers>& last, std::uint6
   check_losses(dead_letters);
 }
 
+// The emit of a durable turn does not show its host: the next home may send it first, from the log. Such a
+// turn's plain tells are for entities without a log, and leave from its own host alone.
+Uid MessageOracle::sending_host(const Sent& sent) const {
+  const Sent& carrier = sent_.at(sent.letter.carrier);
+  if (!is_durable(carrier.letter.entity)) return carrier.host;
+  return sent.first_left == Uid{} ? sent.host : sent.first_left;
+}
+
 // An entity that has moved is a new sender, except for its reliable tells.
 void MessageOracle::check_order(const std::string& entity, const Numbers& turns) {
   std::map<Stream, std::pair<std::size_t, std::uint64_t>> last;
@@ -110,7 +121,8 @@ void MessageOracle::check_order(const std::string& entity, const Numbers& turns)
       const Sent& carrier = sent_.at(letter.carrier);
       if (carrier.place == 0)
         return breach(name_of_message(number, letter) + " has left a turn that does not count");
-      stream = {is_reliable(letter) ? Uid{} : carrier.host, carrier.letter.entity, is_reliable(letter)};
+      stream = {is_reliable(letter) ? Uid{} : sending_host(sent_.at(number)), carrier.letter.entity,
+                is_reliable(letter)};
       rank.first = carrier.place;
     }
     const auto before = std::exchange(last[stream], rank);

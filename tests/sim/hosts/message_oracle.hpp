@@ -35,8 +35,12 @@ class MessageOracle {
   std::uint64_t will_send(const Letter& letter);
   // The host has refused to take it.
   void was_refused(std::uint64_t number) { sent_.at(number).is_settled = true; }
-  // These bytes have come to the host from another one.
-  void arrived(Uid host, std::string_view bytes);
+  // These bytes have come from one host to another.
+  struct Hop {
+    Uid from;
+    Uid to;
+  };
+  void arrived(const Hop& hop, std::string_view bytes);
   void emitted(Uid host, std::string_view id, const SunkRecord& record);
   bool has_run(std::uint64_t number) const { return sent_.at(number).host != Uid{}; }
   // Of the first turn that has emitted the number.
@@ -63,6 +67,7 @@ class MessageOracle {
   struct Sent {
     Letter letter;
     Uid host{};
+    Uid first_left{};  // the host from which it has first gone to another one
     std::set<Uid> holders{};
     std::size_t place = 0;  // among the turns of its entity, from 1
     bool is_forgotten = false;
@@ -73,6 +78,7 @@ class MessageOracle {
 
   void ran_without_log(Uid host, const std::string& entity, std::uint64_t number);
   bool is_reliable(const Letter& letter) const;
+  Uid sending_host(const Sent& sent) const;
   void check_order(const std::string& entity, const Numbers& turns);
   void check_losses(std::uint64_t dead_letters);
 

@@ -32,6 +32,18 @@ bool wait_for_reply(HostsWorld& hosts, Clients& clients, std::uint64_t ask, std:
   return hosts.oracle().breaches().empty();
 }
 
+bool is_any_home(const HostsWorld& hosts, std::size_t node, std::size_t by) {
+  for (std::uint32_t shard = 0; shard < shard_count; ++shard) {
+    if (hosts.home_of("script/a" + std::to_string(shard), by) == node) return true;
+  }
+  return false;
+}
+
+bool let_leave(std::size_t node, HostsWorld& hosts, Clients& clients) {
+  hosts.leave(node);
+  return clients.wait_until(30'000, [&] { return hosts.disorder_of_shards(); });
+}
+
 void delay_all_ways(HostsWorld& hosts, std::uint64_t bound_ms) {
   for (std::size_t from = 0; from < hosts.plan().nodes; ++from) {
     for (std::size_t to = 0; to < hosts.plan().nodes; ++to)
@@ -65,17 +77,11 @@ void messages_in_every_phase_then_silence(HostsWorld& hosts, Clients& clients) {
 // One sender hears of neither move before both are over.
 void away_and_back_at_once(HostsWorld& hosts, Clients& clients) {
   if (!begin_with(4, hosts, clients)) return;
-  hosts.leave(3);
-  if (!clients.wait_until(30'000, [&] { return hosts.disorder_of_shards(); })) return;
+  if (!let_leave(3, hosts, clients)) return;
   delay_all_ways(hosts, 100);
   hosts.world().start(3);
   const std::size_t coordinator = hosts.coordinator(0).value_or(0);
-  const auto has_moved = [&] {
-    for (std::uint32_t shard = 0; shard < shard_count; ++shard) {
-      if (hosts.home_of("script/a" + std::to_string(shard), coordinator) == 3) return true;
-    }
-    return false;
-  };
+  const auto has_moved = [&] { return is_any_home(hosts, 3, coordinator); };
   for (int round = 0; round < 5'000 && !has_moved(); ++round) clients.send_for(2);
   if (!has_moved()) return hosts.oracle().breach("a host that has joined gets no shard");
   hosts.host((coordinator + 1) % 3)->stall(Host::Part::keeper, draw_ms(hosts, 1'500));
@@ -156,6 +162,76 @@ void moves_without_a_commit(HostsWorld& hosts, Clients& clients) {
   clients.check_in_quiet();
 }
 
+// Only the handover knows that these have run.
+void run_records_without_a_commit(HostsWorld& hosts, Clients& clients) {
+  hosts.topics().hold_commits();
+  for (std::uint32_t shard = 0; shard < shard_count; ++shard)
+    clients.add_record("script/a" + std::to_string(shard));
+  hosts.run_for(200);
+}
+
+// Shards go back to homes that have closed them, while no coordinator has heard of that.
+void given_back_without_a_commit(HostsWorld& hosts, Clients& clients) {
+  if (!begin_with(3, hosts, clients) || !let_leave(2, hosts, clients)) return;
+  run_records_without_a_commit(hosts, clients);
+  hosts.world().start(2);
+  const std::size_t coordinator = hosts.coordinator(0).value_or(0);
+  if (!clients.wait_until(30'000, [&] { return is_any_home(hosts, 2, coordinator) ? "" : "no shard moves"; }))
+    return;
+  hosts.run_for(200);
+  hosts.host(coordinator)->stall(Host::Part::keeper, handover_timeout_ms / 3);
+  clients.ask(0, "script/a5", {});
+  if (!let_leave(2, hosts, clients)) return;
+  hosts.topics().release_commits();
+  clients.check_in_quiet();
+}
+
+// Its shards, its handovers and its tells reach a host that is not up yet, since a third one that leaves is
+// slow.
+void last_host_leaves_while_one_joins(HostsWorld& hosts, Clients& clients) {
+  if (!begin_with(3, hosts, clients) || !let_leave(1, hosts, clients)) return;
+  run_records_without_a_commit(hosts, clients);
+  hosts.leave(2);
+  hosts.run_for(300);
+  for (const std::size_t to : {0UL, 1UL}) hosts.world().slow(2, to, 200);
+  hosts.world().start(1);
+  hosts.host(1)->stall(Host::Part::keeper, handover_timeout_ms);
+  const auto joins = [&] {
+    return hosts.world().membership(0).table().find(hosts.host(1)->uid()) != nullptr ? "" : "no host joins";
+  };
+  if (!clients.wait_until(30'000, joins)) return;
+  hosts.leave(0);
+  hosts.run_for(10);
+  for (const char* entity : {"script/a0", "diary/a1"}) clients.tell(0, entity, {});
+  if (!clients.wait_until(30'000, [&] { return hosts.disorder_of_shards(); })) return;
+  clients.ask(1, "script/a0", {});
+  hosts.topics().release_commits();
+  clients.check_in_quiet();
+}
+
+// A turn counts while its lane stands still. The next home sends its emit and a later tell; then the former
+// one wakes up, and sends the turn's own tell.
+void forced_owner_sends_late(HostsWorld& hosts, Clients& clients) {
+  if (!begin_with(3, hosts, clients)) return;
+  hosts.oracle().expect_faults();
+  const std::string entity = entity_at(hosts, 2, "board/a");
+  const std::string target = entity_at(hosts, 1, "script/a");
+  const auto carry = [&] {
+    const std::uint64_t carrier = hosts.oracle().sent() + 1;
+    clients.tell(0, entity, {.after = ";send " + target + " emit " + std::to_string(carrier + 1)});
+    hosts.oracle().will_send({.entity = target, .carrier = carrier});
+  };
+  hosts.host(2)->stall(Host::Part::lane_logs, 100);
+  carry();
+  hosts.run_for(50);
+  hosts.host(2)->stall(Host::Part::lanes, handover_timeout_ms + 2'500);
+  hosts.leave(2);
+  hosts.run_for(1'000);
+  carry();
+  clients.ask(0, entity, {});
+  if (clients.wait_until(30'000, [&] { return hosts.disorder_of_shards(); })) clients.check_in_quiet();
+}
+
 // The one lane of node 0 floods node 2, and asks node 1.
 void full_host_costs_one_hold(HostsWorld& hosts, Clients& clients) {
   if (!begin_with(3, hosts, clients)) return;
@@ -188,6 +264,9 @@ const std::vector<Scenario>& stories() {
       {"asks_end_when_their_home_dies", asks_end_when_their_home_dies, 4, 3},
       {"owner_without_turns_is_forced", owner_without_turns_is_forced, 4, 3},
       {"moves_without_a_commit", moves_without_a_commit, 2, 3},
+      {"given_back_without_a_commit", given_back_without_a_commit, 4, 3},
+      {"last_host_leaves_while_one_joins", last_host_leaves_while_one_joins, 2, 3},
+      {"forced_owner_sends_late", forced_owner_sends_late, 2, 3},
       {"full_host_costs_one_hold", full_host_costs_one_hold, 2, 3},
   };
   return all;

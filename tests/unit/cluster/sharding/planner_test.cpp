@@ -170,6 +170,75 @@ TEST_F(PassedOnTest, AHandoverEndsWithAnOwnerThatMayHaveOpened) {
   EXPECT_EQ(home_of(0).handover, "");
 }
 
+TEST_F(PassedOnTest, AHandoverOutlastsThatOfAnEarlierStay) {
+  reports_[Uid{2}].version = table_.version();
+  reports_[Uid{2}].shards = {{car_shard(0), {1, 1}, Phase::closed, 1, {}, "old"}};
+  review();
+  EXPECT_FALSE(home_of(0).former.exists());
+  EXPECT_EQ(home_of(0).handover, "of 1");
+}
+
+// The second shard was to go from host 1 to host 2, which has left before host 1 has reported anything.
+class GivenBackTest : public PlannerTest {
+ protected:
+  GivenBackTest() {
+    config_.quiet_ms = 0;
+    join(1, cars_shape(2, Durability::none));
+    review();
+    comply(1);
+    first_ = home_of(1).owner.decision;
+    join(2, cars_shape(2, Durability::none));
+    review();
+    set_state(2, cluster::MemberState::leaving);
+    review();
+  }
+  void report(Decision decision, Phase phase, const std::string& handover) {
+    reports_[Uid{1}].version = table_.version();
+    reports_[Uid{1}].shards.back() = {car_shard(1), decision, phase, 1, {}, handover};
+    review();
+  }
+
+  Decision first_;
+};
+
+TEST_F(GivenBackTest, ItOpensWithItsOwnHandover) {
+  report(first_, Phase::closing, "");
+  EXPECT_EQ(home_of(1).former.member, Uid{1});
+  report(first_, Phase::closed, "of 1");
+  EXPECT_FALSE(home_of(1).former.exists());
+  EXPECT_EQ(home_of(1).owner.member, Uid{1});
+  EXPECT_EQ(home_of(1).handover, "of 1");
+}
+
+TEST_F(GivenBackTest, OneThatHasStayedOpenIsNotWaitedFor) {
+  EXPECT_GT(home_of(1).owner.decision, first_);
+  report(home_of(1).owner.decision, Phase::open, "");
+  EXPECT_FALSE(home_of(1).former.exists());
+}
+
+TEST_F(GivenBackTest, ItsHandoverGoesOnToAThirdHost) {
+  join(3, cars_shape(2, Durability::none));
+  set_state(1, cluster::MemberState::leaving);
+  review();
+  report(first_, Phase::closed, "of 1");
+  EXPECT_EQ(home_of(1).owner.member, Uid{3});
+  EXPECT_EQ(home_of(1).handover, "of 1");
+}
+
+TEST_F(PlannerTest, TheLastHostKeepsItsShardsForOneThatJoins) {
+  join(1, cars_shape(4));
+  review();
+  set_state(2, cluster::MemberState::joining);
+  set_state(1, cluster::MemberState::leaving);
+  review();
+  set_state(2, cluster::MemberState::up);
+  review();
+  EXPECT_EQ(shards_at(1), 4);
+  reports_[Uid{2}].offers.clear();
+  review();
+  EXPECT_EQ(shards_at(1), 0) << "it has reported, and cannot run them";
+}
+
 TEST_F(PlannerTest, ALargeChangeIsCutIntoUpdates) {
   join(1, cars_shape(shards_max));
   table_.apply(planner_.review(table_, {1, 1}, {}));
