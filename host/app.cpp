@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <cstdlib>
 #include <ctime>
-#include <random>
 #include <sstream>
 #include <thread>
 
@@ -34,10 +33,12 @@
 #include "host/node/cluster_settings.hpp"
 #include "host/node/node_load.hpp"
 #include "host/node/shared_journal.hpp"
+#include "host/process/clock.hpp"
 #include "host/process/data_directory.hpp"
 #include "host/process/exit_code.hpp"
 #include "host/process/logging.hpp"
 #include "host/process/process_status.hpp"
+#include "host/process/random_number.hpp"
 #include "host/process/service_notifier.hpp"
 #include "host/process/stop_guard.hpp"
 #include "host/process/version.hpp"
@@ -66,12 +67,6 @@ void log_of_module(shoal_log_level level, std::string_view module, std::string_v
                         : level == SHOAL_LOG_INFO    ? spdlog::level::info
                                                      : spdlog::level::debug;
   spdlog::log(severity, "module {}: {}", module, text);
-}
-
-// 0 is nobody's.
-std::uint64_t draw_host_number() {
-  std::random_device random;
-  return std::max<std::uint64_t>(std::uint64_t{random()} << 32 | random(), 1);
 }
 
 // Threads of the parts that did start must not be waited for.
@@ -131,7 +126,7 @@ class Host {
   config::Loaded loaded_;                    // what runs: only `reload` changes it
   const config::Config& config_ = loaded_.config;
   const ReadAgain& read_again_;
-  const std::uint64_t host_number_ = draw_host_number();  // of this start; the uid of the member
+  const std::uint64_t host_number_ = process::random_number();  // of this start; the uid of the member
   control::ControlLoop control_;  // first: it blocks the signals before any thread starts
   process::ServiceNotifier notifier_{process::ServiceNotifier::options_of_environment()};
   std::optional<process::DataDirectory> data_;
@@ -216,7 +211,6 @@ Result<void> Host::make_outputs() {
 }
 
 Result<void> Host::make_lanes() {
-  std::random_device random;
   dead_letters_.emplace(config_.node.lanes);
   if (needs_journal(config_) && config_.journal.log == "kafka") {
     SHOAL_TRY(logs, control::KafkaShardLogs::create(config_, host_number_));
@@ -244,7 +238,7 @@ Result<void> Host::make_lanes() {
     options.outputs = outputs_;
     options.producer = producer_.get();
     options.kafka = config_.kafka;
-    options.random_seed = std::uint64_t{random()} << 32 | random();
+    options.random_seed = process::random_number();
     options.host_number = host_number_;
     options.tell_hold = std::chrono::milliseconds(config_.node.tell_hold_ms);
     options.on_trouble = [this](lanes::Trouble trouble) { sources_->report_trouble(std::move(trouble)); };
@@ -347,7 +341,7 @@ Result<void> Host::make_sources() {
   if (logs_) journal_shards = [this](const std::string& type) { return logs_->shard_count(type); };
   sources_ = std::make_unique<sources::SourceController>(sources::SourceController::Options{
       &config_, lanes_.get(), &types_, std::move(topics), dead_letter_outputs_, std::move(output_topics),
-      producer_.get(), std::move(journal_shards), std::random_device{}(), &crashed_, view_of_sharding()});
+      producer_.get(), std::move(journal_shards), process::random_number(), &crashed_, view_of_sharding()});
   return success();
 }
 
@@ -478,8 +472,7 @@ void Host::end_if_downed() const {
 
 void Host::look_around() {
   end_if_downed();
-  const auto epoch = std::chrono::system_clock::now().time_since_epoch();
-  const auto epoch_ms = std::chrono::duration_cast<std::chrono::milliseconds>(epoch).count();
+  const std::int64_t epoch_ms = process::unix_ms();
   watchdog_->look(steady_clock::now(), epoch_ms);
   for (const auto& type : types_.all()) {
     if (type->watchdog) type->watchdog->look(steady_clock::now(), epoch_ms);

@@ -33,7 +33,7 @@ class TransportLoop;
 
 // Functions that the transport calls, on its own thread: short, and nothing that blocks.
 struct Hooks {
-  std::function<void(Channel)> arrived;          // `take` has something; only wakes
+  std::function<void(Channel)> arrived;          // `take` has something; wakes, or takes it at once
   std::function<void()> changed;                 // `take_changes` has something; only wakes
   std::function<void(const std::string&)> warn;  // for the log: names the node and the next step
   // Another incarnation answers at the address, the address is forgotten, or the transport stops. The batches

@@ -16,6 +16,10 @@ const EntityType& settings_of(const Config& config, std::string_view type) {
   return found == config.types.end() ? defaults : *found;
 }
 
+bool has_source(const Config& config, std::string_view type) {
+  return std::ranges::count(config.sources, type, &Source::type) > 0;
+}
+
 std::uint32_t shards_without_source(const Config& config, std::string_view type) {
   return settings_of(config, type).shards.value_or(shards_default);
 }

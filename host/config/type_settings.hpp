@@ -12,6 +12,8 @@ namespace shoal::config {
 // The type's own table; the defaults where it has none.
 const EntityType& settings_of(const Config& config, std::string_view type);
 
+// Whether a source of this host feeds the type.
+bool has_source(const Config& config, std::string_view type);
 // How many shards a type has that no source feeds.
 std::uint32_t shards_without_source(const Config& config, std::string_view type);
 

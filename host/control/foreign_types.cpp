@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "host/kafka/partitioner.hpp"
 #include "host/management/percent.hpp"
 #include "host/management/type_messages.hpp"
 
@@ -30,14 +31,15 @@ Result<lanes::Catalogue::Entry> entry_of(const sharding::TypeShape& shape,
   if (!answer) return answer.error();
   if (answer.value().status != 200) return error(ErrorCode::unavailable, "it does not have the type now");
   SHOAL_TRY(read, management::read_messages(answer.value().body));
-  const lanes::PartitionOf way = way_of(shape);
+  const kafka::Partitioner* way = kafka::find_partitioner(shape.partitioner);
   if (way == nullptr)
     return error(ErrorCode::refused, "this host does not know partitioner " + shape.partitioner);
   std::vector<modules::MessageType> messages;
   messages.reserve(read.size());
   for (const management::MessageInfo& one : read) messages.push_back({one.name, one.codec, one.flags});
   return lanes::Catalogue::Entry{std::make_shared<const modules::KnownType>(shape.name, messages),
-                                 std::make_shared<lanes::Placement>(shape.shards, way), shape.has_log()};
+                                 std::make_shared<lanes::Placement>(shape.shards, way->partition_of),
+                                 shape.has_log()};
 }
 
 }  // namespace

@@ -16,6 +16,7 @@
 #include "host/control/type_policies.hpp"
 #include "host/kafka/partitioner.hpp"
 #include "host/management/body_codec.hpp"
+#include "host/process/clock.hpp"
 #include "host/process/logging.hpp"
 #include "host/process/process_status.hpp"
 #include "host/process/version.hpp"
@@ -26,10 +27,7 @@ namespace shoal::control {
 
 namespace {
 
-std::int64_t unix_time_ms() {
-  const auto now = std::chrono::system_clock::now().time_since_epoch();
-  return std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
-}
+static_assert(management::body_bytes_max == lanes::body_bytes_max, "the lanes get what management takes");
 
 Result<void> check_entity_id(const std::string& id) {
   if (id.empty() || id.size() > SHOAL_ENTITY_ID_BYTES_MAX) {
@@ -43,12 +41,12 @@ Result<void> check_entity_id(const std::string& id) {
 
 void HostControl::reload_applied(const config::Reload& reload) {
   const std::lock_guard lock(mutex_);
-  last_reload_ = {unix_time_ms(), true, "", reload.changed, reload.needs_restart};
+  last_reload_ = {process::unix_ms(), true, "", reload.changed, reload.needs_restart};
 }
 
 void HostControl::reload_refused(const std::string& reason) {
   const std::lock_guard lock(mutex_);
-  last_reload_ = {unix_time_ms(), false, config::mask_urls(reason), {}, {}};
+  last_reload_ = {process::unix_ms(), false, config::mask_urls(reason), {}, {}};
 }
 
 void HostControl::shut_down() {

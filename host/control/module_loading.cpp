@@ -48,7 +48,7 @@ Result<management::ModuleInfo> ModuleLoading::open(modules::Registry::Begun begu
   if (options_.sources != nullptr) options_.sources->module_loaded(generation);
   for (const auto& type : options_.registry->types_of(*generation)) {
     if (options_.sources != nullptr) options_.sources->type_loaded(type);
-    if (!has_source(*type)) unopened_.push_back(type);
+    if (!has_source(*options_.config, type->name)) unopened_.push_back(type);
   }
   if (opens_types_) open_types();
   std::vector<management::ModuleInfo> listed;
@@ -97,7 +97,8 @@ bool ModuleLoading::awaits_shape(const modules::EntityType& type) const {
 Result<void> ModuleLoading::admit_types(const modules::Registry::Types& types) const {
   for (const auto& type : types) SHOAL_TRYV(type_policy(*options_.config, *type));
   for (const auto& type : types) {
-    if (!has_source(*type) && !is_admitted_late(*type)) SHOAL_TRYV(admit_to_journal(*type));
+    if (!has_source(*options_.config, type->name) && !is_admitted_late(*type))
+      SHOAL_TRYV(admit_to_journal(*type));
   }
   return success();
 }
@@ -116,10 +117,6 @@ void ModuleLoading::open_type(const std::shared_ptr<const modules::EntityType>& 
   const kafka::Partitioner& way = name.empty() ? kafka::partitioners.front() : kafka::partitioner_of(name);
   const auto placement = std::make_shared<lanes::Placement>(shard_count_of(*type), way.partition_of);
   options_.types->add(options_.lanes->open_type(type, placement, std::string(way.name)));
-}
-
-bool ModuleLoading::has_source(const modules::EntityType& type) const {
-  return options_.sources != nullptr && options_.sources->feeds(type.name);
 }
 
 void ModuleLoading::load_configured(const std::vector<config::Module>& modules,

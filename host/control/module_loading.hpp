@@ -83,7 +83,6 @@ class ModuleLoading {
   }
   bool awaits_shape(const modules::EntityType& type) const;
   void open_type(const std::shared_ptr<const modules::EntityType>& type) const;
-  bool has_source(const modules::EntityType& type) const;
   Result<void> check_provider(const modules::Generation& generation) const;
   std::string late_module() const;
 

@@ -1,16 +1,8 @@
 #include "host/control/other_members.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <utility>
 
 namespace shoal::control {
-
-namespace {
-
-constexpr std::chrono::seconds unreadable_warning_interval{10};
-
-}  // namespace
 
 OtherMembers::OtherMembers(node::ClusterNode& node, ViewOfShards view, management::HostApi& host)
     : node_(node), view_(std::move(view)), routes_(host, {}), calls_(call_options()) {
@@ -36,27 +28,17 @@ management::MemberCalls::Options OtherMembers::call_options() {
   options.serve = [this](const management::MemberRequest& request, const management::Deliver& deliver) {
     return routes_.handle(request, deliver);
   };
-  options.unreadable = [this](const auto& from, const Error& why) { name_unreadable(from, why); };
   return options;
 }
 
 // A node that was never let into the cluster may ask nothing.
 void OtherMembers::take(const management::MemberCalls::Receive& receive) {
-  std::vector<transport::Received> all;
-  node_.transport().take(transport::Channel::management, all);
-  for (const transport::Received& received : all) {
-    if (view()->find(received.from->uid) == nullptr) continue;
-    const management::MemberName from{received.from->uid.value, received.from->name, received.from->address};
-    for (const std::string_view bytes : received.batch) receive(from, bytes);
-  }
-}
-
-void OtherMembers::name_unreadable(const management::MemberName& from, const Error& why) {
-  const std::uint64_t count = unreadable_.fetch_add(1, std::memory_order_relaxed) + 1;
-  const auto now = std::chrono::steady_clock::now();
-  if (now < next_warning_) return;
-  next_warning_ = now + unreadable_warning_interval;
-  spdlog::warn("cluster: a message of {} is dropped ({} so far): {}", from.text(), count, why.message);
+  const auto take_one = [&](const transport::Received& received, std::string_view bytes) -> Result<void> {
+    const transport::Node& from = *received.from;
+    if (view()->find(from.uid) == nullptr) return success();
+    return receive({from.uid.value, from.name, from.address}, bytes);
+  };
+  messages_.take_all(node_.transport(), take_one);
 }
 
 }  // namespace shoal::control

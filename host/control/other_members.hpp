@@ -3,14 +3,12 @@
 // `management`. It answers their calls from its start to its end, so it ends before what the routes ask.
 // [any-thread]
 
-#include <atomic>
-#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <vector>
 
 #include "host/management/member_calls.hpp"
+#include "host/node/channel_reader.hpp"
 #include "host/node/cluster_node.hpp"
 #include "host/sharding/sharding_view.hpp"
 
@@ -27,19 +25,17 @@ class OtherMembers {
 
   std::shared_ptr<const host_sharding::ShardingView> view() const { return view_(); }
   management::MemberCalls& calls() { return calls_; }
-  std::uint64_t unreadable_total() const { return unreadable_.load(std::memory_order_relaxed); }
+  std::uint64_t unreadable_total() const { return messages_.dropped(); }
 
  private:
   management::MemberCalls::Options call_options();
   void take(const management::MemberCalls::Receive& receive);
-  void name_unreadable(const management::MemberName& from, const Error& why);
 
   node::ClusterNode& node_;
   const ViewOfShards view_;
   management::Routes routes_;
-  std::atomic<std::uint64_t> unreadable_{0};
-  std::chrono::steady_clock::time_point next_warning_{};  // [member-calls]
-  management::MemberCalls calls_;                         // last: its thread uses all of the above
+  node::ChannelReader messages_{transport::Channel::management};  // [member-calls]
+  management::MemberCalls calls_;                                 // last: its thread uses all of the above
 };
 
 }  // namespace shoal::control

@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "host/config/type_settings.hpp"
 #include "host/control/lane_gathering.hpp"
 #include "host/kafka/partitioner.hpp"
 #include "host/sources/cluster_type.hpp"
@@ -64,23 +65,15 @@ management::MemberName name_in(const ShardingView& view, cluster::Uid member) {
   return {member.value, known->name, known->address};
 }
 
-lanes::PartitionOf way_of(const sharding::TypeShape& shape) {
-  for (const kafka::Partitioner& partitioner : kafka::partitioners) {
-    if (partitioner.name == shape.partitioner) return partitioner.partition_of;
-  }
-  return nullptr;
-}
-
 std::shared_ptr<const ShardingView> ShardDirectory::view() const {
   const OtherMembers* others = others_;
   return others == nullptr ? nullptr : others->view();
 }
 
 Error ShardDirectory::why_not_open(const std::string& type) const {
-  const bool is_fed = std::ranges::count(options_.config->sources, type, &config::Source::type) > 0;
   for (const management::ModuleInfo& info : options_.loading->list()) {
     if (std::find(info.types.begin(), info.types.end(), type) == info.types.end()) continue;
-    if (options_.loading->opens_types() && !is_fed) break;
+    if (options_.loading->opens_types() && !has_source(*options_.config, type)) break;
     const char* what = options_.loading->opens_types() ? "the partition count of its source's topic"
                                                        : "this host to join its cluster";
     return error(ErrorCode::unavailable, "type " + type + " waits for " + what + ": see /readyz");
@@ -231,12 +224,12 @@ Result<std::optional<management::MemberName>> ShardDirectory::other_home(const s
   const sharding::HomeTable::Type* of = now ? sources::find_in_table(*now, type) : nullptr;
   if (of == nullptr) return why_not_in_table(type);
   SHOAL_TRYV(check_runs(type));
-  const lanes::PartitionOf way = way_of(of->shape);
+  const kafka::Partitioner* way = kafka::find_partitioner(of->shape.partitioner);
   if (way == nullptr) {
     return error(ErrorCode::unavailable, "this host does not know partitioner " + of->shape.partitioner +
                                              " of type " + type + ": ask another host");
   }
-  const management::ShardHome home = shown_home(*now, *of, way(to_bytes(id), of->shape.shards));
+  const management::ShardHome home = shown_home(*now, *of, way->partition_of(to_bytes(id), of->shape.shards));
   const std::string shard = "shard " + std::to_string(home.shard) + " of type " + type;
   if (!home.home) return error(ErrorCode::unavailable, shard + " has no home: " + home.reason);
   if (home.former) {

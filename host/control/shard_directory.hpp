@@ -62,7 +62,5 @@ class ShardDirectory : public management::ShardsApi {
 };
 
 management::MemberName name_in(const host_sharding::ShardingView& view, cluster::Uid member);
-// Of the type's shape; null where this host does not know it.
-lanes::PartitionOf way_of(const sharding::TypeShape& shape);
 
 }  // namespace shoal::control

@@ -4,10 +4,10 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <random>
 #include <utility>
 
 #include "host/config/type_settings.hpp"
+#include "host/process/random_number.hpp"
 #include "host/sharding/coordinator_log.hpp"
 #include "journal/file/log_thread.hpp"
 #include "journal/file/writer_file.hpp"
@@ -19,11 +19,6 @@ namespace {
 constexpr std::uint64_t log_segment_bytes = 16 * 1024 * 1024;
 constexpr std::uint64_t coordinator_segment_bytes = 2 * 1024 * 1024;  // the longest record fits
 constexpr std::uint64_t slow_log_ms = 5'000;
-
-std::uint64_t random_number() {
-  std::random_device random;
-  return std::uint64_t{random()} << 32 | random();
-}
 
 Error other_count(const std::filesystem::path& directory, const std::string& type, std::uint32_t standing,
                   std::uint32_t shards) {
@@ -45,7 +40,7 @@ Result<std::unique_ptr<journal::LaneLog>> ShardLogs::start_log(std::uint64_t seg
   journal::LogThreadOptions options;
   options.log.owner = journal::OwnerId{owner_};
   options.log.data.segment_bytes = segment_bytes;
-  options.log.data.random = random_number;
+  options.log.data.random = process::random_number;
   options.log.on_undeleted = [](const std::string& why) {
     spdlog::warn("journal: files that nobody needs any more stay for now: {}", why);
   };
@@ -66,16 +61,18 @@ Result<void> ShardLogs::give(lanes::Lane& lane) {
 
 Result<std::unique_ptr<journal::LaneLog>> ShardLogs::coordinator_log(std::function<void()> wake) {
   SHOAL_TRY(log, start_log(coordinator_segment_bytes, std::move(wake)));
-  SHOAL_TRYV(journal::keep_shard_count(*storage_, host_sharding::coordinator_type, 1, random_number));
+  SHOAL_TRYV(
+      journal::keep_shard_count(*storage_, host_sharding::coordinator_type, 1, process::random_number));
   return log;
 }
 
 Result<void> ShardLogs::open_type(const std::string& type, std::uint32_t shards, journal::Writer writer,
                                   journal::OtherTopics answer) const {
-  SHOAL_TRY(standing, journal::keep_shard_count(*storage_, type, shards, random_number));
+  SHOAL_TRY(standing, journal::keep_shard_count(*storage_, type, shards, process::random_number));
   // Hosts that share a directory may have the name of their machine in common.
   writer.host += " (process " + std::to_string(::getpid()) + ")";
-  if (standing == shards) return journal::keep_writer(*storage_, type, writer, answer, random_number);
+  if (standing == shards)
+    return journal::keep_writer(*storage_, type, writer, answer, process::random_number);
   return other_count(directory_, type, standing, shards);
 }
 

@@ -34,9 +34,14 @@ std::uint32_t fnv1a_partition_of(shoal_bytes key, std::uint32_t partition_count)
   return call<rd_kafka_msg_partitioner_fnv1a>(key, partition_count);
 }
 
-const Partitioner& partitioner_of(std::string_view name) {
+const Partitioner* find_partitioner(std::string_view name) {
   const auto found = std::ranges::find(partitioners, name, &Partitioner::name);
-  SHOAL_ASSERT(found != partitioners.end());
+  return found == partitioners.end() ? nullptr : &*found;
+}
+
+const Partitioner& partitioner_of(std::string_view name) {
+  const Partitioner* found = find_partitioner(name);
+  SHOAL_ASSERT(found != nullptr);
   return *found;
 }
 

@@ -30,6 +30,8 @@ struct Partitioner {
 inline constexpr std::array<Partitioner, 3> partitioners{
     {{"murmur2", partition_of}, {"crc32", crc32_partition_of}, {"fnv1a", fnv1a_partition_of}}};
 
+// Null where none is called that: a member of a later version may have one more.
+const Partitioner* find_partitioner(std::string_view name);
 // Requires: one of them is called that.
 const Partitioner& partitioner_of(std::string_view name);
 

@@ -12,9 +12,6 @@
 namespace shoal::management {
 namespace {
 
-// The bound of every message. Only MessagePack can be longer than the JSON that it is made of.
-constexpr std::size_t packed_bytes_max = 1024 * 1024;
-
 using Document = nlohmann::json;
 
 std::string base64_of(const std::uint8_t* data, std::size_t size) {
@@ -217,7 +214,8 @@ Result<std::string> transcode(std::string_view json, shoal_codec to) {
     case SHOAL_CODEC_MSGPACK: {
       std::string packed;
       Document::to_msgpack(Document::parse(json), packed);
-      if (packed.size() <= packed_bytes_max) return packed;
+      // Only MessagePack can be longer than the JSON that it is made of.
+      if (packed.size() <= body_bytes_max) return packed;
       return error(ErrorCode::invalid_argument,
                    "the body has " + std::to_string(packed.size()) +
                        " bytes as MessagePack, and a message has 1 MiB at most: send less");

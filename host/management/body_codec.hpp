@@ -3,6 +3,7 @@
 // thread. Bounds: depth 32 both ways; sizes are those of the input, which its giver bounds, times a small
 // factor.
 
+#include <cstddef>
 #include <string>
 #include <string_view>
 
@@ -10,6 +11,8 @@
 #include "shoal/base/result.hpp"
 
 namespace shoal::management {
+
+inline constexpr std::size_t body_bytes_max = 1024 * 1024;  // of a request, and of the message made of it
 
 // A request's JSON text in the codec of its message. Empty text is "no body given": an empty object, or no
 // bytes for the codec `bytes`. For `bytes` the JSON is a string, meaning its UTF-8 text, or {"base64":

@@ -70,7 +70,7 @@ void MemberCalls::run() {
   ::pthread_setname_np(::pthread_self(), "member-calls");
   while (!is_stopping_.load()) {
     begin_calls();
-    options_.take([this](const MemberName& from, std::string_view bytes) { receive(from, bytes); });
+    options_.take([this](const MemberName& from, std::string_view bytes) { return receive(from, bytes); });
     send_answers();
     end_hopeless_calls();
     wait();
@@ -98,12 +98,11 @@ void MemberCalls::begin_calls() {
   }
 }
 
-void MemberCalls::receive(const MemberName& from, std::string_view bytes) {
-  const Result<MemberMessage> message = decode_member_message(bytes);
-  if (!message) return options_.unreadable(from, message.error());
-  if (const auto* asked = std::get_if<WireRequest>(&message.value()))
-    serve({from, asked->call}, asked->request);
-  if (const auto* piece = std::get_if<WireAnswer>(&message.value())) take_answer(from.uid, *piece);
+Result<void> MemberCalls::receive(const MemberName& from, std::string_view bytes) {
+  SHOAL_TRY(message, decode_member_message(bytes));
+  if (const auto* asked = std::get_if<WireRequest>(&message)) serve({from, asked->call}, asked->request);
+  if (const auto* piece = std::get_if<WireAnswer>(&message)) take_answer(from.uid, *piece);
+  return success();
 }
 
 void MemberCalls::serve(const Caller& caller, const MemberRequest& request) {

@@ -32,7 +32,8 @@ class MemberCalls {
   static constexpr std::size_t served_max = 256;
   static constexpr std::size_t answer_bytes_max = 6 * 1024 * 1024;  // below what a link keeps
 
-  using Receive = std::function<void(const MemberName& from, std::string_view bytes)>;
+  // An error: the message cannot be read, and nothing is done.
+  using Receive = std::function<Result<void>(const MemberName& from, std::string_view bytes)>;
 
   // All functions are called on the thread of this.
   struct Options {
@@ -43,7 +44,6 @@ class MemberCalls {
     std::function<void(const Receive&)> take;
     std::function<bool(std::uint64_t uid)> is_reachable;
     std::function<Handling(const MemberRequest&, const Deliver&)> serve;
-    std::function<void(const MemberName& from, const Error& why)> unreadable;
   };
 
   explicit MemberCalls(Options options);
@@ -77,7 +77,7 @@ class MemberCalls {
 
   void run();
   void begin_calls();
-  void receive(const MemberName& from, std::string_view bytes);
+  Result<void> receive(const MemberName& from, std::string_view bytes);
   void serve(const Caller& caller, const MemberRequest& request);
   void send_answers();
   void send_answer(const Caller& caller, const Response& response);

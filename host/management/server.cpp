@@ -23,6 +23,7 @@
 #include <boost/beast/http.hpp>
 
 #include "host/management/answer_queue.hpp"
+#include "host/management/body_codec.hpp"
 #include "host/management/event_stream.hpp"
 #include "host/management/management_port.hpp"
 #include "host/management/problem.hpp"
@@ -38,7 +39,6 @@ using asio::ip::tcp;
 using boost::system::error_code;
 
 constexpr std::size_t header_bytes_max = 8 * 1024;
-constexpr std::size_t body_bytes_max = 1024 * 1024;
 constexpr std::size_t buffer_bytes_max = 64 * 1024;
 constexpr std::size_t drained_bytes_max =
     8 * 1024 * 1024;                      // what a client may still send after an early refusal

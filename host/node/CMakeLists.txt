@@ -1,5 +1,6 @@
 shoal_library(shoal_node
   SOURCES
+    channel_reader.cpp
     cluster_history.cpp
     cluster_node.cpp
     cluster_options.cpp

@@ -8,41 +8,26 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <chrono>
 #include <limits>
-#include <random>
 #include <utility>
 
 #include "cluster/membership/wire.hpp"
 #include "host/node/member_view.hpp"
+#include "host/process/clock.hpp"
+#include "host/process/random_number.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::node {
 
 namespace {
 
+using process::steady_ms;
+using process::unix_ms;
+
 constexpr std::int64_t wait_ms_max = 60'000;
-constexpr std::int64_t forget_after_ms = 30'000;  // a farewell may still be on its way
-constexpr std::int64_t refusal_log_interval_ms = 10'000;
+constexpr std::int64_t forget_after_ms = 30'000;     // a farewell may still be on its way
 constexpr std::int64_t metrics_interval_ms = 1'000;  // the view of a large cluster is not made for each
 constexpr std::int64_t linger_ms = 500;              // for what waits at the end, such as who else is to go
-
-template <class Clock>
-std::int64_t now_ms() {
-  const auto now = Clock::now().time_since_epoch();
-  return std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
-}
-
-std::int64_t steady_ms() { return now_ms<std::chrono::steady_clock>(); }
-std::int64_t unix_ms() { return now_ms<std::chrono::system_clock>(); }
-
-std::uint64_t random_number() {
-  std::random_device random;
-  return std::uint64_t{random()} << 32 | random();
-}
-
-// Of a process that had none before; 0 is nobody.
-cluster::Uid new_uid() { return cluster::Uid{std::max<std::uint64_t>(random_number(), 1)}; }
 
 Error no_member_now() {
   return error(ErrorCode::unavailable,
@@ -52,7 +37,8 @@ Error no_member_now() {
 transport::Options transport_options(const ClusterNodeOptions& from) {
   transport::Options options;
   options.bind = "tcp://" + from.bind;
-  options.self = {from.name, from.advertise, from.uid == cluster::Uid{} ? new_uid() : from.uid};
+  const cluster::Uid uid = from.uid == cluster::Uid{} ? cluster::Uid{process::random_number()} : from.uid;
+  options.self = {from.name, from.advertise, uid};
   options.cluster_name = from.cluster_name;
   options.security = from.security;
   return options;
@@ -185,7 +171,7 @@ management::ClusterStatus ClusterNode::status() const {
   for (std::size_t i = 0; i < transport::drops; ++i) {
     status.dropped[transport::name_of(static_cast<transport::Drop>(i))] = counters.dropped[i];
   }
-  status.dropped["refused"] = refused_messages_.load(std::memory_order_relaxed);
+  status.dropped["refused"] = messages_.dropped();
   const auto links = transport_->links();
   status.connections = static_cast<std::uint64_t>(
       std::count_if(links.begin(), links.end(), [](const auto& link) { return link.is_connected; }));
@@ -253,7 +239,7 @@ void ClusterNode::run() {
     run_orders();
     take_leave();
     take_signs_and_changes();
-    take_messages();
+    messages_.take_all(*transport_, std::bind_front(&ClusterNode::take_message, this));
     tick();
     forget_former();
     publish();
@@ -267,7 +253,7 @@ void ClusterNode::begin(std::vector<std::string> seeds) {
   config.join.seeds = std::move(seeds);
   config.holds_leave = true;
   membership_ = std::make_unique<cluster::Membership>(self_, std::move(config), std::move(options_.strategy),
-                                                      random_number());
+                                                      process::random_number());
   membership_->start(steady_ms(), outputs_);
   follow();
 }
@@ -306,35 +292,19 @@ void ClusterNode::take_signs_and_changes() {
   }
 }
 
-void ClusterNode::take_messages() {
-  received_.clear();
-  transport_->take(transport::Channel::membership, received_);
-  for (const transport::Received& received : received_) {
-    for (const std::string_view bytes : received.batch) take_message(received, bytes);
-  }
-}
-
-// A node that sends what cannot be read, or speaks for another, is named now and then.
-void ClusterNode::take_message(const transport::Received& received, std::string_view bytes) {
-  if (!membership_) return;
-  const auto message = cluster::decode(bytes);
-  const auto spoken =
-      message ? transport::check_speaker(received, message.value().from) : Result<void>(message.error());
-  if (!spoken) {
-    const std::uint64_t refused = refused_messages_.fetch_add(1, std::memory_order_relaxed) + 1;
-    if (steady_ms() < next_refusal_log_ms_) return;
-    next_refusal_log_ms_ = steady_ms() + refusal_log_interval_ms;
-    spdlog::warn("cluster: a message of {} at {} is refused ({} so far): {}", received.from->name,
-                 received.from->address, refused, spoken.error().message);
-    return;
-  }
+// Refuses what cannot be read, and a node that speaks for another.
+Result<void> ClusterNode::take_message(const transport::Received& received, std::string_view bytes) {
+  if (!membership_) return success();
+  SHOAL_TRY(message, cluster::decode(bytes));
+  SHOAL_TRYV(transport::check_speaker(received, message.from));
   const std::string& address = received.from->address;
-  if (message.value().kind >= cluster::MessageKind::seed_query) {
+  if (message.kind >= cluster::MessageKind::seed_query) {
     transport_->introduce(address, received.from->name);
     forget_ms_[address] = steady_ms() + forget_after_ms;
   }
-  membership_->receive(message.value(), address, steady_ms(), outputs_);
+  membership_->receive(message, address, steady_ms(), outputs_);
   follow();
+  return success();
 }
 
 void ClusterNode::tick() {

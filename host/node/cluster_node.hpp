@@ -26,6 +26,7 @@
 #include "cluster/membership/membership.hpp"
 #include "cluster/transport/transport.hpp"
 #include "host/management/cluster_api.hpp"
+#include "host/node/channel_reader.hpp"
 #include "host/node/cluster_history.hpp"
 #include "host/node/members.hpp"
 
@@ -115,8 +116,7 @@ class ClusterNode final : public management::ClusterApi {
   void run_orders();
   void take_leave();
   void take_signs_and_changes();
-  void take_messages();
-  void take_message(const transport::Received& received, std::string_view bytes);
+  Result<void> take_message(const transport::Received& received, std::string_view bytes);
   void tick();
   void follow();
   void send(const cluster::Send& send);
@@ -141,7 +141,6 @@ class ClusterNode final : public management::ClusterApi {
   mutable std::mutex mutex_;  // of the orders and of what has ended
   std::deque<std::function<void()>> orders_;
   std::optional<cluster::Stop> ended_;
-  std::atomic<std::uint64_t> refused_messages_{0};  // unreadable, or their sender speaks for another
   std::atomic<bool> begins_leave_{false};
   std::atomic<bool> releases_leave_{false};
   std::atomic<bool> is_stopping_{false};
@@ -149,7 +148,7 @@ class ClusterNode final : public management::ClusterApi {
   // [membership]
   std::unique_ptr<cluster::Membership> membership_;  // null until it is to join
   cluster::Outputs outputs_;
-  std::vector<transport::Received> received_;
+  ChannelReader messages_{transport::Channel::membership};
   std::vector<transport::Change> changes_;
   std::vector<transport::LifeSign> signs_;
   std::vector<management::ClusterEvent> events_;     // since the last `publish`
@@ -162,8 +161,7 @@ class ClusterNode final : public management::ClusterApi {
   Signature published_{};
   bool has_new_metrics_ = false;
   std::int64_t next_metrics_ms_ = 0;  // when the view may be published for their sake alone
-  std::int64_t next_refusal_log_ms_ = 0;
-  std::thread thread_;  // last: it uses all of the above
+  std::thread thread_;                // last: it uses all of the above
 };
 
 }  // namespace shoal::node

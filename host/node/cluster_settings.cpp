@@ -1,6 +1,5 @@
 #include "host/node/cluster_settings.hpp"
 
-#include <algorithm>
 #include <string>
 
 #include "host/config/type_settings.hpp"
@@ -14,8 +13,7 @@ cluster::Settings cluster_settings(const config::Config& config,
   for (const modules::ModuleInfo& module : modules) {
     for (const std::string& type : module.types) {
       // The partitions of a source's topics are known only when a broker answers, and sources may differ.
-      const bool is_fed = std::ranges::count(config.sources, type, &config::Source::type) > 0;
-      if (!is_fed || settings_of(config, type).shards)
+      if (!has_source(config, type) || settings_of(config, type).shards)
         settings.emplace_back("types." + type + ".shards",
                               std::to_string(shards_without_source(config, type)));
       settings.emplace_back("types." + type + ".partitioner", settings_of(config, type).partitioner);

@@ -173,9 +173,15 @@ bool ShardKeeper::open(const sharding::ShardOrder& order) {
   return true;
 }
 
+// The view stays as it is where nothing in it has changed. `moves_` changes only with the region.
 void ShardKeeper::publish(sharding::Now now) {
-  auto view = std::make_shared<ShardingView>();
+  std::vector<std::string> troubles = sharding_.troubles(now.ms);
+  troubles.insert(troubles.begin(), types_.refusals().begin(), types_.refusals().end());
   const sharding::HomeTable& table = sharding_.table();
+  const Revisions revisions{table.version(), sharding_.coordinator(), sharding_.roster().revision(),
+                            sharding_.region().revision(), refused_messages_.load()};
+  if (std::exchange(published_, revisions) == revisions && troubles == view_->troubles) return;
+  auto view = std::make_shared<ShardingView>();
   view->self = options_.self;
   view->coordinator = sharding_.coordinator();
   if (view->coordinator != view_->coordinator)
@@ -190,8 +196,7 @@ void ShardKeeper::publish(sharding::Now now) {
     const bool stays = before != view_->shards.end() && before->second.phase == entry.shard.phase;
     view->shards[key] = stays ? before->second : ShardingView::Shard{entry.shard.phase, now.wall_ms};
   }
-  view->troubles = sharding_.troubles(now.ms);
-  view->troubles.insert(view->troubles.begin(), types_.refusals().begin(), types_.refusals().end());
+  view->troubles = std::move(troubles);
   view->moves = moves_;
   view->refused_messages = refused_messages_;
   view_ = std::move(view);

@@ -18,6 +18,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <tuple>
 
 #include "cluster/sharding/sharding.hpp"
 #include "host/sharding/coordinator_log.hpp"
@@ -77,6 +78,9 @@ class ShardKeeper {
     std::shared_ptr<lanes::HostLink> link;
   };
 
+  // The table's version, the coordinator, the revisions of roster and region, and the refused messages.
+  using Revisions = std::tuple<sharding::Decision, cluster::Uid, std::uint64_t, std::uint64_t, std::uint64_t>;
+
   void send(const sharding::Send& send);
   void part(std::int64_t now_ms);
   void tell_homes();
@@ -103,6 +107,7 @@ class ShardKeeper {
   std::map<sharding::ShardKey, sharding::Decision> opened_with_;  // last; a second try is no move
   decltype(ShardingView::moves) moves_{};
   std::atomic<std::uint64_t> refused_messages_{0};
+  std::optional<Revisions> published_;  // of the view
   std::shared_ptr<const ShardingView> view_ = std::make_shared<const ShardingView>();
 };
 

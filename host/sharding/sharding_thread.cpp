@@ -9,6 +9,7 @@
 
 #include "host/config/type_settings.hpp"
 #include "host/node/cluster_options.hpp"
+#include "host/process/clock.hpp"
 #include "host/sharding/shard_keeper.hpp"
 
 namespace shoal::host_sharding {
@@ -16,13 +17,6 @@ namespace shoal::host_sharding {
 namespace {
 
 using transport::Channel;
-
-constexpr std::int64_t warning_interval_ms = 10'000;
-
-template <class Clock>
-std::int64_t clock_ms() {
-  return std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now().time_since_epoch()).count();
-}
 
 class TransportLink final : public lanes::HostLink {
  public:
@@ -39,22 +33,6 @@ class TransportLink final : public lanes::HostLink {
   const std::shared_ptr<transport::Link> link_;
   const cluster::Uid to_;
 };
-
-// Gives `take` each message that waits on a channel. One that it refuses is named now and then.
-template <class Take>
-void take_all(transport::Transport& transport, Channel channel, std::int64_t& next_warning_ms, Take take) {
-  std::vector<transport::Received> all;
-  transport.take(channel, all);
-  for (const transport::Received& received : all) {
-    for (const std::string_view bytes : received.batch) {
-      const Result<void> taken = take(received.from->uid, bytes);
-      if (taken || clock_ms<std::chrono::steady_clock>() < next_warning_ms) continue;
-      next_warning_ms = clock_ms<std::chrono::steady_clock>() + warning_interval_ms;
-      spdlog::warn("cluster: a message of {} at {} on the channel {} is dropped: {}", received.from->name,
-                   received.from->address, transport::name_of(channel), taken.error().message);
-    }
-  }
-}
 
 sharding::Config sharding_config(const config::Config& config) {
   sharding::Config made;
@@ -136,9 +114,9 @@ void ShardingThread::start(Options options) {
   keeper_->hold_reports();
 
   node_->listen(Channel::sharding, waker());
-  node_->listen(Channel::user, [this, &transport, next_warning_ms = std::int64_t{0}]() mutable {
-    take_all(transport, Channel::user, next_warning_ms, [this](cluster::Uid from, std::string_view bytes) {
-      return keeper_->receive_section(from, bytes);
+  node_->listen(Channel::user, [this, &transport] {
+    sections_.take_all(transport, [this](const transport::Received& received, std::string_view bytes) {
+      return keeper_->receive_section(received.from->uid, bytes);
     });
   });
   thread_ = std::thread([this] { run(); });
@@ -168,18 +146,18 @@ void ShardingThread::run() {
   pthread_setname_np(pthread_self(), "sharding");
   bool has_let_go = false;
   while (!is_stopping_) {
-    const std::int64_t now_ms = clock_ms<std::chrono::steady_clock>();
+    const std::int64_t now_ms = process::steady_ms();
     take_members(now_ms);
     take_messages(now_ms);
     if (may_report_) keeper_->release_reports();
     if (closes_all_) keeper_->close_all();
-    keeper_->step({now_ms, static_cast<std::uint64_t>(clock_ms<std::chrono::system_clock>())});
+    keeper_->step({now_ms, static_cast<std::uint64_t>(process::unix_ms())});
     {
       const std::lock_guard lock(mutex_);
       view_ = keeper_->view();
     }
     if (keeper_->may_leave() && !std::exchange(has_let_go, true)) node_->leave();
-    alarm_->wait(keeper_->wakeup_ms() - clock_ms<std::chrono::steady_clock>());
+    alarm_->wait(keeper_->wakeup_ms() - process::steady_ms());
   }
 }
 
@@ -194,8 +172,9 @@ void ShardingThread::take_members(std::int64_t now_ms) {
 }
 
 void ShardingThread::take_messages(std::int64_t now_ms) {
-  take_all(node_->transport(), Channel::sharding, next_warning_ms_,
-           [&](cluster::Uid from, std::string_view bytes) { return keeper_->receive(from, bytes, now_ms); });
+  messages_.take_all(node_->transport(), [&](const transport::Received& received, std::string_view bytes) {
+    return keeper_->receive(received.from->uid, bytes, now_ms);
+  });
 }
 
 }  // namespace shoal::host_sharding

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "host/config/config.hpp"
+#include "host/node/channel_reader.hpp"
 #include "host/node/cluster_node.hpp"
 #include "host/sharding/sharding_view.hpp"
 #include "journal/lane_log.hpp"
@@ -89,8 +90,9 @@ class ShardingThread {
   std::optional<node::Members> members_;
   std::shared_ptr<const ShardingView> view_;
 
-  std::int64_t next_warning_ms_ = 0;  // [sharding]
-  std::thread thread_;                // last: it uses all of the above
+  node::ChannelReader messages_{transport::Channel::sharding};  // [sharding]
+  node::ChannelReader sections_{transport::Channel::user};      // [transport]
+  std::thread thread_;                                          // last: it uses all of the above
 };
 
 }  // namespace shoal::host_sharding

@@ -25,8 +25,7 @@ AgreedShape agreed_shape(const config::Config& config, const ViewOfSharding& sha
   if (known == nullptr) return shape;
   if (!shape.shard_count) shape.shard_count = known->shape.shards;
   // A later version may have one more. This host is no home of such a type.
-  const bool has_partitioner =
-      std::ranges::count(kafka::partitioners, known->shape.partitioner, &kafka::Partitioner::name) > 0;
+  const bool has_partitioner = kafka::find_partitioner(known->shape.partitioner) != nullptr;
   if (shape.partitioner.empty() && has_partitioner) shape.partitioner = known->shape.partitioner;
   return shape;
 }

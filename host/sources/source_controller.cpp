@@ -162,13 +162,6 @@ void SourceController::look_soon() {
   changed_.notify_all();
 }
 
-bool SourceController::feeds(std::string_view type) const {
-  for (const auto& source : sources_) {
-    if (source->config->type == type) return true;
-  }
-  return false;
-}
-
 std::vector<std::string> SourceController::topics_of(std::string_view type) const {
   const std::lock_guard lock(mutex_);
   std::vector<std::string> topics;

@@ -92,8 +92,6 @@ class SourceController {
   void module_loaded(std::shared_ptr<const modules::Generation> module);
   // A type of a loaded module that a source may feed. [control]
   void type_loaded(std::shared_ptr<const modules::EntityType> type);
-  // Whether a configured source decides the shard count of this type. [any-thread]
-  bool feeds(std::string_view type) const;
   // The topics of its sources, as far as they are known. [any-thread]
   std::vector<std::string> topics_of(std::string_view type) const;
 

@@ -96,8 +96,8 @@ Result<std::vector<SourceController::Beginning>> SourceController::beginnings(
   return all;
 }
 
-// In a cluster these starts are void: a partition asks again when its shard comes. Only `lost_reason` counts,
-// which keeps a shard with an empty log closed.
+// In a cluster no partition begins at these starts: it asks again when its shard comes. They say which
+// crashed records are worth a warning, and `lost_reason` keeps a shard with an empty log closed.
 Result<std::vector<lanes::PartitionPlan>> SourceController::plan_partitions(
     const Source& source, const std::vector<PartitionRange>& ranges, config::Start start) {
   const config::Source& config = *source.config;

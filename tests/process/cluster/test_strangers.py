@@ -94,15 +94,14 @@ class Strangers(unittest.TestCase):
             member.send(channel, b"\xff?")
         self.wait_counted(a, 3)
         self.assertEqual(60, self.limit(a), "a stranger may not")
-        a.says(f"a message of c ({c.address}) is dropped (1 so far)")
-        for channel in ("sharding", "user"):
-            a.says(f"a message of c at {c.address} on the channel {channel} is dropped")
+        for channel in ("management", "sharding", "user"):
+            a.says(f"a message of c at {c.address} on the channel {channel} is dropped (1 so far)")
 
         self.assertEqual(0, a.shoal("cluster", "down", c.address)[0])
         b.wait_members({"a": "Up", "b": "Up"})
         b.wait(lambda: c.address not in b.get("/v1/entities/trouble")[1], "its shards know that c is down")
         self.speaker(b, "c", c.address, uid).send(USER, b"\xff?")
-        b.says("on the channel user is dropped: the cluster has downed that host")
+        b.says("on the channel user is dropped (1 so far): the cluster has downed that host")
         self.wait_counted(b, 1)
         self.assertEqual((0, 0), (a.stop(), b.stop()))
 

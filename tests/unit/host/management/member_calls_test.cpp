@@ -27,8 +27,10 @@ class MemberCallsTest : public testing::Test {
       });
     };
     options.take = [this](const MemberCalls::Receive& receive) {
-      for (const auto& [from, bytes] : change([&] { return std::exchange(arrived_, {}); }))
-        receive(from, bytes);
+      for (const auto& [from, bytes] : change([&] { return std::exchange(arrived_, {}); })) {
+        const Result<void> taken = receive(from, bytes);
+        if (!taken) change([&] { unreadable_.push_back(taken.error().message); });
+      }
     };
     options.is_reachable = [this](std::uint64_t) { return change([&] { return is_reachable_; }); };
     // The target is the size of the answer, or says that the request is kept.
@@ -42,9 +44,6 @@ class MemberCallsTest : public testing::Test {
         });
       }
       return Handling{};
-    };
-    options.unreadable = [this](const MemberName&, const Error& why) {
-      change([&] { unreadable_.push_back(why.message); });
     };
     calls_ = std::make_unique<MemberCalls>(std::move(options));
   }

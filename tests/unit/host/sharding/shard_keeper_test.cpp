@@ -107,6 +107,22 @@ TEST_F(ShardKeeperTest, AShardOpensAndClosesAsTheTableSays) {
   EXPECT_EQ(keeper_.view()->coming(), 1U);
 }
 
+TEST_F(ShardKeeperTest, TheViewIsMadeAnewOnlyWhenSomethingInItHasChanged) {
+  open_type("cars", 1);
+  give_to(self);
+  ASSERT_TRUE(reports(Phase::open));
+  const auto before = keeper_.view();
+  step();
+  EXPECT_EQ(keeper_.view(), before);
+  EXPECT_FALSE(keeper_.receive(coordinator, "?", now_ms_).has_value());
+  step();
+  EXPECT_EQ(keeper_.view()->refused_messages, 1U);
+  EXPECT_THAT(keeper_.view()->troubles, testing::IsEmpty());
+  now_ms_ += sharding::Config{}.silence_ms;
+  step();
+  EXPECT_THAT(keeper_.view()->troubles, testing::ElementsAre(testing::HasSubstr("no coordinator")));
+}
+
 TEST_F(ShardKeeperTest, AShardWithoutALogThatStaysTakesTheMessagesOfItsNewDecision) {
   open_type("cars", 1);
   give_to(self);

@@ -1,0 +1,43 @@
+#pragma once
+// ChannelReader: hands the messages that wait on one channel of the transport to the channel's owner. A
+// message that the owner refuses is dropped and counted. The log names one of them every 10 s at most.
+//
+// One thread at a time, except `dropped`. It keeps no message.
+
+#include <atomic>
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include "cluster/transport/transport.hpp"
+
+namespace shoal::node {
+
+class ChannelReader {
+ public:
+  explicit ChannelReader(transport::Channel channel) : channel_(channel) {}
+
+  // Calls `Result<void> take(const transport::Received& batch, std::string_view message)` for each message.
+  template <class Take>
+  void take_all(transport::Transport& transport, Take take) {
+    transport.take(channel_, batches_);
+    for (const transport::Received& received : batches_) {
+      for (const std::string_view bytes : received.batch) {
+        if (const Result<void> taken = take(received, bytes); !taken) drop(*received.from, taken.error());
+      }
+    }
+    batches_.clear();
+  }
+
+  std::uint64_t dropped() const { return dropped_.load(std::memory_order_relaxed); }  // [any-thread]
+
+ private:
+  void drop(const transport::Node& from, const Error& why);
+
+  const transport::Channel channel_;
+  std::vector<transport::Received> batches_;  // only its room outlasts a call
+  std::atomic<std::uint64_t> dropped_{0};
+  std::int64_t next_warning_ms_ = 0;
+};
+
+}  // namespace shoal::node
