@@ -9,6 +9,7 @@ shoal_library(shoal_mail SOURCES messages/envelope.cpp messages/mail.cpp)
 shoal_library(shoal_lanes
   SOURCES
     ask_table.cpp
+    asks_away.cpp
     blocking_run.cpp
     closing_shards.cpp
     dead_letters.cpp
@@ -96,6 +97,7 @@ shoal_library(shoal_lanes
     messages/outbox.cpp
     remote/farewells.cpp
     remote/host_queues.cpp
+    remote/members.cpp
     remote/routes.cpp
     remote/wire.cpp
     telemetry/dead_letter_log.cpp

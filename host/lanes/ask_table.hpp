@@ -23,7 +23,8 @@ struct AskTarget {
   TypeNumber type;
   ShardId shard;
   DecisionStamp decision = 0;
-  enum class Place : std::uint8_t { here, waits, sent } place = Place::here;
+  HostIndex host = this_host;  // to which it was sent
+  enum class Place : std::uint8_t { here, waits, sent, lost } place = Place::here;
 };
 
 struct Ask {

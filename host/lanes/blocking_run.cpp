@@ -70,7 +70,7 @@ void BlockingRun::complete(std::unique_ptr<BlockingTurn> done) {
   } else if (done->retained->record() != nullptr) {
     records_.finish_retained(*done->retained, result);
   } else {
-    messages_.settle(done->retained->envelope(), result);
+    messages_.settle(*done->retained, result);
   }
   ctx_.shards.find(shard.type_number())->blocking->give_back(std::move(done));
 }
@@ -105,7 +105,7 @@ void BlockingRun::send_retained(Shard& shard, const EntityRef& ready, Retained& 
   const TurnResult result = shard.pool_turns().start(ctx_.turn, ready, retained);
   if (result.retained) return;
   shard.refused(retained);
-  messages_.settle(retained.envelope(), result);
+  messages_.settle(retained, result);
 }
 
 }  // namespace shoal::lanes

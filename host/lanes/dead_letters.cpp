@@ -82,10 +82,9 @@ void DeadLetters::add_reply(const Envelope& reply) {
   keep(std::move(entry), DeadLetterReason::nobody_waits, "");
 }
 
-void DeadLetters::add_in_doubt(std::uint64_t tells) {
+void DeadLetters::add_in_doubt(std::uint64_t tells, std::string_view how) {
   const std::string detail =
-      std::to_string(tells) +
-      " tells were on their way to a host that was lost: they may have run, and are not sent again";
+      std::to_string(tells) + " tells " + std::string(how) + ": they may have run, and are not sent again";
   count(counters_.message_dead_letters);
   count_reason(counters_.message_dead_letters_by_reason, DeadLetterReason::home_lost);
   if (keeps_next()) {

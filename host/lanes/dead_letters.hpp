@@ -59,8 +59,8 @@ class DeadLetters {
                    std::string_view detail);
   // A reply for which nobody waits any more.
   void add_reply(const Envelope& reply);
-  // So many tells were on their way to a host that was lost. They are one dead letter.
-  void add_in_doubt(std::uint64_t tells);
+  // So many tells may have been lost with a home. They are one dead letter, which says `how`.
+  void add_in_doubt(std::uint64_t tells, std::string_view how);
   // A turn that no message caused has nobody to tell but the log.
   void add_turn(std::string_view type, DeadLetterReason reason, std::string_view detail);
 

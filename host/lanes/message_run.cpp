@@ -114,7 +114,9 @@ void MessageRun::run_parcel() {
     parcel_at_ += envelope.size();
     run_envelope(envelope, heading);
   }
-  if (parcel_at_ == envelopes.bytes()) sender_.post_office().reuse(std::move(parcel_));
+  if (parcel_at_ < envelopes.bytes()) return;
+  if (remote_ != nullptr) remote_->parcel_ended(*parcel_);
+  sender_.post_office().reuse(std::move(parcel_));
 }
 
 [[gnu::always_inline]] inline void MessageRun::run_envelope(Envelope& envelope, const Heading& heading) {
@@ -140,7 +142,8 @@ void MessageRun::run_parcel() {
     return tells_.run(*heading.shard, message, heading.entity);
   const TurnResult result = heading.shard->run(ctx_.turn, message, heading.entity);
   count(ctx_.counters.messages);
-  if (result.reason != DeadLetterReason::none || message.reply_to().somebody()) settle(message, result);
+  if (result.reason != DeadLetterReason::none || result.retained || message.reply_to().somebody())
+    settle(message, result);
 }
 
 // The sender of this tell is told here that it was taken, whatever becomes of its turn.
@@ -154,8 +157,18 @@ void MessageRun::run_accepted(Shard& shard, Envelope& message) {
                  text_of(result.reason, ctx_.turn.error()));
 }
 
-void MessageRun::settle(const Envelope& message, const TurnResult& result) {
+void MessageRun::settle(const Retained& message, const TurnResult& result) {
   if (result.retained) return;
+  settle(message.envelope(), result);
+  sender_.taken_up(message);
+}
+
+// The message has had its turn, or waits for it. Its asker is told where the behaviour has not replied.
+void MessageRun::settle(const Envelope& message, const TurnResult& result) {
+  if (result.retained) {
+    if (remote_ != nullptr) remote_->kept(message);
+    return;
+  }
   if (result.reason == DeadLetterReason::no_shard) [[unlikely]]
     return sender_.refuse(message, result.reason, ctx_.turn.error());
   if (message.has_tell_mark()) [[unlikely]]
@@ -222,12 +235,10 @@ void MessageRun::run_other(Envelope& envelope) {
       return tells_.run_acknowledgement(envelope);
     case EnvelopeKind::marker:
       return run_marker(envelope);
-    case EnvelopeKind::returned:
-      return remote_->returned(envelope);
-    case EnvelopeKind::echo:
-      return remote_->echoed(envelope);
-    default:
+    case EnvelopeKind::unfit:
       return run_unfit(envelope);
+    default:
+      return remote_->hear(envelope);
   }
 }
 
@@ -249,7 +260,6 @@ void MessageRun::run_unfit(const Envelope& message) {
 // The echo leaves when the shard has gone, and so behind all that the shard gives back. A shard that stays
 // under a newer decision gives nothing back, and its echo says so.
 void MessageRun::run_marker(const Envelope& marker) {
-  if (marker.shard() == every_shard) return remote_->hear_farewell(marker);
   const Shard* shard = ctx_.shards.find(marker.type(), marker.shard());
   if (shard != nullptr && shard->serves(marker.decision())) {
     const bool stays = shard->decision() != marker.decision() && shard->takes_messages();
@@ -286,13 +296,34 @@ void MessageRun::route(const Envelope& message) {
   ctx_.mail().add_copy(message, nullptr).set_codec(known->codec);
 }
 
+// In a cluster the sender of a message beyond the bound is paused. What it has sent until it hears of that is
+// bounded by its window and its queue. A reliable tell comes again.
 void MessageRun::wait(const Envelope& envelope) {
   Waiting& waiting = waiting_[shard_key_of(envelope)];
   if (waiting.envelopes.empty()) waiting.since_ns = ctx_.turn.steady_now_ns();
-  if (envelope.is_message() && waiting.envelopes.bytes() + envelope.size() > unopened_bytes_max)
-    return sender_.refuse(envelope, DeadLetterReason::overloaded,
-                          "too many messages wait for the shard to recover");
+  if (envelope.is_message() && waiting.envelopes.bytes() + envelope.size() > unopened_bytes_max) {
+    if (remote_ == nullptr || envelope.has_tell_mark())
+      return sender_.refuse(envelope, DeadLetterReason::overloaded,
+                            "too many messages wait for the shard to recover");
+    if (!std::exchange(paused_[{shard_key_of(envelope), envelope.sender(), envelope.decision()}], true))
+      remote_->signal(EnvelopeKind::pause, shard_key_of(envelope), envelope.sender(), envelope.decision());
+  }
   waiting.envelopes.add(envelope);
+  if (remote_ != nullptr) remote_->kept(envelope);
+}
+
+// What has been taken up may wait again. A sender passes over a pause while its route changes, so one that
+// goes on sending gets another.
+void MessageRun::resume_senders() {
+  const bool takes_up = !next_.empty() || (parcel_ != nullptr && parcel_->has_waited);
+  for (auto next = paused_.begin(); next != paused_.end();) {
+    const auto at = next++;
+    const auto& [key, sender, decision] = at->first;
+    at->second = false;
+    if (takes_up || waiting_.contains(key)) continue;
+    remote_->signal(EnvelopeKind::resume, key, sender, decision);
+    paused_.erase(at);
+  }
 }
 
 void MessageRun::take_up_waiting(const ShardKey& key) {
@@ -301,6 +332,7 @@ void MessageRun::take_up_waiting(const ShardKey& key) {
   if (parcel_) next_.push_front({std::move(parcel_), parcel_at_});
   next_.push_front({std::make_unique<Parcel>()});
   next_.front().parcel->envelopes = std::move(waiting.mapped().envelopes);
+  next_.front().parcel->has_waited = true;
 }
 
 void MessageRun::take_up_waiting() {
@@ -310,6 +342,7 @@ void MessageRun::take_up_waiting() {
 void MessageRun::refuse(Waiting& waiting, DeadLetterReason reason, std::string_view text) {
   waiting.envelopes.for_each([&](const Envelope& envelope) {
     if (envelope.is_message()) sender_.refuse(envelope, reason, text);
+    if (remote_ != nullptr) remote_->taken_up(envelope);
   });
 }
 
@@ -325,6 +358,7 @@ void MessageRun::tick() {
            "its sender takes this host for its home, and no table has said so");
     waiting_.erase(at);
   }
+  resume_senders();
 }
 
 void MessageRun::refuse_waiting() {

@@ -10,6 +10,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <tuple>
 #include <utility>
 
 #include "host/lanes/lookahead.hpp"
@@ -29,8 +30,8 @@ class MessageRun {
   // A parcel pauses for want of room.
   bool is_paused() const { return parcel_ != nullptr || !next_.empty(); }
 
-  // The message has had its turn: its asker is told where the behaviour has not replied.
-  void settle(const Envelope& message, const TurnResult& result);
+  // A message that has waited for its entity has had its turn, or waits on.
+  void settle(const Retained& message, const TurnResult& result);
   // The timer `deadline` of the ask in that slot is due.
   void expire_ask(std::uint32_t slot, TimerId deadline);
 
@@ -40,7 +41,8 @@ class MessageRun {
   void take_up_waiting(const ShardKey& key);
   // The same for all shards, since their homes may have changed.
   void take_up_waiting();
-  // In a cluster: refuses what has long waited for a shard that no table gives to this host.
+  // In a cluster: refuses what has long waited for a shard that no table gives to this host, and lets
+  // paused senders go on.
   void tick();
   // Refuses all that wait so, since the lane ends.
   void refuse_waiting();
@@ -60,12 +62,14 @@ class MessageRun {
   void run_parcel();
   void run_envelope(Envelope& envelope, const Heading& heading);
   void run_message(Envelope& message, const Heading& heading);
+  void settle(const Envelope& message, const TurnResult& result);
   void run_other(Envelope& envelope);
   void run_unfit(const Envelope& message);
   void run_marker(const Envelope& marker);
   void run_unopened(const Shard* shard, const Envelope& message);
   void route(const Envelope& message);
   void wait(const Envelope& envelope);
+  void resume_senders();
   void refuse(Waiting& waiting, DeadLetterReason reason, std::string_view text);
   void run_accepted(Shard& shard, Envelope& message);
   void give_receipt(const ReplyAddress& sender) const;
@@ -82,6 +86,8 @@ class MessageRun {
   std::size_t parcel_at_ = 0;       // next envelope in it
   std::deque<Rest> next_;           // what has waited for a shard, and the parcels that it has gone before
   std::map<ShardKey, Waiting> waiting_;  // for shards that are not open
+  // The lanes that hold their messages for such a shard. True: it was told so since the last tick.
+  std::map<std::tuple<ShardKey, LaneAddress, DecisionStamp>, bool> paused_;
   bool has_named_unfit_tells_ = false;
 };
 

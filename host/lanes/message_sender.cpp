@@ -106,7 +106,9 @@ void MessageSender::refuse(const Envelope& message, DeadLetterReason reason, std
 }
 
 void MessageSender::refuse(const Retained& retained, DeadLetterReason reason, std::string_view text) {
-  if (retained.record() == nullptr) refuse(retained.envelope(), reason, text);
+  if (retained.record() != nullptr) return;
+  refuse(retained.envelope(), reason, text);
+  taken_up(retained);
 }
 
 void MessageSender::turn_away(EnvelopeBuffer& envelopes) {

@@ -65,6 +65,10 @@ class MessageSender {
     refuse(message, DeadLetterReason::deadline, "the deadline passed before the entity's turn");
     return true;
   }
+  // The message waits no longer in or for its entity.
+  void taken_up(const Retained& message) {
+    if (remote_ != nullptr) remote_->taken_up(message.envelope());
+  }
   // The message is a dead letter. Its asker is told by `mail`: that of the message's turn, if it had one.
   void drop(Mail& mail, const Envelope& message, DeadLetterReason reason, std::string_view text);
   // A turn that no message caused has ended; where it failed, that is made known.

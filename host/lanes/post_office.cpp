@@ -35,8 +35,10 @@ void PostOffice::reuse(std::unique_ptr<Parcel> parcel) {
 }
 
 std::uint32_t PostOffice::lane_of(const Envelope& envelope) const {
-  if (envelope.kind() == EnvelopeKind::reply) return envelope.reply_to().lane;
-  if (goes_back(envelope.kind())) return envelope.sender().lane;
+  if (!envelope.is_message()) {
+    if (goes_to_asker(envelope.kind())) return envelope.reply_to().lane;
+    if (goes_back(envelope.kind())) return envelope.sender().lane;
+  }
   return options_.catalogue->at(envelope.type()).placement->lane_of(envelope.shard()).value;
 }
 

@@ -55,7 +55,7 @@ bool ReadyRun::run_ready() {
 void ReadyRun::run_retained(Shard& shard, const EntityRef& ready, const Retained& retained) {
   if (retained.record() != nullptr) return records_.run_retained(shard, ready, retained);
   if (outflow_.messages().refuse_late(retained.envelope())) return shard.refused(retained);
-  messages_.settle(retained.envelope(), shard.run_retained(ctx_.turn, ready, retained));
+  messages_.settle(retained, shard.run_retained(ctx_.turn, ready, retained));
 }
 
 // The tries are bounded over all shards; the next round does the rest. True where some entities went and more

@@ -10,38 +10,41 @@ constexpr std::size_t waiting_bytes_to_hold_records = 1024 * 1024;
 constexpr std::size_t waiting_bytes_to_hold_messages = HostQueues::queue_bytes_max / 2;
 constexpr const char* why_ending = "the host ends before it has left";
 constexpr std::int64_t moves_interval_ns = 5 * ns_per_ms;
+// The last replies of a member have been taken so long after it was removed.
+constexpr std::int64_t removed_patience_ns = 200 * ns_per_ms;
 
 }  // namespace
 
 RemoteMail::RemoteMail(LaneContext& ctx, AskTable& asks, DeadLetters& dead_letters)
     : ctx_(ctx),
-      asks_(asks),
+      asks_(ctx, asks),
       dead_letters_(dead_letters),
       self_{static_cast<std::uint16_t>(ctx.options.index.value), this_host},
-      routes_(*ctx.options.hosts, std::chrono::nanoseconds(ctx.options.handover_timeout).count()),
-      queues_({ctx.options.hosts.get(), ctx.options.index, ctx.options.lane_count,
-               [this](const Envelope& ask) { note(ask, AskTarget::Place::sent); }}) {}
+      routes_(members_, std::chrono::nanoseconds(ctx.options.handover_timeout).count()),
+      queues_({ctx.options.hosts.get(), &members_, ctx.options.index, ctx.options.lane_count,
+               [this](HostIndex to, const Envelope& ask) { asks_.note(ask, AskTarget::Place::sent, to); }}) {}
 
 std::set<ShardKey> RemoteMail::follow(const std::shared_ptr<const Homes>& homes) {
+  const std::set<HostIndex> answered = members_.reachable();
+  const std::set<HostIndex> before = members_.unreachable();
+  members_.follow(homes);
   routes_.follow(homes);
-  queues_.follow(*homes);
+  queues_.follow();
   farewells_.follow(*homes);
   run_due_ns_ = farewells_due_ns_ = 0;
-  const std::set<std::uint64_t> before = std::exchange(unreachable_, {});
-  for (const Homes::Member& member : homes->members) {
-    if (!member.is_reachable) unreachable_.insert(member.uid);
-  }
-  if (!std::ranges::includes(before, unreachable_))
-    fail_asks([this](const AskTarget& to) {
-      return routes_.is_unreachable({to.type, to.shard}, to.decision);
-    });
+  const std::set<HostIndex>& unreachable = members_.unreachable();
+  if (!std::ranges::includes(before, unreachable)) fail_asks_of_vanished();
+  const auto has_ended = [this](HostIndex host) { return members_.has_ended(host); };
+  if (std::ranges::any_of(answered, has_ended) || std::ranges::any_of(before, has_ended))
+    removed_ns_ = ctx_.steady_ns();
 
   std::set<ShardKey> reached;
-  if (std::ranges::includes(unreachable_, before)) return reached;
+  if (std::ranges::includes(unreachable, before)) return reached;
   for (const auto& [type, shards] : homes->types) {
     for (std::uint32_t shard = 0; shard < shards.size(); ++shard) {
-      const std::uint64_t host = shards[shard].host;
-      if (before.contains(host) && !unreachable_.contains(host)) reached.emplace(type, ShardId{shard});
+      const std::optional<HostIndex> host = members_.number_of(shards[shard].host);
+      if (host && before.contains(*host) && !unreachable.contains(*host))
+        reached.emplace(type, ShardId{shard});
     }
   }
   return reached;
@@ -49,13 +52,14 @@ std::set<ShardKey> RemoteMail::follow(const std::shared_ptr<const Homes>& homes)
 
 // --- Sending
 
-// An acknowledgement that finds no home is lost: its tells come again.
+// An acknowledgement that finds no home is lost: its tells come again. A resume always has room, since its
+// receiver would wait for ever.
 bool RemoteMail::takes_answer(const Envelope& envelope) {
   std::optional<HostIndex> host = envelope.sender().host;
-  if (envelope.kind() == EnvelopeKind::reply) host = envelope.reply_to().host;
+  if (goes_to_asker(envelope.kind())) host = envelope.reply_to().host;
   if (envelope.kind() == EnvelopeKind::acknowledgement) host = routes_.owner(shard_key_of(envelope));
   if (host == this_host) return false;
-  if (host && queues_.has_room(*host, envelope)) {
+  if (host && (queues_.has_room(*host, envelope) || envelope.kind() == EnvelopeKind::resume)) {
     queues_.add(*host, envelope);
   } else if (envelope.kind() == EnvelopeKind::reply) {
     dead_letters_.add_reply(envelope);
@@ -76,12 +80,12 @@ void RemoteMail::hold(const Envelope& message) {
   if (!routes_.hold(message, now_ns))
     return refuse(message, DeadLetterReason::overloaded, "too many messages wait, and " + routes_.why(key));
   count(ctx_.counters.remote.held);
-  note(message, AskTarget::Place::waits);
+  asks_.note(message, AskTarget::Place::waits, this_host);
   weigh(now_ns);
 }
 
 void RemoteMail::enqueue(HostIndex host, const Envelope& message) {
-  if (!unreachable_.empty() && routes_.is_lost(host)) [[unlikely]] {
+  if (!members_.unreachable().empty() && members_.is_lost(host)) [[unlikely]] {
     if (message.has_tell_mark()) return;
     if (message.kind() == EnvelopeKind::ask && routes_.is_beyond_split(shard_key_of(message)))
       return refuse(message, DeadLetterReason::no_shard, routes_.why(shard_key_of(message)));
@@ -93,7 +97,7 @@ void RemoteMail::enqueue(HostIndex host, const Envelope& message) {
         "too many messages wait, and " + (why.empty() ? "the home of their shard takes none" : why));
   }
   queues_.add(host, message);
-  if (message.kind() == EnvelopeKind::ask) note(message, AskTarget::Place::waits);
+  if (message.kind() == EnvelopeKind::ask) asks_.note(message, AskTarget::Place::waits, this_host);
 }
 
 // Sends a marker, or a message that has had its room while it waited.
@@ -104,11 +108,12 @@ void RemoteMail::send(const Routes::Target& target, Envelope& envelope) {
   if (envelope.is_message() &&
       !ctx_.catalogue.at(envelope.type()).takes(envelope.message(), envelope.codec()))
     envelope.set_kind(EnvelopeKind::unfit);
-  note(envelope, AskTarget::Place::here);
+  asks_.note(envelope, AskTarget::Place::here, this_host);
   local_.add(envelope);
 }
 
 void RemoteMail::flush() {
+  if (has_ended_tells()) owe_ended_tells();
   if (!queues_.is_busy()) return;
   const std::int64_t now_ns = ctx_.steady_ns();
   count(ctx_.counters.remote.sent, queues_.flush(now_ns));
@@ -123,13 +128,27 @@ void RemoteMail::refuse(const Envelope& message, DeadLetterReason reason, std::s
   refused_.back().messages.add(message);
 }
 
-// Only this lane's own asks are found: one that an entity has handed on ends by its deadline.
-void RemoteMail::note(const Envelope& message, AskTarget::Place place) {
-  if (Ask* ask = asks_.find(message.reply_to()))
-    ask->target = {message.type(), message.shard(), message.decision(), place};
+// --- Receiving
+
+void RemoteMail::parcel_ended(Parcel& parcel) {
+  if (parcel.credit.tells > 0) add_ended(parcel.from, parcel.credit.tells);
+  if (parcel.has_waited) parcel.envelopes.for_each([this](const Envelope& envelope) { taken_up(envelope); });
 }
 
-// --- Receiving
+void RemoteMail::add_ended(const Envelope& envelope, std::int64_t tells) {
+  if (envelope.is_message() && envelope.is_plain_tell()) add_ended(envelope.sender(), tells);
+}
+
+void RemoteMail::add_ended(const LaneAddress& sender, std::int64_t tells) {
+  if (sender.host != this_host) ended_tells_[{ctx_.held.newest_number(), sender}] += tells;
+}
+
+// The mail may still have tells that go back, and those leave before their credit.
+void RemoteMail::owe_ended_tells() {
+  if (!ctx_.mail().empty()) return;
+  for (; has_ended_tells(); ended_tells_.erase(ended_tells_.begin()))
+    queues_.owe_tells(ended_tells_.begin()->first.second, ended_tells_.begin()->second);
+}
 
 // A reliable tell comes again by itself.
 void RemoteMail::give_back(const Envelope& envelope, DecisionStamp decision) {
@@ -138,7 +157,7 @@ void RemoteMail::give_back(const Envelope& envelope, DecisionStamp decision) {
     ctx_.mail().add_copy(envelope, nullptr);
     return;
   }
-  if (envelope.is_message() && farewells_.has_ended(envelope.sender().host))
+  if (envelope.is_message() && members_.has_ended(envelope.sender().host))
     return refuse(envelope, DeadLetterReason::no_shard, "its shard has moved, and its sender's host is gone");
   Envelope& back = ctx_.mail().add_copy(envelope, nullptr);
   back.set_kind(envelope.is_message() ? EnvelopeKind::returned : EnvelopeKind::echo);
@@ -155,31 +174,55 @@ void RemoteMail::echo_staying(const Envelope& marker, DecisionStamp decision) {
   ctx_.mail().add_copy(echo, nullptr);
 }
 
-void RemoteMail::returned(Envelope& message) {
-  message.set_kind(message.reply_to().somebody() ? EnvelopeKind::ask : EnvelopeKind::tell);
-  count(ctx_.counters.remote.returned);
-  put_back(message.sender().host, message);
-  run_due_ns_ = 0;
+void RemoteMail::signal(EnvelopeKind kind, const ShardKey& key, const LaneAddress& to,
+                        DecisionStamp decision) {
+  EnvelopeBuffer made;
+  Envelope& envelope = made.add({.kind = kind, .type = key.first, .shard = key.second});
+  envelope.set_route(to, decision);
+  ctx_.mail().add_copy(envelope, nullptr);
 }
 
-void RemoteMail::put_back(HostIndex from, const Envelope& message) {
-  if (routes_.put_back(from, message, ctx_.steady_ns())) return note(message, AskTarget::Place::waits);
-  refuse(message, DeadLetterReason::home_lost,
-         "it came back from a former home after newer messages had gone to the next one");
-}
-
-void RemoteMail::echoed(const Envelope& echo) {
-  if (echo.shard() == every_shard) {
-    farewells_.echoed(echo.sender().host, echo.message().value);
-  } else {
-    routes_.echoed(echo, ctx_.steady_ns());
+void RemoteMail::hear(Envelope& envelope) {
+  const Routes::Target from{shard_key_of(envelope), envelope.sender().host, envelope.decision()};
+  switch (envelope.kind()) {
+    case EnvelopeKind::forwarded:
+      return asks_.hear(envelope, [this](const AskTarget& to) {
+        routes_.use({{to.type, to.shard}, to.host, to.decision});
+        return has_vanished(to.host);
+      });
+    case EnvelopeKind::returned:
+      returned(envelope);
+      break;
+    case EnvelopeKind::echo:
+      routes_.echoed(envelope, ctx_.steady_ns());
+      break;
+    case EnvelopeKind::pause:
+      routes_.pause(from);
+      break;
+    case EnvelopeKind::resume:
+      routes_.resume(from);
+      break;
+    case EnvelopeKind::farewell_echo:
+      farewells_.echoed(from.host, envelope.message().value);
+      break;
+    default:
+      farewells_.hear(envelope.sender(), envelope.decision());
   }
   run_due_ns_ = farewells_due_ns_ = 0;
 }
 
-void RemoteMail::hear_farewell(const Envelope& farewell) {
-  farewells_.hear(farewell.sender(), farewell.decision());
-  farewells_due_ns_ = 0;
+void RemoteMail::returned(Envelope& message) {
+  message.set_kind(message.reply_to().somebody() ? EnvelopeKind::ask : EnvelopeKind::tell);
+  count(ctx_.counters.remote.returned);
+  add_ended(message, 1);
+  put_back(message.sender().host, message);
+}
+
+void RemoteMail::put_back(HostIndex from, const Envelope& message) {
+  if (routes_.put_back(from, message, ctx_.steady_ns()))
+    return asks_.note(message, AskTarget::Place::waits, this_host);
+  refuse(message, DeadLetterReason::home_lost,
+         "it came back from a former home after newer messages had gone to the next one");
 }
 
 // --- Moves and time
@@ -220,9 +263,10 @@ void RemoteMail::run_farewells() {
   const auto is_done_with = [&](HostIndex host) { return !closes && !routes_.uses(host); };
   for (const LaneAddress& departed : farewells_.take_departed(is_done_with)) {
     routes_.retire(departed.host);
-    Envelope& echo = made.add({.kind = EnvelopeKind::echo,
-                               .shard = every_shard,
-                               .message = MessageNumber{ctx_.options.lane_count}});
+    // Its echoes have answered for all tells, so a last credit that does not come leaves none in doubt.
+    queues_.take_tells_in_doubt(departed.host);
+    Envelope& echo =
+        made.add({.kind = EnvelopeKind::farewell_echo, .message = MessageNumber{ctx_.options.lane_count}});
     echo.set_route(departed, 0);
     ctx_.mail().add_copy(echo, nullptr);
   }
@@ -230,7 +274,7 @@ void RemoteMail::run_farewells() {
   const bool holds_nothing = farewells_.is_leaving() && !routes_.has_moves() && ctx_.mail().bytes() == 0;
   if (holds_nothing) {
     for (const HostIndex host : farewells_.take_unsaid())
-      send({{}, host, farewells_.version()}, made.add({.kind = EnvelopeKind::marker, .shard = every_shard}));
+      send({{}, host, farewells_.version()}, made.add({.kind = EnvelopeKind::farewell}));
   }
   ctx_.counters.remote.has_parted = holds_nothing && farewells_.is_echoed() && queues_.is_all_taken();
 }
@@ -249,36 +293,45 @@ void RemoteMail::cut(const std::vector<Routes::Target>& targets) {
       if (envelope.is_message() && !envelope.has_tell_mark()) put_back(host, envelope);
       return true;
     });
-    if (routes_.is_lost(host)) count_in_doubt(host);
+    if (members_.is_lost(host)) doubt_tells_to(host);
   }
-  fail_asks([&decisions](const AskTarget& to) {
+  asks_.fail([&decisions](const AskTarget& to) {
     const auto found = decisions.find({to.type, to.shard});
     return found != decisions.end() && !is_older(found->second, to.decision);
   });
 }
 
-void RemoteMail::count_in_doubt(HostIndex host) {
-  const std::uint64_t tells = queues_.take_tells_in_doubt(host);
-  count(ctx_.counters.remote.in_doubt, tells);
-  if (tells > 0) dead_letters_.add_in_doubt(tells);
+void RemoteMail::doubt_tells_to(HostIndex host) {
+  count_in_doubt(queues_.take_tells_in_doubt(host),
+                 "were on their way to a host that was lost, or waited there");
 }
 
-void RemoteMail::fail_asks(const std::function<bool(const AskTarget&)>& is_lost) {
-  for (std::uint32_t slot = 0; slot < asks_.slot_count(); ++slot) {
-    const ReplyAddress address = asks_.in_slot(slot);
-    Ask* ask = asks_.find(address);
-    if (ask == nullptr || ask->target.place != AskTarget::Place::sent || !is_lost(ask->target)) continue;
-    ask->target.place = AskTarget::Place::here;
-    count(ctx_.counters.remote.in_doubt);
-    add_host_reply(
-        ctx_.mail(), address, SHOAL_STATUS_FAILED,
-        std::string(in_doubt_prefix) +
-            "the home of its shard was lost before it replied: the ask may have run, ask for the state");
-  }
+void RemoteMail::count_in_doubt(std::uint64_t tells, std::string_view how) {
+  count(ctx_.counters.remote.in_doubt, tells);
+  if (tells > 0) dead_letters_.add_in_doubt(tells, how);
+}
+
+// It does not answer or is removed, and has not left in good order.
+bool RemoteMail::has_vanished(HostIndex host) const {
+  return (members_.unreachable().contains(host) || members_.has_ended(host)) &&
+         !farewells_.has_departed(host);
+}
+
+void RemoteMail::fail_asks_of_vanished() {
+  asks_.fail([this](const AskTarget& to) { return has_vanished(to.host); });
 }
 
 void RemoteMail::tick() {
   const std::int64_t now_ns = ctx_.steady_ns();
+  // The lane's table may have been older than that of a lane which has forwarded an ask.
+  asks_.tick([this](const AskTarget& to) { routes_.use({{to.type, to.shard}, to.host, to.decision}); });
+  if (removed_ns_ && now_ns - *removed_ns_ >= removed_patience_ns) {
+    removed_ns_.reset();
+    fail_asks_of_vanished();
+  }
+  for (const HostIndex host : queues_.hosts_with_tells()) {
+    if (!removed_ns_ && members_.find(host) == nullptr) doubt_tells_to(host);
+  }
   refuse_all(queues_.tick(now_ns), "its shard has moved, and its sender's host is gone");
   weigh(now_ns);
   ctx_.counters.remote.held_bytes = routes_.held_bytes() + queues_.bytes();
@@ -315,9 +368,11 @@ void RemoteMail::refuse_all(EnvelopeBuffer envelopes, const std::string& text) {
 void RemoteMail::end() {
   for (EnvelopeBuffer& waiting : routes_.take_all()) refuse_all(std::move(waiting), why_ending);
   refuse_all(queues_.take_all(), why_ending);
-  for (const std::uint64_t member : unreachable_) {
-    if (const auto host = ctx_.options.hosts->find(member)) count_in_doubt(*host);
+  for (const HostIndex host : queues_.hosts_with_tells()) {
+    if (members_.is_lost(host)) doubt_tells_to(host);
   }
+  owe_ended_tells();
+  queues_.pay_all();
 }
 
 }  // namespace shoal::lanes

@@ -6,13 +6,16 @@
 // Owned and used by one lane of a cluster.
 
 #include <cstdint>
+#include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
-#include "host/lanes/ask_table.hpp"
+#include "host/lanes/asks_away.hpp"
 #include "host/lanes/dead_letters.hpp"
 #include "host/lanes/lane_context.hpp"
 #include "host/lanes/remote/farewells.hpp"
@@ -55,15 +58,22 @@ class RemoteMail {
   }
   void flush();
   // A call of `deliver` has something to do even without mail.
-  bool has_work() const { return queues_.is_busy() || !local_.empty() || !refused_.empty(); }
+  bool has_work() const {
+    return queues_.is_busy() || !local_.empty() || !refused_.empty() || has_ended_tells();
+  }
   std::vector<Refusal> take_refused() { return std::exchange(refused_, {}); }
 
   // --- Receiving
   // The lane has begun with a parcel of another host.
   void taken(const Parcel& parcel) {
     count(ctx_.counters.remote.received, parcel.messages);
-    queues_.owe(parcel.from, parcel.credit);
+    queues_.owe_room(parcel.from, parcel.credit.bytes);
   }
+  // A plain tell of another host has its credit when it has ended: with its parcel, unless it is kept for a
+  // shard or an entity; then when it is taken up again.
+  void parcel_ended(Parcel& parcel);
+  void kept(const Envelope& envelope) { add_ended(envelope, -1); }
+  void taken_up(const Envelope& envelope) { add_ended(envelope, 1); }
   void credit(HostIndex host, const Credit& credit) { queues_.credit(host, credit); }
   // The shard has got another decision since the message or marker was routed.
   bool is_outdated(const Envelope& envelope) const { return routes_.is_outdated(envelope); }
@@ -73,9 +83,10 @@ class RemoteMail {
   // Sends a message back to its sender, or the echo of a marker. This lane stands for a sender that has left.
   void give_back(const Envelope& envelope, DecisionStamp decision);
   void echo_staying(const Envelope& marker, DecisionStamp decision);
-  void returned(Envelope& message);
-  void echoed(const Envelope& echo);
-  void hear_farewell(const Envelope& farewell);
+  // Sends a pause or a resume to the lane that has routed messages by that decision.
+  void signal(EnvelopeKind kind, const ShardKey& key, const LaneAddress& to, DecisionStamp decision);
+  // Requires: it is of a kind from `returned` to `forwarded`.
+  void hear(Envelope& envelope);
 
   // --- Moves and time
   // Goes on with the moves, if anything has changed. Gives the shards that can be reached again since the
@@ -87,6 +98,8 @@ class RemoteMail {
   bool has_farewells() const { return farewells_.is_busy(); }
   void tick();
   bool needs_retry() const { return queues_.needs_retry(); }
+  // So many plain tells may have been lost; `how` is for people.
+  void count_in_doubt(std::uint64_t tells, std::string_view how);
   // For people: why the ask has no reply, as far as that is known.
   std::string why_unanswered(const Ask& ask) const;
 
@@ -105,24 +118,34 @@ class RemoteMail {
   void send(const Routes::Target& target, Envelope& envelope);
   void refuse(const Envelope& message, DeadLetterReason reason, std::string text);
   void refuse_all(EnvelopeBuffer envelopes, const std::string& text);
+  void returned(Envelope& message);
   void put_back(HostIndex from, const Envelope& message);
-  void note(const Envelope& message, AskTarget::Place place);
+  void add_ended(const Envelope& envelope, std::int64_t tells);
+  void add_ended(const LaneAddress& sender, std::int64_t tells);
+  bool has_ended_tells() const {
+    return !ended_tells_.empty() && ended_tells_.begin()->first.first <= ctx_.held.left_number();
+  }
+  void owe_ended_tells();
   void cut(const std::vector<Routes::Target>& targets);
-  void count_in_doubt(HostIndex host);
-  void fail_asks(const std::function<bool(const AskTarget&)>& is_lost);
+  void doubt_tells_to(HostIndex host);
+  bool has_vanished(HostIndex host) const;
+  void fail_asks_of_vanished();
   bool is_recent(std::optional<std::int64_t> since_ns, std::int64_t now_ns) const;
   void weigh(std::int64_t now_ns);
 
   LaneContext& ctx_;
-  AskTable& asks_;
+  AsksAway asks_;
   DeadLetters& dead_letters_;
   const LaneAddress self_;
+  Members members_{*ctx_.options.hosts};
   Routes routes_;
   HostQueues queues_;
-  Farewells farewells_{*ctx_.options.hosts};
+  Farewells farewells_{*ctx_.options.hosts, members_};
   EnvelopeBuffer local_;
   std::vector<Refusal> refused_;
-  std::set<std::uint64_t> unreachable_;  // members
+  // By the durable batch that has to leave before their credit does, and by their sender.
+  std::map<std::pair<std::uint64_t, LaneAddress>, std::int64_t> ended_tells_;
+  std::optional<std::int64_t> removed_ns_;  // when a member was removed whose asks have not been failed yet
   std::int64_t run_due_ns_ = 0;
   std::int64_t farewells_due_ns_ = 0;
   bool holds_records_ = false;

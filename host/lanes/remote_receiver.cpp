@@ -49,7 +49,7 @@ Result<void> RemoteReceiver::take(const Catalogue& catalogue, const LaneAddress&
     lanes_[lane]->put([host = from.host, credit = entry.credit](Lane& self) { self.credit(host, credit); });
     return success();
   }
-  if (entry.parts.kind == EnvelopeKind::marker && entry.parts.shard == every_shard) {
+  if (entry.parts.kind == EnvelopeKind::farewell) {
     for (std::uint32_t lane = 0; lane < lanes_.size(); ++lane) pack(lane, from, entry);
     return success();
   }
@@ -88,11 +88,11 @@ Result<std::uint32_t> RemoteReceiver::own_lane(std::uint16_t lane) const {
 // A message that its type does not have here becomes `unfit`, so that its asker is told.
 Result<std::uint32_t> RemoteReceiver::lane_for(const Catalogue& catalogue, SectionEntry& entry) {
   EnvelopeParts& parts = entry.parts;
-  if (parts.kind == EnvelopeKind::reply) {
+  if (goes_to_asker(parts.kind)) {
     if (parts.reply_to.host != this_host) return bad_entry("is a reply for another host");
     return std::uint32_t{parts.reply_to.lane};
   }
-  if (parts.kind == EnvelopeKind::echo && parts.shard == every_shard) return own_lane(entry.lane);
+  if (parts.kind == EnvelopeKind::farewell_echo) return own_lane(entry.lane);
 
   const Catalogue::Entry* type = catalogue.find(parts.type);
   if (type == nullptr || (type->loaded == nullptr && !goes_back(parts.kind)))

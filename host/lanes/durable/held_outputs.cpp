@@ -35,7 +35,10 @@ class PartWalk {
 
 bool HeldOutputs::Part::is_lost() const { return ownership != journal->ownership(); }
 
-void HeldOutputs::Batch::drop_lost(const std::function<void(const ReplyAddress&)>& reply_lost) {
+std::uint64_t HeldOutputs::Batch::drop_lost(const std::function<void(const ReplyAddress&)>& reply_lost) {
+  std::uint64_t tells = 0;
+  for (const Part& part : parts) tells += part.is_lost() ? part.tells : 0;
+
   Outputs kept;
   const auto begin_records = [&kept](Part& part) { part.begin.records = kept.records.mark(); };
   PartWalk of_records(parts);
@@ -55,6 +58,8 @@ void HeldOutputs::Batch::drop_lost(const std::function<void(const ReplyAddress&)
     } else if (envelope.kind() == EnvelopeKind::reply ||
                (start == nullptr && envelope.reply_to().somebody())) {  // an ask that was handed on
       reply_lost(envelope.reply_to());
+    } else if (envelope.kind() == EnvelopeKind::tell && envelope.is_plain_tell()) {
+      ++tells;
     }
     at += envelope.size();
   });
@@ -62,6 +67,7 @@ void HeldOutputs::Batch::drop_lost(const std::function<void(const ReplyAddress&)
 
   outputs = std::move(kept);
   std::erase_if(parts, [](const Part& part) { return part.is_lost(); });
+  return tells;
 }
 
 void HeldOutputs::seal() {
@@ -78,6 +84,7 @@ void HeldOutputs::seal() {
 }
 
 void HeldOutputs::pop() {
+  ++left_number_;
   SHOAL_ASSERT(!sealed_.empty());
   Batch batch = std::move(sealed_.front());
   sealed_.pop_front();

@@ -39,6 +39,7 @@ class HeldOutputs {
     std::uint64_t needs = 0;  // the sequence that must count: known when the batch has ended
     bool appended = false;    // in this batch: then that it counts is proof enough
     Outputs::Mark begin;
+    std::uint32_t tells = 0;  // the plain ones whose turns these are
 
     // The shard has lost its log since.
     bool is_lost() const;
@@ -59,8 +60,8 @@ class HeldOutputs {
 
     bool empty() const { return parts.empty() && records.empty() && outputs.empty(); }
     // Throws away what shards have sent that lost their logs before it counted, and their parts. Who waits
-    // for a reply of theirs is given to `reply_lost`.
-    void drop_lost(const std::function<void(const ReplyAddress&)>& reply_lost);
+    // for a reply of theirs is given to `reply_lost`. Gives how many plain tells they had run or sent.
+    std::uint64_t drop_lost(const std::function<void(const ReplyAddress&)>& reply_lost);
   };
 
   Batch& open() { return open_; }
@@ -97,6 +98,9 @@ class HeldOutputs {
   // Of all batches.
   std::size_t bytes() const { return sealed_bytes_ + open_.outputs.bytes(); }
   std::size_t batches() const { return sealed_.size(); }
+  // Batches are numbered from 1. The newest that has something, and the newest that has left.
+  std::uint64_t newest_number() const { return left_number_ + sealed_.size() + (open_.empty() ? 0 : 1); }
+  std::uint64_t left_number() const { return left_number_; }
   // Asks that wait here: nobody else may take their room.
   std::size_t claimed_asks() const;
 
@@ -105,6 +109,7 @@ class HeldOutputs {
   std::deque<Batch> sealed_;
   std::vector<Batch> spare_;
   std::size_t sealed_bytes_ = 0;
+  std::uint64_t left_number_ = 0;
 };
 
 }  // namespace shoal::lanes

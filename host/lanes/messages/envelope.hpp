@@ -63,16 +63,25 @@ enum class EnvelopeKind : std::uint8_t {
   marker,           // behind a lane's last message to a former home
   returned,         // a tell or an ask, back to its sender
   echo,             // a marker, back to its sender behind all that was returned
+  pause,            // to a sender: too much waits for the shard, so it is to hold its messages
+  resume,           // to that sender: nothing waits any more
+  farewell_echo,    // a farewell, back to its sender
+  farewell,         // a marker for all shards, of a host that leaves
+  forwarded,        // to an asker: its ask was sent on to the host whose uid is the body
   unfit,            // a tell or an ask that this host's modules do not have
 };
 
-// It goes to the lane that has routed a message or a marker.
+// It goes to the lane that has routed a message, a marker or a farewell.
 constexpr bool goes_back(EnvelopeKind kind) {
-  return kind == EnvelopeKind::returned || kind == EnvelopeKind::echo;
+  return kind >= EnvelopeKind::returned && kind <= EnvelopeKind::farewell_echo;
+}
+// It goes to the lane of its reply address.
+constexpr bool goes_to_asker(EnvelopeKind kind) {
+  return kind == EnvelopeKind::reply || kind == EnvelopeKind::forwarded;
 }
 // It must not overtake the messages of its sender.
 constexpr bool stays_behind_messages(EnvelopeKind kind) {
-  return kind < EnvelopeKind::reply || kind == EnvelopeKind::marker;
+  return kind < EnvelopeKind::reply || kind == EnvelopeKind::marker || kind == EnvelopeKind::farewell;
 }
 
 // Which one of its sender's reliable tells it is; of an acknowledgement: which of them it is about.
@@ -143,6 +152,8 @@ class Envelope {
   // Requires: it has one.
   TellMark tell_mark() const;
   void set_tell_mark(const TellMark& mark);
+  // Nobody waits for it, and nobody sends it again. Requires: it is a message, also a returned or unfit one.
+  bool is_plain_tell() const { return !reply_to_.somebody() && !has_tell_mark(); }
   TypeNumber type() const { return TypeNumber{type_}; }
   ShardId shard() const { return ShardId{shard_}; }
   MessageNumber message() const { return MessageNumber{message_or_status_}; }

@@ -24,14 +24,14 @@ struct Reply {
 // Called once, on a lane.
 using OnReply = std::function<void(Result<Reply>)>;
 
-// Room that a lane of another host gets back when its messages have been taken.
+// What a lane of another host gets back for its messages.
 struct Credit {
-  std::uint32_t bytes = 0;  // of their envelopes
-  std::uint32_t tells = 0;  // those among them that nobody waits for and nobody sends again
+  std::uint32_t bytes = 0;  // of the envelopes that have been taken: that is room
+  std::uint32_t tells = 0;  // the plain tells that have ended
 
   void add(const Envelope& message) {
     bytes += message.size();
-    if (!message.reply_to().somebody() && !message.has_tell_mark()) ++tells;
+    if (message.is_plain_tell()) ++tells;
   }
 };
 
@@ -44,6 +44,7 @@ struct Parcel {
   LaneAddress from;                // of a parcel from another host; else nobody
   Credit credit;                   // of such a parcel
   std::uint32_t messages = 0;      // likewise
+  bool has_waited = false;         // its envelopes have, for their shard
 
   bool empty() const { return envelopes.empty(); }
   std::size_t bytes() const { return envelopes.bytes(); }
@@ -53,6 +54,7 @@ struct Parcel {
     from = {};
     credit = {};
     messages = 0;
+    has_waited = false;
   }
 };
 

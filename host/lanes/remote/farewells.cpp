@@ -7,19 +7,11 @@ namespace shoal::lanes {
 void Farewells::follow(const Homes& homes) {
   version_ = stamp_of(homes.version);
   is_leaving_ = homes.is_leaving;
-  reachable_.clear();
-  members_.clear();
-  for (const Homes::Member& member : homes.members) {
-    const std::optional<HostIndex> host = hosts_.find(member.uid);
-    if (!host) continue;
-    members_.insert(known_[*host] = member.uid);
-    if (member.is_reachable) reachable_.push_back(*host);
-  }
 }
 
 std::vector<HostIndex> Farewells::take_unsaid() {
   std::vector<HostIndex> unsaid;
-  for (const HostIndex host : reachable_) {
+  for (const HostIndex host : members_.reachable()) {
     if (said_.try_emplace(host).second) unsaid.push_back(host);
   }
   return unsaid;
@@ -31,7 +23,7 @@ void Farewells::echoed(HostIndex host, std::uint32_t lane_count) {
 }
 
 bool Farewells::is_echoed() const {
-  return std::ranges::all_of(reachable_, [this](HostIndex host) {
+  return std::ranges::all_of(members_.reachable(), [this](HostIndex host) {
     const auto found = said_.find(host);
     return found != said_.end() && found->second.count >= found->second.lane_count;
   });
@@ -54,9 +46,10 @@ bool Farewells::has_departed(const LaneAddress& sender) const {
   return found != departed_.end() && found->second == hosts_.uid_of(sender.host);
 }
 
-bool Farewells::has_ended(HostIndex host) const {
-  const auto found = known_.find(host);
-  return found != known_.end() && found->second == hosts_.uid_of(host) && !members_.contains(found->second);
+bool Farewells::has_departed(HostIndex host) const {
+  return std::ranges::any_of(departed_, [&](const auto& lane) {
+    return lane.first.host == host && lane.second == hosts_.uid_of(host);
+  });
 }
 
 }  // namespace shoal::lanes

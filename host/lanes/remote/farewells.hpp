@@ -7,21 +7,16 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <set>
 #include <vector>
 
-#include "host/lanes/messages/hosts.hpp"
-#include "host/lanes/remote/homes.hpp"
+#include "host/lanes/remote/members.hpp"
 
 namespace shoal::lanes {
 
-// The shard of a farewell and of its echo.
-inline constexpr ShardId every_shard{UINT32_MAX};
-
 class Farewells {
  public:
-  // `hosts` outlives it.
-  explicit Farewells(const Hosts& hosts) : hosts_(hosts) {}
+  // Both outlive it.
+  Farewells(const Hosts& hosts, const Members& members) : hosts_(hosts), members_(members) {}
 
   void follow(const Homes& homes);
   bool is_busy() const { return is_leaving_ || !heard_.empty(); }
@@ -43,8 +38,8 @@ class Farewells {
   std::vector<LaneAddress> take_departed(const std::function<bool(HostIndex)>& is_done_with);
   // It has had its echo, so nothing can be given back to it.
   bool has_departed(const LaneAddress& sender) const;
-  // It has been a member, and is removed.
-  bool has_ended(HostIndex host) const;
+  // One of its lanes has: this lane then had nothing under way to the host.
+  bool has_departed(HostIndex host) const;
 
  private:
   struct Echoes {
@@ -53,11 +48,9 @@ class Farewells {
   };
 
   const Hosts& hosts_;
+  const Members& members_;
   DecisionStamp version_ = 0;
   bool is_leaving_ = false;
-  std::vector<HostIndex> reachable_;
-  std::set<std::uint64_t> members_;
-  std::map<HostIndex, std::uint64_t> known_;  // all that were ever members, with their uids
   std::map<HostIndex, Echoes> said_;
   std::map<LaneAddress, DecisionStamp> heard_;
   std::map<LaneAddress, std::uint64_t> departed_;  // with the uid, since a host's number is used again

@@ -38,7 +38,10 @@ HostQueues::HostQueues(Options options)
 
 HostQueues::Queue& HostQueues::queue_of(HostIndex host) {
   if (queues_.size() <= host) queues_.resize(host + std::size_t{1});
-  if (queues_[host] == nullptr) queues_[host] = std::make_unique<Queue>();
+  if (queues_[host] == nullptr) {
+    queues_[host] = std::make_unique<Queue>();
+    queues_[host]->host = host;
+  }
   return *queues_[host];
 }
 
@@ -46,18 +49,14 @@ void HostQueues::make_busy(Queue& queue) {
   if (!std::exchange(queue.is_busy, true)) busy_.push_back(&queue);
 }
 
-void HostQueues::follow(const Homes& homes) {
-  for (const auto& queue : queues_) {
-    if (queue != nullptr) queue->is_member = false;
-  }
-  for (const Homes::Member& member : homes.members) {
-    const std::optional<HostIndex> host = options_.hosts->find(member.uid);
-    if (!host) continue;
-    Queue& queue = queue_of(*host);
-    queue.link = member.link;
-    queue.is_member = true;
-    queue.is_reachable = member.is_reachable;
-    queue.stranger_since_ns.reset();
+void HostQueues::follow() {
+  const Members& members = *options_.members;
+  for (const std::set<HostIndex>* hosts : {&members.reachable(), &members.unreachable()}) {
+    for (const HostIndex host : *hosts) {
+      Queue& queue = queue_of(host);
+      queue.link = members.find(host)->link;
+      queue.stranger_since_ns.reset();
+    }
   }
 }
 
@@ -99,7 +98,7 @@ std::size_t HostQueues::write(Backlog& backlog, std::size_t bytes_max) {
 
 // False where nothing has left. Messages for a host that does not answer stay: they may get another home.
 bool HostQueues::send_section(Queue& queue, std::int64_t now_ns, std::size_t& sent) {
-  const bool takes_messages = queue.is_member && queue.is_reachable && queue.sent_bytes < window_bytes;
+  const bool takes_messages = options_.members->is_reachable(queue.host) && queue.sent_bytes < window_bytes;
   queue.retry_ns = 0;
   if (queue.link == nullptr) return false;
   if (!queue.pays && queue.answers.bytes() == 0 && (!takes_messages || queue.messages.bytes() == 0))
@@ -108,62 +107,99 @@ bool HostQueues::send_section(Queue& queue, std::int64_t now_ns, std::size_t& se
   if (!queue.link->is_open()) return false;
 
   writer_.begin(now_ns);
-  if (queue.pays) {
-    for (const auto& [lane, credit] : queue.owed) writer_.add(lane, credit);
-  }
   const std::size_t answers_end = write(queue.answers, answers_bytes_max);
+  // The credit of a tell that goes back must not leave before that tell: this host may die in between.
+  const bool pays_tells = answers_end == queue.answers.envelopes.bytes();
+  const auto credit_of = [pays_tells](const Owed& owed) {
+    const std::int64_t tells = pays_tells ? std::clamp<std::int64_t>(owed.tells, 0, UINT32_MAX) : 0;
+    return Credit{owed.bytes, static_cast<std::uint32_t>(tells)};
+  };
+  if (queue.pays) {
+    for (const auto& [lane, owed] : queue.owed) {
+      if (owed.is_due()) writer_.add(lane, credit_of(owed));
+    }
+  }
   const std::size_t messages_end =
       write(queue.messages, takes_messages ? window_bytes - queue.sent_bytes : 0);
   if (!queue.link->send(writer_.bytes())) return false;
 
   queue.retry_ns = 0;
-  if (std::exchange(queue.pays, false)) queue.owed.clear();
-  Credit due;
-  for (std::size_t at = queue.messages.first; at < messages_end;
-       at += queue.messages.envelopes.at(at).size()) {
-    const Envelope& envelope = queue.messages.envelopes.at(at);
-    if (!envelope.is_message()) continue;
-    due.add(envelope);
-    ++sent;
-    if (envelope.kind() == EnvelopeKind::ask) options_.on_sent(envelope);
+  if (std::exchange(queue.pays, false)) {
+    for (auto& [lane, owed] : queue.owed) owed = {0, owed.tells - credit_of(owed).tells};
   }
-  queue.sent_bytes += due.bytes;
-  queue.sent_tells += due.tells;
+  sent += note_sent(queue, answers_end, messages_end);
   queue.answers.pop_until(answers_end);
   queue.messages.pop_until(messages_end);
   return true;
 }
 
+// The envelopes before these ends have left. Gives the number of messages.
+std::size_t HostQueues::note_sent(Queue& queue, std::size_t answers_end, std::size_t messages_end) {
+  const EnvelopeBuffer& answers = queue.answers.envelopes;
+  for (std::size_t at = queue.answers.first; at < answers_end; at += answers.at(at).size()) {
+    if (answers.at(at).kind() == EnvelopeKind::returned && answers.at(at).is_plain_tell()) ++queue.sent_tells;
+  }
+  const EnvelopeBuffer& messages = queue.messages.envelopes;
+  std::size_t sent = 0;
+  Credit due;
+  for (std::size_t at = queue.messages.first; at < messages_end; at += messages.at(at).size()) {
+    const Envelope& envelope = messages.at(at);
+    if (!envelope.is_message()) continue;
+    due.add(envelope);
+    ++sent;
+    if (envelope.kind() == EnvelopeKind::ask) options_.on_sent(queue.host, envelope);
+  }
+  queue.sent_bytes += due.bytes;
+  queue.sent_tells += due.tells;
+  return sent;
+}
+
 bool HostQueues::is_all_taken() const {
-  return std::ranges::none_of(queues_, [](const std::unique_ptr<Queue>& queue) {
-    return queue != nullptr && queue->is_member && queue->is_reachable &&
+  return std::ranges::none_of(queues_, [this](const std::unique_ptr<Queue>& queue) {
+    return queue != nullptr && options_.members->is_reachable(queue->host) &&
            queue->sent_bytes + queue->messages.bytes() + queue->answers.bytes() > 0;
   });
 }
 
 bool HostQueues::needs_retry() const {
-  return std::ranges::any_of(busy_, [](const Queue* queue) {
-    return queue->retry_ns != 0 && queue->is_member && queue->is_reachable;
+  return std::ranges::any_of(busy_, [this](const Queue* queue) {
+    return queue->retry_ns != 0 && options_.members->is_reachable(queue->host);
   });
 }
 
 // What all lanes of this host owe a lane without paying is a quarter of its window at most.
-void HostQueues::owe(const LaneAddress& from, const Credit& credit) {
-  if (credit.bytes == 0) return;
-  Queue& queue = queue_of(from.host);
-  Credit& owed = queue.owed[from.lane];
-  owed.bytes += credit.bytes;
-  owed.tells += credit.tells;
+void HostQueues::owe_room(const LaneAddress& to, std::uint32_t bytes) {
+  if (bytes == 0) return;
+  Queue& queue = queue_of(to.host);
+  Owed& owed = queue.owed[to.lane];
+  owed.bytes += bytes;
   if (owed.bytes < window_bytes / 4 / options_.lane_count) return;
   queue.pays = true;
   make_busy(queue);
 }
 
+void HostQueues::owe_tells(const LaneAddress& to, std::int64_t tells) {
+  queue_of(to.host).owed[to.lane].tells += tells;
+}
+
+// A credit does not say which tells have ended. It goes to those that are counted first, so that a host that
+// comes back and is lost again leaves none uncounted.
 void HostQueues::credit(HostIndex host, const Credit& credit) {
   Queue& queue = queue_of(host);
   queue.sent_bytes -= std::min<std::size_t>(queue.sent_bytes, credit.bytes);
-  queue.sent_tells -= std::min<std::uint64_t>(queue.sent_tells, credit.tells);
-  queue.waits_since_ns.reset();
+  const std::uint64_t doubted = std::min<std::uint64_t>(queue.doubted_tells, credit.tells);
+  queue.doubted_tells -= doubted;
+  queue.sent_tells -= std::min(queue.sent_tells, credit.tells - doubted);
+  if (credit.bytes > 0) queue.waits_since_ns.reset();
+}
+
+void HostQueues::pay_all() {
+  for (const auto& queue : queues_) {
+    if (queue == nullptr) continue;
+    if (std::ranges::none_of(queue->owed, [](const auto& lane) { return lane.second.is_due(); })) continue;
+    queue->pays = true;
+    make_busy(*queue);
+  }
 }
 
 EnvelopeBuffer HostQueues::tick(std::int64_t now_ns) {
@@ -174,11 +210,7 @@ EnvelopeBuffer HostQueues::tick(std::int64_t now_ns) {
       queue->messages = {};
       queue->answers = {};
     }
-    if (!queue->owed.empty()) {
-      queue->pays = true;
-      make_busy(*queue);
-    }
-    if (queue->is_member) continue;
+    if (options_.members->find(queue->host) != nullptr) continue;
     if (!queue->stranger_since_ns) queue->stranger_since_ns = now_ns;
     // Its messages are taken back when their routes are cut.
     if (now_ns - *queue->stranger_since_ns < stranger_patience_ns || queue->messages.bytes() > 0) continue;
@@ -186,6 +218,7 @@ EnvelopeBuffer HostQueues::tick(std::int64_t now_ns) {
     std::erase(busy_, queue.get());
     queue.reset();
   }
+  pay_all();
   return dropped;
 }
 
@@ -200,7 +233,17 @@ void HostQueues::take_back(HostIndex host, const std::function<bool(Envelope&)>&
 }
 
 std::uint64_t HostQueues::take_tells_in_doubt(HostIndex host) {
-  return std::exchange(queue_of(host).sent_tells, 0);
+  Queue& queue = queue_of(host);
+  queue.doubted_tells += queue.sent_tells;
+  return std::exchange(queue.sent_tells, 0);
+}
+
+std::vector<HostIndex> HostQueues::hosts_with_tells() const {
+  std::vector<HostIndex> hosts;
+  for (const auto& queue : queues_) {
+    if (queue != nullptr && queue->sent_tells > 0) hosts.push_back(queue->host);
+  }
+  return hosts;
 }
 
 EnvelopeBuffer HostQueues::take_all() {

@@ -4,6 +4,7 @@
 // Messages leave while the lane has less than `window_bytes` under way to that host; a credit says that the
 // lanes there have taken them. So the other host never has to refuse a section, and one that takes nothing
 // delays no other. Replies, and all else that answers something, need no room and may overtake messages.
+// A credit also says how many plain tells have ended. The others are in doubt when that host is lost.
 //
 // Owned and used by one lane; time comes in. A queue has `queue_bytes_max` of messages, and
 // `answers_bytes_max` of the rest.
@@ -16,7 +17,7 @@
 #include <vector>
 
 #include "host/lanes/messages/parcel.hpp"
-#include "host/lanes/remote/homes.hpp"
+#include "host/lanes/remote/members.hpp"
 #include "host/lanes/remote/wire.hpp"
 
 namespace shoal::lanes {
@@ -29,14 +30,16 @@ class HostQueues {
 
   struct Options {
     const Hosts* hosts = nullptr;
+    const Members* members = nullptr;
     LaneIndex lane;
     std::uint32_t lane_count = 1;
-    std::function<void(const Envelope& ask)> on_sent;  // the transport has taken it
+    std::function<void(HostIndex to, const Envelope& ask)> on_sent;  // the transport has taken it
   };
 
   explicit HostQueues(Options options);
 
-  void follow(const Homes& homes);
+  // Takes the links of the members.
+  void follow();
 
   bool has_room(HostIndex host, const Envelope& envelope);
   // Messages and markers keep their order, and so do all others among themselves.
@@ -50,17 +53,22 @@ class HostQueues {
   // Something waits for the transport, which does not say when it has room again.
   bool needs_retry() const;
 
-  // The lane has taken a parcel of another host.
-  void owe(const LaneAddress& from, const Credit& credit);
+  // The lane has taken so many bytes of messages.
+  void owe_room(const LaneAddress& to, std::uint32_t bytes);
+  // So many more tells have ended. Below 0: so many are left out of those that end next.
+  void owe_tells(const LaneAddress& to, std::int64_t tells);
   void credit(HostIndex host, const Credit& credit);
-  // Pays what is owed, however little, and forgets hosts that have long been no members. Gives the answers
-  // that waited for those.
+  // Pays what is owed with the next sections, however little.
+  void pay_all();
+  // Does that, and forgets hosts that have long been no members. Gives the answers that waited for those.
   EnvelopeBuffer tick(std::int64_t now_ns);
 
   // Takes the messages and markers out for which `takes` says so.
   void take_back(HostIndex host, const std::function<bool(Envelope&)>& takes);
   // The tells for which no credit has come. Each is counted once.
   std::uint64_t take_tells_in_doubt(HostIndex host);
+  // The hosts that have such tells.
+  std::vector<HostIndex> hosts_with_tells() const;
   // All that waits, since the lane ends.
   EnvelopeBuffer take_all();
 
@@ -78,18 +86,24 @@ class HostQueues {
     EnvelopeBuffer envelopes;
     std::size_t first = 0;
   };
+  struct Owed {
+    bool is_due() const { return bytes > 0 || tells > 0; }
+
+    std::uint32_t bytes = 0;
+    std::int64_t tells = 0;
+  };
   struct Queue {
+    HostIndex host = this_host;
     std::shared_ptr<HostLink> link;  // null: the lane has not heard of that host yet
-    bool is_member = false;
-    bool is_reachable = true;
-    bool is_busy = false;  // it stands in `busy_`
+    bool is_busy = false;            // it stands in `busy_`
     Backlog messages;
     Backlog answers;
-    std::map<std::uint16_t, Credit> owed;  // by lane of that host
-    bool pays = false;                     // with the next section
-    std::size_t sent_bytes = 0;            // for which no credit has come
-    std::uint64_t sent_tells = 0;
-    std::int64_t retry_ns = 0;  // 0: the transport has taken the last section
+    std::map<std::uint16_t, Owed> owed;  // by lane of that host
+    bool pays = false;                   // with the next section
+    std::size_t sent_bytes = 0;          // for which no credit has come
+    std::uint64_t sent_tells = 0;        // likewise
+    std::uint64_t doubted_tells = 0;     // likewise, and counted as in doubt
+    std::int64_t retry_ns = 0;           // 0: the transport has taken the last section
     std::optional<std::int64_t> waits_since_ns;
     std::optional<std::int64_t> stranger_since_ns;
   };
@@ -97,6 +111,7 @@ class HostQueues {
   Queue& queue_of(HostIndex host);
   void make_busy(Queue& queue);
   bool send_section(Queue& queue, std::int64_t now_ns, std::size_t& sent);
+  std::size_t note_sent(Queue& queue, std::size_t answers_end, std::size_t messages_end);
   std::size_t write(Backlog& backlog, std::size_t bytes_max);
 
   Options options_;

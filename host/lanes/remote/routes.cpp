@@ -18,11 +18,7 @@ constexpr std::int64_t table_patience_ns = 1'000 * ns_per_ms;
 
 void Routes::follow(std::shared_ptr<const Homes> homes) {
   homes_ = std::move(homes);
-  members_ = {{hosts_.uid_of(this_host), {this_host, nullptr}}};
-  for (const Homes::Member& member : homes_->members) {
-    if (const auto host = hosts_.find(member.uid)) members_.try_emplace(member.uid, *host, &member);
-  }
-  std::erase_if(retired_, [this](std::uint64_t uid) { return !members_.contains(uid); });
+  std::erase_if(retired_, [this](HostIndex host) { return members_.find(host) == nullptr; });
   for (const auto& [number, shards] : homes_->types) {
     std::vector<Route>& routes = type_of(number).routes;
     routes.resize(std::max(routes.size(), shards.size()));
@@ -31,23 +27,17 @@ void Routes::follow(std::shared_ptr<const Homes> homes) {
     for (std::uint32_t shard = 0; shard < type.routes.size(); ++shard) {
       const ShardKey key(type.number, ShardId{shard});
       const Route& route = type.routes[shard];
-      const bool stays = route.is_direct
-                             ? owner(key) == route.host && stamp_of(home_of(key)->decision) == route.decision
-                             : !wanted(key);
-      if (!stays) move_of(key);
+      if (route.is_direct ? !stays(key, route) : wanted(key).has_value()) move_of(key);
     }
   }
   for (auto& [key, move] : moves_) {
-    const std::size_t bytes = move.bytes();
-    const std::int64_t since_ns = pool_of(key, move).since_ns;
-    pool_of(key, move).bytes -= bytes;
-    move.is_homeless = !owner(key);
-    pool_of(key, move).add(bytes, since_ns);
+    if (move.step == Move::Step::paused && !stays(key, route_of(key))) move.step = Move::Step::needs_marker;
+    choose_pool(key, move);
   }
 }
 
 void Routes::retire(HostIndex host) {
-  if (!retired_.insert(hosts_.uid_of(host)).second) return;
+  if (!retired_.insert(host).second) return;
   for (const Type& type : types_.values()) {
     for (std::uint32_t shard = 0; shard < type.routes.size(); ++shard) {
       const Route& route = type.routes[shard];
@@ -62,22 +52,19 @@ const ShardHome* Routes::home_of(const ShardKey& key) const {
   return &type->second[key.second.value];
 }
 
-// Null also of this host.
-const Homes::Member* Routes::member_of(std::uint64_t uid) const {
-  const auto found = members_.find(uid);
-  return found == members_.end() ? nullptr : found->second.second;
+bool Routes::stays(const ShardKey& key, const Route& route) const {
+  return owner(key) == route.host && stamp_of(home_of(key)->decision) == route.decision;
 }
 
 std::optional<HostIndex> Routes::owner(const ShardKey& key) const {
   const ShardHome* home = home_of(key);
-  const auto found = home == nullptr ? members_.end() : members_.find(home->host);
-  return found == members_.end() ? std::nullopt : std::optional(found->second.first);
+  return home == nullptr ? std::nullopt : members_.number_of(home->host);
 }
 
 // The direct route that the table allows.
 std::optional<Routes::Route> Routes::wanted(const ShardKey& key) const {
   const std::optional<HostIndex> host = owner(key);
-  if (!host || !home_of(key)->is_settled || retired_.contains(home_of(key)->host)) return std::nullopt;
+  if (!host || !home_of(key)->is_settled || retired_.contains(*host)) return std::nullopt;
   return Route{*host, true, false, stamp_of(home_of(key)->decision)};
 }
 
@@ -109,6 +96,14 @@ Routes::Pool& Routes::pool_of(const ShardKey& key, const Move& move) {
   return move.is_homeless ? type.homeless : type.moving;
 }
 
+// A shard that may wait for long takes no room from those that move.
+void Routes::choose_pool(const ShardKey& key, Move& move) {
+  Pool& former = pool_of(key, move);
+  former.bytes -= move.bytes();
+  move.is_homeless = !owner(key) || move.step == Move::Step::paused;
+  pool_of(key, move).add(move.bytes(), former.since_ns);
+}
+
 bool Routes::hold(const Envelope& message, std::int64_t now_ns) {
   const ShardKey key = shard_key_of(message);
   Move& move = move_of(key);
@@ -123,7 +118,8 @@ bool Routes::put_back(HostIndex from, const Envelope& message, std::int64_t now_
   const Route& route = route_of(key);
   if (!route.is_used || route.host != from || is_older(message.decision(), route.decision)) return false;
   Move& move = move_of(key);
-  if (move.step == Move::Step::waiting) move.step = Move::Step::needs_marker;
+  if (move.step == Move::Step::waiting || move.step == Move::Step::paused)
+    move.step = Move::Step::needs_marker;
   if (move.returned.bytes() + message.size() > returned_bytes_max) return false;
   pool_of(key, move).add(move.returned.add(message).size(), now_ns);
   return true;
@@ -140,6 +136,29 @@ void Routes::echoed(const Envelope& echo, std::int64_t now_ns) {
   route.is_used = newer_by != 0;
   found->second.step = Move::Step::waiting;
   found->second.retry_ns = route.is_used ? 0 : now_ns + table_patience_ns;
+}
+
+void Routes::pause(const Target& home) {
+  const Route& route = route_of(home.key);
+  if (!route.is_used || route.host != home.host || route.decision != home.decision || !stays(home.key, route))
+    return;
+  const bool was_direct = route.is_direct;
+  Move& move = move_of(home.key);
+  if (!was_direct && move.step != Move::Step::waiting) return;
+  move.step = Move::Step::paused;
+  choose_pool(home.key, move);
+}
+
+void Routes::resume(const Target& home) {
+  const auto found = moves_.find(home.key);
+  if (found == moves_.end() || found->second.step != Move::Step::paused) return;
+  const Route& route = route_of(home.key);
+  if (route.host == home.host && route.decision == home.decision) found->second.step = Move::Step::waiting;
+}
+
+void Routes::use(const Target& home) {
+  Route* route = direct(home.key.first, home.key.second);
+  if (route != nullptr && route->host == home.host && route->decision == home.decision) route->is_used = true;
 }
 
 std::vector<Routes::Target> Routes::take_markers(std::int64_t now_ns) {
@@ -162,18 +181,19 @@ std::vector<Routes::Target> Routes::take_cut(std::int64_t now_ns, bool is_quiet)
   for (auto& [key, move] : moves_) {
     if (move.step != Move::Step::draining) continue;
     const Route& route = route_of(key);
-    const bool is_gone = !members_.contains(hosts_.uid_of(route.host));
-    const bool is_late = is_lost(route.host) || now_ns - move.marked_ns >= patience_ns_;
+    const bool is_lost = members_.is_lost(route.host);
+    const bool is_gone = is_lost && members_.find(route.host) == nullptr;
+    const bool is_late = is_lost || now_ns - move.marked_ns >= patience_ns_;
     const std::optional<Route> next = wanted(key);
     const bool is_replaced = next && (next->host != route.host || next->decision != route.decision);
     // A move that a new coordinator has taken back has no echo.
-    const bool is_revoked = next && !is_lost(route.host) && move.returned.empty();
+    const bool is_revoked = next && !is_lost && move.returned.empty();
     if (!is_gone && !(is_late && (is_replaced || is_revoked))) {
       move.hopeless_ns.reset();
       continue;
     }
     if (!move.hopeless_ns) move.hopeless_ns = now_ns;
-    const std::int64_t wait_ns = !is_lost(route.host) ? echo_patience_ns : is_quiet ? 0 : quiet_patience_ns;
+    const std::int64_t wait_ns = !is_lost ? echo_patience_ns : is_quiet ? 0 : quiet_patience_ns;
     if (now_ns - *move.hopeless_ns < wait_ns) continue;
     move.step = Move::Step::cut;
     cut.push_back({key, route.host, route.decision});
@@ -240,23 +260,10 @@ bool Routes::uses(HostIndex host) const {
   });
 }
 
-bool Routes::is_unreachable(const ShardKey& key, DecisionStamp decision) const {
-  const Type* type = types_.find(key.first);
-  if (type == nullptr || key.second.value >= type->routes.size()) return false;
-  const Route& route = type->routes[key.second.value];
-  const Homes::Member* member = member_of(hosts_.uid_of(route.host));
-  return route.is_used && !is_older(route.decision, decision) && member != nullptr && !member->is_reachable;
-}
-
-bool Routes::is_lost(HostIndex host) const {
-  const Homes::Member* member = member_of(hosts_.uid_of(host));
-  return host != this_host && (member == nullptr || !member->is_reachable);
-}
-
 bool Routes::is_beyond_split(const ShardKey& key) const {
   if (homes_->goes_on) return false;
   const std::optional<HostIndex> host = owner(key);
-  return host && is_lost(*host);
+  return host && members_.is_lost(*host);
 }
 
 std::string Routes::why(const ShardKey& key) const {
@@ -264,13 +271,17 @@ std::string Routes::why(const ShardKey& key) const {
   const ShardHome* home = home_of(key);
   if (home == nullptr) return shard + " has no home, since the cluster has not placed its type: see /readyz";
   const std::string detail = home->why.empty() ? "see 'shoal shard list'" : home->why;
-  if (!owner(key)) return shard + " has no home: " + detail;
-  if (const Homes::Member* member = member_of(home->host); member != nullptr && !member->is_reachable) {
+  const std::optional<HostIndex> host = owner(key);
+  if (!host) return shard + " has no home: " + detail;
+  if (const Homes::Member* member = members_.find(*host); member != nullptr && !member->is_reachable) {
     return "the home of " + shard + ", " + member->name + ", does not answer" +
            (homes_->goes_on ? ""
                             : ", and this side of the split does not go on: ask a host of the other side");
   }
-  return !home->is_settled || moves_.contains(key) ? shard + " is moving: " + detail : "";
+  const auto move = moves_.find(key);
+  if (move != moves_.end() && move->second.step == Move::Step::paused)
+    return "the home of " + shard + " still opens it: " + detail;
+  return !home->is_settled || move != moves_.end() ? shard + " is moving: " + detail : "";
 }
 
 std::optional<std::int64_t> Routes::marked_ns() const {

@@ -2,10 +2,11 @@
 // Routes: where one lane sends the messages of each shard, and what it holds while a shard moves.
 //
 //   direct ──another home, or a message came back──► draining ──echo, or cut──► waiting ──settled──► direct
+//   direct ──pause──► paused ──resume──► waiting; or it drains, like a direct one
 //
 // A route that has carried nothing needs no draining. Pure: time comes in. Owned and used by one lane. The
 // messages for the moving shards of a type are bounded by `held_bytes_max`, and so are those for its shards
-// without a home. What comes back for a shard is bounded by `returned_bytes_max`.
+// that are paused or have no home. What comes back for a shard is bounded by `returned_bytes_max`.
 
 #include <cstdint>
 #include <map>
@@ -17,8 +18,7 @@
 #include <vector>
 
 #include "host/lanes/messages/envelope.hpp"
-#include "host/lanes/messages/hosts.hpp"
-#include "host/lanes/remote/homes.hpp"
+#include "host/lanes/remote/members.hpp"
 #include "host/modules/number_map.hpp"
 
 namespace shoal::lanes {
@@ -50,8 +50,8 @@ class Routes {
     EnvelopeBuffer held;
   };
 
-  // `hosts` outlives it. `patience_ns`: for the echo of a former home that is reachable.
-  Routes(const Hosts& hosts, std::int64_t patience_ns) : hosts_(hosts), patience_ns_(patience_ns) {}
+  // `members` outlives it, and follows first. `patience_ns`: for the echo of a former home that is reachable.
+  Routes(const Members& members, std::int64_t patience_ns) : members_(members), patience_ns_(patience_ns) {}
 
   void follow(std::shared_ptr<const Homes> homes);
 
@@ -71,6 +71,12 @@ class Routes {
   // A message is back from its former home, or has never left. False where it is too late for that.
   bool put_back(HostIndex from, const Envelope& message, std::int64_t now_ns);
   void echoed(const Envelope& echo, std::int64_t now_ns);
+  // The home has too much that waits for the shard, or no longer. Nothing happens to a route that has
+  // changed.
+  void pause(const Target& home);
+  void resume(const Target& home);
+  // Another lane has sent an ask of this one there. A direct route to it needs draining from now on.
+  void use(const Target& home);
 
   // --- The steps that go on with moves, in this order.
   bool has_moves() const { return !moves_.empty(); }
@@ -93,10 +99,6 @@ class Routes {
   bool is_outdated(const ShardKey& key, DecisionStamp decision) const;
   // Something was sent to the host that no echo has answered for.
   bool uses(HostIndex host) const;
-  // The route has that decision or a newer one, and its host is a member that does not answer.
-  bool is_unreachable(const ShardKey& key, DecisionStamp decision) const;
-  // It does not answer, or is no member.
-  bool is_lost(HostIndex host) const;
   // The shard's home does not answer, and no other will be chosen.
   bool is_beyond_split(const ShardKey& key) const;
   // For people: why messages for the shard do not get through. Empty: nothing is known.
@@ -127,7 +129,7 @@ class Routes {
   struct Move {
     std::size_t bytes() const { return returned.bytes() + held.bytes(); }
 
-    enum class Step : std::uint8_t { needs_marker, draining, cut, waiting } step = Step::waiting;
+    enum class Step : std::uint8_t { needs_marker, draining, cut, waiting, paused } step = Step::waiting;
     bool is_homeless = false;
     std::int64_t marked_ns = 0;
     std::optional<std::int64_t> hopeless_ns;  // since when no echo can be expected
@@ -137,20 +139,20 @@ class Routes {
   };
 
   const ShardHome* home_of(const ShardKey& key) const;
-  const Homes::Member* member_of(std::uint64_t uid) const;
+  bool stays(const ShardKey& key, const Route& route) const;
   std::optional<Route> wanted(const ShardKey& key) const;
   Type& type_of(TypeNumber type);
   Route& route_of(const ShardKey& key);
   Move& move_of(const ShardKey& key);
   Pool& pool_of(const ShardKey& key, const Move& move);
+  void choose_pool(const ShardKey& key, Move& move);
 
-  const Hosts& hosts_;
+  const Members& members_;
   std::int64_t patience_ns_;
   std::shared_ptr<const Homes> homes_ = std::make_shared<Homes>();
-  std::map<std::uint64_t, std::pair<HostIndex, const Homes::Member*>> members_;  // by uid; null: this host
   modules::NumberMap<TypeNumber, Type> types_;
   std::map<ShardKey, Move> moves_;
-  std::set<std::uint64_t> retired_;  // uids of members
+  std::set<HostIndex> retired_;  // members
 };
 
 }  // namespace shoal::lanes

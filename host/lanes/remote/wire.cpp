@@ -20,8 +20,8 @@ constexpr std::size_t entry_names_bytes = 8;   // type and message: checksums, w
 constexpr std::size_t entry_numbers_bytes_max = 256;
 
 // The kinds below it are those of EnvelopeKind.
-constexpr std::uint8_t credit_kind = 7;
-static_assert(static_cast<std::uint8_t>(EnvelopeKind::echo) + 1 == credit_kind);
+constexpr std::uint8_t credit_kind = 12;
+static_assert(static_cast<std::uint8_t>(EnvelopeKind::forwarded) + 1 == credit_kind);
 
 constexpr std::uint32_t only_if_active_bit = 1;
 constexpr std::uint32_t from_host_bit = 2;
@@ -76,6 +76,8 @@ bool has_what_its_kind_needs(const EnvelopeParts& parts) {
       return !parts.id.empty() && !has_mark;
     case EnvelopeKind::reply:
       return has_address && !has_mark && parts.status <= SHOAL_STATUS_OUT_OF_MEMORY;
+    case EnvelopeKind::forwarded:
+      return has_address && !has_mark && parts.body.size == sizeof(std::uint64_t);
     case EnvelopeKind::acknowledgement:
       return !has_address && has_mark;
     default:

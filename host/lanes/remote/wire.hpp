@@ -41,7 +41,7 @@ class SectionWriter {
 // One entry of a section. Views point into the section, and `parts.tell` into the entry.
 struct SectionEntry {
   bool is_credit = false;
-  std::uint16_t lane = 0;  // of this host, that a credit, a returned message or an echo is for
+  std::uint16_t lane = 0;  // of this host, that a credit is for, or what goes back
   Credit credit;
   EnvelopeParts parts;
   DecisionStamp decision = 0;

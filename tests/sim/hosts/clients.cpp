@@ -9,8 +9,6 @@ namespace {
 
 using Kind = MessageOracle::Kind;
 
-constexpr std::int64_t forwarded_timeout_ms = 30'000;
-
 // The commands that make a message known; `between` stands for ';'.
 std::string commands_of(const std::string& entity, std::uint64_t number, Kind kind,
                         const char* between = ";") {
@@ -53,15 +51,13 @@ void Clients::put_tell(std::size_t node, const std::string& entity, std::uint64_
 
 void Clients::put_ask(std::size_t node, const Ask& ask) {
   hosts_.trace(node, "asks " + ask.entity + ": " + ask.commands);
-  const bool is_forwarded = ask.answered != ask.number;
   const LaneOracle::Question question = oracle_.durable().ask(ask.answerer, ask.answered);
   const auto on_reply = [this, ask, question](const Result<lanes::Reply>& reply) {
     ended(ask, question, reply);
   };
   Host& host = *hosts_.host(node);
-  if (!host.put(ask.entity, ask.commands, is_forwarded ? forwarded_timeout_ms : patient_ms, on_reply))
-    return oracle_.was_refused(ask.number);
-  waiting_[ask.number] = {host.uid(), is_forwarded};
+  if (!host.put(ask.entity, ask.commands, patient_ms, on_reply)) return oracle_.was_refused(ask.number);
+  waiting_[ask.number] = host.uid();
 }
 
 // A host that has left ends the asks that still wait on it.
@@ -126,13 +122,13 @@ void Clients::carry(std::size_t node, const std::string& entity) {
   put_tell(node, entity, number, commands_of(entity, number, Kind::tell) + sent_by(entity, number));
 }
 
-void Clients::forward(std::size_t node, const std::string& entity) {
+std::uint64_t Clients::forward(std::size_t node, const std::string& entity, const std::string& target) {
   const std::uint64_t number = draw_number(node, entity, Kind::ask);
-  const std::string target = draw_entity(chance_.below(type_names.size()));
   const std::uint64_t next = oracle_.will_send({.entity = target, .kind = Kind::ask, .carrier = number});
   const std::string commands = commands_of(entity, number, Kind::tell) + ";forward " + target + " " +
                                commands_of(target, next, Kind::ask, "|");
   put_ask(node, {entity, number, commands, target, next});
+  return number;
 }
 
 // A record without a log may run again, so it sends nothing.
@@ -162,7 +158,8 @@ void Clients::send_something() {
   } else if (what < 14) {
     add_record(entity);
   } else if (what < 16) {
-    is_durable(entity) ? look(node, entity) : forward(node, entity);
+    if (is_durable(entity)) return look(node, entity);
+    forward(node, entity, draw_entity(chance_.below(type_names.size())));
   } else if (what < 17) {
     tell(node, entity, {.after = endings[is_durable(entity) ? 0 : chance_.below(endings.size())]});
   } else if (what < 19) {
@@ -199,9 +196,8 @@ bool Clients::wait_until(std::int64_t within_ms, const std::function<std::string
 
 std::string Clients::disorder_of_asks() {
   for (const std::size_t node : hosts_.serving()) {
-    for (const auto& [number, ask] : waiting_) {
-      if (ask.host == hosts_.host(node)->uid() && (!ask.may_hang || oracle_.is_gentle()))
-        return "ask " + std::to_string(number) + " has not ended";
+    for (const auto& [number, host] : waiting_) {
+      if (host == hosts_.host(node)->uid()) return "ask " + std::to_string(number) + " has not ended";
     }
   }
   return "";

@@ -27,6 +27,8 @@ class Clients {
   };
   std::uint64_t tell(std::size_t node, const std::string& entity, const Extra& extra);
   std::uint64_t ask(std::size_t node, const std::string& entity, const Extra& extra);
+  // An ask that `entity` forwards to `target`.
+  std::uint64_t forward(std::size_t node, const std::string& entity, const std::string& target);
   void add_record(const std::string& entity);
   // How the ask has ended: its reply, or "not: " and why. None while it waits.
   std::optional<std::string> outcome(std::uint64_t ask) const;
@@ -42,15 +44,9 @@ class Clients {
   std::uint64_t answers() const { return answers_; }
 
  private:
-  struct Waiting {
-    Uid host;
-    bool may_hang = false;  // it was forwarded, and the host that it went to then may die unnoticed
-  };
-
   std::string draw_entity(std::size_t type);
   void send_something();
   void carry(std::size_t node, const std::string& entity);
-  void forward(std::size_t node, const std::string& entity);
   std::string sent_by(const std::string& entity, std::uint64_t carrier);
   std::uint64_t draw_number(std::size_t node, const std::string& entity, MessageOracle::Kind kind);
   void put_tell(std::size_t node, const std::string& entity, std::uint64_t number,
@@ -73,7 +69,7 @@ class Clients {
   HostsWorld& hosts_;
   Chance& chance_ = hosts_.chance();
   MessageOracle& oracle_ = hosts_.oracle();
-  std::map<std::uint64_t, Waiting> waiting_;
+  std::map<std::uint64_t, Uid> waiting_;  // asks, with their hosts
   std::map<std::uint64_t, std::string> outcomes_;
   std::map<std::string, Numbers> seen_;  // by the looks at durable entities
   std::uint64_t answers_ = 0;

@@ -185,11 +185,9 @@ void Host::hear(std::uint32_t lane, const lanes::ShardEvent& event) {
   const std::string name = shard.type().name + "/" + std::to_string(event.shard.value);
   if (event.kind == lanes::ShardEvent::Kind::opened) {
     around_.trace(node_, "has opened " + name + " on lane " + std::to_string(lane));
-    if (logs_.has_failed()) around_.oracle.has_forgotten(uid_);
     if (!shard.is_open()) around_.oracle.breach(name + " is reported open before its log is read");
   } else if (event.kind == lanes::ShardEvent::Kind::taken) {
     around_.trace(node_, "has lost " + name);
-    around_.oracle.has_forgotten(uid_);
   }
   keeper_->hear(event);
 }

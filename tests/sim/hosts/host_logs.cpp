@@ -75,7 +75,7 @@ bool HostLogs::work(std::size_t log) {
     const Landing landing = fails_ ? failures[chance_.below(failures.size())] : Landing::acknowledged;
     if (!clients_[log]->land(partition, landing)) continue;
     has_landed = true;
-    if (std::exchange(fails_, false)) has_failed_ = true;
+    fails_ = false;
   }
   return has_landed || clients_[log]->has_news();
 }

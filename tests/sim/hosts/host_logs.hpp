@@ -37,7 +37,6 @@ class HostLogs {
   // Kafka fails one of the next writes. A file log is not affected.
   void fail_a_write() { fails_ = true; }
   void heal() { fails_ = false; }
-  bool has_failed() const { return has_failed_; }
   // The host dies in the middle of what its logs have to do: a write may be torn, a sync left out.
   void die();
 
@@ -49,7 +48,6 @@ class HostLogs {
   std::vector<journal::FileLaneLog*> files_;
   std::vector<MemoryClient*> clients_;
   bool fails_ = false;
-  bool has_failed_ = false;
 };
 
 }  // namespace shoal::sim::hosts

@@ -120,10 +120,10 @@ void HostsWorld::step(std::size_t node, std::span<const cluster::MemberEvent> ev
     while (const auto section = incoming->take()) deliver(node, from, *section);
   }
   host.step(events);
+  check_doubts(host);
   const auto view = host.keeper().view();
   if (const std::uint64_t now = signature_of(*view); std::exchange(signatures_[node], now) != now) {
     ++changes_;
-    if (host.logs().has_failed()) oracle_.has_forgotten(host.uid());
     if (plan_.trace != nullptr) trace(node, "has table " + text_of_table(*view->table, nodes_));
   }
   if (host.keeper().may_leave() && released_.insert(host.uid()).second) world_.release_leave(node);
@@ -159,8 +159,15 @@ void HostsWorld::run_for(std::int64_t length_ms) {
   }
 }
 
+void HostsWorld::check_doubts(const Host& host) {
+  const auto in_doubt = [](const lanes::LaneCounters& lane) { return lane.remote.in_doubt.load(); };
+  if (oracle_.is_gentle() && host.sum(in_doubt) > 0) oracle_.breach("messages are in doubt without a fault");
+}
+
 void HostsWorld::remove(std::size_t node) {
   for (const auto& [from, incoming] : ways_[hosts_[node]->uid()]) incoming->break_until(INT64_MAX);
+  check_doubts(*hosts_[node]);
+  oracle_.has_ended(hosts_[node]->uid());
   former_dead_letters_ += hosts_[node]->sum(dead_letters_of);
   hosts_[node]->logs().die();
   hosts_[node].reset();

@@ -64,6 +64,7 @@ class HostsWorld final : private Program {
 
   std::shared_ptr<Way> way(Uid from, Uid to);
   void deliver(std::size_t node, Uid from, const std::string& section);
+  void check_doubts(const Host& host);
   void remove(std::size_t node);
   std::optional<std::size_t> node_of(Uid uid) const;
 

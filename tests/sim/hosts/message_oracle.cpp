@@ -22,7 +22,7 @@ bool MessageOracle::is_reliable(const Letter& letter) const {
 
 std::uint64_t MessageOracle::will_send(const Letter& letter) {
   const std::uint64_t number = sent_.size() + 1;
-  sent_[number] = {.letter = letter, .holders = {letter.client}};
+  sent_[number] = {.letter = letter};
   if (!is_durable(letter.entity)) return number;
   LaneOracle::Note note;
   note.entity = letter.entity;
@@ -81,14 +81,19 @@ void MessageOracle::ran_without_log(Uid host, const std::string& entity, std::ui
     breach(name_of_message(number, sent.letter) + " runs twice");
 }
 
+// None while nobody has seen the turn that sends it.
+Uid MessageOracle::sender_of(const Letter& letter) const {
+  return letter.carrier == 0 ? letter.client : sent_.at(letter.carrier).host;
+}
+
 void MessageOracle::has_forgotten(Uid host) {
   for (auto& [number, sent] : sent_) {
     // A durable turn that nobody has seen may count all the same, and its plain tells never leave.
-    const Sent* carrier = sent.letter.carrier == 0 ? nullptr : &sent_.at(sent.letter.carrier);
-    const bool has_sent_it =
-        carrier != nullptr &&
-        (carrier->host == host || (carrier->host == Uid{} && is_durable(carrier->letter.entity)));
-    if (has_sent_it || sent.holders.contains(host)) sent.is_forgotten = true;
+    const Uid sender = sender_of(sent.letter);
+    const bool may_have_sent_it = sender == Uid{} && sent.letter.carrier != 0 &&
+                                  is_durable(sent_.at(sent.letter.carrier).letter.entity);
+    if (sender == host || may_have_sent_it) sent.is_forgotten = true;
+    if (sent.holders.contains(host)) sent.is_forgotten_by_holder = true;
   }
 }
 
@@ -144,6 +149,7 @@ void MessageOracle::check_losses(std::uint64_t dead_letters) {
       return breach(name_of_message(number, letter) + " is lost");
     ++lost_;
     if (letter.kind == Kind::ask || sent.is_forgotten) continue;
+    if (sent.is_forgotten_by_holder && ended_.contains(sender_of(letter))) continue;
     ++to_count;
     uncounted += " " + std::to_string(number);
   }

@@ -51,8 +51,10 @@ class MessageOracle {
   // Without a journal a handover may be lost with its coordinator.
   void let_records_repeat() { may_repeat_ = true; }
   bool is_gentle() const { return is_gentle_; }
-  // The host has crashed, lost a log, or left unconfirmed: nobody can count the messages that it had.
+  // The host has crashed, or left unconfirmed: nobody can count the messages that it had sent.
   void has_forgotten(Uid host);
+  // However it has ended, it can't count those of its messages that another host forgets.
+  void has_ended(Uid host) { ended_.insert(host); }
 
   // In quiet. `last`: what each durable entity has. `dead_letters`: of all hosts since the last call.
   void check(const std::map<std::string, Numbers>& last, std::uint64_t dead_letters);
@@ -69,8 +71,9 @@ class MessageOracle {
     Uid host{};
     Uid first_left{};  // the host from which it has first gone to another one
     std::set<Uid> holders{};
-    std::size_t place = 0;  // among the turns of its entity, from 1
-    bool is_forgotten = false;
+    std::size_t place = 0;      // among the turns of its entity, from 1
+    bool is_forgotten = false;  // by its sender
+    bool is_forgotten_by_holder = false;
     bool is_settled = false;  // it has been checked for loss
   };
   // The messages of one stream keep their order: a host, and an entity that sends.
@@ -79,6 +82,7 @@ class MessageOracle {
   void ran_without_log(Uid host, const std::string& entity, std::uint64_t number);
   bool is_reliable(const Letter& letter) const;
   Uid sending_host(const Sent& sent) const;
+  Uid sender_of(const Letter& letter) const;
   void check_order(const std::string& entity, const Numbers& turns);
   void check_losses(std::uint64_t dead_letters);
 
@@ -86,6 +90,7 @@ class MessageOracle {
   std::map<std::uint64_t, Sent> sent_;
   std::map<std::string, Numbers> turns_;  // by entity
   std::set<std::uint64_t> replied_;       // asks of entities
+  std::set<Uid> ended_;
   std::uint64_t lost_ = 0;
   bool is_gentle_ = true;
   bool may_repeat_ = false;

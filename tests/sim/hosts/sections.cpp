@@ -37,7 +37,7 @@ std::vector<Entry> entries_of(std::string_view section) {
     entry.is_credit = read.is_credit;
     entry.kind = read.parts.kind;
     entry.is_awaited = read.parts.reply_to.somebody();
-    entry.body = to_view(read.parts.body);
+    if (entry.kind != lanes::EnvelopeKind::forwarded) entry.body = to_view(read.parts.body);
     entry.decision = read.decision;
     const std::string id =
         read.parts.id.empty() ? std::to_string(read.parts.shard.value) : std::string(read.parts.id);
@@ -49,7 +49,8 @@ std::vector<Entry> entries_of(std::string_view section) {
 }
 
 std::string text_of_section(std::string_view section) {
-  constexpr std::array kinds = {"tell", "ask", "reply", "acknowledgement", "marker", "returned", "echo"};
+  constexpr std::array kinds = {"tell", "ask",   "reply",  "acknowledgement", "marker",   "returned",
+                                "echo", "pause", "resume", "farewell echo",   "farewell", "forwarded"};
   std::string text;
   for (const Entry& entry : entries_of(section)) {
     text += entry.is_credit

@@ -118,16 +118,38 @@ void asks_end_when_their_home_dies(HostsWorld& hosts, Clients& clients) {
   hosts.host(2)->stall(Host::Part::lane_logs, 60'000);
   const std::uint64_t stashed = clients.ask(0, entity_at(hosts, 2, "script/g"), {.before = "gate;"});
   const std::uint64_t uncounted = clients.ask(0, durable, {});
+  const std::uint64_t forwarded = clients.forward(0, entity_at(hosts, 1, "script/a"), durable);
   hosts.run_for(100);
   hosts.crash(2);
   const auto is_noticed = [&] { return hosts.world().is_seen_gone(0, 2) ? "" : "nobody notices a crash"; };
   if (!clients.wait_until(30'000, is_noticed)) return;
-  for (const std::uint64_t ask : {stashed, uncounted}) {
+  for (const std::uint64_t ask : {stashed, uncounted, forwarded}) {
     if (!wait_for_outcome(clients, ask, 40)) return;
     if (clients.outcome(ask).value_or("").find("may have run") == std::string::npos)
       return hosts.oracle().breach("an asker is not told that its ask may have run");
   }
   if (wait_for_reply(hosts, clients, clients.ask(0, durable, {}), 4'000)) clients.check_in_quiet();
+}
+
+// One tell has run. One waits in a stash, and the turn of one waits for the log: these two are lost.
+void tells_are_counted_when_their_home_dies(HostsWorld& hosts, Clients& clients) {
+  if (!begin_with(3, hosts, clients)) return;
+  clients.check_in_quiet();
+  const std::uint64_t before = hosts.dead_letters();
+  const std::string well = entity_at(hosts, 2, "script/a");
+  clients.tell(0, well, {});
+  if (!wait_for_reply(hosts, clients, clients.ask(0, well, {}), 1'000)) return;
+  clients.tell(0, entity_at(hosts, 2, "script/g"), {.before = "gate;"});
+  hosts.run_for(50);
+  hosts.host(2)->stall(Host::Part::lane_logs, 60'000);
+  clients.tell(0, entity_at(hosts, 2, "board/a"), {});
+  hosts.run_for(400);
+  hosts.crash(2);
+  if (!clients.wait_until(60'000, [&] { return hosts.disorder_of_shards(); })) return;
+  clients.check_in_quiet();
+  // Each of the sender's lanes that has tells in doubt adds one dead letter for them.
+  const std::uint64_t counted = hosts.dead_letters() - before;
+  if (counted < 3 || counted > 4) hosts.oracle().breach("two lost tells count as " + std::to_string(counted));
 }
 
 // Its membership, its keeper and its logs go on.
@@ -139,11 +161,14 @@ void owner_without_turns_is_forced(HostsWorld& hosts, Clients& clients) {
   if (!wait_for_reply(hosts, clients, clients.ask(0, entity, {}), 1'000)) return;
   hosts.host(2)->stall(Host::Part::lanes, 4 * handover_timeout_ms);
   const std::uint64_t stuck = clients.ask(0, entity, {});
+  const std::uint64_t forwarded =
+      clients.forward(0, entity_at(hosts, 1, "script/a"), entity_at(hosts, 2, "board/a"));
+  hosts.run_for(50);
   hosts.leave(2);
   clients.send_for(1'000);
   const std::uint64_t next = clients.ask(0, entity, {});
   if (!wait_for_reply(hosts, clients, next, handover_timeout_ms + 1'000) ||
-      !wait_for_outcome(clients, stuck, 0))
+      !wait_for_outcome(clients, stuck, 0) || !wait_for_outcome(clients, forwarded, 1'000))
     return;
   if (clients.send_until(30'000, [&] { return hosts.disorder_of_shards(); })) clients.check_in_quiet();
 }
@@ -262,6 +287,7 @@ const std::vector<Scenario>& stories() {
       {"away_and_back_at_once", away_and_back_at_once, 8, 4},
       {"tokens_outlast_their_asker", tokens_outlast_their_asker, 4, 3},
       {"asks_end_when_their_home_dies", asks_end_when_their_home_dies, 4, 3},
+      {"tells_are_counted_when_their_home_dies", tells_are_counted_when_their_home_dies, 4, 3},
       {"owner_without_turns_is_forced", owner_without_turns_is_forced, 4, 3},
       {"moves_without_a_commit", moves_without_a_commit, 2, 3},
       {"given_back_without_a_commit", given_back_without_a_commit, 4, 3},

@@ -28,6 +28,7 @@ class ThreeHosts : public testing::Test {
     std::mutex receiving;
     std::atomic<LinkState> state{LinkState::works};  // of the links to it
     bool is_reachable = true;
+    bool is_member = true;
   };
 
   struct DirectLink final : HostLink {
@@ -83,7 +84,7 @@ class ThreeHosts : public testing::Test {
     homes->types[hosts_[index].type->number] = table_;
     homes->goes_on = goes_on_;
     for (std::uint32_t other = 0; other < hosts_.size(); ++other) {
-      if (other == index) continue;
+      if (other == index || !hosts_[other].is_member) continue;
       homes->members.push_back({other + 1, "host-" + std::to_string(other), hosts_[other].is_reachable,
                                 std::make_shared<DirectLink>(index + 1, hosts_[other])});
     }
@@ -244,6 +245,86 @@ TEST_F(ThreeHosts, WhatALostHomeMayHaveTakenIsNotSentAgainAndTheRestGoesToTheNew
   settle(1, 2);
   EXPECT_EQ(notes.get(), "kept");
   EXPECT_EQ(counted(0, &RemoteCounters::in_doubt), 2U);
+}
+
+TEST_F(ThreeHosts, AnAskThatWasForwardedEndsWhenItsSecondHomeIsLost) {
+  auto forwarded = ask(0, "a1", "forward b2 token|note taken");
+  EXPECT_TRUE(comes_true([&] { return ask(1, "b2", "read").get() == "taken"; }));
+  hosts_[2].is_reachable = false;
+  publish();
+  EXPECT_THAT(forwarded.get(), testing::HasSubstr("may have run"));
+}
+
+TEST_F(ThreeHosts, ATellThatWaitsForItsShardIsCountedWhenItsHomeIsRemoved) {
+  table_[1] = {3, ++decision_, true, ""};
+  publish();
+  tell(0, "a1", "note waits");
+  EXPECT_TRUE(comes_to(2, &RemoteCounters::received, 1));
+  // More than a window makes the lane of that shard pay at once.
+  for (int i = 0; i < 4; ++i) ask(0, "a1", "reply " + std::string(1'000'000, 'x'));
+  EXPECT_TRUE(comes_to(2, &RemoteCounters::received, 5));
+  hosts_[2].is_member = false;
+  publish_to(0);
+  EXPECT_TRUE(comes_to(0, &RemoteCounters::in_doubt, 5));
+}
+
+TEST_F(ThreeHosts, ATellThatGoesBackToADeadHostIsCountedWhenThatIsRemoved) {
+  tell(0, "a1", "gate g");
+  EXPECT_EQ(ask(0, "a1", "reply stashed").get(), "stashed");
+  hosts_[0].state = LinkState::swallows;
+  table_[1] = {3, ++decision_, false, ""};
+  publish_to(1);
+  close(1, 1);
+  hosts_[0].is_member = false;
+  publish_to(1);
+  EXPECT_TRUE(comes_to(1, &RemoteCounters::in_doubt, 1));
+}
+
+TEST_F(ThreeHosts, AShardThatStillOpensPausesItsSendersAndDropsNothing) {
+  table_[1] = {3, ++decision_, true, ""};
+  publish();
+  const std::string filling = ";loud " + std::string(1'000'000, 'x');
+  std::string notes;
+  std::uint64_t number = 0;
+  const auto tell_next = [&] {
+    notes += (notes.empty() ? "" : ",") + std::to_string(++number);
+    tell(0, "a1", "note " + std::to_string(number) + filling);
+    return comes_true(
+        [&] { return counted(2, &RemoteCounters::received) + counted(0, &RemoteCounters::held) == number; });
+  };
+  while (counted(0, &RemoteCounters::held) < 16 && number < 64) ASSERT_TRUE(tell_next());
+  ASSERT_EQ(counted(0, &RemoteCounters::held), 16U);
+  EXPECT_THAT(ask(0, "a1", "reply" + filling).get(),
+              testing::AllOf(testing::StartsWith("overloaded"), testing::HasSubstr("still opens it")));
+  EXPECT_EQ(ask(0, "b2", "reply others").get(), "others");
+
+  // The home's own lanes are paused, too, and a table does not end that.
+  EXPECT_TRUE(comes_true([&] {
+    tell(2, "b1", "note own");
+    return counted(2, &RemoteCounters::held) > 0;
+  }));
+  publish();
+  open(1);
+  EXPECT_EQ(ask(0, "a1", "read").get(), notes);
+  EXPECT_THAT(ask(2, "b1", "read").get(), testing::StartsWith("own"));
+}
+
+TEST_F(ThreeHosts, WhatAPausedSenderHoldsGoesToTheNextHomeBehindWhatComesBack) {
+  table_[1] = {3, ++decision_, true, ""};
+  publish();
+  std::string notes;
+  for (std::uint64_t number = 1; counted(0, &RemoteCounters::held) == 0; ++number) {
+    ASSERT_LT(number, 64U);
+    notes += std::to_string(number) + ",";
+    tell(0, "a1", "note " + std::to_string(number) + ";loud " + std::string(1'000'000, 'x'));
+    ASSERT_TRUE(comes_true(
+        [&] { return counted(2, &RemoteCounters::received) + counted(0, &RemoteCounters::held) == number; }));
+  }
+  tell(0, "a1", "note last");
+  EXPECT_TRUE(comes_to(0, &RemoteCounters::held, 2));
+  close(1, 1);
+  settle(1, 1);
+  EXPECT_TRUE(comes_true([&] { return ask(1, "a1", "read").get() == notes + "last"; }));
 }
 
 TEST_F(ThreeHosts, AnAskerIsToldWhyItsShardCannotBeReached) {

@@ -97,11 +97,12 @@ TEST_F(SectionTest, AnEntryThatBreaksARuleIsDroppedAlone) {
   add({.kind = EnvelopeKind::ask, .id = "a"});
   add({.kind = EnvelopeKind::ask, .id = "a", .reply_to = {ReplyAddress::callback_lane, this_host, 0, 0}});
   add({.kind = EnvelopeKind::acknowledgement});
+  add({.kind = EnvelopeKind::forwarded, .reply_to = {1, this_host, 0, 1}});
   add({.id = "a", .body = to_bytes(body)});
   add({.id = "a"});
   const auto is_wrong = testing::HasSubstr("not of its kind");
   EXPECT_THAT(read(writer_.bytes()),
-              testing::ElementsAre(is_wrong, is_wrong, is_wrong, is_wrong, is_wrong, "taken"));
+              testing::ElementsAre(is_wrong, is_wrong, is_wrong, is_wrong, is_wrong, is_wrong, "taken"));
 }
 
 TEST_F(SectionTest, NoBeginningOfASectionIsTakenForAnEntry) {

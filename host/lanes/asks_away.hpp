@@ -1,0 +1,44 @@
+#pragma once
+// AsksAway: tells the askers of one lane when a host is lost that may have their ask. The lane knows where it
+// has sent an ask. A lane that sends another one's ask on to a host says so in a notice.
+//
+// Owned and used by one lane of a cluster. It keeps `asks_max` notices; the ask of one more ends by its
+// deadline when that host is lost.
+
+#include <functional>
+#include <vector>
+
+#include "host/lanes/ask_table.hpp"
+#include "host/lanes/lane_context.hpp"
+
+namespace shoal::lanes {
+
+class AsksAway {
+ public:
+  using IsLost = std::function<bool(const AskTarget&)>;
+
+  AsksAway(LaneContext& ctx, AskTable& asks) : ctx_(ctx), asks_(asks) {}
+
+  // This lane has put an ask there: its own, or one that an entity has forwarded.
+  void note(const Envelope& ask, AskTarget::Place place, HostIndex host);
+  // Another lane has sent an ask of this one to a host.
+  void hear(const Envelope& notice, const IsLost& is_lost);
+  // Ends the asks that were sent to such a target, by whichever lane.
+  void fail(const IsLost& is_lost);
+  // Forgets the notices of asks that have ended, and shows the targets of the others.
+  void tick(const std::function<void(const AskTarget&)>& visit);
+
+ private:
+  struct Hop {
+    ReplyAddress ask;
+    AskTarget target;
+  };
+
+  void fail_one(const ReplyAddress& address);
+
+  LaneContext& ctx_;
+  AskTable& asks_;
+  std::vector<Hop> hops_;
+};
+
+}  // namespace shoal::lanes
