@@ -63,8 +63,10 @@ bool Peer::settle_all() {
 bool Peer::exchange(std::int64_t now_ms) {
   remind(now_ms);
   for (std::size_t sent = 0; sent < frames_at_once; ++sent) {
-    hear(now_ms);
-    if (sent == 0 && connection_) watch(now_ms);
+    const Socket::Ready ready = connection_->socket.ready();
+    if (ready.in) hear(now_ms);
+    const bool has_events = connection_ && std::exchange(connection_->has_events, false);
+    if (has_events) watch(now_ms);
     if (!connection_ || !connection_->welcomed) break;
     if (outbox_.is_in_doubt()) {
       disconnect();
@@ -75,7 +77,6 @@ bool Peer::exchange(std::int64_t now_ms) {
       if (is_idle && outbox_.empty()) disconnect();
       return false;
     }
-    const Socket::Ready ready = connection_->socket.ready();
     if (ready.out) {
       outbox_.send_frame([this](auto pieces) { return connection_->socket.send(pieces); });
       connection_->used_ms = now_ms;
@@ -122,7 +123,7 @@ Result<void> Peer::connect(std::int64_t now_ms) {
   SHOAL_TRY(monitor, socket.monitor());
   SHOAL_TRYV(socket.connect(endpoint_of(link_->address())));
   around_.poller.add(socket.fd(), token_);
-  around_.poller.add(monitor.fd(), token_);
+  around_.poller.add(monitor.fd(), token_ | Poller::monitor_bit);
   const std::int64_t patience_ms = options.limits.connect_ms + options.limits.handshake_ms;
   connection_.emplace(
       Connection{std::move(monitor), std::move(socket), other, {}, now_ms + patience_ms, now_ms});

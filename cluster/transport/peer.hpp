@@ -58,6 +58,10 @@ class Peer {
   Peer& operator=(const Peer&) = delete;
 
   void put(Batch batch, cluster::Uid to) { outbox_.put(std::move(batch), to); }
+  // The monitor may have something.
+  void notice_monitor() {
+    if (connection_) connection_->has_events = true;
+  }
   // Does what can be done now. True: there is more that can.
   bool serve(std::int64_t now_ms);
   // When to serve it, if nothing else happens.
@@ -79,6 +83,7 @@ class Peer {
     std::int64_t deadline_ms = 0;    // for the welcome
     std::int64_t used_ms = 0;
     std::int64_t remind_ms = 0;  // when the next reminder is due
+    bool has_events = true;      // the monitor is to be read
   };
 
   bool exchange(std::int64_t now_ms);

@@ -12,6 +12,9 @@ inline constexpr std::int64_t never_ms = std::numeric_limits<std::int64_t>::max(
 
 class Poller {
  public:
+  // Set in the token of a socket's monitor or authenticator, whose token is else that of the socket.
+  static constexpr std::uint64_t monitor_bit = 1;
+
   Poller();
   ~Poller();
   Poller(const Poller&) = delete;

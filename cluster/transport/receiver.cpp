@@ -60,8 +60,8 @@ Receiver::Receiver(const Options& options, const SocketBounds& bounds, Socket li
 
 void Receiver::add_to(Poller& poller, std::uint64_t token) {
   poller.add(listener_.fd(), token);
-  poller.add(monitor_.fd(), token);
-  if (authenticator_) poller.add(authenticator_->fd(), token);
+  poller.add(monitor_.fd(), token | Poller::monitor_bit);
+  if (authenticator_) poller.add(authenticator_->fd(), token | Poller::monitor_bit);
 }
 
 void Receiver::close() {
@@ -72,17 +72,21 @@ void Receiver::close() {
 
 bool Receiver::serve(std::int64_t now_ms) {
   if (now_ms >= wakeup_ms()) acknowledge(now_ms);
+  if (std::exchange(has_events_, false)) watch(now_ms);
+  for (std::size_t i = 0; i < frames_at_once; ++i) {
+    if (!listener_.receive(parts_, listener_parts)) return false;
+    take_frame(now_ms);
+  }
+  return true;
+}
+
+void Receiver::watch(std::int64_t now_ms) {
   if (authenticator_) answer_questions(now_ms);
   while (monitor_.receive(parts_, listener_parts)) {
     if (connection_event(parts_) == ConnectionEvent::handshake_failed) {
       tally_.event(Tally::Event::handshake_failed);
     }
   }
-  for (std::size_t i = 0; i < frames_at_once; ++i) {
-    if (!listener_.receive(parts_, listener_parts)) return false;
-    take_frame(now_ms);
-  }
-  return true;
 }
 
 std::int64_t Receiver::wakeup_ms() const {

@@ -36,6 +36,8 @@ class Receiver {
                                                 Warnings& warnings);
 
   void add_to(Poller& poller, std::uint64_t token);
+  // The monitor or the authenticator may have something.
+  void notice_monitor() { has_events_ = true; }
   // Acknowledges what is due and takes what has come. True: there is more. [transport]
   bool serve(std::int64_t now_ms);
   // When to serve it, if nothing comes. [transport]
@@ -58,6 +60,7 @@ class Receiver {
            std::optional<Socket> authenticator, std::string bound_address, const AllowList& allow_list,
            Tally& tally, Warnings& warnings);
 
+  void watch(std::int64_t now_ms);
   void answer_questions(std::int64_t now_ms);
   void acknowledge(std::int64_t now_ms);
   void take_frame(std::int64_t now_ms);
@@ -83,6 +86,7 @@ class Receiver {
   ReceivingSessions sessions_;
   std::vector<ReceivingSessions::Session> due_;  // reused
   std::int64_t next_acknowledgement_ms_ = 0;
+  bool has_events_ = true;
   Heard heard_;
   std::array<Inbox, channels> inboxes_;
   std::array<bool, channels> arrived_{};

@@ -14,9 +14,11 @@ namespace {
 
 constexpr std::int64_t rest_max_ms = 60'000;
 constexpr std::size_t items_at_once = 4'096;
-// Tokens of the poller; a peer's is the address of its link.
+// Tokens of the poller; a peer's is the address of its link. Their monitors add `Poller::monitor_bit`.
 constexpr std::uint64_t wake_event = 0;
-constexpr std::uint64_t receiver_event = 1;
+constexpr std::uint64_t receiver_event = 2;
+
+thread_local const TransportLoop* running_loop = nullptr;
 
 std::int64_t now_ms() {
   return std::chrono::duration_cast<std::chrono::milliseconds>(
@@ -77,7 +79,9 @@ std::shared_ptr<Link> TransportLoop::link(const std::string& address) {
 }
 
 void TransportLoop::take(Channel channel, std::vector<Received>& received) {
-  if (receiver_->inbox(channel).take(received) && is_reliable(channel)) send_queue_->wake();
+  const bool is_acknowledgement_due = receiver_->inbox(channel).take(received) && is_reliable(channel);
+  // A hook that takes runs on the thread itself, which looks at what is due before it sleeps.
+  if (is_acknowledgement_due && running_loop != this) send_queue_->wake();
 }
 
 void TransportLoop::tell(Order order) {
@@ -127,17 +131,13 @@ void TransportLoop::stop(std::int64_t linger_ms) {
 
 void TransportLoop::run() {
   ::pthread_setname_np(::pthread_self(), "transport");
+  running_loop = this;
   std::vector<std::uint64_t> tokens;
   std::int64_t now = now_ms();
   do {
     poller_.wait(rest_ms(now), tokens);
     now = now_ms();
-    for (const std::uint64_t token : tokens) {
-      if (token == wake_event) send_queue_->clear_wake();
-      if (token == receiver_event) receiver_is_busy_ = true;
-      const auto found = peers_.find(reinterpret_cast<const Link*>(token));
-      if (found != peers_.end()) busy_.insert(found->second.get());
-    }
+    for (const std::uint64_t token : tokens) notice(token);
     obey();
     if (hand_out()) send_queue_->wake();
     serve(now);
@@ -148,6 +148,21 @@ void TransportLoop::run() {
   peers_.clear();
   // The links are closed, so what is still in the queue is given up.
   for (bool has_more = true; has_more;) has_more = hand_out();
+}
+
+// A look at a socket costs two system calls, so a monitor is read only when its descriptor has said so.
+void TransportLoop::notice(std::uint64_t token) {
+  const bool is_monitor = (token & Poller::monitor_bit) != 0;
+  token &= ~Poller::monitor_bit;
+  if (token == wake_event) {
+    send_queue_->clear_wake();
+  } else if (token == receiver_event) {
+    receiver_is_busy_ = true;
+    if (is_monitor) receiver_->notice_monitor();
+  } else if (const auto found = peers_.find(reinterpret_cast<const Link*>(token)); found != peers_.end()) {
+    busy_.insert(found->second.get());
+    if (is_monitor) found->second->notice_monitor();
+  }
 }
 
 void TransportLoop::obey() {

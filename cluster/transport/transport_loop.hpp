@@ -52,6 +52,7 @@ class TransportLoop {
   void tell(Order order);
 
   void run();
+  void notice(std::uint64_t token);
   void obey();
   bool hand_out();
   void serve(std::int64_t now_ms);
