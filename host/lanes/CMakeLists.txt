@@ -123,7 +123,7 @@ foreach(source ${sources})
   set(group lane)
   if(SHOAL_SANITIZER)
     set(group all)  # without optimization, much of a unit's time goes to what all three have
-  elseif(source MATCHES "^(remote/|durable/|turns/durable_turn|ledgers/(re|source|tell|unlogged))")
+  elseif(source MATCHES "^(remote|durable/|turns/durable_turn|ledgers/(re|source|tell|unlogged))")
     set(group durable)
   elseif(source MATCHES "^(entities/|eviction/|turns/|ledgers/(failure|stored))")
     set(group entities)

@@ -91,10 +91,10 @@ Error unreadable(std::string what) { return error(ErrorCode::invalid_argument, s
 
 void SectionWriter::begin(std::int64_t now_ns) {
   now_ns_ = now_ns;
-  size_ = section_header_bytes;
+  size_ = first_byte + section_header_bytes;
   if (bytes_.size() < size_) bytes_.resize(size_);
-  journal::store(bytes_.data(), section_version);
-  journal::store(bytes_.data() + 1, lane_);
+  journal::store(bytes_.data() + first_byte, section_version);
+  journal::store(bytes_.data() + first_byte + 1, lane_);
 }
 
 // Gives where the entry's fields go.

@@ -25,9 +25,13 @@ class SectionWriter {
   void add(std::uint16_t to_lane, const Credit& credit);
 
   // Valid until the next call.
-  std::string_view bytes() const { return {bytes_.data(), size_}; }
+  std::string_view bytes() const { return {bytes_.data() + first_byte, size_ - first_byte}; }
 
  private:
+  // The transport copies a section behind a header of a few bytes, and large blocks begin with a page. AMD's
+  // processors copy 15 times slower to a place that is 1 to 31 bytes further in its page than the source.
+  static constexpr std::size_t first_byte = 64;
+
   char* begin_entry(std::size_t bytes_max);
   void end_entry(const char* end);
 
@@ -35,7 +39,7 @@ class SectionWriter {
   std::uint16_t lane_;
   std::int64_t now_ns_ = 0;
   std::string bytes_;
-  std::size_t size_ = 0;
+  std::size_t size_ = first_byte;
 };
 
 // One entry of a section. Views point into the section, and `parts.tell` into the entry.
