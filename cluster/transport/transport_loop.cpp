@@ -1,6 +1,7 @@
 #include "cluster/transport/transport_loop.hpp"
 
 #include <pthread.h>
+#include <sched.h>
 
 #include <algorithm>
 #include <chrono>
@@ -20,11 +21,13 @@ constexpr std::uint64_t receiver_event = 2;
 
 thread_local const TransportLoop* running_loop = nullptr;
 
-std::int64_t now_ms() {
-  return std::chrono::duration_cast<std::chrono::milliseconds>(
+std::int64_t now_us() {
+  return std::chrono::duration_cast<std::chrono::microseconds>(
              std::chrono::steady_clock::now().time_since_epoch())
       .count();
 }
+
+std::int64_t now_ms() { return now_us() / 1'000; }
 
 std::uint64_t token_of(const Link* link) { return reinterpret_cast<std::uint64_t>(link); }
 
@@ -135,7 +138,7 @@ void TransportLoop::run() {
   std::vector<std::uint64_t> tokens;
   std::int64_t now = now_ms();
   do {
-    poller_.wait(rest_ms(now), tokens);
+    wait(now, tokens);
     now = now_ms();
     for (const std::uint64_t token : tokens) notice(token);
     obey();
@@ -148,6 +151,21 @@ void TransportLoop::run() {
   peers_.clear();
   // The links are closed, so what is still in the queue is given up.
   for (bool has_more = true; has_more;) has_more = hand_out();
+}
+
+void TransportLoop::wait(std::int64_t now_ms, std::vector<std::uint64_t>& tokens) {
+  const std::int64_t rest = rest_ms(now_ms);
+  std::int64_t at_us = now_us();
+  if (std::exchange(has_carried_, false)) spin_.carried(at_us);
+  while (rest > 0 && spin_.goes_on(at_us)) {
+    ::sched_yield();
+    poller_.wait(0, tokens);
+    const std::int64_t from_us = std::exchange(at_us, now_us());
+    spin_.yielded(from_us, at_us);
+    // A deadline may have come while another thread had the core.
+    if (!tokens.empty() || at_us / 1'000 >= now_ms + rest) return;
+  }
+  poller_.wait(rest, tokens);
 }
 
 // A look at a socket costs two system calls, so a monitor is read only when its descriptor has said so.
@@ -190,6 +208,7 @@ bool TransportLoop::hand_out() {
   for (const Channel channel : all_channels) {
     while (taken < items_at_once && send_queue_->take(channel, item)) {
       ++taken;
+      has_carried_ = has_carried_ || channel == Channel::user;
       Peer* peer = peer_of(item.link);
       if (peer == nullptr) {
         settle(*item.link, {std::move(item.batch), Fate::forgotten, item.to}, *around_);
@@ -220,6 +239,7 @@ void TransportLoop::serve(std::int64_t now_ms) {
 
 void TransportLoop::report() {
   const auto arrived = receiver_->take_arrived();
+  has_carried_ = has_carried_ || arrived[index_of(Channel::user)];
   for (const Channel channel : all_channels) {
     const bool must_wake = arrived[index_of(channel)] && receiver_->inbox(channel).must_wake();
     if (must_wake && hooks_.arrived) hooks_.arrived(channel);

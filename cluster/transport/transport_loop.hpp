@@ -19,6 +19,7 @@
 #include "cluster/transport/peer.hpp"
 #include "cluster/transport/receiver.hpp"
 #include "cluster/transport/send_queue.hpp"
+#include "cluster/transport/spin.hpp"
 #include "cluster/transport/transport.hpp"
 
 namespace shoal::transport {
@@ -52,6 +53,7 @@ class TransportLoop {
   void tell(Order order);
 
   void run();
+  void wait(std::int64_t now_ms, std::vector<std::uint64_t>& tokens);
   void notice(std::uint64_t token);
   void obey();
   bool hand_out();
@@ -76,6 +78,8 @@ class TransportLoop {
   // The thread's.
   Warnings warnings_;
   Poller poller_;
+  Spin spin_{options_.limits.spin_us};
+  bool has_carried_ = false;  // a batch of the channel `user`, in this round
   std::unique_ptr<ZeroMq> zeromq_;
   std::unique_ptr<Receiver> receiver_;
   std::vector<Change> new_changes_;

@@ -41,6 +41,7 @@ struct ClusterNodeOptions {
   cluster::Uid uid;             // that no process had before; 0: one is drawn
   std::vector<std::string> roles;
   std::optional<transport::Security> security;
+  std::int64_t spin_us = transport::Limits{}.spin_us;
   cluster::MembershipConfig membership;  // without seeds it waits for `join`
   std::unique_ptr<const cluster::DowningStrategy> strategy;
   // Hears of every change of the members and of the agreement on them. It must not wait. [membership]

@@ -44,6 +44,7 @@ Result<ClusterNodeOptions> options_of(const config::Config& config, cluster::Set
   options.bind = from.bind.empty() ? config::default_cluster_bind : from.bind;
   options.takes_any_port = from.bind.empty();
   options.advertise = from.advertise;
+  options.spin_us = from.spin_us;
   options.name = config.node.name;
   options.roles = from.roles;
   if (needs_journal(config)) options.roles.emplace_back(journal_role);

@@ -1,0 +1,45 @@
+#pragma once
+// Spin: says when the transport's thread looks for work instead of sleeping. Waking a thread on an idle core
+// costs more than all other work of a round trip, and the next message mostly comes a moment later.
+//
+// The thread spins only while batches of the channel `user` follow each other closely, and only on a core
+// that nobody else wants. Pure: time comes in, in microseconds of a steady clock.
+
+#include <algorithm>
+#include <cstdint>
+
+namespace shoal::transport {
+
+class Spin {
+ public:
+  static constexpr std::int64_t close_us = 1'000;  // two batches that are further apart cause no spin
+  static constexpr std::int64_t long_yield_us = 1'000;
+  static constexpr std::int64_t rest_us_max = 1'000'000;
+
+  // `spin_us`: how long it goes on after a batch; 0: never.
+  explicit Spin(std::int64_t spin_us) : spin_us_(spin_us) {}
+
+  // A batch was sent or has come.
+  void carried(std::int64_t now_us) {
+    if (now_us < close_until_us_ && now_us >= rest_until_us_) until_us_ = now_us + spin_us_;
+    close_until_us_ = now_us + close_us;
+  }
+
+  // The thread has offered its core to others for this time. A thread that sleeps is woken at once, but one
+  // that yields waits for the other's time slice. The rest keeps that loss to a hundredth of the time.
+  void yielded(std::int64_t from_us, std::int64_t now_us) {
+    if (now_us - from_us < long_yield_us) return;
+    until_us_ = now_us;
+    rest_until_us_ = now_us + std::min(100 * (now_us - from_us), rest_us_max);
+  }
+
+  bool goes_on(std::int64_t now_us) const { return now_us < until_us_; }
+
+ private:
+  std::int64_t spin_us_;
+  std::int64_t until_us_ = 0;
+  std::int64_t close_until_us_ = 0;
+  std::int64_t rest_until_us_ = 0;
+};
+
+}  // namespace shoal::transport
