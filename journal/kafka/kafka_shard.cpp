@@ -130,7 +130,10 @@ void KafkaShard::own() {
   if (chain_.checkpoint() && chain_.checkpoint()->offset > *chain_.first_offset())
     deletable_ = Deletable{chain_.checkpoint()->offset, counted_};
   delete_what_may_go();
-  if (claim_.decision.coordinator_epoch > 0) shared_.options.watch(request_.type);
+  const bool was_in_cluster = claim_.decision.coordinator_epoch > 0;
+  if (was_in_cluster) shared_.options.watch(request_.type);
+  // A member may take the shard back at once. Each of its fetches waits 100 ms if the beginning is gone.
+  skips_deletion_ = was_in_cluster && !request_.decision;
   fetch_on();
 }
 
@@ -249,7 +252,7 @@ void KafkaShard::count_front() {
     shared_.outcomes.emplace_back(Counted{shard_, epoch_, counted_});
   }
   if (front.marks.ends_checkpoint && chain_.checkpoint() &&
-      chain_.checkpoint()->begin == *front.marks.ends_checkpoint) {
+      chain_.checkpoint()->begin == *front.marks.ends_checkpoint && !std::exchange(skips_deletion_, false)) {
     deletable_ = Deletable{chain_.checkpoint()->offset, counted_};
   }
   make_reads_ready();

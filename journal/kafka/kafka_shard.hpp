@@ -205,6 +205,7 @@ class KafkaShard {
   std::optional<Reading> reading_;
   bool is_held_ = false;
   std::optional<Deletable> deletable_;
+  bool skips_deletion_ = false;  // below the next checkpoint
 
   Fetching fetching_ = Fetching::nothing;
   bool is_queued_ = false;  // to fetch

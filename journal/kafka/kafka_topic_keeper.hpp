@@ -36,7 +36,7 @@ class KafkaTopicKeeper {
     std::chrono::milliseconds timeout{5'000};  // of one topic
     std::chrono::milliseconds try_again_after{2'000};
     std::chrono::milliseconds look_again_after{10'000};  // at topics that were right
-    std::chrono::milliseconds ask_ends_after{250};
+    std::chrono::milliseconds ask_ends_after{100};
   };
 
   // Does not wait for a broker. [control]

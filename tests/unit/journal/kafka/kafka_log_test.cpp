@@ -169,6 +169,17 @@ TEST_F(KafkaLogTest, AnIdleOwnerFindsANewerClaimByTheEndOfItsPartition) {
   EXPECT_EQ(one_.failures.front().reason, LogFailure::newer_claim);
 }
 
+TEST_F(KafkaLogTest, WhoTakesAShardFromAClusterDeletesFromItsSecondCheckpointOn) {
+  one_.claim(Decision{5, 1});
+  two_.claim();
+  two_.checkpoint();
+  two_.settle();
+  EXPECT_EQ(kafka_.low(0), 0);
+  two_.checkpoint();
+  two_.settle();
+  EXPECT_GT(kafka_.low(0), 0);
+}
+
 TEST_F(KafkaLogTest, AZombiesRecordsAtTheEndCostTheOwnerNothing) {
   one_.claim();
   two_.claim(Decision{5, 1});
