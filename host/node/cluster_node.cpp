@@ -24,6 +24,7 @@ namespace {
 using process::steady_ms;
 using process::unix_ms;
 
+constexpr std::int64_t welcome_timeout_ms = 2'000;
 constexpr std::int64_t wait_ms_max = 60'000;
 constexpr std::int64_t forget_after_ms = 30'000;     // a farewell may still be on its way
 constexpr std::int64_t metrics_interval_ms = 1'000;  // the view of a large cluster is not made for each
@@ -268,7 +269,9 @@ void ClusterNode::run_orders() {
   for (const auto& order : orders) order();
 }
 
+// The member that was asked may have let this host in. Without a word it would stay there, unreachable.
 void ClusterNode::take_leave() {
+  if (membership_ && !membership_->is_member() && steady_ms() < welcome_due_ms_) return;
   const bool releases = releases_leave_.exchange(false);
   if (!begins_leave_.exchange(false) && !releases) return;
   if (membership_ && releases) membership_->release_leave(steady_ms(), outputs_);
@@ -326,6 +329,8 @@ void ClusterNode::follow() {
 
 // Messages that do not get through are lost: the protocol lives with that.
 void ClusterNode::send(const cluster::Send& send) {
+  if (send.message.kind == cluster::MessageKind::join && !begins_leave_ && !releases_leave_)
+    welcome_due_ms_ = steady_ms() + welcome_timeout_ms;
   auto& link = links_[send.address];
   if (!link) link = transport_->link(send.address);
   if (!link) return;

@@ -81,7 +81,8 @@ class ClusterNode final : public management::ClusterApi {
     const auto known = history_->view();
     return known->self.status == "Leaving" || known->self.status == "Exiting";
   }
-  // Makes this host `leaving`, as an operator would. A host that is no member has ended then. [any-thread]
+  // Makes this host `leaving`, as an operator would. A host that is no member has ended then; one that has
+  // just asked to join first waits for the answer. [any-thread]
   void begin_leave();
   // The host has no shards any more, and goes; `ended` says when. [any-thread]
   void leave();
@@ -150,6 +151,7 @@ class ClusterNode final : public management::ClusterApi {
   std::unique_ptr<cluster::Membership> membership_;  // null until it is to join
   cluster::Outputs outputs_;
   ChannelReader messages_{transport::Channel::membership};
+  std::int64_t welcome_due_ms_ = 0;  // until then a leave waits for the answer to a request to join
   std::vector<transport::Change> changes_;
   std::vector<transport::LifeSign> signs_;
   std::vector<management::ClusterEvent> events_;     // since the last `publish`

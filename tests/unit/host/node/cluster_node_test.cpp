@@ -9,6 +9,7 @@
 #include <chrono>
 #include <condition_variable>
 #include <deque>
+#include <functional>
 #include <future>
 
 #include "cluster/membership/wire.hpp"
@@ -39,7 +40,8 @@ std::int64_t steady_ms() {
 // A member whose membership moves only when it is told to: it can fall silent there and speak elsewhere.
 class HandMovedMember {
  public:
-  explicit HandMovedMember(const std::string& seed) {
+  // Without a seed it begins a cluster.
+  explicit HandMovedMember(const std::string& seed = "") {
     transport::Options options;
     options.bind = "tcp://127.0.0.1:0";
     options.self = {"by-hand", "", cluster::Uid{5}};
@@ -48,7 +50,7 @@ class HandMovedMember {
     EXPECT_TRUE(started.has_value()) << started.error().message;
     transport_ = std::move(started).value();
     cluster::MembershipConfig config;
-    config.join.seeds = {seed};
+    config.join.seeds = {seed.empty() ? address() : seed};
     auto profile =
         std::make_shared<const cluster::Profile>(cluster::Profile{"by-hand", address(), cluster::Uid{5}, {}});
     membership_ =
@@ -58,18 +60,22 @@ class HandMovedMember {
   }
 
   const std::string& address() const { return transport_->self().address; }
-  void move() {
+  // `before` sees each message before the membership does.
+  void move(const std::function<void(const cluster::Message&)>& before = [](const auto&) {}) {
     std::vector<transport::Received> received;
     transport_->take(transport::Channel::membership, received);
     for (const transport::Received& each : received) {
       for (const std::string_view bytes : each.batch) {
-        membership_->receive(cluster::decode(bytes).value(), each.from->address, steady_ms(), outputs_);
+        const cluster::Message message = cluster::decode(bytes).value();
+        before(message);
+        membership_->receive(message, each.from->address, steady_ms(), outputs_);
         follow();
       }
     }
     if (steady_ms() >= membership_->wakeup_ms()) membership_->tick(steady_ms(), outputs_);
     follow();
   }
+  const cluster::MemberTable& table() const { return membership_->table(); }
   void chat(const std::string& to) {
     static_cast<void>(transport_->send(to, transport::Channel::user, "hello"));
   }
@@ -196,6 +202,26 @@ TEST_F(ClusterNodeTest, WhoIsNoMemberYetLeavesAtOnce) {
   const auto node = start(options("lonely"));
   node->leave();
   EXPECT_TRUE(ends(*node, cluster::StopReason::left));
+}
+
+TEST_F(ClusterNodeTest, WhoLeavesWhileItsWelcomeIsUnderWayIsSeenToGo) {
+  HandMovedMember seed;
+  seeds_ = {seed.address()};
+  const auto node = start(options("hasty"));
+  std::optional<cluster::Uid> joiner;
+  const auto leave_at_request = [&](const cluster::Message& message) {
+    if (message.kind != cluster::MessageKind::join || joiner) return;
+    joiner = message.from;
+    node->leave();
+    // An order is answered on the node's thread: the second one in a later round than the leave.
+    for (int order = 0; order < 2; ++order) static_cast<void>(explain(*node, "hasty"));
+  };
+  EXPECT_TRUE(wait_until([&] {
+    seed.move(leave_at_request);
+    return joiner && node->ended();
+  }));
+  const cluster::Member* known = seed.table().find(joiner.value_or(cluster::Uid{}));
+  EXPECT_TRUE(known == nullptr || known->state >= cluster::MemberState::leaving);
 }
 
 TEST_F(ClusterNodeTest, WhoIsGoneIsUnreachableThenDowned) {
