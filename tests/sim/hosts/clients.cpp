@@ -43,6 +43,15 @@ std::uint64_t Clients::ask(std::size_t node, const std::string& entity, const Ex
   return number;
 }
 
+std::uint64_t Clients::tell_through(std::size_t node, const std::string& entity, const std::string& target) {
+  const std::uint64_t carrier = draw_number(node, entity, Kind::tell);
+  const std::uint64_t number =
+      oracle_.will_send({.entity = target, .kind = Kind::tell, .carrier = carrier, .is_emitted = false});
+  put_tell(node, entity, carrier,
+           commands_of(entity, carrier, Kind::tell) + ";send " + target + " note " + std::to_string(number));
+  return number;
+}
+
 void Clients::put_tell(std::size_t node, const std::string& entity, std::uint64_t number,
                        const std::string& commands) {
   hosts_.trace(node, "tells " + entity + ": " + commands);

@@ -152,6 +152,25 @@ void tells_are_counted_when_their_home_dies(HostsWorld& hosts, Clients& clients)
   if (counted < 3 || counted > 4) hosts.oracle().breach("two lost tells count as " + std::to_string(counted));
 }
 
+// The sender has tried for so long that its next try is 20 s away.
+void reliable_tells_follow_at_once(HostsWorld& hosts, Clients& clients) {
+  if (!begin_with(3, hosts, clients)) return;
+  hosts.oracle().expect_faults();
+  const std::string target = entity_at(hosts, 2, "diary/a");
+  hosts.host(2)->stall(Host::Part::lanes, 60'000);
+  const std::uint64_t number = clients.tell_through(0, entity_at(hosts, 0, "diary/a"), target);
+  hosts.run_for(40'000);
+  hosts.crash(2);
+  const auto has_moved = [&] { return hosts.home_of(target, 0).value_or(2) != 2 ? "" : "the shard stays"; };
+  if (!clients.wait_until(10'000, has_moved)) return;
+  hosts.run_for(2'000);
+  const std::uint64_t look = clients.ask(0, target, {});
+  if (!wait_for_reply(hosts, clients, look, 2'000)) return;
+  if (std::ranges::count(numbers_of(clients.outcome(look).value_or("")), number) != 1)
+    return hosts.oracle().breach("a reliable tell waits although its target has a new home");
+  clients.check_in_quiet();
+}
+
 // Its membership, its keeper and its logs go on.
 void owner_without_turns_is_forced(HostsWorld& hosts, Clients& clients) {
   if (!begin_with(3, hosts, clients)) return;
@@ -288,6 +307,7 @@ const std::vector<Scenario>& stories() {
       {"tokens_outlast_their_asker", tokens_outlast_their_asker, 4, 3},
       {"asks_end_when_their_home_dies", asks_end_when_their_home_dies, 4, 3},
       {"tells_are_counted_when_their_home_dies", tells_are_counted_when_their_home_dies, 4, 3},
+      {"reliable_tells_follow_at_once", reliable_tells_follow_at_once, 2, 3},
       {"owner_without_turns_is_forced", owner_without_turns_is_forced, 4, 3},
       {"moves_without_a_commit", moves_without_a_commit, 2, 3},
       {"given_back_without_a_commit", given_back_without_a_commit, 4, 3},

@@ -34,7 +34,7 @@ TEST_F(GroupWatchTest, ItsOwnCommitsAreNoNews) {
 TEST_F(GroupWatchTest, ASecondHostIsNamedUntilItWasNotSeenForAWhile) {
   EXPECT_TRUE(look({{"t/0", Offset{5}, own}, {"t/1", Offset{5}, other}, {"t/2", Offset{5}, other}}));
   const auto is_named = ElementsAre(AllOf(HasSubstr("host b (process 20 on there) reads t/1 as group g, too"),
-                                          HasSubstr("stop one of them")));
+                                          HasSubstr("stop one of them, or make them one cluster")));
   EXPECT_THAT(watch_.warnings(), is_named);
   EXPECT_FALSE(look({{"t/0", Offset{5}, own}}, 40s));
   EXPECT_TRUE(look({{"t/0", Offset{5}, other}}, 50s));
