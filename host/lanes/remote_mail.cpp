@@ -263,8 +263,7 @@ void RemoteMail::run_farewells() {
   const auto is_done_with = [&](HostIndex host) { return !closes && !routes_.uses(host); };
   for (const LaneAddress& departed : farewells_.take_departed(is_done_with)) {
     routes_.retire(departed.host);
-    // Its echoes have answered for all tells, so a last credit that does not come leaves none in doubt.
-    queues_.take_tells_in_doubt(departed.host);
+    queues_.depart(departed.host);
     Envelope& echo =
         made.add({.kind = EnvelopeKind::farewell_echo, .message = MessageNumber{ctx_.options.lane_count}});
     echo.set_route(departed, 0);
@@ -293,6 +292,7 @@ void RemoteMail::cut(const std::vector<Routes::Target>& targets) {
       if (envelope.is_message() && !envelope.has_tell_mark()) put_back(host, envelope);
       return true;
     });
+    queues_.miss_echo(host);
     if (members_.is_lost(host)) doubt_tells_to(host);
   }
   asks_.fail([&decisions](const AskTarget& to) {

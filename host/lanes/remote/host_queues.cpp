@@ -238,6 +238,10 @@ std::uint64_t HostQueues::take_tells_in_doubt(HostIndex host) {
   return std::exchange(queue.sent_tells, 0);
 }
 
+void HostQueues::depart(HostIndex host) {
+  if (!queue_of(host).lacks_echo) take_tells_in_doubt(host);
+}
+
 std::vector<HostIndex> HostQueues::hosts_with_tells() const {
   std::vector<HostIndex> hosts;
   for (const auto& queue : queues_) {

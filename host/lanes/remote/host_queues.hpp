@@ -67,7 +67,11 @@ class HostQueues {
   void take_back(HostIndex host, const std::function<bool(Envelope&)>& takes);
   // The tells for which no credit has come. Each is counted once.
   std::uint64_t take_tells_in_doubt(HostIndex host);
-  // The hosts that have such tells.
+  // The lane no longer waits for an echo of the host.
+  void miss_echo(HostIndex host) { queue_of(host).lacks_echo = true; }
+  // The host leaves. Unless an echo is missing, its echoes have answered for the tells without a credit.
+  void depart(HostIndex host);
+  // The hosts that have tells without a credit.
   std::vector<HostIndex> hosts_with_tells() const;
   // All that waits, since the lane ends.
   EnvelopeBuffer take_all();
@@ -96,6 +100,7 @@ class HostQueues {
     HostIndex host = this_host;
     std::shared_ptr<HostLink> link;  // null: the lane has not heard of that host yet
     bool is_busy = false;            // it stands in `busy_`
+    bool lacks_echo = false;
     Backlog messages;
     Backlog answers;
     std::map<std::uint16_t, Owed> owed;  // by lane of that host

@@ -276,6 +276,21 @@ void forced_owner_sends_late(HostsWorld& hosts, Clients& clients) {
   if (clients.wait_until(30'000, [&] { return hosts.disorder_of_shards(); })) clients.check_in_quiet();
 }
 
+// A tell is on a way that stays broken. Its shard is given away, and its sender stops waiting for the echo
+// before it hears that the former home has ended.
+void home_ends_after_its_echo_was_given_up(HostsWorld& hosts, Clients& clients) {
+  if (!begin_with(3, hosts, clients)) return;
+  hosts.oracle().expect_faults();
+  hosts.break_way(0, 2, 600'000);
+  clients.tell(0, entity_at(hosts, 2, "script/a"), {});
+  clients.ask(0, entity_at(hosts, 1, "script/a"), {});
+  hosts.run_for(20);
+  hosts.leave(2);
+  hosts.run_for(100);
+  hosts.host(0)->stall(Host::Part::keeper, 3 * handover_timeout_ms);
+  if (clients.wait_until(30'000, [&] { return hosts.disorder_of_shards(); })) clients.check_in_quiet();
+}
+
 // The one lane of node 0 floods node 2, and asks node 1.
 void full_host_costs_one_hold(HostsWorld& hosts, Clients& clients) {
   if (!begin_with(3, hosts, clients)) return;
@@ -313,6 +328,7 @@ const std::vector<Scenario>& stories() {
       {"given_back_without_a_commit", given_back_without_a_commit, 4, 3},
       {"last_host_leaves_while_one_joins", last_host_leaves_while_one_joins, 2, 3},
       {"forced_owner_sends_late", forced_owner_sends_late, 2, 3},
+      {"home_ends_after_its_echo_was_given_up", home_ends_after_its_echo_was_given_up, 2, 3},
       {"full_host_costs_one_hold", full_host_costs_one_hold, 2, 3},
   };
   return all;
