@@ -14,8 +14,16 @@ Candidates::Candidates(TypeNumber type, const TypeShape& shape, const Roster& ro
     role_ = offer->role;
     if (entry->state != cluster::MemberState::up || entry->presence != Presence::reachable) continue;
     if (!role_.empty() && !entry->profile->has_role(role_)) continue;
-    members_.push_back({uid, report.lanes, offer->state_version});
+    members_.push_back(
+        {uid, report.lanes, offer->state_version, shape.has_log() && report.has_broken_journal});
   }
+  std::int64_t sound_version = -1;
+  for (const Member& member : members_) {
+    if (!member.is_broken) sound_version = std::max<std::int64_t>(sound_version, member.state_version);
+  }
+  std::erase_if(members_, [sound_version](const Member& member) {
+    return member.is_broken && member.state_version <= sound_version;
+  });
 }
 
 std::optional<MemberIndex> Candidates::index_of(Uid member) const {

@@ -1,6 +1,7 @@
 #pragma once
 // Candidates: the members that may be given shards of one type now, and where its shards should go. Such a
-// member is up and reachable, has the type's module with the same shape, and has its role.
+// member is up and reachable, has the type's module with the same shape, and has its role. A member whose
+// journal is broken is a candidate for a type with a log only if no sound one can take its place.
 //
 // It lives for one review of the planner.
 
@@ -41,6 +42,7 @@ class Candidates {
     Uid uid;
     std::uint32_t lanes;
     std::uint32_t state_version;
+    bool is_broken;
   };
 
   std::optional<MemberIndex> index_of(Uid member) const;

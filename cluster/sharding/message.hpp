@@ -95,6 +95,7 @@ struct Report {
   std::uint32_t lanes = 1;
   std::vector<Offer> offers;
   std::vector<LocalShard> shards;  // ascending keys
+  bool has_broken_journal = false;
 
   const Offer* find(TypeNumber type) const {
     const auto found = std::ranges::find(offers, type, &Offer::number);

@@ -182,6 +182,7 @@ void Planner::review_type(TypeNumber number, const HomeTable::Type& type) {
       --free_moves_;
     }
     follow_former(key, home, type.shape);
+    if (type.shape.has_log()) name_broken_journal(before, home);
     ++counts_[home.owner.member];
     if (home == before || update_bytes_ >= update_bytes) continue;
     if (!type.shape.has_log()) wait_for_other_holder(key, home);
@@ -266,6 +267,21 @@ void Planner::follow_former(ShardKey key, Home& home, const TypeShape& shape) {
   if (home.is_overdue) home.text = "its former home was late in closing it";
   home.former = {};
   home.is_overdue = false;
+}
+
+// Says why a shard has left such a member, or does not run there.
+void Planner::name_broken_journal(const Home& before, Home& home) const {
+  const auto is_broken = [this](Uid member) {
+    const auto report = reports_.find(member);
+    return report != reports_.end() && report->second.has_broken_journal;
+  };
+  if (is_broken(home.owner.member)) {
+    home.text =
+        roster_.name_of(home.owner.member) +
+        " cannot write its journal, and no other member can take over: see to its disk, and restart it";
+  } else if (home.owner.exists() && is_broken(before.owner.member)) {
+    home.text = roster_.name_of(before.owner.member) + " cannot write its journal";
+  }
 }
 
 // A coordinator without a log knows only from the reports who else has a shard.

@@ -44,6 +44,7 @@ class Planner {
   bool awaits_heir() const;
   void decide(Home& home, Uid member, Cause cause) const;
   void follow_former(ShardKey key, Home& home, const TypeShape& shape);
+  void name_broken_journal(const Home& before, Home& home) const;
   void wait_for_other_holder(ShardKey key, Home& home) const;
   const LocalShard* reported(Uid member, ShardKey key) const;
   bool is_open(ShardKey key, const Home& home) const;

@@ -73,6 +73,10 @@ Result<void> Sharding::offer(std::vector<Offer> offers) {
   return success();
 }
 
+void Sharding::journal_broke() {
+  if (!std::exchange(has_broken_journal_, true)) owes_report_ = true;
+}
+
 Result<void> Sharding::receive(Uid from, const Message& message, std::int64_t now_ms) {
   if (!roster_.is_living(from)) return success();
   const std::uint64_t known = std::max(election_.epoch(), table_.version().number);
@@ -198,7 +202,8 @@ Report Sharding::make_report() const {
           .version = table_.version(),
           .lanes = config_.lanes,
           .offers = offers_,
-          .shards = region_.report()};
+          .shards = region_.report(),
+          .has_broken_journal = has_broken_journal_};
 }
 
 // The coordinator's own host gets its messages as all others do, but not over the network.
@@ -236,6 +241,11 @@ std::vector<std::string> Sharding::troubles(std::int64_t now_ms) const {
   } else if (table_.version().epoch < election_.epoch()) {
     found.push_back("coordinator " + roster_.name_of(election_.holder()) +
                     " has no table yet: it waits until every member has reported or is gone");
+  }
+  if (has_broken_journal_) {
+    found.emplace_back(
+        "this host cannot write its journal, so others take its durable shards if they can: see to its disk, "
+        "and restart it");
   }
   add_troubles_of_offers(table_, offers_, found);
   add_troubles_of_homes(table_, roster_, found);

@@ -31,6 +31,8 @@ class Sharding {
   void follow(const MembersView& view, std::int64_t now_ms) { roster_.follow(view, now_ms); }
   // All types whose modules this host has. invalid_argument: a bound of home.hpp is passed; nothing changes.
   Result<void> offer(std::vector<Offer> offers);
+  // This host's journal writes nothing more. Its shards with a log go to other members, if any can run them.
+  void journal_broke();
   // The host does not know its types yet. It gets the table, and the coordinator hears nothing of it until
   // `release_reports`. Requires: no step was made.
   void hold_reports() { holds_reports_ = true; }
@@ -76,6 +78,7 @@ class Sharding {
   HomeTable table_;
   Region region_;
   std::vector<Offer> offers_;
+  bool has_broken_journal_ = false;
 
   std::optional<Coordinator> coordinator_;
   Attempt last_attempt_;

@@ -183,6 +183,7 @@ void fields(Codec& codec, Field<Codec, Report>& report) {
   codec.list("shards", report.shards, cluster::wire_list_max);
   const auto disorder = std::ranges::adjacent_find(report.shards, std::greater_equal{}, &LocalShard::key);
   codec.require(disorder == report.shards.end(), "shards", "are out of order");
+  codec.choice("broken", report.has_broken_journal, true);
 }
 
 // Each element is a part: its size, then its fields.

@@ -101,6 +101,8 @@ void DurableShards::claim_refused(const journal::ClaimRefused& outcome) {
   spdlog::error("type {} shard {}: its log cannot be had, {}: {}", outcome.type, outcome.shard.value,
                 is_final ? "the shard stays closed here" : "it is tried again", outcome.message);
   revoke(shard, is_final ? After::nothing : After::claim);
+  if (outcome.reason == journal::ClaimRefusal::broken)
+    ctx_.report({ShardEvent::Kind::broken, shard.type_number(), shard.id()});
 }
 
 void DurableShards::read_chunk(const journal::ReadChunk& chunk) {

@@ -35,6 +35,7 @@ struct ShardEvent {
     opened,         // its log is read, and it runs; said again whenever it has had to read its log again
     taken,          // another claim of its log stands: it runs no more, and waits for the order to close
     state_version,  // its log holds states or events of `state_version`
+    broken,         // its lane's log writes nothing more, until the host starts again
   };
 
   Kind kind = Kind::opened;

@@ -61,6 +61,9 @@ void LocalShards::take(const lanes::ShardEvent& event, sharding::Region& region)
       if (event.standing) local.standing = to_sharding(*event.standing);
       begin_close(key, local, {});
       break;
+    case lanes::ShardEvent::Kind::broken:
+      has_broken_journal_ = true;
+      break;
     case lanes::ShardEvent::Kind::state_version:
       region.found_state_version(key, event.state_version);
       if (event.state_version > local.type->type->behaviour.state_version()) begin_close(key, local, {});

@@ -35,6 +35,8 @@ class LocalShards {
   void hear(const lanes::ShardEvent& event) { put(event); }  // [any-thread]
   // Tells the region all that the lanes have said.
   void answer(sharding::Region& region, std::int64_t now_ms);
+  // A lane has said that its log writes nothing more.
+  bool has_broken_journal() const { return has_broken_journal_; }
 
  private:
   struct Closed {
@@ -58,6 +60,7 @@ class LocalShards {
   const std::chrono::milliseconds close_limit_;
   const std::function<void()> wake_;
   std::map<sharding::ShardKey, Local> shards_;
+  bool has_broken_journal_ = false;
 
   std::mutex mutex_;  // of the answers
   std::vector<Answer> answers_;

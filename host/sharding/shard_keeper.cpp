@@ -74,6 +74,7 @@ Result<void> ShardKeeper::receive_section(cluster::Uid from, std::string_view by
 void ShardKeeper::step(sharding::Now now) {
   if (types_.offer(*options_.lanes, sharding_)) owes_homes_ = true;
   shards_.answer(sharding_.region(), now.ms);
+  if (shards_.has_broken_journal()) sharding_.journal_broke();
   if (log_) log_->poll(sharding_);
   do {
     outputs_.clear();

@@ -4,6 +4,7 @@ directory and a few shards; the list of shards and the sums of durable accounts 
 
 import os
 import pathlib
+import resource
 import signal
 import tempfile
 import unittest
@@ -38,6 +39,7 @@ class Homes(unittest.TestCase):
         node = {"shutdown_grace_ms": 120_000, **node}
         host = Member(name, self.ports["abc".index(name)], seeds, cluster, whole, **node)
         self.addCleanup(host.close)
+        host.enter = lambda: signal.signal(signal.SIGXFSZ, signal.SIG_IGN)  # a write fails instead
         return host.start()
 
     def three(self):
@@ -125,6 +127,27 @@ class Homes(unittest.TestCase):
         self.assertEqual(0, a.stop())
         a = self.member("a", tables={"types.account": {"durability": "events", "shards": 4}})
         self.wait_unready(a, "type account has 6 shards in the journal")
+
+    def test_the_shards_of_a_host_that_cannot_write_its_journal_go_to_the_others(self):
+        a, b, c = self.three()
+        self.add(b, 1)
+
+        def break_disk(host, homes):
+            def have_moved():
+                for account in ACCOUNTS:  # an answer needs a lease, and so a write
+                    b.ask("account", account, "look")
+                return b.open_shards("account") == homes
+
+            resource.prlimit(host.process.pid, resource.RLIMIT_FSIZE, (0, 0))
+            b.wait(have_moved, f"the shards have left {host.name}")
+            self.assertIn(f"{host.name} cannot write its journal", b.shoal("shard", "list", "account")[1])
+
+        break_disk(c, {"a": 3, "b": 3})
+        self.wait_unready(c, "this host cannot write its journal")
+        self.add(c, 2)
+        break_disk(a, {"b": 6})  # the coordinator
+        self.add(a, 3)
+        b.wait_shards("register", dict.fromkeys("abc", 2))
 
     def test_hosts_leave_one_after_the_other_and_all_together(self):
         a, b, c = self.three()

@@ -84,6 +84,34 @@ TEST_F(PlannerTest, ShardsOfAHostThatLeavesWaitForNeither) {
   EXPECT_EQ(shards_at(1), 40);
 }
 
+TEST_F(PlannerTest, AMemberWithABrokenJournalKeepsItsShardsOnlyWhileNoSoundOneCanRunThem) {
+  join(1, cars_shape(4));
+  review();
+  comply(1);
+  const Owner first = home_of(0).owner;
+  reports_[Uid{1}].has_broken_journal = true;
+  join(2, cars_shape(4));
+  reports_[Uid{2}].has_broken_journal = true;
+  join(3, cars_shape(4));
+  reports_[Uid{3}].offers.front().state_version = 0;
+  review();
+  EXPECT_EQ(home_of(0).owner, first);
+  EXPECT_THAT(home_of(0).text, testing::HasSubstr("host-1 cannot write its journal, and no other member"));
+  reports_[Uid{3}].offers.front().state_version = 1;
+  review();
+  comply(1);
+  EXPECT_EQ(shards_at(3), 4);
+  EXPECT_EQ(home_of(0).text, "host-1 cannot write its journal");
+}
+
+TEST_F(PlannerTest, ABrokenJournalMovesNoShardWithoutALog) {
+  join(1, cars_shape(4, Durability::none));
+  join(2, cars_shape(4, Durability::none));
+  reports_[Uid{1}].has_broken_journal = true;
+  review();
+  EXPECT_EQ(shards_at(1), 2);
+}
+
 TEST_F(PlannerTest, AReportFromBeforeTheDecisionReleasesNothing) {
   join(2, cars_shape(1, Durability::none));
   review();

@@ -17,7 +17,7 @@ Update sample_update() {
 
 Report sample_report() {
   const LocalShard shard{car_shard(1), {2, 3}, Phase::refused, 4, {5, 6}, "handover"};
-  return {1, 2, Uid{3}, {2, 4}, 5, {{cars, cars_shape(4), "back", 6}}, {shard}};
+  return {1, 2, Uid{3}, {2, 4}, 5, {{cars, cars_shape(4), "back", 6}}, {shard}, true};
 }
 
 std::string refusal_of(const std::string& bytes) {
