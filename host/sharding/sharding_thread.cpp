@@ -18,6 +18,8 @@ namespace {
 
 using transport::Channel;
 
+static_assert(lanes::HostLink::bytes_max <= transport::Limits{}.message_bytes_max);
+
 class TransportLink final : public lanes::HostLink {
  public:
   TransportLink(std::shared_ptr<transport::Link> link, cluster::Uid to) : link_(std::move(link)), to_(to) {}

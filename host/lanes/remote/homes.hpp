@@ -2,6 +2,7 @@
 // Homes: what the lanes are told of their cluster: where each shard is, and the way to each other member. It
 // is never changed once the lanes have it.
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -17,11 +18,13 @@ namespace shoal::lanes {
 // once, and in the order of one thread's calls, as long as both live. Neither call waits. [any-thread]
 class HostLink {
  public:
+  static constexpr std::size_t bytes_max = 2 * 1024 * 1024;
+
   virtual ~HostLink() = default;
   // False while there is no connection and something already waits for one. A lane then keeps its messages,
   // so that they can still go to a new home.
   virtual bool is_open() const = 0;
-  // False where there is no room. `bytes` are below 2 MiB.
+  // False where there is no room. `bytes` are `bytes_max` at most.
   virtual bool send(std::string_view bytes) = 0;
 };
 

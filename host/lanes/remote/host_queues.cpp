@@ -8,7 +8,12 @@
 namespace shoal::lanes {
 namespace {
 
-constexpr std::size_t section_bytes = 128 * 1024;                         // and one envelope more
+constexpr std::size_t section_bytes = 128 * 1024;  // and one envelope more
+// A section has room for the largest message, and for the largest record with its key and headers.
+constexpr std::size_t record_bytes = 1'100'000;
+constexpr std::size_t entry_fields_bytes = 64 * 1024;  // far more than names, id and numbers take
+static_assert(section_bytes + std::max(body_bytes_max, record_bytes) + entry_fields_bytes <=
+              HostLink::bytes_max);
 constexpr std::size_t backlog_kept_bytes = 2 * HostQueues::window_bytes;  // of memory, until the next tick
 constexpr std::int64_t link_retry_ns = ns_per_ms;
 // A host that has left still waits for replies, and one that has joined may ask before this lane knows it.
