@@ -49,6 +49,15 @@ void HostControl::reload_refused(const std::string& reason) {
   last_reload_ = {process::unix_ms(), false, config::mask_urls(reason), {}, {}};
 }
 
+void HostControl::look(ForeignTypes::Clock::time_point now) {
+  foreign_types_.look(now);
+  differences_.look(now);
+  const auto& hosts = options_.lanes->lane(LaneIndex{0}).options().hosts;
+  if (!hosts) return;
+  knows_sinks_ = differences_.has_tried_all();  // first, since an answer may come in between
+  hosts->set_sinks(differences_.sinks());
+}
+
 void HostControl::shut_down() {
   const std::lock_guard lock(mutex_);
   shutting_down_ = true;

@@ -62,10 +62,9 @@ class HostControl : public management::HostApi {
   void take_part(OtherMembers& others) { shards_.take_part(others); }
   // Now and then: learns the cluster's types whose modules are not here, and the members' sources and sinks.
   // [control]
-  void look(ForeignTypes::Clock::time_point now) {
-    foreign_types_.look(now);
-    differences_.look(now);
-  }
+  void look(ForeignTypes::Clock::time_point now);
+  // Whether the lanes know the sinks of all members that answer. [control]
+  bool knows_sinks() const { return knows_sinks_; }
 
   // From now on the host is not ready. [control]
   void shut_down();
@@ -119,6 +118,7 @@ class HostControl : public management::HostApi {
   ForeignTypes foreign_types_{shards_, *options_.lanes, *options_.types};
   const std::vector<std::string> sources_and_sinks_ = sources_and_sinks(*options_.config);
   MemberDifferences differences_{shards_};
+  bool knows_sinks_ = false;
   std::atomic<node::ClusterNode*> cluster_{nullptr};  // null: the host runs alone, or has not joined yet
   std::atomic<bool> refuses_messages_{false};
   mutable std::mutex mutex_;

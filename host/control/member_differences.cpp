@@ -10,6 +10,8 @@ namespace shoal::control {
 namespace {
 
 constexpr std::chrono::milliseconds status_timeout{3'000};
+constexpr std::string_view before_sink = "sink ";
+constexpr std::string_view behind_sink = " to topic ";
 
 std::optional<std::set<std::string>> lines_of_status(const Result<management::MemberAnswer>& answer) {
   if (!answer || !management::check_json(answer.value().body)) return std::nullopt;
@@ -30,7 +32,7 @@ std::vector<std::string> sources_and_sinks(const config::Config& config) {
       lines.push_back("source " + source.name + " from topic " + topic + " to type " + source.type);
   }
   for (const config::Sink& sink : config.sinks)
-    lines.push_back("sink " + sink.name + " to topic " + sink.topic);
+    lines.push_back(std::string(before_sink).append(sink.name).append(behind_sink).append(sink.topic));
   return lines;
 }
 
@@ -56,7 +58,29 @@ void MemberDifferences::look(Clock::time_point now) {
 void MemberDifferences::hear(std::uint64_t uid, const Result<management::MemberAnswer>& answer) {
   const auto lines = lines_of_status(answer);
   const std::lock_guard lock(mutex_);
-  if (const auto member = members_.find(uid); member != members_.end() && lines) member->second.lines = lines;
+  const auto member = members_.find(uid);
+  if (member == members_.end()) return;
+  member->second.is_tried = true;
+  if (lines) member->second.lines = lines;
+}
+
+bool MemberDifferences::has_tried_all() const {
+  const std::lock_guard lock(mutex_);
+  return !members_.empty() &&
+         std::ranges::all_of(members_, [](const auto& each) { return each.second.is_tried; });
+}
+
+std::vector<std::string> MemberDifferences::sinks() const {
+  const std::lock_guard lock(mutex_);
+  std::set<std::string> names;
+  for (const auto& [uid, member] : members_) {
+    if (!member.lines) continue;
+    for (const std::string& line : *member.lines) {
+      if (line.starts_with(before_sink))
+        names.insert(line.substr(before_sink.size(), line.rfind(behind_sink) - before_sink.size()));
+    }
+  }
+  return {names.begin(), names.end()};
 }
 
 std::vector<std::string> MemberDifferences::sentences() const {
@@ -75,7 +99,7 @@ std::vector<std::string> MemberDifferences::sentences() const {
     std::string& text = all.emplace_back(line + " is missing on");
     for (const std::string& name : lacking) text.append(" ").append(name).append(",");
     text += line.starts_with("source") ? " so the partitions of the shards there are not read"
-                                       : " so the shards there can't emit to it";
+                                       : " so emits to it wait there, or fail if their type is not durable";
     text += ": make the files alike";
   }
   return all;

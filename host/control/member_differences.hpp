@@ -29,12 +29,17 @@ class MemberDifferences {
   void look(Clock::time_point now);
   // A sentence for each source and sink that a member lacks, of those that have answered. [any-thread]
   std::vector<std::string> sentences() const;
+  // The names of the sinks of those that have answered. [any-thread]
+  std::vector<std::string> sinks() const;
+  // Whether each member has answered, or has failed to once. [any-thread]
+  bool has_tried_all() const;
 
  private:
   struct Member {
     std::string name;
     Clock::time_point due{};
     std::optional<std::set<std::string>> lines{};  // none: it has not answered
+    bool is_tried = false;
   };
 
   void hear(std::uint64_t uid, const Result<management::MemberAnswer>& answer);

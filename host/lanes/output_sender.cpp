@@ -26,6 +26,11 @@ OutputSender::OutputSender(LaneContext& ctx) : ctx_(ctx), reports_(reports_at_on
 bool OutputSender::send(Outbox& outbox) {
   while (!outbox.empty()) {
     const OutboxRecord record = outbox.front();
+    if (record.output == foreign_sink) {
+      if (Shard* shard = ctx_.origin_of(record.tag).shard) shard->journal()->emits().retain_foreign(record);
+      outbox.pop();
+      continue;
+    }
     const std::uint64_t tag = with_output(record.tag, record.output);
     const kafka::SendResult sent =
         ctx_.options.producer->send(ctx_.options.index, tag, ctx_.options.outputs[record.output].handle,

@@ -209,6 +209,53 @@ class ClusterSources(HostCase):
         topics.produce(self.bootstrap, "lacks", records(100), PYTHON)
         self.wait_unready(b, "by crc32 it would belong", "stop all members", "types.echo.partitioner")
 
+    def test_a_source_whose_message_the_type_does_not_have_holds_by_name(self):
+        self.begin("unknown")
+        self.produce("unknown", records(100))
+        hosts = [self.member(name, self.echo(message="nothing")) for name in "ab"]
+        for host in hosts:
+            self.wait_unready(host, "source 'records'", "type echo has no message 'nothing'")
+        hosts[0].wait_members({"a": "Up", "b": "Up"})
+        for host in hosts:
+            self.assertEqual(0, host.source()["in_total"])
+            self.assertEqual(0, host.stop(), host.log())
+        self.seeds = []
+        self.wait_done([self.member("a", self.echo())], 100)
+
+    def test_an_emit_of_a_durable_type_waits_for_a_home_that_has_its_sink(self):
+        self.begin("waits")
+        folder = tempfile.TemporaryDirectory(prefix="shoal-journal-")
+        self.addCleanup(folder.cleanup)
+        tables = {
+            "modules": [{"path": shoal_host.DURABLE_MODULE}],
+            "journal": {"directory": folder.name, "lease_ms": 100},
+            "types.account": {"durability": "events", "shards": 2},
+            "types.register": {"shards": 1, "role": "plain"},
+        }
+        sinks = [{"name": "alerts", "topic": "waits.out"}]
+        a = self.member("a", {**tables, "kafka": {"bootstrap_servers": self.bootstrap}, "sinks": sinks})
+        a.wait_shards("account", {"a": 2})
+        b = self.member("b", tables, {**PATIENT, "roles": ["plain"]})
+        b.wait_shards("account", {"a": 1, "b": 1})
+        keys = [f"key-{number}" for number in range(8)]
+        # `try` emits to alerts only if its emit to a sink that nobody has is refused.
+        for then in ("alert", "try"):
+            for key in keys:
+                code, reply = b.ask("account", key, "add", {"by": 1, "then": then})
+                self.assertEqual(200, code, reply)
+        self.wait_unready(b, "keeps outputs that cannot be sent", "sink 'alerts'")
+        b.wait_shards("register", {"b": 1})
+        code, problem = b.ask("register", "x", "add", {"by": 1, "then": "alert"})
+        self.assertNotEqual(200, code)
+        self.assertIn("alerts", problem["detail"])
+        self.assertEqual(0, b.stop(), b.log())
+        a.wait_equal({0: 2 * len(keys)}, lambda: topics.watermarks(self.bootstrap, "waits.out"), "all emits")
+        emits = topics.read(self.bootstrap, "waits.out")
+        for key in keys:
+            sums = [json.loads(one.value)["sum"] for one in emits if one.key == key.encode()]
+            self.assertEqual([1, 2], sums)
+        self.assertEqual({"shoal-emit-id"}, {name for one in emits for name in one.headers} - {"traceparent"})
+
     def test_a_module_is_told_of_the_partitions_that_leave(self):
         self.begin("kept")
         self.produce("kept", records(100))

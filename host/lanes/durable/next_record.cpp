@@ -62,12 +62,13 @@ void NextRecord::view_emits() {
   needs_.tells.add_emits(needs_.log.next(), emit_views_, header_views_);
 }
 
-void NextRecord::view_emit(const OutboxRecord& record) {
+void NextRecord::view_emit(OutboxRecord record) {
+  journal::Emit emit;
+  emit.sink = record.output == foreign_sink ? to_view(record.take_foreign_sink())
+                                            : std::string_view((*needs_.outputs)[record.output]);
   const std::size_t first = header_views_.size();
   for (const shoal_header& header : record.headers)
     header_views_.push_back({to_view(header.name), view_of(header.value)});
-  journal::Emit emit;
-  emit.sink = (*needs_.outputs)[record.output];
   emit.key = view_of(record.key);
   emit.value = view_of(record.value);
   emit.headers = std::span(header_views_).subspan(first);

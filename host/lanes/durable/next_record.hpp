@@ -123,7 +123,7 @@ class NextRecord {
 
   void add_reminders(const DurableTurn& recorded, std::string_view id);
   void view_emits();
-  void view_emit(const OutboxRecord& record);
+  void view_emit(OutboxRecord record);
   void clear();
 
   Needs needs_;

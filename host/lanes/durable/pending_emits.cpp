@@ -11,6 +11,7 @@
 
 #include "journal/hex.hpp"
 #include "shoal/base/assert.hpp"
+#include "shoal/base/bytes.hpp"
 
 namespace shoal::lanes {
 
@@ -83,6 +84,19 @@ void PendingEmits::retain_refused(const kafka::DeliveryReport& report) {
   log_refusal(emit);
   refused_.add(*id, std::move(emit), report.too_large);
   acknowledged(ticket_low);  // as far as the ledger goes
+}
+
+void PendingEmits::retain_foreign(OutboxRecord record) {
+  std::string sink(to_view(record.take_foreign_sink()));
+  RefusedEmits::Refused emit{
+      {std::move(sink), kafka::copy_of(record.key, record.value, record.headers, record.timestamp_ms)},
+      std::nullopt,
+      no_sink};
+  const auto id = id_of(emit.emit.record);
+  SHOAL_ASSERT(id.has_value());
+  log_refusal(emit);
+  refused_.add(*id, std::move(emit));
+  acknowledged(ticket_of(record.tag));  // as far as the ledger goes
 }
 
 // The host's log names the first refused emit only; the status shows all as long as they wait.

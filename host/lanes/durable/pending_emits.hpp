@@ -54,6 +54,8 @@ class PendingEmits {
 
   // The emit is retained, and sent again until Kafka takes it. Requires: the report has the record.
   void retain_refused(const kafka::DeliveryReport& report);
+  // The emit waits for a home that has its sink. Requires: its output is `foreign_sink`.
+  void retain_foreign(OutboxRecord record);
   const RefusedEmits& refused() const { return refused_; }
   // Puts the refused emits whose time has come into `outbox`.
   void send_refused(Outbox& outbox, std::int64_t now_ns);

@@ -1,8 +1,8 @@
 #pragma once
 // Hosts: short numbers for the hosts of a cluster, so that an envelope can name one. A number means something
-// in this process only; the wire and reply tokens have the uid.
+// in this process only; the wire and reply tokens have the uid. It also knows the members' sinks.
 //
-// One of a host, shared by all threads. Only `add` and `keep` take a lock. Bounded by `hosts_max`: then the
+// One of a host, shared by all threads. `find` and `uid_of` take no lock. Bounded by `hosts_max`: then the
 // oldest number of a host that is no member is used again.
 
 #include <array>
@@ -10,6 +10,8 @@
 #include <cstdint>
 #include <mutex>
 #include <optional>
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include "host/lanes/messages/envelope.hpp"
@@ -31,12 +33,17 @@ class Hosts {
   std::optional<HostIndex> find(std::uint64_t uid) const;
   std::uint64_t uid_of(HostIndex host) const { return uids_[host].load(std::memory_order_acquire); }
 
+  // The names of the sinks that any member has.
+  void set_sinks(std::vector<std::string> sinks);
+  bool has_sink(std::string_view name) const;
+
  private:
   std::array<std::atomic<std::uint64_t>, hosts_max> uids_{};
   std::atomic<std::size_t> count_{1};  // of the numbers that were ever given
 
-  std::mutex mutex_;  // of what follows
+  mutable std::mutex mutex_;  // of what follows
   std::vector<std::uint64_t> members_;
+  std::vector<std::string> sinks_;
   std::size_t last_ = this_host;
 };
 

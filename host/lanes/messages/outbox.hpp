@@ -19,6 +19,9 @@ inline constexpr std::size_t outbox_bytes_max = 64 * 1024 * 1024;
 // Where a record goes: the number of a sink, or of a source's dead-letter topic, in the lane's table of
 // outputs.
 using OutputIndex = std::uint32_t;
+// Of a durable entity's emit to a sink that only other members have. Such a record has one header more, at
+// the end, whose name is that of the sink.
+inline constexpr OutputIndex foreign_sink = UINT32_MAX;
 
 // A record to be sent. Views live until the outbox is changed.
 struct OutboxRecord {
@@ -28,6 +31,13 @@ struct OutboxRecord {
   shoal_bytes value;
   std::span<const shoal_header> headers;
   std::int64_t timestamp_ms;  // -1: the time it is sent
+
+  // Takes that header off, and gives the name. Requires: the output is `foreign_sink`.
+  shoal_bytes take_foreign_sink() {
+    const shoal_bytes name = headers.back().name;
+    headers = headers.first(headers.size() - 1);
+    return name;
+  }
 };
 
 // Whether key, value and headers together have at most `bytes_max` bytes; no sum wraps around.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <span>
 
+#include "host/lanes/messages/hosts.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::lanes {
@@ -64,6 +65,16 @@ struct TurnEffects {
     return all;
   }
 
+  // False where no member has the sink, or there is no log in which the emit could wait for that member.
+  static bool address_foreign_sink(Turn& turn, shoal_bytes sink, OutboxRecord& record) {
+    const Hosts* hosts = turn.options_.hosts;
+    if (turn.durable_ == nullptr || hosts == nullptr || !hosts->has_sink(to_view(sink))) return false;
+    turn.headers_.push_back({sink, null_bytes});  // `headers_of` has put the others there
+    record.headers = turn.headers_;
+    record.output = foreign_sink;
+    return true;
+  }
+
   static shoal_status emit(const shoal_turn* abi, const shoal_emit* emit) {
     if (!legal(abi, SHOAL_EFFECT_EMIT)) return SHOAL_STATUS_WRONG_PHASE;
     Turn& turn = of(abi);
@@ -73,9 +84,9 @@ struct TurnEffects {
     const std::string_view name = to_view(emit->sink);
     const SinkNames& sinks = *turn.options_.sinks;
     const auto sink = std::find(sinks.begin(), sinks.end(), name);
-    if (sink == sinks.end()) return SHOAL_STATUS_NOT_FOUND;
-    if (turn.durable_ != nullptr && !turn.durable_->may_emit()) return SHOAL_STATUS_OVERLOADED;
     record.output = static_cast<OutputIndex>(sink - sinks.begin());
+    if (sink == sinks.end() && !address_foreign_sink(turn, emit->sink, record)) return SHOAL_STATUS_NOT_FOUND;
+    if (turn.durable_ != nullptr && !turn.durable_->may_emit()) return SHOAL_STATUS_OVERLOADED;
     return turn.send(record) ? SHOAL_STATUS_OK : SHOAL_STATUS_OVERLOADED;
   }
 
