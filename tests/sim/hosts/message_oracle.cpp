@@ -81,15 +81,15 @@ void MessageOracle::ran_without_log(Uid host, const std::string& entity, std::ui
     breach(name_of_message(number, sent.letter) + " runs twice");
 }
 
-// None while nobody has seen the turn that sends it.
-Uid MessageOracle::sender_of(const Letter& letter) const {
-  return letter.carrier == 0 ? letter.client : sent_.at(letter.carrier).host;
+// None while that is not known.
+Uid MessageOracle::sender_of(const Sent& sent) const {
+  return sent.letter.carrier == 0 ? sent.letter.client : sending_host(sent);
 }
 
 void MessageOracle::has_forgotten(Uid host) {
   for (auto& [number, sent] : sent_) {
-    // A durable turn that nobody has seen may count all the same, and its plain tells never leave.
-    const Uid sender = sender_of(sent.letter);
+    // A durable turn may count, and its host die before its plain tells leave.
+    const Uid sender = sender_of(sent);
     const bool may_have_sent_it = sender == Uid{} && sent.letter.carrier != 0 &&
                                   is_durable(sent_.at(sent.letter.carrier).letter.entity);
     if (sender == host || may_have_sent_it) sent.is_forgotten = true;
@@ -149,7 +149,7 @@ void MessageOracle::check_losses(std::uint64_t dead_letters) {
       return breach(name_of_message(number, letter) + " is lost");
     ++lost_;
     if (letter.kind == Kind::ask || sent.is_forgotten) continue;
-    if (sent.is_forgotten_by_holder && ended_.contains(sender_of(letter))) continue;
+    if (sent.is_forgotten_by_holder && ended_.contains(sender_of(sent))) continue;
     ++to_count;
     uncounted += " " + std::to_string(number);
   }

@@ -82,7 +82,7 @@ class MessageOracle {
   void ran_without_log(Uid host, const std::string& entity, std::uint64_t number);
   bool is_reliable(const Letter& letter) const;
   Uid sending_host(const Sent& sent) const;
-  Uid sender_of(const Letter& letter) const;
+  Uid sender_of(const Sent& sent) const;
   void check_order(const std::string& entity, const Numbers& turns);
   void check_losses(std::uint64_t dead_letters);
 

@@ -171,6 +171,25 @@ void reliable_tells_follow_at_once(HostsWorld& hosts, Clients& clients) {
   clients.check_in_quiet();
 }
 
+// The home is its own sender, so no credit is missed. It is back before it would be downed.
+void tells_of_a_lost_log_are_counted(HostsWorld& hosts, Clients& clients) {
+  if (!begin_with(3, hosts, clients)) return;
+  hosts.oracle().expect_faults();
+  const std::string entity = entity_at(hosts, 2, "board/a");
+  if (!wait_for_reply(hosts, clients, clients.ask(2, entity, {}), 1'000)) return;
+  hosts.host(2)->stall(Host::Part::lane_logs, 8'000);
+  clients.tell(2, entity, {});
+  hosts.run_for(50);
+  hosts.world().cut_apart({2});
+  const auto is_taken = [&] { return hosts.home_of(entity, 0).value_or(2) != 2 ? "" : "the shard stays"; };
+  if (!clients.wait_until(7'000, is_taken)) return;
+  if (!wait_for_reply(hosts, clients, clients.ask(0, entity, {}), 4'000)) return;
+  hosts.heal();
+  clients.check_in_quiet();
+  if (hosts.host(2) == nullptr) return hosts.oracle().breach("the former home is downed");
+  if (hosts.oracle().lost() != 1) hosts.oracle().breach("the tell is not lost");
+}
+
 // Its membership, its keeper and its logs go on.
 void owner_without_turns_is_forced(HostsWorld& hosts, Clients& clients) {
   if (!begin_with(3, hosts, clients)) return;
@@ -323,6 +342,7 @@ const std::vector<Scenario>& stories() {
       {"asks_end_when_their_home_dies", asks_end_when_their_home_dies, 4, 3},
       {"tells_are_counted_when_their_home_dies", tells_are_counted_when_their_home_dies, 4, 3},
       {"reliable_tells_follow_at_once", reliable_tells_follow_at_once, 2, 3},
+      {"tells_of_a_lost_log_are_counted", tells_of_a_lost_log_are_counted, 4, 3},
       {"owner_without_turns_is_forced", owner_without_turns_is_forced, 4, 3},
       {"moves_without_a_commit", moves_without_a_commit, 2, 3},
       {"given_back_without_a_commit", given_back_without_a_commit, 4, 3},
