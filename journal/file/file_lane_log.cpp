@@ -243,9 +243,9 @@ bool FileLaneLog::work() {
     // The lane may have one more to hand over, and nothing else tells it that there is a place for it.
     if (is_silent) options_.wake();
   }
-  if (reading_ == nullptr && !reads_.empty()) start_reading();
+  const bool has_started = reading_ == nullptr && !reads_.empty() && start_reading();
   const bool has_read = reading_ != nullptr && read_on();
-  return has_claimed || has_written || has_read;
+  return has_claimed || has_written || has_started || has_read;
 }
 
 void FileLaneLog::idle() {
@@ -255,12 +255,13 @@ void FileLaneLog::idle() {
   if (!log_->broken().empty()) fail_all(log_->broken());
 }
 
-// Stops when a commit waits, but does one claim at least.
+// Stops when a commit waits, but does one claim or one step of its scan at least.
 void FileLaneLog::do_claims() {
-  if (!claims_.empty()) take_segment();  // a claim may need one as well
   while (!claims_.empty()) {
-    do_claim(claims_.front());
-    claims_.pop_front();
+    if (!log_->scan_for_claim(claims_.front(), options_.scan_step_bytes)) {
+      do_claim(claims_.front());
+      claims_.pop_front();
+    }
     const std::lock_guard lock(mutex_);
     take_reads_and_commit();
     if (writing_ != nullptr) return;
@@ -268,6 +269,7 @@ void FileLaneLog::do_claims() {
 }
 
 void FileLaneLog::do_claim(const ClaimRequest& request) {
+  take_segment();  // a claim may need one as well
   ClaimOutcome outcome = log_->claim(request);
   show_end();
   const auto* claimed = std::get_if<Claimed>(&outcome);
@@ -358,10 +360,15 @@ void FileLaneLog::hold_what_is_read() {
 
 // Begins the reads whose commits count, one of each shard; the others stay. Shards that are taken over
 // together are read in one go, where their records stand among each other: so it begins when their claims are
-// done, and all that were claimed are asked for.
-void FileLaneLog::start_reading() {
+// done, and all that were claimed are asked for. True: it has begun, or has done a step of a scan first.
+bool FileLaneLog::start_reading() {
   std::erase_if(unread_, [this](const auto& claimed) { return !log_->owns(claimed.first, claimed.second); });
-  if (!claims_.empty() || !unread_.empty()) return;
+  if (!claims_.empty() || !unread_.empty()) return false;
+  for (const FileLog::ReadRequest& request : reads_) {
+    if (log_->owns(request.shard, request.epoch) &&
+        log_->scan_for_plan(request.shard, options_.scan_step_bytes))
+      return true;
+  }
   std::vector<FileLog::ReadRequest> requests;
   std::vector<ReadPlan> plans;
   std::erase_if(reads_, [&](const FileLog::ReadRequest& request) {
@@ -382,8 +389,9 @@ void FileLaneLog::start_reading() {
     if (plan.value()) plans.push_back(std::move(*plan.value()));
     return true;
   });
-  if (requests.empty()) return;
+  if (requests.empty()) return false;
   reading_ = std::make_unique<ChunkFiller>(log_->read(std::move(plans)), requests, options_.chunk_bytes);
+  return true;
 }
 
 // The next owner may have deleted what was to be read, and nothing is damaged.

@@ -11,7 +11,7 @@
 // enough waits as it is: the next commit, whose records are written while the one before is synced.
 //
 // Claims and commits take turns: the next commit waits for one claim at most, and the next claim for one
-// commit.
+// commit. The volumes that a claim or a read needs are scanned beforehand, in steps that take turns likewise.
 //
 // A read begins when all has counted whose commit was handed over before it: it waits with its shard's last
 // such sequence, and later commits overtake it.
@@ -46,6 +46,9 @@ struct FileLaneLogOptions {
   std::size_t chunks_out_max = 32;         // with the lane at a time
   std::size_t gather_bytes = 1024 * 1024;  // a commit that waits gets more until it has so many
   std::int64_t disk_full_retry_ms = 500;   // `work` is to be called again after so long
+  // Of a volume, scanned between two commits. More than a commit holds, so that a scan catches up with a
+  // volume that is being written.
+  std::uint64_t scan_step_bytes = 16 * 1024 * 1024;
   // The thread for what can be done ahead (the next segment once the current one is half full, the next
   // commit's records): one of its own where one can be had. `deferred` alone: `work`, when it comes to it.
   std::launch ahead = std::launch::async | std::launch::deferred;
@@ -140,7 +143,7 @@ class FileLaneLog : public LaneLog {
   void prepare_segment(const CommitBuffer& buffer);
   std::future<void> write_ahead(const DataFile::Place& place);
   void hold_what_is_read();
-  void start_reading();
+  bool start_reading();
   bool read_on();
   void fail_read(const FileLog::ReadRequest& request, const Error& why);
   void fail_reading(const Error& why);

@@ -156,23 +156,32 @@ Result<ClaimOutcome> FileLog::seal(const ClaimRequest& request, LogShard shard, 
   return ClaimOutcome(std::move(claimed));
 }
 
-Result<VolumeIndex*> FileLog::refreshed(Volume volume) {
-  const auto at = indexes_.try_emplace(volume, storage_, journal_, volume).first;
-  SHOAL_TRYV(at->second.refresh());
-  return &at->second;
+VolumeIndex& FileLog::index_of(Volume volume) {
+  return indexes_.try_emplace(volume, storage_, journal_, volume).first->second;
+}
+
+bool FileLog::scan_for_claim(const ClaimRequest& request, std::uint64_t bytes) {
+  const auto found = claims_.read(ClaimFiles::directory_of({request.type, request.shard}));
+  if (!found || found.value().empty()) return false;
+  const auto chain = valid_chain(found.value());
+  if (!chain || chain.value().empty()) return false;
+  const Claim& last = chain.value().back().claim;
+  if (request.decision && !may_follow(*request.decision, options_.owner, last)) return false;
+  return index_of(last.volume).scan_ahead(bytes);
 }
 
 Result<FileLog::Predecessor> FileLog::read_predecessor(LogShard shard, const Link& link) {
-  SHOAL_TRY(index, refreshed(link.claim.volume));
+  VolumeIndex& index = index_of(link.claim.volume);
+  SHOAL_TRYV(index.refresh());
   Predecessor predecessor{link, Sequence(link.claim.first.value - 1), "", longest_lease_ms(link.claim)};
-  predecessor.link.end = std::max(index->synced_end(), link.claim.start);
-  const EpochSummary* summary = index->find(shard, link.claim.epoch);
+  predecessor.link.end = std::max(index.synced_end(), link.claim.start);
+  const EpochSummary* summary = index.find(shard, link.claim.epoch);
   if (summary == nullptr) return predecessor;
   // Where none of what is there is known to be synced, all before it is, or was deleted below a checkpoint.
   predecessor.last_synced =
       summary->last_synced.value != 0 ? summary->last_synced : Sequence(summary->first.value - 1);
   if (summary->is_closed) predecessor.lease_ms = 0;
-  std::string_view tail = index->tail();
+  std::string_view tail = index.tail();
   while (const std::optional<std::string_view> record = take_record(tail)) {
     const std::optional<RecordHeader> header = header_of(*record);
     if (header->shard == shard && header->epoch == link.claim.epoch) predecessor.again += *record;
@@ -392,8 +401,16 @@ Result<void> FileLog::collect(const std::set<Volume>& volumes) {
 
 // --- Reading --------------------------------------------------------------------------------------
 
+bool FileLog::scan_for_plan(LogShard shard, std::uint64_t bytes) {
+  return std::ranges::any_of(owned_.at(shard).chain, [&](const Link& link) {
+    VolumeIndex& index = index_of(link.claim.volume);
+    return !index.reaches(*link.end) && index.scan_ahead(bytes);
+  });
+}
+
 // The plan leaves out all that comes after `through`, a checkpoint too. Each volume is looked at once:
-// another look may begin anew, and what the plan has been told of it would be gone.
+// another look may begin anew, and what the plan has been told of it would be gone. The newest link comes
+// first, and ends last in its volume.
 Result<std::optional<ReadPlan>> FileLog::plan(const ReadRequest& request) {
   const auto at = owned_.find(request.shard);
   SHOAL_ASSERT(at != owned_.end() && request.through <= counted(request.shard));
@@ -404,8 +421,8 @@ Result<std::optional<ReadPlan>> FileLog::plan(const ReadRequest& request) {
                    [&](const Link& link) -> Result<const EpochSummary*> {
                      VolumeIndex*& index = looked_at[link.claim.volume];
                      if (index == nullptr) {
-                       SHOAL_TRY(found, refreshed(link.claim.volume));
-                       index = found;
+                       index = &index_of(link.claim.volume);
+                       if (!index->reaches(*link.end)) SHOAL_TRYV(index->refresh());
                      }
                      return index->find(request.shard, link.claim.epoch);
                    });

@@ -60,6 +60,12 @@ class FileLog {
 
   ClaimOutcome claim(const ClaimRequest& request);
 
+  // A claim and a plan scan whole volumes. These do about `bytes` of that beforehand, so that the caller can
+  // commit in between. They write nothing and decide nothing. False: little is left, or the claim or plan
+  // will say what is wrong. Requires: the shard of a plan is owned.
+  bool scan_for_claim(const ClaimRequest& request, std::uint64_t bytes);
+  bool scan_for_plan(LogShard shard, std::uint64_t bytes);
+
   // Writes, syncs and looks. The buffer may be cleared afterwards, unless the disk is full. `beside_sync` is
   // as in DataFile::commit. Requires: no record is longer than data().commit_bytes_max().
   CommitOutcome commit(CommitBuffer& buffer, const DataFile::BesideSync& beside_sync = {});
@@ -127,7 +133,7 @@ class FileLog {
                             Epoch epoch, std::unique_ptr<File>& file);
   Result<Predecessor> read_predecessor(LogShard shard, const Link& link);
   Result<void> append_again(LogShard shard, Epoch epoch, std::string_view records);
-  Result<VolumeIndex*> refreshed(Volume volume);
+  VolumeIndex& index_of(Volume volume);
 
   void settle(const CommitBuffer::Part& part, Position commit, CommitOutcome& outcome);
   void deleted(const Result<void>& outcome);

@@ -205,6 +205,12 @@ Error LogScan::gone() const {
 }
 
 Result<std::optional<ScannedCommit>> LogScan::next(std::optional<Position> end) {
+  return advance(end, AtBreak::look_for_damage);
+}
+
+Result<std::optional<ScannedCommit>> LogScan::next_whole() { return advance(std::nullopt, AtBreak::stop); }
+
+Result<std::optional<ScannedCommit>> LogScan::advance(std::optional<Position> end, AtBreak at_break) {
   std::optional<Position> doubted;
   while (!end || position_ < *end) {
     SHOAL_TRY(commit, read_commit());
@@ -224,6 +230,7 @@ Result<std::optional<ScannedCommit>> LogScan::next(std::optional<Position> end) 
       continue;
     }
     if (commit) break;  // a mark
+    if (at_break == AtBreak::stop) break;
     // Only now: what was read before may be what another segment has there already.
     SHOAL_TRY(stands, storage_.exists(path()));
     if (!stands && end) return gone();

@@ -39,6 +39,9 @@ class LogScan {
   // begins or ended, and before it all was synced.
   Result<std::optional<ScannedCommit>> next(std::optional<Position> end);
 
+  // The same as far as whole commits follow each other. None does not say that this is the end.
+  Result<std::optional<ScannedCommit>> next_whole();
+
   // The next bytes are read from the file, as it is then.
   void forget_window() { window_used_ = 0; }
 
@@ -54,6 +57,9 @@ class LogScan {
   LogScan(Storage& storage, const JournalId& journal, Volume volume)
       : storage_(storage), journal_(journal), volume_(volume) {}
 
+  enum class AtBreak : std::uint8_t { stop, look_for_damage };
+
+  Result<std::optional<ScannedCommit>> advance(std::optional<Position> end, AtBreak at_break);
   std::uint64_t index() const { return position_.value / segment_bytes_; }
   std::uint64_t offset() const { return position_.value % segment_bytes_; }
   std::string path() const;

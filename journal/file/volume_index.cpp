@@ -35,17 +35,46 @@ Result<void> VolumeIndex::take_in(const ScannedCommit& commit) {
   return success();
 }
 
-Result<void> VolumeIndex::scan_on() {
+Result<void> VolumeIndex::resume() {
   if (!scan_) {
     SHOAL_TRY(scan, LogScan::begin(storage_, journal_, volume_, Position(0)));
     scan_.emplace(std::move(scan));
   }
   scan_->forget_window();
+  return success();
+}
+
+Result<void> VolumeIndex::scan_on() {
+  SHOAL_TRYV(resume());
   for (;;) {
     SHOAL_TRY(commit, scan_->next(std::nullopt));
     if (!commit) return success();
     SHOAL_TRYV(take_in(*commit));
   }
+}
+
+// True: there may be more.
+Result<bool> VolumeIndex::scan_some(std::uint64_t bytes) {
+  SHOAL_TRYV(resume());
+  for (const Position until(end().value + bytes); end() < until;) {
+    SHOAL_TRY(commit, scan_->next_whole());
+    if (!commit) {
+      SHOAL_TRY(cut_off, scan_->is_cut_off());
+      if (cut_off) forget();
+      return cut_off;
+    }
+    SHOAL_TRYV(take_in(*commit));
+  }
+  return true;
+}
+
+bool VolumeIndex::scan_ahead(std::uint64_t bytes) {
+  if (has_failed_ahead_) return false;
+  const auto has_more = scan_some(bytes);
+  if (has_more) return has_more.value();
+  forget();
+  has_failed_ahead_ = true;
+  return false;
 }
 
 void VolumeIndex::forget() {
@@ -58,6 +87,7 @@ void VolumeIndex::forget() {
 // A scan that has failed, perhaps at a segment that was just deleted, stands nowhere: the next one begins
 // anew.
 Result<void> VolumeIndex::refresh() {
+  has_failed_ahead_ = false;
   auto refreshed = find_what_is_new();
   if (!refreshed) forget();
   return refreshed;

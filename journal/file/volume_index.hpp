@@ -2,6 +2,7 @@
 // VolumeIndex: what one volume holds of each ownership of each shard, as found by one scan that later
 // scans go on from. One caller at a time.
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <unordered_map>
@@ -41,6 +42,12 @@ class VolumeIndex {
   // Takes in what has been written since the last time. Error: as LogScan's.
   Result<void> refresh();
 
+  // Does a part of the next refresh: `bytes`, and the rest of a commit. False: little is left, or something
+  // is wrong, which the refresh will say. Only the checkpoints of summaries may be used until that refresh.
+  bool scan_ahead(std::uint64_t bytes);
+  // Whether all commits before `position` are taken in.
+  bool reaches(Position position) const { return scan_ && scan_->position() >= position; }
+
   // Null: it has no records here.
   const EpochSummary* find(LogShard shard, Epoch epoch) const;
   // All before it is known to be synced; behind it stands at most the tail.
@@ -61,7 +68,9 @@ class VolumeIndex {
 
   void forget();
   Result<void> find_what_is_new();
+  Result<void> resume();
   Result<void> scan_on();
+  Result<bool> scan_some(std::uint64_t bytes);
   Result<void> take_in(const ScannedCommit& commit);
   EpochSummary& summary_of(const RecordHeader& header);
 
@@ -74,6 +83,7 @@ class VolumeIndex {
   Position last_commit_;
   std::vector<EpochSummary*> in_last_commit_;  // those whose last is not their last synced
   std::string tail_;
+  bool has_failed_ahead_ = false;  // since the last refresh: another try would begin anew, without end
 };
 
 }  // namespace shoal::journal

@@ -116,6 +116,7 @@ bool LaneWorld::Host::open_log() {
   options.record_bytes_max = record_bytes;
   options.chunk_bytes = 512;
   options.gather_bytes = 512;
+  options.scan_step_bytes = 4 * 1024;
   options.ahead = std::launch::deferred;
   options.wake = [] {};
   auto log = journal::FileLaneLog::open(*disk_, std::move(options));

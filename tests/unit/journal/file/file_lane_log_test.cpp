@@ -5,9 +5,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <random>
+#include <set>
 #include <thread>
 
 #include "tests/sim/journal/memory_disk.hpp"
@@ -67,6 +69,7 @@ class FileLaneLogTest : public testing::Test {
     options.log.data.random = [this] { return random_(); };
     options.record_bytes_max = 4 * 1024;
     options.gather_bytes = gather_bytes_;
+    options.scan_step_bytes = lane_segment_bytes;
     options.ahead = ahead_;
     options.wake = [this] { is_woken_ = true; };
     auto opened = FileLaneLog::open(*storages_.back(), std::move(options));
@@ -97,6 +100,35 @@ class FileLaneLogTest : public testing::Test {
       goes_on = true;
     }
     return std::exchange(heard_.lines, {});
+  }
+  // Fills twelve segments with records of the shards.
+  static void fill(sim::Owner& owner, std::initializer_list<std::uint32_t> shards) {
+    for (const std::uint32_t shard : shards) owner.claim(shard);
+    while (owner.log().data().segments() < 12) {
+      for (const std::uint32_t shard : shards) owner.append(shard, std::string(1'000, 'x'));
+      owner.commit();
+    }
+  }
+  // Commits in shard 0 until `line` is heard. Gives the most segments that were read for one commit.
+  std::size_t segments_a_commit_until(const std::string& line) {
+    std::set<std::string> segments;
+    disk_.set_hook([&](const DiskCall& call) {
+      if (call.call == Call::read && call.path.starts_with("data/")) segments.insert(call.path);
+      return Fault::none;
+    });
+    std::size_t most = 0;
+    for (int commits = 0; commits < 1'000 && std::ranges::count(heard_.lines, line) == 0; ++commits) {
+      heard_.lines.clear();
+      segments.clear();
+      append(0);
+      log_->work();
+      log_->poll(heard_);
+      EXPECT_THAT(heard_.lines, testing::Contains("counted 0"));
+      most = std::max(most, segments.size());
+    }
+    EXPECT_THAT(heard_.lines, testing::Contains(line));
+    disk_.set_hook(nullptr);
+    return most;
   }
 
   sim::MemoryDisk disk_;
@@ -253,6 +285,42 @@ TEST_F(FileLaneLogTest, AnotherOwnersVolumeIsScannedOnceForAllClaims) {
   claim({3, 4});
   EXPECT_THAT(settle(), ElementsAre());
   EXPECT_EQ(reads, 0);
+}
+
+TEST_F(FileLaneLogTest, CommitsGoOnWhileTheVolumeOfAPredecessorIsScanned) {
+  fill(owner(2), {2});
+  open(1);
+  heard_.hears_claims = true;
+  claim({2});
+  EXPECT_LE(segments_a_commit_until("claimed 2"), 4U);
+}
+
+TEST_F(FileLaneLogTest, CommitsGoOnWhileTheVolumesOfAReadAreScanned) {
+  fill(owner(2), {1});
+  owner(3).claim(1);  // the last owner, whose volume is empty
+  open(1);
+  while (log_->space().bytes < 12 * lane_segment_bytes) {
+    append(0);
+    settle();
+  }
+  // From behind the end, so that only the plan reads anything.
+  for (const std::uint32_t shard : {0U, 1U}) log_->read(sim::log_shard(shard), Sequence(1'000'000));
+  EXPECT_LE(segments_a_commit_until("read 1"), 6U);
+}
+
+TEST_F(FileLaneLogTest, AScanThatFailsIsNotBegunAgainWithoutEnd) {
+  sim::Owner& before = owner(2);
+  fill(before, {0, 1});
+  for (const std::uint32_t shard : {0U, 1U}) owner(3 + shard).claim(shard);
+  open(1);
+  const std::string middle = segment_path(before.log().data().volume(), 6);
+  int failures = 0;
+  disk_.set_hook([&](const DiskCall& call) {
+    return call.call == Call::read && call.path == middle && ++failures < 100 ? Fault::input_output
+                                                                              : Fault::none;
+  });
+  for (const std::uint32_t shard : {0U, 1U}) log_->read(sim::log_shard(shard), Sequence(0));
+  EXPECT_THAT(settle(), UnorderedElementsAre("failed 0", "failed 1"));
 }
 
 // It appends again what its predecessor may not have synced, for which there is no room in the first segment.
