@@ -40,10 +40,19 @@ void Joiner::tick(std::int64_t now_ms, JoinActions& actions) {
   ask_all(actions);
 }
 
-void Joiner::found_member(const std::string& address, std::int64_t now_ms, JoinActions& actions) {
+void Joiner::heard(const std::string& address, Uid uid, std::int64_t now_ms, JoinActions& actions) {
+  if (state_ != State::requesting || address != member_address_ || uid == member_uid_) return;
+  state_ = State::asking;
+  asking_since_ms_ = now_ms;  // the rest of its cluster may still be there
+  next_ms_ = now_ms + config_.ask_again_ms;
+  ask_all(actions);
+}
+
+void Joiner::found_member(const std::string& address, Uid uid, std::int64_t now_ms, JoinActions& actions) {
   if (state_ != State::asking) return;
   state_ = State::requesting;
   member_address_ = address;
+  member_uid_ = uid;
   requested_ms_ = now_ms;
   next_ms_ = now_ms + config_.ask_again_ms;
   actions.request_join(address);

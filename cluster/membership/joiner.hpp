@@ -3,7 +3,7 @@
 //
 //   asking ──a seed is a member──► requesting ──welcome──► joined
 //     │  ▲                             │
-//     │  └── no welcome for retry_join_after_ms
+//     │  └── no welcome for retry_join_after_ms, or another incarnation speaks at the member's address
 //     ├── this is the first seed, and all others are outsiders ──► forms a cluster of its own
 //     ├── this is the first seed, and no other was a member for seed_timeout_ms ──► the same
 //     └── (or requesting) refused, or give_up_after_ms ──► failed
@@ -14,6 +14,9 @@
 // and begins when the same incarnations of all other seeds were outsiders in two rounds. Between these rounds
 // no seed was a member, so no seed can let another one in. One round would not do: a seed may answer, then
 // join through another seed, and that one may start again before it is asked.
+//
+// Only the welcome of the member that is asked counts. A late one of a former member could lead this node
+// into the old cluster, after it has told the first seed that it is an outsider.
 //
 // Times are steady milliseconds. Bounds: what it keeps grows with the seeds.
 
@@ -56,8 +59,10 @@ class Joiner {
 
   void start(std::int64_t now_ms, JoinActions& actions);
   void tick(std::int64_t now_ms, JoinActions& actions);
+  // A node speaks. Where it has the address of the member that is asked, that member is gone.
+  void heard(const std::string& address, Uid uid, std::int64_t now_ms, JoinActions& actions);
   // A seed says that it is a member.
-  void found_member(const std::string& address, std::int64_t now_ms, JoinActions& actions);
+  void found_member(const std::string& address, Uid uid, std::int64_t now_ms, JoinActions& actions);
   // A node answers the question of `round`: it is an outsider.
   void found_outsider(const std::string& address, Uid uid, std::uint32_t round, JoinActions& actions);
   // A node asks this one. The first seed asks a seed that has just started at once.
@@ -67,6 +72,7 @@ class Joiner {
 
   State state() const { return state_; }
   bool is_outsider() const { return state_ == State::asking && !is_first_; }
+  bool awaits_welcome_of(Uid uid) const { return state_ == State::requesting && uid == member_uid_; }
   std::int64_t wakeup_ms() const { return next_ms_; }
 
  private:
@@ -83,6 +89,7 @@ class Joiner {
   std::map<std::string, Uid> outsiders_before_;  // of the last round that all seeds answered
   std::set<std::string> asked_back_;             // once each, or two first seeds would never stop
   std::string member_address_;                   // while requesting
+  Uid member_uid_;                               // likewise
   std::int64_t started_ms_ = 0;
   std::int64_t asking_since_ms_ = 0;
   std::int64_t requested_ms_ = 0;

@@ -39,18 +39,19 @@ void Membership::give_up() {
 }
 
 void Membership::receive_joining(const Message& message, const std::string& from_address) {
+  joiner_.heard(from_address, message.from, now_ms_, *this);
   switch (message.kind) {
     case MessageKind::seed_query:
       answer_seed_query(message, from_address);
       return joiner_.asked_by(from_address, *this);
     case MessageKind::seed_answer:
-      if (message.accepted) return joiner_.found_member(from_address, now_ms_, *this);
+      if (message.accepted) return joiner_.found_member(from_address, message.from, now_ms_, *this);
       return joiner_.found_outsider(from_address, message.from, message.sequence, *this);
     case MessageKind::join:
       if (is_member() && message.records.size() == 1) admit(message, from_address);
       return;
     case MessageKind::welcome:
-      if (joiner_.state() != Joiner::State::requesting) return;
+      if (!joiner_.awaits_welcome_of(message.from)) return;
       joiner_.joined();
       for (const Record& record : message.records) {
         apply(record, record.member.uid() == self_->uid ? Spread::told : Spread::compared);

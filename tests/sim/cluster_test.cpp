@@ -103,6 +103,21 @@ TEST(SeedsTest, SeedsThatStartAgainFindTheOneThatIsAMember) {
   });
 }
 
+// Those that start first find a member, which is gone before it lets them in.
+TEST(SeedsTest, SeedsThatAreAllKilledInTurnDoNotWaitForADeadMember) {
+  for_each_seed(config_of(3), [](World& world, cluster::Random& random) {
+    ASSERT_TRUE(forms(world));
+    for (const World::NodeIndex node : shuffled_nodes(world, random)) {
+      run_up_to(world, random, 400);
+      world.restart(node);
+    }
+    world.run_for(1'200);
+    for (World::NodeIndex node = 0; node < 3; ++node) EXPECT_TRUE(world.membership(node).is_member());
+    EXPECT_TRUE(settles(world));
+    EXPECT_EQ(world.running(), 3U);
+  });
+}
+
 // The dead member delays the removal of the former incarnation, and so the welcome.
 TEST(SeedsTest, TheFirstSeedBeginsNoSecondClusterWhileItWaitsToBeLetIn) {
   for_each_seed(config_of(5), [](World& world, cluster::Random&) {

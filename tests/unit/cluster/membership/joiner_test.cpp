@@ -86,7 +86,7 @@ TEST_F(JoinerTest, ASeedThatStartedAgainBetweenTwoRoundsCostsAThird) {
 TEST_F(JoinerTest, TheFirstSeedDoesNotBeginBesideAMemberThatItFound) {
   Joiner joiner({.seeds = {"a", "b"}}, "a");
   joiner.start(0, *this);
-  joiner.found_member("b", 0, *this);
+  joiner.found_member("b", Uid{1}, 0, *this);
   answer(joiner, {"b", "b"});
   run(joiner, 0, 14'900);
   EXPECT_FALSE(has_formed);
@@ -113,11 +113,27 @@ TEST_F(JoinerTest, AnotherSeedNeverBegins) {
 TEST_F(JoinerTest, AsksToBeLetInAgainThenAnotherSeed) {
   Joiner joiner({.seeds = {"a", "b"}}, "c");
   joiner.start(0, *this);
-  joiner.found_member("b", 100, *this);
+  joiner.found_member("b", Uid{1}, 100, *this);
   run(joiner, 100, 10'000);
   EXPECT_EQ(requested, std::vector<std::string>(10, "b"));
   run(joiner, 10'100, 11'200);
   EXPECT_EQ(joiner.state(), Joiner::State::asking);
+}
+
+TEST_F(JoinerTest, AnotherIncarnationEndsTheWaitForAMemberAndVoidsItsWelcome) {
+  Joiner joiner({.seeds = {"a", "b"}}, "a");
+  joiner.start(0, *this);
+  joiner.found_member("b", Uid{1}, 0, *this);
+  joiner.heard("b", Uid{1}, 6'000, *this);
+  joiner.heard("c", Uid{3}, 6'000, *this);
+  EXPECT_TRUE(joiner.awaits_welcome_of(Uid{1}));
+  joiner.heard("b", Uid{2}, 6'000, *this);
+  EXPECT_EQ(asked, std::vector<std::string>(2, "b"));
+  run(joiner, 6'000, 10'900);
+  EXPECT_FALSE(has_formed) << "the time-out begins anew";
+  joiner.found_member("b", Uid{2}, 10'900, *this);
+  EXPECT_FALSE(joiner.awaits_welcome_of(Uid{1}));
+  EXPECT_TRUE(joiner.awaits_welcome_of(Uid{2}));
 }
 
 TEST_F(JoinerTest, GivesUpWhenItIsTold) {
