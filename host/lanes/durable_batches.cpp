@@ -90,7 +90,7 @@ bool DurableBatches::release(Batch& batch) {
     const std::uint64_t tells = batch.drop_lost([this](const ReplyAddress& asker) {
       add_host_reply(
           ctx_.mail(), asker, SHOAL_STATUS_FAILED,
-          std::string(in_doubt_prefix) +
+          std::string(messages_.remote() == nullptr ? "" : in_doubt_prefix) +
               "the shard lost its log before the turn counted: it may have taken effect, ask for the state");
     });
     if (RemoteMail* remote = messages_.remote())

@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::size_t parcels_at_once = 64;
 constexpr std::size_t unopened_bytes_max = 16 * 1024 * 1024;
+constexpr std::size_t paused_bytes_max = 16 * unopened_bytes_max;
 constexpr std::int64_t unplaced_patience_ns = 60'000 * ns_per_ms;
 
 // The error of a status that the host, not an entity, gives as the answer.
@@ -149,6 +150,8 @@ void MessageRun::run_parcel() {
 // The sender of this tell is told here that it was taken, whatever becomes of its turn.
 void MessageRun::run_accepted(Shard& shard, Envelope& message) {
   const ReplyAddress sender = message.take_receipt();
+  // It is a plain tell from here on, but its sender waits for no credit.
+  if (remote_ != nullptr && parcel_->has_waited) remote_->kept(message);
   const TurnResult result = shard.run(ctx_.turn, message, nullptr);
   count(ctx_.counters.messages);
   settle(message, result);
@@ -297,12 +300,13 @@ void MessageRun::route(const Envelope& message) {
 }
 
 // In a cluster the sender of a message beyond the bound is paused. What it has sent until it hears of that is
-// bounded by its window and its queue. A reliable tell comes again.
+// bounded by its window and its queue; the second bound is for a host that does not pause. A reliable tell
+// comes again.
 void MessageRun::wait(const Envelope& envelope) {
   Waiting& waiting = waiting_[shard_key_of(envelope)];
   if (waiting.envelopes.empty()) waiting.since_ns = ctx_.turn.steady_now_ns();
   if (envelope.is_message() && waiting.envelopes.bytes() + envelope.size() > unopened_bytes_max) {
-    if (remote_ == nullptr || envelope.has_tell_mark())
+    if (remote_ == nullptr || envelope.has_tell_mark() || waiting.envelopes.bytes() > paused_bytes_max)
       return sender_.refuse(envelope, DeadLetterReason::overloaded,
                             "too many messages wait for the shard to recover");
     if (!std::exchange(paused_[{shard_key_of(envelope), envelope.sender(), envelope.decision()}], true))

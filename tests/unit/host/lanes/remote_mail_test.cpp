@@ -26,6 +26,7 @@ class ThreeHosts : public testing::Test {
     std::unique_ptr<LaneGroup> lanes;
     std::shared_ptr<const OpenType> type;
     std::mutex receiving;
+    std::string longest_section;                     // that was sent to it
     std::atomic<LinkState> state{LinkState::works};  // of the links to it
     bool is_reachable = true;
     bool is_member = true;
@@ -36,6 +37,7 @@ class ThreeHosts : public testing::Test {
     bool is_open() const override { return to.state != LinkState::is_closed; }
     bool send(std::string_view bytes) override {
       const std::lock_guard lock(to.receiving);
+      if (bytes.size() > to.longest_section.size()) to.longest_section = bytes;
       if (to.state == LinkState::works) {
         EXPECT_TRUE(to.lanes->receive(from, bytes).has_value());
       }
@@ -268,6 +270,23 @@ TEST_F(ThreeHosts, ATellThatWaitsForItsShardIsCountedWhenItsHomeIsRemoved) {
   EXPECT_TRUE(comes_to(0, &RemoteCounters::in_doubt, 5));
 }
 
+TEST_F(ThreeHosts, ATellWithAReceiptThatHasWaitedTakesNoOtherTellsCredit) {
+  table_[1] = {3, ++decision_, true, ""};
+  publish();
+  Message accepted = message_to("a1", "note waits");
+  accepted.receipt = Receipt::accepted;
+  auto receipt = ask(0, std::move(accepted));
+  EXPECT_TRUE(comes_to(2, &RemoteCounters::received, 1));
+  open(1);
+  EXPECT_EQ(receipt.get(), "");
+  tell(0, "a1", "gate g");
+  // More than a window makes the lane of that shard pay at once.
+  for (int i = 0; i < 4; ++i) ask(0, "b1", "reply " + std::string(1'000'000, 'x')).wait();
+  hosts_[2].is_member = false;
+  publish_to(0);
+  EXPECT_TRUE(comes_to(0, &RemoteCounters::in_doubt, 1));
+}
+
 TEST_F(ThreeHosts, ATellThatGoesBackToADeadHostIsCountedWhenThatIsRemoved) {
   tell(0, "a1", "gate g");
   EXPECT_EQ(ask(0, "a1", "reply stashed").get(), "stashed");
@@ -307,6 +326,20 @@ TEST_F(ThreeHosts, AShardThatStillOpensPausesItsSendersAndDropsNothing) {
   open(1);
   EXPECT_EQ(ask(0, "a1", "read").get(), notes);
   EXPECT_THAT(ask(2, "b1", "read").get(), testing::StartsWith("own"));
+}
+
+TEST_F(ThreeHosts, AHostThatDoesNotPauseIsRefusedInTheEnd) {
+  table_[1] = {3, ++decision_, true, ""};
+  publish();
+  tell(0, "a1", "loud " + std::string(1'000'000, 'x'));
+  ASSERT_TRUE(comes_to(2, &RemoteCounters::received, 1));
+  TestHost& home = hosts_[2];
+  for (int i = 0; i < 300; ++i) {
+    const std::lock_guard lock(home.receiving);
+    ASSERT_TRUE(home.lanes->receive(1, home.longest_section).has_value());
+  }
+  const LaneCounters& counters = home.lanes->lane(*home.type, ShardId{1}).counters();
+  EXPECT_TRUE(comes_true([&] { return counters.message_dead_letters == 32; }));
 }
 
 TEST_F(ThreeHosts, WhatAPausedSenderHoldsGoesToTheNextHomeBehindWhatComesBack) {
