@@ -18,21 +18,42 @@ void AsksAway::note(const Envelope& ask, AskTarget::Place place, HostIndex host)
     return;
   }
   if (place != AskTarget::Place::sent) return;
-  std::array<char, sizeof(std::uint64_t)> uid{};
-  journal::store(uid.data(), ctx_.options.hosts->uid_of(host));
+  const ReplyAddress asker = ask.reply_to();
+  send_notice(asker, {ask.type(), ask.shard(), ask.decision(), host, place},
+              ctx_.options.hosts->uid_of(host));
+  if (told_.size() < asks_max) told_.try_emplace({ask.type(), ask.shard(), asker.host, asker.lane}, asker);
+}
+
+void AsksAway::give_up(TypeNumber type, ShardId shard, DecisionStamp decision) {
+  auto told = told_.lower_bound({type, shard, HostIndex{}, std::uint16_t{}});
+  for (; told != told_.end() && std::get<0>(told->first) == type && std::get<1>(told->first) == shard;
+       told = told_.erase(told))
+    send_notice(told->second, {type, shard, decision, this_host, AskTarget::Place::lost}, 0);
+}
+
+void AsksAway::send_notice(const ReplyAddress& asker, const AskTarget& target, std::uint64_t uid) {
+  std::array<char, sizeof(uid)> body{};
+  journal::store(body.data(), uid);
   EnvelopeBuffer made;
   Envelope& notice = made.add({.kind = EnvelopeKind::forwarded,
-                               .type = ask.type(),
-                               .shard = ask.shard(),
-                               .body = to_bytes(std::string_view(uid.data(), uid.size())),
-                               .reply_to = ask.reply_to()});
-  notice.set_route(ask.sender(), ask.decision());
+                               .type = target.type,
+                               .shard = target.shard,
+                               .body = to_bytes(std::string_view(body.data(), body.size())),
+                               .reply_to = asker});
+  notice.set_route({static_cast<std::uint16_t>(ctx_.options.index.value), this_host}, target.decision);
   ctx_.mail().add_copy(notice, nullptr);
 }
 
 void AsksAway::hear(const Envelope& notice, const IsLost& is_lost) {
   const auto uid = journal::load<std::uint64_t>(to_view(notice.body()).data());
-  if (uid == 0 || asks_.find(notice.reply_to()) == nullptr) return;
+  if (uid == 0) {
+    for (const auto& [ask, to] : hops_) {
+      if (to.type == notice.type() && to.shard == notice.shard() && !is_older(notice.decision(), to.decision))
+        fail_one(ask);
+    }
+    return;
+  }
+  if (asks_.find(notice.reply_to()) == nullptr) return;
   const AskTarget target{notice.type(), notice.shard(), notice.decision(), ctx_.options.hosts->add(uid),
                          AskTarget::Place::sent};
   if (is_lost(target)) return fail_one(notice.reply_to());

@@ -1,11 +1,14 @@
 #pragma once
 // AsksAway: tells the askers of one lane when a host is lost that may have their ask. The lane knows where it
-// has sent an ask. A lane that sends another one's ask on to a host says so in a notice.
+// has sent an ask. A lane that sends another one's ask on to a host says so in a notice. It says so again,
+// without a host, when it gives up that home: the asker's lane may have seen the host leave in good order.
 //
-// Owned and used by one lane of a cluster. It keeps `asks_max` notices; the ask of one more ends by its
-// deadline when that host is lost.
+// Owned and used by one lane of a cluster. It keeps `asks_max` notices that it has heard, and as many that it
+// has sent; the ask of one more ends by its deadline when that host is lost.
 
 #include <functional>
+#include <map>
+#include <tuple>
 #include <vector>
 
 #include "host/lanes/ask_table.hpp"
@@ -25,6 +28,9 @@ class AsksAway {
   void hear(const Envelope& notice, const IsLost& is_lost);
   // Ends the asks that were sent to such a target, by whichever lane.
   void fail(const IsLost& is_lost);
+  // This lane waits no longer for the shard's home of that decision. Tells the lanes whose asks it has sent
+  // on.
+  void give_up(TypeNumber type, ShardId shard, DecisionStamp decision);
   // Forgets the notices of asks that have ended, and shows the targets of the others.
   void tick(const std::function<void(const AskTarget&)>& visit);
 
@@ -34,11 +40,14 @@ class AsksAway {
     AskTarget target;
   };
 
+  void send_notice(const ReplyAddress& asker, const AskTarget& target, std::uint64_t uid);
   void fail_one(const ReplyAddress& address);
 
   LaneContext& ctx_;
   AskTable& asks_;
   std::vector<Hop> hops_;
+  // By shard, and by the host and lane of the asker. One of its asks serves as that lane's address.
+  std::map<std::tuple<TypeNumber, ShardId, HostIndex, std::uint16_t>, ReplyAddress> told_;
 };
 
 }  // namespace shoal::lanes

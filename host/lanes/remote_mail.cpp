@@ -284,6 +284,7 @@ void RemoteMail::cut(const std::vector<Routes::Target>& targets) {
   std::set<HostIndex> hosts;
   for (const Routes::Target& target : targets) {
     decisions.emplace(target.key, target.decision);
+    asks_.give_up(target.key.first, target.key.second, target.decision);
     if (target.host != this_host) hosts.insert(target.host);
   }
   for (const HostIndex host : hosts) {

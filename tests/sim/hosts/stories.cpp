@@ -310,6 +310,21 @@ void home_ends_after_its_echo_was_given_up(HostsWorld& hosts, Clients& clients) 
   if (clients.wait_until(30'000, [&] { return hosts.disorder_of_shards(); })) clients.check_in_quiet();
 }
 
+// The asker has seen the second home leave in good order. The host that forwards has heard nothing of that.
+void forwarded_to_a_host_that_has_left(HostsWorld& hosts, Clients& clients) {
+  if (!begin_with(3, hosts, clients)) return;
+  hosts.oracle().expect_faults();
+  const std::string first = entity_at(hosts, 1, "script/a");
+  const std::string second = entity_at(hosts, 2, "script/a");
+  hosts.host(1)->stall(Host::Part::keeper, 2 * handover_timeout_ms);
+  hosts.leave(2);
+  if (!clients.wait_until(30'000, [&] { return hosts.host(2) == nullptr ? "" : "a host does not leave"; }))
+    return;
+  clients.forward(0, first, second);
+  clients.ask(0, first, {});
+  clients.check_in_quiet();
+}
+
 // The one lane of node 0 floods node 2, and asks node 1.
 void full_host_costs_one_hold(HostsWorld& hosts, Clients& clients) {
   if (!begin_with(3, hosts, clients)) return;
@@ -349,6 +364,7 @@ const std::vector<Scenario>& stories() {
       {"last_host_leaves_while_one_joins", last_host_leaves_while_one_joins, 2, 3},
       {"forced_owner_sends_late", forced_owner_sends_late, 2, 3},
       {"home_ends_after_its_echo_was_given_up", home_ends_after_its_echo_was_given_up, 2, 3},
+      {"forwarded_to_a_host_that_has_left", forwarded_to_a_host_that_has_left, 2, 3},
       {"full_host_costs_one_hold", full_host_costs_one_hold, 2, 3},
   };
   return all;
