@@ -6,6 +6,7 @@
 // Owned and used by one lane of a cluster. It keeps `asks_max` notices that it has heard, and as many that it
 // has sent; the ask of one more ends by its deadline when that host is lost.
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <tuple>
