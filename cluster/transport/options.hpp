@@ -35,7 +35,7 @@ struct Limits {
   std::int64_t acknowledge_ms = 2;  // at least, between acknowledgements; bytes/ms ≤ send_bytes_max / this
   std::int64_t remind_ms = 250;     // between reminders, while frames are kept
   std::int64_t idle_close_ms = 60'000;  // a connection with nothing to send or keep; made anew on demand
-  std::int64_t spin_us = 100;           // see Spin
+  std::int64_t spin_us = 200;           // see Spin
 };
 
 struct Security {

@@ -14,6 +14,7 @@ class Spin {
  public:
   static constexpr std::int64_t close_us = 1'000;  // two batches that are further apart cause no spin
   static constexpr std::int64_t long_yield_us = 1'000;
+  static constexpr std::int64_t rest_us_min = 5'000;
   static constexpr std::int64_t rest_us_max = 1'000'000;
 
   // `spin_us`: how long it goes on after a batch; 0: never.
@@ -26,11 +27,13 @@ class Spin {
   }
 
   // The thread has offered its core to others for this time. A thread that sleeps is woken at once, but one
-  // that yields waits for the other's time slice. The rest keeps that loss to a hundredth of the time.
+  // that yields waits for the other's time slice. So the spin rests, twice as long while that repeats.
   void yielded(std::int64_t from_us, std::int64_t now_us) {
     if (now_us - from_us < long_yield_us) return;
+    const bool repeats = from_us - rest_until_us_ < rest_us_min;
+    rest_us_ = repeats ? std::min(2 * rest_us_, rest_us_max) : rest_us_min;
     until_us_ = now_us;
-    rest_until_us_ = now_us + std::min(100 * (now_us - from_us), rest_us_max);
+    rest_until_us_ = now_us + rest_us_;
   }
 
   bool goes_on(std::int64_t now_us) const { return now_us < until_us_; }
@@ -39,6 +42,7 @@ class Spin {
   std::int64_t spin_us_;
   std::int64_t until_us_ = 0;
   std::int64_t close_until_us_ = 0;
+  std::int64_t rest_us_ = rest_us_min;
   std::int64_t rest_until_us_ = 0;
 };
 

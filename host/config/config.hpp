@@ -73,7 +73,7 @@ struct Cluster {
   std::vector<std::string> roles = {};
   std::filesystem::path key_file = {};    // empty: no keys
   std::filesystem::path allow_list = {};  // empty: no keys
-  std::uint32_t spin_us = 100;
+  std::uint32_t spin_us = 200;
   std::uint32_t members_min = 1;
   std::vector<RoleMembers> role_members_min = {};
   std::uint32_t seed_timeout_ms = 5'000;

@@ -375,7 +375,7 @@ constexpr std::array all_keys = {
         .default_rule = Default::absent,
         .store = to_cluster<&Cluster::allow_list>,
         .doc = "The keys of the hosts that are let in."},
-    cluster_integer<&Cluster::spin_us>("spin_us", "100", 0, 1'000, "us",
+    cluster_integer<&Cluster::spin_us>("spin_us", "200", 0, 1'000, "us",
                                        "How long the transport looks for the next message before it sleeps."),
     cluster_integer<&Cluster::members_min>("members_min", "1", 1, 10'000, "members",
                                            "So many members must be known before anyone becomes up."),
