@@ -57,7 +57,9 @@ bool ClosingShards::do_step(Closing& closing) {
   const bool is_late = now >= closing.until;
   switch (closing.step) {
     case CloseStep::finish:
-      if ((records_.paused() == &shard || !sources_.has_finished(shard)) && !is_late) return false;
+      return is_late || (records_.paused() != &shard && sources_.has_finished(shard));
+    case CloseStep::message:
+      if (!is_late && !send_stop_messages(shard)) return false;
       records_.abandon(shard);
       closing.until = now + commit_limit(ctx_.options);
       return true;
@@ -94,9 +96,14 @@ bool ClosingShards::do_step(Closing& closing) {
   return false;
 }
 
+bool ClosingShards::send_stop_messages(Shard& shard) {
+  const Outflow::Turns turns(outflow_);
+  return shard.send_stop_messages(ctx_.turn, [this] { return may_run_turn(); });
+}
+
 bool ClosingShards::stop_entities(Shard& shard) {
   const Outflow::Turns turns(outflow_);
-  return shard.stop_some(ctx_.turn, [this] { return outflow_.make_room_for_own_turn() && has_time(); });
+  return shard.stop_some(ctx_.turn, [this] { return may_run_turn(); });
 }
 
 bool ClosingShards::forget_asks(Closing& closing) {

@@ -23,13 +23,14 @@ using OnShardClosed = std::function<void(ClosedShard)>;
 
 // The steps of a shard that closes, in their order.
 enum class CloseStep : std::uint8_t {
-  finish,  // the records that it took finish, within the caller's limit
-  commit,  // the group gets their offsets, and the partitions are given back
-  stop,    // its entities end, each with its last turn
-  count,   // what these left counts, and is sent
-  log,     // its log closes
-  store,   // so does what the state store has of it, and its memory is freed
-  asks,    // the asks of its entities are forgotten
+  finish,   // the records that it took finish, within the caller's limit
+  message,  // entities get their stop message, if the type has one, and stop within the same limit
+  commit,   // the group gets their offsets, and the partitions are given back
+  stop,     // its entities end, each with its last turn
+  count,    // what these left counts, and is sent
+  log,      // its log closes
+  store,    // so does what the state store has of it, and its memory is freed
+  asks,     // the asks of its entities are forgotten
   gone,
 };
 
@@ -65,7 +66,9 @@ class ClosingShards {
 
   bool run_slice();
   bool do_step(Closing& closing);
+  bool send_stop_messages(Shard& shard);
   bool stop_entities(Shard& shard);
+  bool may_run_turn() { return outflow_.make_room_for_own_turn() && has_time(); }
   bool forget_asks(Closing& closing);
   void remove(Shard& shard);
   bool has_time() const { return ctx_.steady_ns() < slice_until_ns_; }

@@ -116,6 +116,10 @@ class Shard {
   void states_fetched(Turn& turn, const journal::StatesRead& outcome);
 
   // --- the end
+  // See ShardStop::send_stop_messages.
+  bool send_stop_messages(Turn& turn, const std::function<bool()>& may_go_on) {
+    return stop_.send_stop_messages(turn, may_go_on);
+  }
   // The shard makes no entity any more: `stop_some` ends those that there are.
   void begin_stop(shoal_stop_reason reason, DropWaiting drop) { stop_.begin(reason, std::move(drop)); }
   // Gives entities their last turns and destroys them, as long as `may_go_on()`. True when none is left.

@@ -16,6 +16,31 @@ bool stops_already(const Attachment& attachment) {
 
 }  // namespace
 
+bool ShardStop::send_stop_messages(Turn& turn, const std::function<bool()>& may_go_on) {
+  if (!context_.policy.stop_message || !context_.is_open()) return true;
+  for (; next_untold_block_ < entities_.block_count(); ++next_untold_block_) {
+    if (!may_go_on()) return false;
+    Entity* entity = entities_.in_block(next_untold_block_);
+    if (entity == nullptr) continue;
+    if (const Attachment* attachment = entities_.attachment_of(*entity)) {
+      // What it has in hand runs first.
+      if (attachment->mode == EntityMode::replaying || attachment->in_pool || !attachment->own.empty())
+        return false;
+      if (attachment->mode != EntityMode::running) continue;
+      if (!attachment->waiting.empty()) return false;
+    }
+    const WatchedTurn watch = context_.watched(entity->id());
+    context_.begin(turn, context_.start_of(SHOAL_PHASE_STOP, *entity));
+    life_.leave(turn, *entity, SHOAL_STOP_REASON_PASSIVATED);
+  }
+  for (; next_block_ < entities_.block_count(); ++next_block_) {
+    const Entity* entity = entities_.in_block(next_block_);
+    const Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
+    if (!may_go_on() || (attachment != nullptr && attachment->mode == EntityMode::stopping)) return false;
+  }
+  return true;
+}
+
 void ShardStop::begin(shoal_stop_reason reason, DropWaiting drop) {
   entities_.begin_closing();
   reason_ = reason;

@@ -19,6 +19,10 @@ class ShardStop {
             EntityLife& life)
       : context_(context), entities_(entities), waiting_(waiting), life_(life) {}
 
+  // Where the type has a stop message: gives it to the entities that run, as long as `may_go_on()`. True when
+  // all of them have stopped. An entity that is made meanwhile may get none. Requires: begin was not called.
+  bool send_stop_messages(Turn& turn, const std::function<bool()>& may_go_on);
+
   // The shard makes no more entities. `drop` gets the messages that wait for those which end.
   void begin(shoal_stop_reason reason, DropWaiting drop);
   // Ends entities as long as `may_go_on()`, with their last turns where the shard is open. True when none is
@@ -42,6 +46,7 @@ class ShardStop {
   shoal_stop_reason reason_ = 0;
   DropWaiting drop_;
   std::uint32_t next_block_ = 0;
+  std::uint32_t next_untold_block_ = 0;  // those before it have had their stop message
 };
 
 }  // namespace shoal::lanes

@@ -16,6 +16,8 @@ using testing::HasSubstr;
 
 class CloseShardTest : public ScriptLanes {
  protected:
+  using ScriptLanes::ScriptLanes;
+
   // The shard of "a0" and its like, on lane 0. Ready when it has closed.
   std::future<void> close(std::chrono::milliseconds limit = 10s) {
     auto promise = std::make_shared<std::promise<void>>();
@@ -60,6 +62,27 @@ TEST_F(CloseShardTest, WhoWaitsForItIsToldSoAndItsTimersAndAsksEnd) {
   EXPECT_TRUE(comes_true([&] { return waiting.timers == 0 && waiting.asks == 0; }));
   tell("c1", "open");  // the reply finds nobody
   EXPECT_TRUE(comes_true([&] { return dead_letters(DeadLetterReason::nobody_waits) == 1; }));
+}
+
+class CloseWithStopMessageTest : public CloseShardTest {
+ protected:
+  CloseWithStopMessageTest()
+      : CloseShardTest([](TypePolicy& policy) {
+          policy.stop_message = modules::message_number("bye");
+          policy.stop_timeout = 1h;
+        }) {}
+};
+
+TEST_F(CloseWithStopMessageTest, ItsEntitiesGetTheirStopMessageFirst) {
+  EXPECT_EQ(answer("a0", "will c1;reply made"), "made");
+  EXPECT_TRUE(has_come(close(1h)));
+  EXPECT_EQ(notes("c1", "a0 2"), "a0 2") << "2: it has stopped at its stop message";
+}
+
+TEST_F(CloseWithStopMessageTest, AnEntityThatDoesNotStopHoldsItOnlyUntilTheLimit) {
+  EXPECT_EQ(answer("a0", "slow;will c1;reply made"), "made");
+  EXPECT_TRUE(has_come(close(50ms)));
+  EXPECT_EQ(notes("c1", "a0 3"), "a0 3");
 }
 
 }  // namespace
