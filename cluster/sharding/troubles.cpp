@@ -9,6 +9,7 @@ namespace shoal::sharding {
 namespace {
 
 constexpr std::size_t shards_named_max = 8;
+constexpr const char* may_still_run = " is unreachable and may still run it";
 
 using ShardsByTrouble = std::map<std::string, std::vector<ShardId>>;
 
@@ -57,15 +58,19 @@ void add_troubles_of_homes(const HomeTable& table, const Roster& roster, std::ve
     ShardsByTrouble found;
     for (std::uint32_t shard = 0; shard < type.homes.size(); ++shard) {
       const Home& home = type.homes[shard];
-      if (!home.owner.exists() || home.is_overdue) {
+      if (home.is_overdue && roster.presence(home.former.member) == Presence::unreachable) {
+        found[roster.name_of(home.former.member) + may_still_run].emplace_back(shard);
+      } else if (!home.owner.exists() || home.is_overdue) {
         found[home.text.empty() ? "no home is decided yet" : home.text].emplace_back(shard);
       } else if (roster.presence(home.owner.member) == Presence::unreachable) {
-        found[roster.name_of(home.owner.member) + " is unreachable and may still run it"].emplace_back(shard);
+        found[roster.name_of(home.owner.member) + may_still_run].emplace_back(shard);
       }
     }
     add_sentences(type.shape.name, found, troubles);
   }
 }
+
+bool waits_for_downing(std::string_view trouble) { return trouble.ends_with(may_still_run); }
 
 void add_troubles_of_region(const HomeTable& table, const Region& region, std::int64_t late_before_ms,
                             std::vector<std::string>& troubles) {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "cluster/sharding/home_table.hpp"
@@ -17,6 +18,8 @@ void add_troubles_of_offers(const HomeTable& table, const std::vector<Offer>& of
                             std::vector<std::string>& troubles);
 // Shards without a home, with an unreachable one, or with a former owner that does not close them.
 void add_troubles_of_homes(const HomeTable& table, const Roster& roster, std::vector<std::string>& troubles);
+// The shards of that sentence only wait until an unreachable member answers, or is downed.
+bool waits_for_downing(std::string_view trouble);
 // Shards of this host that began to open or to close before `late_before_ms`.
 void add_troubles_of_region(const HomeTable& table, const Region& region, std::int64_t late_before_ms,
                             std::vector<std::string>& troubles);

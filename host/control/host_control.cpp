@@ -6,6 +6,7 @@
 #include <atomic>
 #include <iterator>
 
+#include "cluster/sharding/troubles.hpp"
 #include "host/config/secrets.hpp"
 #include "host/config/type_settings.hpp"
 #include "host/control/blocking_status.hpp"
@@ -120,18 +121,22 @@ std::string HostControl::cluster_trouble() const {
   return "this host is no member yet: it asks " + asked + "; one of them must run and be reachable";
 }
 
-// Empty where every shard has a home that runs it, and those of this host are open.
-std::string HostControl::sharding_trouble() const {
+// Empty where every shard has a home, and this host has opened its first ones. Shards that come later, or
+// that wait for a lost member, would make all members unready at once.
+std::string HostControl::sharding_trouble() {
   const auto view = options_.sharding->view();
   std::string text;
-  for (const std::string& trouble : view->troubles) text += (text.empty() ? "" : "; ") + trouble;
+  for (const std::string& trouble : view->troubles) {
+    if (!sharding::waits_for_downing(trouble)) text += (text.empty() ? "" : "; ") + trouble;
+  }
   if (!text.empty()) return text;
   if (!options_.loading->opens_types()) return "this host waits for the table of homes";
   for (const auto& type : options_.types->all()) {
     if (view->table->find(sharding::TypeNumber{type->number.value}) == nullptr)
       return "type " + type->type->name + " has no homes yet";
   }
-  const std::size_t coming = view->coming();
+  const std::size_t coming = has_opened_shards_ ? 0 : view->coming();
+  if (coming == 0) has_opened_shards_ = true;
   return coming == 0 ? "" : std::to_string(coming) + " shards of this host are not open yet";
 }
 

@@ -108,7 +108,7 @@ class HostControl : public management::HostApi {
   management::LatencyStatus latency() const;
   std::string lane_trouble() const;
   std::string cluster_trouble() const;
-  std::string sharding_trouble() const;
+  std::string sharding_trouble();
   std::vector<management::LaneStatus> lane_status() const;
   using CountsOfReasons = std::array<std::atomic<std::uint64_t>, lanes::dead_letter_reasons>;
   std::vector<management::ReasonCount> count_reasons(CountsOfReasons lanes::LaneCounters::*counts) const;
@@ -121,6 +121,7 @@ class HostControl : public management::HostApi {
   bool knows_sinks_ = false;
   std::atomic<node::ClusterNode*> cluster_{nullptr};  // null: the host runs alone, or has not joined yet
   std::atomic<bool> refuses_messages_{false};
+  std::atomic<bool> has_opened_shards_{false};  // all that the table gave it, once
   mutable std::mutex mutex_;
   std::optional<management::ReloadStatus> last_reload_;
   bool shutting_down_ = false;

@@ -92,6 +92,41 @@ class Homes(unittest.TestCase):
         self.assertIn("on a member of role bank", problem["detail"])
         a.wait_shards("account", {"a": 6})
 
+    def test_the_others_stay_ready_while_shards_without_a_log_wait_for_a_dead_host(self):
+        a, b, c = self.three()
+        a.wait_shards("register", dict.fromkeys("abc", 2))
+
+        def wait_ready():
+            for host in (a, b):
+                host.wait(lambda host=host: host.get("/readyz")[0] == 200, f"{host.name} is ready")
+
+        wait_ready()
+        c.kill()
+        for host in (a, b):
+            host.wait(lambda host=host: "may still run it" in host.get("/v1/shards")[1], "they are named")
+        wait_ready()
+        self.assertEqual(0, a.shoal("cluster", "down", c.address)[0])
+        a.wait(lambda: "c" not in a.members(), "c is removed")
+        wait_ready()
+
+    def test_a_host_stays_ready_while_a_shard_is_on_its_way_to_it(self):
+        tables = {
+            "modules": [{"path": TROUBLE_MODULE}],
+            "types.trouble": {"shards": 1},
+            "sharding": {"handover_timeout_ms": 600_000},
+        }
+        a = self.member("a", tables=tables)
+        a.wait_shards("trouble", {"a": 1})
+        b = self.member("b", tables=tables)
+        b.wait(lambda: b.get("/readyz")[0] == 200, "b is ready")
+        os.mkfifo(a.folder / "fifo")
+        self.assertEqual(0, a.shoal("ask", "trouble", "x", "block_at_stop", f'"{a.folder / "fifo"}"')[0])
+        a.process.terminate()
+        b.wait(lambda: "a leaves" in b.get("/v1/shards/trouble")[1], "the shard is given to b")
+        b.wait(lambda: b.get("/readyz")[0] == 200, "b is still ready")
+        self.assertEqual({}, b.open_shards("trouble"))
+        a.kill()
+
     def test_a_module_that_comes_later_makes_a_home_only_in_the_shape_of_the_cluster(self):
         a = self.member("a")
         a.wait_shards("register", {"a": 6})
