@@ -53,7 +53,7 @@ TEST(MemberDifferencesTest, WhatAMemberLacksIsNamedWhileItIsThere) {
   members.lines["c"] = "[]";
   differences.look(start + 3s);
   EXPECT_EQ(members.calls, 6);
-  EXPECT_THAT(differences.sentences(), ElementsAre(StartsWith("sink t is missing on c, so the shards"),
+  EXPECT_THAT(differences.sentences(), ElementsAre(StartsWith("sink t is missing on c, so emits to it"),
                                                    StartsWith("source s is missing on b, c, so")));
 
   members.lines.erase("b");
