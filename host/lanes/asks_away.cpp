@@ -19,16 +19,23 @@ void AsksAway::note(const Envelope& ask, AskTarget::Place place, HostIndex host)
   }
   if (place != AskTarget::Place::sent) return;
   const ReplyAddress asker = ask.reply_to();
-  send_notice(asker, {ask.type(), ask.shard(), ask.decision(), host, place},
-              ctx_.options.hosts->uid_of(host));
-  if (told_.size() < asks_max) told_.try_emplace({ask.type(), ask.shard(), asker.host, asker.lane}, asker);
+  const Hop hop{asker, {ask.type(), ask.shard(), ask.decision(), host, place}};
+  send_notice(asker, hop.target, ctx_.options.hosts->uid_of(host));
+  if (told_.size() < asks_max) told_.insert_or_assign({ask.type(), ask.shard(), asker.host, asker.lane}, hop);
 }
 
 void AsksAway::give_up(TypeNumber type, ShardId shard, DecisionStamp decision) {
   auto told = told_.lower_bound({type, shard, HostIndex{}, std::uint16_t{}});
   for (; told != told_.end() && std::get<0>(told->first) == type && std::get<1>(told->first) == shard;
        told = told_.erase(told))
-    send_notice(told->second, {type, shard, decision, this_host, AskTarget::Place::lost}, 0);
+    send_notice(told->second.ask, {type, shard, decision, this_host, AskTarget::Place::lost}, 0);
+}
+
+void AsksAway::give_up(const IsLost& is_lost) {
+  for (const auto& [key, hop] : told_) {
+    if (is_lost(hop.target)) send_notice(hop.ask, hop.target, 0);
+  }
+  told_.clear();
 }
 
 void AsksAway::send_notice(const ReplyAddress& asker, const AskTarget& target, std::uint64_t uid) {

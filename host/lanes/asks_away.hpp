@@ -32,6 +32,8 @@ class AsksAway {
   // This lane waits no longer for the shard's home of that decision. Tells the lanes whose asks it has sent
   // on.
   void give_up(TypeNumber type, ShardId shard, DecisionStamp decision);
+  // The same for all such targets, since the lane ends.
+  void give_up(const IsLost& is_lost);
   // Forgets the notices of asks that have ended, and shows the targets of the others.
   void tick(const std::function<void(const AskTarget&)>& visit);
 
@@ -47,8 +49,8 @@ class AsksAway {
   LaneContext& ctx_;
   AskTable& asks_;
   std::vector<Hop> hops_;
-  // By shard, and by the host and lane of the asker. One of its asks serves as that lane's address.
-  std::map<std::tuple<TypeNumber, ShardId, HostIndex, std::uint16_t>, ReplyAddress> told_;
+  // By shard, and by the host and lane of the asker. Its newest ask serves as that lane's address.
+  std::map<std::tuple<TypeNumber, ShardId, HostIndex, std::uint16_t>, Hop> told_;
 };
 
 }  // namespace shoal::lanes

@@ -369,6 +369,7 @@ void RemoteMail::refuse_all(EnvelopeBuffer envelopes, const std::string& text) {
 void RemoteMail::end() {
   for (EnvelopeBuffer& waiting : routes_.take_all()) refuse_all(std::move(waiting), why_ending);
   refuse_all(queues_.take_all(), why_ending);
+  asks_.give_up([this](const AskTarget& to) { return !queues_.has_taken_sent(to.host); });
   for (const HostIndex host : queues_.hosts_with_tells()) {
     if (members_.is_lost(host)) doubt_tells_to(host);
   }

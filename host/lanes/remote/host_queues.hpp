@@ -50,6 +50,8 @@ class HostQueues {
   bool is_busy() const { return !busy_.empty(); }
   // The reachable members have taken all that this lane had for them.
   bool is_all_taken() const;
+  // The host has taken all messages that have left for it.
+  bool has_taken_sent(HostIndex host) { return queue_of(host).sent_bytes == 0; }
   // Something waits for the transport, which does not say when it has room again.
   bool needs_retry() const;
 

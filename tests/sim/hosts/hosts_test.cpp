@@ -64,6 +64,14 @@ TEST(HostsWorld, HoldsOverSeedsWithFaultsThatOnceFailed) {
   }
 }
 
+// In these a host forwards an ask and leaves: over a link that stays broken, and over a sound one.
+TEST(HostsWorld, EndsOnlyTheAsksThatAHostHasForwardedInVain) {
+  for (const auto& [scenario, seed] : {std::pair(3UL, 3'814UL), std::pair(0UL, 2'600UL)}) {
+    const Outcome outcome = run(random_runs()[scenario], seed, HostsBug::none);
+    EXPECT_TRUE(outcome.breaches.empty()) << "seed " << seed << ": " << outcome.breaches.front();
+  }
+}
+
 // In these a host ends while its tells are on their way to one that is lost.
 TEST(HostsWorld, CountsTheTellsInDoubtOfAHostThatEnds) {
   for (const auto& [scenario, seed] : {std::pair(3UL, 522UL), std::pair(2UL, 1'368UL)}) {
