@@ -139,7 +139,7 @@ bool HostQueues::send_section(Queue& queue, std::int64_t now_ns, std::size_t& se
 }
 
 // The envelopes before these ends have left. Gives the number of messages.
-std::size_t HostQueues::note_sent(Queue& queue, std::size_t answers_end, std::size_t messages_end) {
+std::size_t HostQueues::note_sent(Queue& queue, std::size_t answers_end, std::size_t messages_end) const {
   const EnvelopeBuffer& answers = queue.answers.envelopes;
   for (std::size_t at = queue.answers.first; at < answers_end; at += answers.at(at).size()) {
     if (answers.at(at).kind() == EnvelopeKind::returned && answers.at(at).is_plain_tell()) ++queue.sent_tells;

@@ -118,7 +118,7 @@ class HostQueues {
   Queue& queue_of(HostIndex host);
   void make_busy(Queue& queue);
   bool send_section(Queue& queue, std::int64_t now_ns, std::size_t& sent);
-  std::size_t note_sent(Queue& queue, std::size_t answers_end, std::size_t messages_end);
+  std::size_t note_sent(Queue& queue, std::size_t answers_end, std::size_t messages_end) const;
   std::size_t write(Backlog& backlog, std::size_t bytes_max);
 
   Options options_;
