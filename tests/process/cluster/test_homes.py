@@ -79,6 +79,7 @@ class Homes(unittest.TestCase):
         b = self.member("b", ["bank"], account)
         a.wait_shards("account", {"b": 6})
         a.wait_shards("register", {"a": 3, "b": 3})
+        a.wait(lambda: a.get("/readyz")[0] == 200, "a has learnt the messages of the type that it lacks")
         self.add(a, 1)
         self.assertFalse(unused.exists())
         b.wait(lambda: [one["load"] and one["load"]["shards"] for one in b.cluster()["members"]
