@@ -5,7 +5,7 @@
 //                shoal::entity<Aircraft>("aircraft").on<Flight>("flight", shoal::json))
 //
 // The first word is the module's id, `[a-z][a-z0-9_-]{0,63}`, the second its version, free text of at most 64
-// bytes. Then come its entity types, and at most one shoal::shared.
+// bytes. Then come its entity types, and at most one shoal::shared; or its strategies (shoal/allocation.hpp).
 
 #include <array>
 #include <cstddef>
@@ -39,45 +39,79 @@ consteval SharedState<T> shared() {
   return {};
 }
 
+// Made by shoal::strategy of shoal/allocation.hpp.
+template <class T>
+struct StrategyType {
+  const char* name;
+};
+
 namespace detail {
 
-template <class SharedType, class... EntityTypes>
+template <class Part>
+inline constexpr bool is_strategy = false;
+template <class T>
+inline constexpr bool is_strategy<StrategyType<T>> = true;
+
+// `Parts` are entity types, or strategies.
+template <class SharedType, class... Parts>
 struct ModuleDefinition {
   using Shared = SharedType;
+  static constexpr bool has_strategies = (is_strategy<Parts> || ...);
 
   const char* id = nullptr;
   const char* version = nullptr;
-  std::tuple<EntityTypes...> entities;
+  std::tuple<Parts...> parts;
 };
 
-template <class... EntityTypes>
-consteval void check_distinct_types(const EntityTypes&... entities) {
-  const std::array<std::string_view, sizeof...(EntityTypes)> names{entities.name...};
+template <class... Parts>
+consteval void check_distinct_parts(const Parts&... parts) {
+  const std::array<std::string_view, sizeof...(Parts)> names{parts.name...};
   for (std::size_t i = 0; i < names.size(); ++i) {
     for (std::size_t j = 0; j < i; ++j) {
-      if (names[i] == names[j]) throw "two entity types of the module have the same name";
+      if (names[i] == names[j]) throw "two entity types or strategies of the module have the same name";
     }
   }
 }
 
-template <class Shared, class... EntityTypes>
-consteval auto checked_definition(const char* id, const char* version, const EntityTypes&... entities) {
-  static_assert(sizeof...(EntityTypes) > 0, "a module has at least one shoal::entity");
+template <class Shared, class... Parts>
+consteval auto checked_definition(const char* id, const char* version, const Parts&... parts) {
+  static_assert(sizeof...(Parts) > 0, "a module has at least one shoal::entity or shoal::strategy");
+  static_assert((is_strategy<Parts> && ...) || !(is_strategy<Parts> || ...),
+                "a module has entity types or strategies, not both: put the strategies into a second module");
+  static_assert(std::is_void_v<Shared> || !(is_strategy<Parts> || ...),
+                "shoal::shared is for entity types: a strategy has its settings and nothing else");
   check_type_name(id);
   if (std::string_view(version).size() > 64) throw "a module's version takes at most 64 bytes";
-  check_distinct_types(entities...);
-  return ModuleDefinition<Shared, EntityTypes...>{id, version, {entities...}};
+  check_distinct_parts(parts...);
+  return ModuleDefinition<Shared, Parts...>{id, version, {parts...}};
 }
 
-template <class... EntityTypes>
-consteval auto define_module(const char* id, const char* version, const EntityTypes&... entities) {
-  return checked_definition<void>(id, version, entities...);
+template <class... Parts>
+consteval auto define_module(const char* id, const char* version, const Parts&... parts) {
+  return checked_definition<void>(id, version, parts...);
 }
-template <class Shared, class... EntityTypes>
+template <class Shared, class... Parts>
 consteval auto define_module(const char* id, const char* version, SharedState<Shared>,
-                             const EntityTypes&... entities) {
-  return checked_definition<Shared>(id, version, entities...);
+                             const Parts&... parts) {
+  return checked_definition<Shared>(id, version, parts...);
 }
+
+template <const auto& definition>
+struct EntityFactory {
+  template <std::size_t... index>
+  static constexpr auto entity_types(std::index_sequence<index...>) {
+    return std::array{EntityFunctions<definition, index>::table()...};
+  }
+
+  static constexpr const char* id = SHOAL_ENTITY_FACTORY_ID;
+  static constexpr auto types =
+      entity_types(std::make_index_sequence<std::tuple_size_v<decltype(definition.parts)>>{});
+  static constexpr shoal_entity_factory table{sizeof(shoal_entity_factory), types.size(), types.data()};
+};
+
+// In detail/strategy_functions.hpp, which modules of entity types do not read.
+template <const auto& definition>
+struct StrategyFactory;
 
 // The functions and tables of a module, all of them constants. `definition` has static storage.
 template <const auto& definition>
@@ -85,6 +119,8 @@ struct ModuleFunctions {
   using Definition = std::remove_cvref_t<decltype(definition)>;
   using Shared = typename Definition::Shared;
   using Instance = ModuleInstance<Shared>;
+  using Factory =
+      std::conditional_t<Definition::has_strategies, StrategyFactory<definition>, EntityFactory<definition>>;
 
   static shoal_status init(const shoal_host* host, const shoal_config* config, const shoal_writer* error,
                            void** instance) noexcept {
@@ -113,21 +149,13 @@ struct ModuleFunctions {
 
   static const void* get_factory(void*, const char* id) noexcept {
     const std::string_view wanted(id);
-    if (wanted == SHOAL_ENTITY_FACTORY_ID) return &factory;
+    if (wanted == Factory::id) return &Factory::table;
     if constexpr (KeepsOffsets<Shared>) {
       if (wanted == SHOAL_OFFSETS_FACTORY_ID) return &OffsetsFunctions<Shared>::factory;
     }
     return nullptr;
   }
 
-  template <std::size_t... index>
-  static constexpr auto entity_types(std::index_sequence<index...>) {
-    return std::array{EntityFunctions<definition, index>::table()...};
-  }
-
-  static constexpr auto types =
-      entity_types(std::make_index_sequence<std::tuple_size_v<decltype(definition.entities)>>{});
-  static constexpr shoal_entity_factory factory{sizeof(shoal_entity_factory), types.size(), types.data()};
   static constexpr shoal_module table{SHOAL_MODULE_MAGIC,
                                       sizeof(shoal_module),
                                       SHOAL_ABI,

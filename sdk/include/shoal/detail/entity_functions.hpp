@@ -57,7 +57,7 @@ consteval bool has_one_codec(const Entity& entity, const Codec& codec) {
 
 template <const auto& definition, std::size_t index>
 struct EntityFunctions {
-  static constexpr const auto& entity = std::get<index>(definition.entities);
+  static constexpr const auto& entity = std::get<index>(definition.parts);
   using Entity = std::remove_cvref_t<decltype(entity)>;
   using Behaviour = typename Entity::Behaviour;
   using Instance = TypeInstance<Behaviour>;

@@ -1,0 +1,143 @@
+#pragma once
+// ConfiguredStrategy: a strategy of a module with its settings, asked through the ABI. The testkit and the
+// process of a strategy both ask with it. The standard library only.
+//
+// The strategy gets copies of the view. Only the homes and the reasons are read back, so it does no harm by
+// writing to other fields. Nothing here stops a strategy that crashes or hangs. [strategy]
+
+#include <cstddef>
+#include <cstdint>
+#include <new>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "shoal/abi/allocation.h"
+#include "shoal/allocation_view.hpp"
+#include "shoal/detail/abi_bytes.hpp"
+#include "shoal/detail/printable.hpp"
+
+namespace shoal {
+
+class ConfiguredStrategy {
+ public:
+  // `instance` is what `init` of the module has made. Requires: the module outlives the object, and the table
+  // has a `plan`.
+  ConfiguredStrategy(const shoal_strategy& table, void* instance, const shoal_config& settings)
+      : table_(table) {
+    if (table.configure == nullptr) {
+      if (detail::to_view(settings.json).find(':') == std::string_view::npos) return;
+      refusal_ = AllocationAnswer::dropped(AllocationFault::settings, "it has no settings");
+      return;
+    }
+    ErrorText error;
+    const shoal_status status = table.configure(instance, &settings, &error.writer, &strategy_);
+    if (status == SHOAL_STATUS_OK) return;
+    refusal_ = error.dropped(status, AllocationFault::settings, "it has refused its settings");
+  }
+  ConfiguredStrategy(const ConfiguredStrategy&) = delete;
+  ConfiguredStrategy& operator=(const ConfiguredStrategy&) = delete;
+  ~ConfiguredStrategy() {
+    if (refusal_.ok() && table_.configure != nullptr && table_.release != nullptr) table_.release(strategy_);
+  }
+
+  // Not `ok()` where the strategy has not taken its settings. Each `ask` then gives this answer.
+  const AllocationAnswer& refusal() const { return refusal_; }
+
+  // Asks once; `checked` and `settled` do the rest. Requires: the view keeps the promises of the ABI.
+  AllocationAnswer ask(const AllocationView& view) const {
+    if (!refusal_.ok()) return refusal_;
+    MemberTable members(view);
+    std::vector<shoal_shard> shards;
+    shards.reserve(view.shards.size());
+    for (const AllocationView::Shard& shard : view.shards) {
+      shards.push_back({sizeof(shoal_shard), shard.is_fixed ? std::uint32_t{SHOAL_SHARD_FIXED} : 0U,
+                        shard.home, shard.work_us, shard.memory_bytes, shard.log_bytes});
+    }
+    std::string type = view.type;
+    Reasons reasons{.shard_count = shards.size()};
+    shoal_allocation allocation{sizeof(shoal_allocation),
+                                static_cast<std::uint32_t>(members.rows.size()),
+                                members.rows.data(),
+                                shards.data(),
+                                static_cast<std::uint32_t>(shards.size()),
+                                0,
+                                detail::to_abi(type),
+                                &reasons,
+                                &Reasons::explain};
+    ErrorText error;
+    shoal_status status = table_.plan(strategy_, &allocation, &error.writer);
+    if (reasons.lacks_memory) status = SHOAL_STATUS_OUT_OF_MEMORY;
+    if (status != SHOAL_STATUS_OK) return error.dropped(status, AllocationFault::failed, "it has failed");
+
+    AllocationAnswer answer{.reasons = std::move(reasons.by_shard)};
+    answer.homes.reserve(shards.size());
+    for (const shoal_shard& shard : shards) answer.homes.push_back(shard.home);
+    return answer;
+  }
+
+ private:
+  // Takes the start of a module's error without allocating: memory may be what it lacks. Not to be copied.
+  struct ErrorText {
+    static shoal_status write(void* state, shoal_bytes chunk) noexcept {
+      ErrorText& error = *static_cast<ErrorText*>(state);
+      const std::size_t taken =
+          detail::to_view(chunk).copy(error.text + error.size, sizeof(text) - error.size);
+      error.size += taken;
+      return taken == chunk.size ? SHOAL_STATUS_OK : SHOAL_STATUS_TOO_LARGE;
+    }
+
+    AllocationAnswer dropped(shoal_status status, AllocationFault fault, const std::string& what) const {
+      if (status == SHOAL_STATUS_OUT_OF_MEMORY) {
+        return AllocationAnswer::dropped(AllocationFault::memory, "it has run out of memory");
+      }
+      const std::string why = detail::printable({text, size}, size);
+      return AllocationAnswer::dropped(
+          fault, why.empty() ? what + " with status " + std::to_string(status) : what + ": " + why);
+    }
+
+    char text[1'024] = {};
+    std::size_t size = 0;
+    shoal_writer writer{sizeof(shoal_writer), 0, this, &write};
+  };
+
+  struct Reasons {
+    static void explain(void* state, std::uint32_t shard, shoal_bytes reason) noexcept {
+      Reasons& reasons = *static_cast<Reasons*>(state);
+      if (shard >= reasons.shard_count) return;
+      try {
+        reasons.by_shard[shard] = detail::printable(detail::to_view(reason), allocation_reason_bytes_max);
+      } catch (const std::bad_alloc&) {
+        reasons.lacks_memory = true;
+      }
+    }
+
+    std::size_t shard_count = 0;
+    decltype(AllocationAnswer::reasons) by_shard{};
+    bool lacks_memory = false;
+  };
+
+  // The rows point into the other two. Not to be copied.
+  struct MemberTable {
+    explicit MemberTable(const AllocationView& view) : members(view.members), roles(members.size()) {
+      for (const AllocationView::Member& member : members) {
+        std::vector<shoal_bytes>& its_roles = roles[rows.size()];
+        for (const std::string& role : member.roles) its_roles.push_back(detail::to_abi(role));
+        rows.push_back({sizeof(shoal_member), member.lanes, detail::to_abi(member.name), its_roles.data(),
+                        static_cast<std::uint32_t>(its_roles.size()), member.other_shards,
+                        member.other_work_us, member.other_memory_bytes, member.memory_bytes_max});
+      }
+    }
+
+    std::vector<AllocationView::Member> members;
+    std::vector<std::vector<shoal_bytes>> roles;
+    std::vector<shoal_member> rows;
+  };
+
+  shoal_strategy table_;
+  void* strategy_ = nullptr;
+  AllocationAnswer refusal_;
+};
+
+}  // namespace shoal
