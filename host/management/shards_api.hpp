@@ -32,6 +32,7 @@ struct ShardHome {
   std::uint64_t since_ms = 0;          // since the Unix epoch; 0: not known
   std::string cause{};                 // one word: why it got its home
   std::string reason{};                // why it has no home, or what its move waits for
+  std::string pin{};                   // the name of a host; empty: none
 };
 
 struct ShardTable {
@@ -47,6 +48,20 @@ struct ShardHere {
   std::string phase;
   std::uint64_t since_ms = 0;  // since the Unix epoch; 0: not known
   std::uint64_t entities = 0;  // active in memory
+};
+
+struct TypeStrategy {
+  std::string type;
+  std::string strategy;
+  bool is_paused = false;
+};
+
+// Answers that were dropped while this host was the coordinator.
+struct DroppedAnswers {
+  std::string type;
+  std::string strategy;
+  std::string fault;
+  std::uint64_t count = 0;
 };
 
 // The part of a member in the sharing of shards. Messages are the tells and asks of its lanes.
@@ -66,6 +81,8 @@ struct ShardingStatus {
   std::uint64_t bad_frames_total = 0;            // of sharding, lanes and management
   std::vector<std::string> sources_and_sinks{};  // of this host's configuration, a line each
   std::vector<std::string> differences{};        // a sentence for each such line that a member lacks
+  std::vector<TypeStrategy> strategies{};
+  std::vector<DroppedAnswers> strategy_failures{};
 };
 
 // All that a sender has to know of a message.
@@ -89,6 +106,8 @@ struct MemberAnswer {
   std::string body;
 };
 
+class CoordinatorApi;
+
 // Functions are called on the management thread and on that of MemberCalls. They return without waiting.
 class ShardsApi {
  public:
@@ -107,9 +126,11 @@ class ShardsApi {
   // The home of an entity's shard; none where this host is to answer. unavailable: the shard has no home, or
   // moves.
   virtual Result<std::optional<MemberName>> other_home(const std::string& type, const std::string& id) = 0;
-  // As MemberCalls::call. Requires: `members` or `other_home` has named the member.
+  // As MemberCalls::call. Requires: this or the CoordinatorApi has named the member.
   virtual void call(const MemberName& member, MemberRequest request, std::chrono::milliseconds timeout,
                     Callback<MemberAnswer> done) = 0;
+  // Null: this host runs alone.
+  virtual CoordinatorApi* coordinator() { return nullptr; }
 };
 
 }  // namespace shoal::management
