@@ -455,7 +455,7 @@ void Host::reload() {
     const auto keys = cluster_->reload_allow_list();
     if (!keys) spdlog::error("the keys that are let in stay as they were: {}", keys.error().message);
   }
-  loading_->load_configured(reload.modules, [this, reload] { host_control_->reload_applied(reload); });
+  loading_->reload(reload.modules, [this, reload] { host_control_->reload_applied(reload); });
 }
 
 bool Host::is_ready() const {

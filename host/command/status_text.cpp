@@ -96,6 +96,7 @@ std::string modules_text(const Json& modules) {
                                       {"VERSION", "version"},
                                       {"GENERATION", "generation"},
                                       {"TYPES", "types"},
+                                      {"STRATEGIES", "strategies"},
                                       {"PATH", "path"}});
   return table.empty() ? "no modules\n" : table;
 }

@@ -14,8 +14,8 @@ namespace shoal::control {
 namespace {
 
 management::ModuleInfo to_management(const modules::ModuleInfo& info) {
-  return {info.id,   info.version, info.built_with, info.sha256, info.path.string(), info.generation.value,
-          info.types};
+  return {info.id,    info.version,   info.built_with, info.sha256, info.path.string(), info.generation.value,
+          info.types, info.strategies};
 }
 
 }  // namespace
@@ -23,20 +23,23 @@ management::ModuleInfo to_management(const modules::ModuleInfo& info) {
 ModuleLoading::ModuleLoading(Options options)
     : options_(std::move(options)), thread_(*options_.registry, options_.wake) {}
 
-void ModuleLoading::load(const config::Module& module, const Loaded& done) {
+void ModuleLoading::load(const config::Module& module, const Loaded& done, const std::string& unless_sha256) {
   // The other thread reads a copy: the configuration may be read again meanwhile.
   const auto config = std::make_shared<const config::Config>(*options_.config);
   const bool taken = thread_.load(
       module, [config](std::string_view type) { return settings_of(*config, type).config; },
       [this, path = module.path, done](Result<modules::Registry::Begun> begun) {
         if (!begun) return done(begun.error());
+        if (!begun.value().generation) return done(management::ModuleInfo{});
         done(open(std::move(begun).value(), path));
-      });
+      },
+      unless_sha256);
   if (!taken) done(error(ErrorCode::unavailable, "too many modules wait to be loaded: try again"));
 }
 
 Result<management::ModuleInfo> ModuleLoading::open(modules::Registry::Begun begun,
                                                    const std::filesystem::path& path) {
+  const bool has_strategies = !begun.strategies.empty();
   SHOAL_TRY(generation,
             options_.registry->add(std::move(begun), [this](const modules::Registry::Types& types) {
               return admit_types(types);
@@ -45,7 +48,13 @@ Result<management::ModuleInfo> ModuleLoading::open(modules::Registry::Begun begu
                generation->number().value, path.string());
   if (const auto provider = check_provider(*generation); !provider)
     spdlog::warn("{}", provider.error().message);
-  if (options_.sources != nullptr) options_.sources->module_loaded(generation);
+  if (has_strategies) {
+    strategy_files_[path] = generation->sha256();
+  } else {
+    strategy_files_.erase(path);
+    if (options_.sources != nullptr) options_.sources->module_loaded(generation);
+  }
+  if (options_.on_strategies) options_.on_strategies(options_.registry->strategies());
   for (const auto& type : options_.registry->types_of(*generation)) {
     if (options_.sources != nullptr) options_.sources->type_loaded(type);
     if (!has_source(*options_.config, type->name)) unopened_.push_back(type);
@@ -55,7 +64,7 @@ Result<management::ModuleInfo> ModuleLoading::open(modules::Registry::Begun begu
   for (const modules::ModuleInfo& info : options_.registry->list()) listed.push_back(to_management(info));
   const std::lock_guard lock(mutex_);
   modules_ = std::move(listed);
-  generations_.push_back(generation);
+  if (!has_strategies) generations_.push_back(generation);
   failed_modules_.erase(path.string());
   return modules_.back();
 }
@@ -131,6 +140,24 @@ void ModuleLoading::load_configured(const std::vector<config::Module>& modules,
       if (--*left == 0 && then) then();
     });
   }
+}
+
+void ModuleLoading::reload(const std::vector<config::Module>& modules, const std::function<void()>& then) {
+  auto left = std::make_shared<std::size_t>(1);
+  const auto go_on = [this, modules, then, left] {
+    if (--*left == 0) load_configured(modules, then);
+  };
+  const auto done = [go_on](const Result<management::ModuleInfo>& loaded) {
+    if (!loaded) spdlog::error("{}; the strategies that were loaded from it stay", loaded.error().message);
+    go_on();
+  };
+  for (const config::Module& module : options_.config->modules) {
+    const auto known = strategy_files_.find(module.path);
+    if (known == strategy_files_.end()) continue;
+    ++*left;
+    load(module, done, known->second);
+  }
+  go_on();
 }
 
 void ModuleLoading::load_failed(const config::Module& module, const Error& why) {

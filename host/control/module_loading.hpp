@@ -38,6 +38,8 @@ class ModuleLoading {
     std::function<void()> wake;                    // lets `look` be called soon [any-thread]
     std::chrono::seconds patience{30};             // a module that takes longer to begin is named
     sources::ViewOfSharding sharding = {};
+    // Gets all strategies that are loaded, after each load. None: nobody runs them.
+    std::function<void(const std::vector<modules::Strategy>&)> on_strategies = {};
   };
 
   explicit ModuleLoading(Options options);
@@ -45,6 +47,9 @@ class ModuleLoading {
   // A module of the configuration that cannot be loaded keeps the host from being ready. `then` is called
   // when all are loaded or have failed.
   void load_configured(const std::vector<config::Module>& modules, const std::function<void()>& then = {});
+  // The same after the configuration was read again. Before that, each configured module with strategies
+  // whose file has changed is replaced; where that fails, it stays.
+  void reload(const std::vector<config::Module>& modules, const std::function<void()>& then);
   // A file in a directory of `node.module_directories`.
   void load_file(const std::string& path, const Loaded& done);
   // Goes on with modules that have begun, and tries those again whose copies found no room. To be called
@@ -69,7 +74,7 @@ class ModuleLoading {
   std::string current() const;
 
  private:
-  void load(const config::Module& module, const Loaded& done);
+  void load(const config::Module& module, const Loaded& done, const std::string& unless_sha256 = {});
   Result<management::ModuleInfo> open(modules::Registry::Begun begun, const std::filesystem::path& path);
   void load_failed(const config::Module& module, const Error& why);
   Result<void> check_directory(const std::string& path) const;
@@ -89,11 +94,12 @@ class ModuleLoading {
   Options options_;
   mutable std::mutex mutex_;
   std::vector<management::ModuleInfo> modules_;                          // what the registry listed last
-  std::vector<std::shared_ptr<const modules::Generation>> generations_;  // of them
+  std::vector<std::shared_ptr<const modules::Generation>> generations_;  // of those with types
   std::map<std::string, std::string> failed_modules_;  // of the configuration: path and reason
   std::vector<std::string> refused_types_;       // why, of those that the journal refused after the join
   std::vector<std::string> awaited_types_;       // why, of those that wait for their shapes
   std::vector<config::Module> waiting_modules_;  // of the failed ones, those to be tried again [control]
+  std::map<std::filesystem::path, std::string> strategy_files_;  // the hash of each when it was last loaded
   sources::Retry retry_{{500, 5'000}};
   std::atomic<std::size_t> loading_configured_{0};  // modules
   modules::Registry::Types unopened_;               // until `open_types`, or until their shapes are known

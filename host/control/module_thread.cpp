@@ -20,11 +20,13 @@ ModuleThread::~ModuleThread() {
   thread_.join();
 }
 
-bool ModuleThread::load(config::Module module, modules::Registry::TypeConfig type_config, Done done) {
+bool ModuleThread::load(config::Module module, modules::Registry::TypeConfig type_config, Done done,
+                        std::string unless_sha256) {
   {
     const std::lock_guard lock(mutex_);
     if (waiting_.size() >= waiting_max) return false;
-    waiting_.push_back({std::move(module), std::move(type_config), std::move(done)});
+    waiting_.push_back(
+        {std::move(module), std::move(type_config), std::move(done), std::move(unless_sha256)});
   }
   changed_.notify_all();
   return true;
@@ -45,6 +47,14 @@ std::optional<ModuleThread::Current> ModuleThread::current() const {
   return current_;
 }
 
+Result<modules::Registry::Begun> ModuleThread::begin(const Order& order) const {
+  if (!order.unless_sha256.empty()) {
+    SHOAL_TRY(file, modules::read_module_file(order.module.path));
+    if (file.sha256 == order.unless_sha256) return modules::Registry::Begun{};
+  }
+  return registry_.begin(order.module.path, order.module.config, order.type_config);
+}
+
 void ModuleThread::run() {
   std::unique_lock lock(mutex_);
   for (;;) {
@@ -54,7 +64,7 @@ void ModuleThread::run() {
     waiting_.pop_front();
     current_ = {order.module.path.string(), Clock::now()};
     lock.unlock();
-    auto module = registry_.begin(order.module.path, order.module.config, order.type_config);
+    auto module = begin(order);
     lock.lock();
     current_.reset();
     if (is_ending_) return;

@@ -33,8 +33,10 @@ class ModuleThread {
   ModuleThread(const ModuleThread&) = delete;
   ModuleThread& operator=(const ModuleThread&) = delete;
 
-  // False where too many wait already.
-  bool load(config::Module module, modules::Registry::TypeConfig type_config, Done done);
+  // False where too many wait already. A file with the hash `unless_sha256` does not begin: `done` gets no
+  // generation.
+  bool load(config::Module module, modules::Registry::TypeConfig type_config, Done done,
+            std::string unless_sha256 = {});
 
   // Tells who asked for it of the module that has begun, or failed to. To be called again and again.
   void look();
@@ -55,9 +57,11 @@ class ModuleThread {
     config::Module module;
     modules::Registry::TypeConfig type_config;
     Done done;
+    std::string unless_sha256;
   };
 
   void run();
+  Result<modules::Registry::Begun> begin(const Order& order) const;
 
   const modules::Registry& registry_;
   const std::function<void()> wake_;

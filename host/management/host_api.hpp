@@ -280,6 +280,7 @@ struct ModuleInfo {
   std::string path;
   std::uint64_t generation = 0;
   std::vector<std::string> types;
+  std::vector<std::string> strategies{};
 };
 
 // An ask or a tell as it came in. `body` is JSON text as the caller wrote it, checked, empty where none was

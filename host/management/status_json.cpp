@@ -130,9 +130,14 @@ Json json_of(const MemoryStatus& memory) {
 }
 
 Json json_of(const ModuleInfo& module) {
-  return {{"id", module.id},         {"version", module.version}, {"built_with", module.built_with},
-          {"sha256", module.sha256}, {"path", module.path},       {"generation", module.generation},
-          {"types", module.types}};
+  return {{"id", module.id},
+          {"version", module.version},
+          {"built_with", module.built_with},
+          {"sha256", module.sha256},
+          {"path", module.path},
+          {"generation", module.generation},
+          {"types", module.types},
+          {"strategies", module.strategies}};
 }
 
 Json json_of(const std::optional<StateStoreStatus>& store) {

@@ -127,6 +127,12 @@ void report_type(const shoal_entity_type& type, Report& report) {
 Result<void> run_module(const std::shared_ptr<Generation>& generation, const CheckOptions& options,
                         Report& report) {
   SHOAL_TRYV(generation->init(options.module_config));
+  SHOAL_TRY(strategies, generation->strategies());
+  for (const shoal_strategy* strategy : strategies) {
+    report.line("strategy", std::string{strategy->name} +
+                                (strategy->configure == nullptr ? ": no settings" : ": may have settings"));
+  }
+  if (!strategies.empty()) return success();
   SHOAL_TRY(tables, generation->entity_types());
   for (const shoal_entity_type* table : tables) {
     report_type(*table, report);

@@ -1,7 +1,7 @@
 #pragma once
 // `shoal module check FILE`: loads a copy of the module into this process as a host would, ends it again, and
-// reports what a host would say to it: handshake, exports, types and messages, and whether it unmaps.
-// [control]
+// reports what a host would say to it: handshake, exports, types and messages or strategies, and whether it
+// unmaps. [control]
 
 #include <filesystem>
 #include <string>

@@ -61,8 +61,10 @@ Generation::Generation(const ModuleFile& file, const Options& options, std::file
       module_(module),
       host_(std::make_unique<HostTable>(id_, options.host_version, options.log)) {}
 
-Generation::~Generation() {
-  if (!initialized_) {
+Generation::~Generation() { end(); }
+
+void Generation::end() {
+  if (!std::exchange(initialized_, false)) {
     return;
   }
   if (const shoal_status status = module_.quiesce(instance_); status != SHOAL_STATUS_OK) {
@@ -113,6 +115,19 @@ Result<std::vector<const shoal_entity_type*>> Generation::entity_types() const {
     return not_loaded(source_, types.error().message);
   }
   return types;
+}
+
+Result<std::vector<const shoal_strategy*>> Generation::strategies() const {
+  SHOAL_ASSERT(initialized_);
+  SHOAL_TRY(found, factory(SHOAL_ALLOCATION_FACTORY_ID));
+  auto strategies = check_allocation_factory(static_cast<const shoal_allocation_factory*>(found));
+  if (!strategies) return not_loaded(source_, strategies.error().message);
+  if (found == nullptr) return strategies;
+  SHOAL_TRY(entities, factory(SHOAL_ENTITY_FACTORY_ID));
+  if (entities == nullptr && offsets_ == nullptr) return strategies;
+  return not_loaded(source_, std::string("it has strategies and ") +
+                                 (entities != nullptr ? "entity types" : "a keeper of offsets") +
+                                 ", but strategies run in a process of their own: make two modules of it");
 }
 
 }  // namespace shoal::modules

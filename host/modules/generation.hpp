@@ -21,6 +21,7 @@
 #include "shoal/base/result.hpp"
 
 struct shoal_offsets_factory;  // shoal/abi/offsets.h
+struct shoal_strategy;         // shoal/abi/allocation.h
 
 namespace shoal::modules {
 
@@ -49,6 +50,12 @@ class Generation {
 
   // The module's entity types, checked. Requires: `init` has succeeded.
   Result<std::vector<const shoal_entity_type*>> entity_types() const;
+
+  // The module's strategies, checked; none where it has entity types. Requires: `init` has succeeded.
+  Result<std::vector<const shoal_strategy*>> strategies() const;
+
+  // Runs `quiesce` and `deinit` now. What says which module this is stays readable.
+  void end();
 
   // The module's keeper of sources' offsets, checked; null where it has none. Requires: `init` has succeeded.
   const shoal_offsets_factory* offsets() const { return offsets_; }

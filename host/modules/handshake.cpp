@@ -49,6 +49,13 @@ bool is_stride(std::uint32_t stride, std::size_t known_size) {
   return stride >= known_size && stride <= stride_max && stride % 8 == 0;
 }
 
+template <class Factory>
+Result<void> check_factory_size(const Factory& factory, const std::string& id) {
+  if (factory.size >= sizeof(Factory)) return success();
+  return bad_table("its factory " + id + " has " + std::to_string(factory.size) + " bytes, " +
+                   std::to_string(sizeof(Factory)) + " are needed: rebuild the module with this host's SDK");
+}
+
 // Names of one kind, each of which has its own number: journals and other hosts know them by that.
 class Numbered {
  public:
@@ -222,13 +229,10 @@ Result<void> check_module(const shoal_module* module) {
 
 Result<std::vector<const shoal_entity_type*>> check_entity_factory(const shoal_entity_factory* factory) {
   if (factory == nullptr) {
-    return bad_table("it has no factory " SHOAL_ENTITY_FACTORY_ID ": it offers nothing this host can use");
+    return bad_table("it has no factory " SHOAL_ENTITY_FACTORY_ID
+                     " and no factory " SHOAL_ALLOCATION_FACTORY_ID ": it offers nothing this host can use");
   }
-  if (factory->size < sizeof(shoal_entity_factory)) {
-    return bad_table("its factory " SHOAL_ENTITY_FACTORY_ID " has " + std::to_string(factory->size) +
-                     " bytes, " + std::to_string(sizeof(shoal_entity_factory)) +
-                     " are needed: rebuild the module with this host's SDK");
-  }
+  SHOAL_TRYV(check_factory_size(*factory, SHOAL_ENTITY_FACTORY_ID));
   if (factory->type_count < 1 || factory->type_count > entity_types_max || factory->types == nullptr) {
     return bad_table("it has " + std::to_string(factory->type_count) + " entity types: 1 to 256 are allowed");
   }
@@ -251,13 +255,34 @@ Result<std::vector<const shoal_entity_type*>> check_entity_factory(const shoal_e
   return types;
 }
 
+Result<std::vector<const shoal_strategy*>> check_allocation_factory(const shoal_allocation_factory* factory) {
+  std::vector<const shoal_strategy*> strategies;
+  if (factory == nullptr) return strategies;
+  SHOAL_TRYV(check_factory_size(*factory, SHOAL_ALLOCATION_FACTORY_ID));
+  const std::uint32_t count = factory->strategy_count;
+  if (count < 1 || count > module_strategies_max || factory->strategies == nullptr) {
+    return bad_table("it has " + std::to_string(count) + " strategies: 1 to 16 are allowed");
+  }
+  std::set<std::string_view> names;
+  for (std::uint32_t index = 0; index < count; ++index) {
+    const std::string where = "strategy " + std::to_string(index);
+    const shoal_strategy* strategy = table_element(factory->strategies, index);
+    if (strategy->size != factory->strategies->size || !is_stride(strategy->size, sizeof(shoal_strategy))) {
+      return bad_table(where + ": its size field is wrong: rebuild the module with this host's SDK");
+    }
+    const auto name = bounded_string(strategy->name, 64);
+    if (!name || !is_name(*name)) return bad_table(where + ": its name must match [a-z][a-z0-9_-]{0,63}");
+    if (!names.insert(*name).second) return bad_table("it has two strategies named " + std::string{*name});
+    if (strategy->plan == nullptr)
+      return bad_table("strategy " + std::string{*name} + " has no function plan");
+    strategies.push_back(strategy);
+  }
+  return strategies;
+}
+
 Result<void> check_offsets_factory(const shoal_offsets_factory* factory) {
   if (factory == nullptr) return success();
-  if (factory->size < sizeof(shoal_offsets_factory)) {
-    return bad_table("its factory " SHOAL_OFFSETS_FACTORY_ID " has " + std::to_string(factory->size) +
-                     " bytes, " + std::to_string(sizeof(shoal_offsets_factory)) +
-                     " are needed: rebuild the module with this host's SDK");
-  }
+  SHOAL_TRYV(check_factory_size(*factory, SHOAL_OFFSETS_FACTORY_ID));
   if (factory->start_offsets == nullptr || factory->released == nullptr) {
     return bad_table("its factory " SHOAL_OFFSETS_FACTORY_ID
                      " lacks one of the functions start_offsets, released");

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "shoal/abi/allocation.h"
 #include "shoal/abi/entity.h"
 #include "shoal/abi/module.h"
 #include "shoal/abi/offsets.h"
@@ -15,6 +16,7 @@
 namespace shoal::modules {
 
 inline constexpr std::uint32_t entity_types_max = 256;
+inline constexpr std::uint32_t module_strategies_max = 16;
 inline constexpr std::uint32_t messages_max = 4'096;
 inline constexpr std::uint64_t slot_bytes_max = 1'048'576;
 inline constexpr std::uint64_t slot_alignment_max = 4'096;
@@ -30,6 +32,9 @@ Result<void> check_module(const shoal_module* module);
 
 // The entity types of a factory, in the table's order. Pointers are into the module and live as long as it.
 Result<std::vector<const shoal_entity_type*>> check_entity_factory(const shoal_entity_factory* factory);
+
+// The same for strategies. Null is good: the module has none.
+Result<std::vector<const shoal_strategy*>> check_allocation_factory(const shoal_allocation_factory* factory);
 
 // Null is good: the module keeps no offsets.
 Result<void> check_offsets_factory(const shoal_offsets_factory* factory);

@@ -1,7 +1,9 @@
 #include "host/modules/registry.hpp"
 
+#include <algorithm>
 #include <utility>
 
+#include "shoal/abi/allocation.h"
 #include "shoal/event_number.hpp"
 
 namespace shoal::modules {
@@ -13,6 +15,14 @@ std::string about(const std::filesystem::path& path) { return "module file " + p
 std::string about(const Generation& generation) {
   return "generation " + std::to_string(generation.number().value) + " (module " + generation.id() + " " +
          generation.version() + ")";
+}
+
+constexpr std::size_t version_hash_digits = 12;
+
+bool replaces(const Registry::Begun& next, const Registry::Begun& loaded) {
+  if (loaded.strategies.empty()) return false;
+  return next.generation->source() == loaded.generation->source() ||
+         (!next.strategies.empty() && next.generation->id() == loaded.generation->id());
 }
 
 }  // namespace
@@ -28,8 +38,8 @@ Registry::~Registry() {
 }
 
 Result<void> Registry::refuse_loaded_path(const std::filesystem::path& path) const {
-  for (const Loaded& loaded : loaded_) {
-    if (loaded.generation->source() == path) {
+  for (const Begun& loaded : loaded_) {
+    if (loaded.strategies.empty() && loaded.generation->source() == path) {
       return error(ErrorCode::already_exists, about(path) + "it is already loaded as " +
                                                   about(*loaded.generation) +
                                                   ": a host does not load one path twice");
@@ -39,8 +49,8 @@ Result<void> Registry::refuse_loaded_path(const std::filesystem::path& path) con
 }
 
 Result<void> Registry::refuse_loaded_content(const ModuleFile& file) const {
-  for (const Loaded& loaded : loaded_) {
-    if (loaded.generation->sha256() == file.sha256) {
+  for (const Begun& loaded : loaded_) {
+    if (loaded.strategies.empty() && loaded.generation->sha256() == file.sha256) {
       return error(ErrorCode::already_exists, about(file.source) + "the same content is already loaded as " +
                                                   about(*loaded.generation) + " from " +
                                                   loaded.generation->source().string());
@@ -69,6 +79,21 @@ Result<void> Registry::refuse_duplicate_types(const Generation& generation,
   return success();
 }
 
+Result<void> Registry::refuse_strategies(const Begun& begun) const {
+  const std::string file = about(begun.generation->source());
+  for (const Begun& loaded : loaded_) {
+    if (replaces(begun, loaded)) continue;
+    for (const Strategy& other : loaded.strategies) {
+      if (std::ranges::count(begun.strategies, other.name, &Strategy::name) == 0) continue;
+      return error(ErrorCode::already_exists,
+                   file + "strategy " + other.name + " is already provided by " + about(*loaded.generation) +
+                       " from " + other.source.string() +
+                       ": rename it, or give its module that id to replace that one");
+    }
+  }
+  return success();
+}
+
 Result<std::shared_ptr<const Generation>> Registry::load(const std::filesystem::path& path,
                                                          const config::ModuleTable& module_config,
                                                          const TypeConfig& type_config,
@@ -86,10 +111,21 @@ Result<Registry::Begun> Registry::begin(const std::filesystem::path& path,
   SHOAL_TRY(generation, Generation::open(file, {GenerationNumber{loads_ + 1}, options_.copies_dir,
                                                 options_.host_version, options_.log, options_.copies_key}));
   SHOAL_TRYV(generation->init(module_config));
+  Begun begun{generation, {}};
+  SHOAL_TRY(strategies, generation->strategies());
+  for (const shoal_strategy* strategy : strategies) {
+    begun.strategies.push_back({strategy->name, file.source, generation->copy(), module_config,
+                                generation->version() + " " + file.sha256.substr(0, version_hash_digits),
+                                generation->number()});
+  }
+  if (!strategies.empty()) {
+    generation->end();
+    SHOAL_TRYV(refuse_strategies(begun));
+    return begun;
+  }
+
   SHOAL_TRY(tables, generation->entity_types());
   SHOAL_TRYV(refuse_duplicate_types(*generation, tables));
-
-  Begun begun{generation, {}};
   for (const shoal_entity_type* table : tables) {
     SHOAL_TRY(type, EntityType::configure(generation, *table,
                                           type_config ? type_config(table->name) : config::ModuleTable{}));
@@ -105,7 +141,8 @@ Result<std::shared_ptr<const Generation>> Registry::add(Begun begun, const Accep
   for (const auto& type : begun.types) {
     types_.emplace(type->name, type);
   }
-  loaded_.push_back({std::move(begun.generation), std::move(begun.types)});
+  std::erase_if(loaded_, [&](const Begun& loaded) { return replaces(begun, loaded); });
+  loaded_.push_back(std::move(begun));
   return loaded_.back().generation;
 }
 
@@ -115,7 +152,7 @@ std::shared_ptr<const EntityType> Registry::find_type(std::string_view name) con
 }
 
 Registry::Types Registry::types_of(const Generation& generation) const {
-  for (const Loaded& loaded : loaded_) {
+  for (const Begun& loaded : loaded_) {
     if (loaded.generation.get() == &generation) {
       return loaded.types;
     }
@@ -126,16 +163,24 @@ Registry::Types Registry::types_of(const Generation& generation) const {
 std::vector<ModuleInfo> Registry::list() const {
   std::vector<ModuleInfo> modules;
   modules.reserve(loaded_.size());
-  for (const Loaded& loaded : loaded_) {
+  for (const Begun& loaded : loaded_) {
     const Generation& generation = *loaded.generation;
     ModuleInfo info{generation.id(),     generation.version(), generation.built_with(), generation.abi(),
                     generation.sha256(), generation.source(),  generation.number(),     {}};
     for (const auto& type : loaded.types) {
       info.types.push_back(type->name);
     }
+    for (const Strategy& strategy : loaded.strategies) info.strategies.push_back(strategy.name);
     modules.push_back(std::move(info));
   }
   return modules;
+}
+
+std::vector<Strategy> Registry::strategies() const {
+  std::vector<Strategy> all;
+  for (const Begun& loaded : loaded_)
+    all.insert(all.end(), loaded.strategies.begin(), loaded.strategies.end());
+  return all;
 }
 
 }  // namespace shoal::modules

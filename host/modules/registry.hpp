@@ -1,8 +1,9 @@
 #pragma once
 // The modules and entity types of a host. [control] Owned by the composition root, which destroys it after
 // the lanes. A load that fails leaves everything as it was and says which file failed and why. Types stay for
-// the life of the registry. Bounds: those of handshake.hpp for each module; the number of modules is the
-// operator's.
+// the life of the registry. A module with strategies has ended when it is listed, since other processes run
+// them; it replaces those with strategies that have its id or its path. Bounds: those of handshake.hpp for
+// each module; `sharding::strategies_max`; the number of other modules is the operator's.
 
 #include <cstdint>
 #include <filesystem>
@@ -28,6 +29,17 @@ struct ModuleInfo {
   std::filesystem::path path;
   GenerationNumber generation;
   std::vector<std::string> types;
+  std::vector<std::string> strategies{};
+};
+
+// All that a process needs to run one strategy.
+struct Strategy {
+  std::string name;
+  std::filesystem::path source;  // for messages
+  std::filesystem::path copy;
+  config::ModuleTable module_config{};
+  std::string version{};  // for people: the module's version, and the start of its file's hash
+  GenerationNumber generation{};
 };
 
 class Registry {
@@ -53,11 +65,12 @@ class Registry {
   struct Begun {
     std::shared_ptr<Generation> generation;
     Types types;
+    std::vector<Strategy> strategies{};
   };
 
-  // already_exists: this path, this content or one of its types is loaded; bad_config: a table is no JSON
-  // object; failed: anything else. The message names the file and the reason. An error of `accept` is given
-  // as it is.
+  // already_exists: this path, this content, or one of its types or strategies is loaded; bad_config: a table
+  // is no JSON object; failed: anything else. The message names the file and the reason. An error of `accept`
+  // is given as it is.
   Result<std::shared_ptr<const Generation>> load(const std::filesystem::path& path,
                                                  const config::ModuleTable& module_config,
                                                  const TypeConfig& type_config, const Accept& accept = {});
@@ -73,20 +86,17 @@ class Registry {
   Types types_of(const Generation& generation) const;
   // In the order of loading.
   std::vector<ModuleInfo> list() const;
+  std::vector<Strategy> strategies() const;
 
  private:
-  struct Loaded {
-    std::shared_ptr<const Generation> generation;
-    Types types;
-  };
-
   Result<void> refuse_loaded_path(const std::filesystem::path& path) const;
+  Result<void> refuse_strategies(const Begun& begun) const;
   Result<void> refuse_loaded_content(const ModuleFile& file) const;
   Result<void> refuse_duplicate_types(const Generation& generation,
                                       const std::vector<const shoal_entity_type*>& types) const;
 
   Options options_;
-  std::vector<Loaded> loaded_;
+  std::vector<Begun> loaded_;
   std::map<std::string, std::shared_ptr<const EntityType>, std::less<>> types_;
   std::uint64_t loads_ = 0;
 };

@@ -74,9 +74,11 @@ TEST(StatusText, CannotSteerATerminal) {
 
 TEST(ModulesText, ListsModules) {
   EXPECT_EQ(modules_text(Json::parse(R"({"modules": [{"id": "aircraft", "version": "1", "built_with": "g++",
-      "sha256": "00", "path": "/m/aircraft.so", "generation": 1, "types": ["aircraft", "other"]}]})")),
-            "MODULE    VERSION  GENERATION  TYPES           PATH\n"
-            "aircraft  1        1           aircraft,other  /m/aircraft.so\n");
+      "sha256": "00", "path": "/m/aircraft.so", "generation": 1, "types": ["aircraft", "other"]},
+      {"id": "mine", "version": "2", "path": "/m/mine.so", "generation": 2, "strategies": ["a", "b"]}]})")),
+            "MODULE    VERSION  GENERATION  TYPES           STRATEGIES  PATH\n"
+            "aircraft  1        1           aircraft,other  -           /m/aircraft.so\n"
+            "mine      2        2           -               a,b         /m/mine.so\n");
   EXPECT_EQ(modules_text(Json::parse(R"({"modules": []})")), "no modules\n");
   EXPECT_EQ(modules_text(Json::parse("5")), "no modules\n");
 }
