@@ -17,6 +17,7 @@ shoal_library(shoal_config
     settings.cpp
     source_consistency.cpp
     source_values.cpp
+    strategy_consistency.cpp
     suggestion.cpp
     timestamp.cpp
     toml_text.cpp

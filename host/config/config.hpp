@@ -95,6 +95,17 @@ struct Sharding {
   std::uint32_t moves_max = 8;                 // for balance, at a time
   std::uint32_t quiet_ms = 2'000;              // from the last change of members to a move for balance
   std::uint32_t handover_timeout_ms = 10'000;  // for a former home to close a shard
+  std::uint32_t plan_interval_ms = 60'000;     // between two asks of a strategy, while nothing else changes
+  std::uint32_t plan_timeout_ms = 1'000;       // for a strategy to answer
+  std::uint32_t rest_ms = 600'000;             // between two moves of a shard for balance
+};
+
+inline constexpr const char* default_strategy = "least-shards";
+
+// What the file says about who places the shards of a type.
+struct Strategy {
+  std::string name = default_strategy;               // or with:TYPE
+  std::map<std::string, std::string> settings = {};  // the values are JSON, without blanks
 };
 
 struct Module {
@@ -184,6 +195,8 @@ struct Config {
   Sharding sharding;
   std::vector<Module> modules;
   std::vector<EntityType> types;
+  // By the type's name. It stands beside `types`, since SIGHUP may bring a type that had no table.
+  std::map<std::string, Strategy> strategies;
   std::vector<Source> sources;
   std::vector<Sink> sinks;
 };

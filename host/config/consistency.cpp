@@ -6,6 +6,7 @@
 
 #include "host/config/cluster_consistency.hpp"
 #include "host/config/source_consistency.hpp"
+#include "host/config/strategy_consistency.hpp"
 
 namespace shoal::config {
 namespace {
@@ -70,6 +71,7 @@ void check_consistency(const Config& config, const Places& places, std::vector<P
   check_cluster(config.cluster, problems);
   check_remembered(config, problems);
   check_journal(config, problems);
+  check_strategies(config, problems);
   if (!config.kafka.bootstrap_servers.empty()) return;
   for (std::size_t i = 0; i < config.sources.size(); ++i) {
     problems.push_back(

@@ -191,4 +191,11 @@ Result<Parsed> read_key_value(const Key& key, const Value& value, const std::fil
   return read_by_kind(key, value, base);
 }
 
+std::map<std::string, std::string> json_members(const ModuleTable& table) {
+  const auto object = nlohmann::json::parse(table.json, nullptr, false);
+  std::map<std::string, std::string> members;
+  for (const auto& member : object.items()) members.emplace(member.key(), member.value().dump());
+  return members;
+}
+
 }  // namespace shoal::config

@@ -15,4 +15,7 @@ namespace shoal::config {
 // message.
 Result<Parsed> read_key_value(const Key& key, const Value& value, const std::filesystem::path& base);
 
+// The keys of a table that `read_key_value` has made, each with its value as JSON.
+std::map<std::string, std::string> json_members(const ModuleTable& table);
+
 }  // namespace shoal::config

@@ -112,6 +112,7 @@ class Reader {
   Target add_element(const Section& section) {
     Target target;
     Config& config = loaded.config;
+    target.config = &config;
     if (section.name == "modules") target.module = &config.modules.emplace_back();
     if (section.name == "types") target.type = &config.types.emplace_back();
     if (section.name == "sources") target.source = &config.sources.emplace_back();

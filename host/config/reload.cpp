@@ -5,11 +5,17 @@
 #include <string_view>
 
 #include "host/config/schema.hpp"
+#include "host/config/value.hpp"
 
 namespace shoal::config {
 namespace {
 
 bool is_of_module(const Setting& setting) { return setting.path.starts_with("modules["); }
+
+// A type without a table has the defaults, too: a table that comes or goes differs only in what it sets.
+bool is_default_of_type(const Setting& setting) {
+  return setting.path.starts_with("types.") && setting.origin == to_text(Origin{});
+}
 
 std::map<std::string_view, std::size_t> digests_of(const std::vector<Setting>& settings) {
   std::map<std::string_view, std::size_t> digests;
@@ -32,15 +38,28 @@ std::vector<std::string> different_paths(const std::vector<Setting>& running,
   for (const auto& [path, digest] : after) {
     if (!before.contains(path)) paths.emplace_back(path);
   }
+  const auto is_default_in = [](const std::vector<Setting>& settings, const std::string& path) {
+    const auto found = std::ranges::find(settings, path, &Setting::path);
+    return found == settings.end() || is_default_of_type(*found);
+  };
+  std::erase_if(paths, [&](const std::string& path) {
+    return is_default_in(running, path) && is_default_in(next, path);
+  });
   std::ranges::sort(paths);
   return paths;
 }
 
-const Key* live_key(std::string_view path) {
-  const auto all = keys();
-  const auto found =
-      std::ranges::find_if(all, [&](const Key& key) { return key.take_over && pattern(key) == path; });
-  return found == all.end() ? nullptr : &*found;
+// "node.lanes", "types.NAME.shards" and "types.NAME.strategy_config.threshold" each belong to a key. Null:
+// the path is one of a list's element.
+const Key* key_at(std::string_view path) {
+  const auto next_part = [&path] {
+    const std::string_view part = path.substr(0, path.find('.'));
+    path.remove_prefix(std::min(part.size() + 1, path.size()));
+    return part;
+  };
+  const std::string_view section = next_part();
+  if (section == "types") next_part();
+  return find_key(section, next_part());
 }
 
 // Null where there is none of the name.
@@ -53,12 +72,10 @@ auto* find_type(Types& types, std::string_view name) {
 // A key of a type that both have; threads that look at a type's table hold on to it, so that none can be
 // added.
 bool take_over_of_type(Config& running, const Config& next, std::string_view path) {
-  const std::size_t name_at = path.find('.') + 1;
-  const std::size_t key_at = path.rfind('.') + 1;
-  if (!path.starts_with("types.") || key_at <= name_at) return false;
-  const Key* key = find_key("types", path.substr(key_at));
+  const Key* key = key_at(path);
   if (key == nullptr || key->take_over_type == nullptr) return false;
-  const std::string_view name = path.substr(name_at, key_at - name_at - 1);
+  const std::size_t name_at = path.find('.') + 1;
+  const std::string_view name = path.substr(name_at, path.find('.', name_at) - name_at);
   EntityType* before = find_type(running.types, name);
   const EntityType* after = find_type(next.types, name);
   if (before == nullptr || after == nullptr) return false;
@@ -106,8 +123,8 @@ void take_over_modules(std::vector<Module>& running, const std::vector<Module>& 
 Reload take_over(Loaded& running, const Loaded& next) {
   Reload reload;
   for (const std::string& path : different_paths(running.settings, next.settings)) {
-    const Key* key = live_key(path);
-    if (key != nullptr) {
+    const Key* key = key_at(path);
+    if (key != nullptr && key->take_over != nullptr) {
       key->take_over(running.config, next.config);
     } else if (!take_over_of_type(running.config, next.config, path)) {
       reload.needs_restart.push_back(path);

@@ -7,8 +7,10 @@
 #include <utility>
 
 #include "host/config/cluster_values.hpp"
+#include "host/config/key_value.hpp"
 #include "host/config/names.hpp"
 #include "host/config/source_values.hpp"
+#include "host/config/strategy_consistency.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::config {
@@ -68,6 +70,16 @@ void store_role_members(const Target& target, Parsed&& value) {
     target.config->cluster.role_members_min.push_back(*read_role_members(text));
   }
 }
+
+void store_strategy(const Target& target, Parsed&& value) {
+  target.config->strategies[target.type->name].name = std::get<std::string>(std::move(value));
+}
+
+void store_strategy_config(const Target& target, Parsed&& value) {
+  target.config->strategies[target.type->name].settings = json_members(std::get<ModuleTable>(value));
+}
+
+void copy_strategies(Config& running, const Config& next) { running.strategies = next.strategies; }
 
 template <auto section, auto member>
 void copy(Config& running, const Config& next) {
@@ -423,6 +435,12 @@ constexpr std::array all_keys = {
             "How long after the last change of members shards move for balance."),
     integer("sharding", to_sharding<&Sharding::handover_timeout_ms>, "handover_timeout_ms", "10_000", 100,
             day_ms, "ms", "How long a host may take to close a shard that it gives away."),
+    integer("sharding", to_sharding<&Sharding::plan_interval_ms>, "plan_interval_ms", "60_000", 100, day_ms,
+            "ms", "How often a type's strategy is asked while nothing else changes."),
+    integer("sharding", to_sharding<&Sharding::plan_timeout_ms>, "plan_timeout_ms", "1_000", 10, 60'000, "ms",
+            "How long a module's strategy may take to answer."),
+    integer("sharding", to_sharding<&Sharding::rest_ms>, "rest_ms", "600_000", 0, day_ms, "ms",
+            "How long a shard that has moved is not moved for balance again."),
 
     Key{.section = "modules",
         .name = "path",
@@ -535,6 +553,20 @@ constexpr std::array all_keys = {
     type_integer<&EntityType::blocking_warning_ms>(
         "blocking_warning_ms", "60_000", 0, day_ms, "ms",
         "A turn that may block is named in the log when it takes longer; 0: none is."),
+    Key{.section = "types",
+        .name = "strategy",
+        .literal = "\"least-shards\"",
+        .problem = strategy_problem,
+        .store = store_strategy,
+        .take_over = copy_strategies,
+        .doc = "The strategy that says on which member of a cluster each shard should be."},
+    Key{.section = "types",
+        .name = "strategy_config",
+        .kind = Kind::json_table,
+        .literal = "{}",
+        .store = store_strategy_config,
+        .take_over = copy_strategies,
+        .doc = "The strategy's settings."},
     Key{.section = "types",
         .name = "config",
         .kind = Kind::json_table,

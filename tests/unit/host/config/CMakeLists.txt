@@ -9,6 +9,7 @@ shoal_test(test_unit_host_config LABEL unit
     secrets_test.cpp
     source_consistency_test.cpp
     source_values_test.cpp
+    strategy_consistency_test.cpp
     suggestion_test.cpp
     toml_text_test.cpp
   LINKS shoal_config

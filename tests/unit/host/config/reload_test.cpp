@@ -103,10 +103,24 @@ TEST(Reload, ATypeThatHadNoTableTakesARestart) {
   EXPECT_THAT(reload.changed, IsEmpty());
 }
 
+TEST(Reload, TakesOverAStrategyAndItsSettingsAlsoOfATypeThatHadNoTable) {
+  Loaded running = loaded("");
+  const Loaded next = loaded("[types.a]\nstrategy = \"mine\"\n[types.a.strategy_config]\n\"x.y\" = 2\n");
+  const Reload reload = take_over(running, next);
+  EXPECT_THAT(reload.changed, ElementsAre("types.a.strategy", "types.a.strategy_config.x.y"));
+  EXPECT_THAT(reload.needs_restart, IsEmpty());
+  EXPECT_EQ(running.config.strategies.at("a").name, "mine");
+  EXPECT_EQ(running.config.strategies.at("a").settings.at("x.y"), "2");
+  EXPECT_THAT(running.config.types, IsEmpty()) << "other threads read this list";
+  EXPECT_THAT(take_over(running, next).changed, IsEmpty());
+  EXPECT_EQ(take_over(running, loaded("")).changed, reload.changed);
+  EXPECT_THAT(running.config.strategies, IsEmpty());
+}
+
 TEST(Schema, KeysThatChangeWhileAHostRunsStandInATable) {
   for (const Key& key : keys()) {
     const bool in_table = find_section(key.section)->kind == SectionKind::table;
-    EXPECT_TRUE(key.take_over == nullptr || in_table) << pattern(key);
+    EXPECT_TRUE(key.take_over == nullptr || in_table || key.name.starts_with("strategy")) << pattern(key);
     EXPECT_TRUE(key.take_over_type == nullptr || key.section == "types") << pattern(key);
   }
 }
