@@ -1,10 +1,10 @@
 """Measures Shoal, each figure beside its floor of the same run.
 
-    bench.py --build DIR [GROUP] [--json FILE] [--long] [--row ID]… [--runs N]
+    bench.py --build DIR [GROUP] [--json FILE] [--long] [--row ID]… [--runs N] [--against DIR]
 
-Groups: cluster, journal, kafka, local, sharding. The figures are medians; no speed fails a run. The JSON is
-an array of {id, value, unit, floor, ratio, command}; the ratio is value by floor, over variants of a row
-(1 and 2 lanes) the worst counts.
+Groups: cluster, journal, kafka, local, sharding, strategies. The figures are medians; no speed fails a run.
+The JSON is an array of {id, value, unit, floor, ratio, command}; the ratio is value by floor, over variants
+of a row (1 and 2 lanes) the worst counts.
 """
 
 import argparse
@@ -21,6 +21,7 @@ import kafka_rows  # noqa: E402
 import local_rows  # noqa: E402
 import requirements  # noqa: E402
 import sharding_rows  # noqa: E402
+import strategy_rows  # noqa: E402
 
 GROUPS = {
     "cluster": cluster_rows.measure,
@@ -28,7 +29,9 @@ GROUPS = {
     "kafka": kafka_rows.measure,
     "local": local_rows.measure,
     "sharding": sharding_rows.measure,
+    "strategies": strategy_rows.measure,
 }
+SINGLE_ROWS = {"sharding": sharding_rows.ROWS, "strategies": strategy_rows.ROWS}  # that can run alone
 
 
 def number(value):
@@ -49,14 +52,19 @@ def main():
     parser.add_argument("--build", type=pathlib.Path, required=True, help="the release build's folder")
     parser.add_argument("--json", type=pathlib.Path, help="write the rows there instead of a table")
     parser.add_argument("--long", action="store_true", help="more records and runs")
-    parser.add_argument("--row", action="append", choices=sharding_rows.ROWS, help="of sharding: only these")
-    parser.add_argument("--runs", type=int, help="of sharding: so many of each row")
+    parser.add_argument("--row", action="append", help="of sharding and strategies: only these")
+    parser.add_argument("--runs", type=int, help="of sharding and strategies: so many of each row")
+    parser.add_argument("--against", type=pathlib.Path, help="of strategies: an earlier release build")
     options = parser.parse_args()
     groups = dict(GROUPS)
+    if options.against:
+        groups["strategies"] = functools.partial(groups["strategies"], against=options.against.resolve())
     if options.row or options.runs is not None:
-        if options.group != "sharding" or (options.runs is not None and options.runs < 1):
-            parser.error("--row and --runs go with the group sharding, and --runs is at least 1")
-        groups["sharding"] = functools.partial(sharding_rows.measure, names=options.row, runs=options.runs)
+        if options.group not in SINGLE_ROWS or (options.runs is not None and options.runs < 1):
+            parser.error("--row and --runs go with the groups sharding and strategies; --runs is at least 1")
+        if not set(options.row or ()) <= set(SINGLE_ROWS[options.group]):
+            parser.error(f"the rows of {options.group} are {', '.join(SINGLE_ROWS[options.group])}")
+        groups[options.group] = functools.partial(groups[options.group], names=options.row, runs=options.runs)
     rows = []
     for name in [options.group] if options.group else sorted(GROUPS):
         rows += groups[name](options.build.resolve(), options.long)

@@ -14,7 +14,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process" /
 from broker import free_ports  # noqa: E402
 from cluster_hosts import Cluster, Member  # noqa: E402
 from cluster_process_rows import event_ms  # noqa: E402
-from shared_shards import SharedShards, table_of  # noqa: E402
+from shared_shards import SharedShards, homes_of, table_of  # noqa: E402
 from waiting import wait_until  # noqa: E402
 
 # The host's defaults, which a Member of the tests has shorter.
@@ -120,10 +120,11 @@ def asks_per_second(driver, count, outstanding):
 
 
 @contextlib.contextmanager
-def durable_cluster(build, targets):
+def durable_cluster(build, targets, modules=()):
     """Three of four hosts run, with two lanes each and one journal; each target has counted one."""
     with tempfile.TemporaryDirectory(prefix="shoal-journal-", dir=build) as journal:
         tables = {**tables_of(build, {}, {"durability": "state"}), "journal": {"directory": journal}}
+        tables["modules"] += [{"path": str(path)} for path in modules]
         cluster = Cluster("abcd", seeds=3, cluster={**DEFAULTS, "members_min": 3}, tables=tables, lanes=2)
         with contextlib.closing(cluster):
             shards = SharedShards(cluster, DRIVER_SHARDS + TARGET_SHARDS).start()
@@ -145,6 +146,34 @@ def failover_ms(shards, victim, targets):
     shards.running.append(victim.start())
     shards.wait_settled()
     return (report["ended_ns"] - killed_ns) / 1e6, seen_ms - killed_unix_ms + LEASE_MS
+
+
+def homes_ms(shards, victim, strategy):
+    """Until the last of the victim's targets has another home under this strategy: from SIGKILL, and from
+    when the coordinator that decides has called the victim unreachable."""
+    code, _, why = victim.shoal("strategy", "use", "target", strategy)
+    assert code == 0, why
+    shards.wait_settled()
+    lost = [key for key, home in homes_of(victim).items() if home == victim.name and key[0] == "target"]
+    shards.running.remove(victim)
+    killed_ms = time.time() * 1e3
+    victim.kill()
+
+    def are_taken():
+        homes = homes_of(shards.running[0])
+        return all(homes[key] not in (None, victim.name) for key in lost)
+
+    shards.wait(are_taken, "its targets have other homes")
+    coordinator = shards.coordinator()
+    firsts = []
+    for _, shard in lost:
+        moves = coordinator.call("GET", f"/v1/shards/target/{shard}")["moves"]
+        firsts.append(next(move for move in moves if move["decided_at_ms"] >= killed_ms and move["to"]))
+    decided_ms = max(move["decided_at_ms"] for move in firsts)
+    seen_ms = event_ms(coordinator, "UnreachableMember", victim.address, killed_ms)
+    shards.running.append(victim.start())
+    shards.wait_settled()
+    return decided_ms - killed_ms, decided_ms - seen_ms
 
 
 def under_asks(driver, targets, act):

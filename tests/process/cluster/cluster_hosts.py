@@ -39,6 +39,14 @@ class Member(shoal_host.Host):
         assert code == 200, (code, text)
         return json.loads(text)
 
+    def call(self, method, path, body=None):
+        """The document. Raises OSError while the coordinator cannot answer."""
+        code, text = self.request(method, path, body)
+        if code in (503, 504):
+            raise OSError(text)
+        assert code == 200, (method, path, code, text)
+        return json.loads(text)
+
     def members(self):
         """Name to status, a status in small letters where it does not answer."""
         return {
