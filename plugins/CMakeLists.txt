@@ -1,2 +1,4 @@
 add_subdirectory(aircraft)
 target_link_libraries(aircraft_linked PRIVATE shoal_options)
+add_subdirectory(least-load)
+target_link_libraries(least-load_linked PRIVATE shoal_options)

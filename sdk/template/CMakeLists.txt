@@ -15,3 +15,10 @@ enable_testing()
 add_executable(counter_test counter_test.cpp)
 target_link_libraries(counter_test PRIVATE counter_linked shoal::testkit)
 add_test(NAME counter COMMAND counter_test)
+
+# build/evenly.so, an allocation strategy. A module has entity types or strategies, not both.
+shoal_add_module(evenly SOURCES evenly.cpp)
+
+add_executable(evenly_test evenly_test.cpp)
+target_link_libraries(evenly_test PRIVATE evenly_linked shoal::testkit)
+add_test(NAME evenly COMMAND evenly_test)

@@ -6,6 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "shoal/abi/allocation.h"
 #include "shoal/abi/entity.h"
 #include "shoal/abi/module.h"
 #include "shoal/abi/offsets.h"

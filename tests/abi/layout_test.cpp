@@ -59,7 +59,7 @@ std::set<std::string> names_in_table() {
 
 std::string text_of_headers() {
   std::string text;
-  for (const char* name : {"base.h", "entity.h", "module.h", "offsets.h"}) {
+  for (const char* name : {"allocation.h", "base.h", "entity.h", "module.h", "offsets.h"}) {
     std::ifstream file(std::string(SHOAL_ABI_HEADERS) + "/" + name);
     EXPECT_TRUE(file) << name;
     text.append(std::istreambuf_iterator<char>(file), {});
@@ -113,6 +113,7 @@ TEST(Layout, TableNamesEverythingInTheHeaders) {
 
 TEST(Layout, NamesAreFixed) {
   EXPECT_STREQ(SHOAL_ENTITY_FACTORY_ID, "shoal.entity/1");
+  EXPECT_STREQ(SHOAL_ALLOCATION_FACTORY_ID, "shoal.allocation/1");
   EXPECT_STREQ(SHOAL_MODULE_ENTRY_NAME, "shoal_module_entry");
 }
 

@@ -12,6 +12,7 @@ endfunction()
 
 out_of_tree(counter project ${PROJECT_SOURCE_DIR}/sdk/template counter.so)
 out_of_tree(aircraft project ${PROJECT_SOURCE_DIR}/plugins/aircraft aircraft.so)
+out_of_tree(least_load project ${PROJECT_SOURCE_DIR}/plugins/least-load least-load.so)
 out_of_tree(sdk_alone_needs_no_package project ${CMAKE_CURRENT_SOURCE_DIR}/core_only core_only.so
             -DCMAKE_DISABLE_FIND_PACKAGE_nlohmann_json=ON -DCMAKE_DISABLE_FIND_PACKAGE_msgpack=ON
             -DCMAKE_DISABLE_FIND_PACKAGE_msgpack-cxx=ON -DCMAKE_DISABLE_FIND_PACKAGE_Boost=ON)

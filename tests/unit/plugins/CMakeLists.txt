@@ -1,1 +1,2 @@
 add_subdirectory(aircraft)
+add_subdirectory(least-load)

@@ -14,13 +14,21 @@ shoal_test(sdk_offsets_test LABEL unit SOURCES offsets_test.cpp LINKS shoal::sdk
 shoal_test(sdk_testkit_test LABEL unit SOURCES testkit_test.cpp hand_made_module.cpp LINKS shoal::testkit)
 target_compile_definitions(sdk_testkit_test PRIVATE SHOAL_ABI_PAGE="${PROJECT_SOURCE_DIR}/sdk/ABI.md")
 
-add_test(NAME sdk_state_codec_is_named
-         COMMAND ${CMAKE_COMMAND} -DCOMPILER=${CMAKE_CXX_COMPILER} -DSDK=${PROJECT_SOURCE_DIR}/sdk
-                 -P ${CMAKE_CURRENT_SOURCE_DIR}/state_codec_is_named.cmake)
-set_tests_properties(sdk_state_codec_is_named PROPERTIES LABELS unit TIMEOUT 600)
+if(NOT TARGET shoal_test_modules)
+  add_subdirectory(${PROJECT_SOURCE_DIR}/tests/modules/fixtures ${CMAKE_BINARY_DIR}/tests/modules/fixtures)
+endif()
+shoal_test(sdk_allocation_test LABEL unit
+           SOURCES allocation_test.cpp allocation_json_test.cpp strategy_laws_test.cpp
+           LINKS shoal::testkit ${CMAKE_DL_LIBS})
+target_compile_definitions(sdk_allocation_test PRIVATE
+                           SHOAL_TEST_MODULES_DIR="${CMAKE_BINARY_DIR}/test-modules")
+add_dependencies(sdk_allocation_test test_module_evenly test_module_misbehaving test_module_placing
+                 test_module_probe)
 
-# The core headers and the testkit need the standard library only: their list of included files says so.
-add_test(NAME sdk_core_headers_stand_alone
-         COMMAND ${CMAKE_COMMAND} -DCOMPILER=${CMAKE_CXX_COMPILER} -DSDK=${PROJECT_SOURCE_DIR}/sdk
-                 -P ${CMAKE_CURRENT_SOURCE_DIR}/core_headers_stand_alone.cmake)
-set_tests_properties(sdk_core_headers_stand_alone PROPERTIES LABELS unit TIMEOUT 600)
+# Each is a script in which the compiler looks at sources.
+foreach(script state_codec_is_named strategy_mistakes_are_named core_headers_stand_alone)
+  add_test(NAME sdk_${script}
+           COMMAND ${CMAKE_COMMAND} -DCOMPILER=${CMAKE_CXX_COMPILER} -DSDK=${PROJECT_SOURCE_DIR}/sdk
+                   -P ${CMAKE_CURRENT_SOURCE_DIR}/${script}.cmake)
+  set_tests_properties(sdk_${script} PROPERTIES LABELS unit TIMEOUT 600)
+endforeach()

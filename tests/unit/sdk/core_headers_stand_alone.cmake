@@ -1,7 +1,8 @@
-# Goal: shoal/shoal.hpp and the testkit include nothing but the SDK, the standard library and the system.
+# Goal: shoal/shoal.hpp and both testkits include nothing but the SDK, the standard library and the system.
 # Method: the compiler lists every file they include; none may be of another library.
 set(source ${CMAKE_CURRENT_BINARY_DIR}/core_headers_stand_alone.cpp)
-file(WRITE ${source} "#include \"shoal/shoal.hpp\"\n#include \"shoal/testkit.hpp\"\n")
+file(WRITE ${source} "#include \"shoal/shoal.hpp\"\n#include \"shoal/testkit.hpp\"\n"
+                     "#include \"shoal/strategy_testkit.hpp\"\n")
 execute_process(COMMAND ${COMPILER} -std=c++20 -M -I ${SDK}/include -I ${SDK}/testkit ${source}
                 OUTPUT_VARIABLE files RESULT_VARIABLE result)
 if(NOT result EQUAL 0)

@@ -159,19 +159,24 @@ class ModuleUnderTest {
 
   void* instance() const { return instance_; }
 
+  // Misuse where the module has none of that id.
+  template <class Factory>
+  const Factory& factory(const std::string& id) const {
+    const auto* found = static_cast<const Factory*>(module_->get_factory(instance_, id.c_str()));
+    require(found != nullptr, "the module has no factory " + id);
+    require(found->size == sizeof(Factory), "the size of factory " + id + " is not that of its struct");
+    return *found;
+  }
+
   // Misuse where there is no such type, naming those there are.
   const shoal_entity_type& type(std::string_view name) const {
-    const void* found = module_->get_factory(instance_, SHOAL_ENTITY_FACTORY_ID);
-    require(found != nullptr, "the module has no factory " SHOAL_ENTITY_FACTORY_ID);
-    const auto& factory = *static_cast<const shoal_entity_factory*>(found);
-    require(factory.size == sizeof(shoal_entity_factory),
-            "the factory's size is not sizeof(shoal_entity_factory)");
+    const auto& entities = factory<shoal_entity_factory>(SHOAL_ENTITY_FACTORY_ID);
     std::string names;
     const shoal_entity_type* result = nullptr;
-    for (std::uint32_t i = 0; i < factory.type_count; ++i) {
-      rules::entity_type(factory.types[i]);
-      if (factory.types[i].name == name) result = &factory.types[i];
-      names += std::string(i == 0 ? "" : ", ") + factory.types[i].name;
+    for (std::uint32_t i = 0; i < entities.type_count; ++i) {
+      rules::entity_type(entities.types[i]);
+      if (entities.types[i].name == name) result = &entities.types[i];
+      names += std::string(i == 0 ? "" : ", ") + entities.types[i].name;
     }
     require(result != nullptr, "the module has no entity type '" + std::string(name) + "'; it has: " + names);
     return *result;

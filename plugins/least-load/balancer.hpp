@@ -1,0 +1,171 @@
+#pragma once
+// Balancer: moves shards in a Draft until no member is far from the mean, or nothing more is worth a move.
+//
+// It ends: each step leaves all members that it touches below the load that one of them had before. It keeps
+// its own answer: it stops after a pass that has moved nothing, and a pass depends on the homes alone.
+
+#include <algorithm>
+#include <cmath>
+#include <cstddef>
+#include <cstdint>
+#include <iterator>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "draft.hpp"
+#include "settings.hpp"
+
+namespace shoal::least_load {
+
+class Balancer {
+ public:
+  // Requires: both outlive the object.
+  Balancer(Draft& draft, const Settings& settings) : draft_(draft), settings_(settings) {}
+
+  void balance() {
+    if (!pass({settings_.begin_above, settings_.begin_below})) return;
+    while (pass({settings_.end, settings_.end})) {
+    }
+  }
+
+ private:
+  using Member = Draft::Member;
+  using Piece = Draft::Piece;
+
+  // A move must still be right if the shard has so many times its weight. Else two members with a few heavy
+  // shards would hand one back and forth whenever the measurements waver.
+  static constexpr double caution = 1.5;
+
+  // Parts of the mean.
+  struct Band {
+    double above;
+    double below;
+  };
+
+  // Brings the members outside of the band to the mean: first the busiest, last the emptiest. True where a
+  // shard has moved.
+  bool pass(Band band) {
+    mean_ = draft_.mean_load();
+    const std::size_t moves_before = draft_.moves().size();
+    std::vector<Member*> by_load;
+    for (Member& member : draft_.members()) by_load.push_back(&member);
+    std::ranges::stable_sort(by_load, {}, [](const Member* member) { return -member->load(); });
+    for (Member* member : by_load) {
+      if (member->load() > mean_ * (1 + band.above) || member->load() < mean_ * (1 - band.below))
+        mend(*member);
+    }
+    return draft_.moves().size() > moves_before;
+  }
+
+  // Takes the moves back where together they change the member's load by less than the least gain, which
+  // is a part of the load of the busiest giver.
+  void mend(Member& member) {
+    const std::size_t moves_before = draft_.moves().size();
+    const double before = member.load();
+    const std::size_t reason = draft_.add_reason(distance_from_mean(member));
+    if (before < mean_) {
+      fill(member, reason);
+    } else {
+      do relieve(member, reason);
+      while (member.load() > mean_ * (1 + settings_.end) && make_room(member, reason));
+    }
+    double busiest = std::max(before, mean_);
+    for (const Draft::Move& move : draft_.moves().subspan(moves_before)) {
+      busiest = std::max(busiest, move.from->load());
+    }
+    if (std::abs(member.load() - before) < settings_.least_gain * busiest) draft_.keep_moves(moves_before);
+  }
+
+  void relieve(Member& from, std::size_t reason) {
+    while (from.load() > mean_) {
+      Member* to = &roomiest(mean_);
+      std::optional<Piece> piece = piece_for(from, *to);
+      if (!piece) {
+        to = &roomiest(from.load());
+        piece = piece_for(from, *to);
+      }
+      if (!piece) return;
+      draft_.move({*piece, &from, to, reason});
+    }
+  }
+
+  // Each shard comes from the busiest member that has one to give.
+  void fill(Member& to, std::size_t reason) {
+    while (to.load() < mean_) {
+      std::optional<Draft::Move> best;
+      for (Member& from : draft_.members()) {
+        if (from.load() <= (best ? best->from->load() : mean_)) continue;
+        if (const auto piece = piece_for(from, to)) best = Draft::Move{*piece, &from, &to, reason};
+      }
+      if (!best) return;
+      draft_.move(*best);
+    }
+  }
+
+  // For a shard that is too heavy for every other member as it is: it goes to one that can give light shards
+  // away in return. False, and nothing has moved, where that does not help.
+  bool make_room(Member& from, std::size_t reason) {
+    const std::span<const Piece> pieces = worth_moving(from);
+    if (pieces.empty()) return false;
+    const Piece piece = pieces.front();
+    const auto core_load = [&](const Member& member) {
+      return &member == &from ? HUGE_VAL : (member.core_weight() + piece.weight) / member.lanes;
+    };
+    Member& to = *std::ranges::min_element(draft_.members(), {}, core_load);
+    if (&to == &from) return false;
+
+    const std::size_t moves_before = draft_.moves().size();
+    const double before = from.load();
+    draft_.move({piece, &from, &to, reason});
+    relieve(to, draft_.add_reason("it makes room for shard " + std::to_string(piece.shard.number())));
+    const bool helps =
+        std::ranges::all_of(draft_.moves().subspan(moves_before), [&](const Draft::Move& move) {
+          return move.to->load_with((caution - 1) * move.piece.weight) <= before;
+        });
+    if (!helps) draft_.keep_moves(moves_before);
+    return helps;
+  }
+
+  // The member that can take the most weight before it has that load.
+  Member& roomiest(double load) const {
+    return *std::ranges::max_element(
+        draft_.members(), {}, [&](const Member& member) { return load * member.lanes - member.weight; });
+  }
+
+  // The heaviest piece that takes neither member far beyond the mean, so that few moves do; else the
+  // lightest. None where the receiver would not stay well below the load that the giver has now.
+  std::optional<Piece> piece_for(const Member& from, const Member& to) const {
+    const double weight_max = (from.load() * to.lanes - to.weight) / caution;
+    const std::span<const Piece> pieces = worth_moving(from);
+    if (pieces.empty() || pieces.front().weight > weight_max) return std::nullopt;
+    const double beyond = mean_ * settings_.end / 2;
+    const double wanted = std::min(
+        {weight_max, from.weight - (mean_ - beyond) * from.lanes, (mean_ + beyond) * to.lanes - to.weight});
+    const auto heavier = std::ranges::upper_bound(pieces, wanted, {}, &Piece::weight);
+    return heavier == pieces.begin() ? pieces.front() : *std::prev(heavier);
+  }
+
+  // A member's pieces without the lightest, which together weigh less than the least gain.
+  std::span<const Piece> worth_moving(const Member& member) const {
+    double left = settings_.least_gain * member.weight;
+    std::size_t light = 0;
+    while (light < member.pieces.size() && member.pieces[light].weight < left)
+      left -= member.pieces[light++].weight;
+    return std::span(member.pieces).subspan(light);
+  }
+
+  std::string distance_from_mean(const Member& member) const {
+    const std::string name(member.in_view->name());
+    if (member.load() > 100 * mean_) return name + " had nearly all the work";
+    const auto percent = std::to_string(std::lround(100 * std::abs(member.load() / mean_ - 1)));
+    return name + " had " + percent + (member.load() > mean_ ? " % more" : " % less") + " work than the mean";
+  }
+
+  Draft& draft_;
+  const Settings& settings_;
+  double mean_ = 0;  // of this pass
+};
+
+}  // namespace shoal::least_load

@@ -1,0 +1,146 @@
+#pragma once
+// Draft: the work of each member, and a list of moves that can be taken back. `commit` hands the moves to the
+// allocation. A shard's weight is its work and `idle_work_us`, in microseconds a second. A member's load is
+// its weight for each lane. Weights are whole numbers below 2^53, so sums are exact and a move that is taken
+// back leaves no trace.
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "shoal/allocation.hpp"
+
+namespace shoal::least_load {
+
+class Draft {
+ public:
+  // A shard that is not fixed.
+  struct Piece {
+    double weight;
+    Allocation::Shard shard;
+    // The lightest first. Of equal ones, the one with the shortest log is the last, and so moves first.
+    friend bool operator<(const Piece& one, const Piece& other) {
+      return std::tuple(one.weight, other.shard.log_bytes(), one.shard.number()) <
+             std::tuple(other.weight, one.shard.log_bytes(), other.shard.number());
+    }
+  };
+
+  struct Member {
+    double load() const { return weight / lanes; }
+    double load_with(double more) const { return (weight + more) / lanes; }
+    // Its weight if it gave away all but its heaviest piece.
+    double core_weight() const { return fixed_weight + (pieces.empty() ? 0 : pieces.back().weight); }
+
+    const Allocation::Member* in_view;
+    double lanes;
+    double weight;
+    double fixed_weight;          // of other types, and of fixed shards
+    std::vector<Piece> pieces{};  // in order
+  };
+
+  struct Move {
+    Piece piece;
+    Member* from;  // null: it had no home
+    Member* to;
+    std::size_t reason;
+  };
+
+  // Requires: `allocation` outlives the object.
+  Draft(Allocation& allocation, std::uint32_t idle_work_us)
+      : allocation_(allocation), idle_work_us_(idle_work_us) {
+    constexpr std::uint64_t weight_max = std::uint64_t{1} << 40;  // a million busy lanes
+    members_.reserve(allocation.members().size());
+    for (const Allocation::Member& in_view : allocation.members()) {
+      const auto other_work_us = std::min(in_view.all_work_us() - in_view.work_us(), weight_max);
+      const auto idle_us = std::min(in_view.all_shards() * idle_work_us, weight_max);
+      const auto weight = static_cast<double>(other_work_us + in_view.work_us() + idle_us);
+      Member& member = members_.emplace_back(Member{&in_view, static_cast<double>(in_view.lanes()), weight,
+                                                    weight, pieces_of(in_view.movable())});
+      for (const Piece& piece : member.pieces) member.fixed_weight -= piece.weight;
+    }
+  }
+  Draft(const Draft&) = delete;
+  Draft& operator=(const Draft&) = delete;
+
+  std::span<Member> members() { return members_; }
+  // In order.
+  std::vector<Piece> homeless() const { return pieces_of(allocation_.homeless()); }
+  std::span<const Move> moves() const { return moves_; }
+
+  // The load that each member would have if work were shared evenly. A member whose core alone is more than
+  // that cannot come down to it. It is left out with its core, so that it does not hide how the others
+  // differ.
+  double mean_load() const {
+    double weight = 0;
+    double lanes = 0;
+    std::vector<const Member*> by_core;
+    for (const Member& member : members_) {
+      weight += member.weight;
+      lanes += member.lanes;
+      by_core.push_back(&member);
+    }
+    const auto core_load = [](const Member* member) { return member->core_weight() / member->lanes; };
+    std::ranges::stable_sort(by_core, {}, core_load);
+    for (; by_core.size() > 1 && core_load(by_core.back()) > weight / lanes; by_core.pop_back()) {
+      weight -= by_core.back()->core_weight();
+      lanes -= by_core.back()->lanes;
+    }
+    return weight / lanes;
+  }
+
+  // Gives the number by which moves name the reason.
+  std::size_t add_reason(std::string reason) {
+    reasons_.push_back(std::move(reason));
+    return reasons_.size() - 1;
+  }
+
+  void move(Move move) {
+    carry(move.piece, move.from, move.to);
+    moves_.push_back(move);
+  }
+
+  // Takes back all but the first `count` moves.
+  void keep_moves(std::size_t count) {
+    for (; moves_.size() > count; moves_.pop_back()) {
+      carry(moves_.back().piece, moves_.back().to, moves_.back().from);
+    }
+  }
+
+  void commit() const {
+    for (const Move& move : moves_)
+      allocation_.move(move.piece.shard, *move.to->in_view, reasons_[move.reason]);
+  }
+
+ private:
+  std::vector<Piece> pieces_of(const std::vector<Allocation::Shard>& shards) const {
+    std::vector<Piece> pieces;
+    pieces.reserve(shards.size());
+    for (const Allocation::Shard& shard : shards) pieces.push_back({shard.work_us() + idle_work_us_, shard});
+    std::sort(pieces.begin(), pieces.end());
+    return pieces;
+  }
+
+  static void carry(const Piece& piece, Member* from, Member* to) {
+    if (from != nullptr) {
+      from->pieces.erase(std::lower_bound(from->pieces.begin(), from->pieces.end(), piece));
+      from->weight -= piece.weight;
+    }
+    if (to != nullptr) {
+      to->pieces.insert(std::lower_bound(to->pieces.begin(), to->pieces.end(), piece), piece);
+      to->weight += piece.weight;
+    }
+  }
+
+  Allocation& allocation_;
+  double idle_work_us_;
+  std::vector<Member> members_;
+  std::vector<Move> moves_;
+  std::vector<std::string> reasons_;
+};
+
+}  // namespace shoal::least_load

@@ -1,0 +1,59 @@
+#pragma once
+// LeastLoad: the strategy that gives every lane as much work. README.md has its rules.
+
+#include <algorithm>
+#include <cstddef>
+#include <utility>
+#include <vector>
+
+#include "balancer.hpp"
+#include "draft.hpp"
+#include "settings.hpp"
+#include "shoal/allocation.hpp"
+
+namespace shoal::least_load {
+
+class LeastLoad {
+ public:
+  explicit LeastLoad(const Config& config) : settings_(config) {}
+
+  void plan(Allocation& allocation) const {
+    Draft draft(allocation, settings_.idle_work_us);
+    const auto has_work = [](const Allocation::Shard& shard) { return shard.work_us() > 0; };
+    if (std::ranges::any_of(allocation.shards(), has_work)) {
+      place_by_work(draft);
+    } else {
+      place_by_count(draft);
+    }
+    Balancer(draft, settings_).balance();
+    draft.commit();
+  }
+
+ private:
+  // The heaviest first, so that the light ones fill the gaps.
+  static void place_by_work(Draft& draft) {
+    const std::size_t reason = draft.add_reason("it had no home, and this member had the least work");
+    const std::vector<Draft::Piece> homeless = draft.homeless();
+    for (auto piece = homeless.rbegin(); piece != homeless.rend(); ++piece) {
+      const auto load = [&](const Draft::Member& member) { return member.load_with(piece->weight); };
+      draft.move({*piece, nullptr, &*std::ranges::min_element(draft.members(), {}, load), reason});
+    }
+  }
+
+  // The work of a new type is still to come. By weight, all its shards would go to the member that happens to
+  // have a little less other work.
+  static void place_by_count(Draft& draft) {
+    const std::size_t reason = draft.add_reason("it had no home, and this member had the fewest shards");
+    const auto shards_then_load = [](const Draft::Member& member) {
+      const std::size_t fixed = member.in_view->shards() - member.in_view->movable().size();
+      return std::pair(static_cast<double>(fixed + member.pieces.size() + 1) / member.lanes, member.load());
+    };
+    for (const Draft::Piece& piece : draft.homeless()) {
+      draft.move({piece, nullptr, &*std::ranges::min_element(draft.members(), {}, shards_then_load), reason});
+    }
+  }
+
+  Settings settings_;
+};
+
+}  // namespace shoal::least_load

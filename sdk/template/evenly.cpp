@@ -1,0 +1,31 @@
+// An allocation strategy: each host gets as many shards for each of its lanes, with few moves.
+
+#include <algorithm>
+#include <utility>
+
+#include "shoal/allocation.hpp"
+
+struct Evenly {
+  // Shards of this type for each lane, then of all types, if the member had `more` of them.
+  static auto load(const shoal::Allocation::Member& member, double more = 0) {
+    return std::pair((member.shards() + more) / member.lanes(),
+                     (static_cast<double>(member.all_shards()) + more) / member.lanes());
+  }
+
+  void plan(shoal::Allocation& allocation) const {
+    const auto& members = allocation.members();
+    const auto emptiest = [&] {
+      return std::ranges::min_element(members, {}, [](const auto& member) { return load(member, 1); });
+    };
+    for (const auto& shard : allocation.homeless()) allocation.move(shard, *emptiest(), "it had no home");
+    while (true) {
+      const auto from = std::ranges::max_element(
+          members, {}, [](const auto& member) { return std::pair(!member.movable().empty(), load(member)); });
+      const auto to = emptiest();
+      if (from->movable().empty() || load(*to, 1) >= load(*from)) return;
+      allocation.move(from->movable().back(), *to, "its host had more shards than others");
+    }
+  }
+};
+
+SHOAL_MODULE("evenly", "1.0.0", shoal::strategy<Evenly>("evenly"))

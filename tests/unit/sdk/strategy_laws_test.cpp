@@ -1,0 +1,106 @@
+// Goal: the strategies of this tree keep the laws, and the testkit finds one that does not. Method: modules
+// are loaded from their files and asked with random views. `least-load` has the same in its own test.
+
+#include <dlfcn.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <cstdio>
+#include <fstream>
+#include <string>
+#include <vector>
+
+#include "shoal/strategy_testkit.hpp"
+
+namespace shoal::testkit {
+namespace {
+
+using testing::HasSubstr;
+using testing::ThrowsMessage;
+
+// It stays loaded.
+const shoal_module* loaded(const std::string& name) {
+  void* const library = ::dlopen((SHOAL_TEST_MODULES_DIR "/" + name + ".so").c_str(), RTLD_NOW);
+  require(library != nullptr, "the test module '" + name + "' cannot be loaded");
+  return reinterpret_cast<decltype(&shoal_module_entry)>(::dlsym(library, SHOAL_MODULE_ENTRY_NAME))();
+}
+
+TEST(StrategyLaws, TheTemplatesStrategyKeepsThem) {
+  EXPECT_EQ(broken_law_on_random_views(StrategyKit("evenly", {}, loaded("evenly"))), "");
+}
+
+TEST(StrategyLaws, HashingKeepsThem) {
+  EXPECT_EQ(broken_law_on_random_views(StrategyKit("hashing", {}, loaded("placing"))), "");
+}
+
+TEST(StrategyLaws, RangesKeepThem) {
+  EXPECT_EQ(broken_law_on_random_views(StrategyKit("ranges", {}, loaded("placing"))), "");
+}
+
+AllocationView new_cluster() {
+  return {"aircraft", {{"a"}, {"b"}, {"c"}}, std::vector<AllocationView::Shard>(900)};
+}
+
+TEST(StrategyLaws, HashingMovesShardsOnlyToAMemberThatJoins) {
+  const StrategyKit kit("hashing", {}, loaded("placing"));
+  AllocationView view = after(new_cluster(), kit.plan(new_cluster()));
+  view.members.push_back({"d"});
+  const AllocationAnswer answer = kit.plan(view);
+  EXPECT_EQ(move_count(view, answer), shard_counts(after(view, answer)).back());
+  EXPECT_THAT(shard_counts(after(view, answer)), testing::Each(testing::Gt(180)));
+}
+
+TEST(StrategyLaws, RangesAreContiguous) {
+  const AllocationAnswer answer = StrategyKit("ranges", {}, loaded("placing")).plan(new_cluster());
+  EXPECT_TRUE(std::ranges::is_sorted(answer.homes));
+  EXPECT_THAT(shard_counts(after(new_cluster(), answer)), testing::Each(300));
+}
+
+TEST(StrategyLaws, ThoseThatBreakThemAreFound) {
+  const auto broken = [](const char* name) {
+    return broken_law_on_random_views(StrategyKit(name, {}, loaded("misbehaving")));
+  };
+  EXPECT_THAT(broken("throws"), HasSubstr("its answer is dropped: it has failed: this strategy always"));
+  EXPECT_THAT(broken("homeless"), HasSubstr("without a home; on the view of seed 1:\n{\n  \"type\""));
+  EXPECT_THAT(broken("unknown-member"), HasSubstr("but the last one is"));
+  EXPECT_THAT(broken("circles"), HasSubstr("asked with its own answer, it moves shard"));
+  EXPECT_EQ(StrategyKit("circles", {}, loaded("misbehaving")).plan(new_cluster()).fault,
+            AllocationFault::circles);
+
+  std::uint32_t calls = 0;
+  const auto by_calls = [&](const AllocationView&) {
+    return AllocationAnswer{std::vector(900, calls++ / 2)};
+  };
+  EXPECT_EQ(broken_law(by_calls, new_cluster()), "it gives two answers for the same view");
+  const auto only_new = [](const AllocationView& view) {
+    return AllocationAnswer{std::vector(900, view == new_cluster() ? 0 : no_member)};
+  };
+  EXPECT_THAT(broken_law(only_new, new_cluster()), HasSubstr("with its own answer, its answer is dropped"));
+}
+
+TEST(StrategyKit, ReadsSavedViews) {
+  const std::string path = testing::TempDir() + "shoal-view-" + std::to_string(::getpid()) + ".json";
+  EXPECT_THAT([&] { saved_view(path); }, ThrowsMessage<Misuse>(HasSubstr(path + "' cannot be opened")));
+  std::ofstream(path) << view_to_json(random_view(7));
+  EXPECT_EQ(saved_view(path), random_view(7));
+  std::ofstream(path) << R"({"members": 3})";
+  EXPECT_THAT([&] { saved_view(path); }, ThrowsMessage<Misuse>(HasSubstr("is no view: field 'members'")));
+  std::remove(path.c_str());
+}
+
+TEST(StrategyKit, NamesWhatATestDoesWrong) {
+  EXPECT_THAT([] { StrategyKit("hash", {}, loaded("placing")); },
+              ThrowsMessage<Misuse>(HasSubstr("no strategy 'hash'; it has: hashing, ranges")));
+  EXPECT_THAT([] { StrategyKit("hash", {}, loaded("probe")); },
+              ThrowsMessage<Misuse>(HasSubstr("no factory shoal.allocation/1")));
+  const StrategyKit kit("ranges", {}, loaded("placing"));
+  EXPECT_THAT([&] { kit({}); }, ThrowsMessage<Misuse>(HasSubstr("a view has at least one member")));
+  EXPECT_THAT([] { after(new_cluster(), AllocationAnswer::dropped(AllocationFault::failed, "why")); },
+              ThrowsMessage<Misuse>(HasSubstr("the answer was dropped: why")));
+}
+
+}  // namespace
+}  // namespace shoal::testkit
