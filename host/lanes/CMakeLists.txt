@@ -101,6 +101,7 @@ shoal_library(shoal_lanes
     remote/routes.cpp
     remote/wire.cpp
     telemetry/dead_letter_log.cpp
+    telemetry/shard_work.cpp
     turns/crash_report.cpp
     turns/dead_letter_record.cpp
     turns/durable_turn.cpp

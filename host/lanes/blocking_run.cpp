@@ -62,6 +62,7 @@ bool BlockingRun::take_turns_back() {
 
 void BlockingRun::complete(std::unique_ptr<BlockingTurn> done) {
   Shard& shard = ctx_.shards.at(done->entity);
+  const MeasuredTurn measured = ctx_.measured(shard);
   const TurnResult result = shard.pool_turns().complete(ctx_.turn, *done);
   if (done->on_described) {
     done->on_described(std::move(*done->description));
@@ -88,6 +89,7 @@ bool BlockingRun::send_turns(BlockingPort& port) {
 // At most one turn goes out: after it the entity has nothing more to give.
 void BlockingRun::send_next(const EntityRef& ready) {
   Shard& shard = ctx_.shards.at(ready);
+  const MeasuredTurn measured = ctx_.measured(shard);
   shard.pool_turns().start_own(ctx_.turn, ready);
   while (auto retained = shard.take_waiting(ready)) send_retained(shard, ready, *retained);
   shard.pool_turns().start_own(ctx_.turn, ready);

@@ -22,6 +22,7 @@ void DueTurns::run_reminders() {
       if (!outflow_.make_room_for_own_turn()) return;
       const auto due = shard.journal()->reminders().due(now_ms);
       if (!due) break;
+      const MeasuredTurn measured = ctx_.measured(shard);
       outflow_.messages().settle_own(shard, shard.wakeups().run_reminder(ctx_.turn, *due));
     }
   }

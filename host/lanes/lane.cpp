@@ -137,6 +137,7 @@ void Lane::tick() {
     was_idle_ = false;  // the next round sends what these have left
   }
   due_.show();
+  ctx_.shards.show_loads();
   show_waiting();
   if (now >= rotate_due_) {
     ctx_.counters.record_latency.rotate();

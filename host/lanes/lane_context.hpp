@@ -30,6 +30,8 @@ struct LaneContext {
   std::int64_t steady_ns() const { return options.clock.steady_ns(); }
   // The turns that follow share one look at the clock.
   void begin_turns(std::int64_t now_ns) { turn.begin_batch(now_ns + wall_clock_ahead_ns, now_ns); }
+  // What runs while the result lives is work of the shard.
+  MeasuredTurn measured(Shard& shard) const { return {shard.work(), options.clock}; }
   bool is_draining() const { return draining.load(std::memory_order_acquire); }
   // Turns that wait for no log send here; those of durable shards send to `held`.
   Outbox& outbox() { return surroundings.outputs.records; }

@@ -32,10 +32,7 @@ void make_pool(OpenType& opened, const TypePolicy& policy, std::uint32_t lanes) 
 }  // namespace
 
 LaneGroup::LaneGroup(std::vector<std::unique_ptr<Lane>> lanes, PolicyOf policy_of, ActiveLimits& limits)
-    : lanes_(std::move(lanes)),
-      policy_of_(std::move(policy_of)),
-      limits_(limits),
-      choice_(count(), is_in_cluster() ? LaneChoice::Keeps::always : LaneChoice::Keeps::while_open) {
+    : lanes_(std::move(lanes)), policy_of_(std::move(policy_of)), limits_(limits), choice_(count()) {
   std::vector<Lane*> all;
   all.reserve(lanes_.size());
   for (const auto& lane : lanes_) all.push_back(lane.get());
@@ -104,7 +101,9 @@ void LaneGroup::open_shard(const OpenType& type, ShardId shard, const ShardOpeni
   const std::lock_guard lock(mutex_);
   auto away = away_.extract(ShardKey(type.number, shard));
   SHOAL_ASSERT(!away.empty() && away.mapped().has_closed);
-  const LaneIndex index = choice_.take(*type.placement, shard);
+  const LaneIndex index =
+      choice_.take(*type.placement, shard,
+                   opening.decision ? std::optional(stamp_of(opening.decision->number)) : std::nullopt);
   lane(index).put([type = type.number, shard, decision = opening.decision](Lane& self) {
     self.open_shard(type, shard, decision);
   });
@@ -191,10 +190,12 @@ std::shared_ptr<const OpenType> LaneGroup::open_type(const std::shared_ptr<const
   opened->durability = policy.durability;
   opened->type = type;
   opened->active_max = limits_.of(type->name);
+  if (is_in_cluster()) opened->loads = std::make_shared<ShardLoads>(opened->shard_count);
   if (type->behaviour.may_block()) make_pool(*opened, policy, count());
   for (const auto& lane : lanes_) {
     opened->counters.push_back(std::make_shared<TypeCounters>());
-    TypePlan plan{placement, type, policy, opened->counters.back(), opened->active_max, opened->pool};
+    TypePlan plan{placement,          type,         policy,       opened->counters.back(),
+                  opened->active_max, opened->pool, opened->loads};
     opening_.fetch_add(1, std::memory_order_relaxed);
     lane->put([this, plan = std::move(plan)](Lane& self) {
       self.open_type(plan);
@@ -236,11 +237,17 @@ void LaneGroup::follow(const std::shared_ptr<const Homes>& homes) {
     // A type that has opened just now may differ from the cluster's. The next homes leave it out.
     if (found == homes->types.end() || found->second.size() != type->shard_count) continue;
     for (std::uint32_t shard = 0; shard < type->shard_count; ++shard) {
-      const bool comes = found->second[shard].host == options.host_number;
-      if (comes && !type->placement->has_lane(ShardId{shard})) choice_.take(*type->placement, ShardId{shard});
+      const ShardHome& home = found->second[shard];
+      choice_.follow(
+          *type->placement, ShardId{shard},
+          home.host == options.host_number ? std::optional(stamp_of(home.decision)) : std::nullopt);
     }
   }
   for (const auto& lane : lanes_) lane->put([homes](Lane& self) { self.follow(homes); });
+}
+
+void LaneGroup::weigh(std::int64_t elapsed_ms) {
+  for (const auto& type : types()) choice_.weigh(*type->placement, *type->loads, elapsed_ms);
 }
 
 Result<void> LaneGroup::receive(std::uint64_t from, std::string_view bytes) {

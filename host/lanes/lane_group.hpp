@@ -87,6 +87,8 @@ class LaneGroup {
   // The lanes route by these homes from now on. Requires: called before the orders that follow from them.
   // [one thread]
   void follow(const std::shared_ptr<const Homes>& homes);
+  // The choice of lanes takes in the shards' work since the last call, `elapsed_ms` ago. [one thread]
+  void weigh(std::int64_t elapsed_ms);
   // Takes what the HostLink of the host with that uid was given, and never waits. invalid_argument: some or
   // all of it is dropped, and counted in `bad_frames`; the text says why. [one thread]
   Result<void> receive(std::uint64_t from, std::string_view bytes);

@@ -137,6 +137,18 @@ void MessageRun::run_parcel() {
   if (heading.shard == nullptr || !heading.shard->takes_messages() ||
       !heading.shard->serves(message.decision())) [[unlikely]]
     return run_unopened(heading.shard, message);
+  if (heading.shard->work().is_sampled()) [[unlikely]]
+    return run_sample(message, heading);
+  run_turn(message, heading);
+}
+
+[[gnu::noinline]] void MessageRun::run_sample(Envelope& message, const Heading& heading) {
+  heading.shard->work().begin_sample(ctx_.options.clock);
+  run_turn(message, heading);
+  heading.shard->work().end_sample(ctx_.options.clock);
+}
+
+[[gnu::always_inline]] inline void MessageRun::run_turn(Envelope& message, const Heading& heading) {
   if (message.receipt() == Receipt::accepted) [[unlikely]]
     return run_accepted(*heading.shard, message);
   if (message.has_tell_mark()) [[unlikely]]
@@ -227,6 +239,7 @@ void MessageRun::answer(const Ask& ask, const shoal_reply& reply, bool from_host
     return ask.on_reply(error(code, body));
   }
   Shard& shard = ctx_.shards.at(ask.asker);
+  const MeasuredTurn measured = ctx_.measured(shard);
   const shoal_continuation continuation{ask.continuation_id, 0, to_bytes(ask.payload)};
   const TurnResult result = shard.own_turns().run_reply(ctx_.turn, ask.asker, reply, continuation);
   sender_.settle_own(shard, result);

@@ -62,6 +62,8 @@ class MessageRun {
   void run_parcel();
   void run_envelope(Envelope& envelope, const Heading& heading);
   void run_message(Envelope& message, const Heading& heading);
+  void run_sample(Envelope& message, const Heading& heading);
+  void run_turn(Envelope& message, const Heading& heading);
   void settle(const Envelope& message, const TurnResult& result);
   void run_other(Envelope& envelope);
   void run_unfit(const Envelope& message);

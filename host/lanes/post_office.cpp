@@ -38,8 +38,12 @@ std::uint32_t PostOffice::lane_of(const Envelope& envelope) const {
   if (!envelope.is_message()) {
     if (goes_to_asker(envelope.kind())) return envelope.reply_to().lane;
     if (goes_back(envelope.kind())) return envelope.sender().lane;
+    if (envelope.kind() == EnvelopeKind::acknowledgement)
+      return options_.catalogue->at(envelope.type()).placement->lane_of(envelope.shard()).value;
   }
-  return options_.catalogue->at(envelope.type()).placement->lane_of(envelope.shard()).value;
+  return options_.catalogue->at(envelope.type())
+      .placement->lane_by(envelope.shard(), envelope.decision())
+      .value;
 }
 
 Parcel& PostOffice::parcel_for(const Envelope& envelope, std::uint32_t lane) {

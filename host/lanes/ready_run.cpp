@@ -27,6 +27,7 @@ bool ReadyRun::run_timers() {
       continue;
     }
     Shard& shard = ctx_.shards.at(owner);
+    const MeasuredTurn measured = ctx_.measured(shard);
     outflow_.messages().settle_own(shard, shard.own_turns().run_timer(ctx_.turn, *due));
   }
   if (ran == 0) return false;
@@ -44,6 +45,7 @@ bool ReadyRun::run_ready() {
     const EntityRef ready = ctx_.surroundings.ready.front();
     ctx_.surroundings.ready.pop_front();
     Shard& shard = ctx_.shards.at(ready);
+    const MeasuredTurn measured = ctx_.measured(shard);
     outflow_.messages().settle_own(shard, shard.own_turns().run_stop_message(ctx_.turn, ready));
     while (const auto retained = shard.take_waiting(ready)) run_retained(shard, ready, *retained);
   }

@@ -26,6 +26,8 @@ bool is_replayed(const LanePartition& partition, Offset offset) {
 // entities are in the cache, and a durable one's state is written once for all of them.
 bool RecordRun::run() {
   if (!outflow_.room().for_record()) return false;
+  const bool is_measured = ctx_.options.hosts != nullptr && !sources_.readers().empty();
+  const std::int64_t began_ns = is_measured ? ctx_.steady_ns() : 0;
   if (!running_ && !take_batch()) return false;
   SourceReader& reader = *running_->reader;
   LanePartition& partition = *running_->partition;
@@ -37,6 +39,7 @@ bool RecordRun::run() {
     begin_batch(reader, *batch);
   }
   outflow_.release();
+  if (is_measured) partition.shard->work().add(ctx_.steady_ns() - began_ns);
   return true;
 }
 

@@ -108,11 +108,11 @@ Result<std::uint32_t> RemoteReceiver::lane_for(const Catalogue& catalogue, Secti
   if (is_message &&
       (!type->takes(parts.message, parts.codec) || (parts.tell != nullptr && !type->is_durable)))
     parts.kind = EnvelopeKind::unfit;
-  // The sender's table may be newer than this host's.
   Placement& placement = *type->placement;
-  return (placement.has_lane(parts.shard) ? placement.lane_of(parts.shard)
-                                          : choice_.take(placement, parts.shard))
-      .value;
+  if (parts.kind == EnvelopeKind::acknowledgement) return placement.lane_of(parts.shard).value;
+  // The sender's table may be newer than this host's.
+  if (!placement.has_lane(parts.shard)) choice_.expect(placement, parts.shard, entry.decision);
+  return placement.lane_by(parts.shard, entry.decision).value;
 }
 
 }  // namespace shoal::lanes

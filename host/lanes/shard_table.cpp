@@ -75,6 +75,19 @@ void ShardTable::apply_limits() {
   }
 }
 
+void ShardTable::show_loads() const {
+  for (const LaneType& type : types()) {
+    if (type.plan.loads == nullptr) continue;
+    type.for_each_shard([&loads = *type.plan.loads](Shard& shard) {
+      ShardLoad& load = loads[shard.id().value];
+      count(load.work_ns, shard.work().take_ns());
+      load.memory_bytes.store(shard.memory_bytes(), std::memory_order_relaxed);
+      load.log_bytes.store(shard.is_durable() ? shard.journal()->checkpoint().log_bytes() : 0,
+                           std::memory_order_relaxed);
+    });
+  }
+}
+
 Shard* ShardTable::find(const journal::LogShard& shard) const {
   const auto found = by_log_.find(shard);
   return found == by_log_.end() ? nullptr : found->second.shard;

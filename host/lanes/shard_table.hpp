@@ -33,6 +33,7 @@ struct TypePlan {
   // Null: what the policy says counts.
   std::shared_ptr<const std::atomic<std::uint32_t>> active_max{};
   std::shared_ptr<BlockingPool> pool{};  // of a type that blocks, and of no other
+  std::shared_ptr<ShardLoads> loads{};   // which all lanes share; null: nothing is measured
 };
 
 // An entity type as one lane has it.
@@ -84,6 +85,8 @@ class ShardTable {
   void clear();
   // Gives each shard its part of its type's limit of active entities, where that has changed.
   void apply_limits();
+  // Shows other threads what each shard takes, where that is measured.
+  void show_loads() const;
 
   // Null where it is not on this lane.
   const LaneType* find(TypeNumber type) const { return types_.find(type); }

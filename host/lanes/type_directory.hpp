@@ -29,6 +29,7 @@ struct OpenType {
   std::shared_ptr<const modules::EntityType> type;
   std::vector<std::shared_ptr<TypeCounters>> counters;     // one a lane
   std::shared_ptr<std::atomic<std::uint32_t>> active_max;  // entities; 0: any number
+  std::shared_ptr<ShardLoads> loads;                       // null: the host runs alone
   // Of a type whose turns may block; null of others.
   std::shared_ptr<BlockingPool> pool;
   std::unique_ptr<TurnWatchdog> watchdog;

@@ -63,6 +63,7 @@ void Checkpoint::claimed(const journal::Claimed& outcome) {
 
 void Checkpoint::revoke() {
   begin_.reset();
+  earlier_bytes_ = 0;
   needs_.log.reset_new_bytes();
 }
 
@@ -71,6 +72,7 @@ void Checkpoint::request() {
 }
 
 void Checkpoint::begin() {
+  earlier_bytes_ += needs_.log.new_bytes();
   needs_.log.reset_new_bytes();
   needs_.log.reset_repeated_bytes();
   begin_ = needs_.log.next();
@@ -88,6 +90,7 @@ bool Checkpoint::try_end() {
   begin_.reset();
   last_end_ = needs_.ownership.appended();
   last_bytes_ = needs_.log.repeated_bytes();
+  earlier_bytes_ = last_bytes_;
   // Large checkpoints come less often, so that they are a third of what is written at most.
   interval_bytes_ = std::max(interval_bytes_min_, 2 * last_bytes_);
   return true;

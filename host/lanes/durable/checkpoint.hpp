@@ -51,6 +51,11 @@ class Checkpoint {
   // The size of the last checkpoint, or of the one under way if that is larger already.
   std::size_t bytes() const { return std::max(last_bytes_, needs_.log.repeated_bytes()); }
 
+  // About so much a new owner has to read: all from the begin of the last checkpoint that has ended.
+  std::size_t log_bytes() const {
+    return earlier_bytes_ + needs_.log.new_bytes() + (begin_ ? needs_.log.repeated_bytes() : 0);
+  }
+
   void begin();
   bool is_under_way() const { return begin_.has_value(); }
   std::optional<journal::Sequence> first_record() const { return begin_; }
@@ -72,6 +77,7 @@ class Checkpoint {
   // The size and the last record of the last checkpoint that has ended.
   std::size_t last_bytes_ = 0;
   std::uint64_t last_end_ = 0;
+  std::size_t earlier_bytes_ = 0;  // of `log_bytes`, those that are neither new nor of the one under way
 };
 
 }  // namespace shoal::lanes

@@ -114,6 +114,8 @@ class EntityTable {
   }
 
   std::uint64_t size() const { return size_; }
+  // Memory of the cells, and of the blocks that are in use.
+  std::uint64_t bytes() const { return cells_.size() * sizeof(Cell) + size_ * stride_; }
   // Memory of blocks that are free.
   std::uint64_t free_bytes() const { return (next_block_ - size_) * stride_; }
   // Frees up to `chunks_at_once` chunks. True when none is left. Requires: the table is empty, and stays so.

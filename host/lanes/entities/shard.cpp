@@ -1,5 +1,7 @@
 #include "host/lanes/entities/shard.hpp"
 
+#include <algorithm>
+
 #include "host/lanes/entities/repeated_requests.hpp"
 #include "host/modules/bounded_writer.hpp"
 #include "shoal/base/assert.hpp"
@@ -209,6 +211,17 @@ Result<std::string> Shard::describe(std::string_view id) const {
 void Shard::describe(std::string_view id, OnDescribed done) {
   if (!blocks()) return done(describe(id));
   pool_turns_.describe(id, std::move(done));
+}
+
+// An object holds about as much as its state is long.
+std::uint64_t Shard::memory_bytes() const {
+  if (!is_durable()) return entities_.bytes();
+  const StoredStates& states = states_.ledger();
+  const std::uint64_t with_state =
+      std::max<std::uint64_t>(entities_.size() + states.size(), states.in_store_min());
+  const std::uint64_t state_bytes = with_state == 0 ? 0 : journal()->checkpoint().bytes() / with_state;
+  return entities_.bytes() + entities_.size() * state_bytes + states.bytes() +
+         journal()->reminders().bytes() + journal()->remembered().bytes();
 }
 
 void Shard::list(std::size_t limit, std::vector<std::string>& ids) const {

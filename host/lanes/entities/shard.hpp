@@ -25,6 +25,7 @@
 #include "host/lanes/entities/shard_stop.hpp"
 #include "host/lanes/entities/turn_result.hpp"
 #include "host/lanes/entities/wakeups.hpp"
+#include "host/lanes/telemetry/shard_work.hpp"
 
 namespace shoal::lanes {
 
@@ -71,6 +72,7 @@ class Shard {
   InactiveStates& states() { return states_; }
   EntityCheckpoint& checkpoint() { return checkpoint_; }
   const UnrecoveredEntities& unrecovered() const { return unrecovered_; }
+  ShardWork& work() { return work_; }
 
   // --- records and messages
   // Bring what a message for the id of that hash will touch into the cache: the table of entities, then where
@@ -145,6 +147,8 @@ class Shard {
   void describe(std::string_view id, OnDescribed done);
 
   std::uint64_t entity_count() const { return entities_.size(); }
+  // An estimate. It has the heap of the module's objects only as far as the states of a checkpoint show it.
+  std::uint64_t memory_bytes() const;
   // Appends ids of active entities until `ids` has `limit`.
   void list(std::size_t limit, std::vector<std::string>& ids) const;
 
@@ -183,6 +187,7 @@ class Shard {
   PoolTurns pool_turns_{context_, entities_, activity_, waiting_, life_, own_turns_, stop_};
   DecisionStamp first_decision_ = 0;
   DecisionStamp decision_ = 0;
+  ShardWork work_{context_.id.value};
 };
 
 }  // namespace shoal::lanes

@@ -20,6 +20,7 @@ class ShardEntities : private EntityTable {
   explicit ShardEntities(const ShardContext& context);
 
   using EntityTable::block_count;
+  using EntityTable::bytes;
   using EntityTable::drop_some;
   using EntityTable::find;
   using EntityTable::for_each;

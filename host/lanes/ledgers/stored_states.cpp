@@ -44,9 +44,14 @@ std::size_t StoredStates::bytes_of(const Entry& entry) {
   return stored_bytes_beside + entry.state->entity.size() + entry.state->bytes.size();
 }
 
+void StoredStates::count_out(const Entry& entry) {
+  bytes_ -= bytes_of(entry);
+  if (backlog_ != nullptr) *backlog_ -= bytes_of(entry);
+}
+
 void StoredStates::erase(Entries::iterator entry) {
   if (entry == next_) ++next_;
-  if (backlog_ != nullptr) *backlog_ -= bytes_of(*entry);
+  count_out(*entry);
   index_.erase(entry->state->entity);
   entries_.erase(entry);
 }
@@ -59,7 +64,7 @@ void StoredStates::put(journal::SharedState state, std::uint64_t hash, std::uint
   // now.
   if (entry != entries_.end() && entry->write == 0) {
     index_.erase(known);
-    if (backlog_ != nullptr) *backlog_ -= bytes_of(*entry);
+    count_out(*entry);
     entry->state = std::move(state);
     entry->needs = needs;
   } else {
@@ -68,6 +73,7 @@ void StoredStates::put(journal::SharedState state, std::uint64_t hash, std::uint
     if (next_ == entries_.end()) next_ = entry;
   }
   index_.emplace(entry->state->entity, entry);
+  bytes_ += bytes_of(*entry);
   if (backlog_ == nullptr) return;
   *backlog_ += bytes_of(*entry);
   hashes_.add(hash);

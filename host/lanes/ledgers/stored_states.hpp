@@ -27,6 +27,7 @@ class IdHashes {
   void add(std::uint64_t hash);
   bool has(std::uint64_t hash) const;
   std::size_t size() const { return size_; }
+  std::size_t bytes() const { return cells_.size() * sizeof(std::uint64_t); }
 
  private:
   std::size_t place_of(std::uint64_t hash) const;
@@ -49,6 +50,10 @@ class StoredStates {
   StoredStates& operator=(const StoredStates&) = delete;
 
   bool has_store() const { return backlog_ != nullptr; }
+  // The states that are in memory.
+  std::size_t size() const { return entries_.size(); }
+  // Memory of these, and of the hashes.
+  std::size_t bytes() const { return bytes_ + hashes_.bytes(); }
 
   // `needs`: the sequence of the record that says it. Replaces what is here of the entity, in its place if it
   // is in no write.
@@ -97,9 +102,11 @@ class StoredStates {
   using Entries = std::list<Entry>;
 
   void erase(Entries::iterator entry);
+  void count_out(const Entry& entry);
   static std::size_t bytes_of(const Entry& entry);
 
   std::size_t* backlog_;
+  std::size_t bytes_ = 0;  // of the entries
   // In the order of `put`: those on their way come first.
   Entries entries_;
   std::unordered_map<std::string_view, Entries::iterator> index_;  // ids are the states' own

@@ -85,6 +85,14 @@ struct TypeCounters {
   std::atomic<std::uint64_t> shards_closed{0};  // of a durable type: those that do not have their logs
 };
 
+// What one shard takes of a member of a cluster, as at the last tick of the lane that has or had it.
+struct ShardLoad {
+  std::atomic<std::uint64_t> work_ns{0};  // of all its stays on this host
+  std::atomic<std::uint64_t> memory_bytes{0};
+  std::atomic<std::uint64_t> log_bytes{0};  // that a new home has to read
+};
+using ShardLoads = std::vector<ShardLoad>;  // of one type, by shard
+
 // The work that waits on one lane, as it was at the lane's last tick.
 struct WaitCounters {
   std::atomic<std::uint64_t> outbox_bytes{0};  // for room in the producer

@@ -7,9 +7,39 @@
 namespace shoal::lanes {
 
 Placement::Placement(std::uint32_t shard_count, std::span<const PartitionOf> ways)
-    : shard_count_(shard_count), lanes_(shard_count), left_((1U << ways.size()) - 1) {
+    : shard_count_(shard_count), stays_(shard_count), left_((1U << ways.size()) - 1) {
   SHOAL_ASSERT(shard_count > 0 && !ways.empty() && ways.size() <= ways_max);
   std::ranges::copy(ways, ways_.begin());
+}
+
+LaneIndex Placement::look_up_lane(ShardId shard, DecisionStamp decision) {
+  const std::lock_guard lock(mutex_);
+  const Stay stay = stay_of(shard);
+  const LaneIndex lane{stay.lane};
+  if (stay.has_lane != 0 && is_older(stay.newest, decision)) set_stay(shard, decision, lane);
+  for (const FormerLane& former : former_lanes_[shard]) {
+    if (is_older(decision, former.until)) return former.lane;
+  }
+  return lane;
+}
+
+void Placement::give_lane(ShardId shard, DecisionStamp decision, LaneIndex lane) {
+  const std::lock_guard lock(mutex_);
+  const Stay stay = stay_of(shard);
+  if (stay.has_lane != 0 && !is_older(stay.newest, decision)) return;
+  if (stay.has_lane != 0 && stay.lane != lane.value) {
+    std::vector<FormerLane>& formers = former_lanes_[shard];
+    if (formers.size() == former_lanes_max) formers.erase(formers.begin());
+    formers.push_back({LaneIndex{stay.lane}, decision});
+  }
+  set_stay(shard, decision, lane);
+}
+
+void Placement::return_to(ShardId shard, DecisionStamp decision) {
+  const std::lock_guard lock(mutex_);
+  std::vector<FormerLane>& formers = former_lanes_[shard];
+  for (; !formers.empty() && is_older(decision, formers.back().until); formers.pop_back())
+    set_stay(shard, stay_of(shard).newest, formers.back().lane);
 }
 
 // Rules out the ways that would have the id elsewhere. False, and nothing changes, where all of them would.
