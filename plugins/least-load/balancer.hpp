@@ -49,10 +49,7 @@ class Balancer {
   bool pass(Band band) {
     mean_ = draft_.mean_load();
     const std::size_t moves_before = draft_.moves().size();
-    std::vector<Member*> by_load;
-    for (Member& member : draft_.members()) by_load.push_back(&member);
-    std::ranges::stable_sort(by_load, {}, [](const Member* member) { return -member->load(); });
-    for (Member* member : by_load) {
+    for (Member* member : draft_.members_by([](const Member& one) { return -one.load(); })) {
       if (member->load() > mean_ * (1 + band.above) || member->load() < mean_ * (1 - band.below))
         mend(*member);
     }
@@ -113,25 +110,25 @@ class Balancer {
     const auto core_load = [&](const Member& member) {
       return &member == &from ? HUGE_VAL : (member.core_weight() + piece.weight) / member.lanes;
     };
-    Member& to = *std::ranges::min_element(draft_.members(), {}, core_load);
+    Member& to = draft_.member_with_least(core_load);
     if (&to == &from) return false;
 
     const std::size_t moves_before = draft_.moves().size();
     const double before = from.load();
     draft_.move({piece, &from, &to, reason});
     relieve(to, draft_.add_reason("it makes room for shard " + std::to_string(piece.shard.number())));
-    const bool helps =
-        std::ranges::all_of(draft_.moves().subspan(moves_before), [&](const Draft::Move& move) {
-          return move.to->load_with((caution - 1) * move.piece.weight) <= before;
-        });
+    const std::span<const Draft::Move> moves = draft_.moves().subspan(moves_before);
+    const bool helps = std::all_of(moves.begin(), moves.end(), [&](const Draft::Move& move) {
+      return move.to->load_with((caution - 1) * move.piece.weight) <= before;
+    });
     if (!helps) draft_.keep_moves(moves_before);
     return helps;
   }
 
   // The member that can take the most weight before it has that load.
   Member& roomiest(double load) const {
-    return *std::ranges::max_element(
-        draft_.members(), {}, [&](const Member& member) { return load * member.lanes - member.weight; });
+    return draft_.member_with_least(
+        [&](const Member& member) { return member.weight - load * member.lanes; });
   }
 
   // The heaviest piece that takes neither member far beyond the mean, so that few moves do; else the
@@ -143,7 +140,8 @@ class Balancer {
     const double beyond = mean_ * settings_.end / 2;
     const double wanted = std::min(
         {weight_max, from.weight - (mean_ - beyond) * from.lanes, (mean_ + beyond) * to.lanes - to.weight});
-    const auto heavier = std::ranges::upper_bound(pieces, wanted, {}, &Piece::weight);
+    const auto heavier = std::partition_point(pieces.begin(), pieces.end(),
+                                              [&](const Piece& piece) { return piece.weight <= wanted; });
     return heavier == pieces.begin() ? pieces.front() : *std::prev(heavier);
   }
 

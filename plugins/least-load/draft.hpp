@@ -56,9 +56,11 @@ class Draft {
     constexpr std::uint64_t weight_max = std::uint64_t{1} << 40;  // a million busy lanes
     members_.reserve(allocation.members().size());
     for (const Allocation::Member& in_view : allocation.members()) {
-      const auto other_work_us = std::min(in_view.all_work_us() - in_view.work_us(), weight_max);
-      const auto idle_us = std::min(in_view.all_shards() * idle_work_us, weight_max);
-      const auto weight = static_cast<double>(other_work_us + in_view.work_us() + idle_us);
+      const std::uint64_t other_weight =
+          std::min(in_view.all_work_us() - in_view.work_us(), weight_max) +
+          std::min((in_view.all_shards() - in_view.shards()) * idle_work_us, weight_max);
+      const double weight =
+          static_cast<double>(other_weight + in_view.work_us()) + in_view.shards() * idle_work_us_;
       Member& member = members_.emplace_back(Member{&in_view, static_cast<double>(in_view.lanes()), weight,
                                                     weight, pieces_of(in_view.movable())});
       for (const Piece& piece : member.pieces) member.fixed_weight -= piece.weight;
@@ -68,6 +70,32 @@ class Draft {
   Draft& operator=(const Draft&) = delete;
 
   std::span<Member> members() { return members_; }
+
+  // The member with the least `key(const Member&)`; of equal ones, the oldest.
+  template <class Key>
+  Member& member_with_least(Key key) {
+    Member* best = &members_.front();
+    auto least = key(*best);
+    for (Member& member : members_) {
+      const auto value = key(member);
+      if (value >= least) continue;
+      least = value;
+      best = &member;
+    }
+    return *best;
+  }
+
+  // All members, in that order.
+  template <class Key>
+  std::vector<Member*> members_by(Key key) {
+    std::vector<Member*> sorted;
+    for (Member& member : members_) sorted.push_back(&member);
+    std::sort(sorted.begin(), sorted.end(), [&](const Member* a, const Member* b) {
+      return std::pair(key(*a), a) < std::pair(key(*b), b);
+    });
+    return sorted;
+  }
+
   // In order.
   std::vector<Piece> homeless() const { return pieces_of(allocation_.homeless()); }
   std::span<const Move> moves() const { return moves_; }
@@ -75,18 +103,16 @@ class Draft {
   // The load that each member would have if work were shared evenly. A member whose core alone is more than
   // that cannot come down to it. It is left out with its core, so that it does not hide how the others
   // differ.
-  double mean_load() const {
+  double mean_load() {
     double weight = 0;
     double lanes = 0;
-    std::vector<const Member*> by_core;
     for (const Member& member : members_) {
       weight += member.weight;
       lanes += member.lanes;
-      by_core.push_back(&member);
     }
-    const auto core_load = [](const Member* member) { return member->core_weight() / member->lanes; };
-    std::ranges::stable_sort(by_core, {}, core_load);
-    for (; by_core.size() > 1 && core_load(by_core.back()) > weight / lanes; by_core.pop_back()) {
+    const auto core_load = [](const Member& member) { return member.core_weight() / member.lanes; };
+    std::vector<Member*> by_core = members_by(core_load);
+    for (; by_core.size() > 1 && core_load(*by_core.back()) > weight / lanes; by_core.pop_back()) {
       weight -= by_core.back()->core_weight();
       lanes -= by_core.back()->lanes;
     }

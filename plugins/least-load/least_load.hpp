@@ -20,7 +20,7 @@ class LeastLoad {
   void plan(Allocation& allocation) const {
     Draft draft(allocation, settings_.idle_work_us);
     const auto has_work = [](const Allocation::Shard& shard) { return shard.work_us() > 0; };
-    if (std::ranges::any_of(allocation.shards(), has_work)) {
+    if (std::any_of(allocation.shards().begin(), allocation.shards().end(), has_work)) {
       place_by_work(draft);
     } else {
       place_by_count(draft);
@@ -36,7 +36,7 @@ class LeastLoad {
     const std::vector<Draft::Piece> homeless = draft.homeless();
     for (auto piece = homeless.rbegin(); piece != homeless.rend(); ++piece) {
       const auto load = [&](const Draft::Member& member) { return member.load_with(piece->weight); };
-      draft.move({*piece, nullptr, &*std::ranges::min_element(draft.members(), {}, load), reason});
+      draft.move({*piece, nullptr, &draft.member_with_least(load), reason});
     }
   }
 
@@ -49,7 +49,7 @@ class LeastLoad {
       return std::pair(static_cast<double>(fixed + member.pieces.size() + 1) / member.lanes, member.load());
     };
     for (const Draft::Piece& piece : draft.homeless()) {
-      draft.move({piece, nullptr, &*std::ranges::min_element(draft.members(), {}, shards_then_load), reason});
+      draft.move({piece, nullptr, &draft.member_with_least(shards_then_load), reason});
     }
   }
 

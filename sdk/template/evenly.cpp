@@ -15,12 +15,14 @@ struct Evenly {
   void plan(shoal::Allocation& allocation) const {
     const auto& members = allocation.members();
     const auto emptiest = [&] {
-      return std::ranges::min_element(members, {}, [](const auto& member) { return load(member, 1); });
+      return std::min_element(members.begin(), members.end(),
+                              [](const auto& a, const auto& b) { return load(a, 1) < load(b, 1); });
     };
     for (const auto& shard : allocation.homeless()) allocation.move(shard, *emptiest(), "it had no home");
     while (true) {
-      const auto from = std::ranges::max_element(
-          members, {}, [](const auto& member) { return std::pair(!member.movable().empty(), load(member)); });
+      const auto from = std::max_element(members.begin(), members.end(), [](const auto& a, const auto& b) {
+        return std::pair(!a.movable().empty(), load(a)) < std::pair(!b.movable().empty(), load(b));
+      });
       const auto to = emptiest();
       if (from->movable().empty() || load(*to, 1) >= load(*from)) return;
       allocation.move(from->movable().back(), *to, "its host had more shards than others");

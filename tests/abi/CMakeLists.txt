@@ -56,6 +56,15 @@ add_dependencies(abi_modules_test abi_probes abi_plain abi_plain_newer_draft abi
 target_compile_definitions(abi_modules_test PRIVATE SHOAL_ABI_MODULES="${CMAKE_LIBRARY_OUTPUT_DIRECTORY}"
                            SHOAL_ABI_CLANG="${SHOAL_ABI_CLANG}")
 
+# Debian 12's libc++ lacks parts of C++20, such as the algorithms of std::ranges.
+if(SHOAL_ABI_CLANG)
+  add_test(NAME abi.strategies_compile_with_libcxx WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
+           COMMAND ${SHOAL_ABI_CLANG} -std=c++20 -stdlib=libc++ -fsyntax-only -Isdk/include -Isdk/testkit
+                   -include sdk/template/evenly.cpp -include plugins/least-load/least_load.hpp
+                   sdk/template/evenly_test.cpp)
+  set_tests_properties(abi.strategies_compile_with_libcxx PROPERTIES LABELS abi TIMEOUT 600)
+endif()
+
 # Every module this tree has built by the time the tests run.
 add_test(NAME abi.exports
          COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_exports.sh ${CMAKE_LIBRARY_OUTPUT_DIRECTORY}

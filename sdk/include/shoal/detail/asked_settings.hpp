@@ -43,14 +43,18 @@ class AskedSettings {
     return settings.table_.get(settings.table_.state, path, value);
   }
 
-  bool has(std::string_view path) const { return std::ranges::find(asked_, path) != asked_.end(); }
+  bool has(std::string_view path) const {
+    return std::find(asked_.begin(), asked_.end(), path) != asked_.end();
+  }
 
   void refuse_others(JsonCursor& in, const std::string& prefix) const {
     in.object([&](std::string_view key) {
       const std::string path = prefix + std::string(key);
       if (has(path)) return in.pass_over();
       const auto is_inside = [&](const std::string& asked) { return asked.starts_with(path + '.'); };
-      if (in.is_at_object() && std::ranges::any_of(asked_, is_inside)) return refuse_others(in, path + '.');
+      if (in.is_at_object() && std::any_of(asked_.begin(), asked_.end(), is_inside)) {
+        return refuse_others(in, path + '.');
+      }
       std::string known;
       for (const std::string& asked : asked_) known += (known.empty() ? "" : ", ") + asked;
       throw ConfigError("there is no setting '" + path + "'; it has " + (known.empty() ? "none" : known));
