@@ -1,95 +1,103 @@
 #include "cluster/sharding/candidates.hpp"
 
 #include <algorithm>
-#include <cstddef>
+
+#include "cluster/random.hpp"
+#include "shoal/allocation_view.hpp"
 
 namespace shoal::sharding {
 
-Candidates::Candidates(TypeNumber type, const TypeShape& shape, const Roster& roster, const Reports& reports)
-    : name_(shape.name) {
-  for (const auto& [uid, report] : reports) {
-    const Offer* offer = report.find(type);
-    const Roster::Entry* entry = roster.find(uid);
-    if (offer == nullptr || offer->shape != shape || entry == nullptr) continue;
-    role_ = offer->role;
-    if (entry->state != cluster::MemberState::up || entry->presence != Presence::reachable) continue;
-    if (!role_.empty() && !entry->profile->has_role(role_)) continue;
-    members_.push_back(
-        {uid, report.lanes, offer->state_version, shape.has_log() && report.has_broken_journal});
-  }
+Candidates::Candidates(const Knowledge& known, TypeNumber type, const WhatIf& what_if)
+    : known_(known), type_(type), shape_(known.table.find(type)->shape) {
   std::int64_t sound_version = -1;
-  for (const Member& member : members_) {
+  for (const Uid uid : known.roster.active()) {
+    if (!why_barred(uid).empty()) continue;
+    const Report& report = *known.report_of(uid);
+    const Member& member = members_.emplace_back(Member{uid, known.roster.find(uid)->profile.get(),
+                                                        report.lanes, report.find(type)->state_version,
+                                                        shape_.has_log() && report.has_broken_journal});
     if (!member.is_broken) sound_version = std::max<std::int64_t>(sound_version, member.state_version);
   }
   std::erase_if(members_, [sound_version](const Member& member) {
     return member.is_broken && member.state_version <= sound_version;
   });
+  for (std::uint32_t count = 0; count < what_if.joining && !members_.empty(); ++count) {
+    Member joiner = members_.back();
+    joiner.uid = Uid{~std::uint64_t{count}};
+    ++joiner.supposed;
+    members_.push_back(joiner);
+  }
+  std::erase_if(members_,
+                [&](const Member& member) { return std::ranges::count(what_if.leaving, member.uid); });
+  for (const Member& member : members_) {
+    indexes_.emplace_back(member.uid, static_cast<std::uint32_t>(indexes_.size()));
+    digest_ += cluster::mix(member.uid.value);
+  }
+  digest_ |= 1U;
+  std::ranges::sort(indexes_);
+  if (members_.empty()) return;
+  const auto [oldest, newest] = std::ranges::minmax(members_, {}, &Member::state_version);
+  oldest_version_ = oldest.state_version;
+  newest_version_ = newest.state_version;
 }
 
-std::optional<MemberIndex> Candidates::index_of(Uid member) const {
-  const auto found = std::ranges::lower_bound(members_, member, {}, &Member::uid);
-  if (found == members_.end() || found->uid != member) return std::nullopt;
-  return static_cast<MemberIndex>(found - members_.begin());
+// Why the member may have no shard of the type, whatever the others are like. Empty: it may.
+std::string Candidates::why_barred(Uid member) const {
+  const Roster::Entry& entry = *known_.roster.find(member);
+  if (entry.presence != Presence::reachable) return "it is unreachable";
+  if (entry.state > cluster::MemberState::up) return "it leaves the cluster";
+  if (entry.state < cluster::MemberState::up) return "it still joins";
+  const Report* report = known_.report_of(member);
+  if (report == nullptr) return "it has not said yet what it can run";
+  const Offer* offer = report->find(type_);
+  if (offer == nullptr) return "it lacks the type's module, or its role";
+  if (offer->shape != shape_) return "it has the type with other shards, durability or partitioner";
+  if (!offer->role.empty() && !entry.profile->has_role(offer->role))
+    return "it lacks the role " + offer->role;
+  return {};
+}
+
+std::vector<Uid> Candidates::uids() const {
+  std::vector<Uid> uids(members_.size());
+  std::ranges::transform(members_, uids.begin(), &Member::uid);
+  return uids;
+}
+
+std::uint32_t Candidates::index_of(Uid member) const {
+  const auto found = std::ranges::lower_bound(indexes_, std::pair{member, std::uint32_t{0}});
+  return found == indexes_.end() || found->first != member ? no_member : found->second;
+}
+
+std::string Candidates::name_of(Uid member) const {
+  const std::uint32_t index = index_of(member);
+  if (index != no_member && members_[index].supposed > 0)
+    return "new-" + std::to_string(members_[index].supposed);
+  return member == Uid{} ? "" : known_.roster.name_of(member);
 }
 
 bool Candidates::may_have(Uid member, std::uint32_t state_version) const {
-  const auto index = index_of(member);
-  return index && members_[*index].state_version >= state_version;
+  const std::uint32_t index = index_of(member);
+  return index != no_member && members_[index].state_version >= state_version;
 }
 
-// The placement takes all members for equal. So a shard that only some may have is placed here, and is fixed.
-std::vector<Uid> Candidates::place(const std::vector<Shard>& shards, const ShardCounts& others) const {
-  std::vector<Uid> goal;
-  goal.reserve(shards.size());
-  for (const Shard& shard : shards) goal.push_back(shard.home);
-  if (members_.empty()) return goal;
-
-  PlacementView view;
-  for (const Member& member : members_) {
-    const auto other = others.find(member.uid);
-    view.members.push_back({member.lanes, other == others.end() ? 0 : other->second});
-  }
-  std::vector<std::uint64_t> counts(members_.size());
-  for (const Shard& shard : shards) {
-    if (const auto home = index_of(shard.home)) ++counts[*home];
-  }
-  const std::uint32_t version_of_all = std::ranges::min(members_, {}, &Member::state_version).state_version;
-  std::vector<std::size_t> in_view;
-  for (std::size_t index = 0; index < shards.size(); ++index) {
-    const Shard& shard = shards[index];
-    const bool is_restricted = shard.state_version > version_of_all;
-    const bool needs_home = shard.home == Uid{};
-    const auto home =
-        needs_home && is_restricted ? lightest_for(shard.state_version, counts) : index_of(shard.home);
-    if (!home && (is_restricted || !needs_home)) continue;
-    view.shards.push_back({home, home && (shard.is_fixed || is_restricted)});
-    in_view.push_back(index);
-  }
-  const std::vector<MemberIndex> answer = least_shards(view);
-  for (std::size_t index = 0; index < answer.size(); ++index) {
-    goal[in_view[index]] = members_[answer[index]].uid;
-  }
-  return goal;
-}
-
-// Counts the shard for the member that it finds.
-std::optional<MemberIndex> Candidates::lightest_for(std::uint32_t state_version,
-                                                    std::vector<std::uint64_t>& counts) const {
-  std::optional<MemberIndex> found;
-  for (MemberIndex index = 0; index < members_.size(); ++index) {
-    if (members_[index].state_version < state_version) continue;
-    if (!found ||
-        (counts[index] + 1) * members_[*found].lanes < (counts[*found] + 1) * members_[index].lanes) {
-      found = index;
-    }
-  }
-  if (found) ++counts[*found];
-  return found;
+std::string Candidates::why_not(Uid member, std::uint32_t state_version) const {
+  if (may_have(member, state_version)) return {};
+  if (index_of(member) != no_member)
+    return "its module does not read state version " + std::to_string(state_version);
+  std::string why = why_barred(member);
+  return why.empty() ? "it cannot write its journal" : why;
 }
 
 std::string Candidates::why_nobody(std::uint32_t state_version) const {
-  const std::string where = role_.empty() ? "a member" : "a member of role " + role_;
-  if (members_.empty()) return "no member can run type " + name_ + ": load a module that has it on " + where;
+  std::string where = "a member";
+  for (const auto& [uid, report] : known_.reports) {
+    const Offer* offer = report.find(type_);
+    if (offer == nullptr || offer->shape != shape_) continue;
+    if (!offer->role.empty()) where += " of role " + offer->role;
+    break;
+  }
+  if (members_.empty())
+    return "no member can run type " + shape_.name + ": load a module that has it on " + where;
   return "its log has state version " + std::to_string(state_version) +
          ", which no member reads: load a newer module on " + where;
 }

@@ -1,57 +1,66 @@
 #pragma once
-// Candidates: the members that may be given shards of one type now, and where its shards should go. Such a
-// member is up and reachable, has the type's module with the same shape, and has its role. A member whose
-// journal is broken is a candidate for a type with a log only if no sound one can take its place.
+// Candidates: the members that may be given shards of one type now. Such a member is up and reachable, has
+// the type's module with the same shape, and has its role. A member whose journal is broken is a candidate
+// for a type with a log only if no sound one can take its place.
 //
-// It lives for one review of the planner.
+// It lives for one review or one request.
 
 #include <cstdint>
-#include <map>
-#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
-#include "cluster/sharding/message.hpp"
-#include "cluster/sharding/placement.hpp"
-#include "cluster/sharding/roster.hpp"
+#include "cluster/sharding/knowledge.hpp"
 
 namespace shoal::sharding {
 
-using Reports = std::map<Uid, Report>;  // the last of each member
-using ShardCounts = std::map<Uid, std::uint32_t>;
+// Members as a plan supposes them.
+struct WhatIf {
+  std::uint32_t joining = 0;  // each like the youngest candidate
+  std::vector<Uid> leaving{};
+};
 
 class Candidates {
  public:
-  struct Shard {
-    Uid home;  // 0: it needs one
-    bool is_fixed = false;
-    std::uint32_t state_version = 0;
+  struct Member {
+    Uid uid;
+    const cluster::Profile* profile;
+    std::uint32_t lanes;
+    std::uint32_t state_version;
+    bool is_broken;
+    std::uint32_t supposed = 0;  // 1 for the first that joins in a plan; 0: it is real
   };
 
-  Candidates(TypeNumber type, const TypeShape& shape, const Roster& roster, const Reports& reports);
+  Candidates(const Knowledge& known, TypeNumber type, const WhatIf& what_if);
+
+  // The oldest first.
+  const std::vector<Member>& members() const { return members_; }
+  std::vector<Uid> uids() const;
+  // `no_member` where it is no candidate.
+  std::uint32_t index_of(Uid member) const;
+  std::string name_of(Uid member) const;
+  // Differs whenever the candidates do. Never 0.
+  std::uint64_t digest() const { return digest_; }
 
   bool may_have(Uid member, std::uint32_t state_version) const;
-  // The home that each shard should have; 0 where nobody may have it. A shard whose home is no candidate
-  // stays there. `others` counts the shards of other types.
-  std::vector<Uid> place(const std::vector<Shard>& shards, const ShardCounts& others) const;
+  bool any_may_have(std::uint32_t state_version) const { return state_version <= newest_version_; }
+  bool all_may_have(std::uint32_t state_version) const { return state_version <= oldest_version_; }
+  // Empty where `may_have` holds. Requires: the roster knows the member.
+  std::string why_not(Uid member, std::uint32_t state_version) const;
   // For a shard that nobody may have: why, and the next step.
   std::string why_nobody(std::uint32_t state_version) const;
 
  private:
-  struct Member {
-    Uid uid;
-    std::uint32_t lanes;
-    std::uint32_t state_version;
-    bool is_broken;
-  };
+  std::string why_barred(Uid member) const;
 
-  std::optional<MemberIndex> index_of(Uid member) const;
-  std::optional<MemberIndex> lightest_for(std::uint32_t state_version,
-                                          std::vector<std::uint64_t>& counts) const;
-
-  std::string name_;
-  std::string role_;
-  std::vector<Member> members_;  // ascending uids
+  const Knowledge& known_;
+  TypeNumber type_;
+  const TypeShape& shape_;
+  std::vector<Member> members_;
+  std::vector<std::pair<Uid, std::uint32_t>> indexes_;  // ascending
+  std::uint64_t digest_ = 0;
+  std::int64_t oldest_version_ = -1;
+  std::int64_t newest_version_ = -1;
 };
 
 }  // namespace shoal::sharding

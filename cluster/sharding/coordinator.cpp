@@ -1,6 +1,7 @@
 #include "cluster/sharding/coordinator.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "cluster/sharding/wire.hpp"
@@ -22,11 +23,12 @@ constexpr std::uint64_t numbers_left_out = 10'000;
 
 }  // namespace
 
-Coordinator::Coordinator(const Config& config, const Roster& roster, const HomeTable& last, Attempt attempt,
-                         std::uint64_t epoch_seen)
+Coordinator::Coordinator(const Config& config, const Roster& roster, const HomeTable& last, History& history,
+                         Attempt attempt, std::uint64_t epoch_seen)
     : config_(config),
       roster_(roster),
       last_(last),
+      history_(history),
       attempt_(attempt),
       epoch_(epoch_seen + 1),
       epoch_seen_(epoch_seen),
@@ -63,12 +65,21 @@ void Coordinator::hear_epoch(std::uint64_t epoch) {
   if (epoch >= epoch_ && state_ > State::claiming) is_superseded_ = true;
 }
 
-void Coordinator::take_report(Uid from, const Report& report, std::int64_t now_ms) {
+void Coordinator::take_report(Uid from, const Report& report, Now now) {
   if (report.coordinator != roster_.self() || report.epoch != epoch_) return hear_epoch(report.epoch);
   if (roster_.presence(from) == Presence::gone) return;
   Report& known = reports_[from];
   if (report.sequence <= known.sequence) return;
-  if (report.offers != known.offers) planner_.unsettle(now_ms);
+  if (report.offers != known.offers) known_.unsettle(now.ms);
+  if (known.sequence == 0 || std::tie(report.offers, report.files, report.strategies) !=
+                                 std::tie(known.offers, known.files, known.strategies))
+    steering_.look_again();
+  for (const LocalShard& shard : report.shards) {
+    if (shard.phase != Phase::open || known.sequence == 0) continue;
+    const LocalShard* before = known.find(shard.key);
+    if (before == nullptr || before->phase != Phase::open || before->decision != shard.decision)
+      history_.note_open(shard, now.wall_ms);
+  }
   known = report;
   needs_review_ = true;
   number_seen_ = std::max(number_seen_, report.version.number);
@@ -78,8 +89,31 @@ void Coordinator::take_report(Uid from, const Report& report, std::int64_t now_m
   }
 }
 
+void Coordinator::take_loads(Uid from, const Loads& loads) {
+  if (roster_.presence(from) == Presence::gone) return;
+  if (known_.loads.find(from) == nullptr) needs_review_ = true;
+  known_.loads.take(from, loads);
+}
+
 void Coordinator::step(Now now, Outputs& outputs) {
   follow_roster(now.ms);
+  if (asks_.finish(now)) {
+    needs_review_ = true;
+    steering_.look_again();
+  }
+  decide(now, outputs);
+  if (table_.version().epoch == epoch_) steering_.serve(now);
+  steering_.send(now, outputs);
+  goals_.send(outputs);
+  asks_.send(outputs);
+  if (!may_speak()) return;
+  if (!wanting_.empty() && state_ != State::gathering)
+    send_whole({wanting_.begin(), wanting_.end()}, outputs);
+  wanting_.clear();
+  send_heartbeats(now.ms, outputs);
+}
+
+void Coordinator::decide(Now now, Outputs& outputs) {
   if (state_ == State::idle) {
     state_ = config_.has_journal ? State::claiming : State::gathering;
     if (config_.has_journal) outputs.log.push_back({LogOrder::Kind::claim, attempt_, {}});
@@ -88,7 +122,7 @@ void Coordinator::step(Now now, Outputs& outputs) {
     Update opening;
     opening.base = table_.version();
     opening.version = next_version();
-    append(std::move(opening), now.ms, outputs);
+    append(std::move(opening), now, outputs);
   }
   if (state_ == State::gathering && roster_.may_decide() && has_all_reports()) {
     if (epoch_seen_ > 0) number_seen_ += numbers_left_out;
@@ -99,19 +133,16 @@ void Coordinator::step(Now now, Outputs& outputs) {
     state_ = State::deciding;
     send_whole(reachable(), outputs);
   }
-  if (state_ == State::counted) publish(now.ms, outputs);
+  if (state_ == State::counted) publish(now, outputs);
   if (now.ms >= review_due_ms()) review(now, outputs);
-  if (!may_speak()) return;
-  if (!wanting_.empty() && state_ != State::gathering)
-    send_whole({wanting_.begin(), wanting_.end()}, outputs);
-  wanting_.clear();
-  send_heartbeats(now.ms, outputs);
 }
 
 void Coordinator::follow_roster(std::int64_t now_ms) {
   if (std::exchange(roster_revision_, roster_.revision()) == roster_.revision()) return;
   std::erase_if(reports_, [&](const auto& each) { return roster_.presence(each.first) == Presence::gone; });
-  planner_.unsettle(now_ms);
+  known_.loads.forget_gone(roster_);
+  known_.unsettle(now_ms);
+  steering_.look_again();
   needs_review_ = true;
   greets_ = true;
 }
@@ -138,7 +169,9 @@ bool Coordinator::has_all_reports() const {
 std::int64_t Coordinator::review_due_ms() const {
   if (state_ != State::deciding || !roster_.may_decide()) return never_ms;
   const std::int64_t due_ms =
-      needs_review_ ? next_review_ms_ : std::max(next_review_ms_, planner_.wakeup_ms());
+      needs_review_ || steering_.has_change()
+          ? next_review_ms_
+          : std::max(next_review_ms_, std::min(planner_.wakeup_ms(), steering_.review_due_ms()));
   if (due_ms == never_ms) return never_ms;
   const auto silent = static_cast<std::size_t>(
       std::ranges::count_if(roster_.active(), [&](Uid member) { return !reports_.contains(member); }));
@@ -151,8 +184,13 @@ void Coordinator::review(Now now, Outputs& outputs) {
   reports_due_ms_ = now.ms;
   needs_review_ = false;
   next_review_ms_ = now.ms + review_interval_ms;
-  Update update = planner_.review(table_, next_version(), now);
-  if (!update.types.empty() || !update.homes.empty()) return append(std::move(update), now.ms, outputs);
+  Update update;
+  update.base = table_.version();
+  update.version = next_version();
+  const std::optional<MoveOrder> by_hand = steering_.review(update, now);
+  if (update.is_empty()) update = planner_.review(update.version, now, by_hand);
+  if (!update.is_empty()) return append(std::move(update), now, outputs);
+  steering_.counted(update, now);
   if (logged_bytes_ < 2 * checkpoint_bytes_ + checkpoint_after_bytes) return;
   LogOrder order{LogOrder::Kind::checkpoint, attempt_, {}};
   logged_bytes_ = 0;
@@ -165,22 +203,25 @@ void Coordinator::review(Now now, Outputs& outputs) {
   appended_ms_ = now.ms;
 }
 
-void Coordinator::append(Update update, std::int64_t now_ms, Outputs& outputs) {
+void Coordinator::append(Update update, Now now, Outputs& outputs) {
   pending_ = std::move(update);
-  if (!config_.has_journal) return publish(now_ms, outputs);
+  if (!config_.has_journal) return publish(now, outputs);
   outputs.log.push_back({LogOrder::Kind::append, attempt_, {encode(*pending_)}});
   logged_bytes_ += outputs.log.back().records.front().size();
   state_ = State::appending;
-  appended_ms_ = now_ms;
+  appended_ms_ = now.ms;
 }
 
-void Coordinator::publish(std::int64_t now_ms, Outputs& outputs) {
+void Coordinator::publish(Now now, Outputs& outputs) {
   state_ = State::deciding;
   if (!pending_) return;
+  history_.note(*pending_, table_, roster_, now.wall_ms);
   const auto applied = table_.apply(*pending_);
   SHOAL_ASSERT(applied == HomeTable::Applied::changed);
   number_seen_ = std::max(number_seen_, table_.version().number);
-  reports_due_ms_ = std::min(reports_due_ms_, now_ms + report_patience_ms);
+  reports_due_ms_ = std::min(reports_due_ms_, now.ms + report_patience_ms);
+  goals_.follow(*pending_);
+  steering_.counted(*pending_, now);
   needs_review_ = true;
   outputs.sends.push_back({reachable(), std::move(*pending_)});
   pending_.reset();
@@ -213,7 +254,8 @@ std::vector<Uid> Coordinator::reachable() const {
 }
 
 std::int64_t Coordinator::wakeup_ms() const {
-  return may_speak() ? std::min(next_heartbeat_ms_, review_due_ms()) : never_ms;
+  const std::int64_t own_ms = may_speak() ? std::min(next_heartbeat_ms_, review_due_ms()) : never_ms;
+  return std::min({own_ms, asks_.wakeup_ms(), steering_.wakeup_ms()});
 }
 
 }  // namespace shoal::sharding

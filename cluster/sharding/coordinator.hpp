@@ -1,6 +1,6 @@
 #pragma once
-// Coordinator: one epoch of deciding homes. The planner says what to decide; this writes it to the log, and
-// tells the members once it counts.
+// Coordinator: one epoch of deciding homes. Planner and Steering say what to decide; this writes it to the
+// log, and tells the members once it counts.
 //
 //   with a log:    claiming ──log read──► deciding ⇄ appending
 //   without one:   gathering ──every member has reported or is gone──► deciding
@@ -14,33 +14,40 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "cluster/sharding/outputs.hpp"
-#include "cluster/sharding/planner.hpp"
+#include "cluster/sharding/steering.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::sharding {
 
 class Coordinator {
  public:
-  // `last` is this host's own table. All three outlive it. `epoch_seen`: the highest that this host knows of.
-  Coordinator(const Config& config, const Roster& roster, const HomeTable& last, Attempt attempt,
-              std::uint64_t epoch_seen);
+  // `last` is this host's own table. All four outlive it. `epoch_seen`: the highest that this host knows of.
+  Coordinator(const Config& config, const Roster& roster, const HomeTable& last, History& history,
+              Attempt attempt, std::uint64_t epoch_seen);
   Coordinator(const Coordinator&) = delete;
   Coordinator& operator=(const Coordinator&) = delete;
 
   // failed: a record cannot be read, or does not follow the one before it.
   Result<void> log_claimed(std::uint64_t log_epoch, const std::vector<std::string>& records);
   void log_counted();
-  void take_report(Uid from, const Report& report, std::int64_t now_ms);
+  void take_report(Uid from, const Report& report, Now now);
+  void take_loads(Uid from, const Loads& loads);
+  void answered(AskId ask, AllocationAnswer answer) { asks_.answered(ask, std::move(answer)); }
+  void request(RequestId id, Request request, Now now) { steering_.take(id, std::move(request), now); }
   void want_table(Uid member) { wanting_.insert(member); }
   // Another coordinator has spoken.
   void hear_epoch(std::uint64_t epoch);
   void step(Now now, Outputs& outputs);
+  // Before it is destroyed: the requests that wait get their replies.
+  void end(Outputs& outputs) { steering_.end(outputs); }
 
   std::int64_t wakeup_ms() const;
   bool is_superseded() const { return is_superseded_; }
@@ -52,9 +59,10 @@ class Coordinator {
   void follow_roster(std::int64_t now_ms);
   bool has_all_reports() const;
   std::int64_t review_due_ms() const;
+  void decide(Now now, Outputs& outputs);
   void review(Now now, Outputs& outputs);
-  void append(Update update, std::int64_t now_ms, Outputs& outputs);
-  void publish(std::int64_t now_ms, Outputs& outputs);
+  void append(Update update, Now now, Outputs& outputs);
+  void publish(Now now, Outputs& outputs);
   void send_whole(const std::vector<Uid>& to, Outputs& outputs) const;
   void send_heartbeats(std::int64_t now_ms, Outputs& outputs);
   std::vector<Uid> reachable() const;
@@ -64,16 +72,21 @@ class Coordinator {
   const Config& config_;
   const Roster& roster_;
   const HomeTable& last_;
+  History& history_;
   Attempt attempt_;
   State state_ = State::idle;
   std::uint64_t epoch_;
   std::uint64_t epoch_seen_;
   std::uint64_t number_seen_;
   bool is_superseded_ = false;
-  HomeTable table_;                // what counts
+  Knowledge known_{config_, roster_};
+  HomeTable& table_ = known_.table;
   std::optional<Update> pending_;  // what is appended; empty for a checkpoint
-  Reports reports_;
-  Planner planner_{config_, roster_, reports_};
+  std::map<Uid, Report>& reports_ = known_.reports;
+  Asks asks_{known_, attempt_};
+  Goals goals_{known_, asks_};
+  Planner planner_{known_, goals_};
+  Steering steering_{known_, asks_, goals_, history_};
   std::set<Uid> wanting_;
   std::uint64_t roster_revision_ = 0;
   std::size_t logged_bytes_ = 0;  // since the last checkpoint began

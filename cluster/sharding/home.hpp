@@ -1,6 +1,7 @@
 #pragma once
 // Home: the record of where one shard is, and the values that it is made of.
 
+#include <array>
 #include <compare>
 #include <cstddef>
 #include <cstdint>
@@ -61,24 +62,34 @@ struct Owner {
 // Why a shard got its home, or lost the one before. A later version may add causes.
 enum class Cause : std::uint8_t {
   first,          // it had no home
-  balance,        // the placement wants it elsewhere
+  balance,        // the strategy wants it elsewhere
   leaving,        // its home leaves the cluster
   unreachable,    // its home does not answer
   gone,           // its home has ended
   ineligible,     // its home may no longer have it
   claim_refused,  // its log has a claim with a newer decision
   reported,       // a coordinator without a log found it there
+  manual,         // somebody has moved it
+  pinned,         // it is pinned there
+  follows,        // the same shard of another type is there
 };
+
+// By Cause.
+inline constexpr std::array cause_names{"first",  "balance",    "leaving",       "unreachable",
+                                        "gone",   "ineligible", "claim_refused", "reported",
+                                        "manual", "pinned",     "follows"};
 
 struct Home {
   Owner owner;
   Owner former;  // may still have the shard; the owner does not open it while there is one
   Cause cause = Cause::first;
-  bool is_overdue = false;          // the former owner has not closed it within the time limit
-  std::uint32_t state_version = 0;  // the newest that its log is known to hold
-  std::uint64_t decided_at_ms = 0;  // since 1970, by the coordinator's clock
-  std::string text;                 // for people: why it is there, or what it waits for
-  std::string handover;             // from the former owner to this one: where its sources ended
+  bool is_overdue = false;           // the former owner has not closed it within the time limit
+  std::uint32_t state_version = 0;   // the newest that its log is known to hold
+  std::uint64_t decided_at_ms = 0;   // since 1970, by the coordinator's clock
+  std::string text;                  // for people: why it is there, or what it waits for
+  std::string handover;              // from the former owner to this one: where its sources ended
+  std::uint64_t rests_until_ms = 0;  // it does not move for balance before; by the same clock
+  std::uint64_t rests_among = 0;     // the digest of the members for which that holds; 0: it holds for any
 
   friend bool operator==(const Home&, const Home&) = default;
 };

@@ -5,6 +5,32 @@
 
 namespace shoal::sharding {
 
+namespace {
+
+void change_policies(HomeTable::Policies& policies, const Update& update) {
+  for (const auto& [type, policy] : update.policies) {
+    policies.erase(type);
+    if (policy != Policy{}) policies.emplace(type, policy);
+  }
+}
+
+void change_pins(HomeTable::Pins& pins, const Update& update) {
+  for (const auto& [key, host] : update.pins) {
+    pins.erase(key);
+    if (!host.empty()) pins.emplace(key, host);
+  }
+}
+
+bool fits(HomeTable::Policies policies, HomeTable::Pins pins, const Update& update) {
+  change_policies(policies, update);
+  change_pins(pins, update);
+  std::size_t bytes = 0;
+  for (const auto& [key, host] : pins) bytes += PinRecord{key, host}.bytes();
+  return policies.size() <= types_max && bytes <= pins_bytes_max;
+}
+
+}  // namespace
+
 HomeTable::Applied HomeTable::apply(const Update& update) {
   if (update.version <= version_) return Applied::old;
   if (update.is_whole()) return assemble(update);
@@ -39,6 +65,7 @@ bool HomeTable::is_valid(const Update& update) const {
   std::size_t shards = 0;
   for (const auto& [number, count] : counts) shards += count;
   if (counts.size() > types_max || shards > shards_max) return false;
+  if ((!update.policies.empty() || !update.pins.empty()) && !fits(policies_, pins_, update)) return false;
   return std::ranges::all_of(update.homes, [&](const HomeRecord& record) {
     const auto count = counts.find(record.key.type);
     return count != counts.end() && record.key.shard.value < count->second;
@@ -51,6 +78,8 @@ void HomeTable::change(const Update& update) {
     if (type.shape.shards > 0) types_[type.number] = {type.shape, std::vector<Home>(type.shape.shards)};
   }
   for (const auto& [key, home] : update.homes) types_[key.type].homes[key.shard.value] = home;
+  change_policies(policies_, update);
+  change_pins(pins_, update);
   version_ = update.version;
 }
 
@@ -68,6 +97,10 @@ std::vector<Update> HomeTable::whole() const {
       bytes += pieces.back().homes.back().bytes();
     }
   }
+  if (!policies_.empty()) pieces.emplace_back();
+  for (const auto& [type, policy] : policies_) pieces.back().policies.push_back({type, policy});
+  if (!pins_.empty()) pieces.emplace_back();
+  for (const auto& [key, host] : pins_) pieces.back().pins.push_back({key, host});
   for (std::size_t index = 0; index < pieces.size(); ++index) {
     pieces[index].version = version_;
     pieces[index].piece = static_cast<std::uint16_t>(index);
@@ -84,6 +117,16 @@ const HomeTable::Type* HomeTable::find(TypeNumber type) const {
 const Home* HomeTable::find(ShardKey key) const {
   const Type* type = find(key.type);
   return type == nullptr || key.shard.value >= type->homes.size() ? nullptr : &type->homes[key.shard.value];
+}
+
+const Policy& HomeTable::policy(TypeNumber type) const {
+  static const Policy none;
+  const auto found = policies_.find(type);
+  return found == policies_.end() ? none : found->second;
+}
+
+std::ranges::subrange<HomeTable::Pins::const_iterator> HomeTable::pins(TypeNumber type) const {
+  return {pins_.lower_bound({type, ShardId{0}}), pins_.upper_bound({type, ShardId{UINT32_MAX}})};
 }
 
 std::size_t HomeTable::shard_count() const {

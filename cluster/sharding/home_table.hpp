@@ -2,12 +2,14 @@
 // HomeTable: the home of every shard of every type, at one version. Only updates change it: those of the
 // coordinator at a member, those of the log at a new coordinator.
 //
-// Pointers into it are valid until the next `apply`. Bounds: `types_max`, `shards_max`, and the pieces of one
-// whole table.
+// Pointers into it are valid until the next `apply`. Bounds: `types_max`, `shards_max`, `pins_bytes_max`, and
+// the pieces of one whole table.
 
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <ranges>
+#include <string>
 #include <vector>
 
 #include "cluster/sharding/message.hpp"
@@ -22,6 +24,8 @@ class HomeTable {
     friend bool operator==(const Type&, const Type&) = default;
   };
   using Types = std::map<TypeNumber, Type>;
+  using Policies = std::map<TypeNumber, Policy>;
+  using Pins = std::map<ShardKey, std::string>;  // the names of hosts
 
   enum class Applied : std::uint8_t {
     changed,
@@ -40,6 +44,11 @@ class HomeTable {
   const Types& types() const { return types_; }
   const Type* find(TypeNumber type) const;
   const Home* find(ShardKey key) const;
+  // Policies and pins stay while their type is not in the table.
+  const Policies& policies() const { return policies_; }
+  const Policy& policy(TypeNumber type) const;
+  const Pins& pins() const { return pins_; }
+  std::ranges::subrange<Pins::const_iterator> pins(TypeNumber type) const;
   std::size_t shard_count() const;
   // Whether the member is the owner or the former owner of any shard.
   bool names(Uid member) const;
@@ -51,6 +60,8 @@ class HomeTable {
 
   Decision version_;
   Types types_;
+  Policies policies_;
+  Pins pins_;
   std::map<std::uint16_t, Update> pieces_;  // of one whole table
 };
 

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "cluster/sharding/home.hpp"
+#include "cluster/sharding/policy.hpp"
 
 namespace shoal::sharding {
 
@@ -29,8 +30,23 @@ struct HomeRecord {
   Home home;
 
   // No less than it takes on the wire.
-  std::size_t bytes() const { return 80 + home.text.size() + home.handover.size(); }
+  std::size_t bytes() const { return 96 + home.text.size() + home.handover.size(); }
   friend bool operator==(const HomeRecord&, const HomeRecord&) = default;
+};
+
+struct PolicyRecord {
+  TypeNumber type;
+  Policy policy;  // the default one is not kept
+  friend bool operator==(const PolicyRecord&, const PolicyRecord&) = default;
+};
+
+struct PinRecord {
+  ShardKey key;
+  std::string host;  // its name; empty: the pin is removed
+
+  // What it takes on the wire.
+  std::size_t bytes() const { return 12 + host.size(); }
+  friend bool operator==(const PinRecord&, const PinRecord&) = default;
 };
 
 // From the coordinator, and a record of its log: what makes one version of the table into the next.
@@ -41,7 +57,10 @@ struct Update {
   std::uint16_t pieces = 1;
   std::vector<TypeRecord> types;
   std::vector<HomeRecord> homes;
+  std::vector<PolicyRecord> policies{};
+  std::vector<PinRecord> pins{};
 
+  bool is_empty() const { return types.empty() && homes.empty() && policies.empty() && pins.empty(); }
   bool is_whole() const { return base == Decision{}; }
   friend bool operator==(const Update&, const Update&) = default;
 };
@@ -86,6 +105,12 @@ struct LocalShard {
   friend bool operator==(const LocalShard&, const LocalShard&) = default;
 };
 
+// Whether the owner, which reports this of the shard, runs it with the decision that the table has.
+inline bool is_open_at(const Home& home, const LocalShard* there) {
+  return !home.former.exists() && there != nullptr && there->phase == Phase::open &&
+         there->decision == home.owner.decision;
+}
+
 // From a member: all that it can run, and all that it has.
 struct Report {
   std::uint64_t sequence = 0;  // of two the higher one holds
@@ -96,6 +121,8 @@ struct Report {
   std::vector<Offer> offers;
   std::vector<LocalShard> shards;  // ascending keys
   bool has_broken_journal = false;
+  std::vector<FileChoice> files{};
+  std::vector<StrategyOffer> strategies{};
 
   const Offer* find(TypeNumber type) const {
     const auto found = std::ranges::find(offers, type, &Offer::number);
@@ -108,6 +135,24 @@ struct Report {
   friend bool operator==(const Report&, const Report&) = default;
 };
 
-using Message = std::variant<Update, Heartbeat, TableWanted, Report>;
+struct ShardLoad {
+  ShardKey key;
+  Decision decision;              // under which it is here
+  std::uint32_t work_us = 0;      // of a lane's time a second
+  std::uint32_t measured_ms = 0;  // that is the mean of so long
+  std::uint64_t memory_bytes = 0;
+  std::uint64_t log_bytes = 0;
+  friend bool operator==(const ShardLoad&, const ShardLoad&) = default;
+};
+
+// From a member, each time that it has measured.
+struct Loads {
+  std::uint64_t memory_bytes = 0;
+  std::uint64_t memory_bytes_max = 0;  // 0: not known
+  std::vector<ShardLoad> shards{};
+  friend bool operator==(const Loads&, const Loads&) = default;
+};
+
+using Message = std::variant<Update, Heartbeat, TableWanted, Report, Loads>;
 
 }  // namespace shoal::sharding

@@ -6,6 +6,8 @@
 #include <vector>
 
 #include "cluster/sharding/message.hpp"
+#include "cluster/sharding/request.hpp"
+#include "shoal/base/result.hpp"
 
 namespace shoal::sharding {
 
@@ -42,15 +44,46 @@ struct LogOrder {
   std::vector<std::string> records;  // each below 1 MiB
 };
 
+using AskId = StrongId<struct AskTag, std::uint64_t>;
+
+// A module's strategy is to be asked until its answer is `settled`, within `Config::plan_timeout_ms`. Then
+// `Sharding::answered`. A strategy gets its next ask after that, or when nobody waits for the answer any
+// more.
+struct StrategyAsk {
+  AskId id;
+  Choice choice;
+  AllocationView view;
+};
+
+// The answer of a type's strategy was dropped. For the log and the metrics.
+struct StrategyFailure {
+  std::string type;
+  std::string strategy;
+  AllocationFault fault = AllocationFault::failed;
+  std::string text;
+};
+
+// Each request gets one.
+struct Replied {
+  RequestId request;
+  Result<Reply> reply;
+};
+
 struct Outputs {
   std::vector<Send> sends;
   std::vector<ShardOrder> shards;
   std::vector<LogOrder> log;
+  std::vector<StrategyAsk> asks;
+  std::vector<StrategyFailure> failures;
+  std::vector<Replied> replies;
 
   void clear() {
     sends.clear();
     shards.clear();
     log.clear();
+    asks.clear();
+    failures.clear();
+    replies.clear();
   }
 };
 

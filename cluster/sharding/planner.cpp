@@ -11,8 +11,6 @@ namespace {
 
 std::string text_of(Cause cause, const std::string& former) {
   switch (cause) {
-    case Cause::balance:
-      return former + " had more shards a lane";
     case Cause::leaving:
       return former + " leaves";
     case Cause::unreachable:
@@ -23,6 +21,8 @@ std::string text_of(Cause cause, const std::string& former) {
       return former + " may no longer run it";
     case Cause::claim_refused:
       return "another process had claimed its log";
+    case Cause::manual:
+      return "it was moved by hand";
     default:
       return "";
   }
@@ -39,30 +39,35 @@ void Planner::begin(Decision base, Decision version, Now now) {
   wakeup_ms_ = never_ms;
 }
 
-Update Planner::review(const HomeTable& table, Decision version, Now now) {
+Update Planner::review(Decision version, Now now, const std::optional<MoveOrder>& order) {
+  const HomeTable& table = known_.table;
   begin(table.version(), version, now);
+  goals_.begin();
   const auto ready = std::ranges::count_if(roster_.active(), [&](Uid uid) { return reports_.contains(uid); });
   has_placed_ = has_placed_ || !table.types().empty() || ready >= config_.members_min;
   if (!has_placed_) return std::move(update_);
+  if (now.ms < known_.quiet_at_ms) wakeup_ms_ = known_.quiet_at_ms;
   admit_types(table);
-  free_moves_ = free_moves(table);
-  counts_.clear();
-  for (const auto& [number, type] : table.types()) {
-    for (const Home& home : type.homes) ++counts_[home.owner.member];
-  }
+  std::multimap<std::size_t, TypeNumber> leaders_first;
   for (const auto& [number, type] : table.types()) {
     if (is_abandoned(number, type)) {
       update_.types.push_back({number, {}});
     } else {
-      review_type(number, type);
+      leaders_first.emplace(known_.leaders_of(number).size(), number);
     }
   }
+  Pace pace(known_, now);
+  has_broken_journal_ =
+      std::ranges::any_of(reports_, [](const auto& each) { return each.second.has_broken_journal; });
+  for (const auto& [leaders, number] : leaders_first) review_type(Survey(known_, number, now), pace, order);
   return std::move(update_);
 }
 
 Update Planner::rebuild(const HomeTable& last, Decision version, Now now) {
   begin({}, version, now);
   has_placed_ = !last.types().empty();
+  for (const auto& [type, policy] : last.policies()) update_.policies.push_back({type, policy});
+  for (const auto& [key, host] : last.pins()) update_.pins.push_back({key, host});
   const auto has_shards = [](const auto& each) { return !each.second.shards.empty(); };
   if (std::ranges::none_of(reports_, has_shards)) return std::move(update_);
   for (const auto& [number, type] : last.types()) update_.types.push_back({number, type.shape});
@@ -126,92 +131,64 @@ bool Planner::is_abandoned(TypeNumber number, const HomeTable::Type& type) const
   return !is_kept;
 }
 
-// A move for balance is under way until its new home has opened the shard.
-std::uint32_t Planner::free_moves(const HomeTable& table) {
-  if (now_.ms < quiet_at_ms_) {
-    wakeup_ms_ = quiet_at_ms_;
-    return 0;
-  }
-  for (const auto& [uid, entry] : roster_.entries()) {
-    if (entry.presence == Presence::unreachable && roster_.is_living(uid)) return 0;
-  }
-  std::uint32_t free = config_.moves_max;
-  for (const auto& [number, type] : table.types()) {
-    for (std::uint32_t shard = 0; shard < type.homes.size() && free > 0; ++shard) {
-      const Home& home = type.homes[shard];
-      if (home.cause == Cause::balance && !is_open({number, ShardId{shard}}, home)) --free;
-    }
-  }
-  return free;
-}
-
-void Planner::review_type(TypeNumber number, const HomeTable::Type& type) {
-  const Candidates candidates(number, type.shape, roster_, reports_);
-  std::vector<std::optional<Cause>> causes;
-  std::vector<Candidates::Shard> shards;
+void Planner::review_type(const Survey& survey, Pace& pace, const std::optional<MoveOrder>& order) {
+  const HomeTable::Type& type = survey.type();
+  const Goal& goal = goals_.review(survey, pace.brake(survey.number()), update_, now_);
   for (std::uint32_t shard = 0; shard < type.homes.size(); ++shard) {
-    const ShardKey key{number, ShardId{shard}};
-    const Home& home = type.homes[shard];
-    const auto cause = causes.emplace_back(cause_to_leave(key, home, type.shape, candidates));
-    const bool stays = !cause || cause == Cause::claim_refused;
-    shards.push_back({stays ? home.owner.member : Uid{}, !is_open(key, home), state_version_of(key, home)});
-    --counts_[home.owner.member];
-    if (home.former.exists()) {
+    const ShardKey key{survey.number(), ShardId{shard}};
+    const Survey::Shard& found = survey.shards()[shard];
+    const Home& before = type.homes[shard];
+    if (before.former.exists()) {
       overdue_at_ms_.try_emplace(key, now_.ms + config_.handover_timeout_ms);
     } else {
       overdue_at_ms_.erase(key);
     }
-  }
-  const std::vector<Uid> goal = candidates.place(shards, counts_);
-  const bool is_heir_near = awaits_heir();
-  for (std::uint32_t shard = 0; shard < type.homes.size(); ++shard) {
-    const ShardKey key{number, ShardId{shard}};
-    const Home& before = type.homes[shard];
-    const std::optional<Cause> cause = causes[shard];
     Home home = before;
-    home.state_version = shards[shard].state_version;
-    if (goal[shard] == Uid{}) {
-      // An unreachable owner may come back, and one that leaves may yet hand over. Both are better than none.
-      const bool keeps = cause == Cause::unreachable || (cause == Cause::leaving && is_heir_near);
-      if (before.owner.exists() && !keeps) decide(home, Uid{}, *cause);
-      if (!home.owner.exists() && !home.is_overdue) home.text = candidates.why_nobody(home.state_version);
-    } else if (cause) {
-      decide(home, goal[shard], *cause);
-    } else if (goal[shard] != before.owner.member && free_moves_ > 0) {
-      decide(home, goal[shard], Cause::balance);
-      --free_moves_;
+    home.state_version = found.state_version;
+    // A clock that was set back makes no rest longer than `rest_ms`.
+    home.rests_until_ms = std::min(home.rests_until_ms, rest_end_ms());
+    const bool is_ordered = order && order->key == key;
+    const Wish wish = is_ordered ? Wish{order->member, Cause::manual} : pace.wish(survey, goal, shard);
+    const bool is_elsewhere = wish.member != Uid{} && wish.member != home.owner.member;
+    if (is_ordered) {
+      move(survey, goal, shard, wish, home);
+    } else if (found.cause) {
+      give_home(survey, goal, shard, wish, home);
+    } else if (is_elsewhere && pace.waits_for(survey, goal, shard, wish).empty()) {
+      move(survey, goal, shard, wish, home);
+      pace.count(wish);
     }
-    follow_former(key, home, type.shape);
-    if (type.shape.has_log()) name_broken_journal(before, home);
-    ++counts_[home.owner.member];
-    if (home == before || update_bytes_ >= update_bytes) continue;
+    if (home.former.exists() || home.is_overdue || !home.owner.exists()) follow_former(key, home, type.shape);
+    if (type.shape.has_log() && has_broken_journal_) name_broken_journal(before, home);
+    if (home == before || (update_bytes_ >= update_bytes && !is_ordered)) continue;
     if (!type.shape.has_log()) wait_for_other_holder(key, home);
     update_.homes.push_back({key, std::move(home)});
     update_bytes_ += update_.homes.back().bytes();
   }
 }
 
-// Why the shard needs a new decision now. Empty where it may stay.
-std::optional<Cause> Planner::cause_to_leave(ShardKey key, const Home& home, const TypeShape& shape,
-                                             const Candidates& candidates) const {
-  const Uid member = home.owner.member;
-  if (!home.owner.exists()) return Cause::first;
-  const Presence presence = roster_.presence(member);
-  if (presence == Presence::gone) return Cause::gone;
-  if (presence == Presence::unreachable) {
-    // Nothing but a log can stop an owner that may have opened the shard.
-    return shape.has_log() || home.former.exists() ? std::optional(Cause::unreachable) : std::nullopt;
-  }
-  if (roster_.is_leaving(member)) return Cause::leaving;
-  // This host may not have heard yet that the member is up.
-  if (!reports_.contains(member) || roster_.find(member)->state != cluster::MemberState::up)
-    return std::nullopt;
-  if (!candidates.may_have(member, state_version_of(key, home))) return Cause::ineligible;
-  const LocalShard* there = reported(member, key);
-  if (there != nullptr && there->phase == Phase::refused && there->decision == home.owner.decision) {
-    return Cause::claim_refused;
-  }
-  return std::nullopt;
+// For a shard that needs a new decision. It gets none while it waits for its strategy.
+void Planner::give_home(const Survey& survey, const Goal& goal, std::uint32_t shard, const Wish& wish,
+                        Home& home) const {
+  const Survey::Shard& found = survey.shards()[shard];
+  const Cause cause = found.cause.value_or(Cause::first);
+  if (cause == Cause::claim_refused) return decide(home, home.owner.member, cause);
+  if (wish.member != Uid{}) return decide(home, wish.member, cause, wish.reason(goal, shard));
+  if (survey.candidates().any_may_have(found.state_version)) return;
+  // An unreachable owner may come back, and one that leaves may yet hand over. Both are better than none.
+  const bool keeps = cause == Cause::unreachable || (cause == Cause::leaving && awaits_heir());
+  if (home.owner.exists() && !keeps) decide(home, Uid{}, cause);
+  if (!home.owner.exists() && !home.is_overdue)
+    home.text = survey.candidates().why_nobody(home.state_version);
+}
+
+// A rest after a move by hand holds whatever the members are.
+void Planner::move(const Survey& survey, const Goal& goal, std::uint32_t shard, const Wish& wish,
+                   Home& home) const {
+  if (wish.member != home.owner.member) decide(home, wish.member, wish.cause, wish.reason(goal, shard));
+  if (wish.cause != Cause::balance && wish.cause != Cause::manual) return;
+  home.rests_until_ms = rest_end_ms();
+  home.rests_among = wish.cause == Cause::balance ? survey.candidates().digest() : 0;
 }
 
 // A member still joins, or has not said yet what it can run.
@@ -223,8 +200,14 @@ bool Planner::awaits_heir() const {
 
 // An owner that still waited for a former one has opened nothing, so one member is waited for. A second one,
 // as after a rebuild, is found by `wait_for_other_holder`.
-void Planner::decide(Home& home, Uid member, Cause cause) const {
-  if (!home.is_overdue) home.text = text_of(cause, roster_.name_of(home.owner.member));
+void Planner::decide(Home& home, Uid member, Cause cause, const std::string& reason) const {
+  if (!home.is_overdue) {
+    home.text = text_of(cause, roster_.name_of(home.owner.member));
+    if (!reason.empty()) home.text.append(home.text.empty() ? "" : "; ").append(reason);
+  }
+  const bool is_steered = cause == Cause::pinned || cause == Cause::follows;
+  if (member != home.owner.member && (!is_steered || home.rests_among == 0))
+    home.rests_until_ms = home.rests_among = 0;
   if (!home.former.exists() && home.owner.exists()) home.former = home.owner;
   home.owner = {member, update_.version};
   home.cause = cause;
@@ -237,7 +220,7 @@ void Planner::decide(Home& home, Uid member, Cause cause) const {
 // shard without a log back is waited for like any other, since only its report has the handover.
 void Planner::follow_former(ShardKey key, Home& home, const TypeShape& shape) {
   const Uid member = home.former.member;
-  const LocalShard* there = reported(member, key);
+  const LocalShard* there = known_.reported(member, key);
   const bool has_stayed =
       there != nullptr && there->phase <= Phase::open && there->decision == home.owner.decision;
   if (member == home.owner.member && (shape.has_log() || has_stayed)) {
@@ -294,22 +277,6 @@ void Planner::wait_for_other_holder(ShardKey key, Home& home) const {
     home.handover.clear();
     return;
   }
-}
-
-const LocalShard* Planner::reported(Uid member, ShardKey key) const {
-  const auto report = reports_.find(member);
-  return report == reports_.end() ? nullptr : report->second.find(key);
-}
-
-bool Planner::is_open(ShardKey key, const Home& home) const {
-  const LocalShard* there = reported(home.owner.member, key);
-  return !home.former.exists() && there != nullptr && there->phase == Phase::open &&
-         there->decision == home.owner.decision;
-}
-
-std::uint32_t Planner::state_version_of(ShardKey key, const Home& home) const {
-  const LocalShard* there = reported(home.former.exists() ? home.former.member : home.owner.member, key);
-  return std::max(home.state_version, there == nullptr ? 0 : there->state_version);
 }
 
 }  // namespace shoal::sharding

@@ -1,69 +1,70 @@
 #pragma once
-// Planner: what the coordinator decides. A review compares the table with the members and their reports, and
-// gives the update that brings it nearer to what should be. README.md has the rules.
+// Planner: the homes that the coordinator decides. A review compares the table with the members, their
+// reports and the goals, and gives the update that brings it nearer to what should be. README.md has the
+// rules.
 //
 // It keeps only times. What an update has no room for, or what never counts, is found again by the next
 // review.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
 
-#include "cluster/sharding/candidates.hpp"
-#include "cluster/sharding/config.hpp"
-#include "cluster/sharding/home_table.hpp"
+#include "cluster/sharding/pace.hpp"
 
 namespace shoal::sharding {
 
+// Somebody moves a shard by hand, to a candidate that may have it.
+struct MoveOrder {
+  ShardKey key;
+  Uid member;
+};
+
 class Planner {
  public:
-  // All three outlive it.
-  Planner(const Config& config, const Roster& roster, const Reports& reports)
-      : config_(config), roster_(roster), reports_(reports) {}
+  // Both outlive it.
+  Planner(const Knowledge& known, Goals& goals) : known_(known), goals_(goals) {}
 
-  // Members or their offers have changed: moves for balance wait for `quiet_ms`.
-  void unsettle(std::int64_t now_ms) { quiet_at_ms_ = now_ms + config_.quiet_ms; }
-  // The update to `version`. It has neither types nor homes where nothing is to be done.
-  Update review(const HomeTable& table, Decision version, Now now);
+  // The update to `version`. It is empty where nothing is to be done.
+  Update review(Decision version, Now now, const std::optional<MoveOrder>& order = {});
   // The whole table that the reports give. `last` is this host's table of an earlier coordinator.
   // Requires: every member that may run a shard has reported.
   Update rebuild(const HomeTable& last, Decision version, Now now);
   // When the last review may have another outcome, if nothing else changes.
-  std::int64_t wakeup_ms() const { return wakeup_ms_; }
+  std::int64_t wakeup_ms() const { return std::min(wakeup_ms_, goals_.wakeup_ms()); }
 
  private:
   void begin(Decision base, Decision version, Now now);
   void admit_types(const HomeTable& table);
   bool is_abandoned(TypeNumber number, const HomeTable::Type& type) const;
-  std::uint32_t free_moves(const HomeTable& table);
-  void review_type(TypeNumber number, const HomeTable::Type& type);
-  std::optional<Cause> cause_to_leave(ShardKey key, const Home& home, const TypeShape& shape,
-                                      const Candidates& candidates) const;
+  void review_type(const Survey& survey, Pace& pace, const std::optional<MoveOrder>& order);
+  void give_home(const Survey& survey, const Goal& goal, std::uint32_t shard, const Wish& wish,
+                 Home& home) const;
+  void move(const Survey& survey, const Goal& goal, std::uint32_t shard, const Wish& wish, Home& home) const;
   bool awaits_heir() const;
-  void decide(Home& home, Uid member, Cause cause) const;
+  void decide(Home& home, Uid member, Cause cause, const std::string& reason = {}) const;
   void follow_former(ShardKey key, Home& home, const TypeShape& shape);
   void name_broken_journal(const Home& before, Home& home) const;
   void wait_for_other_holder(ShardKey key, Home& home) const;
-  const LocalShard* reported(Uid member, ShardKey key) const;
-  bool is_open(ShardKey key, const Home& home) const;
-  std::uint32_t state_version_of(ShardKey key, const Home& home) const;
+  std::uint64_t rest_end_ms() const { return now_.wall_ms + static_cast<std::uint64_t>(config_.rest_ms); }
 
-  const Config& config_;
-  const Roster& roster_;
-  const Reports& reports_;
+  const Knowledge& known_;
+  const Config& config_ = known_.config;
+  const Roster& roster_ = known_.roster;
+  const std::map<Uid, Report>& reports_ = known_.reports;
+  Goals& goals_;
   bool has_placed_ = false;
-  std::int64_t quiet_at_ms_ = 0;
   std::map<ShardKey, std::int64_t> overdue_at_ms_;  // of shards that the table gives a former owner
   std::int64_t wakeup_ms_ = never_ms;
 
   // Of the review under way.
   Now now_;
+  bool has_broken_journal_ = false;  // any member
   Update update_;
   std::size_t update_bytes_ = 0;
-  std::uint32_t free_moves_ = 0;
-  ShardCounts counts_;
 };
 
 }  // namespace shoal::sharding

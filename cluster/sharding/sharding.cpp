@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/sharding/coordinator.hpp"
 #include "cluster/sharding/troubles.hpp"
 #include "shoal/base/assert.hpp"
 
@@ -42,6 +43,8 @@ Sharding::Sharding(Uid self, Config config)
   SHOAL_ASSERT(config_.lanes > 0);
 }
 
+Sharding::~Sharding() = default;
+
 Result<void> Sharding::offer(std::vector<Offer> offers) {
   if (offers.size() > types_max) {
     return error(ErrorCode::invalid_argument,
@@ -73,6 +76,43 @@ Result<void> Sharding::offer(std::vector<Offer> offers) {
   return success();
 }
 
+Result<void> Sharding::set_file_choices(std::vector<FileChoice> files) {
+  std::size_t bytes = 0;
+  for (const FileChoice& file : files) {
+    bytes += file.choice.bytes();
+    if (file.choice.bytes() <= choice_bytes_max) continue;
+    return error(ErrorCode::invalid_argument, "the settings of strategy " + file.choice.strategy +
+                                                  " may take " + std::to_string(choice_bytes_max) +
+                                                  " bytes: shorten them");
+  }
+  if (files.size() > types_max || bytes > file_choices_bytes_max) {
+    return error(ErrorCode::invalid_argument, "a file may name " + std::to_string(types_max) +
+                                                  " types, whose strategies and settings take " +
+                                                  std::to_string(file_choices_bytes_max) +
+                                                  " bytes: shorten them");
+  }
+  owes_report_ = owes_report_ || files != files_;
+  files_ = std::move(files);
+  return success();
+}
+
+void Sharding::offer_strategies(std::vector<StrategyOffer> strategies) {
+  SHOAL_ASSERT(strategies.size() <= strategies_max);
+  owes_report_ = owes_report_ || strategies != strategies_;
+  strategies_ = std::move(strategies);
+}
+
+void Sharding::measure(const Measures& measures, std::int64_t now_ms) {
+  loads_ = meter_.measure(measures, region_, now_ms);
+  owes_loads_ = true;
+}
+
+void Sharding::answered(AskId ask, AllocationAnswer answer) {
+  if (coordinator_) coordinator_->answered(ask, std::move(answer));
+}
+
+void Sharding::request(RequestId id, Request request) { requests_.emplace_back(id, std::move(request)); }
+
 void Sharding::journal_broke() {
   if (!std::exchange(has_broken_journal_, true)) owes_report_ = true;
 }
@@ -87,7 +127,9 @@ Result<void> Sharding::receive(Uid from, const Message& message, std::int64_t no
   if (const auto* update = std::get_if<Update>(&message)) return take_update(from, *update, now_ms);
   if (const auto* heartbeat = std::get_if<Heartbeat>(&message)) take_heartbeat(from, *heartbeat, now_ms);
   if (!coordinator_) return success();
-  if (const auto* report = std::get_if<Report>(&message)) coordinator_->take_report(from, *report, now_ms);
+  if (const auto* report = std::get_if<Report>(&message))
+    coordinator_->take_report(from, *report, at(now_ms));
+  if (const auto* loads = std::get_if<Loads>(&message)) coordinator_->take_loads(from, *loads);
   if (std::holds_alternative<TableWanted>(message)) coordinator_->want_table(from);
   return success();
 }
@@ -98,7 +140,7 @@ bool Sharding::hear_coordinator(Uid from, std::uint64_t epoch, std::int64_t now_
   if (coordinator_ && from != roster_.self()) coordinator_->hear_epoch(epoch);
   if (heard == Election::Heard::superseded) superseded_ = from;
   if (heard == Election::Heard::new_epoch) {
-    owes_report_ = true;
+    owes_report_ = owes_loads_ = true;
     next_wish_ms_ = now_ms;
   }
   return heard != Election::Heard::superseded;
@@ -106,6 +148,8 @@ bool Sharding::hear_coordinator(Uid from, std::uint64_t epoch, std::int64_t now_
 
 Result<void> Sharding::take_update(Uid from, const Update& update, std::int64_t now_ms) {
   if (!hear_coordinator(from, update.version.epoch, now_ms)) return success();
+  // A coordinator has noted its own changes already.
+  if (from != roster_.self() || update.is_whole()) history_.note(update, table_, roster_, at(now_ms).wall_ms);
   const HomeTable::Applied applied = table_.apply(update);
   if (applied == HomeTable::Applied::invalid) {
     return error(ErrorCode::invalid_argument, roster_.name_of(from) + " has sent a table of homes with a " +
@@ -142,6 +186,7 @@ void Sharding::log_lost(Attempt attempt, std::string why) {
 }
 
 void Sharding::step(Now now, Outputs& outputs) {
+  wall_offset_ms_ = now.wall_ms - static_cast<std::uint64_t>(now.ms);
   roster_.tick(now.ms);
   if (roster_.is_leaving(roster_.self())) {
     region_.stop_opening();
@@ -162,15 +207,26 @@ void Sharding::step_coordinator(Now now, Outputs& outputs) {
   if (coordinator_ && (log_trouble_ || coordinator_->is_superseded())) {
     if (config_.has_journal) outputs.log.push_back({LogOrder::Kind::release, last_attempt_, {}});
     epoch_seen_ = coordinator_->epoch_seen();
+    coordinator_->end(outputs);
     coordinator_.reset();
     election_.lost(now.ms);
+  }
+  for (auto& [id, request] : std::exchange(requests_, {})) {
+    if (coordinator_) {
+      coordinator_->request(id, std::move(request), now);
+    } else {
+      outputs.replies.push_back(
+          {id, error(ErrorCode::unavailable,
+                     roster_.name_of(roster_.self()) + " is not the coordinator now: try again")});
+    }
   }
   if (!coordinator_) {
     election_due_ms_ = election_.due_ms(now.ms);
     if (now.ms < election_due_ms_) return;
     last_attempt_ = Attempt{last_attempt_.value + 1};
     log_trouble_.reset();
-    coordinator_.emplace(config_, roster_, table_, last_attempt_, std::max(epoch_seen_, election_.epoch()));
+    coordinator_ = std::make_unique<Coordinator>(config_, roster_, table_, history_, last_attempt_,
+                                                 std::max(epoch_seen_, election_.epoch()));
   }
   coordinator_->step(now, outputs);
 }
@@ -188,6 +244,7 @@ void Sharding::step_member(std::int64_t now_ms, Outputs& outputs) {
     ++report_sequence_;
     if (listens) outputs.sends.push_back({{holder}, make_report()});
   }
+  if (loads_ && listens && std::exchange(owes_loads_, false)) outputs.sends.push_back({{holder}, *loads_});
   if (wants_table_ && now_ms >= next_wish_ms_) {
     wants_table_ = false;
     next_wish_ms_ = now_ms + wish_interval_ms;
@@ -203,7 +260,9 @@ Report Sharding::make_report() const {
           .lanes = config_.lanes,
           .offers = offers_,
           .shards = region_.report(),
-          .has_broken_journal = has_broken_journal_};
+          .has_broken_journal = has_broken_journal_,
+          .files = files_,
+          .strategies = strategies_};
 }
 
 // The coordinator's own host gets its messages as all others do, but not over the network.

@@ -10,20 +10,26 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
-#include "cluster/sharding/coordinator.hpp"
 #include "cluster/sharding/election.hpp"
+#include "cluster/sharding/history.hpp"
+#include "cluster/sharding/load.hpp"
 #include "cluster/sharding/region.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::sharding {
 
+class Coordinator;
+
 class Sharding {
  public:
   Sharding(Uid self, Config config);
+  ~Sharding();
   Sharding(const Sharding&) = delete;
   Sharding& operator=(const Sharding&) = delete;
 
@@ -31,6 +37,15 @@ class Sharding {
   void follow(const MembersView& view, std::int64_t now_ms) { roster_.follow(view, now_ms); }
   // All types whose modules this host has. invalid_argument: a bound of home.hpp is passed; nothing changes.
   Result<void> offer(std::vector<Offer> offers);
+  // What this host's file says of each type that it names. invalid_argument: a bound of policy.hpp is passed;
+  // nothing changes.
+  Result<void> set_file_choices(std::vector<FileChoice> files);
+  // All strategies of the modules that this host has. Requires: `strategies_max` at most, and names and
+  // versions of `name_bytes_max`.
+  void offer_strategies(std::vector<StrategyOffer> strategies);
+  // Due at the start, and then every `measure_interval_ms`. No module's strategy is asked for a balance
+  // before all its members have measured.
+  void measure(const Measures& measures, std::int64_t now_ms);
   // This host's journal writes nothing more. Its shards with a log go to other members, if any can run them.
   void journal_broke();
   // The host does not know its types yet. It gets the table, and the coordinator hears nothing of it until
@@ -45,6 +60,10 @@ class Sharding {
   void log_claimed(Attempt attempt, std::uint64_t epoch, const std::vector<std::string>& records);
   void log_counted(Attempt attempt);
   void log_lost(Attempt attempt, std::string why);
+  // The answer to one of `Outputs::asks`. It is checked; a late one is ignored.
+  void answered(AskId ask, AllocationAnswer answer);
+  // `Outputs::replies` gets the reply, within `request_timeout_ms` and the time for a plan.
+  void request(RequestId id, Request request);
   // The region takes the answers to `Outputs::shards`. A host whose time to leave runs out calls `close_all`.
   Region& region() { return region_; }
 
@@ -65,6 +84,7 @@ class Sharding {
   bool hear_coordinator(Uid from, std::uint64_t epoch, std::int64_t now_ms);
   Result<void> take_update(Uid from, const Update& update, std::int64_t now_ms);
   void take_heartbeat(Uid from, const Heartbeat& heartbeat, std::int64_t now_ms);
+  Now at(std::int64_t now_ms) const { return {now_ms, wall_offset_ms_ + static_cast<std::uint64_t>(now_ms)}; }
   bool is_current(Attempt attempt) const;
   void step_coordinator(Now now, Outputs& outputs);
   void step_member(std::int64_t now_ms, Outputs& outputs);
@@ -80,7 +100,16 @@ class Sharding {
   std::vector<Offer> offers_;
   bool has_broken_journal_ = false;
 
-  std::optional<Coordinator> coordinator_;
+  std::vector<FileChoice> files_;
+  std::vector<StrategyOffer> strategies_;
+  LoadMeter meter_;
+  std::optional<Loads> loads_;  // the last
+  bool owes_loads_ = false;
+  History history_;
+  std::uint64_t wall_offset_ms_ = 0;  // from the steady clock to the other, at the last step
+  std::vector<std::pair<RequestId, Request>> requests_;  // since the last step
+
+  std::unique_ptr<Coordinator> coordinator_;
   Attempt last_attempt_;
   std::uint64_t epoch_seen_ = 0;
   std::optional<std::string> log_trouble_;  // why the last attempt has lost the log

@@ -125,6 +125,69 @@ void fields(Codec& codec, Field<Codec, HomeRecord>& record) {
   codec.number("time", home.decided_at_ms);
   codec.text("text", home.text, text_bytes_max);
   codec.text("handover", home.handover, handover_bytes_max);
+  codec.number("rest", home.rests_until_ms);
+  codec.number("rest's members", home.rests_among);
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, Setting>& setting) {
+  codec.text("key", setting.key, choice_bytes_max);
+  codec.text("value", setting.value, choice_bytes_max);
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, Choice>& choice) {
+  codec.text("strategy", choice.strategy, choice_bytes_max);
+  codec.list("settings", choice.settings, choice_bytes_max);
+  codec.require(choice.bytes() <= choice_bytes_max, "settings", "are too long");
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, PolicyRecord>& record) {
+  auto& policy = record.policy;
+  codec.number("type", record.type.value);
+  fields(codec, policy.choice);
+  fields(codec, policy.files);
+  codec.choice("setter", policy.set_by, Setter::command);
+  codec.number("time", policy.set_at_ms);
+  codec.number("end of the pause", policy.paused_until_ms);
+  codec.number("pause", policy.paused_for_ms);
+  codec.require(policy.paused_for_ms <= pause_for_ms_max, "pause", "is too long");
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, PinRecord>& pin) {
+  fields(codec, pin.key);
+  codec.text("host", pin.host, cluster::wire_text_bytes_max);
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, FileChoice>& file) {
+  codec.number("type", file.type.value);
+  fields(codec, file.choice);
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, StrategyOffer>& offer) {
+  codec.text("name", offer.name, name_bytes_max);
+  codec.text("version", offer.version, name_bytes_max);
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, ShardLoad>& load) {
+  fields(codec, load.key);
+  fields(codec, load.decision);
+  codec.number("work", load.work_us);
+  codec.number("time", load.measured_ms);
+  codec.number("memory", load.memory_bytes);
+  codec.number("log", load.log_bytes);
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, Loads>& loads) {
+  codec.number("memory", loads.memory_bytes);
+  codec.number("memory limit", loads.memory_bytes_max);
+  codec.list("shards", loads.shards, shards_max);
 }
 
 template <class Codec>
@@ -157,6 +220,8 @@ void fields(Codec& codec, Field<Codec, Update>& update) {
                 "piece", "is none");
   codec.list("types", update.types, 2 * types_max);
   codec.list("homes", update.homes, shards_max);
+  codec.list("policies", update.policies, 2 * types_max);
+  codec.list("pins", update.pins, cluster::wire_list_max);
 }
 
 template <class Codec>
@@ -184,6 +249,8 @@ void fields(Codec& codec, Field<Codec, Report>& report) {
   const auto disorder = std::ranges::adjacent_find(report.shards, std::greater_equal{}, &LocalShard::key);
   codec.require(disorder == report.shards.end(), "shards", "are out of order");
   codec.choice("broken", report.has_broken_journal, true);
+  codec.list("files", report.files, types_max);
+  codec.list("strategies", report.strategies, strategies_max);
 }
 
 // Each element is a part: its size, then its fields.
@@ -234,7 +301,7 @@ Result<Message> decode(std::string_view bytes) {
   decoder.number("subject", about);
   decoder.require(about == about_homes, "subject", "is not homes");
   decoder.choice("kind", kind, std::uint8_t{std::variant_size_v<Message> - 1});
-  const Message kinds[] = {Update{}, Heartbeat{}, TableWanted{}, Report{}};
+  const Message kinds[] = {Update{}, Heartbeat{}, TableWanted{}, Report{}, Loads{}};
   Message message = kinds[kind];
   std::visit([&](auto& body) { fields(decoder, body); }, message);
   if (decoder.error().empty()) return message;

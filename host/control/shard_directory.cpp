@@ -30,7 +30,7 @@ management::ShardHome shown_home(const ShardingView& view, const sharding::HomeT
   if (home.owner.exists()) shown.home = name_in(view, home.owner.member);
   if (home.former.exists()) shown.former = name_in(view, home.former.member);
   shown.since_ms = home.decided_at_ms;
-  if (cause < host_sharding::cause_names.size()) shown.cause = host_sharding::cause_names.at(cause);
+  if (cause < sharding::cause_names.size()) shown.cause = sharding::cause_names.at(cause);
   shown.reason = home.text;
   return shown;
 }
@@ -127,7 +127,7 @@ std::optional<management::ShardingStatus> ShardDirectory::status() const {
   for (std::size_t phase = 0; phase < phase_names.size(); ++phase)
     status.shards_here[phase_names.at(phase)] = now->count(static_cast<sharding::Phase>(phase));
   for (std::size_t cause = 0; cause < now->moves.size(); ++cause)
-    status.moves[host_sharding::cause_names.at(cause)] = now->moves.at(cause);
+    status.moves[sharding::cause_names.at(cause)] = now->moves.at(cause);
   for (const auto& [number, type] : now->table->types()) {
     for (const sharding::Home& home : type.homes) {
       if (!home.owner.exists()) ++status.shards_homeless;

@@ -16,10 +16,6 @@
 
 namespace shoal::host_sharding {
 
-// By `sharding::Cause`.
-inline constexpr std::array cause_names{"first", "balance",    "leaving",       "unreachable",
-                                        "gone",  "ineligible", "claim_refused", "reported"};
-
 struct ShardingView {
   struct Member {
     cluster::Uid uid;
@@ -57,7 +53,7 @@ struct ShardingView {
   // A sentence for each thing that keeps a shard from running, with the next step.
   std::vector<std::string> troubles;
   // Shards that came to this host, by `sharding::Cause`.
-  std::array<std::uint64_t, cause_names.size()> moves{};
+  std::array<std::uint64_t, sharding::cause_names.size()> moves{};
   std::uint64_t refused_messages = 0;  // wrong ones of the channel `sharding`; sections of downed hosts
 };
 

@@ -14,7 +14,7 @@ class PlannerTest : public testing::Test {
   void join(std::uint64_t uid, const TypeShape& shape) {
     set_state(uid, cluster::MemberState::up);
     reports_[Uid{uid}].offers = {{cars, shape, "", 1}};
-    planner_.unsettle(now_ms_);
+    known_.unsettle(now_ms_);
   }
   void set_state(std::uint64_t uid, cluster::MemberState state) {
     members_.set(uid, state);
@@ -23,8 +23,8 @@ class PlannerTest : public testing::Test {
   // Until nothing is left to decide.
   void review() {
     while (true) {
-      const Update update = planner_.review(table_, next_of(table_).version, {now_ms_, 77});
-      if (update.types.empty() && update.homes.empty()) return;
+      const Update update = planner_.review(next_of(table_).version, {now_ms_, 77});
+      if (update.is_empty()) return;
       ASSERT_EQ(table_.apply(update), HomeTable::Applied::changed);
     }
   }
@@ -49,9 +49,12 @@ class PlannerTest : public testing::Test {
   Config config_;
   Members members_;
   Roster roster_{Uid{1}};
-  Reports reports_;
-  Planner planner_{config_, roster_, reports_};
-  HomeTable table_;
+  Knowledge known_{config_, roster_};
+  std::map<Uid, Report>& reports_ = known_.reports;
+  HomeTable& table_ = known_.table;
+  Asks asks_{known_, Attempt{1}};
+  Goals goals_{known_, asks_};
+  Planner planner_{known_, goals_};
   std::int64_t now_ms_ = 0;
 };
 

@@ -1,0 +1,79 @@
+#include "cluster/sharding/files.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace shoal::sharding {
+
+std::optional<PolicyRecord> Files::review(Now now) {
+  if (!std::exchange(is_due_, false)) return std::nullopt;
+  refusals_.clear();
+  std::erase_if(trials_, [this](const auto& each) { return known_.table.find(each.first) == nullptr; });
+  const std::vector<Uid> living = known_.living();
+  const auto has_reported = [this](Uid member) { return known_.reports.contains(member); };
+  if (living.size() < known_.config.members_min || !std::ranges::all_of(living, has_reported))
+    return std::nullopt;
+  for (const auto& [number, type] : known_.table.types()) {
+    const std::vector<Strategies::Files> files = of(number);
+    const Policy& policy = known_.table.policy(number);
+    if (files.size() != 1 || files.front().choice == policy.files) continue;
+    const Choice& choice = files.front().choice;
+    if (!accepts(number, choice, now)) continue;
+    is_due_ = true;
+    return PolicyRecord{
+        number, {choice, choice, Setter::files, now.wall_ms, policy.paused_until_ms, policy.paused_for_ms}};
+  }
+  return std::nullopt;
+}
+
+// A module's strategy is asked first whether it takes its settings, unless the type still waits for its
+// homes.
+bool Files::accepts(TypeNumber type, const Choice& choice, Now now) {
+  if (const Result<void> usable = known_.check(type, choice); !usable) {
+    refusals_[type] = usable.error().message;
+    return false;
+  }
+  const StrategyOffer* offer = known_.strategy_of(known_.roster.self(), choice.strategy);
+  const Survey survey(known_, type, now);
+  const auto is_new = [](const Home& home) { return home.owner.decision == Decision{}; };
+  if (offer == nullptr || survey.candidates().members().empty() ||
+      std::ranges::all_of(survey.type().homes, is_new))
+    return true;
+  Trial& trial = trials_[type];
+  if (trial.choice == choice && trial.version == offer->version) {
+    if (trial.refusal && !trial.refusal->empty()) refusals_[type] = *trial.refusal;
+    return trial.refusal && trial.refusal->empty();
+  }
+  if (!asks_.is_free(choice)) return false;
+  trial = {choice, offer->version, std::nullopt};
+  asks_.ask(choice, goals_.view(survey), now,
+            [this, type, choice](const AllocationView&, const AllocationAnswer& answer, Now) {
+              if (trials_[type].choice != choice) return;
+              trials_[type].refusal =
+                  answer.fault == AllocationFault::settings
+                      ? "strategy " + choice.strategy + " refuses its settings: " + answer.failure
+                      : "";
+            });
+  return false;
+}
+
+std::vector<Strategies::Files> Files::of(TypeNumber type) const {
+  std::vector<Strategies::Files> files;
+  for (const auto& [member, report] : known_.reports) {
+    const auto named = std::ranges::find(report.files, type, &FileChoice::type);
+    if (!known_.roster.is_living(member) || (named == report.files.end() && report.find(type) == nullptr))
+      continue;
+    const Choice choice = named == report.files.end() ? Choice{} : named->choice;
+    auto same = std::ranges::find(files, choice, &Strategies::Files::choice);
+    if (same == files.end()) same = files.insert(same, {choice, {}});
+    same->hosts.push_back(known_.roster.name_of(member));
+  }
+  return files;
+}
+
+std::string Files::refusal(TypeNumber type) const {
+  const auto found = refusals_.find(type);
+  return found == refusals_.end() ? "" : found->second;
+}
+
+}  // namespace shoal::sharding
