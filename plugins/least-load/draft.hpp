@@ -1,8 +1,8 @@
 #pragma once
 // Draft: the work of each member, and a list of moves that can be taken back. `commit` hands the moves to the
-// allocation. A shard's weight is its work and `idle_work_us`, in microseconds a second. A member's load is
-// its weight for each lane. Weights are whole numbers below 2^53, so sums are exact and a move that is taken
-// back leaves no trace.
+// allocation. A shard's weight is its work in microseconds a second, and at least `idle_work_us`. A member's
+// load is its weight for each lane. Weights are whole numbers below 2^53, so sums are exact and a move that
+// is taken back leaves no trace.
 
 #include <algorithm>
 #include <cstddef>
@@ -56,14 +56,17 @@ class Draft {
     constexpr std::uint64_t weight_max = std::uint64_t{1} << 40;  // a million busy lanes
     members_.reserve(allocation.members().size());
     for (const Allocation::Member& in_view : allocation.members()) {
-      const std::uint64_t other_weight =
-          std::min(in_view.all_work_us() - in_view.work_us(), weight_max) +
-          std::min((in_view.all_shards() - in_view.shards()) * idle_work_us, weight_max);
-      const double weight =
-          static_cast<double>(other_weight + in_view.work_us()) + in_view.shards() * idle_work_us_;
-      Member& member = members_.emplace_back(Member{&in_view, static_cast<double>(in_view.lanes()), weight,
-                                                    weight, pieces_of(in_view.movable())});
-      for (const Piece& piece : member.pieces) member.fixed_weight -= piece.weight;
+      const std::uint64_t other_idle_us = (in_view.all_shards() - in_view.shards()) * idle_work_us;
+      const std::uint64_t other_us = std::max(in_view.all_work_us() - in_view.work_us(), other_idle_us);
+      const auto weight = static_cast<double>(std::min(other_us, weight_max));
+      members_.push_back(
+          {&in_view, static_cast<double>(in_view.lanes()), weight, weight, pieces_of(in_view.movable())});
+    }
+    for (const Allocation::Shard& shard : allocation.shards()) {
+      const Allocation::Member* const home = allocation.home(shard);
+      if (home == nullptr) continue;
+      members_[home->index()].weight += weight_of(shard);
+      if (shard.is_fixed()) members_[home->index()].fixed_weight += weight_of(shard);
     }
   }
   Draft(const Draft&) = delete;
@@ -143,10 +146,12 @@ class Draft {
   }
 
  private:
+  double weight_of(const Allocation::Shard& shard) const { return std::max(shard.work_us(), idle_work_us_); }
+
   std::vector<Piece> pieces_of(const std::vector<Allocation::Shard>& shards) const {
     std::vector<Piece> pieces;
     pieces.reserve(shards.size());
-    for (const Allocation::Shard& shard : shards) pieces.push_back({shard.work_us() + idle_work_us_, shard});
+    for (const Allocation::Shard& shard : shards) pieces.push_back({weight_of(shard), shard});
     std::sort(pieces.begin(), pieces.end());
     return pieces;
   }
@@ -163,7 +168,7 @@ class Draft {
   }
 
   Allocation& allocation_;
-  double idle_work_us_;
+  std::uint32_t idle_work_us_;
   std::vector<Member> members_;
   std::vector<Move> moves_;
   std::vector<std::string> reasons_;

@@ -174,7 +174,7 @@ TEST_F(LeastLoad, GivesMoreLanesMoreWork) {
 }
 
 TEST_F(LeastLoad, CountsOtherWorkAndFixedShards) {
-  AllocationView view = cluster({1, 1, 1}, {{1, 9'900, 20, true}, {2, 9'900, 60}});
+  AllocationView view = cluster({1, 1, 1}, {{1, 10'000, 20, true}, {2, 10'000, 60}});
   view.members[0].other_work_us = 100'000;
   EXPECT_THAT(shard_counts(planned(view)), ElementsAre(20, 30, 30));
 }
