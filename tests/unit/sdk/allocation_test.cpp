@@ -12,6 +12,7 @@
 #include <new>
 #include <stdexcept>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "shoal/strategy_testkit.hpp"
@@ -183,6 +184,24 @@ TEST(ConfiguredStrategy, ReasonsAreCutAndCleaned) {
         return SHOAL_STATUS_OK;
       });
   EXPECT_THAT(answer.reasons, ElementsAre(Pair(0, std::string(199, 'x')), Pair(1, "a §é"), Pair(2, "")));
+}
+
+TEST(ConfiguredStrategy, ReleasesWhatWasConfiguredAndNothingElse) {
+  const shoal_strategy table{
+      sizeof(table),
+      0,
+      "plain",
+      [](void* count, const shoal_config* settings, const shoal_writer*, void** strategy) -> shoal_status {
+        *strategy = count;
+        return detail::to_view(settings->json) == "{}" ? SHOAL_STATUS_OK : SHOAL_STATUS_FAILED;
+      },
+      [](void* count) { ++*static_cast<int*>(count); },
+      [](void*, shoal_allocation*, const shoal_writer*) -> shoal_status { return SHOAL_STATUS_OK; }};
+  int releases = 0;
+  EXPECT_FALSE(ConfiguredStrategy(table, &releases, TableView(Table{{"any", 1}}).abi()).refusal().ok());
+  EXPECT_EQ(releases, 0);
+  EXPECT_TRUE(ConfiguredStrategy(table, &releases, TableView({}).abi()).refusal().ok());
+  EXPECT_EQ(releases, 1);
 }
 
 TEST(ConfiguredStrategy, WritingToOtherFieldsDoesNoHarm) {

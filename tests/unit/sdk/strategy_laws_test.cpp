@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "cluster/sharding/least_shards.hpp"
 #include "shoal/strategy_testkit.hpp"
 
 namespace shoal::testkit {
@@ -30,6 +31,39 @@ const shoal_module* loaded(const std::string& name) {
 
 TEST(StrategyLaws, TheTemplatesStrategyKeepsThem) {
   EXPECT_EQ(broken_law_on_random_views(StrategyKit("evenly", {}, loaded("evenly"))), "");
+}
+
+TEST(StrategyLaws, TheBuiltInStrategyKeepsThem) {
+  EXPECT_EQ(
+      broken_law_on_random_views([](const AllocationView& view) { return sharding::least_shards(view); }),
+      "");
+  const auto with_threshold = [](const AllocationView& view) { return sharding::least_shards(view, 3); };
+  EXPECT_EQ(broken_law_on_random_views(with_threshold, {.count = 2'000}), "");
+}
+
+// Of each member, the most first. Of two such lists, the lesser is the more even.
+std::vector<double> shards_a_lane(const AllocationView& view) {
+  std::vector<double> loads;
+  for (const std::uint32_t count : shard_counts(view))
+    loads.push_back(1.0 * count / view.members[loads.size()].lanes);
+  std::sort(loads.rbegin(), loads.rend());
+  return loads;
+}
+
+TEST(StrategyLaws, TheTemplatesStrategyBalancesAsWellAsTheBuiltInOne) {
+  const StrategyKit kit("evenly", {}, loaded("evenly"));
+  for (std::uint64_t seed = 1; seed <= RandomViews().count; ++seed) {
+    const AllocationView view = random_view(seed);
+    const AllocationAnswer answer = kit(view);
+    const AllocationAnswer built_in = sharding::least_shards(view);
+    const std::vector<double> loads = shards_a_lane(after(view, answer));
+    ASSERT_LE(loads, shards_a_lane(after(view, built_in))) << "seed " << seed;
+    ASSERT_LE(move_count(view, answer), move_count(view, built_in)) << "seed " << seed;
+    const bool is_plain =
+        std::ranges::none_of(view.shards, &AllocationView::Shard::is_fixed) &&
+        std::ranges::all_of(view.members, [](const auto& member) { return member.lanes == 1; });
+    ASSERT_TRUE(!is_plain || loads.front() - loads.back() <= 1) << "seed " << seed;
+  }
 }
 
 TEST(StrategyLaws, HashingKeepsThem) {
