@@ -272,8 +272,8 @@ TEST_F(PlannerTest, TheLastHostKeepsItsShardsForOneThatJoins) {
 
 TEST_F(PlannerTest, ALargeChangeIsCutIntoUpdates) {
   join(1, cars_shape(shards_max));
-  table_.apply(planner_.review(table_, {1, 1}, {}));
-  EXPECT_LT(planner_.review(table_, {1, 2}, {}).homes.size(), shards_max / 2);
+  table_.apply(planner_.review({1, 1}, {}));
+  EXPECT_LT(planner_.review({1, 2}, {}).homes.size(), shards_max / 2);
   review();
   EXPECT_EQ(shards_at(1), static_cast<std::int64_t>(shards_max));
 }
@@ -294,10 +294,9 @@ TEST_F(PlannerTest, ARebuildWithoutShardsDoesNotWaitForTheMinimumAgain) {
   join(1, cars_shape(1, Durability::none));
   review();
   config_.members_min = 3;
-  Planner next(config_, roster_, reports_);
-  HomeTable table;
-  table.apply(next.rebuild(table_, {2, 1}, {}));
-  EXPECT_EQ(next.review(table, {2, 2}, {}).types.size(), 1U);
+  Planner next(known_, goals_);
+  table_.apply(next.rebuild(table_, {2, 1}, {}));
+  EXPECT_EQ(next.review({2, 2}, {}).types.size(), 1U);
 }
 
 // orleans#11030

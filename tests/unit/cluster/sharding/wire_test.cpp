@@ -11,13 +11,22 @@ namespace shoal::sharding {
 namespace {
 
 Update sample_update() {
-  const Home home{{Uid{1}, {2, 3}}, {Uid{4}, {1, 5}}, Cause::leaving, true, 6, 7, "text", "handover"};
-  return {{2, 2}, {2, 3}, 0, 1, {{cars, cars_shape(4)}}, {{car_shard(3), home}}};
+  const Home home{{Uid{1}, {2, 3}}, {Uid{4}, {1, 5}}, Cause::leaving, true, 6, 7, "text", "handover", 8, 9};
+  const Policy policy{{"mine", {{"limit", "2"}}}, {}, Setter::command, 1, 2, 3};
+  return {{2, 2},
+          {2, 3},
+          0,
+          1,
+          {{cars, cars_shape(4)}},
+          {{car_shard(3), home}},
+          {{cars, policy}},
+          {{car_shard(2), "host"}}};
 }
 
 Report sample_report() {
   const LocalShard shard{car_shard(1), {2, 3}, Phase::refused, 4, {5, 6}, "handover"};
-  return {1, 2, Uid{3}, {2, 4}, 5, {{cars, cars_shape(4), "back", 6}}, {shard}, true};
+  return {1,       2,    Uid{3},       {2, 4},         5, {{cars, cars_shape(4), "back", 6}},
+          {shard}, true, {{cars, {}}}, {{"mine", "1"}}};
 }
 
 std::string refusal_of(const std::string& bytes) {
@@ -27,7 +36,8 @@ std::string refusal_of(const std::string& bytes) {
 
 TEST(ShardingWireTest, EachKindReadsBackAndIsRefusedWhenCutOff) {
   for (const Message& message :
-       std::vector<Message>{sample_update(), Heartbeat{{1, 2}, 3}, TableWanted{}, sample_report()}) {
+       std::vector<Message>{sample_update(), Heartbeat{{1, 2}, 3}, TableWanted{}, sample_report(),
+                            Loads{1, 2, {{car_shard(1), {2, 3}, 4, 5, 6, 7}}}}) {
     const std::string bytes = encode(message);
     ASSERT_EQ(refusal_of(bytes), "");
     EXPECT_TRUE(decode(bytes).value() == message);
@@ -45,11 +55,15 @@ TEST(ShardingWireTest, TheBytesOfAHeartbeatStayAsTheyAre) {
 TEST(ShardingWireTest, WhatALaterVersionAddsIsPassedOver) {
   Update update = sample_update();
   update.homes.front().home.cause = Cause{200};
+  update.policies.clear();
+  update.pins.clear();
   Update without_homes = update;
   without_homes.homes.clear();
+  constexpr std::size_t empty_lists = 4;
   std::string bytes = encode(update);
-  bytes[encode(without_homes).size()] += 5;  // the size of the one home
-  bytes += "field, and a part";
+  bytes[encode(without_homes).size() - empty_lists] += 5;  // the size of the one home
+  bytes.insert(bytes.size() - empty_lists, "field");
+  bytes += "and a part";
   ASSERT_EQ(refusal_of(bytes), "");
   EXPECT_TRUE(decode(bytes).value() == Message{update});
 }
@@ -57,7 +71,7 @@ TEST(ShardingWireTest, WhatALaterVersionAddsIsPassedOver) {
 TEST(ShardingWireTest, NamesWhatIsWrong) {
   std::string bytes = encode(TableWanted{});
   EXPECT_THAT(refusal_of(bytes + std::string(message_bytes_max, 0)), testing::HasSubstr("too long"));
-  bytes[2] = 4;
+  bytes[2] = 5;
   EXPECT_THAT(refusal_of(bytes), testing::HasSubstr("kind is none"));
   bytes[0] = 2;
   EXPECT_THAT(refusal_of(bytes), testing::HasSubstr("version is not 1"));
