@@ -451,6 +451,7 @@ void Host::reload() {
   for (const std::string& key : reload.changed) spdlog::info("{} is changed", key);
   for (const std::string& key : reload.needs_restart)
     spdlog::warn("{} takes a restart: it stays as it was", key);
+  if (sharding_) sharding_->read_again(config_);
   if (cluster_) {
     const auto keys = cluster_->reload_allow_list();
     if (!keys) spdlog::error("the keys that are let in stay as they were: {}", keys.error().message);

@@ -19,6 +19,8 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <utility>
+#include <vector>
 
 #include "cluster/sharding/sharding.hpp"
 #include "host/sharding/coordinator_log.hpp"
@@ -57,6 +59,9 @@ class ShardKeeper {
   // As those of `sharding::Sharding`. The first report names all types that the lanes have by then.
   void hold_reports() { sharding_.hold_reports(); }
   void release_reports() { sharding_.release_reports(); }
+  Result<void> set_file_choices(std::vector<sharding::FileChoice> files) {
+    return sharding_.set_file_choices(std::move(files));
+  }
   // Every shard closes where it is, and none opens any more.
   void close_all() { sharding_.region().close_all(); }
 

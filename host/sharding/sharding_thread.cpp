@@ -7,9 +7,11 @@
 #include <map>
 #include <utility>
 
+#include "host/config/strategy_consistency.hpp"
 #include "host/config/type_settings.hpp"
 #include "host/node/cluster_options.hpp"
 #include "host/process/clock.hpp"
+#include "host/sharding/conversion.hpp"
 #include "host/sharding/shard_keeper.hpp"
 
 namespace shoal::host_sharding {
@@ -19,6 +21,9 @@ namespace {
 using transport::Channel;
 
 static_assert(lanes::HostLink::bytes_max <= transport::Limits{}.message_bytes_max);
+static_assert(config::default_strategy == sharding::least_shards_name &&
+              config::strategy_bytes_max == sharding::choice_bytes_max &&
+              config::strategies_bytes_max == sharding::file_choices_bytes_max);
 
 class TransportLink final : public lanes::HostLink {
  public:
@@ -45,6 +50,9 @@ sharding::Config sharding_config(const config::Config& config) {
   made.moves_max = config.sharding.moves_max;
   made.quiet_ms = config.sharding.quiet_ms;
   made.handover_timeout_ms = config.sharding.handover_timeout_ms;
+  made.plan_interval_ms = config.sharding.plan_interval_ms;
+  made.plan_timeout_ms = config.sharding.plan_timeout_ms;
+  made.rest_ms = config.sharding.rest_ms;
   for (const config::EntityType& type : config.types) {
     if (type.durability != "none") made.durable_types.push_back(type.name);
   }
@@ -114,6 +122,7 @@ void ShardingThread::start(Options options) {
   made.wake = waker();
   keeper_ = std::make_unique<ShardKeeper>(std::move(made));
   keeper_->hold_reports();
+  read_again(*options.config);
 
   node_->listen(Channel::sharding, waker());
   node_->listen(Channel::user, [this, &transport] {
@@ -122,6 +131,14 @@ void ShardingThread::start(Options options) {
     });
   });
   thread_ = std::thread([this] { run(); });
+}
+
+void ShardingThread::read_again(const config::Config& config) {
+  {
+    const std::lock_guard lock(mutex_);
+    file_strategies_ = config.strategies;
+  }
+  alarm_->ring();
 }
 
 void ShardingThread::release_reports() {
@@ -150,6 +167,7 @@ void ShardingThread::run() {
   while (!is_stopping_) {
     const std::int64_t now_ms = process::steady_ms();
     take_members(now_ms);
+    take_file_strategies();
     take_messages(now_ms);
     if (may_report_) keeper_->release_reports();
     if (closes_all_) keeper_->close_all();
@@ -171,6 +189,21 @@ void ShardingThread::take_members(std::int64_t now_ms) {
   keeper_->follow({members->table, members->events, members->is_acknowledged, members->would_go_on,
                    members->stable_after_ms, members->removal_margin_ms},
                   now_ms);
+}
+
+void ShardingThread::take_file_strategies() {
+  std::unique_lock lock(mutex_);
+  const auto strategies = std::exchange(file_strategies_, std::nullopt);
+  lock.unlock();
+  if (!strategies) return;
+  std::vector<sharding::FileChoice> files;
+  for (const auto& [type, strategy] : *strategies) {
+    files.push_back({to_sharding(journal::type_number(type)), {strategy.name, {}}});
+    for (const auto& [key, value] : strategy.settings) files.back().choice.settings.push_back({key, value});
+  }
+  if (const Result<void> set = keeper_->set_file_choices(std::move(files)); !set) {
+    spdlog::error("sharding: the strategies of this host's file do not count: {}", set.error().message);
+  }
 }
 
 void ShardingThread::take_messages(std::int64_t now_ms) {

@@ -10,9 +10,11 @@
 #include <condition_variable>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <string>
 #include <thread>
 #include <vector>
 
@@ -55,6 +57,8 @@ class ShardingThread {
   // Once the host is leaving and has no shard any more, the thread lets the node go. [control]
   void start(Options options);
   bool is_started() const { return keeper_ != nullptr; }  // [control]
+  // The coordinator learns what the file says of the types' strategies now. [control]
+  void read_again(const config::Config& config);
   // Until this is called the host gets the table, and does not report to the coordinator. [control]
   void release_reports();
   // Every shard closes where it is. [any-thread]
@@ -77,6 +81,7 @@ class ShardingThread {
 
   void run();
   void take_members(std::int64_t now_ms);
+  void take_file_strategies();
   void take_messages(std::int64_t now_ms);
 
   const std::shared_ptr<Alarm> alarm_ = std::make_shared<Alarm>();
@@ -86,8 +91,9 @@ class ShardingThread {
   std::atomic<bool> closes_all_{false};
   std::atomic<bool> is_stopping_{false};
 
-  mutable std::mutex mutex_;  // of the members and the view
+  mutable std::mutex mutex_;  // of the members, the file's strategies and the view
   std::optional<node::Members> members_;
+  std::optional<std::map<std::string, config::Strategy>> file_strategies_;
   std::shared_ptr<const ShardingView> view_;
 
   node::ChannelReader messages_{transport::Channel::sharding};  // [sharding]
