@@ -30,11 +30,10 @@ Candidates::Candidates(const Knowledge& known, TypeNumber type, const WhatIf& wh
   std::erase_if(members_,
                 [&](const Member& member) { return std::ranges::count(what_if.leaving, member.uid); });
   for (const Member& member : members_) {
-    indexes_.emplace_back(member.uid, static_cast<std::uint32_t>(indexes_.size()));
+    indexes_.emplace(member.uid.value, static_cast<std::uint32_t>(indexes_.size()));
     digest_ += cluster::mix(member.uid.value);
   }
   digest_ |= 1U;
-  std::ranges::sort(indexes_);
   if (members_.empty()) return;
   const auto [oldest, newest] = std::ranges::minmax(members_, {}, &Member::state_version);
   oldest_version_ = oldest.state_version;
@@ -64,8 +63,8 @@ std::vector<Uid> Candidates::uids() const {
 }
 
 std::uint32_t Candidates::index_of(Uid member) const {
-  const auto found = std::ranges::lower_bound(indexes_, std::pair{member, std::uint32_t{0}});
-  return found == indexes_.end() || found->first != member ? no_member : found->second;
+  const auto found = indexes_.find(member.value);
+  return found == indexes_.end() ? no_member : found->second;
 }
 
 std::string Candidates::name_of(Uid member) const {

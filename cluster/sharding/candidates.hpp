@@ -7,7 +7,7 @@
 
 #include <cstdint>
 #include <string>
-#include <utility>
+#include <unordered_map>
 #include <vector>
 
 #include "cluster/sharding/knowledge.hpp"
@@ -57,7 +57,7 @@ class Candidates {
   TypeNumber type_;
   const TypeShape& shape_;
   std::vector<Member> members_;
-  std::vector<std::pair<Uid, std::uint32_t>> indexes_;  // ascending
+  std::unordered_map<std::uint64_t, std::uint32_t> indexes_;  // by uid
   std::uint64_t digest_ = 0;
   std::int64_t oldest_version_ = -1;
   std::int64_t newest_version_ = -1;

@@ -64,7 +64,7 @@ const std::string& Pace::waits_for(const Survey& survey, const Goal& goal, std::
   static const std::string stale = "the strategy is to be asked again";
   static const std::string busy = "sharding.moves_max moves are under way";
   const Hold hold = survey.shards()[shard].hold;
-  if (survey.candidates().index_of(survey.type().homes[shard].owner.member) == no_member) return away;
+  if (survey.shards()[shard].owner == no_member) return away;
   if (hold == Hold::placed) return placed;
   if (wish.is_with_leader) return nothing;
   if (wish.cause == Cause::pinned) {

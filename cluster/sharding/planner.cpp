@@ -143,23 +143,28 @@ void Planner::review_type(const Survey& survey, Pace& pace, const std::optional<
     } else {
       overdue_at_ms_.erase(key);
     }
+    const bool is_ordered = order && order->key == key;
+    const Wish wish = is_ordered ? Wish{order->member, Cause::manual} : pace.wish(survey, goal, shard);
+    const bool moves = !found.cause && wish.member != Uid{} && wish.member != before.owner.member &&
+                       pace.waits_for(survey, goal, shard, wish).empty();
+    const bool is_settled = !found.cause && !before.former.exists() && !before.is_overdue &&
+                            !has_broken_journal_ && found.state_version == before.state_version &&
+                            before.rests_until_ms <= rest_end_ms();
+    if (is_settled && !moves && !is_ordered) continue;
     Home home = before;
     home.state_version = found.state_version;
     // A clock that was set back makes no rest longer than `rest_ms`.
     home.rests_until_ms = std::min(home.rests_until_ms, rest_end_ms());
-    const bool is_ordered = order && order->key == key;
-    const Wish wish = is_ordered ? Wish{order->member, Cause::manual} : pace.wish(survey, goal, shard);
-    const bool is_elsewhere = wish.member != Uid{} && wish.member != home.owner.member;
     if (is_ordered) {
       move(survey, goal, shard, wish, home);
     } else if (found.cause) {
       give_home(survey, goal, shard, wish, home);
-    } else if (is_elsewhere && pace.waits_for(survey, goal, shard, wish).empty()) {
+    } else if (moves) {
       move(survey, goal, shard, wish, home);
       pace.count(wish);
     }
-    if (home.former.exists() || home.is_overdue || !home.owner.exists()) follow_former(key, home, type.shape);
-    if (type.shape.has_log() && has_broken_journal_) name_broken_journal(before, home);
+    follow_former(key, home, type.shape);
+    if (type.shape.has_log()) name_broken_journal(before, home);
     if (home == before || (update_bytes_ >= update_bytes && !is_ordered)) continue;
     if (!type.shape.has_log()) wait_for_other_holder(key, home);
     update_.homes.push_back({key, std::move(home)});

@@ -185,7 +185,7 @@ Result<Steering::Then> Steering::move(const MoveRequest& request, std::optional<
     return refuse(why + "; choose another host");
   if (shard.hold == Hold::pinned && shard.pin != member)
     return refuse("it is pinned at " + known_.roster.name_of(shard.pin) + "; pin it anew, or unpin it first");
-  if (!shard.needs_home() && survey.candidates().index_of(owner) == no_member)
+  if (!shard.needs_home() && shard.owner == no_member)
     return refuse(known_.roster.name_of(owner) +
                   " may still run it; wait until that host answers or is removed");
   order = MoveOrder{key, member};

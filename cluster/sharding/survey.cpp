@@ -12,6 +12,11 @@ Survey::Survey(const Knowledge& known, TypeNumber number, Now now, const WhatIf&
       type_(*known.table.find(number)),
       candidates_(known, number, what_if),
       shards_(type_.homes.size()) {
+  for (const Candidates::Member& member : candidates_.members()) {
+    const std::vector<LocalShard>& reported = known.report_of(member.profile->uid)->shards;
+    const auto first = std::ranges::lower_bound(reported, ShardKey{number, ShardId{0}}, {}, &LocalShard::key);
+    unread_.emplace_back(first, reported.end());
+  }
   find_pins();
   for (std::uint32_t shard = 0; shard < shards_.size(); ++shard) look_at(shard, now, what_if);
 }
@@ -33,14 +38,24 @@ void Survey::find_pins() {
   }
 }
 
+// Shards are looked at in the order of the reports, so none is searched.
+const LocalShard* Survey::next_reported(std::uint32_t candidate, ShardKey key) {
+  std::span<const LocalShard>& unread = unread_[candidate];
+  while (!unread.empty() && unread.front().key < key) unread = unread.subspan(1);
+  return !unread.empty() && unread.front().key == key ? unread.data() : nullptr;
+}
+
 void Survey::look_at(std::uint32_t shard, Now now, const WhatIf& what_if) {
   const ShardKey key{number_, ShardId{shard}};
   const Home& home = type_.homes[shard];
   Shard& found = shards_[shard];
-  const LocalShard* there = known_.reported(home.owner.member, key);
+  found.owner = candidates_.index_of(home.owner.member);
+  const bool is_candidate = found.owner != no_member;
+  const LocalShard* there =
+      is_candidate ? next_reported(found.owner, key) : known_.reported(home.owner.member, key);
   const LocalShard* last = home.former.exists() ? known_.reported(home.former.member, key) : there;
   found.state_version = std::max(home.state_version, last == nullptr ? 0 : last->state_version);
-  const bool stays = candidates_.may_have(home.owner.member, found.state_version);
+  const bool stays = is_candidate && candidates_.members()[found.owner].state_version >= found.state_version;
   if (stays) {
     if (there != nullptr && there->phase == Phase::refused && there->decision == home.owner.decision)
       found.cause = Cause::claim_refused;
@@ -95,8 +110,8 @@ AllocationView Survey::view() const {
   view.shards.reserve(shards_.size());
   for (std::size_t index = 0; index < shards_.size(); ++index) {
     const Shard& shard = shards_[index];
-    const Uid owner = shard.needs_home() ? Uid{} : type_.homes[index].owner.member;
-    const std::uint32_t home = candidates_.index_of(shard.hold == Hold::pinned ? shard.pin : owner);
+    const std::uint32_t owner = shard.needs_home() ? no_member : shard.owner;
+    const std::uint32_t home = shard.hold == Hold::pinned ? candidates_.index_of(shard.pin) : owner;
     view.shards.push_back({home, shard.hold != Hold::none});
     if (home != no_member) ++counts[home];
   }

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "cluster/sharding/candidates.hpp"
@@ -38,7 +39,8 @@ class Survey {
     std::optional<Cause> cause;  // why it needs a new decision now
     Hold hold = Hold::none;
     std::uint32_t state_version = 0;
-    Uid pin;  // the candidate that it is pinned at
+    std::uint32_t owner = no_member;  // among the candidates
+    Uid pin;                          // the candidate that it is pinned at
   };
 
   // Requires: the table has the type.
@@ -56,6 +58,7 @@ class Survey {
 
  private:
   void find_pins();
+  const LocalShard* next_reported(std::uint32_t candidate, ShardKey key);
   void look_at(std::uint32_t shard, Now now, const WhatIf& what_if);
   std::optional<Cause> cause_to_leave(const Home& home) const;
 
@@ -64,6 +67,7 @@ class Survey {
   const HomeTable::Type& type_;
   Candidates candidates_;
   std::vector<Shard> shards_;
+  std::vector<std::span<const LocalShard>> unread_;  // of each candidate's report
 };
 
 }  // namespace shoal::sharding
