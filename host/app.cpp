@@ -414,6 +414,8 @@ Result<void> Host::start_sharding() {
                          : kafka_logs_->coordinator_log(config_.node.name, sharding_->waker()));
     options.log = std::move(log);
   }
+  options.memory_bytes_max = memory_limit();
+  options.resident_bytes = [] { return control::read_memory_used(); };
   sharding_->start(std::move(options));
   return success();
 }

@@ -48,6 +48,16 @@ void LocalShards::answer(sharding::Region& region, std::int64_t now_ms) {
   }
 }
 
+std::vector<sharding::Measures::Shard> LocalShards::measures() const {
+  std::vector<sharding::Measures::Shard> all;
+  all.reserve(shards_.size());
+  for (const auto& [key, local] : shards_) {
+    const lanes::ShardLoad& load = (*local.type->loads)[key.shard.value];
+    all.push_back({key, load.work_ns, load.memory_bytes, load.log_bytes});
+  }
+  return all;
+}
+
 void LocalShards::take(const lanes::ShardEvent& event, sharding::Region& region) {
   const sharding::ShardKey key{to_sharding(event.type), event.shard};
   const auto found = shards_.find(key);

@@ -19,6 +19,7 @@
 #include <variant>
 #include <vector>
 
+#include "cluster/sharding/load.hpp"
 #include "cluster/sharding/region.hpp"
 #include "host/lanes/lane_group.hpp"
 
@@ -35,6 +36,8 @@ class LocalShards {
   void hear(const lanes::ShardEvent& event) { put(event); }  // [any-thread]
   // Tells the region all that the lanes have said.
   void answer(sharding::Region& region, std::int64_t now_ms);
+  // As the lanes have last shown them. It waits for no lane.
+  std::vector<sharding::Measures::Shard> measures() const;
   // A lane has said that its log writes nothing more.
   bool has_broken_journal() const { return has_broken_journal_; }
 

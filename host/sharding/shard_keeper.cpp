@@ -76,6 +76,7 @@ void ShardKeeper::step(sharding::Now now) {
   shards_.answer(sharding_.region(), now.ms);
   if (shards_.has_broken_journal()) sharding_.journal_broke();
   if (log_) log_->poll(sharding_);
+  measure(now.ms);
   do {
     outputs_.clear();
     sharding_.step(now, outputs_);
@@ -94,6 +95,14 @@ void ShardKeeper::send(const sharding::Send& send) {
   for (const cluster::Uid to : send.to) {
     if (const auto peer = peers_.find(to); peer != peers_.end()) options_.send(*peer->second.profile, bytes);
   }
+}
+
+// It needs no wakeup of its own, since a look comes every `look_interval_ms`.
+void ShardKeeper::measure(std::int64_t now_ms) {
+  if (measured_ms_ && now_ms - *measured_ms_ < sharding::measure_interval_ms) return;
+  if (measured_ms_) options_.lanes->weigh(now_ms - *measured_ms_);
+  measured_ms_ = now_ms;
+  sharding_.measure({options_.resident_bytes(), options_.memory_bytes_max, shards_.measures()}, now_ms);
 }
 
 // Where shards close where they are, no message has anywhere to go.

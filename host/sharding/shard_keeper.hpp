@@ -45,6 +45,9 @@ class ShardKeeper {
     // The way of the lanes to another member. Null: there is none now, and it is asked for again.
     std::function<std::shared_ptr<lanes::HostLink>(const cluster::Profile& to)> link_to;
     std::function<void()> wake;  // [any-thread]
+    // Of this host; 0: not known.
+    std::uint64_t memory_bytes_max = 0;
+    std::function<std::uint64_t()> resident_bytes = [] { return std::uint64_t{0}; };
   };
 
   explicit ShardKeeper(Options options);
@@ -87,6 +90,7 @@ class ShardKeeper {
   using Revisions = std::tuple<sharding::Decision, cluster::Uid, std::uint64_t, std::uint64_t, std::uint64_t>;
 
   void send(const sharding::Send& send);
+  void measure(std::int64_t now_ms);
   void part(std::int64_t now_ms);
   void tell_homes();
   bool carry_out(std::int64_t now_ms);
@@ -102,6 +106,7 @@ class ShardKeeper {
   std::map<cluster::Uid, Peer> peers_;
   DownedHosts downed_;
   std::int64_t next_look_ms_ = 0;
+  std::optional<std::int64_t> measured_ms_;
 
   std::optional<std::int64_t> parts_until_ms_;
   bool has_parted_ = false;

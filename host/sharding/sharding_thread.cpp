@@ -120,6 +120,8 @@ void ShardingThread::start(Options options) {
     return link ? std::make_shared<TransportLink>(std::move(link), to.uid) : nullptr;
   };
   made.wake = waker();
+  made.memory_bytes_max = options.memory_bytes_max;
+  made.resident_bytes = options.resident_bytes;
   keeper_ = std::make_unique<ShardKeeper>(std::move(made));
   keeper_->hold_reports();
   read_again(*options.config);

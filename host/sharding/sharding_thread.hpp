@@ -40,6 +40,8 @@ class ShardingThread {
     node::ClusterNode* node = nullptr;
     lanes::LaneGroup* lanes = nullptr;
     std::unique_ptr<journal::LaneLog> log;  // for the coordinator; null: this host has no journal
+    std::uint64_t memory_bytes_max = 0;     // 0: not known
+    std::uint64_t (*resident_bytes)() = nullptr;
   };
 
   ShardingThread();

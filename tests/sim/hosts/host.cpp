@@ -185,6 +185,8 @@ void Host::hear(std::uint32_t lane, const lanes::ShardEvent& event) {
   const std::string name = shard.type().name + "/" + std::to_string(event.shard.value);
   if (event.kind == lanes::ShardEvent::Kind::opened) {
     around_.trace(node_, "has opened " + name + " on lane " + std::to_string(lane));
+    std::uint32_t& last_lane = last_lanes_.try_emplace({event.type, event.shard}, lane).first->second;
+    if (std::exchange(last_lane, lane) != lane) ++around_.lane_changes;
     if (!shard.is_open()) around_.oracle.breach(name + " is reported open before its log is read");
   } else if (event.kind == lanes::ShardEvent::Kind::taken) {
     around_.trace(node_, "has lost " + name);
@@ -285,9 +287,22 @@ void Host::step_keeper(std::span<const cluster::MemberEvent> events) {
     if (const auto taken = keeper_->receive(from, bytes, now_ms()); !taken)
       around_.oracle.breach(taken.error().message);
   }
+  make_up_work();
   keeper_->step({now_ms(), static_cast<std::uint64_t>(around_.world.now_ms())});
   if (now_ms() >= stalled_until_ms(Part::coordinator_log) && logs_.work(lanes_.size())) is_keeper_due_ = true;
   wake_lanes();
+}
+
+// Turns take no time here. Shards get uneven work all the same, so that they come back to other lanes.
+void Host::make_up_work() {
+  const auto elapsed_ms = static_cast<std::uint64_t>(now_ms() - std::exchange(worked_until_ms_, now_ms()));
+  std::uint64_t mixed = around_.plan.seed + node_;
+  for (const auto& type : types_) {
+    for (lanes::ShardLoad& load : *type->loads) {
+      mixed = (mixed * 31 + 17) % 101;
+      load.work_ns += elapsed_ms * mixed * 1'000;
+    }
+  }
 }
 
 // A lane that has worked may have sent something to the others.

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -31,6 +32,7 @@ struct Surroundings {
   WatchedTopics& topics;
   MessageOracle& oracle;
   std::function<std::shared_ptr<lanes::HostLink>(Uid from, Uid to)> link;
+  std::uint64_t lane_changes = 0;  // of shards that have come back to a host
 
   void trace(std::size_t node, const std::string& what) const;
 };
@@ -83,6 +85,7 @@ class Host {
   void hear(std::uint32_t lane, const lanes::ShardEvent& event);
   void hear(const lanes::Trouble& trouble);
   void step_keeper(std::span<const cluster::MemberEvent> events);
+  void make_up_work();
   void step_lane(std::uint32_t index);
   void wake_lanes();
   std::int64_t now_ms() const { return around_.world.clock_ms(node_); }
@@ -103,6 +106,8 @@ class Host {
   std::vector<cluster::MemberEvent> events_;  // for the keeper
   std::pair<std::uint64_t, bool> view_;       // the hash of its members, and whether its view is acknowledged
   std::array<std::int64_t, static_cast<std::size_t>(Part::count)> stalled_until_ms_{};
+  std::map<lanes::ShardKey, std::uint32_t> last_lanes_;  // of the shards that have opened here
+  std::int64_t worked_until_ms_ = now_ms();
   std::int64_t steady_ns_ = 0;
   bool is_keeper_due_ = true;
 };

@@ -31,10 +31,14 @@ TEST_P(HostsTest, Holds) {
     all.messages += one.messages;
     all.answers += one.answers;
     all.lost += one.lost;
+    all.lane_changes += one.lane_changes;
   }
   std::cout << seeds << " seeds, " << all.messages << " messages, " << all.answers << " answers, " << all.lost
-            << " lost\n";
+            << " lost, " << all.lane_changes << " changes of lane\n";
   EXPECT_GT(all.answers, 0U);
+  if (scenario.nodes == 0 && !is_sanitized) {
+    EXPECT_GT(all.lane_changes, 0U);
+  }
 }
 
 std::string name_of_test(const testing::TestParamInfo<Scenario>& each) { return each.param.name; }

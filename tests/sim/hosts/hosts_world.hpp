@@ -37,6 +37,7 @@ class HostsWorld final : private Program {
   std::optional<std::size_t> coordinator(std::size_t by) const;
   // Grows whenever a host has another table, or a shard has another phase.
   std::uint64_t changes() const { return changes_; }
+  std::uint64_t lane_changes() const { return around_.lane_changes; }
 
   void run_for(std::int64_t length_ms);
   void leave(std::size_t node);

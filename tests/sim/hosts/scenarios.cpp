@@ -21,7 +21,8 @@ Outcome run(const Scenario& scenario, std::uint64_t seed, HostsBug bug, std::ost
   if (!scenario.has_journal) hosts.oracle().let_records_repeat();
   scenario.play(hosts, clients);
   const MessageOracle& oracle = hosts.oracle();
-  return {oracle.breaches(), hosts.world().trace_hash(), oracle.sent(), clients.answers(), oracle.lost()};
+  return {oracle.breaches(), hosts.world().trace_hash(), oracle.sent(), clients.answers(),
+          oracle.lost(),     hosts.lane_changes()};
 }
 
 bool begin_with(std::size_t nodes, HostsWorld& hosts, Clients& clients) {

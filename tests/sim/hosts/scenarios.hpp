@@ -27,6 +27,7 @@ struct Outcome {
   std::uint64_t messages = 0;
   std::uint64_t answers = 0;
   std::uint64_t lost = 0;
+  std::uint64_t lane_changes = 0;
 };
 
 // Every other seed has Kafka logs. `trace` gets what happens.

@@ -90,6 +90,27 @@ void away_and_back_at_once(HostsWorld& hosts, Clients& clients) {
   if (clients.send_until(30'000, [&] { return hosts.disorder_of_shards(); })) clients.check_in_quiet();
 }
 
+// A sender that has missed both moves sends to a lane that stands still, while the shards come back to
+// others.
+void back_to_another_lane(HostsWorld& hosts, Clients& clients) {
+  if (!begin_with(4, hosts, clients)) return;
+  if (!let_leave(3, hosts, clients)) return;
+  hosts.world().start(3);
+  const std::size_t coordinator = hosts.coordinator(0).value_or(0);
+  const auto has_moved = [&] { return is_any_home(hosts, 3, coordinator) ? "" : "a new host gets no shard"; };
+  if (!clients.wait_until(30'000, has_moved)) return;
+  const std::size_t sender = coordinator == 1 ? 0 : 1;
+  hosts.host(sender)->stall(Host::Part::keeper, 2'000);
+  hosts.run_for(200);
+  hosts.host(2)->stall(Host::Part::first_lane, 2'200);
+  for (const char* type : type_names) {
+    for (std::uint32_t shard = 0; shard < shard_count; ++shard)
+      clients.tell(sender, type + ("/a" + std::to_string(shard)), {});
+  }
+  hosts.leave(3);
+  if (clients.send_until(30'000, [&] { return hosts.disorder_of_shards(); })) clients.check_in_quiet();
+}
+
 // Both incarnations ask from the same lane, slot and number, and the first one's reply comes first.
 void tokens_outlast_their_asker(HostsWorld& hosts, Clients& clients) {
   if (!begin_with(3, hosts, clients)) return;
@@ -353,6 +374,7 @@ const std::vector<Scenario>& stories() {
   static const std::vector<Scenario> all = {
       {"messages_in_every_phase_then_silence", messages_in_every_phase_then_silence, 12, 3},
       {"away_and_back_at_once", away_and_back_at_once, 8, 4},
+      {"back_to_another_lane", back_to_another_lane, 6, 4},
       {"tokens_outlast_their_asker", tokens_outlast_their_asker, 4, 3},
       {"asks_end_when_their_home_dies", asks_end_when_their_home_dies, 4, 3},
       {"tells_are_counted_when_their_home_dies", tells_are_counted_when_their_home_dies, 4, 3},
