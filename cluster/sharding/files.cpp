@@ -14,16 +14,36 @@ std::optional<PolicyRecord> Files::review(Now now) {
   if (living.size() < known_.config.members_min || !std::ranges::all_of(living, has_reported))
     return std::nullopt;
   for (const auto& [number, type] : known_.table.types()) {
-    const std::vector<Strategies::Files> files = of(number);
-    const Policy& policy = known_.table.policy(number);
-    if (files.size() != 1 || files.front().choice == policy.files) continue;
-    const Choice& choice = files.front().choice;
-    if (!accepts(number, choice, now)) continue;
+    Policy policy = policy_of(number, now);
+    if (policy == known_.table.policy(number)) continue;
     is_due_ = true;
-    return PolicyRecord{
-        number, {choice, choice, Setter::files, now.wall_ms, policy.paused_until_ms, policy.paused_for_ms}};
+    return PolicyRecord{number, std::move(policy)};
   }
   return std::nullopt;
+}
+
+// Files do not come to agree because the member with the other file has gone.
+Policy Files::policy_of(TypeNumber type, Now now) {
+  Policy policy = known_.table.policy(type);
+  const std::vector<Strategies::Files> files = of(type);
+  std::uint32_t members = 0;
+  for (const Strategies::Files& each : files) members += static_cast<std::uint32_t>(each.hosts.size());
+  if (files.size() > 1) policy.files_differ_among = members;
+  if (files.size() != 1) return policy;
+  const Choice& choice = files.front().choice;
+  if (members < policy.files_differ_among) {
+    if (choice == policy.files) return policy;
+    refusals_[type] = "the files differed among " + std::to_string(policy.files_differ_among) +
+                      " members, and only " + std::to_string(members) +
+                      " are here: start the others with the same file, or run shoal strategy use";
+    return policy;
+  }
+  policy.files_differ_among = 0;
+  if (choice == policy.files || !accepts(type, choice, now)) return policy;
+  policy.choice = policy.files = choice;
+  policy.set_by = Setter::files;
+  policy.set_at_ms = now.wall_ms;
+  return policy;
 }
 
 // A module's strategy is asked first whether it takes its settings, unless the type still waits for its

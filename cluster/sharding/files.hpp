@@ -36,6 +36,7 @@ class Files {
     std::optional<std::string> refusal;  // none: it is under way; empty: it takes the settings
   };
 
+  Policy policy_of(TypeNumber type, Now now);
   bool accepts(TypeNumber type, const Choice& choice, Now now);
 
   const Knowledge& known_;

@@ -78,7 +78,10 @@ const Goal& Goals::review(const Survey& survey, const std::string& brake, const 
   const bool may_ask = !waits_until(entry.retry_ms, now);
   std::optional<std::int64_t> patience = patience_ms(survey, goal, known_.config);
   if (may_ask && !entry.is_asking && asks_.is_free(entry.choice)) {
-    const bool is_for_balance = brake.empty() && is_due(entry, survey, now);
+    // An answer for shards without a home is carried out before the next ask.
+    const bool is_placing = !patience && entry.homeless_since_ms != never_ms;
+    const bool is_for_balance = brake.empty() && !is_placing && is_due(entry, survey, now);
+    if (is_placing) waits_until(now.ms + 1, now);
     if (patience || is_for_balance) {
       goal = {};
       goal.is_fresh = is_for_balance;
@@ -107,6 +110,12 @@ void Goals::review_follower(Entry& entry, const Survey& survey, const Update& de
   } else if (!entry.failure) {
     fail(entry, survey.type().shape.name,
          AllocationAnswer::dropped(AllocationFault::settings, leader.error().message), now);
+  }
+  for (const auto& [shard, reason] : entry.goal.reasons) {
+    const std::uint64_t until_ms = survey.type().homes[shard].rests_until_ms;
+    if (until_ms > now.wall_ms)
+      waits_until(now.ms + std::min(static_cast<std::int64_t>(until_ms - now.wall_ms), known_.config.rest_ms),
+                  now);
   }
   entry.homeless_since_ms = leader ? entries_[leader.value()].homeless_since_ms : never_ms;
   if (entry.homeless_since_ms == never_ms && patience_ms(survey, entry.goal, known_.config))

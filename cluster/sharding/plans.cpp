@@ -18,7 +18,9 @@ AllocationAnswer answer_of(const Goal& goal, const Survey& survey, const Allocat
   AllocationAnswer answer{{}, goal.reasons};
   for (std::uint32_t shard = 0; shard < view.shards.size(); ++shard) {
     const std::uint32_t home = survey.candidates().index_of(goal.home_of(shard));
-    answer.homes.push_back(home == no_member || view.shards[shard].is_fixed ? view.shards[shard].home : home);
+    const Hold hold = survey.shards()[shard].hold;
+    const bool stays = home == no_member || hold == Hold::pinned || hold == Hold::away;
+    answer.homes.push_back(stays ? view.shards[shard].home : home);
   }
   return answer;
 }
@@ -40,6 +42,7 @@ bool Plans::make(const PlanRequest& request, Now now, const Done& done) {
     const AllocationView view = kept.plan.view;
     if (is_trial || choice.follows()) {
       const Goal goal = is_trial ? Goal{} : goals_.with(survey, known_.leader_for(type, choice).value(), {});
+      kept.leader_homes = goal.homes;
       done(finish(std::move(kept), answer_of(goal, survey, view)));
       return true;
     }
@@ -85,6 +88,7 @@ Plans::Kept Plans::begin(const PlanRequest& request, const Survey& survey, Choic
   kept.type = survey.number();
   kept.members = survey.candidates().uids();
   kept.living = known_.living();
+  kept.is_used = request.mode == PlanRequest::Mode::use;
   for (std::size_t shard = 0; shard < survey.shards().size(); ++shard) {
     kept.owners.push_back(survey.type().homes[shard].owner.member);
     kept.owner_names.push_back(survey.candidates().name_of(kept.owners.back()));
@@ -191,7 +195,8 @@ Result<Plan> Plans::complete(const TrialRequest& request) {
   return finish(*kept, checked(kept->plan.view, request.answer));
 }
 
-// A shard that the plan leaves alone stays where it is now, also if it has moved since.
+// A shard that the plan leaves alone stays where it is now, also if it has moved since. A plan that is used
+// at once holds although the former strategy has moved shards meanwhile: else that one could not be stopped.
 Result<Plans::Applicable> Plans::to_apply(std::uint64_t number, Now now) {
   SHOAL_TRY(kept, find(number));
   const auto refuse = [&](const std::string& why) {
@@ -205,13 +210,17 @@ Result<Plans::Applicable> Plans::to_apply(std::uint64_t number, Now now) {
   if (kept->revision != goals_.revision(survey))
     return refuse("no longer holds, since members, pins or settings have changed: plan again");
   SHOAL_TRYV(known_.check(kept->type, kept->plan.choice));
+  const Choice& choice = kept->plan.choice;
+  if (choice.follows() && !kept->is_used &&
+      kept->leader_homes != goals_.with(survey, known_.leader_for(kept->type, choice).value(), {}).homes)
+    return refuse("no longer holds, since shards of the other type have moved: plan again");
   Applicable applicable{kept->type, kept->plan, {}};
   applicable.goal.homes.resize(kept->owners.size());
   applicable.goal.reasons = kept->goal.reasons;
   for (const Plan::Move& move : kept->plan.moves) {
     const Uid owner = survey.type().homes[move.shard].owner.member;
     const Uid to = applicable.goal.homes[move.shard] = kept->goal.homes[move.shard];
-    if (owner != to &&
+    if (!kept->is_used && owner != to &&
         (owner != kept->owners[move.shard] || survey.shards()[move.shard].hold == Hold::placed))
       return refuse("no longer holds, since shard " + std::to_string(move.shard) + " has moved: plan again");
   }

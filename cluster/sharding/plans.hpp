@@ -46,7 +46,9 @@ class Plans {
     std::vector<std::string> owner_names;
     std::vector<Hold> holds;
     Goal goal;
+    std::vector<Uid> leader_homes;  // of a `with:`
     std::string why_only_shown;
+    bool is_used = false;
     std::uint64_t revision = 0;  // of the goals
     std::vector<Uid> living;
   };

@@ -30,9 +30,11 @@ Result<std::map<std::uint32_t, std::string>> wanted_pins(const Knowledge& known,
   std::map<std::string, std::string>
       kept_as;  // a host's name, or its address where another one has that name
   for (const auto& [shard, host] : request.pins) {
-    if (shard >= known.table.find(type)->shape.shards) return known.find_shard(request.type, shard).error();
     const auto old = before.find(shard);
     const bool stays = host.empty() || (old != before.end() && old->second == host);
+    // A type may have had more shards when the pin was set.
+    if (shard >= known.table.find(type)->shape.shards && (old == before.end() || !stays))
+      return known.find_shard(request.type, shard).error();
     if (!stays && !kept_as.contains(host)) {
       SHOAL_TRY(member, known.find_host(host));
       const cluster::Profile& profile = *known.roster.find(member)->profile;
@@ -159,6 +161,11 @@ Result<Steering::Then> Steering::apply(const ApplyRequest& request, Update& upda
   SHOAL_TRY(applicable, plans_.to_apply(request.plan, now));
   Policy policy = known_.table.policy(applicable.type);
   policy.choice = applicable.plan.choice;
+  // What the files say now is older than this command, also if it has not counted.
+  if (const auto files = files_.of(applicable.type); files.size() == 1) {
+    policy.files = files.front().choice;
+    policy.files_differ_among = 0;
+  }
   policy.set_by = Setter::command;
   policy.set_at_ms = now.wall_ms;
   update.policies.push_back({applicable.type, std::move(policy)});

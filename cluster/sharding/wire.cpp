@@ -153,6 +153,7 @@ void fields(Codec& codec, Field<Codec, PolicyRecord>& record) {
   codec.number("end of the pause", policy.paused_until_ms);
   codec.number("pause", policy.paused_for_ms);
   codec.require(policy.paused_for_ms <= pause_for_ms_max, "pause", "is too long");
+  codec.number("members", policy.files_differ_among);
 }
 
 template <class Codec>

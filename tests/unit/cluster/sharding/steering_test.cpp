@@ -289,6 +289,32 @@ TEST_F(SteeringTest, FilesCountWhenAllSayTheSameAndOnlyOnce) {
   EXPECT_FALSE(host(1).set_file_choices({{cars, {"first", {{"text", std::string(2'000, '1')}}}}}));
 }
 
+TEST_F(SteeringTest, FilesDoNotAgreeBecauseAMemberHasGoneAndDoNotUndoALaterCommand) {
+  for (const std::uint64_t uid : {1U, 2U}) EXPECT_TRUE(host(uid).set_file_choices({{cars, {"first"}}}));
+  run(100);
+  hosts_.erase(Uid{3});
+  members_.set(3, cluster::MemberState::exiting);
+  tell_members();
+  EXPECT_THAT(listed_cars().files_refused, HasSubstr("differed among 3 members, and only 2 are here"));
+  EXPECT_TRUE(listed_cars().policy.choice.is_built_in());
+  use("cars", "least-shards");
+  EXPECT_EQ(listed_cars().files_refused, "");
+  EXPECT_TRUE(listed_cars().policy.choice.is_built_in());
+}
+
+TEST_F(SteeringTest, AFollowerThatWasMovedByHandGoesBackAfterItsRest) {
+  const Plan plan = get<Plan>(PlanRequest{"drivers", PlanRequest::Mode::show, "with:cars"});
+  get<Explanation>(MoveRequest{"cars", 0, "host-2"});
+  EXPECT_THAT(refusal_of(ApplyRequest{plan.number}), HasSubstr("shards of the other type have moved"));
+  use("drivers", "with:cars");
+  get<Strategies>(PauseRequest{"cars", 3'600'000});
+  get<Explanation>(MoveRequest{"drivers", 0, "host-3"});
+  run(599'000);
+  EXPECT_EQ(homes_of(drivers), "323123");
+  run(1'000);
+  EXPECT_EQ(homes_of(drivers), "223123");
+}
+
 TEST_F(SteeringTest, EveryRequestGetsAReplyWhenTheLogHangs) {
   log_hangs_ = true;
   const RequestId written = send(PauseRequest{"", 1'000});

@@ -12,7 +12,7 @@ namespace {
 
 Update sample_update() {
   const Home home{{Uid{1}, {2, 3}}, {Uid{4}, {1, 5}}, Cause::leaving, true, 6, 7, "text", "handover", 8, 9};
-  const Policy policy{{"mine", {{"limit", "2"}}}, {}, Setter::command, 1, 2, 3};
+  const Policy policy{{"mine", {{"limit", "2"}}}, {}, Setter::command, 1, 2, 3, 4};
   return {{2, 2},
           {2, 3},
           0,
