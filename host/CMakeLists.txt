@@ -2,11 +2,12 @@
 find_package(spdlog REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
 
-foreach(folder config process modules kafka lanes management node sharding sources control)
+foreach(folder config process modules strategies kafka lanes management node sharding sources control)
   add_subdirectory(${folder})
 endforeach()
 
-shoal_library(shoal_app SOURCES app.cpp LINKS shoal_control shoal_management shoal_node shoal_sources)
+shoal_library(shoal_app SOURCES app.cpp
+              LINKS shoal_control shoal_management shoal_node shoal_sources shoal_strategies)
 
 add_subdirectory(command)
 

@@ -46,6 +46,7 @@
 #include "host/sources/crashed_records.hpp"
 #include "host/sources/output_topics.hpp"
 #include "host/sources/source_controller.hpp"
+#include "host/strategies/strategy_pool.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::host {
@@ -143,6 +144,7 @@ class Host {
   // Reports and troubles come from other threads as soon as the producer and the lanes run.
   std::unique_ptr<lanes::LaneGroup> lanes_;
   std::unique_ptr<control::KafkaShardLogs> kafka_logs_;      // instead of logs_
+  std::optional<strategies::StrategyPool> strategies_;       // none: the host runs alone
   std::unique_ptr<host_sharding::ShardingThread> sharding_;  // null: the host runs alone
   std::optional<lanes::TurnWatchdog> watchdog_;
   std::optional<control::MemoryShedder> shedder_;
@@ -178,6 +180,7 @@ Result<void> Host::start() {
     SHOAL_TRYV(make_outputs());
   }
   if (config_.cluster.is_on()) sharding_ = std::make_unique<host_sharding::ShardingThread>();
+  if (sharding_) strategies_.emplace(sharding_->waker());
   SHOAL_TRYV(make_lanes());
   make_watchdog();
   make_shedder();
@@ -185,6 +188,7 @@ Result<void> Host::start() {
   control::ModuleLoading::Options loading{&config_, &*registry_,    lanes_.get(),
                                           &types_,  sources_.get(), [this] { control_.put([] {}); }};
   loading.sharding = view_of_sharding();
+  if (strategies_) loading.on_strategies = [this](const auto& loaded) { strategies_->follow(loaded); };
   loading_.emplace(std::move(loading));
   host_control_ = std::make_unique<control::HostControl>(control::HostControl::Options{
       &config_, &control_, lanes_.get(), &types_, sources_.get(), &*watchdog_, &*shedder_, &*dead_letters_,
@@ -409,6 +413,7 @@ void Host::open_types() {
 
 Result<void> Host::start_sharding() {
   host_sharding::ShardingThread::Options options{&config_, cluster_.get(), lanes_.get(), nullptr};
+  options.strategies = &*strategies_;
   if (logs_ || kafka_logs_) {
     SHOAL_TRY(log, logs_ ? logs_->coordinator_log(sharding_->waker())
                          : kafka_logs_->coordinator_log(config_.node.name, sharding_->waker()));
@@ -647,6 +652,7 @@ int Host::end_parts(std::chrono::milliseconds timeout) {
   end("the producer's handle", producer_);
   end("the sources' handle, or a module that keeps offsets", sources_);
   end("the coordinator's log", sharding_);
+  end("the process of a strategy", strategies_);
   end("the journal's topics", kafka_logs_);
   end("the lanes", lanes_);
   end("the state store", stores_);

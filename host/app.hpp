@@ -22,7 +22,7 @@ using MoveShards = std::function<void(lanes::LaneGroup& lanes, const lanes::Type
 // Runs a host until it is told to stop, or its cluster has no place for it; on SIGHUP it takes over what
 // changes while it runs. Exit codes: 0 after a complete drain; 1 where the host could not start, was downed,
 // or the stop was forced by a second signal or the end of the grace period; 78 for a bad configuration, or
-// one that the cluster refuses. [control]
+// one that the cluster refuses. Requires: `main` begins with `strategies::serve_if_asked`. [control]
 int run(config::Loaded loaded, const ReadAgain& read_again, const MoveShards& move_shards = {});
 
 }  // namespace shoal::host

@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "cluster/sharding/policy.hpp"
 #include "shoal/event_number.hpp"
 
 namespace shoal::modules {
@@ -272,6 +273,8 @@ Result<std::vector<const shoal_strategy*>> check_allocation_factory(const shoal_
     }
     const auto name = bounded_string(strategy->name, 64);
     if (!name || !is_name(*name)) return bad_table(where + ": its name must match [a-z][a-z0-9_-]{0,63}");
+    if (*name == sharding::least_shards_name)
+      return bad_table("strategy " + std::string{*name} + " is built in: give yours another name");
     if (!names.insert(*name).second) return bad_table("it has two strategies named " + std::string{*name});
     if (strategy->plan == nullptr)
       return bad_table("strategy " + std::string{*name} + " has no function plan");

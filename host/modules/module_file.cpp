@@ -10,6 +10,7 @@
 #include <system_error>
 #include <utility>
 
+#include "host/process/descriptor.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::modules {
@@ -24,21 +25,7 @@ Error failed(const fs::path& path, const std::string& reason) {
   return error(ErrorCode::failed, "module file " + path.string() + ": " + reason);
 }
 
-class Descriptor {
- public:
-  explicit Descriptor(int number) : number_(number) {}
-  ~Descriptor() {
-    if (number_ >= 0) {
-      ::close(number_);
-    }
-  }
-  Descriptor(const Descriptor&) = delete;
-  Descriptor& operator=(const Descriptor&) = delete;
-  int number() const { return number_; }
-
- private:
-  int number_;
-};
+using process::Descriptor;
 
 // A file that shrinks or grows meanwhile gives what was there while it was read; the ELF check judges that.
 Result<std::vector<std::byte>> read_bytes(const fs::path& path) {

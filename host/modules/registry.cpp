@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/sharding/policy.hpp"
 #include "shoal/abi/allocation.h"
 #include "shoal/event_number.hpp"
 
@@ -81,8 +82,10 @@ Result<void> Registry::refuse_duplicate_types(const Generation& generation,
 
 Result<void> Registry::refuse_strategies(const Begun& begun) const {
   const std::string file = about(begun.generation->source());
+  std::size_t count = begun.strategies.size();
   for (const Begun& loaded : loaded_) {
     if (replaces(begun, loaded)) continue;
+    count += loaded.strategies.size();
     for (const Strategy& other : loaded.strategies) {
       if (std::ranges::count(begun.strategies, other.name, &Strategy::name) == 0) continue;
       return error(ErrorCode::already_exists,
@@ -91,7 +94,10 @@ Result<void> Registry::refuse_strategies(const Begun& begun) const {
                        ": rename it, or give its module that id to replace that one");
     }
   }
-  return success();
+  if (count <= sharding::strategies_max) return success();
+  return error(ErrorCode::failed, file + "this host would have " + std::to_string(count) + " strategies, " +
+                                      std::to_string(sharding::strategies_max) +
+                                      " are allowed: start it again without the modules that no type uses");
 }
 
 Result<std::shared_ptr<const Generation>> Registry::load(const std::filesystem::path& path,

@@ -77,10 +77,12 @@ void ShardKeeper::step(sharding::Now now) {
   if (shards_.has_broken_journal()) sharding_.journal_broke();
   if (log_) log_->poll(sharding_);
   measure(now.ms);
+  strategies_.poll(sharding_);
   do {
     outputs_.clear();
     sharding_.step(now, outputs_);
     for (const sharding::Send& each : outputs_.sends) send(each);
+    strategies_.carry_out(outputs_);
     part(now.ms);
     tell_homes();
   } while (carry_out(now.ms));
@@ -190,7 +192,9 @@ void ShardKeeper::publish(sharding::Now now) {
   const sharding::HomeTable& table = sharding_.table();
   const Revisions revisions{table.version(), sharding_.coordinator(), sharding_.roster().revision(),
                             sharding_.region().revision(), refused_messages_.load()};
-  if (std::exchange(published_, revisions) == revisions && troubles == view_->troubles) return;
+  if (std::exchange(published_, revisions) == revisions && troubles == view_->troubles &&
+      strategies_.failures() == view_->strategy_failures)
+    return;
   auto view = std::make_shared<ShardingView>();
   view->self = options_.self;
   view->coordinator = sharding_.coordinator();
@@ -208,6 +212,7 @@ void ShardKeeper::publish(sharding::Now now) {
   }
   view->troubles = std::move(troubles);
   view->moves = moves_;
+  view->strategy_failures = strategies_.failures();
   view->refused_messages = refused_messages_;
   view_ = std::move(view);
 }

@@ -28,6 +28,7 @@
 #include "host/sharding/local_shards.hpp"
 #include "host/sharding/offered_types.hpp"
 #include "host/sharding/sharding_view.hpp"
+#include "host/sharding/strategy_asks.hpp"
 
 namespace shoal::host_sharding {
 
@@ -48,6 +49,8 @@ class ShardKeeper {
     // Of this host; 0: not known.
     std::uint64_t memory_bytes_max = 0;
     std::function<std::uint64_t()> resident_bytes = [] { return std::uint64_t{0}; };
+    // Of this host's modules; they call `wake`, too. Null: there are none.
+    strategies::Strategies* strategies = nullptr;
   };
 
   explicit ShardKeeper(Options options);
@@ -103,6 +106,7 @@ class ShardKeeper {
   OfferedTypes types_;
   LocalShards shards_;
   std::optional<CoordinatorLog> log_;
+  StrategyAsks strategies_{options_.strategies, options_.config.plan_timeout_ms};
   std::map<cluster::Uid, Peer> peers_;
   DownedHosts downed_;
   std::int64_t next_look_ms_ = 0;

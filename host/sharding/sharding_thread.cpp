@@ -110,6 +110,7 @@ void ShardingThread::start(Options options) {
   made.config = sharding_config(*options.config);
   made.lanes = options.lanes;
   made.log = std::move(options.log);
+  made.strategies = options.strategies;
   made.role_of = [roles = std::move(roles)](const std::string& type) mutable { return roles[type]; };
   // A message that finds no room is lost. The next heartbeat shows what is missing.
   made.send = [&transport](const cluster::Profile& to, std::string_view bytes) {

@@ -29,6 +29,10 @@ class LaneGroup;
 struct ShardEvent;
 }  // namespace shoal::lanes
 
+namespace shoal::strategies {
+class Strategies;
+}  // namespace shoal::strategies
+
 namespace shoal::host_sharding {
 
 class ShardKeeper;
@@ -42,6 +46,7 @@ class ShardingThread {
     std::unique_ptr<journal::LaneLog> log;  // for the coordinator; null: this host has no journal
     std::uint64_t memory_bytes_max = 0;     // 0: not known
     std::uint64_t (*resident_bytes)() = nullptr;
+    strategies::Strategies* strategies = nullptr;
   };
 
   ShardingThread();
@@ -49,7 +54,7 @@ class ShardingThread {
   ShardingThread(const ShardingThread&) = delete;
   ShardingThread& operator=(const ShardingThread&) = delete;
 
-  // For the coordinator's log. It may be called after this has gone. [any-thread]
+  // For the coordinator's log and the strategies. It may be called after this has gone. [any-thread]
   std::function<void()> waker() const;
   // For `ClusterNodeOptions::on_members`. [any-thread]
   void follow(node::Members members);

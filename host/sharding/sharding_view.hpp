@@ -9,10 +9,12 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "cluster/sharding/home_table.hpp"
 #include "cluster/sharding/roster.hpp"
+#include "shoal/allocation_view.hpp"
 
 namespace shoal::host_sharding {
 
@@ -29,6 +31,9 @@ struct ShardingView {
     sharding::Phase phase = sharding::Phase::opening;
     std::uint64_t since_ms = 0;  // in this phase; since 1970
   };
+
+  // By type, strategy and fault.
+  using StrategyFailures = std::map<std::tuple<std::string, std::string, AllocationFault>, std::uint64_t>;
 
   // Null where the member is not known, or no longer.
   const Member* find(cluster::Uid uid) const {
@@ -54,6 +59,7 @@ struct ShardingView {
   std::vector<std::string> troubles;
   // Shards that came to this host, by `sharding::Cause`.
   std::array<std::uint64_t, sharding::cause_names.size()> moves{};
+  StrategyFailures strategy_failures;  // answers that were dropped while this host was coordinator
   std::uint64_t refused_messages = 0;  // wrong ones of the channel `sharding`; sections of downed hosts
 };
 

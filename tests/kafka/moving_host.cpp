@@ -11,6 +11,7 @@
 #include "host/app.hpp"
 #include "host/lanes/lane_group.hpp"
 #include "host/process/logging.hpp"
+#include "host/strategies/serve.hpp"
 
 namespace shoal {
 namespace {
@@ -55,6 +56,7 @@ class Mover {
 
 int main(int argument_count, char** arguments) {
   using namespace shoal;
+  strategies::serve_if_asked(argument_count, arguments);
   config::LoadOptions options;
   options.file = arguments[argument_count - 1];
   options.working_directory = options.file->parent_path();

@@ -22,11 +22,12 @@ HOST_LAYERS = {
     "management": (),
     "process": ("config", "management"),
     "modules": ("config", "management", "process"),
+    "strategies": ("config", "management", "modules", "process"),
     "kafka": ("config", "management", "process"),
     "lanes": ("config", "kafka", "management", "modules", "process"),
     "sources": ("config", "kafka", "lanes", "management", "modules", "process", "sharding"),
     "node": ("config", "management", "modules", "process"),
-    "sharding": ("config", "lanes", "management", "modules", "node", "process"),
+    "sharding": ("config", "lanes", "management", "modules", "node", "process", "strategies"),
     "control": (
         "config",
         "kafka",
@@ -38,7 +39,17 @@ HOST_LAYERS = {
         "sharding",
         "sources",
     ),
-    "command": ("", "config", "control", "kafka", "kafka/feed", "management", "modules", "process"),
+    "command": (
+        "",
+        "config",
+        "control",
+        "kafka",
+        "kafka/feed",
+        "management",
+        "modules",
+        "process",
+        "strategies",
+    ),
 }
 # The same for folders below one of them.
 INNER_LAYERS = {

@@ -64,6 +64,7 @@ PURE_FILES = (
     "host/management/status_json.*",
     "host/modules/elf_check.*",
     "host/modules/handshake.*",
+    "host/strategies/settings_table.*",
 )
 IMPURE = (
     r"\b(system|steady|high_resolution|utc)_clock\s*::\s*now\b|\bclock_gettime\b|\bgettimeofday\b|"

@@ -48,5 +48,18 @@ shoal_test(unit_host LABEL unit
     process/stop_guard_test.cpp
     sharding/shard_keeper_test.cpp
     sources/module_offsets_test.cpp
+    strategies/strategy_pool_test.cpp
+    strategies/strategy_process_test.cpp
   LINKS shoal_app shoal_journal_sim shoal_module_fixtures nlohmann_json::nlohmann_json spdlog::spdlog)
 target_compile_definitions(unit_host PRIVATE SHOAL_SERVICE_UNIT="${PROJECT_SOURCE_DIR}/configs/shoal.service")
+
+add_executable(strategy_program strategies/strategy_program.cpp)
+target_link_libraries(strategy_program PRIVATE shoal_strategies shoal_options)
+shoal_precompiled(strategy_program libraries)
+if(NOT SHOAL_SANITIZER)
+  find_package(mimalloc REQUIRED)
+  target_link_options(strategy_program PRIVATE "LINKER:--no-as-needed")
+  target_link_libraries(strategy_program PRIVATE mimalloc)
+endif()
+add_dependencies(unit_host strategy_program)
+target_compile_definitions(unit_host PRIVATE SHOAL_STRATEGY_PROGRAM="${CMAKE_BINARY_DIR}/strategy_program")

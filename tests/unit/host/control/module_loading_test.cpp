@@ -27,6 +27,7 @@ class ModuleLoadingTest : public testing::Test {
     options.types = &types_;
     options.wake = [this] { ++wakes_; };
     options.patience = std::chrono::seconds(0);
+    options.on_strategies = [this](const auto& loaded) { strategies_ = loaded; };
     loading_.emplace(std::move(options));
     loading_->open_types();
   }
@@ -63,6 +64,7 @@ class ModuleLoadingTest : public testing::Test {
                           limits_};
   lanes::TypeDirectory types_;
   std::atomic<int> wakes_{0};
+  std::vector<modules::Strategy> strategies_;
   std::optional<ModuleLoading> loading_;
 };
 
@@ -102,6 +104,31 @@ TEST_F(ModuleLoadingTest, WhatWaitsAtTheEndIsNotLoaded) {
   loading_.reset();
   EXPECT_FALSE(has_ended);
   EXPECT_TRUE(registry_.list().empty());
+}
+
+TEST_F(ModuleLoadingTest, AReloadReplacesStrategiesWhoseFileHasChangedAndKeepsThemWhereItIsBad) {
+  const std::filesystem::path file = directory_ / "mine.so";
+  const auto version_after_reload = [&] {
+    bool has_ended = false;
+    loading_->reload({}, [&] { has_ended = true; });
+    EXPECT_TRUE(loading_->has_loaded());
+    EXPECT_TRUE(comes_true([&] { return has_ended; }));
+    EXPECT_EQ(loading_->trouble(), "");
+    EXPECT_EQ(loading_->list().size(), 1U);
+    return strategies_.at(0).version.substr(0, 5);
+  };
+  config_.modules = {{file, {}}};
+  config_.node.module_directories = {SHOAL_TEST_MODULES_DIR};
+  tests::write_file(file, tests::read_file(tests::test_module("corner_1")));
+  loading_->load_configured(config_.modules);
+  ASSERT_TRUE(comes_true([&] { return loading_->has_loaded(); }));
+  EXPECT_THAT(loading_->list().at(0).strategies, testing::ElementsAre("corner"));
+  tests::write_file(file, "half a file");
+  EXPECT_EQ(version_after_reload(), "1.0.0");
+  tests::write_file(file, tests::read_file(tests::test_module("corner_2")));
+  EXPECT_EQ(version_after_reload(), "2.0.0");
+  loading_->load_file(tests::test_module("corner_1"), [](const Result<management::ModuleInfo>&) {});
+  EXPECT_EQ(version_after_reload(), "1.0.0") << "the last change counts";
 }
 
 }  // namespace

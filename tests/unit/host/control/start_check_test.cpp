@@ -201,5 +201,12 @@ TEST_F(StartCheck, ADirectoryOfAnotherUserIsNamedWithItsKey) {
   EXPECT_THAT(found, HasSubstr("journal.directory /proc/journal cannot be written: /proc: "));
 }
 
+TEST_F(StartCheck, ModulesWithStrategiesPassUnlessTwoHaveOneName) {
+  config_.modules.push_back({tests::test_module("corner_1"), {}});
+  EXPECT_EQ(problems(), "");
+  config_.modules.push_back({tests::test_module("unruly"), {R"({"name": "corner"})"}});
+  EXPECT_THAT(problems(), HasSubstr("strategy corner is already provided"));
+}
+
 }  // namespace
 }  // namespace shoal::control

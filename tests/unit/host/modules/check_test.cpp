@@ -30,6 +30,12 @@ TEST(CheckTest, GoodModulePasses) {
                                  HasSubstr("exports     shoal_module_entry\n"), Not(HasSubstr("problem:"))));
 }
 
+TEST(CheckTest, NamesStrategies) {
+  const auto report = check("placing");
+  EXPECT_TRUE(report.passed) << report.text;
+  EXPECT_THAT(report.text, HasSubstr("strategy    hashing: no settings\nstrategy    ranges: no settings\n"));
+}
+
 TEST(CheckTest, ChecksTheSameFileTwice) {
   EXPECT_TRUE(check("good").passed);
   EXPECT_TRUE(check("good").passed);

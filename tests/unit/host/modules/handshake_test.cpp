@@ -275,5 +275,27 @@ TEST(OffsetsTableTest, LacksNothing) {
   EXPECT_THAT(check_offsets_factory(&table).error().message, HasSubstr("lacks one of the functions"));
 }
 
+TEST(AllocationFactory, IsRefusedWhereItsTablesAreWrong) {
+  const auto plan = [](void*, shoal_allocation*, const shoal_writer*) -> shoal_status {
+    return SHOAL_STATUS_OK;
+  };
+  shoal_strategy strategies[] = {{sizeof(shoal_strategy), 0, "a", nullptr, nullptr, plan},
+                                 {sizeof(shoal_strategy), 0, "b", nullptr, nullptr, plan}};
+  shoal_allocation_factory factory{sizeof(shoal_allocation_factory), 2, strategies};
+  const auto refusal = [&] {
+    const auto checked = check_allocation_factory(&factory);
+    return checked ? "" : checked.error().message;
+  };
+  EXPECT_EQ(refusal(), "");
+  strategies[1].plan = nullptr;
+  EXPECT_EQ(refusal(), "strategy b has no function plan");
+  strategies[1].name = "a";
+  EXPECT_EQ(refusal(), "it has two strategies named a");
+  strategies[1].size = 8;
+  EXPECT_THAT(refusal(), HasSubstr("strategy 1: its size field is wrong"));
+  factory.size = 8;
+  EXPECT_THAT(refusal(), HasSubstr("its factory shoal.allocation/1 has 8 bytes"));
+}
+
 }  // namespace
 }  // namespace shoal::modules

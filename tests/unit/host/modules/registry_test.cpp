@@ -222,5 +222,51 @@ TEST_F(RegistryTest, AnotherRegistryLoadsTheSameFileAgain) {
   EXPECT_EQ(load(test_module("good"))->number(), GenerationNumber{1});
 }
 
+TEST_F(RegistryTest, AModuleWithStrategiesEndsUnconfiguredAndIsListed) {
+  const auto generation = load(test_module("unruly"));
+  EXPECT_THAT(log_.take(), ElementsAre("unruly-0: deinit"));
+  EXPECT_THAT(registry_->list().at(0).strategies, ElementsAre("unruly"));
+  const Strategy strategy = registry_->strategies().at(0);
+  EXPECT_EQ(strategy.version, "1.0.0 " + generation->sha256().substr(0, 12));
+  EXPECT_EQ(strategy.copy, generation->copy());
+}
+
+TEST_F(RegistryTest, ANewVersionOfStrategiesReplacesTheOldOneByIdOrByPath) {
+  load(test_module("corner_1"));
+  load(test_module("good"));
+  std::filesystem::copy_file(test_module("corner_2"), directory_ / "mine.so");
+  load(directory_ / "mine.so");
+  ASSERT_EQ(registry_->list().size(), 2U);
+  EXPECT_EQ(registry_->list().back().version, "2.0.0");
+  tests::write_file(directory_ / "mine.so", tests::read_file(test_module("placing")));
+  load(directory_ / "mine.so");
+  ASSERT_EQ(registry_->list().size(), 2U);
+  EXPECT_THAT(registry_->list().back().strategies, ElementsAre("hashing", "ranges"));
+  EXPECT_EQ(registry_->strategies().size(), 2U);
+}
+
+TEST_F(RegistryTest, StrategiesThatAreRefusedLeaveThoseThatAreThere) {
+  // Module `unruly-DIGIT` with that table.
+  const auto refusal_of = [&](char digit, const std::string& table) {
+    const std::vector<std::byte> bytes = tests::read_file(test_module("unruly"));
+    std::string text(reinterpret_cast<const char*>(bytes.data()), bytes.size());
+    text.at(text.find("unruly-0") + 7) = digit;
+    const std::filesystem::path file = directory_ / std::string(1, digit);
+    tests::write_file(file, text);
+    const auto loaded = registry_->load(file, {table}, {});
+    return loaded ? "" : loaded.error().message;
+  };
+  for (const char digit : {'1', '2', '3', '4', '4'})
+    ASSERT_EQ(refusal_of(digit, R"({"count": "16", "name": "s)" + std::string(1, digit) + "-\"}"), "");
+  EXPECT_THAT(refusal_of('5', "{}"), HasSubstr("this host would have 65 strategies, 64 are allowed"));
+  EXPECT_THAT(refusal_of('4', R"({"name": "s1-"})"),
+              HasSubstr("strategy s1- is already provided by generation 1 (module unruly-1 1.0.0)"));
+  EXPECT_THAT(refusal_of('4', R"({"name": "least-shards"})"), HasSubstr("least-shards is built in"));
+  EXPECT_THAT(refusal_of('4', R"({"name": "with:cars"})"), HasSubstr("strategy 0: its name must match"));
+  EXPECT_THAT(refusal_of('4', R"({"count": "17"})"), HasSubstr("it has 17 strategies: 1 to 16"));
+  EXPECT_THAT(refusal_of('4', R"({"both": "yes"})"), HasSubstr("it has strategies and entity types"));
+  EXPECT_EQ(registry_->strategies().size(), 64U);
+}
+
 }  // namespace
 }  // namespace shoal::modules

@@ -1,0 +1,184 @@
+#include "host/strategies/child_process.hpp"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <spawn.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+
+#include <cerrno>
+#include <cstdlib>
+#include <cstring>
+#include <fstream>
+#include <system_error>
+
+#include "host/process/clock.hpp"
+
+namespace shoal::strategies {
+
+namespace {
+
+using process::Descriptor;
+
+constexpr int lifeline_in_child = channel_in_child + 1;
+constexpr std::int64_t end_patience_ms = 2'000;  // a killed process may hang in the kernel
+
+Error not_started(int number) {
+  return error(ErrorCode::unavailable, std::generic_category().message(number));
+}
+
+struct Ends {
+  Descriptor ours;
+  Descriptor theirs;  // above the numbers that the child gets, so that none overwrites another
+};
+
+Result<Ends> ends_of(Descriptor ours, const Descriptor& theirs) {
+  Ends ends{std::move(ours), Descriptor(::fcntl(theirs.number(), F_DUPFD_CLOEXEC, lifeline_in_child + 1))};
+  if (ends.theirs.number() < 0 || ::fcntl(ends.ours.number(), F_SETFL, O_NONBLOCK) != 0)
+    return not_started(errno);
+  return ends;
+}
+
+Result<Ends> make_sockets() {
+  int numbers[2] = {};
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, numbers) != 0) return not_started(errno);
+  return ends_of(Descriptor(numbers[0]), Descriptor(numbers[1]));
+}
+
+enum OurEnd { reading_end = 0, writing_end = 1 };
+
+Result<Ends> make_pipe(OurEnd ours) {
+  int numbers[2] = {};
+  if (::pipe2(numbers, O_CLOEXEC) != 0) return not_started(errno);
+  return ends_of(Descriptor(numbers[ours]), Descriptor(numbers[1 - ours]));
+}
+
+std::vector<std::string> environment_of_child() {
+  std::vector<std::string> entries;
+  for (char** entry = environ; *entry != nullptr; ++entry) entries.emplace_back(*entry);
+#ifdef __SANITIZE_ADDRESS__
+  // The sanitizer keeps 256 MiB of what was freed, which would count as the child's memory.
+  const char* const options = std::getenv("ASAN_OPTIONS");
+  std::erase_if(entries, [](const std::string& entry) { return entry.starts_with("ASAN_OPTIONS="); });
+  entries.push_back("ASAN_OPTIONS=" + std::string(options == nullptr ? "" : options) +
+                    ":quarantine_size_mb=16");
+#endif
+  return entries;
+}
+
+std::vector<char*> pointers_to(std::vector<std::string>& texts) {
+  std::vector<char*> pointers;
+  for (std::string& text : texts) pointers.push_back(text.data());
+  pointers.push_back(nullptr);
+  return pointers;
+}
+
+// What the child is given.
+class Spawning {
+ public:
+  Spawning() {
+    ::posix_spawn_file_actions_init(&actions_);
+    ::posix_spawnattr_init(&attributes_);
+    sigset_t signals;
+    sigemptyset(&signals);
+    ::posix_spawnattr_setsigmask(&attributes_, &signals);
+    sigfillset(&signals);
+    ::posix_spawnattr_setsigdefault(&attributes_, &signals);
+    ::posix_spawnattr_setflags(&attributes_,
+                               POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
+  }
+  ~Spawning() {
+    ::posix_spawnattr_destroy(&attributes_);
+    ::posix_spawn_file_actions_destroy(&actions_);
+  }
+  Spawning(const Spawning&) = delete;
+  Spawning& operator=(const Spawning&) = delete;
+
+  void give(const Ends& ends, int number) {
+    note(::posix_spawn_file_actions_adddup2(&actions_, ends.theirs.number(), number));
+  }
+
+  Result<pid_t> spawn(const std::filesystem::path& program, std::vector<std::string> arguments) {
+    note(::posix_spawn_file_actions_addopen(&actions_, STDIN_FILENO, "/dev/null", O_RDONLY, 0));
+    note(::posix_spawn_file_actions_addclosefrom_np(&actions_, lifeline_in_child + 1));
+    if (failure_ != 0) return not_started(failure_);
+    std::vector<std::string> environment = environment_of_child();
+    pid_t id = 0;
+    note(::posix_spawn(&id, program.c_str(), &actions_, &attributes_, pointers_to(arguments).data(),
+                       pointers_to(environment).data()));
+    if (failure_ != 0)
+      return error(ErrorCode::unavailable, program.string() + ": " + not_started(failure_).message);
+    return id;
+  }
+
+ private:
+  void note(int failure) { failure_ = failure_ != 0 ? failure_ : failure; }
+
+  posix_spawn_file_actions_t actions_{};
+  posix_spawnattr_t attributes_{};
+  int failure_ = 0;
+};
+
+// Whoever has started this process may have ignored SIGCHLD. The kernel would then forget how a child has
+// ended, and give its id to another process.
+void keep_ended_children() {
+  struct sigaction action {};
+  if (::sigaction(SIGCHLD, nullptr, &action) == 0 && action.sa_handler == SIG_IGN) ::signal(SIGCHLD, SIG_DFL);
+}
+
+}  // namespace
+
+Result<std::unique_ptr<ChildProcess>> ChildProcess::start(const std::filesystem::path& program,
+                                                          std::vector<std::string> arguments) {
+  keep_ended_children();
+  SHOAL_TRY(channel, make_sockets());
+  SHOAL_TRY(output, make_pipe(reading_end));
+  SHOAL_TRY(lifeline, make_pipe(writing_end));
+  Spawning spawning;
+  spawning.give(output, STDOUT_FILENO);
+  spawning.give(output, STDERR_FILENO);
+  spawning.give(channel, channel_in_child);
+  spawning.give(lifeline, lifeline_in_child);
+  std::unique_ptr<ChildProcess> child(new ChildProcess());
+  SHOAL_TRY(id, spawning.spawn(program, std::move(arguments)));
+  child->id_ = id;
+  child->channel_ = std::move(channel.ours);
+  child->output_ = std::move(output.ours);
+  child->lifeline_ = std::move(lifeline.ours);
+  // Nobody writes to the lifeline, so its only event is that the writing end is closed.
+  const int watched = lifeline.theirs.number();
+  if (::fcntl(watched, F_SETOWN, -id) != 0 || ::fcntl(watched, F_SETSIG, SIGKILL) != 0 ||
+      ::fcntl(watched, F_SETFL, O_ASYNC) != 0)
+    return not_started(errno);
+  return child;
+}
+
+// The id belongs to the child until it has been waited for.
+ChildProcess::~ChildProcess() {
+  if (id_ == 0) return;
+  ::kill(-id_, SIGKILL);
+  const std::int64_t deadline_ms = process::steady_ms() + end_patience_ms;
+  while (::waitpid(id_, nullptr, WNOHANG) == 0 && process::steady_ms() < deadline_ms) ::poll(nullptr, 0, 1);
+}
+
+std::optional<std::string> ChildProcess::ending() const {
+  siginfo_t info{};
+  if (::waitid(P_PID, static_cast<id_t>(id_), &info, WEXITED | WNOHANG | WNOWAIT) != 0) return "unseen";
+  if (info.si_pid == 0) return std::nullopt;
+  if (info.si_code == CLD_EXITED) return "with exit code " + std::to_string(info.si_status);
+  const char* const name = ::sigabbrev_np(info.si_status);
+  return name == nullptr ? "by signal " + std::to_string(info.si_status) : std::string("by SIG") + name;
+}
+
+std::uint64_t ChildProcess::memory_bytes() const {
+  std::ifstream status("/proc/" + std::to_string(id_) + "/status");
+  std::uint64_t kib = 0;
+  for (std::string line; std::getline(status, line);) {
+    if (line.starts_with("RssAnon:") || line.starts_with("RssShmem:") || line.starts_with("VmSwap:"))
+      kib += std::strtoull(line.c_str() + line.find(':') + 1, nullptr, 10);
+  }
+  return kib * 1024;
+}
+
+}  // namespace shoal::strategies
