@@ -33,6 +33,11 @@ target_link_libraries(bench_journal PRIVATE mimalloc shoal_lanes RocksDB::rocksd
 shoal_add_module(local_bench SOURCES local_module.c)
 target_include_directories(local_bench_linked PRIVATE ${PROJECT_SOURCE_DIR})
 
+shoal_add_module(evenly_bench SOURCES ${PROJECT_SOURCE_DIR}/sdk/template/evenly.cpp)
+add_executable(bench_plan plan_rows.cpp)
+target_link_options(bench_plan PRIVATE "LINKER:--no-as-needed")
+target_link_libraries(bench_plan PRIVATE mimalloc shoal_sharding shoal_strategies shoal_options)
+
 add_executable(bench_transport transport_rows.cpp)
 target_link_options(bench_transport PRIVATE "LINKER:--no-as-needed")
 target_link_libraries(bench_transport PRIVATE mimalloc shoal_transport PkgConfig::CPPZMQ shoal_options)

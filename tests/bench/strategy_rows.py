@@ -4,6 +4,7 @@ when a host dies and while shards work."""
 import contextlib
 import os
 import statistics
+import subprocess
 import sys
 
 import kafka_rows
@@ -27,11 +28,23 @@ class Strategies:
         self.failovers = runs or FAILOVERS
         self.against = against
 
+    def plan_ms(self):
+        def runs(module):
+            command = [self.build / "bench_plan", self.build / "shoal", self.build / "modules" / module]
+            return [[float(ms) for ms in subprocess.check_output(command).split()] for _ in range(self.runs)]
+
+        evenly, least_load = runs("evenly_bench.so"), runs("least-load.so")
+        return [
+            row("plan_ms", "ms p50", [[run[:2] for run in evenly]], COMMAND, False),
+            row("plan_least_load_ms", "ms p50", [[run[:2] for run in least_load]], COMMAND, False),
+            row("plan_built_in_ms", "ms p50", [[(run[2], None) for run in evenly]], COMMAND, False),
+        ]
+
     def strategy_failover_ms(self):
         import sharding_runs
 
         found = {"least-shards": [], "evenly": []}
-        module = self.build / "test-modules" / "evenly.so"
+        module = self.build / "modules" / "evenly_bench.so"
         with sharding_runs.durable_cluster(self.build, TARGETS, [module]) as shards:
             for number in range(self.failovers):
                 for strategy, times in found.items():
@@ -95,6 +108,7 @@ class Strategies:
 
 
 ROWS = (
+    "plan_ms",
     "strategy_failover_ms",
     "measure_cost",
 )
