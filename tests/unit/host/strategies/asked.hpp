@@ -1,6 +1,7 @@
 #pragma once
 // What the tests of strategies' processes share: a view, the test modules, and looks at other processes.
 
+#include <cstdint>
 #include <fstream>
 #include <string>
 #include <vector>
@@ -12,7 +13,7 @@
 namespace shoal::strategies {
 
 inline constexpr std::int64_t patient_ms = 60'000;
-inline const ProcessOptions test_process{SHOAL_STRATEGY_PROGRAM};
+inline const ProcessOptions test_process{SHOAL_STRATEGY_PROGRAM, patient_ms};
 
 // Two members, and four shards without a home.
 inline AllocationView four_shards() {
