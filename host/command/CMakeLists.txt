@@ -10,6 +10,7 @@ shoal_library(shoal_command_text
     json_table.cpp
     shards_text.cpp
     status_text.cpp
+    strategy_text.cpp
     text_table.cpp
   LINKS shoal_config nlohmann_json::nlohmann_json
 )
@@ -20,6 +21,7 @@ shoal_library(shoal_command
     cluster_commands.cpp
     command_description.cpp
     command_line.cpp
+    command_options.cpp
     completion.cpp
     completion_command.cpp
     configuration.cpp
@@ -35,13 +37,15 @@ shoal_library(shoal_command
     parked_commands.cpp
     report.cpp
     shard_commands.cpp
+    sharding_command_line.cpp
     status_command.cpp
+    strategy_commands.cpp
     terminal.cpp
     top_command.cpp
     top_view.cpp
     type_commands.cpp
     watch.cpp
   LINKS shoal_app shoal_command_text shoal_config shoal_control shoal_feed shoal_journal shoal_management
-        shoal_modules shoal_process shoal_transport_keys
+        shoal_modules shoal_process shoal_strategies shoal_transport_keys
 )
 target_link_libraries(shoal_command PRIVATE CLI11::CLI11 spdlog::spdlog)

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
+#include "cluster/sharding/policy.hpp"
 #include "host/config/duration.hpp"
 
 namespace shoal::command {
@@ -69,6 +70,18 @@ Result<std::chrono::milliseconds> read_interval(std::string_view text) {
   return std::chrono::milliseconds{static_cast<std::int64_t>(*seconds * 1'000)};
 }
 
+Result<std::chrono::milliseconds> read_pause(std::string_view text) {
+  SHOAL_TRY(duration, config::read_duration(text));
+  const auto pause_ms = static_cast<std::uint64_t>(duration.count());
+  if (pause_ms == 0 || pause_ms > sharding::pause_for_ms_max) return wrong(text, "a pause of 1ms to 168h");
+  return duration;
+}
+
+Result<std::uint64_t> read_number(std::string_view text) {
+  if (const auto number = number_of<std::uint64_t>(text)) return *number;
+  return wrong(text, "a whole number, such as 17");
+}
+
 Result<Format> read_format(std::string_view text) {
   if (text == "text") return Format::text;
   if (text == "json") return Format::json;
@@ -97,6 +110,13 @@ Result<std::optional<std::uint32_t>> read_type_setting(std::string_view text) {
   const auto count = number_of<std::uint32_t>(value);
   if (count && *count > 0) return count;
   return wrong(text, "a setting of a type: write active_entities_max=N, with N from 1 to 4294967295 or none");
+}
+
+std::string setting_json(std::string_view text) {
+  // A longer one is refused in any form, and may be nested too deeply to be written.
+  const bool is_json = text.size() <= sharding::choice_bytes_max && check_json(text);
+  const nlohmann::json value = is_json ? nlohmann::json::parse(text) : nlohmann::json(text);
+  return value.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
 Result<void> check_json(std::string_view text) {

@@ -21,6 +21,12 @@ Result<std::chrono::milliseconds> read_timeout(std::string_view text);
 // Seconds, whole or not, between two looks: 0.1 to 86,400.
 Result<std::chrono::milliseconds> read_interval(std::string_view text);
 
+// 1ms to 168h.
+Result<std::chrono::milliseconds> read_pause(std::string_view text);
+
+// Decimal digits alone.
+Result<std::uint64_t> read_number(std::string_view text);
+
 // text or json.
 Result<Format> read_format(std::string_view text);
 
@@ -32,6 +38,9 @@ Result<std::pair<std::string, std::string>> read_assignment(std::string_view tex
 
 // active_entities_max=N or active_entities_max=none, which is what of a type can be set.
 Result<std::optional<std::uint32_t>> read_type_setting(std::string_view text);
+
+// The value of a strategy's setting as JSON: the text itself where it is JSON, else as a string.
+std::string setting_json(std::string_view text);
 
 // Checks that a text is one JSON value.
 Result<void> check_json(std::string_view text);

@@ -1,5 +1,8 @@
 #include "host/command/client.hpp"
 
+#include <iostream>
+
+#include "host/command/report.hpp"
 #include "host/management/http_client.hpp"
 
 namespace shoal::command {
@@ -53,6 +56,21 @@ Result<nlohmann::ordered_json> call_host_for_json(const Client& client, const Ca
         "host " + name_of(client) + " answered with no JSON: is this the management port of a shoal host?");
   }
   return document;
+}
+
+bool has_status(const Result<nlohmann::ordered_json>& answer, unsigned status) {
+  return !answer && answer.error().message.ends_with("(HTTP " + std::to_string(status) + ")");
+}
+
+std::string body_of(const nlohmann::ordered_json& document) {
+  return document.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
+}
+
+int print_answer(const Client& client, const Result<nlohmann::ordered_json>& answer,
+                 const std::function<std::string(const nlohmann::ordered_json&)>& text_of) {
+  if (!answer) return fail(answer.error());
+  std::cout << (client.format == Format::json ? body_of(answer.value()) + "\n" : text_of(answer.value()));
+  return process::exit_ok;
 }
 
 }  // namespace shoal::command

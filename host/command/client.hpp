@@ -1,6 +1,7 @@
 #pragma once
 // Calls to a running host. [main]
 
+#include <functional>
 #include <nlohmann/json.hpp>
 #include <string>
 #include <string_view>
@@ -11,7 +12,7 @@
 namespace shoal::command {
 
 struct Call {
-  std::string_view method;  // "GET", "POST"
+  std::string_view method;  // "GET", "POST", "PUT", "DELETE"
   std::string target;
   std::string body;
 };
@@ -22,5 +23,15 @@ Result<std::string> call_host(const Client& client, const Call& call);
 
 // The same for answers that are JSON, with the members in the host's order.
 Result<nlohmann::ordered_json> call_host_for_json(const Client& client, const Call& call);
+
+// Whether the host has answered with a problem of that HTTP status.
+bool has_status(const Result<nlohmann::ordered_json>& answer, unsigned status);
+
+// A document as the body of a call. What is not UTF-8 becomes U+FFFD.
+std::string body_of(const nlohmann::ordered_json& document);
+
+// Prints the answer in the client's format, or reports its error. Gives the exit code.
+int print_answer(const Client& client, const Result<nlohmann::ordered_json>& answer,
+                 const std::function<std::string(const nlohmann::ordered_json&)>& text_of);
 
 }  // namespace shoal::command

@@ -4,6 +4,7 @@
 
 #include "host/command/client.hpp"
 #include "host/command/cluster_text.hpp"
+#include "host/command/json_table.hpp"
 #include "host/command/pages.hpp"
 #include "host/command/perform.hpp"
 #include "host/command/report.hpp"
@@ -55,11 +56,8 @@ int wait_until_healthy(const ClusterMembers& request) {
 }
 
 int change(const Client& client, const Call& call) {
-  const auto reply = call_host_for_json(client, call);
-  if (!reply) return fail(reply.error());
-  std::cout << (client.format == Format::json ? reply.value().dump() : reply.value().value("message", ""))
-            << '\n';
-  return process::exit_ok;
+  return print_answer(client, call_host_for_json(client, call),
+                      [](const Json& reply) { return cell_of(reply, "message") + "\n"; });
 }
 
 }  // namespace
@@ -70,9 +68,7 @@ int perform(const ClusterMembers& request, const Process&) {
 }
 
 int perform(const ClusterJoin& request, const Process&) {
-  return change(request.client,
-                {"POST", "/cluster/members",
-                 Json{{"address", request.address}}.dump(-1, ' ', false, Json::error_handler_t::replace)});
+  return change(request.client, {"POST", "/cluster/members", body_of({{"address", request.address}})});
 }
 
 int perform(const ClusterChange& request, const Process&) {
@@ -83,10 +79,7 @@ int perform(const ClusterChange& request, const Process&) {
 int perform(const ClusterExplain& request, const Process&) {
   const auto reply = call_host_for_json(
       request.client, {"GET", "/v1/cluster/explain/" + management::percent_encode(request.node), ""});
-  if (!reply) return fail(reply.error());
-  std::cout << (request.client.format == Format::json ? reply.value().dump() + "\n"
-                                                      : explanation_text(reply.value()));
-  return process::exit_ok;
+  return print_answer(request.client, reply, explanation_text);
 }
 
 int perform(const ClusterEvents& request, const Process&) {

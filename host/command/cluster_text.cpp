@@ -8,18 +8,6 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-const Json& member_of(const Json& object, const char* name) {
-  static const Json nothing;
-  const auto found = object.is_object() ? object.find(name) : object.end();
-  return found == object.end() ? nothing : *found;
-}
-
-const Json& list_of(const Json& object, const char* name) {
-  static const Json none = Json::array();
-  const Json& list = member_of(object, name);
-  return list.is_array() ? list : none;
-}
-
 bool is_false(const Json& object, const char* name) {
   const Json& value = member_of(object, name);
   return value.is_boolean() && !value.get<bool>();

@@ -2,13 +2,14 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <functional>
 #include <iostream>
 #include <memory>
 #include <utility>
 
 #include "host/command/arguments.hpp"
 #include "host/command/command_description.hpp"
+#include "host/command/command_options.hpp"
+#include "host/command/sharding_command_line.hpp"
 #include "host/config/names.hpp"
 #include "host/process/exit_code.hpp"
 #include "host/process/version.hpp"
@@ -24,20 +25,6 @@ std::string version_text() {
   const bool draft = (SHOAL_ABI & SHOAL_ABI_DRAFT_BIT) != 0;
   return std::string{"shoal "} + process::version + " (module ABI " + (draft ? "draft " : "") +
          std::to_string(SHOAL_ABI & ~SHOAL_ABI_DRAFT_BIT) + ")";
-}
-
-// An option whose value is read by `read` into `slot`; its error becomes a usage error.
-template <class T, class Read>
-CLI::Option* add_read(CLI::App& command, const std::string& name, T& slot, Read read,
-                      const std::string& doc) {
-  return command.add_option_function<std::string>(
-      name,
-      [&slot, read, name](const std::string& text) {
-        auto value = read(text);
-        if (!value) throw CLI::ValidationError(name, value.error().message);
-        slot = std::move(value).value();
-      },
-      doc);
 }
 
 CLI::Option* add_json(CLI::App& command, std::string& json) {
@@ -62,7 +49,7 @@ class CommandTree {
     add_entity_commands(root);
     add_dead_letters(root);
     add_type_commands(root);
-    add_shard_commands(root);
+    sharding_.add_to(root);
     add_module_commands(root);
     add_cluster_commands(root);
     add_key_commands(root);
@@ -87,50 +74,7 @@ class CommandTree {
  private:
   template <class T>
   CLI::App& leaf(CLI::App& parent, const std::string& name, const std::string& doc, T& request) {
-    CLI::App* command = parent.add_subcommand(name, doc);
-    command->callback([this, &request] { chosen_ = [&request] { return Request{request}; }; });
-    return *command;
-  }
-
-  static CLI::App& group(CLI::App& parent, const std::string& name, const std::string& doc) {
-    CLI::App* command = parent.add_subcommand(name, doc);
-    command->require_subcommand(1);
-    return *command;
-  }
-
-  static void add_format(CLI::App& command, Format& format) {
-    add_read(command, "--format", format, read_format,
-             "text for people, json for one JSON document on a line")
-        ->option_text("text|json");
-  }
-
-  static void add_client(CLI::App& command, Client& client) {
-    add_connection(command, client);
-    add_format(command, client.format);
-  }
-
-  static void add_connection(CLI::App& command, Client& client) {
-    command
-        .add_option_function<std::string>(
-            "--management",
-            [&client](const std::string& text) {
-              if (auto read = read_management(text, client); !read) {
-                throw CLI::ValidationError("--management", read.error().message);
-              }
-            },
-            "The host's management interface (default 127.0.0.1:8558)")
-        ->option_text("HOST:PORT");
-    add_read(command, "--timeout", client.timeout, read_timeout,
-             "How long to wait for the answer (default 5s)")
-        ->option_text("DURATION");
-  }
-
-  static void add_watch(CLI::App& command, Watch& watch) {
-    add_read(command, "--watch", watch, read_interval,
-             "Look again every so often (default 2 s) until SIGINT, SIGTERM or q; as the last option")
-        ->expected(0, 1)
-        ->default_str("2")
-        ->option_text("[SECONDS]");
+    return add_leaf(parent, name, doc, request, chosen_);
   }
 
   void add_top(CLI::App& root) {
@@ -211,18 +155,7 @@ class CommandTree {
         ->check(CLI::PositiveNumber)
         ->option_text("N");
     csv.add_option("--limit", feed_csv_.limit, "At most so many rows")->option_text("N");
-    csv.add_option_function<std::vector<std::string>>(
-           "--client",
-           [this](const std::vector<std::string>& texts) {
-             for (const std::string& text : texts) {
-               auto assignment = read_assignment(text);
-               if (!assignment) throw CLI::ValidationError("--client", assignment.error().message);
-               feed_csv_.client.insert_or_assign(assignment.value().first, assignment.value().second);
-             }
-           },
-           "A key of librdkafka; may be repeated")
-        ->allow_extra_args(false)
-        ->option_text("KEY=VALUE");
+    add_assignments(csv, "--client", feed_csv_.client, "A key of librdkafka; may be repeated");
   }
 
   void add_message_commands(CLI::App& root) {
@@ -305,14 +238,6 @@ class CommandTree {
         ->required()
         ->option_text("active_entities_max=N");
     add_client(set, type_set_.client);
-  }
-
-  void add_shard_commands(CLI::App& root) {
-    CLI::App& shard = group(root, "shard", "Look at shards");
-    CLI::App& list = leaf(shard, "list", "Show where each shard is, or why it does not run", shard_list_);
-    list.add_option("type", shard_list_.type, "The shards of this type alone");
-    add_client(list, shard_list_.client);
-    add_watch(list, shard_list_.watch);
   }
 
   void add_module_commands(CLI::App& root) {
@@ -448,7 +373,6 @@ class CommandTree {
   EntityUnpark entity_unpark_;
   DeadLetters dead_letters_;
   TypeSet type_set_;
-  ShardList shard_list_;
   ModuleCheck module_check_;
   ModuleLoad module_load_;
   ModuleList module_list_;
@@ -470,7 +394,8 @@ class CommandTree {
   Status status_;
   Top top_;
   Completion completion_;
-  std::function<Request()> chosen_;
+  Chosen chosen_;
+  ShardingCommands sharding_{chosen_};
 };
 
 }  // namespace

@@ -11,6 +11,18 @@ namespace {
 using Json = nlohmann::ordered_json;
 }  // namespace
 
+const Json& member_of(const Json& object, const char* name) {
+  static const Json nothing;
+  const auto found = object.is_object() ? object.find(name) : object.end();
+  return found == object.end() ? nothing : *found;
+}
+
+const Json& list_of(const Json& object, const char* name) {
+  static const Json none = Json::array();
+  const Json& list = member_of(object, name);
+  return list.is_array() ? list : none;
+}
+
 std::string cell_of(const Json& value) {
   if (value.is_string()) return printable(value.get<std::string>());
   if (value.is_null()) return "-";

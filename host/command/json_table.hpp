@@ -7,6 +7,11 @@
 
 namespace shoal::command {
 
+// Null where it is missing.
+const nlohmann::ordered_json& member_of(const nlohmann::ordered_json& object, const char* name);
+// Empty where it is no list.
+const nlohmann::ordered_json& list_of(const nlohmann::ordered_json& object, const char* name);
+
 // A value as one printable cell: texts without quotes, lists with commas, "-" for null and empty lists.
 std::string cell_of(const nlohmann::ordered_json& value);
 // The same for a member; "-" where it is missing.

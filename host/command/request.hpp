@@ -24,6 +24,14 @@ struct Client {
   Format format = Format::text;
 };
 
+// The same for what the coordinator answers. A host gives up on that one after 35 s, and then says whether a
+// change may have counted.
+struct CoordinatorClient : Client {
+  CoordinatorClient() { timeout = std::chrono::seconds(40); }
+};
+
+using Assignments = std::map<std::string, std::string>;  // KEY=VALUE
+
 // Look again and again, every so often; none: once.
 using Watch = std::optional<std::chrono::milliseconds>;
 
@@ -58,7 +66,7 @@ struct FeedCsv {
   std::string bootstrap_servers;
   std::optional<double> rate_per_second;
   std::optional<std::uint64_t> limit;
-  std::map<std::string, std::string> client;  // librdkafka's own keys
+  Assignments client;  // librdkafka's own keys
 };
 
 struct Ask {
@@ -130,6 +138,58 @@ struct ShardList {
   Client client;
   Watch watch;
   std::string type;  // empty: all
+};
+
+struct ShardExplain {
+  CoordinatorClient client;
+  std::string type;
+  std::string which;   // a shard's number, or an entity's id
+  bool is_id = false;  // also where it is a number
+};
+
+struct OneShard {
+  CoordinatorClient client;
+  std::string type;
+  std::uint64_t shard = 0;
+  std::string host;
+};
+
+struct ShardMove : OneShard {};
+struct ShardPin : OneShard {};  // without a host it removes the pin
+
+struct StrategyList {
+  CoordinatorClient client;
+  Watch watch;
+};
+
+struct StrategyPlan {
+  CoordinatorClient client;
+  std::string type;
+  std::string strategy;  // empty: the type's, or the only one of the module
+  Assignments settings;
+  std::uint64_t joining = 0;
+  std::vector<std::string> leaving;
+  std::filesystem::path module_file;  // empty: the coordinator runs the strategy
+  std::chrono::milliseconds module_timeout{1'000};
+  std::filesystem::path view_file;  // empty: the view is not kept
+};
+
+struct StrategyApply {
+  CoordinatorClient client;
+  std::uint64_t plan = 0;
+};
+
+struct StrategyUse {
+  CoordinatorClient client;
+  std::string type;
+  std::string strategy;
+  Assignments settings;
+};
+
+struct StrategyPause {
+  CoordinatorClient client;
+  std::string type;                                   // empty: all
+  std::optional<std::chrono::milliseconds> duration;  // none: the pause ends
 };
 
 struct ClusterMembers {
@@ -236,9 +296,10 @@ struct Completion {
 
 using Request =
     std::variant<Run, CheckConfig, PrintConfig, DevKafka, FeedCsv, Ask, Tell, EntityShow, EntityList,
-                 EntityHistory, EntityParked, EntityUnpark, DeadLetters, TypeSet, ShardList, ModuleCheck,
-                 ModuleLoad, ModuleList, Status, Top, Completion, ClusterMembers, ClusterJoin, ClusterChange,
-                 ClusterExplain, ClusterEvents, KeyGenerate, KeyAllow, KeyRevoke, KeyRotate, JournalList,
-                 JournalStat, JournalVerify, JournalDump, JournalCompact>;
+                 EntityHistory, EntityParked, EntityUnpark, DeadLetters, TypeSet, ShardList, ShardExplain,
+                 ShardMove, ShardPin, StrategyList, StrategyPlan, StrategyApply, StrategyUse, StrategyPause,
+                 ModuleCheck, ModuleLoad, ModuleList, Status, Top, Completion, ClusterMembers, ClusterJoin,
+                 ClusterChange, ClusterExplain, ClusterEvents, KeyGenerate, KeyAllow, KeyRevoke, KeyRotate,
+                 JournalList, JournalStat, JournalVerify, JournalDump, JournalCompact>;
 
 }  // namespace shoal::command

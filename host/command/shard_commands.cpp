@@ -1,11 +1,22 @@
+#include "host/command/arguments.hpp"
 #include "host/command/client.hpp"
 #include "host/command/perform.hpp"
 #include "host/command/shards_text.hpp"
+#include "host/command/strategy_text.hpp"
 #include "host/command/watch.hpp"
 #include "host/management/percent.hpp"
 #include "host/process/exit_code.hpp"
 
 namespace shoal::command {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+std::string shard_target(const std::string& type, std::uint64_t shard) {
+  return "/v1/shards/" + management::percent_encode(type) + "/" + std::to_string(shard);
+}
+
+}  // namespace
 
 int perform(const ShardList& request, const Process&) {
   const std::string target =
@@ -15,6 +26,33 @@ int perform(const ShardList& request, const Process&) {
     if (request.client.format == Format::json) return Look{document.dump() + "\n", process::exit_ok};
     return Look{shards_text(document), process::exit_ok, unanswered_text(document)};
   });
+}
+
+int perform(const ShardExplain& request, const Process&) {
+  const Result<std::uint64_t> number = read_number(request.which);
+  const bool is_shard = number && !request.is_id;
+  const std::string id = is_shard ? "" : management::percent_encode(request.which);
+  const std::string target =
+      is_shard ? shard_target(request.type, number.value())
+               : "/v1/entities/" + management::percent_encode(request.type) + "/" + id + "/shard";
+  Result<Json> answer = call_host_for_json(request.client, {"GET", target, ""});
+  if (is_shard && has_status(answer, 404))
+    answer.error().message += "\nif " + request.which + " is the id of an entity, add --id";
+  return print_answer(request.client, answer, [&](const Json& shard) { return shard_text(shard, id); });
+}
+
+int perform(const ShardMove& request, const Process&) {
+  const Call call{"POST", shard_target(request.type, request.shard) + "/move",
+                  body_of({{"host", request.host}})};
+  return print_answer(request.client, call_host_for_json(request.client, call), move_text);
+}
+
+int perform(const ShardPin& request, const Process&) {
+  const std::string target = shard_target(request.type, request.shard) + "/pin";
+  const Call call = request.host.empty() ? Call{"DELETE", target, ""}
+                                         : Call{"PUT", target, body_of({{"host", request.host}})};
+  return print_answer(request.client, call_host_for_json(request.client, call),
+                      [&](const Json& pins) { return pin_text(pins, request.shard); });
 }
 
 }  // namespace shoal::command

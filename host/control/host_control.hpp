@@ -114,7 +114,8 @@ class HostControl : public management::HostApi {
   std::vector<management::ReasonCount> count_reasons(CountsOfReasons lanes::LaneCounters::*counts) const;
 
   Options options_;
-  ShardDirectory shards_{{options_.config, options_.lanes, options_.types, options_.loading}};
+  ShardDirectory shards_{
+      {options_.config, options_.lanes, options_.types, options_.loading, options_.sharding}};
   ForeignTypes foreign_types_{shards_, *options_.lanes, *options_.types};
   const std::vector<std::string> sources_and_sinks_ = sources_and_sinks(*options_.config);
   MemberDifferences differences_{shards_};

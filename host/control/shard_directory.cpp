@@ -9,6 +9,8 @@
 #include "host/config/type_settings.hpp"
 #include "host/control/lane_gathering.hpp"
 #include "host/kafka/partitioner.hpp"
+#include "host/process/clock.hpp"
+#include "host/sharding/request_queue.hpp"
 #include "host/sources/cluster_type.hpp"
 #include "shoal/base/bytes.hpp"
 
@@ -33,6 +35,13 @@ management::ShardHome shown_home(const ShardingView& view, const sharding::HomeT
   if (cause < sharding::cause_names.size()) shown.cause = sharding::cause_names.at(cause);
   shown.reason = home.text;
   return shown;
+}
+
+Result<std::uint32_t> shard_with(const sharding::TypeShape& type, const std::string& id) {
+  const kafka::Partitioner* way = kafka::find_partitioner(type.partitioner);
+  if (way != nullptr) return way->partition_of(to_bytes(id), type.shards);
+  return error(ErrorCode::unavailable, "this host does not know partitioner " + type.partitioner +
+                                           " of type " + type.name + ": ask another host");
 }
 
 // In a cluster the phases are those of the view, and the lanes only count.
@@ -128,7 +137,15 @@ std::optional<management::ShardingStatus> ShardDirectory::status() const {
     status.shards_here[phase_names.at(phase)] = now->count(static_cast<sharding::Phase>(phase));
   for (std::size_t cause = 0; cause < now->moves.size(); ++cause)
     status.moves[sharding::cause_names.at(cause)] = now->moves.at(cause);
+  for (const auto& [key, count] : now->strategy_failures) {
+    const auto& [type, strategy, fault] = key;
+    status.strategy_failures.push_back(
+        {type, strategy, allocation_fault_names[static_cast<std::size_t>(fault)], count});
+  }
   for (const auto& [number, type] : now->table->types()) {
+    const sharding::Policy& policy = now->table->policy(number);
+    const bool is_paused = policy.paused_until_ms > static_cast<std::uint64_t>(process::unix_ms());
+    status.strategies.push_back({type.shape.name, policy.choice.strategy, is_paused});
     for (const sharding::Home& home : type.homes) {
       if (!home.owner.exists()) ++status.shards_homeless;
       if (home.owner.exists() && home.former.exists()) ++status.shards_moving;
@@ -155,8 +172,12 @@ Result<management::ShardTable> ShardDirectory::table(const std::string& type) {
     shown.troubles = now->troubles;
     for (const auto& [number, of] : now->table->types()) {
       if (!type.empty() && of.shape.name != type) continue;
+      const std::size_t first = shown.shards.size();
       for (std::uint32_t shard = 0; shard < of.homes.size(); ++shard)
         shown.shards.push_back(shown_home(*now, of, shard));
+      for (const auto& [key, host] : now->table->pins(number)) {
+        if (key.shard.value < of.homes.size()) shown.shards[first + key.shard.value].pin = host;
+      }
     }
   } else if (options_.config->cluster.is_on()) {
     return error(ErrorCode::unavailable, joins_later);
@@ -224,12 +245,8 @@ Result<std::optional<management::MemberName>> ShardDirectory::other_home(const s
   const sharding::HomeTable::Type* of = now ? sources::find_in_table(*now, type) : nullptr;
   if (of == nullptr) return why_not_in_table(type);
   SHOAL_TRYV(check_runs(type));
-  const kafka::Partitioner* way = kafka::find_partitioner(of->shape.partitioner);
-  if (way == nullptr) {
-    return error(ErrorCode::unavailable, "this host does not know partitioner " + of->shape.partitioner +
-                                             " of type " + type + ": ask another host");
-  }
-  const management::ShardHome home = shown_home(*now, *of, way->partition_of(to_bytes(id), of->shape.shards));
+  SHOAL_TRY(number, shard_with(of->shape, id));
+  const management::ShardHome home = shown_home(*now, *of, number);
   const std::string shard = "shard " + std::to_string(home.shard) + " of type " + type;
   if (!home.home) return error(ErrorCode::unavailable, shard + " has no home: " + home.reason);
   if (home.former) {
@@ -243,6 +260,31 @@ void ShardDirectory::call(const management::MemberName& member, management::Memb
                           std::chrono::milliseconds timeout,
                           management::Callback<management::MemberAnswer> done) {
   others_.load()->calls().call(member, std::move(request), timeout, std::move(done));
+}
+
+Result<std::optional<management::MemberName>> ShardDirectory::other_coordinator() {
+  const auto now = view();
+  if (!now) return error(ErrorCode::unavailable, joins_later);
+  if (now->coordinator == cluster::Uid{})
+    return error(ErrorCode::unavailable, "this host knows no coordinator yet: see /readyz");
+  if (now->coordinator == now->self) return std::optional<management::MemberName>();
+  const management::MemberName name = name_in(*now, now->coordinator);
+  const ShardingView::Member* member = now->find(now->coordinator);
+  if (member != nullptr && member->presence == sharding::Presence::reachable) return std::optional(name);
+  return error(ErrorCode::unavailable, "the coordinator, " + name.name +
+                                           ", is unreachable or has left, and no other has taken over yet: "
+                                           "try again, or see 'shoal cluster members'");
+}
+
+Result<std::uint32_t> ShardDirectory::shard_of(const std::string& type, const std::string& id) {
+  const auto now = view();
+  const sharding::HomeTable::Type* of = now ? sources::find_in_table(*now, type) : nullptr;
+  if (of == nullptr) return why_not_in_table(type);
+  return shard_with(of->shape, id);
+}
+
+void ShardDirectory::request(sharding::Request request, management::Callback<sharding::Reply> done) {
+  options_.sharding->requests().add(std::move(request), std::move(done));
 }
 
 }  // namespace shoal::control

@@ -13,19 +13,21 @@
 #include "host/control/module_loading.hpp"
 #include "host/control/other_members.hpp"
 #include "host/lanes/lane_group.hpp"
-#include "host/management/shards_api.hpp"
+#include "host/management/coordinator_api.hpp"
+#include "host/sharding/sharding_thread.hpp"
 
 namespace shoal::control {
 
 inline constexpr const char* joins_later = "this host joins its cluster when its modules are loaded";
 
-class ShardDirectory : public management::ShardsApi {
+class ShardDirectory : public management::ShardsApi, public management::CoordinatorApi {
  public:
   struct Options {
     const config::Config* config = nullptr;
     lanes::LaneGroup* lanes = nullptr;
     const lanes::TypeDirectory* types = nullptr;
     const ModuleLoading* loading = nullptr;
+    const host_sharding::ShardingThread* sharding = nullptr;  // null: the host runs alone
   };
 
   explicit ShardDirectory(Options options) : options_(options) {}
@@ -51,6 +53,11 @@ class ShardDirectory : public management::ShardsApi {
                                                            const std::string& id) override;
   void call(const management::MemberName& member, management::MemberRequest request,
             std::chrono::milliseconds timeout, management::Callback<management::MemberAnswer> done) override;
+  management::CoordinatorApi* coordinator() override { return options_.sharding == nullptr ? nullptr : this; }
+
+  Result<std::optional<management::MemberName>> other_coordinator() override;
+  Result<std::uint32_t> shard_of(const std::string& type, const std::string& id) override;
+  void request(sharding::Request request, management::Callback<sharding::Reply> done) override;
 
  private:
   // All where `type` is empty.

@@ -9,8 +9,12 @@ find_path(MOODYCAMEL_INCLUDE_DIR concurrentqueue.h
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS openapi.json)
 file(READ openapi.json OPENAPI_PAGE)
 # No compiler has to take a literal of more than 65,536 bytes.
-string(SUBSTRING "${OPENAPI_PAGE}" 0 60000 OPENAPI_HEAD)
-string(SUBSTRING "${OPENAPI_PAGE}" 60000 -1 OPENAPI_TAIL)
+string(LENGTH "${OPENAPI_PAGE}" openapi_bytes)
+set(OPENAPI_PIECES "")
+foreach(begin RANGE 0 ${openapi_bytes} 60000)
+  string(SUBSTRING "${OPENAPI_PAGE}" ${begin} 60000 piece)
+  string(APPEND OPENAPI_PIECES " + R\"openapi(${piece})openapi\"")
+endforeach()
 configure_file(openapi.cpp.in openapi.cpp @ONLY)
 # A unit that included it would name its build folder, and ccache would not find it again for another.
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
@@ -21,6 +25,8 @@ shoal_library(shoal_management_routes
     body_codec.cpp
     cluster_json.cpp
     cluster_routes.cpp
+    coordinator_json.cpp
+    coordinator_requests.cpp
     dead_letters.cpp
     history.cpp
     json_text.cpp

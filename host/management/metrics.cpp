@@ -216,6 +216,21 @@ const Metric<ReasonCount> move_metrics[] = {
      read<&ReasonCount::count>},
 };
 
+const Metric<TypeStrategy> strategy_metrics[] = {
+    {"shoal_sharding_strategy_info", gauge, "Always 1: the label names the type's strategy.",
+     [](const TypeStrategy&) { return MetricValue(1); }},
+};
+
+const Metric<TypeStrategy> pause_metrics[] = {
+    {"shoal_sharding_paused", gauge, "Whether moves for balance are paused: 1 or 0.",
+     read<&TypeStrategy::is_paused>},
+};
+
+const Metric<DroppedAnswers> strategy_failure_metrics[] = {
+    {"shoal_sharding_strategy_failures_total", counter,
+     "Answers of a strategy that this host has dropped as the coordinator.", read<&DroppedAnswers::count>},
+};
+
 const Metric<ShardingStatus> sharding_metrics[] = {
     {"shoal_sharding_homeless_shards", gauge, "Shards of the cluster without a home.",
      read<&ShardingStatus::shards_homeless>},
@@ -364,6 +379,17 @@ void add_sharding(MetricsText& text, const std::optional<ShardingStatus>& shardi
                      return MetricLabels{{"cause", one.reason}};
                    }));
   add<ShardingStatus>(text, sharding_metrics, whole);
+  if (!sharding) return;
+  add<TypeStrategy>(text, strategy_metrics, labelled(sharding->strategies, [](const TypeStrategy& one) {
+                      return MetricLabels{{"type", one.type}, {"strategy", one.strategy}};
+                    }));
+  add<TypeStrategy>(text, pause_metrics, labelled(sharding->strategies, [](const TypeStrategy& one) {
+                      return MetricLabels{{"type", one.type}};
+                    }));
+  add<DroppedAnswers>(
+      text, strategy_failure_metrics, labelled(sharding->strategy_failures, [](const DroppedAnswers& one) {
+        return MetricLabels{{"type", one.type}, {"strategy", one.strategy}, {"fault", one.fault}};
+      }));
 }
 
 // Modules may give one name to a counter and to a gauge: only their numbers are served then, without a type.

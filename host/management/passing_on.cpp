@@ -6,7 +6,9 @@
 #include <utility>
 #include <vector>
 
+#include "host/management/coordinator_json.hpp"
 #include "host/management/json_text.hpp"
+#include "host/management/member_wire.hpp"
 #include "host/management/percent.hpp"
 #include "host/management/problem.hpp"
 
@@ -18,8 +20,8 @@ constexpr std::chrono::milliseconds passing_margin{5'000};
 
 // The response to HEAD says how long that to GET is.
 MemberRequest passed_request(const Request& request) {
-  if (request.method == "POST") return {request.method, request.target, request.body};
-  return {"GET", request.target};
+  if (request.method == "GET" || request.method == "HEAD") return {"GET", request.target};
+  return {request.method, request.target, request.body};
 }
 
 Response passed_response(const MemberAnswer& given) {
@@ -145,14 +147,81 @@ Handling try_at_home(ShardsApi& shards, const RouteCall& call, std::chrono::mill
   return wait_for(timeout + passing_margin);
 }
 
-}  // namespace
-
-Handling at_home(ShardsApi& shards, const RouteCall& call, std::chrono::milliseconds timeout,
-                 const std::function<void()>& ask_here) {
-  Handling handling = try_at_home(shards, call, timeout, ask_here);
+Handling patient(ShardsApi& shards, Handling handling) {
   if (const auto members = shards.members(); members && !members.value().empty())
     handling.patience = move_patience;
   return handling;
+}
+
+// Why a request to the coordinator has no reply.
+struct NoReply {
+  Response response(const Error& why) const {
+    if (!is_change || (why.code != ErrorCode::deadline && why.code != ErrorCode::unreachable))
+      return problem(why, target);
+    // The coordinator's own text may say so already.
+    const bool is_said = why.message.find("may count") != std::string::npos;
+    constexpr const char* doubt =
+        "; the change may count all the same: see 'shoal strategy list' and 'shoal shard list'";
+    return problem(504, "in_doubt", why.message + (is_said ? "" : doubt), target);
+  }
+
+  std::string target;
+  bool is_change = false;
+};
+
+Handling try_at_coordinator(ShardsApi& shards, const RouteCall& call, ReadRequest read,
+                            std::chrono::milliseconds timeout) {
+  CoordinatorApi& host = *shards.coordinator();
+  Result<sharding::Request> request = read(call, host);
+  if (!request) return call.refuse(request.error());
+  Result<std::optional<MemberName>> found = std::optional<MemberName>();
+  if (call.asker == Asker::client) found = host.other_coordinator();
+  if (!found) return call.refuse(found.error());
+  const NoReply no_reply{call.request.target, is_change(request.value())};
+  if (const std::optional<MemberName>& other = found.value()) {
+    const auto done = [deliver = call.deliver, name = other->text(), no_reply](Result<MemberAnswer> given) {
+      deliver([given = std::move(given), name, no_reply] {
+        if (given) return passed_response(given.value());
+        return no_reply.response(
+            error(given.error().code, "the coordinator is " + name + ", and " + given.error().message));
+      });
+    };
+    shards.call(*other, passed_request(call.request), timeout, done);
+  } else {
+    const auto done = [deliver = call.deliver, no_reply](Result<sharding::Reply> reply) {
+      deliver([reply = std::move(reply), no_reply] {
+        return reply ? json_response(200, reply_json(reply.value())) : no_reply.response(reply.error());
+      });
+    };
+    host.request(std::move(request).value(), done);
+  }
+  return wait_for(timeout + passing_margin);
+}
+
+}  // namespace
+
+Handling at_coordinator(ShardsApi& shards, const RouteCall& call, ReadRequest read,
+                        std::chrono::milliseconds timeout) {
+  if (const auto none = query_value(call.target.query, ""); !none) return call.refuse(none.error());
+  if (shards.coordinator() == nullptr) {
+    return call.refuse(error(ErrorCode::refused,
+                             "this host runs alone, so it has all shards and no strategy places them: "
+                             "start it with --seed HOST:PORT, or set cluster.seeds, to have a cluster"));
+  }
+  // Also on the coordinator, so that a request that works today still works when another host is.
+  if (call.request.body.size() > member_field_bytes_max) {
+    return answer(problem(413, "too_large",
+                          "the coordinator takes no body of more than " +
+                              std::to_string(member_field_bytes_max) + " bytes: write it without blanks",
+                          call.request.target));
+  }
+  if (!call.deliver) return call.no_room();
+  return patient(shards, try_at_coordinator(shards, call, read, timeout));
+}
+
+Handling at_home(ShardsApi& shards, const RouteCall& call, std::chrono::milliseconds timeout,
+                 const std::function<void()>& ask_here) {
+  return patient(shards, try_at_home(shards, call, timeout, ask_here));
 }
 
 std::shared_ptr<Merger> list_merger(std::string list, std::size_t limit) {

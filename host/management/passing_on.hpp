@@ -1,6 +1,6 @@
 #pragma once
-// Passing on: a request that this host cannot answer alone goes to the home of its entity, or to all members.
-// Each of them answers it for itself.
+// Passing on: a request that this host cannot answer alone goes to the home of its entity, to the
+// coordinator, or to all members. Each of them answers it for itself.
 
 #include <chrono>
 #include <cstddef>
@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 
+#include "host/management/coordinator_requests.hpp"
 #include "host/management/json.hpp"
 #include "host/management/route_call.hpp"
 
@@ -21,6 +22,11 @@ inline constexpr std::chrono::milliseconds move_patience{5'000};
 // cluster the handling has `move_patience`.
 Handling at_home(ShardsApi& shards, const RouteCall& call, std::chrono::milliseconds timeout,
                  const std::function<void()>& ask_here);
+
+// The coordinator's response is this host's, with `move_patience`. A change that may have counted is answered
+// with 504, so that nobody repeats it.
+Handling at_coordinator(ShardsApi& shards, const RouteCall& call, ReadRequest read,
+                        std::chrono::milliseconds timeout);
 
 // Makes one document of those of the members. [management]
 class Merger {

@@ -5,21 +5,10 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "host/management/json_text.hpp"
-
 namespace shoal::management {
 namespace {
 
 constexpr std::uint32_t ask_timeout_ms_max = 86'400'000;
-
-Result<std::string> read_text(const JsonMember& member) {
-  const auto value = nlohmann::json::parse(member.value);
-  if (!value.is_string() || value.get_ref<const std::string&>().empty()) {
-    return error(ErrorCode::invalid_argument,
-                 "the member \"" + member.name + "\" is a string that is not empty");
-  }
-  return value.get<std::string>();
-}
 
 Result<std::uint32_t> read_timeout(const JsonMember& member) {
   const auto value = nlohmann::json::parse(member.value);
@@ -39,12 +28,22 @@ Result<std::string> read_receipt(const JsonMember& member) {
   return error(ErrorCode::invalid_argument, "receipt is none, accepted, processed or persisted");
 }
 
+}  // namespace
+
+Result<std::string> read_text(const JsonMember& member) {
+  const auto value = nlohmann::json::parse(member.value);
+  if (!value.is_string() || value.get_ref<const std::string&>().empty()) {
+    return error(ErrorCode::invalid_argument,
+                 "the member \"" + member.name + "\" is a string that is not empty");
+  }
+  return value.get<std::string>();
+}
+
 Error unknown_member(const std::string& name, std::string_view known) {
   return error(ErrorCode::invalid_argument,
                "the member \"" + name + "\" is unknown; the object takes " + std::string(known));
 }
 
-// Of an object with one text.
 Result<std::string> read_single(std::string_view body, const std::string& name,
                                 const std::string& next_step) {
   SHOAL_TRY(members, json_members(body));
@@ -57,8 +56,6 @@ Result<std::string> read_single(std::string_view body, const std::string& name,
   if (!text.empty()) return text;
   return error(ErrorCode::invalid_argument, "the member \"" + name + "\" is missing: " + next_step);
 }
-
-}  // namespace
 
 Result<EntityMessage> read_message(std::string_view body, MessageKind kind) {
   SHOAL_TRY(members, json_members(body));

@@ -1,12 +1,20 @@
 #pragma once
-// Reads the bodies of POST requests. Pure.
+// Reads the bodies of POST and PUT requests. Pure.
 
 #include <string>
 #include <string_view>
 
 #include "host/management/host_api.hpp"
+#include "host/management/json_text.hpp"
 
 namespace shoal::management {
+
+// Of a member that is a text, and not empty.
+Result<std::string> read_text(const JsonMember& member);
+// `known` names the members that the object takes.
+Error unknown_member(const std::string& name, std::string_view known);
+// Of an object with one such text.
+Result<std::string> read_single(std::string_view body, const std::string& name, const std::string& next_step);
 
 enum class MessageKind { ask, tell };
 

@@ -1,10 +1,33 @@
 #include "host/management/route_call.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "host/management/problem.hpp"
 
 namespace shoal::management {
+
+Target split_target(std::string_view text) {
+  Target target;
+  const std::size_t question = text.find('?');
+  if (question != std::string_view::npos) target.query = text.substr(question + 1);
+  std::string_view path = text.substr(1, question == std::string_view::npos ? question : question - 1);
+  for (;;) {
+    const std::size_t slash = path.find('/');
+    target.segments.push_back(path.substr(0, slash));
+    if (slash == std::string_view::npos) return target;
+    path.remove_prefix(slash + 1);
+  }
+}
+
+bool is_type_name(std::string_view name) {
+  constexpr std::size_t type_name_bytes_max = 64;
+  if (name.empty() || name.size() > type_name_bytes_max || name[0] < 'a' || name[0] > 'z') return false;
+  return std::all_of(name.begin(), name.end(), [](char symbol) {
+    return (symbol >= 'a' && symbol <= 'z') || (symbol >= '0' && symbol <= '9') || symbol == '_' ||
+           symbol == '-';
+  });
+}
 
 Handling RouteCall::refuse(const Error& cause) const { return answer(problem(cause, request.target)); }
 

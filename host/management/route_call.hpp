@@ -16,6 +16,11 @@ struct Target {
   std::string_view query;
 };
 
+// Requires: `text` starts with a slash.
+Target split_target(std::string_view text);
+
+bool is_type_name(std::string_view name);
+
 // A request on its way through its handler. Views live as long as the request.
 struct RouteCall {
   const Request& request;

@@ -28,24 +28,9 @@
 namespace shoal::management {
 namespace {
 
-constexpr std::size_t type_name_bytes_max = 64;
 constexpr std::size_t list_limit_default = 100;
 constexpr std::size_t list_limit_max = 10'000;
 constexpr std::uint32_t ask_timeout_ms_default = 5'000;
-
-// Requires: `text` starts with a slash.
-Target split_target(std::string_view text) {
-  Target target;
-  const std::size_t question = text.find('?');
-  if (question != std::string_view::npos) target.query = text.substr(question + 1);
-  std::string_view path = text.substr(1, question == std::string_view::npos ? question : question - 1);
-  for (;;) {
-    const std::size_t slash = path.find('/');
-    target.segments.push_back(path.substr(0, slash));
-    if (slash == std::string_view::npos) return target;
-    path.remove_prefix(slash + 1);
-  }
-}
 
 // The absolute form (`GET http://host/path`) names the host itself; this is the request in origin form.
 Request in_origin_form(const Request& request) {
@@ -69,14 +54,6 @@ Result<std::size_t> read_limit(std::string_view query) {
                  "limit is a whole number from 1 to " + std::to_string(list_limit_max));
   }
   return limit;
-}
-
-bool is_type_name(std::string_view name) {
-  if (name.empty() || name.size() > type_name_bytes_max || name[0] < 'a' || name[0] > 'z') return false;
-  return std::all_of(name.begin(), name.end(), [](char symbol) {
-    return (symbol >= 'a' && symbol <= 'z') || (symbol >= '0' && symbol <= '9') || symbol == '_' ||
-           symbol == '-';
-  });
 }
 
 Response reply_response(const Result<Reply>& result, const std::string& target) {
@@ -155,9 +132,10 @@ Handling Routes::handle(const Request& plain, Asker asker, const Deliver& delive
   const bool is_of_types =
       second == "shards" ||
       (segments[0] == "v1" && (second == "entities" || second == "parked" || second == "types"));
-  if (asker == Asker::member && !is_of_types && plain.target != "/v1/status") {
-    return call.refuse(
-        error(ErrorCode::refused, "a member may ask for entities, types, shards and the status only"));
+  const bool is_of_strategies = second == "strategies" || second == "plans";
+  if (asker == Asker::member && !is_of_types && !is_of_strategies && plain.target != "/v1/status") {
+    return call.refuse(error(ErrorCode::refused,
+                             "a member may ask for entities, types, shards, strategies and the status only"));
   }
   if (is_of_types && segments.size() >= 3) {
     const std::optional<std::string> type = percent_decode(segments[2]);
@@ -210,8 +188,16 @@ std::vector<std::pair<std::string_view, Routes::Route::Handler>> Routes::Route::
   return all;
 }
 
+template <auto read>
+Handling Routes::coordinate(const Call& call) {
+  return at_coordinator(host_.shards(), call, read, options_.answer_timeout);
+}
+
 std::span<const Routes::Route> Routes::table() {
-  static const std::array<Route, 25> routes{{
+  namespace asks = coordinator_requests;
+  constexpr Route::Handler pins = &Routes::coordinate<asks::pins>;
+  constexpr Route::Handler pin = &Routes::coordinate<asks::pin>;
+  static const std::array<Route, 36> routes{{
       {{"livez"}, &Routes::livez, nullptr},
       {{"readyz"}, &Routes::readyz, nullptr},
       {{"metrics"}, &Routes::metrics, nullptr},
@@ -225,10 +211,21 @@ std::span<const Routes::Route> Routes::table() {
       {{"v1", "entities", "{type}", "{id}", "ask"}, nullptr, &Routes::ask_or_tell},
       {{"v1", "entities", "{type}", "{id}", "tell"}, nullptr, &Routes::ask_or_tell},
       {{"v1", "entities", "{type}", "{id}", "unpark"}, nullptr, &Routes::unpark_entity},
+      {{"v1", "entities", "{type}", "{id}", "shard"}, &Routes::coordinate<asks::shard_of_entity>, nullptr},
       {{"v1", "parked", "{type}"}, &Routes::list_parked, nullptr},
       {{"v1", "types", "{type}"}, &Routes::type_messages, &Routes::change_type},
       {{"v1", "shards"}, &Routes::shards, nullptr},
       {{"v1", "shards", "{type}"}, &Routes::shards, nullptr},
+      {{"v1", "shards", "{type}", "pins"}, pins, nullptr, pins},
+      {{"v1", "shards", "{type}", "{shard}"}, &Routes::coordinate<asks::shard>, nullptr},
+      {{"v1", "shards", "{type}", "{shard}", "pin"}, nullptr, nullptr, pin, pin},
+      {{"v1", "shards", "{type}", "{shard}", "move"}, nullptr, &Routes::coordinate<asks::move>},
+      {{"v1", "strategies"}, &Routes::coordinate<asks::list>, nullptr},
+      {{"v1", "strategies", "pause"}, nullptr, &Routes::coordinate<asks::pause>},
+      {{"v1", "strategies", "resume"}, nullptr, &Routes::coordinate<asks::resume>},
+      {{"v1", "plans"}, nullptr, &Routes::coordinate<asks::plan>},
+      {{"v1", "plans", "{number}", "apply"}, nullptr, &Routes::coordinate<asks::apply>},
+      {{"v1", "plans", "{number}", "answer"}, nullptr, &Routes::coordinate<asks::trial>},
       {{"cluster", "shards"}, &Routes::akka_shard_types, nullptr},
       {{"cluster", "shards", "{type}"}, &Routes::akka_shards, nullptr},
       {{"v1", "cluster"}, &Routes::cluster, nullptr},

@@ -68,7 +68,7 @@ class Routes {
   // with 503.
   Handling handle(const Request& request, const Deliver& deliver);
 
-  // The same for what another member has passed on: of entities, types and shards only.
+  // The same for what another member has passed on: of entities, types, shards and strategies only.
   Handling handle(const MemberRequest& request, const Deliver& deliver);
 
   // Method and path of every route, a variable segment in braces: "GET /v1/entities/{type}". HEAD goes where
@@ -97,6 +97,9 @@ class Routes {
   Handling unpark_entity(const Call& call);
   Handling change_type(const Call& call);
   Handling dead_letters(const Call& call);
+  // `read` is one of coordinator_requests.hpp.
+  template <auto read>
+  Handling coordinate(const Call& call);
 
   // shard_routes.cpp
   Handling shards(const Call& call);

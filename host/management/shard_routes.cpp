@@ -85,7 +85,8 @@ class ShardsMerger : public Merger {
             {"since_ms", since_ms == 0 ? Json(nullptr) : Json(since_ms)},
             {"entities", is_counted ? Json(state.entities) : Json(nullptr)},
             {"cause", text_or_null(shard.cause)},
-            {"reason", text_or_null(shard.reason)}};
+            {"reason", text_or_null(shard.reason)},
+            {"pin", text_or_null(shard.pin)}};
   }
 
   ShardTable table_;

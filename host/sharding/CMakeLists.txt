@@ -3,6 +3,7 @@ shoal_library(shoal_host_sharding
     coordinator_log.cpp downed_hosts.cpp
     local_shards.cpp
     offered_types.cpp
+    request_queue.cpp
     shard_keeper.cpp
     sharding_thread.cpp
     sharding_view.cpp

@@ -83,6 +83,7 @@ void ShardKeeper::step(sharding::Now now) {
     sharding_.step(now, outputs_);
     for (const sharding::Send& each : outputs_.sends) send(each);
     strategies_.carry_out(outputs_);
+    for (sharding::Replied& each : outputs_.replies) replies_.push_back(std::move(each));
     part(now.ms);
     tell_homes();
   } while (carry_out(now.ms));

@@ -70,6 +70,11 @@ class ShardKeeper {
   }
   // Every shard closes where it is, and none opens any more.
   void close_all() { sharding_.region().close_all(); }
+  // As that of `sharding::Sharding`. After a step, `view` has what the replies have changed.
+  void request(sharding::RequestId id, sharding::Request request) {
+    sharding_.request(id, std::move(request));
+  }
+  std::vector<sharding::Replied> take_replies() { return std::exchange(replies_, {}); }
 
   void step(sharding::Now now);
   std::int64_t wakeup_ms() const;
@@ -103,6 +108,7 @@ class ShardKeeper {
   Options options_;
   sharding::Sharding sharding_;
   sharding::Outputs outputs_;
+  std::vector<sharding::Replied> replies_;
   OfferedTypes types_;
   LocalShards shards_;
   std::optional<CoordinatorLog> log_;

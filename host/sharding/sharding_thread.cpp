@@ -12,6 +12,7 @@
 #include "host/node/cluster_options.hpp"
 #include "host/process/clock.hpp"
 #include "host/sharding/conversion.hpp"
+#include "host/sharding/request_queue.hpp"
 #include "host/sharding/shard_keeper.hpp"
 
 namespace shoal::host_sharding {
@@ -75,7 +76,7 @@ void ShardingThread::Alarm::wait(std::int64_t at_most_ms) {
   has_rung = false;
 }
 
-ShardingThread::ShardingThread() {
+ShardingThread::ShardingThread() : requests_(std::make_unique<RequestQueue>(waker())) {
   auto first = std::make_shared<ShardingView>();
   first->troubles.emplace_back("this host gets the table of homes when it has joined its cluster");
   view_ = std::move(first);
@@ -157,6 +158,7 @@ void ShardingThread::stop() {
   is_stopping_ = true;
   alarm_->ring();
   if (thread_.joinable()) thread_.join();
+  requests_->close();
 }
 
 std::shared_ptr<const ShardingView> ShardingThread::view() const {
@@ -172,6 +174,7 @@ void ShardingThread::run() {
     take_members(now_ms);
     take_file_strategies();
     take_messages(now_ms);
+    for (auto& [id, request] : requests_->take()) keeper_->request(id, std::move(request));
     if (may_report_) keeper_->release_reports();
     if (closes_all_) keeper_->close_all();
     keeper_->step({now_ms, static_cast<std::uint64_t>(process::unix_ms())});
@@ -179,6 +182,7 @@ void ShardingThread::run() {
       const std::lock_guard lock(mutex_);
       view_ = keeper_->view();
     }
+    requests_->answer(keeper_->take_replies());
     if (keeper_->may_leave() && !std::exchange(has_let_go, true)) node_->leave();
     alarm_->wait(keeper_->wakeup_ms() - process::steady_ms());
   }

@@ -35,6 +35,7 @@ class Strategies;
 
 namespace shoal::host_sharding {
 
+class RequestQueue;
 class ShardKeeper;
 
 class ShardingThread {
@@ -73,6 +74,8 @@ class ShardingThread {
   // The lanes get no more orders and no more homes. They get messages as long as the node lives. [control]
   void stop();
 
+  // For the coordinator. `stop` answers those that are left. [any-thread]
+  RequestQueue& requests() const { return *requests_; }
   // Never null. [any-thread]
   std::shared_ptr<const ShardingView> view() const;
 
@@ -92,6 +95,7 @@ class ShardingThread {
   void take_messages(std::int64_t now_ms);
 
   const std::shared_ptr<Alarm> alarm_ = std::make_shared<Alarm>();
+  const std::unique_ptr<RequestQueue> requests_;
   node::ClusterNode* node_ = nullptr;
   std::unique_ptr<ShardKeeper> keeper_;
   std::atomic<bool> may_report_{false};

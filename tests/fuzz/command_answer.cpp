@@ -6,6 +6,7 @@
 #include "host/command/json_line.hpp"
 #include "host/command/shards_text.hpp"
 #include "host/command/status_text.hpp"
+#include "host/command/strategy_text.hpp"
 #include "target.hpp"
 
 namespace shoal::fuzz {
@@ -24,6 +25,10 @@ void run(std::string_view input) {
   require(steers_no_terminal(command::modules_text(document)), "no list of modules can");
   require(steers_no_terminal(command::shards_text(document) + command::list_note(document)),
           "no list of shards can");
+  require(steers_no_terminal(command::strategies_text(document) + command::pauses_text(document, "") +
+                             command::plan_text(document) + command::shard_text(document, "") +
+                             command::move_text(document) + command::pin_text(document, 1)),
+          "nothing of the coordinator can");
   const std::string line = command::on_one_line(input);
   require(line.find('\n') == std::string::npos, "one line is one line");
   require(nlohmann::ordered_json::parse(line, nullptr, false) == document, "and says the same");

@@ -8,7 +8,7 @@ namespace shoal::fuzz {
 
 void run(std::string_view input) {
   using namespace std::chrono_literals;
-  switch (take_byte(input) % 6) {
+  switch (take_byte(input) % 9) {
     case 0: {
       command::Client client;
       if (command::read_management(input, client)) require(!client.host.empty(), "a host has a name");
@@ -33,6 +33,19 @@ void run(std::string_view input) {
       if (pair) require(pair.value().first + "=" + pair.value().second == input, "nothing gets lost");
       return;
     }
+    case 6: {
+      const auto pause = command::read_pause(input);
+      if (pause) require(pause.value() >= 1ms && pause.value() <= 168h, "a pause has its range");
+      return;
+    }
+    case 7: {
+      const auto number = command::read_number(input);
+      if (number) require(input.ends_with(std::to_string(number.value())), "a number is its digits");
+      return;
+    }
+    case 8:
+      require(is_json(command::setting_json(input)), "every setting becomes JSON");
+      return;
     default:
       if (command::check_json(input)) require(!input.empty(), "nothing is no JSON");
   }

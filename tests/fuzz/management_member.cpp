@@ -7,6 +7,7 @@
 #include "host/management/routes.hpp"
 #include "host/management/type_messages.hpp"
 #include "target.hpp"
+#include "tests/unit/host/management/fake_coordinator.hpp"
 #include "tests/unit/host/management/fake_host.hpp"
 
 namespace shoal::fuzz {
@@ -17,6 +18,9 @@ using namespace management;
 void serve(const MemberRequest& request) {
   FakeHost host;
   host.fake_shards.add_member("a", MemberAnswer{});
+  FakeCoordinator coordinator;
+  coordinator.other = std::optional(host.fake_shards.member_list[0]);
+  host.fake_shards.coordinator_api = &coordinator;
   Routes routes(host, {});
   int delivered = 0;
   const Handling handling = routes.handle(request, [&](const std::function<Response()>& make) {

@@ -6,6 +6,7 @@
 #include "host/management/routes.hpp"
 #include "shoal/abi/entity.h"
 #include "target.hpp"
+#include "tests/unit/host/management/fake_coordinator.hpp"
 #include "tests/unit/host/management/fake_host.hpp"
 
 namespace shoal::fuzz {
@@ -57,11 +58,22 @@ void check_asked(const management::FakeHost& host) {
   }
 }
 
+void check_asked(const sharding::Request& request) {
+  if (const auto* plan = std::get_if<sharding::PlanRequest>(&request)) {
+    for (const sharding::Setting& setting : plan->settings)
+      require(is_json(setting.value), "a setting is JSON");
+  }
+  if (const auto* pause = std::get_if<sharding::PauseRequest>(&request))
+    require(pause->for_ms <= sharding::pause_for_ms_max, "a pause ends");
+}
+
 }  // namespace
 
 void run(std::string_view input) {
   management::FakeHost host;
   host.list_result = std::vector<std::string>{"plain", std::string("\0\xff%", 3)};
+  management::FakeCoordinator coordinator;
+  host.fake_shards.coordinator_api = &coordinator;
   management::Routes routes(host, {});
   const Request request = read_request(input);
   int delivered = 0;
@@ -72,6 +84,7 @@ void run(std::string_view input) {
   require(delivered == (handling.response ? 0 : 1), "a request is answered once");
   if (handling.response) check(*handling.response);
   check_asked(host);
+  for (const sharding::Request& asked : coordinator.asked) check_asked(asked);
   check(management::deadline_response(request.target));
 }
 

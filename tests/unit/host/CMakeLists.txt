@@ -46,6 +46,7 @@ shoal_test(unit_host LABEL unit
     process/logging_test.cpp
     process/process_status_test.cpp
     process/stop_guard_test.cpp
+    sharding/request_queue_test.cpp
     sharding/shard_keeper_test.cpp
     sources/module_offsets_test.cpp
     strategies/strategy_pool_test.cpp

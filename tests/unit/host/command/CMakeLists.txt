@@ -8,13 +8,15 @@ shoal_test(test_unit_host_command LABEL unit
     json_line_test.cpp
     json_log_test.cpp
     status_text_test.cpp
+    strategy_commands_test.cpp
     text_table_test.cpp
     top_view_test.cpp
     usage_test.cpp
   LINKS shoal_command shoal_management nlohmann_json::nlohmann_json
 )
-target_compile_definitions(test_unit_host_command PRIVATE SHOAL_BINARY="$<TARGET_FILE:shoal>")
-add_dependencies(test_unit_host_command shoal)
+target_compile_definitions(test_unit_host_command PRIVATE SHOAL_BINARY="$<TARGET_FILE:shoal>"
+                           SHOAL_MISBEHAVING_MODULE="$<TARGET_FILE:test_module_misbehaving>")
+add_dependencies(test_unit_host_command shoal test_module_misbehaving)
 
 set(scripts live)
 if(NOT SHOAL_SANITIZER)  # it starts shoal some hundred times

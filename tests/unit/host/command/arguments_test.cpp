@@ -88,5 +88,18 @@ TEST(CheckJson, TakesOneValue) {
   }
 }
 
+TEST(Arguments, APauseEndsWithinAWeek) {
+  EXPECT_EQ(read_pause("168h").value(), std::chrono::hours(168));
+  for (const char* text : {"0s", "169h", "1", "ever"}) EXPECT_FALSE(read_pause(text)) << text;
+}
+
+TEST(Arguments, ASettingIsJsonOrAText) {
+  EXPECT_EQ(setting_json("[1, 2.5]"), "[1,2.5]");
+  EXPECT_EQ(setting_json("\"7\""), "\"7\"");
+  EXPECT_EQ(setting_json("eu-1"), "\"eu-1\"");
+  EXPECT_EQ(setting_json(""), "\"\"");
+  EXPECT_EQ(setting_json(std::string(60'000, '[') + std::string(60'000, ']')).size(), 120'002U);
+}
+
 }  // namespace
 }  // namespace shoal::command

@@ -9,50 +9,15 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 #include <optional>
-#include <stdexcept>
 #include <utility>
 
-#include "host/management/server.hpp"
-#include "tests/unit/host/command/shoal_process.hpp"
-#include "tests/unit/host/management/fake_host.hpp"
+#include "tests/unit/host/command/client_commands.hpp"
 
 namespace shoal::command {
 namespace {
 
 using nlohmann::json;
 using testing::HasSubstr;
-
-class ClientCommands : public testing::Test {
- protected:
-  // Starts the server with the first command, so that what the fake host answers is set before its thread
-  // runs.
-  Outcome run(std::vector<std::string> arguments) {
-    if (!server_) start_server();
-    const std::string management = "127.0.0.1:" + std::to_string(server_->port());
-    // In front of `--`, which ends the options.
-    const auto end = std::find(arguments.begin(), arguments.end(), "--");
-    arguments.insert(arguments.insert(end, management), "--management");
-    return run_shoal(arguments);
-  }
-
-  // What the fake host kept may be read once its thread has ended.
-  management::FakeHost& stopped_host() {
-    server_->stop();
-    return host_;
-  }
-
-  management::FakeHost host_;
-  std::optional<management::Server> server_;
-
- private:
-  void start_server() {
-    management::ServerOptions options;
-    options.port = 0;
-    auto started = management::Server::start(options, host_);
-    if (!started) throw std::runtime_error(started.error().message);
-    server_.emplace(std::move(started).value());
-  }
-};
 
 TEST_F(ClientCommands, AskPrintsTheReplyAsOneLine) {
   host_.ask_result =
@@ -259,18 +224,20 @@ TEST_F(ClientCommands, ShardListShowsHomesAndWhatKeepsShardsFromRunning) {
     {"type": "t", "shard": 0, "phase": "open", "since_ms": 1384000000250, "entities": 12}]})"});
   const auto b = shards.add_member("b", error(ErrorCode::unreachable, "it is unreachable"));
   shards.table_result = management::ShardTable{
-      a, {{"t", 0, a}, {"t", 1, a, b, 0, "leaving", "b leaves"}, {"t", 2, {}, {}, 0, "", "nobody"}}, {"oh"}};
+      a,
+      {{"t", 0, a}, {"t", 1, a, b, 0, "leaving", "b leaves"}, {"t", 2, {}, {}, 0, "", "nobody", "c"}},
+      {"oh"}};
   const Outcome outcome = run({"shard", "list", "t"});
   EXPECT_EQ(outcome.exit_code, 0);
-  EXPECT_EQ(
-      outcome.out,
-      "coordinator: a (a:1)\n"
-      "  oh\n"
-      "\n"
-      "TYPE  SHARD  HOME  ADDRESS  PHASE     SINCE                 ENTITIES  REASON\n"
-      "t     0      a     a:1      open      2013-11-09T12:26:40Z  12        -\n"
-      "t     1      a     a:1      moving    -                     -         waits for b (b:1): b leaves\n"
-      "t     2      -     -        homeless  -                     0         nobody\n");
+  EXPECT_EQ(outcome.out,
+            "coordinator: a (a:1)\n"
+            "  oh\n"
+            "\n"
+            "TYPE  SHARD  HOME  ADDRESS  PHASE     SINCE                 ENTITIES  PIN  REASON\n"
+            "t     0      a     a:1      open      2013-11-09T12:26:40Z  12        -    -\n"
+            "t     1      a     a:1      moving    -                     -         -    waits for b (b:1): b "
+            "leaves\n"
+            "t     2      -     -        homeless  -                     0         c    nobody\n");
   EXPECT_THAT(outcome.err, HasSubstr("no answer of b (b:1): it is unreachable"));
   EXPECT_EQ(json::parse(run({"shard", "list", "--format", "json"}).out)["shards"].size(), 3U);
   EXPECT_EQ(stopped_host().fake_shards.called.at(0).target, "/v1/shards/t");

@@ -10,7 +10,7 @@ import tempfile
 import unittest
 
 SHOAL = os.environ["SHOAL_BINARY"]
-GROUPS = [[], *([name] for name in "cluster dev feed entity journal key module shard type".split())]
+GROUPS = [[], *([name] for name in "cluster dev feed entity journal key module shard strategy type".split())]
 
 
 @functools.cache

@@ -4,6 +4,7 @@ shoal_test(test_unit_host_management LABEL unit
   SOURCES
     body_codec_test.cpp
     cluster_routes_test.cpp
+    coordinator_routes_test.cpp
     history_test.cpp
     json_text_test.cpp
     metrics_test.cpp

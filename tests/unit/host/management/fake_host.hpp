@@ -110,6 +110,7 @@ class FakeShards : public ShardsApi {
     call_timeout = timeout;
     done(answers.at(member.name));
   }
+  CoordinatorApi* coordinator() override { return coordinator_api; }
 
   // The member is at NAME:1.
   MemberName add_member(const std::string& name, Result<MemberAnswer> answer) {
@@ -117,6 +118,7 @@ class FakeShards : public ShardsApi {
     return member_list.emplace_back(MemberName{member_list.size() + 1, name, name + ":1"});
   }
 
+  CoordinatorApi* coordinator_api = nullptr;
   Result<ShardTable> table_result = ShardTable{};
   std::vector<ShardHere> here;
   std::vector<MessageInfo> message_list;

@@ -55,6 +55,8 @@ Status full_status() {
   cluster.connections_lost = 4;
   status.cluster = cluster;
   status.sharding = ShardingStatus{"a", {{"open", 1}}, 2, 3, {{"first", 4}}, 5, 6, 7, 8, 9, 10, 11, 12};
+  status.sharding->strategies = {{"aircraft", "mine", true}};
+  status.sharding->strategy_failures = {{"aircraft", "mine", "timeout", 13}};
   status.memory = {1'000, 820, 30, true, 6};
   status.state_store = StateStoreStatus{7, 8, 9, 10, "made"};
   status.process = {1.5, 4'096, 8'192, 1'384'000'000.25, 7, 1'024, 3};
@@ -237,6 +239,11 @@ TEST(Metrics, Sharding) {
   EXPECT_EQ(value_of(page, "shoal_sharding_homeless_shards"), 2);
   EXPECT_EQ(value_of(page, "shoal_sharding_moving_shards"), 3);
   EXPECT_EQ(value_of(page, "shoal_sharding_moves_total", {{"cause", "first"}}), 4);
+  EXPECT_EQ(value_of(page, "shoal_sharding_strategy_info", {{"type", "aircraft"}, {"strategy", "mine"}}), 1);
+  EXPECT_EQ(value_of(page, "shoal_sharding_paused", {{"type", "aircraft"}}), 1);
+  EXPECT_EQ(value_of(page, "shoal_sharding_strategy_failures_total",
+                     {{"type", "aircraft"}, {"strategy", "mine"}, {"fault", "timeout"}}),
+            13);
   int expected = 5;
   for (const std::string name :
        {"messages_sent_total", "messages_received_total", "messages_held_total", "held_bytes",
@@ -261,7 +268,8 @@ TEST(Metrics, NamesKeepPrometheusRules) {
     for (const ParsedSample& sample : family.samples) {
       for (const auto& [label, value] : sample.labels) {
         EXPECT_THAT(label, testing::AnyOf("source", "type", "topic", "partition", "sink", "lane", "reason",
-                                          "le", "version", "abi", "status", "channel", "phase", "cause"))
+                                          "le", "version", "abi", "status", "channel", "phase", "cause",
+                                          "strategy", "fault"))
             << name;
       }
     }

@@ -11,6 +11,7 @@
 #include <string>
 #include <utility>
 
+#include "fake_coordinator.hpp"
 #include "host/management/server.hpp"
 
 namespace shoal::management {
@@ -136,13 +137,24 @@ class ScriptedCluster : public ClusterApi {
   }
 };
 
+// A move to a host named `fail-CODE` makes the next request fail so.
+class ScriptedCoordinator : public FakeCoordinator {
+ public:
+  void request(sharding::Request request, Callback<sharding::Reply> done) override {
+    FakeCoordinator::request(std::move(request), std::move(done));
+    const auto* move = std::get_if<sharding::MoveRequest>(&asked.back());
+    const Result<int> next = answer_to(move == nullptr ? "" : move->host, 0);
+    result = next ? Result<void>(success()) : next.error();
+  }
+};
+
 // Alone. The table of all types is unavailable at every second look.
 class ScriptedShards : public ShardsApi {
  public:
   Result<ShardTable> table(const std::string& type) override {
     const MemberName home{0, "m", "10.0.0.1:25520"};
     const ShardTable shown{home,
-                           {{"aircraft", 0, home, {}, 5, "first", ""},
+                           {{"aircraft", 0, home, {}, 5, "first", "", "m"},
                             {"aircraft", 1, home, home, 5, "balance", ""},
                             {"aircraft", 2, {}, {}, 0, "", "nobody can"}},
                            {"a trouble"}};
@@ -162,8 +174,10 @@ class ScriptedShards : public ShardsApi {
             Callback<MemberAnswer> done) override {
     done(runs_alone());
   }
+  CoordinatorApi* coordinator() override { return &coordinator_; }
 
  private:
+  ScriptedCoordinator coordinator_;
   std::uint64_t looks_ = 0;
 };
 

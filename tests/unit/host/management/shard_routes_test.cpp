@@ -50,7 +50,8 @@ TEST_F(ShardRoutesTest, AHostThatRunsAloneIsTheHomeOfItsShards) {
   shards_.here = {{"t", 0, "open", 0, 12}};
   EXPECT_EQ(get("/v1/shards/t"), Json::parse(R"({"coordinator": null, "troubles": [], "unanswered": [],
     "shards": [{"type": "t", "shard": 0, "home": {"name": "me", "address": null}, "former": null,
-                "phase": "open", "since_ms": null, "entities": 12, "cause": null, "reason": null}]})"));
+                "phase": "open", "since_ms": null, "entities": 12, "cause": null, "reason": null,
+                "pin": null}]})"));
   EXPECT_EQ(shards_.table_type, "t");
   EXPECT_FALSE(get("/v1/entities/t").contains("unanswered"));
 }

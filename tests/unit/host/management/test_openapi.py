@@ -29,6 +29,20 @@ FAILURES = {
 }
 # Every shoal_status of an entity's reply that is not OK (sdk/include/shoal/abi/base.h).
 REPLIES = range(1, 13)
+# What the coordinator answers, each with a body that its POST or PUT takes.
+OF_COORDINATOR = {
+    "/v1/entities/{type}/{id}/shard": None,
+    "/v1/shards/{type}/pins": {"pins": {"a": [1]}},
+    "/v1/shards/{type}/{shard}": None,
+    "/v1/shards/{type}/{shard}/pin": {"host": "a"},
+    "/v1/shards/{type}/{shard}/move": {"host": "a"},
+    "/v1/strategies": None,
+    "/v1/strategies/pause": {"type": "aircraft", "for_ms": 5},
+    "/v1/strategies/resume": {},
+    "/v1/plans": {"type": "t", "mode": "show", "strategy": "s", "settings": {}, "join": 1, "leave": ["a"]},
+    "/v1/plans/{number}/apply": {},
+    "/v1/plans/{number}/answer": {"homes": [0]},
+}
 
 
 def strict(schema):
@@ -110,7 +124,10 @@ class OpenApi(unittest.TestCase):
 
     def ask_for(self, path, method, name="m", headers=None, body=None, query="", entity_type="aircraft"):
         target = path.replace("{type}", entity_type).replace("{id}", "N1").replace("{node}", name) + query
+        target = target.replace("{shard}", "2").replace("{number}", "7")
         sent = {"Content-Type": "application/json"} if method in ("POST", "PUT") else {}
+        if sent and body is None and path in OF_COORDINATOR:
+            body = json.dumps(OF_COORDINATOR[path])
         if method == "PUT" and body is None:
             body = '{"operation": "down"}'
         if method == "POST" and body is None:
@@ -145,7 +162,10 @@ class OpenApi(unittest.TestCase):
                 continue
             for name in names:
                 by_type = method == "GET" or path.endswith("/unpark") or path == "/v1/types/{type}"
-                if "{type}" in path and by_type:
+                if path in OF_COORDINATOR:
+                    self.ask_for("/v1/shards/{type}/{shard}/move", "POST", body=json.dumps({"host": name}))
+                    yield self.ask_for(path, method)
+                elif "{type}" in path and by_type:
                     yield self.ask_for(path, method, entity_type=name)
                 elif method == "POST" or "{node}" in path:
                     yield self.ask_for(path, method, name=name)
@@ -172,7 +192,7 @@ class OpenApi(unittest.TestCase):
                 exchanges += [self.ask_for(path, method, query=q) for q in ("?after=1&limit=2", "?after=x")]
             if path in ("/v1/cluster/events", "/cluster/domain-events"):
                 exchanges += [self.ask_for(path, method, query=q) for q in ("?after=1", "?type=MemberUp")]
-            if method == "PUT":
+            if method == "PUT" and "cluster" in path:
                 form = {"Content-Type": "application/x-www-form-urlencoded"}
                 for body in ("operation=Leave", "a"):
                     exchanges.append(self.ask_for(path, method, headers=form, body=body))
@@ -236,6 +256,12 @@ class OpenApi(unittest.TestCase):
             in_path = {part[1:-1] for part in path.split("/") if part.startswith("{")}
             described = {p["name"] for p in item.get("parameters", []) if p["in"] == "path"}
             self.assertEqual(in_path, described, path)
+
+    def test_the_page_allows_what_the_coordinator_is_sent(self):
+        for path, _, operation in self.operations():
+            if path in OF_COORDINATOR and "requestBody" in operation:
+                schema = operation["requestBody"]["content"]["application/json"]["schema"]
+                self.validator(schema).validate(OF_COORDINATOR[path])
 
     def test_requests_that_the_page_allows_are_taken_and_others_refused(self):
         path = "/v1/entities/{type}/{id}/ask"
