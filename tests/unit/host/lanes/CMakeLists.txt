@@ -6,7 +6,9 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     dead_letters_test.cpp
     handover_test.cpp
     lane_batches_test.cpp
+    lane_choice_test.cpp
     lane_journal_test.cpp
+    lane_loads_test.cpp
     lost_journal_test.cpp
     room_test.cpp
     source_commits_test.cpp
@@ -89,6 +91,7 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     telemetry/latency_histogram_test.cpp
     telemetry/latency_window_test.cpp
     telemetry/log_bound_test.cpp
+    telemetry/shard_work_test.cpp
     turns/dead_letter_record_test.cpp
     turns/durable_turn_test.cpp
     turns/placement_test.cpp

@@ -206,6 +206,35 @@ TEST_F(ThreeHosts, AShardThatHasGoneAndComeBackKeepsTheOrderOfASenderThatMissedI
   EXPECT_EQ(ask(0, "a1", "read").get(), "1,2");
 }
 
+TEST_F(ThreeHosts, AShardThatComesBackToAnotherLaneKeepsTheOrderOfWhatWaitsForTheFormerOne) {
+  table_[1] = {3, ++decision_, false, ""};
+  publish_to(1);
+  close(1, 1);
+  Lane& former = hosts_[1].lanes->lane(*hosts_[1].type, ShardId{1});
+  std::promise<void> go_on;
+  const auto stands = std::make_shared<std::promise<void>>();
+  former.put([stands, gone_on = go_on.get_future().share()](Lane&) {
+    stands->set_value();
+    gone_on.wait();
+  });
+  stands->get_future().wait();
+  tell(0, "a1", "note 1");
+  EXPECT_TRUE(comes_true([&] { return former.inbox_bytes() > 0; }));
+  const std::size_t bytes_before_marker = former.inbox_bytes();
+
+  table_[2] = {2, ++decision_, false, ""};  // takes the former lane
+  publish_to(1);
+  table_[1] = {2, ++decision_, true, ""};
+  publish_to(1);
+  open(1);
+  EXPECT_NE(&hosts_[1].lanes->lane(*hosts_[1].type, ShardId{1}), &former);
+  publish_to(0);
+  tell(0, "a1", "note 2");
+  EXPECT_TRUE(comes_true([&] { return former.inbox_bytes() > bytes_before_marker; }));
+  go_on.set_value();
+  EXPECT_EQ(ask(0, "a1", "read").get(), "1,2");
+}
+
 TEST_F(ThreeHosts, AShardWithoutALogKeepsItsEntitiesAndWhatWaitsInThemWhenItsHostGetsItAnew) {
   tell(0, "a1", "note 1;gate g");
   EXPECT_EQ(ask(0, "a1", "read").get(), "1");

@@ -51,9 +51,12 @@ class ShardKeeperTest : public testing::Test {
     options.send = [this](const cluster::Profile&, std::string_view bytes) {
       sharding::Message message = sharding::decode(bytes).value();
       if (auto* report = std::get_if<sharding::Report>(&message)) report_ = std::move(*report);
+      if (auto* loads = std::get_if<sharding::Loads>(&message)) loads_.push_back(std::move(*loads));
     };
     options.link_to = [](const cluster::Profile&) { return nullptr; };
     options.wake = [] {};
+    options.memory_bytes_max = 900;
+    options.resident_bytes = [] { return std::uint64_t{300}; };
     return options;
   }
 
@@ -91,6 +94,7 @@ class ShardKeeperTest : public testing::Test {
                           limits_};
   ShardKeeper keeper_{keeper_options()};
   sharding::Report report_;  // the last one
+  std::vector<sharding::Loads> loads_;
   std::int64_t now_ms_ = 0;
 };
 
@@ -105,6 +109,37 @@ TEST_F(ShardKeeperTest, AShardOpensAndClosesAsTheTableSays) {
   give_to(self, {coordinator, {1, 2}});
   step();
   EXPECT_EQ(keeper_.view()->coming(), 1U);
+}
+
+TEST_F(ShardKeeperTest, TheCoordinatorHearsOfLoadsAtTheStartAndInIntervalsAlsoWhileALaneIsStuck) {
+  open_type("cars", 1);
+  give_to(self);
+  ASSERT_TRUE(reports(Phase::open));
+  EXPECT_THAT(loads_, testing::ElementsAre(sharding::Loads{300, 900}));
+
+  std::promise<void> go_on;
+  const auto is_stuck = std::make_shared<std::atomic<bool>>(false);
+  lanes_.lane(LaneIndex{0}).put([is_stuck, gone_on = go_on.get_future().share()](lanes::Lane&) {
+    *is_stuck = true;
+    gone_on.wait();
+  });
+  ASSERT_TRUE(comes_true([&] { return is_stuck->load(); }));
+  lanes::ShardLoad& load = lanes_.types().front()->loads->front();
+  load.memory_bytes = 70;
+  load.log_bytes = 80;
+  for (int round = 0; round < 2; ++round) {
+    now_ms_ += sharding::measure_interval_ms;
+    load.work_ns += 250 * sharding::measure_interval_ms;
+    const sharding::Heartbeat heartbeat{keeper_.sharding().table().version()};
+    EXPECT_TRUE(keeper_.receive(coordinator, sharding::encode(heartbeat), now_ms_).has_value());
+    keeper_.step({now_ms_, 0});
+  }
+  go_on.set_value();
+  ASSERT_EQ(loads_.size(), 3U);
+  ASSERT_EQ(loads_.back().shards.size(), 1U);
+  EXPECT_EQ(loads_.back().shards.front().work_us, 250U);
+  EXPECT_EQ(loads_.back().shards.front().memory_bytes, 70U);
+  EXPECT_EQ(loads_.back().shards.front().log_bytes, 80U);
 }
 
 TEST_F(ShardKeeperTest, TheViewIsMadeAnewOnlyWhenSomethingInItHasChanged) {

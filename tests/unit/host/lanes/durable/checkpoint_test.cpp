@@ -30,6 +30,17 @@ TEST_F(CheckpointTest, IsDueAfterItsIntervalOrTwiceTheLastOnesSize) {
   EXPECT_TRUE(checkpoint_.is_due());
 }
 
+TEST_F(CheckpointTest, ANewOwnerReadsFromTheBeginOfTheLastOneThatHasEnded) {
+  appender_.replayed(1'000);
+  checkpoint_.begin();
+  appender_.replayed(10);
+  EXPECT_EQ(checkpoint_.log_bytes(), 1'010 + checkpoint_.bytes());
+  ASSERT_TRUE(checkpoint_.try_end());
+  EXPECT_EQ(checkpoint_.log_bytes(), 10 + checkpoint_.bytes());
+  checkpoint_.revoke();
+  EXPECT_EQ(checkpoint_.log_bytes(), 0U);
+}
+
 TEST_F(CheckpointTest, ARequestIsIgnoredUntilTheLastOneCounts) {
   checkpoint_.begin();
   ASSERT_TRUE(checkpoint_.try_end());

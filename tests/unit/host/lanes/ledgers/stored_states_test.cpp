@@ -45,6 +45,18 @@ class StoredStatesTest : public testing::Test {
   StoredStates states_{&backlog_};
 };
 
+TEST(StoredStatesBytes, CountEachStateInMemoryOnce) {
+  StoredStates states(nullptr);
+  states.put(state_of("a", 1), hash_of("a"), 1);
+  const std::size_t of_one = states.bytes();
+  EXPECT_GT(of_one, 0U);
+  states.put(state_of("a", 2), hash_of("a"), 2);
+  states.put(state_of("b", 1), hash_of("b"), 3);
+  EXPECT_EQ(states.bytes(), 2 * of_one);
+  states.activated("a");
+  EXPECT_EQ(states.bytes(), of_one);
+}
+
 TEST_F(StoredStatesTest, IsWrittenWhenItCounts) {
   put("a", 1);
   EXPECT_EQ(write(100, 1), "") << "its batch has not ended";
