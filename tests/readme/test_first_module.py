@@ -1,4 +1,4 @@
-"""The README's lines of a first module and cluster work: they run in a fresh copy, and print what it says.
+"""The README's lines of a first module, cluster and strategy work in a fresh copy, and print what it says.
 
 All steps run in one bash with -e, in a copy of the project without its build, below a temporary home.
 """
@@ -14,7 +14,7 @@ import unittest
 from first_module import missing, section, steps
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-HEADINGS = ("Your first module", "Your first cluster")
+HEADINGS = ("Your first module", "Your first cluster", "Your first strategy")
 SECONDS_MAX = 3500  # a whole release build, where the compiler cache is empty
 END_OF_STEP = "----- end of a step -----"
 
