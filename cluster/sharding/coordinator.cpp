@@ -103,6 +103,8 @@ void Coordinator::step(Now now, Outputs& outputs) {
   }
   decide(now, outputs);
   if (table_.version().epoch == epoch_) steering_.serve(now);
+  // A plan that is to be used may have become a change.
+  if (now.ms >= review_due_ms()) review(now, outputs);
   steering_.send(now, outputs);
   goals_.send(outputs);
   asks_.send(outputs);

@@ -163,12 +163,15 @@ void Goals::ask(Entry& entry, const Survey& survey, Now now) {
   entry.is_asking = true;
   entry.had_moving = survey.has(Hold::moving);
   asks_.ask(entry.choice, view(survey), now,
-            [this, number = survey.number(), revision = entry.revision, members = survey.candidates().uids()](
+            [this, number = survey.number(), revision = entry.revision, choice = entry.choice,
+             version = entry.version, members = survey.candidates().uids()](
                 const AllocationView& asked, AllocationAnswer answer, Now then) {
               Entry& same = entries_[number];
               same.is_asking = false;
-              if (same.revision != revision) return;
+              // A failure counts also where members or pins have changed meanwhile.
+              if (same.choice != choice || same.version != version) return;
               if (!answer.ok()) return fail(same, asked.type, answer, then);
+              if (same.revision != revision) return;
               const bool is_fresh = same.goal.is_fresh;
               same.goal = goal_of(members, std::move(answer));
               same.goal.is_fresh = is_fresh;

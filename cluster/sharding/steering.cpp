@@ -230,6 +230,9 @@ Result<Steering::Then> Steering::pin(const PinsRequest& request, Update& update)
                                                   " bytes: pin fewer shards, or shorten the hosts' names");
   }
   if (bytes + former_bytes > pins_bytes_max) std::ranges::move(of_former_types, std::back_inserter(records));
+  // Another coordinator may have changed the pins. Only a write shows that this one still has the log.
+  const bool only_reads = request.mode == PinsRequest::Mode::change && request.pins.empty();
+  if (records.empty() && !only_reads) update.policies.push_back({type, known_.table.policy(type)});
   update.pins = std::move(records);
   return Then([all = std::move(all)](Now) { return all; });
 }
