@@ -7,6 +7,7 @@ import statistics
 import subprocess
 import sys
 
+import cluster_rows
 import kafka_rows
 import local_rows
 from kafka_runs import Runs
@@ -38,6 +39,14 @@ class Strategies:
             row("plan_ms", "ms p50", [[run[:2] for run in evenly]], COMMAND, False),
             row("plan_least_load_ms", "ms p50", [[run[:2] for run in least_load]], COMMAND, False),
             row("plan_built_in_ms", "ms p50", [[(run[2], None) for run in evenly]], COMMAND, False),
+        ]
+
+    def load_balance(self):
+        figures = {one["id"]: one for one in cluster_rows.simulated(self.build, self.long, ["load"])}
+        floors = {"load_balance": figures.pop("load_balance_least_shards")["value"]}
+        return [
+            row(name, one["unit"], [[(one["value"], floors.get(name))]], COMMAND, False)
+            for name, one in figures.items()
         ]
 
     def strategy_failover_ms(self):
@@ -109,6 +118,7 @@ class Strategies:
 
 ROWS = (
     "plan_ms",
+    "load_balance",
     "strategy_failover_ms",
     "measure_cost",
 )

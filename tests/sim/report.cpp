@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "shoal/base/assert.hpp"
+#include "tests/sim/sharding/load_day.hpp"
 #include "tests/sim/sharding/sharding_world.hpp"
 #include "tests/sim/world.hpp"
 
@@ -263,9 +264,32 @@ Figures homes(Length) {
   return {{"sim_homes_ms", work_ms[2], "ms", std::to_string(updates_max) + " update of the table"}};
 }
 
+// The worst of the days counts.
+Figures load(Length length) {
+  using shards::Day;
+  const std::size_t days = length == Length::long_run ? 5 : 1;
+  const auto worst_of = [days](Day day) {
+    shards::DayFigures worst;
+    for (std::uint64_t seed = 1; seed <= days; ++seed) {
+      const shards::DayFigures figures = shards::run_day(day, seed);
+      worst = {std::max(worst.balance, figures.balance), std::max(worst.moves, figures.moves)};
+    }
+    return worst;
+  };
+  auto counted = std::async(std::launch::async, worst_of, Day::drifting_least_shards);
+  auto steady = std::async(std::launch::async, worst_of, Day::steady);
+  const shards::DayFigures drifting = worst_of(Day::drifting);
+  const std::string note = "the worst of " + std::to_string(days);
+  return {{"load_balance", drifting.balance, "x the mean", note},
+          {"load_balance_least_shards", counted.get().balance, "x the mean", note},
+          {"load_moves", drifting.moves, "% an hour", note},
+          {"load_moves_steady", steady.get().moves, "% an hour", note}};
+}
+
 struct Measurement {
   const char* name;
   Figures (*measure)(Length);
+  bool must_be_named = false;
 };
 
 constexpr Measurement measurements[] = {
@@ -277,6 +301,7 @@ constexpr Measurement measurements[] = {
     {"false_removals", false_removals},
     {"lifeguard_ratio", lifeguard_ratio},
     {"homes", homes},
+    {.name = "load", .measure = load, .must_be_named = true},
 };
 
 int report(const std::vector<std::string>& arguments) {
@@ -299,7 +324,7 @@ int report(const std::vector<std::string>& arguments) {
     return 2;
   }
   for (const Measurement& each : measurements) {
-    if (!names.empty() && std::find(names.begin(), names.end(), each.name) == names.end()) continue;
+    if (names.empty() ? each.must_be_named : std::ranges::count(names, each.name) == 0) continue;
     const auto start = std::chrono::steady_clock::now();
     for (const Figure& figure : each.measure(length)) {
       const std::chrono::duration<double> real = std::chrono::steady_clock::now() - start;

@@ -1,175 +1,43 @@
-// Runs of episodes. An episode has a few faults close together. Then the network heals, ended hosts start
-// again, and all shards must settle.
+// Runs of episodes of faults. After each, all shards must settle.
 
+#include "tests/sim/sharding/faults.hpp"
 #include "tests/sim/sharding/sharding_scenarios.hpp"
 
 namespace shoal::sim::shards {
 
 namespace {
 
-// The first seed must not begin a second cluster because a member is paused, or its answers are lost.
-Setup patient(Setup setup) {
-  setup.world.membership.join.seed_timeout_ms = 30'000;
-  return setup;
+template <Journal journal>
+Outcome run_episodes(std::uint64_t seed, ShardingBug bug) {
+  cluster::Random random(seed);
+  ShardingWorld hosts(patient(setup_of(3 + random.below(5), journal, seed, bug)));
+  World& world = hosts.world();
+  Faults faults(hosts, random);
+  for (int episode = 0; episode < 4 && hosts.outcome().breaches.empty(); ++episode) {
+    faults.begin_episode(episode);
+    for (std::int64_t left = 1 + faults.draw(4); left > 0; --left) {
+      faults.strike();
+      world.run_for(faults.draw(2) == 0 ? faults.draw(300) : faults.draw(8'000));
+    }
+    if (faults.draw(4) == 0) world.run_for(45'000);
+    faults.heal();
+  }
+  faults.start_ended();
+  hosts.expect_settled(120'000, "at the end");
+  world.network() = {};
+  world.run_for(15'000);
+  hosts.reset_counts();
+  world.run_for(15'000);
+  hosts.expect(hosts.counts().updates + hosts.counts().opens == 0, "a quiet cluster decides nothing");
+  return hosts.outcome();
 }
-
-class Episodes {
- public:
-  Episodes(Journal journal, std::uint64_t seed, ShardingBug bug)
-      : random_(seed), nodes_(3 + random_.below(5)), hosts_(patient(setup_of(nodes_, journal, seed, bug))) {}
-
-  Outcome run() {
-    for (std::size_t node = 0; node < nodes_; ++node) mend(node);
-    for (int episode = 0; episode < 4 && hosts_.outcome().breaches.empty(); ++episode) {
-      world_.network() = {.delay_min_ms = 1,
-                          .jitter_ms = draw(3) == 0 ? 150 : 5,
-                          .loss = draw(2) == 0 ? 0.05 : 0,
-                          .duplicate = 0.05};
-      start_ended();
-      hosts_.expect_settled(120'000, "before episode " + std::to_string(episode));
-      if (world_.network().loss == 0) hosts_.oracle().forget_faults();
-      if (draw(8) == 0) down_one();
-      for (std::int64_t faults = 1 + draw(4); faults > 0; --faults) {
-        strike(random_.below(3) == 0 && world_.running() > 0 ? hosts_.coordinator() : random_.below(nodes_));
-        world_.run_for(draw(2) == 0 ? draw(300) : draw(8'000));
-      }
-      if (draw(4) == 0) world_.run_for(45'000);
-      heal();
-    }
-    start_ended();
-    hosts_.expect_settled(120'000, "at the end");
-    world_.network() = {};
-    world_.run_for(15'000);
-    hosts_.reset_counts();
-    world_.run_for(15'000);
-    hosts_.expect(hosts_.counts().updates + hosts_.counts().opens == 0, "a quiet cluster decides nothing");
-    return hosts_.outcome();
-  }
-
- private:
-  std::int64_t draw(std::int64_t bound) {
-    return static_cast<std::int64_t>(random_.below(static_cast<std::uint64_t>(bound)));
-  }
-
-  void mend(std::size_t node) { hosts_.machine(node) = {.lanes = static_cast<std::uint32_t>(1 + draw(4))}; }
-
-  void start_ended() {
-    for (std::size_t node = 0; node < nodes_; ++node) {
-      if (!world_.is_running(node)) world_.start(node);
-    }
-  }
-
-  // Hosts start again only when the members have settled their split: a first seed that starts beside a
-  // cluster which it cannot reach begins a second one.
-  void heal() {
-    world_.heal();
-    for (std::size_t node = 0; node < nodes_; ++node) {
-      mend(node);
-      hosts_.offer(node, 2);
-    }
-    const auto has_settled = [&] {
-      for (std::size_t node = 0; node < nodes_; ++node) {
-        if (world_.is_running(node) && world_.membership(node).is_member()) return world_.is_settled();
-      }
-      return true;
-    };
-    world_.run_for(2'000);
-    if (!world_.run_until(180'000, has_settled))
-      hosts_.oracle().breach("the members do not settle:" + states());
-    world_.run_for(1'000);
-  }
-
-  std::string states() {
-    std::string text;
-    for (std::size_t node = 0; node < nodes_; ++node) {
-      const cluster::Member* self = world_.membership(node).table().find(hosts_.uid(node));
-      if (!world_.is_running(node) || self == nullptr) continue;
-      text += "\n" + self->profile->name + " is " + name_of(self->state) + ", one of " +
-              std::to_string(world_.membership(node).table().members().size());
-      for (const std::string& trouble : hosts_.sharding(node).troubles(world_.clock_ms(node))) {
-        text += "; " + trouble;
-      }
-    }
-    return text;
-  }
-
-  void strike(std::size_t node) {
-    if (!world_.is_running(node) || !world_.membership(node).is_member()) return;
-    const std::size_t other = (node + 1 + random_.below(nodes_ - 1)) % nodes_;
-    switch (draw(14)) {
-      case 0:
-        return hosts_.crash(node);
-      case 1:
-        hosts_.crash(node);
-        if (node != 0) world_.start(node);
-        return;
-      case 2:
-      case 3:
-        return world_.leave(node);
-      case 4:
-        if (hosts_.uid(node) == downed_) return;  // it would outlast the margin
-        return world_.pause(node, 1'000 + draw(9'000), draw(2) == 0 ? ClockWhile::runs : ClockWhile::stands);
-      case 5:
-        return world_.cut_apart(draw(2) == 0 ? std::vector{node} : std::vector{node, other});
-      case 6:
-        return world_.cut(node, other);
-      case 7:
-        return flap(node);
-      case 8:
-        hosts_.machine(node).log_ms = 100 + draw(4'000);
-        return;
-      case 9:
-        hosts_.machine(node).close_ms = draw(8'000);
-        hosts_.machine(node).is_stuck = draw(2) == 0;
-        return;
-      case 10:
-        hosts_.machine(node).failing = 0.7;
-        return hosts_.fail_coordinator_log();
-      case 11:
-        return hosts_.claim_from_outside(
-            {sharding::TypeNumber{1}, ShardId{static_cast<std::uint32_t>(draw(16))}});
-      case 12:
-        return hosts_.offer(node, random_.below(2));
-      default:
-        hosts_.oracle().clock_jumped(3'000);
-        return world_.jump_clock(node, draw(3'000));
-    }
-  }
-
-  // Before the other faults: an operator who downs a member from the losing side of a split makes two
-  // clusters.
-  void down_one() {
-    const std::size_t node = random_.below(nodes_);
-    if (draw(2) == 0) world_.cut_apart({node});
-    downed_ = hosts_.uid(node);
-    world_.down((node + 1) % nodes_, node);
-    world_.run_for(2'000);
-  }
-
-  void flap(std::size_t node) {
-    for (int round = 0; round < 3; ++round) {
-      world_.cut_apart({node});
-      world_.run_for(draw(7'000));
-      world_.heal();
-      world_.run_for(draw(1'500));
-    }
-  }
-
-  cluster::Random random_;
-  std::size_t nodes_;
-  ShardingWorld hosts_;
-  World& world_ = hosts_.world();
-  Uid downed_;
-};
 
 }  // namespace
 
 const std::vector<ShardingScenario>& random_runs() {
   static const std::vector<ShardingScenario> all = {
-      {"faults_with_a_journal",
-       [](std::uint64_t seed, ShardingBug bug) { return Episodes(Journal::shared, seed, bug).run(); }},
-      {"faults_without_a_journal",
-       [](std::uint64_t seed, ShardingBug bug) { return Episodes(Journal::none, seed, bug).run(); }},
+      {"faults_with_a_journal", run_episodes<Journal::shared>},
+      {"faults_without_a_journal", run_episodes<Journal::none>},
   };
   return all;
 }

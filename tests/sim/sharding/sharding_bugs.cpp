@@ -3,6 +3,9 @@
 #include <array>
 #include <cstddef>
 
+#include "cluster/sharding/wire.hpp"
+#include "tests/sim/sharding/sharding_oracle.hpp"
+
 namespace shoal::sim::shards {
 
 const char* name_of(ShardingBug bug) {
@@ -24,7 +27,17 @@ const char* name_of(ShardingBug bug) {
       "reports_not_repeated",
       "reports_without_shards",
       "state_version_overstated",
-      "first_handover_kept"};
+      "first_handover_kept",
+      "old_view_carried_out",
+      "pin_overwritten",
+      "leaving_host_counted",
+      "moving_load_counted_twice",
+      "fallback_evens_out",
+      "one_file_decides",
+      "pause_without_end",
+      "rest_forgotten",
+      "follower_left_behind",
+      "killed_answer_taken"};
   return names[static_cast<std::size_t>(bug)];
 }
 
@@ -38,10 +51,18 @@ sharding::MembersView Spoiler::view_of(const cluster::Membership& membership,
   const bool is_deaf = bug_ == ShardingBug::former_incarnation_waited_for;
   if (is_deaf) {
     for (const cluster::Member& member : membership.table().members()) {
-      if (member.state != cluster::MemberState::down) undying_.merge({member, 0}, 0);
+      if (member.state != cluster::MemberState::down) spoiled_members_.merge({member, 0}, 0);
     }
   }
-  return {is_deaf ? undying_ : membership.table(),
+  const bool sees_no_leave = bug_ == ShardingBug::leaving_host_counted;
+  if (sees_no_leave) {
+    spoiled_members_ = cluster::MemberTable(0);
+    for (cluster::Member member : membership.table().members()) {
+      if (member.state == cluster::MemberState::leaving) member.state = cluster::MemberState::up;
+      spoiled_members_.merge({member, 0}, 0);
+    }
+  }
+  return {is_deaf || sees_no_leave ? spoiled_members_ : membership.table(),
           events,
           membership.agreement().is_acknowledged(),
           bug_ == ShardingBug::minority_takes_over || membership.would_go_on(),
@@ -52,6 +73,7 @@ sharding::MembersView Spoiler::view_of(const cluster::Membership& membership,
 bool Spoiler::spoil_sent(sharding::Message& message) {
   if (auto* report = std::get_if<sharding::Report>(&message)) {
     last_report_ = report->sequence;
+    own_files_ = report->files;
     if (bug_ == ShardingBug::reports_without_shards) report->shards.clear();
     if (bug_ == ShardingBug::state_version_overstated) {
       for (sharding::Offer& offer : report->offers) offer.state_version = 100;
@@ -61,6 +83,7 @@ bool Spoiler::spoil_sent(sharding::Message& message) {
 }
 
 void Spoiler::spoil_heard(sharding::Message& message, const sharding::HomeTable& table) {
+  spoil_for_strategies(message, table);
   auto* heartbeat = std::get_if<sharding::Heartbeat>(&message);
   if (heartbeat != nullptr && bug_ == ShardingBug::reports_not_repeated) {
     heartbeat->report_sequence = last_report_;
@@ -77,6 +100,41 @@ void Spoiler::spoil_heard(sharding::Message& message, const sharding::HomeTable&
     update->homes.insert(update->homes.begin(), late_homes_.begin(), late_homes_.end());
     late_homes_.clear();
   }
+}
+
+void Spoiler::spoil_for_strategies(sharding::Message& message, const sharding::HomeTable& table) {
+  auto* report = std::get_if<sharding::Report>(&message);
+  if (report != nullptr && bug_ == ShardingBug::one_file_decides && !own_files_.empty()) {
+    report->files = own_files_;
+  }
+  auto* loads = std::get_if<sharding::Loads>(&message);
+  if (loads != nullptr && bug_ == ShardingBug::moving_load_counted_twice) {
+    for (sharding::ShardLoad& shard : loads->shards) {
+      const sharding::Home* home = table.find(shard.key);
+      const bool has_moved = home != nullptr && home->cause != sharding::Cause::first;
+      if (has_moved && shard.measured_ms < sharding::work_window_ms) shard.work_us *= 2;
+    }
+  }
+  auto* update = std::get_if<sharding::Update>(&message);
+  if (update != nullptr && bug_ == ShardingBug::follower_left_behind && !update->is_whole()) {
+    std::erase_if(update->homes, [](const sharding::HomeRecord& record) {
+      return record.home.cause == sharding::Cause::follows;
+    });
+  }
+}
+
+std::vector<std::string> Spoiler::spoil_read(std::vector<std::string> records) const {
+  if (bug_ != ShardingBug::pin_overwritten && bug_ != ShardingBug::rest_forgotten) return records;
+  for (std::string& record : records) {
+    sharding::Update update = update_of(record);
+    if (bug_ == ShardingBug::pin_overwritten) {
+      update.pins.clear();
+    } else {
+      for (sharding::HomeRecord& each : update.homes) each.home.rests_until_ms = 0;
+    }
+    record = sharding::encode(std::move(update));
+  }
+  return records;
 }
 
 }  // namespace shoal::sim::shards

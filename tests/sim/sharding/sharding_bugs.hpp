@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <span>
+#include <string>
 #include <vector>
 
 #include "cluster/membership/membership.hpp"
@@ -30,6 +31,17 @@ enum class ShardingBug : std::uint8_t {
   reports_without_shards,         // reports that it has nothing
   state_version_overstated,       // offers to read any state version
   first_handover_kept,            // passes on where its sources stood when it opened the shard
+  // Those from here on need a `StrategyWorld`.
+  old_view_carried_out,       // a strategy is asked with the view of its last ask
+  pin_overwritten,            // a new coordinator reads no pins, so the strategy moves their shards
+  leaving_host_counted,       // takes a member that leaves for one that is up
+  moving_load_counted_twice,  // adds the former home's work to that of a shard that has moved
+  fallback_evens_out,         // least-shards answers in the place of a strategy that has failed
+  one_file_decides,           // a later coordinator takes its own file for that of all members
+  pause_without_end,          // a pause lasts as long as any can
+  rest_forgotten,             // a new coordinator reads no rests
+  follower_left_behind,       // does not hear that a shard follows its leader
+  killed_answer_taken,        // what a killed process has left in its pipe answers the next ask
   count
 };
 
@@ -46,12 +58,16 @@ class Spoiler {
   // False where the message is lost to the bug.
   bool spoil_sent(sharding::Message& message);
   void spoil_heard(sharding::Message& message, const sharding::HomeTable& table);
+  std::vector<std::string> spoil_read(std::vector<std::string> records) const;
 
  private:
+  void spoil_for_strategies(sharding::Message& message, const sharding::HomeTable& table);
+
   ShardingBug bug_;
-  cluster::MemberTable undying_{0};
+  cluster::MemberTable spoiled_members_{0};
   std::vector<sharding::HomeRecord> late_homes_;
   std::uint64_t last_report_ = 0;
+  std::vector<sharding::FileChoice> own_files_;  // as it has reported them to another coordinator
 };
 
 }  // namespace shoal::sim::shards

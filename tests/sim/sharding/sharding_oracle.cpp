@@ -1,9 +1,15 @@
 #include "tests/sim/sharding/sharding_oracle.hpp"
 
+#include "cluster/sharding/wire.hpp"
+
 namespace shoal::sim::shards {
 
 std::string text_of(ShardKey key) {
   return "shard " + std::to_string(key.shard.value) + " of type " + std::to_string(key.type.value);
+}
+
+sharding::Update update_of(const std::string& record) {
+  return std::get<sharding::Update>(sharding::decode(record).value());
 }
 
 void ShardingOracle::decided(std::size_t node, const sharding::Update& update) {
@@ -31,6 +37,7 @@ void ShardingOracle::sent(const sharding::Message& message, const RunningShards&
 }
 
 void ShardingOracle::look_at(std::span<const cluster::MemberEvent> events) {
+  member_events_ += events.size();
   for (const cluster::MemberEvent& event : events) {
     if (event.kind == cluster::MemberEvent::Kind::unreachable || event.state == cluster::MemberState::down) {
       suspected_.insert(event.profile->uid);
@@ -42,8 +49,9 @@ void ShardingOracle::opens_beside(const sharding::ShardOrder& order, const shard
                                   Uid other) {
   if (!shape.has_log()) return breach(text_of(order.key) + " has no log and runs on two hosts");
   const auto told = told_to_close_ms_.find({order.key, other});
-  const bool is_overdue = told != told_to_close_ms_.end() &&
-                          world_.now_ms() - told->second + jumped_ms_ >= config_.handover_timeout_ms;
+  const bool is_overdue =
+      told != told_to_close_ms_.end() &&
+      world_.now_ms() - told->second + jumped_ms_ - forgotten_jumps_ms_ >= config_.handover_timeout_ms;
   if (!is_overdue && !suspected_.contains(other)) {
     breach(text_of(order.key) + " is taken from a host that answers and has had no time to close it");
   }
@@ -64,7 +72,7 @@ void ShardingOracle::opens(Uid host, const sharding::ShardOrder& order) {
 void ShardingOracle::forget_faults() {
   told_to_close_ms_.clear();
   suspected_.clear();
-  jumped_ms_ = 0;
+  forgotten_jumps_ms_ = jumped_ms_;
 }
 
 }  // namespace shoal::sim::shards

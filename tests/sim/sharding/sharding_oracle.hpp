@@ -46,6 +46,12 @@ class ShardingOracle {
   void closed(ShardKey key, std::string handover) { handovers_[key] = std::move(handover); }
   // After a jump, a host's time limits are over early.
   void clock_jumped(std::int64_t ahead_ms) { jumped_ms_ += ahead_ms; }
+  std::int64_t jumped_ms() const { return jumped_ms_; }
+  // From then on the coordinator may think that the member cannot run a type.
+  void withdraws_types(Uid member) { withdrawn_.insert(member); }
+  bool has_withdrawn_types(Uid member) const { return withdrawn_.contains(member); }
+  // How often any host has heard of a change of any member.
+  std::uint64_t member_events() const { return member_events_; }
   // All is quiet and settled: no earlier fault excuses anything.
   void forget_faults();
 
@@ -57,9 +63,14 @@ class ShardingOracle {
   std::map<std::pair<ShardKey, Uid>, std::int64_t> told_to_close_ms_;
   std::map<ShardKey, std::string> handovers_;  // of the last closing, until the shard opens again
   std::set<Uid> suspected_;                    // that anybody has called unreachable or down
+  std::set<Uid> withdrawn_;
+  std::uint64_t member_events_ = 0;
   std::int64_t jumped_ms_ = 0;
+  std::int64_t forgotten_jumps_ms_ = 0;
 };
 
 std::string text_of(ShardKey key);
+// Of a record of the coordinator's log.
+sharding::Update update_of(const std::string& record);
 
 }  // namespace shoal::sim::shards

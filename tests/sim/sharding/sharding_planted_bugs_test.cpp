@@ -27,7 +27,11 @@ class PlantedShardingBugTest : public testing::TestWithParam<int> {};
 
 TEST_P(PlantedShardingBugTest, IsCaught) {
   const auto bug = static_cast<ShardingBug>(GetParam());
-  EXPECT_TRUE(catches(stories(), 2, bug) || catches(random_runs(), 100, bug));
+  if (bug < ShardingBug::old_view_carried_out) {
+    EXPECT_TRUE(catches(stories(), 2, bug) || catches(random_runs(), 100, bug));
+  } else {
+    EXPECT_TRUE(catches(strategy_stories(), 2, bug) || catches(strategy_runs(), strategy_run_seeds, bug));
+  }
 }
 
 INSTANTIATE_TEST_SUITE_P(All, PlantedShardingBugTest, testing::Range(1, static_cast<int>(ShardingBug::count)),

@@ -19,6 +19,10 @@ struct ShardingScenario {
 const std::vector<ShardingScenario>& random_runs();
 // One course of events each, most of them from other systems' trackers. The seed varies their timing.
 const std::vector<ShardingScenario>& stories();
+// The same two in a `StrategyWorld`.
+const std::vector<ShardingScenario>& strategy_runs();
+const std::vector<ShardingScenario>& strategy_stories();
+inline constexpr std::uint64_t strategy_run_seeds = 40;  // of every test run
 // 200 hosts and 2,000 shards.
 Outcome run_large_cluster(std::uint64_t seed);
 
@@ -37,6 +41,19 @@ inline Setup setup_of(std::size_t nodes, Journal journal, std::uint64_t seed, Sh
   if (journal == Journal::shared)
     setup.types.push_back({"durable", 16, sharding::Durability::state, "crc32"});
   setup.bug = bug;
+  return setup;
+}
+
+// Type 2 can follow type 1. Times are short, so that a run sees many plans and rests.
+inline Setup strategy_setup_of(std::size_t nodes, Journal journal, std::uint64_t seed, ShardingBug bug) {
+  Setup setup = setup_of(nodes, journal, seed, bug);
+  const auto durability =
+      journal == Journal::shared ? sharding::Durability::state : sharding::Durability::none;
+  setup.types = {
+      setup.types.front(), {"leader", 16, durability, "crc32"}, {"follower", 16, durability, "crc32"}};
+  setup.sharding.moves_max = 3;
+  setup.sharding.plan_interval_ms = 10'000;
+  setup.sharding.rest_ms = 30'000;
   return setup;
 }
 

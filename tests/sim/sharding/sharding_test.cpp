@@ -16,6 +16,11 @@ void expect_to_hold(const ShardingScenario& scenario, std::uint64_t seeds) {
   }
 }
 
+void expect_to_replay(const ShardingScenario& scenario) {
+  const std::uint64_t hash = scenario.run(1, ShardingBug::none).trace_hash;
+  EXPECT_EQ(scenario.run(1, ShardingBug::none).trace_hash, hash);
+}
+
 const auto name_of_scenario = [](const auto& each) { return std::string(each.param.name); };
 
 class RandomRunTest : public testing::TestWithParam<ShardingScenario> {};
@@ -24,18 +29,26 @@ TEST_P(RandomRunTest, HoldsForEverySeed) {
   expect_to_hold(GetParam(), is_sanitized ? 2 : wants_full_counts() ? 10'000 : 100);
 }
 
-TEST_P(RandomRunTest, ReplaysToTheBit) {
-  const std::uint64_t hash = GetParam().run(1, ShardingBug::none).trace_hash;
-  EXPECT_EQ(GetParam().run(1, ShardingBug::none).trace_hash, hash);
-}
+TEST_P(RandomRunTest, ReplaysToTheBit) { expect_to_replay(GetParam()); }
 
 INSTANTIATE_TEST_SUITE_P(All, RandomRunTest, testing::ValuesIn(random_runs()), name_of_scenario);
+
+class StrategyRunTest : public RandomRunTest {};
+
+TEST_P(StrategyRunTest, HoldsForEverySeed) {
+  expect_to_hold(GetParam(), is_sanitized ? 2 : wants_full_counts() ? 3'000 : strategy_run_seeds);
+}
+
+TEST_P(StrategyRunTest, ReplaysToTheBit) { expect_to_replay(GetParam()); }
+
+INSTANTIATE_TEST_SUITE_P(All, StrategyRunTest, testing::ValuesIn(strategy_runs()), name_of_scenario);
 
 class StoryTest : public testing::TestWithParam<ShardingScenario> {};
 
 TEST_P(StoryTest, EndsWell) { expect_to_hold(GetParam(), is_sanitized ? 1 : wants_full_counts() ? 500 : 6); }
 
 INSTANTIATE_TEST_SUITE_P(All, StoryTest, testing::ValuesIn(stories()), name_of_scenario);
+INSTANTIATE_TEST_SUITE_P(Strategies, StoryTest, testing::ValuesIn(strategy_stories()), name_of_scenario);
 
 }  // namespace
 }  // namespace shoal::sim::shards

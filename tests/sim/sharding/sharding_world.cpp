@@ -19,10 +19,6 @@ WorldConfig holding_leave(WorldConfig config) {
   return config;
 }
 
-sharding::Update update_of(const std::string& record) {
-  return std::get<sharding::Update>(sharding::decode(record).value());
-}
-
 template <class Work>
 void timed(std::chrono::nanoseconds& sum, Work work) {
   const auto start = std::chrono::steady_clock::now();
@@ -32,8 +28,9 @@ void timed(std::chrono::nanoseconds& sum, Work work) {
 
 }  // namespace
 
-ShardingWorld::ShardingWorld(Setup setup)
+ShardingWorld::ShardingWorld(Setup setup, Companion* companion)
     : setup_(std::move(setup)),
+      companion_(companion),
       world_(holding_leave(setup_.world), this),
       random_(cluster::mix(setup_.world.seed)),
       hosts_(setup_.world.nodes) {}
@@ -50,11 +47,13 @@ void ShardingWorld::start(std::size_t node) {
   config.lanes = host.lanes;
   host.sharding = std::make_unique<sharding::Sharding>(uid(node), config);
   offer(node, setup_.types.size());
+  if (companion_ != nullptr) companion_->start(node);
 }
 
 void ShardingWorld::offer(std::size_t node, std::size_t types) {
   Host& host = hosts_[node];
   host.has_input = true;
+  if (types < setup_.types.size()) oracle_.withdraws_types(uid(node));
   std::vector<sharding::Offer> offers;
   for (std::uint32_t type = 0; type < std::min(types, setup_.types.size()); ++type) {
     offers.push_back({TypeNumber{type}, setup_.types[type], setup_.role, host.state_version});
@@ -91,15 +90,16 @@ void ShardingWorld::step(std::size_t node, std::span<const cluster::MemberEvent>
   }
   if (!std::exchange(host.has_input, false) && now_ms < host.wakeup_ms) return;
   sharding::Outputs outputs;
-  timed(counts_.work, [&] {
-    host.sharding->step({now_ms, static_cast<std::uint64_t>(world_.now_ms())}, outputs);
-  });
+  const std::uint64_t wall_ms =
+      companion_ == nullptr ? static_cast<std::uint64_t>(world_.now_ms()) : companion_->wall_ms(node);
+  timed(counts_.work, [&] { host.sharding->step({now_ms, wall_ms}, outputs); });
   for (sharding::Send& each : outputs.sends) send(node, each);
   for (const LogOrder& order : outputs.log) obey(node, order);
   for (const ShardOrder& order : outputs.shards) {
     world_.trace(order.key.shard.value ^ order.decision.number << 20);
     order.kind == ShardOrder::Kind::open ? open(node, order) : close(node, order.key);
   }
+  if (companion_ != nullptr) companion_->carry_out(node, outputs);
   host.wakeup_ms = host.has_input ? now_ms : host.sharding->wakeup_ms();
   if (!host.has_input && host.wakeup_ms <= now_ms) oracle_.breach("a host asks to be woken in the past");
   const cluster::Member* self = membership.table().find(uid(node));
@@ -112,6 +112,15 @@ void ShardingWorld::step(std::size_t node, std::span<const cluster::MemberEvent>
 std::int64_t ShardingWorld::wakeup_ms(std::size_t node) const {
   const Host& host = hosts_[node];
   return host.tasks.empty() ? host.wakeup_ms : std::min(host.wakeup_ms, host.tasks.begin()->first);
+}
+
+void ShardingWorld::after(std::size_t node, std::int64_t delay_ms,
+                          std::function<void(sharding::Sharding&)> task) {
+  Host& host = hosts_[node];
+  host.tasks.emplace(world_.clock_ms(node) + delay_ms,
+                     [&host, task = std::move(task)] { task(*host.sharding); });
+  // A host that starts has no membership to ask yet, and is woken anyway.
+  if (host.wakeup_ms != 0) world_.plan_wake(node);
 }
 
 void ShardingWorld::later(std::size_t node, std::int64_t about_ms, std::function<void()> task) {
@@ -131,15 +140,18 @@ void ShardingWorld::later_for(std::size_t node, ShardKey key, std::int64_t about
 void ShardingWorld::send(std::size_t node, sharding::Send& send) {
   if (!hosts_[node].spoiler.spoil_sent(send.message)) return;
   const auto* update = std::get_if<sharding::Update>(&send.message);
-  if (update != nullptr && !update->is_whole() && !setup_.sharding.has_journal) {
-    oracle_.decided(node, *update);
-  }
+  if (update != nullptr && !update->is_whole() && !setup_.sharding.has_journal) decided(node, *update);
   oracle_.sent(send.message, hosts_[node].shards);
   std::shared_ptr<const std::string> bytes;
   timed(counts_.work, [&] { bytes = std::make_shared<const std::string>(sharding::encode(send.message)); });
   for (const Uid to : send.to) {
     if (++counts_.messages != lost_message_) world_.send(node, to, bytes);
   }
+}
+
+void ShardingWorld::decided(std::size_t node, const sharding::Update& update) {
+  oracle_.decided(node, update);
+  if (companion_ != nullptr) companion_->decided(node, update);
 }
 
 // An order takes effect after some time, and its answer comes after some more.
@@ -151,23 +163,25 @@ void ShardingWorld::obey(std::size_t node, const LogOrder& order) {
   }
   const sharding::Attempt attempt = order.attempt;
   if (order.kind == LogOrder::Kind::claim) {
+    host.attempt = attempt;
     return later(node, host.machine.log_ms, [this, &host, node, attempt] {
       host.log_epoch = ++log_epoch_;
-      later(node, 5, [&host, attempt, epoch = log_epoch_, records = log_] {
-        host.sharding->log_claimed(attempt, epoch, records);
+      later(node, 5, [this, &host, node, attempt, epoch = log_epoch_, records = log_] {
+        if (companion_ != nullptr && attempt == host.attempt) companion_->claimed(node, records);
+        host.sharding->log_claimed(attempt, epoch, host.spoiler.spoil_read(records));
       });
     });
   }
   if (order.kind == LogOrder::Kind::append) {
     const sharding::Update update = update_of(order.records.front());
-    oracle_.decided(node, update);
+    decided(node, update);
     if (!update.homes.empty()) ++counts_.updates;
   }
   host.appending = order;
   const bool is_early = has(ShardingBug::told_before_it_counts);
   if (is_early) later(node, 0, [&host, attempt] { host.sharding->log_counted(attempt); });
   later(node, host.machine.log_ms, [this, &host, node, order, is_early, epoch = host.log_epoch] {
-    const bool counts = epoch == host.log_epoch && write(host, order);
+    const bool counts = epoch == host.log_epoch && write(node, order);
     later(node, 2, [&host, attempt = order.attempt, counts, is_early] {
       if (!counts) return host.sharding->log_lost(attempt, "a newer claim stands");
       if (!is_early) host.sharding->log_counted(attempt);
@@ -175,7 +189,8 @@ void ShardingWorld::obey(std::size_t node, const LogOrder& order) {
   });
 }
 
-bool ShardingWorld::write(Host& host, const LogOrder& order) {
+bool ShardingWorld::write(std::size_t node, const LogOrder& order) {
+  Host& host = hosts_[node];
   host.appending.reset();
   const bool counts = host.log_epoch == log_epoch_;
   if (!counts) {
@@ -188,13 +203,13 @@ bool ShardingWorld::write(Host& host, const LogOrder& order) {
   }
   log_.insert(log_.end(), order.records.begin(), order.records.end());
   oracle_.counts(update_of(order.records.front()));
+  if (companion_ != nullptr) companion_->written(node, order);
   return true;
 }
 
 void ShardingWorld::crash(std::size_t node) {
-  Host& host = hosts_[node];
-  const auto order = host.appending;
-  if (order && world_.is_running(node) && random_.below(2) == 0) write(host, *order);
+  const auto order = hosts_[node].appending;
+  if (order && world_.is_running(node) && random_.below(2) == 0) write(node, *order);
   world_.crash(node);
 }
 
@@ -335,7 +350,10 @@ std::string ShardingWorld::disorder() const {
   if (running != table.shard_count()) return "a host has a shard that is not its own";
   for (std::size_t node = 0; node < hosts_.size(); ++node) {
     if (!world_.is_running(node)) continue;
-    if (sharding(node).table().types() != table.types()) return "tables of one version differ";
+    const sharding::HomeTable& own = sharding(node).table();
+    if (own.types() != table.types() || own.policies() != table.policies() || own.pins() != table.pins()) {
+      return "tables of one version differ";
+    }
     const std::vector<std::string> troubles = sharding(node).troubles(world_.clock_ms(node));
     if (!troubles.empty()) return troubles.front();
   }
@@ -365,7 +383,7 @@ std::string ShardingWorld::disorder_of(TypeNumber number, const sharding::HomeTa
     ++counts[node];
   }
   for (const auto& [unused, to] : nodes) {
-    if (is_restricted || !may_have(to, {number, ShardId{0}})) continue;
+    if (companion_ != nullptr || is_restricted || !may_have(to, {number, ShardId{0}})) continue;
     for (const auto& [other, from] : nodes) {
       if ((counts[to] + 1) * hosts_[from].lanes < counts[from] * hosts_[to].lanes) {
         return "type " + type.shape.name + " is out of balance";

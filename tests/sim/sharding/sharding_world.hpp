@@ -38,6 +38,25 @@ struct Machine {
   double failing = 0;          // of openings, 0..1
 };
 
+// The rest of each host, where a world has it: wall clock, measures, strategies' processes and requests.
+class Companion {
+ public:
+  // The host is a new incarnation.
+  virtual void start(std::size_t node) = 0;
+  virtual std::uint64_t wall_ms(std::size_t node) const = 0;
+  // After each step, and after the `decided` of that step.
+  virtual void carry_out(std::size_t node, sharding::Outputs& outputs) = 0;
+  // The host has claimed the coordinator's log, which holds these records.
+  virtual void claimed(std::size_t /*node*/, const std::vector<std::string>& /*records*/) {}
+  // It hands the update to the log; without a log, it tells it.
+  virtual void decided(std::size_t /*node*/, const sharding::Update& /*update*/) {}
+  // Its append or checkpoint stands in the log.
+  virtual void written(std::size_t /*node*/, const sharding::LogOrder& /*order*/) {}
+
+ protected:
+  ~Companion() = default;
+};
+
 class ShardingWorld final : private Program {
  public:
   struct Counts {
@@ -51,8 +70,9 @@ class ShardingWorld final : private Program {
     std::chrono::nanoseconds work{};  // of the production objects and their messages' bytes; for figures only
   };
 
-  explicit ShardingWorld(Setup setup);
+  explicit ShardingWorld(Setup setup, Companion* companion = nullptr);
 
+  const Setup& setup() const { return setup_; }
   World& world() { return world_; }
   ShardingOracle& oracle() { return oracle_; }
   Machine& machine(std::size_t node) { return hosts_[node].machine; }
@@ -64,6 +84,8 @@ class ShardingWorld final : private Program {
   // Whether the table of any running host names it.
   bool is_named(Uid member) const;
 
+  // The task runs in a step of this incarnation, after that time by its clock.
+  void after(std::size_t node, std::int64_t delay_ms, std::function<void(sharding::Sharding&)> task);
   // An append under way reaches the log or does not.
   void crash(std::size_t node);
   // The host has the modules of the first so many types.
@@ -74,7 +96,8 @@ class ShardingWorld final : private Program {
   void claim_from_outside(ShardKey key);
   void fail_coordinator_log() { ++log_epoch_; }
 
-  // What is not as it should be in a quiet cluster; empty where all is.
+  // What is not as it should be in a quiet cluster; empty where all is. A companion judges the balance
+  // itself.
   std::string disorder() const;
   void expect_settled(std::int64_t within_ms, const std::string& when);
   void expect(bool holds, const std::string& text);
@@ -91,6 +114,7 @@ class ShardingWorld final : private Program {
     Spoiler spoiler{ShardingBug::none};
     std::multimap<std::int64_t, std::function<void()>> tasks;  // by its own clock
     RunningShards shards;
+    sharding::Attempt attempt;  // of its last claim
     std::uint64_t log_epoch = 0;
     std::optional<sharding::LogOrder> appending;
     std::pair<std::uint64_t, bool> view;  // the hash of its members, and whether its view is acknowledged
@@ -114,8 +138,9 @@ class ShardingWorld final : private Program {
   // The task is void once that opening of the shard has ended.
   void later_for(std::size_t node, ShardKey key, std::int64_t about_ms, std::function<void()> task);
   void send(std::size_t node, sharding::Send& send);
+  void decided(std::size_t node, const sharding::Update& update);
   void obey(std::size_t node, const sharding::LogOrder& order);
-  bool write(Host& host, const sharding::LogOrder& order);
+  bool write(std::size_t node, const sharding::LogOrder& order);
   void open(std::size_t node, const sharding::ShardOrder& order);
   void claim(std::size_t node, ShardKey key);
   void fence(ShardKey key);
@@ -127,6 +152,7 @@ class ShardingWorld final : private Program {
   bool has(ShardingBug bug) const { return setup_.bug == bug; }
 
   Setup setup_;
+  Companion* companion_;
   World world_;
   ShardingOracle oracle_{world_, setup_.sharding};
   cluster::Random random_;

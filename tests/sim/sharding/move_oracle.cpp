@@ -1,0 +1,198 @@
+#include "tests/sim/sharding/move_oracle.hpp"
+
+#include <algorithm>
+
+namespace shoal::sim::shards {
+
+using sharding::Cause;
+using sharding::Home;
+
+namespace {
+
+// Empty where the update gives the shard no other owner.
+std::optional<Uid> moves_from(const Change& change, ShardKey key, const Home& home) {
+  const Home* before = change.before.find(key);
+  if (before == nullptr || before->owner.member == home.owner.member) return std::nullopt;
+  return before->owner.member;
+}
+
+}  // namespace
+
+MoveOracle::Wish MoveOracle::asked(std::size_t node, const sharding::StrategyAsk& ask,
+                                   const HomeTable* table) const {
+  ShardingOracle& oracle = facts_.hosts().oracle();
+  const AllocationView& view = ask.view;
+  const TypeNumber type = facts_.number_of(view.type);
+  const bool is_shown = requests_.awaits_plan(node, type);
+  const bool tries_files = (table == nullptr || table->policy(type).files != ask.choice) &&
+                           facts_.has_file_said(facts_.hosts().uid(node), type, ask.choice);
+  Wish wish{type, ask.choice, active_members(node), !is_shown && !tries_files, {}};
+  if (is_shown) return wish;
+  for (const AllocationView::Member& member : view.members) {
+    const auto is_it = [&](Uid uid) { return facts_.name_of(uid) == member.name; };
+    if (std::ranges::none_of(wish.members, is_it)) {
+      oracle.breach("a view has " + member.name + ", which leaves or is unreachable");
+    }
+  }
+  if (table == nullptr) return wish;
+  for (const auto& [key, host] : table->pins(type)) {
+    const auto member = std::ranges::find(view.members, host, &AllocationView::Member::name);
+    const bool is_free = key.shard.value < view.shards.size() && !view.shards[key.shard.value].is_fixed;
+    if (member != view.members.end() && is_free)
+      oracle.breach("a view leaves pinned " + text_of(key) + " free");
+  }
+  return wish;
+}
+
+// An answer for the goal replaces all before it, and so does a failure.
+void MoveOracle::answered(std::size_t node, Wish wish) {
+  std::vector<Wish>& wishes = wishes_[{facts_.hosts().uid(node), wish.type}];
+  if (wish.is_for_goal) {
+    std::erase_if(wishes, [&](const Wish& earlier) { return earlier.choice == wish.choice; });
+  }
+  if (!wish.homes.empty()) wishes.push_back(std::move(wish));
+}
+
+std::string MoveOracle::judge(const Change& change) {
+  std::size_t under_way = 0;
+  bool has_balanced = false;
+  for (const auto& [key, home] : change.update.homes) {
+    if (!moves_from(change, key, home)) continue;
+    if (const std::string found = judge(change, key, home); !found.empty()) {
+      return text_of(key) + " moves to " + facts_.name_of(home.owner.member) + " as " +
+             sharding::cause_names[static_cast<std::size_t>(home.cause)] + ", " + found;
+    }
+    if (home.cause != Cause::balance) continue;
+    has_balanced = true;
+    ++under_way;
+  }
+  for (const auto& [key, owner] : under_way_) {
+    const Home* home = change.after.find(key);
+    if (home != nullptr && home->owner == owner) ++under_way;
+  }
+  if (has_balanced && under_way > facts_.config().moves_max) {
+    return std::to_string(under_way) + " shards move for balance at a time";
+  }
+  return judge_followers(change);
+}
+
+// The cause that a record names must be true.
+std::string MoveOracle::judge(const Change& change, ShardKey key, const Home& home) const {
+  const Uid from = *moves_from(change, key, home);
+  const std::string to = facts_.name_of(home.owner.member);
+  const cluster::MemberTable& members = facts_.members(change.node);
+  if (home.owner.exists() && !Facts::is_active(members.find(home.owner.member))) {
+    return "which leaves or is unreachable";
+  }
+  const bool could_stay =
+      Facts::is_active(members.find(from)) && !facts_.hosts().oracle().has_withdrawn_types(from);
+  const auto pin = change.after.pins().find(key);
+  const bool is_pinned = pin != change.after.pins().end();
+  const bool follows = leader_of(change.after, key.type).has_value();
+  if (is_pinned && pin->second != to && could_stay && may_have_all(change.node, pin->second)) {
+    return "though it is pinned to " + pin->second;
+  }
+  switch (home.cause) {
+    case Cause::balance:
+      return judge_balance(change, key, home);
+    case Cause::manual:
+      return requests_.is_moved_by_hand(change.node, key, to) ? "" : "though nobody has asked for that";
+    case Cause::pinned:
+      return is_pinned && pin->second == to ? "" : "though it is not pinned there";
+    case Cause::follows:
+      return follows ? "" : "though its type follows none";
+    default:
+      return could_stay && home.cause != Cause::claim_refused ? "though its home is well" : "";
+  }
+}
+
+std::string MoveOracle::judge_balance(const Change& change, ShardKey key, const Home& home) const {
+  for (const cluster::Member& member : facts_.members(change.node).members()) {
+    if (!Facts::is_active(&member) && member.state < cluster::MemberState::exiting) {
+      return "while " + member.profile->name + " joins, leaves or is unreachable";
+    }
+  }
+  const auto rest = rests_.find(key);
+
+  const bool rests = rest != rests_.end() && !facts_.may_offers_differ(change.node) &&
+                     rest->second.member_events == facts_.now(change.node).member_events &&
+                     facts_.is_within(change.node, rest->second, facts_.config().rest_ms);
+  if (rests) return "before its rest is over";
+  const std::string to = facts_.name_of(home.owner.member);
+  if (std::string promise = requests_.promise_against(change, key, to); !promise.empty()) return promise;
+  return is_wished(change, key, to) ? "" : "though its strategy does not want that";
+}
+
+bool MoveOracle::is_wished(const Change& change, ShardKey key, const std::string& to) const {
+  const Choice& choice = change.after.policy(key.type).choice;
+  if (choice.is_built_in() || requests_.is_shown(change.node, key, to)) return true;
+  const auto wishes = wishes_.find({facts_.hosts().uid(change.node), key.type});
+  return wishes != wishes_.end() && std::ranges::any_of(wishes->second, [&](const Wish& wish) {
+           return wish.choice == choice && wish.homes[key.shard.value] == to &&
+                  wish.members == active_members(change.node);
+         });
+}
+
+// A shard that was with its leader goes with it, unless a person has put it there.
+std::string MoveOracle::judge_followers(const Change& change) const {
+  for (const auto& [number, type] : change.before.types()) {
+    const std::optional<TypeNumber> leader = leader_of(change.before, number);
+    if (!leader || leader != leader_of(change.after, number)) continue;
+    for (const auto& [key, home] : change.update.homes) {
+      if (key.type != *leader || home.cause != Cause::balance) continue;
+      const ShardKey follower{number, key.shard};
+
+      const Home* now = change.after.find(follower);
+      const ShardingOracle& oracle = facts_.hosts().oracle();
+      const Home& was = type.homes[key.shard.value];
+      const bool is_held = change.after.pins().contains(follower) ||
+                           (was.rests_among == 0 && was.rests_until_ms > facts_.wall_ms(change.node));
+      const bool may_go = !is_held && !oracle.has_withdrawn_types(home.owner.member) &&
+                          !oracle.has_withdrawn_types(was.owner.member);
+      if (moves_from(change, key, home) == was.owner.member && may_go && now != nullptr &&
+          now->owner.member != home.owner.member) {
+        return text_of(follower) + " is left behind by its leader";
+      }
+    }
+  }
+  return "";
+}
+
+void MoveOracle::counts(const Change& change, const Moment& decided) {
+  for (const auto& [key, home] : change.update.homes) {
+    if (!moves_from(change, key, home)) continue;
+    rests_.erase(key);
+    if (home.cause == Cause::balance || home.cause == Cause::manual) rests_[key] = decided;
+    if (home.cause == Cause::balance) under_way_[key] = home.owner;
+  }
+}
+
+void MoveOracle::look_at_shards(std::size_t node) {
+  const RunningShards& shards = facts_.hosts().shards(node);
+  std::erase_if(under_way_, [&](const auto& each) {
+    const auto there = shards.find(each.first);
+    return each.second.member == facts_.hosts().uid(node) && there != shards.end() && there->second.is_open;
+  });
+}
+
+bool MoveOracle::may_have_all(std::size_t node, const std::string& host) const {
+  return std::ranges::any_of(active_members(node), [&](Uid member) {
+    return facts_.name_of(member) == host && !facts_.hosts().oracle().has_withdrawn_types(member);
+  });
+}
+
+std::vector<Uid> MoveOracle::active_members(std::size_t node) const {
+  std::vector<Uid> active;
+  for (const cluster::Member& member : facts_.members(node).members()) {
+    if (Facts::is_active(&member)) active.push_back(member.uid());
+  }
+  return active;
+}
+
+std::optional<TypeNumber> MoveOracle::leader_of(const HomeTable& table, TypeNumber type) const {
+  const Choice& choice = table.policy(type).choice;
+  if (!choice.follows()) return std::nullopt;
+  return facts_.number_of(choice.strategy.substr(sharding::with_prefix.size()));
+}
+
+}  // namespace shoal::sim::shards
