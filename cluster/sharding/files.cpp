@@ -9,10 +9,7 @@ std::optional<PolicyRecord> Files::review(Now now) {
   if (!std::exchange(is_due_, false)) return std::nullopt;
   refusals_.clear();
   std::erase_if(trials_, [this](const auto& each) { return known_.table.find(each.first) == nullptr; });
-  const std::vector<Uid> living = known_.living();
-  const auto has_reported = [this](Uid member) { return known_.reports.contains(member); };
-  if (living.size() < known_.config.members_min || !std::ranges::all_of(living, has_reported))
-    return std::nullopt;
+  if (known_.living().size() < known_.config.members_min || !are_all_known()) return std::nullopt;
   for (const auto& [number, type] : known_.table.types()) {
     Policy policy = policy_of(number, now);
     if (policy == known_.table.policy(number)) continue;
@@ -20,6 +17,10 @@ std::optional<PolicyRecord> Files::review(Now now) {
     return PolicyRecord{number, std::move(policy)};
   }
   return std::nullopt;
+}
+
+bool Files::are_all_known() const {
+  return std::ranges::all_of(known_.living(), [this](Uid member) { return known_.reports.contains(member); });
 }
 
 // Files do not come to agree because the member with the other file has gone.

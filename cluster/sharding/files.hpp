@@ -23,6 +23,8 @@ class Files {
   // The next policy that the files change. One at a time, since `with:` depends on the others.
   std::optional<PolicyRecord> review(Now now);
 
+  // Every member has reported its file.
+  bool are_all_known() const;
   // Each choice with the hosts whose files have it. A host that neither names nor has the type has no say.
   std::vector<Strategies::Files> of(TypeNumber type) const;
   // Why what they all say does not count. Empty: it does, or they differ.

@@ -162,7 +162,7 @@ Result<Steering::Then> Steering::apply(const ApplyRequest& request, Update& upda
   Policy policy = known_.table.policy(applicable.type);
   policy.choice = applicable.plan.choice;
   // What the files say now is older than this command, also if it has not counted.
-  if (const auto files = files_.of(applicable.type); files.size() == 1) {
+  if (const auto files = files_.of(applicable.type); files.size() == 1 && files_.are_all_known()) {
     policy.files = files.front().choice;
     policy.files_differ_among = 0;
   }
