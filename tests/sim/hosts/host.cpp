@@ -241,6 +241,22 @@ void Host::stall(Part part, std::int64_t length_ms) {
   stalled_until_ms_[static_cast<std::size_t>(part)] = now_ms() + length_ms;
 }
 
+void Host::burden_first_lane() {
+  for (std::size_t type = 0; type < types_.size(); ++type) {
+    for (std::uint32_t shard = 0; shard < shard_count; ++shard) {
+      if (has_on_lane(0, type, shard)) (*types_[type]->loads)[shard].work_ns += 10'000 * lanes::ns_per_ms;
+    }
+  }
+  group_->weigh(1'000);
+}
+
+void Host::request(sharding::Request request) {
+  ++last_request_.value;
+  keeper_->request(last_request_, std::move(request));
+  is_keeper_due_ = true;
+  around_.world.plan_wake(node_);
+}
+
 void Host::drain() {
   group_->drain();
   for (int round = 0; round < 1'000 && !group_->ended(); ++round) {
@@ -350,10 +366,13 @@ bool Host::retains() const {
 
 bool Host::has(std::size_t type, std::uint32_t shard) const {
   for (std::uint32_t lane = 0; lane < lanes_.size(); ++lane) {
-    if (group_->lane(LaneIndex{lane}).find_shard(types_[type]->number, ShardId{shard}) != nullptr)
-      return true;
+    if (has_on_lane(lane, type, shard)) return true;
   }
   return false;
+}
+
+bool Host::has_on_lane(std::uint32_t lane, std::size_t type, std::uint32_t shard) const {
+  return group_->lane(LaneIndex{lane}).find_shard(types_[type]->number, ShardId{shard}) != nullptr;
 }
 
 }  // namespace shoal::sim::hosts

@@ -56,6 +56,10 @@ class Host {
   // False where the host refuses it. Without `on_reply` it is a tell.
   bool put(const std::string& entity, std::string commands, std::int64_t timeout_ms, lanes::OnReply on_reply);
   void stall(Part part, std::int64_t length_ms);
+  // The shards of the first lane seem to have worked hard.
+  void burden_first_lane();
+  // Nobody takes the reply.
+  void request(sharding::Request request);
   // It has left its cluster: its lanes end, under a clock that races.
   void drain();
   bool is_stalled() const { return now_ms() < std::ranges::max(stalled_until_ms_); }
@@ -69,6 +73,7 @@ class Host {
   bool retains() const;
   // The shard is on a lane, in whatever phase.
   bool has(std::size_t type, std::uint32_t shard) const;
+  bool has_on_lane(std::uint32_t lane, std::size_t type, std::uint32_t shard) const;
 
  private:
   class Sink;
@@ -109,6 +114,7 @@ class Host {
   std::map<lanes::ShardKey, std::uint32_t> last_lanes_;  // of the shards that have opened here
   std::int64_t worked_until_ms_ = now_ms();
   std::int64_t steady_ns_ = 0;
+  sharding::RequestId last_request_;
   bool is_keeper_due_ = true;
 };
 

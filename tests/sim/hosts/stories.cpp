@@ -90,25 +90,35 @@ void away_and_back_at_once(HostsWorld& hosts, Clients& clients) {
   if (clients.send_until(30'000, [&] { return hosts.disorder_of_shards(); })) clients.check_in_quiet();
 }
 
-// A sender that has missed both moves sends to a lane that stands still, while the shards come back to
-// others.
+// A sender has missed both moves. Its message waits for a lane that stands still, while the shard comes back
+// to another one.
 void back_to_another_lane(HostsWorld& hosts, Clients& clients) {
-  if (!begin_with(4, hosts, clients)) return;
-  if (!let_leave(3, hosts, clients)) return;
-  hosts.world().start(3);
-  const std::size_t coordinator = hosts.coordinator(0).value_or(0);
-  const auto has_moved = [&] { return is_any_home(hosts, 3, coordinator) ? "" : "a new host gets no shard"; };
-  if (!clients.wait_until(30'000, has_moved)) return;
-  const std::size_t sender = coordinator == 1 ? 0 : 1;
-  hosts.host(sender)->stall(Host::Part::keeper, 2'000);
-  hosts.run_for(200);
-  hosts.host(2)->stall(Host::Part::first_lane, 2'200);
-  for (const char* type : type_names) {
-    for (std::uint32_t shard = 0; shard < shard_count; ++shard)
-      clients.tell(sender, type + ("/a" + std::to_string(shard)), {});
-  }
-  hosts.leave(3);
-  if (clients.send_until(30'000, [&] { return hosts.disorder_of_shards(); })) clients.check_in_quiet();
+  if (!begin_with(3, hosts, clients)) return;
+  Host& home = *hosts.host(2);
+  const std::size_t sender = hosts.coordinator(0) == 1 ? 0 : 1;
+  Host& away = *hosts.host(1 - sender);
+  const std::size_t type = hosts.plan().seed % type_names.size();
+  std::uint32_t shard = 0;
+  while (!home.has_on_lane(0, type, shard)) SHOAL_ASSERT(++shard < shard_count);
+  const std::string entity = type_names[type] + ("/a" + std::to_string(shard));
+
+  const std::int64_t hears_ms = hosts.world().now_ms() + 2'500;
+  hosts.host(sender)->stall(Host::Part::keeper, 2'500);
+  away.request(sharding::MoveRequest{type_names[type], shard, "node-" + std::to_string(1 - sender)});
+  if (!clients.wait_until(1'100, [&] { return away.has(type, shard) ? "" : "a shard does not move"; }))
+    return;
+  home.stall(Host::Part::first_lane, hears_ms + 300 - hosts.world().now_ms());
+  home.burden_first_lane();
+  clients.tell(sender, entity, {});
+  hosts.run_for(100);
+  away.request(sharding::MoveRequest{type_names[type], shard, "node-2"});
+  const auto is_back = [&] {
+    return home.has(type, shard) ? "" : "a shard does not open on a lane that runs";
+  };
+  if (!clients.wait_until(1'100, is_back)) return;
+  clients.tell(sender, entity, {});
+  hosts.run_for(hears_ms + 100 - hosts.world().now_ms());
+  if (wait_for_reply(hosts, clients, clients.ask(sender, entity, {}), 2'000)) clients.check_in_quiet();
 }
 
 // Both incarnations ask from the same lane, slot and number, and the first one's reply comes first.
@@ -374,7 +384,7 @@ const std::vector<Scenario>& stories() {
   static const std::vector<Scenario> all = {
       {"messages_in_every_phase_then_silence", messages_in_every_phase_then_silence, 12, 3},
       {"away_and_back_at_once", away_and_back_at_once, 8, 4},
-      {"back_to_another_lane", back_to_another_lane, 6, 4},
+      {"back_to_another_lane", back_to_another_lane, 6, 3},
       {"tokens_outlast_their_asker", tokens_outlast_their_asker, 4, 3},
       {"asks_end_when_their_home_dies", asks_end_when_their_home_dies, 4, 3},
       {"tells_are_counted_when_their_home_dies", tells_are_counted_when_their_home_dies, 4, 3},
