@@ -16,6 +16,15 @@
 namespace shoal::host_sharding {
 namespace {
 
+struct OfferedStrategies final : strategies::Strategies {
+  std::vector<sharding::StrategyOffer> offers() const override { return offered; }
+  void ask(sharding::StrategyAsk, std::int64_t timeout_ms) override { timeouts_ms.push_back(timeout_ms); }
+  std::vector<strategies::Answered> take_answers() override { return {}; }
+
+  std::vector<sharding::StrategyOffer> offered{{"mine", "1"}};
+  std::vector<std::int64_t> timeouts_ms;  // of the asks
+};
+
 class ShardKeeperTest : public testing::Test {
  protected:
   using Phase = sharding::Phase;
@@ -57,6 +66,7 @@ class ShardKeeperTest : public testing::Test {
     options.wake = [] {};
     options.memory_bytes_max = 900;
     options.resident_bytes = [] { return std::uint64_t{300}; };
+    options.strategies = &strategies_;
     return options;
   }
 
@@ -92,6 +102,7 @@ class ShardKeeperTest : public testing::Test {
   lanes::ActiveLimits limits_;
   lanes::LaneGroup lanes_{make_lane(), [](const modules::EntityType&) { return lanes::TypePolicy{}; },
                           limits_};
+  OfferedStrategies strategies_;
   ShardKeeper keeper_{keeper_options()};
   sharding::Report report_;  // the last one
   std::vector<sharding::Loads> loads_;
@@ -140,6 +151,29 @@ TEST_F(ShardKeeperTest, TheCoordinatorHearsOfLoadsAtTheStartAndInIntervalsAlsoWh
   EXPECT_EQ(loads_.back().shards.front().work_us, 250U);
   EXPECT_EQ(loads_.back().shards.front().memory_bytes, 70U);
   EXPECT_EQ(loads_.back().shards.front().log_bytes, 80U);
+}
+
+TEST_F(ShardKeeperTest, TheFirstReportNamesTheStrategiesAndALaterOneTheirNewVersion) {
+  give_to(coordinator);
+  step();
+  EXPECT_EQ(report_.strategies, strategies_.offered);
+  strategies_.offered.front().version = "2";
+  step();
+  EXPECT_EQ(report_.strategies, strategies_.offered);
+}
+
+TEST(StrategyAsksTest, AsksGetTheirTimeAndDroppedAnswersAreCounted) {
+  using enum AllocationFault;
+  OfferedStrategies offered;
+  StrategyAsks asks(&offered, 70);
+  sharding::Outputs outputs;
+  outputs.asks.emplace_back();
+  outputs.failures = {
+      {"cars", "mine", died, "a"}, {"cars", "mine", timeout, "b"}, {"cars", "mine", died, "c"}};
+  asks.carry_out(outputs);
+  EXPECT_THAT(offered.timeouts_ms, testing::ElementsAre(70));
+  EXPECT_EQ(asks.failures(),
+            (ShardingView::StrategyFailures{{{"cars", "mine", died}, 2}, {{"cars", "mine", timeout}, 1}}));
 }
 
 TEST_F(ShardKeeperTest, TheViewIsMadeAnewOnlyWhenSomethingInItHasChanged) {
