@@ -118,9 +118,7 @@ int perform(const StrategyPlan& request, const Process& process) {
   Result<Json> plan = make_plan(request, process);
   if (plan && plan.value().is_object()) plan.value().erase("view");
   return print_answer(request.client, plan, [&](const Json& shown) {
-    if (request.module_file.empty()) return plan_text(shown);
-    return plan_text(shown) + "next: shoal module load " + request.module_file.string() +
-           " on each host, then shoal strategy use " + request.type + " " + cell_of(shown, "strategy") + "\n";
+    return request.module_file.empty() ? plan_text(shown) : trial_text(shown, request.module_file.string());
   });
 }
 

@@ -164,13 +164,22 @@ std::string pauses_text(const Json& strategies, const std::string& type) {
   return text.empty() ? "no types\n" : text;
 }
 
+std::string trial_text(const Json& plan, const std::string& file) {
+  return plan_text(plan) + "next: shoal module load " + file + " on each host, then shoal strategy use " +
+         cell_of(plan, "type") + " " + cell_of(plan, "strategy") +
+         (member_of(plan, "settings").empty() ? "\n" : " with the same --set\n");
+}
+
 std::string plan_text(const Json& plan) {
   const std::string number = cell_of(plan, "number");
   std::string text = "plan " + number + " for " + cell_of(plan, "type") + ": " + choice_text(plan) + "\n" +
                      plan_hosts_text(plan) + plan_moves_text(plan);
   for (const Json& note : list_of(plan, "notes")) text += cell_of(note) + "\n";
-  if (member_of(plan, "applied") == true)
-    return text + "plan " + number + " is applied; 'shoal strategy list' shows the moves that are left\n";
+  if (member_of(plan, "applied") == true) {
+    return text + "plan " + number + " is applied" +
+           (list_of(plan, "moves").empty() ? "\n"
+                                           : "; 'shoal strategy list' shows the moves that are left\n");
+  }
   const bool may_apply = member_of(plan, "may_apply") == true;
   return text + "nothing has changed" + (may_apply ? "; next: shoal strategy apply " + number : "") + "\n";
 }

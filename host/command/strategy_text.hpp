@@ -14,6 +14,8 @@ std::string pauses_text(const nlohmann::ordered_json& strategies, const std::str
 
 // With the next step, unless the plan cannot be applied.
 std::string plan_text(const nlohmann::ordered_json& plan);
+// Of a plan that was made with that file.
+std::string trial_text(const nlohmann::ordered_json& plan, const std::string& file);
 
 // `id` is the entity that was asked for, percent-encoded; empty: the shard was.
 std::string shard_text(const nlohmann::ordered_json& explanation, const std::string& id);

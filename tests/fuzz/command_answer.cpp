@@ -26,7 +26,7 @@ void run(std::string_view input) {
   require(steers_no_terminal(command::shards_text(document) + command::list_note(document)),
           "no list of shards can");
   require(steers_no_terminal(command::strategies_text(document) + command::pauses_text(document, "") +
-                             command::plan_text(document) + command::shard_text(document, "") +
+                             command::trial_text(document, "") + command::shard_text(document, "") +
                              command::move_text(document) + command::pin_text(document, 1)),
           "nothing of the coordinator can");
   const std::string line = command::on_one_line(input);

@@ -106,7 +106,8 @@ TEST_F(StrategyCommands, AFileRunsHereAndOnlyItsHomesAreSent) {
                "does=prints", "--plan-timeout", "20s"});
   EXPECT_THAT(text, testing::StartsWith("plan 7 for aircraft: fickle (does=\"prints\")\n"));
   EXPECT_THAT(text, HasSubstr("0 B      it is this member's turn\n"));
-  EXPECT_THAT(text, testing::EndsWith("on each host, then shoal strategy use aircraft fickle\n"));
+  EXPECT_THAT(
+      text, testing::EndsWith("on each host, then shoal strategy use aircraft fickle with the same --set\n"));
   EXPECT_THAT(text, testing::Not(HasSubstr("homes")));
   EXPECT_EQ(asked<sharding::PlanRequest>(0).mode, sharding::PlanRequest::Mode::trial);
   EXPECT_EQ(asked<sharding::TrialRequest>(1).plan, 7U);
