@@ -94,11 +94,17 @@ Plans::Kept Plans::begin(const PlanRequest& request, const Survey& survey, Choic
     kept.owner_names.push_back(survey.candidates().name_of(kept.owners.back()));
     kept.holds.push_back(survey.shards()[shard].hold);
   }
+  // Its report would end the plan at once, although the members stay the same.
+  const std::vector<Uid>& active = known_.roster.active();
+  const auto silent = std::ranges::find_if(active, [this](Uid uid) { return !known_.reports.contains(uid); });
   if (request.mode == PlanRequest::Mode::trial) {
     kept.why_only_shown =
         "was made with a file: load that module on the hosts, and plan with the strategy's name";
   } else if (request.joining > 0 || !request.leaving.empty()) {
     kept.why_only_shown = "supposes other members: let them join or leave, and plan again";
+  } else if (!kept.is_used && silent != active.end()) {
+    kept.why_only_shown =
+        "lacks " + known_.roster.name_of(*silent) + ", which has not said yet what it can run: plan again";
   } else {
     kept.revision = goals_.revision(survey);
   }

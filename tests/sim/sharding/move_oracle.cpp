@@ -35,6 +35,12 @@ MoveOracle::Wish MoveOracle::asked(std::size_t node, const sharding::StrategyAsk
     }
   }
   if (table == nullptr) return wish;
+  const auto failure = failures_.find({facts_.hosts().uid(node), type});
+  if (wish.is_for_goal && failure != failures_.end() && failure->second.epoch == table->version().epoch &&
+      failure->second.policy == table->policy(type) && !facts_.may_offers_differ(node) &&
+      facts_.is_within(node, failure->second.since, 60'000)) {
+    oracle.breach("the strategy of type " + view.type + " is asked again within a minute of its failure");
+  }
   for (const auto& [key, host] : table->pins(type)) {
     const auto member = std::ranges::find(view.members, host, &AllocationView::Member::name);
     const bool is_free = key.shard.value < view.shards.size() && !view.shards[key.shard.value].is_fixed;
@@ -51,6 +57,13 @@ void MoveOracle::answered(std::size_t node, Wish wish) {
     std::erase_if(wishes, [&](const Wish& earlier) { return earlier.choice == wish.choice; });
   }
   if (!wish.homes.empty()) wishes.push_back(std::move(wish));
+}
+
+void MoveOracle::failed(std::size_t node, const sharding::StrategyFailure& failure) {
+  const HomeTable& table = facts_.hosts().sharding(node).table();
+  const TypeNumber type = facts_.number_of(failure.type);
+  if (table.policy(type).choice.strategy != failure.strategy) return;
+  failures_[{facts_.hosts().uid(node), type}] = {facts_.now(node), table.version().epoch, table.policy(type)};
 }
 
 std::string MoveOracle::judge(const Change& change) {

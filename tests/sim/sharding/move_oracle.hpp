@@ -30,12 +30,21 @@ class MoveOracle {
   // The wish has no homes yet. `table` is that of the view; null where that is not certain.
   Wish asked(std::size_t node, const sharding::StrategyAsk& ask, const HomeTable* table) const;
   void answered(std::size_t node, Wish wish);
+  void failed(std::size_t node, const sharding::StrategyFailure& failure);
+  // A new version of a strategy is asked at once.
+  void module_loaded() { failures_.clear(); }
   // A sentence if the update breaks a rule.
   std::string judge(const Change& change);
   void counts(const Change& change, const Moment& decided);
   void look_at_shards(std::size_t node);
 
  private:
+  struct Failure {
+    Moment since;
+    std::uint64_t epoch = 0;
+    sharding::Policy policy;
+  };
+
   std::string judge(const Change& change, ShardKey key, const sharding::Home& home) const;
   std::string judge_balance(const Change& change, ShardKey key, const sharding::Home& home) const;
   std::string judge_followers(const Change& change) const;
@@ -47,6 +56,7 @@ class MoveOracle {
   const Facts& facts_;
   const RequestOracle& requests_;
   std::map<std::pair<Uid, TypeNumber>, std::vector<Wish>> wishes_;
+  std::map<std::pair<Uid, TypeNumber>, Failure> failures_;  // the last
   std::map<ShardKey, Moment> rests_;
   std::map<ShardKey, sharding::Owner> under_way_;  // for balance, and not open yet
 };

@@ -148,7 +148,12 @@ void RequestOracle::take_plan(const Open& open, const Plan& plan) {
   shown.is_applied = true;
   shown.since = open.since;
   shown.table = open.tables.back();
-  if (open.is_alone) applied_[type] = key;
+  // `use` does not wait for a member that has yet to report. The strategy is asked again when it has.
+  const auto active = std::ranges::count_if(facts_.members(open.node).members(),
+                                            [](const auto& each) { return Facts::is_active(&each); });
+  const bool is_provisional =
+      std::holds_alternative<PlanRequest>(open.request) && std::ssize(plan.view.members) < active;
+  if (open.is_alone && !is_provisional) applied_[type] = key;
 }
 
 // Whether a request of that kind waits at the host, and fits.

@@ -9,11 +9,13 @@
 namespace shoal::sim::shards {
 namespace {
 
+void expect_seed_to_hold(const ShardingScenario& scenario, std::uint64_t seed) {
+  const Outcome outcome = scenario.run(seed, ShardingBug::none);
+  EXPECT_TRUE(outcome.breaches.empty()) << "seed " << seed << ": " << outcome.breaches.front();
+}
+
 void expect_to_hold(const ShardingScenario& scenario, std::uint64_t seeds) {
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
-    const Outcome outcome = scenario.run(seed, ShardingBug::none);
-    EXPECT_TRUE(outcome.breaches.empty()) << "seed " << seed << ": " << outcome.breaches.front();
-  }
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) expect_seed_to_hold(scenario, seed);
 }
 
 void expect_to_replay(const ShardingScenario& scenario) {
@@ -37,6 +39,11 @@ class StrategyRunTest : public RandomRunTest {};
 
 TEST_P(StrategyRunTest, HoldsForEverySeed) {
   expect_to_hold(GetParam(), is_sanitized ? 2 : wants_full_counts() ? 3'000 : strategy_run_seeds);
+}
+
+// 488: a plan was applied that lacked a member whose report the new coordinator did not have yet.
+TEST_P(StrategyRunTest, HoldsForSeedsThatHaveFailed) {
+  for (const std::uint64_t seed : {488U}) expect_seed_to_hold(GetParam(), seed);
 }
 
 TEST_P(StrategyRunTest, ReplaysToTheBit) { expect_to_replay(GetParam()); }

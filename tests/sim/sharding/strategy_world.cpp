@@ -70,6 +70,7 @@ void StrategyWorld::load(std::size_t node) {
   }
   hosts_.after(node, 0, [this, strategies, files](Sharding& sharding) {
     request_oracle_.module_loaded();
+    move_oracle_.module_loaded();
     sharding.offer_strategies(strategies);
     const Result<void> set = sharding.set_file_choices(files);
     SHOAL_ASSERT(set.has_value());
@@ -150,7 +151,8 @@ void StrategyWorld::carry_out(std::size_t node, sharding::Outputs& outputs) {
     const bool is_sure = earlier->policies() == own.policies() && earlier->pins() == own.pins();
     serve(node, ask, is_sure ? &own : nullptr);
   }
-  failures_.insert(failures_.end(), outputs.failures.begin(), outputs.failures.end());
+  for (const sharding::StrategyFailure& failure : outputs.failures)
+    move_oracle_.failed(node, failures_.emplace_back(failure));
   for (const sharding::Replied& replied : outputs.replies) {
     world().trace(replied.request.value << 1U ^ (replied.reply ? 1U : 0U));
     request_oracle_.replied(node, replied);
