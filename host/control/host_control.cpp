@@ -79,9 +79,12 @@ std::vector<management::Check> HostControl::readiness() {
     checks.push_back({"lanes", trouble.empty(), trouble});
   }
   if (needs_journal(*options_.config)) {
+    // The check `sharding` names shards that are late. Else each move would make its new home unready.
+    const std::size_t coming = options_.sharding == nullptr ? 0 : options_.sharding->view()->coming();
     const std::string trouble = journal_trouble(
         *options_.lanes,
-        options_.kafka_logs == nullptr ? std::nullopt : std::optional(options_.kafka_logs->trouble()));
+        options_.kafka_logs == nullptr ? std::nullopt : std::optional(options_.kafka_logs->trouble()),
+        coming);
     checks.push_back({"journal", trouble.empty(), trouble});
   }
   if (options_.stores != nullptr) {
