@@ -18,7 +18,9 @@ set(environment SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_AIRCRAFT_MODULE=$<TARGET
     SHOAL_ECHO_MODULE=$<TARGET_FILE:echo> SHOAL_OVERLOAD_MODULE=$<TARGET_FILE:overload>
     SHOAL_DURABLE_MODULE=$<TARGET_FILE:test_module_durable> SHOAL_LOGBOOK_MODULE=$<TARGET_FILE:logbook>
     SHOAL_SCRIPT_MODULE=$<TARGET_FILE:test_module_script> SHOAL_MOVING_HOST=$<TARGET_FILE:moving_host>
-    SHOAL_KEEPER_MODULE=$<TARGET_FILE:test_module_keeper> SHOAL_BANK_MODULE=$<TARGET_FILE:test_module_bank>)
+    SHOAL_KEEPER_MODULE=$<TARGET_FILE:test_module_keeper> SHOAL_BANK_MODULE=$<TARGET_FILE:test_module_bank>
+    SHOAL_TEST_MODULES=$<TARGET_FILE_DIR:test_module_placing>
+    SHOAL_LEAST_LOAD_MODULE=$<TARGET_FILE:least-load>)
 
 # shoal_kafka_test(NAME TIMEOUT seconds COMMAND…): a program that starts or is given a broker. As many run at
 # a time as tests/resources.json has brokers. All together they take the longest, so they begin first.

@@ -13,7 +13,7 @@ from year_case import LONG, PARTITIONS, YearCase
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process" / "cluster"))
 
 import traffic  # noqa: E402
-from shared_shards import CLUSTER, NODE, SHARDING, SharedShards  # noqa: E402
+from shared_shards import CLUSTER, NODE, SharedShards  # noqa: E402
 
 FEED_SECONDS = 3  # of the rows of one fault
 
@@ -21,19 +21,19 @@ FEED_SECONDS = 3  # of the rows of one fault
 class ClusterYearCase(YearCase):
     rows = None if LONG else 40_000
 
-    def start_cluster(self, make, name, journal):
+    def start_cluster(self, make, name, journal, shards=SharedShards):
         """`make(**options)` gives a Cluster. It reads the new topic `name`, in a group of that name."""
         bootstrap = self.broker.bootstrap
         topics.create(bootstrap, {name: PARTITIONS, f"{name}.alerts": 2, f"{name}.dead": 1})
         source = {"topics": [name], "group": name, "dead_letter_topic": f"{name}.dead"}
         flights = shoal_host.aircraft(bootstrap, f"{name}.alerts", **source)
-        tables = {**flights, **traffic.tables(), "sharding": SHARDING, "journal": journal}
-        tables["modules"] += flights["modules"]
+        tables = {**flights, **traffic.tables(), "sharding": shards.tables["sharding"], "journal": journal}
+        tables["modules"] += flights["modules"] + shards.tables["modules"]
         tables["types.aircraft"] = {"durability": "state"}
-        cluster = make(cluster=CLUSTER, tables=tables, **NODE)
+        cluster = make(cluster=CLUSTER, tables=tables, **NODE, **shards.node)
         self.addCleanup(cluster.close)
         self.topic = name
-        self.shards = SharedShards(cluster, PARTITIONS + traffic.SHARDS).start()
+        self.shards = shards(cluster, PARTITIONS + traffic.SHARDS).start()
         self.clients = traffic.Traffic(self.shards)
 
     def outlive(self, faults):

@@ -1,7 +1,8 @@
 """Goal: hosts that share shards lose nothing and count nothing twice, whatever happens to one of them.
 Method: under flights and clients hosts are killed, the coordinator's too, stand still past their leases, join
-and leave; with the logs in files, and in Kafka. At the end every aircraft and every alert is what oracle.py
-says. SHOAL_TEST_SEED repeats a run's choices."""
+and leave; with the logs in files, and in Kafka. All along the aircraft are moved, pinned and placed by
+strategies, some of which crash, hang and eat memory. At the end every aircraft and every alert is what
+oracle.py says. SHOAL_TEST_SEED repeats a run's choices."""
 
 import functools
 import tempfile
@@ -10,11 +11,12 @@ import unittest
 import requirements
 from cluster_year_case import ClusterYearCase
 from cluster_hosts import Cluster  # cluster_year_case has put it on the path
+from steered_year import SteeredYear
 
 
 class ClusterYear(ClusterYearCase):
     def outlive_faults(self, name, journal):
-        self.start_cluster(functools.partial(Cluster, "abcd", seeds=3), name, journal)
+        self.start_cluster(functools.partial(Cluster, "abcd", seeds=3), name, journal, SteeredYear)
         self.outlive(self.shards.faults(meanwhile=self.clients.run_on))
 
     def test_with_logs_in_files(self):

@@ -9,6 +9,23 @@ SHOAL_TROUBLE_MODULE=$<TARGET_FILE:trouble>;SHOAL_DURABLE_MODULE=$<TARGET_FILE:t
 SHOAL_BANK_MODULE=$<TARGET_FILE:test_module_bank>")
 endforeach()
 
+# The template's strategy, as somebody has it who has copied it and given it a name.
+set(template ${PROJECT_SOURCE_DIR}/sdk/template/evenly.cpp)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${template})
+file(READ ${template} text)
+string(REPLACE "\"evenly\"" "\"mine\"" text "${text}")
+file(CONFIGURE OUTPUT mine.cpp CONTENT "${text}" @ONLY)
+shoal_test_module(mine SOURCE ${CMAKE_CURRENT_BINARY_DIR}/mine.cpp)
+
+foreach(subject strategies bad_strategies least_load)
+  add_test(NAME process_${subject} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${subject}.py)
+  set_tests_properties(process_${subject} PROPERTIES
+    LABELS process TIMEOUT ${timeout} PROCESSORS 2
+    ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_AIRCRAFT_MODULE=$<TARGET_FILE:aircraft>;\
+SHOAL_TEST_MODULES=$<TARGET_FILE_DIR:test_module_mine>;SHOAL_OVERLOAD_MODULE=$<TARGET_FILE:overload>;\
+SHOAL_LEAST_LOAD_MODULE=$<TARGET_FILE:least-load>")
+endforeach()
+
 add_test(NAME process_shared_journal
          COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_shared_journal.py)
 set_tests_properties(process_shared_journal PROPERTIES

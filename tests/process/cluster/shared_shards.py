@@ -38,6 +38,10 @@ def homes_of(host):
 class SharedShards:
     """`cluster` has `count` shards in all; its first three hosts are started."""
 
+    # What the hosts need in their configuration for what this class does to them.
+    tables = {"modules": [], "sharding": SHARDING}
+    node = {}
+
     def __init__(self, cluster, count):
         self.cluster = cluster
         self.count = count
@@ -141,6 +145,9 @@ class SharedShards:
         self.running.append(host.start())
         self.wait_settled()
 
+    def kill_coordinator(self):
+        self.kill(self.coordinator())
+
     def kill_all(self):
         """The first three start again, as a new cluster on the same journal."""
         self.story.append("all are killed")
@@ -186,7 +193,7 @@ class SharedShards:
 
         kinds = [
             lambda: self.kill(self.anyone()),
-            lambda: self.kill(self.coordinator()),
+            self.kill_coordinator,
             lambda: self.pause(self.anyone(), meanwhile),
             join_or_leave,
             join_or_leave,

@@ -1,0 +1,59 @@
+"""The faults of shared_shards.py, while the shards of the aircraft are moved, pinned and placed by one
+strategy after the other, good ones and bad ones."""
+
+import functools
+import itertools
+
+from cluster_year_case import PARTITIONS
+from shared_shards import SHARDING, SharedShards  # cluster_year_case has put it on the path
+from steered_shards import LEAST_LOAD_MODULE, TEST_MODULES, SteeredShards, modules
+
+
+class SteeredYear(SteeredShards):
+    tables = {
+        "modules": [{"path": LEAST_LOAD_MODULE}, *modules("placing", "misbehaving")],
+        "sharding": {**SHARDING, "plan_interval_ms": 200, "rest_ms": 500},
+    }
+    node = {"module_directories": [str(TEST_MODULES)]}
+
+    def is_even(self, homes):
+        """The other types keep `least-shards`."""
+        return SharedShards.is_even(self, {key: home for key, home in homes.items() if key[0] != "aircraft"})
+
+    def kill_coordinator(self):
+        self.use_fickle("aircraft")
+        coordinator = self.coordinator()
+        with self.planning():
+            self.story.append("a plan is under way")
+            self.kill(coordinator)
+
+    def use(self, strategy):
+        """`corner` comes in two versions, and a host that starts again lacks it."""
+        self.story.append(f"the aircraft have {strategy}")
+        if strategy.startswith("corner"):
+            for host in self.running:
+                self.shoal(f"module load {TEST_MODULES}/{strategy}.so", host)
+        self.insist(f"strategy use aircraft {strategy.partition('_')[0]}")
+
+    def steer(self, strategy):
+        pinned, moved = self.chance.sample(range(PARTITIONS), 2)
+        pin, target = self.anyone().name, self.anyone().name
+        self.use(strategy)
+        self.story.append(f"shard {pinned} is pinned to {pin}, and {moved} moved to {target}")
+        self.call("PUT", "/v1/shards/aircraft/pins", {"pins": {pin: [pinned]}})
+        self.insist(f"shard move aircraft {moved} {target}")
+        self.wait_homes("aircraft", lambda homes: homes[pinned] == pin)
+
+    def faults(self, meanwhile):
+        """Of each five faults, three begin while the strategy fails."""
+
+        def steered(fault, strategy, word):
+            self.steer(strategy)
+            if word:
+                self.misbehave("aircraft", word)
+            fault()
+
+        strategies = ["hashing", "corner_1", "corner_2", "ranges", "least-load", "least-shards"]
+        words = ["crashes", None, "hangs", "eats-memory", None]
+        rounds = zip(super().faults(meanwhile), itertools.cycle(strategies), itertools.cycle(words))
+        return [functools.partial(steered, *each) for each in rounds]
