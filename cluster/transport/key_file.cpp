@@ -8,23 +8,11 @@
 #include <cerrno>
 #include <cstring>
 
+#include "shoal/base/descriptor.hpp"
+
 namespace shoal::transport {
 
 namespace {
-
-class Descriptor {
- public:
-  explicit Descriptor(int fd) : fd_(fd) {}
-  ~Descriptor() {
-    if (fd_ >= 0) ::close(fd_);
-  }
-  Descriptor(const Descriptor&) = delete;
-  Descriptor& operator=(const Descriptor&) = delete;
-  int get() const { return fd_; }
-
- private:
-  const int fd_;
-};
 
 Error system_error(const std::filesystem::path& path, const char* what) {
   const int code = errno;
@@ -46,8 +34,8 @@ bool write_all(int fd, std::string_view text) {
 Result<std::string> write_beside(const std::filesystem::path& path, std::string_view text, mode_t mode) {
   std::string name = path.string() + ".XXXXXX";
   const Descriptor file(::mkostemp(name.data(), O_CLOEXEC));
-  if (file.get() < 0) return system_error(path, "written");
-  if (::fchmod(file.get(), mode) == 0 && write_all(file.get(), text)) return name;
+  if (file.number() < 0) return system_error(path, "written");
+  if (::fchmod(file.number(), mode) == 0 && write_all(file.number(), text)) return name;
   const Error failed = system_error(path, "written");
   ::unlink(name.c_str());
   return failed;
@@ -57,7 +45,7 @@ Result<std::string> write_beside(const std::filesystem::path& path, std::string_
 Result<void> sync_directory(const std::filesystem::path& path) {
   const std::filesystem::path parent = path.has_parent_path() ? path.parent_path() : ".";
   const Descriptor directory(::open(parent.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (directory.get() < 0 || ::fsync(directory.get()) != 0) return system_error(parent, "synced");
+  if (directory.number() < 0 || ::fsync(directory.number()) != 0) return system_error(parent, "synced");
   return success();
 }
 
@@ -65,13 +53,13 @@ Result<void> sync_directory(const std::filesystem::path& path) {
 
 Result<FileText> read_file(const std::filesystem::path& path) {
   const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (file.get() < 0) return system_error(path, "read");
+  if (file.number() < 0) return system_error(path, "read");
   struct stat status {};
-  if (::fstat(file.get(), &status) != 0) return system_error(path, "read");
+  if (::fstat(file.number(), &status) != 0) return system_error(path, "read");
   FileText read{{}, status.st_mode};
   std::array<char, 4096> part{};
   for (;;) {
-    const ssize_t size = ::read(file.get(), part.data(), part.size());
+    const ssize_t size = ::read(file.number(), part.data(), part.size());
     if (size < 0 && errno == EINTR) continue;
     if (size < 0) return system_error(path, "read");
     if (size == 0) return read;

@@ -10,8 +10,8 @@
 #include <system_error>
 #include <utility>
 
-#include "host/process/descriptor.hpp"
 #include "shoal/base/assert.hpp"
+#include "shoal/base/descriptor.hpp"
 
 namespace shoal::modules {
 
@@ -24,8 +24,6 @@ std::string reason_of(int number) { return std::generic_category().message(numbe
 Error failed(const fs::path& path, const std::string& reason) {
   return error(ErrorCode::failed, "module file " + path.string() + ": " + reason);
 }
-
-using process::Descriptor;
 
 // A file that shrinks or grows meanwhile gives what was there while it was read; the ELF check judges that.
 Result<std::vector<std::byte>> read_bytes(const fs::path& path) {

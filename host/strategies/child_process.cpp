@@ -19,8 +19,6 @@ namespace shoal::strategies {
 
 namespace {
 
-using process::Descriptor;
-
 constexpr int lifeline_in_child = channel_in_child + 1;
 constexpr std::int64_t end_patience_ms = 2'000;  // a killed process may hang in the kernel
 

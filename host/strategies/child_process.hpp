@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-#include "host/process/descriptor.hpp"
+#include "shoal/base/descriptor.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::strategies {
@@ -45,9 +45,9 @@ class ChildProcess {
   ChildProcess() = default;
 
   pid_t id_ = 0;  // of the child and of its group; 0: it was not started
-  process::Descriptor channel_;
-  process::Descriptor output_;
-  process::Descriptor lifeline_;  // a pipe's end; the kernel kills the group when it is closed
+  Descriptor channel_;
+  Descriptor output_;
+  Descriptor lifeline_;  // a pipe's end; the kernel kills the group when it is closed
 };
 
 }  // namespace shoal::strategies

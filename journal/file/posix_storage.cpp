@@ -13,6 +13,8 @@
 #include <filesystem>
 #include <utility>
 
+#include "shoal/base/descriptor.hpp"
+
 namespace shoal::journal {
 namespace {
 
@@ -40,20 +42,6 @@ Error failure(const char* what, const std::string& path) {
   return error(code_of(number), path + ": " + what + ": " + std::strerror(number) + advice);
 }
 
-class Descriptor {
- public:
-  explicit Descriptor(int fd) : fd_(fd) {}
-  Descriptor(Descriptor&& other) noexcept : fd_(std::exchange(other.fd_, -1)) {}
-  Descriptor& operator=(Descriptor&&) = delete;
-  ~Descriptor() {
-    if (fd_ >= 0) ::close(fd_);
-  }
-  int get() const { return fd_; }
-
- private:
-  int fd_;
-};
-
 class PosixFile final : public File {
  public:
   // `root`: the directory of the storage, which lives longer; `path`: below it; `full_path`: for messages.
@@ -64,7 +52,7 @@ class PosixFile final : public File {
     std::size_t done = 0;
     while (done < to.size()) {
       const ssize_t read =
-          ::pread(fd_.get(), to.data() + done, to.size() - done, static_cast<off_t>(at + done));
+          ::pread(fd_.number(), to.data() + done, to.size() - done, static_cast<off_t>(at + done));
       if (read == 0) break;
       if (read < 0 && errno != EINTR) return failure("cannot be read", path_);
       if (read > 0) done += static_cast<std::size_t>(read);
@@ -74,7 +62,7 @@ class PosixFile final : public File {
 
   Result<void> write_at(std::uint64_t at, std::string_view bytes) override {
     while (!bytes.empty()) {
-      const ssize_t written = ::pwrite(fd_.get(), bytes.data(), bytes.size(), static_cast<off_t>(at));
+      const ssize_t written = ::pwrite(fd_.number(), bytes.data(), bytes.size(), static_cast<off_t>(at));
       if (written < 0 && errno != EINTR) return failure("cannot be written", path_);
       if (written <= 0) continue;
       bytes.remove_prefix(static_cast<std::size_t>(written));
@@ -87,7 +75,7 @@ class PosixFile final : public File {
   // which of the room has been written.
   Result<void> fill_with_zeros(std::uint64_t bytes) override {
     static const std::string zeros(1024 * 1024, '\0');
-    errno = ::posix_fallocate(fd_.get(), 0, static_cast<off_t>(bytes));
+    errno = ::posix_fallocate(fd_.number(), 0, static_cast<off_t>(bytes));
     if (errno != 0 && errno != EOPNOTSUPP && errno != EINVAL) return failure("has no room to grow", path_);
     for (std::uint64_t at = 0; at < bytes; at += zeros.size()) {
       const std::uint64_t size = std::min<std::uint64_t>(zeros.size(), bytes - at);
@@ -97,12 +85,12 @@ class PosixFile final : public File {
   }
 
   Result<void> datasync() override {
-    if (::fdatasync(fd_.get()) != 0) return failure("cannot be synced", path_);
+    if (::fdatasync(fd_.number()) != 0) return failure("cannot be synced", path_);
     return success();
   }
 
   Result<bool> lock() override {
-    if (::flock(fd_.get(), LOCK_EX | LOCK_NB) == 0) return true;
+    if (::flock(fd_.number(), LOCK_EX | LOCK_NB) == 0) return true;
     if (errno == EWOULDBLOCK) return false;
     return failure("cannot be locked", path_);
   }
@@ -111,7 +99,7 @@ class PosixFile final : public File {
   Result<bool> stands() override {
     struct stat own {};
     struct stat named {};
-    if (::fstat(fd_.get(), &own) != 0) return failure("cannot be looked at", path_);
+    if (::fstat(fd_.number(), &own) != 0) return failure("cannot be looked at", path_);
     if (::fstatat(root_, name_.c_str(), &named, AT_SYMLINK_NOFOLLOW) == 0)
       return own.st_ino == named.st_ino && own.st_dev == named.st_dev;
     if (errno == ENOENT) return false;
@@ -148,9 +136,9 @@ const char* network_file_system(std::uint64_t magic) {
 
 Result<void> check_file_system(const std::string& directory) {
   const Descriptor fd(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (fd.get() < 0) return failure("cannot be opened", directory);
+  if (fd.number() < 0) return failure("cannot be opened", directory);
   struct statfs about {};
-  if (::fstatfs(fd.get(), &about) != 0) return failure("cannot be looked at", directory);
+  if (::fstatfs(fd.number(), &about) != 0) return failure("cannot be looked at", directory);
   const auto magic = static_cast<std::uint32_t>(about.f_type);
   if (const char* name = network_file_system(magic)) {
     return error(ErrorCode::refused, directory + " is on a network file system (" + name +
@@ -177,7 +165,7 @@ Error PosixStorage::failed(const char* what, const std::string& path) const {
 
 Result<std::unique_ptr<File>> PosixStorage::open_with(const std::string& path, int flags) {
   Descriptor fd(::openat(fd_, path.c_str(), flags | O_CLOEXEC, 0644));
-  if (fd.get() < 0) return failed((flags & O_CREAT) != 0 ? "cannot be made" : "cannot be opened", path);
+  if (fd.number() < 0) return failed((flags & O_CREAT) != 0 ? "cannot be made" : "cannot be opened", path);
   return std::unique_ptr<File>(
       std::make_unique<PosixFile>(fd_, std::move(fd), path, directory_ + "/" + path));
 }
@@ -226,8 +214,8 @@ Result<void> PosixStorage::make_directory(const std::string& path) {
 
 Result<void> PosixStorage::sync_directory(const std::string& path) {
   const Descriptor fd(::openat(fd_, path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (fd.get() < 0) return failed("cannot be opened", path);
-  if (::fsync(fd.get()) != 0) return failed("cannot be synced", path);
+  if (fd.number() < 0) return failed("cannot be opened", path);
+  if (::fsync(fd.number()) != 0) return failed("cannot be synced", path);
   return success();
 }
 

@@ -127,7 +127,7 @@ TEST_F(StrategyProcessTest, AForkDoesNotAnswerAndEndsWithItsParent) {
 }
 
 TEST_F(StrategyProcessTest, ItInheritsNothingAndOutlivesSignalsForTheHost) {
-  const process::Descriptor inheritable(::fcntl(STDERR_FILENO, F_DUPFD, 100));
+  const Descriptor inheritable(::fcntl(STDERR_FILENO, F_DUPFD, 100));
   sigset_t blocked;
   sigset_t before;
   sigfillset(&blocked);

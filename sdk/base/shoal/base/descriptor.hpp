@@ -5,7 +5,7 @@
 
 #include <utility>
 
-namespace shoal::process {
+namespace shoal {
 
 class Descriptor {
  public:
@@ -25,4 +25,4 @@ class Descriptor {
   int number_;
 };
 
-}  // namespace shoal::process
+}  // namespace shoal
