@@ -10,7 +10,10 @@ namespace shoal::sharding {
 
 namespace {
 
-bool is_change(const Request& request) {
+// Of a request for its plan. So the reply comes before a management port gives up, at 30 s.
+constexpr std::int64_t plan_patience_ms_max = 15'000;
+
+bool waits_for_review(const Request& request) {
   return std::holds_alternative<ApplyRequest>(request) || std::holds_alternative<MoveRequest>(request) ||
          std::holds_alternative<PinsRequest>(request) || std::holds_alternative<PauseRequest>(request);
 }
@@ -60,8 +63,9 @@ void Steering::take(RequestId id, Request request, Now now) {
                    std::to_string(requests_max) + " requests wait for the coordinator: try again")});
     return;
   }
-  pending_.emplace(id,
-                   Pending{std::move(request), now.ms + request_timeout_ms + known_.config.plan_timeout_ms});
+  pending_.emplace(
+      id, Pending{std::move(request), now.ms + request_timeout_ms +
+                                          std::min(known_.config.plan_timeout_ms, plan_patience_ms_max)});
 }
 
 void Steering::serve(Now now) {
@@ -98,7 +102,7 @@ void Steering::plan(RequestId id, const PlanRequest& request, Now now) {
 
 bool Steering::has_change() const {
   return std::ranges::any_of(pending_, [](const auto& each) {
-    return each.second.state == Pending::State::waiting && is_change(each.second.request);
+    return each.second.state == Pending::State::waiting && waits_for_review(each.second.request);
   });
 }
 
@@ -113,7 +117,7 @@ std::optional<MoveOrder> Steering::review(Update& update, Now now) {
   }
   if (std::exchange(has_changed_, false)) return order;
   const auto next = std::ranges::find_if(pending_, [](const auto& each) {
-    return each.second.state == Pending::State::waiting && is_change(each.second.request);
+    return each.second.state == Pending::State::waiting && waits_for_review(each.second.request);
   });
   if (next == pending_.end()) return order;
   const Request& request = next->second.request;

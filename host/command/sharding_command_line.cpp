@@ -5,6 +5,9 @@
 namespace shoal::command {
 namespace {
 
+// A variable that a script has not set must not mean "all".
+std::string refuse_empty(const std::string& text) { return text.empty() ? "it is empty" : ""; }
+
 void add_type(CLI::App& command, std::string& type) {
   command.add_option("type", type, "The entity type")->required();
 }
@@ -16,9 +19,7 @@ void add_shard(CLI::App& command, OneShard& request) {
 
 void add_shard_and_host(CLI::App& command, OneShard& request) {
   add_shard(command, request);
-  command.add_option("host", request.host, "The member's name or address")
-      ->required()
-      ->check([](const std::string& text) { return std::string(text.empty() ? "it is empty" : ""); });
+  command.add_option("host", request.host, "The member's name or address")->required()->check(refuse_empty);
 }
 
 void add_settings(CLI::App& command, Assignments& settings) {
@@ -77,13 +78,14 @@ void ShardingCommands::add_strategy_commands(CLI::App& strategy) {
   add_settings(use, use_.settings);
 
   CLI::App& pause = leaf(strategy, "pause", "Stop moves for balance for some time", pause_);
-  pause.add_option("type", pause_.type, "Those of this type alone");
+  pause.add_option("type", pause_.type, "Those of this type alone")->check(refuse_empty);
   add_read(pause, "--for", pause_.duration, read_pause, "How long, such as 30m or 1h; 168h at most")
       ->required()
       ->option_text("DURATION");
   pause.footer("The shards of a host that leaves or dies still get new homes.");
   leaf(strategy, "resume", "End a pause", resume_)
-      .add_option("type", resume_.type, "That of this type alone");
+      .add_option("type", resume_.type, "That of this type alone")
+      ->check(refuse_empty);
 }
 
 void ShardingCommands::add_plan(CLI::App& strategy) {

@@ -66,6 +66,7 @@ TEST(Usage, MistakesEndWithTwo) {
       {},
       {"rnu"},
       {"strategy", "pause"},
+      {"strategy", "resume", ""},
       {"strategy", "plan", "aircraft", "--set", "threshold"},
       {"shard", "move", "aircraft", "N1", "a"},
       {"shard", "pin", "aircraft", "1", ""},
