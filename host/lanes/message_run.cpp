@@ -52,6 +52,17 @@ bool is_turned_away(DeadLetterReason reason) {
          reason == DeadLetterReason::no_shard;
 }
 
+// Another core has written the envelopes, and each says where the next one is: without this the lane would
+// wait for one after the other.
+[[gnu::always_inline]] inline void prefetch_behind(const EnvelopeBuffer& envelopes, std::size_t at) {
+  constexpr std::size_t distance_bytes = 1024;
+  constexpr std::size_t line_bytes = 64;
+  constexpr std::size_t lines = 3;
+  if (at + distance_bytes + lines * line_bytes > envelopes.bytes()) return;
+  const char* first = reinterpret_cast<const char*>(&envelopes.at(at)) + distance_bytes;
+  for (std::size_t line = 0; line < lines; ++line) __builtin_prefetch(first + line * line_bytes);
+}
+
 }  // namespace
 
 bool MessageRun::run() {
@@ -109,7 +120,9 @@ void MessageRun::run_parcel() {
   // An envelope that is alone has nothing to look ahead to.
   const bool is_alone = !envelopes.empty() && envelopes.at(0).size() == envelopes.bytes();
   for (std::size_t i = 0; !is_alone && i < Lookahead::steps_ahead; ++i) lookahead.step(next_heading());
+  const bool is_remote = parcel_->from.somebody();
   while (parcel_at_ < envelopes.bytes() && !outflow_.must_release()) {
+    if (is_remote) prefetch_behind(envelopes, ahead_at);
     const Heading heading = is_alone ? next_heading() : lookahead.step(next_heading());
     Envelope& envelope = envelopes.at(parcel_at_);
     parcel_at_ += envelope.size();

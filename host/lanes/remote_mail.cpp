@@ -84,7 +84,7 @@ void RemoteMail::hold(const Envelope& message) {
   weigh(now_ns);
 }
 
-void RemoteMail::enqueue(HostIndex host, const Envelope& message) {
+[[gnu::flatten]] void RemoteMail::enqueue(HostIndex host, const Envelope& message) {
   if (!members_.unreachable().empty() && members_.is_lost(host)) [[unlikely]] {
     if (message.has_tell_mark()) return;
     if (message.kind() == EnvelopeKind::ask && routes_.is_beyond_split(shard_key_of(message)))
@@ -120,7 +120,8 @@ void RemoteMail::flush() {
   weigh(now_ns);
 }
 
-void RemoteMail::refuse(const Envelope& message, DeadLetterReason reason, std::string text) {
+[[gnu::noinline]] void RemoteMail::refuse(const Envelope& message, DeadLetterReason reason,
+                                          std::string text) {
   if (message.has_tell_mark()) return;
   count(ctx_.counters.remote.refused);
   if (refused_.empty() || refused_.back().reason != reason || refused_.back().text != text)

@@ -145,16 +145,23 @@ class EntityTable {
 
   static std::uint32_t tag_of(std::uint64_t hash) { return static_cast<std::uint32_t>(hash >> 32); }
 
-  // Ids of 8 to 16 bytes, the usual ones, are compared as two words that may overlap.
+  // Ids of up to 16 bytes, the usual ones, are compared as words that may overlap. memcmp would load 32
+  // bytes, and wait for a cache line behind the entity.
   static bool same(std::string_view a, std::string_view b) {
     if (a.size() != b.size()) return false;
-    if (a.size() < 8 || a.size() > 16) return std::memcmp(a.data(), b.data(), a.size()) == 0;
+    if (a.size() > 16 || a.empty()) return a == b;
+    if (a.size() >= 8) return same_ends<std::uint64_t>(a, b);
+    if (a.size() >= 4) return same_ends<std::uint32_t>(a, b);
+    return a.size() >= 2 ? same_ends<std::uint16_t>(a, b) : a.front() == b.front();
+  }
+  template <class Word>
+  static bool same_ends(std::string_view a, std::string_view b) {
     const auto word = [](const char* from) {
-      std::uint64_t bytes = 0;
+      Word bytes = 0;
       std::memcpy(&bytes, from, sizeof bytes);
       return bytes;
     };
-    return word(a.data()) == word(b.data()) && word(a.end() - 8) == word(b.end() - 8);
+    return word(a.data()) == word(b.data()) && word(a.end() - sizeof(Word)) == word(b.end() - sizeof(Word));
   }
 
   // The first entity with the tag of `hash` that `accepts`, or null.

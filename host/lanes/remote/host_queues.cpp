@@ -93,7 +93,7 @@ std::size_t HostQueues::flush(std::int64_t now_ns) {
 }
 
 // Writes envelopes until the section, or so many bytes of them, are reached. Gives where the rest begins.
-std::size_t HostQueues::write(Backlog& backlog, std::size_t bytes_max) {
+[[gnu::flatten]] std::size_t HostQueues::write(Backlog& backlog, std::size_t bytes_max) {
   const std::size_t end = backlog.first + std::min(backlog.bytes(), bytes_max);
   std::size_t at = backlog.first;
   for (; at < end && writer_.bytes().size() < section_bytes; at += backlog.envelopes.at(at).size())

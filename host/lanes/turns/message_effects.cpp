@@ -43,14 +43,35 @@ Receipt receipt_of(std::uint32_t flags) {
   }
 }
 
+// Both return their parts at once. Of a variable GCC first zeroes all bytes, with `rep stos`, which is slow.
 EnvelopeParts parts_of(const ReplyAddress& address, const shoal_reply& reply) {
-  EnvelopeParts parts;
-  parts.kind = EnvelopeKind::reply;
-  parts.reply_to = address;
-  parts.status = reply.status;
-  parts.codec = reply.codec;
-  parts.body = reply.body;
-  return parts;
+  return {.kind = EnvelopeKind::reply,
+          .body = reply.body,
+          .reply_to = address,
+          .status = reply.status,
+          .codec = reply.codec};
+}
+
+[[gnu::always_inline]] inline EnvelopeParts parts_of(const shoal_message& message,
+                                                     const Catalogue::Entry& entry,
+                                                     const modules::MessageType& known,
+                                                     std::string_view traceparent) {
+  const ShardId shard = entry.placement->place(message.id);
+  const std::string_view id = to_view(message.id);
+  const std::uint64_t hash = hash_of(id);
+  const std::string_view request_id = to_view(message.request_id);
+  if (traceparent.size() > traceparent_bytes_max) traceparent = {};
+  return {.only_if_active = (message.flags & SHOAL_MESSAGE_ONLY_IF_ACTIVE) != 0,
+          .is_to_durable = entry.is_durable,
+          .type = entry.type->number,
+          .shard = shard,
+          .message = known.number,
+          .id = id,
+          .hash = hash,
+          .body = message.body,
+          .traceparent = traceparent,
+          .request_id = request_id,
+          .codec = known.codec};
 }
 
 }  // namespace
@@ -107,8 +128,9 @@ shoal_status MessageEffects::reply_to(const shoal_turn* abi, const shoal_reply_t
   return SHOAL_STATUS_OK;
 }
 
-shoal_status MessageEffects::address(const shoal_turn* abi, const shoal_message* message,
-                                     EnvelopeParts& parts, std::uint32_t flags) {
+template <class Use>
+shoal_status MessageEffects::address(const shoal_turn* abi, const shoal_message* message, std::uint32_t flags,
+                                     const Use& use) {
   Turn& turn = of(abi);
   const bool good = message->size == sizeof(shoal_message) && message->id.size >= 1 &&
                     message->id.size <= SHOAL_ENTITY_ID_BYTES_MAX &&
@@ -121,42 +143,35 @@ shoal_status MessageEffects::address(const shoal_turn* abi, const shoal_message*
   if (known == nullptr) return SHOAL_STATUS_NOT_FOUND;
   // Nothing between the two entities could change the codec.
   if (known->codec != message->codec && !is_null(message->body)) return SHOAL_STATUS_INVALID_ARGUMENT;
-  parts.only_if_active = (message->flags & SHOAL_MESSAGE_ONLY_IF_ACTIVE) != 0;
-  parts.type = entry->type->number;
-  parts.shard = entry->placement->place(message->id);
-  parts.is_to_durable = entry->is_durable;
-  parts.message = known->number;
-  parts.codec = known->codec;
-  parts.id = to_view(message->id);
-  parts.hash = hash_of(parts.id);
-  parts.body = message->body;
-  parts.request_id = to_view(message->request_id);
-  const std::string_view traceparent = to_view(traceparent_of(abi, turn.message_traceparent()));
-  if (traceparent.size() <= traceparent_bytes_max) parts.traceparent = traceparent;
-  return SHOAL_STATUS_OK;
+  EnvelopeParts parts =
+      parts_of(*message, *entry, *known, to_view(traceparent_of(abi, turn.message_traceparent())));
+  return use(parts);
 }
 
 shoal_status MessageEffects::tell(const shoal_turn* abi, const shoal_message* message) {
   if (!legal(abi, SHOAL_EFFECT_TELL)) return SHOAL_STATUS_WRONG_PHASE;
   if (message->timeout_ms != 0) return SHOAL_STATUS_INVALID_ARGUMENT;
-  EnvelopeParts parts;
-  if (const auto status = address(abi, message, parts); status != SHOAL_STATUS_OK) return status;
-  return send(of(abi), parts);
+  return address(abi, message, SHOAL_MESSAGE_ONLY_IF_ACTIVE,
+                 [abi](const EnvelopeParts& parts) { return send(of(abi), parts); });
 }
 
 // A tell from one durable entity to another is reliable: it goes into the sender's log, and is sent again
 // until the receiver's log has it. One for an entity that may not be there is not.
-shoal_status MessageEffects::send(Turn& turn, EnvelopeParts parts) {
-  const TellMark mark;  // numbered when the turn has ended well
+shoal_status MessageEffects::send(Turn& turn, const EnvelopeParts& parts) {
   const bool is_tell = parts.kind == EnvelopeKind::tell && !parts.only_if_active;
-  if (turn.durable_ != nullptr && is_tell && parts.is_to_durable) {
-    const Catalogue::Entry& entry = turn.options_.catalogue->at(parts.type);
-    parts.tell = &mark;
-    const std::size_t names = entry.type->name.size() + entry.type->message(parts.message).name.size();
-    const auto status = turn.durable_->add_tell({number_of_sink(entry.type->name), parts.shard},
-                                                Envelope::size_of(parts) + names + tell_bytes_beside);
-    if (status != SHOAL_STATUS_OK) return status;
-  }
+  if (turn.durable_ != nullptr && is_tell && parts.is_to_durable) return send_reliably(turn, parts);
+  turn.begin_sending();
+  return turn.options_.mail->add(parts) ? SHOAL_STATUS_OK : SHOAL_STATUS_OVERLOADED;
+}
+
+shoal_status MessageEffects::send_reliably(Turn& turn, EnvelopeParts parts) {
+  const TellMark mark;  // numbered when the turn has ended well
+  parts.tell = &mark;
+  const Catalogue::Entry& entry = turn.options_.catalogue->at(parts.type);
+  const std::size_t names = entry.type->name.size() + entry.type->message(parts.message).name.size();
+  const auto status = turn.durable_->add_tell({number_of_sink(entry.type->name), parts.shard},
+                                              Envelope::size_of(parts) + names + tell_bytes_beside);
+  if (status != SHOAL_STATUS_OK) return status;
   turn.begin_sending();
   return turn.options_.mail->add(parts) ? SHOAL_STATUS_OK : SHOAL_STATUS_OVERLOADED;
 }
@@ -170,37 +185,35 @@ shoal_status MessageEffects::ask(const shoal_turn* abi, const shoal_message* mes
     return SHOAL_STATUS_INVALID_ARGUMENT;
   }
   if (continuation->payload.size > continuation_bytes_max) return SHOAL_STATUS_TOO_LARGE;
-  EnvelopeParts parts;
   constexpr std::uint32_t flags = SHOAL_MESSAGE_ONLY_IF_ACTIVE | SHOAL_MESSAGE_RECEIPT;
-  if (const auto status = address(abi, message, parts, flags); status != SHOAL_STATUS_OK) return status;
-  // A durable entity's answers leave when they count: so the receipt of a turn that ended well says that,
-  // too.
-  if ((message->flags & SHOAL_MESSAGE_RECEIPT) == SHOAL_MESSAGE_RECEIPT_PERSISTED &&
-      !turn.options_.catalogue->find(to_view(message->type))->is_durable) {
-    return SHOAL_STATUS_UNSUPPORTED;
-  }
-  parts.receipt = receipt_of(message->flags);
-  parts.kind = EnvelopeKind::ask;
-  parts.deadline_ns = turn.steady_now_ns_ + std::int64_t{message->timeout_ms} * ns_per_ms;
-  const AskStart start{turn.entity_.ref, continuation->id, to_view(continuation->payload)};
-  turn.begin_sending();
-  return turn.options_.mail->add_ask(parts, start) ? SHOAL_STATUS_OK : SHOAL_STATUS_OVERLOADED;
+  return address(abi, message, flags, [&](EnvelopeParts& parts) -> shoal_status {
+    // A durable entity's answers leave when they count: so the receipt of a turn that ended well says that,
+    // too.
+    if ((message->flags & SHOAL_MESSAGE_RECEIPT) == SHOAL_MESSAGE_RECEIPT_PERSISTED && !parts.is_to_durable)
+      return SHOAL_STATUS_UNSUPPORTED;
+    parts.receipt = receipt_of(message->flags);
+    parts.kind = EnvelopeKind::ask;
+    parts.deadline_ns = turn.steady_now_ns_ + std::int64_t{message->timeout_ms} * ns_per_ms;
+    const AskStart start{turn.entity_.ref, continuation->id, to_view(continuation->payload)};
+    turn.begin_sending();
+    return turn.options_.mail->add_ask(parts, start) ? SHOAL_STATUS_OK : SHOAL_STATUS_OVERLOADED;
+  });
 }
 
 shoal_status MessageEffects::forward(const shoal_turn* abi, const shoal_message* message) {
   if (!legal(abi, SHOAL_EFFECT_FORWARD)) return SHOAL_STATUS_WRONG_PHASE;
   Turn& turn = of(abi);
   if (message->timeout_ms != 0 || turn.answered_) return SHOAL_STATUS_INVALID_ARGUMENT;
-  EnvelopeParts parts;
-  if (const auto status = address(abi, message, parts); status != SHOAL_STATUS_OK) return status;
-  if (turn.asker().somebody()) {
-    parts.kind = EnvelopeKind::ask;
-    parts.reply_to = turn.asker();
-    parts.deadline_ns = turn.message_->deadline_ns();
-  }
-  if (const auto status = send(turn, parts); status != SHOAL_STATUS_OK) return status;
-  turn.answered_ = true;
-  return SHOAL_STATUS_OK;
+  return address(abi, message, SHOAL_MESSAGE_ONLY_IF_ACTIVE, [&turn](EnvelopeParts& parts) {
+    if (turn.asker().somebody()) {
+      parts.kind = EnvelopeKind::ask;
+      parts.reply_to = turn.asker();
+      parts.deadline_ns = turn.message_->deadline_ns();
+    }
+    const shoal_status status = send(turn, parts);
+    turn.answered_ = status == SHOAL_STATUS_OK;
+    return status;
+  });
 }
 
 }  // namespace shoal::lanes

@@ -35,11 +35,13 @@ struct MessageEffects {
 
  private:
   static Turn& of(const shoal_turn* turn) { return *static_cast<Turn*>(turn->state); }
-  // Fills `parts` with where the message goes and what it carries.
+  // Gives what `use(EnvelopeParts&)` makes of the message's parts: where it goes and what it carries.
   // `flags` are those that the effect takes.
-  static shoal_status address(const shoal_turn* turn, const shoal_message* message, EnvelopeParts& parts,
-                              std::uint32_t flags = SHOAL_MESSAGE_ONLY_IF_ACTIVE);
-  static shoal_status send(Turn& turn, EnvelopeParts parts);
+  template <class Use>
+  static shoal_status address(const shoal_turn* turn, const shoal_message* message, std::uint32_t flags,
+                              const Use& use);
+  static shoal_status send(Turn& turn, const EnvelopeParts& parts);
+  static shoal_status send_reliably(Turn& turn, EnvelopeParts parts);
 };
 
 }  // namespace shoal::lanes

@@ -49,6 +49,21 @@ TEST(EntityTableTest, SameHashIsNotSameId) {
   EXPECT_EQ(table.find("b", 7)->id(), "b");
 }
 
+// Each size of an id has its own way to be compared.
+TEST(EntityTableTest, EveryByteOfAnIdCounts) {
+  for (std::size_t size = 1; size <= 20; ++size) {
+    EntityTable table(8, 8);
+    const std::string id(size, 'a');
+    const Entity& entity = table.insert(id, 7);
+    EXPECT_EQ(table.find(id, 7), &entity) << size;
+    for (std::size_t at = 0; at < size; ++at) {
+      std::string other = id;
+      other[at] = 'b';
+      EXPECT_EQ(table.find(other, 7), nullptr) << other;
+    }
+  }
+}
+
 // A look-ahead's guess may be anything that is or was an entity of the table.
 TEST(EntityTableTest, AGuessIsOnlyBelievedWhereItIsTheEntity) {
   for (const std::size_t padding : {0U, 100U}) {  // ids inside of the block, and beside it
