@@ -153,7 +153,7 @@ void RequestOracle::take_plan(const Open& open, const Plan& plan) {
                                             [](const auto& each) { return Facts::is_active(&each); });
   const bool is_provisional =
       std::holds_alternative<PlanRequest>(open.request) && std::ssize(plan.view.members) < active;
-  if (open.is_alone && !is_provisional) applied_[type] = key;
+  if (open.is_alone && !is_provisional && open.since.at_ms > module_known_ms_) applied_[type] = key;
 }
 
 // Whether a request of that kind waits at the host, and fits.
@@ -221,6 +221,12 @@ bool RequestOracle::do_files_say(const Change& change, TypeNumber type, const Ch
   return std::ranges::all_of(facts_.members(change.node).members(), [&](const cluster::Member& member) {
     return member.state != cluster::MemberState::up || facts_.has_file_said(member.uid(), type, choice);
   });
+}
+
+// The coordinator hears of it with its own next report.
+void RequestOracle::module_loaded() {
+  applied_.clear();
+  module_known_ms_ = facts_.hosts().world().now_ms() + 10;
 }
 
 void RequestOracle::expect_replies() const {

@@ -28,7 +28,7 @@ class RequestOracle {
   // A sentence if a pin, a strategy or a pause changes without a reason.
   std::string judge(const Change& change);
   // A host has loaded a module. A new version of a strategy ends the plans that were applied.
-  void module_loaded() { applied_.clear(); }
+  void module_loaded();
   void expect_replies() const;
 
   // Whether a request waits at that host that may ask the type's strategy.
@@ -78,6 +78,7 @@ class RequestOracle {
   std::map<PlanKey, Shown> shown_;
   std::map<TypeNumber, PlanKey> applied_;  // while nothing has changed since
   std::map<TypeNumber, Pause> pauses_;
+  std::int64_t module_known_ms_ = 0;  // from then on the coordinator knows its last module
 };
 
 }  // namespace shoal::sim::shards

@@ -233,7 +233,9 @@ Outcome apply_moves_what_was_shown(std::uint64_t seed, ShardingBug bug) {
   const std::uint64_t before = stage.cluster.moves(Cause::balance);
   stage.grant<sharding::Plan>(sharding::ApplyRequest{plan.number});
   const auto is_made = [&](const auto& move) { return stage.home_of(leader, move.shard) == move.to; };
-  stage.world.run_until(60'000, [&] { return std::ranges::all_of(plan.moves, is_made); });
+  // Right after the last one the strategy is asked again.
+  for (int waited_ms = 0; waited_ms < 60'000 && !std::ranges::all_of(plan.moves, is_made); ++waited_ms)
+    stage.world.run_for(1);
   stage.hosts.expect(std::ranges::all_of(plan.moves, is_made), "all moves are made");
   stage.hosts.expect(stage.cluster.moves(Cause::balance) == before + plan.moves.size(), "and no other");
   return stage.cluster.outcome();
