@@ -125,7 +125,7 @@ const Policy& HomeTable::policy(TypeNumber type) const {
   return found == policies_.end() ? none : found->second;
 }
 
-std::ranges::subrange<HomeTable::Pins::const_iterator> HomeTable::pins(TypeNumber type) const {
+HomeTable::PinRange HomeTable::pins(TypeNumber type) const {
   return {pins_.lower_bound({type, ShardId{0}}), pins_.upper_bound({type, ShardId{UINT32_MAX}})};
 }
 

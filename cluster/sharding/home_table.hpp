@@ -8,7 +8,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <ranges>
 #include <string>
 #include <vector>
 
@@ -26,6 +25,13 @@ class HomeTable {
   using Types = std::map<TypeNumber, Type>;
   using Policies = std::map<TypeNumber, Policy>;
   using Pins = std::map<ShardKey, std::string>;  // the names of hosts
+  struct PinRange {
+    Pins::const_iterator begin() const { return first; }
+    Pins::const_iterator end() const { return last; }
+
+    Pins::const_iterator first;
+    Pins::const_iterator last;
+  };
 
   enum class Applied : std::uint8_t {
     changed,
@@ -48,7 +54,7 @@ class HomeTable {
   const Policies& policies() const { return policies_; }
   const Policy& policy(TypeNumber type) const;
   const Pins& pins() const { return pins_; }
-  std::ranges::subrange<Pins::const_iterator> pins(TypeNumber type) const;
+  PinRange pins(TypeNumber type) const;
   std::size_t shard_count() const;
   // Whether the member is the owner or the former owner of any shard.
   bool names(Uid member) const;

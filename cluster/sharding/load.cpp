@@ -65,12 +65,13 @@ const LoadBoard::Member* LoadBoard::find(Uid member) const {
 }
 
 std::vector<LoadBoard::Shard> LoadBoard::of(TypeNumber type, std::uint32_t shards) const {
-  const std::ranges::subrange known(shards_.lower_bound({type, ShardId{0}}),
-                                    shards_.lower_bound({type, ShardId{shards}}));
+  const auto first = shards_.lower_bound({type, ShardId{0}});
+  const auto last = shards_.lower_bound({type, ShardId{shards}});
   std::uint64_t count = 0;
   std::uint64_t work_us = 0;
   Shard sum;
-  for (const auto& [key, entry] : known) {
+  for (auto known = first; known != last; ++known) {
+    const Entry& entry = known->second;
     ++count;
     work_us += entry.load.work_us;
     sum.memory_bytes += entry.load.memory_bytes;
@@ -79,7 +80,7 @@ std::vector<LoadBoard::Shard> LoadBoard::of(TypeNumber type, std::uint32_t shard
   count = std::max<std::uint64_t>(count, 1);
   std::vector<Shard> loads(
       shards, {static_cast<std::uint32_t>(work_us / count), sum.memory_bytes / count, sum.log_bytes / count});
-  for (const auto& [key, entry] : known) loads[key.shard.value] = entry.load;
+  for (auto known = first; known != last; ++known) loads[known->first.shard.value] = known->second.load;
   return loads;
 }
 

@@ -24,7 +24,7 @@ Survey::Survey(const Knowledge& known, TypeNumber number, Now now, const WhatIf&
 // Of two hosts with one name the older has the pins.
 void Survey::find_pins() {
   const auto pins = known_.table.pins(number_);
-  if (pins.empty()) return;
+  if (pins.begin() == pins.end()) return;
   std::map<std::string_view, Uid> hosts;
   for (const Candidates::Member& member : candidates_.members()) {
     if (member.supposed > 0) continue;
