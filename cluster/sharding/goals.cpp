@@ -172,6 +172,8 @@ void Goals::ask(Entry& entry, const Survey& survey, Now now) {
               if (same.choice != choice || same.version != version) return;
               if (!answer.ok()) return fail(same, asked.type, answer, then);
               if (same.revision != revision) return;
+              if (!std::ranges::equal(answer.homes, asked.shards, {}, {}, &AllocationView::Shard::home))
+                ask_built_in_again();
               const bool is_fresh = same.goal.is_fresh;
               same.goal = goal_of(members, std::move(answer));
               same.goal.is_fresh = is_fresh;
@@ -180,6 +182,13 @@ void Goals::ask(Entry& entry, const Survey& survey, Now now) {
               if (is_fresh) wakeup_ms_ = std::min(wakeup_ms_, same.due_ms);
               shares_.erase(number);
             });
+}
+
+// It counts the shards of other types where they are to go, and a goal has changed that.
+void Goals::ask_built_in_again() {
+  for (auto& [number, entry] : entries_) {
+    if (entry.choice.is_built_in()) entry.due_ms = 0;
+  }
 }
 
 void Goals::fail(Entry& entry, const std::string& type, const AllocationAnswer& answer, Now now) {

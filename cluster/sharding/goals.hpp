@@ -83,6 +83,7 @@ class Goals {
   void review_follower(Entry& entry, const Survey& survey, const Update& decided, Now now);
   bool is_due(Entry& entry, const Survey& survey, Now now);
   void ask(Entry& entry, const Survey& survey, Now now);
+  void ask_built_in_again();
   void fail(Entry& entry, const std::string& type, const AllocationAnswer& answer, Now now);
   void place_rest(Entry& entry, const Survey& survey, const std::string& why);
   const Shares& shares_of(TypeNumber number);

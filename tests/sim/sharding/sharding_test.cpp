@@ -31,6 +31,11 @@ TEST_P(RandomRunTest, HoldsForEverySeed) {
   expect_to_hold(GetParam(), is_sanitized ? 2 : wants_full_counts() ? 10'000 : 100);
 }
 
+// One type's moves let least-shards move shards of another, but only a minute later.
+TEST_P(RandomRunTest, HoldsForSeedsThatHaveFailed) {
+  for (const std::uint64_t seed : {361U, 446U}) expect_seed_to_hold(GetParam(), seed);
+}
+
 TEST_P(RandomRunTest, ReplaysToTheBit) { expect_to_replay(GetParam()); }
 
 INSTANTIATE_TEST_SUITE_P(All, RandomRunTest, testing::ValuesIn(random_runs()), name_of_scenario);
@@ -42,9 +47,7 @@ TEST_P(StrategyRunTest, HoldsForEverySeed) {
 }
 
 // 488: a plan was applied that lacked a member whose report the new coordinator did not have yet.
-TEST_P(StrategyRunTest, HoldsForSeedsThatHaveFailed) {
-  for (const std::uint64_t seed : {488U}) expect_seed_to_hold(GetParam(), seed);
-}
+TEST_P(StrategyRunTest, HoldsForSeedsThatHaveFailed) { expect_seed_to_hold(GetParam(), 488); }
 
 TEST_P(StrategyRunTest, ReplaysToTheBit) { expect_to_replay(GetParam()); }
 

@@ -1,6 +1,7 @@
 // Runs in which an operator acts at random, beside the faults of each episode and in the calm between them.
 // At the end all is mended, and the homes must become those of the plan.
 
+#include <algorithm>
 #include <string>
 
 #include "tests/sim/sharding/faults.hpp"
@@ -186,13 +187,16 @@ class OperatorRun {
     hosts_.machine(slow).log_ms = 7'000;
   }
 
-  // The files of a type without homes count untried, and a type that was away may close a circle of `with:`.
+  // Files count untried where the type has no homes, or the strategy fails for another reason. A type that
+  // was away may close a circle of `with:`.
   void mend_settings() {
     world_.run_for(15'000);
     const Result<sharding::Reply> list = cluster_.await(sharding::ListRequest{});
     if (!list) return;
     for (const auto& type : std::get<sharding::Strategies>(list.value()).types) {
-      if (!type.failure || type.failure->fault != AllocationFault::settings) continue;
+      const bool has_bad_setting =
+          std::ranges::count(type.policy.choice.settings, "unknown", &sharding::Setting::key) > 0;
+      if (!has_bad_setting && (!type.failure || type.failure->fault != AllocationFault::settings)) continue;
       const auto used = cluster_.await(PlanRequest{type.name, PlanRequest::Mode::use, "least-shards"});
       hosts_.expect(used.has_value(), "least-shards can be used");
     }
