@@ -17,10 +17,11 @@ string(REPLACE "\"evenly\"" "\"mine\"" text "${text}")
 file(CONFIGURE OUTPUT mine.cpp CONTENT "${text}" @ONLY)
 shoal_test_module(mine SOURCE ${CMAKE_CURRENT_BINARY_DIR}/mine.cpp)
 
+# These mostly wait, so other tests may run beside them.
 foreach(subject strategies bad_strategies least_load)
   add_test(NAME process_${subject} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${subject}.py)
   set_tests_properties(process_${subject} PROPERTIES
-    LABELS process TIMEOUT ${timeout} PROCESSORS 2
+    LABELS process TIMEOUT ${timeout}
     ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_AIRCRAFT_MODULE=$<TARGET_FILE:aircraft>;\
 SHOAL_TEST_MODULES=$<TARGET_FILE_DIR:test_module_mine>;SHOAL_OVERLOAD_MODULE=$<TARGET_FILE:overload>;\
 SHOAL_LEAST_LOAD_MODULE=$<TARGET_FILE:least-load>")

@@ -27,6 +27,7 @@ class LeastLoad(unittest.TestCase):
         self.enterContext(contextlib.closing(cluster))
         shards = SteeredShards(cluster, SHARDS + DRIVER_SHARDS).start()
         shards.wait_policy("slow", strategy="least-load", set_by="files")
+        shards.wait_even("driver")
         busy = {}
         for name in map(str, itertools.count()):
             busy[shards.call("GET", f"/v1/entities/slow/{name}/shard")["shard"]] = name
