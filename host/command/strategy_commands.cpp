@@ -60,17 +60,35 @@ Result<void> save_view(const Json& plan, const std::filesystem::path& path) {
                                       std::strerror(errno) + "; give --save another file");
 }
 
+// As for a strategy that the hosts have: `--set` changes the type's settings if the strategy is the type's.
+Json trial_settings(const StrategyPlan& request, const Json& trial, const std::string& strategy) {
+  const bool is_in_use = member_of(trial, "strategy") == strategy && member_of(trial, "settings").is_object();
+  Json settings = is_in_use ? trial["settings"] : Json::object();
+  settings.update(settings_document(request.settings));
+  for (const auto& [key, value] : request.settings) {
+    if (settings.contains(key) && settings[key].is_null()) settings.erase(key);
+  }
+  return settings;
+}
+
+// Without a name, only the first answer says whether the file's strategy is the type's.
+Result<strategies::FileAnswer> ask_module(const StrategyPlan& request, const Json& trial,
+                                          const Process& process, const std::string& strategy) {
+  SHOAL_TRY(view, view_of(trial));
+  strategies::FileAsk ask{process.working_directory / request.module_file, strategy};
+  const Json settings = trial_settings(request, trial, strategy);
+  for (const auto& setting : settings.items())
+    ask.settings.push_back({setting.key(), body_of(setting.value())});
+  ask.timeout_ms = request.module_timeout.count();
+  SHOAL_TRY(said, strategies::ask_file(ask, view));
+  if (!strategy.empty() || trial_settings(request, trial, said.strategy) == settings) return said;
+  return ask_module(request, trial, process, said.strategy);
+}
+
 // The plan with the answer of the file's strategy. The reasons stay here, since they may be more than a
 // request holds.
 Result<Json> try_module(const StrategyPlan& request, const Json& trial, const Process& process) {
-  SHOAL_TRY(view, view_of(trial));
-  strategies::FileAsk ask{process.working_directory / request.module_file, request.strategy};
-  for (const auto& [key, value] : request.settings) {
-    if (std::string json = setting_json(value); json != "null")
-      ask.settings.push_back({key, std::move(json)});
-  }
-  ask.timeout_ms = request.module_timeout.count();
-  SHOAL_TRY(said, strategies::ask_file(ask, view));
+  SHOAL_TRY(said, ask_module(request, trial, process, request.strategy));
   std::cerr << said.output << (said.output.empty() || said.output.ends_with('\n') ? "" : "\n");
   if (!said.answer.ok()) {
     return error(ErrorCode::failed,
@@ -83,7 +101,7 @@ Result<Json> try_module(const StrategyPlan& request, const Json& trial, const Pr
   SHOAL_TRY(plan, call_host_for_json(request.client, call));
   if (!member_of(plan, "moves").is_array()) return plan;
   plan["strategy"] = said.strategy;
-  plan["settings"] = settings_document(request.settings);
+  plan["settings"] = trial_settings(request, trial, said.strategy);
   for (Json& move : plan["moves"]) {
     if (!member_of(move, "shard").is_number_unsigned()) continue;
     const auto reason = said.answer.reasons.find(move["shard"].get<std::uint32_t>());

@@ -114,6 +114,13 @@ TEST_F(StrategyCommands, AFileRunsHereAndOnlyItsHomesAreSent) {
   EXPECT_EQ(asked<sharding::TrialRequest>(1).answer, (AllocationAnswer{{0, 1, 0, 1}}));
 }
 
+TEST_F(StrategyCommands, AFileWithTheTypesStrategyGetsTheTypesSettings) {
+  coordinator_.plan.choice = {"fickle", {{"does", "\"throws\""}, {"old", "1"}}};
+  const Outcome failed = run({"strategy", "plan", "aircraft", "fickle", "--module", SHOAL_MISBEHAVING_MODULE,
+                              "--set", "old=null", "--plan-timeout", "20s"});
+  EXPECT_THAT(failed.err, HasSubstr("always throws"));
+}
+
 TEST_F(StrategyCommands, AFileThatFailsIsNamedAndItsViewIsSaved) {
   const Outcome failed = run({"strategy", "plan", "aircraft", "throws", "--module", SHOAL_MISBEHAVING_MODULE,
                               "--save", view_file_, "--plan-timeout", "20s"});
