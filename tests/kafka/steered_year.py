@@ -12,7 +12,7 @@ from steered_shards import LEAST_LOAD_MODULE, TEST_MODULES, SteeredShards, modul
 class SteeredYear(SteeredShards):
     tables = {
         "modules": [{"path": LEAST_LOAD_MODULE}, *modules("placing", "misbehaving")],
-        "sharding": {**SHARDING, "plan_interval_ms": 200, "rest_ms": 500},
+        "sharding": {**SHARDING, "plan_interval_ms": 200, "plan_timeout_ms": 3_000, "rest_ms": 500},
     }
     node = {"module_directories": [str(TEST_MODULES)]}
 

@@ -230,6 +230,7 @@ class SteeredCase(unittest.TestCase):
             if kind["strategy"] != "least-shards":
                 shards.insist(f"strategy use {kind['name']} least-shards")
             shards.wait_even(kind["name"])
+            shards.wait_policy(kind["name"], moves_left=0)
 
     def assert_ready(self):
         for host in self.shards.running:
@@ -250,8 +251,8 @@ def undisturbed(test):
     @functools.wraps(test)
     def run(self):
         for is_last in (False, False, True):
-            self.reset()
             before = self.shards.suspicions()
+            self.reset()
             try:
                 return test(self)
             except (AssertionError, OSError):

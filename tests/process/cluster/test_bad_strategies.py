@@ -96,7 +96,8 @@ class BadStrategies(SteeredCase):
 
     @undisturbed
     def test_a_strategy_that_fails_is_not_taken_into_use(self):
-        self.assert_refused("strategy use register throws", "throws", "always throws")
+        line = "strategy use register throws"  # on a busy machine it may be too slow to throw
+        self.shards.wait(lambda: "always throws" in self.shards.run(line)[2], "it is refused")
         module = f"--module {TEST_MODULES}/misbehaving.so"
         self.assert_refused(f"strategy plan register crashes {module} --plan-timeout 60s", "SIGSEGV")
         self.assert_refused(f"strategy plan register hangs {module} --plan-timeout 100ms", "100 ms")

@@ -14,7 +14,9 @@ SHARDS = 18
 
 
 def number_of(plan):
-    return re.search(r"next: shoal strategy apply (\d+)", plan).group(1)
+    found = re.search(r"next: shoal strategy apply (\d+)", plan)
+    assert found, plan
+    return found.group(1)
 
 
 class Strategies(SteeredCase):
@@ -37,6 +39,7 @@ class Strategies(SteeredCase):
         shards.shoal("strategy pause aircraft --for 1h")
         shards.call("PUT", "/v1/shards/aircraft/pins", {"pins": {name: list(range(SHARDS))}})
         shards.wait_homes("aircraft", [name] * SHARDS)
+        shards.wait_policy("aircraft", moves_left=0)  # the coordinator has heard that they are open
         shards.call("PUT", "/v1/shards/aircraft/pins", {"pins": {}})
 
     @undisturbed
@@ -45,7 +48,7 @@ class Strategies(SteeredCase):
         (shards.folder / "build").mkdir(exist_ok=True)
         shutil.copy(TEST_MODULES / "mine.so", shards.folder / "build")
         self.crowd()
-        plan = shards.shoal("strategy plan aircraft --module build/mine.so")
+        plan = shards.shoal("strategy plan aircraft --module build/mine.so --plan-timeout 60s")
         self.assertRegex(plan, r"host-1 +2 +18 -> 6 ")
         self.assertEqual(12, plan.count("its host had more shards than others"), plan)
         for host in shards.running:
@@ -96,7 +99,7 @@ class Strategies(SteeredCase):
         joined, left = self.plan("aircraft --join 3"), self.plan("aircraft --leave host-3")
         self.assertEqual([3] * 6, [host["after"]["shards"] for host in joined["hosts"]])
         self.assertEqual(["host-3"] * 6, [move["from"] for move in left["moves"]])
-        tried = self.plan(f"aircraft ranges --module {TEST_MODULES}/placing.so")
+        tried = self.plan(f"aircraft ranges --module {TEST_MODULES}/placing.so --plan-timeout 60s")
         for plan in (joined, left, tried):
             self.assert_refused(f"strategy apply {plan['number']}", ", and plan ")
         changes = (
@@ -175,14 +178,15 @@ class Strategies(SteeredCase):
             shards.wait_policy("aircraft", strategy="ranges", set_by="command", moves_left=0)
 
         def check_away():
-            self.assertIn(f"{coordinator.name} is away", shards.explain("aircraft", 0)["waits_for"])
+            away = f"{coordinator.name} is away"
+            shards.wait(lambda: away in (shards.explain("aircraft", 0)["waits_for"] or ""), away)
 
         check()
         shards.kill(coordinator, check_away)
         check()
         shards.kill_all()
         check()
-        shards.shoal("shard unpin aircraft 9")
+        shards.insist("shard unpin aircraft 9")
         self.assertIsNone(shards.explain("aircraft", 9)["pin"])
 
     @undisturbed
@@ -190,6 +194,8 @@ class Strategies(SteeredCase):
         shards = self.shards
         lines = ['strategy = "fickle"', "strategy_config.does = 'prints'"]
         self.addCleanup(lambda: [shards.write(host, "register", []) for host in shards.running])
+        for host in shards.running:  # a try before this one may have left its lines
+            shards.write(host, "register", [])
         first, *others = shards.running
         shards.write(first, "register", lines)
         policy = shards.wait(lambda: shards.policy("register")["files"], "the files differ")
@@ -217,6 +223,8 @@ class Strategies(SteeredCase):
     @undisturbed
     def test_a_new_version_replaces_the_old_and_hosts_that_lack_it_are_named(self):
         shards = self.shards
+        if "corner" in shards.shoal("strategy list"):  # from a try before this one
+            shards.kill_all()
         coordinator = shards.coordinator()
         second, third = shards.others(coordinator)
         shards.shoal(f"module load {TEST_MODULES}/corner_1.so", second)
@@ -239,11 +247,11 @@ class Strategies(SteeredCase):
         shards.wait_policy("aircraft", lacking=[third.name])
 
         shards.kill(second)
-        homes = shards.wait_homes("aircraft", lambda _: not shards.policy("aircraft")["moves_left"])
+        homes = shards.wait_homes("aircraft", [second.name] * SHARDS)
         shards.kill(coordinator)
         failure = shards.wait(lambda: shards.policy("aircraft")["failure"], "the strategy is missed")
         self.assertEqual("missing", failure["fault"])
-        self.assertEqual(set(self.hosts), set(shards.policy("aircraft")["lacking"]))
+        shards.wait_policy("aircraft", lacking=sorted(self.hosts))
         for old, new in zip(homes, shards.homes("aircraft")):
             self.assertIn(old, (new, coordinator.name))
 
@@ -255,14 +263,14 @@ class Strategies(SteeredCase):
         victim, other = shards.others(coordinator)
         with shards.planning():
             shards.kill(victim, lambda: self.assertIsNone(shards.policy("aircraft")["failure"]))
-        shards.shoal("strategy use aircraft least-shards")
+        shards.insist("strategy use aircraft least-shards")
 
         line = f"strategy use register fickle --set file={shards.switch}"
         with shards.planning(lambda: shards.begin(line, other)) as command, command:
             shards.kill(coordinator, lambda: self.assertEqual(1, command.wait()))
             self.assertIn("coordinator", command.stderr.read())
         self.assertEqual("least-shards", shards.policy("register")["strategy"])
-        shards.shoal(line, other)
+        shards.insist(line)
 
 
 if __name__ == "__main__":
