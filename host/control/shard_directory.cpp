@@ -37,6 +37,17 @@ management::ShardHome shown_home(const ShardingView& view, const sharding::HomeT
   return shown;
 }
 
+// A scraper sees the first failure as a rise only if it has seen a 0 before.
+auto failures_from_zero(const ShardingView& view) {
+  auto failures = view.strategy_failures;
+  for (const auto& [number, type] : view.table->types()) {
+    const std::string& strategy = view.table->policy(number).choice.strategy;
+    for (std::size_t fault = 1; fault < std::size(allocation_fault_names); ++fault)
+      failures.try_emplace({type.shape.name, strategy, static_cast<AllocationFault>(fault)}, 0);
+  }
+  return failures;
+}
+
 Result<std::uint32_t> shard_with(const sharding::TypeShape& type, const std::string& id) {
   const kafka::Partitioner* way = kafka::find_partitioner(type.partitioner);
   if (way != nullptr) return way->partition_of(to_bytes(id), type.shards);
@@ -137,7 +148,7 @@ std::optional<management::ShardingStatus> ShardDirectory::status() const {
     status.shards_here[phase_names.at(phase)] = now->count(static_cast<sharding::Phase>(phase));
   for (std::size_t cause = 0; cause < now->moves.size(); ++cause)
     status.moves[sharding::cause_names.at(cause)] = now->moves.at(cause);
-  for (const auto& [key, count] : now->strategy_failures) {
+  for (const auto& [key, count] : failures_from_zero(*now)) {
     const auto& [type, strategy, fault] = key;
     status.strategy_failures.push_back(
         {type, strategy, allocation_fault_names[static_cast<std::size_t>(fault)], count});
