@@ -5,13 +5,12 @@
 #include "host/config/cluster_values.hpp"
 #include "host/config/duration.hpp"
 #include "host/config/topic_pattern.hpp"
+#include "shoal/detail/names.hpp"
 
 namespace shoal::config {
 namespace {
 
-bool is_lower(char c) { return c >= 'a' && c <= 'z'; }
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
-bool is_alphanumeric(char c) { return is_lower(c) || is_digit(c) || (c >= 'A' && c <= 'Z'); }
+bool is_alphanumeric(char c) { return detail::is_letter(c) || detail::is_digit(c); }
 
 // Of one that has no port of its own, librdkafka takes 9092.
 bool is_broker(std::string_view text) {
@@ -44,10 +43,7 @@ std::string_view element_name_or_empty_problem(std::string_view text) {
 }
 
 std::string_view type_name_problem(std::string_view text) {
-  const bool good =
-      !text.empty() && text.size() <= 64 && is_lower(text.front()) &&
-      std::ranges::all_of(text, [](char c) { return is_lower(c) || is_digit(c) || c == '_' || c == '-'; });
-  return good ? "" : "must be 1 to 64 of a-z 0-9 _ - and begin with a letter";
+  return detail::is_type_name(text) ? "" : "must be 1 to 64 of a-z 0-9 _ - and begin with a letter";
 }
 
 std::string_view duration_or_never_problem(std::string_view text) {

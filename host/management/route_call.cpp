@@ -1,6 +1,5 @@
 #include "host/management/route_call.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include "host/management/problem.hpp"
@@ -18,15 +17,6 @@ Target split_target(std::string_view text) {
     if (slash == std::string_view::npos) return target;
     path.remove_prefix(slash + 1);
   }
-}
-
-bool is_type_name(std::string_view name) {
-  constexpr std::size_t type_name_bytes_max = 64;
-  if (name.empty() || name.size() > type_name_bytes_max || name[0] < 'a' || name[0] > 'z') return false;
-  return std::all_of(name.begin(), name.end(), [](char symbol) {
-    return (symbol >= 'a' && symbol <= 'z') || (symbol >= '0' && symbol <= '9') || symbol == '_' ||
-           symbol == '-';
-  });
 }
 
 Handling RouteCall::refuse(const Error& cause) const { return answer(problem(cause, request.target)); }

@@ -19,8 +19,6 @@ struct Target {
 // Requires: `text` starts with a slash.
 Target split_target(std::string_view text);
 
-bool is_type_name(std::string_view name);
-
 // A request on its way through its handler. Views live as long as the request.
 struct RouteCall {
   const Request& request;

@@ -24,6 +24,7 @@
 #include "host/management/route_call.hpp"
 #include "host/management/status_json.hpp"
 #include "shoal/abi/entity.h"
+#include "shoal/detail/names.hpp"
 
 namespace shoal::management {
 namespace {
@@ -144,7 +145,7 @@ Handling Routes::handle(const Request& plain, Asker asker, const Deliver& delive
       return call.refuse(
           error(ErrorCode::invalid_argument, "a % in the path is not followed by two hex digits"));
     }
-    if (!is_type_name(*type)) {
+    if (!shoal::detail::is_type_name(*type)) {
       return call.refuse(
           error(ErrorCode::not_found, "there is no entity type \"" + percent_encode(*type) + "\""));
     }

@@ -1,6 +1,5 @@
 #include "host/modules/handshake.hpp"
 
-#include <algorithm>
 #include <cstring>
 #include <map>
 #include <optional>
@@ -8,6 +7,7 @@
 #include <utility>
 
 #include "cluster/sharding/policy.hpp"
+#include "shoal/detail/names.hpp"
 #include "shoal/event_number.hpp"
 
 namespace shoal::modules {
@@ -19,9 +19,6 @@ constexpr std::size_t built_with_bytes_max = 256;
 
 Error bad_table(std::string reason) { return error(ErrorCode::failed, std::move(reason)); }
 
-bool is_lower(char letter) { return letter >= 'a' && letter <= 'z'; }
-bool is_digit(char letter) { return letter >= '0' && letter <= '9'; }
-
 // The string at `text`, or nothing where it is null or longer than `bytes_max`.
 std::optional<std::string_view> bounded_string(const char* text, std::size_t bytes_max) {
   if (text == nullptr) {
@@ -32,15 +29,6 @@ std::optional<std::string_view> bounded_string(const char* text, std::size_t byt
     return std::nullopt;
   }
   return std::string_view{text, length};
-}
-
-// `[A-Za-z][A-Za-z0-9_.-]{0,63}`, the form of message and event names.
-bool is_message_name(std::string_view text) {
-  const auto is_letter = [](char letter) { return is_lower(letter) || (letter >= 'A' && letter <= 'Z'); };
-  const auto is_legal = [&](char letter) {
-    return is_letter(letter) || is_digit(letter) || letter == '_' || letter == '.' || letter == '-';
-  };
-  return !text.empty() && text.size() <= 64 && is_letter(text.front()) && std::ranges::all_of(text, is_legal);
 }
 
 // A table's elements are as far apart as its first one says it is long; that must hold our fields and keep
@@ -86,7 +74,7 @@ Result<void> check_messages(const shoal_entity_type& type, const std::string& of
       return bad_table(where + ": its size field is wrong: rebuild the module with this host's SDK");
     }
     const auto name = bounded_string(message.name, 64);
-    if (!name || !is_message_name(*name)) {
+    if (!name || !detail::is_message_name(*name)) {
       return bad_table(where + ": its name must match [A-Za-z][A-Za-z0-9_.-]{0,63}");
     }
     if (message.codec > SHOAL_CODEC_MSGPACK) {
@@ -121,7 +109,7 @@ Result<void> check_events(const shoal_entity_type& type, const std::string& of) 
       return bad_table(where + ": its size field is wrong: rebuild the module with this host's SDK");
     }
     const auto name = bounded_string(event.name, 64);
-    if (!name || !is_message_name(*name)) {
+    if (!name || !detail::is_message_name(*name)) {
       return bad_table(where + ": its name must match [A-Za-z][A-Za-z0-9_.-]{0,63}");
     }
     if (event.codec > SHOAL_CODEC_MSGPACK) {
@@ -170,7 +158,7 @@ Result<void> check_functions(const shoal_entity_type& type, const std::string& o
 // Requires: the element's size has been checked.
 Result<void> check_entity_type(const shoal_entity_type& type, std::uint32_t index) {
   const auto name = bounded_string(type.name, 64);
-  if (!name || !is_name(*name)) {
+  if (!name || !detail::is_type_name(*name)) {
     return bad_table("entity type " + std::to_string(index) + ": its name must match [a-z][a-z0-9_-]{0,63}");
   }
   const std::string of = "entity type " + std::string{*name};
@@ -191,13 +179,6 @@ std::string describe_abi(std::uint32_t abi) {
   return (is_draft ? "draft " : "revision ") + std::to_string(abi & ~SHOAL_ABI_DRAFT_BIT);
 }
 
-bool is_name(std::string_view text) {
-  const auto is_legal = [](char letter) {
-    return is_lower(letter) || is_digit(letter) || letter == '_' || letter == '-';
-  };
-  return !text.empty() && text.size() <= 64 && is_lower(text.front()) && std::ranges::all_of(text, is_legal);
-}
-
 Result<void> check_module(const shoal_module* module) {
   if (module->magic != SHOAL_MODULE_MAGIC) {
     return bad_table("wrong magic number: it exports " SHOAL_MODULE_ENTRY_NAME " but is no Shoal module");
@@ -212,7 +193,7 @@ Result<void> check_module(const shoal_module* module) {
                      " are needed: rebuild the module with this host's SDK");
   }
   const auto id = bounded_string(module->id, 64);
-  if (!id || !is_name(*id)) {
+  if (!id || !detail::is_type_name(*id)) {
     return bad_table("its id must match [a-z][a-z0-9_-]{0,63}");
   }
   if (!bounded_string(module->version, version_bytes_max)) {
@@ -272,7 +253,8 @@ Result<std::vector<const shoal_strategy*>> check_allocation_factory(const shoal_
       return bad_table(where + ": its size field is wrong: rebuild the module with this host's SDK");
     }
     const auto name = bounded_string(strategy->name, 64);
-    if (!name || !is_name(*name)) return bad_table(where + ": its name must match [a-z][a-z0-9_-]{0,63}");
+    if (!name || !detail::is_type_name(*name))
+      return bad_table(where + ": its name must match [a-z][a-z0-9_-]{0,63}");
     if (*name == sharding::least_shards_name)
       return bad_table("strategy " + std::string{*name} + " is built in: give yours another name");
     if (!names.insert(*name).second) return bad_table("it has two strategies named " + std::string{*name});

@@ -24,9 +24,6 @@ inline constexpr std::uint64_t slot_alignment_max = 4'096;
 // "draft 1" or "revision 1".
 std::string describe_abi(std::uint32_t abi);
 
-// `[a-z][a-z0-9_-]{0,63}`, the form of module ids and entity type names.
-bool is_name(std::string_view text);
-
 // Reads magic and ABI number first, and the rest only when both are this host's.
 Result<void> check_module(const shoal_module* module);
 

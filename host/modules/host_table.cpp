@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "shoal/base/bytes.hpp"
+#include "shoal/detail/names.hpp"
 
 namespace shoal::modules {
 
@@ -26,15 +27,6 @@ void release(void* /*state*/, void* memory, std::uint64_t /*size*/, std::uint64_
   if (memory != nullptr) {
     ::operator delete(memory, static_cast<std::align_val_t>(alignment));
   }
-}
-
-// `[a-z][a-z0-9_]{0,63}`
-bool is_metric_name(std::string_view name) {
-  const auto is_lower = [](char letter) { return letter >= 'a' && letter <= 'z'; };
-  const auto is_legal = [&](char letter) {
-    return is_lower(letter) || (letter >= '0' && letter <= '9') || letter == '_';
-  };
-  return !name.empty() && name.size() <= 64 && is_lower(name.front()) && std::ranges::all_of(name, is_legal);
 }
 
 // The first `bytes_max` bytes, without half a UTF-8 character at the end.
@@ -98,7 +90,7 @@ shoal_status HostTable::register_metric(shoal_metric_kind kind, std::string_view
   if (!registration_open_) {
     return SHOAL_STATUS_WRONG_PHASE;
   }
-  if (!is_metric_name(name) || (kind != SHOAL_METRIC_COUNTER && kind != SHOAL_METRIC_GAUGE)) {
+  if (!detail::is_metric_name(name) || (kind != SHOAL_METRIC_COUNTER && kind != SHOAL_METRIC_GAUGE)) {
     return SHOAL_STATUS_INVALID_ARGUMENT;
   }
   const std::uint32_t count = metric_count_.load(std::memory_order_relaxed);

@@ -1,7 +1,8 @@
 #pragma once
-// The ABI's rules for names, checked while the module is compiled: a throw below is a compile error with its
-// text.
+// The ABI's rules for names. The `check_` functions run while a module is compiled: a throw in them is a
+// compile error with its text.
 
+#include <cstddef>
 #include <cstdint>
 #include <string_view>
 
@@ -11,21 +12,29 @@ constexpr bool is_lower(char c) { return c >= 'a' && c <= 'z'; }
 constexpr bool is_letter(char c) { return is_lower(c) || (c >= 'A' && c <= 'Z'); }
 constexpr bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
-consteval void check_type_name(std::string_view name) {
-  if (name.empty() || name.size() > 64 || !is_lower(name[0])) throw "the name must be [a-z][a-z0-9_-]{0,63}";
+inline constexpr std::size_t name_bytes_max = 64;
+
+// A letter, then letters, digits and `marks`.
+constexpr bool is_name(std::string_view name, bool (*is_its_letter)(char), std::string_view marks) {
+  if (name.empty() || name.size() > name_bytes_max || !is_its_letter(name[0])) return false;
   for (const char c : name) {
-    if (!is_lower(c) && !is_digit(c) && c != '_' && c != '-') throw "the name must be [a-z][a-z0-9_-]{0,63}";
+    if (!is_its_letter(c) && !is_digit(c) && marks.find(c) == std::string_view::npos) return false;
   }
+  return true;
+}
+
+// Also of modules and strategies.
+constexpr bool is_type_name(std::string_view name) { return is_name(name, is_lower, "_-"); }
+// Also of events.
+constexpr bool is_message_name(std::string_view name) { return is_name(name, is_letter, "_.-"); }
+constexpr bool is_metric_name(std::string_view name) { return is_name(name, is_lower, "_"); }
+
+consteval void check_type_name(std::string_view name) {
+  if (!is_type_name(name)) throw "the name must be [a-z][a-z0-9_-]{0,63}";
 }
 
 consteval void check_message_name(std::string_view name) {
-  if (name.empty() || name.size() > 64 || !is_letter(name[0]))
-    throw "the name must be [A-Za-z][A-Za-z0-9_.-]{0,63}";
-  for (const char c : name) {
-    if (!is_letter(c) && !is_digit(c) && c != '_' && c != '.' && c != '-') {
-      throw "the name must be [A-Za-z][A-Za-z0-9_.-]{0,63}";
-    }
-  }
+  if (!is_message_name(name)) throw "the name must be [A-Za-z][A-Za-z0-9_.-]{0,63}";
 }
 
 template <class Entries>

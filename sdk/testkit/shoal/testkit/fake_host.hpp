@@ -11,6 +11,7 @@
 
 #include "shoal/abi/module.h"
 #include "shoal/detail/abi_bytes.hpp"
+#include "shoal/detail/names.hpp"
 #include "shoal/host.hpp"
 #include "shoal/testkit/misuse.hpp"
 
@@ -94,18 +95,13 @@ class FakeHost {
         {LogLevel{level}, std::string(detail::to_view(text).substr(0, log_bytes_max))});
   }
 
-  static bool is_metric_name(std::string_view name) {
-    if (name.empty() || name.size() > 64 || name[0] < 'a' || name[0] > 'z') return false;
-    return name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") == std::string_view::npos;
-  }
-
   static shoal_status register_metric(void* state, shoal_metric_kind kind, shoal_bytes name, shoal_bytes,
                                       std::uint32_t* number) {
     FakeHost& host = of(state);
     const std::scoped_lock lock(host.mutex_);
     if (!host.setting_up_) return SHOAL_STATUS_WRONG_PHASE;
     const std::string_view text = detail::to_view(name);
-    if (!is_metric_name(text)) return SHOAL_STATUS_INVALID_ARGUMENT;
+    if (!shoal::detail::is_metric_name(text)) return SHOAL_STATUS_INVALID_ARGUMENT;
     if (kind != SHOAL_METRIC_COUNTER && kind != SHOAL_METRIC_GAUGE) return SHOAL_STATUS_INVALID_ARGUMENT;
     for (std::size_t i = 0; i < host.metrics_.size(); ++i) {
       if (host.metrics_[i].name != text) continue;

@@ -13,6 +13,7 @@
 
 #include "shoal/abi/entity.h"
 #include "shoal/abi/module.h"
+#include "shoal/detail/names.hpp"
 #include "shoal/event_number.hpp"
 #include "shoal/testkit/fake_host.hpp"
 #include "shoal/testkit/misuse.hpp"
@@ -53,18 +54,13 @@ inline std::string_view text(const char* text, const std::string& what) {
 
 inline void type_name(const char* name, const std::string& what) {
   const std::string_view view = text(name, what);
-  constexpr std::string_view legal = "abcdefghijklmnopqrstuvwxyz0123456789_-";
-  const bool good = !view.empty() && view.size() <= 64 && view[0] >= 'a' && view[0] <= 'z' &&
-                    view.find_first_not_of(legal) == std::string_view::npos;
-  require(good, what + " '" + std::string(view) + "' is not [a-z][a-z0-9_-]{0,63}");
+  require(shoal::detail::is_type_name(view),
+          what + " '" + std::string(view) + "' is not [a-z][a-z0-9_-]{0,63}");
 }
 
 inline void message_name(std::string_view name, const std::string& what) {
-  constexpr std::string_view letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
-  const std::string legal = std::string(letters) + "0123456789_.-";
-  const bool good = !name.empty() && name.size() <= 64 && letters.find(name[0]) != std::string_view::npos &&
-                    name.find_first_not_of(legal) == std::string_view::npos;
-  require(good, what + " '" + std::string(name) + "' is not [A-Za-z][A-Za-z0-9_.-]{0,63}");
+  require(shoal::detail::is_message_name(name),
+          what + " '" + std::string(name) + "' is not [A-Za-z][A-Za-z0-9_.-]{0,63}");
 }
 
 // Names of one kind, each of which has a number of its own.
