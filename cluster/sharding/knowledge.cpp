@@ -46,7 +46,7 @@ bool Knowledge::is_open(ShardKey key, const Home& home) const {
 std::vector<Uid> Knowledge::living() const {
   std::vector<Uid> members;
   for (const auto& [uid, entry] : roster.entries()) {
-    if (entry.state < cluster::MemberState::down && entry.presence != Presence::gone) members.push_back(uid);
+    if (!entry.has_ended()) members.push_back(uid);
   }
   std::ranges::stable_sort(members, {},
                            [this](Uid uid) -> const std::string& { return roster.find(uid)->profile->name; });

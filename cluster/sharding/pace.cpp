@@ -6,7 +6,7 @@ namespace {
 
 std::string why_unsettled(const Knowledge& known, Now now) {
   for (const auto& [uid, entry] : known.roster.entries()) {
-    if (entry.state >= cluster::MemberState::down || entry.presence == Presence::gone) continue;
+    if (entry.has_ended()) continue;
     if (entry.presence == Presence::unreachable) return known.roster.name_of(uid) + " is unreachable";
     if (entry.state > cluster::MemberState::up) return known.roster.name_of(uid) + " leaves";
     if (entry.state < cluster::MemberState::up || !known.reports.contains(uid))

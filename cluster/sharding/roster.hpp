@@ -40,6 +40,8 @@ enum class Presence : std::uint8_t { reachable, unreachable, gone };
 class Roster {
  public:
   struct Entry {
+    bool has_ended() const { return state >= cluster::MemberState::down || presence == Presence::gone; }
+
     std::shared_ptr<const cluster::Profile> profile;
     cluster::MemberState state = cluster::MemberState::joining;
     Presence presence = Presence::reachable;

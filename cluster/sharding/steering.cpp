@@ -13,11 +13,6 @@ namespace {
 // Of a request for its plan. So the reply comes before a management port gives up, at 30 s.
 constexpr std::int64_t plan_patience_ms_max = 15'000;
 
-bool waits_for_review(const Request& request) {
-  return std::holds_alternative<ApplyRequest>(request) || std::holds_alternative<MoveRequest>(request) ||
-         std::holds_alternative<PinsRequest>(request) || std::holds_alternative<PauseRequest>(request);
-}
-
 template <class Value>
 Result<Reply> as_reply(Result<Value> result) {
   if (!result) return std::move(result).error();
@@ -100,10 +95,14 @@ void Steering::plan(RequestId id, const PlanRequest& request, Now now) {
   if (!has_begun) pending_.at(id).state = Pending::State::waiting;
 }
 
+bool Steering::Pending::waits_for_review() const {
+  return state == State::waiting &&
+         (std::holds_alternative<ApplyRequest>(request) || std::holds_alternative<MoveRequest>(request) ||
+          std::holds_alternative<PinsRequest>(request) || std::holds_alternative<PauseRequest>(request));
+}
+
 bool Steering::has_change() const {
-  return std::ranges::any_of(pending_, [](const auto& each) {
-    return each.second.state == Pending::State::waiting && waits_for_review(each.second.request);
-  });
+  return std::ranges::any_of(pending_, [](const auto& each) { return each.second.waits_for_review(); });
 }
 
 std::optional<MoveOrder> Steering::review(Update& update, Now now) {
@@ -116,9 +115,8 @@ std::optional<MoveOrder> Steering::review(Update& update, Now now) {
     return order;
   }
   if (std::exchange(has_changed_, false)) return order;
-  const auto next = std::ranges::find_if(pending_, [](const auto& each) {
-    return each.second.state == Pending::State::waiting && waits_for_review(each.second.request);
-  });
+  const auto next =
+      std::ranges::find_if(pending_, [](const auto& each) { return each.second.waits_for_review(); });
   if (next == pending_.end()) return order;
   const Request& request = next->second.request;
   Result<Then> then = [&] {
@@ -275,9 +273,7 @@ void Steering::send(Now now, Outputs& outputs) {
     const auto& [id, pending] = *next++;
     if (now.ms < pending.deadline_ms) continue;
     reply(id, pending.state == Pending::State::writing
-                  ? error(ErrorCode::deadline,
-                          "the coordinator's log has not confirmed the change, which may "
-                          "count all the same: look, and repeat it if it is missing")
+                  ? error(ErrorCode::deadline, "the coordinator's log has not confirmed the change")
                   : error(ErrorCode::unavailable,
                           "the coordinator cannot decide now, and has changed nothing: try again"));
   }

@@ -56,6 +56,8 @@ class Steering {
   struct Pending {
     enum class State : std::uint8_t { waiting, planning, writing };
 
+    bool waits_for_review() const;
+
     Request request;
     std::int64_t deadline_ms = 0;
     State state = State::waiting;

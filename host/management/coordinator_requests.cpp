@@ -17,10 +17,6 @@ using PlanMode = sharding::PlanRequest::Mode;
 
 constexpr std::uint64_t count_max = std::numeric_limits<std::uint32_t>::max();
 
-Error wrong_member(const std::string& name, const std::string& expected) {
-  return error(ErrorCode::invalid_argument, "the member \"" + name + "\" is " + expected);
-}
-
 template <class Number>
 Result<Number> number_in_path(std::string_view segment, const std::string& what) {
   Number number = 0;
@@ -36,13 +32,6 @@ Result<std::uint32_t> shard_in_path(const RouteCall& call) {
 
 Result<std::uint64_t> plan_in_path(const RouteCall& call) {
   return number_in_path<std::uint64_t>(call.target.segments[2], "plan");
-}
-
-Result<std::uint64_t> read_count(const JsonMember& member, std::uint64_t min, std::uint64_t max) {
-  const auto value = nlohmann::json::parse(member.value);
-  if (value.is_number_unsigned() && value >= min && value <= max) return value.get<std::uint64_t>();
-  return wrong_member(member.name,
-                      "a whole number from " + std::to_string(min) + " to " + std::to_string(max));
 }
 
 Result<PlanMode> read_plan_mode(const JsonMember& member) {

@@ -158,11 +158,9 @@ struct NoReply {
   Response response(const Error& why) const {
     if (!is_change || (why.code != ErrorCode::deadline && why.code != ErrorCode::unreachable))
       return problem(why, target);
-    // The coordinator's own text may say so already.
-    const bool is_said = why.message.find("may count") != std::string::npos;
     constexpr const char* doubt =
         "; the change may count all the same: see 'shoal strategy list' and 'shoal shard list'";
-    return problem(504, "in_doubt", why.message + (is_said ? "" : doubt), target);
+    return problem(504, "in_doubt", why.message + doubt, target);
   }
 
   std::string target;

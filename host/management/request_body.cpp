@@ -10,16 +10,6 @@ namespace {
 
 constexpr std::uint32_t ask_timeout_ms_max = 86'400'000;
 
-Result<std::uint32_t> read_timeout(const JsonMember& member) {
-  const auto value = nlohmann::json::parse(member.value);
-  if (!value.is_number_unsigned() || value.get<std::uint64_t>() < 1 ||
-      value.get<std::uint64_t>() > ask_timeout_ms_max) {
-    return error(ErrorCode::invalid_argument,
-                 "timeout_ms is a whole number from 1 to " + std::to_string(ask_timeout_ms_max));
-  }
-  return value.get<std::uint32_t>();
-}
-
 // Empty for none.
 Result<std::string> read_receipt(const JsonMember& member) {
   SHOAL_TRY(level, read_text(member));
@@ -30,13 +20,21 @@ Result<std::string> read_receipt(const JsonMember& member) {
 
 }  // namespace
 
+Error wrong_member(const std::string& name, const std::string& expected) {
+  return error(ErrorCode::invalid_argument, "the member \"" + name + "\" is " + expected);
+}
+
 Result<std::string> read_text(const JsonMember& member) {
   const auto value = nlohmann::json::parse(member.value);
-  if (!value.is_string() || value.get_ref<const std::string&>().empty()) {
-    return error(ErrorCode::invalid_argument,
-                 "the member \"" + member.name + "\" is a string that is not empty");
-  }
-  return value.get<std::string>();
+  if (value.is_string() && !value.get_ref<const std::string&>().empty()) return value.get<std::string>();
+  return wrong_member(member.name, "a string that is not empty");
+}
+
+Result<std::uint64_t> read_count(const JsonMember& member, std::uint64_t min, std::uint64_t max) {
+  const auto value = nlohmann::json::parse(member.value);
+  if (value.is_number_unsigned() && value >= min && value <= max) return value.get<std::uint64_t>();
+  return wrong_member(member.name,
+                      "a whole number from " + std::to_string(min) + " to " + std::to_string(max));
 }
 
 Error unknown_member(const std::string& name, std::string_view known) {
@@ -67,8 +65,8 @@ Result<EntityMessage> read_message(std::string_view body, MessageKind kind) {
     } else if (member.name == "body") {
       message.body = member.value;
     } else if (member.name == "timeout_ms") {
-      SHOAL_TRY(timeout_ms, read_timeout(member));
-      message.timeout_ms = timeout_ms;
+      SHOAL_TRY(timeout_ms, read_count(member, 1, ask_timeout_ms_max));
+      message.timeout_ms = static_cast<std::uint32_t>(timeout_ms);
     } else if (member.name == "receipt" && kind == MessageKind::tell) {
       SHOAL_TRY(receipt, read_receipt(member));
       message.receipt = std::move(receipt);

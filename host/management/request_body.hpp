@@ -1,6 +1,7 @@
 #pragma once
 // Reads the bodies of POST and PUT requests. Pure.
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -9,8 +10,12 @@
 
 namespace shoal::management {
 
+// `expected` says what the member has to be.
+Error wrong_member(const std::string& name, const std::string& expected);
 // Of a member that is a text, and not empty.
 Result<std::string> read_text(const JsonMember& member);
+// Of a member that is a whole number from `min` to `max`.
+Result<std::uint64_t> read_count(const JsonMember& member, std::uint64_t min, std::uint64_t max);
 // `known` names the members that the object takes.
 Error unknown_member(const std::string& name, std::string_view known);
 // Of an object with one such text.
