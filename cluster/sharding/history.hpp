@@ -2,13 +2,11 @@
 // History: the last moves of all shards, as this host has seen them. Every member keeps one, so a new
 // coordinator has it, too. Only a coordinator sees a shard open.
 //
-// Bounds: `events_max` phases of all shards together.
+// Bounds: `moves_max` moves of each shard of the table.
 
 #include <cstddef>
 #include <cstdint>
-#include <deque>
-#include <memory>
-#include <string>
+#include <map>
 #include <vector>
 
 #include "cluster/sharding/home_table.hpp"
@@ -19,8 +17,7 @@ namespace shoal::sharding {
 
 class History {
  public:
-  static constexpr std::size_t events_max = 60'000;
-  static constexpr std::size_t moves_max = 20;  // that are shown of a shard
+  static constexpr std::size_t moves_max = 20;
 
   // Before the update is applied to the table.
   void note(const Update& update, const HomeTable& table, const Roster& roster, std::uint64_t wall_ms);
@@ -28,24 +25,16 @@ class History {
   std::vector<Explanation::Move> of(ShardKey key) const;
 
  private:
-  using Host = std::shared_ptr<const cluster::Profile>;  // null: none, or not known
-
-  struct Event {
-    enum class Kind : std::uint8_t { decided, closed, opened };
-
-    ShardKey key;
-    Decision decision;
-    Kind kind = Kind::decided;
-    std::uint64_t at_ms = 0;
-    Cause cause = Cause::first;
-    Host from{};
-    Host to{};
-    std::string reason{};
+  struct Shard {
+    std::vector<Explanation::Move> moves;  // the oldest first
+    Decision decision;                     // of the last one
   };
 
-  void add(Event event);
+  // Null where the shard's last move is not that decision's.
+  Explanation::Move* last_move(ShardKey key, Decision decision);
+  void forget_removed(const Update& update, const HomeTable& table);
 
-  std::deque<Event> events_;
+  std::map<ShardKey, Shard> shards_;
 };
 
 }  // namespace shoal::sharding
