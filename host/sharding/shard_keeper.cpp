@@ -17,7 +17,8 @@ constexpr std::int64_t look_interval_ms = 500;
 constexpr std::int64_t parting_interval_ms = 10;
 
 lanes::ShardHome home_for_lanes(const sharding::Home& home, const sharding::Roster& roster) {
-  lanes::ShardHome made{home.owner.member.value, home.owner.decision.number, !home.former.exists(), {}};
+  lanes::ShardHome made{
+      home.owner.member.value, home.owner.decision.number, !home.former.exists(), {}, home.is_overdue};
   if (!home.owner.exists() || home.is_overdue) {
     made.why = home.text.empty() ? "no home is decided yet" : home.text;
   } else if (home.former.member == home.owner.member) {

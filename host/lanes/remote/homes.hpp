@@ -33,6 +33,7 @@ struct ShardHome {
   std::uint64_t decision = 0;  // the number of the decision for that owner, or for none
   bool is_settled = false;     // no former owner is waited for
   std::string why;             // for people: why it has no owner or is not settled; else it may be empty
+  bool is_overdue = false;     // the former owner has not closed it in time, and may never
 };
 
 struct Homes {

@@ -61,6 +61,8 @@ std::optional<HostIndex> Routes::owner(const ShardKey& key) const {
   return home == nullptr ? std::nullopt : members_.number_of(home->host);
 }
 
+bool Routes::is_homeless(const ShardKey& key) const { return !owner(key) || home_of(key)->is_overdue; }
+
 // The direct route that the table allows.
 std::optional<Routes::Route> Routes::wanted(const ShardKey& key) const {
   const std::optional<HostIndex> host = owner(key);
@@ -85,7 +87,7 @@ Routes::Move& Routes::move_of(const ShardKey& key) {
   Route& route = route_of(key);
   if (is_new) {
     move->second.step = route.is_used ? Move::Step::needs_marker : Move::Step::waiting;
-    move->second.is_homeless = !owner(key);
+    move->second.is_homeless = is_homeless(key);
   }
   route.is_direct = false;
   return move->second;
@@ -100,7 +102,7 @@ Routes::Pool& Routes::pool_of(const ShardKey& key, const Move& move) {
 void Routes::choose_pool(const ShardKey& key, Move& move) {
   Pool& former = pool_of(key, move);
   former.bytes -= move.bytes();
-  move.is_homeless = !owner(key) || move.step == Move::Step::paused;
+  move.is_homeless = is_homeless(key) || move.step == Move::Step::paused;
   pool_of(key, move).add(move.bytes(), former.since_ns);
 }
 

@@ -141,6 +141,25 @@ class ThreeHosts : public testing::Test {
     return ask(host, message_to(id, script));
   }
 
+  // Shard 2 takes no messages. They fill their room until an ask is refused for this reason, and shard 0 of
+  // the same type can still move.
+  void expect_room_beside_a_full_shard(const std::string& reason) {
+    const std::string large = "note " + std::string(1'000'000, 'x');
+    for (int i = 0; i < 16; ++i) tell(0, "a2", large);
+    EXPECT_THAT(ask(0, "a2", large).get(),
+                testing::AllOf(testing::StartsWith("overloaded"), testing::HasSubstr(reason)));
+    table_[0] = {3, ++decision_, false, ""};
+    publish();
+    close(0, 0);
+    const std::uint64_t held = counted(0, &RemoteCounters::held);
+    auto reply = ask(0, "a0", large + ";reply moved");
+    EXPECT_TRUE(comes_to(0, &RemoteCounters::held, held + 1));
+    table_[0].is_settled = true;
+    publish();
+    open(0);
+    EXPECT_EQ(reply.get(), "moved");
+  }
+
   std::uint64_t counted(std::uint32_t host, std::atomic<std::uint64_t> RemoteCounters::*counter) const {
     const LaneGroup& lanes = *hosts_[host].lanes;
     return (lanes.lane(LaneIndex{0}).counters().remote.*counter) +
@@ -396,22 +415,13 @@ TEST_F(ThreeHosts, AnAskerIsToldWhyItsShardCannotBeReached) {
   publish();
   EXPECT_THAT(ask(0, "a1", "reply").get(),
               testing::HasSubstr("host-1, does not answer, and this side of the split"));
-  const std::string large = "note " + std::string(1'000'000, 'x');
-  for (int i = 0; i < 16; ++i) tell(0, "a2", large);
-  EXPECT_THAT(ask(0, "a2", large).get(),
-              testing::AllOf(testing::StartsWith("overloaded"), testing::HasSubstr("role big")));
+  expect_room_beside_a_full_shard("role big");
+}
 
-  // Another shard of the type still has room to move.
-  table_[0] = {3, ++decision_, false, ""};
+TEST_F(ThreeHosts, AShardWhoseFormerHomeIsOverdueTakesNoRoomFromOneThatMoves) {
+  table_[2] = {2, ++decision_, false, "host-2 has not closed it", true};
   publish();
-  close(0, 0);
-  const std::uint64_t held = counted(0, &RemoteCounters::held);
-  auto reply = ask(0, "a0", large + ";reply moved");
-  EXPECT_TRUE(comes_to(0, &RemoteCounters::held, held + 1));
-  table_[0].is_settled = true;
-  publish();
-  open(0);
-  EXPECT_EQ(reply.get(), "moved");
+  expect_room_beside_a_full_shard("has not closed it");
 }
 
 TEST_F(ThreeHosts, AHostThatTakesNothingFillsItsOwnQueueOnly) {
