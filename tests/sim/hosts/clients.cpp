@@ -141,13 +141,14 @@ std::uint64_t Clients::forward(std::size_t node, const std::string& entity, cons
 }
 
 // A record without a log may run again, so it sends nothing.
-void Clients::add_record(const std::string& entity) {
+std::uint64_t Clients::add_record(const std::string& entity) {
   const std::uint64_t number = oracle_.will_send({.entity = entity, .kind = Kind::record});
   std::string commands = commands_of(entity, number, Kind::record);
   if (is_durable(entity) && chance_.once_in(2)) commands += sent_by(entity, number);
   if (hosts_.plan().trace != nullptr)
     *hosts_.plan().trace << "  a record for " << entity << ": " << commands << "\n";
   hosts_.topics().add(entity, number, std::move(commands));
+  return number;
 }
 
 void Clients::send_something() {

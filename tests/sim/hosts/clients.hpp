@@ -31,7 +31,7 @@ class Clients {
   std::uint64_t forward(std::size_t node, const std::string& entity, const std::string& target);
   // The durable `entity` is told to tell the durable `target`.
   std::uint64_t tell_through(std::size_t node, const std::string& entity, const std::string& target);
-  void add_record(const std::string& entity);
+  std::uint64_t add_record(const std::string& entity);
   // How the ask has ended: its reply, or "not: " and why. None while it waits.
   std::optional<std::string> outcome(std::uint64_t ask) const;
 

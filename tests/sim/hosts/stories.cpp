@@ -52,7 +52,7 @@ void delay_all_ways(HostsWorld& hosts, std::uint64_t bound_ms) {
 }
 
 // Some wait in an entity, some for one that stops, some are on their way. The last one is sent at any moment
-// of the move, and no later message may be needed to bring it home.
+// of the move, and no later message may be needed to bring it home (akka.net#8501, akka-core#24191).
 void messages_in_every_phase_then_silence(HostsWorld& hosts, Clients& clients) {
   if (!begin_with(3, hosts, clients)) return;
   delay_all_ways(hosts, 60);
@@ -378,6 +378,28 @@ void full_host_costs_one_hold(HostsWorld& hosts, Clients& clients) {
   wait_for_reply(hosts, clients, clients.ask(0, full, {}), 100);
 }
 
+// An entity has sent twice what may be under way to a host that takes nothing.
+void records_wait_one_hold_for_a_full_host(HostsWorld& hosts, Clients& clients) {
+  if (!begin_with(3, hosts, clients)) return;
+  hosts.oracle().expect_faults();
+  const std::string sender = entity_at(hosts, 0, "script/a");
+  const std::string full = entity_at(hosts, 2, "script/a");
+  const std::string filling = ";tell " + full + " note " + std::string(512 * 1024, 'x');
+  hosts.host(2)->stall(Host::Part::lanes, 3 * tell_hold_ms);
+  for (int round = 0; round < 8; ++round) {
+    clients.tell(0, sender, {.after = filling});
+    hosts.run_for(10);
+  }
+  const std::uint64_t record = clients.add_record(sender);
+  hosts.run_for(tell_hold_ms / 2);
+  if (hosts.oracle().has_run(record))
+    return hosts.oracle().breach("a record runs while its tells would pile up");
+  hosts.run_for(tell_hold_ms);
+  if (!hosts.oracle().has_run(record)) return hosts.oracle().breach("a record waits for more than one hold");
+  wait_for_reply(hosts, clients, clients.ask(0, full, {}), 3 * tell_hold_ms);
+  clients.check_in_quiet();
+}
+
 }  // namespace
 
 const std::vector<Scenario>& stories() {
@@ -398,6 +420,7 @@ const std::vector<Scenario>& stories() {
       {"home_ends_after_its_echo_was_given_up", home_ends_after_its_echo_was_given_up, 2, 3},
       {"forwarded_to_a_host_that_has_left", forwarded_to_a_host_that_has_left, 2, 3},
       {"full_host_costs_one_hold", full_host_costs_one_hold, 2, 3},
+      {"records_wait_one_hold_for_a_full_host", records_wait_one_hold_for_a_full_host, 2, 3},
   };
   return all;
 }
