@@ -19,7 +19,8 @@ AllocationAnswer answer_of(const Goal& goal, const Survey& survey, const Allocat
   for (std::uint32_t shard = 0; shard < view.shards.size(); ++shard) {
     const std::uint32_t home = survey.candidates().index_of(goal.home_of(shard));
     const Hold hold = survey.shards()[shard].hold;
-    const bool stays = home == no_member || hold == Hold::pinned || hold == Hold::away;
+    const bool stays =
+        home == no_member || hold == Hold::pinned || hold == Hold::away || hold == Hold::placed;
     answer.homes.push_back(stays ? view.shards[shard].home : home);
   }
   return answer;
@@ -34,6 +35,11 @@ bool Plans::make(const PlanRequest& request, Now now, const Done& done) {
     SHOAL_TRY(what_if, what_if_of(request));
     const bool is_trial = request.mode == PlanRequest::Mode::trial;
     if (!is_trial) SHOAL_TRYV(known_.check(type, choice));
+    if (!is_trial && choice.follows() && (request.joining > 0 || !request.leaving.empty())) {
+      const std::string leader = choice.strategy.substr(with_prefix.size());
+      return error(ErrorCode::refused, "the shards of " + request.type + " go with those of " + leader +
+                                           ": plan " + leader + " with these hosts");
+    }
     if (!is_trial && !asks_.is_free(choice)) return false;
     const Survey survey(known_, type, now, what_if);
     if (survey.candidates().members().empty())

@@ -315,6 +315,39 @@ TEST_F(SteeringTest, AFollowerThatWasMovedByHandGoesBackAfterItsRest) {
   EXPECT_EQ(homes_of(drivers), "223123");
 }
 
+TEST_F(SteeringTest, APlanToFollowLeavesAShardThatWasMovedByHand) {
+  get<Explanation>(MoveRequest{"drivers", 0, "host-3"});
+  const Plan plan = get<Plan>(PlanRequest{"drivers", PlanRequest::Mode::show, "with:cars"});
+  EXPECT_EQ(std::ranges::count(plan.moves, 0U, &Plan::Move::shard), 0);
+  EXPECT_EQ(refusal_of(ApplyRequest{plan.number}), "");
+}
+
+TEST_F(SteeringTest, OtherMembersAreSupposedForTheLeaderAndNotForItsFollower) {
+  use("drivers", "with:cars");
+  PlanRequest request{"drivers"};
+  request.leaving = {"host-3"};
+  EXPECT_THAT(refusal_of(request), HasSubstr("go with those of cars: plan cars"));
+  request.type = "cars";
+  EXPECT_EQ(get<Plan>(request).moves.size(), 2U);
+}
+
+TEST_F(SteeringTest, AViewHasWhatElseAMemberWorksAndHolds) {
+  const auto shard_at_first = [this](TypeNumber type) {
+    return ShardKey{type, ShardId{static_cast<std::uint32_t>(homes_of(type).find('1'))}};
+  };
+  for (std::uint64_t work_ns = 0; work_ns <= 10'000'000; work_ns += 5'000'000) {
+    run(measure_interval_ms);
+    host(1).measure(
+        {900, 2'000, {{shard_at_first(drivers), work_ns, 50, 0}, {shard_at_first(cars), 0, 200, 0}}},
+        now_ms_);
+  }
+  const AllocationView::Member first = get<Plan>(PlanRequest{"cars"}).view.members.at(0);
+  EXPECT_EQ(first.other_shards, 2U);
+  EXPECT_EQ(first.other_work_us, 1'000U);
+  EXPECT_EQ(first.other_memory_bytes, 700U);
+  EXPECT_EQ(first.memory_bytes_max, 2'000U);
+}
+
 TEST_F(SteeringTest, EveryRequestGetsAReplyWhenTheLogHangs) {
   log_hangs_ = true;
   const RequestId written = send(PauseRequest{"", 1'000});
