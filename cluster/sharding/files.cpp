@@ -8,7 +8,9 @@ namespace shoal::sharding {
 std::optional<PolicyRecord> Files::review(Now now) {
   if (!std::exchange(is_due_, false)) return std::nullopt;
   refusals_.clear();
-  std::erase_if(trials_, [this](const auto& each) { return known_.table.find(each.first) == nullptr; });
+  const auto is_removed = [this](const auto& each) { return known_.table.find(each.first) == nullptr; };
+  std::erase_if(trials_, is_removed);
+  std::erase_if(agreed_among_, is_removed);
   if (known_.living().size() < known_.config.members_min || !are_all_known()) return std::nullopt;
   for (const auto& [number, type] : known_.table.types()) {
     Policy policy = policy_of(number, now);
@@ -23,13 +25,18 @@ bool Files::are_all_known() const {
   return std::ranges::all_of(known_.living(), [this](Uid member) { return known_.reports.contains(member); });
 }
 
-// Files do not come to agree because the member with the other file has gone.
+// Files do not come to agree because the member with the other file has gone. Members that join meanwhile
+// are not counted, since a roll-out may start each new host before it stops an old one.
 Policy Files::policy_of(TypeNumber type, Now now) {
   Policy policy = known_.table.policy(type);
   const std::vector<Strategies::Files> files = of(type);
   std::uint32_t members = 0;
   for (const Strategies::Files& each : files) members += static_cast<std::uint32_t>(each.hosts.size());
-  if (files.size() > 1) policy.files_differ_among = members;
+  if (files.size() > 1) {
+    const std::uint32_t before =
+        policy.files_differ_among > 0 ? policy.files_differ_among : agreed_among_[type];
+    policy.files_differ_among = before == 0 ? members : std::clamp(before, 2U, members);
+  }
   if (files.size() != 1) return policy;
   const Choice& choice = files.front().choice;
   if (members < policy.files_differ_among) {
@@ -40,6 +47,7 @@ Policy Files::policy_of(TypeNumber type, Now now) {
     return policy;
   }
   policy.files_differ_among = 0;
+  agreed_among_[type] = members;
   if (choice == policy.files || !accepts(type, choice, now)) return policy;
   policy.choice = policy.files = choice;
   policy.set_by = Setter::files;

@@ -4,6 +4,7 @@
 //
 // Bounds: one entry a type.
 
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -46,6 +47,7 @@ class Files {
   Goals& goals_;
   bool is_due_ = true;
   std::map<TypeNumber, Trial> trials_;
+  std::map<TypeNumber, std::uint32_t> agreed_among_;  // so many members, when their files last did
   std::map<TypeNumber, std::string> refusals_;
 };
 

@@ -54,7 +54,7 @@ struct Policy {
   std::uint64_t set_at_ms = 0;
   std::uint64_t paused_until_ms = 0;     // no shard moves for balance before; 0: there is no pause
   std::uint64_t paused_for_ms = 0;       // the pause ends so long after a clock was set back, at the latest
-  std::uint32_t files_differ_among = 0;  // so many members, when they last did; 0: they have agreed since
+  std::uint32_t files_differ_among = 0;  // so many members have to agree again; 0: they have
   friend bool operator==(const Policy&, const Policy&) = default;
 };
 

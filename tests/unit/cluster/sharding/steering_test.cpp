@@ -21,20 +21,19 @@ constexpr std::uint64_t wall_start_ms = 1'000'000;
 class SteeringTest : public testing::Test {
  protected:
   SteeringTest() {
-    for (std::uint64_t uid = 1; uid <= 3; ++uid) {
-      members_.set(uid, cluster::MemberState::up);
-      Sharding& host =
-          hosts_.try_emplace(Uid{uid}, Uid{uid}, Config{.has_journal = true, .coordinator_role = {}})
-              .first->second;
-      EXPECT_TRUE(host.offer(
-          {{cars, cars_shape(6), "", 1}, {drivers, {"drivers", 6, Durability::state, "murmur2"}, "", 1}}));
-      host.offer_strategies({{"first", "1"}});
-      host.measure({}, 0);
-    }
+    for (std::uint64_t uid = 1; uid <= 3; ++uid) add_host(uid);
     tell_members();
     run(3'000);
   }
 
+  void add_host(std::uint64_t uid) {
+    members_.set(uid, cluster::MemberState::up);
+    hosts_.try_emplace(Uid{uid}, Uid{uid}, Config{.has_journal = true, .coordinator_role = {}});
+    EXPECT_TRUE(host(uid).offer(
+        {{cars, cars_shape(6), "", 1}, {drivers, {"drivers", 6, Durability::state, "murmur2"}, "", 1}}));
+    host(uid).offer_strategies({{"first", "1"}});
+    host(uid).measure({}, now_ms_);
+  }
   Sharding& host(std::uint64_t uid) { return hosts_.at(Uid{uid}); }
   void tell_members() {
     for (auto& [uid, each] : hosts_) each.follow(members_.view(), now_ms_);
@@ -300,6 +299,22 @@ TEST_F(SteeringTest, FilesDoNotAgreeBecauseAMemberHasGoneAndDoNotUndoALaterComma
   use("cars", "least-shards");
   EXPECT_EQ(listed_cars().files_refused, "");
   EXPECT_TRUE(listed_cars().policy.choice.is_built_in());
+}
+
+TEST_F(SteeringTest, FilesCountWhenEachHostIsReplacedByOneThatStartsBeforeItStops) {
+  for (const std::uint64_t old : {1U, 2U, 3U}) {
+    add_host(old + 3);
+    EXPECT_TRUE(host(old + 3).set_file_choices({{cars, {"first"}}}));
+    tell_members();
+    run(3'000);
+    EXPECT_TRUE(listed_cars().policy.choice.is_built_in());
+    hosts_.erase(Uid{old});
+    members_.set(old, cluster::MemberState::exiting);
+    tell_members();
+    run(3'000);
+  }
+  EXPECT_EQ(listed_cars().files_refused, "");
+  EXPECT_EQ(listed_cars().policy.choice.strategy, "first");
 }
 
 TEST_F(SteeringTest, AFollowerThatWasMovedByHandGoesBackAfterItsRest) {
