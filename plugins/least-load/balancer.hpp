@@ -106,7 +106,7 @@ class Balancer {
   bool make_room(Member& from, std::size_t reason) {
     const std::span<const Piece> pieces = worth_moving(from);
     if (pieces.empty()) return false;
-    const Piece piece = pieces.front();
+    const Piece piece = heaviest_of(pieces, 0);
     const auto core_load = [&](const Member& member) {
       return &member == &from ? HUGE_VAL : (member.core_weight() + piece.weight) / member.lanes;
     };
@@ -140,9 +140,14 @@ class Balancer {
     const double beyond = mean_ * settings_.end / 2;
     const double wanted = std::min(
         {weight_max, from.weight - (mean_ - beyond) * from.lanes, (mean_ + beyond) * to.lanes - to.weight});
-    const auto heavier = std::partition_point(pieces.begin(), pieces.end(),
-                                              [&](const Piece& piece) { return piece.weight <= wanted; });
-    return heavier == pieces.begin() ? pieces.front() : *std::prev(heavier);
+    return heaviest_of(pieces, wanted);
+  }
+
+  // The heaviest piece within the weight, else the lightest. Of equal ones it is the last.
+  static Piece heaviest_of(std::span<const Piece> pieces, double weight_max) {
+    weight_max = std::max(weight_max, pieces.front().weight);
+    return *std::prev(std::partition_point(pieces.begin(), pieces.end(),
+                                           [&](const Piece& piece) { return piece.weight <= weight_max; }));
   }
 
   // A member's pieces without the lightest, which together weigh less than the least gain.

@@ -166,7 +166,7 @@ TEST_F(LeastLoad, MakesRoomForAShardThatFitsNowhere) {
   const AllocationAnswer answer = kit_.plan(view);
   EXPECT_NE(answer.homes[0], answer.homes[1]);
   EXPECT_LE(busiest_against_mean(after(view, answer)), 1.1);
-  EXPECT_THAT(answer.reasons, testing::Contains(testing::Pair(testing::_, "it makes room for shard 0")));
+  EXPECT_THAT(answer.reasons, testing::Contains(testing::Pair(testing::_, "it makes room for shard 1")));
 }
 
 TEST_F(LeastLoad, GivesMoreLanesMoreWork) {
@@ -215,10 +215,12 @@ TEST_F(LeastLoad, MovesNothingForLessThanTheLeastGain) {
 }
 
 TEST_F(LeastLoad, MovesTheShortestLogOfEqualShards) {
-  AllocationView view = cluster({1, 1}, {{0, 5'000, 2}});
-  for (const std::uint32_t longer : {0U, 1U}) {
-    view.shards[longer].log_bytes += 1'000 + 1'000 * longer;
-    EXPECT_EQ(kit_.plan(view).homes[longer], 0);
+  // Among three members, each shard is heavier than what is to move.
+  for (AllocationView view : {cluster({1, 1}, {{0, 5'000, 2}}), cluster({1, 1, 1}, {{0, 5'000, 2}})}) {
+    for (const std::uint32_t longer : {0U, 1U}) {
+      view.shards[longer].log_bytes += 1'000 + 1'000 * longer;
+      EXPECT_EQ(kit_.plan(view).homes[longer], 0);
+    }
   }
 }
 
