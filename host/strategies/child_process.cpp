@@ -152,12 +152,17 @@ Result<std::unique_ptr<ChildProcess>> ChildProcess::start(const std::filesystem:
   return child;
 }
 
-// The id belongs to the child until it has been waited for.
+// The id belongs to the child until it has been waited for. Its forks are waited for, too: they become the
+// children of a host that is the first process of a container.
 ChildProcess::~ChildProcess() {
   if (id_ == 0) return;
   ::kill(-id_, SIGKILL);
   const std::int64_t deadline_ms = process::steady_ms() + end_patience_ms;
-  while (::waitpid(id_, nullptr, WNOHANG) == 0 && process::steady_ms() < deadline_ms) ::poll(nullptr, 0, 1);
+  while (process::steady_ms() < deadline_ms) {
+    const pid_t ended = ::waitpid(-id_, nullptr, WNOHANG);
+    if (ended < 0) return;
+    if (ended == 0) ::poll(nullptr, 0, 1);
+  }
 }
 
 std::optional<std::string> ChildProcess::ending() const {

@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <gmock/gmock.h>
 #include <signal.h>
+#include <sys/prctl.h>
 
 #include "host/strategies/ask_file.hpp"
 #include "tests/unit/host/strategies/asked.hpp"
@@ -124,6 +125,16 @@ TEST_F(StrategyProcessTest, AForkDoesNotAnswerAndEndsWithItsParent) {
   ASSERT_TRUE(ids.are_known);
   EXPECT_TRUE(ends(ids.fork));
   EXPECT_EQ(state_of(ids.own), 0) << "no zombie";
+}
+
+TEST_F(StrategyProcessTest, AHostThatInheritsAForkLeavesNoZombie) {
+  ASSERT_EQ(::prctl(PR_SET_CHILD_SUBREAPER, 1), 0);
+  start("unruly", "unruly");
+  ask({text_setting("does", "aborts"), text_setting("file", directory_ / "ids")});
+  ::prctl(PR_SET_CHILD_SUBREAPER, 0);
+  const ProcessIds ids(directory_ / "ids");
+  ASSERT_TRUE(ids.are_known);
+  EXPECT_EQ(state_of(ids.fork), 0);
 }
 
 TEST_F(StrategyProcessTest, ItInheritsNothingAndOutlivesSignalsForTheHost) {
