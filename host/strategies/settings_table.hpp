@@ -10,7 +10,7 @@
 namespace shoal::strategies {
 
 // A key with dots walks tables: `limits.moves`. invalid_argument: a value is no JSON, or one key is given
-// twice, or is a table of another.
+// twice, or is inside of another whose value is no table.
 Result<config::ModuleTable> settings_table(const std::vector<sharding::Setting>& settings);
 
 }  // namespace shoal::strategies
