@@ -93,6 +93,7 @@ void Coordinator::take_loads(Uid from, const Loads& loads) {
   if (roster_.presence(from) == Presence::gone) return;
   if (known_.loads.find(from) == nullptr) needs_review_ = true;
   known_.loads.take(from, loads);
+  goals_.follow_loads();
 }
 
 void Coordinator::step(Now now, Outputs& outputs) {

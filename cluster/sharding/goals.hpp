@@ -41,6 +41,7 @@ class Goals {
 
   // The update counts.
   void follow(const Update& update);
+  void follow_loads() { shares_.clear(); }
   // Somebody has applied a plan, or has moved a shard.
   void adopt(const Survey& survey, Goal goal, Now now);
   void keep(ShardKey key, Uid member);

@@ -358,8 +358,8 @@ TEST_F(SteeringTest, AViewHasWhatElseAMemberWorksAndHolds) {
   }
   const AllocationView::Member first = get<Plan>(PlanRequest{"cars"}).view.members.at(0);
   EXPECT_EQ(first.other_shards, 2U);
-  EXPECT_EQ(first.other_work_us, 1'000U);
-  EXPECT_EQ(first.other_memory_bytes, 700U);
+  EXPECT_EQ(first.other_work_us, 2'000U) << "a shard that is not measured counts as the mean";
+  EXPECT_EQ(first.other_memory_bytes, 500U);
   EXPECT_EQ(first.memory_bytes_max, 2'000U);
 }
 
