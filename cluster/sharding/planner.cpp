@@ -48,18 +48,20 @@ Update Planner::review(Decision version, Now now, const std::optional<MoveOrder>
   if (!has_placed_) return std::move(update_);
   if (now.ms < known_.quiet_at_ms) wakeup_ms_ = known_.quiet_at_ms;
   admit_types(table);
-  std::multimap<std::size_t, TypeNumber> leaders_first;
+  // Leaders go first, then the types with more shards. Else a small type would move to a new host only
+  // because the others have yet to.
+  std::multimap<std::pair<std::size_t, std::size_t>, TypeNumber> ordered;
   for (const auto& [number, type] : table.types()) {
     if (is_abandoned(number, type)) {
       update_.types.push_back({number, {}});
     } else {
-      leaders_first.emplace(known_.leaders_of(number).size(), number);
+      ordered.emplace(std::pair{known_.leaders_of(number).size(), shards_max - type.shape.shards}, number);
     }
   }
   Pace pace(known_, now);
   has_broken_journal_ =
       std::ranges::any_of(reports_, [](const auto& each) { return each.second.has_broken_journal; });
-  for (const auto& [leaders, number] : leaders_first) review_type(Survey(known_, number, now), pace, order);
+  for (const auto& [rank, number] : ordered) review_type(Survey(known_, number, now), pace, order);
   return std::move(update_);
 }
 

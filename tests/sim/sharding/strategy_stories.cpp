@@ -168,7 +168,8 @@ Outcome pins_and_rests_outlive_the_coordinator(std::uint64_t seed, ShardingBug b
   stage.world.leave(0);
   stage.cluster.expect_planned(20'000, "while a pin's host is away");
   stage.world.start(0);
-  stage.cluster.expect_planned(30'000, "when it is back");
+  // least-shards is asked before the module, and may want its odd shard elsewhere once that has rested.
+  stage.cluster.expect_planned(50'000, "when it is back");
   stage.hosts.expect(stage.home_of(leader, 4) == "node-0", "the shard is at its pin again");
   return stage.cluster.outcome();
 }

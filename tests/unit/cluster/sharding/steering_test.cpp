@@ -317,6 +317,22 @@ TEST_F(SteeringTest, FilesCountWhenEachHostIsReplacedByOneThatStartsBeforeItStop
   EXPECT_EQ(listed_cars().policy.choice.strategy, "first");
 }
 
+TEST_F(SteeringTest, ASmallTypeStaysWhereLargerOnesGiveANewHostItsShare) {
+  constexpr TypeNumber few{1};
+  constexpr TypeNumber many{9};
+  const std::vector<Offer> offers{{few, {"few", 3, Durability::none, "murmur2"}, "", 1},
+                                  {many, {"many", 64, Durability::state, "murmur2"}, "", 1}};
+  for (auto& [uid, each] : hosts_) EXPECT_TRUE(each.offer(offers));
+  run(3'000);
+  const std::string before = homes_of(few);
+  add_host(4);
+  EXPECT_TRUE(host(4).offer(offers));
+  tell_members();
+  run(3'000);
+  EXPECT_EQ(std::ranges::count(homes_of(many), '4'), 16);
+  EXPECT_EQ(homes_of(few), before);
+}
+
 TEST_F(SteeringTest, AFollowerThatWasMovedByHandGoesBackAfterItsRest) {
   const Plan plan = get<Plan>(PlanRequest{"drivers", PlanRequest::Mode::show, "with:cars"});
   get<Explanation>(MoveRequest{"cars", 0, "host-2"});
