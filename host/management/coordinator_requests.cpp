@@ -15,7 +15,7 @@ namespace {
 
 using PlanMode = sharding::PlanRequest::Mode;
 
-constexpr std::uint64_t count_max = std::numeric_limits<std::uint32_t>::max();
+constexpr std::uint64_t uint32_max = std::numeric_limits<std::uint32_t>::max();
 
 template <class Number>
 Result<Number> number_in_path(std::string_view segment, const std::string& what) {
@@ -72,7 +72,7 @@ Result<void> read_plan_member(const JsonMember& member, sharding::PlanRequest& p
   if (member.name == "mode") return read_into(plan.mode, read_plan_mode(member));
   if (member.name == "strategy") return read_into(plan.strategy, read_text(member));
   if (member.name == "settings") return read_into(plan.settings, read_settings(member));
-  if (member.name == "join") return read_into(plan.joining, read_count(member, 0, count_max));
+  if (member.name == "join") return read_into(plan.joining, read_count(member, 0, uint32_max));
   if (member.name == "leave") return read_into(plan.leaving, read_hosts(member));
   return unknown_member(member.name, "type, mode, strategy, settings, join and leave");
 }
@@ -87,7 +87,7 @@ Result<std::vector<sharding::Pin>> read_pins(const JsonMember& member) {
     // Each pin gets a copy of the name.
     if (host.name.empty() || host.name.size() > sharding::text_bytes_max || !shards.is_array()) return wrong;
     for (const nlohmann::json& shard : shards) {
-      if (!shard.is_number_unsigned() || shard.get<std::uint64_t>() > count_max) return wrong;
+      if (!shard.is_number_unsigned() || shard.get<std::uint64_t>() > uint32_max) return wrong;
       if (host_of.emplace(shard.get<std::uint32_t>(), &host.name).second) continue;
       return error(ErrorCode::invalid_argument, "shard " + shard.dump() + " comes twice: give it one host");
     }

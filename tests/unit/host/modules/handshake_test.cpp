@@ -179,7 +179,7 @@ TEST_F(EntityTableTest, SlotIsChecked) {
     EXPECT_THAT(refusal(), HasSubstr("1 to 1048576 are allowed"));
   }
   types_[0].slot_size = 1'048'576;
-  for (const std::uint64_t alignment : {0, 3, 8'192}) {
+  for (const std::uint64_t alignment : {0U, 3U, 8'192U}) {
     types_[0].slot_alignment = alignment;
     EXPECT_THAT(refusal(), HasSubstr("a power of two"));
   }
