@@ -49,6 +49,15 @@ Result<std::map<std::uint32_t, std::string>> wanted_pins(const Knowledge& known,
   return pins;
 }
 
+// Such a host is not away. It has just joined, or the coordinator is new.
+bool is_pinned_at_silent_host(const Knowledge& known, ShardKey key) {
+  const auto pin = known.table.pins().find(key);
+  if (pin == known.table.pins().end()) return false;
+  const Result<Uid> host = known.find_host(pin->second);
+  return host && std::ranges::count(known.roster.active(), host.value()) > 0 &&
+         !known.reports.contains(host.value());
+}
+
 }  // namespace
 
 void Steering::take(RequestId id, Request request, Now now) {
@@ -194,6 +203,8 @@ Result<Steering::Then> Steering::move(const MoveRequest& request, std::optional<
     return refuse(why + "; choose another host");
   if (shard.hold == Hold::pinned && shard.pin != member)
     return refuse("it is pinned at " + known_.roster.name_of(shard.pin) + "; pin it anew, or unpin it first");
+  if (is_pinned_at_silent_host(known_, key))
+    return refuse("it is pinned at a host that has not said yet what it can run; try again");
   if (!shard.needs_home() && shard.owner == no_member)
     return refuse(known_.roster.name_of(owner) +
                   " may still run it; wait until that host answers or is removed");

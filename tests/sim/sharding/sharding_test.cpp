@@ -47,7 +47,10 @@ TEST_P(StrategyRunTest, HoldsForEverySeed) {
 }
 
 // 488: a plan was applied that lacked a member whose report the new coordinator did not have yet.
-TEST_P(StrategyRunTest, HoldsForSeedsThatHaveFailed) { expect_seed_to_hold(GetParam(), 488); }
+// 2850: a shard was moved by hand, away from a pin at such a member.
+TEST_P(StrategyRunTest, HoldsForSeedsThatHaveFailed) {
+  for (const std::uint64_t seed : {488U, 2'850U}) expect_seed_to_hold(GetParam(), seed);
+}
 
 TEST_P(StrategyRunTest, ReplaysToTheBit) { expect_to_replay(GetParam()); }
 

@@ -333,6 +333,16 @@ TEST_F(SteeringTest, ASmallTypeStaysWhereLargerOnesGiveANewHostItsShare) {
   EXPECT_EQ(homes_of(few), before);
 }
 
+TEST_F(SteeringTest, APinHoldsAgainstAMoveBeforeItsHostHasReportedAndNotWhileItIsAway) {
+  members_.set(4, cluster::MemberState::up);
+  tell_members();
+  run(3'000);
+  get<Pins>(PinsRequest{.type = "cars", .pins = {{0, "host-4"}}});
+  EXPECT_THAT(refusal_of(MoveRequest{"cars", 0, "host-2"}), HasSubstr("pinned at a host that has not said"));
+  kill(4);
+  EXPECT_EQ(refusal_of(MoveRequest{"cars", 0, "host-2"}), "");
+}
+
 TEST_F(SteeringTest, AFollowerThatWasMovedByHandGoesBackAfterItsRest) {
   const Plan plan = get<Plan>(PlanRequest{"drivers", PlanRequest::Mode::show, "with:cars"});
   get<Explanation>(MoveRequest{"cars", 0, "host-2"});
