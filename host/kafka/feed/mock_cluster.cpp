@@ -83,7 +83,8 @@ Result<void> write_bootstrap_file(const std::filesystem::path& file, const std::
 }
 
 Result<void> serve(const MockClusterOptions& options) {
-  process::StopSignals signals;
+  // librdkafka may take seconds to end. Nothing is lost where that is cut short.
+  const process::StopSignals signals([] { return process::LastWords{.exit_code = 0}; });
   SHOAL_TRY(started, start_cluster());
   SHOAL_TRYV(create_topics(started.cluster.get(), options));
   const std::string bootstrap_servers = rd_kafka_mock_cluster_bootstraps(started.cluster.get());

@@ -39,6 +39,14 @@ TEST(MockCluster, EndsOnEitherSignalAndTakesItsFileAway) {
   }
 }
 
+// The second signal does at once what the end of the grace time does.
+TEST(MockCluster, AnEndThatIsCutShortIsNoFailure) {
+  MockProcess cluster{{{"flights", 8}}};
+  cluster.signal(SIGTERM);
+  cluster.signal(SIGINT);
+  EXPECT_EQ(cluster.wait(), 0);
+}
+
 TEST(MockCluster, ATopicWithoutPartitionsIsAUsageError) {
   MockProcess cluster{{{"flights", 0}}};
   EXPECT_EQ(cluster.bootstrap_servers(), "");
