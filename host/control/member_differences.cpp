@@ -10,6 +10,8 @@ namespace shoal::control {
 namespace {
 
 constexpr std::chrono::milliseconds status_timeout{3'000};
+// A member that has just joined may miss the first call. A new host gets no shards until it has tried all.
+constexpr std::chrono::milliseconds first_answer_patience{250};
 constexpr std::string_view before_sink = "sink ";
 constexpr std::string_view behind_sink = " to topic ";
 
@@ -46,8 +48,9 @@ void MemberDifferences::look(Clock::time_point now) {
   });
   for (const management::MemberName& name : all) {
     Member& member = members_.try_emplace(name.uid, Member{name.name}).first->second;
-    if (member.lines || now < member.due) continue;
-    member.due = now + status_timeout;
+    const auto patience = member.is_tried ? status_timeout : first_answer_patience;
+    if (member.lines || (member.asked && now < *member.asked + patience)) continue;
+    member.asked = now;
     lock.unlock();
     shards_.call(name, {"GET", "/v1/status"}, status_timeout,
                  [this, uid = name.uid](const auto& answer) { hear(uid, answer); });

@@ -37,7 +37,7 @@ class MemberDifferences {
  private:
   struct Member {
     std::string name;
-    Clock::time_point due{};
+    std::optional<Clock::time_point> asked{};
     std::optional<std::set<std::string>> lines{};  // none: it has not answered
     bool is_tried = false;
   };

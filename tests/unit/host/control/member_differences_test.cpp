@@ -30,6 +30,7 @@ struct Members final : management::ShardsApi {
             management::Callback<management::MemberAnswer> done) override {
     ++calls;
     const std::string& text = lines.at(member.name);
+    if (text == "lost") return;
     if (text.empty()) return done(none);
     done(management::MemberAnswer{200, R"({"sharding": {"sources_and_sinks": )" + text + "}}"});
   }
@@ -60,6 +61,19 @@ TEST(MemberDifferencesTest, WhatAMemberLacksIsNamedWhileItIsThere) {
   members.lines.erase("c");
   differences.look(start + 4s);
   EXPECT_THAT(differences.sentences(), IsEmpty());
+}
+
+TEST(MemberDifferencesTest, AFirstCallThatIsLostIsRepeatedBeforeItsTimeIsOver) {
+  Members members;
+  members.lines = {{"a", "lost"}};
+  MemberDifferences differences(members);
+  const MemberDifferences::Clock::time_point start;
+  differences.look(start);
+  members.lines["a"] = "[]";
+  differences.look(start + 100ms);
+  EXPECT_FALSE(differences.has_tried_all());
+  differences.look(start + 300ms);
+  EXPECT_TRUE(differences.has_tried_all());
 }
 
 }  // namespace
