@@ -17,8 +17,11 @@ void History::note(const Update& update, const HomeTable& table, const Roster& r
   for (const auto& [key, home] : update.homes) {
     const Home* before = table.find(key);
     const Owner owner = before == nullptr ? Owner{} : before->owner;
-    if (owner != home.owner) {
-      Shard& shard = shards_[key];
+    if (owner != home.owner && key.shard.value < shards_max) {
+      if (!types_.contains(key.type) && types_.size() >= 2 * types_max) continue;
+      std::vector<Shard>& shards = types_[key.type];
+      if (shards.size() <= key.shard.value) shards.resize(key.shard.value + std::size_t{1});
+      Shard& shard = shards[key.shard.value];
       if (std::exchange(shard.decision, home.owner.decision) == home.owner.decision) continue;
       if (shard.moves.size() == moves_max) shard.moves.erase(shard.moves.begin());
       shard.moves.push_back(
@@ -29,12 +32,11 @@ void History::note(const Update& update, const HomeTable& table, const Roster& r
   }
 }
 
-// A shard stays while the table or the update has it, since a whole table may come in pieces.
+// A type stays while the table or the update has it, since a whole table may come in pieces.
 void History::forget_removed(const Update& update, const HomeTable& table) {
-  std::erase_if(shards_, [&](const auto& each) {
-    const ShardKey key = each.first;
-    const auto type = std::ranges::find(update.types, key.type, &TypeRecord::number);
-    return type == update.types.end() ? table.find(key) == nullptr : key.shard.value >= type->shape.shards;
+  std::erase_if(types_, [&](const auto& each) {
+    const auto type = std::ranges::find(update.types, each.first, &TypeRecord::number);
+    return type == update.types.end() ? table.find(each.first) == nullptr : type->shape.shards == 0;
   });
 }
 
@@ -44,15 +46,16 @@ void History::note_open(const LocalShard& shard, std::uint64_t wall_ms) {
 }
 
 Explanation::Move* History::last_move(ShardKey key, Decision decision) {
-  const auto found = shards_.find(key);
-  if (found == shards_.end() || found->second.decision != decision || found->second.moves.empty())
-    return nullptr;
-  return &found->second.moves.back();
+  const auto type = types_.find(key.type);
+  if (type == types_.end() || key.shard.value >= type->second.size()) return nullptr;
+  Shard& shard = type->second[key.shard.value];
+  return shard.decision == decision && !shard.moves.empty() ? &shard.moves.back() : nullptr;
 }
 
 std::vector<Explanation::Move> History::of(ShardKey key) const {
-  const auto found = shards_.find(key);
-  return found == shards_.end() ? std::vector<Explanation::Move>{} : found->second.moves;
+  const auto type = types_.find(key.type);
+  if (type == types_.end() || key.shard.value >= type->second.size()) return {};
+  return type->second[key.shard.value].moves;
 }
 
 }  // namespace shoal::sharding

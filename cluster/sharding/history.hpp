@@ -2,7 +2,7 @@
 // History: the last moves of all shards, as this host has seen them. Every member keeps one, so a new
 // coordinator has it, too. Only a coordinator sees a shard open.
 //
-// Bounds: `moves_max` moves of each shard of the table.
+// Bounds: `moves_max` moves of each shard; the types of the table and of an update.
 
 #include <cstddef>
 #include <cstdint>
@@ -34,7 +34,7 @@ class History {
   Explanation::Move* last_move(ShardKey key, Decision decision);
   void forget_removed(const Update& update, const HomeTable& table);
 
-  std::map<ShardKey, Shard> shards_;
+  std::map<TypeNumber, std::vector<Shard>> types_;  // by shard, up to the last one that has moved
 };
 
 }  // namespace shoal::sharding
