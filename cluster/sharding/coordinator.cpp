@@ -23,10 +23,11 @@ constexpr std::uint64_t numbers_left_out = 10'000;
 
 }  // namespace
 
-Coordinator::Coordinator(const Config& config, const Roster& roster, const HomeTable& last, History& history,
-                         Attempt attempt, std::uint64_t epoch_seen)
+Coordinator::Coordinator(const Config& config, const Roster& roster, const Election& election,
+                         const HomeTable& last, History& history, Attempt attempt, std::uint64_t epoch_seen)
     : config_(config),
       roster_(roster),
+      election_(election),
       last_(last),
       history_(history),
       attempt_(attempt),
@@ -169,8 +170,21 @@ bool Coordinator::has_all_reports() const {
   return true;
 }
 
+bool Coordinator::may_end() const {
+  if (config_.has_journal) return true;
+  for (const auto& [number, type] : table_.types()) {
+    for (std::uint32_t shard = 0; shard < type.homes.size(); ++shard) {
+      const Home& home = type.homes[shard];
+      const bool is_due =
+          !home.former.exists() && std::ranges::count(roster_.active(), home.owner.member) > 0;
+      if (is_due && known_.reported(home.owner.member, {number, ShardId{shard}}) == nullptr) return false;
+    }
+  }
+  return true;
+}
+
 std::int64_t Coordinator::review_due_ms() const {
-  if (state_ != State::deciding || !roster_.may_decide()) return never_ms;
+  if (state_ != State::deciding || !roster_.may_decide() || election_.must_yield()) return never_ms;
   const std::int64_t due_ms =
       needs_review_ || steering_.has_change()
           ? next_review_ms_

@@ -21,6 +21,7 @@
 #include <utility>
 #include <vector>
 
+#include "cluster/sharding/election.hpp"
 #include "cluster/sharding/outputs.hpp"
 #include "cluster/sharding/steering.hpp"
 #include "shoal/base/result.hpp"
@@ -29,9 +30,9 @@ namespace shoal::sharding {
 
 class Coordinator {
  public:
-  // `last` is this host's own table. All four outlive it. `epoch_seen`: the highest that this host knows of.
-  Coordinator(const Config& config, const Roster& roster, const HomeTable& last, History& history,
-              Attempt attempt, std::uint64_t epoch_seen);
+  // `last` is this host's own table. All five outlive it. `epoch_seen`: the highest that this host knows of.
+  Coordinator(const Config& config, const Roster& roster, const Election& election, const HomeTable& last,
+              History& history, Attempt attempt, std::uint64_t epoch_seen);
   Coordinator(const Coordinator&) = delete;
   Coordinator& operator=(const Coordinator&) = delete;
 
@@ -51,6 +52,8 @@ class Coordinator {
 
   std::int64_t wakeup_ms() const;
   bool is_superseded() const { return is_superseded_; }
+  // A successor would find all its decisions: in the log, or else in the reports of the owners that answer.
+  bool may_end() const;
   std::uint64_t epoch_seen() const { return epoch_seen_; }
 
  private:
@@ -71,6 +74,7 @@ class Coordinator {
 
   const Config& config_;
   const Roster& roster_;
+  const Election& election_;
   const HomeTable& last_;
   History& history_;
   Attempt attempt_;

@@ -39,7 +39,7 @@ std::int64_t Election::due_ms(std::int64_t now_ms) {
   // Without a log, a successor needs the holder's report. So it does not help against a silent one.
   const bool may_be_silent = !config_.has_journal && holder_ != roster_.self();
   const bool is_there = may_be_silent ? roster_.presence(holder_) == Presence::reachable : has_holder(now_ms);
-  const bool is_held = is_there && !roster_.is_leaving(holder_);
+  const bool is_held = is_there && (!roster_.is_leaving(holder_) || would_successor_wait());
   const std::optional<std::uint32_t> own = is_held ? std::nullopt : rank();
   if (!own) {
     vacant_since_ms_.reset();
@@ -57,6 +57,17 @@ bool Election::has_role(Uid member) const {
 
 bool Election::has_candidate() const {
   return std::ranges::any_of(roster_.heirs(), [&](Uid member) { return has_role(member); });
+}
+
+bool Election::would_successor_wait() const {
+  const auto is_unreachable = [](const auto& each) { return each.second.presence == Presence::unreachable; };
+  return !config_.has_journal &&
+         (table_.version() == Decision{} || std::ranges::any_of(roster_.entries(), is_unreachable));
+}
+
+bool Election::must_yield() const {
+  return !config_.has_journal && roster_.is_leaving(roster_.self()) && !would_successor_wait() &&
+         std::ranges::any_of(roster_.active(), [&](Uid member) { return has_role(member); });
 }
 
 // How many candidates are older than this host. Empty where it is none. A silent holder is passed over.

@@ -96,27 +96,7 @@ Update Planner::rebuild(const HomeTable& last, Decision version, Now now) {
     wait_for_other_holder(key, home);
     update_.homes.push_back({key, std::move(home)});
   }
-  keep_handovers(last, std::move(owners));
   return std::move(update_);
-}
-
-// A member that leaves is the former owner of what it closes. Else it would forget the handover.
-void Planner::keep_handovers(const HomeTable& last, std::map<ShardKey, Owner> taken) {
-  for (const auto& [uid, report] : reports_) {
-    for (const LocalShard& shard : report.shards) {
-      if (!roster_.is_leaving(uid) || (shard.phase != Phase::closing && shard.handover.empty())) continue;
-      const auto type = std::ranges::find(update_.types, shard.key.type, &TypeRecord::number);
-      if (type == update_.types.end() || shard.key.shard.value >= type->shape.shards) continue;
-      // A member with an old table may not know that another has run the shard since.
-      const Owner former{uid, shard.decision};
-      const Home* known = last.find(shard.key);
-      if (known == nullptr || (known->owner != former && known->former != former)) continue;
-      Home home;
-      decide(home, Uid{}, Cause::leaving);
-      home.former = former;
-      if (taken.emplace(shard.key, home.former).second) update_.homes.push_back({shard.key, std::move(home)});
-    }
-  }
 }
 
 // Of two shapes of a new type, that of the older member holds.

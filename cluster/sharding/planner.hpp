@@ -38,7 +38,6 @@ class Planner {
 
  private:
   void begin(Decision base, Decision version, Now now);
-  void keep_handovers(const HomeTable& last, std::map<ShardKey, Owner> taken);
   void admit_types(const HomeTable& table);
   bool is_abandoned(TypeNumber number, const HomeTable::Type& type) const;
   void review_type(const Survey& survey, Pace& pace, const std::optional<MoveOrder>& order);

@@ -225,7 +225,7 @@ void Sharding::step_coordinator(Now now, Outputs& outputs) {
     if (now.ms < election_due_ms_) return;
     last_attempt_ = Attempt{last_attempt_.value + 1};
     log_trouble_.reset();
-    coordinator_ = std::make_unique<Coordinator>(config_, roster_, table_, history_, last_attempt_,
+    coordinator_ = std::make_unique<Coordinator>(config_, roster_, election_, table_, history_, last_attempt_,
                                                  std::max(epoch_seen_, election_.epoch()));
   }
   coordinator_->step(now, outputs);
@@ -285,8 +285,9 @@ std::int64_t Sharding::wakeup_ms() const {
 
 // While the table names this host, the next owners have yet to get its handovers.
 bool Sharding::may_leave() const {
-  return roster_.is_leaving(roster_.self()) && !region_.has_running_shards() &&
-         (region_.closes_all() || !table_.names(roster_.self()));
+  if (!roster_.is_leaving(roster_.self()) || region_.has_running_shards()) return false;
+  if (region_.closes_all()) return true;
+  return !table_.names(roster_.self()) && (!coordinator_ || coordinator_->may_end());
 }
 
 std::vector<std::string> Sharding::troubles(std::int64_t now_ms) const {

@@ -94,8 +94,8 @@ class Sharding {
 
   Config config_;
   Roster roster_;
-  Election election_{config_, roster_};
   HomeTable table_;
+  Election election_{config_, roster_, table_};
   Region region_;
   std::vector<Offer> offers_;
   bool has_broken_journal_ = false;

@@ -32,9 +32,9 @@ TEST_P(RandomRunTest, HoldsForEverySeed) {
 }
 
 // One type's moves let least-shards move shards of another, but only a minute later.
-// 3364: a new coordinator took an old handover from a member that left.
+// 2722, 3364, 8315: a new coordinator took an old handover from a member that left.
 TEST_P(RandomRunTest, HoldsForSeedsThatHaveFailed) {
-  for (const std::uint64_t seed : {361U, 446U, 3'364U}) expect_seed_to_hold(GetParam(), seed);
+  for (const std::uint64_t seed : {361U, 446U, 2'722U, 3'364U, 8'315U}) expect_seed_to_hold(GetParam(), seed);
 }
 
 TEST_P(RandomRunTest, ReplaysToTheBit) { expect_to_replay(GetParam()); }

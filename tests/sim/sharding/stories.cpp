@@ -161,6 +161,47 @@ Outcome two_hosts_leave_with_the_coordinator(std::uint64_t seed, ShardingBug bug
   return hosts.outcome();
 }
 
+// Its shards close before, while or after the next member hears that it leaves.
+Outcome the_coordinator_leaves(std::uint64_t seed, ShardingBug bug) {
+  Outcome outcome;
+  for (std::int64_t close_ms = 1; close_ms <= 64 && outcome.breaches.empty(); close_ms *= 2) {
+    ShardingWorld hosts(setup_of(3, journal_of(seed), seed, bug));
+    form(hosts, 3);
+    hosts.machine(0).close_ms = close_ms;
+    hosts.world().leave(0);
+    hosts.expect_settled(5'000, "after the coordinator has left");
+    hosts.expect(hosts.counts().handovers == 4, "each shard without a log goes on where it ended");
+    outcome = hosts.outcome();
+  }
+  return outcome;
+}
+
+Outcome the_coordinator_leaves_while_a_member_is_unreachable(std::uint64_t seed, ShardingBug bug) {
+  ShardingWorld hosts(setup_of(4, journal_of(seed), seed, bug));
+  form(hosts, 4);
+  hosts.crash(3);
+  hosts.world().run_until(20'000, [&] { return hosts.world().is_seen_gone_by_all(3); });
+  hosts.machine(0).close_ms = 1'000;
+  hosts.world().leave(0);
+  hosts.world().run_for(5'000);
+  hosts.expect(hosts.counts().handovers == 3, "its shards move without waiting for a downing");
+  hosts.expect_settled(70'000, "after the downing");
+  return hosts.outcome();
+}
+
+// The new member needs the table from the one that leaves, at whatever point of its join that is.
+Outcome the_coordinator_leaves_while_its_only_heir_joins(std::uint64_t seed, ShardingBug bug) {
+  ShardingWorld hosts(setup_of(2, journal_of(seed), seed, bug));
+  form(hosts, 1);
+  hosts.world().start(1);
+  hosts.world().run_until(20'000, [&] { return hosts.world().membership(0).table().members().size() == 2; });
+  hosts.world().run_for(static_cast<std::int64_t>(seed / 2 % 8));
+  hosts.world().leave(0);
+  hosts.expect_settled(8'000, "after it has left");
+  hosts.expect(hosts.counts().handovers == 12, "each shard without a log goes on where it ended");
+  return hosts.outcome();
+}
+
 // akka.net#8583
 Outcome the_coordinator_moves_and_its_host_stays(std::uint64_t seed, ShardingBug bug) {
   ShardingWorld hosts(setup_of(3, Journal::shared, seed, bug));
@@ -418,6 +459,10 @@ const std::vector<ShardingScenario>& stories() {
       {"a_shard_comes_back_while_it_closes", a_shard_comes_back_while_it_closes},
       {"a_host_is_back_while_a_move_waits_for_it", a_host_is_back_while_a_move_waits_for_it},
       {"two_hosts_leave_with_the_coordinator", two_hosts_leave_with_the_coordinator},
+      {"the_coordinator_leaves", the_coordinator_leaves},
+      {"the_coordinator_leaves_while_a_member_is_unreachable",
+       the_coordinator_leaves_while_a_member_is_unreachable},
+      {"the_coordinator_leaves_while_its_only_heir_joins", the_coordinator_leaves_while_its_only_heir_joins},
       {"the_coordinator_moves_and_its_host_stays", the_coordinator_moves_and_its_host_stays},
       {"an_isolated_host_returns", an_isolated_host_returns},
       {"a_minority_is_downed", a_minority_is_downed},

@@ -19,7 +19,8 @@ struct Voter {
   Members members;
   Config config{.has_journal = true, .coordinator_role = {}};
   Roster roster;
-  Election election{config, roster};
+  HomeTable table;
+  Election election{config, roster, table};
 };
 
 TEST(ElectionTest, YoungerMembersWaitLongerAndLonger) {
