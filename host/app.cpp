@@ -367,8 +367,8 @@ Result<void> Host::join() {
   if (!loading_->opens_types() && !awaits_table()) open_types();
   // The first report names the types of sources, too: else the fastest host would get all their shards.
   const bool has_types = loading_->opens_types() && (!sources_ || sources_->has_tried());
-  // A durable shard here may emit to another member's sink, from its first turn on.
-  if (needs_journal(config_) && !host_control_->knows_sinks()) return success();
+  // An emit to another member's sink waits in a log or a partition, from the first turn on.
+  if ((needs_journal(config_) || !config_.sources.empty()) && !host_control_->knows_sinks()) return success();
   // A coordinator without a log has no table until every member has reported.
   if (has_types || (!loading_->opens_types() && !has_durable_types(config_))) sharding_->release_reports();
   return success();

@@ -10,7 +10,8 @@ namespace shoal::control {
 namespace {
 
 constexpr std::chrono::milliseconds status_timeout{3'000};
-// A member that has just joined may miss the first call. A new host gets no shards until it has tried all.
+// A member ignores the calls of a host until gossip has told it of that host. So the first call is repeated
+// soon: a new host gets no shards until it has tried all.
 constexpr std::chrono::milliseconds first_answer_patience{250};
 constexpr std::string_view before_sink = "sink ";
 constexpr std::string_view behind_sink = " to topic ";
@@ -101,8 +102,9 @@ std::vector<std::string> MemberDifferences::sentences() const {
     if (lacking.empty()) continue;
     std::string& text = all.emplace_back(line + " is missing on");
     for (const std::string& name : lacking) text.append(" ").append(name).append(",");
-    text += line.starts_with("source") ? " so the partitions of the shards there are not read"
-                                       : " so emits to it wait there, or fail if their type is not durable";
+    text += line.starts_with("source")
+                ? " so the partitions of the shards there are not read"
+                : " so emits to it wait there, or fail if no log or partition can keep them";
     text += ": make the files alike";
   }
   return all;

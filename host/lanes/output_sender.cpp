@@ -4,6 +4,8 @@
 
 #include <utility>
 
+#include "shoal/base/bytes.hpp"
+
 namespace shoal::lanes {
 
 namespace {
@@ -19,6 +21,17 @@ void output_ended(const Origin& origin, std::uint64_t tag) {
   if (ledger.acknowledge(ticket)) origin.reader->finished(*origin.partition, end);
 }
 
+// Only other members have the record's sink. A durable shard keeps the emit. Without a log its record never
+// finishes, so the next home reads that again.
+void wait_for_sink(const Origin& origin, OutboxRecord record) {
+  if (origin.shard != nullptr) return origin.shard->journal()->emits().retain_foreign(record);
+  if (origin.partition == nullptr || origin.partition->stopped) return;
+  origin.reader->fail(*origin.partition, "a record emits to sink '" +
+                                             std::string(to_view(record.take_foreign_sink())) +
+                                             "', which only other members have; add it to [[sinks]] and "
+                                             "restart the host, or move the shard: the record is read again");
+}
+
 }  // namespace
 
 OutputSender::OutputSender(LaneContext& ctx) : ctx_(ctx), reports_(reports_at_once) {}
@@ -27,7 +40,7 @@ bool OutputSender::send(Outbox& outbox) {
   while (!outbox.empty()) {
     const OutboxRecord record = outbox.front();
     if (record.output == foreign_sink) {
-      if (Shard* shard = ctx_.origin_of(record.tag).shard) shard->journal()->emits().retain_foreign(record);
+      wait_for_sink(ctx_.origin_of(record.tag), record);
       outbox.pop();
       continue;
     }

@@ -256,6 +256,21 @@ class ClusterSources(HostCase):
             self.assertEqual([1, 2], sums)
         self.assertEqual({"shoal-emit-id"}, {name for one in emits for name in one.headers} - {"traceparent"})
 
+    def test_an_emit_without_a_log_holds_its_partition_until_a_home_has_its_sink(self):
+        self.begin("holds")
+        tables = self.echo()
+        a = self.member("a", tables)
+        self.wait_reads(a, PARTITIONS)
+        b = self.member("b", {name: table for name, table in tables.items() if name != "sinks"})
+        self.wait_reads(b, 2)
+        self.produce("holds", records(100))
+        self.wait_unready(b, "source-records", "which only other members have")
+        self.assertEqual((0, 0), (b.source()["done_total"], b.source()["dead_letters_total"]))
+        self.assertEqual(0, b.stop(), b.log())
+        self.wait_done([a], 100)
+        self.wait_committed(a)
+        self.check()
+
     def test_a_module_is_told_of_the_partitions_that_leave(self):
         self.begin("kept")
         self.produce("kept", records(100))

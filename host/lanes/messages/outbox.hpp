@@ -19,8 +19,8 @@ inline constexpr std::size_t outbox_bytes_max = 64 * 1024 * 1024;
 // Where a record goes: the number of a sink, or of a source's dead-letter topic, in the lane's table of
 // outputs.
 using OutputIndex = std::uint32_t;
-// Of a durable entity's emit to a sink that only other members have. Such a record has one header more, at
-// the end, whose name is that of the sink.
+// Of an emit to a sink that only other members have. Such a record has one header more, at the end, whose
+// name is that of the sink.
 inline constexpr OutputIndex foreign_sink = UINT32_MAX;
 
 // A record to be sent. Views live until the outbox is changed.

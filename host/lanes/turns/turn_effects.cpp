@@ -65,11 +65,14 @@ struct TurnEffects {
     return all;
   }
 
-  // False where no member has the sink, or there is no log in which the emit could wait for that member.
+  // False where no member has the sink, or the emit has no log and no partition in which it could wait.
   static bool address_foreign_sink(Turn& turn, shoal_bytes sink, OutboxRecord& record) {
     const Hosts* hosts = turn.options_.hosts;
-    if (turn.durable_ == nullptr || hosts == nullptr || !hosts->has_sink(to_view(sink))) return false;
-    turn.headers_.push_back({sink, null_bytes});  // `headers_of` has put the others there
+    const bool can_wait = turn.durable_ != nullptr || turn.abi_.record != nullptr;
+    if (!can_wait || hosts == nullptr || !hosts->has_sink(to_view(sink))) return false;
+    // `headers_of` has put those there that a log keeps.
+    if (turn.durable_ == nullptr) turn.headers_.clear();
+    turn.headers_.push_back({sink, null_bytes});
     record.headers = turn.headers_;
     record.output = foreign_sink;
     return true;
