@@ -129,7 +129,8 @@ class Context {
   template <class T>
   void tell(const Address& to, std::string_view message, const T& value, const TellOptions& options = {}) {
     const Codec& codec = codec_or_default(options.codec);
-    const shoal_message abi = message_to(to, message, codec, body(value, codec), options);
+    const auto id = id_of(to, value);
+    const shoal_message abi = message_to({to.type, id}, message, codec, body(value, codec), options);
     require(turn_.effects->tell(&turn_, &abi), "tell", message);
   }
 
@@ -142,7 +143,8 @@ class Context {
     if (receipt.level == Receipt::none) return tell(to, message, value, options);
     require_hook(type_.hooks.on_reply, "tell with a receipt", "on_reply");
     const Codec& codec = codec_or_default(options.codec);
-    shoal_message abi = message_to(to, message, codec, body(value, codec), options);
+    const auto id = id_of(to, value);
+    shoal_message abi = message_to({to.type, id}, message, codec, body(value, codec), options);
     abi.flags |= static_cast<std::uint32_t>(receipt.level);
     abi.timeout_ms = in_uint32(receipt.timeout, "tell: the receipt's timeout");
     Buffer payload;
@@ -160,7 +162,8 @@ class Context {
            const Then<Payload>& then = {}) {
     require_hook(type_.hooks.on_reply, "ask", "on_reply");
     const Codec& codec = codec_or_default(options.codec);
-    shoal_message abi = message_to(to, message, codec, body(value, codec), options);
+    const auto id = id_of(to, value);
+    shoal_message abi = message_to({to.type, id}, message, codec, body(value, codec), options);
     abi.timeout_ms = in_uint32(options.timeout, "ask: the timeout");
     Buffer payload;
     const shoal_continuation continuation = continuation_of(then, payload);
@@ -177,7 +180,8 @@ class Context {
   template <class T>
   void forward(const Address& to, std::string_view message, const T& value, const TellOptions& options = {}) {
     const Codec& codec = codec_or_default(options.codec);
-    const shoal_message abi = message_to(to, message, codec, body(value, codec), options);
+    const auto id = id_of(to, value);
+    const shoal_message abi = message_to({to.type, id}, message, codec, body(value, codec), options);
     require(turn_.effects->forward(&turn_, &abi), "forward", message);
   }
 
@@ -278,6 +282,15 @@ class Context {
       encode_into(codec, value, buffer_);
       return detail::to_abi(buffer_.view());
     }
+  }
+
+  template <class T>
+  static std::string_view id_of(const Address& to, const T& /*value*/) {
+    return to.id;
+  }
+  template <NamesEntity T>
+  static std::string id_of(const Address& to, const T& value) {
+    return to.has_id() ? std::string(to.id) : std::string(value.entity_id());
   }
 
   template <class Payload>

@@ -22,11 +22,22 @@ namespace shoal {
 
 using Milliseconds = std::chrono::milliseconds;
 
-// An entity of the cluster: its type's name and its id of 1..1024 bytes. Borrowed.
+// An entity of the cluster: its type's name and its id of 1..1024 bytes. Borrowed. Without an id it is the
+// entity that the message names, see `NamesEntity`.
 struct Address {
   std::string_view type;
-  std::string_view id;
+  std::string_view id{&left_out, 0};
+
+  bool has_id() const { return id.data() != &left_out; }
+  static constexpr char left_out = 0;  // tells that from an id that is empty by mistake
 };
+
+// A message that says itself which entity it is for. `entity_id` depends on the message alone. Where it is
+// empty, sending throws EffectError with Status::invalid_argument.
+template <class Message>
+concept NamesEntity = requires(const Message& message) {
+                        { message.entity_id() } -> std::convertible_to<std::string_view>;
+                      };
 
 enum class StopReason : shoal_stop_reason {
   stopped = SHOAL_STOP_REASON_STOPPED,

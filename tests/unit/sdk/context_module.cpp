@@ -27,6 +27,13 @@ struct Note {
   SHOAL_FIELDS(Note, text)
 };
 
+struct Deposit {
+  std::int64_t account = 0;
+  SHOAL_FIELDS(Deposit, account)
+
+  std::string entity_id() const { return account == 0 ? "" : "account-" + std::to_string(account); }
+};
+
 struct Settings {
   std::int64_t limit = 10;
   SHOAL_FIELDS(Settings, limit)
@@ -167,6 +174,16 @@ struct Probe {
     if (how == "no receipt") sure(ctx, shoal::Receipt::none);
     if (how == "forward") ctx.forward(friend_of_mine);
     if (how == "forward another") ctx.forward(friend_of_mine, "greet", Note{"hi"});
+    if (how == "as they say") {
+      ctx.tell({"bank"}, "deposit", Deposit{1});
+      ctx.tell({"bank", "audit"}, "deposit", Deposit{2});
+      ctx.ask({"bank"}, "deposit", Deposit{3});
+      ctx.tell({"bank"}, "deposit", Deposit{4}, {}, shoal::ReceiptOptions{});
+      ctx.forward({"bank"}, "deposit", Deposit{5});
+    }
+    if (how == "it names nobody") ctx.tell({"bank"}, "deposit", Deposit{0});
+    if (how == "it cannot say") ctx.tell({"bank"}, "greet", Note{"hi"});
+    if (how == "an empty id") ctx.tell({"bank", std::string_view()}, "deposit", Deposit{1});
     if (how == "nobody") ctx.tell({"friend", ""}, "greet", Note{"hi"});
     if (how == "too long") ctx.ask(friend_of_mine, "greet", Note{"hi"}, {.timeout = 25h});
   }

@@ -102,6 +102,18 @@ TEST_F(Context, Tells) {
   EXPECT_EQ(message.codec, SHOAL_CODEC_JSON);
 }
 
+TEST_F(Context, SendsToTheEntityThatAMessageNamesUnlessTheAddressHasAnId) {
+  const Turn turn = tell("send", "as they say");
+  ASSERT_TRUE(turn.ok()) << turn.error;
+  EXPECT_EQ(turn.tells.at(0).id, "account-1");
+  EXPECT_EQ(turn.tells.at(1).id, "audit");
+  EXPECT_EQ(turn.asks.at(0).id, "account-3");
+  EXPECT_EQ(turn.asks.at(1).id, "account-4");
+  EXPECT_EQ(turn.forwards.at(0).id, "account-5");
+  for (const char* how : {"it names nobody", "it cannot say", "an empty id"})
+    EXPECT_FALSE(tell("send", how).ok()) << how;
+}
+
 TEST_F(Context, AsksAndGetsTheReplyWithWhatItLeftForIt) {
   const Turn turn = tell("send", "ask");
   ASSERT_EQ(turn.asks.size(), 1U) << turn.error;
