@@ -5,26 +5,31 @@
 namespace shoal::lanes {
 
 void add(Parcel& parcel, Message& message) {
-  EnvelopeParts parts;
-  parts.type = message.type;
-  parts.shard = message.shard;
-  parts.message = message.message;
-  parts.only_if_active = message.only_if_active;
-  parts.id = message.id;
-  parts.hash = hash_of(message.id);
-  parts.body = message.body ? to_bytes(*message.body) : null_bytes;
-  parts.traceparent = message.traceparent;
-  parts.request_id = message.request_id;
-  parts.receipt = message.receipt;
-  if (message.on_reply) {
-    parts.kind = EnvelopeKind::ask;
-    parts.deadline_ns =
-        std::chrono::duration_cast<std::chrono::nanoseconds>(message.deadline.time_since_epoch()).count();
-    parts.reply_to = {ReplyAddress::callback_lane, this_host,
-                      static_cast<std::uint32_t>(parcel.callbacks.size()), 0};
-    parcel.callbacks.push_back(std::move(message.on_reply));
-  }
-  parcel.envelopes.add(parts);
+  const bool asks = static_cast<bool>(message.on_reply);
+  const std::string_view id = message.id;
+  const std::uint64_t hash = hash_of(id);
+  const shoal_bytes body = message.body ? to_bytes(*message.body) : null_bytes;
+  const std::string_view traceparent = message.traceparent;
+  const std::string_view request_id = message.request_id;
+  const auto slot = static_cast<std::uint32_t>(parcel.callbacks.size());
+  const ReplyAddress asker =
+      asks ? ReplyAddress{ReplyAddress::callback_lane, this_host, slot, 0} : ReplyAddress{};
+  const std::int64_t deadline_ns = std::chrono::nanoseconds(message.deadline.time_since_epoch()).count();
+  // All parts at once. Else GCC first zeroes all bytes, with `rep stos`, which is slow.
+  parcel.envelopes.add(EnvelopeParts{.kind = asks ? EnvelopeKind::ask : EnvelopeKind::tell,
+                                     .only_if_active = message.only_if_active,
+                                     .receipt = message.receipt,
+                                     .type = message.type,
+                                     .shard = message.shard,
+                                     .message = message.message,
+                                     .id = id,
+                                     .hash = hash,
+                                     .body = body,
+                                     .traceparent = traceparent,
+                                     .request_id = request_id,
+                                     .reply_to = asker,
+                                     .deadline_ns = asks ? deadline_ns : 0});
+  if (asks) parcel.callbacks.push_back(std::move(message.on_reply));
 }
 
 }  // namespace shoal::lanes
