@@ -204,7 +204,7 @@ void ModuleLoading::look(Clock::time_point now) {
 Result<void> ModuleLoading::check_directory(const std::string& path) const {
   std::error_code failed;
   const std::filesystem::path file = std::filesystem::canonical(path, failed);
-  if (failed) return error(ErrorCode::not_found, "module file " + path + ": " + failed.message());
+  if (failed) return error(ErrorCode::not_found, modules::about_file(path) + failed.message());
   for (const std::filesystem::path& directory : options_.config->node.module_directories) {
     const std::filesystem::path allowed = std::filesystem::canonical(directory, failed);
     if (failed) continue;

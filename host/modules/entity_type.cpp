@@ -11,7 +11,7 @@ namespace {
 
 Result<void*> call_configure(const Generation& generation, const shoal_entity_type& type,
                              const config::ModuleTable& table) {
-  const std::string of = "module file " + generation.source().string() + ": entity type " + type.name;
+  const std::string of = about_file(generation.source()) + "entity type " + type.name;
   if (type.configure == nullptr) {
     return generation.instance();
   }

@@ -13,8 +13,6 @@ namespace shoal::modules {
 
 namespace {
 
-std::string about_file(const std::filesystem::path& path) { return "module file " + path.string() + ": "; }
-
 Error not_loaded(const std::filesystem::path& path, const std::string& reason) {
   return error(ErrorCode::failed, about_file(path) + reason);
 }

@@ -22,7 +22,7 @@ namespace fs = std::filesystem;
 std::string reason_of(int number) { return std::generic_category().message(number); }
 
 Error failed(const fs::path& path, const std::string& reason) {
-  return error(ErrorCode::failed, "module file " + path.string() + ": " + reason);
+  return error(ErrorCode::failed, about_file(path) + reason);
 }
 
 // A file that shrinks or grows meanwhile gives what was there while it was read; the ELF check judges that.
@@ -32,7 +32,7 @@ Result<std::vector<std::byte>> read_bytes(const fs::path& path) {
   if (file.number() < 0) {
     const int number = errno;
     return error(number == ENOENT ? ErrorCode::not_found : ErrorCode::failed,
-                 "module file " + path.string() + ": cannot be read: " + reason_of(number));
+                 about_file(path) + "cannot be read: " + reason_of(number));
   }
   struct stat status {};
   if (::fstat(file.number(), &status) != 0) {
@@ -83,9 +83,8 @@ bool has_content(const fs::path& path, const std::string& sha256) {
 
 // Another attempt may succeed, as soon as somebody has seen to the directory.
 Error not_copied(const fs::path& source, const fs::path& copy, const std::string& reason) {
-  return error(ErrorCode::unavailable, "module file " + source.string() + ": cannot be copied to " +
-                                           copy.string() + ": " + reason +
-                                           ": see to that directory and its disk");
+  return error(ErrorCode::unavailable, about_file(source) + "cannot be copied to " + copy.string() + ": " +
+                                           reason + ": see to that directory and its disk");
 }
 
 Result<void> write_bytes(const fs::path& source, const fs::path& path, std::span<const std::byte> bytes) {
@@ -108,6 +107,8 @@ Result<void> write_bytes(const fs::path& source, const fs::path& path, std::span
 }
 
 }  // namespace
+
+std::string about_file(const fs::path& path) { return "module file " + path.string() + ": "; }
 
 fs::path resolve_module_path(const fs::path& path) {
   std::error_code code;

@@ -23,6 +23,9 @@ struct ModuleFile {
   std::vector<std::byte> bytes;
 };
 
+// How every error about such a file begins: "module file PATH: ".
+std::string about_file(const std::filesystem::path& path);
+
 // Absolute, with symbolic links resolved where the file exists.
 std::filesystem::path resolve_module_path(const std::filesystem::path& path);
 

@@ -11,8 +11,6 @@ namespace shoal::modules {
 
 namespace {
 
-std::string about(const std::filesystem::path& path) { return "module file " + path.string() + ": "; }
-
 std::string about(const Generation& generation) {
   return "generation " + std::to_string(generation.number().value) + " (module " + generation.id() + " " +
          generation.version() + ")";
@@ -41,7 +39,7 @@ Registry::~Registry() {
 Result<void> Registry::refuse_loaded_path(const std::filesystem::path& path) const {
   for (const Begun& loaded : loaded_) {
     if (loaded.strategies.empty() && loaded.generation->source() == path) {
-      return error(ErrorCode::already_exists, about(path) + "it is already loaded as " +
+      return error(ErrorCode::already_exists, about_file(path) + "it is already loaded as " +
                                                   about(*loaded.generation) +
                                                   ": a host does not load one path twice");
     }
@@ -52,9 +50,9 @@ Result<void> Registry::refuse_loaded_path(const std::filesystem::path& path) con
 Result<void> Registry::refuse_loaded_content(const ModuleFile& file) const {
   for (const Begun& loaded : loaded_) {
     if (loaded.strategies.empty() && loaded.generation->sha256() == file.sha256) {
-      return error(ErrorCode::already_exists, about(file.source) + "the same content is already loaded as " +
-                                                  about(*loaded.generation) + " from " +
-                                                  loaded.generation->source().string());
+      return error(ErrorCode::already_exists,
+                   about_file(file.source) + "the same content is already loaded as " +
+                       about(*loaded.generation) + " from " + loaded.generation->source().string());
     }
   }
   return success();
@@ -64,13 +62,13 @@ Result<void> Registry::refuse_duplicate_types(const Generation& generation,
                                               const std::vector<const shoal_entity_type*>& types) const {
   for (const shoal_entity_type* type : types) {
     if (const auto other = find_type(type->name)) {
-      return error(ErrorCode::already_exists, about(generation.source()) + "entity type " + type->name +
+      return error(ErrorCode::already_exists, about_file(generation.source()) + "entity type " + type->name +
                                                   " is already provided by " + about(*other->generation) +
                                                   " from " + other->generation->source().string());
     }
     for (const auto& [name, other] : types_) {
       if (event_number(name) != event_number(type->name)) continue;
-      return error(ErrorCode::already_exists, about(generation.source()) + "the names of entity type " +
+      return error(ErrorCode::already_exists, about_file(generation.source()) + "the names of entity type " +
                                                   type->name + " and of " + name + ", of " +
                                                   about(*other->generation) +
                                                   ", have the same CRC32C, by which journals and other "
@@ -81,7 +79,7 @@ Result<void> Registry::refuse_duplicate_types(const Generation& generation,
 }
 
 Result<void> Registry::refuse_strategies(const Begun& begun) const {
-  const std::string file = about(begun.generation->source());
+  const std::string file = about_file(begun.generation->source());
   std::size_t count = begun.strategies.size();
   for (const Begun& loaded : loaded_) {
     if (replaces(begun, loaded)) continue;

@@ -11,8 +11,7 @@ Result<FileAnswer> ask_file(const FileAsk& ask, const AllocationView& view) {
   StrategyProcess process({ask.strategy, file.source, copy, ask.module_config}, ask.process);
   const AllocationAnswer started = process.start();
   if (started.fault == AllocationFault::missing) return error(ErrorCode::failed, started.failure);
-  if (!started.ok())
-    return error(ErrorCode::failed, "module file " + file.source.string() + ": " + started.failure);
+  if (!started.ok()) return error(ErrorCode::failed, modules::about_file(file.source) + started.failure);
   AllocationAnswer answer = process.ask(ask.settings, view, ask.timeout_ms);
   return FileAnswer{process.name(), std::move(answer), process.take_output()};
 }

@@ -100,7 +100,7 @@ Result<Served> load_strategy(HostChannel& channel, std::string_view name) {
     if (table->name == name || (name.empty() && tables.size() == 1)) return Served{generation, table};
     names += (names.empty() ? "" : ", ") + std::string(table->name);
   }
-  const std::string about = "module file " + source + ": ";
+  const std::string about = modules::about_file(source);
   if (tables.empty()) return error(ErrorCode::not_found, about + "it has no strategies");
   return error(ErrorCode::not_found,
                about +
