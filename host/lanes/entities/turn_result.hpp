@@ -10,9 +10,11 @@ namespace shoal::lanes {
 // The error of a message that gets no turn because its shard closes.
 inline constexpr std::string_view why_closing = "the shard of its entity is being closed here: try again";
 
+// Each field has four bytes. Of two single bytes GCC stores one and loads both, and that load waits for all
+// stores of the turn.
 struct TurnResult {
   DeadLetterReason reason = DeadLetterReason::none;
-  bool retained = false;  // the message has not run, or not to its end, and comes back later
+  alignas(4) bool retained = false;  // the message has not run, or not to its end, and comes back later
 };
 
 }  // namespace shoal::lanes
