@@ -16,6 +16,8 @@ from rows import row
 COMMAND = "./dev bench strategies"
 FAILOVERS = 30
 TARGETS = 1_000
+# A run of tells takes a fifth of a second, and two of them differ by a fifth on a shared machine.
+TELL_RUNS_FACTOR = 10
 
 
 class Strategies:
@@ -69,10 +71,10 @@ class Strategies:
             row("strategy_homes_ms", "ms p50", [[(whole, whole_without)]], COMMAND, False),
         ]
 
-    def in_turn(self, name, run):
+    def in_turn(self, name, run, factor=1):
         """Runs of `run(build)`, each as (this build, the other). They take turns in being the first."""
         found = []
-        for number in range(self.runs):
+        for number in range(self.runs * factor):
             order = (self.build, self.against) if number % 2 else (self.against, self.build)
             figures = [run(build) for build in order]
             found.append(tuple(figures if number % 2 else reversed(figures)))
@@ -83,10 +85,11 @@ class Strategies:
         if self.against is None:
             print("measure_cost: skipped, since it needs --against BUILD", file=sys.stderr)
             return []
-        tells = [
-            self.in_turn(f"tell {lanes}", lambda build: local_rows.lanes_run(build, ("tell", lanes))[0][0])
-            for lanes in ("1", "2")
-        ]
+
+        def tell(lanes):
+            return lambda build: local_rows.lanes_run(build, ("tell", lanes))[0][0]
+
+        tells = [self.in_turn(f"tell {lanes}", tell(lanes), TELL_RUNS_FACTOR) for lanes in ("1", "2")]
         alone, member = self.kafka_counts()
         return [
             row("measure_cost", "a second", [*tells, alone], COMMAND),
