@@ -52,8 +52,8 @@ bool is_turned_away(DeadLetterReason reason) {
          reason == DeadLetterReason::no_shard;
 }
 
-// Another core has written the envelopes, and each says where the next one is: without this the lane would
-// wait for one after the other.
+// Another core may have written the envelopes, and each says where the next one is: without this the lane
+// would wait for one after the other.
 [[gnu::always_inline]] inline void prefetch_behind(const EnvelopeBuffer& envelopes, std::size_t at) {
   constexpr std::size_t distance_bytes = 1024;
   constexpr std::size_t line_bytes = 64;
@@ -120,9 +120,8 @@ void MessageRun::run_parcel() {
   // An envelope that is alone has nothing to look ahead to.
   const bool is_alone = !envelopes.empty() && envelopes.at(0).size() == envelopes.bytes();
   for (std::size_t i = 0; !is_alone && i < Lookahead::steps_ahead; ++i) lookahead.step(next_heading());
-  const bool is_remote = parcel_->from.somebody();
   while (parcel_at_ < envelopes.bytes() && !outflow_.must_release()) {
-    if (is_remote) prefetch_behind(envelopes, ahead_at);
+    prefetch_behind(envelopes, ahead_at);
     const Heading heading = is_alone ? next_heading() : lookahead.step(next_heading());
     Envelope& envelope = envelopes.at(parcel_at_);
     parcel_at_ += envelope.size();

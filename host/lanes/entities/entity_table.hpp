@@ -61,10 +61,9 @@ class EntityTable {
   // The entity, or null. `hash` is hash_of(id); `guess` is null or what `prefetch_entity` gave for it.
   [[gnu::always_inline]] Entity* find(std::string_view id, std::uint64_t hash,
                                       Entity* guess = nullptr) const {
-    const auto is_it = [&](const Entity* entity) { return entity->hash_ == hash && same(entity->id(), id); };
-    if (guess != nullptr && guess->incarnation_ != 0 && is_it(guess)) [[likely]]
+    if (guess != nullptr && guess->incarnation_ != 0 && same(guess->id(), id)) [[likely]]
       return guess;
-    return probe(hash, is_it);
+    return probe(hash, [&](const Entity* entity) { return entity->hash_ == hash && same(entity->id(), id); });
   }
 
   // The entity in a block, or null where that incarnation has ended.
@@ -147,7 +146,7 @@ class EntityTable {
 
   // Ids of up to 16 bytes, the usual ones, are compared as words that may overlap. memcmp would load 32
   // bytes, and wait for a cache line behind the entity.
-  static bool same(std::string_view a, std::string_view b) {
+  [[gnu::always_inline]] static bool same(std::string_view a, std::string_view b) {
     if (a.size() != b.size()) return false;
     if (a.size() > 16 || a.empty()) return a == b;
     if (a.size() >= 8) return same_ends<std::uint64_t>(a, b);

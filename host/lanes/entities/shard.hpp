@@ -167,10 +167,13 @@ class Shard {
   TurnResult receive(Turn& turn, Entity* entity, std::string_view id, std::uint64_t hash,
                      const MessageBody& body, MakeRetained&& make_retained);
 
-  // A part knows only parts above it here. The turn of an active entity reads the first three.
+  // A part knows only parts above it here. The turn of an active entity reads those up to `work_`.
   const ShardContext context_;
   ShardEntities entities_{context_};
   EntityActivity activity_{context_};
+  DecisionStamp first_decision_ = 0;
+  DecisionStamp decision_ = 0;
+  ShardWork work_{context_.id.value};
   EntityTimers timers_{context_};
   WaitingTurns waiting_{context_, entities_};
   UnrecoveredEntities unrecovered_{context_};
@@ -185,9 +188,6 @@ class Shard {
   EntityCheckpoint checkpoint_{context_, entities_, states_, unrecovered_, reloads_, snapshots_};
   ShardStop stop_{context_, entities_, waiting_, life_};
   PoolTurns pool_turns_{context_, entities_, activity_, waiting_, life_, own_turns_, stop_};
-  DecisionStamp first_decision_ = 0;
-  DecisionStamp decision_ = 0;
-  ShardWork work_{context_.id.value};
 };
 
 }  // namespace shoal::lanes
