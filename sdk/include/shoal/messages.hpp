@@ -26,10 +26,10 @@ using Milliseconds = std::chrono::milliseconds;
 // entity that the message names, see `NamesEntity`.
 struct Address {
   std::string_view type;
-  std::string_view id{&left_out, 0};
+  std::string_view id = left_out;
 
-  bool has_id() const { return id.data() != &left_out; }
-  static constexpr char left_out = 0;  // tells that from an id that is empty by mistake
+  bool has_id() const { return id.data() != left_out; }
+  static constexpr char left_out[] = "";  // its address tells that from an id that is empty by mistake
 };
 
 // A message that says itself which entity it is for. `entity_id` depends on the message alone. Where it is
