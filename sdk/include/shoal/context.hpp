@@ -128,9 +128,7 @@ class Context {
   // Status::overloaded says that too many wait for that shard. Any other comes at most once.
   template <class T>
   void tell(const Address& to, std::string_view message, const T& value, const TellOptions& options = {}) {
-    const Codec& codec = codec_or_default(options.codec);
-    const auto id = id_of(to, value);
-    const shoal_message abi = message_to({to.type, id}, message, codec, body(value, codec), options);
+    const shoal_message abi = encoded_message(to, message, value, options);
     require(turn_.effects->tell(&turn_, &abi), "tell", message);
   }
 
@@ -142,9 +140,7 @@ class Context {
             const ReceiptOptions& receipt, const Then<Payload>& then = {}) {
     if (receipt.level == Receipt::none) return tell(to, message, value, options);
     require_hook(type_.hooks.on_reply, "tell with a receipt", "on_reply");
-    const Codec& codec = codec_or_default(options.codec);
-    const auto id = id_of(to, value);
-    shoal_message abi = message_to({to.type, id}, message, codec, body(value, codec), options);
+    shoal_message abi = encoded_message(to, message, value, options);
     abi.flags |= static_cast<std::uint32_t>(receipt.level);
     abi.timeout_ms = in_uint32(receipt.timeout, "tell: the receipt's timeout");
     Buffer payload;
@@ -161,9 +157,7 @@ class Context {
   void ask(const Address& to, std::string_view message, const T& value, const AskOptions& options = {},
            const Then<Payload>& then = {}) {
     require_hook(type_.hooks.on_reply, "ask", "on_reply");
-    const Codec& codec = codec_or_default(options.codec);
-    const auto id = id_of(to, value);
-    shoal_message abi = message_to({to.type, id}, message, codec, body(value, codec), options);
+    shoal_message abi = encoded_message(to, message, value, options);
     abi.timeout_ms = in_uint32(options.timeout, "ask: the timeout");
     Buffer payload;
     const shoal_continuation continuation = continuation_of(then, payload);
@@ -179,9 +173,7 @@ class Context {
   // Hands another message on in place of this turn's, with its reply address.
   template <class T>
   void forward(const Address& to, std::string_view message, const T& value, const TellOptions& options = {}) {
-    const Codec& codec = codec_or_default(options.codec);
-    const auto id = id_of(to, value);
-    const shoal_message abi = message_to({to.type, id}, message, codec, body(value, codec), options);
+    const shoal_message abi = encoded_message(to, message, value, options);
     require(turn_.effects->forward(&turn_, &abi), "forward", message);
   }
 
@@ -284,15 +276,6 @@ class Context {
     }
   }
 
-  template <class T>
-  static std::string_view id_of(const Address& to, const T& /*value*/) {
-    return to.id;
-  }
-  template <NamesEntity T>
-  static std::string id_of(const Address& to, const T& value) {
-    return to.has_id() ? std::string(to.id) : std::string(value.entity_id());
-  }
-
   template <class Payload>
   shoal_continuation continuation_of(const Then<Payload>& then, Buffer& out) const {
     shoal_continuation continuation{};
@@ -317,6 +300,23 @@ class Context {
     abi.body = body;
     if (!options.request_id.empty()) abi.request_id = detail::to_abi(options.request_id);
     return abi;
+  }
+
+  // Valid until the next value is encoded: the body is in the buffer, and behind it an id that `value` names.
+  template <class T, class Options>
+  shoal_message encoded_message(Address to, std::string_view message, const T& value,
+                                const Options& options) {
+    const Codec& codec = codec_or_default(options.codec);
+    shoal_bytes bytes = body(value, codec);
+    if constexpr (NamesEntity<T>) {
+      if (!to.has_id()) {
+        const std::size_t body_bytes = buffer_.size();
+        buffer_.append(value.entity_id());
+        bytes = detail::to_abi(buffer_.view().substr(0, body_bytes));
+        to.id = buffer_.view().substr(body_bytes);
+      }
+    }
+    return message_to(to, message, codec, bytes, options);
   }
 
   template <class T>
