@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "shoal/base/assert.hpp"
+#include "shoal/detail/utf8.hpp"
 
 namespace shoal::command {
 namespace {
@@ -10,21 +11,21 @@ namespace {
 constexpr std::size_t gap = 2;
 
 std::size_t width_of(const std::string& cell) {
-  return static_cast<std::size_t>(
-      std::ranges::count_if(cell, [](char c) { return (static_cast<unsigned char>(c) & 0xc0U) != 0x80U; }));
+  return static_cast<std::size_t>(std::ranges::count_if(
+      printable(cell), [](char c) { return (static_cast<unsigned char>(c) & 0xc0U) != 0x80U; }));
 }
 
 }  // namespace
 
-std::string printable(std::string text) {
-  std::ranges::replace_if(
-      text,
-      [](char c) {
-        const auto byte = static_cast<unsigned char>(c);
-        return byte < 0x20 || byte == 0x7f;
-      },
-      '?');
-  return text;
+std::string printable(std::string_view text) {
+  std::string shown;
+  shown.reserve(text.size());
+  while (!text.empty()) {
+    const std::size_t length = detail::utf8_sequence_bytes(text);
+    shown += length == 0 || detail::starts_with_control(text) ? "?" : text.substr(0, length);
+    text.remove_prefix(std::max<std::size_t>(length, 1));
+  }
+  return shown;
 }
 
 std::string_view first_columns(std::string_view text, std::size_t columns) {

@@ -8,8 +8,8 @@
 
 namespace shoal::command {
 
-// Control characters become '?', so that no answer can steer a terminal.
-std::string printable(std::string text);
+// Control characters and bytes that are not UTF-8 become '?', so that no answer can steer a terminal.
+std::string printable(std::string_view text);
 
 // The part of a printable text that fits into so many columns, in code points.
 std::string_view first_columns(std::string_view text, std::size_t columns);

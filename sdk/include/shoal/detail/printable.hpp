@@ -17,13 +17,8 @@ inline std::string printable(std::string_view text, std::size_t bytes_max) {
   kept.reserve(text.size());
   while (!text.empty()) {
     const std::size_t length = utf8_sequence_bytes(text);
-    const auto first = static_cast<unsigned char>(text[0]);
-    if (length == 1) {
-      if (first == '\n' || first == '\t') kept += ' ';
-      if (first >= 0x20 && first != 0x7F) kept += text[0];
-    } else if (length > 1 && (first != 0xC2 || static_cast<unsigned char>(text[1]) >= 0xA0)) {
-      kept += text.substr(0, length);
-    }
+    if (text[0] == '\n' || text[0] == '\t') kept += ' ';
+    if (!starts_with_control(text)) kept += text.substr(0, length);
     text.remove_prefix(length == 0 ? 1 : length);
   }
   return kept;

@@ -24,6 +24,14 @@ inline std::size_t utf8_sequence_bytes(std::string_view text) {
   return length;
 }
 
+// Whether `text` starts with U+0000..U+001F or U+007F..U+009F, Unicode's control characters. Terminals obey
+// them.
+inline bool starts_with_control(std::string_view text) {
+  const std::size_t length = utf8_sequence_bytes(text);
+  if (length == 1) return text[0] < 0x20 || text[0] == 0x7F;
+  return length == 2 && text[0] == '\xC2' && static_cast<unsigned char>(text[1]) < 0xA0;
+}
+
 inline bool is_utf8(std::string_view text) {
   while (!text.empty()) {
     const std::size_t length = utf8_sequence_bytes(text);

@@ -15,6 +15,11 @@ TEST(ToTable, CountsCodePointsNotBytes) { EXPECT_EQ(to_table({{"é", "x"}, {"ab"
 
 TEST(ToTable, ReplacesControlCharacters) { EXPECT_EQ(to_table({{"a\x1b[31m\n\x7f", "b"}}), "a?[31m??  b\n"); }
 
+// U+009B is "ESC [" in one character, and so is the byte 0x9B to a terminal of eight bits.
+TEST(ToTable, ReplacesControlCharactersAboveAsciiAndKeepsColumns) {
+  EXPECT_EQ(to_table({{"\u009b2J", "a"}, {"\x9b\u00a0.", "b"}}), "?2J  a\n?\u00a0.  b\n");
+}
+
 TEST(ToTable, OfNothingIsNothing) { EXPECT_EQ(to_table({}), ""); }
 
 TEST(FirstColumns, CountsCodePoints) {
