@@ -208,6 +208,7 @@ void RemoteMail::hear(Envelope& envelope) {
       break;
     default:
       farewells_.hear(envelope.sender(), envelope.decision());
+      routes_.retire(from.host);
   }
   run_due_ns_ = farewells_due_ns_ = 0;
 }

@@ -41,7 +41,7 @@ void Routes::retire(HostIndex host) {
   for (const Type& type : types_.values()) {
     for (std::uint32_t shard = 0; shard < type.routes.size(); ++shard) {
       const Route& route = type.routes[shard];
-      if (route.is_direct && route.host == host) move_of({type.number, ShardId{shard}});
+      if (route.is_direct && !route.is_used && route.host == host) move_of({type.number, ShardId{shard}});
     }
   }
 }

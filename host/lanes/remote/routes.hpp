@@ -56,7 +56,7 @@ class Routes {
   void follow(std::shared_ptr<const Homes> homes);
 
   // The member leaves and opens nothing. A coordinator that has not heard of that may still give it shards;
-  // their messages wait for the next home. Requires: it is not used.
+  // their messages wait for the next home. A route that is used stays until its shard moves.
   void retire(HostIndex host);
 
   // Null where messages have to wait. Who sends by it sets `is_used`.

@@ -52,6 +52,12 @@ TEST(HostsWorld, HoldsOverASeedThatOnceFailed) {
   EXPECT_TRUE(outcome.breaches.empty()) << outcome.breaches.front();
 }
 
+// In this one a host joins after another's farewell, and its first table gives that one a shard.
+TEST(HostsWorld, BeginsNoRouteToAHostThatHasSaidFarewell) {
+  const Outcome outcome = run(random_runs()[1], 206, HostsBug::none);
+  EXPECT_TRUE(outcome.breaches.empty()) << outcome.breaches.front();
+}
+
 // In these a new coordinator takes over in the middle of a move.
 TEST(HostsWorld, HoldsOverSeedsWithoutAJournalThatOnceFailed) {
   for (const std::uint64_t seed : {233ULL, 497ULL, 1'055ULL, 1'898ULL}) {
