@@ -10,9 +10,10 @@ namespace {
 
 constexpr std::size_t gap = 2;
 
-std::size_t width_of(const std::string& cell) {
-  return static_cast<std::size_t>(std::ranges::count_if(
-      printable(cell), [](char c) { return (static_cast<unsigned char>(c) & 0xc0U) != 0x80U; }));
+bool begins_code_point(char byte) { return (static_cast<unsigned char>(byte) & 0xc0U) != 0x80U; }
+
+std::size_t width_of(const std::string& shown) {
+  return static_cast<std::size_t>(std::ranges::count_if(shown, begins_code_point));
 }
 
 }  // namespace
@@ -31,23 +32,25 @@ std::string printable(std::string_view text) {
 std::string_view first_columns(std::string_view text, std::size_t columns) {
   std::size_t size = 0;
   for (; size < text.size(); ++size) {
-    const bool begins = (static_cast<unsigned char>(text[size]) & 0xc0U) != 0x80U;
-    if (begins && columns-- == 0) break;
+    if (begins_code_point(text[size]) && columns-- == 0) break;
   }
   return text.substr(0, size);
 }
 
-std::string to_table(const Rows& rows) {
+std::string to_table(Rows rows) {
   std::vector<std::size_t> widths(rows.empty() ? 0 : rows.front().size());
-  for (const auto& row : rows) {
+  for (auto& row : rows) {
     SHOAL_ASSERT(row.size() == widths.size());
-    for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], width_of(row[i]));
+    for (std::size_t i = 0; i < row.size(); ++i) {
+      row[i] = printable(row[i]);
+      widths[i] = std::max(widths[i], width_of(row[i]));
+    }
   }
   std::string text;
   for (const auto& row : rows) {
     std::string line;
     for (std::size_t i = 0; i < row.size(); ++i) {
-      line += printable(row[i]);
+      line += row[i];
       if (i + 1 < row.size()) line.append(widths[i] - width_of(row[i]) + gap, ' ');
     }
     text += line + "\n";

@@ -18,6 +18,6 @@ std::string_view first_columns(std::string_view text, std::size_t columns);
 // Cells are made printable. Requires: every row has as many cells as the heading.
 using Rows = std::vector<std::vector<std::string>>;
 
-std::string to_table(const Rows& rows);
+std::string to_table(Rows rows);
 
 }  // namespace shoal::command
