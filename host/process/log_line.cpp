@@ -1,10 +1,12 @@
 #include "host/process/log_line.hpp"
 
+#include <algorithm>
 #include <cstdio>
 #include <ctime>
 #include <nlohmann/json.hpp>
 
 #include "host/config/secrets.hpp"
+#include "shoal/detail/utf8.hpp"
 
 namespace shoal::process {
 namespace {
@@ -23,20 +25,25 @@ std::string time_text(std::chrono::system_clock::time_point time) {
   return text;
 }
 
+void append_escape(std::string& line, char byte) {
+  if (byte == '\n') {
+    line += "\\n";
+  } else if (byte == '\t') {
+    line += "\\t";
+  } else {
+    char escape[8];
+    std::snprintf(escape, sizeof(escape), "\\x%02x", static_cast<unsigned char>(byte));
+    line += escape;
+  }
+}
+
+// The second byte of a control character above ASCII is no UTF-8 by itself, so it gets an escape, too.
 void append_escaped(std::string& line, std::string_view text) {
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte >= 0x20 && byte != 0x7f) {
-      line.push_back(c);
-    } else if (c == '\n') {
-      line += "\\n";
-    } else if (c == '\t') {
-      line += "\\t";
-    } else {
-      char escape[8];
-      std::snprintf(escape, sizeof(escape), "\\x%02x", static_cast<unsigned>(byte));
-      line += escape;
-    }
+  while (!text.empty()) {
+    const std::size_t plain_bytes = detail::starts_with_control(text) ? 0 : detail::utf8_sequence_bytes(text);
+    if (plain_bytes == 0) append_escape(line, text[0]);
+    line += text.substr(0, plain_bytes);
+    text.remove_prefix(std::max<std::size_t>(plain_bytes, 1));
   }
 }
 

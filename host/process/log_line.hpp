@@ -15,8 +15,9 @@ struct LogEvent {
   std::string_view text;   // any bytes
 };
 
-// `2026-11-21T09:30:00.125Z info    text`, with a line break. Control characters become escapes such as \n
-// and \x1b, so that what a record says cannot pass for a line of its own; user parts of URLs are masked.
+// `2026-11-21T09:30:00.125Z info    text`, with a line break. Control characters and bytes that are not UTF-8
+// become escapes such as \n and \x1b, so that what a record says cannot pass for a line of its own or steer a
+// terminal; user parts of URLs are masked.
 std::string text_log_line(const LogEvent& event);
 
 // {"time":…,"level":…,"thread":…,"message":…} with a line break: always valid JSON in UTF-8, bytes that are

@@ -24,6 +24,7 @@ TEST(TextLogLine, HasTimeLevelAndText) {
 TEST(TextLogLine, EscapesControlCharacters) {
   EXPECT_EQ(text_log_line(event("a\nb\tc\x1b[2J\x7f\r é")),
             "2013-11-09T12:26:40.007Z info    a\\nb\\tc\\x1b[2J\\x7f\\x0d é\n");
+  EXPECT_EQ(text_log_line(event("\u009b[ \xff")), "2013-11-09T12:26:40.007Z info    \\xc2\\x9b[ \\xff\n");
 }
 
 TEST(LogLines, CountMillisecondsUpwardsBeforeTheEpochToo) {
