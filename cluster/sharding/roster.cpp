@@ -18,17 +18,20 @@ constexpr std::int64_t healing_ms = 1'500;
 
 void Roster::follow(const MembersView& view, std::int64_t now_ms) {
   const cluster::Member* self = view.table.find(self_);
-  const bool learns_all =
-      !knows_all_ && view.is_acknowledged && self != nullptr && self->state >= MemberState::up;
+  const auto is_known_as = [&](MemberState state) {
+    return view.is_acknowledged && self != nullptr && self->state >= state;
+  };
+  if (is_known_as(MemberState::leaving)) is_leave_known_ = true;
+  const bool learns_all = !knows_all_ && is_known_as(MemberState::up);
   if (!learns_all && view.table.view() == view_hash_ && view.would_go_on == would_go_on_) return;
+  view_hash_ = view.table.view();
+  would_go_on_ = view.would_go_on;
+  take_members(view, now_ms);
   if (learns_all) {
     knows_all_ = true;
     strangers_gone_ms_ =
         self->up_number == 1 ? now_ms : now_ms + view.stable_after_ms + view.removal_margin_ms;
   }
-  view_hash_ = view.table.view();
-  would_go_on_ = view.would_go_on;
-  take_members(view, now_ms);
   update_presence(now_ms);
 }
 
@@ -48,6 +51,7 @@ void Roster::take_members(const MembersView& view, std::int64_t now_ms) {
     Entry& entry = entries_[member.uid()];
     entry.profile = member.profile;
     entry.state = member.state;
+    if (member.state >= MemberState::leaving && !knows_all_) entry.left_during_join = true;
     if (member.state == MemberState::exiting) entry.gone_ms = now_ms;
     if (member.health.is_unreachable() || member.state == MemberState::down) {
       silence(entry, view, now_ms);
@@ -115,6 +119,11 @@ bool Roster::is_living(Uid member) const {
 bool Roster::is_leaving(Uid member) const {
   const Entry* entry = find(member);
   return entry != nullptr && entry->state >= MemberState::leaving;
+}
+
+bool Roster::left_during_join(Uid member) const {
+  const Entry* entry = find(member);
+  return entry != nullptr && entry->left_during_join;
 }
 
 std::string Roster::name_of(Uid member) const {

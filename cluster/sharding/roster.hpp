@@ -47,6 +47,7 @@ class Roster {
     Presence presence = Presence::reachable;
     std::int64_t silent_since_ms = 0;  // while it is unreachable
     std::int64_t gone_ms = never_ms;
+    bool left_during_join = false;
   };
 
   explicit Roster(Uid self) : self_(self) {}
@@ -66,6 +67,11 @@ class Roster {
   bool are_strangers_gone() const { return are_strangers_gone_; }
   bool is_living(Uid member) const;  // neither down nor removed
   bool is_leaving(Uid member) const;
+  // It began to leave before this host was up in an acknowledged view, so it may not know this host.
+  bool left_during_join(Uid member) const;
+  // All reachable members that are up or leaving have seen this host leave, and it knows whom they had let
+  // in.
+  bool is_leave_known() const { return is_leave_known_; }
   // Those that are up and reachable, the oldest first.
   const std::vector<Uid>& active() const { return active_; }
   // Those that are reachable, and join or are up: a host that leaves may give them its shards.
@@ -86,6 +92,7 @@ class Roster {
   std::vector<Uid> heirs_;
   std::uint64_t view_hash_ = 0;
   bool knows_all_ = false;
+  bool is_leave_known_ = false;
   bool would_go_on_ = true;
   bool is_healing_ = false;
   std::int64_t healed_ms_ = std::numeric_limits<std::int64_t>::min();

@@ -208,7 +208,6 @@ void RemoteMail::hear(Envelope& envelope) {
       break;
     default:
       farewells_.hear(envelope.sender(), envelope.decision());
-      routes_.retire(from.host);
   }
   run_due_ns_ = farewells_due_ns_ = 0;
 }

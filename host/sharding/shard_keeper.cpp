@@ -134,9 +134,12 @@ void ShardKeeper::tell_homes() {
   auto homes = std::make_shared<lanes::Homes>();
   homes->version = version.number;
   homes->is_leaving = parts_until_ms_.has_value();
+  homes->is_leave_known = sharding_.roster().is_leave_known();
   homes->goes_on = sharding_.roster().would_go_on();
   for (const auto& [uid, peer] : peers_) {
-    if (peer.link) homes->members.push_back({uid.value, peer.profile->name, peer.is_reachable, peer.link});
+    if (!peer.link) continue;
+    homes->members.push_back({uid.value, peer.profile->name, peer.is_reachable, peer.link,
+                              sharding_.roster().left_during_join(uid)});
   }
   for (const auto& [number, type] : sharding_.table().types()) {
     if (types_.differs(number, type.shape)) continue;

@@ -7,6 +7,7 @@ namespace shoal::lanes {
 void Farewells::follow(const Homes& homes) {
   version_ = stamp_of(homes.version);
   is_leaving_ = homes.is_leaving;
+  is_leave_known_ = homes.is_leave_known;
 }
 
 std::vector<HostIndex> Farewells::take_unsaid() {
@@ -23,6 +24,7 @@ void Farewells::echoed(HostIndex host, std::uint32_t lane_count) {
 }
 
 bool Farewells::is_echoed() const {
+  if (!is_leave_known_) return false;
   return std::ranges::all_of(members_.reachable(), [this](HostIndex host) {
     const auto found = said_.find(host);
     return found != said_.end() && found->second.count >= found->second.lane_count;

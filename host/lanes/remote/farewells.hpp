@@ -28,7 +28,7 @@ class Farewells {
   // The reachable members that are to get a farewell now.
   std::vector<HostIndex> take_unsaid();
   void echoed(HostIndex host, std::uint32_t lane_count);
-  // By every lane of every reachable member.
+  // By every lane of every reachable member, and no other host may send to this one.
   bool is_echoed() const;
 
   // --- Another host leaves.
@@ -51,6 +51,7 @@ class Farewells {
   const Members& members_;
   DecisionStamp version_ = 0;
   bool is_leaving_ = false;
+  bool is_leave_known_ = false;
   std::map<HostIndex, Echoes> said_;
   std::map<LaneAddress, DecisionStamp> heard_;
   std::map<LaneAddress, std::uint64_t> departed_;  // with the uid, since a host's number is used again

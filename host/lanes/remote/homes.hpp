@@ -42,6 +42,7 @@ struct Homes {
     std::string name;
     bool is_reachable = true;  // false also of one that is down
     std::shared_ptr<HostLink> link;
+    bool is_retired = false;  // it leaves and may not wait for this host, so no route to it begins
   };
 
   // By shard. A type that this host has with other shards or another partitioner is left out.
@@ -50,6 +51,7 @@ struct Homes {
   bool goes_on = true;          // false: this host's side of a split would not, so no home is replaced
   std::uint64_t version = 0;    // the number of the table's version
   bool is_leaving = false;      // this host has given all its shards away: its lanes say farewell
+  bool is_leave_known = false;  // a host that is not among `members` will send this one nothing
 };
 
 }  // namespace shoal::lanes

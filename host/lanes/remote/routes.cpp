@@ -19,6 +19,9 @@ constexpr std::int64_t table_patience_ns = 1'000 * ns_per_ms;
 void Routes::follow(std::shared_ptr<const Homes> homes) {
   homes_ = std::move(homes);
   std::erase_if(retired_, [this](HostIndex host) { return members_.find(host) == nullptr; });
+  for (const Homes::Member& member : homes_->members) {
+    if (const auto host = members_.number_of(member.uid); host && member.is_retired) retire(*host);
+  }
   for (const auto& [number, shards] : homes_->types) {
     std::vector<Route>& routes = type_of(number).routes;
     routes.resize(std::max(routes.size(), shards.size()));

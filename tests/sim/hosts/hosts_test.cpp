@@ -53,7 +53,7 @@ TEST(HostsWorld, HoldsOverASeedThatOnceFailed) {
 }
 
 // In this one a host joins after another's farewell, and its first table gives that one a shard.
-TEST(HostsWorld, BeginsNoRouteToAHostThatHasSaidFarewell) {
+TEST(HostsWorld, LosesNoTellOfAHostThatJoinsAfterAFarewell) {
   const Outcome outcome = run(random_runs()[1], 206, HostsBug::none);
   EXPECT_TRUE(outcome.breaches.empty()) << outcome.breaches.front();
 }

@@ -303,6 +303,34 @@ void last_host_leaves_while_one_joins(HostsWorld& hosts, Clients& clients) {
   clients.check_in_quiet();
 }
 
+// The host that leaves has not heard that it has got a shard, and the coordinator cannot take that back yet.
+// Another host joins at about that moment, and its first table names the one that leaves.
+void joiner_sends_to_a_host_that_leaves(HostsWorld& hosts, Clients& clients) {
+  if (!begin_with(4, hosts, clients) || !let_leave(2, hosts, clients) || !let_leave(3, hosts, clients))
+    return;
+  const std::size_t coordinator = hosts.coordinator(0).value_or(0);
+  hosts.world().start(2);
+  if (!clients.wait_until(30'000, [&] { return hosts.home_of("script/a0", 2) ? "" : "no table comes"; }))
+    return;
+  hosts.world().slow(coordinator, 2, 2'000);
+  if (!clients.wait_until(30'000, [&] { return is_any_home(hosts, 2, coordinator) ? "" : "no shard moves"; }))
+    return;
+  hosts.run_for(200);
+  hosts.host(coordinator)->stall(Host::Part::coordinator_log, 1'500);
+  hosts.delay_way(2, 3, 1'000);
+  const std::int64_t news_ms = hosts.plan().seed % 2 == 0 ? 0 : 600;
+  for (const std::size_t to : {0UL, 1UL, 3UL}) hosts.world().slow(2, to, news_ms);
+  hosts.leave(2);
+  hosts.run_for(draw_ms(hosts, 300));
+  hosts.world().start(3);
+  for (std::uint32_t shard = 0; shard < shard_count; ++shard)
+    clients.tell(3, "script/a" + std::to_string(shard), {});
+  if (!clients.wait_until(30'000, [&] { return hosts.disorder_of_shards(); })) return;
+  hosts.heal();
+  clients.ask(3, "script/a0", {});
+  clients.check_in_quiet();
+}
+
 // A turn counts while its lane stands still. The next home sends its emit and a later tell; then the former
 // one wakes up, and sends the turn's own tell.
 void forced_owner_sends_late(HostsWorld& hosts, Clients& clients) {
@@ -416,6 +444,7 @@ const std::vector<Scenario>& stories() {
       {"moves_without_a_commit", moves_without_a_commit, 2, 3},
       {"given_back_without_a_commit", given_back_without_a_commit, 4, 3},
       {"last_host_leaves_while_one_joins", last_host_leaves_while_one_joins, 2, 3},
+      {"joiner_sends_to_a_host_that_leaves", joiner_sends_to_a_host_that_leaves, 12, 4},
       {"forced_owner_sends_late", forced_owner_sends_late, 2, 3},
       {"home_ends_after_its_echo_was_given_up", home_ends_after_its_echo_was_given_up, 2, 3},
       {"forwarded_to_a_host_that_has_left", forwarded_to_a_host_that_has_left, 2, 3},

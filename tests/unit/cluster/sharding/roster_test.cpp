@@ -64,5 +64,24 @@ TEST_F(RosterTest, OnlyTheFirstMemberTakesAStrangerForGoneAtOnce) {
   EXPECT_EQ(later.presence(Uid{9}), Presence::gone);
 }
 
+TEST_F(RosterTest, OnlyAHostThatStillJoinsMayBeUnknownToOneThatLeaves) {
+  after(MemberState::leaving, 1);
+  EXPECT_FALSE(roster_.left_during_join(Uid{3}));
+  Roster later(Uid{2});
+  later.follow(members_.view(), 1);
+  EXPECT_TRUE(later.left_during_join(Uid{3}));
+  EXPECT_FALSE(later.left_during_join(Uid{1}));
+}
+
+TEST_F(RosterTest, ALeaveIsKnownOnceAViewWithItIsAcknowledged) {
+  members_.set(1, MemberState::leaving);
+  MembersView view = members_.view();
+  for (const auto& [is_acknowledged, is_known] : {std::pair(false, false), {true, true}, {false, true}}) {
+    view.is_acknowledged = is_acknowledged;
+    roster_.follow(view, 1);
+    EXPECT_EQ(roster_.is_leave_known(), is_known);
+  }
+}
+
 }  // namespace
 }  // namespace shoal::sharding
