@@ -67,7 +67,8 @@ class Roster {
   bool are_strangers_gone() const { return are_strangers_gone_; }
   bool is_living(Uid member) const;  // neither down nor removed
   bool is_leaving(Uid member) const;
-  // It began to leave before this host was up in an acknowledged view, so it may not know this host.
+  // It began to leave, or was downed, before this host was up in an acknowledged view, so it may not know
+  // this host.
   bool left_during_join(Uid member) const;
   // All reachable members that are up or leaving have seen this host leave, and it knows whom they had let
   // in.

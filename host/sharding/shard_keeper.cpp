@@ -118,7 +118,8 @@ void ShardKeeper::part(std::int64_t now_ms) {
   }
   has_parted_ = sharding_.region().closes_all() || options_.lanes->has_parted();
   if (has_parted_ || now_ms < *parts_until_ms_) return;
-  spdlog::warn("sharding: a member has not confirmed its last messages, this host leaves without that");
+  spdlog::warn(
+      "sharding: a member has not confirmed the leave or the last messages, this host exits without that");
   has_parted_ = true;
 }
 

@@ -28,7 +28,7 @@ class Farewells {
   // The reachable members that are to get a farewell now.
   std::vector<HostIndex> take_unsaid();
   void echoed(HostIndex host, std::uint32_t lane_count);
-  // By every lane of every reachable member, and no other host may send to this one.
+  // By every lane of every reachable member, and the members know that this host leaves.
   bool is_echoed() const;
 
   // --- Another host leaves.

@@ -51,7 +51,7 @@ struct Homes {
   bool goes_on = true;          // false: this host's side of a split would not, so no home is replaced
   std::uint64_t version = 0;    // the number of the table's version
   bool is_leaving = false;      // this host has given all its shards away: its lanes say farewell
-  bool is_leave_known = false;  // a host that is not among `members` will send this one nothing
+  bool is_leave_known = false;  // the members have acknowledged a view in which this host leaves
 };
 
 }  // namespace shoal::lanes

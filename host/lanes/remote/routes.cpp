@@ -64,7 +64,10 @@ std::optional<HostIndex> Routes::owner(const ShardKey& key) const {
   return home == nullptr ? std::nullopt : members_.number_of(home->host);
 }
 
-bool Routes::is_homeless(const ShardKey& key) const { return !owner(key) || home_of(key)->is_overdue; }
+bool Routes::is_homeless(const ShardKey& key) const {
+  const std::optional<HostIndex> host = owner(key);
+  return !host || home_of(key)->is_overdue || retired_.contains(*host);
+}
 
 // The direct route that the table allows.
 std::optional<Routes::Route> Routes::wanted(const ShardKey& key) const {
@@ -286,6 +289,8 @@ std::string Routes::why(const ShardKey& key) const {
   const auto move = moves_.find(key);
   if (move != moves_.end() && move->second.step == Move::Step::paused)
     return "the home of " + shard + " still opens it: " + detail;
+  if (move != moves_.end() && retired_.contains(*host))
+    return "the home of " + shard + " leaves the cluster, and this host waits for the next one: " + detail;
   return !home->is_settled || move != moves_.end() ? shard + " is moving: " + detail : "";
 }
 

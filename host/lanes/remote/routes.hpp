@@ -55,8 +55,8 @@ class Routes {
 
   void follow(std::shared_ptr<const Homes> homes);
 
-  // The member leaves and opens nothing. A coordinator that has not heard of that may still give it shards;
-  // their messages wait for the next home. A route that is used stays until its shard moves.
+  // The member leaves, and does not wait for this lane any more. The messages for its shards wait for their
+  // next homes. A route that is used stays until its shard moves.
   void retire(HostIndex host);
 
   // Null where messages have to wait. Who sends by it sets `is_used`.

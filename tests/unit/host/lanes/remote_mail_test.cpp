@@ -30,6 +30,7 @@ class ThreeHosts : public testing::Test {
     std::atomic<LinkState> state{LinkState::works};  // of the links to it
     bool is_reachable = true;
     bool is_member = true;
+    bool is_retired = false;
   };
 
   struct DirectLink final : HostLink {
@@ -88,7 +89,8 @@ class ThreeHosts : public testing::Test {
     for (std::uint32_t other = 0; other < hosts_.size(); ++other) {
       if (other == index || !hosts_[other].is_member) continue;
       homes->members.push_back({other + 1, "host-" + std::to_string(other), hosts_[other].is_reachable,
-                                std::make_shared<DirectLink>(index + 1, hosts_[other])});
+                                std::make_shared<DirectLink>(index + 1, hosts_[other]),
+                                hosts_[other].is_retired});
     }
     hosts_[index].lanes->follow(homes);
   }
@@ -416,6 +418,13 @@ TEST_F(ThreeHosts, AnAskerIsToldWhyItsShardCannotBeReached) {
   EXPECT_THAT(ask(0, "a1", "reply").get(),
               testing::HasSubstr("host-1, does not answer, and this side of the split"));
   expect_room_beside_a_full_shard("role big");
+}
+
+TEST_F(ThreeHosts, MessagesForAHostThatLeftDuringTheJoinWaitAndTakeNoRoomFromOthers) {
+  hosts_[1].is_retired = true;
+  table_[2] = {2, ++decision_, true, ""};
+  publish();
+  expect_room_beside_a_full_shard("the home of shard 2 leaves the cluster");
 }
 
 TEST_F(ThreeHosts, AShardWhoseFormerHomeIsOverdueTakesNoRoomFromOneThatMoves) {
