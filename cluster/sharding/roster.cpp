@@ -26,6 +26,7 @@ void Roster::follow(const MembersView& view, std::int64_t now_ms) {
   if (!learns_all && view.table.view() == view_hash_ && view.would_go_on == would_go_on_) return;
   view_hash_ = view.table.view();
   would_go_on_ = view.would_go_on;
+  // Before `knows_all_` is set: who leaves in the view that ends the join has left during the join.
   take_members(view, now_ms);
   if (learns_all) {
     knows_all_ = true;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "shoal/base/assert.hpp"
+#include "shoal/detail/printable.hpp"
 #include "shoal/detail/utf8.hpp"
 
 namespace shoal::command {
@@ -10,29 +11,20 @@ namespace {
 
 constexpr std::size_t gap = 2;
 
-bool begins_code_point(char byte) { return (static_cast<unsigned char>(byte) & 0xc0U) != 0x80U; }
-
 std::size_t width_of(const std::string& shown) {
-  return static_cast<std::size_t>(std::ranges::count_if(shown, begins_code_point));
+  return static_cast<std::size_t>(std::ranges::count_if(shown, detail::begins_code_point));
 }
 
 }  // namespace
 
 std::string printable(std::string_view text) {
-  std::string shown;
-  shown.reserve(text.size());
-  while (!text.empty()) {
-    const std::size_t length = detail::utf8_sequence_bytes(text);
-    shown += length == 0 || detail::starts_with_control(text) ? "?" : text.substr(0, length);
-    text.remove_prefix(std::max<std::size_t>(length, 1));
-  }
-  return shown;
+  return detail::replace_unprintable(text, [](std::string_view) { return '?'; });
 }
 
 std::string_view first_columns(std::string_view text, std::size_t columns) {
   std::size_t size = 0;
   for (; size < text.size(); ++size) {
-    if (begins_code_point(text[size]) && columns-- == 0) break;
+    if (detail::begins_code_point(text[size]) && columns-- == 0) break;
   }
   return text.substr(0, size);
 }

@@ -2,12 +2,12 @@
 
 #include <sodium.h>
 
-#include <algorithm>
 #include <cstdint>
 #include <nlohmann/json.hpp>
 #include <vector>
 
 #include "host/management/json_text.hpp"
+#include "shoal/detail/printable.hpp"
 
 namespace shoal::management {
 namespace {
@@ -184,15 +184,7 @@ Result<std::string> json_of_message_pack(std::string_view body) {
 }
 
 std::string json_of_bytes(std::string_view body) {
-  const bool has_control = std::any_of(body.begin(), body.end(),
-                                       [](char byte) { return (byte >= 0 && byte < 0x20) || byte == 0x7f; });
-  if (!has_control) {
-    try {
-      return Document(body).dump();
-    } catch (const Document::exception&) {
-      // It is not UTF-8: shown as base64.
-    }
-  }
+  if (detail::printable(body, body.size()) == body) return Document(body).dump();
   Document shown = Document::object();
   shown["base64"] = base64_of(reinterpret_cast<const std::uint8_t*>(body.data()), body.size());
   return shown.dump();

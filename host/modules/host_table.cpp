@@ -8,6 +8,7 @@
 
 #include "shoal/base/bytes.hpp"
 #include "shoal/detail/names.hpp"
+#include "shoal/detail/utf8.hpp"
 
 namespace shoal::modules {
 
@@ -27,18 +28,6 @@ void release(void* /*state*/, void* memory, std::uint64_t /*size*/, std::uint64_
   if (memory != nullptr) {
     ::operator delete(memory, static_cast<std::align_val_t>(alignment));
   }
-}
-
-// The first `bytes_max` bytes, without half a UTF-8 character at the end.
-std::string_view cut(std::string_view text, std::uint64_t bytes_max) {
-  if (text.size() <= bytes_max) {
-    return text;
-  }
-  std::size_t length = static_cast<std::size_t>(bytes_max);
-  while (length > 0 && (static_cast<unsigned char>(text[length]) & 0xC0U) == 0x80U) {
-    --length;
-  }
-  return text.substr(0, length);
 }
 
 }  // namespace
@@ -70,7 +59,7 @@ void HostTable::log(shoal_log_level level, std::string_view text) const {
 void HostTable::abi_log(void* state, shoal_log_level level, shoal_bytes text) {
   const auto& self = *static_cast<const HostTable*>(state);
   const shoal_log_level known = std::clamp<shoal_log_level>(level, SHOAL_LOG_DEBUG, SHOAL_LOG_ERROR);
-  self.log(known, cut(to_view(text), log_bytes_max));
+  self.log(known, detail::utf8_prefix(to_view(text), log_bytes_max));
 }
 
 shoal_status HostTable::abi_register_metric(void* state, shoal_metric_kind kind, shoal_bytes name,
@@ -105,7 +94,7 @@ shoal_status HostTable::register_metric(shoal_metric_kind kind, std::string_view
   }
   metrics_[count].kind = kind;
   metrics_[count].name = name;
-  metrics_[count].help = cut(help, help_bytes_max);
+  metrics_[count].help = detail::utf8_prefix(help, help_bytes_max);
   metric_count_.store(count + 1, std::memory_order_release);
   metric = count;
   return SHOAL_STATUS_OK;

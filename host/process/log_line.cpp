@@ -1,12 +1,11 @@
 #include "host/process/log_line.hpp"
 
-#include <algorithm>
 #include <cstdio>
 #include <ctime>
 #include <nlohmann/json.hpp>
 
 #include "host/config/secrets.hpp"
-#include "shoal/detail/utf8.hpp"
+#include "shoal/detail/printable.hpp"
 
 namespace shoal::process {
 namespace {
@@ -25,26 +24,16 @@ std::string time_text(std::chrono::system_clock::time_point time) {
   return text;
 }
 
-void append_escape(std::string& line, char byte) {
-  if (byte == '\n') {
-    line += "\\n";
-  } else if (byte == '\t') {
-    line += "\\t";
-  } else {
+std::string escaped(std::string_view unprintable) {
+  if (unprintable == "\n") return "\\n";
+  if (unprintable == "\t") return "\\t";
+  std::string text;
+  for (const char byte : unprintable) {
     char escape[8];
     std::snprintf(escape, sizeof(escape), "\\x%02x", static_cast<unsigned char>(byte));
-    line += escape;
+    text += escape;
   }
-}
-
-// The second byte of a control character above ASCII is no UTF-8 by itself, so it gets an escape, too.
-void append_escaped(std::string& line, std::string_view text) {
-  while (!text.empty()) {
-    const std::size_t plain_bytes = detail::starts_with_control(text) ? 0 : detail::utf8_sequence_bytes(text);
-    if (plain_bytes == 0) append_escape(line, text[0]);
-    line += text.substr(0, plain_bytes);
-    text.remove_prefix(std::max<std::size_t>(plain_bytes, 1));
-  }
+  return text;
 }
 
 }  // namespace
@@ -54,8 +43,7 @@ std::string text_log_line(const LogEvent& event) {
   std::string line = time_text(event.time) + " ";
   line += event.level;
   line.append(event.level.size() < level_width ? level_width - event.level.size() : 1, ' ');
-  append_escaped(line, config::mask_urls(event.text));
-  return line + "\n";
+  return line + detail::replace_unprintable(config::mask_urls(event.text), escaped) + "\n";
 }
 
 std::string json_log_line(const LogEvent& event) {

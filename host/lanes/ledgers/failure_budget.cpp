@@ -4,20 +4,13 @@
 
 #include "host/lanes/ledgers/backoff.hpp"
 #include "shoal/base/assert.hpp"
+#include "shoal/detail/utf8.hpp"
 
 namespace shoal::lanes {
 
 namespace {
 
 constexpr std::uint32_t failure_times_max = 1'000;
-
-// The longest beginning that fits and does not end within a UTF-8 character.
-std::string_view cut(std::string_view text, std::size_t bytes_max) {
-  if (text.size() <= bytes_max) return text;
-  std::size_t size = bytes_max;
-  while (size > 0 && (static_cast<unsigned char>(text[size]) & 0xC0) == 0x80) --size;
-  return text.substr(0, size);
-}
 
 }  // namespace
 
@@ -36,7 +29,8 @@ FailureBudget::Answer FailureBudget::failed(std::string_view id, std::string_vie
   if (policy_.on_failure == OnFailure::park || spent(failing)) {
     if (parked_.size() < policy_.parked_max) {
       const auto failures = std::max<std::uint32_t>(1, static_cast<std::uint32_t>(failing.failed_ms.size()));
-      parked_.emplace(id, Parked{now_ms, failures, std::string(cut(reason, parked_reason_bytes_max))});
+      parked_.emplace(
+          id, Parked{now_ms, failures, std::string(detail::utf8_prefix(reason, parked_reason_bytes_max))});
       forget(failing_.at(id));
       return {OnFailure::park, 0};
     }

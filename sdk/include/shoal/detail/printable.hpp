@@ -1,5 +1,5 @@
 #pragma once
-// Makes a module's text fit for a log, a terminal and JSON.
+// Makes a text from outside fit for a log, a terminal and JSON.
 
 #include <cstddef>
 #include <string>
@@ -9,19 +9,38 @@
 
 namespace shoal::detail {
 
+// Whether one whole UTF-8 sequence is U+0000..U+001F or U+007F..U+009F, Unicode's control characters.
+// Terminals obey them.
+inline bool is_control(std::string_view sequence) {
+  if (sequence.size() == 1) return sequence[0] < 0x20 || sequence[0] == 0x7F;
+  return sequence[0] == '\xC2' && static_cast<unsigned char>(sequence[1]) < 0xA0;
+}
+
+// `text` with `replacement(bytes)` in the place of each control character, and of each byte that is not
+// UTF-8.
+template <class Replacement>
+std::string replace_unprintable(std::string_view text, Replacement replacement) {
+  std::string shown;
+  shown.reserve(text.size());
+  while (!text.empty()) {
+    const std::size_t length = utf8_sequence_bytes(text);
+    const std::string_view bytes = text.substr(0, length == 0 ? 1 : length);
+    if (length == 0 || is_control(bytes)) {
+      shown += replacement(bytes);
+    } else {
+      shown += bytes;
+    }
+    text.remove_prefix(bytes.size());
+  }
+  return shown;
+}
+
 // The whole characters among the first `bytes_max` bytes. Line ends and tabs become spaces. Other control
 // characters, and bytes that are not UTF-8, are left out.
 inline std::string printable(std::string_view text, std::size_t bytes_max) {
-  text = text.substr(0, bytes_max);
-  std::string kept;
-  kept.reserve(text.size());
-  while (!text.empty()) {
-    const std::size_t length = utf8_sequence_bytes(text);
-    if (text[0] == '\n' || text[0] == '\t') kept += ' ';
-    if (!starts_with_control(text)) kept += text.substr(0, length);
-    text.remove_prefix(length == 0 ? 1 : length);
-  }
-  return kept;
+  return replace_unprintable(text.substr(0, bytes_max), [](std::string_view bytes) {
+    return bytes == "\n" || bytes == "\t" ? " " : "";
+  });
 }
 
 }  // namespace shoal::detail

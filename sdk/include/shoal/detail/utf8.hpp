@@ -6,6 +6,9 @@
 
 namespace shoal::detail {
 
+// False for the second to fourth byte of a sequence.
+inline bool begins_code_point(char byte) { return (static_cast<unsigned char>(byte) & 0xC0U) != 0x80U; }
+
 // The bytes of the sequence that `text` starts with, 1..4; 0 where it does not start with one.
 inline std::size_t utf8_sequence_bytes(std::string_view text) {
   if (text.empty()) return 0;
@@ -15,7 +18,7 @@ inline std::size_t utf8_sequence_bytes(std::string_view text) {
   const std::size_t length = first >= 0xF0 ? 4 : first >= 0xE0 ? 3 : 2;
   if (first < 0xC2 || first > 0xF4 || text.size() < length) return 0;
   for (std::size_t i = 1; i < length; ++i) {
-    if ((byte(i) & 0xC0) != 0x80) return 0;
+    if (begins_code_point(text[i])) return 0;
   }
   if (first == 0xE0 && byte(1) < 0xA0) return 0;  // overlong
   if (first == 0xED && byte(1) > 0x9F) return 0;  // surrogate
@@ -24,12 +27,12 @@ inline std::size_t utf8_sequence_bytes(std::string_view text) {
   return length;
 }
 
-// Whether `text` starts with U+0000..U+001F or U+007F..U+009F, Unicode's control characters. Terminals obey
-// them.
-inline bool starts_with_control(std::string_view text) {
-  const std::size_t length = utf8_sequence_bytes(text);
-  if (length == 1) return text[0] < 0x20 || text[0] == 0x7F;
-  return length == 2 && text[0] == '\xC2' && static_cast<unsigned char>(text[1]) < 0xA0;
+// The longest beginning of at most `bytes_max` bytes that does not end within a sequence.
+inline std::string_view utf8_prefix(std::string_view text, std::size_t bytes_max) {
+  if (text.size() <= bytes_max) return text;
+  std::size_t size = bytes_max;
+  while (size > 0 && !begins_code_point(text[size])) --size;
+  return text.substr(0, size);
 }
 
 inline bool is_utf8(std::string_view text) {

@@ -118,6 +118,7 @@ TEST(BodyCodec, BytesBecomeTextOrBase64) {
   EXPECT_EQ(shown("", SHOAL_CODEC_BYTES), "\"\"");
   EXPECT_EQ(shown(bytes({0xff}), SHOAL_CODEC_BYTES), "{\"base64\":\"/w==\"}");
   EXPECT_EQ(shown("a\n", SHOAL_CODEC_BYTES), "{\"base64\":\"YQo=\"}");
+  EXPECT_EQ(shown("\u009b", SHOAL_CODEC_BYTES), "{\"base64\":\"wps=\"}") << "a control character above ASCII";
 }
 
 TEST(BodyCodec, EmptyRepliesAreNull) {
