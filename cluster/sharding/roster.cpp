@@ -21,6 +21,7 @@ void Roster::follow(const MembersView& view, std::int64_t now_ms) {
   const auto is_known_as = [&](MemberState state) {
     return view.is_acknowledged && self != nullptr && self->state >= state;
   };
+  if (is_known_as(MemberState::joining)) is_join_known_ = true;
   if (is_known_as(MemberState::leaving)) is_leave_known_ = true;
   const bool learns_all = !knows_all_ && is_known_as(MemberState::up);
   if (!learns_all && view.table.view() == view_hash_ && view.would_go_on == would_go_on_) return;

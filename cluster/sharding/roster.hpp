@@ -70,6 +70,8 @@ class Roster {
   // It began to leave, or was downed, before this host was up in an acknowledged view, so it may not know
   // this host.
   bool left_during_join(Uid member) const;
+  // All reachable members that are up or leaving have seen this host join, and it knows which of them leave.
+  bool is_join_known() const { return is_join_known_; }
   // All reachable members that are up or leaving have seen this host leave, and it knows whom they had let
   // in.
   bool is_leave_known() const { return is_leave_known_; }
@@ -93,6 +95,7 @@ class Roster {
   std::vector<Uid> heirs_;
   std::uint64_t view_hash_ = 0;
   bool knows_all_ = false;
+  bool is_join_known_ = false;
   bool is_leave_known_ = false;
   bool would_go_on_ = true;
   bool is_healing_ = false;

@@ -302,6 +302,8 @@ std::vector<std::string> Sharding::troubles(std::int64_t now_ms) const {
     found.push_back("coordinator " + roster_.name_of(election_.holder()) +
                     " has no table yet: it waits until every member has reported or is gone");
   }
+  if (!roster_.is_join_known())
+    found.emplace_back("not all members have seen this host join, so its messages to other hosts wait");
   if (has_broken_journal_) {
     found.emplace_back(
         "this host cannot write its journal, so others take its durable shards if they can: see to its disk, "

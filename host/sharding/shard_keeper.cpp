@@ -134,6 +134,7 @@ void ShardKeeper::tell_homes() {
   if (!std::exchange(owes_homes_, false)) return;
   auto homes = std::make_shared<lanes::Homes>();
   homes->version = version.number;
+  homes->is_join_known = sharding_.roster().is_join_known();
   homes->is_leaving = parts_until_ms_.has_value();
   homes->is_leave_known = sharding_.roster().is_leave_known();
   homes->goes_on = sharding_.roster().would_go_on();

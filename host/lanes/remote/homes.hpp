@@ -50,6 +50,7 @@ struct Homes {
   std::vector<Member> members;  // all others that are not removed
   bool goes_on = true;          // false: this host's side of a split would not, so no home is replaced
   std::uint64_t version = 0;    // the number of the table's version
+  bool is_join_known = true;    // false: members may not know this host, so no route to them begins
   bool is_leaving = false;      // this host has given all its shards away: its lanes say farewell
   bool is_leave_known = false;  // the members have acknowledged a view in which this host leaves
 };

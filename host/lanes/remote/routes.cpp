@@ -64,15 +64,19 @@ std::optional<HostIndex> Routes::owner(const ShardKey& key) const {
   return home == nullptr ? std::nullopt : members_.number_of(home->host);
 }
 
+bool Routes::may_begin_route(HostIndex host) const {
+  return host == this_host || (homes_->is_join_known && !retired_.contains(host));
+}
+
 bool Routes::is_homeless(const ShardKey& key) const {
   const std::optional<HostIndex> host = owner(key);
-  return !host || home_of(key)->is_overdue || retired_.contains(*host);
+  return !host || home_of(key)->is_overdue || !may_begin_route(*host);
 }
 
 // The direct route that the table allows.
 std::optional<Routes::Route> Routes::wanted(const ShardKey& key) const {
   const std::optional<HostIndex> host = owner(key);
-  if (!host || !home_of(key)->is_settled || retired_.contains(*host)) return std::nullopt;
+  if (!host || !home_of(key)->is_settled || !may_begin_route(*host)) return std::nullopt;
   return Route{*host, true, false, stamp_of(home_of(key)->decision)};
 }
 
@@ -289,6 +293,9 @@ std::string Routes::why(const ShardKey& key) const {
   const auto move = moves_.find(key);
   if (move != moves_.end() && move->second.step == Move::Step::paused)
     return "the home of " + shard + " still opens it: " + detail;
+  if (*host != this_host && !homes_->is_join_known)
+    return "not all members have seen this host join, so messages for " + shard +
+           " wait: see 'shoal cluster members'";
   if (move != moves_.end() && retired_.contains(*host))
     return "the home of " + shard + " leaves the cluster, and this host waits for the next one: " + detail;
   return !home->is_settled || move != moves_.end() ? shard + " is moving: " + detail : "";

@@ -140,6 +140,7 @@ class Routes {
 
   const ShardHome* home_of(const ShardKey& key) const;
   bool stays(const ShardKey& key, const Route& route) const;
+  bool may_begin_route(HostIndex host) const;
   bool is_homeless(const ShardKey& key) const;
   std::optional<Route> wanted(const ShardKey& key) const;
   Type& type_of(TypeNumber type);

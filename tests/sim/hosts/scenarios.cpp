@@ -13,7 +13,7 @@ Outcome run(const Scenario& scenario, std::uint64_t seed, HostsBug bug, std::ost
   if (!scenario.has_journal) plan.log = LogKind::none;
   if (scenario.nodes == 0 && seed % 5 == 0) plan.link_bytes_max = 300;
   if (scenario.nodes != 0)
-    plan.lanes = {1, 2, 2 + seed / 2 % 2, 2};  // so that each host gets a shard of each type
+    plan.lanes = {1, 2, 2 + seed / 2 % 2, 2, 1};  // so that each host gets a shard of each type
   plan.bug = bug;
   plan.trace = trace;
   HostsWorld hosts(plan);

@@ -44,6 +44,14 @@ bool let_leave(std::size_t node, HostsWorld& hosts, Clients& clients) {
   return clients.wait_until(30'000, [&] { return hosts.disorder_of_shards(); });
 }
 
+// The others leave again: a cluster begins only when all its seeds have answered.
+bool begin_with_two(HostsWorld& hosts, Clients& clients) {
+  bool is_quiet = begin_with(hosts.plan().nodes, hosts, clients);
+  for (std::size_t node = 2; is_quiet && node < hosts.plan().nodes; ++node)
+    is_quiet = let_leave(node, hosts, clients);
+  return is_quiet;
+}
+
 void delay_all_ways(HostsWorld& hosts, std::uint64_t bound_ms) {
   for (std::size_t from = 0; from < hosts.plan().nodes; ++from) {
     for (std::size_t to = 0; to < hosts.plan().nodes; ++to)
@@ -303,25 +311,23 @@ void last_host_leaves_while_one_joins(HostsWorld& hosts, Clients& clients) {
   clients.check_in_quiet();
 }
 
-// The host that leaves has not heard that it has got a shard, and the coordinator cannot take that back yet.
-// Another host joins at about that moment, and its first table names the one that leaves.
-void joiner_sends_to_a_host_that_leaves(HostsWorld& hosts, Clients& clients) {
-  if (!begin_with(4, hosts, clients) || !let_leave(2, hosts, clients) || !let_leave(3, hosts, clients))
-    return;
-  const std::size_t coordinator = hosts.coordinator(0).value_or(0);
-  hosts.world().start(2);
+// Host 2 has just joined. It is about to get a shard, does not hear of that, and leaves. The coordinator
+// cannot take the shard back yet.
+bool leave_with_an_unknown_shard(std::size_t coordinator, HostsWorld& hosts, Clients& clients) {
   if (!clients.wait_until(30'000, [&] { return hosts.home_of("script/a0", 2) ? "" : "no table comes"; }))
-    return;
+    return false;
   hosts.world().slow(coordinator, 2, 2'000);
   if (!clients.wait_until(30'000, [&] { return is_any_home(hosts, 2, coordinator) ? "" : "no shard moves"; }))
-    return;
+    return false;
   hosts.run_for(200);
   hosts.host(coordinator)->stall(Host::Part::coordinator_log, 1'500);
-  hosts.delay_way(2, 3, 1'000);
-  const std::int64_t news_ms = hosts.plan().seed % 2 == 0 ? 0 : 600;
-  for (const std::size_t to : {0UL, 1UL, 3UL}) hosts.world().slow(2, to, news_ms);
   hosts.leave(2);
-  hosts.run_for(draw_ms(hosts, 300));
+  return true;
+}
+
+// Host 3 joins, and its first table names host 2.
+void join_and_tell_all_shards(HostsWorld& hosts, Clients& clients) {
+  hosts.delay_way(2, 3, 1'000);
   hosts.world().start(3);
   for (std::uint32_t shard = 0; shard < shard_count; ++shard)
     clients.tell(3, "script/a" + std::to_string(shard), {});
@@ -329,6 +335,38 @@ void joiner_sends_to_a_host_that_leaves(HostsWorld& hosts, Clients& clients) {
   hosts.heal();
   clients.ask(3, "script/a0", {});
   clients.check_in_quiet();
+}
+
+void joiner_sends_to_a_host_that_leaves(HostsWorld& hosts, Clients& clients) {
+  if (!begin_with_two(hosts, clients)) return;
+  hosts.world().start(2);
+  if (!leave_with_an_unknown_shard(hosts.coordinator(0).value_or(0), hosts, clients)) return;
+  const std::int64_t news_ms = hosts.plan().seed % 2 == 0 ? 0 : 600;
+  for (const std::size_t to : {0UL, 1UL, 3UL}) hosts.world().slow(2, to, news_ms);
+  hosts.run_for(draw_ms(hosts, 300));
+  join_and_tell_all_shards(hosts, clients);
+}
+
+// Host 4 is exiting and hears nothing more. It lets the joiner in, and tells it that host 2 is up.
+void joiner_has_a_seed_that_missed_a_leave(HostsWorld& hosts, Clients& clients) {
+  if (!begin_with_two(hosts, clients)) return;
+  World& world = hosts.world();
+  const auto seed_sees = [&](std::size_t node, cluster::MemberState state) {
+    const cluster::Member* member = world.membership(4).table().find(world.membership(node).self().uid);
+    return member != nullptr && member->state == state;
+  };
+  world.start(2);
+  world.start(4);
+  const auto are_up = [&] { return seed_sees(2, cluster::MemberState::up) ? "" : "a host does not join"; };
+  if (!clients.wait_until(30'000, are_up)) return;
+  hosts.leave(4);
+  for (int i = 0; i < 2'000 && !seed_sees(4, cluster::MemberState::exiting); ++i) hosts.run_for(5);
+  for (const std::size_t from : {0UL, 1UL, 2UL}) world.cut(from, 4);
+  const std::size_t coordinator = hosts.coordinator(0).value_or(0);
+  if (!leave_with_an_unknown_shard(coordinator, hosts, clients)) return;
+  for (const std::size_t to : {0UL, 1UL, 2UL}) world.slow(3, to, 20);  // so that host 4 answers first
+  hosts.run_for(draw_ms(hosts, 1'000));
+  join_and_tell_all_shards(hosts, clients);
 }
 
 // A turn counts while its lane stands still. The next home sends its emit and a later tell; then the former
@@ -445,6 +483,7 @@ const std::vector<Scenario>& stories() {
       {"given_back_without_a_commit", given_back_without_a_commit, 4, 3},
       {"last_host_leaves_while_one_joins", last_host_leaves_while_one_joins, 2, 3},
       {"joiner_sends_to_a_host_that_leaves", joiner_sends_to_a_host_that_leaves, 12, 4},
+      {"joiner_has_a_seed_that_missed_a_leave", joiner_has_a_seed_that_missed_a_leave, 12, 5},
       {"forced_owner_sends_late", forced_owner_sends_late, 2, 3},
       {"home_ends_after_its_echo_was_given_up", home_ends_after_its_echo_was_given_up, 2, 3},
       {"forwarded_to_a_host_that_has_left", forwarded_to_a_host_that_has_left, 2, 3},

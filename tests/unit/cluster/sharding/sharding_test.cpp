@@ -55,6 +55,17 @@ TEST_F(ShardingTest, AMemberThatNeverReportsDelaysTheFirstHomesByASecond) {
   EXPECT_THAT(host_.troubles(now_ms_), testing::IsEmpty());
 }
 
+TEST_F(ShardingTest, AHostSaysSoUntilAViewWithItIsAcknowledged) {
+  Sharding joiner(Uid{3}, {});
+  members_.set(3, cluster::MemberState::joining);
+  MembersView view = members_.view();
+  for (const auto& [is_acknowledged, says_so] : {std::pair(false, true), {true, false}, {false, false}}) {
+    view.is_acknowledged = is_acknowledged;
+    joiner.follow(view, 0);
+    EXPECT_EQ(testing::Value(joiner.troubles(0), Contains(HasSubstr("seen this host join"))), says_so);
+  }
+}
+
 TEST_F(ShardingTest, AHostThatHoldsItsReportsGetsTheTableAndNoShard) {
   host_.hold_reports();
   run_until(5'000);

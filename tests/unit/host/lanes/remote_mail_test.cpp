@@ -86,6 +86,7 @@ class ThreeHosts : public testing::Test {
     auto homes = std::make_shared<Homes>();
     homes->types[hosts_[index].type->number] = table_;
     homes->goes_on = goes_on_;
+    homes->is_join_known = is_join_known_;
     for (std::uint32_t other = 0; other < hosts_.size(); ++other) {
       if (other == index || !hosts_[other].is_member) continue;
       homes->members.push_back({other + 1, "host-" + std::to_string(other), hosts_[other].is_reachable,
@@ -179,6 +180,7 @@ class ThreeHosts : public testing::Test {
   std::vector<ShardHome> table_;
   std::uint64_t decision_ = 0;
   bool goes_on_ = true;
+  bool is_join_known_ = true;
 };
 
 TEST_F(ThreeHosts, AnyHostAsksAnyEntityAndAForwardedAskIsAnsweredByItsToken) {
@@ -425,6 +427,17 @@ TEST_F(ThreeHosts, MessagesForAHostThatLeftDuringTheJoinWaitAndTakeNoRoomFromOth
   table_[2] = {2, ++decision_, true, ""};
   publish();
   expect_room_beside_a_full_shard("the home of shard 2 leaves the cluster");
+}
+
+TEST_F(ThreeHosts, MessagesForOtherHostsWaitUntilTheJoinIsKnown) {
+  is_join_known_ = false;
+  table_[2] = {3, ++decision_, true, ""};
+  publish();
+  EXPECT_EQ(ask(0, "a0", "reply here").get(), "here");
+  const std::string large = "note " + std::string(1'000'000, 'x');
+  for (int i = 0; i < 16; ++i) tell(0, "a2", large);
+  EXPECT_THAT(ask(0, "a2", large).get(), testing::HasSubstr("not all members have seen this host join"));
+  EXPECT_EQ(counted(0, &RemoteCounters::sent), 0U);
 }
 
 TEST_F(ThreeHosts, AShardWhoseFormerHomeIsOverdueTakesNoRoomFromOneThatMoves) {
