@@ -116,6 +116,13 @@ class Unhurried(Client):
             super().refused(name, status, text)
 
 
+def has_false_fatal_error(host):
+    """librdkafka before 2.3 may raise one when a broker comes back (librdkafka#4438). The journal then makes
+    a new producer, and the turns that were under way are in doubt."""
+    log = host.log(100_000)
+    return "sequence desynchronization" in log or "rewound sequence number" in log
+
+
 class UnderAsks(OnBroker):
     """Brokers fail under asks, while the host waits for them."""
 
@@ -145,7 +152,10 @@ class UnderAsks(OnBroker):
             client.ended.set()
         for client in clients:
             client.join()
-            self.assertEqual([], client.wrong[:3], host.log())
+        wrong = [one for client in clients for one in client.wrong]
+        if has_false_fatal_error(host):
+            wrong = [one for one in wrong if "the shard lost its log before the turn counted" not in one]
+        self.assertEqual([], wrong[:3], host.log())
         self.check(host, tallies)
         host.kill()
         self.check(host.start_ready(), tallies)
