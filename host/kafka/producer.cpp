@@ -152,10 +152,18 @@ std::shared_ptr<const RecordCopy> record_of(const rd_kafka_message_t& message) {
       bytes_of(message.key, message.key_len), bytes_of(message.payload, message.len), headers, timestamp_ms));
 }
 
+// librdkafka before 2.3 counts a request as written when its connection breaks. If the broker refuses the
+// retry, the request behind it raises a fatal error (librdkafka#4438). Idempotence allows five at most.
+const char* requests_in_flight_max() {
+  constexpr int version_2_3 = 0x020300ff;
+  return rd_kafka_version() < version_2_3 ? "1" : "5";
+}
+
 std::vector<Setting> producer_defaults(const Producer::Options& options) {
   return {
       {"client.id", options.client_id},
       {"linger.ms", "5"},
+      {"max.in.flight.requests.per.connection", requests_in_flight_max()},
       {"message.max.bytes", std::to_string(record_bytes_max)},
       {"queue.buffering.max.messages", std::to_string(options.queue_records_max)},
       {"queue.buffering.max.kbytes", std::to_string(options.queue_kbytes_max)},

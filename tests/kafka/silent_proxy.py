@@ -33,6 +33,8 @@ class SilentProxy:
         self.target = target
         self.naming = b""
         self.held = frozenset()
+        self.crashes = 0
+        self.unknown = b""  # the topic of the next write that is refused
         self.seen = threading.Event()  # a request was held since `hold`
         self.open = threading.Event()
         self.open.set()
@@ -49,6 +51,13 @@ class SilentProxy:
     def let_go(self):
         self.held = frozenset()
         self.open.set()
+
+    def crash(self, topic):
+        """Acts as a broker that crashes and comes back. The held requests are lost with their connections.
+        The next write to `topic` is refused, as by a broker that has not opened the partition yet."""
+        self.crashes += 1
+        self.unknown = topic.encode()
+        self.let_go()
 
     def close(self):
         self.let_go()
@@ -92,9 +101,16 @@ class SilentProxy:
         with client.makefile("rb") as stream:
             while len(size := stream.read(4)) == 4:
                 body = stream.read(struct.unpack(">i", size)[0])
-                if struct.unpack(">h", body[:2])[0] in self.held and self.naming in body:
+                (kind,) = struct.unpack(">h", body[:2])
+                if kind in self.held and self.naming in body:
+                    crashes = self.crashes
                     self.seen.set()
                     self.open.wait()
+                    if self.crashes != crashes:
+                        return
+                if kind == Request.PRODUCE and self.unknown and self.unknown in body:
+                    body = body.replace(self.unknown, self.unknown.swapcase(), 1)
+                    self.unknown = b""
                 server.sendall(size + body)
 
     @staticmethod

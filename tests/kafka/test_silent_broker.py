@@ -100,6 +100,23 @@ class SilentBroker(HostCase):
             (Request.LIST_OFFSETS, ("topic opened", no_answer), {**alone, "offsets": "none"}),
         )
 
+    def test_outputs_go_on_in_order_after_a_crash_that_lost_a_write(self):
+        """The write is refused when it is sent again. With another one behind it, librdkafka before 2.3
+        raised a fatal error (librdkafka#4438)."""
+        out = "crash.out"
+        topics.create(self.bootstrap, {"crash": 1, out: 1})
+        host = self.make_host("crash", self.proxy.address, out=out, kafka_client={"batch.num.messages": "1"})
+        host.start_ready()
+        self.produce("crash", records(1))  # the broker checks the sequence from the second write on
+        host.wait_finished(1)
+        self.proxy.hold(Request.PRODUCE, naming=out)
+        self.produce("crash", records(9, first=1))
+        host.wait(self.proxy.seen.is_set, "the write has come")
+        self.proxy.crash(out)
+        host.wait_finished(10)
+        self.assertFalse(self.proxy.unknown, "a write was refused")
+        self.assertEqual([*range(10)], [int(r.value.split()[1]) for r in topics.read(self.bootstrap, out)])
+
     def test_each_request_while_records_flow(self):
         """A request that is held holds its connection only: the others go on."""
 

@@ -122,6 +122,7 @@ TEST_F(ProducerTest, LosesNoRecordOfARefusedBatchWhenTheNextOneIsTaken) {
   cluster.make_topic("out", 1);
   config::Kafka kafka = cluster.config();
   kafka.client["batch.num.messages"] = "1";
+  kafka.client["max.in.flight"] = "5";
   auto producer = make(kafka);
   const SinkTopic sink = producer->resolve("out").value();
   cluster.fail_requests(api_produce, error_not_leader, 1);
