@@ -18,6 +18,22 @@ std::unique_ptr<Parcel> exchange_for_new(std::unique_ptr<Parcel>& parcel) {
 
 }  // namespace
 
+void PostOffice::Destination::begin_parcel(std::size_t bytes_expected) {
+  earlier.push_back(std::make_unique<Parcel>(std::exchange(*messages, Parcel(bytes_expected))));
+}
+
+bool PostOffice::Destination::put_into(Inbox& inbox) {
+  const std::size_t bytes = messages->bytes();
+  if (!inbox.put(earlier.empty() ? messages : earlier.front())) return false;
+  if (!earlier.empty()) {
+    for (std::size_t i = 1; i < earlier.size(); ++i) inbox.put_always(std::move(earlier[i]));
+    inbox.put_always(std::move(messages));
+    earlier.clear();
+  }
+  messages = std::make_unique<Parcel>(bytes);
+  return true;
+}
+
 PostOffice::PostOffice(Options options)
     : options_(std::move(options)),
       destinations_(options_.inboxes.size()),
@@ -56,7 +72,9 @@ Parcel& PostOffice::parcel_for(const Envelope& envelope, std::uint32_t lane) {
 std::size_t PostOffice::waiting_bytes() const {
   std::size_t bytes = 0;
   for (const Destination& destination : destinations_) {
-    if (destination.blocked_since_ns != 0) bytes += destination.messages->bytes();
+    if (destination.blocked_since_ns == 0) continue;
+    for (const auto& parcel : destination.earlier) bytes += parcel->bytes();
+    bytes += destination.messages->bytes();
   }
   return bytes;
 }
@@ -70,7 +88,11 @@ std::size_t PostOffice::waiting_bytes() const {
   if (envelope.is_message()) {
     const bool waits = destinations_[lane].blocked_since_ns != 0;
     has_room = (waits ? waiting : parcel.bytes()) + envelope.size() <= mail_bytes_max;
-    if (waits && has_room) waiting += envelope.size();
+    if (waits && has_room) {
+      waiting += envelope.size();
+      if (parcel.bytes() + envelope.size() > inbox_bytes_max)
+        destinations_[lane].begin_parcel(inbox_bytes_max);
+    }
   }
   if (!has_room && refused_.empty()) refused_.emplace_back();
   (has_room ? parcel.envelopes : refused_.back()).add(envelope);
@@ -98,9 +120,7 @@ void PostOffice::hand_over(std::uint32_t lane) {
     inbox.put_always(exchange_for_new(destination.replies));
   }
   if (destination.messages->empty()) return;
-  const std::size_t bytes = destination.messages->bytes();
-  if (inbox.put(destination.messages)) {
-    destination.messages = std::make_unique<Parcel>(bytes);
+  if (destination.put_into(inbox)) {
     if (std::exchange(destination.blocked_since_ns, 0) != 0) --blocked_;
     return;
   }
@@ -110,12 +130,15 @@ void PostOffice::hand_over(std::uint32_t lane) {
     ++blocked_;
   }
   if (now_ns - destination.blocked_since_ns < options_.hold.count()) return;
-  refused_.push_back(std::exchange(destination.messages->envelopes, {}));
+  destination.begin_parcel(0);
   // A marker is never refused. The messages before it are, so it overtakes none.
   auto markers = std::make_unique<Parcel>();
-  refused_.back().for_each([&markers](const Envelope& envelope) {
-    if (!envelope.is_message()) markers->envelopes.add(envelope);
-  });
+  for (const auto& parcel : std::exchange(destination.earlier, {})) {
+    parcel->envelopes.for_each([&markers](const Envelope& envelope) {
+      if (!envelope.is_message()) markers->envelopes.add(envelope);
+    });
+    refused_.push_back(std::move(parcel->envelopes));
+  }
   if (!markers->empty()) inbox.put_always(std::move(markers));
   destination.blocked_since_ns = 0;
   --blocked_;

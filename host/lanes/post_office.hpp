@@ -8,7 +8,8 @@
 // so that the order of one sender is kept; meanwhile `blocked` holds the lane. After `hold` the waiting
 // messages are refused, which breaks a cycle of lanes that wait for one another. What waits for all lanes is
 // bounded by `mail_bytes_max`, and so is what this lane has sent to itself; beyond that a message is refused
-// at once.
+// at once. Messages that wait fill parcels of an inbox's size, which leave together. Their lane so frees each
+// parcel when it has run, and has no room for more until it has come to the last ones.
 
 #include <chrono>
 #include <cstdint>
@@ -67,9 +68,15 @@ class PostOffice {
 
  private:
   struct Destination {
+    std::vector<std::unique_ptr<Parcel>> earlier;  // full parcels that wait before `messages`
     std::unique_ptr<Parcel> messages;
     std::unique_ptr<Parcel> replies;
     std::int64_t blocked_since_ns = 0;  // 0: it is not
+
+    // Moves `messages` to `earlier`, and begins another parcel in the same object.
+    void begin_parcel(std::size_t bytes_expected);
+    // Gives the inbox all messages, or none if it has no room for the first parcel.
+    bool put_into(Inbox& inbox);
   };
 
   std::size_t waiting_bytes() const;

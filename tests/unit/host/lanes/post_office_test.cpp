@@ -102,6 +102,30 @@ TEST_F(PostOfficeTest, WhatWaitsForALaneWithoutRoomIsBounded) {
   EXPECT_FALSE(office_->blocked());
 }
 
+TEST_F(PostOfficeTest, WhatHasWaitedComesInOrderAndInParcelsOfAnInboxsSize) {
+  fill_inbox(1, 1);
+  std::int64_t sent = 0;
+  while (!office_->full()) {
+    EnvelopeParts parts = to(1, EnvelopeKind::ask);
+    parts.deadline_ns = ++sent;
+    ASSERT_TRUE(mail_.add(parts));
+    ASSERT_EQ(deliver(2), 0U);
+  }
+  while (inboxes_[1].take_parcel()) {
+  }
+  EXPECT_EQ(deliver(3), 0U);
+  EXPECT_FALSE(office_->blocked());
+  std::int64_t taken = 0;
+  while (const auto parcel = inboxes_[1].take_parcel()) {
+    EXPECT_LE(parcel->bytes(), inbox_bytes_max);
+    parcel->envelopes.for_each([&taken](const Envelope& envelope) {
+      if (envelope.kind() != EnvelopeKind::ask) return;
+      EXPECT_EQ(envelope.deadline_ns(), ++taken);
+    });
+  }
+  EXPECT_EQ(taken, sent);
+}
+
 TEST_F(PostOfficeTest, WhatWaitsForSeveralLanesIsBoundedTogether) {
   fill_inbox(1, 1);
   while (inboxes_[2].bytes() + 2 * messages_at_once * size() <= inbox_bytes_max) {
