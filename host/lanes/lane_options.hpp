@@ -12,6 +12,7 @@
 
 #include "host/config/config.hpp"
 #include "host/kafka/record_sender.hpp"
+#include "host/lanes/messages/dead_letter_routes.hpp"
 #include "host/lanes/messages/hosts.hpp"
 #include "host/lanes/source_reader.hpp"
 #include "host/lanes/telemetry/dead_letter_log.hpp"
@@ -65,6 +66,9 @@ struct LaneOptions {
   std::chrono::nanoseconds replay_slice{500'000};  // of a round, for the records that logs have read
   LaneClock clock;
   TellTimes tell_times;
+  DeadLetterRoutes dead_letter_routes;
+  // Reliable tells that make no progress for this long are reported in `LaneCounters::stalled_tells`.
+  std::chrono::milliseconds progress_warning{30'000};
 
   // In a cluster.
   std::shared_ptr<Hosts> hosts;                        // null: the host runs alone

@@ -18,7 +18,7 @@ struct Message {
   MessageNumber message;
   std::optional<std::string> body;  // in the message's codec; none: null
   std::string traceparent;
-  std::string request_id;  // at most 64 bytes: the receiver runs one id once
+  std::string request_id;  // an idempotency key of at most 255 bytes; empty: none
   bool only_if_active = false;
   Receipt receipt = Receipt::none;                 // of a tell: `on_reply` is told of it
   std::chrono::steady_clock::time_point deadline;  // of an ask: dropped when it has passed

@@ -30,6 +30,7 @@ enum class TakesNone : std::uint8_t {
   journal,     // its shard waits for its log
   unfinished,  // as many have not finished as may be in flight
   retained,    // its entities keep as many bytes of them as they may
+  receivers,   // back-pressure: too many tells or asks of its shard are outstanding
 };
 
 // Whether this host reads a partition. A host without a cluster reads all.
@@ -133,9 +134,10 @@ struct LaneCounters {
   std::atomic<std::uint64_t> store_stuck{0};  // 1: the state store cannot be written
   ShownText refused;                          // what durable shards cannot send, and the next step
   ShownText retained_letters;                 // dead letters of other shards that Kafka refuses; likewise
-  LatencyWindow record_latency;               // of a record: batch taken to outputs released
-  LatencyHistogram record_latency_total;      // the same since the start
-  std::atomic<std::uint64_t> messages{0};     // tells and asks run
+  ShownText stalled_tells;       // names a shard that has not acknowledged reliable tells for too long
+  LatencyWindow record_latency;  // of a record: batch taken to outputs released
+  LatencyHistogram record_latency_total;               // the same since the start
+  std::atomic<std::uint64_t> messages{0};              // tells and asks run
   std::atomic<std::uint64_t> message_dead_letters{0};  // tells and asks refused or failed
   std::atomic<std::uint64_t> tells_resent{0};          // reliable ones that were sent before
   std::atomic<std::uint64_t> tells_repeated{0};  // that came again, or before their turn, and did not run

@@ -25,7 +25,7 @@ struct Token {
 static_assert(sizeof(Token) <= SHOAL_REPLY_TOKEN_BYTES_MAX && std::is_trivially_copyable_v<Token>);
 
 shoal_status check(const shoal_reply* reply) {
-  if (reply->size != sizeof(shoal_reply) || reply->status > SHOAL_STATUS_OUT_OF_MEMORY ||
+  if (reply->size != sizeof(shoal_reply) || reply->status > SHOAL_STATUS_KEY_REUSED ||
       reply->codec > SHOAL_CODEC_MSGPACK) {
     return SHOAL_STATUS_INVALID_ARGUMENT;
   }

@@ -25,6 +25,12 @@ enum class Status : shoal_status {
   deadline = SHOAL_STATUS_DEADLINE,
   not_active = SHOAL_STATUS_NOT_ACTIVE,
   out_of_memory = SHOAL_STATUS_OUT_OF_MEMORY,
+  in_doubt = SHOAL_STATUS_IN_DOUBT,
+  unavailable = SHOAL_STATUS_UNAVAILABLE,
+  no_reply = SHOAL_STATUS_NO_REPLY,
+  reply_not_kept = SHOAL_STATUS_REPLY_NOT_KEPT,
+  in_progress = SHOAL_STATUS_IN_PROGRESS,
+  key_reused = SHOAL_STATUS_KEY_REUSED,
 };
 
 constexpr std::string_view to_string(Status status) {
@@ -55,6 +61,18 @@ constexpr std::string_view to_string(Status status) {
       return "the entity is not active";
     case Status::out_of_memory:
       return "out of memory";
+    case Status::in_doubt:
+      return "in doubt";
+    case Status::unavailable:
+      return "unavailable";
+    case Status::no_reply:
+      return "no reply";
+    case Status::reply_not_kept:
+      return "the reply was not kept";
+    case Status::in_progress:
+      return "in progress";
+    case Status::key_reused:
+      return "the key was reused";
   }
   return "unknown status";
 }

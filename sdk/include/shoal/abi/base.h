@@ -27,7 +27,14 @@ enum {
   SHOAL_STATUS_OVERLOADED = 9,       /* refused for want of room */
   SHOAL_STATUS_DEADLINE = 10,        /* the deadline passed first */
   SHOAL_STATUS_NOT_ACTIVE = 11,      /* an only-if-active message found no active entity */
-  SHOAL_STATUS_OUT_OF_MEMORY = 12    /* an allocation failed */
+  SHOAL_STATUS_OUT_OF_MEMORY = 12,   /* an allocation failed */
+  /* The following statuses end an ask. */
+  SHOAL_STATUS_IN_DOUBT = 13,       /* the message may have run, or may still run */
+  SHOAL_STATUS_UNAVAILABLE = 14,    /* the message has not run, because its shard is not open */
+  SHOAL_STATUS_NO_REPLY = 15,       /* the turn has succeeded without a reply */
+  SHOAL_STATUS_REPLY_NOT_KEPT = 16, /* an earlier request with this id has run; its reply was above 4 KiB */
+  SHOAL_STATUS_IN_PROGRESS = 17,    /* an earlier request with this id has not been answered yet */
+  SHOAL_STATUS_KEY_REUSED = 18      /* the idempotency key was first used with another message or body */
 };
 
 /* Borrowed bytes. `data == NULL` is null (absent), which differs from empty (`data != NULL`, `size == 0`). */

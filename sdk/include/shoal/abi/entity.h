@@ -140,14 +140,16 @@ typedef struct shoal_effects {
                            const shoal_reply* reply);
   /* Sends a record to a sink. NOT_FOUND for an unknown sink; TOO_LARGE where the sink could never take it. */
   shoal_status (*emit)(const struct shoal_turn* turn, const shoal_emit* emit);
-  /* Sends a message and waits for nothing. From one durable entity to another it has its effect once and
-   * comes in order, also where hosts are killed in between, unless its flags say otherwise; then it has at
-   * most 512 KiB (TOO_LARGE), and OVERLOADED says that too many wait for that shard. Any other comes at most
-   * once. */
+  /* Sends a message and waits for nothing. A tell to a durable type is reliable, unless it is only for an
+   * active entity: from a durable entity it takes effect exactly once and in order, and from the turn of a
+   * record at least once. It has at most 512 KiB (TOO_LARGE). Any other tell arrives at most once. */
   shoal_status (*tell)(const struct shoal_turn* turn, const shoal_message* message);
+  /* Every ask ends in exactly one `on_reply`, which starts the entity if it is not active. The ask of a
+   * durable entity is part of its turn's log record, and survives a crash or a move. */
   shoal_status (*ask)(const struct shoal_turn* turn, const shoal_message* message,
                       const shoal_continuation* continuation);
-  /* Hands the message of this turn on to another entity, with its reply address. */
+  /* Hands the message of this turn on to another entity, with its reply address. It keeps its request id
+   * unless `message` has one. */
   shoal_status (*forward)(const struct shoal_turn* turn, const shoal_message* message);
   /* The message of this turn is refused; its record becomes a dead letter with this reason. The turn is no
    * failure. */

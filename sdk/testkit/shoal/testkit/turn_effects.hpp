@@ -67,7 +67,7 @@ struct TurnEffects {
 
   static shoal_status checked(const shoal_turn* turn, const shoal_reply* reply) {
     if (!sized(turn, reply, "shoal_reply")) return SHOAL_STATUS_INVALID_ARGUMENT;
-    if (reply->status > SHOAL_STATUS_OUT_OF_MEMORY || reply->codec > SHOAL_CODEC_MSGPACK) {
+    if (reply->status > SHOAL_STATUS_KEY_REUSED || reply->codec > SHOAL_CODEC_MSGPACK) {
       return SHOAL_STATUS_INVALID_ARGUMENT;
     }
     return reply->body.size > body_bytes_max ? SHOAL_STATUS_TOO_LARGE : SHOAL_STATUS_OK;

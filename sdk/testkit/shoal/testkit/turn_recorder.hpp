@@ -94,7 +94,7 @@ class TurnRecorder {
     ended_ = true;
     loans_.clear();
     abi_.record = nullptr;
-    require(status <= SHOAL_STATUS_OUT_OF_MEMORY,
+    require(status <= SHOAL_STATUS_KEY_REUSED,
             "the module returned the unknown status " + std::to_string(status));
     turn.status = Status{status};
   }
