@@ -4,6 +4,7 @@
 #include <new>
 
 #include "host/modules/handshake.hpp"
+#include "host/modules/logged_error.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::modules {
@@ -59,6 +60,7 @@ shoal_status Behaviour::save(const void* slot, std::size_t bytes_max,
 
 shoal_status Behaviour::load(void* slot, std::uint32_t version, shoal_bytes state) const {
   if (version > table_.state_version) return SHOAL_STATUS_UNSUPPORTED;
+  clear_logged_error();
   const shoal_reader reader{sizeof(shoal_reader), 0, &state, state.size, &take};
   return load(slot, version, reader);
 }

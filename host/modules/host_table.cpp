@@ -6,6 +6,7 @@
 #include <new>
 #include <utility>
 
+#include "host/modules/logged_error.hpp"
 #include "shoal/base/bytes.hpp"
 #include "shoal/detail/names.hpp"
 #include "shoal/detail/utf8.hpp"
@@ -59,6 +60,7 @@ void HostTable::log(shoal_log_level level, std::string_view text) const {
 void HostTable::abi_log(void* state, shoal_log_level level, shoal_bytes text) {
   const auto& self = *static_cast<const HostTable*>(state);
   const shoal_log_level known = std::clamp<shoal_log_level>(level, SHOAL_LOG_DEBUG, SHOAL_LOG_ERROR);
+  if (known == SHOAL_LOG_ERROR) set_logged_error(to_view(text));
   self.log(known, detail::utf8_prefix(to_view(text), log_bytes_max));
 }
 

@@ -6,6 +6,7 @@
 #include <utility>
 #include <variant>
 
+#include "host/modules/logged_error.hpp"
 #include "journal/record_codec.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
@@ -19,7 +20,7 @@ std::string why_not_applied(const modules::EntityType& type, const journal::Even
                             std::uint64_t revision) {
   const modules::EventTable::Identity identity{event.number, event.version};
   const std::string which = type.events.name(identity) + " (revision " + std::to_string(revision) + ") ";
-  if (type.events.find(identity)) return which + "could not be applied";
+  if (type.events.find(identity)) return modules::with_logged_error(which + "could not be applied");
   const auto newest = type.events.newest_version(event.number);
   return which + "is unknown to module " + type.module_id + " " + type.module_version +
          (newest ? ", which has version " + std::to_string(*newest) : "");
@@ -111,6 +112,7 @@ void Recovery::replay_events(Turn& turn, const journal::TurnRecord& record) {
     const auto index = type.events.find({event.number, event.version});
     shoal_status status = SHOAL_STATUS_NOT_FOUND;
     if (index) {
+      modules::clear_logged_error();
       status = type.behaviour.apply(entities_.slot(*entity), *index, event.version, to_bytes(event.bytes));
     }
     if (status != SHOAL_STATUS_OK) [[unlikely]] {

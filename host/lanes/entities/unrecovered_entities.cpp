@@ -5,12 +5,13 @@
 #include <utility>
 
 #include "host/lanes/messages/lane_clock.hpp"
+#include "host/modules/logged_error.hpp"
 
 namespace shoal::lanes {
 
 std::string why_not_loaded(const modules::EntityType& type, std::uint32_t version) {
   const std::uint32_t newest = type.behaviour.state_version();
-  if (version <= newest) return "its state could not be read";
+  if (version <= newest) return modules::with_logged_error("its state could not be read");
   return "its state has version " + std::to_string(version) + ", module " + type.module_id + " " +
          type.module_version + " reads up to " + std::to_string(newest);
 }

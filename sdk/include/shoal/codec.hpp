@@ -31,7 +31,7 @@ struct Codec {
   // Appends the value; throws EncodeError.
   void (*encode)(const detail::ValueView& value, Buffer& out);
   // Fills the value from exactly all of `bytes`; throws DecodeError. After an error the value is half filled.
-  void (*decode)(std::string_view bytes, const detail::ValueSlot& value, UnknownFields unknown_fields);
+  void (*decode)(std::string_view bytes, const detail::ValueSlot& value, const detail::ReadOptions& options);
 };
 
 // Bytes taken as they are: the body of a message whose codec is shoal::raw, and a way to send what is
@@ -47,7 +47,7 @@ inline constexpr Codec raw{
     [](const detail::ValueView&, Buffer&) {
       throw EncodeError("the codec `raw` encodes no struct: send shoal::Raw, or name another codec");
     },
-    [](std::string_view, const detail::ValueSlot&, UnknownFields) {
+    [](std::string_view, const detail::ValueSlot&, const detail::ReadOptions&) {
       throw DecodeError("the codec `raw` decodes no struct: take shoal::Raw, or name another codec");
     }};
 
@@ -74,7 +74,9 @@ void decode_into(const Codec& codec, std::string_view bytes, T& value,
   if constexpr (std::is_same_v<T, Raw>) {
     value.data = bytes;
   } else {
-    codec.decode(bytes, detail::ValueSlot::of(value), unknown_fields);
+    const auto input =
+        unknown_fields == UnknownFields::skip ? detail::Input::message : detail::Input::settings;
+    codec.decode(bytes, detail::ValueSlot::of(value), {.input = input});
   }
 }
 

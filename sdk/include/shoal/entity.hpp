@@ -218,7 +218,6 @@ template <class Behaviour>
 consteval auto entity(const char* name) {
   static_assert(std::default_initializable<Behaviour> || detail::ConstructedInTurn<Behaviour>,
                 "a behaviour is made by Behaviour() or Behaviour(shoal::Context&)");
-  static_assert(sizeof(Behaviour) <= 1024 * 1024, "an entity's object takes at most 1 MiB");
   static_assert(alignof(Behaviour) <= 4096, "an entity's object is aligned to at most 4096 bytes");
   detail::check_type_name(name);
   Entity<Behaviour> entity{};

@@ -22,6 +22,15 @@
 //     SHOAL_FIELDS(Settings, alert_minutes)
 //     SHOAL_DEFAULTED(Settings, alert_minutes)
 //   };
+//
+// A field of a saved state or of an event that the struct does not have is never dropped silently
+// (durability.md). SHOAL_REMOVED names former fields, which are dropped when they are read:
+//
+//   struct Account {
+//     std::int64_t balance = 0;
+//     SHOAL_FIELDS(Account, balance)
+//     SHOAL_REMOVED(Account, nickname)
+//   };
 
 #include <concepts>
 #include <cstddef>
@@ -63,6 +72,10 @@ template <class T>
 concept DefaultsInside = requires { T::shoal_defaulted(FieldsOf<T>{}); };
 template <class T>
 concept DefaultsBeside = requires { shoal_defaulted(FieldsOf<T>{}); };
+template <class T>
+concept RemovedInside = requires { T::shoal_removed(FieldsOf<T>{}); };
+template <class T>
+concept RemovedBeside = requires { shoal_removed(FieldsOf<T>{}); };
 
 // A struct without any member, such as a question that has no parameters.
 template <class T>
@@ -118,6 +131,23 @@ constexpr bool is_defaulted(const Field& field) {
   }
 }
 
+template <class T>
+constexpr bool is_removed([[maybe_unused]] std::string_view name) {
+  [[maybe_unused]] const auto among = [&](const auto&... removed) { return ((removed == name) || ...); };
+  if constexpr (RemovedInside<T>) {
+    return std::apply(among, T::shoal_removed(FieldsOf<T>{}));
+  } else if constexpr (RemovedBeside<T>) {
+    return std::apply(among, shoal_removed(FieldsOf<T>{}));
+  } else {
+    return false;
+  }
+}
+
+template <class T>
+constexpr bool has_removed_field() {
+  return std::apply([](const auto&... field) { return (is_removed<T>(field.name) || ...); }, fields<T>());
+}
+
 }  // namespace detail
 }  // namespace shoal
 
@@ -131,4 +161,9 @@ constexpr bool is_defaulted(const Field& field) {
   [[maybe_unused]] static constexpr auto shoal_defaulted(::shoal::FieldsOf<Struct>) {    \
     return ::std::tuple{SHOAL_DETAIL_FOR_EACH(SHOAL_DETAIL_FIELD, Struct, __VA_ARGS__)}; \
   }
+#define SHOAL_REMOVED(Struct, ...)                                                      \
+  [[maybe_unused]] static constexpr auto shoal_removed(::shoal::FieldsOf<Struct>) {     \
+    return ::std::tuple{SHOAL_DETAIL_FOR_EACH(SHOAL_DETAIL_NAME, Struct, __VA_ARGS__)}; \
+  }
+#define SHOAL_DETAIL_NAME(Struct, member) ::std::string_view(#member)
 #define SHOAL_DETAIL_FIELD(Struct, member) ::shoal::detail::make_field(#member, &Struct::member)

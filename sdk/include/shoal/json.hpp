@@ -42,8 +42,9 @@ class JsonEvents {
   bool start_object(std::size_t) { return reader_.value({.kind = EventKind::object}); }
   bool key(const std::string& name) {
     if (!reader_.key(name)) return false;
-    if (!reader_.wants_value()) text_.pass_over_value(depth_max - reader_.depth());
-    return true;
+    if (reader_.wants_value()) return true;
+    const std::string_view value = text_.pass_over_value(depth_max - reader_.depth());
+    return !reader_.preserves_value() || reader_.preserve(value);
   }
   bool end_object() { return reader_.end(); }
   bool start_array(std::size_t) { return reader_.value({.kind = EventKind::array}); }
@@ -70,8 +71,8 @@ class JsonEvents {
   std::string syntax_error_;
 };
 
-inline void decode_json(std::string_view text, const ValueSlot& value, UnknownFields unknown_fields) {
-  ValueReader reader(value, unknown_fields == UnknownFields::refuse);
+inline void decode_json(std::string_view text, const ValueSlot& value, const ReadOptions& options) {
+  ValueReader reader(value, options);
   JsonText input(text);
   JsonEvents events(reader, input);
   const bool parsed = nlohmann::json::sax_parse(input.begin(), JsonText::end(), &events);

@@ -24,8 +24,8 @@ namespace detail {
 // Hands the events of msgpack-c's parser to a ValueReader. The names are the parser's.
 class MsgpackEvents : public ::msgpack::null_visitor {
  public:
-  MsgpackEvents(ValueReader& reader, std::size_t size)
-      : reader_(reader), unclaimed_bytes_(size > 0 ? size - 1 : 0) {}
+  MsgpackEvents(ValueReader& reader, std::string_view bytes)
+      : reader_(reader), bytes_(bytes), unclaimed_bytes_(bytes.empty() ? 0 : bytes.size() - 1) {}
 
   bool visit_nil() { return event({.kind = EventKind::null}); }
   bool visit_boolean(bool value) { return event({.kind = EventKind::boolean, .boolean = value}); }
@@ -40,7 +40,7 @@ class MsgpackEvents : public ::msgpack::null_visitor {
   bool visit_float64(double value) { return event({.kind = EventKind::real, .real = value}); }
   bool visit_str(const char* data, std::uint32_t size) {
     if (!claim(size)) return false;
-    if (in_key_) return reader_.key({data, size});
+    if (in_key_) return key({data, size});
     return event({.kind = EventKind::text, .text = {data, size}});
   }
   bool visit_bin(const char* data, std::uint32_t size) {
@@ -81,20 +81,34 @@ class MsgpackEvents : public ::msgpack::null_visitor {
     return true;
   }
 
+  // The parser reports no positions, but a name that is not empty points into the input, and its value
+  // follows it.
+  bool key(std::string_view name) {
+    if (!reader_.key(name)) return false;
+    if (!reader_.preserves_value()) return true;
+    const std::string_view rest =
+        bytes_.substr(static_cast<std::size_t>(name.data() - bytes_.data()) + name.size());
+    ::msgpack::null_visitor skip;
+    std::size_t size = 0;
+    return reader_.preserve(::msgpack::parse(rest.data(), rest.size(), size, skip) ? rest.substr(0, size)
+                                                                                   : "");
+  }
+
   bool event(const Event& found) {
     if (in_key_) return reader_.fail("a key that is no string");
     return reader_.value(found);
   }
 
   ValueReader& reader_;
+  std::string_view bytes_;
   std::size_t unclaimed_bytes_;
   bool in_key_ = false;
   const char* syntax_error_ = "not MessagePack";
 };
 
-inline void decode_msgpack(std::string_view bytes, const ValueSlot& value, UnknownFields unknown_fields) {
-  ValueReader reader(value, unknown_fields == UnknownFields::refuse);
-  MsgpackEvents events(reader, bytes.size());
+inline void decode_msgpack(std::string_view bytes, const ValueSlot& value, const ReadOptions& options) {
+  ValueReader reader(value, options);
+  MsgpackEvents events(reader, bytes);
   std::size_t offset = 0;
   const bool parsed = ::msgpack::parse(bytes.data(), bytes.size(), offset, events);
   if (parsed && offset == bytes.size()) return;
@@ -105,7 +119,7 @@ inline void decode_msgpack(std::string_view bytes, const ValueSlot& value, Unkno
 
 class MsgpackWriter final : public ValueWriter {
  public:
-  explicit MsgpackWriter(Buffer& out) : packer_(out) {}
+  explicit MsgpackWriter(Buffer& out) : out_(out), packer_(out) {}
 
   void null() override { packer_.pack_nil(); }
   void boolean(bool value) override { value ? packer_.pack_true() : packer_.pack_false(); }
@@ -114,6 +128,7 @@ class MsgpackWriter final : public ValueWriter {
   void real(double value) override { packer_.pack_double(value); }
   void real(float value) override { packer_.pack_float(value); }
   void text(std::string_view value) override { string(value); }
+  void encoded(std::string_view bytes) override { out_.append(bytes); }
   void begin_array(std::size_t count) override { packer_.pack_array(length(count)); }
   void end_array() override {}
   void begin_object(std::size_t count) override { packer_.pack_map(length(count)); }
@@ -132,6 +147,7 @@ class MsgpackWriter final : public ValueWriter {
     return static_cast<std::uint32_t>(size);
   }
 
+  Buffer& out_;
   ::msgpack::packer<Buffer> packer_;
 };
 

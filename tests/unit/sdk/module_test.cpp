@@ -89,12 +89,13 @@ TEST(Module, LeavesOutWhatABehaviourDoesNotHave) {
   EXPECT_EQ(plain.load, nullptr);
   EXPECT_EQ(plain.describe, nullptr);
   EXPECT_EQ(plain.state_version, 0U);
+  EXPECT_EQ(plain.slot_size, sizeof(Plain));
   EXPECT_EQ(plain.execution, SHOAL_EXECUTION_BLOCKING);
 }
 
 TEST(Module, ShowsWhatABehaviourHas) {
   const shoal_entity_type& wide = type(1);
-  EXPECT_EQ(wide.slot_size, sizeof(Wide));
+  EXPECT_EQ(wide.slot_size, sizeof(Wide) + alignof(Wide)) << "and a pointer to unknown fields";
   EXPECT_EQ(wide.slot_alignment, 64U);
   EXPECT_EQ(wide.messages[0].flags, SHOAL_MESSAGE_TYPE_ACCEPTS_NULL);
   EXPECT_NE(wide.on_timer, nullptr);

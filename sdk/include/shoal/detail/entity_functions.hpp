@@ -20,6 +20,7 @@
 #include "shoal/detail/chunks.hpp"
 #include "shoal/detail/json_writer.hpp"
 #include "shoal/detail/module_instance.hpp"
+#include "shoal/detail/preserved_fields.hpp"
 #include "shoal/entity.hpp"
 
 namespace shoal::detail {
@@ -45,6 +46,30 @@ struct TypeInstance : TypeInfo {
   using Settings = typename SettingsOf<Behaviour>::type;
   std::optional<Settings> made_settings;
 };
+
+// What the host's slot holds.
+template <class Behaviour, bool has_state>
+struct EntitySlot {
+  Behaviour behaviour;
+};
+template <class Behaviour>
+struct EntitySlot<Behaviour, true> {
+  Behaviour behaviour;
+  std::unique_ptr<PreservedFields> preserved{};  // null where the loaded state had no unknown field
+};
+
+// Reads an event, or a state for `migrate`. Neither is written back, so an unknown field would be lost with
+// the next checkpoint: it is an error.
+template <class T>
+T decode_stored(const Codec& codec, std::string_view bytes) {
+  T value{};
+  if constexpr (std::is_same_v<T, Raw>) {
+    value.data = bytes;
+  } else {
+    codec.decode(bytes, ValueSlot::of(value), {.input = Input::stored});
+  }
+  return value;
+}
 
 // Whether all that the type receives and sends has the codec `codec`.
 template <class Entity>
@@ -73,9 +98,21 @@ struct EntityFunctions {
   static constexpr bool has_state = Described<Behaviour> && state_codec->id != SHOAL_CODEC_BYTES;
   static constexpr std::uint32_t state_version = has_state ? 1 + Entity::OlderStates::size : 0;
 
+  using Slot = EntitySlot<Behaviour, has_state>;
+  static_assert(sizeof(Slot) <= 1024 * 1024,
+                "an entity's object takes at most 1 MiB, less a pointer where it has a state");
+
   static const TypeInfo& info(void* type) { return *static_cast<const Instance*>(type); }
-  static Behaviour& behaviour(void* slot) { return *static_cast<Behaviour*>(slot); }
-  static const Behaviour& behaviour(const void* slot) { return *static_cast<const Behaviour*>(slot); }
+  // Every call that may change the behaviour gets it here, and so sees what the previous one has reset.
+  static Behaviour& behaviour(void* slot) {
+    Slot& held = *static_cast<Slot*>(slot);
+    if constexpr (has_state) {
+      if (held.preserved != nullptr) [[unlikely]]
+        discard_orphans(held.behaviour, *held.preserved);
+    }
+    return held.behaviour;
+  }
+  static const Behaviour& behaviour(const void* slot) { return static_cast<const Slot*>(slot)->behaviour; }
 
   static shoal_status configure(void* module, const shoal_config* config, const shoal_writer* error,
                                 void** type) noexcept {
@@ -128,14 +165,14 @@ struct EntityFunctions {
     return guarded(turn, [&] {
       if constexpr (ConstructedInTurn<Behaviour>) {
         Context ctx(*turn, info(type));
-        ::new (slot) Behaviour(ctx);
+        ::new (slot) Slot{Behaviour(ctx)};
       } else {
-        ::new (slot) Behaviour{};
+        ::new (slot) Slot{Behaviour{}};
       }
     });
   }
 
-  static void destroy(void*, void* slot) noexcept { behaviour(slot).~Behaviour(); }
+  static void destroy(void*, void* slot) noexcept { std::destroy_at(static_cast<Slot*>(slot)); }
 
   template <class Message>
   static Message decoded(const Codec& codec, const shoal_turn& turn, shoal_bytes body) {
@@ -237,7 +274,7 @@ struct EntityFunctions {
 
   template <class Older, class Current>
   static void apply_as(Behaviour& target, const Codec& codec, std::string_view bytes) {
-    const auto event = decode<Older>(codec, bytes);
+    const auto event = decode_stored<Older>(codec, bytes);
     if constexpr (Applies<Behaviour, Older>) {
       target.apply(event);
     } else {
@@ -286,7 +323,8 @@ struct EntityFunctions {
   static shoal_status save(void* type, const void* slot, const shoal_writer* writer) noexcept {
     return state_call(type, "save its state", [&] {
       Buffer out;
-      encode_into(*state_codec, behaviour(slot), out);
+      const auto& [state, preserved] = *static_cast<const Slot*>(slot);
+      state_codec->encode(PreservingView<Behaviour>{&state, preserved.get()}.view(), out);
       return write_chunks(*writer, out.view());
     });
   }
@@ -296,23 +334,26 @@ struct EntityFunctions {
     return state_call(type, "load its state", [&] {
       std::string storage;
       const std::string_view bytes = read_chunks(*reader, storage);
-      load_version(typename Entity::OlderStates{}, behaviour(slot), version, bytes);
+      load_version(typename Entity::OlderStates{}, *static_cast<Slot*>(slot), version, bytes);
       return SHOAL_STATUS_OK;
     });
   }
 
   template <class State, class Target>
   static void load_as(Target& target, std::string_view bytes) {
-    if constexpr (std::is_same_v<State, Target>) {
-      decode_into(*state_codec, bytes, target);
+    target.preserved.reset();
+    if constexpr (std::is_same_v<State, Behaviour>) {
+      PreservedFields unknown;
+      state_codec->decode(bytes, ValueSlot::of(target.behaviour),
+                          {.input = Input::stored, .preserved = &unknown});
+      if (!unknown.empty()) target.preserved = std::make_unique<PreservedFields>(std::move(unknown));
     } else {
-      target.migrate(decode<State>(*state_codec, bytes));
+      target.behaviour.migrate(decode_stored<State>(*state_codec, bytes));
     }
   }
 
   template <class... Older>
-  static void load_version(Types<Older...>, Behaviour& target, std::uint32_t version,
-                           std::string_view bytes) {
+  static void load_version(Types<Older...>, Slot& target, std::uint32_t version, std::string_view bytes) {
     with_version(version, Types<Behaviour, Older...>{},
                  [&]<class State>() { load_as<State>(target, bytes); });
   }
@@ -371,8 +412,8 @@ struct EntityFunctions {
     type.size = sizeof(type);
     type.execution = entity.execution;
     type.name = entity.name;
-    type.slot_size = sizeof(Behaviour);
-    type.slot_alignment = alignof(Behaviour);
+    type.slot_size = sizeof(Slot);
+    type.slot_alignment = alignof(Slot);
     type.state_version = state_version;
     type.message_count = Entity::Messages::size;
     type.messages = messages.data();

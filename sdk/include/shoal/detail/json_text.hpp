@@ -169,16 +169,18 @@ class JsonText {
   }
 
   // Instead of the value that follows, the parser reads null. What is no JSON, or nests deeper than `levels`,
-  // is left for the parser to refuse. Requires: the parser has read a key up to its last quote.
-  void pass_over_value(unsigned levels) {
+  // is left for the parser to refuse. Returns the value's text, which is empty in that case. Requires: the
+  // parser has read a key up to its last quote.
+  std::string_view pass_over_value(unsigned levels) {
     constexpr std::string_view instead = ":null";
-    if (reader_ == nullptr) return;
+    if (reader_ == nullptr) return {};
     const std::string_view value = JsonGrammar::sign(JsonGrammar::space(text_.substr(offset())), ':');
     const std::string_view rest = JsonGrammar::value(value, levels);
-    if (rest.data() == nullptr) return;
+    if (rest.data() == nullptr) return {};
     behind_ = rest.data();
     reader_->at_ = instead.data();
     reader_->end_ = instead.data() + instead.size();
+    return JsonGrammar::space(value.substr(0, value.size() - rest.size()));
   }
 
  private:

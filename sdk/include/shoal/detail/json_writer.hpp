@@ -36,6 +36,7 @@ class JsonWriter final : public ValueWriter {
     quote(value);
   }
 
+  void encoded(std::string_view bytes) override { put(bytes); }
   void begin_array(std::size_t) override { open('['); }
   void end_array() override { close(']'); }
   void begin_object(std::size_t) override { open('{'); }

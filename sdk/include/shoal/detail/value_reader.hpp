@@ -1,6 +1,7 @@
 #pragma once
 // Fills values from what a codec finds in its bytes, without a tree in between. A codec reports events in
-// order; the reader keeps the open arrays and objects on a fixed stack and allocates nothing itself.
+// order; the reader keeps the open arrays and objects on a fixed stack, and allocates only for the fields
+// that it preserves.
 
 #include <cmath>
 #include <cstddef>
@@ -13,6 +14,8 @@
 #include <type_traits>
 #include <utility>
 
+#include "shoal/detail/preserved_fields.hpp"
+#include "shoal/detail/printable.hpp"
 #include "shoal/detail/value_kinds.hpp"
 #include "shoal/errors.hpp"
 
@@ -87,9 +90,21 @@ struct Frame {
   std::string_view key = {};  // the field being read; lives as long as the frame
 };
 
+// What is read, which decides what happens to a field that its struct does not have.
+enum class Input : std::uint8_t {
+  message,   // the field is skipped
+  settings,  // it is an error
+  stored,    // a state or an event: it is preserved, and is an error where that is impossible
+};
+
+struct ReadOptions {
+  Input input = Input::message;
+  PreservedFields* preserved = nullptr;  // Input::stored: receives them; null where none can be preserved
+};
+
 class ValueReader {
  public:
-  ValueReader(const ValueSlot& root, bool refuse_unknown) : root_(root), refuse_unknown_(refuse_unknown) {}
+  ValueReader(const ValueSlot& root, const ReadOptions& options) : root_(root), options_(options) {}
 
   // Takes in the next event of a codec. False ends the parse; `error` then says why. An array or object is
   // ended by `end`.
@@ -131,12 +146,36 @@ class ValueReader {
     return fail("expected " + std::string(expected) + ", found " + std::string(to_string(event.kind)));
   }
 
+  // The struct that is being read has no field `name`.
+  [[gnu::noinline]] void unknown_field(std::string_view name) {
+    if (refuse_unknown()) {
+      fail("there is no field '" + std::string(name) + "'");
+    } else if (PreservedFields* owner = name.empty() ? nullptr : preserved_of_struct()) {
+      unknown_ = &owner->values.emplace_back(PreservedFields::Value{std::string(name), {}});
+    } else {
+      const std::string shown = printable(name, name_bytes_max);
+      frame_at(depth_ - 1).key = shown;
+      fail("the struct has no such field, and it cannot be preserved here (SHOAL_REMOVED drops it)");
+      frame_at(depth_ - 1).key = {};
+    }
+  }
+  bool skips_unknown() const { return options_.input == Input::message; }
+
+  // Tells the codec, behind `key`, to call `preserve` with the bytes of the value that follows. It then
+  // reports the value like any that nobody wants.
+  bool preserves_value() const { return unknown_ != nullptr; }
+  // `bytes` are empty where the codec has found no valid value.
+  bool preserve(std::string_view bytes) {
+    std::exchange(unknown_, nullptr)->bytes = bytes;
+    return !bytes.empty() || fail("an unknown field has a malformed value");
+  }
+
   // Tells the codec, behind `key`, that somebody wants the value that follows.
   bool wants_value() const { return pending_.accept != nullptr; }
   // Of open arrays and objects.
   unsigned depth() const { return depth_; }
   // The input is somebody's settings: its names may stand in errors, as those of a record never do.
-  bool refuse_unknown() const { return refuse_unknown_; }
+  bool refuse_unknown() const { return options_.input == Input::settings; }
   bool failed() const { return failed_; }
   const std::string& error() const { return error_; }
 
@@ -146,6 +185,7 @@ class ValueReader {
 
  private:
   static_assert(std::is_trivially_destructible_v<Frame>);
+  static constexpr std::size_t name_bytes_max = 64;  // of an unknown field in an error
 
   // Requires: index < depth_.
   Frame& frame_at(unsigned index) {
@@ -161,6 +201,18 @@ class ValueReader {
     if (frame.value == nullptr) return {};
     const bool in_array = frame.finish == nullptr;
     return in_array ? frame.child(*this, frame, {}) : pending_;
+  }
+
+  // Where the unknown fields of the struct that is being read go. Null inside a list or a map.
+  PreservedFields* preserved_of_struct() const {
+    PreservedFields* owner = options_.preserved;
+    for (unsigned i = 0; owner != nullptr && i + 1 < depth_; ++i) {
+      const Frame& frame = frame_at(i);
+      if (frame.index > 0) return nullptr;
+      PreservedFields* nested = find_nested(*owner, frame.key);
+      owner = nested != nullptr ? nested : &owner->nested.emplace_back(PreservedFields{frame.key, {}, {}});
+    }
+    return owner;
   }
 
   // "field 'legs[2].dest': ", or nothing at the root.
@@ -181,7 +233,8 @@ class ValueReader {
 
   ValueSlot root_;
   ValueSlot pending_;
-  bool refuse_unknown_;
+  ReadOptions options_;
+  PreservedFields::Value* unknown_ = nullptr;  // between `key` and `preserve`
   bool failed_ = false;
   unsigned depth_ = 0;
   std::string error_;
@@ -236,6 +289,7 @@ bool accept_real(ValueReader& reader, T& value, const Event& event) {
 template <class T>
 struct ObjectFrame {
   static_assert(field_count<T> <= 64, "SHOAL_FIELDS takes at most 64 fields");
+  static_assert(!has_removed_field<T>(), "a field is named in both SHOAL_FIELDS and SHOAL_REMOVED");
 
   static ValueSlot child(ValueReader& reader, Frame& frame, std::string_view key) {
     T& object = *static_cast<T*>(frame.value);
@@ -255,7 +309,7 @@ struct ObjectFrame {
     const bool known = std::apply([&](const auto&... field) { return (take(field) || ...); }, fields<T>());
     if (!known) {
       frame.key = {};
-      if (reader.refuse_unknown()) reader.fail("there is no field '" + std::string(key) + "'");
+      if (!reader.skips_unknown() && !is_removed<T>(key)) reader.unknown_field(key);
     }
     return slot;
   }
@@ -337,7 +391,7 @@ bool accept_value(ValueReader& reader, T& value, const Event& event) {
 
 // A struct of which nothing came: what must be there is missing.
 inline void read_no_body(const ValueSlot& value) {
-  ValueReader reader(value, false);
+  ValueReader reader(value, {});
   if (!reader.value({.kind = EventKind::object}) || !reader.end())
     throw DecodeError("no body: " + reader.error());
 }

@@ -19,6 +19,8 @@ class ValueWriter {
   virtual void real(double value) = 0;
   virtual void real(float value) = 0;
   virtual void text(std::string_view value) = 0;
+  // A whole value that is in this writer's codec already.
+  virtual void encoded(std::string_view bytes) = 0;
   virtual void begin_array(std::size_t count) = 0;
   virtual void end_array() = 0;
   virtual void begin_object(std::size_t count) = 0;

@@ -147,6 +147,39 @@ TEST(EventNamesTest, AStateIsWrittenWhereANewerVersionGivesTheSameBytesAnotherMe
   EXPECT_EQ(PurseHost(journal, 2).look("a"), seen(5, ""));
 }
 
+TEST(EventNamesTest, AFieldOfANewerModuleSurvivesTheTurnsOfAnOlderOne) {
+  MemoryJournal journal;
+  EXPECT_EQ(PurseHost(journal, 3).hold(5), seen(5, "h5"));
+  EXPECT_EQ(PurseHost(journal, 2).hold(6), seen(6, ""));
+  EXPECT_EQ(PurseHost(journal, 3).look("a"), seen(6, "h5"));
+}
+
+TEST(EventNamesTest, AnEventWithAnUnknownFieldParksItsEntityWithTheFieldsName) {
+  MemoryJournal journal;
+  EXPECT_EQ(WalletHost(journal, 2).change("a", "lose", 1), seen(-1, "l-1"));
+  {
+    WalletHost host(journal, 3);
+    const std::string answer = host.look("a");
+    EXPECT_TRUE(answer.starts_with("parked: ")) << answer;
+    EXPECT_NE(answer.find("field 'where'"), std::string::npos) << answer;
+  }
+  EXPECT_EQ(WalletHost(journal, 2).look("a"), seen(-1, "l-1"));
+}
+
+TEST(EventNamesTest, AStateOfANewerVersionSurvivesTheCheckpointOfAnOlderModule) {
+  MemoryJournal journal;
+  const journal::LogShard purses{journal::type_number("purse"), ShardId{0}};
+  EXPECT_EQ(PurseHost(journal, 2).hold(5), seen(5, ""));
+  {
+    const std::size_t before = journal.checkpoints_of(purses);
+    PurseHost host(journal, 1);
+    EXPECT_TRUE(host.look("a").starts_with("parked: "));
+    ASSERT_TRUE(comes_true([&] { return journal.checkpoints_of(purses) > before; }));
+    ASSERT_TRUE(journal.forget_before_checkpoint(purses));
+  }
+  EXPECT_EQ(PurseHost(journal, 2).look("a"), seen(5, ""));
+}
+
 // A checkpoint of its host would lack what that could not read.
 TEST(EventNamesTest, AStateOfANewerVersionLosesNoEventsToAnOlderModule) {
   MemoryJournal journal;

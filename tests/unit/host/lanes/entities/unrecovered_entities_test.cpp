@@ -2,6 +2,7 @@
 
 #include "host/lanes/entities/unrecovered_entities.hpp"
 
+#include "host/modules/logged_error.hpp"
 #include "tests/unit/host/lanes/entities/shard_fakes.hpp"
 
 namespace shoal::lanes::shard_fakes {
@@ -18,6 +19,14 @@ TEST(UnrecoveredEntitiesPart, ParkingAloneDoesNotStopCheckpoints) {
   EXPECT_TRUE(unrecovered.needs_whole_log());
   unrecovered.clear();
   EXPECT_FALSE(unrecovered.find("a") || unrecovered.needs_whole_log());
+}
+
+TEST(UnrecoveredEntitiesPart, TheReasonHasTheErrorThatTheModuleLogged) {
+  const FakeContext fake;
+  modules::set_logged_error("field 'legs[0].gate'");
+  EXPECT_EQ(why_not_loaded(*fake.context.type, 1), "its state could not be read (field 'legs[0].gate')");
+  modules::clear_logged_error();
+  EXPECT_EQ(why_not_loaded(*fake.context.type, 1), "its state could not be read");
 }
 
 }  // namespace

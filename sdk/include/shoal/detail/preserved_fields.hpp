@@ -1,0 +1,95 @@
+#pragma once
+// PreservedFields: the fields of a saved state that its struct does not have, which a newer module has
+// written. They are written back byte for byte, after the fields that the struct has.
+//
+// They are stored beside the entity's object and are identified by their path, so the module's structs stay
+// plain aggregates. Elements of lists and maps have no stable path, and so have no preserved fields.
+//
+// Bounds: the state from which they were read.
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "shoal/detail/value_kinds.hpp"
+#include "shoal/detail/value_writer.hpp"
+
+namespace shoal::detail {
+
+// The unknown fields of one struct, and of the structs nested in it.
+struct PreservedFields {
+  struct Value {
+    std::string name;
+    std::string bytes;  // in the codec of the state
+  };
+
+  bool empty() const { return values.empty() && nested.empty(); }
+
+  std::string_view field;  // the field of the enclosing struct that holds this one; has static storage
+  std::vector<Value> values;
+  std::vector<PreservedFields> nested;
+};
+
+// Null where the struct in `field` has no unknown fields.
+template <class Preserved>
+Preserved* find_nested(Preserved& preserved, std::string_view field) {
+  for (auto& nested : preserved.nested) {
+    if (nested.field == field) return &nested;
+  }
+  return nullptr;
+}
+
+// Discards the unknown fields of optional structs that were reset: they do not belong to the next value.
+template <class T>
+void discard_orphans(const T& value, PreservedFields& preserved) {
+  if constexpr (Optional<T>) {
+    if (value) return discard_orphans(*value, preserved);
+    preserved.values.clear();
+    preserved.nested.clear();
+  } else if constexpr (Described<T>) {
+    for_each_field(value, [&](std::string_view name, const auto& field) {
+      if (PreservedFields* nested = find_nested(preserved, name)) discard_orphans(field, *nested);
+    });
+  }
+}
+
+// Like write_value, and adds the preserved fields to their structs.
+template <class T>
+void write_preserving(const T& value, const PreservedFields* preserved, ValueWriter& writer, unsigned depth) {
+  if constexpr (Optional<T>) {
+    if (value) return write_preserving(*value, preserved, writer, depth);
+  } else if constexpr (Described<T>) {
+    if (preserved != nullptr) {
+      const unsigned inside = enter(depth);
+      writer.begin_object(field_count<T> + preserved->values.size());
+      for_each_field(value, [&](std::string_view name, const auto& field) {
+        writer.key(name);
+        write_preserving(field, find_nested(*preserved, name), writer, inside);
+      });
+      for (const auto& [name, bytes] : preserved->values) {
+        writer.entry(name);
+        writer.encoded(bytes);
+      }
+      return writer.end_object();
+    }
+  }
+  write_value(value, writer, depth);
+}
+
+// A state with its preserved fields, as a codec writes it. It borrows both.
+template <class T>
+struct PreservingView {
+  // Valid as long as this object is.
+  ValueView view() const {
+    return {this, [](const void* self, ValueWriter& writer) {
+              const auto& both = *static_cast<const PreservingView*>(self);
+              write_preserving(*both.state, both.preserved, writer, 0);
+            }};
+  }
+
+  const T* state;
+  const PreservedFields* preserved;
+};
+
+}  // namespace shoal::detail
