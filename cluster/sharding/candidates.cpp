@@ -38,6 +38,21 @@ Candidates::Candidates(const Knowledge& known, TypeNumber type, const WhatIf& wh
   const auto [oldest, newest] = std::ranges::minmax(members_, {}, &Member::state_version);
   oldest_version_ = oldest.state_version;
   newest_version_ = newest.state_version;
+  required_max_ = std::max(newest.state_version, newest_unreachable_version());
+}
+
+// Of the members that may come back.
+std::uint32_t Candidates::newest_unreachable_version() const {
+  std::uint32_t newest = 0;
+  for (const auto& [uid, entry] : known_.roster.entries()) {
+    if (entry.presence != Presence::unreachable || entry.state != cluster::MemberState::up) continue;
+    const Report* report = known_.report_of(uid);
+    const Offer* offer = report == nullptr ? nullptr : report->find(type_);
+    if (offer == nullptr || offer->shape != shape_) continue;
+    if (offer->role.empty() || entry.profile->has_role(offer->role))
+      newest = std::max(newest, offer->state_version);
+  }
+  return newest;
 }
 
 // Why the member may have no shard of the type, whatever the others are like. Empty: it may.
@@ -76,7 +91,11 @@ std::string Candidates::name_of(Uid member) const {
 
 bool Candidates::may_have(Uid member, std::uint32_t state_version) const {
   const std::uint32_t index = index_of(member);
-  return index != no_member && members_[index].state_version >= state_version;
+  return index != no_member && members_[index].state_version >= required(state_version);
+}
+
+bool Candidates::reads(Uid member, std::uint32_t state_version) const {
+  return members_[index_of(member)].state_version >= state_version;
 }
 
 std::string Candidates::why_not(Uid member, std::uint32_t state_version) const {
@@ -98,7 +117,7 @@ std::string Candidates::why_nobody(std::uint32_t state_version) const {
   if (members_.empty())
     return "no member can run type " + shape_.name + ": load a module that has it on " + where;
   return "its log has state version " + std::to_string(state_version) +
-         ", which no member reads: load a newer module on " + where;
+         ", and the member with the newest module is unreachable: restart it, or load its module on " + where;
 }
 
 }  // namespace shoal::sharding

@@ -3,8 +3,13 @@
 // the type's module with the same shape, and has its role. A member whose journal is broken is a candidate
 // for a type with a log only if no sound one can take its place.
 //
+// A shard needs a candidate that reads the state version of its log. Where no member does, those with the
+// newest module may have it, and park the entities that they cannot read. An unreachable member counts until
+// it is downed: messages wait for it instead of becoming dead letters.
+//
 // It lives for one review or one request.
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <unordered_map>
@@ -43,8 +48,10 @@ class Candidates {
   std::uint64_t digest() const { return digest_; }
 
   bool may_have(Uid member, std::uint32_t state_version) const;
-  bool any_may_have(std::uint32_t state_version) const { return state_version <= newest_version_; }
-  bool all_may_have(std::uint32_t state_version) const { return state_version <= oldest_version_; }
+  bool any_may_have(std::uint32_t state_version) const { return required(state_version) <= newest_version_; }
+  bool all_may_have(std::uint32_t state_version) const { return required(state_version) <= oldest_version_; }
+  // Whether its module reads all of such a log. Requires: it is a candidate.
+  bool reads(Uid member, std::uint32_t state_version) const;
   // Empty where `may_have` holds. Requires: the roster knows the member.
   std::string why_not(Uid member, std::uint32_t state_version) const;
   // For a shard that nobody may have: why, and the next step.
@@ -52,6 +59,9 @@ class Candidates {
 
  private:
   std::string why_barred(Uid member) const;
+  std::uint32_t newest_unreachable_version() const;
+  // The version that a candidate has to read to have a shard whose log has `state_version`.
+  std::uint32_t required(std::uint32_t state_version) const { return std::min(state_version, required_max_); }
 
   const Knowledge& known_;
   TypeNumber type_;
@@ -61,6 +71,7 @@ class Candidates {
   std::uint64_t digest_ = 0;
   std::int64_t oldest_version_ = -1;
   std::int64_t newest_version_ = -1;
+  std::uint32_t required_max_ = 0;
 };
 
 }  // namespace shoal::sharding

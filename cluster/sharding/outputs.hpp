@@ -25,6 +25,8 @@ struct ShardOrder {
   ShardKey key;
   Decision decision;     // open: for the claim of its log
   std::string handover;  // open: where the former owner's sources ended; empty where that is not known
+  // open: the newest in its log that the coordinator knows of. The shard opens even if the module is older.
+  std::uint32_t state_version = 0;
 };
 
 // One ownership of the coordinator's log by this host. Answers name it, so that late ones are void.

@@ -28,6 +28,19 @@ std::string text_of(Cause cause, const std::string& former) {
   }
 }
 
+// The state version in a home tells its owner to open the shard even if its module is older. So an owner that
+// is about to be replaced is not told.
+void note_state_version(const Survey& survey, const Survey::Shard& found, const Home& before, Home& home) {
+  if (found.cause == Cause::ineligible && home.owner == before.owner) {
+    home.state_version = before.state_version;
+  } else if (!home.is_overdue && survey.candidates().may_have(home.owner.member, home.state_version) &&
+             !survey.candidates().reads(home.owner.member, home.state_version)) {
+    home.text = "its log has state version " + std::to_string(home.state_version) +
+                ", which no member reads, so entities with such a state are parked: start a member with a "
+                "newer module";
+  }
+}
+
 }  // namespace
 
 void Planner::begin(Decision base, Decision version, Now now) {
@@ -166,6 +179,7 @@ void Planner::review_type(const Survey& survey, Pace& pace, const std::optional<
       pace.count(wish);
     }
     follow_former(key, home, type.shape);
+    note_state_version(survey, found, before, home);
     if (type.shape.has_log()) name_broken_journal(before, home);
     if (home == before || (update_bytes_ >= update_bytes && !is_ordered)) continue;
     if (!type.shape.has_log()) wait_for_other_holder(key, home);

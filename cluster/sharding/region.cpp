@@ -124,8 +124,10 @@ void Region::look(ShardKey key, std::int64_t now_ms, Outputs& outputs) {
   // A handover says where the sources stood before the first opening.
   std::string handover = is_again ? "" : home->handover;
   if (!is_again) entry = &(entries_[key] = Entry{.shard = {}, .since_ms = now_ms});
-  entry->shard = {key, home->owner.decision, Phase::opening, entry->shard.state_version, {}, {}};
-  outputs.shards.push_back({ShardOrder::Kind::open, key, home->owner.decision, std::move(handover)});
+  const std::uint32_t state_version = std::max(entry->shard.state_version, home->state_version);
+  entry->shard = {key, home->owner.decision, Phase::opening, state_version, {}, {}};
+  outputs.shards.push_back(
+      {ShardOrder::Kind::open, key, home->owner.decision, std::move(handover), home->state_version});
 }
 
 // A shard with a log that has a new decision here may have been elsewhere meanwhile. It closes and claims

@@ -55,7 +55,7 @@ void Survey::look_at(std::uint32_t shard, Now now, const WhatIf& what_if) {
       is_candidate ? next_reported(found.owner, key) : known_.reported(home.owner.member, key);
   const LocalShard* last = home.former.exists() ? known_.reported(home.former.member, key) : there;
   found.state_version = std::max(home.state_version, last == nullptr ? 0 : last->state_version);
-  const bool stays = is_candidate && candidates_.members()[found.owner].state_version >= found.state_version;
+  const bool stays = is_candidate && candidates_.may_have(home.owner.member, found.state_version);
   if (stays) {
     if (there != nullptr && there->phase == Phase::refused && there->decision == home.owner.decision)
       found.cause = Cause::claim_refused;
@@ -119,7 +119,7 @@ AllocationView Survey::view() const {
     if (shards_[index].hold != Hold::restricted || !shards_[index].needs_home()) continue;
     std::uint32_t& home = view.shards[index].home;
     for (std::uint32_t other = 0; other < members.size(); ++other) {
-      if (members[other].state_version < shards_[index].state_version) continue;
+      if (!candidates_.may_have(members[other].uid, shards_[index].state_version)) continue;
       if (home == no_member ||
           (counts[other] + 1) * members[home].lanes < (counts[home] + 1) * members[other].lanes) {
         home = other;

@@ -18,10 +18,21 @@ constexpr std::int64_t replay_slice_ns_max = 3'000'000;
 constexpr Backoff claim_pauses{1'000, 60'000};
 constexpr auto last_count_timeout = std::chrono::seconds(12);
 
+void warn_of_newer_states(const Shard& shard) {
+  const modules::EntityType& type = shard.type();
+  const std::uint32_t version = shard.journal()->state_version();
+  if (version <= type.behaviour.state_version()) return;
+  spdlog::warn(
+      "type {} shard {}: it opens with state version {} in its log, and module {} {} reads up to {}: "
+      "entities with a newer state are parked until a host with a newer module has the shard",
+      type.name, shard.id().value, version, type.module_id, type.module_version,
+      type.behaviour.state_version());
+}
+
 }  // namespace
 
-void DurableShards::add(const TypePlan& plan, ShardId shard,
-                        const std::optional<journal::Decision>& decision) {
+void DurableShards::add(const TypePlan& plan, ShardId shard, const std::optional<journal::Decision>& decision,
+                        std::uint32_t state_version) {
   SHOAL_ASSERT(ctx_.log != nullptr);
   ShardJournal::Options options;
   options.type = plan.type;
@@ -41,6 +52,7 @@ void DurableShards::add(const TypePlan& plan, ShardId shard,
   Shard& added = ctx_.shards.add(plan.type->number, shard, std::make_unique<ShardJournal>(std::move(options)),
                                  ctx_.steady_ns());
   if (decision) added.set_decision(stamp_of(decision->number));
+  ctx_.shards.durable(added).state_version = state_version;
   show_closed(added, 1);
   claim(added);
 }
@@ -205,6 +217,7 @@ void DurableShards::open(Shard& shard) {
     return revoke(shard, After::nothing);
   }
   shard.journal()->recovered();
+  warn_of_newer_states(shard);
   ctx_.shards.durable(shard).claims_failed = 0;
   shard.wakeups().find_remembered(ctx_.turn);
   show_closed(shard, -1);
@@ -225,21 +238,24 @@ void DurableShards::counted(const journal::Counted& outcome) {
 void DurableShards::report_state_version(Shard& shard) {
   if (ctx_.options.hosts == nullptr) return;
   const std::uint32_t version = shard.journal()->state_version();
-  if (std::exchange(ctx_.shards.durable(shard).state_version, version) == version) return;
+  std::uint32_t& known = ctx_.shards.durable(shard).state_version;
+  if (version <= known) return;
+  known = version;
   ctx_.report({ShardEvent::Kind::state_version, shard.type_number(), shard.id(), std::nullopt, version});
 }
 
-// In a cluster the shard then waits for the order to close. A host that runs alone goes on, and parks the
-// entities that it cannot read.
+// The shard then waits for the order to close, since another member may read its log. Where the coordinator
+// has chosen this host although it knew the version, and on a host that runs alone, the recovery goes on, and
+// the entities that the module cannot read are parked.
 bool DurableShards::is_log_too_new(Shard& shard) {
   if (ctx_.options.hosts == nullptr) return false;
   const modules::EntityType& type = shard.type();
   const std::uint32_t version = shard.journal()->state_version();
-  if (version <= type.behaviour.state_version()) return false;
+  if (version <= std::max(type.behaviour.state_version(), ctx_.shards.durable(shard).state_version))
+    return false;
   spdlog::warn(
-      "type {} shard {}: its log has state version {}, module {} {} reads up to {}: the shard goes to a "
-      "member "
-      "with a newer module",
+      "type {} shard {}: its log has state version {}, module {} {} reads up to {}: the shard moves to a "
+      "member with a newer module, or opens here again if there is none",
       type.name, shard.id().value, version, type.module_id, type.module_version,
       type.behaviour.state_version());
   ctx_.shards.durable(shard).is_taken = true;

@@ -24,8 +24,10 @@ class DurableShards final : private journal::LogListener, private journal::Store
                 MessageRun& messages)
       : ctx_(ctx), outflow_(outflow), sources_(sources), records_(records), messages_(messages) {}
 
-  // Makes a shard of a durable type, and asks for its log. Requires: the lane has one.
-  void add(const TypePlan& plan, ShardId shard, const std::optional<journal::Decision>& decision);
+  // Makes a shard of a durable type, and asks for its log. `state_version` is the newest in it that the
+  // coordinator knows of. Requires: the lane has a log.
+  void add(const TypePlan& plan, ShardId shard, const std::optional<journal::Decision>& decision,
+           std::uint32_t state_version = 0);
   // Makes the claims that are due, and takes in what log and store have answered, of records that were
   // read one slice. False where there was nothing to do.
   bool poll();

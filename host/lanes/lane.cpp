@@ -207,10 +207,11 @@ void Lane::open_type(TypePlan plan) {
   }
 }
 
-void Lane::open_shard(TypeNumber type, ShardId shard, const std::optional<journal::Decision>& decision) {
+void Lane::open_shard(TypeNumber type, ShardId shard, const std::optional<journal::Decision>& decision,
+                      std::uint32_t state_version) {
   if (step() != LaneStep::runs) return;
   const TypePlan& plan = ctx_.shards.find(type)->plan;
-  if (plan.policy.durability != Durability::none) return durable_.add(plan, shard, decision);
+  if (plan.policy.durability != Durability::none) return durable_.add(plan, shard, decision, state_version);
   Shard& added = ctx_.shards.add(type, shard, nullptr, ctx_.steady_ns());
   if (decision) added.set_decision(stamp_of(decision->number));
   messages_.take_up_waiting(added);

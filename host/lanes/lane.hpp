@@ -88,8 +88,9 @@ class Lane {
   // Makes a type known, and this lane's shards of it; in a cluster none. Requires: not opened before.
   void open_type(TypePlan plan);
   // Makes a shard of an open type. Requires: its placement says this lane, and it is not here. In a
-  // cluster it needs the decision for this host.
-  void open_shard(TypeNumber type, ShardId shard, const std::optional<journal::Decision>& decision = {});
+  // cluster it needs the decision for this host, and the state version that the coordinator knows of its log.
+  void open_shard(TypeNumber type, ShardId shard, const std::optional<journal::Decision>& decision = {},
+                  std::uint32_t state_version = 0);
   // See ClosingShards::close.
   void close_shard(TypeNumber type, ShardId shard, std::chrono::milliseconds limit, OnShardClosed done);
   // In a cluster: see LaneGroup::follow, and HostQueues::credit.

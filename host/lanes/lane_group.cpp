@@ -104,9 +104,8 @@ void LaneGroup::open_shard(const OpenType& type, ShardId shard, const ShardOpeni
   const LaneIndex index =
       choice_.take(*type.placement, shard,
                    opening.decision ? std::optional(stamp_of(opening.decision->number)) : std::nullopt);
-  lane(index).put([type = type.number, shard, decision = opening.decision](Lane& self) {
-    self.open_shard(type, shard, decision);
-  });
+  lane(index).put([type = type.number, shard, decision = opening.decision, version = opening.state_version](
+                      Lane& self) { self.open_shard(type, shard, decision, version); });
   if (is_in_cluster()) away.mapped().sources = shard_sources_.arrive(type.number, shard, opening.handover);
   for (SourcePlan& plan : away.mapped().sources) put_source(index, std::move(plan));
   for (Task& task : away.mapped().orders) lane(index).put(std::move(task));

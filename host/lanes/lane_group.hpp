@@ -29,6 +29,7 @@ using PolicyOf = std::function<TypePolicy(const modules::EntityType&)>;
 struct ShardOpening {
   std::optional<journal::Decision> decision;  // none: the host runs alone
   std::string handover;                       // of its former home; empty where that has left none
+  std::uint32_t state_version = 0;            // of its log, as far as the coordinator knows
 };
 
 class RemoteReceiver;

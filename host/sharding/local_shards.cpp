@@ -1,5 +1,6 @@
 #include "host/sharding/local_shards.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "host/sharding/conversion.hpp"
@@ -7,8 +8,9 @@
 namespace shoal::host_sharding {
 
 void LocalShards::open(std::shared_ptr<const lanes::OpenType> type, const sharding::ShardOrder& order) {
-  lanes_.open_shard(*type, order.key.shard, {to_lanes(order.decision), order.handover});
-  shards_[order.key] = {.type = std::move(type)};
+  lanes_.open_shard(*type, order.key.shard, {to_lanes(order.decision), order.handover, order.state_version});
+  const std::uint32_t version_max = std::max(order.state_version, type->type->behaviour.state_version());
+  shards_[order.key] = {.type = std::move(type), .state_version_max = version_max};
 }
 
 void LocalShards::close(sharding::ShardKey key) {
@@ -76,7 +78,7 @@ void LocalShards::take(const lanes::ShardEvent& event, sharding::Region& region)
       break;
     case lanes::ShardEvent::Kind::state_version:
       region.found_state_version(key, event.state_version);
-      if (event.state_version > local.type->type->behaviour.state_version()) begin_close(key, local, {});
+      if (event.state_version > local.state_version_max) begin_close(key, local, {});
       break;
   }
 }

@@ -2,8 +2,8 @@
 // LocalShards: the shards that the lanes were ordered to open. It gives the region's orders to the lanes, and
 // the lanes' answers to the region. Each `open` ends with one answer: closed, lost or refused.
 //
-// A shard whose log another claim has taken, or is too new for the module, is closed first. So nothing of it
-// is left when the region hears of it.
+// A shard whose log another claim has taken, or is newer than both the module and the order, is closed first.
+// So nothing of it is left when the region hears of it.
 //
 // One thread at a time, except `hear`. It outlives the threads of the lanes. Bounds: a shard has one close
 // under way, and its answers wait until the next `answer`.
@@ -49,6 +49,7 @@ class LocalShards {
   using Answer = std::variant<lanes::ShardEvent, Closed>;
   struct Local {
     std::shared_ptr<const lanes::OpenType> type;
+    std::uint32_t state_version_max = 0;  // with which it may open
     bool is_closing = false;
     bool is_given_away = false;                    // the region has ordered it to close
     std::optional<sharding::Decision> standing{};  // of the claim for which its own was refused

@@ -159,18 +159,30 @@ class Outliving(JournalTest):
 
 
 class Versions(JournalTest):
-    def test_an_older_module_is_no_home_of_what_a_newer_one_has_written(self):
+    def assert_parked(self, host, name, entity):
+        code, answer = host.ask(name, entity, "look")
+        self.assertEqual(422, code, answer)
+        self.assertRegex(answer["detail"], "^parked: .*version 2")
+
+    def test_an_older_module_parks_what_a_newer_one_has_written_until_that_is_back(self):
         alone = self.alone().start_ready(SECONDS)
         self.earn(alone)
         self.assertEqual(0, alone.stop())
         a = self.member("a", tables=self.tables(version=1)).start()
-        a.wait(lambda: "its log has state version 2" in a.get("/readyz?verbose")[1], "a says why", SECONDS)
+        self.wait_homes(a, "a")
         a.says("its log has state version 2, module wallet 1.0.0 reads up to 1")
+        for name in TYPES:
+            for entity in IDS:
+                self.assert_parked(a, name, entity)
+                self.ask(a, name, f"other-{entity}", "change", {"what": "earn", "by": 3})
         self.member("b").start()
         self.wait_homes(a, "b")
         self.earn(a)
+        for entity in IDS:
+            self.assertEqual(3, self.ask(a, "wallet", f"other-{entity}", "look")["sum"])
+            self.assertEqual(6, self.ask(a, "purse", f"other-{entity}", "look")["sum"], "pairs, migrated")
 
-    def test_a_newer_module_keeps_an_older_one_from_a_shard_once_it_has_written(self):
+    def test_a_newer_module_gets_back_the_shards_that_it_has_written_to(self):
         a = self.member("a", tables=self.tables(version=1)).start()
         b = self.member("b").start()
         self.wait_homes(a, "ab")
@@ -179,8 +191,11 @@ class Versions(JournalTest):
         self.wait_homes(b.start(), "ab")
         self.earn(a)
         self.assertEqual(0, b.stop())
-        a.wait(lambda: "its log has state version 2" in a.get("/readyz?verbose")[1], "a says why", SECONDS)
-        self.assertNotIn("reads up to 1", a.log(5_000), "a had to read a log to find that out")
+        self.wait_homes(a, "a")
+        a.says("it opens with state version 2 in its log")
+        self.assertNotIn("or opens here again", a.log(5_000), "a had to read a log to find that out")
+        self.wait_homes(b.start(), "ab")
+        self.expect(a)
 
 
 if __name__ == "__main__":

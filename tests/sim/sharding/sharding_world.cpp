@@ -232,10 +232,11 @@ void ShardingWorld::open(std::size_t node, const ShardOrder& order) {
   if (has(ShardingBug::open_before_it_is_read)) {
     later_for(node, key, 0, [&host, key] { host.sharding->region().opened(key); });
   }
-  later_for(node, key, host.machine.log_ms, [this, node, key] { claim(node, key); });
+  later_for(node, key, host.machine.log_ms,
+            [this, node, key, known = order.state_version] { claim(node, key, known); });
 }
 
-void ShardingWorld::claim(std::size_t node, ShardKey key) {
+void ShardingWorld::claim(std::size_t node, ShardKey key, std::uint32_t known_version) {
   Host& host = hosts_[node];
   sharding::Region& region = host.sharding->region();
   if (host.shards.at(key).is_closing) return;
@@ -251,7 +252,7 @@ void ShardingWorld::claim(std::size_t node, ShardKey key) {
     if (log.owner != uid(node)) fence(key);
     log = {decision, uid(node), node, std::max(log.state_version, host.state_version)};
     region.found_state_version(key, log.state_version);
-    if (log.state_version > host.state_version) return lose(node, key);
+    if (log.state_version > std::max(host.state_version, known_version)) return lose(node, key);
   }
   later_for(node, key, 20, [&host, &region, key] {
     if (host.shards.at(key).is_closing) return;
@@ -328,10 +329,17 @@ bool ShardingWorld::is_named(Uid member) const {
 }
 
 bool ShardingWorld::may_have(std::size_t node, ShardKey key) const {
+  const auto runs_type = [this](std::size_t each) {
+    return world_.is_running(each) &&
+           (setup_.role.empty() || world_.membership(each).self().has_role(setup_.role));
+  };
+  if (!runs_type(node)) return false;
   const auto log = shard_logs_.find(key);
-  return world_.is_running(node) &&
-         (setup_.role.empty() || world_.membership(node).self().has_role(setup_.role)) &&
-         (log == shard_logs_.end() || log->second.state_version <= hosts_[node].state_version);
+  if (log == shard_logs_.end() || log->second.state_version <= hosts_[node].state_version) return true;
+  for (std::size_t other = 0; other < hosts_.size(); ++other) {
+    if (runs_type(other) && hosts_[other].state_version > hosts_[node].state_version) return false;
+  }
+  return true;
 }
 
 std::string ShardingWorld::disorder() const {

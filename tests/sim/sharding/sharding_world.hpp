@@ -142,7 +142,7 @@ class ShardingWorld final : private Program {
   void obey(std::size_t node, const sharding::LogOrder& order);
   bool write(std::size_t node, const sharding::LogOrder& order);
   void open(std::size_t node, const sharding::ShardOrder& order);
-  void claim(std::size_t node, ShardKey key);
+  void claim(std::size_t node, ShardKey key, std::uint32_t known_version);
   void fence(ShardKey key);
   void lose(std::size_t node, ShardKey key);
   void close(std::size_t node, ShardKey key);

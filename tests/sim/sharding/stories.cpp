@@ -394,18 +394,16 @@ Outcome a_rolling_replacement(std::uint64_t seed, ShardingBug bug) {
   return hosts.outcome();
 }
 
-// orleans#2153
+// orleans#2153, etcd#7308
 Outcome an_old_module_meets_a_newer_log(std::uint64_t seed, ShardingBug bug) {
   ShardingWorld hosts(setup_of(3, Journal::shared, seed, bug));
   hosts.machine(2).state_version = 2;
   form(hosts, 3);
   hosts.world().run_for(5'000);
-  hosts.reset_counts();
   hosts.world().leave(2);
   hosts.world().run_for(5'000);
-  hosts.expect(!hosts.world().is_running(2), "a host leaves although nobody can take its shards");
-  hosts.expect(is_troubled(hosts, 1, "state version 2"), "the shards without a home are named");
-  hosts.expect(hosts.counts().opens == 4, "only shards without a log are opened by older modules");
+  hosts.expect(!hosts.world().is_running(2), "the only host with the newer module leaves");
+  hosts.expect_settled(5'000, "after older modules have taken its shards");
   hosts.world().start(2);
   hosts.expect_settled(10'000, "after the newer module is back");
   return hosts.outcome();

@@ -107,6 +107,42 @@ TEST_F(PlannerTest, AMemberWithABrokenJournalKeepsItsShardsOnlyWhileNoSoundOneCa
   EXPECT_EQ(home_of(0).text, "host-1 cannot write its journal");
 }
 
+TEST_F(PlannerTest, ALogThatNobodyReadsGoesToTheNewestModuleUntilAMemberReadsIt) {
+  const auto join_reading = [this](std::uint64_t uid, std::uint32_t version) {
+    join(uid, cars_shape(1));
+    reports_[Uid{uid}].offers.front().state_version = version;
+    review();
+  };
+  join_reading(1, 1);
+  comply(1);
+  reports_[Uid{1}].shards.front().state_version = 3;
+  review();
+  EXPECT_EQ(home_of(0).owner.member, Uid{1});
+  EXPECT_EQ(home_of(0).state_version, 3U);
+  EXPECT_THAT(home_of(0).text, testing::HasSubstr("state version 3, which no member reads"));
+  join_reading(2, 2);
+  EXPECT_EQ(home_of(0).owner.member, Uid{2});
+  join_reading(3, 3);
+  EXPECT_EQ(home_of(0).owner.member, Uid{3});
+  EXPECT_EQ(home_of(0).text, "host-2 may no longer run it");
+}
+
+TEST_F(PlannerTest, ANewerLogWaitsForAnUnreachableMemberThatReadsItUntilThatIsDown) {
+  join(2, cars_shape(1));
+  reports_[Uid{2}].offers.front().state_version = 2;
+  review();
+  comply(2);
+  reports_[Uid{2}].shards.front().state_version = 2;
+  join(1, cars_shape(1));
+  members_.set_unreachable(2);
+  roster_.follow(members_.view(), now_ms_);
+  review();
+  EXPECT_EQ(home_of(0).owner.member, Uid{2});
+  set_state(2, cluster::MemberState::down);
+  review();
+  EXPECT_EQ(home_of(0).owner.member, Uid{1});
+}
+
 TEST_F(PlannerTest, ABrokenJournalMovesNoShardWithoutALog) {
   join(1, cars_shape(4, Durability::none));
   join(2, cars_shape(4, Durability::none));
