@@ -26,6 +26,9 @@ struct Limits {
   // That is 4 × what a link keeps, since frames of the node's former incarnations may wait as well.
   std::array<std::size_t, channels> receive_bytes_max{4 * 1024 * 1024, 32 * 1024 * 1024, 32 * 1024 * 1024,
                                                       32 * 1024 * 1024};
+  // Of one connection in the listener's queue (see Backlog). At least twice the sum of send_bytes_max:
+  // the smallest frames take twice as much memory in that queue as they do in a link.
+  std::size_t backlog_bytes_max = 50 * 1024 * 1024;
   std::size_t links_max = 8'192;      // addresses to which something was sent and not forgotten
   std::int64_t handshake_ms = 3'000;  // for the handshake of a connection, before the hello
   std::int64_t connect_ms = 2'000;    // until an address that does not answer counts as a failure
@@ -34,6 +37,7 @@ struct Limits {
   std::int64_t unacknowledged_ms_max = 5'000;  // what the other side's TCP does not confirm ends a connection
   std::int64_t acknowledge_ms = 2;  // at least, between acknowledgements; bytes/ms ≤ send_bytes_max / this
   std::int64_t remind_ms = 250;     // between reminders, while frames are kept
+  std::int64_t heartbeat_ms = 5'000;    // a connection ends when two heartbeats in a row get no answer
   std::int64_t idle_close_ms = 60'000;  // a connection with nothing to send or keep; made anew on demand
   std::int64_t spin_us = 200;           // see Spin
 };

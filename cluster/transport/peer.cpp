@@ -8,6 +8,10 @@ namespace shoal::transport {
 
 namespace {
 
+constexpr unsigned unanswered_heartbeats_max = 2;
+// Of greetings that are read without finding the queue empty: tens of thousands of acknowledgements.
+constexpr std::size_t greetings_bytes_max = 4 * 1024 * 1024;
+
 std::string how_to_allow(const PublicKey& key, const std::string& name, const std::string& address) {
   return "shoal key allow " + to_hex(key) + " " + name + " " + address;
 }
@@ -42,6 +46,7 @@ Peer::~Peer() {
 
 bool Peer::serve(std::int64_t now_ms) {
   if (!connection_ && !outbox_.empty() && now_ms >= retry_ms_) open(now_ms);
+  if (connection_) send_heartbeat(now_ms);
   const bool has_more = connection_ && exchange(now_ms);
   if (settle_all()) {
     around_.warnings.tell("messages for a former incarnation at " + link_->address() +
@@ -92,10 +97,11 @@ bool Peer::exchange(std::int64_t now_ms) {
 std::int64_t Peer::wakeup_ms() const {
   if (!connection_) return outbox_.empty() ? never_ms : retry_ms_;
   if (!connection_->welcomed) return connection_->deadline_ms;
-  if (outbox_.keeps_frames()) return connection_->remind_ms;
+  const std::int64_t heartbeat_ms = connection_->heartbeat_ms;
+  if (outbox_.keeps_frames()) return std::min(heartbeat_ms, connection_->remind_ms);
   // The socket says when there is room.
-  if (!outbox_.empty()) return never_ms;
-  return connection_->used_ms + around_.options.limits.idle_close_ms;
+  if (!outbox_.empty()) return heartbeat_ms;
+  return std::min(heartbeat_ms, connection_->used_ms + around_.options.limits.idle_close_ms);
 }
 
 void Peer::open(std::int64_t now_ms) {
@@ -134,8 +140,13 @@ Result<void> Peer::connect(std::int64_t now_ms) {
 
 // Reads all that the other side has sent.
 void Peer::hear(std::int64_t now_ms) {
+  std::size_t bytes = 0;
   while (connection_ && connection_->socket.receive(parts_, 1)) {
-    if (parts_.parts.size() == 1) {
+    connection_->unanswered_heartbeats = 0;
+    bytes += parts_.queued_bytes;
+    if (bytes > greetings_bytes_max) {
+      fail(now_ms, link_->address() + " floods this node with greetings: run hosts of one release line");
+    } else if (parts_.parts.size() == 1) {
       take_greeting(parts_.parts[0], now_ms);
     } else {
       around_.tally.drop(Drop::malformed, 1);
@@ -199,6 +210,7 @@ void Peer::welcome(const Welcome& welcome, std::int64_t now_ms) {
   if (!outbox_.welcome(welcome)) return refuse_progress(now_ms);
   connection_->welcomed = node;
   connection_->remind_ms = now_ms + around_.options.limits.remind_ms;
+  connection_->heartbeat_ms = now_ms + around_.options.limits.heartbeat_ms;
   connection_->used_ms = now_ms;
   failures_ = 0;
   link_->set_connected(true);
@@ -219,6 +231,16 @@ void Peer::remind(std::int64_t now_ms) {
     send_greeting(Reminder{});
   }
   connection_->remind_ms = now_ms + around_.options.limits.remind_ms;
+}
+
+// A heartbeat is a reminder. Heartbeats are counted instead of timed, so that a pause of this node ends no
+// connection.
+void Peer::send_heartbeat(std::int64_t now_ms) {
+  if (!connection_->welcomed || now_ms < connection_->heartbeat_ms) return;
+  if (connection_->unanswered_heartbeats == unanswered_heartbeats_max) return end(now_ms);
+  ++connection_->unanswered_heartbeats;
+  connection_->heartbeat_ms = now_ms + around_.options.limits.heartbeat_ms;
+  send_greeting(Reminder{});
 }
 
 void Peer::send_greeting(const Greeting& greeting) {

@@ -82,8 +82,10 @@ class Peer {
     std::optional<Node> welcomed{};  // who is there, once its welcome came
     std::int64_t deadline_ms = 0;    // for the welcome
     std::int64_t used_ms = 0;
-    std::int64_t remind_ms = 0;  // when the next reminder is due
-    bool has_events = true;      // the monitor is to be read
+    std::int64_t remind_ms = 0;     // when the next reminder is due
+    std::int64_t heartbeat_ms = 0;  // when the next heartbeat is due
+    unsigned unanswered_heartbeats = 0;
+    bool has_events = true;  // the monitor is to be read
   };
 
   bool exchange(std::int64_t now_ms);
@@ -95,6 +97,7 @@ class Peer {
   void welcome(const Welcome& welcome, std::int64_t now_ms);
   void refuse_progress(std::int64_t now_ms);
   void remind(std::int64_t now_ms);
+  void send_heartbeat(std::int64_t now_ms);
   void send_greeting(const Greeting& greeting);
   void fail(std::int64_t now_ms, const std::string& warning);
   void end(std::int64_t now_ms);

@@ -56,7 +56,8 @@ Receiver::Receiver(const Options& options, const SocketBounds& bounds, Socket li
       warnings_(warnings),
       admission_(options.self, options.cluster_name, options.security ? &allow_list : nullptr,
                  options.limits.links_max),
-      sessions_(options.limits.receive_bytes_max, options.limits.links_max) {}
+      sessions_(options.limits.receive_bytes_max, options.limits.links_max),
+      backlog_(options.limits.backlog_bytes_max) {}
 
 void Receiver::add_to(Poller& poller, std::uint64_t token) {
   poller.add(listener_.fd(), token);
@@ -71,13 +72,23 @@ void Receiver::close() {
 }
 
 bool Receiver::serve(std::int64_t now_ms) {
-  if (now_ms >= wakeup_ms()) acknowledge(now_ms);
+  if (now_ms >= wakeup_ms() && !backlog_.is_behind()) acknowledge(now_ms);
   if (std::exchange(has_events_, false)) watch(now_ms);
   for (std::size_t i = 0; i < frames_at_once; ++i) {
-    if (!listener_.receive(parts_, listener_parts)) return false;
+    if (!listener_.receive(parts_, listener_parts)) {
+      backlog_.drained();
+      return false;
+    }
+    bound_backlog(now_ms);
     take_frame(now_ms);
   }
   return true;
+}
+
+void Receiver::bound_backlog(std::int64_t now_ms) {
+  if (backlog_.add(parts_.descriptor, parts_.queued_bytes) == Backlog::Verdict::tolerated) return;
+  listener_.close_connection(parts_.descriptor);
+  warnings_.tell("a connection ignores flow control and is closed: run hosts of one release line", now_ms);
 }
 
 void Receiver::watch(std::int64_t now_ms) {

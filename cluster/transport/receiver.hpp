@@ -14,6 +14,7 @@
 
 #include "cluster/transport/admission.hpp"
 #include "cluster/transport/allow_list.hpp"
+#include "cluster/transport/backlog.hpp"
 #include "cluster/transport/counters.hpp"
 #include "cluster/transport/heard.hpp"
 #include "cluster/transport/inbox.hpp"
@@ -63,6 +64,7 @@ class Receiver {
   void watch(std::int64_t now_ms);
   void answer_questions(std::int64_t now_ms);
   void acknowledge(std::int64_t now_ms);
+  void bound_backlog(std::int64_t now_ms);
   void take_frame(std::int64_t now_ms);
   void take_greeting(std::string_view frame, std::int64_t now_ms);
   void welcome(const Hello& hello);
@@ -84,6 +86,7 @@ class Receiver {
   Warnings& warnings_;
   Admission admission_;
   ReceivingSessions sessions_;
+  Backlog backlog_;
   std::vector<ReceivingSessions::Session> due_;  // reused
   std::int64_t next_acknowledgement_ms_ = 0;
   bool has_events_ = true;

@@ -1,5 +1,11 @@
 #include "cluster/transport/zeromq.hpp"
 
+#include <fcntl.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
+
 #include <array>
 #include <atomic>
 #include <cerrno>
@@ -19,14 +25,9 @@ constexpr const char* zap_version = "1.0";
 // The header keeps this option among its drafts; the library has it in every build.
 constexpr int zap_enforce_domain = 93;
 
-constexpr int frames_max = 8;                  // of one connection, on each side
+constexpr int frames_max = 8;                  // that wait to be sent on one connection
 constexpr int greeting_bytes_max = 64 * 1024;  // what who connects takes
-// The library aborts where a heartbeat is due on a broken connection whose queue of received frames is full.
-// Acknowledgements need seconds to fill this one.
-constexpr int greetings_max = 1'024;
-constexpr int heartbeat_interval_ms = 5'000;
-constexpr int heartbeat_timeout_ms = 10'000;
-constexpr int heartbeat_ttl_ms = 20'000;
+constexpr std::size_t queue_entry_bytes = sizeof(zmq_msg_t);
 constexpr int keepalive_idle_s = 30;
 constexpr int keepalive_interval_s = 10;
 constexpr int keepalive_probes = 3;
@@ -40,7 +41,8 @@ void set_bounds(zmq::socket_t& socket, const SocketBounds& bounds) {
   socket.set(zmq::sockopt::linger, 0);
   socket.set(zmq::sockopt::ipv6, true);
   socket.set(zmq::sockopt::sndhwm, frames_max);
-  socket.set(zmq::sockopt::rcvhwm, frames_max);
+  // The library aborts at a PING that waits behind a full receive queue on a broken connection.
+  socket.set(zmq::sockopt::rcvhwm, 0);
   socket.set(zmq::sockopt::sndbuf, send_buffer_bytes);
   socket.set(zmq::sockopt::handshake_ivl, static_cast<int>(bounds.handshake_ms));
   socket.set(zmq::sockopt::connect_timeout, static_cast<int>(bounds.connect_ms));
@@ -59,6 +61,20 @@ zmq::const_buffer buffer_of(const Key& key) {
 Error no_room(const zmq::error_t& failed) {
   return error(ErrorCode::unavailable, std::string("no socket can be made (") + failed.what() +
                                            "): raise the limit of open files, as with ulimit -n");
+}
+
+// Whether the descriptor is a socket with the endpoint's port or path as its local address.
+bool is_accepted_on(int descriptor, const std::string& endpoint) {
+  sockaddr_storage local{};
+  socklen_t size = sizeof local;
+  if (::getsockname(descriptor, reinterpret_cast<sockaddr*>(&local), &size) != 0) return false;
+  if (local.ss_family == AF_UNIX) {
+    return endpoint == std::string("ipc://") + reinterpret_cast<const sockaddr_un*>(&local)->sun_path;
+  }
+  if (local.ss_family != AF_INET && local.ss_family != AF_INET6) return false;
+  sockaddr_in internet{};  // both families have the port at the same place
+  std::memcpy(&internet, &local, sizeof internet);
+  return endpoint.ends_with(":" + std::to_string(ntohs(internet.sin_port)));
 }
 
 }  // namespace
@@ -137,6 +153,7 @@ bool Socket::send(std::span<const std::string_view> pieces, More more) {
 bool Socket::receive(Parts& message, std::size_t parts_max) {
   zmq::message_t part;
   std::size_t count = 0;
+  message.queued_bytes = 0;
   do {
     try {
       if (!implementation_->socket_.recv(part, zmq::recv_flags::dontwait)) return false;
@@ -144,6 +161,7 @@ bool Socket::receive(Parts& message, std::size_t parts_max) {
       SHOAL_ASSERT(failed.num() == EINTR);
       return false;
     }
+    message.queued_bytes += queue_entry_bytes + part.size();
     if (++count > parts_max) continue;  // to its end, so that the next message begins with its first part
     if (message.parts.size() < count) message.parts.emplace_back();
     message.parts[count - 1].assign(part.data<char>(), part.size());
@@ -151,7 +169,19 @@ bool Socket::receive(Parts& message, std::size_t parts_max) {
   message.parts.resize(count > parts_max ? 0 : count);
   const char* user = ::zmq_msg_gets(part.handle(), "User-Id");
   message.user.assign(user == nullptr ? "" : user);
+  message.descriptor = ::zmq_msg_get(part.handle(), ZMQ_SRCFD);
   return true;
+}
+
+// The library has no call for this. Its thread may close the descriptor at any time, so the check that
+// decides is made on a duplicate. The first check spares other files: closing a duplicate drops their locks.
+void Socket::close_connection(int descriptor) const {
+  const std::string endpoint = implementation_->socket_.get(zmq::sockopt::last_endpoint);
+  if (!is_accepted_on(descriptor, endpoint)) return;
+  const int duplicate = ::fcntl(descriptor, F_DUPFD_CLOEXEC, 0);
+  if (duplicate < 0) return;
+  if (is_accepted_on(duplicate, endpoint)) ::shutdown(duplicate, SHUT_RDWR);
+  ::close(duplicate);
 }
 
 Result<Socket> Socket::monitor() {
@@ -222,11 +252,7 @@ Result<Socket> ZeroMq::connector(const SocketBounds& bounds, const KeyPair* own,
   zmq::socket_t& socket = made->socket_;
   set_bounds(socket, bounds);
   socket.set(zmq::sockopt::maxmsgsize, std::int64_t{greeting_bytes_max});
-  socket.set(zmq::sockopt::rcvhwm, greetings_max);
   socket.set(zmq::sockopt::reconnect_ivl, -1);
-  socket.set(zmq::sockopt::heartbeat_ivl, heartbeat_interval_ms);
-  socket.set(zmq::sockopt::heartbeat_timeout, heartbeat_timeout_ms);
-  socket.set(zmq::sockopt::heartbeat_ttl, heartbeat_ttl_ms);
   if (own != nullptr) {
     SHOAL_ASSERT(other != nullptr);
     socket.set(zmq::sockopt::curve_publickey, buffer_of(own->public_key));

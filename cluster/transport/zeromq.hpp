@@ -34,6 +34,8 @@ enum class ConnectionEvent {
 struct Parts {
   std::vector<std::string> parts;  // empty where there were more than were asked for
   std::string user;                // what the authenticator said of the connection; empty: none was asked
+  int descriptor = -1;             // of the connection that it came on
+  std::size_t queued_bytes = 0;    // the memory that it took in the receive queue
 };
 
 class Socket {
@@ -64,6 +66,9 @@ class Socket {
   bool send(std::span<const std::string_view> pieces, More more = More::no);
   // False where there is nothing.
   bool receive(Parts& message, std::size_t parts_max);
+  // Closes a connection that was accepted on the bound endpoint. If that connection has ended already, its
+  // descriptor may belong to a later one, which is closed instead; any other descriptor is left alone.
+  void close_connection(int descriptor) const;
 
   // A socket on which what becomes of this one's connections is received. unavailable: no room for it.
   Result<Socket> monitor();

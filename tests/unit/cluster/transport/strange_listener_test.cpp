@@ -119,6 +119,35 @@ TEST(StrangeListenerTest, ARefusalLaterEndsAConnection) {
   ASSERT_TRUE(a.wait_for_warning(rude.address() + " refuses this node: not you"));
 }
 
+TEST(StrangeListenerTest, AConnectionThatAnswersNoHeartbeatEnds) {
+  Options options = node_options("a", 1);
+  options.limits.heartbeat_ms = 20;
+  TestNode a(options);
+  zmq::context_t context;
+  zmq::socket_t listener(context, zmq::socket_type::router);
+  listener.set(zmq::sockopt::linger, 0);
+  listener.set(zmq::sockopt::rcvtimeo, 20'000);
+  listener.bind("tcp://127.0.0.1:*");
+  const std::string address = listener.get(zmq::sockopt::last_endpoint).substr(std::string("tcp://").size());
+  ASSERT_TRUE(a.send(address, "needs no acknowledgement", Channel::membership));
+  zmq::message_t who;
+  ASSERT_TRUE(listener.recv(who));
+  listener.send(who, zmq::send_flags::sndmore);
+  const std::string welcome = encode(Welcome{{"b", address, cluster::Uid{2}}});
+  listener.send(zmq::buffer(welcome));
+  EXPECT_TRUE(a.wait_for_change(Change::Kind::disconnected, address));
+}
+
+TEST(StrangeListenerTest, AConnectionThatAnswersItsHeartbeatsStays) {
+  Options options = node_options("a", 1);
+  options.limits.heartbeat_ms = 250;
+  TestNode a(options);
+  StrangeListener polite({encode(Welcome{{"b", "127.0.0.1:1", cluster::Uid{2}}})});
+  ASSERT_TRUE(a.send(polite.address(), "needs no acknowledgement", Channel::membership));
+  ASSERT_TRUE(a.wait([&] { return polite.frames() >= 5; })) << "the hello, the message, three heartbeats";
+  EXPECT_EQ(a.transport().counters().connections_lost, 0);
+}
+
 TEST(StrangeListenerTest, WhoAcknowledgesWhatWasNeverSent) {
   TestNode a(node_options("a", 1));
   Acknowledgement forged;

@@ -1,0 +1,49 @@
+#pragma once
+// Backlog: bounds the listener's receive queue, which ZeroMQ must not bound itself (zeromq.md). Pure; used by
+// the transport thread only.
+//
+// ZeroMQ does not report the queue's length, so this counts what is read without finding the queue empty.
+// After an eighth of `bytes_max` the receiver is behind, and withholds acknowledgements. A node that follows
+// the protocol then stops at the end of its send window, and the queue drains. A connection that delivers
+// `bytes_max` more in spite of that ignores flow control, and has to be closed.
+
+#include <cstddef>
+#include <unordered_map>
+
+namespace shoal::transport {
+
+class Backlog {
+ public:
+  enum class Verdict { tolerated, flooding };
+
+  explicit Backlog(std::size_t bytes_max) : bytes_max_(bytes_max) {}
+
+  // A frame has been read from the connection with this descriptor. After `flooding` the connection's count
+  // starts again, since the next connection may get the same descriptor.
+  Verdict add(int descriptor, std::size_t bytes) {
+    if (!is_behind()) {
+      bytes_ += bytes;
+      return Verdict::tolerated;
+    }
+    std::size_t& excess = excess_bytes_[descriptor];
+    excess += bytes;
+    if (excess <= bytes_max_) return Verdict::tolerated;
+    excess = 0;
+    return Verdict::flooding;
+  }
+  // The queue was found empty.
+  void drained() {
+    if (is_behind()) excess_bytes_.clear();
+    bytes_ = 0;
+  }
+  bool is_behind() const { return bytes_ > bytes_max_ / tolerated_share; }
+
+ private:
+  static constexpr std::size_t tolerated_share = 8;
+
+  std::size_t bytes_max_;
+  std::size_t bytes_ = 0;
+  std::unordered_map<int, std::size_t> excess_bytes_;  // by descriptor, since the receiver fell behind
+};
+
+}  // namespace shoal::transport
