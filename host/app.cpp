@@ -248,6 +248,7 @@ Result<void> Host::make_lanes() {
     options.on_trouble = [this](lanes::Trouble trouble) { sources_->report_trouble(std::move(trouble)); };
     options.dead_letters = &*dead_letters_;
     options.lease = std::chrono::milliseconds(config_.journal.lease_ms);
+    options.clock.boot = [](void*) { return lanes::boot_clock_ns(); };
     options.checkpoint_bytes = std::size_t{config_.journal.checkpoint_mib} * 1024 * 1024;
     options.hosts = hosts;
     if (sharding_) options.on_shard = [this](const lanes::ShardEvent& event) { sharding_->hear(event); };

@@ -52,7 +52,7 @@ bool DurableBatches::release_counted() {
   if (ctx_.held.front() == nullptr && ctx_.surroundings.lists[ShardList::resending].empty() &&
       resent_.empty())
     return true;
-  now_ns_ = ctx_.steady_ns();
+  now_ = ctx_.options.clock.read_all();
   if (!resend()) return false;
   while (Batch* batch = ctx_.held.front()) {
     // A batch that has waited for the producer is looked at again: a lease may be over, or a log lost.
@@ -64,21 +64,22 @@ bool DurableBatches::release_counted() {
 }
 
 void DurableBatches::commit(Batch& batch) {
-  batch.committed_ns = ctx_.steady_ns();  // before: whatever comes between, the lease begins no later
+  const ClockReading now = ctx_.options.clock.read_all();  // before the commit: the lease begins no later
+  batch.committed_ns = now.steady_ns;
   ctx_.log->commit();
   for (const HeldOutputs::Part& part : batch.parts) {
-    if (!part.is_lost()) part.journal->log_ownership().handed_over(batch.committed_ns);
+    if (!part.is_lost()) part.journal->log_ownership().handed_over(now);
   }
 }
 
 // A part that only lacks a lease appends a sign of life, and waits for that.
 bool DurableBatches::counts(Batch& batch) const {
   for (HeldOutputs::Part& part : batch.parts) {
-    if (part.is_lost() || part.journal->may_leave(part, now_ns_)) continue;
-    if (part.journal->renew(part, now_ns_)) {
+    if (part.is_lost() || part.journal->may_leave(part, now_)) continue;
+    if (part.journal->renew(part, now_.steady_ns)) {
       ctx_.log->commit();
-      part.journal->log_ownership().handed_over(now_ns_);
-      batch.committed_ns = now_ns_;
+      part.journal->log_ownership().handed_over(now_);
+      batch.committed_ns = now_.steady_ns;
     }
     return false;
   }
@@ -138,7 +139,7 @@ bool DurableBatches::resend() {
     if (!outputs_.send(resent_)) return false;
     std::erase_if(ctx_.surroundings.lists[ShardList::resending], [this](const Shard* shard) {
       ShardJournal& journal = *shard->journal();
-      return !shard->is_open() || (journal.may_speak(now_ns_) && journal.emits().resend(resent_));
+      return !shard->is_open() || (journal.may_speak(now_.steady_ns) && journal.emits().resend(resent_));
     });
   } while (!resent_.empty());
   return true;

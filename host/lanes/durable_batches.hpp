@@ -43,8 +43,8 @@ class DurableBatches {
   LaneContext& ctx_;
   OutputSender& outputs_;
   MessageSender& messages_;
-  Outbox resent_;            // of the shards that send again, what the producer has not taken
-  std::int64_t now_ns_ = 0;  // when the release at hand began
+  Outbox resent_;     // of the shards that send again, what the producer has not taken
+  ClockReading now_;  // when the release at hand began
 };
 
 }  // namespace shoal::lanes

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "host/lanes/messages/lane_clock.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::lanes {
@@ -27,7 +26,7 @@ void LogOwnership::claimed(const journal::Claimed& outcome, std::int64_t now_ns)
   uncommitted_from_ = next_;
   // The former owner may answer for as long as its lease runs, which a `leave` does not change.
   answers_from_ns_ = std::max(answers_from_ns_, now_ns + outcome.earlier_lease_ms * ns_per_ms);
-  lease_until_ns_ = 0;
+  lease_start_.reset();
 }
 
 void LogOwnership::recovered() {
@@ -39,7 +38,7 @@ void LogOwnership::revoke() {
   phase_ = Phase::lost;
   is_leaving_ = false;
   ++number_;
-  lease_until_ns_ = 0;
+  lease_start_.reset();
   handed_over_.clear();
 }
 
@@ -55,18 +54,27 @@ void LogOwnership::leave() {
   phase_ = Phase::closing;
 }
 
-void LogOwnership::handed_over(std::int64_t now_ns) {
+void LogOwnership::handed_over(const ClockReading& now) {
   if (!has_uncommitted()) return;
-  handed_over_.push_back({next_ - 1, now_ns});
+  handed_over_.push_back({next_ - 1, now});
   uncommitted_from_ = next_;
 }
 
 void LogOwnership::count_through(journal::Sequence through) {
   counted_ = std::max(counted_, through.value);
   while (!handed_over_.empty() && handed_over_.front().sequence <= counted_) {
-    lease_until_ns_ = handed_over_.front().at_ns + lease_ns_ - lease_ns_ / clock_drift;
+    lease_start_ = handed_over_.front().at;
     handed_over_.pop_front();
   }
+}
+
+// A wall clock that was set back can no longer tell how much time has passed, so that ends the lease too.
+bool LogOwnership::has_lease(const ClockReading& now) const {
+  if (!lease_start_ || now.wall_ns < lease_start_->wall_ns) return false;
+  const std::int64_t elapsed_ns =
+      std::max({now.steady_ns - lease_start_->steady_ns, now.boot_ns - lease_start_->boot_ns,
+                now.wall_ns - lease_start_->wall_ns});
+  return elapsed_ns < lease_ns_ - lease_ns_ / clock_drift;
 }
 
 }  // namespace shoal::lanes

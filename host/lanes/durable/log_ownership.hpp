@@ -2,14 +2,16 @@
 // LogOwnership: whether a shard has its log, which of its records count, and when it may answer.
 //
 // Pure: time comes in. Owned by the shard's journal and used only on its lane. The lease runs from the moment
-// at which the last counted append was handed over.
+// at which the last counted append was handed over, and ends as soon as any of the clocks says so.
 //
 //   lost ─► claiming ─► recovering ─► open ─► closing ─► closed
 //     └─► given_up          `revoke` leads from each phase back to lost
 
 #include <cstdint>
 #include <deque>
+#include <optional>
 
+#include "host/lanes/messages/lane_clock.hpp"
 #include "journal/lane_log.hpp"
 
 namespace shoal::lanes {
@@ -60,19 +62,20 @@ class LogOwnership {
   void advance() { ++next_; }
   // Records were appended since the last `handed_over`.
   bool has_uncommitted() const { return next_ != uncommitted_from_; }
-  // The log's commit has been called; `now_ns` is no later than the call.
-  void handed_over(std::int64_t now_ns);
+  // The log's commit has been called; `now` is no later than the call.
+  void handed_over(const ClockReading& now);
   void count_through(journal::Sequence through);
 
-  // The lease of the former owner is over: nobody answers from older knowledge any more.
+  // The lease of the former owner is over: nobody answers from older knowledge any more. Only the steady
+  // clock decides this, because it never jumps ahead.
   bool may_speak(std::int64_t now_ns) const { return now_ns >= answers_from_ns_; }
   // The shard may answer without writing.
-  bool has_lease(std::int64_t now_ns) const { return now_ns < lease_until_ns_; }
+  bool has_lease(const ClockReading& now) const;
 
  private:
   struct HandedOver {
     std::uint64_t sequence;
-    std::int64_t at_ns;
+    ClockReading at;
   };
 
   Phase phase_ = Phase::lost;
@@ -84,7 +87,7 @@ class LogOwnership {
   std::uint64_t uncommitted_from_ = 1;
   std::int64_t lease_ns_;
   std::int64_t answers_from_ns_ = 0;
-  std::int64_t lease_until_ns_ = 0;
+  std::optional<ClockReading> lease_start_;
   std::deque<HandedOver> handed_over_;  // commits that do not count yet
 };
 

@@ -184,8 +184,8 @@ void ShardJournal::batch_ended(HeldOutputs::Part& part) {
   part.appended = ownership_.has_uncommitted();
 }
 
-bool ShardJournal::may_leave(const HeldOutputs::Part& part, std::int64_t now_ns) const {
-  return counted() >= part.needs && may_speak(now_ns) && (part.appended || ownership_.has_lease(now_ns));
+bool ShardJournal::may_leave(const HeldOutputs::Part& part, const ClockReading& now) const {
+  return counted() >= part.needs && may_speak(now.steady_ns) && (part.appended || ownership_.has_lease(now));
 }
 
 bool ShardJournal::renew(HeldOutputs::Part& part, std::int64_t now_ns) {

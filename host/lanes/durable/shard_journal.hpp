@@ -154,7 +154,7 @@ class ShardJournal {
   // Appends what is staged, and notes in the shard's part of the batch what it waits for.
   void batch_ended(HeldOutputs::Part& part);
   // The part counts, and may be answered.
-  bool may_leave(const HeldOutputs::Part& part, std::int64_t now_ns) const;
+  bool may_leave(const HeldOutputs::Part& part, const ClockReading& now) const;
   // Appends a sign of life for the part to wait for. False where more than the lease holds the part back.
   bool renew(HeldOutputs::Part& part, std::int64_t now_ns);
   // Appends unlogged positions that are overdue. To be called with each tick, when nothing is staged.

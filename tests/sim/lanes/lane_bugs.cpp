@@ -16,7 +16,8 @@ const char* name_of(LaneBug bug) {
                                 "believes_new_topics",
                                 "recovers_uncounted",
                                 "stores_uncounted",
-                                "tells_before_counting"};
+                                "tells_before_counting",
+                                "leases_by_steady_clock"};
   return names[static_cast<std::size_t>(bug)];
 }
 

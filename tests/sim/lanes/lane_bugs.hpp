@@ -20,13 +20,14 @@ enum class LaneBug : std::uint8_t {
   recovers_uncounted,       // what an earlier owner appended, and never counted, is read as well
   stores_uncounted,         // a state is in the state store before its record counts
   tells_before_counting,    // a tell to another shard leaves before its record counts
+  leases_by_steady_clock,   // a lease ends by the steady clock alone, which misses a suspension
 };
 
 inline constexpr std::array all_lane_bugs = {
     LaneBug::answers_before_counting, LaneBug::leases_after_commit,   LaneBug::answers_during_lease,
     LaneBug::waits_for_own_lease,     LaneBug::forgets_emits,         LaneBug::marks_emits_early,
     LaneBug::forgets_positions,       LaneBug::believes_new_topics,   LaneBug::recovers_uncounted,
-    LaneBug::stores_uncounted,        LaneBug::tells_before_counting,
+    LaneBug::stores_uncounted,        LaneBug::tells_before_counting, LaneBug::leases_by_steady_clock,
 };
 
 const char* name_of(LaneBug bug);

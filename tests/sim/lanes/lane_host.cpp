@@ -49,7 +49,20 @@ std::int64_t LaneWorld::Host::read_steady(void* context) {
 }
 
 std::int64_t LaneWorld::Host::read_wall(void* context) {
-  return wall_begin_ns + static_cast<Host*>(context)->world_.now_ns_;
+  const Host& host = *static_cast<Host*>(context);
+  return wall_begin_ns + host.world_.now_ns_ - host.stood_still_ns_ +
+         host.suspended_ns_seen_by(Witness::wall_clock);
+}
+
+std::int64_t LaneWorld::Host::read_boot(void* context) {
+  const Host& host = *static_cast<Host*>(context);
+  return host.steady_ns() + host.suspended_ns_seen_by(Witness::boot_clock);
+}
+
+// Only one clock of each host sees its suspensions, so that a lease needs both.
+std::int64_t LaneWorld::Host::suspended_ns_seen_by(Witness clock) const {
+  const Witness witness = number_ % 2 == 0 ? Witness::boot_clock : Witness::wall_clock;
+  return clock == witness && world_.plan_.bug != LaneBug::leases_by_steady_clock ? stood_still_ns_ : 0;
 }
 
 void LaneWorld::Host::wait(void* context, std::chrono::milliseconds) {
@@ -159,7 +172,7 @@ void LaneWorld::Host::make_lane() {
   options.lease = std::chrono::milliseconds(has_longer ? plan.longer_lease_ms : plan.lease_ms);
   options.checkpoint_bytes = world_.plan_.checkpoint_bytes;
   if (plan.cuts_replays) options.replay_slice = {};
-  options.clock = {read_steady, read_wall, wait, this};
+  options.clock = {read_steady, read_wall, wait, this, read_boot};
   lane_ = std::make_unique<lanes::Lane>(std::move(options));
   log_ = opened_.get();
   lane_->use_log(std::move(opened_));

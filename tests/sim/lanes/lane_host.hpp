@@ -41,8 +41,6 @@ class LaneWorld::Host {
   bool has_lane() const { return lane_ != nullptr && !has_lane_ended_; }
   bool has_log() const { return !has_log_ended_; }
   bool is_draining() const { return is_draining_; }
-  // An answer that it gives without writing may be old.
-  bool has_stood_still() const { return stood_still_ns_ > 0; }
   bool is_dead() const { return is_dead_; }
 
   // Until it stops next. Requires: has_lane(); has_log(), and neither is paused.
@@ -74,9 +72,12 @@ class LaneWorld::Host {
   bool is_any_journal(const std::function<bool(const lanes::ShardJournal&)>& is_so) const;
   static std::int64_t read_steady(void* context);
   static std::int64_t read_wall(void* context);
+  static std::int64_t read_boot(void* context);
   static void wait(void* context, std::chrono::milliseconds timeout);
 
   std::int64_t steady_ns() const;
+  enum class Witness : std::uint8_t { boot_clock, wall_clock };
+  std::int64_t suspended_ns_seen_by(Witness clock) const;
   void maybe_stop_lane();
   void maybe_stand_still();
   void run_lane_fiber();

@@ -52,12 +52,11 @@ void LaneOracle::said(const std::string& entity, const Numbers& numbers, const s
   }
 }
 
-void LaneOracle::answered(const Question& question, std::string_view text, bool may_be_old) {
+void LaneOracle::answered(const Question& question, std::string_view text) {
   ++answers_;
   const Numbers numbers = numbers_of(text);
   said(question.entity, numbers, "an answer");
-  const bool only_looked = !question.number.has_value();
-  if (numbers.size() < question.known && !(only_looked && may_be_old)) {
+  if (numbers.size() < question.known) {
     breach("an answer of " + question.entity + " is older than one that was given before it was asked: " +
            words_of(numbers) + "instead of " + words_of(known_[question.entity]));
   }

@@ -40,8 +40,7 @@ class LaneOracle {
   // Before anybody is told the number.
   void will_note(std::uint64_t number, Note note) { notes_[number] = std::move(note); }
   Question ask(const std::string& entity, std::optional<std::uint64_t> number);
-  // `may_be_old`: by a host whose clock stood still, so that a lease may have run out unseen.
-  void answered(const Question& question, std::string_view text, bool may_be_old);
+  void answered(const Question& question, std::string_view text);
   void sunk(const SunkRecord& record);
   // A dead letter has come.
   void refused(const SunkRecord& record);

@@ -13,7 +13,7 @@ class BugInLanesTest : public testing::TestWithParam<LaneBug> {};
 
 TEST_P(BugInLanesTest, IsCaught) {
   // Few seeds catch this bug: its search begins at the one that did so last.
-  const std::uint64_t first = GetParam() == LaneBug::leases_after_commit ? 1'157 : 1;
+  const std::uint64_t first = GetParam() == LaneBug::leases_after_commit ? 1'863 : 1;
   for (std::uint64_t seed = first; seed < first + lane_seeds_of_a_bug; ++seed) {
     const LaneRun run = run_lanes(seed, GetParam());
     if (run.breaches.empty()) continue;

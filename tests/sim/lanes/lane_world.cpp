@@ -143,6 +143,9 @@ void LaneWorld::start_host() {
     stores_.push_back(std::make_unique<MachineStates>(
         [this] { return plan_.has_disk_errors && !is_quiet_ && chance_.once_in(40); }));
   }
+  // The best chance for a stale read: the former owner is suspended for as long as the takeover lasts.
+  if (plan_.has_standing_clocks && !is_quiet_ && !hosts_.empty() && chance_.once_in(2))
+    hosts_.back()->pause(Host::Pause::clock_too, now_ns_ + 6 * plan_.lease_ms * 1'000 * us);
   hosts_.push_back(std::make_unique<Host>(*this, next_host_++, directory));
 }
 
@@ -251,8 +254,7 @@ void LaneWorld::ask(Host& host, std::uint32_t type, const std::string& id,
         note(text);
         trace(from->number(), "answers " + question.entity + ": " + text);
         const bool is_refused = text.starts_with(refused);
-        if (reply || is_refused)
-          oracle_.answered(question, text.substr(is_refused ? refused.size() : 0), from->has_stood_still());
+        if (reply || is_refused) oracle_.answered(question, text.substr(is_refused ? refused.size() : 0));
       });
   if (!is_put) --waiting_;
 }

@@ -59,7 +59,7 @@ std::map<std::string, Numbers> LaneWorld::look_at_all(Host& host) {
         --answers->left;
         trace(number, "answers " + entity + ": " + (reply ? reply.value().body : reply.error().message));
         if (!reply) return oracle_.breach(entity + " cannot be asked in quiet: " + reply.error().message);
-        oracle_.answered(question, reply.value().body, false);
+        oracle_.answered(question, reply.value().body);
         answers->last[entity] = numbers_of(reply.value().body);
       });
     }

@@ -54,6 +54,8 @@ class FakeLog final : public journal::LaneLog {
   journal::RecordDecoder decoder_;
 };
 
+inline ClockReading clocks_at(std::int64_t now_ns) { return {now_ns, now_ns, now_ns}; }
+
 inline journal::Claimed claim_at(std::uint64_t next) {
   journal::Claimed outcome;
   outcome.next = journal::Sequence{next};

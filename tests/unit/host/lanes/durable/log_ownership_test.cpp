@@ -20,7 +20,7 @@ class LogOwnershipTest : public testing::Test {
   }
   void commit_one(std::int64_t now_ns) {
     ownership_.advance();
-    ownership_.handed_over(now_ns);
+    ownership_.handed_over(clocks_at(now_ns));
   }
 
   LogOwnership ownership_{{.first_number = 40, .lease_ns = 1600}};
@@ -30,14 +30,26 @@ TEST_F(LogOwnershipTest, TheLeaseRunsFromTheLastHandOverThatCountsLessASixteenth
   open(0);
   commit_one(100);
   commit_one(200);
-  EXPECT_FALSE(ownership_.has_lease(200));
+  EXPECT_FALSE(ownership_.has_lease(clocks_at(200)));
   ownership_.count_through(journal::Sequence{5});
-  EXPECT_TRUE(ownership_.has_lease(1599));
-  EXPECT_FALSE(ownership_.has_lease(1600));
-  ownership_.handed_over(900);  // without a record
+  EXPECT_TRUE(ownership_.has_lease(clocks_at(1599)));
+  EXPECT_FALSE(ownership_.has_lease(clocks_at(1600)));
+  ownership_.handed_over(clocks_at(900));  // without a record
   ownership_.count_through(journal::Sequence{6});
-  EXPECT_TRUE(ownership_.has_lease(1699));
-  EXPECT_FALSE(ownership_.has_lease(1700));
+  EXPECT_TRUE(ownership_.has_lease(clocks_at(1699)));
+  EXPECT_FALSE(ownership_.has_lease(clocks_at(1700)));
+}
+
+TEST_F(LogOwnershipTest, AnyClockEndsTheLease) {
+  open(0);
+  ownership_.advance();
+  ownership_.handed_over({.steady_ns = 100, .boot_ns = 5'000, .wall_ns = 90'000});
+  ownership_.count_through(journal::Sequence{5});
+  EXPECT_TRUE(ownership_.has_lease({1'599, 6'499, 91'499}));
+  EXPECT_FALSE(ownership_.has_lease({1'600, 5'001, 90'001}));
+  EXPECT_FALSE(ownership_.has_lease({101, 6'500, 90'001})) << "the machine was suspended";
+  EXPECT_FALSE(ownership_.has_lease({101, 5'001, 91'500})) << "a virtual machine was, and its clock was set";
+  EXPECT_FALSE(ownership_.has_lease({101, 5'001, 89'999})) << "the wall clock was set back";
 }
 
 TEST_F(LogOwnershipTest, ACommitOfARevokedOwnershipGivesNoLease) {
@@ -47,7 +59,7 @@ TEST_F(LogOwnershipTest, ACommitOfARevokedOwnershipGivesNoLease) {
   EXPECT_EQ(ownership_.number(), 41U);
   open(0);
   ownership_.count_through(journal::Sequence{5});
-  EXPECT_FALSE(ownership_.has_lease(100));
+  EXPECT_FALSE(ownership_.has_lease(clocks_at(100)));
 }
 
 TEST_F(LogOwnershipTest, TheFormerOwnersLeaseOutlastsLeavingAndClaimingAgain) {

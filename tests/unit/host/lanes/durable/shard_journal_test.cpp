@@ -23,7 +23,7 @@ class ShardJournalTest : public WithFakeLane {
     return held_.open().parts.at(0);
   }
   void count(std::int64_t now_ns) {
-    journal_.log_ownership().handed_over(now_ns);
+    journal_.log_ownership().handed_over(clocks_at(now_ns));
     journal_.log_ownership().count_through(journal::Sequence{log_.size()});
   }
 
@@ -42,17 +42,17 @@ class ShardJournalTest : public WithFakeLane {
 TEST_F(ShardJournalTest, AChangeLeavesWhenItCountsAndALookWithinTheLease) {
   HeldOutputs::Part change = run_turn(0);
   journal_.batch_ended(change);
-  EXPECT_FALSE(journal_.may_leave(change, 0));
+  EXPECT_FALSE(journal_.may_leave(change, clocks_at(0)));
   count(0);
-  EXPECT_TRUE(journal_.may_leave(change, 5000));
+  EXPECT_TRUE(journal_.may_leave(change, clocks_at(5000)));
   HeldOutputs::Part look = run_turn(1);
   journal_.batch_ended(look);
-  EXPECT_TRUE(journal_.may_leave(look, 1000));
-  EXPECT_FALSE(journal_.may_leave(look, 5000));
+  EXPECT_TRUE(journal_.may_leave(look, clocks_at(1000)));
+  EXPECT_FALSE(journal_.may_leave(look, clocks_at(5000)));
   EXPECT_TRUE(journal_.renew(look, 5000));
-  EXPECT_FALSE(journal_.may_leave(look, 5000));
+  EXPECT_FALSE(journal_.may_leave(look, clocks_at(5000)));
   count(5000);
-  EXPECT_TRUE(journal_.may_leave(look, 5000));
+  EXPECT_TRUE(journal_.may_leave(look, clocks_at(5000)));
 }
 
 TEST_F(ShardJournalTest, ASnapshotFollowsTheTurnThatMadeIt) {
