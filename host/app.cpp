@@ -182,6 +182,7 @@ Result<void> Host::start() {
   if (config_.cluster.is_on()) sharding_ = std::make_unique<host_sharding::ShardingThread>();
   if (sharding_) strategies_.emplace(sharding_->waker());
   SHOAL_TRYV(make_lanes());
+  if (sharding_ && kafka_logs_) kafka_logs_->open_coordinator_topic(config_.node.name);
   make_watchdog();
   make_shedder();
   if (producer_) SHOAL_TRYV(make_sources());
@@ -361,7 +362,7 @@ Result<void> Host::join() {
   if (!cluster_ && (loading_->has_loaded() || steady_clock::now() >= join_due_)) return make_cluster();
   if (!has_joined()) return success();
   if (!sharding_->is_started()) {
-    SHOAL_TRY(may_use_journal, node::has_journal_of_cluster(*cluster_->view()));
+    SHOAL_TRY(may_use_journal, node::has_journal_of_cluster(config_, *cluster_->view()));
     if (!may_use_journal) return success();
     SHOAL_TRYV(start_sharding());
   }
@@ -391,10 +392,17 @@ sources::ViewOfSharding Host::view_of_sharding() const {
   return [this] { return sharding_->view(); };
 }
 
+// Does nothing until the journal's identity is known, since the members compare it.
 Result<void> Host::make_cluster() {
+  std::optional<journal::JournalId> identity;
+  if (kafka_logs_) identity = kafka_logs_->identity();
+  if (logs_) {
+    SHOAL_TRY(of_files, logs_->identity());
+    identity = of_files;
+  }
+  if (needs_journal(config_) && !identity) return success();
   SHOAL_TRY(options, node::options_of(config_, node::cluster_settings(config_, registry_->list())));
-  if (needs_journal(config_))
-    node::name_journal(config_, journal_lock_ ? journal_lock_->place() : "", options);
+  if (identity) node::name_journal(config_, *identity, journal_lock_ ? journal_lock_->place() : "", options);
   options.uid = cluster::Uid{host_number_};
   options.on_members = [this](node::Members members) { sharding_->follow(std::move(members)); };
   SHOAL_TRY(cluster, node::ClusterNode::start(std::move(options)));
@@ -417,7 +425,7 @@ Result<void> Host::start_sharding() {
   options.strategies = &*strategies_;
   if (logs_ || kafka_logs_) {
     SHOAL_TRY(log, logs_ ? logs_->coordinator_log(sharding_->waker())
-                         : kafka_logs_->coordinator_log(config_.node.name, sharding_->waker()));
+                         : kafka_logs_->coordinator_log(sharding_->waker()));
     options.log = std::move(log);
   }
   options.memory_bytes_max = memory_limit();

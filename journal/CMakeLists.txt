@@ -12,8 +12,8 @@ shoal_library(shoal_journal
 # The Kafka log's side to Kafka. What includes its headers needs none of librdkafka's, but for kafka_handles
 # and kafka_connections.
 shoal_library(shoal_journal_kafka
-  SOURCES kafka/kafka_admin.cpp kafka/kafka_client.cpp kafka/kafka_connections.cpp kafka/kafka_handles.cpp
-          kafka/kafka_topic_keeper.cpp
+  SOURCES kafka/first_messages.cpp kafka/kafka_admin.cpp kafka/kafka_client.cpp
+          kafka/kafka_connections.cpp kafka/kafka_handles.cpp kafka/kafka_topic_keeper.cpp
   LINKS shoal_journal)
 target_link_libraries(shoal_journal_kafka PRIVATE PkgConfig::RDKAFKA)
 

@@ -183,6 +183,7 @@ management::Status HostControl::status() {
   status.record_dead_letters = count_reasons(&lanes::LaneCounters::record_dead_letters_by_reason);
   status.process = process::read_process_status();
   status.log_lines_lost = process::log_lines_lost();
+  if (options_.kafka_logs != nullptr) status.journal_foreign_records = options_.kafka_logs->foreign_records();
   status.memory = options_.shedder->status();
   if (options_.stores != nullptr) status.state_store = options_.stores->status(*options_.lanes);
   if (node::ClusterNode* cluster = cluster_) status.cluster = cluster->status();

@@ -2,6 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include <bit>
 #include <random>
 #include <utility>
 
@@ -64,6 +65,15 @@ Result<std::unique_ptr<journal::LaneLog>> KafkaShardLogs::make_log(std::function
   options.ends = [keeper = keeper_, revision = std::uint64_t{0}]() mutable {
     return keeper->ends_after(revision);
   };
+  options.on_foreign = [count = foreign_records_, prefix = client_.topic_prefix](
+                           const std::string& type, ShardId shard, Offset offset) {
+    const std::uint64_t total = count->fetch_add(1, std::memory_order_relaxed) + 1;
+    if (!std::has_single_bit(total)) return;  // a busy producer must not fill the host's log
+    spdlog::warn(
+        "the journal's topic {}{} partition {} has a foreign record at offset {}, which is skipped ({} so "
+        "far): stop the producer that writes to this topic",
+        prefix, type, shard.value, offset.value, total);
+  };
   options.wake = wake;
   keeper_->add_wake(std::move(wake));
   return std::unique_ptr<journal::LaneLog>(
@@ -79,11 +89,12 @@ Result<void> KafkaShardLogs::give(lanes::Lane& lane) {
   return success();
 }
 
-Result<std::unique_ptr<journal::LaneLog>> KafkaShardLogs::coordinator_log(const std::string& host,
-                                                                          std::function<void()> wake) {
-  SHOAL_TRY(log, make_log(std::move(wake)));
+void KafkaShardLogs::open_coordinator_topic(const std::string& host) {
   open_type(host_sharding::coordinator_type, 1, {host, {}}, journal::OtherTopics::accept);
-  return log;
+}
+
+std::optional<journal::JournalId> KafkaShardLogs::identity() const {
+  return keeper_->journal_of(host_sharding::coordinator_type);
 }
 
 }  // namespace shoal::control

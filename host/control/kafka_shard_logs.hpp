@@ -2,9 +2,11 @@
 // KafkaShardLogs: the logs of a host's durable shards in Kafka: a client of each lane, and the topics of the
 // types. [control]
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -27,11 +29,16 @@ class KafkaShardLogs {
 
   // Gives a lane its logs. Requires: the lane has not been started, and no type is opened.
   Result<void> give(lanes::Lane& lane);
-  // A log for `host_sharding::CoordinatorLog`. Its topic is made or checked from now on, and a claim waits
-  // for that. Any thread calls `wake`, until both the log and this have gone. Requires: all lanes have their
-  // logs.
-  Result<std::unique_ptr<journal::LaneLog>> coordinator_log(const std::string& host,
-                                                            std::function<void()> wake);
+  // Makes or checks the coordinator's topic from now on. Requires: all lanes have their logs.
+  void open_coordinator_topic(const std::string& host);
+  // The id of the coordinator's topic, which identifies the journal of a cluster. None: the topic is not
+  // ready.
+  std::optional<journal::JournalId> identity() const;
+  // A log for `host_sharding::CoordinatorLog`. Any thread calls `wake`, until both the log and this have
+  // gone.
+  Result<std::unique_ptr<journal::LaneLog>> coordinator_log(std::function<void()> wake) {
+    return make_log(std::move(wake));
+  }
   // Makes or checks its topic, until it is right; until then its shards have no logs. [any-thread]
   void open_type(const std::string& type, std::uint32_t shards, journal::Writer writer,
                  journal::OtherTopics answer) {
@@ -39,6 +46,8 @@ class KafkaShardLogs {
   }
   // Empty, or which topics are not as they must be. [any-thread]
   std::string trouble() const { return keeper_->trouble(); }
+  // How many records of other producers were skipped in the topics. [any-thread]
+  std::uint64_t foreign_records() const { return foreign_records_->load(std::memory_order_relaxed); }
 
  private:
   KafkaShardLogs(journal::KafkaClientOptions client, std::uint64_t owner,
@@ -48,6 +57,8 @@ class KafkaShardLogs {
   journal::KafkaClientOptions client_;
   std::uint64_t owner_;
   std::shared_ptr<journal::KafkaTopicKeeper> keeper_;  // with the lanes, which ask it
+  std::shared_ptr<std::atomic<std::uint64_t>> foreign_records_ =
+      std::make_shared<std::atomic<std::uint64_t>>(0);
 };
 
 }  // namespace shoal::control

@@ -18,7 +18,8 @@
 
 namespace shoal::control {
 
-inline constexpr const char* joins_later = "this host joins its cluster when its modules are loaded";
+inline constexpr const char* joins_later =
+    "this host joins its cluster when its modules are loaded and its journal, if any, is reachable";
 
 class ShardDirectory : public management::ShardsApi, public management::CoordinatorApi {
  public:

@@ -28,6 +28,8 @@ class ShardLogs {
   // A log for `host_sharding::CoordinatorLog`; its data file is made now. This outlives it. `wake` is called
   // by the log's thread until the log has gone.
   Result<std::unique_ptr<journal::LaneLog>> coordinator_log(std::function<void()> wake);
+  // Requires: a lane has its logs.
+  Result<std::optional<journal::JournalId>> identity() const { return journal::read_identity(*storage_); }
   // How many shards the journal has of it; none: it does not know the type. Requires: a lane has its logs.
   // [any-thread]
   Result<std::optional<std::uint32_t>> shard_count(const std::string& type) const {

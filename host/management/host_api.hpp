@@ -200,7 +200,8 @@ struct Status {
   std::vector<ReasonCount> message_dead_letters;  // every reason, over all lanes
   std::vector<ReasonCount> record_dead_letters;   // the same of sources' records
   ProcessStatus process;
-  std::uint64_t log_lines_lost = 0;  // since the process began
+  std::uint64_t log_lines_lost = 0;           // since the process began
+  std::uint64_t journal_foreign_records = 0;  // skipped in the journal's topics
   MemoryStatus memory;
   std::optional<StateStoreStatus> state_store;  // empty: there is none
   std::optional<ClusterStatus> cluster;         // empty: the host runs alone

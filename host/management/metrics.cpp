@@ -41,6 +41,9 @@ const Metric<Status> host_metrics[] = {
     {"shoal_ready", gauge, "Whether the host is ready: 1 or 0.", read<&Status::ready>},
     {"shoal_log_lines_lost_total", counter, "Lines of the host's log that could not be written.",
      read<&Status::log_lines_lost>},
+    {"shoal_journal_foreign_records_total", counter,
+     "Records of other producers that were skipped in the journal's topics.",
+     read<&Status::journal_foreign_records>},
 };
 
 const Metric<SourceStatus> source_metrics[] = {

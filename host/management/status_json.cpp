@@ -223,6 +223,7 @@ std::string status_json(const Status& status) {
       {"record_dead_letters", json_of(status.record_dead_letters)},
       {"process", json_of(status.process)},
       {"log_lines_lost_total", status.log_lines_lost},
+      {"journal_foreign_records_total", status.journal_foreign_records},
       {"memory", json_of(status.memory)},
       {"state_store", json_of(status.state_store)},
       {"cluster", json_of(status.cluster)},

@@ -7,6 +7,8 @@
 #include <span>
 #include <utility>
 
+#include "journal/kafka/first_messages.hpp"
+#include "journal/kafka/kafka_chain.hpp"
 #include "journal/kafka/kafka_connections.hpp"
 #include "journal/kafka/kafka_handles.hpp"
 #include "journal/kafka/kafka_message.hpp"
@@ -18,6 +20,7 @@ using AdminClock = std::chrono::steady_clock;
 using std::chrono::milliseconds;
 
 constexpr milliseconds admin_ask_again{100};
+constexpr std::size_t partitions_at_once = 32;  // that are fetched; each has a queue of 4 MiB
 
 class AdminDeadline {
  public:
@@ -70,12 +73,6 @@ struct KafkaAdmin::State {
     std::uint32_t partitions = 0;  // 0: there is no such topic
     std::uint32_t replicas = 0;
   };
-  struct First {
-    KafkaHead head;
-    std::int64_t offset = 0;
-    bool begins_checkpoint = false;
-    Writer writer;
-  };
   struct Described {
     KafkaTopicSettings all;
     KafkaTopicSettings own;  // that were set for this topic
@@ -90,18 +87,14 @@ struct KafkaAdmin::State {
   Result<KafkaEventHandle> answer(rd_kafka_queue_t* answers, const std::string& what,
                                   const AdminDeadline& deadline) const;
   Error failure(rd_kafka_resp_err_t code, const std::string& what, const char* detail = nullptr) const;
-  struct Bounds {
-    std::int64_t begin = 0;
-    std::int64_t end = 0;
-    bool was_emptied() const { return begin > 0 && begin == end; }
-  };
-  Result<Bounds> bounds(const std::string& topic, std::int32_t partition,
-                        const AdminDeadline& deadline) const;
-  // `which`: RD_KAFKA_OFFSET_BEGINNING or _END.
-  Result<std::int64_t> end_of(const std::string& topic, std::int32_t partition, std::int64_t which,
-                              const AdminDeadline& deadline) const;
-  Result<std::optional<First>> first_message(const std::string& topic, std::int32_t partition,
-                                             const AdminDeadline& deadline) const;
+  // `which`: RD_KAFKA_OFFSET_BEGINNING or _END. Of the partitions from `first` on.
+  Result<std::vector<std::int64_t>> ends_of(const std::string& topic, std::int32_t first, std::uint32_t count,
+                                            std::int64_t which, const AdminDeadline& deadline) const;
+  Result<FirstMessages::Found> first_messages(const std::string& topic, const FirstMessages::Starts& starts,
+                                              const AdminDeadline& deadline) const;
+  Result<std::optional<FirstMessage>> first_message(const std::string& topic, std::int32_t partition,
+                                                    const AdminDeadline& deadline) const;
+  Result<void> check_offsets(const std::string& topic, std::uint32_t partitions, milliseconds timeout) const;
   Result<void> write_identity(const std::string& topic, const TopicRequest& request,
                               const AdminDeadline& deadline) const;
   void wait() const;
@@ -263,57 +256,69 @@ Result<void> KafkaAdmin::State::set(const std::string& topic, const KafkaTopicSe
 // --- Which journal it is --------------------------------------------------------------------------
 
 // librdkafka's own query for both ends gives wrong offsets after one of its requests has failed.
-Result<KafkaAdmin::State::Bounds> KafkaAdmin::State::bounds(const std::string& topic, std::int32_t partition,
-                                                            const AdminDeadline& deadline) const {
-  SHOAL_TRY(begin, end_of(topic, partition, RD_KAFKA_OFFSET_BEGINNING, deadline));
-  SHOAL_TRY(end, end_of(topic, partition, RD_KAFKA_OFFSET_END, deadline));
-  return Bounds{begin, end};
-}
-
-Result<std::int64_t> KafkaAdmin::State::end_of(const std::string& topic, std::int32_t partition,
-                                               std::int64_t which, const AdminDeadline& deadline) const {
+Result<std::vector<std::int64_t>> KafkaAdmin::State::ends_of(const std::string& topic, std::int32_t first,
+                                                             std::uint32_t count, std::int64_t which,
+                                                             const AdminDeadline& deadline) const {
   for (;;) {
-    const KafkaListHandle asked(rd_kafka_topic_partition_list_new(1));
-    const auto* answer = rd_kafka_topic_partition_list_add(asked.get(), topic.c_str(), partition);
-    asked->elems[0].offset = which;
+    const KafkaListHandle asked(rd_kafka_topic_partition_list_new(static_cast<int>(count)));
+    for (std::int32_t i = 0; std::cmp_less(i, count); ++i)
+      rd_kafka_topic_partition_list_add(asked.get(), topic.c_str(), first + i)->offset = which;
     auto code = rd_kafka_offsets_for_times(consumer.get(), asked.get(), deadline.left_ms());
-    if (code == RD_KAFKA_RESP_ERR_NO_ERROR) code = answer->err;
-    if (code == RD_KAFKA_RESP_ERR_NO_ERROR) return answer->offset;
+    std::vector<std::int64_t> ends(count);
+    for (const auto& each : std::span(asked->elems, count)) {
+      if (code == RD_KAFKA_RESP_ERR_NO_ERROR) code = each.err;
+      ends[static_cast<std::size_t>(each.partition - first)] = each.offset;
+    }
+    if (code == RD_KAFKA_RESP_ERR_NO_ERROR) return ends;
     if (!has_no_leader_yet(code) || deadline.has_passed()) return failure(code, "topic " + topic);
     wait();
   }
 }
 
+Result<FirstMessages::Found> KafkaAdmin::State::first_messages(const std::string& topic,
+                                                               const FirstMessages::Starts& starts,
+                                                               const AdminDeadline& deadline) const {
+  FirstMessages reader(consumer.get(), topic, starts);
+  while (!reader.is_done()) {
+    SHOAL_TRY(code, reader.read(deadline.left_ms()));
+    if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return failure(code, "topic " + topic);
+    if (!reader.is_done() && deadline.has_passed())
+      return failure(RD_KAFKA_RESP_ERR__TIMED_OUT, "topic " + topic);
+  }
+  return reader.found();
+}
+
 // None: there has never been one. It is asked for by its offset: the client would go to the beginning that it
 // saw last, which may have been deleted since.
-Result<std::optional<KafkaAdmin::State::First>> KafkaAdmin::State::first_message(
-    const std::string& topic, std::int32_t partition, const AdminDeadline& deadline) const {
-  SHOAL_TRY(there, bounds(topic, partition, deadline));
-  const KafkaTopicHandle handle(rd_kafka_topic_new(consumer.get(), topic.c_str(), nullptr));
-  if (rd_kafka_consume_start(handle.get(), partition, there.begin) != 0) {
-    return failure(rd_kafka_last_error(), "topic " + topic);
+Result<std::optional<FirstMessage>> KafkaAdmin::State::first_message(const std::string& topic,
+                                                                     std::int32_t partition,
+                                                                     const AdminDeadline& deadline) const {
+  SHOAL_TRY(begins, ends_of(topic, partition, 1, RD_KAFKA_OFFSET_BEGINNING, deadline));
+  SHOAL_TRY(found, first_messages(topic, {{partition, begins.front()}}, deadline));
+  return found.empty() ? std::optional<FirstMessage>() : std::optional(found.begin()->second);
+}
+
+// A copy of a topic begins at offset 0 in every partition. Its shards would find out by themselves, but those
+// whose offsets happen to fit would go on, and write to the copy. Each group of partitions has the whole
+// timeout.
+Result<void> KafkaAdmin::State::check_offsets(const std::string& topic, std::uint32_t partitions,
+                                              milliseconds timeout) const {
+  const AdminDeadline deadline(timeout);
+  SHOAL_TRY(begins, ends_of(topic, 0, partitions, RD_KAFKA_OFFSET_BEGINNING, deadline));
+  SHOAL_TRY(ends, ends_of(topic, 0, partitions, RD_KAFKA_OFFSET_END, deadline));
+  FirstMessages::Starts group;
+  for (std::uint32_t i = 0; i < partitions; ++i) {
+    if (begins[i] == 0 && ends[i] > 0) group[static_cast<std::int32_t>(i)] = 0;
+    if (group.size() < partitions_at_once && i + 1 < partitions) continue;
+    SHOAL_TRY(found, first_messages(topic, std::exchange(group, {}), AdminDeadline(timeout)));
+    for (const auto& [partition, first] : found) {
+      if (fits_offset(first.head, first.offset)) continue;
+      return error(ErrorCode::refused, "the journal's topic " + topic + " partition " +
+                                           std::to_string(partition) + ": " +
+                                           misplaced_records(first.offset, first.head.epoch).message);
+    }
   }
-  const KafkaMessageHandle message(rd_kafka_consume(handle.get(), partition, deadline.left_ms()));
-  rd_kafka_consume_stop(handle.get(), partition);
-  if (!message) return failure(RD_KAFKA_RESP_ERR__TIMED_OUT, "topic " + topic);
-  if (message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF && message->offset == 0) {
-    return std::optional<First>();
-  }
-  if (message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
-    return error(ErrorCode::refused, "the journal's topic " + topic +
-                                         " has been emptied by something else: delete it to begin anew, or "
-                                         "restore it");
-  }
-  if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR) return failure(message->err, "topic " + topic);
-  const auto decoded = decode_kafka_message({static_cast<const char*>(message->payload), message->len});
-  if (!decoded) {
-    return error(ErrorCode::refused, "the journal's topic " + topic + " partition " +
-                                         std::to_string(partition) + " offset " +
-                                         std::to_string(message->offset) + ": " + decoded.error().message);
-  }
-  const KafkaMessage& first = decoded.value();
-  return std::optional<First>(
-      {first.head, message->offset, first.marks.begins_checkpoint.has_value(), writer_in(first.writer)});
+  return success();
 }
 
 Result<void> KafkaAdmin::State::write_identity(const std::string& topic, const TopicRequest& request,
@@ -343,7 +348,7 @@ Result<void> KafkaAdmin::State::write_identity(const std::string& topic, const T
 }
 
 Result<KafkaJournalTopic> KafkaAdmin::prepare(const TopicRequest& request, milliseconds timeout) {
-  const AdminDeadline deadline(timeout);
+  AdminDeadline deadline(timeout);
   const std::string topic = state_->options.topic_prefix + request.type;
   SHOAL_TRY(found, state_->find(topic, deadline));
   if (found.partitions == 0) {
@@ -363,6 +368,8 @@ Result<KafkaJournalTopic> KafkaAdmin::prepare(const TopicRequest& request, milli
   }
   SHOAL_TRY(settings, state_->settings(topic, deadline));
   SHOAL_TRYV(check_topic_settings(topic, settings.all));
+  SHOAL_TRYV(state_->check_offsets(topic, request.shards, timeout));
+  deadline = AdminDeadline(timeout);
   SHOAL_TRY(first, state_->first_message(topic, 0, deadline));
   if (!first) {
     SHOAL_TRYV(state_->write_identity(topic, request, deadline));
@@ -384,13 +391,14 @@ Result<KafkaTopicFate> KafkaAdmin::look(const std::string& type, const JournalId
   const std::string topic = state_->options.topic_prefix + type;
   SHOAL_TRY(found, state_->find(topic, deadline));
   if (found.partitions == 0) return KafkaTopicFate::gone;
-  SHOAL_TRY(there, state_->bounds(topic, 0, deadline));
-  if (there.was_emptied()) return KafkaTopicFate::kept;  // a new one begins at 0
+  SHOAL_TRY(begins, state_->ends_of(topic, 0, 1, RD_KAFKA_OFFSET_BEGINNING, deadline));
+  SHOAL_TRY(ends, state_->ends_of(topic, 0, 1, RD_KAFKA_OFFSET_END, deadline));
+  if (begins.front() > 0 && begins == ends) return KafkaTopicFate::kept;  // emptied: a new one begins at 0
   SHOAL_TRY(first, state_->first_message(topic, 0, deadline));
-  // A journal begins with its identity, at offset 0. Else a host that knew the former topic has written into
+  // A journal begins with its identity. Else a host that knew the former topic has written into
   // this one.
   const bool is_kept = first && first->head.journal == journal &&
-                       (first->offset > 0 || first->head.kind == KafkaMessageKind::identity);
+                       (first->is_cut || first->head.kind == KafkaMessageKind::identity);
   return is_kept ? KafkaTopicFate::kept : KafkaTopicFate::made_anew;
 }
 
@@ -420,8 +428,7 @@ Result<std::vector<ShardId>> KafkaAdmin::cut_shards(const std::string& type, std
   for (std::uint32_t shard = 0; shard < shards; ++shard) {
     const auto first = state_->first_message(topic, static_cast<std::int32_t>(shard), deadline);
     if (!first && first.error().code != ErrorCode::refused) return first.error();
-    const bool is_whole =
-        first && (!first.value() || first.value()->offset == 0 || first.value()->begins_checkpoint);
+    const bool is_whole = first && (!first.value() || first.value()->is_recoverable);
     if (!is_whole) cut.emplace_back(shard);
   }
   return cut;

@@ -57,7 +57,7 @@ class KafkaAdmin {
     Writer writer = {};                    // this host
     OtherTopics other_topics = OtherTopics::refuse;
   };
-  // unreachable, refused (a wrong topic, another service's, or no permission), failed.
+  // unreachable, refused (a wrong topic, a copy, another service's, or no permission), failed.
   Result<KafkaJournalTopic> prepare(const TopicRequest& request, std::chrono::milliseconds timeout);
   // The fate of a topic that was prepared; it is never made again. Errors as above: nobody can tell.
   Result<KafkaTopicFate> look(const std::string& type, const JournalId& journal,

@@ -1,5 +1,6 @@
 #include "journal/kafka/kafka_chain.hpp"
 
+#include <algorithm>
 #include <string>
 
 namespace shoal::journal {
@@ -22,23 +23,44 @@ Error at_offset(Offset offset, const std::string& what) {
 
 }  // namespace
 
+Error misplaced_records(Offset offset, Epoch epoch) {
+  const std::string evidence = "the records at offset " + std::to_string(offset.value) +
+                               " belong to a claim at offset " + std::to_string(epoch.value - 1);
+  return error(
+      ErrorCode::refused,
+      "the log is a copy with other offsets, or was recreated while a host wrote to it: " + evidence +
+          ", which is not there; use the original topic, and move a journal only in a way that "
+          "preserves offsets, such as partition reassignment");
+}
+
 Result<KafkaTaken> KafkaChain::take(Offset offset, const KafkaHead& head, const KafkaMarks& marks) {
-  const bool is_identity = head.kind == KafkaMessageKind::identity;
-  if (!is_identity && head.journal != journal_) {
+  const bool is_foreign = head.kind == KafkaMessageKind::foreign;
+  if (!is_foreign && head.kind != KafkaMessageKind::identity && head.journal != journal_) {
     return at_offset(offset, "is of another journal: name that one's topics, or empty these");
   }
-  if (head.shard != shard_) return at_offset(offset, "is of another type or shard");
+  if (!is_foreign && head.shard != shard_) return at_offset(offset, "is of another type or shard");
+  if (!fits_offset(head, offset)) return misplaced_records(offset, head.epoch);
   if (next_offset_ != offset) SHOAL_TRYV(begin(offset, head, marks));
   next_offset_ = offset_after(offset);
   switch (head.kind) {
+    case KafkaMessageKind::foreign:
     case KafkaMessageKind::identity:
       return KafkaTaken::passed;
     case KafkaMessageKind::claim:
       return take_claim(offset, head);
     case KafkaMessageKind::records:
+      if (!has_claim_of(head)) return misplaced_records(offset, head.epoch);
       return take_records(offset, head, marks);
   }
   return KafkaTaken::passed;
+}
+
+// An owner writes records only after it has seen its claim hold. That claim may have been deleted since.
+bool KafkaChain::has_claim_of(const KafkaHead& records) const {
+  const auto found = std::ranges::lower_bound(epochs_, records.epoch, {}, &OwnedEpoch::epoch);
+  if (found == epochs_.end()) return false;
+  if (found->epoch != records.epoch) return is_cut_ && found == epochs_.begin();
+  return attempts_[static_cast<std::size_t>(found - epochs_.begin())] == records.attempt;
 }
 
 Result<void> KafkaChain::begin(Offset offset, const KafkaHead& head, const KafkaMarks& marks) {
@@ -53,6 +75,7 @@ Result<void> KafkaChain::begin(Offset offset, const KafkaHead& head, const Kafka
   owner_ = claim_of(head, head.epoch, head.earlier_lease_ms);
   next_ = head.first;
   epochs_.push_back({head.epoch, head.owner, next_, next_});
+  attempts_.push_back(head.attempt);
   is_cut_ = true;
   return success();
 }
@@ -61,6 +84,7 @@ KafkaTaken KafkaChain::take_claim(Offset offset, const KafkaHead& head) {
   if (owner_ && !may_follow(head.decision, head.owner, *owner_)) return KafkaTaken::claim_void;
   owner_ = claim_of(head, epoch_at(offset), lease_ms());
   epochs_.push_back({owner_->epoch, owner_->owner, next_, next_});
+  attempts_.push_back(head.attempt);
   has_gap_ = false;
   is_closed_ = false;
   begun_.clear();
@@ -68,7 +92,7 @@ KafkaTaken KafkaChain::take_claim(Offset offset, const KafkaHead& head) {
 }
 
 KafkaTaken KafkaChain::take_records(Offset offset, const KafkaHead& head, const KafkaMarks& marks) {
-  if (!owner_ || head.epoch != owner_->epoch || has_gap_) return KafkaTaken::records_void;
+  if (head.epoch != owner_->epoch || has_gap_) return KafkaTaken::records_void;
   if (head.first != next_) {
     has_gap_ = head.first > next_;
     return KafkaTaken::records_void;

@@ -9,6 +9,9 @@
 //
 // Where what is before has been deleted, the first message that is left is one that counts, in which a
 // checkpoint begins: it says who owns the shard.
+//
+// An epoch is the offset of its claim + 1, so the messages mean nothing at other offsets. Records whose claim
+// is not where their epoch says are an error, not void: a copied log must not be taken for an empty one.
 
 #include <cstdint>
 #include <optional>
@@ -34,7 +37,8 @@ class KafkaChain {
   KafkaChain(const JournalId& journal, LogShard shard) : journal_(journal), shard_(shard) {}
 
   // The message at this offset. Where it does not follow the last one, what is between has been deleted, and
-  // it is taken for the first that is left. refused: another journal's, or no message that can be the first.
+  // it is taken for the first that is left. refused: another journal's, one that does not fit its offset, or
+  // one that cannot be the first.
   Result<KafkaTaken> take(Offset offset, const KafkaHead& head, const KafkaMarks& marks);
 
   // The claim that holds and is the newest; none: nobody has owned the shard.
@@ -60,6 +64,7 @@ class KafkaChain {
   };
 
   Result<void> begin(Offset offset, const KafkaHead& head, const KafkaMarks& marks);
+  bool has_claim_of(const KafkaHead& records) const;
   KafkaTaken take_claim(Offset offset, const KafkaHead& head);
   KafkaTaken take_records(Offset offset, const KafkaHead& head, const KafkaMarks& marks);
   void note_marks(Offset offset, const KafkaHead& head, const KafkaMarks& marks);
@@ -70,6 +75,7 @@ class KafkaChain {
   std::optional<Offset> next_offset_;
   std::optional<Claim> owner_;
   std::vector<OwnedEpoch> epochs_;
+  std::vector<std::uint64_t> attempts_;  // of the claims of `epochs_`
   Sequence next_{1};
   bool has_gap_ = false;    // the epoch has ended
   bool is_closed_ = false;  // the last record says that its owner has stopped
@@ -81,5 +87,12 @@ class KafkaChain {
 // The epoch that a claim at this offset opens.
 constexpr Epoch epoch_at(Offset claim) { return Epoch(static_cast<std::uint64_t>(claim.value) + 1); }
 constexpr Offset offset_after(Offset offset) { return Offset(offset.value + 1); }
+
+// False for records that stand at or before the offset of their own claim.
+constexpr bool fits_offset(const KafkaHead& head, Offset offset) {
+  return head.kind != KafkaMessageKind::records || head.epoch < epoch_at(offset);
+}
+// The error for records at `offset` whose claim is not where their epoch says.
+Error misplaced_records(Offset offset, Epoch epoch);
 
 }  // namespace shoal::journal

@@ -42,6 +42,7 @@ struct KafkaClient::State {
   struct Fetch {
     KafkaQueueHandle queue;
     std::deque<KafkaMessageHandle> taken;  // and not handed on
+    std::optional<Offset> next;            // none: the log's beginning
     bool is_held = false;
     std::uint64_t use = 0;  // tells it from another fetch of the place
   };
@@ -70,6 +71,7 @@ struct KafkaClient::State {
   void look_at_clock(KafkaEvents& events);
   bool serve_answers() const;
   bool serve_fetch(KafkaPlace place, KafkaEvents& events);
+  bool is_in_gap(const Place& place, const rd_kafka_message_t& message) const;
   void hand_on(KafkaPlace place, const rd_kafka_message_t& message, KafkaEvents& events);
   void warn(const std::string& text) const { options.log(KafkaLogLevel::warning, text); }
   std::string named(const Place& place) const {
@@ -288,6 +290,7 @@ void KafkaClient::fetch(KafkaPlace place, std::optional<Offset> from) {
   if (!at.to_read) at.to_read.reset(rd_kafka_topic_new(state_->consumer.get(), at.topic.c_str(), nullptr));
   State::Fetch fetch;
   fetch.queue.reset(rd_kafka_queue_new(state_->consumer.get()));
+  fetch.next = from;
   fetch.use = ++state_->uses;
   state_->wake_on(fetch.queue.get());
   const std::int64_t offset = from ? from->value : at.beginning;
@@ -322,6 +325,17 @@ void KafkaClient::State::hand_on(KafkaPlace place, const rd_kafka_message_t& mes
   events.fetch_failed(place, named(places[place.value]) + ": " + rd_kafka_message_errstr(&message));
 }
 
+// Whether the fetch's next offset has no record, and has not been deleted: the marker of a foreign producer's
+// transaction is there. The response that brought the message has also updated the log's start offset.
+bool KafkaClient::State::is_in_gap(const Place& place, const rd_kafka_message_t& message) const {
+  const std::optional<Offset> next = place.fetch->next;
+  if (message.err != RD_KAFKA_RESP_ERR_NO_ERROR || !next || message.offset <= next->value) return false;
+  std::int64_t start = RD_KAFKA_OFFSET_INVALID;
+  std::int64_t end = RD_KAFKA_OFFSET_INVALID;
+  rd_kafka_get_watermark_offsets(consumer.get(), place.topic.c_str(), place.partition, &start, &end);
+  return start >= 0 && start <= next->value;
+}
+
 // The listener may end the fetch, hold it, or begin another one.
 bool KafkaClient::State::serve_fetch(KafkaPlace place, KafkaEvents& events) {
   std::optional<Fetch>& fetch = places[place.value].fetch;
@@ -335,10 +349,15 @@ bool KafkaClient::State::serve_fetch(KafkaPlace place, KafkaEvents& events) {
   const std::uint64_t use = fetch->use;
   bool came = false;
   while (fetch && fetch->use == use && !fetch->is_held && !fetch->taken.empty()) {
+    came = true;
+    if (is_in_gap(places[place.value], *fetch->taken.front())) {
+      events.fetched(place, Offset(fetch->next->value++), {});
+      continue;
+    }
     const KafkaMessageHandle message = std::move(fetch->taken.front());
     fetch->taken.pop_front();
+    if (message->err == RD_KAFKA_RESP_ERR_NO_ERROR) fetch->next = Offset(message->offset + 1);
     hand_on(place, *message, events);
-    came = true;
   }
   return came;
 }

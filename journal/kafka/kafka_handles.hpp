@@ -1,6 +1,6 @@
 #pragma once
 // RAII holders of librdkafka's handles, and how the journal's are made. Included by the sources of
-// kafka_client and kafka_admin, and by host/kafka for the holders alone.
+// kafka_client and kafka_admin, by first_messages, and by host/kafka for the holders alone.
 
 #include <librdkafka/rdkafka.h>
 

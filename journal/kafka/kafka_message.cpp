@@ -32,6 +32,14 @@ constexpr std::size_t kafka_writer_bytes_at = 100;
 
 Error not_ours(const char* what) { return error(ErrorCode::refused, std::string("a message ") + what); }
 
+bool has_right_checksum(std::string_view bytes) {
+  return load<std::uint32_t>(bytes.data() + kafka_sum_at) == crc32c(bytes.substr(kafka_summed_from));
+}
+
+bool has_magic(std::string_view bytes) {
+  return bytes.size() >= sizeof kafka_magic && load<std::uint32_t>(bytes.data()) == kafka_magic;
+}
+
 // The begin that an end names; decoding an end allocates nothing.
 Result<Sequence> begin_of(std::string_view end) {
   FieldReader reader(end.substr(record_header_bytes));
@@ -106,18 +114,21 @@ void seal_kafka_message(const KafkaHead& head, std::string_view writer, std::str
 
 Result<KafkaMessage> decode_kafka_message(std::string_view bytes) {
   const char* const from = bytes.data();
+  KafkaMessage message;
+  if (!has_magic(bytes)) {
+    // The checksum does not cover the magic bytes. Skipping a message of ours would void all that follow.
+    if (bytes.size() >= kafka_head_bytes && has_right_checksum(bytes))
+      return not_ours("has damaged magic bytes");
+    message.head.kind = KafkaMessageKind::foreign;
+    return message;
+  }
   // The version is read before the head's size is checked: the head of another version may be shorter.
-  if (bytes.size() < kafka_kind_at || load<std::uint32_t>(from) != kafka_magic) {
-    return not_ours("is not one of a journal: somebody else writes to the topic");
-  }
-  if (load<std::uint32_t>(from + kafka_sum_at) != crc32c(bytes.substr(kafka_summed_from))) {
-    return not_ours("is damaged: its checksum is another one");
-  }
+  if (bytes.size() < kafka_kind_at) return not_ours("is cut short");
+  if (!has_right_checksum(bytes)) return not_ours("is damaged: its checksum is another one");
   if (load<std::uint32_t>(from + kafka_version_at) != kafka_version) {
     return not_ours("is of another version of the journal: run the version that wrote it");
   }
   if (bytes.size() < kafka_head_bytes) return not_ours("is cut short");
-  KafkaMessage message;
   KafkaHead& head = message.head;
   const auto kind = load<std::uint32_t>(from + kafka_kind_at);
   if (kind < 1 || kind > 3) return not_ours("is of a kind that this version does not know");

@@ -17,6 +17,7 @@ inline constexpr std::size_t kafka_head_bytes = 104;
 
 // The numbers stand in topics: none is given a second meaning.
 enum class KafkaMessageKind : std::uint32_t {
+  foreign = 0,   // never written: a record without the journal's magic bytes, which readers skip
   identity = 1,  // which journal the topic is, where partition 0 has nothing else yet
   claim = 2,     // opens an epoch, if its decision may follow the last claim's
   records = 3,   // of one commit of one epoch
@@ -67,7 +68,8 @@ void seal_kafka_message(const KafkaHead& head, std::string_view writer, std::str
 // takes every message, and keeps it. Requires: it is sealed.
 std::string_view kafka_key_of(std::string_view message);
 
-// The views live as long as `bytes`. refused: it is not what a journal writes, or it is damaged.
+// The views live as long as `bytes`. Of a foreign record only the kind is set. refused: it is damaged, or of
+// another version.
 Result<KafkaMessage> decode_kafka_message(std::string_view bytes);
 
 }  // namespace shoal::journal

@@ -262,19 +262,29 @@ void KafkaShard::count_front() {
   end();
 }
 
-void KafkaShard::take_for_look(Offset offset, const KafkaMessage& message) {
+// None: the epoch has failed.
+std::optional<KafkaTaken> KafkaShard::take_as_owner(Offset offset, const KafkaMessage& message) {
   const auto taken = chain_.take(offset, message.head, message.marks);
-  if (!taken) return fail(LogFailure::damaged, taken.error().message);
+  if (!taken || !chain_.owner()) {
+    fail(LogFailure::damaged, taken ? "its topic begins again without its claim" : taken.error().message);
+    return std::nullopt;
+  }
   note_owner(message, taken.value());
+  return taken.value();
+}
+
+void KafkaShard::take_for_look(Offset offset, const KafkaMessage& message) {
+  const auto taken = take_as_owner(offset, message);
+  if (!taken) return;
   const KafkaHead& wanted = in_flight_.front().head;
-  look_on(taken.value() == KafkaTaken::records_hold && message.head.first == wanted.first &&
+  look_on(taken == KafkaTaken::records_hold && message.head.first == wanted.first &&
               message.head.attempt == wanted.attempt,
           false);
 }
 
 void KafkaShard::look_on(bool is_found, bool is_at_end) {
   Looked looked;
-  looked.is_overtaken = chain_.owner() && chain_.owner()->epoch != epoch_;
+  looked.is_overtaken = chain_.owner()->epoch != epoch_;
   looked.is_found = is_found;
   looked.is_at_end = is_at_end;
   looked.next = *chain_.next_offset();
@@ -302,10 +312,7 @@ void KafkaShard::ends_at(Offset end) {
 }
 
 void KafkaShard::take_for_peek(Offset offset, const KafkaMessage& message) {
-  const auto taken = chain_.take(offset, message.head, message.marks);
-  if (!taken) return fail(LogFailure::damaged, taken.error().message);
-  note_owner(message, taken.value());
-  if (chain_.owner()->epoch != epoch_) fail_overtaken(*chain_.owner());
+  if (take_as_owner(offset, message) && chain_.owner()->epoch != epoch_) fail_overtaken(*chain_.owner());
 }
 
 // An own claim that came late is no other owner: the shard may be claimed again.
@@ -466,10 +473,16 @@ void KafkaShard::fetched(Offset offset, std::string_view bytes) {
     return fetch_failed("offset " + std::to_string(offset.value) +
                         " of its topic: " + message.error().message);
   }
+  if (message.value().head.kind == KafkaMessageKind::foreign) report_foreign(offset);
   if (fetching_ == Fetching::claim) return take_for_claim(offset, message.value());
   if (fetching_ == Fetching::look) return take_for_look(offset, message.value());
   if (fetching_ == Fetching::peek) return take_for_peek(offset, message.value());
   take_for_read(offset, message.value());
+}
+
+void KafkaShard::report_foreign(Offset offset) const {
+  const Offset read_end = std::max(shared_.known_ends[shard_], chain_.next_offset().value_or(Offset(0)));
+  if (offset >= read_end) shared_.options.on_foreign(request_.type, request_.shard, offset);
 }
 
 void KafkaShard::fetched_all() {

@@ -37,6 +37,9 @@ struct KafkaLogOptions {
   };
   // Called when a shard is claimed that a cluster has had: `ends` is to tell of its type from now on.
   std::function<void(const std::string& type)> watch = [](const std::string&) {};
+  // Called for each foreign record that is skipped; once, unless another log reads the shard later.
+  std::function<void(const std::string& type, ShardId shard, Offset offset)> on_foreign =
+      [](const std::string&, ShardId, Offset) {};
   // Called by each poll. Null: no end has moved since the last call.
   std::function<std::shared_ptr<const KafkaEnds>()> ends = [] { return nullptr; };
   std::size_t append_bytes_max = 8 * 1024 * 1024;
@@ -155,6 +158,7 @@ class KafkaShard {
   void seal(const KafkaHead& head, const KafkaMarks& marks, std::string& bytes);
   void settle();
   void count_front();
+  std::optional<KafkaTaken> take_as_owner(Offset offset, const KafkaMessage& message);
   void take_for_look(Offset offset, const KafkaMessage& message);
   void look_on(bool is_found, bool is_at_end);
   void take_for_peek(Offset offset, const KafkaMessage& message);
@@ -169,6 +173,7 @@ class KafkaShard {
   // Fetching
   Fetching wanted() const;
   void fetch_on();
+  void report_foreign(Offset offset) const;
   void end_fetch();
   void end();
   std::string named(const std::string& what) const;

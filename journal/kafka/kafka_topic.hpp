@@ -38,7 +38,8 @@ struct KafkaWritten {
 class KafkaEvents {
  public:
   virtual void written(const KafkaWritten& outcome) = 0;
-  // In the order of offsets. The bytes live until the call returns.
+  // In the order of offsets, which are dense except where the log's beginning was deleted: an offset without
+  // a record, such as a transaction marker, has empty bytes. The bytes live until the call returns.
   virtual void fetched(KafkaPlace place, Offset offset, std::string_view bytes) = 0;
   // All has been fetched that was there. Said again when more has been fetched.
   virtual void fetched_all(KafkaPlace place) = 0;

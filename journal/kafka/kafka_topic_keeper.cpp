@@ -164,8 +164,8 @@ void KafkaTopicKeeper::look(const Topic& topic) {
   if (fate.value() == KafkaTopicFate::kept) return look_at_settings(topic);
   const std::string what = fate.value() == KafkaTopicFate::gone ? " is gone" : " was made anew";
   set_trouble(topic, "the journal's topic " + options_.client.topic_prefix + topic.request.type + what +
-                         ", and with it what was in it: stop all hosts of this journal and start them again "
-                         "to begin with an empty one");
+                         ", and with it what was in it: stop all hosts of this journal, delete the topic if "
+                         "it is there, and start them again to begin with an empty one");
 }
 
 // Once they are right, it is looked once more: Kafka may have been at it.

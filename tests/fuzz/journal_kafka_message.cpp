@@ -18,6 +18,8 @@ constexpr std::size_t summed_from = 8;
 void check_message(std::string_view input) {
   const auto message = decode_kafka_message(input);
   if (!message) return require(!message.error().message.empty(), "what is refused is refused with a reason");
+  if (message.value().head.kind == KafkaMessageKind::foreign)
+    return require(!input.starts_with("SHKL"), "what has the magic bytes is never skipped");
   std::string written(kafka_head_bytes, '\0');
   written += message.value().records;
   seal_kafka_message(message.value().head, message.value().writer, written);

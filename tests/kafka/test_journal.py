@@ -14,7 +14,7 @@ import unittest
 import requirements
 import topics
 from broker import Broker, free_ports
-from confluent_kafka import OFFSET_BEGINNING
+from confluent_kafka import OFFSET_BEGINNING, Producer
 from confluent_kafka.admin import ConfigResource
 from delete_records import delete_records
 from shoal_host import Host
@@ -105,7 +105,26 @@ class Owners(OnBroker, test_owners.Owners):
 
         stranger = self.make_host(policies, cluster={"bind": other, "seeds": [seed]}, kafka_topic_prefix="x-")
         self.assertEqual(78, stranger.start().process.wait(120))
-        stranger.says("journal.kafka_topic_prefix is 'x-' on the joining node")
+        stranger.says("topic prefix x-' on the joining node", "journal.kafka_topic_prefix")
+
+    def test_a_host_that_finds_another_journal_under_the_same_name_is_refused(self):
+        policies = {"register": {"durability": "state", "shards": 1}}
+        seed, other = (f"127.0.0.1:{port}" for port in free_ports(2))
+        coordinator = self.prefix + "_coordinator"
+
+        def identity():
+            return topics.read(self.broker.bootstrap, coordinator)[0].value[16:32].hex()
+
+        self.make_host(policies, cluster={"bind": seed, "seeds": [seed]}).start_ready()
+        joining = {"bind": other, "seeds": [seed]}
+        in_files = self.make_host(policies, cluster=joining, log="file")
+        self.assertEqual(78, in_files.start().process.wait(120))
+        in_files.says("journal.log is 'file' on the joining node")
+        first = identity()
+        topics.delete(self.broker.bootstrap, coordinator)
+        stranger = self.make_host(policies, cluster=joining)
+        self.assertEqual(78, stranger.start().process.wait(120))
+        stranger.says(first, identity(), "kafka.bootstrap_servers")
 
 
 class Unhurried(Client):
@@ -180,6 +199,7 @@ class BrokerKilled(UnderAsks, unittest.TestCase):
 
 class Topics(OnBroker, unittest.TestCase):
     REGISTER = {"register": {"durability": "state", "shards": 1}}
+    KEEPING = {"retention.ms": "-1", "retention.bytes": "-1", "max.message.bytes": "2097152"}
 
     @staticmethod
     def make_broker():
@@ -295,6 +315,45 @@ class Topics(OnBroker, unittest.TestCase):
         host = Host(tables, name=f"of-{name}")
         self.addCleanup(host.close)
         return host
+
+    def test_foreign_records_are_skipped_and_counted(self):
+        bootstrap = self.broker.bootstrap
+        topics.create(bootstrap, {self.topic(): 1}, self.KEEPING)
+        topics.produce(bootstrap, self.topic(), [(None, b"before the identity")])
+        host = self.make_host(self.REGISTER).start_ready()
+        self.assertEqual(1, self.add(host))
+        stranger = Producer({"bootstrap.servers": bootstrap, "transactional.id": self.prefix, "log_level": 2})
+        stranger.init_transactions(60)
+        stranger.begin_transaction()
+        stranger.produce(self.topic(), value=b"in a transaction")
+        stranger.flush(60)
+        self.assertEqual(2, self.add(host))
+        end = self.offsets()[1]
+        stranger.commit_transaction(60)
+        host.wait(lambda: self.offsets()[1] > end, "the transaction's marker has taken an offset")
+        self.assertEqual(3, self.add(host))
+        self.assertEqual(3, host.status()["journal_foreign_records_total"])
+        host.says(f"topic {self.topic()} partition 0 has a foreign record at offset 0")
+        host.kill()
+        self.assertEqual(4, self.add(host.start_ready()))
+
+    def test_a_copy_with_other_offsets_is_refused_and_left_as_it_is(self):
+        bootstrap = self.broker.bootstrap
+        types = {"register": {"durability": "state", "shards": 2}}
+        host = self.make_host(types).start_ready()
+        self.assertEqual(1, self.add(host))
+        self.assertEqual(0, host.stop())
+        # As after a checkpoint, partition 1 has lost its claim. Partition 0 keeps its offsets.
+        copied = topics.read(bootstrap, self.topic(), {1: 1})
+        copy = "copy-" + self.topic()
+        topics.create(bootstrap, {copy: 2}, self.KEEPING)
+        topics.produce(bootstrap, copy, [(each.key, each.value, each.partition) for each in copied])
+        host = self.make_host(types, kafka_topic_prefix="copy-" + self.prefix).start()
+        wanted = f"topic {copy} partition 1: the log is a copy with other offsets"
+        host.wait(lambda: self.says(host, wanted), "/readyz names the copy")
+        self.assertEqual(0, host.stop())
+        left = topics.read(bootstrap, copy)
+        self.assertCountEqual([each.value for each in copied], [each.value for each in left])
 
     def test_another_partition_count_is_refused(self):
         topics.create(self.broker.bootstrap, {self.topic(): 3})

@@ -82,7 +82,8 @@ class Refusing(JournalTest):
         shutil.copytree(self.journal, copy)
         self.assert_refused(self.member("b", tables=self.tables(journal={"directory": str(copy)})), ADVICE)
         kafka = {**self.tables(), "journal": {"log": "kafka"}, "kafka": {"bootstrap_servers": "127.0.0.1:1"}}
-        self.assert_refused(self.member("c", tables=kafka), "journal.log is 'kafka' on the joining node")
+        c = self.member("c", tables=kafka).start()
+        c.wait(lambda: "is reachable" in c.get("/readyz?verbose")[1], "c waits for its journal", SECONDS)
         self.assertEqual({"a": "Up"}, a.members())
 
     def test_a_member_without_the_role_needs_no_journal_and_lets_no_second_one_in(self):

@@ -106,6 +106,10 @@ void SpoiledTopics::hand_on(KafkaPlace place, Offset offset, const KafkaHead& he
 void SpoiledTopics::fetched(KafkaPlace place, Offset offset, std::string_view bytes) {
   KafkaHead head = decode_kafka_message(bytes).value().head;
   Spoiled& at = places_[place];
+  if (bug_ == KafkaBug::fails_at_foreign_records && head.kind == KafkaMessageKind::foreign)
+    return events_->fetch_failed(place, "a record is not one of a journal");
+  if (bug_ == KafkaBug::voids_copied_records && !fits_offset(head, offset))
+    return events_->fetched(place, offset, "");
   const bool is_own = head.kind == KafkaMessageKind::claim && head.owner == owner_;
   const bool was_claiming = at.is_claiming;
   if (is_own) {
@@ -116,7 +120,8 @@ void SpoiledTopics::fetched(KafkaPlace place, Offset offset, std::string_view by
     head.decision = {std::numeric_limits<std::uint64_t>::max(), 0};
     return hand_on(place, offset, head);
   }
-  if (bug_ == KafkaBug::reads_before_claiming && was_claiming && !is_own) {
+  if (bug_ == KafkaBug::reads_before_claiming && was_claiming && !is_own &&
+      head.kind != KafkaMessageKind::foreign) {
     head = {KafkaMessageKind::identity, head.journal, head.shard, {}, {}, {}, 0, {}, 0};
     return hand_on(place, offset, head);
   }
@@ -134,7 +139,9 @@ const char* name_of(KafkaBug bug) {
                                 "reads_before_claiming",
                                 "deletes_below_void",
                                 "acknowledges_early",
-                                "counts_failures"};
+                                "counts_failures",
+                                "fails_at_foreign_records",
+                                "voids_copied_records"};
   return names[static_cast<std::size_t>(bug)];
 }
 

@@ -17,6 +17,13 @@ void MemoryKafka::delete_before(std::uint32_t partition, std::int64_t offset) {
   of.low = std::max(of.low, std::min(offset, end(partition)));
 }
 
+void MemoryKafka::mirror(std::uint32_t partition, std::int64_t start) {
+  Partition& of = partitions_[partition];
+  of.messages.erase(of.messages.begin(), of.messages.begin() + of.low);
+  of.messages.insert(of.messages.begin(), static_cast<std::size_t>(start), "");
+  of.low = start;
+}
+
 bool MemoryClient::produce(KafkaPlace place, KafkaTicket ticket, std::string_view message) {
   std::deque<Sent>& sent = under_way_[place.value];
   if (sent.size() >= under_way_max) return false;

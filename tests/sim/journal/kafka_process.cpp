@@ -156,7 +156,7 @@ void KafkaProcess::claimed(const Claimed& outcome) {
   world_.note(outcome.next.value);
   write_trace("owns shard " + std::to_string(number) + " in epoch " + std::to_string(shard.epoch) + " from " +
               std::to_string(shard.next));
-  world_.oracles[number].claimed(shard.epoch, number_, shard.decision);
+  if (!world_.is_copy) world_.oracles[number].claimed(shard.epoch, number_, shard.decision);
   shard.reads = 1;
   log_->read(outcome.shard, Sequence(1));
 }
@@ -164,7 +164,7 @@ void KafkaProcess::claimed(const Claimed& outcome) {
 void KafkaProcess::claim_refused(const ClaimRefused& outcome) {
   world_.note(static_cast<std::uint64_t>(outcome.reason));
   write_trace("is refused: " + outcome.message);
-  if (outcome.reason == ClaimRefusal::damaged) {
+  if (outcome.reason == ClaimRefusal::damaged && !world_.is_copy) {
     world_.oracles[outcome.shard.value].breach("a claim is refused: " + outcome.message);
   }
   if (outcome.reason == ClaimRefusal::stale_decision && !outcome.standing) {
@@ -210,7 +210,7 @@ void KafkaProcess::read_chunk(const ReadChunk& chunk) {
 void KafkaProcess::read_end(const ReadEnd& outcome) {
   Shard& shard = shards_[outcome.shard.shard.value];
   --shard.reads;
-  world_.oracles[outcome.shard.shard.value].read(shard.epoch, shard.read);
+  if (!world_.is_copy) world_.oracles[outcome.shard.shard.value].read(shard.epoch, shard.read);
   if (shard.phase != Phase::reading) return;
   shard.phase = Phase::open;
   shard.texts = shard.read;

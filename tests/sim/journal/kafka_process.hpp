@@ -27,6 +27,7 @@ struct KafkaSurroundings {
   std::ostream* trace = nullptr;
   std::uint64_t hash = 0xcbf29ce484222325U;
   std::uint64_t owners = 0;
+  bool is_copy = false;  // epochs are no longer those that the oracles know
 
   void note(std::uint64_t number) { hash = (hash ^ number) * 0x100000001b3U; }
 };
@@ -61,6 +62,7 @@ class KafkaProcess final : private journal::LogListener {
     return of.reads > 0 || (of.phase != Phase::none && of.phase != Phase::open);
   }
   bool is_open(std::uint32_t shard) const { return shards_[shard].phase == Phase::open; }
+  const Texts& texts(std::uint32_t shard) const { return shards_[shard].texts; }
   std::uint32_t number() const { return number_; }
 
  private:

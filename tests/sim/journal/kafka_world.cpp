@@ -78,6 +78,10 @@ void KafkaWorld::act() {
     any().poll();
     return;
   }
+  if (what == 97 && plan_.has_foreign_records) {
+    kafka_.append(any_shard(), chance_.once_in(2) ? "hello" : "");
+    return;
+  }
   if (what < 98) return land_stray();
   if (!plan_.has_kills || !chance_.once_in(4) || next_process_ > kafka_processes_max) return;
   kill(chance_.below(processes_.size()));
@@ -122,15 +126,50 @@ void KafkaWorld::recover() {
   }
 }
 
+// A copy is either refused and left as it is, or reads as the original does.
+bool KafkaWorld::opens_copy(KafkaProcess& process, std::uint32_t shard, const Texts& original) {
+  const std::int64_t low = kafka_.low(shard);
+  const auto start =
+      static_cast<std::int64_t>(chance_.once_in(2) ? 0 : chance_.below(static_cast<std::uint64_t>(low) + 4));
+  kafka_.mirror(shard, start);
+  const std::int64_t end = kafka_.end(shard);
+  process.step(KafkaStep::claim, shard);
+  for (std::uint64_t round = 0; round < quiet_rounds_max && process.waits(shard); ++round) {
+    process.client().land(shard, Landing::acknowledged);
+    process.poll();
+  }
+  if (process.is_open(shard)) {
+    if (process.texts(shard) != original) breaches_.push_back("a copy is opened without all of its records");
+    return true;
+  }
+  if (start == low) breaches_.push_back("a copy with the same offsets is refused");
+  if (kafka_.low(shard) != start || kafka_.end(shard) != end)
+    breaches_.push_back("a refused copy was changed");
+  return false;
+}
+
+// Returns how many were refused. Requires: the only process has recovered all shards.
+std::uint64_t KafkaWorld::claim_copies() {
+  surroundings_.is_copy = true;
+  start_process();
+  std::uint64_t refused = 0;
+  for (std::uint32_t shard = 0; shard < plan_.shards; ++shard) {
+    if (!opens_copy(*processes_.back(), shard, processes_.front()->texts(shard))) ++refused;
+  }
+  return refused;
+}
+
 KafkaRun KafkaWorld::run() {
   for (std::uint64_t i = 0; i < plan_.steps && breaches_.empty(); ++i) act();
   if (breaches_.empty()) finish();
   if (breaches_.empty()) recover();
-  KafkaRun run{breaches_, surroundings_.hash, 0, surroundings_.owners, 0};
+  KafkaRun run{{}, surroundings_.hash, 0, surroundings_.owners, 0};
   for (std::uint32_t shard = 0; shard < plan_.shards; ++shard) {
     run.known += oracles_[shard].texts_known();
     run.deleted += static_cast<std::uint64_t>(kafka_.low(shard));
   }
+  if (breaches_.empty() && plan_.ends_with_copy) run.copies_refused = claim_copies();
+  run.breaches = breaches_;
   return run;
 }
 
@@ -142,6 +181,8 @@ KafkaRun run_kafka_seed(std::uint64_t seed, KafkaBug bug, std::ostream* trace) {
   plan.has_faults = seed % 4 != 0;
   plan.has_kills = seed % 3 != 0;
   plan.has_early_ends = seed % 5 == 0;
+  plan.has_foreign_records = seed % 7 < 3;
+  plan.ends_with_copy = !plan.has_early_ends;  // after an early end a claim is written before all is read
   plan.bug = bug;
   plan.trace = trace;
   KafkaWorld world(plan, chance);

@@ -1,7 +1,8 @@
 #pragma once
 // KafkaWorld: processes with Kafka logs on one topic in memory, in one thread. A process stands still for as
 // long as others are chosen; what it has sent lands meanwhile, late, or never. Messages fail, fail and are
-// there, or are acknowledged without an offset; processes are killed and start again as others.
+// there, or are acknowledged without an offset; processes are killed and start again as others. Other
+// producers write to the topic, and in the end it may be replaced by a copy with other offsets.
 //
 // All is decided by a Chance; a run with the same one is the same to the bit, which `hash` shows.
 
@@ -22,6 +23,8 @@ struct KafkaPlan {
   bool has_faults = false;
   bool has_kills = false;
   bool has_early_ends = false;  // a fetch says that it is at the end before it is
+  bool has_foreign_records = false;
+  bool ends_with_copy = false;
   KafkaBug bug = KafkaBug::none;
   std::ostream* trace = nullptr;
 };
@@ -32,6 +35,7 @@ struct KafkaRun {
   std::uint64_t known = 0;    // texts that counted or were read
   std::uint64_t owners = 0;   // claims that held
   std::uint64_t deleted = 0;  // messages below checkpoints
+  std::uint64_t copies_refused = 0;
 };
 
 class KafkaWorld {
@@ -48,6 +52,8 @@ class KafkaWorld {
   void step(KafkaProcess& process, std::uint32_t shard);
   void finish();
   void recover();
+  std::uint64_t claim_copies();
+  bool opens_copy(KafkaProcess& process, std::uint32_t shard, const Texts& original);
   KafkaProcess& any() { return *processes_[chance_.below(processes_.size())]; }
   std::uint32_t any_shard() { return static_cast<std::uint32_t>(chance_.below(plan_.shards)); }
 

@@ -25,13 +25,15 @@ TEST(KafkaWorld, HoldsOverManySeeds) {
     all.known += run.known;
     all.owners += run.owners;
     all.deleted += run.deleted;
+    all.copies_refused += run.copies_refused;
   }
   std::cout << seeds_of_a_run() << " seeds, " << all.owners << " owners, " << all.known << " texts, "
-            << all.deleted << " messages deleted\n";
+            << all.deleted << " messages deleted, " << all.copies_refused << " copies refused\n";
   // That something happened in them.
   EXPECT_GT(all.known, 10 * seeds_of_a_run());
   EXPECT_GT(all.owners, 4 * seeds_of_a_run());
   EXPECT_GT(all.deleted, 10 * seeds_of_a_run());
+  EXPECT_GT(all.copies_refused, seeds_of_a_run() / 2);
 }
 
 TEST(KafkaWorld, ReplaysToTheBit) {

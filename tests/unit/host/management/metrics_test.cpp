@@ -61,6 +61,7 @@ Status full_status() {
   status.state_store = StateStoreStatus{7, 8, 9, 10, "made"};
   status.process = {1.5, 4'096, 8'192, 1'384'000'000.25, 7, 1'024, 3};
   status.log_lines_lost = 5;
+  status.journal_foreign_records = 4;
   return status;
 }
 
@@ -87,6 +88,7 @@ TEST(Metrics, HostAndProcess) {
   EXPECT_EQ(value_of(page, "shoal_ready"), 1);
   EXPECT_EQ(value_of(metrics_page({}), "shoal_ready"), 0);
   EXPECT_EQ(value_of(page, "shoal_log_lines_lost_total"), 5);
+  EXPECT_EQ(value_of(page, "shoal_journal_foreign_records_total"), 4);
   EXPECT_EQ(value_of(page, "process_cpu_seconds_total"), 1.5);
   EXPECT_EQ(value_of(page, "process_resident_memory_bytes"), 4'096);
   EXPECT_EQ(value_of(page, "process_virtual_memory_bytes"), 8'192);

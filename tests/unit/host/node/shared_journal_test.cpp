@@ -13,15 +13,20 @@ namespace {
 struct JournalOfHost {
   std::string log;
   std::string where;
+  journal::JournalId id{1};
 };
 
-management::ClusterMember member_with(const std::string& name, const JournalOfHost& journal) {
+config::Config config_with(const JournalOfHost& journal) {
   config::Config config;
   config.journal.log = journal.log;
   if (journal.log == "kafka") config.journal.kafka_topic_prefix = journal.where;
+  return config;
+}
+
+management::ClusterMember member_with(const std::string& name, const JournalOfHost& journal) {
   ClusterNodeOptions options;
   options.roles = {journal_role};
-  name_journal(config, journal.log == "file" ? journal.where : "", options);
+  name_journal(config_with(journal), journal.id, journal.log == "file" ? journal.where : "", options);
   management::ClusterMember member;
   member.name = member.address = name;
   member.roles = options.roles;
@@ -32,9 +37,9 @@ std::string verdict_on(const JournalOfHost& own, const JournalOfHost& oldest) {
   management::ClusterView view;
   view.self = member_with("new", own);
   view.members = {view.self, member_with("old", oldest)};
-  EXPECT_FALSE(has_journal_of_cluster(view).value()) << "nobody is up";
+  EXPECT_FALSE(has_journal_of_cluster(config_with(own), view).value()) << "nobody is up";
   view.oldest_per_role[journal_role] = "old";
-  const Result<bool> verdict = has_journal_of_cluster(view);
+  const Result<bool> verdict = has_journal_of_cluster(config_with(own), view);
   if (!verdict) return verdict.error().message;
   return verdict.value() ? "same" : "unknown";
 }
@@ -48,7 +53,15 @@ TEST(SharedJournal, IsThatOfTheOldestMemberWithOne) {
   EXPECT_THAT(verdict_on({"kafka", "a."}, {"file", "here"}), is_refused);
 }
 
-TEST(SharedJournal, AHostWithoutOneWaitsForNobody) { EXPECT_TRUE(has_journal_of_cluster({}).value()); }
+TEST(SharedJournal, AnotherIdAtTheSamePlaceIsRefusedWithBothIdentitiesAndTheKey) {
+  using testing::HasSubstr;
+  EXPECT_THAT(
+      verdict_on({"kafka", "a.", {0xab}}, {"kafka", "a.", {0xcd}}),
+      testing::AllOf(HasSubstr("is ab00"), HasSubstr("and cd00"), HasSubstr("kafka.bootstrap_servers")));
+  EXPECT_THAT(verdict_on({"file", "here", {0xab}}, {"file", "here", {0xcd}}), HasSubstr("journal.directory"));
+}
+
+TEST(SharedJournal, AHostWithoutOneWaitsForNobody) { EXPECT_TRUE(has_journal_of_cluster({}, {}).value()); }
 
 }  // namespace
 }  // namespace shoal::node

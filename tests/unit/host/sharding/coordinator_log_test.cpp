@@ -214,7 +214,7 @@ TEST_P(CoordinatorLogTest, AClaimThatIsRefusedIsLostWithTheReason) {
     const auto claim = storage_->open("shards/_coordinator/0/1", journal::Access::read_and_write);
     ASSERT_TRUE(claim.value()->write_at(20, "damage"));
   } else {
-    kafka_.append(0, "damage");
+    kafka_.append(0, kafka_.at(0, 0) + "damage");
   }
   const LogAnswer answer = second_.answer_to(OrderKind::claim);
   EXPECT_EQ(answer.kind, LogAnswer::Kind::lost);

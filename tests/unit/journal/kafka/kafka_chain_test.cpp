@@ -78,8 +78,6 @@ TEST_F(KafkaChainTest, AStaleDecisionTakesNothing) {
 }
 
 TEST_F(KafkaChainTest, RecordsOfAnOlderEpochAreVoidBehindANewerClaim) {
-  EXPECT_EQ(take(records(1, 1)), records_void) << "nobody has claimed";
-  chain_ = KafkaChain(chain_journal, chain_shard);
   EXPECT_EQ(take(claim(1)), claim_holds);
   EXPECT_EQ(take(records(1, 1, 3)), records_hold);
   EXPECT_EQ(take(claim(2)), claim_holds);
@@ -122,7 +120,7 @@ TEST_F(KafkaChainTest, ClosedIsSaidByTheLastRecordAlone) {
   EXPECT_EQ(chain_.lease_ms(), chain_lease_ms);
   EXPECT_EQ(take(records(1, 1), {std::nullopt, std::nullopt, true}), records_hold);
   EXPECT_EQ(chain_.lease_ms(), 0U);
-  EXPECT_EQ(take(records(9, 1)), records_void);
+  EXPECT_EQ(take(records(1, 1)), records_void);
   EXPECT_EQ(chain_.lease_ms(), 0U);
   EXPECT_EQ(take(claim(2)), claim_holds);
   EXPECT_EQ(chain_.lease_ms(), chain_lease_ms);
@@ -140,6 +138,36 @@ TEST_F(KafkaChainTest, WhatIsLeftAfterADeletionSaysWhoOwnsTheShard) {
   EXPECT_EQ(take_at(Offset(60), records(50, 300), begins(300)), records_hold) << "more has been deleted";
   EXPECT_EQ(chain_.next(), Sequence(301));
   EXPECT_FALSE(chain_.is_whole());
+}
+
+TEST_F(KafkaChainTest, RecordsThatDoNotFitTheirOffsetsAreRefused) {
+  const auto is_copy = HasSubstr("is a copy with other offsets");
+  EXPECT_THAT(refusal(Offset(0), records(1, 1)), is_copy) << "before their claim";
+  EXPECT_THAT(refusal(Offset(5), records(40, 1)), is_copy);
+  EXPECT_EQ(take(head(KafkaMessageKind::identity)), passed);
+  EXPECT_THAT(refusal(Offset(1), records(1, 1)), is_copy) << "nobody has claimed";
+  EXPECT_EQ(take(claim(1)), claim_holds);
+  EXPECT_THAT(refusal(Offset(3), records(1, 1)), is_copy) << "their claim has moved up";
+  KafkaHead of_another_claim = records(3, 1);
+  of_another_claim.attempt = 9;
+  EXPECT_THAT(refusal(Offset(4), of_another_claim), is_copy);
+}
+
+TEST_F(KafkaChainTest, OnlyClaimsBelowTheFirstCheckpointMayBeMissing) {
+  EXPECT_EQ(take_at(Offset(40), records(7, 100), begins(100)), records_hold);
+  EXPECT_EQ(take(records(3, 50)), records_void) << "a zombie";
+  EXPECT_EQ(take(claim(8)), claim_holds);
+  EXPECT_THAT(refusal(Offset(43), records(20, 101)), HasSubstr("claim at offset 19, which is not there"));
+}
+
+TEST_F(KafkaChainTest, ForeignRecordsAreSkippedButCannotFollowADeletion) {
+  KafkaHead foreign;
+  foreign.kind = KafkaMessageKind::foreign;
+  EXPECT_EQ(take(foreign), passed);
+  EXPECT_EQ(take(claim(1)), claim_holds);
+  EXPECT_EQ(take(foreign), passed);
+  EXPECT_EQ(take(records(2, 1)), records_hold);
+  EXPECT_THAT(refusal(Offset(9), foreign), HasSubstr("first that is left"));
 }
 
 TEST_F(KafkaChainTest, WhatCannotBeIsRefused) {

@@ -115,14 +115,21 @@ TEST(KafkaMessageTest, NoFlippedByteAndNoOtherLengthIsBelieved) {
     std::string flipped = bytes;
     flipped[at] = static_cast<char>(flipped[at] ^ 0x10);
     EXPECT_FALSE(decode_kafka_message(flipped)) << at;
-    EXPECT_FALSE(decode_kafka_message(std::string_view(bytes).substr(0, at))) << at;
+    const bool has_magic_bytes = at >= 4;
+    EXPECT_NE(decode_kafka_message(std::string_view(bytes).substr(0, at)).has_value(), has_magic_bytes) << at;
   }
   EXPECT_FALSE(decode_kafka_message(bytes + "x"));
 }
 
+TEST(KafkaMessageTest, ARecordWithoutTheMagicBytesIsForeign) {
+  for (const std::string& bytes : {std::string(), std::string(8, '\0'), std::string(200, 'x')}) {
+    const auto message = decode_kafka_message(bytes);
+    ASSERT_TRUE(message);
+    EXPECT_EQ(message.value().head.kind, KafkaMessageKind::foreign);
+  }
+}
+
 TEST(KafkaMessageTest, WhatIsNotOursIsNamed) {
-  EXPECT_THAT(refusal(""), HasSubstr("somebody else writes"));
-  EXPECT_THAT(refusal(std::string(200, 'x')), HasSubstr("somebody else writes"));
   const std::string records = message_of(records_head(1), {Renew{}});
   EXPECT_THAT(refusal(changed(records, 8, 3)), HasSubstr("another version"));
   const std::string shorter = records.substr(0, 100);  // as the head of version 1

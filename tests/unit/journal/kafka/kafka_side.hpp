@@ -33,6 +33,9 @@ class KafkaSide final : public LogListener {
     options.random = [next = owner * 100]() mutable { return ++next; };
     options.journal_of = [this](const std::string&) { return journal; };
     options.watch = [this](const std::string& type) { watched.push_back(type); };
+    options.on_foreign = [this](const std::string&, ShardId, Offset offset) {
+      foreign.push_back(offset.value);
+    };
     options.ends = [this] { return std::exchange(seen_ends, nullptr); };
     options.record_bytes_max = 400;
     options.append_bytes_max = 2'000;
@@ -112,6 +115,7 @@ class KafkaSide final : public LogListener {
   std::vector<std::string> full;
   int room = 0;
   std::vector<std::string> watched;
+  std::vector<std::int64_t> foreign;
   std::shared_ptr<const KafkaEnds> seen_ends;
 };
 
