@@ -103,15 +103,26 @@ struct Reminder {
 
 inline constexpr std::size_t answer_bytes_max = 4 * 1024;
 
-// What an ask was answered, kept so that the same ask need not run again at the shard's next owner.
+// The outcome of a request, kept so that a repeat does not run again at the shard's next owner.
 struct AskAnswer {
-  std::string_view entity;
-  std::string_view id;        // of the ask, as its sender gave it
-  std::int64_t asked_ms = 0;  // since 1970
-  std::uint32_t status = 0;   // a shoal_status
-  std::uint32_t codec = 0;    // a shoal_codec, of the body
-  std::string_view body;      // at most answer_bytes_max
+  std::string_view request;       // the key under which the request is deduplicated
+  std::uint64_t check = 0;        // tells requests with the same key apart
+  std::int64_t retention_ms = 0;  // how much longer it is kept
+  std::uint32_t state = 0;        // FORMAT.md lists the states
+  std::uint32_t status = 0;       // a shoal_status
+  std::uint32_t codec = 0;        // a shoal_codec, of the body
+  std::string_view body;          // at most answer_bytes_max
+
   friend bool operator==(const AskAnswer&, const AskAnswer&) = default;
+};
+
+// An ask of one of the shard's entities that has not had its `on_reply`.
+struct OpenAsk {
+  std::uint64_t number = 0;     // unique in the shard's log
+  std::int64_t timeout_ms = 0;  // what is left of its timeout
+  std::string_view content;     // empty: the ask has ended
+
+  friend bool operator==(const OpenAsk&, const OpenAsk&) = default;
 };
 
 struct StoredState {
@@ -132,6 +143,7 @@ struct Effects {
   std::span<const Reminder> reminders;
   std::optional<EmitId> emits_done;  // this one and all before it, beside tells, need not be sent again
   std::span<const AskAnswer> answers{};
+  std::span<const OpenAsk> asks{};
 };
 
 struct TurnRecord {
@@ -159,6 +171,7 @@ struct CheckpointPart {
   std::span<const PendingEmit> emits;
   std::span<const Reminder> reminders;
   std::span<const AskAnswer> answers{};
+  std::span<const OpenAsk> asks{};
 };
 struct CheckpointEnd {
   Sequence begin;  // of its checkpoint_begin

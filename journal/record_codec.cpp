@@ -73,12 +73,19 @@ class BodyWriter {
 
   void put(const AskAnswer& answer) {
     SHOAL_ASSERT(answer.body.size() <= answer_bytes_max);
-    put_text(sink_, answer.entity);
-    put_text(sink_, answer.id);
-    put_signed(sink_, answer.asked_ms);
+    put_text(sink_, answer.request);
+    sink_.put(answer.check);
+    put_signed(sink_, answer.retention_ms);
+    sink_.put(answer.state);
     sink_.put(answer.status);
     sink_.put(answer.codec);
     put_text(sink_, answer.body);
+  }
+
+  void put(const OpenAsk& ask) {
+    sink_.put(ask.number);
+    put_signed(sink_, ask.timeout_ms);
+    put_text(sink_, ask.content);
   }
 
   void put(const StoredState& state) {
@@ -94,10 +101,12 @@ class BodyWriter {
     for (const Element& element : elements) put(element);
   }
 
-  // Answers end their record, so a record without any leaves out their count, too.
-  void put_answers(std::span<const AskAnswer> answers) {
-    if (!answers.empty()) [[unlikely]]
-      put_all(answers);
+  // Answers and asks end their record, so a record without either omits their counts, too.
+  void put_requests(std::span<const AskAnswer> answers, std::span<const OpenAsk> asks) {
+    if (answers.empty() && asks.empty()) [[likely]]
+      return;
+    put_all(answers);
+    put_all(asks);
   }
 
   void put(const SourceProgress& progress) {
@@ -125,7 +134,7 @@ class BodyWriter {
     put_all(effects.emits);
     put_all(effects.reminders);
     put(effects.emits_done);
-    put_answers(effects.answers);
+    put_requests(effects.answers, effects.asks);
   }
 
   void put(const TurnRecord& turn) {
@@ -150,7 +159,7 @@ class BodyWriter {
     put_all(part.sources);
     put_all(part.emits);
     put_all(part.reminders);
-    put_answers(part.answers);
+    put_requests(part.answers, part.asks);
   }
 
   void put(const CheckpointEnd& end) { sink_.put(end.begin.value); }
@@ -301,22 +310,25 @@ void RecordDecoder::read_reminders(FieldReader& reader) {
   }
 }
 
-std::span<const AskAnswer> RecordDecoder::read_answers(FieldReader& reader) {
-  if (reader.at_end()) [[likely]]
-    return {};
+void RecordDecoder::read_requests(FieldReader& reader) {
   answers_.clear();
+  asks_.clear();
+  if (reader.at_end()) [[likely]]
+    return;
   for (std::size_t left = reader.count(); left > 0 && reader.ok(); --left) {
     AskAnswer& answer = answers_.emplace_back();
-    answer.entity = reader.text();
-    answer.id = reader.text();
-    answer.asked_ms = reader.signed_number();
+    answer.request = reader.text();
+    answer.check = reader.number();
+    answer.retention_ms = reader.signed_number();
+    answer.state = reader.number_of<std::uint32_t>();
     answer.status = reader.number_of<std::uint32_t>();
     answer.codec = reader.number_of<std::uint32_t>();
     answer.body = reader.text();
     if (answer.body.size() > answer_bytes_max) reader.fail();
   }
-  if (answers_.empty()) reader.fail();  // an empty list is never written
-  return answers_;
+  for (std::size_t left = reader.count(); left > 0 && reader.ok(); --left)
+    asks_.push_back({reader.number(), reader.signed_number(), reader.text()});
+  if (answers_.empty() && asks_.empty()) reader.fail();  // two empty lists are never written
 }
 
 void RecordDecoder::read_effects(FieldReader& reader, Effects& effects) {
@@ -329,7 +341,9 @@ void RecordDecoder::read_effects(FieldReader& reader, Effects& effects) {
     emits_.push_back(read_emit(reader));
   read_reminders(reader);
   effects.emits_done = read_optional_emit_id(reader);
-  effects.answers = read_answers(reader);
+  read_requests(reader);
+  effects.answers = answers_;
+  effects.asks = asks_;
   lay_headers();
   effects.sources = sources_;
   effects.emits = emits_;
@@ -396,7 +410,8 @@ bool RecordDecoder::read(std::string_view fields, CheckpointPart& part) {
     progress_[i].finished_above = std::span(ranges_).subspan(first, ranges_end_[i] - first);
     first = ranges_end_[i];
   }
-  part = {progress_, pending_, reminders_, read_answers(reader)};
+  read_requests(reader);
+  part = {progress_, pending_, reminders_, answers_, asks_};
   return is_done(reader);
 }
 

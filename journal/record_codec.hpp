@@ -42,7 +42,7 @@ class RecordDecoder {
   bool read(std::string_view fields, CheckpointPart& part);
   void read_effects(FieldReader& reader, Effects& effects);
   void read_reminders(FieldReader& reader);
-  std::span<const AskAnswer> read_answers(FieldReader& reader);
+  void read_requests(FieldReader& reader);
   Emit read_emit(FieldReader& reader);
   std::span<const std::string_view> read_entities(FieldReader& reader);
   void lay_headers();
@@ -56,6 +56,7 @@ class RecordDecoder {
   std::vector<std::size_t> headers_end_;  // after each emit
   std::vector<Reminder> reminders_;
   std::vector<AskAnswer> answers_;
+  std::vector<OpenAsk> asks_;
   std::vector<StoredState> states_;
   std::vector<SourceProgress> progress_;
   std::vector<OffsetRange> ranges_;

@@ -114,12 +114,16 @@ Json json_of_reminder(const journal::Reminder& reminder) {
 }
 
 Json json_of_answer(const journal::AskAnswer& answer) {
-  return {{"entity", management::percent_encode(answer.entity)},
-          {"id", json_of_bytes(answer.id)},
-          {"asked_ms", answer.asked_ms},
+  return {{"request", json_of_bytes(answer.request)},
+          {"retention_ms", answer.retention_ms},
+          {"state", answer.state},
           {"status", answer.status},
           {"codec", answer.codec},
           {"body", json_of_bytes(answer.body)}};
+}
+
+Json json_of_ask(const journal::OpenAsk& ask) {
+  return {{"number", ask.number}, {"timeout_ms", ask.timeout_ms}, {"content", json_of_bytes(ask.content)}};
 }
 
 void add_state(Json& object, const journal::StoredState& state) {
@@ -137,6 +141,7 @@ void add_effects(Json& object, const journal::Effects& effects) {
   add_list(object, "reminders", effects.reminders, json_of_reminder);
   if (effects.emits_done) object["emits_done"] = json_of_id(*effects.emits_done);
   add_list(object, "answers", effects.answers, json_of_answer);
+  add_list(object, "asks", effects.asks, json_of_ask);
 }
 
 // Adds the fields of a body to the record's object.
@@ -178,6 +183,7 @@ struct AddBody {
     });
     add_list(object, "reminders", part.reminders, json_of_reminder);
     add_list(object, "answers", part.answers, json_of_answer);
+    add_list(object, "asks", part.asks, json_of_ask);
   }
   void operator()(const journal::CheckpointEnd& end) const { object["begin"] = end.begin.value; }
   void operator()(const journal::Renew& renew) const {

@@ -30,9 +30,11 @@ shoal_library(shoal_lanes
     post_office.cpp
     ready_run.cpp
     record_run.cpp
+    record_holds.cpp
     reliable_tells.cpp
     remote_mail.cpp
     remote_receiver.cpp
+    reply_run.cpp
     shard_table.cpp
     source_reader.cpp
     store_backlog.cpp
@@ -44,10 +46,12 @@ shoal_library(shoal_lanes
     durable/log_ownership.cpp
     durable/log_reads.cpp
     durable/next_record.cpp
+    durable/open_asks.cpp
     durable/pending_emits.cpp
     durable/positions.cpp
     durable/remembered_log.cpp
     durable/shard_journal.cpp
+    durable/shard_requests.cpp
     durable/shard_tells.cpp
     durable/state_recorder.cpp
     entities/blocking_pool.cpp
@@ -95,6 +99,7 @@ shoal_library(shoal_lanes
     messages/inbox.cpp
     messages/message.cpp
     messages/outbox.cpp
+    messages/stored_message.cpp
     remote/farewells.cpp
     remote/host_queues.cpp
     remote/members.cpp

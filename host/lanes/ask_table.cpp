@@ -7,8 +7,9 @@
 
 namespace shoal::lanes {
 
-ReplyAddress AskTable::open(Ask ask) {
-  SHOAL_ASSERT(room() > 0);
+ReplyAddress AskTable::open(Ask&& ask) {
+  SHOAL_ASSERT(size() < asks_max);
+  if (ask.on_reply) ++external_;
   std::uint32_t slot = 0;
   if (!free_.empty()) {
     slot = free_.back();
@@ -17,10 +18,29 @@ ReplyAddress AskTable::open(Ask ask) {
     slot = static_cast<std::uint32_t>(slots_.size());
     slots_.emplace_back();
   }
-  if (++last_number_ == 0) ++last_number_;
-  slots_[slot].number = last_number_;
+  slots_[slot].first_number = slots_[slot].number = next_number();
   slots_[slot].ask = std::move(ask);
   return {lane_, this_host, slot, last_number_};
+}
+
+void AskTable::keep_for_retry(const Envelope& message) {
+  std::unique_ptr<AskRetry>& retry = find(message.reply_to())->retry;
+  retry = std::make_unique<AskRetry>();
+  copied_bytes_ += retry->message.add(message).size();
+}
+
+ReplyAddress AskTable::renew(const ReplyAddress& address) {
+  Slot& slot = slots_[address.slot];
+  slot.number = next_number();
+  slot.ask.target = {};
+  return in_slot(address.slot);
+}
+
+ReplyAddress AskTable::latest(const ReplyAddress& attempt) const {
+  const ReplyAddress now = in_slot(attempt.slot);
+  if (now.lane != attempt.lane || now.host != attempt.host) return {};
+  const std::uint32_t first = slots_[attempt.slot].first_number;
+  return attempt.number - first <= now.number - first ? now : ReplyAddress{};
 }
 
 Ask* AskTable::find(const ReplyAddress& address) {
@@ -34,6 +54,8 @@ std::optional<Ask> AskTable::close(const ReplyAddress& address) {
   if (ask == nullptr) return std::nullopt;
   slots_[address.slot].number = 0;
   free_.push_back(address.slot);
+  if (ask->on_reply) --external_;
+  if (ask->retry) copied_bytes_ -= ask->retry->message.bytes();
   return std::move(*ask);
 }
 
@@ -55,7 +77,7 @@ std::vector<Ask> AskTable::close_of(TypeNumber type, ShardId shard, std::size_t 
   const std::size_t end = std::min(first + count, slots_.size());
   for (std::size_t slot = first; slot < end; ++slot) {
     const EntityRef& asker = slots_[slot].ask.asker;
-    if (asker.incarnation == 0 || asker.type != type || asker.shard != shard) continue;
+    if (slots_[slot].ask.on_reply || asker.type != type || asker.shard != shard) continue;
     if (auto ask = close(in_slot(static_cast<std::uint32_t>(slot)))) closed.push_back(std::move(*ask));
   }
   return closed;

@@ -1,10 +1,11 @@
 #pragma once
 // AskTable: the asks of one lane that wait for their reply, of its entities and of callers outside the lanes.
 //
-// Pure data, owned and used by one lane. A slot is used again with another number: a reply that comes too
-// late finds nobody. Bounded by `asks_max`.
+// Pure data, owned and used by one lane. Each ask, and each attempt of it, has a new number, so that a late
+// reply finds nobody. Bounded by `asks_max`, and by `ask_copies_bytes_max` for the copies of their messages.
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,6 +18,7 @@
 namespace shoal::lanes {
 
 inline constexpr std::size_t asks_max = 1'000'000;
+inline constexpr std::size_t ask_copies_bytes_max = 256 * 1024 * 1024;
 
 // The shard that an ask is for, where that is on another host or moves.
 struct AskTarget {
@@ -27,22 +29,42 @@ struct AskTarget {
   enum class Place : std::uint8_t { here, waits, sent, lost } place = Place::here;
 };
 
+// What the lane needs in order to send an ask again.
+struct AskRetry {
+  EnvelopeBuffer message;  // one envelope
+  std::uint32_t retries = 0;
+  bool may_have_run = false;
+  bool is_scheduled = false;
+};
+
 struct Ask {
-  EntityRef asker;  // incarnation 0: `on_reply` waits instead
+  EntityRef asker;  // of an entity: its type and shard
   std::uint32_t continuation_id = 0;
   std::string payload;
-  OnReply on_reply;
+  OnReply on_reply;  // of a caller outside the lanes; else empty
   TimerId deadline;  // set by the lane
   AskTarget target{};
+  std::string asker_id{};
+  std::uint64_t cause = 0;            // as in AskStart
+  std::uint64_t ownership = 0;        // of a durable asker's log
+  std::unique_ptr<AskRetry> retry{};  // null: it is sent once
 };
 
 class AskTable {
  public:
   explicit AskTable(std::uint32_t lane) : lane_(static_cast<std::uint16_t>(lane)) {}
 
-  // Where the reply must go. Requires: room() > 0.
-  ReplyAddress open(Ask ask);
-  std::size_t room() const { return asks_max - size(); }
+  // Where the reply must go. Requires: size() < asks_max.
+  ReplyAddress open(Ask&& ask);
+  std::size_t room() const { return copied_bytes_ < ask_copies_bytes_max ? asks_max - size() : 0; }
+  // The lane takes no records, so that their turns are not refused an ask.
+  bool is_half_full() const { return size() >= asks_max / 2 || copied_bytes_ >= ask_copies_bytes_max / 2; }
+  // Keeps a copy of the message for retries. Requires: its reply address is that of an open ask.
+  void keep_for_retry(const Envelope& message);
+  // Begins another attempt, and returns its address. Requires: the ask is open.
+  ReplyAddress renew(const ReplyAddress& address);
+  // The address of the latest attempt, given that of any. Nobody where the ask has ended.
+  ReplyAddress latest(const ReplyAddress& attempt) const;
 
   // Null where the ask has ended.
   Ask* find(const ReplyAddress& address);
@@ -53,6 +75,8 @@ class AskTable {
 
   std::size_t size() const { return slots_.size() - free_.size(); }
 
+  // Those of callers outside the lanes.
+  std::size_t external() const { return external_; }
   // Takes all out.
   std::vector<Ask> close_all();
   // Takes out those that entities of the shard have made, among `count` slots from `first` on.
@@ -63,13 +87,18 @@ class AskTable {
  private:
   struct Slot {
     std::uint32_t number = 0;  // 0: free
+    std::uint32_t first_number = 0;
     Ask ask;
   };
+
+  std::uint32_t next_number() { return ++last_number_ == 0 ? ++last_number_ : last_number_; }
 
   std::uint16_t lane_;
   std::uint32_t last_number_ = 0;
   std::vector<Slot> slots_;
   std::vector<std::uint32_t> free_;
+  std::size_t external_ = 0;
+  std::size_t copied_bytes_ = 0;
 };
 
 }  // namespace shoal::lanes

@@ -83,11 +83,9 @@ void AsksAway::fail_one(const ReplyAddress& address) {
   Ask* ask = asks_.find(address);
   if (ask == nullptr || ask->target.place == AskTarget::Place::lost) return;
   ask->target.place = AskTarget::Place::lost;
-  count(ctx_.counters.remote.in_doubt);
-  add_host_reply(
-      ctx_.mail(), address, SHOAL_STATUS_FAILED,
-      std::string(in_doubt_prefix) +
-          "the home of its shard was lost before it replied: the ask may have run, ask for the state");
+  if (!ask->retry) count(ctx_.counters.remote.in_doubt);
+  add_host_reply(ctx_.mail(), address, SHOAL_STATUS_IN_DOUBT,
+                 "the home of its shard was lost before it replied: the ask may have run");
 }
 
 void AsksAway::tick(const std::function<void(const AskTarget&)>& visit) {

@@ -32,12 +32,7 @@ bool BlockingRun::run() {
   if (is_idle()) return false;
   // Turns that are out wait like messages and records, and none follows them.
   if (!outflow_.room().for_returned_turn()) return false;
-  const bool ran = exchange();
-  for (const Shard* shard : ctx_.surroundings.lists.take(ShardList::reply_dropped)) {
-    ctx_.turn.set_error("the entity that asked has ended");
-    outflow_.messages().settle_own(*shard, {DeadLetterReason::nobody_waits});
-  }
-  if (!ran) return false;
+  if (!exchange()) return false;
   outflow_.release();
   return true;
 }
@@ -69,7 +64,9 @@ void BlockingRun::complete(std::unique_ptr<BlockingTurn> done) {
   } else if (!done->retained) {
     outflow_.messages().settle_own(shard, result);
   } else if (done->retained->record() != nullptr) {
-    records_.finish_retained(*done->retained, result);
+    records_.finish_retained(shard, *done->retained, result);
+  } else if (const AskReply* reply = done->retained->reply()) {
+    messages_.replies().settle(shard, *reply, result);
   } else {
     messages_.settle(*done->retained, result);
   }
@@ -100,9 +97,11 @@ void BlockingRun::send_retained(Shard& shard, const EntityRef& ready, Retained& 
     // A host that stops leaves it uncommitted: it is read again after the restart.
     if (ctx_.is_draining() || records_.is_given_back(retained)) return;
     const TurnResult result = shard.pool_turns().start(ctx_.turn, ready, retained);
-    if (!result.retained) records_.finish_retained(retained, result);
+    if (!result.retained) records_.finish_retained(shard, retained, result);
     return;
   }
+  if (const AskReply* reply = retained.reply())
+    return messages_.replies().settle(shard, *reply, shard.pool_turns().start(ctx_.turn, ready, retained));
   if (outflow_.messages().refuse_late(retained.envelope())) return shard.refused(retained);
   const TurnResult result = shard.pool_turns().start(ctx_.turn, ready, retained);
   if (result.retained) return;

@@ -24,7 +24,9 @@ void ClosingShards::close(Shard& shard, std::chrono::milliseconds limit, OnShard
   sources_.for_each_partition(
       shard, [](SourceReader& reader, LanePartition& partition) { reader.begin_to_leave(partition); });
   if (shard.is_durable()) durable_.begin_close(shard);
-  closing_.push_back({&shard, CloseStep::finish, ctx_.options.clock.now() + limit, 0, std::move(done), {}});
+  const Clock::time_point now = ctx_.options.clock.now();
+  closing_.push_back(
+      {&shard, CloseStep::finish, now + limit, now + last_replies_timeout, 0, 0, std::move(done), {}});
 }
 
 bool ClosingShards::run_slice() {
@@ -57,7 +59,8 @@ bool ClosingShards::do_step(Closing& closing) {
   const bool is_late = now >= closing.until;
   switch (closing.step) {
     case CloseStep::finish:
-      return is_late || (records_.paused() != &shard && sources_.has_finished(shard));
+      return is_late || (records_.paused() != &shard && sources_.has_finished(shard) &&
+                         (shard.asks_at_risk() == 0 || now >= closing.replies_until));
     case CloseStep::message:
       if (!is_late && !send_stop_messages(shard)) return false;
       records_.abandon(shard);
@@ -66,9 +69,16 @@ bool ClosingShards::do_step(Closing& closing) {
     case CloseStep::commit:
       if (!sources_.commit(shard) && !is_late) return false;
       closing.closed.sources = sources_.give_back(shard);
+      closing.replies_until = now + last_replies_timeout;
+      return true;
+    case CloseStep::replies:
+      if (!end_asks(closing, now)) return false;
       shard.states().stop_retaining();
-      shard.begin_stop(SHOAL_STOP_REASON_SHUTDOWN, [this](const Retained& retained) {
+      shard.begin_stop(SHOAL_STOP_REASON_SHUTDOWN, [this, &shard](const Retained& retained) {
         outflow_.messages().refuse(retained, DeadLetterReason::no_shard, why_closing);
+        if (retained.reply() != nullptr && !shard.is_durable())
+          outflow_.messages().dead_letters().add_failed_reply(shard.type().name, *retained.reply(),
+                                                              DeadLetterReason::no_shard, why_closing);
       });
       return true;
     case CloseStep::stop:
@@ -96,6 +106,16 @@ bool ClosingShards::do_step(Closing& closing) {
   return false;
 }
 
+// The partitions have left, so a record whose ask ends here is read again. The turn of a type that blocks
+// takes a while to come back.
+bool ClosingShards::end_asks(Closing& closing, Clock::time_point now) {
+  const Shard& shard = *closing.shard;
+  if (shard.is_durable()) return true;
+  while (closing.cut_offs < cut_offs_max && replies_.cut_off(shard)) ++closing.cut_offs;
+  return shard.asks_at_risk() == 0 || now >= closing.replies_until ||
+         (closing.cut_offs == cut_offs_max && !shard.blocks());
+}
+
 bool ClosingShards::send_stop_messages(Shard& shard) {
   const Outflow::Turns turns(outflow_);
   return shard.send_stop_messages(ctx_.turn, [this] { return may_run_turn(); });
@@ -110,9 +130,11 @@ bool ClosingShards::forget_asks(Closing& closing) {
   AskTable& asks = outflow_.messages().asks();
   for (; closing.next_ask < asks.slot_count(); closing.next_ask += asks_at_once) {
     if (!has_time()) return false;
-    for (const Ask& ask :
-         asks.close_of(closing.shard->type_number(), closing.shard->id(), closing.next_ask, asks_at_once))
+    const Shard& shard = *closing.shard;
+    for (const Ask& ask : asks.close_of(shard.type_number(), shard.id(), closing.next_ask, asks_at_once)) {
       ctx_.surroundings.timers.cancel(ask.deadline);
+      if (!shard.is_durable()) replies_.abandon(shard, ask);
+    }
   }
   return true;
 }

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "host/lanes/durable_shards.hpp"
+#include "host/lanes/reply_run.hpp"
 
 namespace shoal::lanes {
 
@@ -23,14 +24,15 @@ using OnShardClosed = std::function<void(ClosedShard)>;
 
 // The steps of a shard that closes, in their order.
 enum class CloseStep : std::uint8_t {
-  finish,   // the records that it took finish, within the caller's limit
+  finish,   // the records that it took finish and its asks get their replies, within the caller's limit
   message,  // entities get their stop message, if the type has one, and stop within the same limit
   commit,   // the group gets their offsets, and the partitions are given back
+  replies,  // without a log: the asks that are still open end in doubt
   stop,     // its entities end, each with its last turn
   count,    // what these left counts, and is sent
   log,      // its log closes
   store,    // so does what the state store has of it, and its memory is freed
-  asks,     // the asks of its entities are forgotten
+  asks,     // the lane forgets the asks that stay in its log
   gone,
 };
 
@@ -40,8 +42,13 @@ class ClosingShards {
   static constexpr std::int64_t slice_ns = 500'000;
 
   ClosingShards(LaneContext& ctx, Outflow& outflow, LaneSources& sources, RecordRun& records,
-                DurableShards& durable)
-      : ctx_(ctx), outflow_(outflow), sources_(sources), records_(records), durable_(durable) {}
+                ReplyRun& replies, DurableShards& durable)
+      : ctx_(ctx),
+        outflow_(outflow),
+        sources_(sources),
+        records_(records),
+        replies_(replies),
+        durable_(durable) {}
 
   // No more records are taken for the shard, and those that were may finish within `limit`; the others are
   // read again by whoever has the shard next. Messages are refused once entities begin to end; reliable
@@ -58,14 +65,17 @@ class ClosingShards {
   struct Closing {
     Shard* shard;
     CloseStep step;
-    Clock::time_point until;  // the step waits no longer
-    std::size_t next_ask;     // the slot to be looked at
+    Clock::time_point until;          // the step waits no longer
+    Clock::time_point replies_until;  // nor does it wait longer for replies
+    std::size_t next_ask;             // the slot to be looked at
+    std::uint32_t cut_offs;           // so far
     OnShardClosed done;
     ClosedShard closed;
   };
 
   bool run_slice();
   bool do_step(Closing& closing);
+  bool end_asks(Closing& closing, Clock::time_point now);
   bool send_stop_messages(Shard& shard);
   bool stop_entities(Shard& shard);
   bool may_run_turn() { return outflow_.make_room_for_own_turn() && has_time(); }
@@ -77,6 +87,7 @@ class ClosingShards {
   Outflow& outflow_;
   LaneSources& sources_;
   RecordRun& records_;
+  ReplyRun& replies_;
   DurableShards& durable_;
   std::vector<Closing> closing_;
   std::int64_t slice_until_ns_ = 0;

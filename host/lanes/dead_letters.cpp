@@ -96,18 +96,35 @@ void DeadLetters::add_in_doubt(std::uint64_t tells, std::string_view how) {
 }
 
 void DeadLetters::add_turn(std::string_view type, DeadLetterReason reason, std::string_view detail) {
-  const bool is_reply = reason == DeadLetterReason::nobody_waits;
+  count(counters_.message_dead_letters);
   count_reason(counters_.message_dead_letters_by_reason, reason);
   if (keeps_next()) {
     DeadLetterEntry entry;
-    entry.kind = is_reply ? DeadLetterKind::reply : DeadLetterKind::turn;
+    entry.kind = DeadLetterKind::turn;
     entry.type = type;
     keep(std::move(entry), reason, detail);
   }
-  if (is_reply) return;
-  count(counters_.message_dead_letters);
   if (lines_.admits())
     spdlog::warn("a turn of type {} that no message caused failed: {}", type, text_of(reason, detail));
+}
+
+void DeadLetters::add_failed_reply(std::string_view type, const AskReply& reply, DeadLetterReason reason,
+                                   std::string_view detail) {
+  count(counters_.message_dead_letters);
+  count_reason(counters_.message_dead_letters_by_reason, reason);
+  if (keeps_next()) {
+    DeadLetterEntry entry;
+    entry.kind = DeadLetterKind::reply;
+    entry.type = type;
+    entry.id = reply.asker_id;
+    entry.body_bytes = reply.continuation.payload.size;
+    keep(std::move(entry), reason, detail);
+  }
+  if (lines_.admits()) spdlog::warn("dead letter: a reply to type {}: {}", type, text_of(reason, detail));
+}
+
+void DeadLetters::show(DeadLetterEntry entry) const {
+  if (options_.kept != nullptr) options_.kept->add(options_.lane, std::move(entry));
 }
 
 void DeadLetters::tick() {

@@ -17,14 +17,13 @@
 #include "host/lanes/telemetry/counters.hpp"
 #include "host/lanes/telemetry/dead_letter_log.hpp"
 #include "host/lanes/telemetry/log_bound.hpp"
+#include "host/lanes/turns/ask_reply.hpp"
 #include "shoal/abi/entity.h"
 
 namespace shoal::lanes {
 
 // The reason, and what was said of it, if anything was.
 std::string text_of(DeadLetterReason reason, std::string_view detail);
-// In the place of a reason, where the host can't tell an asker whether its message has had an effect.
-inline constexpr std::string_view in_doubt_prefix = "in_doubt: ";
 
 // What is wrong with a value that its codec could not read because it has a schema registry's framing: a
 // codec can only say that it finds no value of its own. None: it is something else.
@@ -36,8 +35,8 @@ class DeadLetters {
     LaneIndex lane;
     LaneClock clock;
     DeadLetterLog* kept = nullptr;  // null: nobody looks at them
-    // The entity that has sent an ask; none where nobody knows. May be empty.
-    std::function<std::optional<DeadLetterEntry::Sender>(const Envelope& ask)> sender_of;
+    // The entity that has sent a message; none where nobody knows. May be empty.
+    std::function<std::optional<DeadLetterEntry::Sender>(const Envelope& message)> sender_of;
   };
   // Names of what was meant; empty where nobody knows.
   struct Meant {
@@ -64,6 +63,11 @@ class DeadLetters {
   // A turn that no message caused has nobody to tell but the log.
   void add_turn(std::string_view type, DeadLetterReason reason, std::string_view detail);
 
+  // The `on_reply` of the entity has failed, or could not run.
+  void add_failed_reply(std::string_view type, const AskReply& reply, DeadLetterReason reason,
+                        std::string_view detail);
+  // Shows a dead letter that a shard's log has kept. It was counted when it occurred.
+  void show(DeadLetterEntry entry) const;
   // Says how many lines the log did not get since the last call.
   void tick();
 

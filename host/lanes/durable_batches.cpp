@@ -89,10 +89,8 @@ bool DurableBatches::counts(Batch& batch) const {
 bool DurableBatches::release(Batch& batch) {
   if (std::ranges::any_of(batch.parts, &HeldOutputs::Part::is_lost)) {
     const std::uint64_t tells = batch.drop_lost([this](const ReplyAddress& asker) {
-      add_host_reply(
-          ctx_.mail(), asker, SHOAL_STATUS_FAILED,
-          std::string(messages_.remote() == nullptr ? "" : in_doubt_prefix) +
-              "the shard lost its log before the turn counted: it may have taken effect, ask for the state");
+      add_host_reply(ctx_.mail(), asker, SHOAL_STATUS_IN_DOUBT,
+                     "the shard lost its log before the turn was committed: it may have taken effect");
     });
     if (RemoteMail* remote = messages_.remote())
       remote->count_in_doubt(tells, "had run in, or were sent by, a shard that then lost its log");

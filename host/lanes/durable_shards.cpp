@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "host/lanes/ledgers/backoff.hpp"
+#include "host/lanes/turns/dead_letter_record.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::lanes {
@@ -47,7 +48,8 @@ void DurableShards::add(const TypePlan& plan, ShardId shard, const std::optional
   options.lease_ns = std::chrono::nanoseconds(ctx_.options.lease).count();
   options.checkpoint_bytes = ctx_.options.checkpoint_bytes;
   options.tell_times = ctx_.options.tell_times;
-  options.tells_holding = &ctx_.tells_holding;
+  options.requests = plan.policy.requests;
+  options.dead_letter_routes = &ctx_.options.dead_letter_routes;
   options.ownership = ++shards_added_ << 32U;
   Shard& added = ctx_.shards.add(plan.type->number, shard, std::make_unique<ShardJournal>(std::move(options)),
                                  ctx_.steady_ns());
@@ -220,6 +222,8 @@ void DurableShards::open(Shard& shard) {
   warn_of_newer_states(shard);
   ctx_.shards.durable(shard).claims_failed = 0;
   shard.wakeups().find_remembered(ctx_.turn);
+  for (const auto& [id, letter] : shard.journal()->emits().kept_letters())
+    outflow_.messages().dead_letters().show(entry_of(letter.record));
   show_closed(shard, -1);
   ctx_.surroundings.lists.add(ShardList::resending, shard);
   sources_.align(shard);

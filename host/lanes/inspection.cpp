@@ -38,7 +38,7 @@ void describe_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::stri
   parts.body = to_bytes(std::string_view(state.value()));
   Outputs& held = ctx.held.open().outputs;
   ctx.held.add_part(*journal, journal->ownership(), held.mark());
-  held.mail.add_reply(parts);
+  held.mail.add_unbounded(parts);
 }
 
 void read_history(LaneContext& ctx, const Shard* shard, journal::EntityRecords::Wanted wanted,

@@ -127,15 +127,15 @@ void Lane::tick() {
   due_.run_reminders();
   due_.start_remembered();
   tells_.send_again();
+  messages_.replies().tick();
+  ctx_.shards.expire_requests(ctx_.steady_ns());
   outflow_.outputs().retry_refused();
   due_.passivate_idle();
   outflow_.backlog().write();
   write_checkpoints(ctx_, outflow_.backlog());
-  if (remote_ != nullptr) {
-    remote_->tick();
-    messages_.tick();
-    was_idle_ = false;  // the next round sends what these have left
-  }
+  if (remote_ != nullptr) remote_->tick();
+  messages_.tick();
+  was_idle_ = false;  // the next round runs and sends what the tick has left
   due_.show();
   ctx_.shards.show_loads();
   show_waiting();
@@ -175,8 +175,9 @@ void Lane::sleep() {
   const auto timeout =
       std::chrono::ceil<std::chrono::milliseconds>(std::max(due - now, Clock::duration::zero()));
   const PostOffice& post_office = outflow_.messages().post_office();
-  // A full lane does not tell when it has room again.
-  const bool polls = post_office.blocked() || (remote_ != nullptr && remote_->needs_retry());
+  // A full lane does not tell when it has capacity again, nor a draining one when it has its replies.
+  const bool polls = post_office.blocked() || (replies_until_ && now < *replies_until_) ||
+                     (remote_ != nullptr && remote_->needs_retry());
   const bool is_full = post_office.full() || (remote_ != nullptr && remote_->holds_messages());
   wait(polls ? blocked_interval : timeout,
        outflow_.waits_for_producer() || is_full ? WakeFor::no_messages : WakeFor::messages);
@@ -282,6 +283,8 @@ void Lane::read_history(TypeNumber type, ShardId shard, journal::EntityRecords::
 
 // --- The end
 
+void Lane::announce_drain() { ctx_.inbox.set_awaits_replies(true); }
+
 void Lane::drain() {
   ctx_.draining.store(true, std::memory_order_release);
   ctx_.inbox.put(std::span<const kafka::DeliveryReport>{});
@@ -291,8 +294,23 @@ void Lane::join() {
   if (thread_.joinable()) thread_.join();
 }
 
+// A draining lane serves the others until none of them waits for a reply or an acknowledgement.
+bool Lane::awaits_replies() {
+  const Clock::time_point now = ctx_.options.clock.now();
+  if (!replies_until_) replies_until_ = now + last_replies_timeout;
+  bool awaits = !ctx_.held.empty() || (remote_ != nullptr && outflow_.messages().asks().external() > 0);
+  ctx_.shards.for_each([&awaits](const Shard& shard) {
+    awaits =
+        awaits || shard.asks_at_risk() > 0 || (!shard.is_durable() && shard.tells().windows().size() > 0);
+  });
+  const bool has_time = now < *replies_until_;
+  ctx_.inbox.set_awaits_replies(awaits && has_time);
+  return has_time && (awaits || outflow_.messages().post_office().others_await_replies());
+}
+
 bool Lane::is_drained() {
-  if (!ctx_.is_draining() || records_.paused() != nullptr || messages_.is_paused()) return false;
+  if (!ctx_.is_draining() || awaits_replies() || records_.paused() != nullptr || messages_.is_paused())
+    return false;
   const PostOffice& post_office = outflow_.messages().post_office();
   return ctx_.outbox().empty() && ctx_.held.empty() && ctx_.inbox.idle() && !post_office.has_local() &&
          !post_office.blocked() && blocking_.is_idle() && sources_.is_drained() &&
@@ -305,7 +323,7 @@ void Lane::end() {
   sources_.commit_last();
 
   enter(LaneStep::last_turns);
-  for (const Ask& ask : outflow_.messages().asks().close_all()) refuse_stopping(ask.on_reply);
+  end_asks();
   turn_away();
   ctx_.begin_turns(ctx_.steady_ns());
   messages_.refuse_waiting();
@@ -331,6 +349,21 @@ void Lane::end() {
   sources_.clear();
   closing_.lane_ended();
   ctx_.shards.clear();
+}
+
+// The offsets are committed, so a record whose ask ends here is read again. The asks of durable entities stay
+// in their logs.
+void Lane::end_asks() {
+  ctx_.shards.for_each([this](const Shard& shard) {
+    for (std::uint32_t i = 0; i < cut_offs_max && messages_.replies().cut_off(shard); ++i) stop_blocking();
+  });
+  for (const Ask& ask : outflow_.messages().asks().close_all()) {
+    if (ask.on_reply) {
+      ask.on_reply(error(ErrorCode::unreachable, "the host is shutting down: the ask may have run"));
+    } else if (const Shard& shard = ctx_.shards.at(ask.asker); !shard.is_durable()) {
+      messages_.replies().abandon(shard, ask);
+    }
+  }
 }
 
 // The last turns of entities that block, when all of them are ready. What they send reaches Kafka only.

@@ -57,6 +57,8 @@ class Lane {
   // thread is the lane's. Requires: connected, and `start` was not called. [lane]
   bool run_once();
 
+  // `drain` follows. Called for all lanes first, so that none ends while another still needs it.
+  void announce_drain();
   // Stops intake, finishes what was taken, waits for acknowledgements, commits, gives every entity its last
   // turn and ends the thread.
   void drain();
@@ -131,6 +133,8 @@ class Lane {
   void sleep();
   void wait(std::chrono::milliseconds timeout, WakeFor wake_for);
   bool is_drained();
+  bool awaits_replies();
+  void end_asks();
   void end();
   void stop_blocking();
   void turn_away();
@@ -148,12 +152,13 @@ class Lane {
   BlockingRun blocking_{ctx_, outflow_, records_, messages_};
   DueTurns due_{ctx_, outflow_};
   DurableShards durable_{ctx_, outflow_, sources_, records_, messages_};
-  ClosingShards closing_{ctx_, outflow_, sources_, records_, durable_};
+  ClosingShards closing_{ctx_, outflow_, sources_, records_, messages_.replies(), durable_};
 
   std::chrono::microseconds spin_ = ctx_.options.spin;
   bool was_idle_ = false;
   Clock::time_point tick_due_{};
   Clock::time_point rotate_due_{};
+  std::optional<Clock::time_point> replies_until_;  // set when it begins to drain
   std::atomic<LaneStep> step_{LaneStep::runs};
   std::thread thread_;
   clockid_t cpu_clock_{};  // of the thread

@@ -23,6 +23,7 @@ LaneContext::LaneContext(LaneOptions given)
             options.host_number, options.hosts.get()}),
       wall_clock_ahead_ns(options.clock.wall_ns() - steady_ns()) {
   surroundings.turn_watch.set_turn(turn);
+  surroundings.tell_times = options.tell_times;
 }
 
 }  // namespace shoal::lanes

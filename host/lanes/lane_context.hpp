@@ -58,7 +58,6 @@ struct LaneContext {
   LogReads log_reads;
   HeldOutputs held;
   DurableTurn durable_turn;
-  std::size_t tells_holding = 0;  // windows of reliable tells that are half full
 
   ShardTable shards{surroundings};
 };

@@ -47,6 +47,7 @@ void LaneGroup::start() {
 }
 
 void LaneGroup::drain() {
+  for (const auto& lane : lanes_) lane->announce_drain();
   for (const auto& lane : lanes_) lane->drain();
 }
 

@@ -164,7 +164,8 @@ std::vector<SourcePlan> LaneSources::give_back(const Shard& shard) {
 bool LaneSources::is_drained() const {
   for (const auto& reader : readers_) {
     for (const auto& partition : reader->partitions()) {
-      if (!partition->failed && partition->ledger.unfinished() > partition->retained_records) return false;
+      const std::uint64_t may_stay = partition->retained_records + partition->awaited_messages;
+      if (!partition->failed && partition->ledger.unfinished() > may_stay) return false;
     }
   }
   return true;

@@ -49,7 +49,7 @@ class LaneSources {
   std::vector<SourcePlan> give_back(const Shard& shard);
 
   // All that was taken has finished, but for records that a failed partition could not finish, or that wait
-  // for an entity: those are read again after the restart.
+  // for an entity, a reply or a tell: those are read again after the restart.
   bool is_drained() const;
   // The last commit of each source; it is waited for.
   void commit_last() const;

@@ -16,40 +16,11 @@ constexpr std::size_t unopened_bytes_max = 16 * 1024 * 1024;
 constexpr std::size_t paused_bytes_max = 16 * unopened_bytes_max;
 constexpr std::int64_t unplaced_patience_ns = 60'000 * ns_per_ms;
 
-// The error of a status that the host, not an entity, gives as the answer.
-ErrorCode code_of(shoal_status status) {
-  switch (status) {
-    case SHOAL_STATUS_UNDECODABLE:
-      return ErrorCode::invalid_argument;
-    case SHOAL_STATUS_DEADLINE:
-      return ErrorCode::deadline;
-    case SHOAL_STATUS_OVERLOADED:
-      return ErrorCode::overloaded;
-    case SHOAL_STATUS_NOT_ACTIVE:
-      return ErrorCode::not_found;
-    case SHOAL_STATUS_FAILED:
-      return ErrorCode::failed;
-    default:
-      return ErrorCode::refused;
-  }
-}
-
-// Another host may have the shard in a moment, so a caller of a member is told whether it may try again. An
-// entity gets FAILED for all of these, and has the same words to go by.
-ErrorCode code_in_cluster(shoal_status status, std::string_view text) {
-  if (status != SHOAL_STATUS_FAILED) return code_of(status);
-  for (const auto reason :
-       {DeadLetterReason::no_shard, DeadLetterReason::shard_lost, DeadLetterReason::home_lost}) {
-    if (text.starts_with(name_of(reason))) return ErrorCode::unavailable;
-  }
-  return text.starts_with(in_doubt_prefix) ? ErrorCode::unreachable : ErrorCode::failed;
-}
-
 // The message gets no turn, now or later.
 bool is_turned_away(DeadLetterReason reason) {
   return reason == DeadLetterReason::parked || reason == DeadLetterReason::not_active ||
          reason == DeadLetterReason::overloaded || reason == DeadLetterReason::repeated ||
-         reason == DeadLetterReason::no_shard;
+         reason == DeadLetterReason::key_reused || reason == DeadLetterReason::no_shard;
 }
 
 // Another core may have written the envelopes, and each says where the next one is: without this the lane
@@ -134,7 +105,7 @@ void MessageRun::run_parcel() {
 
 [[gnu::always_inline]] inline void MessageRun::run_envelope(Envelope& envelope, const Heading& heading) {
   if (!envelope.is_message())
-    return envelope.kind() == EnvelopeKind::reply ? run_reply(envelope) : run_other(envelope);
+    return envelope.kind() == EnvelopeKind::reply ? replies_.run(envelope) : run_other(envelope);
   if (envelope.reply_to().lane == ReplyAddress::callback_lane) {
     OnReply on_reply = std::move(parcel_->callbacks[envelope.reply_to().slot]);
     if (sender_.ask_room() == 0)
@@ -161,10 +132,15 @@ void MessageRun::run_parcel() {
 }
 
 [[gnu::always_inline]] inline void MessageRun::run_turn(Envelope& message, const Heading& heading) {
-  if (message.receipt() == Receipt::accepted) [[unlikely]]
-    return run_accepted(*heading.shard, message);
   if (message.has_tell_mark()) [[unlikely]]
     return tells_.run(*heading.shard, message, heading.entity);
+  if (ShardJournal* journal = heading.shard->journal(); journal != nullptr && journal->defers_messages())
+      [[unlikely]] {
+    journal->begin_deferring();
+    return wait(message);
+  }
+  if (message.receipt() == Receipt::accepted) [[unlikely]]
+    return run_accepted(*heading.shard, message);
   const TurnResult result = heading.shard->run(ctx_.turn, message, heading.entity);
   count(ctx_.counters.messages);
   if (result.reason != DeadLetterReason::none || result.retained || message.reply_to().somebody())
@@ -211,7 +187,7 @@ void MessageRun::settle(const Envelope& message, const TurnResult& result) {
   if (has_failed) return sender_.drop(ctx_.turn.mail(), message, result.reason, ctx_.turn.error());
   if (is_receipt) return give_receipt(message.reply_to());
   add_host_reply(
-      ctx_.turn.mail(), message.reply_to(), SHOAL_STATUS_FAILED,
+      ctx_.turn.mail(), message.reply_to(), SHOAL_STATUS_NO_REPLY,
       std::string("the behaviour gave no reply to message ") + shard.type().message(message.message()).name);
 }
 
@@ -220,41 +196,7 @@ void MessageRun::give_receipt(const ReplyAddress& sender) const {
   parts.kind = EnvelopeKind::reply;
   parts.reply_to = sender;
   parts.body = to_bytes(std::string_view(""));
-  ctx_.turn.mail().add_reply(parts);
-}
-
-void MessageRun::run_reply(const Envelope& reply) {
-  auto ask = sender_.asks().close(reply.reply_to());
-  if (!ask) return sender_.dead_letters().add_reply(reply);
-  ctx_.surroundings.timers.cancel(ask->deadline);
-  const shoal_reply content{sizeof(shoal_reply), reply.status(), reply.codec(), 0, reply.body()};
-  answer(*ask, content, reply.from_host());
-}
-
-void MessageRun::expire_ask(std::uint32_t slot, TimerId deadline) {
-  const ReplyAddress address = sender_.asks().in_slot(slot);
-  Ask* found = sender_.asks().find(address);
-  if (found == nullptr || found->deadline != deadline) return;
-  std::string text = "no reply came before the deadline";
-  if (const std::string why = remote_ == nullptr ? "" : remote_->why_unanswered(*found); !why.empty())
-    text += ": " + why;
-  const shoal_reply reply{sizeof(shoal_reply), SHOAL_STATUS_DEADLINE, SHOAL_CODEC_BYTES, 0,
-                          to_bytes(std::string_view(text))};
-  answer(*sender_.asks().close(address), reply, true);
-}
-
-void MessageRun::answer(const Ask& ask, const shoal_reply& reply, bool from_host) {
-  if (ask.on_reply) {
-    std::string body(to_view(reply.body));
-    if (!from_host) return ask.on_reply(Reply{reply.status, reply.codec, std::move(body)});
-    const ErrorCode code = remote_ == nullptr ? code_of(reply.status) : code_in_cluster(reply.status, body);
-    return ask.on_reply(error(code, body));
-  }
-  Shard& shard = ctx_.shards.at(ask.asker);
-  const MeasuredTurn measured = ctx_.measured(shard);
-  const shoal_continuation continuation{ask.continuation_id, 0, to_bytes(ask.payload)};
-  const TurnResult result = shard.own_turns().run_reply(ctx_.turn, ask.asker, reply, continuation);
-  sender_.settle_own(shard, result);
+  ctx_.turn.mail().add_unbounded(parts);
 }
 
 void MessageRun::run_other(Envelope& envelope) {
@@ -319,9 +261,20 @@ void MessageRun::run_unopened(const Shard* shard, const Envelope& message) {
 
 // This lane stands for the caller outside that has sent the message.
 void MessageRun::route(const Envelope& message) {
-  const modules::MessageType* known = ctx_.catalogue.at(message.type()).type->find_message(message.message());
+  const Catalogue::Entry& entry = ctx_.catalogue.at(message.type());
+  const modules::MessageType* known = entry.type->find_message(message.message());
   if (known == nullptr) return run_unfit(message);
-  ctx_.mail().add_copy(message, nullptr).set_codec(known->codec);
+  const bool is_ask = message.reply_to().somebody();
+  if (is_ask && remote_->is_parting())
+    return sender_.drop(ctx_.mail(), message, DeadLetterReason::no_shard, "the host is shutting down");
+  if (!is_ask || !entry.is_durable) return ctx_.mail().add_copy(message, nullptr).set_codec(known->codec);
+  const AskId unassigned;
+  EnvelopeParts parts = message.parts();
+  parts.codec = known->codec;
+  parts.is_to_durable = true;
+  if (may_be_retried(parts)) parts.ask_id = &unassigned;
+  Envelope& ask = ctx_.mail().add_unbounded(parts);
+  if (ask.has_ask_id()) sender_.keep_for_retry(ask);
 }
 
 // In a cluster the sender of a message beyond the bound is paused. What it has sent until it hears of that is
@@ -333,7 +286,7 @@ void MessageRun::wait(const Envelope& envelope) {
   if (envelope.is_message() && waiting.envelopes.bytes() + envelope.size() > unopened_bytes_max) {
     if (remote_ == nullptr || envelope.has_tell_mark() || waiting.envelopes.bytes() > paused_bytes_max)
       return sender_.refuse(envelope, DeadLetterReason::overloaded,
-                            "too many messages wait for the shard to recover");
+                            "too many messages wait for the shard to recover, or for its receivers");
     if (!std::exchange(paused_[{shard_key_of(envelope), envelope.sender(), envelope.decision()}], true))
       remote_->signal(EnvelopeKind::pause, shard_key_of(envelope), envelope.sender(), envelope.decision());
   }
@@ -356,6 +309,8 @@ void MessageRun::resume_senders() {
 }
 
 void MessageRun::take_up_waiting(const ShardKey& key) {
+  if (const Shard* shard = ctx_.shards.find(key.first, key.second); shard != nullptr && shard->is_durable())
+    shard->journal()->stop_deferring();
   auto waiting = waiting_.extract(key);
   if (waiting.empty()) return;
   if (parcel_) next_.push_front({std::move(parcel_), parcel_at_});
@@ -376,6 +331,11 @@ void MessageRun::refuse(Waiting& waiting, DeadLetterReason reason, std::string_v
 }
 
 void MessageRun::tick() {
+  for (const auto& [key, durable] : ctx_.shards.durable()) {
+    if (durable.shard->journal()->defers_messages() && !durable.shard->is_blocked())
+      take_up_waiting(*durable.shard);
+  }
+  if (remote_ == nullptr) return;
   const std::int64_t now_ns = ctx_.steady_ns();
   for (auto next = waiting_.begin(); next != waiting_.end();) {
     const auto at = next++;

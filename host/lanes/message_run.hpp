@@ -16,6 +16,7 @@
 #include "host/lanes/lookahead.hpp"
 #include "host/lanes/outflow.hpp"
 #include "host/lanes/reliable_tells.hpp"
+#include "host/lanes/reply_run.hpp"
 
 namespace shoal::lanes {
 
@@ -32,8 +33,7 @@ class MessageRun {
 
   // A message that has waited for its entity has had its turn, or waits on.
   void settle(const Retained& message, const TurnResult& result);
-  // The timer `deadline` of the ask in that slot is due.
-  void expire_ask(std::uint32_t slot, TimerId deadline);
+  ReplyRun& replies() { return replies_; }
 
   // Messages that have waited for the shard run next, before newer ones. Where it does not take them they are
   // given back or refused, or wait on.
@@ -41,8 +41,8 @@ class MessageRun {
   void take_up_waiting(const ShardKey& key);
   // The same for all shards, since their homes may have changed.
   void take_up_waiting();
-  // In a cluster: refuses what has long waited for a shard that no table gives to this host, and lets
-  // paused senders go on.
+  // Runs what back-pressure no longer defers. In a cluster it also refuses what has long waited for a shard
+  // that no table gives to this host, and lets paused senders go on.
   void tick();
   // Refuses all that wait so, since the lane ends.
   void refuse_waiting();
@@ -75,14 +75,13 @@ class MessageRun {
   void refuse(Waiting& waiting, DeadLetterReason reason, std::string_view text);
   void run_accepted(Shard& shard, Envelope& message);
   void give_receipt(const ReplyAddress& sender) const;
-  void run_reply(const Envelope& reply);
-  void answer(const Ask& ask, const shoal_reply& reply, bool from_host);
 
   LaneContext& ctx_;
   Outflow& outflow_;
   MessageSender& sender_ = outflow_.messages();
   RemoteMail* const remote_ = sender_.remote();
   ReliableTells& tells_;
+  ReplyRun replies_{ctx_, outflow_};
   std::function<void()> run_tasks_;
   std::unique_ptr<Parcel> parcel_;  // being run
   std::size_t parcel_at_ = 0;       // next envelope in it

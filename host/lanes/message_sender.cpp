@@ -15,8 +15,15 @@ shoal_status status_of(DeadLetterReason reason) {
     case DeadLetterReason::deadline:
       return SHOAL_STATUS_DEADLINE;
     case DeadLetterReason::overloaded:
-    case DeadLetterReason::repeated:
       return SHOAL_STATUS_OVERLOADED;
+    case DeadLetterReason::repeated:
+      return SHOAL_STATUS_IN_PROGRESS;
+    case DeadLetterReason::key_reused:
+      return SHOAL_STATUS_KEY_REUSED;
+    case DeadLetterReason::no_shard:
+    case DeadLetterReason::shard_lost:
+    case DeadLetterReason::home_lost:
+      return SHOAL_STATUS_UNAVAILABLE;
     case DeadLetterReason::not_active:
       return SHOAL_STATUS_NOT_ACTIVE;
     case DeadLetterReason::refused_by_turn:
@@ -44,8 +51,9 @@ void MessageSender::connect(std::vector<Inbox*> inboxes) {
 }
 
 void MessageSender::send(Mail& mail) {
-  const auto open_it = [this](const AskStart& start, std::int64_t deadline_ns) {
-    return open({start.asker, start.continuation_id, std::string(start.payload), {}, {}}, deadline_ns);
+  const auto open_it = [this](const AskStart& start, Envelope& ask) {
+    ask.set_reply_to(open_ask(start, ask.deadline_ns()));
+    if (ask.has_ask_id()) keep_for_retry(ask);
   };
   post_office_->deliver(mail, open_it);
   for (EnvelopeBuffer& refused : post_office_->take_refused()) {
@@ -74,7 +82,32 @@ ReplyAddress MessageSender::open_ask(OnReply on_reply, std::int64_t deadline_ns)
   return address;
 }
 
-ReplyAddress MessageSender::open(Ask ask, std::int64_t deadline_ns) {
+ReplyAddress MessageSender::open_ask(const AskStart& start, std::int64_t deadline_ns) {
+  const Shard& shard = ctx_.shards.at(start.asker);
+  if (!shard.is_durable()) shard.ask_opened();
+  const std::uint64_t ownership = shard.is_durable() ? shard.journal()->ownership() : 0;
+  return open({start.asker,
+               start.continuation_id,
+               std::string(start.payload),
+               {},
+               {},
+               {},
+               std::string(start.asker_id),
+               start.cause,
+               ownership},
+              deadline_ns);
+}
+
+void MessageSender::keep_for_retry(Envelope& ask) {
+  if (!ask.ask_id().is_logged) {
+    // The host's number is random. The multiplier keeps apart the sessions of hosts with adjacent numbers.
+    const std::uint64_t session = ctx_.options.host_number * 0x9e3779b97f4a7c15U + ctx_.options.index.value;
+    ask.set_ask_id({session, ++last_ask_number_, ask.reply_to().slot});
+  }
+  asks_.keep_for_retry(ask);
+}
+
+ReplyAddress MessageSender::open(Ask&& ask, std::int64_t deadline_ns) {
   const ReplyAddress address = asks_.open(std::move(ask));
   const auto deadline = ctx_.surroundings.timers.add(deadline_ns, TimerPayload{{}, address.slot});
   SHOAL_ASSERT(deadline.has_value());  // entities leave the asks their room
@@ -106,7 +139,7 @@ void MessageSender::refuse(const Envelope& message, DeadLetterReason reason, std
 }
 
 void MessageSender::refuse(const Retained& retained, DeadLetterReason reason, std::string_view text) {
-  if (retained.record() != nullptr) return;
+  if (!retained.is_message()) return;
   refuse(retained.envelope(), reason, text);
   taken_up(retained);
 }
@@ -127,20 +160,27 @@ void MessageSender::drop(Mail& mail, const Envelope& message, DeadLetterReason r
     if (const modules::MessageType* found = known->type->find_message(message.message()))
       meant.message = found->name;
   }
-  dead_letters_.add_message(message, meant, reason, text);
+  // A retry that finds its first attempt still running is part of the protocol.
+  if (reason != DeadLetterReason::repeated || !message.is_repeat())
+    dead_letters_.add_message(message, meant, reason, text);
   if (!message.reply_to().somebody()) return;
-  add_host_reply(mail, message.reply_to(), status_of(reason),
+  // A forwarded ask has had a turn already, so its refusal cannot promise that it has not run.
+  const shoal_status status = status_of(reason);
+  add_host_reply(mail, message.reply_to(),
+                 message.hops() > 0 && is_transient(status) ? shoal_status{SHOAL_STATUS_IN_DOUBT} : status,
                  reason == DeadLetterReason::deadline ? std::string(text) : text_of(reason, text));
 }
 
-// Only asks carry who waits for them, and only this lane's own asks can be looked up here.
+// A reliable tell names its sender. Of an ask, only the lane that waits for the reply knows it.
 std::optional<DeadLetterEntry::Sender> MessageSender::sender_of(const Envelope& message) {
+  const auto sender = [this](TypeNumber type, std::string_view id) {
+    const Catalogue::Entry* known = ctx_.catalogue.find(type);
+    return known == nullptr ? std::nullopt
+                            : std::optional(DeadLetterEntry::Sender{known->type->name, std::string(id)});
+  };
+  if (message.has_tell_mark()) return sender(message.tell_mark().peer_type, message.sender_id());
   const Ask* ask = asks_.find(message.reply_to());
-  if (ask == nullptr || ask->on_reply) return std::nullopt;
-  const Shard* shard = ctx_.shards.find(ask->asker.type, ask->asker.shard);
-  const auto id = shard == nullptr ? std::nullopt : shard->id_of(ask->asker);
-  if (!id) return std::nullopt;
-  return DeadLetterEntry::Sender{shard->type().name, std::string(*id)};
+  return ask == nullptr || ask->on_reply ? std::nullopt : sender(ask->asker.type, ask->asker_id);
 }
 
 }  // namespace shoal::lanes

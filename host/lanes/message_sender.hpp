@@ -20,6 +20,10 @@ namespace shoal::lanes {
 
 // The status with which an asker is told of a dead letter.
 shoal_status status_of(DeadLetterReason reason);
+// The host has refused the message before its turn, and may take it later.
+constexpr bool is_transient(shoal_status status) {
+  return status == SHOAL_STATUS_OVERLOADED || status == SHOAL_STATUS_UNAVAILABLE;
+}
 
 class MessageSender {
  public:
@@ -49,13 +53,19 @@ class MessageSender {
   std::size_t ask_room() const;
   // Opens such an ask, and gives where its reply must go. Requires: ask_room() > 0.
   ReplyAddress open_ask(OnReply on_reply, std::int64_t deadline_ns);
+  // Opens the ask of an entity. Requires: its shard is here, and the table has capacity.
+  ReplyAddress open_ask(const AskStart& start, std::int64_t deadline_ns);
+  // Gives the ask an id, unless its asker's log has done so, and keeps it for retries. Requires: it has an
+  // ask id, and its reply address is of this lane.
+  void keep_for_retry(Envelope& ask);
   // Gives each mail that turns fill now its share of the room for asks, whatever the other takes.
   void share_ask_room();
 
   // The message gets no turn. A reliable tell comes again, and one whose shard has moved goes back to its
   // sender; any other is a dead letter.
   void refuse(const Envelope& message, DeadLetterReason reason, std::string_view text);
-  // The same for what waited for an entity. A record is read again instead.
+  // The same for what waited for an entity. A record is read again, and the ask of a durable entity is sent
+  // again.
   void refuse(const Retained& retained, DeadLetterReason reason, std::string_view text);
   // The messages of another host that come while the lane ends are dead letters. No asker can be told.
   void turn_away(EnvelopeBuffer& envelopes);
@@ -78,7 +88,7 @@ class MessageSender {
   }
 
  private:
-  ReplyAddress open(Ask ask, std::int64_t deadline_ns);
+  ReplyAddress open(Ask&& ask, std::int64_t deadline_ns);
   std::optional<DeadLetterEntry::Sender> sender_of(const Envelope& message);
 
   LaneContext& ctx_;
@@ -86,6 +96,7 @@ class MessageSender {
   std::optional<PostOffice> post_office_;
   DeadLetters dead_letters_;
   std::unique_ptr<RemoteMail> remote_;
+  std::uint64_t last_ask_number_ = 0;  // of the ask ids that this lane has assigned
 };
 
 }  // namespace shoal::lanes

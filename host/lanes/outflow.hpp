@@ -61,8 +61,7 @@ class Outflow {
             .in_other_lanes = !post_office.blocked(),
             .for_waiting_mail = !post_office.full() && (remote == nullptr || !remote->holds_messages()),
             .for_own_mail = !post_office.local_is_full(),
-            .in_other_hosts = remote == nullptr || !remote->holds_records(),
-            .for_tells = ctx_.tells_holding == 0};
+            .in_other_hosts = remote == nullptr || !remote->holds_records()};
   }
   // The last release has left outputs, for want of room.
   bool waits_for_producer() const { return waits_for_producer_; }

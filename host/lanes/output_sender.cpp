@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "host/lanes/record_holds.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::lanes {
@@ -12,14 +13,6 @@ namespace {
 
 constexpr std::size_t reports_at_once = 256;
 constexpr std::size_t reports_a_round = 4'096;
-
-// Kafka has an output of a partition's record.
-void output_ended(const Origin& origin, std::uint64_t tag) {
-  OffsetLedger& ledger = origin.partition->ledger;
-  const Ticket ticket = ledger.ticket_of(ticket_of(tag), ticket_bits);
-  const RecordEnd end = ledger.end(ticket);
-  if (ledger.acknowledge(ticket)) origin.reader->finished(*origin.partition, end);
-}
 
 // Only other members have the record's sink. A durable shard keeps the emit. Without a log its record never
 // finishes, so the next home reads that again.
@@ -85,7 +78,7 @@ void OutputSender::acknowledge(kafka::DeliveryReport& report) {
   const Origin& origin = ctx_.origin_of(report.tag);
   if (origin.shard != nullptr) return origin.shard->journal()->emits().acknowledged(ticket_of(report.tag));
   if (origin.partition == nullptr) return letter_taken(report.tag);
-  output_ended(origin, report.tag);
+  release_output(origin, report.tag);
 }
 
 // Kafka does not take an output: its record can never finish, so that its partition stands still before it. A
@@ -116,7 +109,7 @@ void OutputSender::keep_letter(std::uint64_t tag, kafka::RecordCopy letter, std:
   LanePartition& partition = *ctx_.origin_of(tag).partition;
   ++partition.retained_records;
   partition.retained_bytes += bytes_of(refused.emit);
-  letters_.add({journal::Sequence{tag}, 0}, std::move(refused), too_large);
+  letters_.add({journal::Sequence{tag}, letters_kept_++}, std::move(refused), too_large);
 }
 
 void OutputSender::letter_taken(std::uint64_t tag) {
@@ -127,7 +120,7 @@ void OutputSender::letter_taken(std::uint64_t tag) {
   if (origin.partition == nullptr) return;  // it has been read anew since
   --origin.partition->retained_records;
   origin.partition->retained_bytes -= bytes_of(taken.mapped().emit);
-  output_ended(origin, first_tag);
+  release_output(origin, first_tag);
 }
 
 void OutputSender::retry_refused() {

@@ -41,6 +41,7 @@ class OutputSender {
   LaneContext& ctx_;
   std::vector<kafka::DeliveryReport> reports_;  // being looked at
   RefusedEmits letters_;                        // dead letters of partitions, by the tags they had first
+  std::uint32_t letters_kept_ = 0;              // tells the letters of one record apart
 };
 
 }  // namespace shoal::lanes

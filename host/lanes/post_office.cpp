@@ -68,6 +68,13 @@ Parcel& PostOffice::parcel_for(const Envelope& envelope, std::uint32_t lane) {
   return stays_behind_messages(envelope.kind()) ? *destination.messages : *destination.replies;
 }
 
+bool PostOffice::others_await_replies() const {
+  for (std::uint32_t lane = 0; lane < options_.inboxes.size(); ++lane) {
+    if (lane != options_.lane && options_.inboxes[lane]->awaits_replies()) return true;
+  }
+  return false;
+}
+
 // Of the messages that found no room.
 std::size_t PostOffice::waiting_bytes() const {
   std::size_t bytes = 0;
@@ -104,7 +111,7 @@ void PostOffice::deliver(Mail& mail, const OpenAsk& open_ask) {
   if (remote != nullptr)
     remote->take_local().for_each([&](const Envelope& envelope) { post(envelope, waiting); });
   mail.take_all([&](Envelope& envelope, const AskStart* start) {
-    if (start != nullptr) envelope.set_reply_to(open_ask(*start, envelope.deadline_ns()));
+    if (start != nullptr) open_ask(*start, envelope);
     if (remote == nullptr || !remote->takes(envelope)) post(envelope, waiting);
   });
   for (std::uint32_t lane = 0; lane < destinations_.size(); ++lane) {

@@ -39,8 +39,8 @@ class PostOffice {
     LaneClock clock;               // only read where a lane has no room
     RemoteMail* remote = nullptr;  // takes what is not for this host; null: the host runs alone
   };
-  // Makes an ask outstanding.
-  using OpenAsk = std::function<ReplyAddress(const AskStart&, std::int64_t deadline_ns)>;
+  // Makes an ask outstanding, and gives it its reply address.
+  using OpenAsk = std::function<void(const AskStart&, Envelope& ask)>;
 
   explicit PostOffice(Options options);
 
@@ -57,6 +57,8 @@ class PostOffice {
   // So much waits that no message may run either.
   bool full() const { return blocked() && waiting_bytes() > mail_bytes_max / 2; }
 
+  // Another lane drains, and still waits for replies or acknowledgements.
+  bool others_await_replies() const;
   // The mail of this lane to itself since the last call; null where there is none.
   std::unique_ptr<Parcel> take_local();
   // Gives the memory of a parcel that has run, if it is no more than 64 KiB, to one for this lane. Parcels

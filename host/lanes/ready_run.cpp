@@ -23,7 +23,7 @@ bool ReadyRun::run_timers() {
     if (ran++ == 0) ctx_.begin_turns(now_ns);
     const EntityRef& owner = due->payload.owner;
     if (owner.incarnation == 0) {
-      messages_.expire_ask(static_cast<std::uint32_t>(due->payload.owner_timer), due->id);
+      messages_.replies().expire(static_cast<std::uint32_t>(due->payload.owner_timer), due->id);
       continue;
     }
     Shard& shard = ctx_.shards.at(owner);
@@ -56,6 +56,8 @@ bool ReadyRun::run_ready() {
 
 void ReadyRun::run_retained(Shard& shard, const EntityRef& ready, const Retained& retained) {
   if (retained.record() != nullptr) return records_.run_retained(shard, ready, retained);
+  if (const AskReply* reply = retained.reply())
+    return messages_.replies().settle(shard, *reply, shard.run_retained(ctx_.turn, ready, retained));
   if (outflow_.messages().refuse_late(retained.envelope())) return shard.refused(retained);
   messages_.settle(retained, shard.run_retained(ctx_.turn, ready, retained));
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "host/lanes/record_holds.hpp"
 #include "host/lanes/turns/dead_letter_record.hpp"
 #include "shoal/base/bytes.hpp"
 
@@ -44,7 +45,7 @@ bool RecordRun::run() {
 }
 
 bool RecordRun::take_batch() {
-  if (ctx_.is_draining()) return false;
+  if (ctx_.is_draining() || outflow_.messages().asks().is_half_full()) return false;
   const LaneSources::Readers& readers = sources_.readers();
   for (std::size_t tried = 0; tried < readers.size(); ++tried) {
     SourceReader& reader = *readers[next_reader_];
@@ -82,7 +83,7 @@ bool RecordRun::run_batch() {
   };
   for (std::size_t i = 0; i < Lookahead::steps_ahead; ++i) look_ahead();
   while (running_->next < running_->records.size()) {
-    if (outflow_.must_release() || ctx_.tells_holding > 0) {
+    if (outflow_.must_release()) {
       outflow_.release();
       if (!outflow_.room().for_record()) return false;
     }
@@ -115,7 +116,7 @@ bool RecordRun::run_batch() {
     result = heading.shard->run(ctx_.turn, record, *running_->message, heading.hash, heading.entity, tag);
   }
   RecordEnd end = RecordEnd::done;
-  std::uint32_t outputs = journal == nullptr ? ctx_.turn.emits() : 1;
+  std::uint32_t outputs = journal == nullptr ? holds_of_turn(ctx_, *partition.shard) : 1;
   if (result.reason != DeadLetterReason::none) [[unlikely]] {
     if (result.reason == DeadLetterReason::misaligned_key && reader.plan().holds_misplaced)
       return stop_before(record);
@@ -202,17 +203,18 @@ void RecordRun::abandon(const Shard& shard) {
 void RecordRun::run_retained(Shard& shard, const EntityRef& ready, const Retained& retained) {
   if (is_given_back(retained)) return;
   if (shard.is_durable()) set_source(*ctx_.origin_of(retained.tag()).partition);
-  finish_retained(retained, shard.run_retained(ctx_.turn, ready, retained));
+  finish_retained(shard, retained, shard.run_retained(ctx_.turn, ready, retained));
 }
 
 // The record was held by one place in its ledger; what its turn emitted, or that this has to count, holds it
 // from now on.
-void RecordRun::finish_retained(const Retained& retained, const TurnResult& result) {
+void RecordRun::finish_retained(const Shard& shard, const Retained& retained, const TurnResult& result) {
+  const bool is_durable = shard.is_durable();
+  std::uint32_t outputs = is_durable ? 1 : holds_of_turn(ctx_, shard);
   if (is_given_back(retained)) return;
-  const auto [reader, partition, shard] = ctx_.origin_of(retained.tag());
+  SourceReader* reader = ctx_.origin_of(retained.tag()).reader;
+  LanePartition* partition = ctx_.origin_of(retained.tag()).partition;
   const Ticket ticket = partition->ledger.ticket_of(ticket_of(retained.tag()), ticket_bits);
-  const bool is_durable = partition->shard->is_durable();
-  std::uint32_t outputs = is_durable ? 1 : ctx_.turn.emits();
   RecordEnd end = RecordEnd::done;
   if (result.reason != DeadLetterReason::none) {
     end = RecordEnd::dead_letter;

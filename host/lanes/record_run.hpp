@@ -31,7 +31,7 @@ class RecordRun {
   // Runs a record that has waited for its entity.
   void run_retained(Shard& shard, const EntityRef& ready, const Retained& retained);
   // Such a record has had its turn.
-  void finish_retained(const Retained& retained, const TurnResult& result);
+  void finish_retained(const Shard& shard, const Retained& retained, const TurnResult& result);
   // The record's partition has gone, and it is read again by whoever has that now.
   bool is_given_back(const Retained& retained) const {
     return ctx_.origin_of(retained.tag()).partition == nullptr;

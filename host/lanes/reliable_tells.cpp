@@ -2,13 +2,22 @@
 
 #include <spdlog/spdlog.h>
 
+#include <functional>
+#include <optional>
 #include <utility>
 
+#include "host/lanes/record_holds.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::lanes {
 
 namespace {
+
+// The last record whose tells may be sent again. None while an earlier owner of the log may still answer.
+std::optional<std::uint64_t> resendable_through(const Shard& shard, std::int64_t now_ns) {
+  if (!shard.is_durable()) return UINT64_MAX;
+  return shard.journal()->may_speak(now_ns) ? std::optional(shard.journal()->counted()) : std::nullopt;
+}
 
 // The tell waits in the log until there is such a type again. The host's log says so once for each window.
 bool cannot_send(const Shard& shard, TellWindows::Window& window, const StoredTell& tell) {
@@ -16,8 +25,7 @@ bool cannot_send(const Shard& shard, TellWindows::Window& window, const StoredTe
     spdlog::error(
         "type {} shard {}: {} tells wait for type {}, which is not open here, not durable, or has no message "
         "'{}': configure it, or load a module that has it, and restart the host",
-        shard.type().name, shard.journal()->log_shard().shard.value, window.queue.size(), window.type(),
-        tell.message);
+        shard.type().name, shard.id().value, window.queue.size(), window.type(), tell.message);
   }
   return false;
 }
@@ -28,9 +36,10 @@ void ReliableTells::run(Shard& shard, const Envelope& message, Entity* guess) {
   ShardTells& tells = shard.journal()->tells();
   const TellMark mark = message.tell_mark();
   acknowledge_later(shard);
-  const TellArrival arrival = tells.arrivals().look(mark);
+  const TellArrival arrival = tells.arrivals().look(mark, message.sender().host);
   if (arrival != TellArrival::next) return count(ctx_.counters.tells_repeated);
-  if (tells.windows().holds() || shard.journal()->holds()) return tells.arrivals().refused(mark);
+  if (!tells.windows().admits(mark.distance) || shard.journal()->holds())
+    return tells.arrivals().refused(mark);
   const TurnResult result = shard.run(ctx_.turn, message, guess);
   if (result.reason == DeadLetterReason::overloaded || result.reason == DeadLetterReason::no_shard)
     return tells.arrivals().refused(mark);
@@ -41,8 +50,12 @@ void ReliableTells::run(Shard& shard, const Envelope& message, Entity* guess) {
 
 void ReliableTells::settle(Shard& shard, const Envelope& message, const TurnResult& result) {
   if (result.retained) return;
-  if (result.reason != DeadLetterReason::none)
+  if (result.reason != DeadLetterReason::none) {
     outflow_.messages().drop(ctx_.turn.mail(), message, result.reason, ctx_.turn.error());
+    // The record of a turn that has refused the tell has the letter already.
+    if (!shard.tells().arrivals().is_held(message.tell_mark()))
+      shard.journal()->dead_letters().add(ctx_.turn, message, result.reason);
+  }
   shard.journal()->end_tell(message.tell_mark());
   acknowledge_later(shard);
 }
@@ -54,64 +67,102 @@ void ReliableTells::acknowledge_later(Shard& shard) {
 
 void ReliableTells::run_acknowledgement(const Envelope& acknowledgement) {
   Shard* shard = ctx_.shards.find(acknowledgement.type(), acknowledgement.shard());
-  if (shard == nullptr || !shard->is_durable() || !shard->is_open()) return;
+  if (shard == nullptr || !shard->is_open()) return;
   const TellMark mark = acknowledgement.tell_mark();
   const TellTarget target{number_of_sink(ctx_.catalogue.at(mark.peer_type).type->name), mark.peer_shard};
-  shard->journal()->tells().windows().acknowledge(target, mark.source, mark.number, mark.again,
-                                                  ctx_.steady_ns());
+  const std::int64_t now_ns = ctx_.turn.steady_now_ns();
+  TellWindows::Window* window = shard->tells().windows().acknowledge(
+      target, mark, now_ns, [this](std::uint64_t tag) { release_message(ctx_, tag); });
+  // Acknowledgements clock a retransmission, as in TCP.
+  if (window == nullptr || !window->resend_from || *window->resend_from >= window->first + tell_window_max)
+    return;
+  if (const auto through = resendable_through(*shard, now_ns))
+    TellWindows::resend_burst(*window, *through,
+                              std::bind_front(&ReliableTells::send, this, std::cref(*shard)));
 }
 
 void ReliableTells::send_again() {
-  if (ctx_.shards.durable().empty()) return ctx_.counters.waiting.tells.store(0, std::memory_order_relaxed);
-  if (ctx_.is_draining()) return;
   const Outflow::Turns turns(outflow_);
   std::size_t pending = 0;
-  for (const auto& [key, durable] : ctx_.shards.durable()) {
-    Shard* shard = durable.shard;
-    if (!shard->takes_messages()) continue;
-    send_again(*shard);
-    ShardTells& tells = shard->journal()->tells();
+  std::string stall;
+  ctx_.shards.for_each([&](Shard& shard) {
+    if (!shard.takes_messages()) return;
+    ShardTells& tells = shard.tells();
     pending += tells.windows().size();
-    if (!tells.windows().holds() && !shard->journal()->holds() && tells.arrivals().want_refused())
-      acknowledge_later(*shard);
-  }
+    if (stall.empty()) stall = describe_stall(shard);
+    if (ctx_.is_draining()) return;
+    send_again(shard);
+    if (!shard.is_durable() || shard.journal()->holds()) return;
+    const bool has_news = tells.windows().admits(cycle_distance)
+                              ? tells.arrivals().want_refused()
+                              : tells.has_new_distance() && tells.arrivals().notify_refused();
+    if (has_news) acknowledge_later(shard);
+  });
   ctx_.counters.waiting.tells = pending;
+  ctx_.counters.stalled_tells.show(std::move(stall));
+}
+
+// Empty where the shard's tells make progress.
+std::string ReliableTells::describe_stall(const Shard& shard) const {
+  const TellWindows::Window* window = shard.tells().windows().oldest();
+  if (window == nullptr) return "";
+  const std::chrono::nanoseconds waited(ctx_.turn.steady_now_ns() - window->moved_ns);
+  if (waited < ctx_.options.progress_warning) return "";
+  return fmt::format(
+      "type {} shard {} has not acknowledged {} tells of type {} shard {} for {} s: see 'shoal shard list' "
+      "for "
+      "its home, and whether its entities stash them or its own tells wait",
+      window->type(), window->shard.value, window->queue.size(), shard.type().name, shard.id().value,
+      std::chrono::duration_cast<std::chrono::seconds>(waited).count());
 }
 
 void ReliableTells::hurry(const std::set<ShardKey>& targets) {
-  for (const auto& [key, durable] : ctx_.shards.durable()) {
-    durable.shard->journal()->tells().windows().hurry([&targets](const TellWindows::Window& window) {
+  ctx_.shards.for_each([&targets](const Shard& shard) {
+    shard.tells().windows().hurry([&targets](const TellWindows::Window& window) {
       return targets.contains({journal::type_number(window.type()), window.shard});
     });
-  }
+  });
   send_again();
 }
 
 void ReliableTells::send_again(Shard& shard) {
-  ShardJournal& journal = *shard.journal();
-  const auto send = [&](TellWindows::Window& window, const StoredTell& tell, std::uint64_t number) {
-    const Catalogue::Entry* entry = ctx_.catalogue.find(window.type());
-    const modules::MessageType* message =
-        entry == nullptr || !entry->is_durable ? nullptr : entry->type->find_message(tell.message);
-    if (message == nullptr) return cannot_send(shard, window, tell);
-    TellMark mark{window.source, shard.type_number(), journal.log_shard().shard, false, number, window.first};
-    EnvelopeParts parts;
-    parts.type = entry->type->number;
-    parts.shard = window.shard;
-    parts.message = message->number;
-    parts.codec = message->codec;
-    parts.id = tell.id;
-    parts.hash = hash_of(tell.id);
-    parts.body = tell.body ? to_bytes(*tell.body) : null_bytes;
-    parts.traceparent = tell.traceparent;
-    parts.request_id = tell.request_id;
-    parts.tell = &mark;
-    if (!ctx_.mail().add(parts)) return false;
-    count(ctx_.counters.tells_resent);
-    return true;
-  };
-  const std::int64_t now_ns = ctx_.steady_ns();
-  if (journal.may_speak(now_ns)) journal.tells().windows().resend(now_ns, journal.counted(), send);
+  const std::int64_t now_ns = ctx_.turn.steady_now_ns();
+  if (const auto through = resendable_through(shard, now_ns))
+    shard.tells().windows().resend(now_ns, *through,
+                                   std::bind_front(&ReliableTells::send, this, std::cref(shard)));
+}
+
+bool ReliableTells::send(const Shard& shard, TellWindows::Window& window, const StoredTell& tell,
+                         std::uint64_t number) {
+  const Catalogue::Entry* entry = ctx_.catalogue.find(window.type());
+  const modules::MessageType* message =
+      entry == nullptr || !entry->is_durable ? nullptr : entry->type->find_message(tell.message);
+  if (message == nullptr) return cannot_send(shard, window, tell);
+  // Half of the mail's capacity stays free for turns.
+  if (ctx_.mail().bytes() >= mail_bytes_max / 2) return false;
+  const TellMark mark{window.source,
+                      shard.type_number(),
+                      shard.id(),
+                      false,
+                      number,
+                      window.first,
+                      shard.tells().windows().distance(),
+                      !shard.is_durable()};
+  EnvelopeParts parts;
+  parts.type = entry->type->number;
+  parts.shard = window.shard;
+  parts.message = message->number;
+  parts.codec = message->codec;
+  parts.id = tell.id;
+  parts.hash = hash_of(tell.id);
+  parts.body = tell.body ? to_bytes(*tell.body) : null_bytes;
+  parts.traceparent = tell.traceparent;
+  parts.request_id = tell.request_id;
+  parts.tell = &mark;
+  parts.sender_id = tell.sender_id;
+  if (!ctx_.mail().add(parts)) return false;
+  count(ctx_.counters.tells_resent);
+  return true;
 }
 
 }  // namespace shoal::lanes

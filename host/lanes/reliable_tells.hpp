@@ -1,10 +1,13 @@
 #pragma once
-// ReliableTells: tells between durable shards. Each has its turn once, in the order of its sender, and is
-// sent again until the receiver's log has it (ledgers/tells.md).
+// ReliableTells: tells to durable shards, from durable shards and from the turns of records. Each has its
+// turn once, in the order of its sender, and is sent again until the receiver has committed it
+// (ledgers/tells.md).
 //
 // Owned and used by one lane.
 
+#include <cstdint>
 #include <set>
+#include <string>
 
 #include "host/lanes/outflow.hpp"
 
@@ -14,8 +17,8 @@ class ReliableTells {
  public:
   ReliableTells(LaneContext& ctx, Outflow& outflow) : ctx_(ctx), outflow_(outflow) {}
 
-  // Runs a tell, if it is its sender's next. A tell without room, here or where its turn sends to, comes
-  // again. Requires: the shard is open.
+  // Runs a tell, if it is its sender's next. A tell that back-pressure refuses is sent again
+  // later. Requires: the shard is open.
   void run(Shard& shard, const Envelope& message, Entity* guess);
   // The tell has had its turn: it is not sent again, whatever came of that.
   void settle(Shard& shard, const Envelope& message, const TurnResult& result);
@@ -29,6 +32,8 @@ class ReliableTells {
  private:
   void acknowledge_later(Shard& shard);
   void send_again(Shard& shard);
+  bool send(const Shard& shard, TellWindows::Window& window, const StoredTell& tell, std::uint64_t number);
+  std::string describe_stall(const Shard& shard) const;
 
   LaneContext& ctx_;
   Outflow& outflow_;

@@ -18,6 +18,7 @@ constexpr std::int64_t removed_patience_ns = 200 * ns_per_ms;
 RemoteMail::RemoteMail(LaneContext& ctx, AskTable& asks, DeadLetters& dead_letters)
     : ctx_(ctx),
       asks_(ctx, asks),
+      ask_table_(asks),
       dead_letters_(dead_letters),
       self_{static_cast<std::uint16_t>(ctx.options.index.value), this_host},
       routes_(members_, std::chrono::nanoseconds(ctx.options.handover_timeout).count()),
@@ -52,15 +53,13 @@ std::set<ShardKey> RemoteMail::follow(const std::shared_ptr<const Homes>& homes)
 
 // --- Sending
 
-// An acknowledgement that finds no home is lost: its tells come again. A resume always has room, since its
-// receiver would wait for ever.
+// An acknowledgement that finds its queue full is lost: its tells come again. A resume is always queued,
+// since its receiver would wait for ever.
 bool RemoteMail::takes_answer(const Envelope& envelope) {
-  std::optional<HostIndex> host = envelope.sender().host;
-  if (goes_to_asker(envelope.kind())) host = envelope.reply_to().host;
-  if (envelope.kind() == EnvelopeKind::acknowledgement) host = routes_.owner(shard_key_of(envelope));
+  const HostIndex host = goes_to_asker(envelope.kind()) ? envelope.reply_to().host : envelope.sender().host;
   if (host == this_host) return false;
-  if (host && (queues_.has_room(*host, envelope) || envelope.kind() == EnvelopeKind::resume)) {
-    queues_.add(*host, envelope);
+  if (queues_.has_room(host, envelope) || envelope.kind() == EnvelopeKind::resume) {
+    queues_.add(host, envelope);
   } else if (envelope.kind() == EnvelopeKind::reply) {
     dead_letters_.add_reply(envelope);
   } else if (envelope.kind() == EnvelopeKind::returned) {
@@ -276,7 +275,9 @@ void RemoteMail::run_farewells() {
     for (const HostIndex host : farewells_.take_unsaid())
       send({{}, host, farewells_.version()}, made.add({.kind = EnvelopeKind::farewell}));
   }
-  ctx_.counters.remote.has_parted = holds_nothing && farewells_.is_echoed() && queues_.is_all_taken();
+  const bool is_flushed = holds_nothing && farewells_.is_echoed() && queues_.is_all_taken();
+  is_parting_ = is_parting_ || is_flushed;
+  ctx_.counters.remote.has_parted = is_flushed && ask_table_.external() == 0;
 }
 
 // What has not left for these former homes goes to the next ones. What has left may have run.

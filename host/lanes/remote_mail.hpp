@@ -78,6 +78,7 @@ class RemoteMail {
   // The shard has got another decision since the message or marker was routed.
   bool is_outdated(const Envelope& envelope) const { return routes_.is_outdated(envelope); }
   bool is_home(const ShardKey& key) const { return routes_.owner(key) == this_host; }
+  bool is_beyond_split(const ShardKey& key) const { return routes_.is_beyond_split(key); }
   // The decision, if the shard is settled on this host.
   std::optional<DecisionStamp> decision_here(const ShardKey& key) const { return routes_.decision_here(key); }
   // Sends a message back to its sender, or the echo of a marker. This lane stands for a sender that has left.
@@ -96,6 +97,9 @@ class RemoteMail {
   // Says and echoes farewells. Requires: no parcel is paused, since that may have messages to give back.
   void run_farewells();
   bool has_farewells() const { return farewells_.is_busy(); }
+  // The host is about to leave, and only waits for the replies to the asks that it has forwarded. It takes no
+  // more asks from outside.
+  bool is_parting() const { return is_parting_; }
   void tick();
   bool needs_retry() const { return queues_.needs_retry(); }
   // So many plain tells may have been lost; `how` is for people.
@@ -135,6 +139,7 @@ class RemoteMail {
 
   LaneContext& ctx_;
   AsksAway asks_;
+  const AskTable& ask_table_;
   DeadLetters& dead_letters_;
   const LaneAddress self_;
   Members members_{*ctx_.options.hosts};
@@ -150,6 +155,7 @@ class RemoteMail {
   std::int64_t farewells_due_ns_ = 0;
   bool holds_records_ = false;
   bool holds_messages_ = false;
+  bool is_parting_ = false;
 };
 
 }  // namespace shoal::lanes

@@ -13,11 +13,10 @@ struct Room {
   bool for_waiting_mail = true;  // more of it may wait
   bool for_own_mail = true;      // more may wait that the lane has sent to itself
   bool in_other_hosts = true;    // little waits for them, or for shards that move
-  bool for_tells = true;         // durable receivers have acknowledged enough
 
   // A turn that the lane begins by itself: a reminder, a remembered entity.
   bool for_own_turn() const { return in_producer && in_log && in_other_lanes && for_own_mail; }
-  bool for_record() const { return for_own_turn() && in_other_hosts && for_tells; }
+  bool for_record() const { return for_own_turn() && in_other_hosts; }
   // A tell, an ask, a reply.
   bool for_message() const { return in_producer && in_log && for_waiting_mail; }
   // Takes over what a turn has sent that ran on a thread of its type.

@@ -75,6 +75,17 @@ void ShardTable::apply_limits() {
   }
 }
 
+void ShardTable::expire_requests(std::int64_t now_ns) const {
+  constexpr std::size_t expired_at_once = 8 * 1024;
+  for_each([now_ns](const Shard& shard) {
+    if (!shard.is_open()) return;
+    RequestWindow& window = shard.requests().window();
+    window.set_time(now_ns / ns_per_ms);
+    window.expire(expired_at_once);
+    if (shard.is_durable()) shard.journal()->asks().set_time(now_ns);
+  });
+}
+
 void ShardTable::show_loads() const {
   for (const LaneType& type : types()) {
     if (type.plan.loads == nullptr) continue;

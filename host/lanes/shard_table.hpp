@@ -85,6 +85,8 @@ class ShardTable {
   void clear();
   // Gives each shard its part of its type's limit of active entities, where that has changed.
   void apply_limits();
+  // Advances the time of each open shard's requests and asks, and frees some outcomes that have expired.
+  void expire_requests(std::int64_t now_ns) const;
   // Shows other threads what each shard takes, where that is measured.
   void show_loads() const;
 

@@ -24,6 +24,7 @@ std::string name_of(const PartitionPlan& plan) {
 void LanePartition::forget_unfinished(Offset at) {
   ledger = OffsetLedger(at);
   retained_records = 0;
+  awaited_messages = 0;
   retained_bytes = 0;
   plan.counters->in = plan.counters->done + plan.counters->dead_letters;
 }
@@ -102,6 +103,7 @@ TakesNone SourceReader::takes_none(const LanePartition& partition) const {
   if (held_ || partition.failed || partition.is_leaving) return TakesNone::told;
   if (!partition.shard->takes_records()) return TakesNone::journal;
   if (!partition.is_assigned()) return TakesNone::told;
+  if (partition.shard->waits_for_receivers()) return TakesNone::receivers;
   if (partition.ledger.window() >= plan_.in_flight_records_max) return TakesNone::unfinished;
   return partition.retained_bytes >= partition_retained_bytes_max ? TakesNone::retained : TakesNone::no;
 }

@@ -151,6 +151,7 @@ struct LanePartition {
   std::optional<Offset> damaged;       // the position whose record came damaged
   std::uint64_t retained_records = 0;  // that wait for their entity
   std::size_t retained_bytes = 0;      // of those
+  std::uint64_t awaited_messages = 0;  // asks and reliable tells for which its records wait
 };
 
 class SourceReader {

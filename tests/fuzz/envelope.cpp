@@ -155,7 +155,7 @@ struct ModelledMail {
       fits = fits && asks() < ask_room && payload_bytes() + one.payload.size() <= lanes::mail_bytes_max;
       require(mail.add_ask(one.parts(), one.start()) == fits, "an ask is taken where there is room");
     } else if (one.fields.kind == EnvelopeKind::reply) {
-      mail.add_reply(one.parts());
+      mail.add_unbounded(one.parts());
       fits = true;
     } else {
       require(mail.add(one.parts()) == fits, "a message is taken where there is room");

@@ -79,13 +79,16 @@ void Checkpoint::begin() {
   needs_.log.append_repeated(journal::CheckpointBegin{});
   if (needs_.remembered != nullptr) needs_.remembered->begin_walk();
   needs_.reminders.begin_walk();
+  needs_.requests.window().begin_walk();
 }
 
 bool Checkpoint::try_end() {
-  if (!append_remembered() || !append_reminders() || needs_.emits.awaits_reports_before(*begin_))
+  if (!append_remembered() || !append_reminders() || !append_answers() ||
+      needs_.emits.awaits_reports_before(*begin_))
     return false;
   append_positions();
   append_emits();
+  append_asks();
   needs_.log.append_repeated(journal::CheckpointEnd{*begin_});
   begin_.reset();
   last_end_ = needs_.ownership.appended();
@@ -120,14 +123,30 @@ bool Checkpoint::append_reminders() const {
   return !needs_.reminders.is_walking();
 }
 
+// Appends the next outcomes of requests; true when all have been written.
+bool Checkpoint::append_answers() const {
+  if (!needs_.requests.window().is_walking()) return true;
+  const std::span<const journal::AskAnswer> answers = needs_.requests.walk(step_bytes());
+  if (!answers.empty()) needs_.log.append_repeated(journal::CheckpointPart{{}, {}, {}, answers});
+  return !needs_.requests.window().is_walking();
+}
+
+void Checkpoint::append_asks() const {
+  const std::vector<journal::OpenAsk> asks = needs_.asks.all();
+  append_parts(needs_.log, std::span(asks), [](auto some) {
+    return journal::CheckpointPart{{}, {}, {}, {}, some};
+  });
+}
+
 // A position with many gaps is written in pieces.
 void Checkpoint::append_positions() const {
-  needs_.tells.note_in(needs_.positions);
+  needs_.tells.windows().note_in(needs_.positions);
   const std::size_t ranges_max = 1 + needs_.log.record_bytes_max() / 2 / range_bytes_max;
   std::vector<journal::SourceProgress> sources;
   std::vector<std::vector<journal::OffsetRange>> above;
   above.reserve(needs_.positions.all().size());  // spans into it stay good
   for (const SourcePositions::Position& position : needs_.positions.all()) {
+    if (needs_.tells.arrivals().is_obsolete(position.source, position.partition)) continue;
     const RecordMark& mark = position.last;
     const journal::SourcePosition last{position.source,    position.partition.value, mark.offset.value,
                                        position.low.value, mark.timestamp_ms,        mark.crc};
@@ -143,19 +162,23 @@ void Checkpoint::append_positions() const {
   });
 }
 
-// Refused emits from before the begin, and all tells that wait, are repeated, since their records will go.
+// Refused emits from before the begin, kept dead letters and all unacknowledged tells are repeated, since
+// their records will go.
 void Checkpoint::append_emits() const {
   const RefusedEmits::Emits& all = needs_.emits.refused().all();
   const auto end = all.lower_bound({*begin_, 0});
-  std::size_t header_count = needs_.tells.size() * tell_headers_max;
+  std::size_t header_count = needs_.tells.windows().size() * tell_headers_max;
   for (auto refused = all.begin(); refused != end; ++refused)
     header_count += refused->second.emit.record.headers.size();
+  for (const auto& [id, letter] : needs_.emits.kept_letters()) header_count += letter.record.headers.size();
   std::vector<journal::Header> headers;
   headers.reserve(header_count);  // spans into it stay good
   std::vector<journal::PendingEmit> emits;
   for (auto refused = all.begin(); refused != end; ++refused)
     emits.push_back({refused->first, emit_of(refused->second.emit, headers)});
-  needs_.tells.for_each([&](const TellWindows::Window& window, std::size_t index) {
+  for (const auto& [id, letter] : needs_.emits.kept_letters())
+    emits.push_back({id, emit_of(letter, headers)});
+  needs_.tells.windows().for_each([&](const TellWindows::Window& window, std::size_t index) {
     const StoredTell tell = window.queue.at(index);
     emits.push_back({window.queue.emit_id(index), lanes::emit_of(window, tell, headers)});
   });

@@ -11,11 +11,13 @@
 
 #include "host/lanes/durable/log_appender.hpp"
 #include "host/lanes/durable/log_ownership.hpp"
+#include "host/lanes/durable/open_asks.hpp"
 #include "host/lanes/durable/pending_emits.hpp"
+#include "host/lanes/durable/shard_requests.hpp"
+#include "host/lanes/durable/shard_tells.hpp"
 #include "host/lanes/ledgers/remembered.hpp"
 #include "host/lanes/ledgers/reminders.hpp"
 #include "host/lanes/ledgers/source_positions.hpp"
-#include "host/lanes/ledgers/tell_windows.hpp"
 
 namespace shoal::lanes {
 
@@ -30,7 +32,9 @@ class Checkpoint {
     const LogOwnership& ownership;
     SourcePositions& positions;
     const PendingEmits& emits;
-    const TellWindows& tells;
+    ShardTells& tells;
+    const OpenAsks& asks;
+    ShardRequests& requests;
     Reminders& reminders;
     Remembered* remembered;  // null where the type does not remember
   };
@@ -60,13 +64,17 @@ class Checkpoint {
   bool is_under_way() const { return begin_.has_value(); }
   std::optional<journal::Sequence> first_record() const { return begin_; }
   // Takes the next step after all entities have been written. False where more steps are needed: for
-  // remembered entities, for reminders, or until the emits from before the begin are acknowledged.
+  // remembered entities, for reminders, for requests, or until the emits from before the begin are
+  // acknowledged.
   bool try_end();
+  // Appends the open asks with what is left of their timeouts.
+  void append_asks() const;
 
  private:
   std::size_t step_bytes() const;
   bool append_remembered() const;
   bool append_reminders() const;
+  bool append_answers() const;
   void append_positions() const;
   void append_emits() const;
 

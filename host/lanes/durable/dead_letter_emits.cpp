@@ -2,10 +2,19 @@
 
 #include <cstddef>
 
+#include "host/lanes/messages/lane_clock.hpp"
 #include "host/lanes/turns/dead_letter_record.hpp"
 #include "host/lanes/turns/partition_plan.hpp"
 
 namespace shoal::lanes {
+namespace {
+
+std::string_view sender_type_of(const Turn& turn, const Envelope& tell) {
+  const Catalogue::Entry* sender = turn.options().catalogue->find(tell.tell_mark().peer_type);
+  return sender == nullptr ? std::string_view("?") : sender->type->name;
+}
+
+}  // namespace
 
 // The letter goes into the turn's own record if there is room for both, so that no crash comes between them.
 // A turn that has sent something leaves no choice: its emits bear the number of that record.
@@ -53,12 +62,51 @@ bool DeadLetterEmits::send(Turn& turn, const shoal_record& record, DeadLetterRea
   return turn.send(letter.to(*plan.dead_letters, 0));
 }
 
-// The letter goes into the next record that has room. Requires: all else that the turn sent is recorded.
+bool DeadLetterEmits::add_tell_to_turn(Turn& turn) const {
+  const Envelope& tell = *turn.message();
+  DeadLetterRecord letter(
+      tell, {sender_type_of(turn, tell), needs_.type, DeadLetterReason::refused_by_turn, turn.error()});
+  return send(turn, letter, tell.tell_mark().peer_type);
+}
+
+void DeadLetterEmits::add(Turn& turn, const Envelope& tell, DeadLetterReason reason) const {
+  DeadLetterRecord letter(tell, {sender_type_of(turn, tell), needs_.type, reason, turn.error()});
+  stage(turn, letter, tell.tell_mark().peer_type);
+}
+
+void DeadLetterEmits::add(Turn& turn, const AskReply& reply, DeadLetterReason reason) const {
+  DeadLetterRecord letter(reply, {{}, needs_.type, reason, turn.error()});
+  stage(turn, letter, needs_.type.number);
+}
+
+// A letter without a topic goes to a sink that no host has, for which PendingEmits keeps it.
+bool DeadLetterEmits::send(Turn& turn, DeadLetterRecord& letter, TypeNumber sender) const {
+  const auto output =
+      needs_.routes == nullptr ? std::nullopt : needs_.routes->find(needs_.type.number, sender);
+  letter.add_header(emit_id_header, needs_.recorded->emit_id(turn.emits()));
+  if (!output) letter.add_header(dead_letters_prefix, {});
+  OutboxRecord record = letter.to(output.value_or(foreign_sink), 0);
+  record.timestamp_ms = turn.abi()->now_ns / ns_per_ms;
+  return turn.send(record);
+}
+
+void DeadLetterEmits::stage(Turn& turn, DeadLetterRecord& letter, TypeNumber sender) const {
+  const auto send_letter = [&] { return send(turn, letter, sender); };
+  if (stage(turn, send_letter)) return;
+  letter.drop_value();
+  stage(turn, send_letter);
+}
+
 bool DeadLetterEmits::stage(Turn& turn, const shoal_record& record, DeadLetterReason reason) const {
+  return stage(turn, [&] { return send(turn, record, reason); });
+}
+
+// The letter goes into the next record that can hold it. Requires: all else that the turn sent is recorded.
+bool DeadLetterEmits::stage(Turn& turn, const std::function<bool()>& send_letter) const {
   std::size_t bytes = 0;
   for (bool is_alone = needs_.next.bytes() == 0;; is_alone = true) {
     turn.set_tag(needs_.next.number_emits(*needs_.recorded));
-    const bool is_sent = send(turn, record, reason);
+    const bool is_sent = send_letter();
     bytes = turn.bytes_emitted() + effects_bytes_beside;
     if (is_sent && needs_.next.bytes() + bytes <= needs_.next.bytes_max() / 8 * 7) break;
     turn.take_back_sent();

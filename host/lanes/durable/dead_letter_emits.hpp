@@ -1,6 +1,6 @@
 #pragma once
-// DeadLetterEmits: makes the dead letters of a durable shard's records emits in its log. A letter gets there
-// no later than its record's position, so that no crash loses it.
+// DeadLetterEmits: turns the dead letters of a durable shard into emits in its log. A letter gets there no
+// later than the position of its record or tell, or the end of its ask, so that no crash loses it.
 //
 // Owned by the shard's journal and used only on its lane.
 
@@ -10,7 +10,9 @@
 #include "host/lanes/durable/next_record.hpp"
 #include "host/lanes/durable/positions.hpp"
 #include "host/lanes/durable/recorder.hpp"
+#include "host/lanes/messages/dead_letter_routes.hpp"
 #include "host/lanes/telemetry/dead_letter.hpp"
+#include "host/lanes/turns/dead_letter_record.hpp"
 
 namespace shoal::lanes {
 
@@ -19,6 +21,7 @@ class DeadLetterEmits {
   // All of these outlive the object.
   struct Needs {
     const modules::EntityType& type;
+    const DeadLetterRoutes* routes;  // null: there is no topic for tells and replies
     DurableTurn* recorded;
     NextRecord& next;
     Positions& positions;
@@ -36,9 +39,18 @@ class DeadLetterEmits {
   // where no record of the log can hold it: then nothing is done.
   bool add(Turn& turn, const shoal_record& record, DeadLetterReason reason) const;
 
+  // The turn has refused its reliable tell, and is about to be recorded. False where the outbox is full.
+  bool add_tell_to_turn(Turn& turn) const;
+  // Stages the letter of a reliable tell or a reply whose turn has failed, or which got none.
+  void add(Turn& turn, const Envelope& tell, DeadLetterReason reason) const;
+  void add(Turn& turn, const AskReply& reply, DeadLetterReason reason) const;
+
  private:
   bool send(Turn& turn, const shoal_record& record, DeadLetterReason reason) const;
   bool stage(Turn& turn, const shoal_record& record, DeadLetterReason reason) const;
+  bool stage(Turn& turn, const std::function<bool()>& send_letter) const;
+  bool send(Turn& turn, DeadLetterRecord& letter, TypeNumber sender) const;
+  void stage(Turn& turn, DeadLetterRecord& letter, TypeNumber sender) const;
 
   Needs needs_;
 };

@@ -25,6 +25,12 @@ void NextRecord::add_tell(const TellMark& tell) const {
   needs_.positions.stage(needs_.tells.position_of(tell));
 }
 
+void NextRecord::add_requests(Turn& turn) const {
+  needs_.asks.collect(turn);
+  if (const std::uint64_t ended = turn.durable()->ended_ask(); ended != 0) needs_.asks.stage_end(ended);
+  needs_.requests.stage();
+}
+
 void NextRecord::add_reminders(const DurableTurn& recorded, std::string_view id) {
   for (std::size_t i = 0; i < recorded.reminders(); ++i) {
     const ReminderChange change = recorded.reminder(i);
@@ -43,7 +49,9 @@ journal::Effects NextRecord::effects() {
           .sources = needs_.positions.collect(needs_.tells.windows().take_note()),
           .emits = emit_views_,
           .reminders = reminder_views_,
-          .emits_done = needs_.emits.note_done()};
+          .emits_done = needs_.emits.note_done(),
+          .answers = needs_.requests.answers(),
+          .asks = needs_.asks.staged()};
 }
 
 // Tells stand behind the emits to Kafka.
@@ -81,16 +89,19 @@ void NextRecord::append(const journal::RecordBody& body) {
   needs_.log.append(body);
   needs_.positions.appended();
   needs_.tells.recorded();
+  needs_.asks.recorded();
   clear();
 }
 
 void NextRecord::discard() {
   needs_.positions.drop_staged();
   needs_.tells.take_back();
+  needs_.asks.take_back();
   clear();
 }
 
 void NextRecord::clear() {
+  needs_.requests.drop_staged();
   emits_.clear();
   reminders_.clear();
   emit_count_ = 0;

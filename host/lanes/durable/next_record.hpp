@@ -1,6 +1,6 @@
 #pragma once
 // NextRecord: the record that a shard puts together for its log. It collects the effects of turns (positions,
-// emits, tells, reminders) and estimates the size; a recorder adds events or states.
+// emits, tells, asks, answers, reminders) and estimates the size; a recorder adds events or states.
 //
 // Owned by the shard's journal and used only on its lane. Emits are not copied: they stay in the open batch
 // of the held outputs, so the record has to be appended before that batch is sealed.
@@ -13,8 +13,10 @@
 
 #include "host/lanes/durable/held_outputs.hpp"
 #include "host/lanes/durable/log_appender.hpp"
+#include "host/lanes/durable/open_asks.hpp"
 #include "host/lanes/durable/pending_emits.hpp"
 #include "host/lanes/durable/positions.hpp"
+#include "host/lanes/durable/shard_requests.hpp"
 #include "host/lanes/durable/shard_tells.hpp"
 #include "host/lanes/ledgers/reminders.hpp"
 #include "host/lanes/messages/lane_clock.hpp"
@@ -41,6 +43,8 @@ class NextRecord {
     Positions& positions;
     PendingEmits& emits;
     ShardTells& tells;
+    OpenAsks& asks;
+    ShardRequests& requests;
     Reminders& reminders;
     HeldOutputs* held;
     const SinkNames* outputs;
@@ -52,6 +56,7 @@ class NextRecord {
   // Something is staged that has to be appended before the batch ends.
   bool has_content() const {
     return state_bytes_ > 0 || !emits_.empty() || !reminders_.empty() || needs_.tells.staged() > 0 ||
+           needs_.asks.has_staged() || needs_.requests.has_staged() ||
            needs_.positions.needs_record(bytes_max());
   }
   std::size_t bytes() const { return state_bytes_ + effect_bytes_ + needs_.positions.staged_bytes(); }
@@ -68,7 +73,7 @@ class NextRecord {
   // The turn needs a record even if it has not changed its entity.
   bool is_needed_by(const Turn& turn) const {
     return turn.emits() + turn.durable()->reminders() + turn.durable()->tells() > 0 ||
-           needs_.tells.is_finished_by(turn);
+           turn.durable()->needs_record() || needs_.tells.is_finished_by(turn);
   }
   // The turn has left nothing for the log: its position waits as an unlogged one.
   void skip_turn(const Turn& turn) const;
@@ -81,6 +86,7 @@ class NextRecord {
     if (recorded.record() != nullptr && !turn.stashes())
       needs_.positions.stage(recorded.source(), *recorded.record());
     if (recorded.tells() > 0) needs_.tells.collect(turn);
+    if (recorded.message_bytes() > 0) add_requests(turn);
   }
   // Stages only the turn's time and emits.
   void add_emits(const Turn& turn) {
@@ -92,12 +98,15 @@ class NextRecord {
   }
   // Stages that a reliable tell has finished.
   void add_tell(const TellMark& tell) const;
-  // The added turn is in the log, or is sure to get there. Its reminders and its tell take effect at once, so
-  // that neither runs again before the record counts.
+  // The added turn is in the log, or is sure to get there. Its reminders, tell and requests take effect at
+  // once, so that none runs again before the record counts.
   void accept_turn(const Turn& turn, std::string_view id) const {
     const DurableTurn& recorded = *turn.durable();
     for (std::size_t i = 0; i < recorded.reminders(); ++i) needs_.reminders.apply(id, recorded.reminder(i));
     if (needs_.tells.is_finished_by(turn)) needs_.tells.hold(turn.message()->tell_mark());
+    if (recorded.message_bytes() == 0) return;
+    needs_.requests.accept();
+    if (recorded.ended_ask() != 0) needs_.asks.accept_end(recorded.ended_ask());
   }
 
   // The effects for the record's body. Their views live until `append` or `discard`, one of which has to
@@ -122,6 +131,7 @@ class NextRecord {
   };
 
   void add_reminders(const DurableTurn& recorded, std::string_view id);
+  void add_requests(Turn& turn) const;
   void view_emits();
   void view_emit(OutboxRecord record);
   void clear();

@@ -6,6 +6,7 @@
 // which comes back in the tags of their delivery reports.
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -54,9 +55,12 @@ class PendingEmits {
 
   // The emit is retained, and sent again until Kafka takes it. Requires: the report has the record.
   void retain_refused(const kafka::DeliveryReport& report);
-  // The emit waits for a home that has its sink. Requires: its output is `foreign_sink`.
+  // The emit waits for a home that has its sink, or is a dead letter that stays in the log. Requires: its
+  // output is `foreign_sink`.
   void retain_foreign(OutboxRecord record);
   const RefusedEmits& refused() const { return refused_; }
+  // The newest dead letters for which there is no topic: at most 1,000 and 8 MiB.
+  const std::map<journal::EmitId, RetainedEmit>& kept_letters() const { return kept_letters_; }
   // Puts the refused emits whose time has come into `outbox`.
   void send_refused(Outbox& outbox, std::int64_t now_ns);
 
@@ -74,6 +78,7 @@ class PendingEmits {
   }
   std::optional<journal::EmitId> done() const;
   void log_refusal(const RefusedEmits::Refused& emit) const;
+  void keep_letter(const journal::EmitId& id, RetainedEmit letter);
 
   std::string_view type_;
   ShardId shard_;
@@ -84,6 +89,8 @@ class PendingEmits {
   RefusedEmits::Emits recovered_;   // until they are sent again
   Ticket next_resent_;              // the ticket of the first of them
   RefusedEmits refused_;
+  std::map<journal::EmitId, RetainedEmit> kept_letters_;
+  std::size_t kept_letter_bytes_ = 0;
   std::optional<journal::EmitId> noted_;
 };
 

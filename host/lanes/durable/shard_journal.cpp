@@ -25,16 +25,16 @@ ShardJournal::ShardJournal(Options options)
       appender_(options_.log, {options_.type->number, options_.shard}, ownership_),
       positions_(ownership_),
       emits_(options_.type->name, options_.shard, options_.outputs),
-      tells_({options_.type->name, options_.type->number, options_.shard, options_.tell_times,
-              options_.tells_holding},
+      tells_({options_.type->name, options_.type->number, options_.shard, options_.tell_times},
              positions_.logged()),
+      requests_(options_.requests, journal::answer_bytes_max),
       remembered_(appender_),
-      next_({appender_, positions_, emits_, tells_, reminders_, options_.held, options_.outputs,
-             options_.type->module_version}),
+      next_({appender_, positions_, emits_, tells_, asks_, requests_, reminders_, options_.held,
+             options_.outputs, options_.type->module_version}),
       recorder_(make_recorder(options_, next_)),
-      dead_letters_({*options_.type, options_.turn, next_, positions_, *recorder_, options_.takes_events,
-                     [this](const Turn& turn) { add_part(turn); }}),
-      checkpoint_({appender_, ownership_, positions_.logged(), emits_, tells_.windows(), reminders_,
+      dead_letters_({*options_.type, options_.dead_letter_routes, options_.turn, next_, positions_,
+                     *recorder_, options_.takes_events, [this](const Turn& turn) { add_part(turn); }}),
+      checkpoint_({appender_, ownership_, positions_.logged(), emits_, tells_, asks_, requests_, reminders_,
                    options_.remembers ? &remembered_.entities() : nullptr},
                   options_.checkpoint_bytes) {}
 
@@ -47,6 +47,7 @@ void ShardJournal::claim() {
 void ShardJournal::claimed(const journal::Claimed& outcome, std::int64_t now_ns) {
   ownership_.claimed(outcome, now_ns);
   emits_.claimed(outcome);
+  asks_.claimed(outcome.next);
   checkpoint_.claimed(outcome);
 }
 
@@ -55,6 +56,8 @@ void ShardJournal::replay(const journal::RecordHeader& header, const journal::Ef
   std::uint32_t index = 0;
   for (const journal::Emit& emit : effects.emits) replay(journal::EmitId{header.sequence, index++}, emit);
   replay(effects.reminders);
+  requests_.replay(effects.answers);
+  asks_.replay(effects.asks);
   emits_.replay_done(effects.emits_done);
 }
 
@@ -62,6 +65,8 @@ void ShardJournal::replay(const journal::CheckpointPart& part) {
   for (const journal::SourceProgress& progress : part.sources) positions_.add_logged(progress);
   for (const journal::PendingEmit& pending : part.emits) replay(pending.id, pending.emit);
   replay(part.reminders);
+  requests_.replay(part.answers);
+  asks_.replay(part.asks);
 }
 
 void ShardJournal::replay(const journal::EmitId& id, const journal::Emit& emit) {
@@ -76,6 +81,7 @@ void ShardJournal::replay(std::span<const journal::Reminder> changes) {
 void ShardJournal::recovered() {
   ownership_.recovered();
   tells_.windows().recovered();
+  asks_.recovered();
   emits_.recovered();
 }
 
@@ -88,6 +94,8 @@ void ShardJournal::clear_parts() {
   positions_.clear();
   emits_.revoke();
   tells_.clear();
+  asks_.clear();
+  requests_.clear();
   reminders_.clear();
   remembered_.clear();
   next_.discard();
@@ -99,6 +107,8 @@ void ShardJournal::close(std::int64_t now_ns) {
   SHOAL_ASSERT(is_open());
   if (!may_speak(now_ns)) return ownership_.closed();
   if (positions_.has_unlogged() || !emits_.is_done_noted()) recorder_->append_staged();
+  asks_.set_time(now_ns);
+  if (asks_.size() > 0) checkpoint_.append_asks();
   ownership_.close();
   options_.log->close(log_shard());
 }
@@ -122,7 +132,8 @@ std::uint64_t ShardJournal::begin(Turn& turn) {
   options_.turn->begin(*options_.type, reminders_);
   options_.turn->set_record(turn.abi()->record);
   options_.turn->send_tells_to(tells_.windows());
-  if (holds() && turn.abi()->record == nullptr && !tells_.is_finished_by(turn)) [[unlikely]]
+  if (holds() && turn.abi()->record == nullptr && turn.abi()->phase != SHOAL_PHASE_REPLY &&
+      !tells_.is_finished_by(turn)) [[unlikely]]
     options_.turn->refuse_emits();
   return number_emits();
 }
@@ -139,9 +150,13 @@ void ShardJournal::reminder_fires(const Reminders::Due& due, std::int64_t now_ms
 shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const void* slot,
                                       DurableState& state) {
   if (options_.turn->has_failed()) return SHOAL_STATUS_FAILED;
-  if (lacks_dead_letter(turn)) [[unlikely]]
-    dead_letters_.add_to_turn(turn);
+  if (turn.dead_lettered()) [[unlikely]] {
+    if (lacks_dead_letter(turn)) dead_letters_.add_to_turn(turn);
+    if (tells_.is_finished_by(turn) && !dead_letters_.add_tell_to_turn(turn)) return SHOAL_STATUS_OVERLOADED;
+  }
+  if (turn.changed() || (turn.message() != nullptr && turn.message()->is_request())) requests_.prepare(turn);
   const Recorder::Outcome outcome = recorder_->record(turn, id, slot, state);
+  if (requests_.has_prepared()) requests_.drop_prepared();
   if (outcome.status != SHOAL_STATUS_OK) return outcome.status;
   options_.turn->clear();
   if (options_.remembers && !std::exchange(state.is_remembered, true)) [[unlikely]] {
@@ -171,10 +186,20 @@ void ShardJournal::end_tell(const TellMark& tell) {
   if (options_.takes_events) flush();
 }
 
+void ShardJournal::end_ask(const Turn& turn, std::uint64_t number) {
+  asks_.stage_end(number);
+  asks_.accept_end(number);
+  next_.add_effect_bytes(effects_bytes_beside);
+  add_part(turn);
+  if (options_.takes_events) flush();
+}
+
 void ShardJournal::acknowledge_tells() {
   Outputs& outputs = options_.held->open().outputs;
   options_.held->add_part(*this, ownership(), outputs.mark());
-  tells_.take_acknowledgements([&](const EnvelopeParts& parts) { outputs.mail.add_reply(parts); });
+  tells_.take_acknowledgements([&](const EnvelopeParts& parts, HostIndex host) {
+    outputs.mail.add_unbounded(parts).set_route({LaneAddress::nobody_lane, host}, 0);
+  });
 }
 
 void ShardJournal::batch_ended(HeldOutputs::Part& part) {

@@ -19,10 +19,12 @@
 #include "host/lanes/durable/log_appender.hpp"
 #include "host/lanes/durable/log_ownership.hpp"
 #include "host/lanes/durable/next_record.hpp"
+#include "host/lanes/durable/open_asks.hpp"
 #include "host/lanes/durable/pending_emits.hpp"
 #include "host/lanes/durable/positions.hpp"
 #include "host/lanes/durable/recorder.hpp"
 #include "host/lanes/durable/remembered_log.hpp"
+#include "host/lanes/durable/shard_requests.hpp"
 #include "host/lanes/durable/shard_tells.hpp"
 #include "host/lanes/durable/state_recorder.hpp"
 #include "host/lanes/ledgers/reminders.hpp"
@@ -50,7 +52,8 @@ class ShardJournal {
     std::int64_t lease_ns = 0;
     std::size_t checkpoint_bytes = checkpoint_bytes_default;  // at least twice what the last one took
     TellTimes tell_times;
-    std::size_t* tells_holding = nullptr;  // windows of the lane's shards that hold it
+    RequestWindow::Options requests{};
+    const DeadLetterRoutes* dead_letter_routes = nullptr;
     std::uint64_t ownership = 0;  // the first; no other life of the shard on this lane has its number
     std::optional<journal::Decision> decision{};  // of its claims; none: the host runs alone
   };
@@ -71,6 +74,8 @@ class ShardJournal {
   const Checkpoint& checkpoint() const { return checkpoint_; }
   DeadLetterEmits& dead_letters() { return dead_letters_; }
   ShardTells& tells() { return tells_; }
+  OpenAsks& asks() { return asks_; }
+  ShardRequests& requests() { return requests_; }
   Remembered& remembered() { return remembered_.entities(); }
   Reminders& reminders() { return reminders_; }
 
@@ -89,6 +94,11 @@ class ShardJournal {
   std::uint64_t needed() const { return next_.has_content() ? ownership_.next() : appended(); }
   // Kafka has refused so much that no record and no reliable tell is taken in, and other turns may not emit.
   bool holds() const { return emits_.refused().is_full(); }
+  // Back-pressure: messages other than reliable tells and replies wait. Once one does, later ones wait behind
+  // it until `stop_deferring`.
+  bool defers_messages() const { return is_deferring_ || tells_.windows().is_blocked(); }
+  void begin_deferring() { is_deferring_ = true; }
+  void stop_deferring() { is_deferring_ = false; }
 
   // --- getting the log
   // Requires: lost.
@@ -147,6 +157,8 @@ class ShardJournal {
   }
   // The tell has finished: the log will have that, if no turn's record has it already.
   void end_tell(const TellMark& tell);
+  // The ask with this number has ended without a turn that succeeded. The log will have that.
+  void end_ask(const Turn& turn, std::uint64_t number);
 
   // --- a batch, a tick
   // The senders of tells learn how many count, once this batch does.
@@ -170,10 +182,13 @@ class ShardJournal {
   // Each part refers only to parts above it.
   Options options_;
   LogOwnership ownership_;
+  bool is_deferring_ = false;
   LogAppender appender_;
   Positions positions_;
   PendingEmits emits_;
   ShardTells tells_;
+  OpenAsks asks_;
+  ShardRequests requests_;
   Reminders reminders_;
   RememberedLog remembered_;
   NextRecord next_;

@@ -10,7 +10,7 @@ namespace shoal::lanes {
 
 journal::SourcePosition ShardTells::position_of(const TellMark& tell) const {
   return {tell.source,
-          static_cast<std::int32_t>(tell.peer_shard.value),
+          TellArrivals::partition_of(tell).value,
           static_cast<std::int64_t>(tell.number),
           arrivals_.low_of(tell).value,
           -1,
@@ -23,10 +23,17 @@ void ShardTells::hold(const TellMark& tell) {
                  Offset{position.finished_below});
 }
 
-void ShardTells::collect(Turn& turn) {
-  if (!turn.sends()) return;
+std::uint32_t ShardTells::collect(Turn& turn) {
+  if (!turn.sends()) return 0;
   const Catalogue& catalogue = *turn.options().catalogue;
-  const std::int64_t now_ms = turn.abi()->now_ns / ns_per_ms;
+  const bool is_volatile = turn.durable() == nullptr;
+  // Without a log, each life of the shard numbers its tells from 0, and has to be another source.
+  const std::int64_t began =
+      is_volatile ? static_cast<std::int64_t>(
+                        (static_cast<std::uint64_t>(turn.abi()->now_ns) + turn.abi()->random) >> 1)
+                  : turn.abi()->now_ns / ns_per_ms;
+  const std::uint8_t distance = windows_.distance();
+  std::uint32_t count = 0;
   turn.mail().for_each_since(turn.sending_from().mail, [&](Envelope& envelope) {
     if (!envelope.has_tell_mark()) return;
     const Catalogue::Entry& entry = catalogue.at(envelope.type());
@@ -36,12 +43,21 @@ void ShardTells::collect(Turn& turn) {
     if (!is_null(envelope.body())) tell.body = to_view(envelope.body());
     tell.traceparent = envelope.traceparent();
     tell.request_id = envelope.request_id();
+    tell.sender_id = envelope.sender_id();
+    if (is_volatile) tell.cause = turn.tag();
     TellWindows::Window& window =
-        windows_.add(entry.type->name, envelope.shard(), tell, now_ms, turn.steady_now_ns());
+        windows_.add(entry.type->name, envelope.shard(), tell, began, turn.steady_now_ns());
     const std::uint64_t number = window.next() - 1;
-    staged_.push_back({&window, number});
-    envelope.set_tell_mark({window.source, type_number_, shard_, false, number, window.first});
+    if (is_volatile) {
+      window.queue.set_emit_id(window.queue.size() - 1, {journal::Sequence{1}, 0});  // it waits for no commit
+    } else {
+      staged_.push_back({&window, number});
+    }
+    envelope.set_tell_mark(
+        {window.source, type_number_, shard_, false, number, window.first, distance, is_volatile});
+    ++count;
   });
+  return count;
 }
 
 journal::Emit emit_of(const TellWindows::Window& window, const StoredTell& tell,

@@ -1,9 +1,9 @@
 #pragma once
-// ShardTells: a durable shard's part in reliable tells: those it sends, from the turn that sends them into
-// the record that has them and until they are acknowledged, and those it gets.
+// ShardTells: a shard's part in reliable tells: those it sends, from the turn that sends them until they are
+// acknowledged, and those it receives. A shard without a log only sends them.
 //
-// Owned by the shard's journal and used only on its lane. A tell leaves with what else its turn sends, when
-// that counts; what is kept here is for the times after the first.
+// Owned by the shard's journal, or by the shard if it has none. Used only on its lane. A tell first leaves
+// with the other outputs of its turn; the copy here is for retransmissions.
 
 #include <cstdint>
 #include <string>
@@ -24,15 +24,14 @@ class ShardTells {
     TypeNumber type_number{};
     ShardId shard{};
     TellTimes times;
-    std::size_t* holding = nullptr;  // windows of the lane that hold
   };
 
-  // `positions` are those of the shard's log. They, and `holding`, outlive this.
+  // `positions` are those of the shard's log. They outlive this.
   ShardTells(const Options& options, SourcePositions& positions)
       : type_number_(options.type_number),
         shard_(options.shard),
         positions_(positions),
-        windows_(options.type, positions, options.times, *options.holding),
+        windows_(options.type, positions, options.times),
         arrivals_(positions) {}
 
   TellWindows& windows() { return windows_; }
@@ -54,13 +53,18 @@ class ShardTells {
   // given.
   bool begin_acknowledging() { return !std::exchange(is_acknowledging_, true); }
   void end_acknowledging() { is_acknowledging_ = false; }
+  // The shard's distance is not what it was at the last call.
+  bool has_new_distance() {
+    const std::uint8_t distance = windows_.distance();
+    return std::exchange(last_distance_, distance) != distance;
+  }
 
-  // Calls `tell(const EnvelopeParts&)` for each acknowledgement that is due; from then on none is.
+  // Calls `tell(const EnvelopeParts&, HostIndex)` for each acknowledgement that is due; from then on none is.
   template <class Tell>
   void take_acknowledgements(Tell&& tell);
 
-  // Numbers the tells among what a turn that ends well has sent, and keeps them.
-  void collect(Turn& turn);
+  // Numbers the tells among what a turn that ends well has sent, and keeps them. Returns how many.
+  std::uint32_t collect(Turn& turn);
   // Tells that no record has yet.
   std::size_t staged() const { return staged_.size(); }
   // They go into the record with this sequence, behind the emits that are there.
@@ -89,11 +93,13 @@ class ShardTells {
   TellArrivals arrivals_;
   std::vector<Staged> staged_;
   bool is_acknowledging_ = false;
+  std::uint8_t last_distance_ = 0;
 };
 
 template <class Tell>
 void ShardTells::take_acknowledgements(Tell&& tell) {
-  arrivals_.take_acknowledgements([&](ShardId sender, TypeNumber sender_type, TellMark mark) {
+  arrivals_.take_acknowledgements([&](ShardId sender, TypeNumber sender_type, HostIndex host, TellMark mark) {
+    mark.distance = windows_.distance();
     mark.peer_type = type_number_;
     mark.peer_shard = shard_;
     EnvelopeParts parts;
@@ -101,7 +107,7 @@ void ShardTells::take_acknowledgements(Tell&& tell) {
     parts.type = sender_type;
     parts.shard = sender;
     parts.tell = &mark;
-    tell(parts);
+    tell(parts, host);
   });
 }
 

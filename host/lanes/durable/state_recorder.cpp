@@ -68,7 +68,7 @@ Recorder::Outcome StateRecorder::record(Turn& turn, std::string_view id, const v
   const DurableTurn& recorded = *turn.durable();
   const bool emits = turn.emits() > 0;
   const std::size_t effect_bytes =
-      recorded.reminder_bytes() + recorded.tell_bytes() + (emits ? turn.bytes_emitted() : 0);
+      recorded.reminder_bytes() + recorded.message_bytes() + (emits ? turn.bytes_emitted() : 0);
   if (lacks_dead_letter(turn) || effect_bytes > room || (emits && size + effect_bytes > bytes_max / 4 * 3)) {
     turn.set_error("what the turn sent and its reminders are more than a record of the log holds");
     bytes_.resize(at);

@@ -46,15 +46,6 @@ struct EntityTimer {
   TimerId due;
 };
 
-// A reply to an ask of the entity, and what the asker gave along.
-struct HeldReply {
-  shoal_status status = SHOAL_STATUS_OK;
-  shoal_codec codec = SHOAL_CODEC_BYTES;
-  std::string body;
-  std::uint32_t continuation_id = 0;
-  std::string payload;
-};
-
 // Somebody wants to see the state. Called once, on the lane.
 using OnDescribed = std::function<void(Result<std::string>)>;
 
@@ -63,8 +54,9 @@ struct LastTurn {
   shoal_stop_reason reason;
 };
 
-// A turn beside those of messages, for an entity whose turns may block: it runs when a thread takes it.
-using OwnTurn = std::variant<TimerQueue::Due, HeldReply, OnDescribed, LastTurn>;
+// A turn beside those of messages, for an entity whose turns may block: it runs when a thread takes it. What
+// is `Retained` here is a reply.
+using OwnTurn = std::variant<TimerQueue::Due, Retained, OnDescribed, LastTurn>;
 
 struct Attachment {
   EntityMode mode = EntityMode::running;

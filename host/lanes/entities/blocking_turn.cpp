@@ -49,6 +49,7 @@ void BlockingTurn::run_calls(std::int64_t steady_ns, TurnWatch& watch) {
     return;
   }
   if (constructs) {
+    const shoal_phase phase = turn.abi()->phase;
     turn.enter(SHOAL_PHASE_CONSTRUCT);
     status = type->behaviour.construct(slot, turn.abi());
     if (status != SHOAL_STATUS_OK) {
@@ -56,12 +57,13 @@ void BlockingTurn::run_calls(std::int64_t steady_ns, TurnWatch& watch) {
       end = BlockingEnd::construct_failed;
       return;
     }
-    turn.enter(SHOAL_PHASE_RECEIVE);
+    turn.enter(phase);
   }
   status = call(*type, slot, turn.abi());
   if (status != SHOAL_STATUS_OK) {
     turn.roll_back();
-    if (status == SHOAL_STATUS_UNDECODABLE && !retained) status = SHOAL_STATUS_FAILED;
+    if (status == SHOAL_STATUS_UNDECODABLE && (!retained || retained->reply() != nullptr))
+      status = SHOAL_STATUS_FAILED;
     // An undecodable body never reached the behaviour: the entity is as it was before.
     if (status != SHOAL_STATUS_UNDECODABLE || constructs) type->behaviour.destroy(slot);
     return;
@@ -73,7 +75,6 @@ void BlockingTurn::run_calls(std::int64_t steady_ns, TurnWatch& watch) {
 void BlockingTurn::clear() {
   catalogue.reset();
   constructs = false;
-  is_reply = false;
   call = nullptr;
   rule = {};
   last_reason = 0;

@@ -63,8 +63,7 @@ struct BlockingTurn {
   EntityRef entity;
   void* slot = nullptr;
   bool constructs = false;  // there is no object in the slot
-  bool is_reply = false;
-  BlockingCall call;  // none: only the last turn, or a look at the state
+  BlockingCall call;        // none: only the last turn, or a look at the state
   LeaveRule rule;
   shoal_stop_reason last_reason = 0;  // of a turn without call
   std::optional<Retained> retained;   // the message it runs

@@ -38,9 +38,10 @@ DeadLetterReason EntityLife::check_new(Turn& turn, std::string_view id) const {
 bool EntityLife::construct(Turn& turn, Entity& entity) {
   const modules::EntityType& type = *context_.type;
   if (context_.journal) snapshots_.append_again(turn, entity);
+  const shoal_phase phase = turn.abi()->phase;
   turn.enter(SHOAL_PHASE_CONSTRUCT);
   const shoal_status status = type.behaviour.construct(entities_.slot(entity), turn.abi());
-  turn.enter(SHOAL_PHASE_RECEIVE);
+  turn.enter(phase);
   return constructed(turn, entity, status);
 }
 
@@ -264,6 +265,7 @@ void EntityLife::cancel_own_turns(Attachment& attachment) const {
 
 void EntityLife::end(Entity& entity) {
   Attachment* attachment = entities_.attachment_of(entity);
+  if (attachment != nullptr) waiting_.drop_own(*attachment);
   if (attachment == nullptr || (attachment->stash.empty() && attachment->waiting.empty())) {
     erase(entity);
     return;

@@ -17,9 +17,9 @@
 #include "host/lanes/entities/leave_rule.hpp"
 #include "host/lanes/entities/shard_context.hpp"
 #include "host/lanes/entities/shard_entities.hpp"
-#include "host/lanes/entities/turn_result.hpp"
 #include "host/lanes/entities/unrecovered_entities.hpp"
 #include "host/lanes/entities/waiting_turns.hpp"
+#include "host/lanes/turns/turn_result.hpp"
 
 namespace shoal::lanes {
 
@@ -129,6 +129,7 @@ template <class MakeRetained>
 bool EntityLife::apply(Turn& turn, Entity& entity, MakeRetained&& make_retained) {
   EntityChanges& changes = turn.changes();
   bool retained = false;
+  if (!changes.replies.empty() && !context_.journal) context_.requests().keep_deferred_replies(turn);
   if (!changes.timers.empty() || changes.receive_timeout || changes.stash || changes.unstash) {
     Attachment& attachment = entities_.attach(entity);
     for (TimerChange& change : changes.timers) timers_.change(turn, entity, attachment, change);

@@ -39,24 +39,6 @@ TurnResult OwnTurns::run_own(Turn& turn, Entity& entity, Call&& call) {
   return life_.own_ended(turn, entity, call(*context_.type, entities_.slot(entity), turn.abi()));
 }
 
-TurnResult OwnTurns::run_reply(Turn& turn, const EntityRef& asker, const shoal_reply& reply,
-                               const shoal_continuation& continuation) {
-  Entity* entity = entities_.at(asker);
-  context_.begin(turn, {.phase = SHOAL_PHASE_REPLY, .shard = context_.id, .entity_id = {}});
-  if (entity == nullptr) return {DeadLetterReason::nobody_waits};
-  if (context_.blocks()) {
-    waiting_.add_own(*entity, HeldReply{reply.status, reply.codec, std::string(to_view(reply.body)),
-                                        continuation.id, std::string(to_view(continuation.payload))});
-    return {};
-  }
-  context_.begin(turn, context_.start_of(SHOAL_PHASE_REPLY, *entity));
-  if (Attachment* attachment = entities_.attachment_of(*entity))
-    attachment->last_message_ns = turn.steady_now_ns();
-  return run_own(turn, *entity, [&](const modules::EntityType& type, void* slot, const shoal_turn* abi) {
-    return type.behaviour.on_reply(slot, abi, reply, continuation);
-  });
-}
-
 TurnResult OwnTurns::run_stop_message(Turn& turn, const EntityRef& ready) {
   Entity* entity = entities_.at(ready);
   Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
@@ -75,8 +57,9 @@ TurnResult OwnTurns::run_timer(Turn& turn, const TimerQueue::Due& due) {
   Entity* entity = entities_.at(owner);
   Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
   if (attachment == nullptr) return {};
-  // A timer that a constructor has set waits until the log has been read.
-  if (!context_.is_open()) {
+  // A timer that a constructor has set waits until the log has been read. Back-pressure delays all timers
+  // but those that end a mode.
+  if (!context_.is_open() || (context_.is_blocked() && due.id != attachment->mode_due)) {
     timers_.postpone(turn, *entity, *attachment, due.id);
     return {};
   }

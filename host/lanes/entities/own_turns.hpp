@@ -1,6 +1,6 @@
 #pragma once
-// OwnTurns: the turns of an active entity that no message causes: replies to its asks, timers, the receive
-// timeout and its stop message. Where the type blocks they go to a thread of its pool.
+// OwnTurns: the turns of an active entity that no message causes: timers, the receive timeout and its stop
+// message. Where the type blocks they go to a thread of its pool.
 //
 // Owned by the shard and used only on its lane.
 
@@ -18,9 +18,6 @@ class OwnTurns {
            const WaitingTurns& waiting, EntityLife& life)
       : context_(context), entities_(entities), timers_(timers), waiting_(waiting), life_(life) {}
 
-  // Runs the reply to an ask of one of the entities.
-  TurnResult run_reply(Turn& turn, const EntityRef& asker, const shoal_reply& reply,
-                       const shoal_continuation& continuation);
   // Runs what a timer of one of the entities stands for.
   TurnResult run_timer(Turn& turn, const TimerQueue::Due& due);
   // Runs the stop message of an entity that is to passivate with one, if it has not had it.

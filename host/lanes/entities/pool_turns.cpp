@@ -6,7 +6,6 @@
 #include <utility>
 #include <variant>
 
-#include "host/lanes/entities/repeated_requests.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
 
@@ -46,17 +45,9 @@ void PoolTurns::start_one(Turn& turn, Entity& entity, OwnTurn own) {
   Attachment& attachment = *entities_.attachment_of(entity);
   if (const auto* due = std::get_if<TimerQueue::Due>(&own)) {
     own_turns_.fire(turn, entity, attachment, *due);
-  } else if (auto* held = std::get_if<HeldReply>(&own)) {
-    std::unique_ptr<BlockingTurn> next = context_.blocking->make();
-    next->is_reply = true;
-    next->call = [reply = std::move(*held)](const modules::EntityType& type, void* slot,
-                                            const shoal_turn* abi) {
-      const shoal_reply content{sizeof(shoal_reply), reply.status, reply.codec, 0, to_bytes(reply.body)};
-      const shoal_continuation continuation{reply.continuation_id, 0, to_bytes(reply.payload)};
-      return type.behaviour.on_reply(slot, abi, content, continuation);
-    };
-    context_.begin(turn, context_.start_of(SHOAL_PHASE_REPLY, entity));
-    life_.lend_to_pool(turn, entity, std::move(next));
+  } else if (auto* reply = std::get_if<Retained>(&own)) {
+    start(turn, context_.ref_of(entity), *reply);
+    attachment.was_own = true;
   } else if (const auto* last = std::get_if<LastTurn>(&own)) {
     std::unique_ptr<BlockingTurn> next = context_.blocking->make();
     next->last_reason = last->reason;
@@ -81,16 +72,23 @@ TurnResult PoolTurns::start(Turn& turn, const EntityRef& ready, Retained& retain
   if (is_new) {
     if (const auto reason = life_.check_new(turn, entity.id()); reason != DeadLetterReason::none)
       return {reason};
-  } else {
+  } else if (retained.reply() == nullptr) {
     activity_.touch(turn, entity);
   }
-  const MessageBody body = context_.body_of(retained);  // of memory that stays where it is
   std::unique_ptr<BlockingTurn> next = context_.blocking->make();
-  next->call = [body](const modules::EntityType& type, void* slot, const shoal_turn* abi) {
-    return type.behaviour.receive(slot, abi, body.message_index, body.bytes);
-  };
+  // Both calls refer to memory that stays where it is.
+  if (const AskReply* reply = retained.reply()) {
+    next->call = [reply](const modules::EntityType& type, void* slot, const shoal_turn* abi) {
+      return type.behaviour.on_reply(slot, abi, reply->reply, reply->continuation);
+    };
+  } else {
+    next->call = [body = context_.body_of(retained)](const modules::EntityType& type, void* slot,
+                                                     const shoal_turn* abi) {
+      return type.behaviour.receive(slot, abi, body.message_index, body.bytes);
+    };
+  }
   next->constructs = is_new;
-  if (retained.record() == nullptr) next->deadline_ns = retained.envelope().deadline_ns();
+  if (retained.is_message()) next->deadline_ns = retained.envelope().deadline_ns();
   next->retained = std::move(retained);
   life_.lend_to_pool(turn, entity, std::move(next));
   return {DeadLetterReason::none, true};
@@ -105,8 +103,8 @@ TurnResult PoolTurns::complete(Turn& turn, BlockingTurn& done) {
   context_.direct_outputs(turn);
   turn.take_over(done.turn);
   const TurnResult result = settle(turn, *entity, done);
-  if (done.retained && done.retained->request())
-    remember_reply(context_, turn, *done.retained->request(), result);
+  if (done.retained && done.retained->is_message() && done.retained->envelope().is_request())
+    context_.requests().settle(turn, result);
   go_on(done.entity);
   return result;
 }
@@ -131,8 +129,8 @@ TurnResult PoolTurns::settle(Turn& turn, Entity& entity, BlockingTurn& done) {
     return {};
   }
   if (done.constructs) life_.constructed(turn, entity, SHOAL_STATUS_OK);
-  if (done.retained && !done.constructs) activity_.touch(turn, entity);
-  if (done.retained || done.is_reply) entities_.attachment_of(entity)->last_message_ns = turn.steady_now_ns();
+  if (done.retained && done.retained->reply() == nullptr && !done.constructs) activity_.touch(turn, entity);
+  if (done.retained) entities_.attachment_of(entity)->last_message_ns = turn.steady_now_ns();
   if (!done.retained) return life_.own_ended(turn, entity, done.status);
   return life_.received(turn, entity, done.status, done.constructs, [&] { return done.retained->copy(); });
 }

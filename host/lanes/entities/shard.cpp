@@ -1,8 +1,8 @@
 #include "host/lanes/entities/shard.hpp"
 
 #include <algorithm>
+#include <type_traits>
 
-#include "host/lanes/entities/repeated_requests.hpp"
 #include "host/modules/bounded_writer.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
@@ -13,17 +13,34 @@ namespace {
 
 constexpr std::size_t reason_bytes_max = 1024;
 
+[[gnu::always_inline]] inline shoal_status call_behaviour(const modules::Behaviour& behaviour, void* slot,
+                                                          const Turn& turn, const MessageBody& body) {
+  return behaviour.receive(slot, turn.abi(), body.message_index, body.bytes);
+}
+
+// UNDECODABLE would mean that the entity is unchanged, which only `receive` can promise.
+shoal_status call_behaviour(const modules::Behaviour& behaviour, void* slot, Turn& turn,
+                            const AskReply& reply) {
+  if (!behaviour.takes_replies()) {
+    turn.set_error("the module no longer has on_reply");
+    return SHOAL_STATUS_FAILED;
+  }
+  if (turn.durable() != nullptr) turn.durable()->end_ask(reply.cause);
+  const shoal_status status = behaviour.on_reply(slot, turn.abi(), reply.reply, reply.continuation);
+  return status == SHOAL_STATUS_UNDECODABLE ? shoal_status{SHOAL_STATUS_FAILED} : status;
+}
+
 }  // namespace
 
 Shard::Shard(Options options) : context_(std::move(options), this) {}
 
 Shard::~Shard() { SHOAL_ASSERT(entities_.size() == 0); }
 
-// The turn of a record or message. `entity` may be null: then it is made. `make_retained` copies the message
-// where it has to wait.
-template <class MakeRetained>
+// The turn of a record, message or reply. `entity` may be null: then it is made. `make_retained` copies the
+// message where it has to wait.
+template <class Body, class MakeRetained>
 [[gnu::always_inline]] inline TurnResult Shard::receive(Turn& turn, Entity* entity, std::string_view id,
-                                                        std::uint64_t hash, const MessageBody& body,
+                                                        std::uint64_t hash, const Body& body,
                                                         MakeRetained&& make_retained) {
   const bool is_new = entity == nullptr || !entities_.is_made(*entity);
   if (is_new) {
@@ -42,12 +59,11 @@ template <class MakeRetained>
     if (is_new && !life_.load_state(turn, *entity)) return {DeadLetterReason::parked};
     context_.journal->enter(entities_.slot(*entity));
   }
-  if (!is_new) activity_.touch(turn, *entity);
+  // A reply also runs for an entity that is stopping, which is no candidate for eviction any more.
+  if (!is_new && !std::is_same_v<Body, AskReply>) activity_.touch(turn, *entity);
   if (entity->attachment != Entity::no_attachment) [[unlikely]]
     entities_.attachment_of(*entity)->last_message_ns = turn.steady_now_ns();
-  const modules::EntityType& type = *context_.type;
-  shoal_status status =
-      type.behaviour.receive(entities_.slot(*entity), turn.abi(), body.message_index, body.bytes);
+  shoal_status status = call_behaviour(context_.type->behaviour, entities_.slot(*entity), turn, body);
   if (status == SHOAL_STATUS_OK && context_.journal) [[unlikely]]
     status =
         context_.journal->turn_ended(turn, entity->id(), entities_.slot(*entity), entities_.durable(*entity));
@@ -116,31 +132,44 @@ TurnResult Shard::run(Turn& turn, const Envelope& message, Entity* guess) {
     return {DeadLetterReason::undecodable};
   }
   const MessageBody body{known->index, message.body()};
-  Entity* entity = entities_.find(message.id(), message.hash(), guess);
-  if (entity == nullptr && message.only_if_active()) return {DeadLetterReason::not_active};
-  if (message.has_request_id()) [[unlikely]]
-    return run_request(turn, entity, message, body);
-  return receive_or_keep(turn, entity, message, body, std::nullopt);
+  if (message.is_request()) [[unlikely]]
+    return run_request(turn, message, body, guess);
+  return receive_or_keep(turn, message, body, guess);
 }
 
-TurnResult Shard::run_request(Turn& turn, Entity* entity, const Envelope& message, const MessageBody& body) {
-  RequestKey request;
-  TurnResult result;
-  if (answer_repeated(context_, turn, message, request, result)) return result;
-  result = receive_or_keep(turn, entity, message, body, request);
-  remember_reply(context_, turn, request, result);
+TurnResult Shard::run_request(Turn& turn, const Envelope& message, const MessageBody& body, Entity* guess) {
+  if (const auto reason = requests().admit(turn)) {
+    if (is_durable() && turn.sends()) journal()->add_part(turn);
+    return {*reason};
+  }
+  const TurnResult result = receive_or_keep(turn, message, body, guess);
+  requests().settle(turn, result);
   return result;
 }
 
-// `entity` may be null: then it is made.
-[[gnu::always_inline]] inline TurnResult Shard::receive_or_keep(Turn& turn, Entity* entity,
-                                                                const Envelope& message,
-                                                                const MessageBody& body,
-                                                                const std::optional<RequestKey>& request) {
-  const auto make_retained = [&] { return Retained(message, request); };
+[[gnu::always_inline]] inline TurnResult Shard::receive_or_keep(Turn& turn, const Envelope& message,
+                                                                const MessageBody& body, Entity* guess) {
+  Entity* entity = entities_.find(message.id(), message.hash(), guess);
+  if (entity == nullptr && message.only_if_active()) return {DeadLetterReason::not_active};
+  const auto make_retained = [&] { return Retained(message); };
   if (entity != nullptr && waiting_.has_to_wait(entities_.attachment_of(*entity))) [[unlikely]]
     return waiting_.add(turn, *entity, make_retained());
   return receive(turn, entity, message.id(), message.hash(), body, make_retained);
+}
+
+TurnResult Shard::run(Turn& turn, const AskReply& reply) {
+  const WatchedTurn watch = context_.watched(reply.asker_id);
+  context_.begin(turn, context_.start_of(reply));
+  const std::uint64_t hash = hash_of(reply.asker_id);
+  Entity* entity = entities_.find(reply.asker_id, hash);
+  const auto make_retained = [&] { return Retained(reply); };
+  if (entity != nullptr && !entities_.is_active(*entity)) [[unlikely]]
+    return waiting_.add(turn, *entity, make_retained());
+  if (entity != nullptr && blocks()) {
+    waiting_.add_own(*entity, make_retained());
+    return {DeadLetterReason::none, true};
+  }
+  return receive(turn, entity, reply.asker_id, hash, reply, make_retained);
 }
 
 TurnResult Shard::run_retained(Turn& turn, const EntityRef& ready, const Retained& retained) {
@@ -148,13 +177,16 @@ TurnResult Shard::run_retained(Turn& turn, const EntityRef& ready, const Retaine
   SHOAL_ASSERT(entity != nullptr);
   const WatchedTurn watch = context_.watched(entity->id());
   context_.begin(turn, context_.start_of(retained, *entity));
-  const TurnResult result = receive(turn, entity, entity->id(), entity->hash(), context_.body_of(retained),
-                                    [&] { return retained.copy(); });
-  if (retained.request()) remember_reply(context_, turn, *retained.request(), result);
+  const auto make_retained = [&] { return retained.copy(); };
+  if (const AskReply* reply = retained.reply())
+    return receive(turn, entity, entity->id(), entity->hash(), *reply, make_retained);
+  const TurnResult result =
+      receive(turn, entity, entity->id(), entity->hash(), context_.body_of(retained), make_retained);
+  if (retained.is_message() && retained.envelope().is_request()) requests().settle(turn, result);
   return result;
 }
 
-void Shard::refused(const Retained& retained) const { forget_request(context_, retained); }
+void Shard::refused(const Retained& retained) const { requests().forget(retained.envelope()); }
 
 void Shard::write_states() {
   if (!states_.is_store_open()) return;
@@ -183,17 +215,12 @@ void Shard::stop_all(Turn& turn, shoal_stop_reason reason) {
 }
 
 bool Shard::drop_some() {
-  return states_.drop_some() && entities_.drop_some() &&
+  return states_.drop_some() && entities_.drop_some() && requests().window().drop_some() &&
          (!is_durable() || context_.journal->reminders().drop_some());
 }
 
 void Shard::throw_away(const DropWaiting& drop) {
   stop_.discard_all(drop);
-  const ShardJournal* journal = context_.journal.get();
-  const std::uint64_t counted = journal == nullptr                      ? 0
-                                : journal->log_ownership().is_leaving() ? journal->appended()
-                                                                        : journal->counted();
-  context_.memory->requests.forget_behind(context_.id, counted);
   recovery_.clear();
   reloads_.clear();
   states_.clear();
@@ -221,7 +248,7 @@ std::uint64_t Shard::memory_bytes() const {
       std::max<std::uint64_t>(entities_.size() + states.size(), states.in_store_min());
   const std::uint64_t state_bytes = with_state == 0 ? 0 : journal()->checkpoint().bytes() / with_state;
   return entities_.bytes() + entities_.size() * state_bytes + states.bytes() +
-         journal()->reminders().bytes() + journal()->remembered().bytes();
+         journal()->reminders().bytes() + journal()->remembered().bytes() + requests().window().bytes();
 }
 
 void Shard::list(std::size_t limit, std::vector<std::string>& ids) const {

@@ -23,9 +23,9 @@
 #include "host/lanes/entities/recovery.hpp"
 #include "host/lanes/entities/shard_context.hpp"
 #include "host/lanes/entities/shard_stop.hpp"
-#include "host/lanes/entities/turn_result.hpp"
 #include "host/lanes/entities/wakeups.hpp"
 #include "host/lanes/telemetry/shard_work.hpp"
+#include "host/lanes/turns/turn_result.hpp"
 
 namespace shoal::lanes {
 
@@ -59,6 +59,19 @@ class Shard {
   void renew(DecisionStamp decision) { decision_ = decision; }
   bool takes_messages() const { return is_open() && !entities_.is_closing(); }
   bool takes_records() const { return journal() == nullptr || (journal()->is_open() && !journal()->holds()); }
+  // Back-pressure: so many of its tells or asks are outstanding that its records wait.
+  bool waits_for_receivers() const {
+    return tells().windows().holds() ||
+           (is_durable() ? journal()->asks().holds() : context_.open_asks() >= shard_asks_max);
+  }
+  bool is_blocked() const { return context_.is_blocked(); }
+  // The asks of its entities that would end in doubt if it closed now.
+  std::size_t asks_at_risk() const {
+    return is_durable() ? journal()->asks().unrepeatable() : context_.open_asks();
+  }
+  // Require: it has no log.
+  void ask_opened() const { ++context_.open_asks(); }
+  void ask_ended() const { --context_.open_asks(); }
 
   // --- the parts that a lane calls
   OwnTurns& own_turns() { return own_turns_; }
@@ -73,6 +86,8 @@ class Shard {
   EntityCheckpoint& checkpoint() { return checkpoint_; }
   const UnrecoveredEntities& unrecovered() const { return unrecovered_; }
   ShardWork& work() { return work_; }
+  ShardTells& tells() const { return context_.tells(); }
+  ShardRequests& requests() const { return context_.requests(); }
 
   // --- records and messages
   // Bring what a message for the id of that hash will touch into the cache: the table of entities, then where
@@ -103,6 +118,8 @@ class Shard {
                     std::string_view why) const;
   // Runs a tell or an ask.
   TurnResult run(Turn& turn, const Envelope& message, Entity* guess);
+  // Runs `on_reply`. It starts the asker if that is not active, and overtakes the messages that wait for it.
+  TurnResult run(Turn& turn, const AskReply& reply);
 
   // Takes the next message that waits for a ready entity; none where nothing waits or it may not run yet.
   std::optional<Retained> take_waiting(const EntityRef& ready) { return life_.take_waiting(ready); }
@@ -152,20 +169,13 @@ class Shard {
   // Appends ids of active entities until `ids` has `limit`.
   void list(std::size_t limit, std::vector<std::string>& ids) const;
 
-  // The id of an entity; none where that incarnation has ended.
-  std::optional<std::string_view> id_of(const EntityRef& ref) const {
-    const Entity* entity = entities_.at(ref);
-    return entity == nullptr ? std::nullopt : std::optional(entity->id());
-  }
-
  private:
   DeadLetterReason admit(Turn& turn, const shoal_record& record, const modules::MessageType& message) const;
-  TurnResult run_request(Turn& turn, Entity* entity, const Envelope& message, const MessageBody& body);
-  TurnResult receive_or_keep(Turn& turn, Entity* entity, const Envelope& message, const MessageBody& body,
-                             const std::optional<RequestKey>& request);
-  template <class MakeRetained>
-  TurnResult receive(Turn& turn, Entity* entity, std::string_view id, std::uint64_t hash,
-                     const MessageBody& body, MakeRetained&& make_retained);
+  TurnResult run_request(Turn& turn, const Envelope& message, const MessageBody& body, Entity* guess);
+  TurnResult receive_or_keep(Turn& turn, const Envelope& message, const MessageBody& body, Entity* guess);
+  template <class Body, class MakeRetained>
+  TurnResult receive(Turn& turn, Entity* entity, std::string_view id, std::uint64_t hash, const Body& body,
+                     MakeRetained&& make_retained);
 
   // A part knows only parts above it here. The turn of an active entity reads those up to `work_`.
   const ShardContext context_;

@@ -11,6 +11,7 @@ namespace shoal::lanes {
 ShardContext::ShardContext(ShardOptions options, Shard* shard)
     : ShardOptions(std::move(options)), shard_(shard) {
   SHOAL_ASSERT(surroundings != nullptr && memory != nullptr);
+  if (!journal) volatile_ = std::make_unique<VolatileLedgers>(*this, surroundings->tell_times);
 }
 
 void ShardContext::direct_outputs(Turn& turn) const {

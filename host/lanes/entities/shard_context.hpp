@@ -41,6 +41,18 @@ struct MessageBody {
   shoal_bytes bytes;
 };
 
+// What a shard without a log keeps in memory in place of a journal's parts.
+struct VolatileLedgers {
+  VolatileLedgers(const ShardOptions& shard, const TellTimes& times)
+      : tells({shard.type->name, shard.type_number, shard.id, times}, positions),
+        requests(shard.policy.requests, body_bytes_max) {}
+
+  SourcePositions positions;  // stays empty
+  ShardTells tells;
+  ShardRequests requests;
+  std::size_t open_asks = 0;  // that have not had their `on_reply`
+};
+
 class ShardContext : public ShardOptions {
  public:
   // `shard` is only ever put into the lane's lists.
@@ -50,6 +62,12 @@ class ShardContext : public ShardOptions {
   bool blocks() const { return blocking != nullptr; }
   // The shard has its log, or needs none: its entities may have turns.
   bool is_open() const { return journal == nullptr || journal->is_open(); }
+  // The shard runs no timer, reminder or new message until its tells are acknowledged.
+  bool is_blocked() const { return journal != nullptr && journal->tells().windows().is_blocked(); }
+  ShardTells& tells() const { return journal ? journal->tells() : volatile_->tells; }
+  ShardRequests& requests() const { return journal ? journal->requests() : volatile_->requests; }
+  // Requires: it has no log.
+  std::size_t& open_asks() const { return volatile_->open_asks; }
   // Tells the lane that something is left to do for the shard.
   void enlist(ShardList list) const { surroundings->lists[list].push_back(shard_); }
 
@@ -75,7 +93,14 @@ class ShardContext : public ShardOptions {
     return {.phase = phase, .shard = id, .entity_id = entity.id()};
   }
   TurnStart start_of(const Retained& retained, const Entity& entity) const;
+  TurnStart start_of(const AskReply& reply) const {
+    return {.phase = SHOAL_PHASE_REPLY,
+            .shard = id,
+            .entity_id = reply.asker_id,
+            .tag = journal ? 0 : reply.cause};
+  }
   MessageBody body_of(const shoal_record& record, const modules::MessageType& message) const;
+  // Requires: it is no reply.
   MessageBody body_of(const Retained& retained) const;
 
   // Says for people to which other shard the id belongs.
@@ -85,6 +110,7 @@ class ShardContext : public ShardOptions {
 
  private:
   Shard* shard_;
+  std::unique_ptr<VolatileLedgers> volatile_;  // null where it has a journal
 };
 
 [[gnu::always_inline]] inline void ShardContext::prepare(Turn& turn, const Entity& entity,
@@ -102,6 +128,7 @@ class ShardContext : public ShardOptions {
 }
 
 inline TurnStart ShardContext::start_of(const Retained& retained, const Entity& entity) const {
+  if (retained.reply() != nullptr) return start_of(*retained.reply());
   const bool is_record = retained.record() != nullptr;
   TurnStart start = start_of(SHOAL_PHASE_RECEIVE, entity);
   if (is_record) start.tag = retained.tag();

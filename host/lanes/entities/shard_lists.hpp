@@ -16,7 +16,6 @@ enum class ShardList : std::uint8_t {
   to_reload,      // it may want its log to be read again
   to_stamp,       // it has states whose records the batch at hand will append
   to_fetch,       // it wants states from the store
-  reply_dropped,  // once for each reply that waited for a turn of an entity which has ended
   resending,      // nobody has acknowledged some of its outputs
   acknowledging,  // it got tells since the last commit
   leaving,        // it can't give its log back yet

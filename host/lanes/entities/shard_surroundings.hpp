@@ -6,6 +6,7 @@
 #include <deque>
 
 #include "host/lanes/entities/shard_lists.hpp"
+#include "host/lanes/ledgers/tell_windows.hpp"
 #include "host/lanes/ledgers/timer_queue.hpp"
 #include "host/lanes/messages/outputs.hpp"
 #include "host/lanes/telemetry/log_bound.hpp"
@@ -23,6 +24,7 @@ struct ShardSurroundings {
   TimerQueue timers{lane_timers_max};
   std::deque<EntityRef> ready;  // entities that may run what waits for them
   ShardLists lists;
+  TellTimes tell_times;
   journal::LaneStore* store = nullptr;  // null: states of entities that are not active stay in memory
   std::size_t store_backlog = 0;        // bytes of states that are not in the store yet
   bool is_store_stuck = false;          // it cannot be written, and tries again

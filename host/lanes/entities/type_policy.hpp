@@ -43,8 +43,7 @@ struct TypePolicy {
   std::optional<MessageNumber> stop_message;
   std::chrono::milliseconds stop_timeout{10'000};  // then it leaves without having answered
   FailurePolicy failure;
-  // A request id is run once in this time, as far as one lane remembers.
-  RequestWindow::Options requests{60'000, 100'000, 16 * 1024 * 1024};
+  RequestWindow::Options requests;
   // Of a type whose turns may block.
   std::uint32_t blocking_threads = 16;
   std::chrono::milliseconds blocking_warning{60'000};  // 0: nobody looks
@@ -56,7 +55,6 @@ class TypeMemory {
   // `counters` are for other threads to look at; null: nobody does.
   explicit TypeMemory(const TypePolicy& policy, std::shared_ptr<TypeCounters> counters = nullptr)
       : failures(policy.failure),
-        requests(policy.requests),
         counters_(counters ? std::move(counters) : std::make_shared<TypeCounters>()) {}
 
   // Entities with an object.
@@ -67,11 +65,11 @@ class TypeMemory {
   // Counts a message or record that waits for its entity: stashed, or come while it could not run.
   void retained(const Retained& one) {
     show(counters_->retained_bytes, retained_bytes_ += one.bytes());
-    if (one.record() == nullptr) retained_message_bytes_ += one.bytes();
+    if (one.is_message()) retained_message_bytes_ += one.bytes();
   }
   void retained_gone(const Retained& one) {
     show(counters_->retained_bytes, retained_bytes_ -= one.bytes());
-    if (one.record() == nullptr) retained_message_bytes_ -= one.bytes();
+    if (one.is_message()) retained_message_bytes_ -= one.bytes();
   }
   // Without records, which their partitions bound.
   std::size_t retained_message_bytes() const { return retained_message_bytes_; }
@@ -95,7 +93,6 @@ class TypeMemory {
   }
 
   FailureBudget failures;
-  RequestWindow requests;
 
  private:
   static void show(std::atomic<std::uint64_t>& counter, std::uint64_t number) {

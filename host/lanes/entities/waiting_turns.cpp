@@ -5,8 +5,6 @@
 #include <utility>
 #include <variant>
 
-#include "host/lanes/entities/repeated_requests.hpp"
-
 namespace shoal::lanes {
 
 // Every message of a type that blocks waits, so a large one has to find room where nothing else waits.
@@ -15,7 +13,7 @@ bool WaitingTurns::has_room(Turn& turn, const Retained& retained, std::size_t en
                                 ? std::min(retained.bytes(), retained_bytes_max)
                                 : retained.bytes();
   const RetainedBytes now{entity_bytes, context_.memory->retained_message_bytes()};
-  if (retained.record() != nullptr || now.has_room_for(bytes)) return true;
+  if (!retained.is_message() || now.has_room_for(bytes)) return true;
   turn.set_error("the messages that wait for the entity, or for all of its type, have no room for one more");
   return false;
 }
@@ -23,14 +21,16 @@ bool WaitingTurns::has_room(Turn& turn, const Retained& retained, std::size_t en
 TurnResult WaitingTurns::add(Turn& turn, Entity& entity, Retained retained) const {
   Attachment& attachment = *entities_.attachment_of(entity);
   if (!has_room(turn, retained, attachment.retained_bytes)) return {DeadLetterReason::overloaded};
+  push(attachment, std::move(retained));
+  if (context_.blocks() && attachment.waiting.size() == 1) make_ready(entity);
+  return {DeadLetterReason::none, true};
+}
+
+void WaitingTurns::push(Attachment& attachment, Retained retained) const {
   attachment.retained_bytes += retained.bytes();
   context_.memory->retained(retained);
+  if (context_.blocks()) context_.blocking->waits(retained.bytes());
   attachment.waiting.push_back(std::move(retained));
-  if (context_.blocks()) {
-    context_.blocking->waits(attachment.waiting.back().bytes());
-    if (attachment.waiting.size() == 1) make_ready(entity);
-  }
-  return {DeadLetterReason::none, true};
 }
 
 TurnResult WaitingTurns::add_first(Turn& turn, std::string_view id, std::uint64_t hash, Retained retained) {
@@ -70,7 +70,7 @@ void WaitingTurns::drop(Attachment& attachment, const DropWaiting& dropped) cons
   for (std::list<Retained>* list : {&attachment.stash, &attachment.waiting}) {
     for (const Retained& retained : *list) {
       context_.memory->retained_gone(retained);
-      forget_request(context_, retained);
+      if (retained.is_message()) context_.requests().forget(retained.envelope());
       dropped(retained);
     }
     list->clear();
@@ -84,8 +84,8 @@ void WaitingTurns::add_own(const Entity& entity, OwnTurn own) const {
 }
 
 void WaitingTurns::drop_own(Attachment& attachment) const {
-  for (const OwnTurn& own : attachment.own) {
-    if (std::holds_alternative<HeldReply>(own)) context_.enlist(ShardList::reply_dropped);
+  for (OwnTurn& own : attachment.own) {
+    if (auto* reply = std::get_if<Retained>(&own)) push(attachment, std::move(*reply));
     if (const auto* done = std::get_if<OnDescribed>(&own)) {
       (*done)(error(ErrorCode::not_found, "the entity of type " + context_.type->name + " has just ended"));
     }

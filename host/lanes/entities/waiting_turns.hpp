@@ -4,7 +4,7 @@
 // ready.
 //
 // Owned by the shard and used only on its lane. A message beyond the bounds of its entity or its type is
-// refused as overloaded; a record always finds room, since its partition is held instead.
+// refused as overloaded; a record or a reply never is, since its partition or its ask is bounded instead.
 
 #include <cstddef>
 #include <cstdint>
@@ -13,7 +13,7 @@
 
 #include "host/lanes/entities/shard_context.hpp"
 #include "host/lanes/entities/shard_entities.hpp"
-#include "host/lanes/entities/turn_result.hpp"
+#include "host/lanes/turns/turn_result.hpp"
 
 namespace shoal::lanes {
 
@@ -45,6 +45,7 @@ class WaitingTurns {
 
   // Requires: the type blocks.
   void add_own(const Entity& entity, OwnTurn own) const;
+  // The incarnation ends. Its replies wait for the next one.
   void drop_own(Attachment& attachment) const;
 
   // The lane is to run what waits for the entity.
@@ -52,6 +53,7 @@ class WaitingTurns {
 
  private:
   bool has_room(Turn& turn, const Retained& retained, std::size_t entity_bytes) const;
+  void push(Attachment& attachment, Retained retained) const;
 
   const ShardContext& context_;
   ShardEntities& entities_;

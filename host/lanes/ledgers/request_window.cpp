@@ -1,192 +1,112 @@
 #include "host/lanes/ledgers/request_window.hpp"
 
 #include <algorithm>
-#include <bit>
-#include <cstring>
-
-#include "host/lanes/messages/entity_ref.hpp"
-#include "shoal/base/assert.hpp"
+#include <cstdint>
 
 namespace shoal::lanes {
-
 namespace {
 
-constexpr std::size_t request_cells_min = 16;
-constexpr std::string_view reply_too_large =
-    "the reply to the first of these requests was too large to be kept";
-
-std::uint64_t hash_of_request(std::uint64_t entity_hash, std::string_view request_id) {
-  // Senders often number their requests, so equal ids at many entities must spread.
-  return hash_of(request_id) ^ std::rotl(entity_hash * 0x9e3779b97f4a7c15U, 32);
-}
+constexpr std::size_t requests_dropped_at_once = 256;
+constexpr std::size_t request_record_bytes = 48;  // of an entry in a log, beside its body
 
 }  // namespace
 
-// Cells are at most half and, after a growth, at least a quarter full: four of four bytes an entry.
-const std::uint64_t RequestWindow::entry_bytes = sizeof(Entry) + 4 * sizeof(std::uint32_t);
-
-RequestWindow::RequestWindow(const Options& options)
-    : options_(options), cells_(request_cells_min, no_entry), mask_(request_cells_min - 1) {
-  SHOAL_ASSERT(options.window_ms > 0 && options.entries_max > 0 && options.bytes_max >= entry_bytes);
+void RequestWindow::set_time(std::int64_t now_ms) {
+  if (!started_ms_) started_ms_ = now_ms;
+  now_ms_ = std::max(now_ms_, now_ms - *started_ms_);
 }
 
-RequestWindow::Seen RequestWindow::begin(std::uint64_t entity_hash, std::string_view request_id,
-                                         std::int64_t now_ms, ShardId shard) {
-  SHOAL_ASSERT(!request_id.empty() && request_id.size() <= request_id_bytes_max);
-  now_ms_ = std::max(now_ms_, now_ms);
-  const std::uint64_t hash = hash_of_request(entity_hash, request_id);
-  if (const std::uint32_t known = find(hash, entity_hash, request_id); known != no_entry) {
-    const Entry& entry = entries_[known];
-    if (!expired(entry, now_ms_)) return {entry.state, {entry.sequence, known}};
-    remove(known);
-  }
-  // Two for one, so that what expired is gone sooner than the window fills, and no request pays for all.
-  expire(now_ms_, 2);
-  while (size_ == options_.entries_max || bytes_ + entry_bytes > options_.bytes_max) {
-    remove_for_room(oldest_);
-  }
-  const std::uint32_t slot = insert(hash, now_ms_);
-  Entry& entry = entries_[slot];
-  entry.entity_hash = entity_hash;
-  entry.shard = shard;
-  entry.id_size = static_cast<std::uint8_t>(request_id.size());
-  std::memcpy(entry.id, request_id.data(), request_id.size());
-  return {RequestState::fresh, {entry.sequence, slot}};
+const RequestEntry* RequestWindow::find(const RequestKey& key) const {
+  const auto found = entries_.find(key);
+  return found == entries_.end() || found->second.expiry->first <= now_ms_ ? nullptr : &found->second.entry;
 }
 
-bool RequestWindow::finish(RequestKey key, const RetainedReply& reply, std::uint64_t needs) {
-  if (!holds(key)) return false;
-  Entry& entry = entries_[key.slot];
-  SHOAL_ASSERT(entry.state == RequestState::running);
-  entry.state = RequestState::answered;
-  entry.needs = needs;
-  entry.is_kept = reply.body.size() <= options_.bytes_max - entry_bytes;
-  if (!entry.is_kept) return true;
-  while (bytes_ + reply.body.size() > options_.bytes_max) {
-    // The request itself is the last to go: alone it fits.
-    remove_for_room(oldest_ == key.slot ? entry.younger : oldest_);
-  }
-  entry.status = reply.status;
-  entry.codec = reply.codec;
-  entry.body = reply.body;
-  bytes_ += reply.body.size();
-  return true;
-}
-
-bool RequestWindow::forget(RequestKey key) {
-  if (!holds(key)) return false;
-  remove(key.slot);
-  return true;
-}
-
-void RequestWindow::forget_behind(ShardId shard, std::uint64_t counted) {
-  for (std::uint32_t slot = oldest_; slot != no_entry;) {
-    const Entry& entry = entries_[slot];
-    const std::uint32_t next = entry.younger;
-    const bool holds = entry.state == RequestState::answered && entry.needs <= counted;
-    if (entry.shard == shard && !holds) remove(slot);
-    slot = next;
-  }
-}
-
-RetainedReply RequestWindow::reply(RequestKey key) const {
-  SHOAL_ASSERT(holds(key) && entries_[key.slot].state == RequestState::answered);
-  const Entry& entry = entries_[key.slot];
-  if (!entry.is_kept) return {SHOAL_STATUS_TOO_LARGE, SHOAL_CODEC_BYTES, reply_too_large};
-  return {entry.status, entry.codec, entry.body};
-}
-
-void RequestWindow::expire(std::int64_t now_ms, std::uint32_t entries_max) {
-  now_ms_ = std::max(now_ms_, now_ms);
-  for (; entries_max > 0 && oldest_ != no_entry && expired(entries_[oldest_], now_ms_); --entries_max) {
-    remove(oldest_);
-  }
-}
-
-std::uint32_t RequestWindow::find(std::uint64_t hash, std::uint64_t entity_hash,
-                                  std::string_view request_id) const {
-  for (std::uint64_t position = hash & mask_;; position = (position + 1) & mask_) {
-    const std::uint32_t slot = cells_[position];
-    if (slot == no_entry) return no_entry;
-    const Entry& entry = entries_[slot];
-    if (entry.hash == hash && entry.entity_hash == entity_hash &&
-        std::string_view(entry.id, entry.id_size) == request_id) {
-      return slot;
-    }
-  }
-}
-
-std::uint32_t RequestWindow::insert(std::uint64_t hash, std::int64_t now_ms) {
-  if ((std::uint64_t{size_} + 1) * 2 > cells_.size()) grow_cells();
-  std::uint32_t slot = free_;
-  if (slot == no_entry) {
-    slot = static_cast<std::uint32_t>(entries_.size());
-    if (entries_.size() == entries_.capacity()) {
-      const std::uint64_t most =
-          std::min<std::uint64_t>(options_.entries_max, options_.bytes_max / entry_bytes);
-      entries_.reserve(std::min<std::uint64_t>(std::max<std::uint64_t>(entries_.size() * 2, 16), most));
-    }
-    entries_.emplace_back();
+void RequestWindow::account(const RequestKey& key, const RequestEntry& entry, std::int64_t sign) {
+  const auto bytes = static_cast<std::uint64_t>(sign) * (entry_bytes + entry.outcome.body.size());
+  bytes_ += bytes;
+  options_.bytes_used->fetch_add(bytes, std::memory_order_relaxed);
+  if (entry.outcome.state != RequestState::deferred) return;
+  if (sign > 0) {
+    deferred_.emplace(entry.outcome.body, key);
   } else {
-    free_ = entries_[slot].older;
+    deferred_.erase({entry.outcome.body, key});
   }
-  Entry& entry = entries_[slot];
-  entry.sequence = next_sequence_++;
-  entry.hash = hash;
-  entry.begun_ms = now_ms;
-  entry.state = RequestState::running;
-  entry.older = youngest_;
-  entry.younger = no_entry;
-  (youngest_ == no_entry ? oldest_ : entries_[youngest_].younger) = slot;
-  youngest_ = slot;
-  put_cell(slot);
-  ++size_;
-  bytes_ += entry_bytes;
-  return slot;
 }
 
-void RequestWindow::put_cell(std::uint32_t slot) {
-  std::uint64_t position = entries_[slot].hash & mask_;
-  while (cells_[position] != no_entry) position = (position + 1) & mask_;
-  cells_[position] = slot;
+void RequestWindow::put(const RequestKey& key, RequestEntry entry) {
+  const std::int64_t expires_ms = now_ms_ + entry.retention_ms;
+  const auto [found, is_new] = entries_.try_emplace(key);
+  Stored& stored = found->second;
+  if (is_new) {
+    stored.expiry = expiries_.emplace_hint(expiries_.end(), expires_ms, key);
+  } else {
+    account(key, stored.entry, -1);
+    auto expiry = expiries_.extract(stored.expiry);
+    expiry.key() = expires_ms;
+    stored.expiry = expiries_.insert(expiries_.end(), std::move(expiry));
+  }
+  stored.entry = std::move(entry);
+  stored.walk = walks_;
+  account(key, stored.entry, 1);
 }
 
-void RequestWindow::erase_cell(std::uint32_t slot) {
-  std::uint64_t hole = entries_[slot].hash & mask_;
-  while (cells_[hole] != slot) hole = (hole + 1) & mask_;
-  // Backward-shift deletion, as in the entity table.
-  for (std::uint64_t next = (hole + 1) & mask_; cells_[next] != no_entry; next = (next + 1) & mask_) {
-    const std::uint64_t home = entries_[cells_[next]].hash & mask_;
-    if (((next - home) & mask_) >= ((next - hole) & mask_)) {
-      cells_[hole] = cells_[next];
-      hole = next;
+void RequestWindow::erase(const RequestKey& key) {
+  const auto found = entries_.find(key);
+  if (found == entries_.end()) return;
+  account(key, found->second.entry, -1);
+  expiries_.erase(found->second.expiry);
+  entries_.erase(found);
+}
+
+std::vector<RequestKey> RequestWindow::deferred_to(const std::string& token) const {
+  std::vector<RequestKey> keys;
+  for (auto at = deferred_.lower_bound({token, {}}); at != deferred_.end() && at->first == token; ++at) {
+    if (find(at->second) != nullptr) keys.push_back(at->second);
+  }
+  return keys;
+}
+
+void RequestWindow::expire(std::size_t entries_max) {
+  for (; entries_max > 0 && !expiries_.empty() && expiries_.begin()->first <= now_ms_; --entries_max)
+    erase(RequestKey(expiries_.begin()->second));
+}
+
+bool RequestWindow::drop_some() {
+  for (std::size_t i = 0; i < requests_dropped_at_once && !entries_.empty(); ++i)
+    erase(RequestKey(entries_.begin()->first));
+  return entries_.empty();
+}
+
+void RequestWindow::clear() {
+  options_.bytes_used->fetch_sub(std::exchange(bytes_, 0), std::memory_order_relaxed);
+  entries_.clear();
+  expiries_.clear();
+  deferred_.clear();
+  started_ms_.reset();
+  now_ms_ = 0;
+  walk_from_.reset();
+}
+
+void RequestWindow::begin_walk() {
+  walk_from_.emplace();
+  ++walks_;
+}
+
+void RequestWindow::walk(std::size_t bytes, const Visit& visit) {
+  std::size_t visited = 0;
+  for (auto at = entries_.lower_bound(*walk_from_); at != entries_.end(); ++at) {
+    const auto& [entry, expiry, put_in_walk] = at->second;
+    const bool is_wanted = entry.is_logged && put_in_walk != walks_ && expiry->first > now_ms_;
+    // Skipped entries have a small cost too, which bounds the time of a step.
+    const std::size_t more = is_wanted ? request_record_bytes + entry.outcome.body.size() : 8;
+    if (visited > 0 && visited + more > bytes) {
+      walk_from_ = at->first;
+      return;
     }
+    visited += more;
+    if (is_wanted) visit(at->first, entry, expiry->first - now_ms_);
   }
-  cells_[hole] = no_entry;
-}
-
-void RequestWindow::grow_cells() {
-  cells_.assign(cells_.size() * 2, no_entry);
-  mask_ = cells_.size() - 1;
-  for (std::uint32_t slot = oldest_; slot != no_entry; slot = entries_[slot].younger) put_cell(slot);
-}
-
-void RequestWindow::remove_for_room(std::uint32_t slot) {
-  if (!expired(entries_[slot], now_ms_)) ++forgotten_early_;
-  remove(slot);
-}
-
-void RequestWindow::remove(std::uint32_t slot) {
-  erase_cell(slot);
-  Entry& entry = entries_[slot];
-  (entry.older == no_entry ? oldest_ : entries_[entry.older].younger) = entry.younger;
-  (entry.younger == no_entry ? youngest_ : entries_[entry.younger].older) = entry.older;
-  bytes_ -= entry_bytes + entry.body.size();
-  --size_;
-  entry.body = std::string();  // gives its memory back, which the bound counts on
-  entry.sequence = 0;
-  entry.older = free_;
-  free_ = slot;
+  walk_from_.reset();
 }
 
 }  // namespace shoal::lanes

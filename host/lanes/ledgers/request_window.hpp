@@ -1,142 +1,128 @@
-#pragma once
-// RequestWindow: the requests of one type on one lane that were seen a short while ago, with their replies,
-// so that a repeated request gets the first one's reply instead of a second run.
+// RequestWindow: the outcomes of one shard's recent requests, so that a repeat gets the first answer instead
+// of a second turn.
 //
-// Pure: no clock; times are steady milliseconds. Owned by one lane and used only there. A request is the hash
-// of its entity's id and the id its sender gave it. It is remembered for `window_ms` from its first coming,
-// answered or not. Bounds: `entries_max` and `bytes_max`, replies included; for want of room the oldest is
-// forgotten and counted, and when it comes again it runs again. A reply that would not fit even alone is not
-// kept: its request is remembered and answered with TOO_LARGE.
+// Pure: times are steady milliseconds. Owned by one shard and used only on its lane. An entry is never
+// evicted before its retention is over. Instead the windows of a type share a budget of bytes, and their
+// owners reject new keys while it is exceeded.
+#pragma once
 
+#include <atomic>
+#include <compare>
+#include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
 #include <string>
-#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "shoal/abi/base.h"
-#include "shoal/base/ids.hpp"
 
 namespace shoal::lanes {
 
-inline constexpr std::size_t request_id_bytes_max = 64;
+inline constexpr std::size_t request_id_bytes_max = 64;  // of a key that a module chooses
 
+// The numbers stand in logs.
 enum class RequestState : std::uint8_t {
-  fresh,     // not seen in the window: run it, then `finish` or `forget`
-  running,   // seen, and its reply is not there yet
-  answered,  // seen: `reply` has what was answered
+  running,    // it waits for its entity; never logged
+  done,       // its turn has succeeded without a reply
+  replied,    // `status`, `codec` and `body` are the reply
+  refused,    // its turn has called `dead_letter`; `body` is the reason
+  deferred,   // its turn has taken a reply token; `body` identifies the token
+  forwarded,  // its turn has forwarded it; `body` says where
 };
 
-// Names one remembered request; never reused for another.
 struct RequestKey {
-  std::uint64_t sequence = 0;
-  std::uint32_t slot = 0;
+  std::uint64_t high = 0;
+  std::uint64_t low = 0;
+
+  friend constexpr auto operator<=>(const RequestKey&, const RequestKey&) = default;
 };
 
-struct RetainedReply {
+struct RequestOutcome {
+  RequestState state = RequestState::running;
   shoal_status status = SHOAL_STATUS_OK;
   shoal_codec codec = SHOAL_CODEC_BYTES;
-  std::string_view body;
+  std::string body{};
+};
+
+struct RequestEntry {
+  std::uint64_t check = 0;  // of a caller's key: the hash of message and body; of an ask id: its number
+  std::int64_t retention_ms = 0;
+  RequestOutcome outcome{};
+  bool is_logged = false;
 };
 
 class RequestWindow {
  public:
   struct Options {
-    std::int64_t window_ms;
-    std::uint32_t entries_max;
-    std::uint64_t bytes_max;  // at least one entry's: entry_bytes
+    std::int64_t window_ms = 60'000;
+    std::uint64_t bytes_max = 256 * 1024 * 1024;
+    // Copies of the options share it. [any-thread]
+    std::shared_ptr<std::atomic<std::uint64_t>> bytes_used = std::make_shared<std::atomic<std::uint64_t>>(0);
   };
-  struct Seen {
-    RequestState state;
-    RequestKey key;
-  };
+  // What an entry takes of the budget beside its body.
+  static constexpr std::size_t entry_bytes = 208;
 
-  // The bytes that an entry without a reply counts against `bytes_max`, look-up cells included.
-  static const std::uint64_t entry_bytes;
+  explicit RequestWindow(Options options) : options_(std::move(options)) {}
+  ~RequestWindow() { clear(); }
+  RequestWindow(const RequestWindow&) = delete;
+  RequestWindow& operator=(const RequestWindow&) = delete;
 
-  // Requires: each option is greater than 0, `bytes_max` >= entry_bytes.
-  explicit RequestWindow(const Options& options);
-
-  // Looks the request up; a fresh one is remembered as running. `entity_hash` is hash_of(entity id), `shard`
-  // the entity's. Requires: 1..64 bytes of `request_id`.
-  Seen begin(std::uint64_t entity_hash, std::string_view request_id, std::int64_t now_ms, ShardId shard = {});
-
-  // Whether it is remembered and has no reply yet.
-  bool is_running(RequestKey key) const {
-    return holds(key) && entries_[key.slot].state == RequestState::running;
+  std::int64_t window_ms() const { return options_.window_ms; }
+  // The windows of the type use at least `factor` times their budget.
+  bool is_full(std::uint64_t factor = 1) const {
+    return options_.bytes_used->load(std::memory_order_relaxed) >= factor * options_.bytes_max;
   }
+  std::size_t size() const { return entries_.size(); }
+  std::size_t bytes() const { return bytes_; }
 
-  // Keeps the reply, which is copied. It holds once record `needs` of the shard's log counts. False where the
-  // request was forgotten meanwhile. Requires: the request is running.
-  bool finish(RequestKey key, const RetainedReply& reply, std::uint64_t needs = 0);
+  // The window's own clock starts with the first call after `clear`. So the retention of entries that were
+  // read from a log starts when the shard opens, and no wall clock can shorten it.
+  void set_time(std::int64_t now_ms);
+  // Null where there is none, or it has expired. Valid until the window is changed.
+  const RequestEntry* find(const RequestKey& key) const;
+  // Adds or replaces. The retention starts now.
+  void put(const RequestKey& key, RequestEntry entry);
+  void erase(const RequestKey& key);
+  // The keys of the deferred requests whose body is `token`.
+  std::vector<RequestKey> deferred_to(const std::string& token) const;
 
-  // The request's turn failed: when it comes again it is fresh. False where it was forgotten meanwhile.
-  bool forget(RequestKey key);
+  // Frees at most so many expired entries.
+  void expire(std::size_t entries_max);
+  // Frees a part of the entries. True when none is left.
+  bool drop_some();
+  void clear();
 
-  // The shard begins anew with what has counted: later requests may run again, and so may those without a
-  // reply.
-  void forget_behind(ShardId shard, std::uint64_t counted);
-
-  // The reply of an answered request; the body is valid until the window changes.
-  // Requires: `begin` has just said `answered`.
-  RetainedReply reply(RequestKey key) const;
-
-  // Frees up to `entries_max` requests older than the window. `begin` frees more than it adds, so this is
-  // only for a type that falls silent.
-  void expire(std::int64_t now_ms, std::uint32_t entries_max);
-
-  std::uint32_t size() const { return size_; }
-  std::uint64_t bytes() const { return bytes_; }
-  // Requests forgotten for want of room before their window was over.
-  std::uint64_t forgotten_early() const { return forgotten_early_; }
+  // Visits the logged entries in steps, for a checkpoint. Entries that are put meanwhile are skipped.
+  void begin_walk();
+  bool is_walking() const { return walk_from_.has_value(); }
+  // Visits the next ones, of about so many bytes. `left_ms` is what remains of the entry's retention.
+  using Visit = std::function<void(const RequestKey&, const RequestEntry&, std::int64_t left_ms)>;
+  void walk(std::size_t bytes, const Visit& visit);
 
  private:
-  static constexpr std::uint32_t no_entry = UINT32_MAX;
-
-  struct Entry {
-    std::uint64_t sequence;  // 0: free
-    std::uint64_t entity_hash;
-    std::uint64_t hash;
-    std::int64_t begun_ms;
-    ShardId shard;
-    std::uint64_t needs;
-    std::uint32_t older;  // of a free entry: the next free one
-    std::uint32_t younger;
-    RequestState state;
-    std::uint8_t id_size;
-    bool is_kept;  // the reply; false: it was too large
-    char id[request_id_bytes_max];
-    shoal_status status;
-    shoal_codec codec;
-    std::string body;
+  using Expiries = std::multimap<std::int64_t, RequestKey>;
+  struct Stored {
+    RequestEntry entry;
+    Expiries::iterator expiry;
+    std::uint32_t walk = 0;  // the newest that had begun when it was put
   };
 
-  bool expired(const Entry& entry, std::int64_t now_ms) const {
-    return now_ms - entry.begun_ms >= options_.window_ms;
-  }
-  bool holds(RequestKey key) const {
-    return key.sequence != 0 && key.slot < entries_.size() && entries_[key.slot].sequence == key.sequence &&
-           !expired(entries_[key.slot], now_ms_);
-  }
-  std::uint32_t find(std::uint64_t hash, std::uint64_t entity_hash, std::string_view request_id) const;
-  std::uint32_t insert(std::uint64_t hash, std::int64_t now_ms);
-  void put_cell(std::uint32_t slot);
-  void erase_cell(std::uint32_t slot);
-  void grow_cells();
-  void remove(std::uint32_t slot);
-  void remove_for_room(std::uint32_t slot);
+  void account(const RequestKey& key, const RequestEntry& entry, std::int64_t sign);
 
   Options options_;
-  std::vector<Entry> entries_;
-  std::vector<std::uint32_t> cells_;  // open addressing, linear probing: slots, at most half full
-  std::uint64_t mask_;
-  std::uint32_t oldest_ = no_entry;
-  std::uint32_t youngest_ = no_entry;
-  std::uint32_t free_ = no_entry;
-  std::uint32_t size_ = 0;
-  std::uint64_t bytes_ = 0;
-  std::uint64_t next_sequence_ = 1;
-  std::int64_t now_ms_ = INT64_MIN;  // the latest seen
-  std::uint64_t forgotten_early_ = 0;
+  std::map<RequestKey, Stored> entries_;
+  Expiries expiries_;
+  std::set<std::pair<std::string, RequestKey>> deferred_;
+  std::size_t bytes_ = 0;
+  std::optional<std::int64_t> started_ms_;
+  std::int64_t now_ms_ = 0;  // since `started_ms_`
+  std::optional<RequestKey> walk_from_;
+  std::uint32_t walks_ = 0;
 };
 
 }  // namespace shoal::lanes

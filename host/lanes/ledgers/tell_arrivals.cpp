@@ -7,25 +7,26 @@
 namespace shoal::lanes {
 
 bool TellArrivals::is_held(const TellMark& tell) const {
-  const auto* position = positions_.find(tell.source, partition_of(tell.peer_shard));
+  const auto* position = positions_.find(tell.source, partition_of(tell));
   return position != nullptr && position->holds(Offset{static_cast<std::int64_t>(tell.number)});
 }
 
 Offset TellArrivals::low_of(const TellMark& tell) const {
-  const auto* position = positions_.find(tell.source, partition_of(tell.peer_shard));
+  const auto* position = positions_.find(tell.source, partition_of(tell));
   return position == nullptr ? Offset{0} : position->low;
 }
 
-TellArrival TellArrivals::look(const TellMark& tell) {
+TellArrival TellArrivals::look(const TellMark& tell, HostIndex from) {
   Sender& sender = sender_of(tell);
   sender.type = tell.peer_type;
+  sender.host = from;
   sender.is_to_be_told = true;
   // Tells that the sender knows to be acknowledged have counted here, whatever this log has of them.
   const Offset acknowledged{static_cast<std::int64_t>(tell.first_pending)};
   if (acknowledged > low_of(tell))
-    positions_.finished_below(tell.source, partition_of(tell.peer_shard), acknowledged, {});
+    positions_.finished_below(tell.source, partition_of(tell), acknowledged, {});
   sender.next = std::max(sender.next, static_cast<std::uint64_t>(low_of(tell).value));
-  const auto* position = positions_.find(tell.source, partition_of(tell.peer_shard));
+  const auto* position = positions_.find(tell.source, partition_of(tell));
   while (position != nullptr && position->holds(Offset{static_cast<std::int64_t>(sender.next)}))
     ++sender.next;
   if (tell.number < sender.next) return TellArrival::repeated;
@@ -40,6 +41,14 @@ void TellArrivals::taken(const TellMark& tell) {
 }
 
 void TellArrivals::refused(const TellMark& tell) { sender_of(tell).was_refused = true; }
+
+bool TellArrivals::notify_refused() {
+  bool any = false;
+  for (auto& [key, sender] : senders_) {
+    if (sender.was_refused) sender.is_to_be_told = any = true;
+  }
+  return any;
+}
 
 bool TellArrivals::want_refused() {
   bool any = false;

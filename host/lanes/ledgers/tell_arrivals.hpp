@@ -25,8 +25,8 @@ class TellArrivals {
  public:
   explicit TellArrivals(SourcePositions& positions) : positions_(positions) {}
 
-  // Decides about a tell that has come. It is to be acknowledged in any case.
-  TellArrival look(const TellMark& tell);
+  // Decides about a tell that has come from that host. It is to be acknowledged in any case.
+  TellArrival look(const TellMark& tell, HostIndex from = this_host);
   // It runs or waits: the one after it is next. Requires: it is next.
   void taken(const TellMark& tell);
   // It has no room now: all from it on are wanted again when there is some. Requires: it is next.
@@ -41,8 +41,19 @@ class TellArrivals {
   void acknowledge_later(const TellMark& tell) { sender_of(tell).is_to_be_told = true; }
   // There may be room again: those that were refused are wanted. True where there are any.
   bool want_refused();
-  // Calls `tell(ShardId, TypeNumber, const TellMark&)` for each acknowledgement that is due, with the shard
-  // it goes to; from then on none is.
+  // The senders of refused tells are to be told the shard's new distance. True where there are any.
+  bool notify_refused();
+  // A checkpoint may omit the position: its sender has no log, and has sent nothing since the log was read.
+  bool is_obsolete(std::uint32_t source, Partition partition) const {
+    return partition.value < 0 && !senders_.contains({source, partition});
+  }
+  // The partition under which the log keeps the sender: its shard, or -1 - shard if it has no log.
+  static Partition partition_of(const TellMark& tell) {
+    const auto shard = static_cast<std::int32_t>(tell.peer_shard.value);
+    return Partition{tell.is_volatile ? ~shard : shard};
+  }
+  // Calls `tell(ShardId, TypeNumber, HostIndex, const TellMark&)` for each acknowledgement that is due, with
+  // the shard it goes to; from then on none is.
   template <class Tell>
   void take_acknowledgements(Tell&& tell);
 
@@ -51,19 +62,20 @@ class TellArrivals {
  private:
   struct Key {
     std::uint32_t source;
-    ShardId shard;
+    Partition partition;
+
     friend constexpr auto operator<=>(const Key&, const Key&) = default;
   };
   struct Sender {
     TypeNumber type{};
+    HostIndex host = this_host;  // from which its last tell came
     std::uint64_t next = 0;
     bool is_to_be_told = false;
     bool was_refused = false;
     bool wants_again = false;
   };
 
-  Sender& sender_of(const TellMark& tell) { return senders_[{tell.source, tell.peer_shard}]; }
-  static Partition partition_of(ShardId shard) { return Partition{static_cast<std::int32_t>(shard.value)}; }
+  Sender& sender_of(const TellMark& tell) { return senders_[{tell.source, partition_of(tell)}]; }
 
   SourcePositions& positions_;
   std::map<Key, Sender> senders_;
@@ -76,11 +88,13 @@ void TellArrivals::take_acknowledgements(Tell&& tell) {
     sender.is_to_be_told = false;
     TellMark mark;
     mark.source = key.source;
-    mark.peer_shard = key.shard;
+    mark.is_volatile = key.partition.value < 0;
+    mark.peer_shard =
+        ShardId{static_cast<std::uint32_t>(mark.is_volatile ? ~key.partition.value : key.partition.value)};
     mark.number = static_cast<std::uint64_t>(low_of(mark).value);
     mark.again = sender.wants_again;
     sender.wants_again = false;
-    tell(key.shard, sender.type, mark);
+    tell(mark.peer_shard, sender.type, sender.host, mark);
   }
 }
 

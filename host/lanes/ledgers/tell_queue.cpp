@@ -17,10 +17,12 @@ void TellQueue::push(const StoredTell& tell) {
                     tell.traceparent.size(),
                     tell.request_id.size(),
                     tell.place.size(),
+                    tell.sender_id.size(),
+                    tell.cause,
                     tell.body.has_value(),
                     {}});
   for (const std::string_view part :
-       {tell.id, tell.message, body, tell.traceparent, tell.request_id, tell.place}) {
+       {tell.id, tell.message, body, tell.traceparent, tell.request_id, tell.place, tell.sender_id}) {
     bytes_.append(part);
     end_ += part.size();
   }
@@ -65,6 +67,8 @@ StoredTell TellQueue::at(std::size_t index) const {
   tell.traceparent = take(entry.traceparent_size);
   tell.request_id = take(entry.request_id_size);
   tell.place = take(entry.place_size);
+  tell.sender_id = take(entry.sender_id_size);
+  tell.cause = entry.cause;
   return tell;
 }
 

@@ -23,6 +23,8 @@ struct StoredTell {
   std::string_view traceparent;
   std::string_view request_id;
   std::string_view place;  // which of its sender's it is, as the log says it
+  std::string_view sender_id{};
+  std::uint64_t cause = 0;  // of a sender without a log: the tag of the record that waits for the tell
 };
 
 class TellQueue {
@@ -36,6 +38,7 @@ class TellQueue {
   void pop_back();
   StoredTell at(std::size_t index) const;
 
+  std::uint64_t cause(std::size_t index) const { return tells_[first_ + index].cause; }
   // The record of the log that has it; the sequence is 0 as long as none does.
   journal::EmitId emit_id(std::size_t index) const { return tells_[first_ + index].id; }
   void set_emit_id(std::size_t index, const journal::EmitId& id) { tells_[first_ + index].id = id; }
@@ -49,6 +52,8 @@ class TellQueue {
     std::size_t traceparent_size;
     std::size_t request_id_size;
     std::size_t place_size;
+    std::size_t sender_id_size;
+    std::uint64_t cause;
     bool has_body;
     journal::EmitId id;
   };

@@ -16,6 +16,7 @@ constexpr std::string_view message_header = "shoal-message";
 constexpr std::string_view place_header = "shoal-tell";
 constexpr std::string_view tell_traceparent = "traceparent";
 constexpr std::string_view request_id_header = "shoal-request-id";
+constexpr std::string_view sender_id_header = "shoal-sender-id";
 
 // SHARD/NUMBER/BEGAN_MS
 struct Place {
@@ -61,16 +62,27 @@ std::uint32_t number_of_sink(std::string_view type) {
 void add_headers(const StoredTell& tell, std::vector<journal::Header>& headers) {
   headers.push_back({message_header, tell.message});
   headers.push_back({place_header, tell.place});
+  if (!tell.sender_id.empty()) headers.push_back({sender_id_header, tell.sender_id});
   if (!tell.traceparent.empty()) headers.push_back({tell_traceparent, tell.traceparent});
   if (!tell.request_id.empty()) headers.push_back({request_id_header, tell.request_id});
 }
 
-bool TellWindows::has_room(const TellTarget& target, std::size_t tells, std::size_t bytes) const {
-  if (bytes_ + bytes > tell_bytes_max) return false;
-  const auto found = windows_.find(target);
-  const std::size_t size = found == windows_.end() ? 0 : found->second.queue.size();
-  const std::size_t window_bytes = found == windows_.end() ? 0 : found->second.queue.bytes();
-  return size + tells <= tell_window_max && window_bytes + bytes <= tell_window_bytes_max;
+std::uint8_t TellWindows::distance() const {
+  if (!is_blocked()) return 0;
+  std::uint8_t nearest = cycle_distance - 1;
+  for (const auto& [target, window] : windows_) {
+    if (!window.queue.empty()) nearest = std::min(nearest, window.distance);
+  }
+  return nearest + 1;
+}
+
+const TellWindows::Window* TellWindows::oldest() const {
+  const Window* oldest = nullptr;
+  for (const auto& [target, window] : windows_) {
+    if (window.queue.empty() || window.moved_ns == 0) continue;
+    if (oldest == nullptr || window.moved_ns < oldest->moved_ns) oldest = &window;
+  }
+  return oldest;
 }
 
 // Another log of the same shard, which begins with the same numbers, is another source.
@@ -110,7 +122,7 @@ TellWindows::Window& TellWindows::add(std::string_view type, ShardId shard, Stor
   window.queue.push(tell);
   ++size_;
   bytes_ += window.queue.bytes() - before;
-  update_hold(window, now_ns);
+  update_hold(window);
   return window;
 }
 
@@ -119,47 +131,37 @@ void TellWindows::take_back(Window& window) {
   window.queue.pop_back();
   --size_;
   bytes_ -= before - window.queue.bytes();
+  update_hold(window);
 }
 
-bool TellWindows::is_half_full(const Window& window) const {
-  return window.queue.size() >= tell_window_max / 2 || window.queue.bytes() >= tell_window_bytes_max / 2 ||
-         bytes_ >= tell_bytes_max / 2;
+void TellWindows::update_hold(Window& window) {
+  const bool holds = window.queue.size() >= tell_window_max || window.queue.bytes() >= tell_window_bytes_max;
+  if (std::exchange(window.holds, holds) != holds) holding_ = holds ? holding_ + 1 : holding_ - 1;
 }
 
-// A window from which nothing has gone for so long may stay full for ever: it holds nobody.
-void TellWindows::update_hold(Window& window, std::int64_t now_ns) {
-  const bool holds =
-      !window.queue.empty() && is_half_full(window) && now_ns - window.moved_ns < times_.hold_ns;
-  if (std::exchange(window.holds, holds) == holds) return;
-  holding_ = holds ? holding_ + 1 : holding_ - 1;
-  lane_holding_ = holds ? lane_holding_ + 1 : lane_holding_ - 1;
-}
-
-void TellWindows::pop_acknowledged(Window& window, std::uint64_t below) {
-  const std::size_t before = window.queue.bytes();
-  for (; window.first < below && !window.queue.empty(); ++window.first) {
-    window.queue.pop_front();
-    --size_;
-  }
-  bytes_ -= before - window.queue.bytes();
-}
-
-bool TellWindows::acknowledge(const TellTarget& target, std::uint32_t source, std::uint64_t number,
-                              bool again, std::int64_t now_ns) {
+TellWindows::Window* TellWindows::acknowledge(const TellTarget& target, const TellMark& mark,
+                                              std::int64_t now_ns,
+                                              const std::function<void(std::uint64_t)>& committed) {
   const auto found = windows_.find(target);
-  if (found == windows_.end() || found->second.source != source || number > found->second.next())
-    return false;
+  if (found == windows_.end() || found->second.source != mark.source || mark.number > found->second.next())
+    return nullptr;
   Window& window = found->second;
-  if (number > window.first) {
-    pop_acknowledged(window, number);
+  window.distance = mark.distance;
+  if (mark.number > window.first) {
+    bytes_ -= window.queue.bytes();
+    for (; window.first < mark.number; ++window.first, --size_) {
+      if (const std::uint64_t cause = window.queue.cause(0); cause != 0) committed(cause);
+      window.queue.pop_front();
+    }
+    bytes_ += window.queue.bytes();
     window.moved_ns = now_ns;
     window.pause_ns = times_.resend_after_ns;
     window.due_ns = now_ns + window.pause_ns;
-    update_hold(window, now_ns);
+    update_hold(window);
     if (!std::exchange(window.is_to_be_noted, true)) to_note_.push_back(&window);
   }
-  if (again) window.due_ns = now_ns;
-  return true;
+  if (mark.again) window.due_ns = now_ns;
+  return &window;
 }
 
 std::optional<journal::SourcePosition> TellWindows::take_note() {
@@ -194,6 +196,7 @@ bool TellWindows::replay(const journal::EmitId& id, const journal::Emit& emit) {
     if (header.name == place_header) tell.place = value;
     if (header.name == tell_traceparent) tell.traceparent = value;
     if (header.name == request_id_header) tell.request_id = value;
+    if (header.name == sender_id_header) tell.sender_id = value;
   }
   if (!place || !emit.key || !emit.sink.starts_with(tell_sink)) return false;
   tell.id = *emit.key;
@@ -220,11 +223,12 @@ void TellWindows::recovered() {
       SHOAL_ASSERT(number == window.next());  // a log has all of them behind its last checkpoint
       window.queue.push({tell.id, tell.message,
                          tell.body ? std::optional<std::string_view>(*tell.body) : std::nullopt,
-                         tell.traceparent, tell.request_id, tell.place});
+                         tell.traceparent, tell.request_id, tell.place, tell.sender_id});
       window.queue.set_emit_id(window.queue.size() - 1, tell.emit_id);
     }
     size_ += window.queue.size();
     bytes_ += window.queue.bytes();
+    update_hold(window);
   }
   replayed_.clear();
 }
@@ -235,7 +239,7 @@ void TellWindows::clear() {
   to_note_.clear();
   size_ = 0;
   bytes_ = 0;
-  lane_holding_ -= std::exchange(holding_, 0);
+  holding_ = 0;
 }
 
 }  // namespace shoal::lanes

@@ -1,15 +1,16 @@
 #pragma once
-// TellWindows: the reliable tells that one durable shard has sent and that nobody has acknowledged yet, in a
-// window for each shard that gets some.
+// TellWindows: the reliable tells that one shard has sent and that nobody has acknowledged yet, in a window
+// for each receiving shard.
 //
 // Pure: time comes in. Owned by one shard and used only on its lane. The tells of a pair of shards have dense
-// numbers, so that the receiver knows which it has had; an acknowledgement says below which all count there.
-// What is not acknowledged is sent again after a pause that doubles. Bounded: tell_window_max tells and
-// tell_window_bytes_max bytes a window, tell_bytes_max a shard; what would pass that finds no room.
+// numbers, so that the receiver can deduplicate them, and acknowledgements are cumulative. Unacknowledged
+// tells are sent again with exponential back-off. The windows are also the source of back-pressure: tells.md
+// explains the three thresholds.
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -19,22 +20,28 @@
 
 #include "host/lanes/ledgers/source_positions.hpp"
 #include "host/lanes/ledgers/tell_queue.hpp"
+#include "host/lanes/messages/envelope.hpp"
 #include "journal/record.hpp"
 #include "shoal/base/ids.hpp"
 
 namespace shoal::lanes {
 
+// A window of this size pauses the shard's records.
 inline constexpr std::size_t tell_window_max = 4096;
 inline constexpr std::size_t tell_window_bytes_max = 1024 * 1024;
-inline constexpr std::size_t tell_bytes_each_max = tell_window_bytes_max / 2;
+// Over all windows of a shard: at half of this its records pause, and at this all its other input.
 inline constexpr std::size_t tell_bytes_max = 8 * 1024 * 1024;
+// The hard limit, for a cycle of entities that multiplies its tells.
+inline constexpr std::size_t tell_overdraft_bytes_max = 64 * 1024 * 1024;
+inline constexpr std::size_t tell_bytes_each_max = 512 * 1024;
+// The distance at which blocked shards are known to wait for each other; "infinity" in RIP (RFC 2453).
+inline constexpr std::uint8_t cycle_distance = 16;
 // Of an emit that is a tell, in front of the type's name.
 inline constexpr std::string_view tell_sink = "entity:";
 
 struct TellTimes {
   std::int64_t resend_after_ns = 1'000'000'000;
   std::int64_t resend_after_max_ns = 30'000'000'000;
-  std::int64_t hold_ns = 1'000'000'000;  // a window that is half full holds what fills it so long
 };
 
 // The shard that gets them.
@@ -47,7 +54,7 @@ struct TellTarget {
 // `entity:TYPE`, as logs number it.
 std::uint32_t number_of_sink(std::string_view type);
 // Headers of a tell in a log, beside its id and body.
-inline constexpr std::size_t tell_headers_max = 4;
+inline constexpr std::size_t tell_headers_max = 5;
 void add_headers(const StoredTell& tell, std::vector<journal::Header>& headers);
 
 class TellWindows {
@@ -55,48 +62,51 @@ class TellWindows {
   struct Window {
     std::string sink;  // entity:TYPE
     ShardId shard{};
-    std::uint32_t source = 0;     // the sender, as the receiver's log names it
-    std::int64_t began_ms = 0;    // when it got the first number: another log numbers anew, and begins later
-    std::uint64_t first = 0;      // number of the first that is not acknowledged
-    TellQueue queue{};            // from `first` on
-    std::int64_t due_ns = 0;      // when they are sent again
-    std::int64_t pause_ns = 0;    // the next
-    std::int64_t moved_ns = 0;    // when one was acknowledged, or it began to fill
-    bool holds = false;           // it is half full, and something may make room soon
-    bool is_told = false;         // that it cannot be sent
-    bool is_to_be_noted = false;  // that more of it is acknowledged
+    std::uint32_t source = 0;   // the sender, as the receiver's log names it
+    std::int64_t began_ms = 0;  // when it got the first number: another log numbers anew, and begins later
+    std::uint64_t first = 0;    // number of the first that is not acknowledged
+    TellQueue queue{};          // from `first` on
+    std::int64_t due_ns = 0;    // when they are sent again
+    std::int64_t pause_ns = 0;  // the next
+    std::int64_t moved_ns = 0;  // when one was acknowledged, or it began to fill; 0: not since the recovery
+    std::optional<std::uint64_t> resend_from{};  // the next number of a retransmission that is under way
+    std::uint8_t distance = 0;                   // of the receiver, as its last acknowledgement said
+    bool holds = false;                          // it is full
+    bool is_told = false;                        // that it cannot be sent
+    bool is_to_be_noted = false;                 // that more of it is acknowledged
 
     std::uint64_t next() const { return first + queue.size(); }
     std::string_view type() const { return std::string_view(sink).substr(tell_sink.size()); }
   };
 
   // The windows of a shard of `type`. `positions` tell how far windows have come that had something before
-  // the log was read. `holding` counts the windows of the lane that hold. Both outlive this.
-  TellWindows(std::string type, const SourcePositions& positions, const TellTimes& times,
-              std::size_t& holding)
-      : type_(std::move(type)), positions_(positions), times_(times), lane_holding_(holding) {}
+  // the log was read; they outlive this.
+  TellWindows(std::string type, const SourcePositions& positions, const TellTimes& times)
+      : type_(std::move(type)), positions_(positions), times_(times) {}
 
-  // Whether so many tells of so many bytes more have room.
-  bool has_room(const TellTarget& target, std::size_t tells, std::size_t bytes) const;
   // The next tell for a shard of the type, whose `place` is filled in here. Gives its window; its number is
-  // the last one there. It has no record yet. Requires: it has room.
+  // the last one there. It has no record yet.
   Window& add(std::string_view type, ShardId shard, StoredTell tell, std::int64_t now_ms,
               std::int64_t now_ns);
   // Takes the last one of the window back. Requires: it has no record.
   void take_back(Window& window);
 
-  // All below `number` count at the receiver. `again`: it wants what follows at once. False where the
-  // receiver is about other tells than these.
-  bool acknowledge(const TellTarget& target, std::uint32_t source, std::uint64_t number, bool again,
-                   std::int64_t now_ns);
+  // The receiver has committed all tells below the mark's number. `committed` is called with the cause of
+  // each that has one. Returns null where the acknowledgement is for other tells than these.
+  Window* acknowledge(const TellTarget& target, const TellMark& mark, std::int64_t now_ns,
+                      const std::function<void(std::uint64_t cause)>& committed = {});
   // Up to where a window whose acknowledgements have not been noted is acknowledged, as a place in it; none
   // where all are noted. From then on it is.
   std::optional<journal::SourcePosition> take_note();
 
-  // Calls `send(Window&, const StoredTell&, number)` for each of the tells that are due and whose records
-  // count; where it says false the window's others wait.
+  // Starts the retransmissions that are due, and continues each with one burst.
   template <class Send>
   void resend(std::int64_t now_ns, std::uint64_t counted, Send&& send);
+  // Calls `send(Window&, const StoredTell&, number)` for the next tells of the window's retransmission, at
+  // most a window's worth. Only tells in records up to `counted` are sent. A `send` that returns false ends
+  // the burst.
+  template <class Send>
+  static void resend_burst(Window& window, std::uint64_t counted, Send&& send);
 
   // The windows for which `has_new_home(const Window&)` says so are due at once.
   template <class HasNewHome>
@@ -108,8 +118,19 @@ class TellWindows {
     }
   }
 
-  // Somebody's windows are half full and may empty soon: nothing new should come that fills them.
-  bool holds() const { return holding_ > 0; }
+  // The shard takes no records.
+  bool holds() const { return holding_ > 0 || bytes_ >= tell_bytes_max / 2; }
+  // The shard runs only replies, and the tells of a cycle.
+  bool is_blocked() const { return bytes_ >= tell_bytes_max; }
+  // The number of hops from this shard to the nearest receiver that is not blocked, 0 if the shard itself is
+  // not. Where blocked shards wait only for each other, it counts up to `cycle_distance`.
+  std::uint8_t distance() const;
+  // Whether the shard runs a tell of a sender with that distance.
+  bool admits(std::uint8_t sender_distance) const {
+    return !is_blocked() || std::min(sender_distance, distance()) >= cycle_distance;
+  }
+  // The window that has waited longest for an acknowledgement; null where all are empty.
+  const Window* oldest() const;
   std::size_t size() const { return size_; }
   std::size_t bytes() const { return bytes_; }
 
@@ -134,7 +155,7 @@ class TellWindows {
   struct Replayed {
     std::string id, message;
     std::optional<std::string> body;
-    std::string traceparent, request_id, place;
+    std::string traceparent, request_id, place, sender_id;
     journal::EmitId emit_id;
   };
   struct ReplayedWindow {
@@ -145,9 +166,7 @@ class TellWindows {
 
   Window& window_of(std::string_view type, ShardId shard, std::int64_t now_ms);
   std::uint32_t source_of(std::int64_t began_ms) const;
-  bool is_half_full(const Window& window) const;
-  void update_hold(Window& window, std::int64_t now_ns);
-  void pop_acknowledged(Window& window, std::uint64_t below);
+  void update_hold(Window& window);
 
   std::string type_;
   const SourcePositions& positions_;
@@ -158,24 +177,38 @@ class TellWindows {
   std::size_t size_ = 0;
   std::size_t bytes_ = 0;
   std::size_t holding_ = 0;  // windows
-  std::size_t& lane_holding_;
-  std::string place_;  // reused
+  std::string place_;        // reused
 };
 
 template <class Send>
 void TellWindows::resend(std::int64_t now_ns, std::uint64_t counted, Send&& send) {
   for (auto& [target, window] : windows_) {
-    update_hold(window, now_ns);
-    if (window.queue.empty() || now_ns < window.due_ns) continue;
-    const bool counts = window.queue.emit_id(0).sequence.value - 1 < counted;
-    for (std::size_t index = 0; index < window.queue.size(); ++index) {
-      // 0, of one that has no record yet, is beyond all.
-      if (window.queue.emit_id(index).sequence.value - 1 >= counted) break;
-      if (!send(window, window.queue.at(index), window.first + index)) break;
+    if (window.queue.empty()) continue;
+    if (window.moved_ns == 0) window.moved_ns = now_ns;
+    if (now_ns >= window.due_ns) {
+      window.resend_from = window.first;
+      window.due_ns = now_ns + window.pause_ns;
+      if (window.queue.emit_id(0).sequence.value - 1 < counted)
+        window.pause_ns = std::min(2 * window.pause_ns, times_.resend_after_max_ns);
     }
-    window.due_ns = now_ns + window.pause_ns;
-    if (counts) window.pause_ns = std::min(2 * window.pause_ns, times_.resend_after_max_ns);
+    resend_burst(window, counted, send);
   }
+}
+
+template <class Send>
+void TellWindows::resend_burst(Window& window, std::uint64_t counted, Send&& send) {
+  if (!window.resend_from) return;
+  std::uint64_t& number = *window.resend_from;
+  number = std::max(number, window.first);
+  for (std::size_t tells = 0, bytes = 0; number < window.next(); ++number, ++tells) {
+    const std::size_t index = number - window.first;
+    // A tell that is not committed leaves with its turn. The sequence 0, of no record, is beyond all.
+    if (window.queue.emit_id(index).sequence.value - 1 >= counted) break;
+    const StoredTell tell = window.queue.at(index);
+    if (tells == tell_window_max || bytes >= tell_window_bytes_max || !send(window, tell, number)) return;
+    bytes += tell.id.size() + tell.body.value_or("").size();
+  }
+  window.resend_from.reset();
 }
 
 }  // namespace shoal::lanes

@@ -17,6 +17,7 @@
 namespace shoal::lanes {
 
 inline constexpr std::size_t body_bytes_max = 1024 * 1024;  // of a message or a reply
+inline constexpr std::size_t request_key_bytes_max = 255;   // of an idempotency key from outside
 
 // The number of a host in this process (hosts.hpp).
 using HostIndex = std::uint16_t;
@@ -92,6 +93,20 @@ struct TellMark {
   bool again = false;               // of an acknowledgement: all from `number` on is wanted again, at once
   std::uint64_t number = 0;         // from 0 without gaps; of an acknowledgement: all below it count
   std::uint64_t first_pending = 0;  // of a tell: all below it are acknowledged
+  std::uint8_t distance = 0;  // TellWindows::distance of the shard that sends the tell or acknowledgement
+  bool is_volatile = false;   // the sender of the tells has no log
+  std::uint16_t sender_id_size = 0;  // set by the envelope
+};
+
+// The request id that the host gives an ask to a durable type, so that it can retry the ask. The scheme is
+// the slot table of NFSv4.1 (RFC 8881, section 2.10.6): an asker reuses a slot only after the ask in it has
+// ended, so a higher number acknowledges the earlier reply, and a receiver keeps one outcome for each slot.
+struct AskId {
+  std::uint64_t session = 0;  // identifies the asker's slot table
+  std::uint64_t number = 0;   // increases with each ask in the slot
+  std::uint32_t slot = 0;
+  bool is_repeat = false;  // an earlier attempt may have run
+  bool is_logged = false;  // the ask is in its asker's log, and may be repeated after any downtime
 };
 
 // The sender of a tell is told this much of it. Such a tell goes as an ask whose reply is the host's.
@@ -107,6 +122,10 @@ struct EnvelopeParts {
   bool only_if_active = false;
   bool is_to_durable = false;  // to the turn that sends it
   Receipt receipt = Receipt::none;
+  bool is_external = false;   // a caller outside the lanes has sent it
+  bool is_deferred = false;   // of a reply: it was sent by a token, in a later turn
+  std::uint8_t hops = 0;      // how often it was forwarded
+  bool inherits_key = false;  // its request id is that of the message which was forwarded
   TypeNumber type{};
   ShardId shard{};
   MessageNumber message{};
@@ -114,14 +133,29 @@ struct EnvelopeParts {
   std::uint64_t hash = 0;  // hash_of(id)
   shoal_bytes body{nullptr, 0};
   std::string_view traceparent{};         // at most 255 bytes
-  std::string_view request_id{};          // at most 64 bytes
+  std::string_view request_id{};          // the caller's key: at most 255 bytes
   ReplyAddress reply_to{};                // of a reply: where it goes
   std::int64_t deadline_ns = 0;           // of an ask: steady clock
   shoal_status status = SHOAL_STATUS_OK;  // of a reply
   shoal_codec codec = SHOAL_CODEC_BYTES;  // of its body
   bool from_host = false;                 // of a reply: the host says why there is no answer
   const TellMark* tell = nullptr;         // of a reliable tell, and of an acknowledgement
+  std::string_view sender_id{};           // of a reliable tell: the entity that sent it
+  const AskId* ask_id = nullptr;          // of an ask that may be retried; never together with `tell`
 };
+
+// Only a log can deduplicate an ask across a failover, and the receipt `accepted` does not wait for the log.
+inline bool may_be_retried(const EnvelopeParts& ask) {
+  return ask.is_to_durable && ask.receipt != Receipt::accepted;
+}
+
+// Whether an envelope can hold the parts. Decoders check this before they pack one.
+inline bool is_within_bounds(const EnvelopeParts& parts) {
+  return parts.id.size() <= SHOAL_ENTITY_ID_BYTES_MAX &&
+         parts.sender_id.size() <= SHOAL_ENTITY_ID_BYTES_MAX && parts.body.size <= body_bytes_max &&
+         parts.traceparent.size() <= UINT8_MAX && parts.request_id.size() <= request_key_bytes_max &&
+         parts.codec <= SHOAL_CODEC_MSGPACK && parts.receipt <= Receipt::processed;
+}
 
 class Envelope {
  public:
@@ -129,11 +163,17 @@ class Envelope {
   static std::size_t size_of(const EnvelopeParts& parts);
   // Writes it to `memory`, which has size_of(parts) bytes on an 8-byte boundary.
   static Envelope& pack(void* memory, const EnvelopeParts& parts);
+  // Its parts, without a tell mark or an ask id. The views point into the envelope.
+  EnvelopeParts parts() const;
 
   std::uint32_t size() const { return size_; }
   EnvelopeKind kind() const { return kind_; }
   bool only_if_active() const { return (flags_ & only_if_active_flag) != 0; }
   bool from_host() const { return (flags_ & from_host_flag) != 0; }
+  bool is_external() const { return (flags_ & external_flag) != 0; }
+  bool is_deferred() const { return (flags_ & deferred_flag) != 0; }
+  std::uint8_t hops() const { return hops_; }
+  bool inherits_key() const { return inherits_key_ != 0; }
   Receipt receipt() const {
     return Receipt{static_cast<std::uint8_t>((flags_ & receipt_bits) >> receipt_shift)};
   }
@@ -151,7 +191,17 @@ class Envelope {
   bool has_tell_mark() const { return (flags_ & tell_mark_flag) != 0; }
   // Requires: it has one.
   TellMark tell_mark() const;
-  void set_tell_mark(const TellMark& mark);
+  void set_tell_mark(TellMark mark);
+  // The entity that sent a reliable tell. Requires: it has a tell mark.
+  std::string_view sender_id() const;
+  bool has_ask_id() const { return (flags_ & ask_id_flag) != 0; }
+  // Requires: it has one.
+  AskId ask_id() const;
+  void set_ask_id(const AskId& id);
+  // The host has sent it again after an attempt that may have run.
+  bool is_repeat() const { return has_ask_id() && ask_id().is_repeat; }
+  // The receiver deduplicates it.
+  bool is_request() const { return has_request_id() || has_ask_id(); }
   // Nobody waits for it, and nobody sends it again. Requires: it is a message, also a returned or unfit one.
   bool is_plain_tell() const { return !reply_to_.somebody() && !has_tell_mark(); }
   TypeNumber type() const { return TypeNumber{type_}; }
@@ -159,7 +209,7 @@ class Envelope {
   MessageNumber message() const { return MessageNumber{message_or_status_}; }
   shoal_status status() const { return message_or_status_; }
   shoal_codec codec() const { return codec_; }
-  void set_codec(shoal_codec codec) { codec_ = static_cast<std::uint16_t>(codec); }
+  void set_codec(shoal_codec codec) { codec_ = codec & 127U; }
   std::uint64_t hash() const { return hash_; }
   std::int64_t deadline_ns() const { return deadline_ns_; }
   void move_deadline(std::int64_t by_ns) { deadline_ns_ += by_ns; }
@@ -192,6 +242,9 @@ class Envelope {
   static constexpr unsigned receipt_shift = 2;
   static constexpr std::uint8_t receipt_bits = 3U << receipt_shift;
   static constexpr std::uint8_t tell_mark_flag = 16;
+  static constexpr std::uint8_t ask_id_flag = 32;
+  static constexpr std::uint8_t external_flag = 64;
+  static constexpr std::uint8_t deferred_flag = 128;
   static constexpr std::uint32_t null_body = UINT32_MAX;
   static constexpr ReplyAddress no_asker{};
 
@@ -210,7 +263,9 @@ class Envelope {
   ReplyAddress reply_to_;
   LaneAddress sender_;
   std::int64_t deadline_ns_ = 0;
-  std::uint16_t codec_ = 0;
+  std::uint8_t codec_ : 7 = 0;
+  std::uint8_t inherits_key_ : 1 = 0;
+  std::uint8_t hops_ = 0;
   std::uint8_t traceparent_size_ = 0;
   std::uint8_t request_id_size_ = 0;
   DecisionStamp decision_ = 0;

@@ -57,6 +57,9 @@ class Inbox {
 
   // Waits until something is put in, Kafka writes `wake_fd`, or the time is over. [lane]
   void sleep(std::chrono::milliseconds timeout, WakeFor wake_for);
+  // The lane drains, and still needs the other lanes. [lane] writes, [any-thread] reads.
+  void set_awaits_replies(bool awaits) { awaits_replies_.store(awaits, std::memory_order_relaxed); }
+  bool awaits_replies() const { return awaits_replies_.load(std::memory_order_relaxed); }
   int wake_fd() const { return wake_fd_; }
 
  private:
@@ -73,6 +76,7 @@ class Inbox {
   std::atomic<std::size_t> remote_bytes_{0};  // apart, so that other hosts leave this one's lanes their room
   std::atomic<bool> room_again_{false};       // an empty report came
   std::atomic<bool> sleeping_{false};
+  std::atomic<bool> awaits_replies_{false};
   int wake_fd_;
   int epoll_fd_;  // watches wake_fd_ for edges: each write wakes once, and nothing is read
 };

@@ -24,9 +24,15 @@ bool Mail::add_ask(const EnvelopeParts& parts, const AskStart& start) {
   const std::size_t at = envelopes_.bytes();
   if (asks_.size() >= ask_room_) return false;
   if (payloads_.size() + start.payload.size() > mail_bytes_max || !add(parts)) return false;
-  asks_.push_back({at, start.asker, start.continuation_id, payloads_.size(), start.payload.size()});
-  payloads_.insert(payloads_.end(), start.payload.begin(), start.payload.end());
+  store(at, start);
   return true;
+}
+
+void Mail::store(std::size_t envelope_at, const AskStart& start) {
+  asks_.push_back({envelope_at, start.asker, start.continuation_id, payloads_.size(), start.payload.size(),
+                   start.asker_id.size(), start.cause});
+  payloads_.insert(payloads_.end(), start.payload.begin(), start.payload.end());
+  payloads_.insert(payloads_.end(), start.asker_id.begin(), start.asker_id.end());
 }
 
 std::size_t Mail::lend_asks(std::size_t wanted) {
@@ -53,10 +59,7 @@ void Mail::take_over(Mail& from, std::int64_t late_by_ns) {
 Envelope& Mail::add_copy(const Envelope& envelope, const AskStart* start) {
   const std::size_t at = envelopes_.bytes();
   Envelope& added = envelopes_.add(envelope);
-  if (start != nullptr) {
-    asks_.push_back({at, start->asker, start->continuation_id, payloads_.size(), start->payload.size()});
-    payloads_.insert(payloads_.end(), start->payload.begin(), start->payload.end());
-  }
+  if (start != nullptr) store(at, *start);
   return added;
 }
 
@@ -67,7 +70,7 @@ void add_host_reply(Mail& mail, const ReplyAddress& address, shoal_status status
   parts.status = status;
   parts.from_host = true;
   parts.body = to_bytes(text);
-  mail.add_reply(parts);
+  mail.add_unbounded(parts);
 }
 
 }  // namespace shoal::lanes

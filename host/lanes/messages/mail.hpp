@@ -21,6 +21,10 @@ struct AskStart {
   EntityRef asker;
   std::uint32_t continuation_id;
   std::string_view payload;
+  std::string_view asker_id{};
+  // Of a durable asker: the ask's number in the log. Otherwise the tag of the record that waits for the
+  // reply, or 0.
+  std::uint64_t cause = 0;
 };
 
 class Mail {
@@ -39,7 +43,8 @@ class Mail {
   // An ask of an entity: its reply address is given when it leaves. False also where `set_ask_room` is used
   // up.
   bool add_ask(const EnvelopeParts& parts, const AskStart& start);
-  void add_reply(const EnvelopeParts& parts) { envelopes_.add(parts); }
+  // For what is bounded elsewhere: replies, acknowledgements, and the asks of callers outside.
+  Envelope& add_unbounded(const EnvelopeParts& parts) { return envelopes_.add(parts); }
 
   // How many asks more may become outstanding, those of `lend_asks` among them.
   void set_ask_room(std::size_t asks) { ask_room_ = asks > lent_asks_ ? asks - lent_asks_ : 0; }
@@ -59,6 +64,15 @@ class Mail {
     for (std::size_t at = mark.envelope_bytes; at < envelopes_.bytes(); at += envelopes_.at(at).size())
       visit(envelopes_.at(at));
   }
+
+  // Calls `visit(Envelope&, const AskStart&)` for each ask that an entity has made since the mark. It returns
+  // the ask's cause.
+  template <class Visit>
+  void for_each_ask_since(const Mark& mark, Visit&& visit) {
+    for (StoredAsk& ask : std::span(asks_).subspan(mark.asks))
+      ask.cause = visit(envelopes_.at(ask.envelope_at), start_of(ask));
+  }
+  std::size_t asks_since(const Mark& mark) const { return asks_.size() - mark.asks; }
 
   // Adds an envelope that was in another mail. Requires: whoever moves it has room for its ask.
   Envelope& add_copy(const Envelope& envelope, const AskStart* start);
@@ -94,11 +108,19 @@ class Mail {
     std::uint32_t continuation_id;
     std::size_t payload_at;
     std::size_t payload_size;
+    std::size_t asker_id_size;  // the id follows the payload
+    std::uint64_t cause;
   };
 
   AskStart start_of(const StoredAsk& ask) const {
-    return {ask.asker, ask.continuation_id, {payloads_.data() + ask.payload_at, ask.payload_size}};
+    const char* payload = payloads_.data() + ask.payload_at;
+    return {ask.asker,
+            ask.continuation_id,
+            {payload, ask.payload_size},
+            {payload + ask.payload_size, ask.asker_id_size},
+            ask.cause};
   }
+  void store(std::size_t envelope_at, const AskStart& start);
 
   EnvelopeBuffer envelopes_;
   std::vector<StoredAsk> asks_;

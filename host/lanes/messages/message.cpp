@@ -19,6 +19,7 @@ void add(Parcel& parcel, Message& message) {
   parcel.envelopes.add(EnvelopeParts{.kind = asks ? EnvelopeKind::ask : EnvelopeKind::tell,
                                      .only_if_active = message.only_if_active,
                                      .receipt = message.receipt,
+                                     .is_external = true,
                                      .type = message.type,
                                      .shard = message.shard,
                                      .message = message.message,

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "host/lanes/ledgers/request_window.hpp"
 #include "host/lanes/messages/entity_ref.hpp"
 #include "host/lanes/messages/lane_clock.hpp"
 #include "journal/fields.hpp"
@@ -13,7 +12,7 @@
 namespace shoal::lanes {
 namespace {
 
-constexpr std::uint8_t section_version = 1;
+constexpr std::uint8_t section_version = 2;
 constexpr std::size_t section_header_bytes = 3;
 constexpr std::size_t entry_header_bytes = 5;  // size, kind
 constexpr std::size_t entry_names_bytes = 8;   // type and message: checksums, which no shorter form holds
@@ -29,6 +28,11 @@ constexpr std::uint32_t address_bit = 4;
 constexpr std::uint32_t tell_mark_bit = 8;
 constexpr std::uint32_t null_body_bit = 16;
 constexpr std::uint32_t receipt_unit = 32;  // two bits
+constexpr std::uint32_t ask_id_bit = 128;
+constexpr std::uint32_t external_bit = 256;
+constexpr std::uint32_t deferred_bit = 512;
+constexpr std::uint32_t inherits_key_bit = 1024;
+constexpr std::uint32_t hops_unit = 2048;  // eight bits
 
 // 0: no deadline. One that has passed has no time left.
 std::uint64_t time_field(std::int64_t deadline_ns, std::int64_t now_ns) {
@@ -41,9 +45,10 @@ void put_tell_mark(journal::FieldWriter& fields, const TellMark& mark) {
   fields.put(mark.source);
   fields.put(mark.peer_type.value);
   fields.put(mark.peer_shard.value);
-  fields.put(mark.again ? 1 : 0);
+  fields.put((mark.again ? 1U : 0U) | (mark.is_volatile ? 2U : 0U));
   fields.put(mark.number);
   fields.put(mark.first_pending);
+  fields.put(mark.distance);
 }
 
 TellMark take_tell_mark(journal::FieldReader& fields) {
@@ -51,22 +56,36 @@ TellMark take_tell_mark(journal::FieldReader& fields) {
   mark.source = fields.number_of<std::uint32_t>();
   mark.peer_type = TypeNumber{fields.number_of<std::uint32_t>()};
   mark.peer_shard = ShardId{fields.number_of<std::uint32_t>()};
-  mark.again = fields.number() != 0;
+  const std::uint64_t flags = fields.number();
+  mark.again = (flags & 1U) != 0;
+  mark.is_volatile = (flags & 2U) != 0;
   mark.number = fields.number();
   mark.first_pending = fields.number();
+  mark.distance = fields.number_of<std::uint8_t>();
   return mark;
 }
 
-bool is_within_bounds(const EnvelopeParts& parts) {
-  return parts.id.size() <= SHOAL_ENTITY_ID_BYTES_MAX && parts.body.size <= body_bytes_max &&
-         parts.traceparent.size() <= UINT8_MAX && parts.request_id.size() <= request_id_bytes_max &&
-         parts.codec <= SHOAL_CODEC_MSGPACK && parts.receipt <= Receipt::processed;
+void put_ask_id(journal::FieldWriter& fields, const AskId& id) {
+  fields.put(id.session);
+  fields.put(id.number);
+  fields.put(id.slot);
+  fields.put((id.is_repeat ? 1U : 0U) | (id.is_logged ? 2U : 0U));
+}
+
+AskId take_ask_id(journal::FieldReader& fields) {
+  AskId id{fields.number(), fields.number(), fields.number_of<std::uint32_t>()};
+  const std::uint64_t flags = fields.number();
+  id.is_repeat = (flags & 1U) != 0;
+  id.is_logged = (flags & 2U) != 0;
+  return id;
 }
 
 bool has_what_its_kind_needs(const EnvelopeParts& parts) {
   const bool has_address = parts.reply_to.somebody();
   const bool has_mark = parts.tell != nullptr;
   if (parts.receipt != Receipt::none && !has_address) return false;
+  if (parts.ask_id != nullptr && (!has_address || parts.id.empty() || parts.receipt == Receipt::accepted))
+    return false;
   switch (parts.kind) {
     case EnvelopeKind::tell:
       return !parts.id.empty() && !has_address;
@@ -122,7 +141,10 @@ void SectionWriter::add(const Envelope& envelope) {
   fields.put((envelope.only_if_active() ? only_if_active_bit : 0) |
              (envelope.from_host() ? from_host_bit : 0) | (address.somebody() ? address_bit : 0) |
              (envelope.has_tell_mark() ? tell_mark_bit : 0) | (is_null(envelope.body()) ? null_body_bit : 0) |
-             static_cast<std::uint32_t>(envelope.receipt()) * receipt_unit);
+             static_cast<std::uint32_t>(envelope.receipt()) * receipt_unit |
+             (envelope.has_ask_id() ? ask_id_bit : 0) | (envelope.is_external() ? external_bit : 0) |
+             (envelope.is_deferred() ? deferred_bit : 0) | (envelope.inherits_key() ? inherits_key_bit : 0) |
+             envelope.hops() * hops_unit);
   fields.put(envelope.shard().value);
   fields.put(envelope.decision());
   fields.put(envelope.codec());
@@ -138,7 +160,11 @@ void SectionWriter::add(const Envelope& envelope) {
     fields.put(address.number);
     fields.put(time_field(envelope.deadline_ns(), now_ns_));
   }
-  if (envelope.has_tell_mark()) put_tell_mark(fields, envelope.tell_mark());
+  if (envelope.has_tell_mark()) {
+    put_tell_mark(fields, envelope.tell_mark());
+    journal::put_text(fields, envelope.sender_id());
+  }
+  if (envelope.has_ask_id()) put_ask_id(fields, envelope.ask_id());
   end_entry(fields.end());
 }
 
@@ -202,6 +228,10 @@ Result<bool> SectionReader::next(SectionEntry& entry) {
   const auto flags = fields.number_of<std::uint32_t>();
   parts.only_if_active = (flags & only_if_active_bit) != 0;
   parts.from_host = (flags & from_host_bit) != 0;
+  parts.is_external = (flags & external_bit) != 0;
+  parts.is_deferred = (flags & deferred_bit) != 0;
+  parts.inherits_key = (flags & inherits_key_bit) != 0;
+  parts.hops = static_cast<std::uint8_t>(flags / hops_unit);
   parts.receipt = Receipt{static_cast<std::uint8_t>(flags / receipt_unit % 4)};
   parts.shard = ShardId{fields.number_of<std::uint32_t>()};
   entry.decision = fields.number_of<DecisionStamp>();
@@ -225,6 +255,11 @@ Result<bool> SectionReader::next(SectionEntry& entry) {
   if ((flags & tell_mark_bit) != 0) {
     entry.tell = take_tell_mark(fields);
     parts.tell = &entry.tell;
+    parts.sender_id = fields.text();
+  }
+  if ((flags & ask_id_bit) != 0) {
+    entry.ask_id = take_ask_id(fields);
+    parts.ask_id = &entry.ask_id;
   }
   if (!fields.ok() || !is_within_bounds(parts) || !has_what_its_kind_needs(parts)) return false;
   if (asker != 0) parts.reply_to.host = hosts_->add(asker);

@@ -50,6 +50,7 @@ struct SectionEntry {
   EnvelopeParts parts;
   DecisionStamp decision = 0;
   TellMark tell;
+  AskId ask_id;
 };
 
 // Reads a section of another host. It checks sizes and ranges, and what each kind must have; types, shards

@@ -28,11 +28,13 @@ enum class DeadLetterReason : std::uint8_t {
   shard_lost,        // its shard lost its log before it could run
   crashed,           // the process has ended in its turn too often
   home_lost,         // its shard's home has ended, or was replaced without its word
+  key_reused,        // its idempotency key was first used with another message or body
 };
 
-inline constexpr std::size_t dead_letter_reasons = 20;
+inline constexpr std::size_t dead_letter_reasons = 21;
 
-// In logs, before the name of a dead-letter topic: no sink can be called that.
+// In logs, before the name of a dead-letter topic: no sink can be called that. Alone it marks a dead letter
+// without a topic, which stays in the log.
 inline constexpr std::string_view dead_letters_prefix = "dead-letters:";
 
 constexpr std::string_view name_of(DeadLetterReason reason) {
@@ -77,6 +79,8 @@ constexpr std::string_view name_of(DeadLetterReason reason) {
       return "crashed";
     case DeadLetterReason::home_lost:
       return "home_lost";
+    case DeadLetterReason::key_reused:
+      return "key_reused";
   }
   return "unknown";
 }

@@ -26,7 +26,7 @@ enum class DeadLetterKind : std::uint8_t {
   tell,
   ask,
   reply,
-  turn,  // of a timer, a reply or a time-out: no message caused it
+  turn,  // of a timer, a reminder or a receive timeout: no message caused it
 };
 
 constexpr std::string_view name_of(DeadLetterKind kind) {
@@ -66,7 +66,7 @@ struct DeadLetterEntry {
   std::string id;       // its id; likewise
   std::string message;  // the message's name; likewise
   std::uint64_t body_bytes = 0;
-  std::optional<Sender> sender;      // an entity of the same lane that asked
+  std::optional<Sender> sender;      // of a reliable tell, or an entity of the same lane that asked
   std::optional<Position> position;  // of a record
 };
 

@@ -1,5 +1,8 @@
 #include "host/lanes/turns/dead_letter_record.hpp"
 
+#include <algorithm>
+#include <utility>
+
 #include "host/lanes/turns/partition_plan.hpp"
 #include "shoal/base/bytes.hpp"
 
@@ -8,6 +11,12 @@ namespace shoal::lanes {
 namespace {
 
 constexpr std::string_view reason_header = "shoal-reason";
+constexpr std::string_view error_header = "shoal-error";
+constexpr std::string_view entity_type_header = "shoal-entity-type";
+constexpr std::string_view message_name_header = "shoal-message";
+constexpr std::string_view sender_type_header = "shoal-sender-type";
+constexpr std::string_view sender_header = "shoal-sender-id";
+constexpr std::size_t reply_header_bytes_max = 64 * 1024;
 
 // Calls `visit` for each header while it gives true.
 template <class Visit>
@@ -33,23 +42,58 @@ std::optional<OutputIndex> output_of_letter(const PartitionPlan& plan, const sho
 }
 
 DeadLetterRecord::DeadLetterRecord(const shoal_record& record, const Cause& cause)
-    : record_(record),
-      partition_(std::to_string(record.partition)),
-      offset_(std::to_string(record.offset)),
-      timestamp_(std::to_string(record.timestamp_ms)),
-      module_(cause.type.module_id + " " + cause.type.module_version) {
+    : key_(record.key),
+      value_(record.value),
+      numbers_{std::to_string(record.partition), std::to_string(record.offset),
+               std::to_string(record.timestamp_ms)} {
   for_each_header(record, [this](const shoal_header& header) {
     headers_.push_back(header);
     return true;
   });
+  add_cause(cause);
+  add_header("shoal-source-topic", cause.origin);
+  add_header("shoal-source-partition", numbers_[0]);
+  add_header("shoal-source-offset", numbers_[1]);
+  add_header("shoal-source-timestamp", numbers_[2]);
+  add_entity_type(cause);
+}
+
+DeadLetterRecord::DeadLetterRecord(const Envelope& tell, const Cause& cause)
+    : key_(to_bytes(tell.id())), value_(tell.body()) {
+  if (!tell.traceparent().empty()) add_header("traceparent", tell.traceparent());
+  add_cause(cause);
+  if (const modules::MessageType* known = cause.type.find_message(tell.message()))
+    add_header(message_name_header, known->name);
+  add_header(sender_type_header, cause.origin);
+  add_header(sender_header, tell.sender_id());
+  add_entity_type(cause);
+}
+
+DeadLetterRecord::DeadLetterRecord(const AskReply& reply, const Cause& cause)
+    : key_(to_bytes(reply.asker_id)),
+      value_(reply.continuation.payload),
+      numbers_{std::to_string(reply.continuation.id), std::to_string(reply.reply.status), ""} {
+  add_cause(cause);
+  add_header("shoal-continuation-id", numbers_[0]);
+  add_header("shoal-reply-status", numbers_[1]);
+  if (reply.reply.body.size <= reply_header_bytes_max) add_header("shoal-reply", to_view(reply.reply.body));
+  add_entity_type(cause);
+}
+
+void DeadLetterRecord::add_cause(const Cause& cause) {
   add_header(reason_header, name_of(cause.reason));
-  add_header("shoal-error", cause.error);
-  add_header("shoal-source-topic", cause.topic);
-  add_header("shoal-source-partition", partition_);
-  add_header("shoal-source-offset", offset_);
-  add_header("shoal-source-timestamp", timestamp_);
-  add_header("shoal-entity-type", cause.type.name);
+  add_header(error_header, cause.error);
+}
+
+void DeadLetterRecord::add_entity_type(const Cause& cause) {
+  module_ = cause.type.module_id + " " + cause.type.module_version;
+  add_header(entity_type_header, cause.type.name);
   add_header("shoal-module", module_);
+}
+
+void DeadLetterRecord::drop_value() {
+  numbers_[2] = std::to_string(std::exchange(value_, null_bytes).size);
+  add_header("shoal-omitted-bytes", numbers_[2]);
 }
 
 void DeadLetterRecord::add_header(std::string_view name, std::string_view value) {
@@ -58,7 +102,29 @@ void DeadLetterRecord::add_header(std::string_view name, std::string_view value)
 }
 
 OutboxRecord DeadLetterRecord::to(OutputIndex output, std::uint64_t tag) const {
-  return {output, tag, record_.key, record_.value, headers_, -1};
+  return {output, tag, key_, value_, headers_, -1};
+}
+
+DeadLetterEntry entry_of(const kafka::RecordCopy& letter) {
+  const auto header = [&letter](std::string_view name) {
+    const auto found = std::ranges::find(letter.headers, name, [](const auto& one) { return one.first; });
+    return found == letter.headers.end() ? std::string() : found->second.value_or("");
+  };
+  DeadLetterEntry entry;
+  entry.time_ms = letter.timestamp_ms;
+  const std::string reason = header(reason_header);
+  for (std::uint8_t number = 0; number < dead_letter_reasons; ++number) {
+    if (name_of(DeadLetterReason{number}) == reason) entry.reason = DeadLetterReason{number};
+  }
+  entry.detail = header(error_header).substr(0, DeadLetterLog::detail_bytes_max);
+  entry.type = header(entity_type_header);
+  entry.id = letter.key.value_or("");
+  entry.message = header(message_name_header);
+  entry.body_bytes = letter.value ? letter.value->size() : 0;
+  if (std::string type = header(sender_type_header); !type.empty())
+    entry.sender = {std::move(type), header(sender_header)};
+  entry.kind = entry.sender ? DeadLetterKind::tell : DeadLetterKind::reply;
+  return entry;
 }
 
 }  // namespace shoal::lanes

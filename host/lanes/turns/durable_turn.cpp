@@ -68,11 +68,12 @@ shoal_status DurableTurn::cancel_reminder(std::string_view entity, std::string_v
   return SHOAL_STATUS_OK;
 }
 
-shoal_status DurableTurn::add_tell(const TellTarget& target, std::size_t bytes) {
+shoal_status DurableTurn::add_tell(std::size_t bytes) {
   if (bytes > tell_bytes_each_max) return SHOAL_STATUS_TOO_LARGE;
-  if (!windows_->has_room(target, tells_ + 1, tell_bytes_ + bytes)) return SHOAL_STATUS_OVERLOADED;
+  if (record_ == nullptr && windows_->bytes() + message_bytes_ + bytes > tell_overdraft_bytes_max)
+    return SHOAL_STATUS_OVERLOADED;
   ++tells_;
-  tell_bytes_ += bytes;
+  message_bytes_ += bytes;
   return SHOAL_STATUS_OK;
 }
 

@@ -86,8 +86,23 @@ class DurableTurn {
   shoal_status cancel_reminder(std::string_view entity, std::string_view name, std::size_t bytes_max);
   // The windows that the turn's tells go into; they outlive it.
   void send_tells_to(const TellWindows& windows) { windows_ = &windows; }
-  // Counts a tell of so many bytes among the turn's. TOO_LARGE or OVERLOADED where its window has no room.
-  shoal_status add_tell(const TellTarget& target, std::size_t bytes);
+  // Adds a tell of so many bytes to the turn's. TOO_LARGE for one above the limit. OVERLOADED at the shard's
+  // hard limit, which does not apply to the turn of a record: a batch of records is bounded anyway.
+  shoal_status add_tell(std::size_t bytes);
+  // The turn needs a record for an ask or the outcome of a request, which takes at most so many bytes.
+  void require_record(std::size_t bytes) {
+    needs_record_ = true;
+    add_message_bytes(bytes);
+  }
+  void add_message_bytes(std::size_t bytes) { message_bytes_ += bytes; }
+  bool needs_record() const { return needs_record_; }
+  // The turn is the `on_reply` of the ask with this number.
+  void end_ask(std::uint64_t number) {
+    ended_ask_ = number;
+    require_record(ended_ask_bytes);
+  }
+  // 0: none.
+  std::uint64_t ended_ask() const { return ended_ask_; }
 
   // Notes a change that is decided already: the first one of a turn that a reminder causes.
   void change_reminder(std::string_view entity, const ReminderChange& change);
@@ -105,8 +120,8 @@ class DurableTurn {
   // The bytes that the reminders take in a record, at most.
   std::size_t reminder_bytes() const { return reminder_bytes_; }
   std::size_t tells() const { return tells_; }
-  // The bytes that the tells take in a record, at most.
-  std::size_t tell_bytes() const { return tell_bytes_; }
+  // The bytes that its tells, asks and answers take in a record, at most.
+  std::size_t message_bytes() const { return message_bytes_; }
   std::span<const Event> events() const { return events_; }
   std::string_view bytes_of(const Event& event) const { return view(event.at, event.size); }
   void clear() {
@@ -114,11 +129,15 @@ class DurableTurn {
     changes_.clear();
     reminder_bytes_ = 0;
     reminders_more_ = bytes_more_ = 0;
-    tells_ = tell_bytes_ = 0;
+    tells_ = message_bytes_ = 0;
+    ended_ask_ = 0;
+    needs_record_ = false;
     bytes_.clear();
   }
 
  private:
+  static constexpr std::size_t ended_ask_bytes = 16;
+
   // Of a reminder: the name and, behind it, the content stand in `bytes_`.
   struct Change {
     std::size_t at;
@@ -139,6 +158,7 @@ class DurableTurn {
   bool takes_events_ = false;
   bool has_failed_ = false;
   bool may_emit_ = true;
+  bool needs_record_ = false;
   const shoal_record* record_ = nullptr;
   SourceMark source_;
   std::uint32_t emits_before_ = 0;
@@ -152,7 +172,8 @@ class DurableTurn {
   std::int64_t reminders_more_ = 0;
   std::int64_t bytes_more_ = 0;
   std::size_t tells_ = 0;
-  std::size_t tell_bytes_ = 0;
+  std::size_t message_bytes_ = 0;
+  std::uint64_t ended_ask_ = 0;
   std::string content_;  // reused
   std::vector<std::uint8_t> bytes_;
 };

@@ -21,8 +21,17 @@ struct TimerChange {
   std::string payload;
 };
 
+// A reply by token to a request that the receiver deduplicates.
+struct DeferredReply {
+  std::string token;
+  shoal_status status = SHOAL_STATUS_OK;
+  shoal_codec codec = SHOAL_CODEC_BYTES;
+  std::string body;
+};
+
 struct EntityChanges {
   std::vector<TimerChange> timers;  // in order
+  std::vector<DeferredReply> replies;
   std::optional<std::chrono::milliseconds> receive_timeout;
   bool stash = false;
   bool unstash = false;
@@ -30,6 +39,7 @@ struct EntityChanges {
 
   void clear() {
     timers.clear();
+    replies.clear();
     receive_timeout.reset();
     stash = false;
     unstash = false;

@@ -15,7 +15,10 @@ inline void run_last_turn(const modules::EntityType& type, void* slot, Turn& tur
   const Turn::Mark before = turn.mark_now();
   turn.enter(SHOAL_PHASE_STOP);
   watch.enter_last();
-  if (type.behaviour.on_stop(slot, turn.abi(), reason) != SHOAL_STATUS_OK) turn.roll_back_to(before);
+  const std::size_t replies = turn.changes().replies.size();
+  if (type.behaviour.on_stop(slot, turn.abi(), reason) == SHOAL_STATUS_OK) return;
+  turn.roll_back_to(before);
+  turn.changes().replies.resize(replies);
 }
 
 }  // namespace shoal::lanes

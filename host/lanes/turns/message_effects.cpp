@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <cstring>
 #include <type_traits>
 
@@ -14,15 +15,7 @@ namespace {
 constexpr std::uint32_t ask_timeout_ms_max = 86'400'000;
 constexpr std::size_t traceparent_bytes_max = 255;
 constexpr std::size_t tell_bytes_beside = 40;  // of a tell in a record of the log, beyond its envelope
-
-// The content of a reply token. The bytes are the host's own business: modules store them and give them
-// back.
-struct Token {
-  std::uint64_t host_number;  // of the asker
-  ReplyAddress address;       // without its host, whose index means nothing to another process
-  std::uint32_t unused = 0;
-};
-static_assert(sizeof(Token) <= SHOAL_REPLY_TOKEN_BYTES_MAX && std::is_trivially_copyable_v<Token>);
+constexpr std::size_t ask_bytes_beside = 64;   // likewise
 
 shoal_status check(const shoal_reply* reply) {
   if (reply->size != sizeof(shoal_reply) || reply->status > SHOAL_STATUS_KEY_REUSED ||
@@ -88,18 +81,28 @@ shoal_status MessageEffects::reply(const shoal_turn* abi, const shoal_reply* rep
 
 void MessageEffects::send_reply(Turn& turn, const shoal_reply& reply) {
   turn.begin_sending();
-  turn.reply_at_ = turn.options_.mail->bytes();
-  turn.options_.mail->add_reply(parts_of(turn.asker(), reply));
+  turn.answer_at_ = turn.options_.mail->bytes();
+  turn.options_.mail->add_unbounded(parts_of(turn.asker(), reply));
   turn.answered_ = true;
+}
+
+MessageEffects::Token MessageEffects::token_of(const Turn& turn) {
+  Token content{turn.options_.host_number, turn.asker(), turn.message_->is_request() ? 1U : 0U};
+  if (const HostIndex host = std::exchange(content.address.host, this_host); host != this_host)
+    content.host_number = turn.options_.hosts->uid_of(host);
+  return content;
+}
+
+std::string MessageEffects::token_bytes_of(const Turn& turn) {
+  const Token content = token_of(turn);
+  return {reinterpret_cast<const char*>(&content), sizeof content};
 }
 
 shoal_status MessageEffects::reply_token(const shoal_turn* abi, shoal_reply_token* token) {
   if (!legal(abi, SHOAL_EFFECT_REPLY_TOKEN)) return SHOAL_STATUS_WRONG_PHASE;
   if (abi->expects_reply == 0) return SHOAL_STATUS_NOT_FOUND;
   Turn& turn = of(abi);
-  Token content{turn.options_.host_number, turn.asker()};
-  if (const HostIndex host = std::exchange(content.address.host, this_host); host != this_host)
-    content.host_number = turn.options_.hosts->uid_of(host);
+  const Token content = token_of(turn);
   token->token_size = sizeof content;
   std::memcpy(token->bytes, &content, sizeof content);
   turn.token_taken_ = true;
@@ -114,17 +117,28 @@ shoal_status MessageEffects::reply_to(const shoal_turn* abi, const shoal_reply_t
   if (token->token_size != sizeof content) return SHOAL_STATUS_INVALID_ARGUMENT;
   std::memcpy(&content, token->bytes, sizeof content);
   Turn& turn = of(abi);
-  if (content.address.host != this_host) return SHOAL_STATUS_INVALID_ARGUMENT;
-  if (content.host_number != turn.options_.host_number) {
-    const Hosts* hosts = turn.options_.hosts;
-    const auto host = hosts == nullptr ? std::nullopt : hosts->find(content.host_number);
-    if (!host) return SHOAL_STATUS_NOT_FOUND;  // the asker has gone with the host in which it waited
-    content.address.host = *host;
+  if (content.address.host != this_host || !content.address.somebody()) return SHOAL_STATUS_INVALID_ARGUMENT;
+  const Hosts* hosts = turn.options_.hosts;
+  std::optional<HostIndex> host = this_host;
+  if (content.host_number != turn.options_.host_number)
+    host = hosts == nullptr ? std::nullopt : hosts->find(content.host_number);
+  if (content.is_request != 0) {
+    turn.change().replies.push_back({{reinterpret_cast<const char*>(token->bytes), sizeof content},
+                                     reply->status,
+                                     reply->codec,
+                                     std::string(to_view(reply->body))});
   }
-  if (!content.address.somebody()) return SHOAL_STATUS_INVALID_ARGUMENT;
+  // The asker's host has gone. A repeat of the request gets the reply all the same.
+  if (!host) return content.is_request != 0 ? SHOAL_STATUS_OK : SHOAL_STATUS_NOT_FOUND;
+  content.address.host = *host;
+  if (content.address == turn.asker() && !turn.answered_) {
+    send_reply(turn, *reply);
+    return SHOAL_STATUS_OK;
+  }
+  EnvelopeParts parts = parts_of(content.address, *reply);
+  parts.is_deferred = true;
   turn.begin_sending();
-  turn.options_.mail->add_reply(parts_of(content.address, *reply));
-  if (content.address == turn.asker()) turn.answered_ = true;
+  turn.options_.mail->add_unbounded(parts);
   return SHOAL_STATUS_OK;
 }
 
@@ -155,11 +169,15 @@ shoal_status MessageEffects::tell(const shoal_turn* abi, const shoal_message* me
                  [abi](const EnvelopeParts& parts) { return send(of(abi), parts); });
 }
 
-// A tell from one durable entity to another is reliable: it goes into the sender's log, and is sent again
-// until the receiver's log has it. One for an entity that may not be there is not.
+// A tell to a durable type is reliable if a log or a record's offset can vouch for it: it is sent again until
+// the receiver has committed it. One for an entity that may not be there is not.
+[[gnu::always_inline]] inline bool MessageEffects::is_reliable(const Turn& turn, const EnvelopeParts& parts) {
+  return parts.is_to_durable && parts.kind == EnvelopeKind::tell && !parts.only_if_active &&
+         (turn.durable_ != nullptr || turn.tag_ != 0);
+}
+
 shoal_status MessageEffects::send(Turn& turn, const EnvelopeParts& parts) {
-  const bool is_tell = parts.kind == EnvelopeKind::tell && !parts.only_if_active;
-  if (turn.durable_ != nullptr && is_tell && parts.is_to_durable) return send_reliably(turn, parts);
+  if (is_reliable(turn, parts)) return send_reliably(turn, parts);
   turn.begin_sending();
   return turn.options_.mail->add(parts) ? SHOAL_STATUS_OK : SHOAL_STATUS_OVERLOADED;
 }
@@ -167,13 +185,34 @@ shoal_status MessageEffects::send(Turn& turn, const EnvelopeParts& parts) {
 shoal_status MessageEffects::send_reliably(Turn& turn, EnvelopeParts parts) {
   const TellMark mark;  // numbered when the turn has ended well
   parts.tell = &mark;
-  const Catalogue::Entry& entry = turn.options_.catalogue->at(parts.type);
-  const std::size_t names = entry.type->name.size() + entry.type->message(parts.message).name.size();
-  const auto status = turn.durable_->add_tell({number_of_sink(entry.type->name), parts.shard},
-                                              Envelope::size_of(parts) + names + tell_bytes_beside);
-  if (status != SHOAL_STATUS_OK) return status;
+  parts.sender_id = to_view(turn.abi_.entity_id);
+  if (turn.durable_ != nullptr) {
+    const Catalogue::Entry& entry = turn.options_.catalogue->at(parts.type);
+    const std::size_t names = entry.type->name.size() + entry.type->message(parts.message).name.size();
+    const auto status = turn.durable_->add_tell(Envelope::size_of(parts) + names + tell_bytes_beside);
+    if (status != SHOAL_STATUS_OK) return status;
+  } else if (parts.body.size > tell_bytes_each_max) {
+    return SHOAL_STATUS_TOO_LARGE;
+  }
+  turn.holds_record_ = turn.durable_ == nullptr;
   turn.begin_sending();
   return turn.options_.mail->add(parts) ? SHOAL_STATUS_OK : SHOAL_STATUS_OVERLOADED;
+}
+
+shoal_status MessageEffects::send_ask(Turn& turn, const EnvelopeParts& parts,
+                                      const shoal_continuation& continuation) {
+  const bool is_durable = turn.durable_ != nullptr;
+  const AskStart start{turn.entity_.ref, continuation.id, to_view(continuation.payload),
+                       to_view(turn.abi_.entity_id), is_durable ? 0 : turn.tag_};
+  turn.begin_sending();
+  if (!turn.options_.mail->add_ask(parts, start)) return SHOAL_STATUS_OVERLOADED;
+  if (start.cause != 0) turn.holds_record_ = true;
+  if (!is_durable) return SHOAL_STATUS_OK;
+  // The log has the message only if it may be sent again.
+  const std::size_t message_bytes = parts.ask_id == nullptr ? 0 : Envelope::size_of(parts);
+  turn.durable_->require_record(message_bytes + start.payload.size() + start.asker_id.size() +
+                                ask_bytes_beside);
+  return SHOAL_STATUS_OK;
 }
 
 shoal_status MessageEffects::ask(const shoal_turn* abi, const shoal_message* message,
@@ -194,9 +233,11 @@ shoal_status MessageEffects::ask(const shoal_turn* abi, const shoal_message* mes
     parts.receipt = receipt_of(message->flags);
     parts.kind = EnvelopeKind::ask;
     parts.deadline_ns = turn.steady_now_ns_ + std::int64_t{message->timeout_ms} * ns_per_ms;
-    const AskStart start{turn.entity_.ref, continuation->id, to_view(continuation->payload)};
-    turn.begin_sending();
-    return turn.options_.mail->add_ask(parts, start) ? SHOAL_STATUS_OK : SHOAL_STATUS_OVERLOADED;
+    // Only a failover or the asker's own recovery causes a retry. The id is assigned when the ask leaves.
+    static constexpr AskId unassigned;
+    if (may_be_retried(parts) && (turn.durable_ != nullptr || turn.options_.hosts != nullptr))
+      parts.ask_id = &unassigned;
+    return send_ask(turn, parts, *continuation);
   });
 }
 
@@ -205,15 +246,37 @@ shoal_status MessageEffects::forward(const shoal_turn* abi, const shoal_message*
   Turn& turn = of(abi);
   if (message->timeout_ms != 0 || turn.answered_) return SHOAL_STATUS_INVALID_ARGUMENT;
   return address(abi, message, SHOAL_MESSAGE_ONLY_IF_ACTIVE, [&turn](EnvelopeParts& parts) {
-    if (turn.asker().somebody()) {
-      parts.kind = EnvelopeKind::ask;
-      parts.reply_to = turn.asker();
-      parts.deadline_ns = turn.message_->deadline_ns();
+    const Envelope* own = turn.message_;
+    if (turn.asker().somebody()) parts.kind = EnvelopeKind::ask;
+    // A reliable tell is deduplicated by its number.
+    if (own != nullptr && !is_reliable(turn, parts)) {
+      if (own->hops() == UINT8_MAX && own->is_request()) return shoal_status{SHOAL_STATUS_TOO_LARGE};
+      parts.hops = static_cast<std::uint8_t>(std::min(own->hops() + 1, UINT8_MAX));
+      if (parts.request_id.empty()) {
+        parts.request_id = own->request_id();
+        parts.inherits_key = own->has_request_id();
+        parts.is_external = own->is_external();
+      }
     }
+    if (turn.asker().somebody()) return forward_ask(turn, parts);
     const shoal_status status = send(turn, parts);
     turn.answered_ = status == SHOAL_STATUS_OK;
     return status;
   });
+}
+
+shoal_status MessageEffects::forward_ask(Turn& turn, EnvelopeParts& parts) {
+  const Envelope& own = *turn.message_;
+  const AskId id = own.has_ask_id() ? own.ask_id() : AskId{};
+  parts.ask_id = own.has_ask_id() && parts.is_to_durable ? &id : nullptr;
+  parts.reply_to = own.reply_to();
+  parts.deadline_ns = own.deadline_ns();
+  turn.begin_sending();
+  const std::size_t at = turn.options_.mail->bytes();
+  if (!turn.options_.mail->add(parts)) return SHOAL_STATUS_OVERLOADED;
+  turn.answer_at_ = at;
+  turn.answered_ = true;
+  return SHOAL_STATUS_OK;
 }
 
 }  // namespace shoal::lanes

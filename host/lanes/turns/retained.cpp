@@ -14,9 +14,19 @@ shoal_bytes keep(shoal_bytes bytes, std::string& copy) {
 
 }  // namespace
 
-Retained::Retained(const Envelope& envelope, std::optional<RequestKey> request)
-    : request_(request), bytes_(sizeof(Retained) + envelope.size()) {
+Retained::Retained(const Envelope& envelope) : bytes_(sizeof(Retained) + envelope.size()) {
   envelope_.add(envelope);
+}
+
+Retained::Retained(const AskReply& reply)
+    : reply_(std::make_unique<OwnedReply>()),
+      bytes_(sizeof(Retained) + sizeof(OwnedReply) + reply.reply.body.size +
+             reply.continuation.payload.size) {
+  reply_->view = reply;
+  reply_->view.reply.body = keep(reply.reply.body, reply_->body);
+  reply_->view.continuation.payload = keep(reply.continuation.payload, reply_->payload);
+  reply_->asker_id = reply.asker_id;
+  reply_->view.asker_id = reply_->asker_id;
 }
 
 Retained::Retained(const shoal_record& record, MessageNumber message, std::uint64_t tag)
@@ -45,7 +55,8 @@ Retained::Retained(const shoal_record& record, MessageNumber message, std::uint6
 }
 
 Retained Retained::copy() const {
-  return record_ ? Retained(record_->abi, record_->message, record_->tag) : Retained(envelope(), request_);
+  if (reply_) return Retained(reply_->view);
+  return record_ ? Retained(record_->abi, record_->message, record_->tag) : Retained(envelope());
 }
 
 shoal_status Retained::header_of(const shoal_record* record, std::uint32_t index, shoal_header* header) {

@@ -1,33 +1,34 @@
 #pragma once
-// Retained: a record or message whose turn has to wait: stashed by the behaviour, or come while the entity
-// could not run. A copy, since what it came in goes. A kept record holds its offset until its turn has ended.
+// Retained: a copy of a record, message or reply whose turn has to wait, because the behaviour has stashed it
+// or its entity could not run. A retained record holds its offset until its turn has ended.
 
 #include <cstdint>
 #include <memory>
-#include <optional>
 #include <string>
 #include <vector>
 
-#include "host/lanes/ledgers/request_window.hpp"
 #include "host/lanes/messages/envelope.hpp"
+#include "host/lanes/turns/ask_reply.hpp"
 #include "shoal/abi/entity.h"
 
 namespace shoal::lanes {
 
 class Retained {
  public:
-  // `request` is the message's place among the requests seen, where it has one.
-  explicit Retained(const Envelope& envelope, std::optional<RequestKey> request = std::nullopt);
+  explicit Retained(const Envelope& envelope);
+  explicit Retained(const AskReply& reply);
   Retained(const shoal_record& record, MessageNumber message, std::uint64_t tag);
 
-  // Null for a message.
+  // Null unless it is a record.
   const shoal_record* record() const { return record_ ? &record_->abi : nullptr; }
   // Requires: it is a record.
   MessageNumber message() const { return record_->message; }
   std::uint64_t tag() const { return record_->tag; }
   // Requires: it is a message.
   const Envelope& envelope() const { return envelope_.at(0); }
-  const std::optional<RequestKey>& request() const { return request_; }
+  bool is_message() const { return !envelope_.empty(); }
+  // Null unless it is a reply.
+  const AskReply* reply() const { return reply_ ? &reply_->view : nullptr; }
 
   std::size_t bytes() const { return bytes_; }
 
@@ -46,11 +47,18 @@ class Retained {
     std::uint64_t tag = 0;
   };
 
+  struct OwnedReply {
+    AskReply view;
+    std::string body;
+    std::string payload;
+    std::string asker_id;
+  };
+
   static shoal_status header_of(const shoal_record* record, std::uint32_t index, shoal_header* header);
 
   EnvelopeBuffer envelope_;
   std::unique_ptr<Record> record_;
-  std::optional<RequestKey> request_;
+  std::unique_ptr<OwnedReply> reply_;
   std::size_t bytes_ = 0;
 };
 

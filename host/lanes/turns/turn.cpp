@@ -35,7 +35,8 @@ void Turn::take_over(Turn& done) {
   changed_ = std::exchange(done.changed_, false);
   done.changes_.clear();
   begin_sending();
-  if (done.reply_at_) reply_at_ = mark_.mail.envelope_bytes + *done.reply_at_;
+  if (done.answer_at_) answer_at_ = mark_.mail.envelope_bytes + *done.answer_at_;
+  holds_record_ = done.holds_record_;
   answered_ = done.answered_;
   token_taken_ = done.token_taken_;
   dead_lettered_ = done.dead_lettered_;
@@ -58,12 +59,20 @@ void Turn::roll_back() {
   changes_.clear();
   changed_ = false;
   if (durable_ != nullptr) durable_->clear();
-  reply_at_.reset();
+  answer_at_.reset();
   answered_ = false;
   token_taken_ = false;
 }
 
-const Envelope* Turn::reply() const { return reply_at_ ? &options_.mail->envelope_at(*reply_at_) : nullptr; }
+const Envelope* Turn::answer() const {
+  return answer_at_ ? &options_.mail->envelope_at(*answer_at_) : nullptr;
+}
+
+std::optional<std::string> Turn::token() const {
+  return token_taken_ ? std::optional(MessageEffects::token_bytes_of(*this)) : std::nullopt;
+}
+
+void Turn::forward_again(EnvelopeParts ask) { MessageEffects::forward_ask(*this, ask); }
 
 void Turn::reply_again(const shoal_reply& reply) { MessageEffects::send_reply(*this, reply); }
 

@@ -148,10 +148,17 @@ class Turn {
   // It wants something for its entity: only then there is something in `changes`.
   bool changed() const { return changed_; }
   EntityChanges& changes() { return changes_; }
+  const EntityChanges& changes() const { return changes_; }
   // Somebody has the duty to answer the ask of this turn, or has done so.
   bool answered() const { return answered_ || token_taken_; }
-  // The reply of this turn to its ask; null where it has given none. Valid until the turn sends more.
-  const Envelope* reply() const;
+  // The reply of this turn to its ask, or the ask as the turn has forwarded it; null where there is neither.
+  // Valid until the turn sends more.
+  const Envelope* answer() const;
+  // Identifies the reply token of the turn's ask, if the behaviour has taken it.
+  std::optional<std::string> token() const;
+  // Its entity has no log, and it has sent an ask or a reliable tell for which a record has to wait.
+  bool holds_record() const { return holds_record_ && sends_; }
+  std::uint64_t tag() const { return tag_; }
   // Sends one record more, as if the behaviour had emitted it. False where there is no room.
   bool send(OutboxRecord record) {
     record.tag = tag_;
@@ -160,6 +167,8 @@ class Turn {
   }
   // Answers the ask of this turn with what an earlier one was answered.
   void reply_again(const shoal_reply& reply);
+  // Forwards the ask of this turn as an earlier turn has done.
+  void forward_again(EnvelopeParts ask);
   std::uint32_t emits() const {
     return sends_ ? static_cast<std::uint32_t>(options_.outbox->records_since(mark_.records)) : 0;
   }
@@ -214,26 +223,28 @@ class Turn {
   std::uint64_t tag_ = 0;
   std::string error_;
   EntityChanges changes_;
-  std::vector<shoal_header> headers_;    // of an emit, reused
-  std::optional<std::size_t> reply_at_;  // in the mail
+  std::vector<shoal_header> headers_;     // of an emit, reused
+  std::optional<std::size_t> answer_at_;  // in the mail
   bool sends_ = false;
   bool changed_ = false;
   bool answered_ = false;
   bool token_taken_ = false;
   bool dead_lettered_ = false;
   bool sent_dead_letter_ = false;
+  bool holds_record_ = false;
 };
 
 inline void Turn::reset() {
   error_.clear();
   if (changed_) changes_.clear();
-  reply_at_.reset();
+  answer_at_.reset();
   sends_ = false;
   changed_ = false;
   answered_ = false;
   token_taken_ = false;
   dead_lettered_ = false;
   sent_dead_letter_ = false;
+  holds_record_ = false;
 }
 
 inline void Turn::begin(const TurnStart& start) {

@@ -2,6 +2,8 @@
 // The functions behind shoal_effects: each checks phase and arguments, and keeps what it was given as data.
 
 #include <cstdint>
+#include <string>
+#include <type_traits>
 
 #include "host/lanes/turns/turn.hpp"
 #include "shoal/abi/phases.h"
@@ -32,15 +34,32 @@ struct MessageEffects {
                           const shoal_continuation* continuation);
   static shoal_status forward(const shoal_turn* turn, const shoal_message* message);
   static void send_reply(Turn& turn, const shoal_reply& reply);
+  // Sends the parts as an ask with the reply address, deadline and ask id of the turn's own.
+  static shoal_status forward_ask(Turn& turn, EnvelopeParts& parts);
+  // The bytes of the reply token for the turn's ask.
+  static std::string token_bytes_of(const Turn& turn);
 
  private:
+  // The content of a reply token. It is opaque to modules, which store it and give it back.
+  struct Token {
+    std::uint64_t host_number;  // of the asker
+    ReplyAddress address;       // without its host, whose index means nothing to another process
+    std::uint32_t is_request;   // the receiver keeps the reply for a repeat of the ask
+  };
+  static_assert(sizeof(Token) <= SHOAL_REPLY_TOKEN_BYTES_MAX &&
+                std::has_unique_object_representations_v<Token>);
+
+  static Token token_of(const Turn& turn);
   static Turn& of(const shoal_turn* turn) { return *static_cast<Turn*>(turn->state); }
   // Gives what `use(EnvelopeParts&)` makes of the message's parts: where it goes and what it carries.
   // `flags` are those that the effect takes.
   template <class Use>
   static shoal_status address(const shoal_turn* turn, const shoal_message* message, std::uint32_t flags,
                               const Use& use);
+  static bool is_reliable(const Turn& turn, const EnvelopeParts& parts);
   static shoal_status send(Turn& turn, const EnvelopeParts& parts);
+  static shoal_status send_ask(Turn& turn, const EnvelopeParts& parts,
+                               const shoal_continuation& continuation);
   static shoal_status send_reliably(Turn& turn, EnvelopeParts parts);
 };
 

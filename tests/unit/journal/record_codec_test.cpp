@@ -113,8 +113,8 @@ std::span<const AskAnswer> answers_of(const RecordBody& body) {
 
 TEST(RecordCodecTest, AnswersComeBackAndDoNotStayForTheNextRecord) {
   const std::string longest(answer_bytes_max, 'x');
-  const std::array answers = {AskAnswer{"N14228", "ask-1", 1'700'000'000'000, 0, 2, longest},
-                              AskAnswer{"", "ask-2", 0, 300, 0, ""}};
+  const std::array answers = {AskAnswer{"ask-1", UINT64_MAX, 60'000, 2, 0, 2, longest},
+                              AskAnswer{"", 0, 0, 1, 300, 0, ""}};
   RecordDecoder decoder;
   for (std::size_t kind = 0; kind < 3; ++kind) {
     for (const std::size_t count : {2U, 1U, 0U}) {
@@ -128,22 +128,33 @@ TEST(RecordCodecTest, AnswersComeBackAndDoNotStayForTheNextRecord) {
 }
 
 TEST(RecordCodecTest, AnswersTakeBytesOnlyWhereThereAreAny) {
-  constexpr std::array answers = {AskAnswer{"e", "id", 3, 4, 5, "yes"}};
+  constexpr std::array answers = {AskAnswer{"id", 1, 3, 2, 4, 5, "yes"}};
   EXPECT_EQ(encoded(CheckpointPart{}).substr(record_header_bytes), std::string(3, '\0'));
   EXPECT_EQ(encoded(TurnRecord{}).substr(record_header_bytes), std::string(10, '\0'));
   EXPECT_EQ(encoded(CheckpointPart{{}, {}, {}, answers}).substr(record_header_bytes),
-            std::string(3, '\0') + "\1\1e\2id\6\4\5\3yes");
+            std::string(3, '\0') + "\1\2id\1\6\2\4\5\3yes" + '\0');
+}
+
+TEST(RecordCodecTest, OpenAsksComeBackAndDoNotStayForTheNextRecord) {
+  constexpr std::array asks = {OpenAsk{7, 3, "ask"}, OpenAsk{6, 0, ""}};
+  const std::string bytes = encoded(CheckpointPart{{}, {}, {}, {}, asks});
+  EXPECT_EQ(bytes.substr(record_header_bytes), std::string(4, '\0') + "\2\7\6\3ask\6" + std::string(2, '\0'));
+  RecordDecoder decoder;
+  EXPECT_TRUE(std::ranges::equal(std::get<CheckpointPart>(decoder.decode(bytes).value()->body).asks, asks));
+  EXPECT_FALSE(decoder.decode(std::string_view(bytes).substr(0, bytes.size() - 1)));
+  const std::string without = encoded(States{});
+  EXPECT_TRUE(std::get<States>(decoder.decode(without).value()->body).effects.asks.empty());
 }
 
 TEST(RecordCodecTest, AnAnswerThatIsCutOffOrTooLongIsRefused) {
   const std::string longest(answer_bytes_max, 'x');
-  const std::array answers = {AskAnswer{"e", "id", 3, 4, 5, longest}};
+  const std::array answers = {AskAnswer{"id", 1, 3, 2, 4, 5, longest}};
   RecordDecoder decoder;
   for (const RecordBody& body : bodies_with(answers)) {
     std::string bytes = encoded(body);
     EXPECT_FALSE(decoder.decode(std::string_view(bytes).substr(0, bytes.size() - 1)));
-    ++bytes[bytes.size() - answer_bytes_max - 2];  // the low byte of the body's length
-    EXPECT_FALSE(decoder.decode(bytes + 'x'));
+    ++bytes[bytes.size() - answer_bytes_max - 3];  // the low byte of the body's length
+    EXPECT_FALSE(decoder.decode(bytes.insert(bytes.size() - 1, "x")));
   }
 }
 

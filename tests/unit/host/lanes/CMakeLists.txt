@@ -40,7 +40,6 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     entities/passivation_test.cpp
     entities/pool_turns_test.cpp
     entities/recovery_test.cpp
-    entities/repeated_requests_test.cpp
     entities/shard_context_test.cpp
     entities/shard_entities_test.cpp
     entities/shard_fakes.cpp

@@ -64,7 +64,7 @@ class PostOfficeTest : public testing::Test {
 
   std::size_t deliver(std::int64_t now_ns) {
     now_ns_ = now_ns;
-    office_->deliver(mail_, [](const AskStart&, std::int64_t) { return ReplyAddress{}; });
+    office_->deliver(mail_, [](const AskStart&, Envelope&) {});
     std::size_t refused = 0;
     for (const EnvelopeBuffer& buffer : office_->take_refused()) refused += buffer.bytes();
     return refused;

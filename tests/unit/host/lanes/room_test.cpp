@@ -37,7 +37,6 @@ TEST(RoomTest, TheLanesOwnMailRunsBeforeMoreIsSentToIt) {
 }
 
 TEST(RoomTest, TellsThatWaitHoldRecordsOnly) {
-  EXPECT_EQ(admitted({.for_tells = false}), "own messages returned ");
   EXPECT_EQ(admitted({.in_other_hosts = false}), "own messages returned ");
 }
 

@@ -155,9 +155,8 @@ class Pair {
   void acknowledge() {
     if (counted_ < staged_.size()) return;
     arrivals_.want_refused();
-    arrivals_.take_acknowledgements([&](ShardId, TypeNumber, const TellMark& mark) {
-      windows_.acknowledge({number_of_sink("purse"), receiver_shard}, mark.source, mark.number, mark.again,
-                           now_ns_);
+    arrivals_.take_acknowledgements([&](ShardId, TypeNumber, HostIndex, const TellMark& mark) {
+      windows_.acknowledge({number_of_sink("purse"), receiver_shard}, mark, now_ns_);
     });
   }
 
@@ -203,9 +202,8 @@ class Pair {
   std::int64_t now_ns_ = 1;
   std::uint64_t told_ = 0;
   std::uint64_t sequence_ = 0;
-  std::size_t holding_ = 0;
   SourcePositions sent_;
-  TellWindows windows_{"chest", sent_, {}, holding_};
+  TellWindows windows_{"chest", sent_, {}};
   std::vector<journal::SourcePosition> notes_;
   std::optional<SourcePositions> said_;
   std::vector<Logged> log_;

@@ -59,7 +59,7 @@ class Bank {
       options.outputs.emplace_back();
       options.lease = std::chrono::milliseconds(100);
       options.checkpoint_bytes = bank.checkpoint_bytes;
-      options.tell_times = {50 * millisecond, 400 * millisecond, 200 * millisecond};
+      options.tell_times = {50 * millisecond, 400 * millisecond};
       lanes_.push_back(std::make_unique<Lane>(std::move(options)));
       lanes_.back()->use_log(std::make_unique<MemoryLog>(disk[index], lanes_.back()->waker()));
       all.push_back(lanes_.back().get());

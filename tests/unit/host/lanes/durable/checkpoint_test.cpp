@@ -13,8 +13,9 @@ namespace {
 class CheckpointTest : public WithOpenLog {
  protected:
   Remembered remembered_;
-  Checkpoint checkpoint_{
-      {appender_, ownership_, positions_.logged(), emits_, tells_.windows(), reminders_, &remembered_}, 10};
+  Checkpoint checkpoint_{{appender_, ownership_, positions_.logged(), emits_, tells_, asks_, requests_,
+                          reminders_, &remembered_},
+                         10};
 };
 
 TEST_F(CheckpointTest, IsDueAfterItsIntervalOrTwiceTheLastOnesSize) {

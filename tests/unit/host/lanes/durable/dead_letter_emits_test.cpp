@@ -17,8 +17,8 @@ class DeadLetterEmitsTest : public WithOpenLog {
 
   bool is_held_ = false;
   EventRecorder recorder_{*type_, next_};
-  DeadLetterEmits letters_{
-      {*type_, &recorded_, next_, positions_, recorder_, true, [this](const Turn&) { is_held_ = true; }}};
+  DeadLetterEmits letters_{{*type_, nullptr, &recorded_, next_, positions_, recorder_, true,
+                            [this](const Turn&) { is_held_ = true; }}};
 };
 
 TEST_F(DeadLetterEmitsTest, LetterAndPositionShareARecord) {

@@ -83,7 +83,6 @@ class LostShardsTest : public testing::Test {
       ShardJournal::Options options;
       options.type = registry_.find_type("account");
       options.shard = ShardId{shard};
-      options.tells_holding = &tells_holding_;
       shards_.push_back(std::make_unique<ShardJournal>(std::move(options)));
     }
     for (std::uint32_t shard = 0; shard < 3; ++shard) {
@@ -92,7 +91,7 @@ class LostShardsTest : public testing::Test {
       EnvelopeParts reply;
       reply.kind = EnvelopeKind::reply;
       reply.reply_to.slot = shard;
-      held_.open().outputs.mail.add_reply(reply);
+      held_.open().outputs.mail.add_unbounded(reply);
     }
     held_.seal();
   }
@@ -118,7 +117,6 @@ class LostShardsTest : public testing::Test {
   tests::TestDirectory directory_;
   modules::Registry registry_{modules::Registry::Options{
       directory_ / "copies", [](shoal_log_level, std::string_view, std::string_view) {}, "0.1.0"}};
-  std::size_t tells_holding_ = 0;
   std::vector<std::unique_ptr<ShardJournal>> shards_;
   HeldOutputs held_;
   std::vector<std::uint32_t> told_;

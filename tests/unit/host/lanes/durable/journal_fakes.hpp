@@ -114,7 +114,6 @@ class WithFakeLane : public testing::Test {
   HeldOutputs held_;
   DurableTurn recorded_;
   Turn turn_{Turn::Options{}};
-  std::size_t tells_holding_ = 0;
   std::deque<shoal_record> records_;
   std::string slot_;
   DurableState state_;
@@ -142,9 +141,12 @@ class WithOpenLog : public WithFakeLane {
   LogAppender appender_{&log_, {}, ownership_};
   Positions positions_{ownership_};
   PendingEmits emits_{"note", {}, &outputs_};
-  ShardTells tells_{{"note", {}, {}, {}, &tells_holding_}, positions_.logged()};
+  ShardTells tells_{{"note", {}, {}, {}}, positions_.logged()};
+  OpenAsks asks_;
+  ShardRequests requests_{{}, journal::answer_bytes_max};
   Reminders reminders_;
-  NextRecord next_{{appender_, positions_, emits_, tells_, reminders_, &held_, &outputs_, "1.2"}};
+  NextRecord next_{
+      {appender_, positions_, emits_, tells_, asks_, requests_, reminders_, &held_, &outputs_, "1.2"}};
 };
 
 }  // namespace shoal::lanes::journal_parts_test

@@ -35,8 +35,7 @@ class ShardJournalTest : public WithFakeLane {
                          .turn = &recorded_,
                          .outputs = &outputs_,
                          .lease_ns = 1600,
-                         .tell_times = {},
-                         .tells_holding = &tells_holding_}};
+                         .tell_times = {}}};
 };
 
 TEST_F(ShardJournalTest, AChangeLeavesWhenItCountsAndALookWithinTheLease) {

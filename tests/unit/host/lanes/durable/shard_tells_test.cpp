@@ -39,7 +39,7 @@ class ShardTellsTest : public WithFakeLane {
   Catalogue catalogue_;
   SourcePositions logged_;
   EnvelopeBuffer envelopes_;
-  ShardTells tells_{{"note", type_->number, ShardId{3}, {}, &tells_holding_}, logged_};
+  ShardTells tells_{{"note", type_->number, ShardId{3}, {}}, logged_};
 };
 
 TEST_F(ShardTellsTest, OnlyReliableTellsGoIntoTheRecordBehindItsEmits) {
@@ -84,7 +84,7 @@ TEST_F(ShardTellsTest, ATurnFinishesATellOnlyUntilTheLogHoldsIt) {
 TEST_F(ShardTellsTest, AnAcknowledgementGoesToTheSenderAndNamesThisShard) {
   tells_.arrivals().look(arrived_);
   tells_.hold(arrived_);
-  tells_.take_acknowledgements([this](const EnvelopeParts& due) { envelopes_.add(due); });
+  tells_.take_acknowledgements([this](const EnvelopeParts& due, HostIndex) { envelopes_.add(due); });
   ASSERT_FALSE(envelopes_.empty());
   const Envelope& given = envelopes_.at(0);
   EXPECT_EQ(given.kind(), EnvelopeKind::acknowledgement);

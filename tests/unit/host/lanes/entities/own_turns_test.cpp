@@ -1,4 +1,4 @@
-// Goal: replies, timers and the stop message run when they may. Method: timers are fired by hand.
+// Goal: timers and the stop message run when they may. Method: timers are fired by hand.
 
 #include "host/lanes/entities/own_turns.hpp"
 
@@ -7,7 +7,7 @@
 namespace shoal::lanes::shard_fakes {
 namespace {
 
-TEST(OwnTurnsPart, AStoppingEntityGetsItsMessageAndRepliesUntilItsTimeout) {
+TEST(OwnTurnsPart, AStoppingEntityGetsItsMessageOnceAndEndsAtItsTimeout) {
   TypePolicy policy;
   policy.stop_message = modules::message_number("note");
   FakeLife fake(ShardKind::plain, policy);
@@ -16,10 +16,8 @@ TEST(OwnTurnsPart, AStoppingEntityGetsItsMessageAndRepliesUntilItsTimeout) {
   const EntityRef ref = fake.surroundings.ready.at(0);
   own.run_stop_message(fake.turn, ref);
   own.run_stop_message(fake.turn, ref);
-  own.run_reply(fake.turn, ref, {}, {});
   own.run_timer(fake.turn, fake.next_timer());
-  EXPECT_EQ(own.run_reply(fake.turn, ref, {}, {}).reason, DeadLetterReason::nobody_waits);
-  EXPECT_EQ(fake.calls, (Texts{"receive a", "reply a", "stop a"}));
+  EXPECT_EQ(fake.calls, (Texts{"receive a", "stop a"}));
 }
 
 TEST(OwnTurnsPart, ATimerWaitsUntilTheLogHasBeenRead) {

@@ -71,7 +71,6 @@ ShardOptions options_of(FakeContext& fake, ShardKind kind, const TypePolicy& pol
     durable.held = &fake.held;
     durable.turn = &fake.durable_turn;
     durable.outputs = &fake.sinks;
-    durable.tells_holding = &fake.tells_holding;
     options.journal = std::make_unique<ShardJournal>(std::move(durable));
     journal::Claimed claimed;
     claimed.next = journal::Sequence{fake.log.last + 1};
@@ -125,13 +124,12 @@ Entity& FakeLife::make(std::string_view id, std::string_view state) {
   return entity;
 }
 
-Retained tell_of(std::string_view body, std::string_view request_id) {
+Retained tell_of(std::string_view body) {
   EnvelopeParts parts;
   parts.kind = EnvelopeKind::tell;
   parts.id = "a";
   parts.message = modules::message_number(only_message.name);
   parts.body = to_bytes(body);
-  parts.request_id = request_id;
   EnvelopeBuffer buffer;
   return Retained(buffer.add(parts));
 }

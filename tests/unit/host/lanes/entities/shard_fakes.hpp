@@ -70,7 +70,6 @@ struct FakeContext {
   SinkNames sinks;
   HeldOutputs held;
   DurableTurn durable_turn;
-  std::size_t tells_holding = 0;
   std::shared_ptr<Catalogue> catalogue;
   ShardSurroundings surroundings;
   TypeMemory memory;
@@ -103,7 +102,7 @@ struct FakeLife : FakeContext {
 };
 
 // A tell for the entity "a".
-Retained tell_of(std::string_view body, std::string_view request_id = "");
+Retained tell_of(std::string_view body);
 // The store's answer with one state of revision 1.
 journal::StatesRead answer_of(const std::string& id, const std::string& state);
 

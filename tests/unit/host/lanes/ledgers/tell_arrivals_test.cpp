@@ -27,11 +27,12 @@ class TellArrivalsTest : public testing::Test {
   }
   std::vector<TellMark> acknowledgements() {
     std::vector<TellMark> all;
-    arrivals_.take_acknowledgements([&](ShardId shard, TypeNumber type, const TellMark& acknowledged) {
-      EXPECT_EQ(shard, ShardId{2});
-      EXPECT_EQ(type, TypeNumber{1});
-      all.push_back(acknowledged);
-    });
+    arrivals_.take_acknowledgements(
+        [&](ShardId shard, TypeNumber type, HostIndex, const TellMark& acknowledged) {
+          EXPECT_EQ(shard, ShardId{2});
+          EXPECT_EQ(type, TypeNumber{1});
+          all.push_back(acknowledged);
+        });
     return all;
   }
 

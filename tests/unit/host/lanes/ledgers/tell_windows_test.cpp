@@ -24,7 +24,9 @@ class TellWindowsTest : public testing::Test {
   TellTarget target(ShardId shard = tested_shard) const { return {number_of_sink("purse"), shard}; }
   bool acknowledge(const TellWindows::Window& window, std::uint64_t number, std::int64_t now_ns,
                    bool again = false) {
-    return windows_.acknowledge(target(window.shard), window.source, number, again, now_ns);
+    return windows_.acknowledge(target(window.shard),
+                                {.source = window.source, .again = again, .number = number},
+                                now_ns) != nullptr;
   }
   // The bodies of those that are sent again.
   std::vector<std::string> resent(std::int64_t now_ns) { return resent(now_ns, sequence_); }
@@ -38,8 +40,7 @@ class TellWindowsTest : public testing::Test {
   }
 
   SourcePositions positions_;
-  std::size_t holding_ = 0;
-  TellWindows windows_{"chest", positions_, {}, holding_};
+  TellWindows windows_{"chest", positions_, {}};
   std::uint64_t sequence_ = 0;
 };
 
@@ -95,8 +96,8 @@ TEST_F(TellWindowsTest, OneThatIsWantedAgainIsDueAtOnce) {
 
 TEST_F(TellWindowsTest, AnAcknowledgementOfOthersIsNotBelieved) {
   TellWindows::Window& window = add("1");
-  EXPECT_FALSE(windows_.acknowledge(target(ShardId{9}), window.source, 1, false, 0));
-  EXPECT_FALSE(windows_.acknowledge(target(), window.source + 1, 1, false, 0));
+  EXPECT_FALSE(windows_.acknowledge(target(ShardId{9}), {.source = window.source, .number = 1}, 0));
+  EXPECT_FALSE(windows_.acknowledge(target(), {.source = window.source + 1, .number = 1}, 0));
   EXPECT_FALSE(acknowledge(window, 2, 0)) << "nobody has sent that one";
   EXPECT_EQ(windows_.size(), 1U);
 }
@@ -118,37 +119,47 @@ TEST_F(TellWindowsTest, OneThatIsTakenBackLeavesItsNumberToTheNext) {
   EXPECT_EQ(add("3").queue.at(1).place, "3/1/77");
 }
 
-TEST_F(TellWindowsTest, AWindowHasRoomForSoManyAndSoMuch) {
-  EXPECT_TRUE(windows_.has_room(target(), tell_window_max, 0));
-  EXPECT_FALSE(windows_.has_room(target(), tell_window_max + 1, 0));
-  EXPECT_TRUE(windows_.has_room(target(), 1, tell_window_bytes_max));
-  EXPECT_FALSE(windows_.has_room(target(), 1, tell_window_bytes_max + 1));
-  const std::string large(tell_window_bytes_max - 100, 'x');
-  add(large);
-  EXPECT_FALSE(windows_.has_room(target(), 1, 100));
-  for (std::uint32_t shard = 10; shard < 16; ++shard) add(large, 0, ShardId{shard});
-  EXPECT_TRUE(windows_.has_room(target(ShardId{30}), 1, 100'000));
-  add(large, 0, ShardId{16});
-  EXPECT_FALSE(windows_.has_room(target(ShardId{30}), 1, 100'000)) << "all of the shard";
-}
-
-TEST_F(TellWindowsTest, AHalfFullWindowHoldsWhileItMovesAndASecondLonger) {
-  for (std::size_t i = 0; i < tell_window_max / 2; ++i) add("1", 5);
-  EXPECT_TRUE(windows_.holds());
-  EXPECT_EQ(holding_, 1U);
+TEST_F(TellWindowsTest, AFullWindowHoldsTheRecordsUntilItIsAcknowledged) {
+  for (std::size_t i = 1; i < tell_window_max; ++i) add("1", 5);
+  EXPECT_FALSE(windows_.holds());
   TellWindows::Window& window = add("1", 5);
-  EXPECT_TRUE(acknowledge(window, 1, 5 + a_second_ns / 2));
-  resent(5 + a_second_ns);
-  EXPECT_TRUE(windows_.holds());
-  resent(5 + a_second_ns / 2 + a_second_ns);
-  EXPECT_FALSE(windows_.holds()) << "nothing moves any more";
-  EXPECT_EQ(holding_, 0U);
-  EXPECT_TRUE(acknowledge(window, 2, 3 * a_second_ns));
-  EXPECT_FALSE(windows_.holds()) << "it is less than half full";
-  add("1", 3 * a_second_ns);
+  resent(1000 * a_second_ns);
+  EXPECT_TRUE(windows_.holds()) << "however long it takes";
+  EXPECT_FALSE(windows_.is_blocked());
+  EXPECT_EQ(windows_.oldest(), &window);
+  EXPECT_TRUE(acknowledge(window, 1, 1000 * a_second_ns));
+  EXPECT_FALSE(windows_.holds());
+  add(std::string(tell_window_bytes_max, 'x'), 0, ShardId{1});
   EXPECT_TRUE(windows_.holds());
   windows_.clear();
-  EXPECT_EQ(holding_, 0U);
+  EXPECT_FALSE(windows_.holds());
+}
+
+TEST_F(TellWindowsTest, OnlyShardsThatWaitForEachOtherOverdraw) {
+  const TellWindows::Window& cycle = add(std::string(tell_bytes_max, 'x'));
+  const TellWindows::Window& away = add("1", 0, ShardId{1});
+  const auto report = [&](const TellWindows::Window& window, std::uint8_t distance) {
+    windows_.acknowledge(target(window.shard), {.source = window.source, .distance = distance}, 0);
+  };
+  report(cycle, cycle_distance);
+  EXPECT_EQ(windows_.distance(), 1) << "it waits for a shard that is not blocked";
+  EXPECT_FALSE(windows_.admits(cycle_distance));
+  EXPECT_TRUE(acknowledge(away, 1, 0));
+  EXPECT_EQ(windows_.distance(), cycle_distance);
+  EXPECT_TRUE(windows_.admits(cycle_distance));
+  EXPECT_FALSE(windows_.admits(0)) << "a sender outside the cycle";
+  report(cycle, 3);
+  EXPECT_EQ(windows_.distance(), 4);
+  EXPECT_TRUE(acknowledge(cycle, 1, 0));
+  EXPECT_EQ(windows_.distance(), 0);
+  EXPECT_TRUE(windows_.admits(0));
+}
+
+TEST_F(TellWindowsTest, AnOverdrawnWindowIsSentAgainInBursts) {
+  for (std::size_t i = 0; i < tell_window_max + 2; ++i) add(std::to_string(i));
+  EXPECT_EQ(resent(a_second_ns).size(), tell_window_max);
+  EXPECT_EQ(resent(a_second_ns + 1), (Bodies{"4096", "4097"}));
+  EXPECT_EQ(resent(a_second_ns + 2), Bodies{});
 }
 
 // What a log has of it is read again.
@@ -162,8 +173,7 @@ TEST_F(TellWindowsTest, IsTheSameAgainAfterTheLogWasRead) {
   SourcePositions read;
   read.add(note->source, Partition{note->partition}, {Offset{note->offset}, note->timestamp_ms, note->crc},
            Offset{note->finished_below});
-  std::size_t holding = 0;
-  TellWindows next("chest", read, {}, holding);
+  TellWindows next("chest", read, {});
   std::vector<journal::Header> headers;
   headers.reserve(8 * tell_headers_max);
   windows_.for_each([&](const TellWindows::Window& each, std::size_t index) {

@@ -16,7 +16,7 @@ class ClosingShardsPart : public LanePartTest {
                    [this](ClosedShard closed) { closed_.push_back(std::move(closed)); });
   }
 
-  ClosingShards closing_{ctx_, outflow_, sources_, records_, durable_};
+  ClosingShards closing_{ctx_, outflow_, sources_, records_, messages_.replies(), durable_};
   std::vector<ClosedShard> closed_;
 };
 

@@ -1,0 +1,160 @@
+#include "host/lanes/durable/open_asks.hpp"
+
+#include <xxhash.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <set>
+
+#include "host/lanes/messages/lane_clock.hpp"
+#include "host/lanes/messages/stored_message.hpp"
+
+namespace shoal::lanes {
+namespace {
+
+// An ask whose message cannot be read has none, and so ends in doubt.
+OpenAsks::Recovered read_open_ask(std::string_view content) {
+  journal::FieldReader fields(content);
+  OpenAsks::Recovered ask;
+  ask.asker_id = fields.text();
+  ask.continuation_id = fields.number_of<std::uint32_t>();
+  ask.payload = fields.text();
+  ask.asked_ms = fields.signed_number();
+  if (fields.at_end()) return ask;
+  ask.id.slot = fields.number_of<std::uint32_t>();
+  ask.message = take_stored_ask(fields);
+  return ask;
+}
+
+}  // namespace
+
+std::uint64_t OpenAsks::session_of(TypeNumber type, ShardId shard) const {
+  return XXH3_64bits_withSeed(identity_.data(), identity_.size(),
+                              std::uint64_t{type.value} << 32 | shard.value);
+}
+
+void OpenAsks::collect(Turn& turn) {
+  if (!turn.sends()) return;
+  turn.mail().for_each_ask_since(turn.sending_from().mail,
+                                 [&](Envelope& ask, const AskStart& start) { return add(turn, ask, start); });
+}
+
+std::uint64_t OpenAsks::add(const Turn& turn, Envelope& ask, const AskStart& start) {
+  if (identity_.empty()) {
+    FieldAppender identity(identity_);
+    identity.put(start.asker.type.value);
+    identity.put(start.asker.shard.value);
+    identity.put(static_cast<std::uint64_t>(turn.abi()->now_ns) + turn.abi()->random);
+    staged_.push_back({identity_number, 0, identity_});
+  }
+  const std::uint64_t number = ++last_number_;
+  Open& open = open_.try_emplace(open_.end(), number)->second;
+  open.deadline_ns = ask.deadline_ns();
+  open.timeout_ms = (open.deadline_ns - turn.steady_now_ns()) / ns_per_ms;
+  open.content.reserve(ask.size() + start.payload.size());
+  FieldAppender fields(open.content);
+  journal::put_text(fields, start.asker_id);
+  fields.put(start.continuation_id);
+  journal::put_text(fields, start.payload);
+  journal::put_signed(fields, turn.abi()->now_ns / ns_per_ms);
+  if (ask.has_ask_id()) {
+    open.slots = &slots_[{ask.type(), ask.shard()}];
+    if (open.slots->free.empty()) open.slots->free.push_back(open.slots->count++);
+    open.slot = open.slots->free.back();
+    open.slots->free.pop_back();
+    ask.set_ask_id({session_of(ask.type(), ask.shard()), number, open.slot, false, true});
+    fields.put(open.slot);
+    put_stored_ask(fields, ask.parts());
+  } else {
+    ++unrepeatable_;
+  }
+  bytes_ += open.content.size();
+  staged_.push_back({number, open.timeout_ms, open.content});
+  return number;
+}
+
+// The slot is free at once: an ask that takes it leaves only after this end is committed.
+void OpenAsks::accept_end(std::uint64_t number) {
+  const auto found = open_.find(number);
+  if (found == open_.end()) return;
+  const Open& open = found->second;
+  if (open.slots != nullptr) {
+    open.slots->free.push_back(open.slot);
+  } else {
+    --unrepeatable_;
+  }
+  bytes_ -= open.content.size();
+  open_.erase(found);
+}
+
+void OpenAsks::take_back() {
+  for (const journal::OpenAsk& ask : std::exchange(staged_, {})) {
+    if (ask.number == identity_number) {
+      identity_.clear();
+    } else if (!ask.content.empty()) {
+      accept_end(ask.number);
+    }
+  }
+}
+
+std::vector<journal::OpenAsk> OpenAsks::all() const {
+  std::vector<journal::OpenAsk> asks;
+  if (!identity_.empty()) asks.push_back({identity_number, 0, identity_});
+  for (const auto& [number, open] : open_) {
+    const std::int64_t left_ms =
+        open.deadline_ns == 0 ? open.timeout_ms : (open.deadline_ns - now_ns_) / ns_per_ms;
+    asks.push_back({number, std::max<std::int64_t>(std::min(left_ms, open.timeout_ms), 0), open.content});
+  }
+  return asks;
+}
+
+void OpenAsks::replay(std::span<const journal::OpenAsk> asks) {
+  for (const journal::OpenAsk& ask : asks) {
+    if (ask.number == identity_number) {
+      identity_ = ask.content;
+    } else if (ask.content.empty()) {
+      open_.erase(ask.number);
+    } else {
+      open_[ask.number] = {std::string(ask.content), ask.timeout_ms};
+    }
+  }
+}
+
+void OpenAsks::recovered() {
+  std::set<std::pair<const Slots*, std::uint32_t>> taken;
+  for (auto& [number, open] : open_) {
+    recovered_.push_back(number);
+    bytes_ += open.content.size();
+    const Recovered ask = read_open_ask(open.content);
+    if (!ask.message) {
+      ++unrepeatable_;
+      continue;
+    }
+    open.slots = &slots_[{ask.message->type, ask.message->shard}];
+    open.slot = ask.id.slot;
+    open.slots->count = std::max(open.slots->count, open.slot + 1);
+    taken.emplace(open.slots, open.slot);
+  }
+  std::ranges::reverse(recovered_);
+  for (auto& [target, slots] : slots_) {
+    for (std::uint32_t slot = slots.count; slot-- > 0;) {
+      if (!taken.contains({&slots, slot})) slots.free.push_back(slot);
+    }
+  }
+}
+
+std::optional<OpenAsks::Recovered> OpenAsks::take_recovered(std::int64_t now_ns) {
+  if (recovered_.empty()) return std::nullopt;
+  const std::uint64_t number = recovered_.back();
+  recovered_.pop_back();
+  Open& open = open_.at(number);
+  open.deadline_ns = now_ns + open.timeout_ms * ns_per_ms;
+  Recovered ask = read_open_ask(open.content);
+  ask.number = number;
+  ask.deadline_ns = open.deadline_ns;
+  if (ask.message)
+    ask.id = {session_of(ask.message->type, ask.message->shard), number, open.slot, true, true};
+  return ask;
+}
+
+}  // namespace shoal::lanes

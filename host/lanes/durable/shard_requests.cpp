@@ -1,0 +1,296 @@
+#include "host/lanes/durable/shard_requests.hpp"
+
+#include <xxhash.h>
+
+#include <algorithm>
+#include <cstdint>
+
+#include "host/lanes/messages/lane_clock.hpp"
+#include "host/lanes/messages/stored_message.hpp"
+#include "host/lanes/turns/durable_turn.hpp"
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::lanes {
+namespace {
+
+constexpr std::size_t answer_bytes_beside = 64;  // of an outcome in a record, at most
+// Caller's keys alone never make the shard reject the host's ask ids.
+constexpr std::uint64_t ask_id_budget_factor = 2;
+
+// The first field of a forwarded request's outcome.
+constexpr std::uint64_t forward_to_durable = 1;
+constexpr std::uint64_t forward_same_body = 2;
+
+std::string forward_of(const Turn& turn, const Envelope& forwarded) {
+  EnvelopeParts parts = forwarded.parts();
+  const bool is_same = parts.body.size > 0 && to_view(parts.body) == to_view(turn.message()->body());
+  if (is_same) parts.body = null_bytes;
+  std::string bytes;
+  FieldAppender fields(bytes);
+  fields.put((turn.options().catalogue->at(parts.type).is_durable ? forward_to_durable : 0) |
+             (is_same ? forward_same_body : 0));
+  put_stored_ask(fields, parts);
+  return bytes;
+}
+
+void reply_in_doubt(Turn& turn, std::string_view why) {
+  turn.reply_again({sizeof(shoal_reply), SHOAL_STATUS_IN_DOUBT, SHOAL_CODEC_BYTES, 0, to_bytes(why)});
+}
+
+// The repeat goes where the first attempt went, without a turn that might choose another entity.
+void forward_again(Turn& turn, std::string_view forward) {
+  journal::FieldReader fields(forward);
+  const std::uint64_t flags = fields.number();
+  std::optional<EnvelopeParts> ask = take_stored_ask(fields);
+  const Catalogue::Entry* target = ask ? turn.options().catalogue->find(ask->type) : nullptr;
+  if (target == nullptr || ask->shard.value >= target->placement->shard_count())
+    return reply_in_doubt(turn, "the request was forwarded and may have run; it cannot be forwarded again");
+  ask->is_to_durable = (flags & forward_to_durable) != 0;
+  if (!ask->is_to_durable && (turn.message()->is_repeat() || ask->request_id.empty()))
+    return reply_in_doubt(turn, "the request was forwarded to a type without a log, and may have run");
+  if ((flags & forward_same_body) != 0) ask->body = turn.message()->body();
+  turn.forward_again(*ask);
+  if (!turn.answered()) reply_in_doubt(turn, "the request was forwarded and may have run: try again");
+}
+
+DeadLetterReason answer_repeat(Turn& turn, const RequestOutcome& first) {
+  const Envelope& repeat = *turn.message();
+  switch (first.state) {
+    case RequestState::running:
+    case RequestState::deferred:
+      turn.set_error("a message with this request id is being worked on: ask again later");
+      return DeadLetterReason::repeated;
+    case RequestState::refused:
+      turn.set_error(first.body);
+      return repeat.reply_to().somebody() ? DeadLetterReason::refused_by_turn : DeadLetterReason::none;
+    case RequestState::replied:
+      if (repeat.asker().somebody())
+        turn.reply_again({sizeof(shoal_reply), first.status, first.codec, 0, to_bytes(first.body)});
+      break;
+    case RequestState::forwarded:
+      if (repeat.asker().somebody()) forward_again(turn, first.body);
+      break;
+    case RequestState::done:
+      break;
+  }
+  return DeadLetterReason::none;
+}
+
+// A stashed request has not finished, unless its turn has answered it.
+bool finishes(const Turn& turn) { return !turn.stashes() || turn.answer() != nullptr; }
+
+// Effects that would not get a record by themselves, and must not happen twice.
+bool has_unlogged_effects(const Turn& turn) {
+  const Envelope* answer = turn.answer();
+  if (answer == nullptr ? turn.answered() : answer->is_message()) return true;
+  if (turn.changed() && (!turn.changes().timers.empty() || turn.changes().unstash)) return true;
+  const std::size_t sent = turn.sends() ? turn.mail().bytes() - turn.sending_from().mail.envelope_bytes : 0;
+  return sent > (answer == nullptr ? 0 : answer->size());
+}
+
+// The entity asks its caller to try again, so the reply must not answer the next attempt.
+bool asks_for_retry(const Turn& turn) {
+  const Envelope* answer = turn.answer();
+  return answer != nullptr && !answer->is_message() &&
+         (answer->status() == SHOAL_STATUS_OVERLOADED || answer->status() == SHOAL_STATUS_UNAVAILABLE);
+}
+
+}  // namespace
+
+// The hops are part of a key, so that a request which is forwarded back to an entity is no repeat there.
+ShardRequests::Names ShardRequests::names_of(const Envelope& request, std::int64_t now_ns) const {
+  const std::int64_t left_ms = std::max<std::int64_t>(request.deadline_ns() - now_ns, 0) / ns_per_ms;
+  Names names;
+  if (request.has_ask_id()) {
+    const AskId id = request.ask_id();
+    const RequestKey key{id.session, std::uint64_t{id.slot} << 9 | std::uint64_t{request.hops()} << 1 | 1};
+    const std::int64_t margin_ms = id.is_logged ? logged_ask_retention_ms : window_.window_ms();
+    names.all[names.count++] = {key, id.number, left_ms + margin_ms, true};
+  }
+  if (request.has_request_id()) {
+    const std::string_view key = request.request_id();
+    const XXH128_hash_t hash = XXH3_128bits_withSeed(
+        key.data(), key.size(), request.hash() + (request.inherits_key() ? request.hops() : 0));
+    const shoal_bytes body = request.body();
+    names.all[names.count++] = {{hash.high64, hash.low64 << 1},
+                                XXH3_64bits_withSeed(body.data, body.size, request.message().value),
+                                window_.window_ms(),
+                                false};
+  }
+  return names;
+}
+
+// The window has an outcome under this name already, or a later ask in the same slot.
+bool ShardRequests::is_superseded(const Name& name) const {
+  const RequestEntry* known = window_.find(name.key);
+  if (known == nullptr) return false;
+  if (name.is_ask_id && known->check != name.check) return known->check > name.check;
+  return known->outcome.state != RequestState::running;
+}
+
+std::optional<DeadLetterReason> ShardRequests::admit(Turn& turn) {
+  const Envelope& request = *turn.message();
+  window_.set_time(turn.steady_now_ns() / ns_per_ms);
+  bool is_full = false;
+  for (const Name& name : names_of(request, turn.steady_now_ns())) {
+    const RequestEntry* known = window_.find(name.key);
+    if (known == nullptr) {
+      is_full = is_full || window_.is_full(name.is_ask_id ? ask_id_budget_factor : 1);
+    } else if (known->check == name.check || (!name.is_ask_id && !request.is_external())) {
+      return answer_repeat(turn, known->outcome);
+    } else if (!name.is_ask_id) {
+      turn.set_error("the key was first used with another message or body: choose a new key");
+      return DeadLetterReason::key_reused;
+    } else if (known->check > name.check) {
+      turn.set_error("the ask ended before this attempt arrived");
+      return DeadLetterReason::deadline;
+    }
+  }
+  if (!is_full) return std::nullopt;
+  turn.set_error("the request window of the type is full: try again, or raise its request_window_mib");
+  return DeadLetterReason::overloaded;
+}
+
+RequestOutcome ShardRequests::replied(shoal_status status, shoal_codec codec, std::string_view body) const {
+  if (body.size() <= kept_bytes_max_) return {RequestState::replied, status, codec, std::string(body)};
+  return {RequestState::replied, SHOAL_STATUS_REPLY_NOT_KEPT, SHOAL_CODEC_BYTES,
+          "the request has run, but its reply was too large to be kept"};
+}
+
+RequestOutcome ShardRequests::outcome_of(const Turn& turn) const {
+  const Envelope* answer = turn.answer();
+  if (answer != nullptr && !answer->is_message())
+    return replied(answer->status(), answer->codec(), to_view(answer->body()));
+  if (answer != nullptr) {
+    std::string forward = forward_of(turn, *answer);
+    if (forward.size() > kept_bytes_max_) forward.clear();
+    return {.state = RequestState::forwarded, .body = std::move(forward)};
+  }
+  if (turn.dead_lettered()) return {.state = RequestState::refused, .body = turn.error()};
+  if (auto token = turn.token()) return {.state = RequestState::deferred, .body = std::move(*token)};
+  return {.state = RequestState::done};
+}
+
+void ShardRequests::settle(const Turn& turn, const TurnResult& result) {
+  const Envelope& request = *turn.message();
+  if (result.reason != DeadLetterReason::none || asks_for_retry(turn)) return forget(request);
+  const bool waits = result.retained && turn.answer() == nullptr;
+  for (const Name& name : names_of(request, turn.steady_now_ns())) {
+    if (is_superseded(name)) continue;
+    if (waits) {
+      window_.put(name.key, {name.check, name.retention_ms});
+    } else if (name.is_ask_id) {
+      window_.erase(name.key);  // the turn had no effect, or `accept` would have kept its outcome
+    } else {
+      window_.put(name.key, {name.check, name.retention_ms, outcome_of(turn)});
+    }
+  }
+}
+
+void ShardRequests::forget(const Envelope& request) {
+  for (const Name& name : names_of(request, 0)) {
+    if (!is_superseded(name)) window_.erase(name.key);
+  }
+}
+
+template <class Use>
+void ShardRequests::for_each_deferred(const Turn& turn, Use&& use) const {
+  if (!turn.changed()) return;
+  for (const DeferredReply& reply : turn.changes().replies) {
+    for (const RequestKey& key : window_.deferred_to(reply.token)) {
+      RequestEntry entry = *window_.find(key);
+      entry.outcome = replied(reply.status, reply.codec, reply.body);
+      use(key, std::move(entry));
+    }
+  }
+}
+
+void ShardRequests::keep_deferred_replies(const Turn& turn) {
+  for_each_deferred(
+      turn, [this](const RequestKey& key, RequestEntry entry) { window_.put(key, std::move(entry)); });
+}
+
+// A repeat is logged even without an effect, or a delayed earlier attempt could still have one.
+void ShardRequests::prepare(const Turn& turn) {
+  for_each_deferred(turn, [this](const RequestKey& key, RequestEntry entry) {
+    prepared_.push_back({key, std::move(entry)});
+  });
+  bool needs_record = has_prepared();
+  const Envelope* request = turn.message();
+  if (request != nullptr && request->is_request() && finishes(turn)) {
+    for (const Name& name : names_of(*request, turn.steady_now_ns())) {
+      if (is_superseded(name)) continue;
+      prepared_.push_back({name.key, {name.check, name.retention_ms, outcome_of(turn)}});
+      needs_record = needs_record || request->is_repeat() || has_unlogged_effects(turn);
+    }
+  }
+  for (const Staged& one : prepared_)
+    turn.durable()->add_message_bytes(answer_bytes_beside + one.entry.outcome.body.size());
+  if (needs_record) turn.durable()->require_record(0);
+}
+
+void ShardRequests::accept() {
+  for (Staged& one : prepared_) {
+    one.entry.is_logged = true;
+    window_.put(one.key, std::move(one.entry));
+  }
+  drop_prepared();
+}
+
+void ShardRequests::add_view(const RequestKey& key, const RequestEntry& entry, std::int64_t retention_ms) {
+  KeyBytes& bytes = keys_.emplace_back();
+  journal::store(bytes.data(), key.high);
+  journal::store(bytes.data() + sizeof key.high, key.low);
+  const RequestOutcome& outcome = entry.outcome;
+  views_.push_back({{},
+                    entry.check,
+                    retention_ms,
+                    static_cast<std::uint32_t>(outcome.state),
+                    outcome.status,
+                    outcome.codec,
+                    outcome.body});
+}
+
+std::span<const journal::AskAnswer> ShardRequests::views() {
+  for (std::size_t i = 0; i < views_.size(); ++i) views_[i].request = {keys_[i].data(), keys_[i].size()};
+  return views_;
+}
+
+std::span<const journal::AskAnswer> ShardRequests::answers() {
+  keys_.clear();
+  views_.clear();
+  for (const Staged& one : staged_) add_view(one.key, one.entry, one.entry.retention_ms);
+  return views();
+}
+
+std::span<const journal::AskAnswer> ShardRequests::walk(std::size_t bytes) {
+  keys_.clear();
+  views_.clear();
+  window_.walk(bytes, [this](const RequestKey& key, const RequestEntry& entry, std::int64_t left_ms) {
+    add_view(key, entry, left_ms);
+  });
+  return views();
+}
+
+// A state that this release does not know says at least that the request has run.
+void ShardRequests::replay(std::span<const journal::AskAnswer> answers) {
+  for (const journal::AskAnswer& answer : answers) {
+    if (answer.request.size() != KeyBytes().size()) continue;
+    const RequestKey key{journal::load<std::uint64_t>(answer.request.data()),
+                         journal::load<std::uint64_t>(answer.request.data() + sizeof(std::uint64_t))};
+    const bool is_known = answer.state <= static_cast<std::uint32_t>(RequestState::forwarded);
+    const RequestState state = is_known ? static_cast<RequestState>(answer.state) : RequestState::done;
+    window_.put(key, {answer.check,
+                      answer.retention_ms,
+                      {state, answer.status, answer.codec, std::string(answer.body)},
+                      true});
+  }
+}
+
+void ShardRequests::clear() {
+  window_.clear();
+  prepared_.clear();
+  staged_.clear();
+}
+
+}  // namespace shoal::lanes
