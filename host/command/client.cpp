@@ -35,6 +35,7 @@ Result<std::string> call_host(const Client& client, const Call& call) {
   options.host = client.host;
   options.port = client.port;
   options.timeout = client.timeout + answer_margin;
+  options.idempotency_key = call.idempotency_key;
   auto reply = management::http_call(options, call.method, call.target, call.body);
   if (!reply) {
     // The message names the host. One that says nothing in time is as good as none.

@@ -15,6 +15,7 @@ struct Call {
   std::string_view method;  // "GET", "POST", "PUT", "DELETE"
   std::string target;
   std::string body;
+  std::string idempotency_key = {};  // empty: none
 };
 
 // The body of the host's answer. Errors name the host: unreachable when it could not be reached or did not

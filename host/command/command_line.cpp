@@ -11,6 +11,7 @@
 #include "host/command/command_options.hpp"
 #include "host/command/sharding_command_line.hpp"
 #include "host/config/names.hpp"
+#include "host/management/idempotency_key.hpp"
 #include "host/process/exit_code.hpp"
 #include "host/process/version.hpp"
 #include "shoal/abi/module.h"
@@ -36,6 +37,15 @@ CLI::Option* add_json(CLI::App& command, std::string& json) {
         json = text;
       },
       "The message's body: one JSON value");
+}
+
+void add_key(CLI::App& command, std::string& key) {
+  command.add_option("--key", key, "An idempotency key: a repeat with the same key gets the first answer")
+      ->check([](const std::string& text) {
+        const Result<void> checked = management::check_idempotency_key(text);
+        return checked ? "" : checked.error().message;
+      })
+      ->option_text("KEY");
 }
 
 // The tree of commands. Each leaf fills a request of its own and says, when it was given, that it is the one.
@@ -165,6 +175,7 @@ class CommandTree {
     ask.add_option("id", ask_.id, "The entity's id")->required();
     ask.add_option("message", ask_.message, "The message's name")->required();
     add_json(ask, ask_.json);
+    add_key(ask, ask_.key);
     add_client(ask, ask_.client);
     ask.footer("An id or a body that begins with - stands behind --.");
     CLI::App& tell = leaf(root, "tell", "Send a message to an entity without waiting for its turn", tell_);
@@ -172,6 +183,7 @@ class CommandTree {
     tell.add_option("id", tell_.id, "The entity's id")->required();
     tell.add_option("message", tell_.message, "The message's name")->required();
     add_json(tell, tell_.json);
+    add_key(tell, tell_.key);
     tell.add_option("--receipt", tell_.receipt,
                     "Wait until its owner has taken it (accepted), or its turn has ended well (processed)")
         ->check(CLI::IsMember({"none", "accepted", "processed", "persisted"}))

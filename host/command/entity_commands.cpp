@@ -35,20 +35,22 @@ std::string message_body(const std::string& message, const std::string& json,
 }  // namespace
 
 int perform(const Ask& request, const Process&) {
-  const auto reply =
-      call_host(request.client, {"POST", entity_target(request.type, request.id) + "/ask",
-                                 message_body(request.message, request.json, &request.client.timeout)});
+  const auto reply = call_host(
+      request.client, {"POST", entity_target(request.type, request.id) + "/ask",
+                       message_body(request.message, request.json, &request.client.timeout), request.key});
   if (!reply) return fail(reply.error());
-  std::cout << on_one_line(reply.value()) << '\n';
+  // A turn that succeeds without a reply is answered with 204, which has no body.
+  if (!reply.value().empty()) std::cout << on_one_line(reply.value()) << '\n';
   return process::exit_ok;
 }
 
 int perform(const Tell& request, const Process&) {
   const bool waits = request.receipt != "none";
-  std::string body = message_body(request.message, request.json, waits ? &request.client.timeout : nullptr);
+  std::string body = message_body(request.message, request.json,
+                                  waits || !request.key.empty() ? &request.client.timeout : nullptr);
   if (waits) body.insert(body.size() - 1, ",\"receipt\":" + quoted(request.receipt));
-  const auto reply =
-      call_host(request.client, {"POST", entity_target(request.type, request.id) + "/tell", std::move(body)});
+  const auto reply = call_host(request.client, {"POST", entity_target(request.type, request.id) + "/tell",
+                                                std::move(body), request.key});
   if (!reply) return fail(reply.error());
   const std::string told = waits ? on_one_line(reply.value()) : R"({"accepted":true})";
   const std::string level = waits ? request.receipt : "accepted";

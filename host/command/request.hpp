@@ -75,6 +75,7 @@ struct Ask {
   std::string id;
   std::string message;
   std::string json;  // empty: no body
+  std::string key;   // an idempotency key; empty: none
 };
 
 struct Tell {
@@ -83,6 +84,7 @@ struct Tell {
   std::string id;
   std::string message;
   std::string json;  // empty: no body
+  std::string key;   // an idempotency key; empty: none
   std::string receipt = "none";
 };
 

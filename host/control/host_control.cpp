@@ -204,6 +204,8 @@ std::string HostControl::lane_trouble() const {
   for (std::uint32_t index = 0; index < options_.lanes->count(); ++index) {
     const auto turn = options_.watchdog->state(LaneIndex{index}, lanes::TurnWatchdog::Clock::now());
     if (turn.stuck) text += (text.empty() ? "" : "; ") + text_of(LaneIndex{index}, turn);
+    const std::string stalled = options_.lanes->lane(LaneIndex{index}).counters().stalled_tells.text();
+    if (!stalled.empty()) text += (text.empty() ? "" : "; ") + stalled;
   }
   for (const auto& type : options_.types->all()) {
     const std::string trouble = blocking_trouble(*type);
@@ -279,6 +281,7 @@ Result<HostControl::TypedMessage> HostControl::make_message(const management::En
   made.message = known->number;
   made.body = std::move(body);
   made.traceparent = message.traceparent;
+  made.request_id = message.idempotency_key;
   return TypedMessage{std::move(*entry), std::move(made)};
 }
 

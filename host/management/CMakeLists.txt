@@ -29,6 +29,7 @@ shoal_library(shoal_management_routes
     coordinator_requests.cpp
     dead_letters.cpp
     history.cpp
+    idempotency_key.cpp
     json_text.cpp
     member_wire.cpp
     metrics.cpp

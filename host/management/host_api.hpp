@@ -295,10 +295,12 @@ struct EntityMessage {
   std::uint32_t timeout_ms = 0;  // asks and receipts: 1..86,400,000; other tells: 0
   std::string receipt;           // of a tell: accepted, processed or persisted; empty: none
   std::string traceparent;       // W3C trace context; empty where none came
+  std::string idempotency_key;   // 1..255 bytes; empty: none
 };
 
-// The entity's answer. A `status` other than OK is the entity's own "no" and comes with `error`; a turn that
-// failed is ErrorCode::failed of the call instead. How both map to HTTP is in documents.md.
+// The outcome of a request that reached its entity. A `status` other than OK comes with `error`: it is the
+// entity's own refusal, or one of the statuses that end an ask (shoal/abi/base.h). A turn that failed is
+// ErrorCode::failed of the call instead. documents.md maps both to HTTP.
 struct Reply {
   shoal_status status = SHOAL_STATUS_OK;
   shoal_codec codec = SHOAL_CODEC_JSON;
@@ -339,7 +341,8 @@ class HostApi {
 
   // ErrorCode::not_found: no such type or message. ErrorCode::invalid_argument: the body does not fit the
   // message. A tell with a receipt comes here as well, and the receipt is its reply: OK when its level is
-  // reached, UNSUPPORTED where the host cannot reach it.
+  // reached, UNSUPPORTED where the host cannot reach it. ErrorCode::unavailable and ErrorCode::overloaded
+  // guarantee that the message has not run. ErrorCode::unreachable means that it may have run.
   virtual void ask(EntityMessage message, Callback<Reply> done) = 0;
   // Done when the message has its place in the entity's shard, not when its turn has run.
   virtual void tell(EntityMessage message, Callback<void> done) = 0;

@@ -10,6 +10,8 @@
 #include <boost/beast/core/tcp_stream.hpp>
 #include <boost/beast/http.hpp>
 
+#include "host/management/idempotency_key.hpp"
+
 namespace shoal::management {
 namespace {
 
@@ -32,7 +34,7 @@ bool is_token_text(std::string_view text) {
 class Call {
  public:
   explicit Call(const ClientOptions& options)
-      : name_(options.host), port_(options.port), timeout_(options.timeout) {
+      : name_(options.host), port_(options.port), timeout_(options.timeout), key_(options.idempotency_key) {
     if (name_.size() > 2 && name_.front() == '[' && name_.back() == ']')
       name_ = name_.substr(1, name_.size() - 2);
     place_ = (name_.find(':') == std::string::npos ? name_ : "[" + name_ + "]") + ":" + std::to_string(port_);
@@ -83,6 +85,7 @@ class Call {
     request.set(http::field::user_agent, "shoal");
     request.keep_alive(false);
     if (method == "POST" || method == "PUT") request.set(http::field::content_type, "application/json");
+    if (!key_.empty()) request.set(idempotency_key_header, quote_idempotency_key(key_));
     request.body() = std::string(body);
     request.prepare_payload();
     error_code failure;
@@ -132,6 +135,7 @@ class Call {
   std::uint16_t port_;
   std::string place_;  // host:port, as in messages and in the Host header
   std::chrono::milliseconds timeout_;
+  std::string key_;
   asio::io_context context_{1};
   beast::tcp_stream stream_{context_};
 };
@@ -144,6 +148,7 @@ Result<HttpReply> http_call(const ClientOptions& options, std::string_view metho
     return error(ErrorCode::invalid_argument,
                  "method, target and host of a request are printable ASCII without spaces");
   }
+  if (!options.idempotency_key.empty()) SHOAL_TRYV(check_idempotency_key(options.idempotency_key));
   try {
     return Call(options).run(method, target, body);
   } catch (const std::exception& failure) {

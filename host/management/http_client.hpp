@@ -15,6 +15,7 @@ struct ClientOptions {
   std::string host = "127.0.0.1";  // a name, an IPv4 address or an IPv6 address, with or without brackets
   std::uint16_t port = 8558;
   std::chrono::milliseconds timeout{10'000};  // for the whole call
+  std::string idempotency_key = {};           // empty: none
 };
 
 struct HttpReply {

@@ -18,9 +18,11 @@ namespace {
 // The calls end first, and name who is silent.
 constexpr std::chrono::milliseconds passing_margin{5'000};
 
+bool is_read_only(const Request& request) { return request.method == "GET" || request.method == "HEAD"; }
+
 // The response to HEAD says how long that to GET is.
 MemberRequest passed_request(const Request& request) {
-  if (request.method == "GET" || request.method == "HEAD") return {"GET", request.target};
+  if (is_read_only(request)) return {"GET", request.target};
   return {request.method, request.target, request.body};
 }
 
@@ -81,7 +83,13 @@ struct Gathered {
   std::atomic<std::size_t> outstanding{0};
   std::shared_ptr<Merger> merger;
   std::string target;
+  bool is_change = false;
 };
+
+// Whether the member may have executed the request, although it has not answered.
+bool is_in_doubt(const Error& why) {
+  return why.code == ErrorCode::deadline || why.code == ErrorCode::unreachable;
+}
 
 // Why the member has no part in the document; empty where it has.
 std::string merge_answer(Merger& merger, const MemberName& member, const Result<MemberAnswer>& given) {
@@ -117,8 +125,13 @@ Response gathered_response(const Gathered& gathered) {
     return json_response(200, line_of(*whole));
   }
   if (reasons.empty() && not_found != nullptr) return passed_response(*not_found);
-  return problem(error(ErrorCode::unavailable, "no member has answered for the type" + reasons),
-                 gathered.target);
+  const bool may_have_run =
+      gathered.is_change && std::ranges::any_of(gathered.answers, [](const auto& given) {
+        return !given && is_in_doubt(given.error());
+      });
+  return problem_of_change(error(may_have_run ? ErrorCode::unreachable : ErrorCode::unavailable,
+                                 "no member has answered for the type" + reasons),
+                           gathered.target);
 }
 
 Handling try_at_home(ShardsApi& shards, const RouteCall& call, std::chrono::milliseconds timeout,
@@ -134,13 +147,13 @@ Handling try_at_home(ShardsApi& shards, const RouteCall& call, std::chrono::mill
     return call.refuse(error(ErrorCode::unavailable,
                              "the entity's shard moves, the hosts do not agree on its home yet: try again"));
   }
-  const auto done = [deliver = call.deliver, home = *other,
+  const auto done = [deliver = call.deliver, home = *other, is_read = is_read_only(call.request),
                      target = call.request.target](Result<MemberAnswer> given) {
-    deliver([given = std::move(given), home, target] {
+    deliver([given = std::move(given), home, is_read, target] {
       if (given) return passed_response(given.value());
-      return problem(error(given.error().code, "the entity's home is " + home.text() + ", and " +
-                                                   given.error().message + ": see 'shoal shard list'"),
-                     target);
+      const Error why = error(given.error().code, "the entity's home is " + home.text() + ", and " +
+                                                      given.error().message + ": see 'shoal shard list'");
+      return is_read ? problem(why, target) : problem_of_change(why, target);
     });
   };
   shards.call(*other, passed_request(call.request), timeout, done);
@@ -156,8 +169,7 @@ Handling patient(ShardsApi& shards, Handling handling) {
 // Why a request to the coordinator has no reply.
 struct NoReply {
   Response response(const Error& why) const {
-    if (!is_change || (why.code != ErrorCode::deadline && why.code != ErrorCode::unreachable))
-      return problem(why, target);
+    if (!is_change || !is_in_doubt(why)) return problem(why, target);
     constexpr const char* doubt =
         "; the change may count all the same: see 'shoal strategy list' and 'shoal shard list'";
     return problem(504, "in_doubt", why.message + doubt, target);
@@ -240,6 +252,7 @@ std::optional<Handling> gather(ShardsApi& shards, const RouteCall& call, std::sh
   gathered->outstanding = count;
   gathered->merger = std::move(merger);
   gathered->target = call.request.target;
+  gathered->is_change = !is_read_only(call.request);
   for (std::size_t index = 0; index < count; ++index) {
     const auto done = [gathered, index, deliver = call.deliver](Result<MemberAnswer> given) {
       gathered->answers[index] = std::move(given);

@@ -36,7 +36,8 @@ Kind kind_of(ErrorCode code) {
   return {500, "failed"};
 }
 
-// FAILED is the entity's own "no". A status a newer module may know is one, too.
+// FAILED is the entity's own refusal, and so is a status that only a newer module knows. No reply maps to
+// 503, because the entity's turn has run.
 Kind kind_of(shoal_status status) {
   switch (status) {
     case SHOAL_STATUS_UNSUPPORTED:
@@ -52,9 +53,19 @@ Kind kind_of(shoal_status status) {
     case SHOAL_STATUS_NOT_ACTIVE:
       return {404, "not_active"};
     case SHOAL_STATUS_OVERLOADED:
-      return {503, "overloaded"};
+      return {422, "overloaded"};
     case SHOAL_STATUS_OUT_OF_MEMORY:
-      return {503, "out_of_memory"};
+      return {422, "out_of_memory"};
+    case SHOAL_STATUS_UNAVAILABLE:
+      return {422, "unavailable"};
+    case SHOAL_STATUS_IN_DOUBT:
+      return {504, "in_doubt"};
+    case SHOAL_STATUS_REPLY_NOT_KEPT:
+      return {410, "reply_not_kept"};
+    case SHOAL_STATUS_IN_PROGRESS:
+      return {409, "in_progress"};
+    case SHOAL_STATUS_KEY_REUSED:
+      return {422, "key_reused"};
     case SHOAL_STATUS_DEADLINE:
       return {504, "deadline"};
     case SHOAL_STATUS_WRONG_PHASE:
@@ -78,6 +89,8 @@ std::string_view phrase_of(unsigned status) {
       return "Method Not Allowed";
     case 409:
       return "Conflict";
+    case 410:
+      return "Gone";
     case 413:
       return "Content Too Large";
     case 415:
@@ -119,6 +132,11 @@ Response problem(unsigned status, std::string_view code, std::string_view detail
 Response problem(const Error& cause, std::string_view instance) {
   const Kind kind = kind_of(cause.code);
   return problem(kind.status, kind.code, cause.message.empty() ? kind.code : cause.message, instance);
+}
+
+Response problem_of_change(const Error& cause, std::string_view instance) {
+  if (cause.code != ErrorCode::unreachable) return problem(cause, instance);
+  return problem(shoal_status{SHOAL_STATUS_IN_DOUBT}, cause.message, instance);
 }
 
 Response problem(shoal_status status, std::string_view detail, std::string_view instance) {

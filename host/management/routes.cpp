@@ -10,6 +10,7 @@
 #include "host/management/body_codec.hpp"
 #include "host/management/dead_letters.hpp"
 #include "host/management/history.hpp"
+#include "host/management/idempotency_key.hpp"
 #include "host/management/json.hpp"
 #include "host/management/metrics.hpp"
 #include "host/management/metrics_text.hpp"
@@ -58,11 +59,9 @@ Result<std::size_t> read_limit(std::string_view query) {
 }
 
 Response reply_response(const Result<Reply>& result, const std::string& target) {
-  // Not 503, which proxies and clients take for leave to send the request again.
-  if (!result.has_value() && result.error().code == ErrorCode::unreachable)
-    return problem(504, "in_doubt", result.error().message, target);
-  if (!result.has_value()) return problem(result.error(), target);
+  if (!result.has_value()) return problem_of_change(result.error(), target);
   const Reply& reply = result.value();
+  if (reply.status == SHOAL_STATUS_NO_REPLY) return Response{204, {}, {}, {}};
   if (reply.status != SHOAL_STATUS_OK) return problem(reply.status, reply.error, target);
   Result<std::string> body = to_json(reply.body, reply.codec);
   if (!body.has_value()) {
@@ -71,8 +70,12 @@ Response reply_response(const Result<Reply>& result, const std::string& target) 
   return json_response(200, std::move(body).value());
 }
 
+// `level` is empty if the caller has not asked for a receipt.
 Response receipt_response(const Result<Reply>& result, const std::string& level, const std::string& target) {
-  if (!result.has_value() || result.value().status != SHOAL_STATUS_OK) return reply_response(result, target);
+  const bool has_succeeded =
+      result && (result.value().status == SHOAL_STATUS_OK || result.value().status == SHOAL_STATUS_NO_REPLY);
+  if (!has_succeeded) return reply_response(result, target);
+  if (level.empty()) return Response{202, {}, {}, {}};
   return json_response(200, "{\"receipt\":\"" + level + "\"}");
 }
 
@@ -400,8 +403,14 @@ Handling Routes::ask_or_tell(const Call& call) {
   Result<EntityMessage> parsed =
       read_message(call.request.body, is_ask ? MessageKind::ask : MessageKind::tell);
   if (!parsed.has_value()) return call.refuse(parsed.error());
+  Result<std::string> key = read_idempotency_key(call.request.idempotency_keys);
+  if (!key.has_value()) return call.refuse(key.error());
   if (!call.deliver) return call.no_room();
   EntityMessage message = std::move(parsed).value();
+  message.idempotency_key = std::move(key).value();
+  const std::string level = message.receipt;
+  // Only the entity's home knows whether the key is new, so a tell with a key waits for its turn.
+  if (!is_ask && level.empty() && !message.idempotency_key.empty()) message.receipt = "processed";
   message.type = call.type;
   message.id = call.id;
   message.traceparent = valid_traceparent(call.request);
@@ -410,10 +419,9 @@ Handling Routes::ask_or_tell(const Call& call) {
   const std::string& target = call.request.target;
   if (is_ask || !message.receipt.empty()) {
     message.timeout_ms = static_cast<std::uint32_t>(timeout.count());
-    const std::string level = message.receipt;
-    host_.ask(std::move(message), [deliver = call.deliver, level, target](Result<Reply> result) {
-      deliver([result = std::move(result), level, target] {
-        return level.empty() ? reply_response(result, target) : receipt_response(result, level, target);
+    host_.ask(std::move(message), [deliver = call.deliver, is_ask, level, target](Result<Reply> result) {
+      deliver([result = std::move(result), is_ask, level, target] {
+        return is_ask ? reply_response(result, target) : receipt_response(result, level, target);
       });
     });
   } else {

@@ -24,6 +24,7 @@ struct Request {
   std::optional<std::string> content_type;
   std::optional<std::string> traceparent;
   std::string body;
+  std::vector<std::string> idempotency_keys = {};  // one for each Idempotency-Key header
 };
 
 struct Response {

@@ -25,6 +25,7 @@
 #include "host/management/answer_queue.hpp"
 #include "host/management/body_codec.hpp"
 #include "host/management/event_stream.hpp"
+#include "host/management/idempotency_key.hpp"
 #include "host/management/management_port.hpp"
 #include "host/management/problem.hpp"
 #include "host/management/routes.hpp"
@@ -47,6 +48,7 @@ constexpr std::size_t streams_max = 64;   // responses without an end
 constexpr std::chrono::milliseconds drain_timeout{2'000};
 constexpr std::chrono::milliseconds accept_retry_interval{100};
 constexpr std::chrono::milliseconds repeat_interval{50};
+constexpr const char* retry_after_seconds = "1";
 
 using Parser = http::request_parser<http::string_body>;
 
@@ -69,6 +71,8 @@ Request request_of(Parser::value_type& message) {
   request.content_type = single_header(message, http::field::content_type);
   if (message.count(http::field::origin) > 0) request.origin = text_of(message[http::field::origin]);
   if (message.count("traceparent") == 1) request.traceparent = text_of(message["traceparent"]);
+  for (auto [field, end] = message.equal_range(idempotency_key_header); field != end; ++field)
+    request.idempotency_keys.push_back(text_of(field->value()));
   request.body = std::move(message.body());
   return request;
 }
@@ -335,6 +339,7 @@ void Server::Impl::Connection::respond(Response response) {
   response_.set("X-Content-Type-Options", "nosniff");
   if (!response.content_type.empty()) response_.set(http::field::content_type, response.content_type);
   if (!response.allow.empty()) response_.set(http::field::allow, response.allow);
+  if (response.status == 503) response_.set(http::field::retry_after, retry_after_seconds);
   // RFC 9110: 204 has no body, and says nothing of its length.
   if (response.status != 204) response_.content_length(response.body.size());
   response_.body() = std::move(response.body);

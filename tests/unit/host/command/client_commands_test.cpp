@@ -94,6 +94,25 @@ TEST_F(ClientCommands, TellWaitsForItsReceipt) {
   EXPECT_EQ(host_.told.size(), 1U);
 }
 
+TEST_F(ClientCommands, AskAndTellSendTheirKey) {
+  EXPECT_EQ(run({"ask", "aircraft", "N1", "flight", "--key", " \"a\\"}).exit_code, 0);
+  EXPECT_EQ(run({"tell", "aircraft", "N1", "flight", "--key", "b", "--timeout", "7s"}).out, "accepted\n");
+  for (const std::string& key : {std::string(), std::string("a\r\nb"), std::string(256, 'k')})
+    EXPECT_EQ(run({"ask", "aircraft", "N1", "flight", "--key", key}).exit_code, 2) << key;
+  const auto& asked = stopped_host().asked;
+  ASSERT_EQ(asked.size(), 2U);
+  EXPECT_EQ(asked[0].idempotency_key, " \"a\\");
+  EXPECT_EQ(asked[1].idempotency_key, "b");
+  EXPECT_EQ(asked[1].timeout_ms, 7'000U);
+}
+
+TEST_F(ClientCommands, AskPrintsNothingForATurnWithoutAReply) {
+  host_.ask_result = management::Reply{SHOAL_STATUS_NO_REPLY, SHOAL_CODEC_BYTES, "", ""};
+  const Outcome outcome = run({"ask", "aircraft", "N1", "flight"});
+  EXPECT_EQ(outcome.exit_code, 0);
+  EXPECT_EQ(outcome.out + outcome.err, "");
+}
+
 TEST_F(ClientCommands, AReceiptThatCannotBeHadEndsWithOneAndTheHostsWords) {
   host_.ask_result =
       management::Reply{SHOAL_STATUS_UNSUPPORTED, SHOAL_CODEC_JSON, "", "the type is not durable"};

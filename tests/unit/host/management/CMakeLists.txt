@@ -6,11 +6,13 @@ shoal_test(test_unit_host_management LABEL unit
     cluster_routes_test.cpp
     coordinator_routes_test.cpp
     history_test.cpp
+    idempotency_key_test.cpp
     json_text_test.cpp
     metrics_test.cpp
     metrics_text_test.cpp
     openapi_test.cpp
     percent_test.cpp
+    problem_test.cpp
     request_guard_test.cpp
     routes_test.cpp
     shard_routes_test.cpp

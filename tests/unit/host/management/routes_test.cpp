@@ -341,10 +341,10 @@ TEST_F(RoutesTest, RepliesHaveTheirStatus) {
       {SHOAL_STATUS_NOT_FOUND, 404, "not_found"},
       {SHOAL_STATUS_UNDECODABLE, 400, "undecodable"},
       {SHOAL_STATUS_DEAD_LETTER, 422, "dead_letter"},
-      {SHOAL_STATUS_OVERLOADED, 503, "overloaded"},
+      {SHOAL_STATUS_OVERLOADED, 422, "overloaded"},
       {SHOAL_STATUS_DEADLINE, 504, "deadline"},
       {SHOAL_STATUS_NOT_ACTIVE, 404, "not_active"},
-      {SHOAL_STATUS_OUT_OF_MEMORY, 503, "out_of_memory"},
+      {SHOAL_STATUS_OUT_OF_MEMORY, 422, "out_of_memory"},
       {shoal_status{4711}, 422, "refused"}};
   for (const auto& [status, http_status, code] : expected) {
     host_.ask_result = Reply{status, SHOAL_CODEC_JSON, "", "no fuel"};

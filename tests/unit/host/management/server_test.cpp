@@ -156,6 +156,45 @@ TEST_F(ServerTest, CarriesTheTraceparent) {
   EXPECT_EQ(host_.asked.at(0).traceparent, trace);
 }
 
+TEST_F(ServerTest, CarriesOneIdempotencyKey) {
+  const std::string header = "idempotency-key: \"k\"\r\n";
+  RawConnection connection = connect();
+  ASSERT_TRUE(connection.send(post_text(ask_target, R"({"message":"m"})", header)));
+  connection.read_response();
+  for (const std::string& bad : {header + header, std::string("Idempotency-Key:\r\n")}) {
+    ASSERT_TRUE(connection.send(post_text(ask_target, R"({"message":"m"})", bad)));
+    expect_problem(connection.read_response(), 400);
+  }
+  ASSERT_EQ(host_.asked.size(), 1U);
+  EXPECT_EQ(host_.asked[0].idempotency_key, "k");
+}
+
+TEST_F(ServerTest, ATellWithAKeyWaitsForItsTurn) {
+  host_.keeps_asks = true;
+  const std::string tell =
+      post_text("/v1/entities/aircraft/N1/tell", R"({"message":"m"})", "Idempotency-Key: k\r\n");
+  const std::vector<std::pair<Result<Reply>, std::string>> outcomes = {
+      {Reply{}, "HTTP/1.1 202 Accepted"},
+      {Reply{SHOAL_STATUS_IN_PROGRESS, SHOAL_CODEC_BYTES, "", ""}, "HTTP/1.1 409 Conflict"},
+      {error(ErrorCode::unreachable, "its home was lost"), "HTTP/1.1 504 Gateway Timeout"}};
+  RawConnection connection = connect();
+  for (const auto& [outcome, line] : outcomes) {
+    ASSERT_TRUE(connection.send(tell));
+    host_.wait_for_asks(1).at(0)(outcome);
+    EXPECT_EQ(status_line(connection.read_response()), line);
+  }
+  EXPECT_EQ(host_.asked.at(0).receipt, "processed");
+}
+
+TEST_F(ServerTest, ARequestThatHasNotRunSaysWhenToRetry) {
+  host_.ask_result = error(ErrorCode::overloaded, "the request window is full");
+  RawConnection connection = connect();
+  ASSERT_TRUE(connection.send(post_text(ask_target, R"({"message":"m"})")));
+  const std::string response = connection.read_response();
+  expect_problem(response, 503);
+  EXPECT_THAT(response, HasSubstr("Retry-After: 1\r\n"));
+}
+
 TEST_F(ServerTest, AnAskThatIsNeverAnsweredEndsAtItsDeadline) {
   host_.keeps_asks = true;
   const auto reply = call("POST", ask_target, R"({"message":"m","timeout_ms":30})");

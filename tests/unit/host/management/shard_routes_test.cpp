@@ -104,6 +104,13 @@ TEST_F(ShardRoutesTest, AHomeThatIsSilentOrMissingIsNamed) {
   expect_problem(call("GET", "/v1/entities/t/x"), 503, "shard 3 moves");
 }
 
+TEST_F(ShardRoutesTest, AChangeThatALostMemberMayHaveMadeIsInDoubt) {
+  shards_.home = std::optional(shards_.add_member("b", error(ErrorCode::unreachable, "it is lost")));
+  expect_problem(call("GET", "/v1/entities/t/x"), 503, "it is lost");
+  expect_problem(call("POST", "/v1/entities/t/x/unpark", "{}"), 504, "in_doubt");
+  expect_problem(call("POST", "/v1/types/t", R"({"active_entities_max": 5})"), 504, "in_doubt");
+}
+
 TEST_F(ShardRoutesTest, TheRequestOfAMemberIsNeverPassedOnAndLoadsNoModule) {
   shards_.home = std::optional(shards_.add_member("b", silent_));
   expect_problem(respond(MemberRequest{"POST", "/v1/entities/t/x/unpark", "{}"}), 503, "do not agree");

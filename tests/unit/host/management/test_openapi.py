@@ -28,7 +28,7 @@ FAILURES = {
     504: ["fail-deadline"],
 }
 # Every shoal_status of an entity's reply that is not OK (sdk/include/shoal/abi/base.h).
-REPLIES = range(1, 13)
+REPLIES = range(1, 19)
 # What the coordinator answers, each with a body that its POST or PUT takes.
 OF_COORDINATOR = {
     "/v1/entities/{type}/{id}/shard": None,

@@ -1,0 +1,27 @@
+#pragma once
+// The header Idempotency-Key (draft-ietf-httpapi-idempotency-key-header). Its value is a quoted string of
+// RFC 8941. A bare value is accepted too, because most clients send one. Pure.
+
+#include <cstddef>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "shoal/base/result.hpp"
+
+namespace shoal::management {
+
+inline constexpr const char* idempotency_key_header = "Idempotency-Key";
+inline constexpr std::size_t idempotency_key_bytes_max = 255;
+
+// invalid_argument: the key is empty, is too long, or has a control character.
+Result<void> check_idempotency_key(std::string_view key);
+
+// `values` has one entry for each occurrence of the header. Returns an empty key if there is none.
+// invalid_argument: the header is repeated, its quoting is malformed, or the key is invalid.
+Result<std::string> read_idempotency_key(std::span<const std::string> values);
+
+// The header's value for a valid key.
+std::string quote_idempotency_key(std::string_view key);
+
+}  // namespace shoal::management
