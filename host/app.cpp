@@ -137,8 +137,8 @@ class Host {
   lanes::TypeDirectory types_;
   lanes::ActiveLimits limits_;
   std::optional<lanes::DeadLetterLog> dead_letters_;
-  std::vector<lanes::Output> outputs_;  // sinks, then dead-letter topics
-  std::map<std::string, lanes::OutputIndex> dead_letter_outputs_;
+  sources::OutputTopics output_topics_;
+  std::vector<lanes::Output> outputs_;           // sinks, then dead-letter topics
   std::optional<control::ShardLogs> logs_;       // where a type is durable
   std::unique_ptr<control::LaneStores> stores_;  // there, unless states stay in memory
   // Reports and troubles come from other threads as soon as the producer and the lanes run.
@@ -168,7 +168,9 @@ Result<void> Host::start() {
   lanes::report_crashes(process::crashed_records_file(config_), process::await_log);
   registry_.emplace(
       modules::Registry::Options{process::module_copies_directory(config_), log_of_module, process::version});
-  if (!config_.sources.empty() || !config_.sinks.empty()) {
+  SHOAL_TRY(output_topics, sources::output_topics(config_));
+  output_topics_ = std::move(output_topics);
+  if (!config_.sources.empty() || !output_topics_.topics.empty()) {
     kafka::Producer::Options options;
     options.lane_count = config_.node.lanes;
     options.client_id = "shoal-" + config_.node.name;
@@ -204,14 +206,13 @@ Result<void> Host::start() {
 }
 
 Result<void> Host::make_outputs() {
-  SHOAL_TRY(wanted, sources::output_topics(config_));
-  for (const std::string& topic : wanted.topics) {
-    const bool takes_letters = wanted.dead_letters.contains(topic);
-    SHOAL_TRY(handle, producer_->resolve(topic, takes_letters ? kafka::Producer::Compression::always
-                                                              : kafka::Producer::Compression::as_configured));
+  for (const std::string& topic : output_topics_.topics) {
+    kafka::Producer::TopicOptions options;
+    options.always_compresses = output_topics_.dead_letters.contains(topic);
+    options.is_lazy = outputs_.size() >= output_topics_.first_lazy;
+    SHOAL_TRY(handle, producer_->resolve(topic, options));
     outputs_.push_back({topic, handle});
   }
-  dead_letter_outputs_ = std::move(wanted.dead_letters);
   return success();
 }
 
@@ -248,6 +249,8 @@ Result<void> Host::make_lanes() {
     options.tell_hold = std::chrono::milliseconds(config_.node.tell_hold_ms);
     options.on_trouble = [this](lanes::Trouble trouble) { sources_->report_trouble(std::move(trouble)); };
     options.dead_letters = &*dead_letters_;
+    options.dead_letter_routes = output_topics_.routes;
+    options.progress_warning = std::chrono::milliseconds(config_.node.progress_warning_ms);
     options.lease = std::chrono::milliseconds(config_.journal.lease_ms);
     options.clock.boot = [](void*) { return lanes::boot_clock_ns(); };
     options.checkpoint_bytes = std::size_t{config_.journal.checkpoint_mib} * 1024 * 1024;
@@ -341,13 +344,11 @@ void Host::make_shedder() {
 
 Result<void> Host::make_sources() {
   SHOAL_TRY(topics, kafka::TopicClient::create(config_.kafka, "shoal-" + config_.node.name + "-topics"));
-  std::vector<std::string> output_topics;
-  for (const lanes::Output& output : outputs_) output_topics.push_back(output.topic);
   sources::SourceController::JournalShards journal_shards;
   if (logs_) journal_shards = [this](const std::string& type) { return logs_->shard_count(type); };
   sources_ = std::make_unique<sources::SourceController>(sources::SourceController::Options{
-      &config_, lanes_.get(), &types_, std::move(topics), dead_letter_outputs_, std::move(output_topics),
-      producer_.get(), std::move(journal_shards), process::random_number(), &crashed_, view_of_sharding()});
+      &config_, lanes_.get(), &types_, std::move(topics), output_topics_, producer_.get(),
+      std::move(journal_shards), process::random_number(), &crashed_, view_of_sharding()});
   return success();
 }
 

@@ -83,6 +83,12 @@ void check_consistency(const Config& config, const Places& places, std::vector<P
         {place_of(places, "sinks", i),
          "sink '" + config.sinks[i].name + "' needs a Kafka cluster: set kafka.bootstrap_servers"});
   }
+  for (const EntityType& type : config.types) {
+    if (type.dead_letter_topic.value_or("").empty()) continue;
+    problems.push_back(
+        {Origin{},
+         "types." + type.name + ".dead_letter_topic needs a Kafka cluster: set kafka.bootstrap_servers"});
+  }
 }
 
 }  // namespace shoal::config

@@ -256,7 +256,7 @@ constexpr std::array all_keys = {
         "A turn that takes longer is named in the log and keeps the host from being ready; 0: none is."),
     node_integer<&Node::progress_warning_ms>(
         "progress_warning_ms", "60_000", 100, day_ms, "ms",
-        "A partition that has records and does not move for so long keeps the host from being ready."),
+        "A partition or a reliable tell that makes no progress for so long makes the host unready."),
     node_integer<&Node::memory_limit_bytes>(
         "memory_limit_bytes", "0", 0, memory_bytes_max, "bytes",
         "How much memory the host may use; 0: the limit of its control group, or the machine's memory."),
@@ -547,7 +547,16 @@ constexpr std::array all_keys = {
     type_integer<&EntityType::failure_window_ms>("failure_window_ms", "60_000", 1, day_ms, "ms",
                                                  "The time in which failures are counted."),
     type_integer<&EntityType::request_window_ms>("request_window_ms", "60_000", 1, day_ms, "ms",
-                                                 "How long a request id is remembered."),
+                                                 "How long an idempotency key or request id is remembered."),
+    type_integer<&EntityType::request_window_mib>(
+        "request_window_mib", "256", 1, 65'536, "MiB",
+        "The memory of one host for the type's remembered requests and their replies."),
+    Key{.section = "types",
+        .name = "dead_letter_topic",
+        .default_rule = Default::absent,
+        .problem = topic_or_empty_problem,
+        .store = to_type<&EntityType::dead_letter_topic>,
+        .doc = "The topic for reliable tells and replies that fail at the type's entities; empty: none."},
     type_integer<&EntityType::blocking_threads>("blocking_threads", "16", 1, 1'024, "threads",
                                                 "The threads of a type whose turns may block."),
     type_integer<&EntityType::blocking_warning_ms>(

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "host/config/duration.hpp"
+#include "host/config/type_settings.hpp"
 #include "journal/ids.hpp"
 
 namespace shoal::control {
@@ -68,6 +69,7 @@ Result<lanes::TypePolicy> read_policy(const config::EntityType& from, const modu
   policy.failure.failures_max = from.failures_max;
   policy.failure.failure_window_ms = from.failure_window_ms;
   policy.requests.window_ms = from.request_window_ms;
+  policy.requests.bytes_max = std::uint64_t{from.request_window_mib} * 1024 * 1024;
   policy.blocking_threads = from.blocking_threads;
   policy.blocking_warning = std::chrono::milliseconds(from.blocking_warning_ms);
   return policy;
@@ -76,12 +78,7 @@ Result<lanes::TypePolicy> read_policy(const config::EntityType& from, const modu
 }  // namespace
 
 Result<lanes::TypePolicy> type_policy(const config::Config& config, const modules::EntityType& type) {
-  lanes::TypePolicy policy;
-  for (const config::EntityType& configured : config.types) {
-    if (configured.name != type.name) continue;
-    SHOAL_TRY(read, read_policy(configured, type));
-    policy = read;
-  }
+  SHOAL_TRY(policy, read_policy(config::settings_of(config, type.name), type));
   if (policy.durability == lanes::Durability::none) return policy;
   for (const config::EntityType& other : config.types) {
     if (other.name == type.name || other.durability == "none" ||

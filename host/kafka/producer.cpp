@@ -183,13 +183,42 @@ std::vector<Setting> producer_fixed() {
 
 }  // namespace
 
+// What a SinkTopic points to.
+class ProducerTopic {
+ public:
+  ProducerTopic(std::string name, Producer::TopicOptions options)
+      : name_(std::move(name)), options_(options) {}
+
+  // Creates librdkafka's handle on the first call. [any-thread]
+  rd_kafka_topic_t* handle(rd_kafka_t* client) {
+    if (rd_kafka_topic_t* known = borrowed_.load(std::memory_order_acquire)) [[likely]]
+      return known;
+    const std::lock_guard lock(mutex_);
+    if (!handle_) {
+      TopicConfHandle conf;
+      if (options_.always_compresses) conf = compressing(client);
+      handle_.reset(rd_kafka_topic_new(client, name_.c_str(), conf.release()));
+      SHOAL_ASSERT(handle_);  // librdkafka refuses names only
+      borrowed_.store(handle_.get(), std::memory_order_release);
+    }
+    return handle_.get();
+  }
+
+ private:
+  const std::string name_;
+  const Producer::TopicOptions options_;
+  std::mutex mutex_;
+  TopicHandle handle_;
+  std::atomic<rd_kafka_topic_t*> borrowed_ = nullptr;
+};
+
 struct Producer::State {
   // Order of destruction: what borrows from the client goes first.
   ClientHandle client;
   QueueHandle reports;
   Options options;
   std::mutex topics_mutex;
-  std::map<std::string, TopicHandle> topics;
+  std::map<std::string, ProducerTopic> topics;
   std::vector<std::atomic<bool>> waiting;            // lanes that were answered queue_full
   std::vector<std::vector<DeliveryReport>> by_lane;  // of the reporting thread, reused
   mutable std::mutex fatal_mutex;
@@ -306,17 +335,12 @@ Result<std::unique_ptr<Producer>> Producer::create(const config::Kafka& kafka, O
   return std::unique_ptr<Producer>(new Producer(std::move(state)));
 }
 
-Result<SinkTopic> Producer::resolve(const std::string& topic, Compression compression) {
+Result<SinkTopic> Producer::resolve(const std::string& topic, TopicOptions options) {
   SHOAL_TRYV(check_topic_name(topic));
   const std::lock_guard lock(state_->topics_mutex);
-  TopicHandle& handle = state_->topics[topic];
-  if (!handle) {
-    TopicConfHandle conf;
-    if (compression == Compression::always) conf = compressing(state_->client.get());
-    handle.reset(rd_kafka_topic_new(state_->client.get(), topic.c_str(), conf.release()));
-  }
-  SHOAL_ASSERT(handle);  // librdkafka refuses names only
-  return SinkTopic{handle.get()};
+  ProducerTopic& known = state_->topics.try_emplace(topic, topic, options).first->second;
+  if (!options.is_lazy) known.handle(state_->client.get());
+  return SinkTopic{&known};
 }
 
 SendResult Producer::send(LaneIndex lane, std::uint64_t tag, SinkTopic topic, shoal_bytes key,
@@ -333,8 +357,9 @@ SendResult Producer::send(LaneIndex lane, std::uint64_t tag, SinkTopic topic, sh
                           static_cast<ssize_t>(header.value.size));
     }
   }
-  const Outgoing record{static_cast<rd_kafka_topic_t*>(topic.handle_), RD_KAFKA_PARTITION_UA, key, value,
-                        std::max<std::int64_t>(timestamp_ms, 0),       pack(lane, tag)};
+  rd_kafka_topic_t* handle = static_cast<ProducerTopic*>(topic.handle_)->handle(state_->client.get());
+  const Outgoing record{
+      handle, RD_KAFKA_PARTITION_UA, key, value, std::max<std::int64_t>(timestamp_ms, 0), pack(lane, tag)};
   const auto code = produce(state_->client.get(), record, std::move(copied));
   switch (code) {
     case RD_KAFKA_RESP_ERR_NO_ERROR:

@@ -41,11 +41,18 @@ class Producer final : public RecordSender {
   Producer(const Producer&) = delete;
   Producer& operator=(const Producer&) = delete;
 
-  enum class Compression { as_configured, always };
+  struct TopicOptions {
+    bool always_compresses = false;
+    // librdkafka learns of the topic with its first record. Otherwise it requests the topic's metadata at
+    // once, which makes a broker create it automatically, and repeats that every second while it does not
+    // exist.
+    bool is_lazy = false;
+  };
   // Takes a lock: do it once a sink, not once a record. Does not ask the broker whether the topic exists. How
   // its records are compressed is decided by the first call for it. invalid_argument: no broker would take
   // the name. [any-thread]
-  Result<SinkTopic> resolve(const std::string& topic, Compression compression = Compression::as_configured);
+  Result<SinkTopic> resolve(const std::string& topic, TopicOptions options);
+  Result<SinkTopic> resolve(const std::string& topic) { return resolve(topic, {}); }
 
   SendResult send(LaneIndex lane, std::uint64_t tag, SinkTopic topic, shoal_bytes key, shoal_bytes value,
                   std::span<const shoal_header> headers, std::int64_t timestamp_ms) override;

@@ -6,6 +6,7 @@
 #include "host/lanes/lane.hpp"
 #include "host/process/problems.hpp"
 #include "host/sources/source_controller.hpp"
+#include "journal/ids.hpp"
 
 namespace shoal::sources {
 
@@ -20,10 +21,51 @@ std::string too_many(const config::Config& config, std::size_t count) {
                      std::to_string(lanes::outputs_max) + " are possible: ";
   const auto widest = std::ranges::max_element(config.sources, {}, own_letters_of);
   if (widest == config.sources.end() || own_letters_of(*widest) < 2) {
-    return text + "divide its sinks and sources among several hosts";
+    return text +
+           "divide its sinks and sources among several hosts, or let its types share a dead_letter_topic";
   }
   return text + "each of the " + std::to_string(widest->topics.size()) + " topics of source '" +
          widest->name + "' has dead letters of its own; give the source one dead_letter_topic for all";
+}
+
+// Returns the output for the dead letters of `type`, and adds it if the topic is new.
+lanes::OutputIndex add_type_topic(const config::Config& config, const std::string& type,
+                                  const std::string& topic, OutputTopics& wanted,
+                                  process::Problems& problems) {
+  const auto [found, is_new] =
+      wanted.dead_letters.try_emplace(topic, static_cast<lanes::OutputIndex>(wanted.topics.size()));
+  if (!is_new) return found->second;
+  wanted.topics.push_back(topic);
+  const auto reader = std::ranges::find_if(config.sources, [&](const config::Source& source) {
+    return std::ranges::count(source.topics, topic) > 0;
+  });
+  if (reader != config.sources.end()) {
+    problems.add("source '" + reader->name + "' would read the dead letters that this host writes to topic " +
+                 topic + ": set types." + type + ".dead_letter_topic to another topic");
+  }
+  return found->second;
+}
+
+// Requires: `wanted` has the dead-letter topics of the sources.
+void add_routes(const config::Config& config, OutputTopics& wanted, process::Problems& problems) {
+  for (const config::Source& source : config.sources) {
+    if (source.topics.empty()) continue;
+    const auto topic = dead_letter_topic(source, source.topics.front());
+    wanted.routes.of_sources.try_emplace(
+        journal::type_number(source.type),
+        topic ? std::optional(wanted.dead_letters.at(*topic)) : std::nullopt);
+  }
+  for (const config::EntityType& type : config.types) {
+    const lanes::TypeNumber number = journal::type_number(type.name);
+    if (type.dead_letter_topic) {
+      std::optional<lanes::OutputIndex>& route = wanted.routes.configured[number];
+      if (!type.dead_letter_topic->empty())
+        route = add_type_topic(config, type.name, *type.dead_letter_topic, wanted, problems);
+    } else if (type.durability != "none" && !config.kafka.bootstrap_servers.empty()) {
+      wanted.routes.defaults[number] =
+          add_type_topic(config, type.name, type.name + ".dead-letters", wanted, problems);
+    }
+  }
 }
 
 }  // namespace
@@ -45,6 +87,8 @@ Result<OutputTopics> output_topics(const config::Config& config) {
       wanted.topics.push_back(*letters);
     }
   }
+  wanted.first_lazy = wanted.topics.size();
+  add_routes(config, wanted, problems);
   if (wanted.topics.size() > lanes::outputs_max) problems.add(too_many(config, wanted.topics.size()));
   SHOAL_TRYV(problems.result());
   return wanted;

@@ -82,7 +82,7 @@ std::optional<std::string> dead_letter_topic(const config::Source& source, const
 SourceController::SourceController(Options options)
     : options_(std::move(options)),
       output_watches_(
-          options_.output_topics.size(),
+          options_.outputs.topics.size(),
           ProgressWatch(std::min<std::chrono::milliseconds>(
               output_patience, std::chrono::milliseconds(options_.config->node.progress_warning_ms)))),
       random_(options_.random_seed),
@@ -95,6 +95,8 @@ SourceController::SourceController(Options options)
     report_trouble(
         {lanes::Trouble::Kind::stopped, plan.source, first.topic, first.partition, first.start, why.message});
   });
+  for (std::size_t i = options_.outputs.first_lazy; i < options_.outputs.topics.size(); ++i)
+    lazy_topics_.emplace(i, options_.outputs.topics[i]);
   const auto is_member = [this](std::uint64_t run) {
     return is_in_cluster() && options_.sharding()->find(cluster::Uid{run}) != nullptr;
   };

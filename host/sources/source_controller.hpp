@@ -44,8 +44,10 @@
 #include "host/modules/registry.hpp"
 #include "host/sources/cluster_type.hpp"
 #include "host/sources/crashed_records.hpp"
+#include "host/sources/lazy_topic.hpp"
 #include "host/sources/log_identity.hpp"
 #include "host/sources/module_offsets.hpp"
+#include "host/sources/output_topics.hpp"
 #include "host/sources/partition_name.hpp"
 #include "host/sources/progress_watch.hpp"
 #include "host/sources/retry.hpp"
@@ -66,8 +68,7 @@ class SourceController {
     lanes::LaneGroup* lanes = nullptr;
     lanes::TypeDirectory* types = nullptr;
     std::unique_ptr<kafka::TopicClient> topics;
-    std::map<std::string, lanes::OutputIndex> outputs;  // by topic, of dead letters
-    std::vector<std::string> output_topics;             // of all outputs, in the lanes' order
+    OutputTopics outputs;
     const kafka::Producer* producer = nullptr;
     JournalShards journal_shards;  // empty: no type is durable, or their logs are in Kafka
     std::uint64_t random_seed = 0;
@@ -164,6 +165,7 @@ class SourceController {
   bool is_stopping() const;
   void step(Source& source);
   Result<void> open(Source& source);
+  OutputTotals totals_of(std::size_t output) const;
   void look_at_outputs();
   void look_at_sinks();
   // source_topics.cpp
@@ -242,6 +244,7 @@ class SourceController {
   std::map<std::string, std::shared_ptr<const lanes::OpenType>>
       opened_;  // some of them not to be addressed yet
   std::vector<ProgressWatch> output_watches_;
+  std::map<std::size_t, LazyTopic> lazy_topics_;  // by output
   std::string outputs_reason_;
   std::string kafka_reason_ = "no broker has answered yet";  // empty: it answers
   bool stopping_ = false;

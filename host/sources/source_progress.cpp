@@ -143,6 +143,9 @@ std::string SourceProgress::why_still(kafka::TopicClient& topics,
     case lanes::TakesNone::retained:
       return "its entities keep " + std::to_string(lanes::partition_retained_bytes_max / 1024 / 1024) +
              " MiB of records for later, and no more are taken before: they have to unstash them";
+    case lanes::TakesNone::receivers:
+      return "back-pressure: too many tells or asks of its shard are waiting for their receivers; the check "
+             "'lanes' names a shard that does not acknowledge tells";
     default:
       break;
   }

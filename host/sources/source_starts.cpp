@@ -112,7 +112,7 @@ Result<std::vector<lanes::PartitionPlan>> SourceController::plan_partitions(
     lanes::PartitionPlan plan{topic, partition, starts[i].start, std::nullopt,
                               std::make_shared<lanes::PartitionCounters>()};
     plan.is_named = std::ranges::count(config.topics, topic) > 0;
-    if (letters) plan.dead_letters = options_.outputs.at(*letters);
+    if (letters) plan.dead_letters = options_.outputs.dead_letters.at(*letters);
     plan.lost_reason = starts[i].lost_reason;
     plan.counters->committed = starts[i].committed.value_or(Offset{lanes::unknown_offset}).value;
     plan.counters->position = plan.counters->next_commit = plan.start.value;

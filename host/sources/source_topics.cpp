@@ -63,7 +63,7 @@ Result<SourceController::PartitionCounts> SourceController::matching_topics(cons
   for (const auto& [topic, count] : all.value()) {
     const bool matches = std::ranges::any_of(
         source.patterns, [&topic = topic](const config::TopicPattern& one) { return one.matches(topic); });
-    if (matches && !is_of_kafka_itself(topic) && !contains(options_.output_topics, topic)) {
+    if (matches && !is_of_kafka_itself(topic) && !contains(options_.outputs.topics, topic)) {
       matching.emplace(topic, count);
     }
   }

@@ -12,30 +12,46 @@ namespace shoal::sources {
 
 namespace {
 
+constexpr std::uint32_t lazy_topic_partitions = 1;  // dead letters are rare
+
 bool is_read_of(const lanes::PartitionPlan& plan, const std::string& topic) {
   return plan.topic == topic && plan.is_read_here();
 }
 
 }  // namespace
 
+OutputTotals SourceController::totals_of(std::size_t output) const {
+  OutputTotals totals;
+  for (std::uint32_t lane = 0; lane < options_.lanes->count(); ++lane) {
+    const auto& counters = options_.lanes->lane(LaneIndex{lane}).counters().outputs[output];
+    // Ends before beginnings, so that the difference is never negative.
+    totals.acknowledged += counters.acknowledged.load(std::memory_order_acquire);
+    totals.failed += counters.failed.load(std::memory_order_acquire);
+    totals.emitted += counters.emitted.load(std::memory_order_acquire);
+  }
+  return totals;
+}
+
 void SourceController::look_at_outputs() {
   const auto now = ProgressWatch::Clock::now();
   const std::string unreached = options_.producer->connection_failure();
+  const auto create = [this](const std::string& topic) {
+    return options_.topics->create_topic(topic, lazy_topic_partitions, request_timeout);
+  };
   std::string reason;
-  for (std::size_t i = 0; i < output_watches_.size(); ++i) {
-    std::uint64_t reported = 0;
-    std::uint64_t emitted = 0;
-    for (std::uint32_t lane = 0; lane < options_.lanes->count(); ++lane) {
-      const auto& output = options_.lanes->lane(LaneIndex{lane}).counters().outputs[i];
-      // Ends before beginnings, so that the difference is never negative.
-      reported += output.acknowledged.load(std::memory_order_acquire);
-      reported += output.failed.load(std::memory_order_acquire);
-      emitted += output.emitted.load(std::memory_order_acquire);
-    }
+  for (std::size_t i = 0; i < output_watches_.size() && !is_stopping(); ++i) {
+    const OutputTotals totals = totals_of(i);
+    const std::uint64_t reported = totals.acknowledged + totals.failed;
     ProgressWatch& watch = output_watches_[i];
-    watch.look(emitted - reported, reported, now);
+    watch.look(totals.emitted - reported, reported, now);
+    const auto lazy = lazy_topics_.find(i);
+    const std::string missing = lazy == lazy_topics_.end() ? "" : lazy->second.poll(totals, create);
+    if (!missing.empty()) {
+      reason += (reason.empty() ? "" : "; ") + missing;
+      continue;
+    }
     if (watch.stuck() == 0) continue;
-    reason += (reason.empty() ? "topic " : "; topic ") + options_.output_topics[i] + ": none of " +
+    reason += (reason.empty() ? "topic " : "; topic ") + options_.outputs.topics[i] + ": none of " +
               std::to_string(watch.stuck()) + " records in flight has been acknowledged for " +
               std::to_string(watch.quiet().count()) + " s; " + (unreached.empty() ? "" : unreached + "; ") +
               "check that its partitions have leaders and as many replicas in sync as its "

@@ -32,8 +32,10 @@ shoal_test(unit_host LABEL unit
     sources/commit_note_test.cpp
     sources/crashed_records_test.cpp
     sources/group_watch_test.cpp
+    sources/lazy_topic_test.cpp
     sources/log_identity_test.cpp
     sources/offset_verdict_test.cpp
+    sources/output_topics_test.cpp
     sources/progress_watch_test.cpp
     sources/retry_test.cpp
   THREADED

@@ -413,6 +413,11 @@ TEST_F(LoaderTest, SourcesAndSinksNeedKafka) {
             "etc/a.toml:6:1: sink 'b' needs a Kafka cluster: set kafka.bootstrap_servers");
 }
 
+TEST_F(LoaderTest, TheDeadLetterTopicOfATypeNeedsKafka) {
+  write("[types.a]\ndead_letter_topic = \"\"\n[types.b]\ndead_letter_topic = \"letters\"\n");
+  EXPECT_EQ(load_bad(), "types.b.dead_letter_topic needs a Kafka cluster: set kafka.bootstrap_servers");
+}
+
 TEST_F(LoaderTest, TheMemoryTargetIsBelowWhereItBegins) {
   write("[node]\nmemory_shed_percent = 70\n");
   EXPECT_THAT(load_bad(), HasSubstr("node.memory_shed_target_percent is 75: it must be less than "

@@ -101,7 +101,7 @@ TEST_F(StartCheck, MoreTopicsThanAHostCanWriteToAreCountedWithWhatHelps) {
   for (int i = 0; i < 300; ++i) config_.sources.front().topics.push_back("t" + std::to_string(i));
   EXPECT_EQ(
       problems(),
-      "the host would write to 300 topics, and at most 256 are possible: each of the 300 topics of source "
+      "the host would write to 301 topics, and at most 256 are possible: each of the 300 topics of source "
       "'orders' has dead letters of its own; give the source one dead_letter_topic for all");
   config_.sources.front().dead_letter_topic = "letters";
   EXPECT_THAT(problems(), IsEmpty());

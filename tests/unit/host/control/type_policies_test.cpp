@@ -50,6 +50,16 @@ TEST_F(TypePoliciesTest, WhoHasNoEventsHasAState) {
   EXPECT_THAT(refusal("durable", "register", "events"), HasSubstr("the type has no events"));
 }
 
+TEST_F(TypePoliciesTest, TheRequestWindowHasItsConfiguredSize) {
+  ASSERT_TRUE(registry_.load(tests::test_module("durable"), {}, {}));
+  const auto type = registry_.find_type("account");
+  config::Config config;
+  EXPECT_EQ(type_policy(config, *type).value().requests.bytes_max, std::uint64_t{256} << 20);
+  config.types = {named("account", "events")};
+  config.types[0].request_window_mib = 8'192;
+  EXPECT_EQ(type_policy(config, *type).value().requests.bytes_max, std::uint64_t{8} << 30);
+}
+
 TEST_F(TypePoliciesTest, TwoDurableTypesNeedTwoNumbers) {
   ASSERT_TRUE(registry_.load(tests::test_module("durable"), {}, {}));
   const auto type = registry_.find_type("account");

@@ -1,0 +1,73 @@
+// Goal: each dead letter of a type is routed to the topic that the configuration implies. Method:
+// configurations by hand.
+#include "host/sources/output_topics.hpp"
+
+#include <gmock/gmock.h>
+
+#include "journal/ids.hpp"
+
+namespace shoal::sources {
+namespace {
+
+class OutputTopicsTest : public testing::Test {
+ protected:
+  OutputTopicsTest() {
+    config_.kafka.bootstrap_servers = "broker:9092";
+    config::Source& source = config_.sources.emplace_back();
+    source.name = "in";
+    source.topics = {"lines"};
+    source.type = "line";
+    config::EntityType& word = config_.types.emplace_back();
+    word.name = "word";
+    word.durability = "state";
+  }
+
+  // Empty if the letter has no topic.
+  std::string topic_of(std::string_view type, std::string_view sender) const {
+    const OutputTopics outputs = output_topics(config_).value();
+    const auto output = outputs.routes.find(journal::type_number(type), journal::type_number(sender));
+    return output ? outputs.topics.at(*output) : "";
+  }
+
+  config::Config config_;
+};
+
+TEST_F(OutputTopicsTest, TheDefaultIsThatOfTheSendersSourceElseTheTypesOwn) {
+  EXPECT_EQ(topic_of("word", "line"), "lines.dead-letters");
+  EXPECT_EQ(topic_of("word", "word"), "word.dead-letters");
+  config_.sources[0].dead_letter_topic = "";
+  EXPECT_EQ(topic_of("word", "line"), "");
+}
+
+TEST_F(OutputTopicsTest, TheTypesSettingTakesPrecedence) {
+  config_.types[0].dead_letter_topic = "letters";
+  EXPECT_EQ(topic_of("word", "line"), "letters");
+  config_.types[0].dead_letter_topic = "";
+  EXPECT_EQ(topic_of("word", "line"), "");
+  EXPECT_EQ(topic_of("word", "word"), "");
+}
+
+TEST_F(OutputTopicsTest, OnlyTopicsThatNoSourceUsesAreLazy) {
+  const OutputTopics outputs = output_topics(config_).value();
+  EXPECT_THAT(outputs.topics, testing::ElementsAre("lines.dead-letters", "word.dead-letters"));
+  EXPECT_EQ(outputs.first_lazy, 1U);
+  config_.types[0].dead_letter_topic = "lines.dead-letters";
+  EXPECT_EQ(output_topics(config_).value().topics.size(), 1U);
+}
+
+TEST_F(OutputTopicsTest, ThereIsNoDefaultWithoutKafka) {
+  config_.sources.clear();
+  EXPECT_EQ(topic_of("word", "word"), "word.dead-letters");
+  config_.kafka.bootstrap_servers.clear();
+  EXPECT_TRUE(output_topics(config_).value().topics.empty());
+}
+
+TEST_F(OutputTopicsTest, ASourceMustNotReadTheDeadLettersOfAType) {
+  config_.sources[0].topics = {"word.dead-letters"};
+  const auto outputs = output_topics(config_);
+  ASSERT_FALSE(outputs);
+  EXPECT_THAT(outputs.error().message, testing::HasSubstr("set types.word.dead_letter_topic"));
+}
+
+}  // namespace
+}  // namespace shoal::sources
