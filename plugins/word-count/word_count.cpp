@@ -1,0 +1,63 @@
+// Counts words in two stages: a `line` splits each record into words, and tells each `word` to count itself.
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "shoal/json.hpp"
+#include "shoal/shoal.hpp"
+
+namespace {
+
+struct Add {
+  std::int64_t count = 1;
+  SHOAL_FIELDS(Add, count)
+};
+
+struct Get {};
+
+// Bytes beyond ASCII count as letters, so that UTF-8 sequences stay whole.
+bool is_letter(char symbol) {
+  return static_cast<unsigned char>(symbol) >= 0x80 || (symbol >= 'a' && symbol <= 'z') ||
+         (symbol >= 'A' && symbol <= 'Z') || (symbol >= '0' && symbol <= '9');
+}
+
+char to_lower(char symbol) {
+  return symbol >= 'A' && symbol <= 'Z' ? static_cast<char>(symbol - 'A' + 'a') : symbol;
+}
+
+struct Line {
+  std::int64_t lines = 0;
+  SHOAL_FIELDS(Line, lines)
+
+  void on(shoal::Context& ctx, const shoal::Raw& text) {
+    ++lines;
+    const auto end = text.data.end();
+    for (auto first = std::find_if(text.data.begin(), end, is_letter); first != end;) {
+      const auto last = std::find_if_not(first, end, is_letter);
+      std::string word(first, last);
+      std::ranges::transform(word, word.begin(), to_lower);
+      ctx.tell({"word", word}, "add", Add{}, {.codec = &shoal::json});
+      first = std::find_if(last, end, is_letter);
+    }
+  }
+};
+
+struct Word {
+  std::int64_t count = 0;
+  SHOAL_FIELDS(Word, count)
+
+  void on(shoal::Context& ctx, const Add& add) {
+    count += add.count;
+    ctx.emit("counts", ctx.id(), *this);
+  }
+
+  void on(shoal::Context& ctx, const Get&) const { ctx.reply(*this); }
+};
+
+}  // namespace
+
+SHOAL_MODULE("word-count", "1.0.0",
+             shoal::entity<Line>("line").state(shoal::json).on<shoal::Raw>("text", shoal::raw),
+             shoal::entity<Word>("word").on<Add>("add", shoal::json).on<Get>("get", shoal::json))
