@@ -31,7 +31,8 @@ GROUPS = {
     "sharding": sharding_rows.measure,
     "strategies": strategy_rows.measure,
 }
-SINGLE_ROWS = {"sharding": sharding_rows.ROWS, "strategies": strategy_rows.ROWS}  # that can run alone
+# The rows that can run alone.
+SINGLE_ROWS = {"kafka": kafka_rows.ROWS, "sharding": sharding_rows.ROWS, "strategies": strategy_rows.ROWS}
 
 
 def number(value):
@@ -52,8 +53,8 @@ def main():
     parser.add_argument("--build", type=pathlib.Path, required=True, help="the release build's folder")
     parser.add_argument("--json", type=pathlib.Path, help="write the rows there instead of a table")
     parser.add_argument("--long", action="store_true", help="more records and runs")
-    parser.add_argument("--row", action="append", help="of sharding and strategies: only these")
-    parser.add_argument("--runs", type=int, help="of sharding and strategies: so many of each row")
+    parser.add_argument("--row", action="append", help="of kafka, sharding and strategies: only these")
+    parser.add_argument("--runs", type=int, help="of kafka, sharding and strategies: so many of each row")
     parser.add_argument("--against", type=pathlib.Path, help="of strategies: an earlier release build")
     options = parser.parse_args()
     groups = dict(GROUPS)
@@ -61,7 +62,7 @@ def main():
         groups["strategies"] = functools.partial(groups["strategies"], against=options.against.resolve())
     if options.row or options.runs is not None:
         if options.group not in SINGLE_ROWS or (options.runs is not None and options.runs < 1):
-            parser.error("--row and --runs go with the groups sharding and strategies; --runs is at least 1")
+            parser.error("--row and --runs go with kafka, sharding and strategies; --runs is at least 1")
         if not set(options.row or ()) <= set(SINGLE_ROWS[options.group]):
             parser.error(f"the rows of {options.group} are {', '.join(SINGLE_ROWS[options.group])}")
         groups[options.group] = functools.partial(groups[options.group], names=options.row, runs=options.runs)

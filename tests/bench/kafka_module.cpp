@@ -1,7 +1,10 @@
 // The module of the Kafka rows. `counted` counts its records and bytes: it costs one call through the ABI.
-// `copied` emits each record as it came. `timed` takes the time since a record was sent.
+// `copied` emits each record as it came. `timed` takes the time since a record was sent. `rekeyed`
+// tells each record to a `counted` of another id. `enriched` asks a `table` entity, and emits in `on_reply`.
 
+#include <chrono>
 #include <cstdint>
+#include <string>
 
 #include "latency.hpp"
 #include "shoal/json.hpp"
@@ -23,6 +26,39 @@ struct Counted {
 
 struct Copied {
   void on(shoal::Context& ctx, const shoal::Raw& record) const { ctx.emit("copies", ctx.id(), record); }
+};
+
+// An id whose shard is independent of the sender's.
+std::string other_id(const shoal::Context& ctx) { return std::string(ctx.id()) + '#'; }
+
+struct Rekeyed {
+  std::uint64_t records = 0;
+  SHOAL_FIELDS(Rekeyed, records)
+
+  void on(shoal::Context& ctx, const shoal::Raw& record) {
+    ++records;
+    ctx.tell({"counted", other_id(ctx)}, "record", record);
+  }
+};
+
+struct Table {
+  std::string row = std::string(90, 'v');  // as long as a record's value
+  SHOAL_FIELDS(Table, row)
+
+  void on(shoal::Context& ctx, const shoal::Raw&) const { ctx.reply(shoal::Raw{row}); }
+};
+
+struct Enriched {
+  std::uint64_t records = 0;
+  SHOAL_FIELDS(Enriched, records)
+
+  void on(shoal::Context& ctx, const shoal::Raw&) {
+    ++records;
+    ctx.ask({"table", other_id(ctx)}, "get", shoal::Raw{""}, {.timeout = std::chrono::minutes{1}});
+  }
+  void on_reply(shoal::Context& ctx, const shoal::Reply& reply) const {
+    if (reply.ok()) ctx.emit("copies", ctx.id(), shoal::Raw{reply.body()});
+  }
 };
 
 // Of all entities.
@@ -57,6 +93,9 @@ struct Timed {
 SHOAL_MODULE("kafka_bench", "1.0.0", shoal::shared<Shared>(),
              shoal::entity<Counted>("counted").state(shoal::msgpack).on<shoal::Raw>("record", shoal::raw),
              shoal::entity<Copied>("copied").on<shoal::Raw>("record", shoal::raw),
+             shoal::entity<Rekeyed>("rekeyed").state(shoal::msgpack).on<shoal::Raw>("record", shoal::raw),
+             shoal::entity<Table>("table").state(shoal::msgpack).on<shoal::Raw>("get", shoal::raw),
+             shoal::entity<Enriched>("enriched").state(shoal::msgpack).on<shoal::Raw>("record", shoal::raw),
              shoal::entity<Timed>("timed")
                  .on<shoal::Raw>("record", shoal::raw)
                  .on<Reset>("reset", shoal::json)

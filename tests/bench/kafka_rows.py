@@ -4,6 +4,7 @@ What a run is and how it is measured stands in kafka_runs.py, kafka_latency.py a
 which runs there are and what becomes of them.
 """
 
+import functools
 import os
 import sys
 
@@ -20,8 +21,8 @@ COMMAND = "./dev bench kafka"
 class Sizes:
     """Records of each topic. The steady part begins at the first quarter, or once every key was seen."""
 
-    def __init__(self, long):
-        self.runs = 9 if long else 5
+    def __init__(self, long, runs=None):
+        self.runs = runs or (9 if long else 5)
         self.counted = 16_000_000 if long else 8_000_000
         self.copied = 4_000_000 if long else 1_500_000
         self.many = MANY_KEYS + self.counted // 2
@@ -85,6 +86,34 @@ def transform_row(runs, sizes):
     return row("kafka_transform", "records/s", variants, COMMAND)
 
 
+def pipeline_row(name, figure, floor, topic, sizes):
+    """`figure` and `floor` are runs of hosts; `topic` is (name, records)."""
+    arguments = (*topic, topic[1] // 4)
+    runs = {
+        f"{kind} {lanes}": functools.partial(run, *arguments, lanes=lanes)
+        for lanes in (1, 2)
+        for kind, run in (("floor", floor), (name, figure))
+    }
+    found = measure_in_turn(runs, name, sizes.runs)
+    variants = [list(zip(found[f"{name} {lanes}"], found[f"floor {lanes}"])) for lanes in (1, 2)]
+    return row(name, "records/s", variants, COMMAND)
+
+
+def rekey_row(runs, sizes):
+    runs.fill("counted", sizes.counted, KEYS)
+    state = functools.partial(runs.count, durability="state")
+    return pipeline_row("kafka_rekey", runs.rekey, state, ("counted", sizes.counted), sizes)
+
+
+def lookup_row(runs, sizes):
+    runs.fill("copied", sizes.copied, KEYS)
+    return pipeline_row("kafka_lookup", runs.lookup, runs.transform, ("copied", sizes.copied), sizes)
+
+
+# The rows that can run alone.
+ROWS = {"kafka_transform": transform_row, "kafka_rekey": rekey_row, "kafka_lookup": lookup_row}
+
+
 def start_broker(build):
     os.environ["SHOAL_BINARY"] = str(build / "shoal")
     from broker import Broker
@@ -115,14 +144,15 @@ def state_row(build, long, command):
     return row("kafka_state", "records/s", variants, command)
 
 
-def measure(build, long):
-    sizes = Sizes(long)
+def measure(build, long, names=None, runs=None):
+    sizes = Sizes(long, runs)
     with start_broker(build) as broker:
-        runs = Runs(build, broker.bootstrap)
-        rows = count_rows(runs, sizes)
-        rows.append(transform_row(runs, sizes))
+        kafka = Runs(build, broker.bootstrap)
+        if names:
+            return [ROWS[name](kafka, sizes) for name in names]
+        rows = count_rows(kafka, sizes) + [one(kafka, sizes) for one in ROWS.values()]
         peak = next(one["value"] for one in rows if one["id"] == "kafka_count_2")
-        latency = kafka_latency.runs_of(runs, int(peak / 10), KEYS)
+        latency = kafka_latency.runs_of(kafka, int(peak / 10), KEYS)
         found = measure_in_turn(latency, "latency", sizes.runs)
         variants = [list(zip(found["host"], found["raw"]))]
         rows.append(row("kafka_latency_us", "us p99", variants, COMMAND, more_is_better=False))

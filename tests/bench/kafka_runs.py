@@ -14,6 +14,18 @@ PARTITIONS = 8
 LOOK_S = 0.05
 
 
+def records_done(host):
+    return host.source()["done_total"]
+
+
+def messages_run(host):
+    return sum(lane["messages_total"] for lane in host.status()["lanes"])
+
+
+def outputs_acknowledged(host):
+    return host.status()["sinks"][0]["acknowledged_total"]
+
+
 class Runs:
     def __init__(self, build, bootstrap):
         import shoal_host
@@ -23,10 +35,15 @@ class Runs:
         self.shoal_host, self.topics = shoal_host, topics
         self.module = str(build / "modules" / "kafka_bench.so")
         self.numbers = itertools.count()
+        self.filled = set()
 
     # Topics
 
     def fill(self, topic, records, keys):
+        """Does nothing if an earlier row has filled the topic."""
+        if topic in self.filled:
+            return
+        self.filled.add(topic)
         self.topics.create(self.bootstrap, {topic: PARTITIONS})
         self.program("fill_topic", topic, records, keys)
 
@@ -52,12 +69,14 @@ class Runs:
 
     # Hosts
 
-    def tables(self, entity_type, topic, sinks=None, start="earliest", durability="none"):
-        """The configuration of a host whose group is new."""
+    def tables(self, entity_type, topic, sinks=None, start="earliest", durability="none", receiver=None):
+        """The configuration of a host whose group is new. `receiver` is the type of a second stage."""
         name = f"bench-{next(self.numbers)}"
         source = {"name": "bench", "topics": [topic], "type": entity_type, "message": "record"}
         source |= {"group": name, "start": start, "dead_letter_topic": ""}
         tables = self.shoal_host.configuration(self.bootstrap, self.module, source, sinks or {})
+        if receiver:
+            tables[f"types.{receiver}"] = {"durability": durability, "shards": PARTITIONS}
         return {**tables, f"types.{entity_type}": {"durability": durability}}
 
     def host(self, entity_type, topic, lanes, sinks=None, binary="shoal", **more):
@@ -65,16 +84,16 @@ class Runs:
         self.shoal_host.SHOAL = str(self.build / binary)
         return self.shoal_host.Host(self.tables(entity_type, topic, sinks, **more), lanes)
 
-    def rate(self, hosts, records, first):
-        """Records a second that the hosts have done together, in the steady part. Everything is committed in
-        the end."""
+    def rate(self, hosts, records, first, progress=records_done):
+        """Records a second that the hosts have done together, in the steady part. `progress(host)` counts the
+        records that have passed the last stage. Everything is committed in the end."""
         with contextlib.ExitStack() as stack:
             for host in hosts:
                 stack.enter_context(host).start()
             looks = []
 
             def done():
-                count = sum(host.source()["done_total"] for host in hosts)
+                count = sum(progress(host) for host in hosts)
                 if first <= count < records:
                     looks.append((time.perf_counter(), count))
                 return count >= records
@@ -93,3 +112,12 @@ class Runs:
     def transform(self, topic, records, first, lanes):
         with self.new_topic() as out:
             return self.rate([self.host("copied", topic, lanes, {"copies": out})], records, first)
+
+    def rekey(self, topic, records, first, lanes):
+        host = self.host("rekeyed", topic, lanes, durability="state", receiver="counted")
+        return self.rate([host], records, first, messages_run)
+
+    def lookup(self, topic, records, first, lanes):
+        with self.new_topic() as out:
+            host = self.host("enriched", topic, lanes, {"copies": out}, durability="state", receiver="table")
+            return self.rate([host], records, first, outputs_acknowledged)

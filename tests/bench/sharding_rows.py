@@ -100,6 +100,15 @@ class Sharding:
             row("failover_max_ms", "ms largest", [[max(found)]], COMMAND, more_is_better=False),
         ]
 
+    def failover_failed(self):
+        with self.hosts.durable_cluster(self.build, DURABLE_TARGETS) as shards:
+
+            def run(number):
+                return self.hosts.failover_failed(shards, shards.cluster.hosts[number % 3], DURABLE_TARGETS)
+
+            found = self.repeated("failover_failed", run, self.failovers)
+        return [row("failover_failed", "asks", [[(sum(found), None)]], COMMAND, more_is_better=False)]
+
     def join_ms(self):
         with self.hosts.durable_cluster(self.build, DURABLE_TARGETS) as shards:
             found = self.repeated("join_ms", lambda _: self.hosts.join(shards, DURABLE_TARGETS))
@@ -120,6 +129,7 @@ ROWS = (
     "asks_remote",
     "kafka_three_hosts",
     "failover_ms",
+    "failover_failed",
     "join_ms",
     "sim_homes_ms",
 )

@@ -184,6 +184,28 @@ def under_asks(driver, targets, act):
     return driver.report()
 
 
+def failover_failed(shards, victim, targets):
+    """How many writes of a living host fail or run twice while the victim is killed. The driver repeats
+    none."""
+    driver = Driver(shards.others(victim)[0])
+    before = driver.read_all(targets)["sum"]
+
+    def kill():
+        shards.running.remove(victim)
+        victim.kill()
+        shards.wait(lambda: victim.name not in target_homes(), "its targets have other homes")
+
+    def target_homes():
+        return [home for key, home in homes_of(driver.host).items() if key[0] == "target"]
+
+    report = under_asks(driver, targets, kill)
+    ran = driver.read_all(targets)["sum"] - before
+    assert ran >= report["answered"], f"counts are lost: {report}{shards.logs()}"
+    shards.running.append(victim.start())
+    shards.wait_settled()
+    return max(report["failed"], ran - report["answered"])
+
+
 def join(shards, targets):
     """Milliseconds until the fourth host has its shards, and those of the longest ask, each with its floor;
     how many asks were lost. The host has left again afterwards."""
