@@ -20,6 +20,7 @@ set(environment SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_AIRCRAFT_MODULE=$<TARGET
     SHOAL_SCRIPT_MODULE=$<TARGET_FILE:test_module_script> SHOAL_MOVING_HOST=$<TARGET_FILE:moving_host>
     SHOAL_KEEPER_MODULE=$<TARGET_FILE:test_module_keeper> SHOAL_BANK_MODULE=$<TARGET_FILE:test_module_bank>
     SHOAL_TEST_MODULES=$<TARGET_FILE_DIR:test_module_placing>
+    SHOAL_EXAMPLE_MODULES=$<TARGET_FILE_DIR:word-count>
     SHOAL_LEAST_LOAD_MODULE=$<TARGET_FILE:least-load>)
 
 # shoal_kafka_test(NAME TIMEOUT seconds COMMAND…): a program that starts or is given a broker. As many run at
@@ -56,6 +57,7 @@ shoal_kafka_test(odd_brokers TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tes
 shoal_kafka_test(output_faults TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_output_faults.py)
 shoal_kafka_test(offset_keepers TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_offset_keepers.py)
 shoal_kafka_test(overload TIMEOUT 1200 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_overload.py)
+shoal_kafka_test(pipelines TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_pipelines.py)
 shoal_kafka_test(placement TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_placement.py)
 shoal_kafka_test(security TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_security.py)
 shoal_kafka_test(silent_broker TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_silent_broker.py)

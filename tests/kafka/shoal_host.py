@@ -187,7 +187,7 @@ class Host:
     def connect(self):
         return http.client.HTTPConnection("127.0.0.1", self.port, timeout=30)
 
-    def request(self, method, path, body=None):
+    def request(self, method, path, body=None, headers=None):
         """(status, text). Raises OSError where the host cannot be reached."""
         if time.monotonic() - self.asked_at > 1:
             self.disconnect()  # the host ends connections that have been silent for too long
@@ -195,8 +195,8 @@ class Host:
         if self.connection is None:
             self.connection = self.connect()
         try:
-            headers = {} if body is None else {"Content-Type": "application/json"}
-            self.connection.request(method, path, None if body is None else json.dumps(body), headers)
+            sent = {**(headers or {}), **({} if body is None else {"Content-Type": "application/json"})}
+            self.connection.request(method, path, None if body is None else json.dumps(body), sent)
             answer = self.connection.getresponse()
             text = answer.read().decode("utf-8")
             self.last_answer = f"{method} {path}: {answer.status} {text[:8_000]}"
@@ -220,13 +220,20 @@ class Host:
         """The status of the only source."""
         return self.status()["sources"][0]
 
-    def ask(self, entity_type, entity_id, message, body=None):
-        """(HTTP status, the reply or problem document)"""
+    def ask(self, entity_type, entity_id, message, body=None, key=None):
+        """(HTTP status, the reply or problem document; None for 204). `key` is an idempotency key."""
         path = f"/v1/entities/{entity_type}/{urllib.parse.quote(entity_id, safe='')}/ask"
-        code, text = self.request(
-            "POST", path, {"message": message, "body": body or {}, "timeout_ms": 10_000}
-        )
-        return code, json.loads(text)
+        ask = {"message": message, "body": body or {}, "timeout_ms": 10_000}
+        code, text = self.request("POST", path, ask, None if key is None else {"Idempotency-Key": key})
+        return code, json.loads(text) if text else None
+
+    def begin_ask(self, entity_type, entity_id, message, body, headers=None):
+        """Sends an ask on a new connection, and returns that connection without waiting for the response."""
+        connection = self.connect()
+        ask = json.dumps({"message": message, "body": body, "timeout_ms": 120_000})
+        sent = {"Content-Type": "application/json", **(headers or {})}
+        connection.request("POST", f"/v1/entities/{entity_type}/{entity_id}/ask", ask, sent)
+        return connection
 
     # Conditions
 

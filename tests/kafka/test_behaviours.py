@@ -115,6 +115,22 @@ class Behaviours(HostCase):
         self.assertEqual(1, host.wait_finished(6)["dead_letters_total"])
         self.assertEqual(1, len(topics.read(self.bootstrap, "held.dead-letters")))
 
+    def test_a_failed_tell_waits_for_a_dead_letter_topic_that_cannot_be_created(self):
+        tables = {
+            "kafka": {"bootstrap_servers": self.bootstrap},
+            "modules": [{"path": shoal_host.BANK_MODULE}],
+            "types.chest": {"durability": "state", "shards": 2, "dead_letter_topic": "of-chests"},
+        }
+        host = self.enterContext(shoal_host.Host(tables)).start_ready()
+        order = {"type": "chest", "id": "b", "coins": 7, "then": "fail"}
+        self.assertEqual(200, host.ask("chest", "a", "send", order)[0])
+        self.wait_unready(host, "of-chests could not be created")
+        host.kill()
+        self.wait_unready(host.start(), "of-chests could not be created")
+        topics.create(self.bootstrap, {"of-chests": 1})
+        host.wait_equal([b"b"], lambda: [one.key for one in topics.read(self.bootstrap, "of-chests")], "keys")
+        self.wait_ready(host)
+
     def test_empty_dead_letter_topic_counts_only(self):
         topics.create(self.bootstrap, {"counted": 1})
         self.produce("counted", [(b"key", b"fail"), (None, b"value"), (b"key", b"value")])

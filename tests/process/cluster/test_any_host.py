@@ -1,6 +1,8 @@
 """Goal: whichever host is asked, the answer is that of the entity's home or of all members, also where the
 host lacks the type's module. Method: two real hosts share the shards, a third without modules is asked."""
 
+import concurrent.futures
+import contextlib
 import json
 import os
 import pathlib
@@ -127,6 +129,40 @@ class AnyHost(unittest.TestCase):
         self.assertEqual(1, code)
         self.assertIn(f"b ({self.b.address}): it is unreachable", err)
 
+    def test_a_stopping_host_answers_the_asks_that_it_has_forwarded(self):
+        """Each client writes to its own entity through c until c refuses or is gone."""
+        answered = dict.fromkeys(IDS, 0)
+
+        def write(one):
+            while True:
+                try:
+                    with contextlib.closing(self.c.begin_ask("account", one, "add", {"by": 1})) as connection:
+                        status = connection.getresponse().status
+                except OSError:
+                    return None
+                if status != 200:
+                    return status
+                answered[one] += 1
+
+        with concurrent.futures.ThreadPoolExecutor(len(IDS)) as clients:
+            statuses = clients.map(write, IDS)
+            try:
+                self.c.wait(lambda: all(answered.values()), "all clients write")
+            finally:
+                self.assertEqual(0, self.c.stop())
+        self.assertLessEqual(set(statuses), {503, None})
+        self.assertEqual(answered, {one: self.a.ask("account", one, "look")[1]["sum"] for one in IDS})
+
+    def test_a_request_that_is_repeated_after_a_failover_runs_once(self):
+        def add(host):
+            return [host.ask("account", one, "add", {"by": 2}, key="first") for one in IDS]
+
+        once = [(200, {"sum": 2, "changes": 1})] * len(IDS)
+        self.assertEqual(once, add(self.c))
+        self.b.kill()
+        self.assertEqual(once, add(self.a))
+        self.assertEqual([2] * len(IDS), self.sums("look"))
+
     def test_an_ask_that_a_lost_home_may_have_run_is_told_from_one_that_found_no_home(self):
         for one in IDS:
             self.assertEqual((200, "pong"), self.c.ask("trouble", one, "ping", "-"))
@@ -134,11 +170,8 @@ class AnyHost(unittest.TestCase):
                 break
         fifo = self.b.folder / "fifo"
         os.mkfifo(fifo)
-        connection = self.c.connect()
+        connection = self.c.begin_ask("trouble", one, "block", str(fifo))
         self.addCleanup(connection.close)
-        ask = json.dumps({"message": "block", "body": str(fifo), "timeout_ms": 120_000})
-        headers = {"Content-Type": "application/json"}
-        connection.request("POST", f"/v1/entities/trouble/{one}/ask", ask, headers)
         writer = self.b.wait(lambda: os.open(fifo, os.O_WRONLY | os.O_NONBLOCK), "the turn has begun")
         self.addCleanup(os.close, writer)
         self.b.kill()

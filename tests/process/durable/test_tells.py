@@ -141,6 +141,18 @@ class Tells(unittest.TestCase):
         host.start_ready()
         self.check(self.settled_books(host), "after a stop in order")
 
+    def test_a_failed_tell_is_shown_after_a_restart_without_kafka(self):
+        host = self.start_host()
+        order = {"type": "chest", "id": "receiver", "coins": 1, "then": "fail"}
+        self.assertEqual(200, host.ask("purse", "sender", "send", order)[0])
+        host.wait(lambda: "told to fail" in host.shoal("dead-letters")[1], "the tell has failed")
+        self.assertEqual(0, host.stop())
+        host.start_ready()
+        host.wait(lambda: "told to fail" in host.shoal("dead-letters")[1], "the dead letter is recovered")
+        (letter,) = json.loads(host.get("/v1/dead-letters")[1])["dead_letters"]
+        self.assertEqual(("chest", "receiver", "coins"), (letter["type"], letter["id"], letter["message"]))
+        self.assertEqual({"type": "purse", "id": "sender"}, letter["sender"])
+
 
 if __name__ == "__main__":
     unittest.main()

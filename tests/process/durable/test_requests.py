@@ -1,0 +1,71 @@
+"""Goal: a request with an idempotency key runs once, and each misuse of a key has its own status. Method:
+HTTP requests and commands against a real host."""
+
+import json
+import pathlib
+import sys
+import unittest
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "kafka"))
+
+from shoal_host import DURABLE_MODULE, SCRIPT_MODULE, Host  # noqa: E402
+
+
+class Requests(unittest.TestCase):
+    def setUp(self):
+        tables = {
+            "modules": [{"path": DURABLE_MODULE}, {"path": SCRIPT_MODULE}],
+            "journal": {"lease_ms": 100},
+            "types.account": {"durability": "events", "shards": 2},
+        }
+        self.host = self.enterContext(Host(tables, lanes=2)).start_ready()
+
+    def script(self, text, key=None):
+        """(HTTP status, the reply or the problem's code)"""
+        code, answer = self.host.ask("script", "s", "do", text, key)
+        return code, answer["code"] if code >= 400 else answer
+
+    def test_a_key_survives_a_crash_and_belongs_to_one_entity(self):
+        for _ in range(2):
+            for entity in "ab":
+                code, out, err = self.host.shoal("ask", "account", entity, "add", '{"by":2}', "--key", "k")
+                self.assertEqual((0, '{"sum":2,"changes":1}\n'), (code, out), err)
+            code, out, err = self.host.shoal("tell", "account", "c", "add", '{"by":2}', "--key", "k")
+            self.assertEqual((0, "accepted\n"), (code, out), err)
+            self.host.kill()
+            self.host.start_ready()
+        for entity in "abc":
+            self.assertEqual((200, {"sum": 2, "changes": 1}), self.host.ask("account", entity, "look"))
+
+    def test_an_invalid_or_reused_key_is_refused(self):
+        def add(message, body, key):
+            code, answer = self.host.ask("account", "a", message, body, key)
+            return code, answer.get("code")
+
+        for key in ("", "k" * 256):
+            self.assertEqual((400, "invalid_argument"), add("add", {"by": 1}, key))
+        key = "k" * 255
+        self.assertEqual((200, None), add("add", {"by": 1}, key))
+        self.assertEqual((422, "key_reused"), add("add", {"by": 2}, key))
+        self.assertEqual((422, "key_reused"), add("look", {"by": 1}, key))
+        self.assertEqual((200, {"sum": 1, "changes": 1}), self.host.ask("account", "a", "look"))
+
+    def test_a_repeat_of_a_running_request_is_a_conflict(self):
+        first = self.host.begin_ask("script", "s", "do", "note x;token", {"Idempotency-Key": "k"})
+        self.addCleanup(first.close)
+        self.host.wait_equal((200, "x"), lambda: self.script("read"), "the first request has had its turn")
+        self.assertEqual((409, "in_progress"), self.script("note x;token", "k"))
+        self.assertEqual((204, None), self.script("answer late"))
+        self.assertEqual("late", json.loads(first.getresponse().read()))
+        self.assertEqual((200, "late"), self.script("note x;token", "k"))
+
+    def test_a_repeat_says_that_there_was_no_reply_or_that_it_was_too_large(self):
+        large = "x" * 5_000
+        self.assertEqual((200, large), self.script(f"note a;reply {large}", "large"))
+        self.assertEqual((410, "reply_not_kept"), self.script(f"note a;reply {large}", "large"))
+        self.assertEqual([(204, None)] * 2, [self.script("note b", "silent") for _ in range(2)])
+        self.assertEqual((200, "a,b"), self.script("read"))
+
+
+if __name__ == "__main__":
+    unittest.main()
