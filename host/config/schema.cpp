@@ -248,9 +248,8 @@ constexpr std::array all_keys = {
                                                 "How long a stop may take before it is forced."),
     live_node_integer<&Node::lane_spin_us>("lane_spin_us", "0", 0, 1'000'000, "us",
                                            "How long an idle lane looks for work before it sleeps."),
-    node_integer<&Node::tell_hold_ms>(
-        "tell_hold_ms", "1_000", 0, day_ms, "ms",
-        "How long a message between lanes waits for room before it is refused."),
+    node_integer<&Node::tell_hold_ms>("tell_hold_ms", "1_000", 0, day_ms, "ms",
+                                      "How long a full lane or host blocks the whole lane that sends to it."),
     node_integer<&Node::turn_warning_ms>(
         "turn_warning_ms", "5_000", 0, day_ms, "ms",
         "A turn that takes longer is named in the log and keeps the host from being ready; 0: none is."),

@@ -297,7 +297,10 @@ void Lane::join() {
 // A draining lane serves the others until none of them waits for a reply or an acknowledgement.
 bool Lane::awaits_replies() {
   const Clock::time_point now = ctx_.options.clock.now();
-  if (!replies_until_) replies_until_ = now + last_replies_timeout;
+  if (!replies_until_) {
+    replies_until_ = now + last_replies_timeout;
+    outflow_.messages().post_office().stop_waiting();
+  }
   bool awaits = !ctx_.held.empty() || (remote_ != nullptr && outflow_.messages().asks().external() > 0);
   ctx_.shards.for_each([&awaits](const Shard& shard) {
     awaits =

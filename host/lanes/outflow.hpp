@@ -46,6 +46,9 @@ class Outflow {
     const bool counted_has_left = ctx_.log == nullptr || batches_.release_counted();
     waits_for_producer_ = !outputs_.send(ctx_.outbox()) || !counted_has_left;
     messages_.send_own();
+    const RemoteMail* remote = messages_.remote();
+    ctx_.surroundings.is_congested =
+        messages_.post_office().blocked() || (remote != nullptr && remote->is_congested());
   }
   // So much has been sent that it leaves before the next turn.
   bool must_release() const {
@@ -58,7 +61,7 @@ class Outflow {
     const RemoteMail* remote = messages_.remote();
     return {.in_producer = !waits_for_producer_,
             .in_log = ctx_.log == nullptr || !(batches_.is_full() || backlog_.is_full()),
-            .in_other_lanes = !post_office.blocked(),
+            .in_other_lanes = !post_office.holds_lane(),
             .for_waiting_mail = !post_office.full() && (remote == nullptr || !remote->holds_messages()),
             .for_own_mail = !post_office.local_is_full(),
             .in_other_hosts = remote == nullptr || !remote->holds_records()};

@@ -127,16 +127,15 @@ void PostOffice::hand_over(std::uint32_t lane) {
     inbox.put_always(exchange_for_new(destination.replies));
   }
   if (destination.messages->empty()) return;
-  if (destination.put_into(inbox)) {
-    if (std::exchange(destination.blocked_since_ns, 0) != 0) --blocked_;
-    return;
-  }
+  if (destination.put_into(inbox)) return unblock(destination);
   const std::int64_t now_ns = options_.clock.steady_ns();
   if (destination.blocked_since_ns == 0) {
     destination.blocked_since_ns = now_ns;
     ++blocked_;
   }
   if (now_ns - destination.blocked_since_ns < options_.hold.count()) return;
+  if (!std::exchange(destination.is_overdue, true)) ++overdue_;
+  if (!full() && !is_ending_) return;
   destination.begin_parcel(0);
   // A marker is never refused. The messages before it are, so it overtakes none.
   auto markers = std::make_unique<Parcel>();
@@ -147,8 +146,12 @@ void PostOffice::hand_over(std::uint32_t lane) {
     refused_.push_back(std::move(parcel->envelopes));
   }
   if (!markers->empty()) inbox.put_always(std::move(markers));
-  destination.blocked_since_ns = 0;
-  --blocked_;
+  unblock(destination);
+}
+
+void PostOffice::unblock(Destination& destination) {
+  if (std::exchange(destination.blocked_since_ns, 0) != 0) --blocked_;
+  if (std::exchange(destination.is_overdue, false)) --overdue_;
 }
 
 std::unique_ptr<Parcel> PostOffice::take_local() {

@@ -5,11 +5,12 @@
 // Owned and used by one lane. Messages and replies travel in parcels of their own: replies always find room,
 // since what they answer was bounded, and with them acknowledgements, of which a batch has one for each
 // sender. A parcel of messages whose lane has no room waits here, and so does what comes for that lane later,
-// so that the order of one sender is kept; meanwhile `blocked` holds the lane. After `hold` the waiting
-// messages are refused, which breaks a cycle of lanes that wait for one another. What waits for all lanes is
-// bounded by `mail_bytes_max`, and so is what this lane has sent to itself; beyond that a message is refused
-// at once. Messages that wait fill parcels of an inbox's size, which leave together. Their lane so frees each
-// parcel when it has run, and has no room for more until it has come to the last ones.
+// so that the order of one sender is kept. For `hold` the whole lane takes no records. If by then it is
+// `full`, the waiting messages are refused, which breaks a cycle of lanes that wait for one another. What
+// waits for all lanes is bounded by `mail_bytes_max`, and so is what this lane has sent to itself; beyond
+// that a message is refused at once. Messages that wait fill parcels of an inbox's size, which leave
+// together. Their lane so frees each parcel when it has run, and has no room for more until it has come to
+// the last ones.
 
 #include <chrono>
 #include <cstdint>
@@ -52,8 +53,12 @@ class PostOffice {
 
   // All that is here: for lanes without room, and for this lane.
   std::size_t bytes() const { return waiting_bytes() + local_->bytes(); }
-  // A lane has had no room: take no more records.
+  // Messages wait for a full lane.
   bool blocked() const { return blocked_ > 0; }
+  // Some have waited for less than `hold`: take no more records.
+  bool holds_lane() const { return blocked_ > overdue_; }
+  // The lane ends: from now on whatever has waited for `hold` is refused.
+  void stop_waiting() { is_ending_ = true; }
   // So much waits that no message may run either.
   bool full() const { return blocked() && waiting_bytes() > mail_bytes_max / 2; }
 
@@ -74,6 +79,7 @@ class PostOffice {
     std::unique_ptr<Parcel> messages;
     std::unique_ptr<Parcel> replies;
     std::int64_t blocked_since_ns = 0;  // 0: it is not
+    bool is_overdue = false;            // it has been blocked for `hold`
 
     // Moves `messages` to `earlier`, and begins another parcel in the same object.
     void begin_parcel(std::size_t bytes_expected);
@@ -86,6 +92,7 @@ class PostOffice {
   std::uint32_t lane_of(const Envelope& envelope) const;
   void post(const Envelope& envelope, std::size_t& waiting);
   void hand_over(std::uint32_t lane);
+  void unblock(Destination& destination);
 
   Options options_;
   std::vector<Destination> destinations_;
@@ -93,6 +100,8 @@ class PostOffice {
   std::vector<EnvelopeBuffer> refused_;
   std::unique_ptr<Parcel> spare_;  // empty, for this lane; may be null
   std::size_t blocked_ = 0;        // destinations
+  std::size_t overdue_ = 0;        // of those
+  bool is_ending_ = false;
 };
 
 }  // namespace shoal::lanes

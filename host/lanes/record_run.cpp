@@ -84,11 +84,13 @@ bool RecordRun::run_batch() {
   for (std::size_t i = 0; i < Lookahead::steps_ahead; ++i) look_ahead();
   while (running_->next < running_->records.size()) {
     if (outflow_.must_release()) {
+      note_plain_tells(*partition.shard);
       outflow_.release();
       if (!outflow_.room().for_record()) return false;
     }
     run_record(partition, running_->records[running_->next++], look_ahead());
   }
+  note_plain_tells(*partition.shard);
   const auto latency_ns = static_cast<std::uint64_t>(ctx_.steady_ns() - running_->taken_ns);
   ctx_.counters.record_latency.add(latency_ns, running_->records.size());
   ctx_.counters.record_latency_total.add(latency_ns, running_->records.size());
@@ -208,7 +210,8 @@ void RecordRun::run_retained(Shard& shard, const EntityRef& ready, const Retaine
 
 // The record was held by one place in its ledger; what its turn emitted, or that this has to count, holds it
 // from now on.
-void RecordRun::finish_retained(const Shard& shard, const Retained& retained, const TurnResult& result) {
+void RecordRun::finish_retained(Shard& shard, const Retained& retained, const TurnResult& result) {
+  note_plain_tells(shard);
   const bool is_durable = shard.is_durable();
   std::uint32_t outputs = is_durable ? 1 : holds_of_turn(ctx_, shard);
   if (is_given_back(retained)) return;

@@ -31,7 +31,7 @@ class RecordRun {
   // Runs a record that has waited for its entity.
   void run_retained(Shard& shard, const EntityRef& ready, const Retained& retained);
   // Such a record has had its turn.
-  void finish_retained(const Shard& shard, const Retained& retained, const TurnResult& result);
+  void finish_retained(Shard& shard, const Retained& retained, const TurnResult& result);
   // The record's partition has gone, and it is read again by whoever has that now.
   bool is_given_back(const Retained& retained) const {
     return ctx_.origin_of(retained.tag()).partition == nullptr;
@@ -53,6 +53,9 @@ class RecordRun {
   void set_source(const LanePartition& partition);
   bool run_batch();
   bool nobody_waits() const;
+  void note_plain_tells(Shard& shard) {
+    if (ctx_.turn.take_plain_tells()) shard.note_plain_tells();
+  }
   void run_record(LanePartition& partition, const shoal_record& record, const Heading& heading);
   void stop_before(const shoal_record& record);
   std::uint32_t add_dead_letter(SourceReader& reader, LanePartition& partition, const shoal_record& record,

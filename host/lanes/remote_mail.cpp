@@ -350,6 +350,8 @@ bool RemoteMail::is_recent(std::optional<std::int64_t> since_ns, std::int64_t no
 
 // Messages go on running while a shard moves, since its echo comes among them. Credits do not.
 void RemoteMail::weigh(std::int64_t now_ns) {
+  is_congested_ = queues_.waits_since_ns(waiting_bytes_to_hold_records) ||
+                  routes_.held_since_ns(waiting_bytes_to_hold_records);
   holds_messages_ = is_recent(queues_.waits_since_ns(waiting_bytes_to_hold_messages), now_ns);
   holds_records_ = is_recent(queues_.waits_since_ns(waiting_bytes_to_hold_records), now_ns) ||
                    is_recent(routes_.held_since_ns(waiting_bytes_to_hold_records), now_ns);

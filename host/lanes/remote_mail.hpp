@@ -110,6 +110,8 @@ class RemoteMail {
   // A host or a shard that takes nothing holds the lane for `tell_hold`, once.
   bool holds_records() const { return holds_records_; }
   bool holds_messages() const { return holds_messages_; }
+  // So much waits for a host or a shard that the records which send plain tells wait, however long it takes.
+  bool is_congested() const { return is_congested_; }
   // Nothing waits that may leave soon.
   bool is_drained() const;
   // All that waits is refused, since the lane ends.
@@ -155,6 +157,7 @@ class RemoteMail {
   std::int64_t farewells_due_ns_ = 0;
   bool holds_records_ = false;
   bool holds_messages_ = false;
+  bool is_congested_ = false;
   bool is_parting_ = false;
 };
 

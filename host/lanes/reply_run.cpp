@@ -76,7 +76,9 @@ bool ReplyRun::stays_open(Ask& ask, const ReplyAddress& address, shoal_status st
   if (!retries) return false;
   const std::int64_t due_ns =
       ctx_.turn.steady_now_ns() + retry_pauses.pause_ms(retry.retries + 1, 0) * ns_per_ms;
-  if (due_ns + retry_margin_ns >= message.deadline_ns()) return is_cut_off;
+  // An attempt that is in progress may still be answered by its token.
+  if (due_ns + retry_margin_ns >= message.deadline_ns())
+    return is_cut_off || status == SHOAL_STATUS_IN_PROGRESS;
   schedule(retry, address, due_ns);
   return true;
 }
@@ -195,7 +197,6 @@ bool ReplyRun::resend(const Scheduled& scheduled) {
   attempt.set_reply_to(asks_.renew(scheduled.address));
   retry.is_scheduled = false;
   ++retry.retries;
-  count(ctx_.counters.asks_retried);
   return true;
 }
 

@@ -9,7 +9,7 @@ namespace shoal::lanes {
 struct Room {
   bool in_producer = true;       // Kafka's client takes more records
   bool in_log = true;            // more may wait until it counts, or until the state store has it
-  bool in_other_lanes = true;    // no mail of this lane waits for one of them
+  bool in_other_lanes = true;    // no mail of this lane has just begun to wait for one of them
   bool for_waiting_mail = true;  // more of it may wait
   bool for_own_mail = true;      // more may wait that the lane has sent to itself
   bool in_other_hosts = true;    // little waits for them, or for shards that move

@@ -50,7 +50,6 @@ PURE_FILES = (
     "host/lanes/eviction/idle_sweep.*",
     "host/lanes/eviction/lru_eviction.*",
     "host/lanes/ledgers/offset_ledger.*",
-    "host/lanes/ledgers/request_window.*",
     "host/lanes/ledgers/timer_queue.*",
     "host/lanes/eviction/tinylfu_eviction.*",
     "host/management/body_codec.*",

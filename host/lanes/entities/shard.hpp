@@ -61,10 +61,12 @@ class Shard {
   bool takes_records() const { return journal() == nullptr || (journal()->is_open() && !journal()->holds()); }
   // Back-pressure: so many of its tells or asks are outstanding that its records wait.
   bool waits_for_receivers() const {
-    return tells().windows().holds() ||
+    return tells().windows().holds() || (sends_plain_tells_ && context_.surroundings->is_congested) ||
            (is_durable() ? journal()->asks().holds() : context_.open_asks() >= shard_asks_max);
   }
   bool is_blocked() const { return context_.is_blocked(); }
+  // Such tells have no acknowledgements, so its records wait whenever the lane is congested.
+  void note_plain_tells() { sends_plain_tells_ = true; }
   // The asks of its entities that would end in doubt if it closed now.
   std::size_t asks_at_risk() const {
     return is_durable() ? journal()->asks().unrepeatable() : context_.open_asks();
@@ -184,6 +186,7 @@ class Shard {
   DecisionStamp first_decision_ = 0;
   DecisionStamp decision_ = 0;
   ShardWork work_{context_.id.value};
+  bool sends_plain_tells_ = false;  // in turns of its records
   EntityTimers timers_{context_};
   WaitingTurns waiting_{context_, entities_};
   UnrecoveredEntities unrecovered_{context_};

@@ -25,6 +25,7 @@ struct ShardSurroundings {
   std::deque<EntityRef> ready;  // entities that may run what waits for them
   ShardLists lists;
   TellTimes tell_times;
+  bool is_congested = false;            // messages queue for another lane or host
   journal::LaneStore* store = nullptr;  // null: states of entities that are not active stay in memory
   std::size_t store_backlog = 0;        // bytes of states that are not in the store yet
   bool is_store_stuck = false;          // it cannot be written, and tries again

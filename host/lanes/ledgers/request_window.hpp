@@ -1,7 +1,7 @@
 // RequestWindow: the outcomes of one shard's recent requests, so that a repeat gets the first answer instead
 // of a second turn.
 //
-// Pure: times are steady milliseconds. Owned by one shard and used only on its lane. An entry is never
+// Times come in as steady milliseconds. Owned by one shard and used only on its lane. An entry is never
 // evicted before its retention is over. Instead the windows of a type share a budget of bytes, and their
 // owners reject new keys while it is exceeded.
 #pragma once

@@ -140,7 +140,6 @@ struct LaneCounters {
   std::atomic<std::uint64_t> messages{0};              // tells and asks run
   std::atomic<std::uint64_t> message_dead_letters{0};  // tells and asks refused or failed
   std::atomic<std::uint64_t> tells_resent{0};          // reliable ones that were sent before
-  std::atomic<std::uint64_t> asks_retried{0};          // attempts after the first
   std::atomic<std::uint64_t> tells_repeated{0};  // that came again, or before their turn, and did not run
   std::array<std::atomic<std::uint64_t>, dead_letter_reasons> message_dead_letters_by_reason{};
   std::array<std::atomic<std::uint64_t>, dead_letter_reasons> record_dead_letters_by_reason{};  // of sources

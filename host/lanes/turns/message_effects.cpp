@@ -178,6 +178,7 @@ shoal_status MessageEffects::tell(const shoal_turn* abi, const shoal_message* me
 
 shoal_status MessageEffects::send(Turn& turn, const EnvelopeParts& parts) {
   if (is_reliable(turn, parts)) return send_reliably(turn, parts);
+  if (turn.abi_.record != nullptr) turn.has_plain_tells_ = true;
   turn.begin_sending();
   return turn.options_.mail->add(parts) ? SHOAL_STATUS_OK : SHOAL_STATUS_OVERLOADED;
 }

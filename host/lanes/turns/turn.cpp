@@ -37,6 +37,7 @@ void Turn::take_over(Turn& done) {
   begin_sending();
   if (done.answer_at_) answer_at_ = mark_.mail.envelope_bytes + *done.answer_at_;
   holds_record_ = done.holds_record_;
+  has_plain_tells_ = done.take_plain_tells();
   answered_ = done.answered_;
   token_taken_ = done.token_taken_;
   dead_lettered_ = done.dead_lettered_;

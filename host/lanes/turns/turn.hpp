@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "host/lanes/messages/hosts.hpp"
@@ -159,6 +160,8 @@ class Turn {
   // Its entity has no log, and it has sent an ask or a reliable tell for which a record has to wait.
   bool holds_record() const { return holds_record_ && sends_; }
   std::uint64_t tag() const { return tag_; }
+  // Whether the turn of a record has sent a plain tell since the last call.
+  bool take_plain_tells() { return std::exchange(has_plain_tells_, false); }
   // Sends one record more, as if the behaviour had emitted it. False where there is no room.
   bool send(OutboxRecord record) {
     record.tag = tag_;
@@ -232,6 +235,7 @@ class Turn {
   bool dead_lettered_ = false;
   bool sent_dead_letter_ = false;
   bool holds_record_ = false;
+  bool has_plain_tells_ = false;
 };
 
 inline void Turn::reset() {

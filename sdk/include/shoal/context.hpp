@@ -123,9 +123,9 @@ class Context {
     require(turn_.effects->emit(&turn_, &abi), "emit to sink", sink);
   }
 
-  // Sends a message and waits for nothing. From one durable entity to another it has its effect once and
-  // comes in order, also where hosts are killed in between; then it has at most 512 KiB, and EffectError with
-  // Status::overloaded says that too many wait for that shard. Any other comes at most once.
+  // Sends a message and waits for nothing. A tell to a durable type is reliable: from a durable entity it
+  // takes effect exactly once and in order, and from the turn of a record at least once. It has at most 512
+  // KiB. Any other tell arrives at most once.
   template <class T>
   void tell(const Address& to, std::string_view message, const T& value, const TellOptions& options = {}) {
     const shoal_message abi = encoded_message(to, message, value, options);
@@ -152,7 +152,8 @@ class Context {
   }
 
   // Sends a message; its reply is a later turn, `on_reply`, with what `then` names. Other messages may come
-  // between.
+  // between. Every ask ends in exactly one `on_reply`, which starts the entity if it is not active. The ask
+  // of a durable entity survives a crash or a move.
   template <class T, class Payload = NoPayload>
   void ask(const Address& to, std::string_view message, const T& value, const AskOptions& options = {},
            const Then<Payload>& then = {}) {

@@ -83,6 +83,7 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     parts/ready_run_test.cpp
     parts/record_run_test.cpp
     parts/reliable_tells_test.cpp
+    parts/reply_run_test.cpp
     parts/shard_table_test.cpp
     parts/source_reader_test.cpp
     parts/store_backlog_test.cpp

@@ -187,7 +187,7 @@ TEST_F(BlockingTest, TheLastTurnBlocksNobodyElse) {
   EXPECT_EQ(notes("script/b1", "a0 1"), "a0 1");
 }
 
-TEST_F(BlockingTest, AReplyThatWaitedForATurnOfAnEndedEntityIsADeadLetter) {
+TEST_F(BlockingTest, AReplyThatWaitedForAnEndedEntityGoesToTheNextOne) {
   const auto first = gate("first");
   const auto second = gate("second");
   tell("blocking/a0", first->command() + ";ask 20000 script/b2 note asked|reply x");
@@ -200,13 +200,8 @@ TEST_F(BlockingTest, AReplyThatWaitedForATurnOfAnEndedEntityIsADeadLetter) {
   EXPECT_EQ(notes("script/b2", "asked"), "asked");
   EXPECT_EQ(dead_letters(DeadLetterReason::nobody_waits), 0U);
   second->open();
-  EXPECT_TRUE(comes_true([&] { return !dead_letter_log_.read({}, 1).entries.empty(); }));
-  const auto page = dead_letter_log_.read({}, 10);
-  ASSERT_EQ(page.entries.size(), 1U);
-  EXPECT_EQ(page.entries[0].kind, DeadLetterKind::reply);
-  EXPECT_EQ(page.entries[0].type, "blocking");
-  EXPECT_EQ(page.entries[0].detail, "the entity that asked has ended");
-  EXPECT_EQ(dead_letters(DeadLetterReason::nobody_waits), 1U);
+  EXPECT_EQ(notes("blocking/a0", "got x"), "got x");
+  EXPECT_EQ(dead_letters(DeadLetterReason::nobody_waits), 0U);
 }
 
 TEST_F(BlockingTest, TheStateIsShownBetweenTwoTurns) {

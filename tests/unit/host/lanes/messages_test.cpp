@@ -47,7 +47,7 @@ TEST_F(MessagesTest, AnAskWithoutAnAnswerEndsAtItsDeadline) {
 TEST_F(MessagesTest, ABehaviourThatDoesNotReplyIsSaidAtOnce) {
   EXPECT_EQ(answer("a0", "note x"), "the behaviour gave no reply to message do");
   tell("a0", "ask 30000 b1 note x");
-  EXPECT_EQ(notes("a0", "x,not failed"), "x,not failed");
+  EXPECT_EQ(notes("a0", "x,not no reply"), "x,not no reply");
 }
 
 TEST_F(MessagesTest, AFailedTurnTellsItsAsker) {
@@ -161,16 +161,13 @@ TEST_F(MessagesTest, AReceiveTimeoutComesAfterQuietAndNotBefore) {
   EXPECT_EQ(answer("a0", "read").find("quiet"), 0U);
 }
 
-TEST_F(MessagesTest, RepliesToAnEndedIncarnationFindNobody) {
-  tell("a0", "ask 30000 b1 note asked|token");
+TEST_F(MessagesTest, AReplyStartsAnAskerThatHasEnded) {
+  tell("a0", "note old;ask 30000 b1 note asked|token;stop");
   EXPECT_EQ(notes("b1", "asked"), "asked");
-  tell("a0", "stop");
-  tell("a0", "note new");
-  EXPECT_EQ(notes("a0", "new"), "new");
+  EXPECT_TRUE(shrinks_to(1));
   tell("b1", "answer x");
-  EXPECT_TRUE(comes_true([&] { return dead_letters(DeadLetterReason::nobody_waits) > 0; }));
-  EXPECT_EQ(dead_letters(DeadLetterReason::nobody_waits), 1U);
-  EXPECT_EQ(answer("a0", "read"), "new");
+  EXPECT_TRUE(grows_to(2));
+  EXPECT_EQ(notes("a0", "got x"), "got x");
 }
 
 TEST_F(MessagesTest, TheLastTurnMaySend) {
@@ -227,7 +224,7 @@ TEST_F(MessagesTest, ARequestWhoseReplyIsStillToComeIsRefused) {
   auto again = first;
   first.on_reply = [](const Result<Reply>&) {};
   ASSERT_TRUE(put(std::move(first)));
-  EXPECT_EQ(ask(std::move(again)).error().code, ErrorCode::overloaded);
+  EXPECT_EQ(ask(std::move(again)).value().status, SHOAL_STATUS_IN_PROGRESS);
   EXPECT_EQ(dead_letters(DeadLetterReason::repeated), 1U);
 }
 

@@ -102,6 +102,17 @@ TEST_F(PostOfficeTest, WhatWaitsForALaneWithoutRoomIsBounded) {
   EXPECT_FALSE(office_->blocked());
 }
 
+TEST_F(PostOfficeTest, ASlowLaneCostsNoMessageUnlessTheSenderEnds) {
+  fill_inbox(1, 1);
+  EXPECT_TRUE(office_->holds_lane());
+  EXPECT_EQ(deliver(100 * hold_ns), 0U);
+  EXPECT_TRUE(office_->blocked());
+  EXPECT_FALSE(office_->holds_lane());
+  office_->stop_waiting();
+  EXPECT_EQ(deliver(100 * hold_ns), messages_at_once * size());
+  EXPECT_FALSE(office_->blocked());
+}
+
 TEST_F(PostOfficeTest, WhatHasWaitedComesInOrderAndInParcelsOfAnInboxsSize) {
   fill_inbox(1, 1);
   std::int64_t sent = 0;
@@ -195,7 +206,7 @@ TEST_F(PostOfficeTest, ABatchWakesASleepingLaneOnce) {
     while (!is_about_to_sleep) std::this_thread::yield();
     for (int i = 0; i < message_count; ++i) {
       EXPECT_TRUE(mail_.add(to(1)));
-      mail_.add_reply(to(1, EnvelopeKind::reply));
+      mail_.add_unbounded(to(1, EnvelopeKind::reply));
     }
     EXPECT_EQ(deliver(1), 0U);
     lane.join();
@@ -221,8 +232,8 @@ TEST_F(PostOfficeTest, AReplyIsNeverRefused) {
   }
   while (send(own_lane, messages_at_once, 2) == 0) {
   }
-  mail_.add_reply(to(1, EnvelopeKind::reply));
-  mail_.add_reply(to(own_lane, EnvelopeKind::reply));
+  mail_.add_unbounded(to(1, EnvelopeKind::reply));
+  mail_.add_unbounded(to(own_lane, EnvelopeKind::reply));
   EXPECT_EQ(deliver(3), 0U);
 }
 

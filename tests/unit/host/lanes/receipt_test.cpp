@@ -147,9 +147,9 @@ TEST_F(ReceiptTest, ARepeatedRequestIsProcessedOnceItHasRun) {
   running.on_reply = [](const Result<Reply>&) {};
   ASSERT_TRUE(put(running));
   for (const Receipt level : receipt_levels) {
-    Message again = make("a0", "note twice");
+    Message again = make("a0", "token");
     again.request_id = "r2";
-    EXPECT_EQ(receipt(std::move(again), level).error().code, ErrorCode::overloaded);
+    EXPECT_EQ(receipt(std::move(again), level).value().status, SHOAL_STATUS_IN_PROGRESS);
   }
 }
 
@@ -186,7 +186,7 @@ TEST_F(ReceiptTest, AStopTellsThoseWhoStillWait) {
   ASSERT_EQ(told.wait_for(20s), std::future_status::ready);
   const auto reply = told.get();
   ASSERT_FALSE(reply.has_value());
-  EXPECT_EQ(reply.error().code, ErrorCode::unavailable) << reply.error().message;
+  EXPECT_EQ(reply.error().code, ErrorCode::unreachable) << reply.error().message;
 }
 
 TEST_F(ReceiptTest, WhatOutlivesTheHostCannotBeSaid) {
@@ -218,7 +218,7 @@ TEST_F(ReceiptOverloadTest, AnEntityThatIsFullRefuses) {
   EXPECT_EQ(dead_letters(DeadLetterReason::overloaded), 2U);
 }
 
-TEST_F(ReceiptOverloadTest, ALaneWithoutRoomRefuses) {
+TEST_F(ReceiptOverloadTest, ALaneThatIsFullDelaysThem) {
   std::promise<void> open;
   const auto is_held = std::make_shared<std::atomic<bool>>(false);
   lane_of("b1").put([is_held, opened = open.get_future().share()](Lane&) {
@@ -234,9 +234,10 @@ TEST_F(ReceiptOverloadTest, ALaneWithoutRoomRefuses) {
   }
   const std::string text = "b1 note " + std::string(200, 'x');  // more than the smallest of them
   tell("a0", "sure accepted " + text + ";sure processed " + text);
-  EXPECT_EQ(notes("a0", "not overloaded,not overloaded"), "not overloaded,not overloaded");
-  EXPECT_EQ(dead_letters(DeadLetterReason::overloaded), 2U);
+  EXPECT_TRUE(comes_true([&] { return lanes_[0]->counters().waiting.mail_bytes > 0; }));
   open.set_value();
+  EXPECT_EQ(notes("a0", "got ,got "), "got ,got ");
+  EXPECT_EQ(dead_letters(DeadLetterReason::overloaded), 0U);
 }
 
 class ReceiptParkTest : public ReceiptTest {

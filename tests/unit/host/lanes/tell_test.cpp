@@ -308,21 +308,17 @@ TEST_P(TellTest, ToAShardWhoseLogIsRevokedComesAgain) {
   EXPECT_FALSE(journal.fails_next);
 }
 
-TEST_P(TellTest, FindsNoRoomInAFullWindowAndNothingIsLost) {
+TEST_P(TellTest, OverdrawsAFullWindowAndNothingIsLost) {
   if (!is_on_two_lanes()) return;  // the sender's log is held, too
   const auto bank = start();
   EXPECT_EQ(bank->look(to(), book(1000, 0, 0)), book(1000, 0, 0));
   journal_of(disk_, to()).holds = true;
   for (int sent = 0; sent < 4095; sent += 455)
     EXPECT_EQ(bank->send(from(), to(), 1, 455), book(1000 - sent - 455, sent + 455, 0));
-  EXPECT_NE(bank->send(from(), to(), 1, 2).find("overloaded"), std::string::npos);
-  EXPECT_EQ(bank->send(from(), to(), 1, 1), book(1000 - 4096, 4096, 0));
-  EXPECT_NE(bank->send(from(), to(), 1, 1).find("overloaded"), std::string::npos);
+  EXPECT_EQ(bank->send(from(), to(), 1, 2), book(1000 - 4097, 4097, 0));
   journal_of(disk_, to()).let_count();
-  EXPECT_EQ(bank->look(to(), book(1000 + 4096, 0, 4096)), book(1000 + 4096, 0, 4096));
-  EXPECT_TRUE(bank->settles());
-  EXPECT_EQ(bank->send(from(), to(), 1, 1), book(1000 - 4097, 4097, 0));
   EXPECT_EQ(bank->look(to(), book(1000 + 4097, 0, 4097)), book(1000 + 4097, 0, 4097));
+  EXPECT_TRUE(bank->settles());
 }
 
 TEST_P(TellTest, ThatIsTooLargeIsRefused) {

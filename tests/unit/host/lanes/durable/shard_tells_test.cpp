@@ -16,7 +16,7 @@ class ShardTellsTest : public WithFakeLane {
     const std::vector<modules::MessageType> peer_messages{modules::MessageType{"do"}};
     catalogue_.add({std::make_shared<modules::KnownType>("peer", peer_messages), nullptr});
     turn_.set_catalogue(catalogue_);
-    turn_.send_to(held_.open().outputs, nullptr);
+    turn_.send_to(held_.open().outputs, &recorded_);
   }
 
   // Runs a turn that tells an entity of "peer"; a null mark makes it a plain tell. The envelope lives until

@@ -37,7 +37,7 @@ TEST_F(DurableBatchesPart, TheAskerOfALostBatchIsToldSo) {
   messages_.run();
   hear_log();
   messages_.run();
-  EXPECT_THAT(answers_.at(0), testing::HasSubstr("lost its log before the turn counted"));
+  EXPECT_THAT(answers_.at(0), testing::HasSubstr("lost its log before the turn was committed"));
 }
 
 TEST_F(DurableBatchesPart, TheBatchesThatWaitAreBounded) {

@@ -18,13 +18,39 @@ shoal_status note_turn(void* turns, const shoal_turn* turn, std::string_view wha
   return SHOAL_STATUS_OK;
 }
 
+shoal_reply_token last_token;
+
+shoal_status fake_send(const shoal_turn* turn, shoal_message message, std::string_view command) {
+  const shoal_bytes rest = to_bytes(command.substr(command.find(' ') + 1));
+  message.body = rest;
+  if (command.starts_with("forward ")) return turn->effects->forward(turn, &message);
+  if (command.starts_with("flood ")) {
+    static const std::string large(400 * 1024, 'x');
+    message.id = rest;
+    message.body = to_bytes(large);
+    return turn->effects->tell(turn, &message);
+  }
+  if (!command.starts_with("ask ")) return SHOAL_STATUS_OK;
+  message.timeout_ms = 1'000;
+  const shoal_continuation continuation{7, 0, rest};
+  return turn->effects->ask(turn, &message, &continuation);
+}
+
+shoal_status fake_on_reply(void* turns, void*, const shoal_turn* turn, const shoal_reply* reply,
+                           const shoal_continuation* continuation) {
+  note_turn(turns, turn, "on_reply " + std::to_string(reply->status));
+  if (to_view(continuation->payload) == "refuse") return SHOAL_STATUS_FAILED;
+  const shoal_emit emit{sizeof emit, 0, to_bytes("out"), null_bytes, turn->entity_id, nullptr, -1};
+  return turn->effects->emit(turn, &emit);
+}
+
 shoal_status fake_receive(void* turns, void* slot, const shoal_turn* turn, std::uint32_t, shoal_bytes body) {
   const shoal_effects& effects = *turn->effects;
   FakeEntity& entity = *static_cast<FakeEntity*>(slot);
   const std::string_view verb = to_view(body);
   if (verb == "stash" && entity.unstashes == 0) return effects.stash(turn);
   ++entity.messages;
-  note_turn(turns, turn, verb);
+  note_turn(turns, turn, verb.substr(0, 20));
   const shoal_emit emit{sizeof emit, 0, to_bytes("out"), null_bytes, turn->entity_id, nullptr, -1};
   const shoal_reply reply{sizeof reply, SHOAL_STATUS_OK, SHOAL_CODEC_BYTES, 0, turn->entity_id};
   const shoal_timer timer{sizeof timer, 0, body, 10, 0, {}};
@@ -37,6 +63,10 @@ shoal_status fake_receive(void* turns, void* slot, const shoal_turn* turn, std::
   if (verb == "timer") return effects.set_timer(turn, &timer);
   if (verb == "remind") return effects.set_reminder(turn, &reminder);
   if (verb == "tell") return effects.tell(turn, &tell);
+  if (verb == "fail") return SHOAL_STATUS_FAILED;
+  if (verb == "token") return effects.reply_token(turn, &last_token);
+  if (verb == "answer") return effects.reply_to(turn, &last_token, &reply);
+  if (verb.find(' ') != std::string_view::npos) return fake_send(turn, tell, verb);
   if (verb != "unstash") return SHOAL_STATUS_OK;
   ++entity.unstashes;
   return effects.unstash(turn);
@@ -55,6 +85,7 @@ shoal_entity_type fake_table() {
   };
   table.destroy = [](void*, void*) {};
   table.receive = fake_receive;
+  table.on_reply = fake_on_reply;
   table.on_timer = [](void* turns, void*, auto turn, auto, auto) {
     return note_turn(turns, turn, "on_timer");
   };
@@ -154,6 +185,7 @@ LaneOptions LanePartTest::options() {
   made.sinks = {"out"};
   made.outputs = {{"out", {}}, {"letters", {}}};
   made.producer = &producer_;
+  made.dead_letters = &dead_letter_log_;
   made.make_reader = [this](const SourcePlan&) { return topic_.make_consumer(); };
   made.on_trouble = [this](Trouble trouble) { troubles_.push_back(std::move(trouble)); };
   made.clock.context = this;
@@ -205,13 +237,15 @@ void LanePartTest::feed(const Lines& values) {
   EXPECT_TRUE(sources_.open(source_plan()));
 }
 
-void LanePartTest::tell(const std::string& id, const std::string& body, OnReply on_reply) {
+void LanePartTest::tell(const std::string& id, const std::string& body, OnReply on_reply,
+                        const std::string& key) {
   Message message;
   message.type = type_;
   message.shard = ShardId{by_last_digit(to_bytes(id), 2)};
   message.id = id;
   message.message = modules::message_number("do");
   message.body = body;
+  message.request_id = key;
   message.deadline = ctx_.options.clock.now() + std::chrono::seconds(1);
   message.on_reply = std::move(on_reply);
   auto parcel = std::make_unique<Parcel>();
@@ -219,10 +253,11 @@ void LanePartTest::tell(const std::string& id, const std::string& body, OnReply 
   EXPECT_TRUE(ctx_.inbox.put(parcel));
 }
 
-void LanePartTest::ask(const std::string& id, const std::string& body) {
-  tell(id, body, [this](Result<Reply> reply) {
-    answers_.push_back(reply ? reply.value().body : reply.error().message);
-  });
+void LanePartTest::ask(const std::string& id, const std::string& body, const std::string& key) {
+  tell(
+      id, body,
+      [this](Result<Reply> reply) { answers_.push_back(reply ? reply.value().body : reply.error().message); },
+      key);
 }
 
 void LanePartTest::hear_log() {

@@ -38,7 +38,9 @@ struct FakeTopic {
 
 // The context of a lane with fakes behind it, and the parts on which the others stand. The type "fake" has
 // two shards; the last digit of an id says which. An entity counts its messages, and does what their bodies
-// say: emit, reply, refuse, stash (until unstash), timer, remind (both in 10 ms), tell (the entity "b1").
+// say: emit, reply, refuse, stash (until unstash), timer, remind (both in 10 ms), tell (the entity "b1"),
+// fail, "ask BODY" and "forward BODY" (to "b1"), token, answer (to the token), "flood ID" (tells 400 KiB).
+// Its `on_reply` emits, or fails if the body it asked with was "refuse".
 class LanePartTest : public testing::Test {
  protected:
   LanePartTest();
@@ -57,8 +59,9 @@ class LanePartTest : public testing::Test {
   void feed(const Lines& values);
   LanePartition& partition() const { return *sources_.readers().front()->partitions().front(); }
   // Both put a message into the inbox. An ask has a second, and its answer comes into `answers_`.
-  void tell(const std::string& id, const std::string& body, OnReply on_reply = {});
-  void ask(const std::string& id, const std::string& body);
+  void tell(const std::string& id, const std::string& body, OnReply on_reply = {},
+            const std::string& key = "");
+  void ask(const std::string& id, const std::string& body, const std::string& key = "");
 
   void pass_ms(std::int64_t ms) { now_ns_ += ms * ns_per_ms; }
   // Takes in all that the log has to say.
@@ -73,6 +76,7 @@ class LanePartTest : public testing::Test {
   std::vector<Trouble> troubles_;
   FakeProducer producer_;
   FakeTopic topic_;
+  DeadLetterLog dead_letter_log_{1};
   MemoryJournal journal_;
   shoal_entity_type table_;
   const TypeNumber type_ = journal::type_number("fake");

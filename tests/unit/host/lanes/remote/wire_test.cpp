@@ -118,7 +118,7 @@ TEST_F(SectionTest, ALaterVersionMayAddKindsAndFieldsButIsRefusedByItsNumber) {
   bytes += "x";
   bytes += std::string("\6\0\0\0\77y", 6);
   EXPECT_THAT(read(bytes), testing::ElementsAre("taken"));
-  bytes[0] = 2;
+  ++bytes[0];
   EXPECT_THAT(read(bytes), testing::ElementsAre(testing::HasSubstr("run the same release")));
 }
 
