@@ -69,9 +69,11 @@ void Clients::put_ask(std::size_t node, const Ask& ask) {
   waiting_[ask.number] = host.uid();
 }
 
-// A host that has left ends the asks that still wait on it.
-bool Clients::may_fail(const Error& why) const {
-  return !oracle_.is_gentle() || why.message == "the host is shutting down";
+// A host that leaves refuses new asks. It waits for its open ones, but not for as long as a gate may be
+// closed.
+bool Clients::may_fail(Uid host, const std::string& entity, const Error& why) const {
+  if (!oracle_.is_gentle()) return true;
+  return hosts_.is_leaving(host) && (why.code == ErrorCode::unavailable || entity.starts_with("script/g"));
 }
 
 void Clients::ended(const Ask& ask, const LaneOracle::Question& question, const Result<lanes::Reply>& reply) {
@@ -79,13 +81,16 @@ void Clients::ended(const Ask& ask, const LaneOracle::Question& question, const 
   const std::string& text = outcomes_[ask.number] =
       reply ? reply.value().body : "not: " + reply.error().message;
   if (hosts_.plan().trace != nullptr) *hosts_.plan().trace << "  " << name << " ends: " << text << "\n";
-  if (waiting_.erase(ask.number) == 0) return oracle_.breach(name + " ends twice");
+  const auto waiting = waiting_.extract(ask.number);
+  if (waiting.empty()) return oracle_.breach(name + " ends twice");
   if (!reply) {
-    if (!may_fail(reply.error())) oracle_.breach(name + " fails: " + reply.error().message);
+    if (!may_fail(waiting.mapped(), ask.entity, reply.error()))
+      oracle_.breach(name + " fails: " + reply.error().message);
+    if (reply.error().code == ErrorCode::unavailable) oracle_.was_refused(ask.number);
     return;
   }
   ++answers_;
-  if (is_durable(ask.answerer)) return oracle_.durable().answered(question, text, false);
+  if (is_durable(ask.answerer)) return oracle_.durable().answered(question, text);
   if (text != "#" + std::to_string(ask.answered)) oracle_.breach(name + " gets the reply " + text);
 }
 
@@ -97,13 +102,14 @@ std::optional<std::string> Clients::outcome(std::uint64_t ask) const {
 // It writes nothing, so that only a lease keeps a former home from answering.
 void Clients::look(std::size_t node, const std::string& entity) {
   const LaneOracle::Question question = oracle_.durable().ask(entity, std::nullopt);
-  hosts_.host(node)->put(entity, "", patient_ms, [this, question](const Result<lanes::Reply>& reply) {
+  const Uid host = hosts_.host(node)->uid();
+  hosts_.host(node)->put(entity, "", patient_ms, [this, host, question](const Result<lanes::Reply>& reply) {
     if (!reply) {
-      if (!may_fail(reply.error()))
+      if (!may_fail(host, question.entity, reply.error()))
         oracle_.breach("a look at " + question.entity + " fails: " + reply.error().message);
       return;
     }
-    oracle_.durable().answered(question, reply.value().body, hosts_.has_stood_still());
+    oracle_.durable().answered(question, reply.value().body);
     seen_[question.entity] = numbers_of(reply.value().body);
   });
 }

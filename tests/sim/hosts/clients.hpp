@@ -62,7 +62,7 @@ class Clients {
     std::uint64_t answered = number;
   };
   void put_ask(std::size_t node, const Ask& ask);
-  bool may_fail(const Error& why) const;
+  bool may_fail(Uid host, const std::string& entity, const Error& why) const;
   void ended(const Ask& ask, const LaneOracle::Question& question, const Result<lanes::Reply>& reply);
   void look(std::size_t node, const std::string& entity);
   bool wait_until_it_lasts(const std::function<std::string()>& disorder);

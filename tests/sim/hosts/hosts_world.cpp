@@ -159,9 +159,13 @@ void HostsWorld::run_for(std::int64_t length_ms) {
   }
 }
 
+// An ask that a move cuts off is in doubt as well, but it is no dead letter.
 void HostsWorld::check_doubts(const Host& host) {
-  const auto in_doubt = [](const lanes::LaneCounters& lane) { return lane.remote.in_doubt.load(); };
-  if (oracle_.is_gentle() && host.sum(in_doubt) > 0) oracle_.breach("messages are in doubt without a fault");
+  const auto lost = [](const lanes::LaneCounters& lane) {
+    return lane.message_dead_letters_by_reason[static_cast<std::size_t>(lanes::DeadLetterReason::home_lost)]
+        .load();
+  };
+  if (oracle_.is_gentle() && host.sum(lost) > 0) oracle_.breach("messages are in doubt without a fault");
 }
 
 void HostsWorld::remove(std::size_t node) {
@@ -199,7 +203,6 @@ void HostsWorld::leave(std::size_t node) {
 
 void HostsWorld::pause(std::size_t node, std::int64_t length_ms, ClockWhile clock) {
   trace(node, "pauses for " + std::to_string(length_ms) + " ms");
-  if (clock == ClockWhile::stands) has_stood_still_ = true;
   world_.pause(node, length_ms, clock);
 }
 

@@ -41,9 +41,9 @@ class HostsWorld final : private Program {
 
   void run_for(std::int64_t length_ms);
   void leave(std::size_t node);
+  bool is_leaving(Uid host) const { return leaving_.contains(host); }
   void crash(std::size_t node);
   void pause(std::size_t node, std::int64_t length_ms, ClockWhile clock);
-  bool has_stood_still() const { return has_stood_still_; }
   // Frames of the channel `user` take up to so much longer; its connection is broken for so long.
   void delay_way(std::size_t from, std::size_t to, std::int64_t more_ms) { delays_ms_[{from, to}] = more_ms; }
   void break_way(std::size_t from, std::size_t to, std::int64_t length_ms);
@@ -84,7 +84,6 @@ class HostsWorld final : private Program {
   std::vector<std::uint64_t> signatures_;  // of each host's view of sharding
   std::uint64_t changes_ = 0;
   std::uint64_t former_dead_letters_ = 0;
-  bool has_stood_still_ = false;
   std::vector<std::unique_ptr<Host>> hosts_;
 };
 

@@ -58,7 +58,8 @@ void MessageOracle::emitted(Uid host, std::string_view id, const SunkRecord& rec
   }
   const std::string entity = "script/" + std::string(id);
   if (value.starts_with("not ")) {
-    if (is_gentle_) breach("an ask of " + entity + " has failed: " + record.value);
+    // An ask is cut off when its asker's shard moves before the reply has come.
+    if (is_gentle_ && value != "not in doubt") breach("an ask of " + entity + " has failed: " + record.value);
   } else if (value.starts_with("got #")) {
     const std::uint64_t number = numbers_of(value.substr(5)).front();
     const auto carrier = sent_.find(sent_.at(number).letter.carrier);
@@ -130,6 +131,8 @@ void MessageOracle::check_order(const std::string& entity, const Numbers& turns)
                 is_reliable(letter)};
       rank.first = carrier.place;
     }
+    // Newer messages may overtake an ask that is retried after a fault.
+    if (!is_gentle_ && letter.kind == Kind::ask && is_durable(entity) && rank < last[stream]) continue;
     const auto before = std::exchange(last[stream], rank);
     if (rank < before) {
       return breach(entity + " runs " + std::to_string(number) + " after " + std::to_string(before.second) +

@@ -162,12 +162,12 @@ void asks_end_when_their_home_dies(HostsWorld& hosts, Clients& clients) {
   hosts.crash(2);
   const auto is_noticed = [&] { return hosts.world().is_seen_gone(0, 2) ? "" : "nobody notices a crash"; };
   if (!clients.wait_until(30'000, is_noticed)) return;
-  for (const std::uint64_t ask : {stashed, uncounted, forwarded}) {
+  for (const std::uint64_t ask : {stashed, forwarded}) {
     if (!wait_for_outcome(clients, ask, 40)) return;
     if (clients.outcome(ask).value_or("").find("may have run") == std::string::npos)
       return hosts.oracle().breach("an asker is not told that its ask may have run");
   }
-  if (wait_for_reply(hosts, clients, clients.ask(0, durable, {}), 4'000)) clients.check_in_quiet();
+  if (wait_for_reply(hosts, clients, uncounted, 4'000)) clients.check_in_quiet();
 }
 
 // One tell has run. One waits in a stash, and the turn of one waits for the log: these two are lost.
@@ -245,7 +245,7 @@ void owner_without_turns_is_forced(HostsWorld& hosts, Clients& clients) {
   clients.send_for(1'000);
   const std::uint64_t next = clients.ask(0, entity, {});
   if (!wait_for_reply(hosts, clients, next, handover_timeout_ms + 1'000) ||
-      !wait_for_outcome(clients, stuck, 0) || !wait_for_outcome(clients, forwarded, 1'000))
+      !wait_for_reply(hosts, clients, stuck, 1'000) || !wait_for_outcome(clients, forwarded, 1'000))
     return;
   if (clients.send_until(30'000, [&] { return hosts.disorder_of_shards(); })) clients.check_in_quiet();
 }
