@@ -55,6 +55,8 @@ std::optional<Ask> AskTable::close(const ReplyAddress& address) {
   slots_[address.slot].number = 0;
   free_.push_back(address.slot);
   if (ask->on_reply) --external_;
+
+  window_.close(ask->share);
   if (ask->retry) copied_bytes_ -= ask->retry->message.bytes();
   return std::move(*ask);
 }

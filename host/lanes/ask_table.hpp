@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "host/lanes/ledgers/ask_window.hpp"
 #include "host/lanes/ledgers/timer_queue.hpp"
 #include "host/lanes/messages/envelope.hpp"
 #include "host/lanes/messages/parcel.hpp"
@@ -48,6 +49,8 @@ struct Ask {
   std::uint64_t cause = 0;            // as in AskStart
   std::uint64_t ownership = 0;        // of a durable asker's log
   std::unique_ptr<AskRetry> retry{};  // null: it is sent once
+
+  AskWindow::Share share{};  // of an entity
 };
 
 class AskTable {
@@ -75,6 +78,8 @@ class AskTable {
 
   std::size_t size() const { return slots_.size() - free_.size(); }
 
+  AskWindow& window() { return window_; }
+
   // Those of callers outside the lanes.
   std::size_t external() const { return external_; }
   // Takes all out.
@@ -99,6 +104,8 @@ class AskTable {
   std::vector<std::uint32_t> free_;
   std::size_t external_ = 0;
   std::size_t copied_bytes_ = 0;
+
+  AskWindow window_;
 };
 
 }  // namespace shoal::lanes

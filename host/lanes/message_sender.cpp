@@ -72,8 +72,15 @@ void MessageSender::send(Mail& mail) {
 
 std::size_t MessageSender::ask_room() const {
   const std::size_t room = asks_.room();
-  const std::size_t claimed = ctx_.mail().claimed_asks() + ctx_.held.claimed_asks();
+  const std::size_t claimed = unopened_asks();
   return room > claimed ? room - claimed : 0;
+}
+
+// The types of unopened asks are not known yet, so those alone pause the records of all.
+bool MessageSender::admit_records() {
+  const std::size_t unopened = unopened_asks();
+  ctx_.surroundings.is_ask_window_full = asks_.window().is_full(unopened);
+  return !asks_.is_half_full() && unopened < asks_.window().size();
 }
 
 ReplyAddress MessageSender::open_ask(OnReply on_reply, std::int64_t deadline_ns) {
@@ -85,6 +92,8 @@ ReplyAddress MessageSender::open_ask(OnReply on_reply, std::int64_t deadline_ns)
 ReplyAddress MessageSender::open_ask(const AskStart& start, std::int64_t deadline_ns) {
   const Shard& shard = ctx_.shards.at(start.asker);
   if (!shard.is_durable()) shard.ask_opened();
+
+  ctx_.surroundings.asking_types.insert(start.asker.type);
   const std::uint64_t ownership = shard.is_durable() ? shard.journal()->ownership() : 0;
   return open({start.asker,
                start.continuation_id,
@@ -94,7 +103,9 @@ ReplyAddress MessageSender::open_ask(const AskStart& start, std::int64_t deadlin
                {},
                std::string(start.asker_id),
                start.cause,
-               ownership},
+               ownership,
+               {},
+               asks_.window().open(ctx_.turn.steady_now_ns(), deadline_ns)},
               deadline_ns);
 }
 

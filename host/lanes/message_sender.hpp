@@ -51,6 +51,9 @@ class MessageSender {
 
   // The number of asks that callers outside the lanes may still make.
   std::size_t ask_room() const;
+  // Applies the back-pressure of open asks to the types that make them. False where no type may take records.
+  bool admit_records();
+
   // Opens such an ask, and gives where its reply must go. Requires: ask_room() > 0.
   ReplyAddress open_ask(OnReply on_reply, std::int64_t deadline_ns);
   // Opens the ask of an entity. Requires: its shard is here, and the table has capacity.
@@ -89,6 +92,8 @@ class MessageSender {
 
  private:
   ReplyAddress open(Ask&& ask, std::int64_t deadline_ns);
+
+  std::size_t unopened_asks() const { return ctx_.mail().claimed_asks() + ctx_.held.claimed_asks(); }
   std::optional<DeadLetterEntry::Sender> sender_of(const Envelope& message);
 
   LaneContext& ctx_;

@@ -45,7 +45,7 @@ bool RecordRun::run() {
 }
 
 bool RecordRun::take_batch() {
-  if (ctx_.is_draining() || outflow_.messages().asks().is_half_full()) return false;
+  if (ctx_.is_draining() || !outflow_.messages().admit_records()) return false;
   const LaneSources::Readers& readers = sources_.readers();
   for (std::size_t tried = 0; tried < readers.size(); ++tried) {
     SourceReader& reader = *readers[next_reader_];

@@ -50,6 +50,8 @@ void ReplyRun::run(const Envelope& reply) {
   Ask* open = asks_.find(address);
   if (open == nullptr) return sender_.dead_letters().add_reply(reply);
   if (reply.from_host() && stays_open(*open, address, reply.status())) return;
+  asks_.window().adapt(open->share, ctx_.turn.steady_now_ns());
+
   const std::optional<Ask> ask = asks_.close(address);
   ctx_.surroundings.timers.cancel(ask->deadline);
   if (reply.from_host()) return end_by_host(*ask, reply.status(), to_view(reply.body()));
@@ -96,6 +98,8 @@ void ReplyRun::expire(std::uint32_t slot, TimerId deadline) {
   const RemoteMail* remote = sender_.remote();
   if (const std::string why = remote == nullptr ? "" : remote->why_unanswered(*found); !why.empty())
     text += ": " + why;
+  asks_.window().adapt(found->share, ctx_.turn.steady_now_ns());
+
   end_by_host(*asks_.close(address), SHOAL_STATUS_DEADLINE, text);
 }
 

@@ -61,8 +61,10 @@ class Shard {
   bool takes_records() const { return journal() == nullptr || (journal()->is_open() && !journal()->holds()); }
   // Back-pressure: so many of its tells or asks are outstanding that its records wait.
   bool waits_for_receivers() const {
-    return tells().windows().holds() || (sends_plain_tells_ && context_.surroundings->is_congested) ||
-           (is_durable() ? journal()->asks().holds() : context_.open_asks() >= shard_asks_max);
+    const ShardSurroundings& lane = *context_.surroundings;
+    return tells().windows().holds() || (sends_plain_tells_ && lane.is_congested) ||
+           (lane.is_ask_window_full && lane.asking_types.contains(type_number())) ||
+           (is_durable() && journal()->asks().holds());
   }
   bool is_blocked() const { return context_.is_blocked(); }
   // Such tells have no acknowledgements, so its records wait whenever the lane is congested.

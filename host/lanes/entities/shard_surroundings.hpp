@@ -5,6 +5,8 @@
 #include <cstdint>
 #include <deque>
 
+#include <set>
+
 #include "host/lanes/entities/shard_lists.hpp"
 #include "host/lanes/ledgers/tell_windows.hpp"
 #include "host/lanes/ledgers/timer_queue.hpp"
@@ -25,7 +27,10 @@ struct ShardSurroundings {
   std::deque<EntityRef> ready;  // entities that may run what waits for them
   ShardLists lists;
   TellTimes tell_times;
-  bool is_congested = false;            // messages queue for another lane or host
+  bool is_congested = false;  // messages queue for another lane or host
+
+  bool is_ask_window_full = false;
+  std::set<TypeNumber> asking_types;    // whose entities have made asks on this lane
   journal::LaneStore* store = nullptr;  // null: states of entities that are not active stay in memory
   std::size_t store_backlog = 0;        // bytes of states that are not in the store yet
   bool is_store_stuck = false;          // it cannot be written, and tries again

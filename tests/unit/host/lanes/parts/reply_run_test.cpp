@@ -84,6 +84,18 @@ TEST_F(DeliveryPart, ARecordWhoseAskIsCutOffIsReadAgain) {
   EXPECT_EQ(closed_.sources.at(0).partitions.at(0).start, Offset{1});
 }
 
+TEST_F(DeliveryPart, RecordsWaitWhileTheAskWindowIsFull) {
+  add_shards();
+  feed(Lines(AskWindow::size_min, "ask token"));
+  run_for_ms(0);
+  topic_.values.emplace_back("ask reply");
+  run_for_ms(0);
+  EXPECT_EQ(counters_->in, AskWindow::size_min);
+  tell("b1", "answer");
+  run_for_ms(0);
+  EXPECT_EQ(counters_->in, AskWindow::size_min + 1);
+}
+
 TEST_F(DeliveryPart, ADurableAskOutlivesItsShardAndRunsOnce) {
   open_durable();
   tell("a0", "ask token");

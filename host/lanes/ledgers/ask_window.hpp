@@ -1,0 +1,57 @@
+#pragma once
+// AskWindow: how many asks a lane's entities may have open before their records wait. It keeps a slow
+// receiver's backlog in Kafka, where it does not count against the asks' timeouts.
+//
+// The size follows the replies, as a delay-based congestion window does (Brakmo and Peterson, "TCP Vegas",
+// 1995): it grows while they take less than a quarter of the timeout, and shrinks otherwise. Pure data, owned
+// by one lane.
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+
+namespace shoal::lanes {
+
+class AskWindow {
+ public:
+  // In asks of full weight.
+  static constexpr std::size_t size_min = 256;
+  static constexpr std::size_t size_max = 64 * 1024;
+
+  // What one ask takes up. The default takes nothing.
+  struct Share {
+    std::uint64_t weight = 0;
+    std::int64_t late_from_ns = 0;
+  };
+
+  // An ask with a long timeout can afford a longer queue, and weighs less in proportion.
+  Share open(std::int64_t now_ns, std::int64_t deadline_ns) {
+    const std::int64_t timeout_ns = deadline_ns - now_ns;
+    const auto capped_ns = static_cast<std::uint64_t>(std::max(timeout_ns, full_weight_timeout_ns));
+    const Share share{unit * full_weight_timeout_ns / capped_ns, now_ns + timeout_ns / 4};
+    load_ += share.weight;
+    return share;
+  }
+  void close(const Share& share) { load_ -= share.weight; }
+  // The ask has its reply, or has timed out. Call before `close`. A window that is not used does not grow.
+  void adapt(const Share& share, std::int64_t now_ns) {
+    if (now_ns >= share.late_from_ns) {
+      size_ = std::max(size_ - share.weight, size_min * unit);
+    } else if (load_ >= size_ / 4) {
+      size_ = std::min(size_ + share.weight / 2, size_max * unit);
+    }
+  }
+
+  std::size_t size() const { return size_ / unit; }
+  // `unopened`: asks that turns have made, and that are not open yet.
+  bool is_full(std::size_t unopened) const { return load_ + unopened * unit >= size_; }
+
+ private:
+  static constexpr std::uint64_t unit = 1 << 16;
+  static constexpr std::int64_t full_weight_timeout_ns = 5'000'000'000;
+
+  std::uint64_t load_ = 0;
+  std::uint64_t size_ = size_min * unit;
+};
+
+}  // namespace shoal::lanes
