@@ -131,7 +131,7 @@ class Unhurried(Client):
     """Goes on where its deadline passes: what it asked for may have happened, or will."""
 
     def refused(self, name, status, text):
-        if status != 504:
+        if json.loads(text)["code"] != "deadline":
             super().refused(name, status, text)
 
 
@@ -173,7 +173,7 @@ class UnderAsks(OnBroker):
             client.join()
         wrong = [one for client in clients for one in client.wrong]
         if has_false_fatal_error(host):
-            wrong = [one for one in wrong if "the shard lost its log before the turn counted" not in one]
+            wrong = [one for one in wrong if '"code":"in_doubt"' not in one]
         self.assertEqual([], wrong[:3], host.log())
         self.check(host, tallies)
         host.kill()
@@ -447,18 +447,18 @@ class Topics(OnBroker, unittest.TestCase):
         host.wait(lambda: host.get("/readyz")[0] == 200, "the host is ready")
         self.assertEqual(3, self.add(host))
 
-    def test_what_is_not_written_in_time_is_refused_and_the_shard_gets_its_log_back(self):
+    def test_what_is_not_written_in_time_is_in_doubt_and_the_shard_gets_its_log_back(self):
         host = self.make_host(self.REGISTER, kafka_timeout_ms=6_000).start_ready()
         self.assertEqual(1, self.add(host))
         self.broker.stop()
-        code, _ = self.ask_long(host)
-        self.assertEqual(500, code)
+        code, _ = self.ask_long(host, 10_000)
+        self.assertEqual(504, code)
         host.says("its log is lost, it is claimed again")
         self.broker.start()
         host.wait(lambda: host.get("/readyz")[0] == 200, "the host has its log again")
         code, reply = host.ask("register", "a", "look", {})
         self.assertEqual(200, code, reply)
-        self.assertIn(reply["changes"], (1, 2), "it was refused, and may have taken effect")
+        self.assertIn(reply["changes"], (1, 2), "it may have taken effect")
 
     def ask_long(self, host, timeout_ms=110_000):
         """On a connection of its own: (HTTP status, changes)."""

@@ -115,7 +115,7 @@ class Owners(unittest.TestCase):
                 self.assertEqual([], client.wrong)
             for name in self.tallies:
                 code, reply = self.look(former, name)
-                self.assertEqual(500, code, f"{name}: {reply}")
+                self.assertEqual(503, code, f"{name}: {reply}")
                 self.assertIn("another host has the log", reply["detail"])
             self.assertEqual(503, former.get("/readyz")[0])
             former.close()

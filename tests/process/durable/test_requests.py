@@ -59,12 +59,16 @@ class Requests(unittest.TestCase):
         self.assertEqual("late", json.loads(first.getresponse().read()))
         self.assertEqual((200, "late"), self.script("note x;token", "k"))
 
-    def test_a_repeat_says_that_there_was_no_reply_or_that_it_was_too_large(self):
-        large = "x" * 5_000
-        self.assertEqual((200, large), self.script(f"note a;reply {large}", "large"))
-        self.assertEqual((410, "reply_not_kept"), self.script(f"note a;reply {large}", "large"))
-        self.assertEqual([(204, None)] * 2, [self.script("note b", "silent") for _ in range(2)])
-        self.assertEqual((200, "a,b"), self.script("read"))
+    def test_a_repeat_says_that_the_reply_was_too_large_for_the_log(self):
+        add = {"by": 1, "then": "long reply"}
+        self.assertEqual(200, self.host.ask("account", "a", "add", add, "k")[0])
+        code, problem = self.host.ask("account", "a", "add", add, "k")
+        self.assertEqual((410, "reply_not_kept"), (code, problem["code"]))
+        self.assertEqual((200, {"sum": 1, "changes": 1}), self.host.ask("account", "a", "look"))
+
+    def test_a_turn_without_a_reply_runs_once_too(self):
+        self.assertEqual([(204, None)] * 2, [self.script("note a", "k") for _ in range(2)])
+        self.assertEqual((200, "a"), self.script("read"))
 
 
 if __name__ == "__main__":
