@@ -37,7 +37,11 @@ bool HeldOutputs::Part::is_lost() const { return ownership != journal->ownership
 
 std::uint64_t HeldOutputs::Batch::drop_lost(const std::function<void(const ReplyAddress&)>& reply_lost) {
   std::uint64_t tells = 0;
-  for (const Part& part : parts) tells += part.is_lost() ? part.tells : 0;
+  for (const Part& part : parts) {
+    if (!part.is_lost()) continue;
+    tells += part.tells;
+    for (const ReplyAddress& asker : part.deferred) reply_lost(asker);
+  }
 
   Outputs kept;
   const auto begin_records = [&kept](Part& part) { part.begin.records = kept.records.mark(); };

@@ -39,7 +39,8 @@ class HeldOutputs {
     std::uint64_t needs = 0;  // the sequence that must count: known when the batch has ended
     bool appended = false;    // in this batch: then that it counts is proof enough
     Outputs::Mark begin;
-    std::uint32_t tells = 0;  // the plain ones whose turns these are
+    std::uint32_t tells = 0;               // the plain ones whose turns these are
+    std::vector<ReplyAddress> deferred{};  // the askers whose reply tokens these turns have taken
 
     // The shard has lost its log since.
     bool is_lost() const;

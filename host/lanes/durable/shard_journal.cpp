@@ -166,11 +166,16 @@ shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const voi
   // A source's record waits even if its turn left nothing: the turn is valid only while the shard has its
   // log.
   const bool is_of_record = options_.turn->record() != nullptr;
-  if (is_of_record || outcome.names_entity || turn.sends() || next_.has_content() ||
+  const Envelope* message = turn.message();
+  // The outputs do not show that this asker waits, and it has to learn if the turn is lost.
+  const bool defers =
+      message != nullptr && message->asker().somebody() && turn.answered() && turn.answer() == nullptr;
+  if (is_of_record || defers || outcome.names_entity || turn.sends() || next_.has_content() ||
       remembered_.has_starts()) {
     add_part(turn);
-    if (turn.message() != nullptr && turn.message()->is_plain_tell())
-      ++options_.held->open().parts.back().tells;
+    HeldOutputs::Part& part = options_.held->open().parts.back();
+    if (message != nullptr && message->is_plain_tell()) ++part.tells;
+    if (defers) part.deferred.push_back(message->asker());
   }
   turn.sent_is_recorded();
   return SHOAL_STATUS_OK;
