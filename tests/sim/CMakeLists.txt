@@ -30,6 +30,7 @@ endif()
 if(SHOAL_TESTS)
   add_subdirectory(hosts)
   add_subdirectory(lanes)
+  add_subdirectory(pipelines)
   add_subdirectory(sessions)
   shoal_test(sim_cluster LABEL sim TIMEOUT 300 COMPUTES
              SOURCES cluster_test.cpp ONCE planted_bugs_test.cpp replay_test.cpp LINKS shoal_sim)

@@ -157,10 +157,16 @@ std::uint64_t Clients::add_record(const std::string& entity) {
   return number;
 }
 
+void Clients::send_pipeline(std::size_t node) {
+  if (chance_.once_in(6)) hosts_.pipelines()->add_record();
+  if (chance_.once_in(4)) hosts_.pipelines()->send_request(hosts_.gateway(node));
+}
+
 void Clients::send_something() {
   const std::vector<std::size_t> nodes = hosts_.serving();
   if (nodes.empty()) return;
   const std::size_t node = nodes[chance_.below(nodes.size())];
+  if (hosts_.pipelines() != nullptr) return send_pipeline(node);
   const std::string entity = draw_entity(chance_.once_in(2) ? 0 : 1 + chance_.below(2));
   const std::string gated = gated_entity(chance_.below(shard_count));
   constexpr std::array endings = {";stop", ";passivate", ";slow;passivate"};
@@ -204,7 +210,7 @@ bool Clients::wait_until(std::int64_t within_ms, const std::function<std::string
   for (; oracle_.breaches().empty(); within_ms -= 20) {
     const std::string found = disorder();
     if (found.empty()) return true;
-    if (within_ms <= 0) oracle_.breach("it stays so: " + found);
+    if (within_ms <= 0) oracle_.breach(found + ", and it stays so");
     hosts_.run_for(20);
   }
   return false;
@@ -231,9 +237,21 @@ bool Clients::wait_until_it_lasts(const std::function<std::string()>& disorder) 
   });
 }
 
+void Clients::check_pipelines(std::size_t node) {
+  pipelines::Pipelines& pipelines = *hosts_.pipelines();
+  const auto disorder = [&] {
+    const std::string found = pipelines.unfinished();
+    return found.empty() ? hosts_.disorder_of_messages() : found;
+  };
+  if (!wait_until_it_lasts(disorder)) return;
+  pipelines.read_histories(hosts_.gateway(node));
+  if (wait_until(2'000, disorder)) pipelines.check();
+}
+
 void Clients::check_in_quiet() {
   if (!wait_until_it_lasts([this] { return hosts_.disorder_of_shards(); })) return;
   const std::size_t node = hosts_.serving().front();
+  if (hosts_.pipelines() != nullptr) return check_pipelines(node);
   // A late "close" may follow an "open".
   const auto opens_gates = [&] {
     const std::string found = hosts_.disorder_of_messages();

@@ -43,11 +43,15 @@ class Clients {
   // Sends nothing new until all has ended, looks at every durable entity, and has the oracle check it all.
   void check_in_quiet();
 
-  std::uint64_t answers() const { return answers_; }
+  std::uint64_t answers() const {
+    return hosts_.pipelines() != nullptr ? hosts_.pipelines()->answers() : answers_;
+  }
 
  private:
   std::string draw_entity(std::size_t type);
   void send_something();
+  void send_pipeline(std::size_t node);
+  void check_pipelines(std::size_t node);
   void carry(std::size_t node, const std::string& entity);
   std::string sent_by(const std::string& entity, std::uint64_t carrier);
   std::uint64_t draw_number(std::size_t node, const std::string& entity, MessageOracle::Kind kind);

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "host/lanes/messages/hosts.hpp"
-#include "host/lanes/turns/durable_turn.hpp"
 #include "host/modules/registry.hpp"
 #include "shoal/base/assert.hpp"
 #include "tests/modules/fixtures/test_modules.hpp"
@@ -34,10 +33,11 @@ const modules::Registry& loaded_modules() {
 
 lanes::TypePolicy policy_of(const modules::EntityType& type) {
   lanes::TypePolicy policy;
-  if (type.name == type_names[0]) {
+  policy.requests.window_ms = pipelines::unlimited_ms;
+  if (type.find_message(modules::message_number("bye")) != nullptr) {
     policy.stop_message = modules::message_number("bye");
     policy.stop_timeout = milliseconds(200);
-  } else {
+  } else if (type.name != type_names[0]) {
     policy.durability = type.name == type_names[1] ? lanes::Durability::events : lanes::Durability::state;
   }
   return policy;
@@ -56,15 +56,16 @@ class Host::Sink final : public kafka::RecordSender {
 
   kafka::SendResult send(LaneIndex, std::uint64_t tag, kafka::SinkTopic, shoal_bytes key, shoal_bytes value,
                          std::span<const shoal_header> headers, std::int64_t) override {
-    SunkRecord record{"", std::string(to_view(value)), "", {}};
-    for (const shoal_header& header : headers) {
-      if (to_view(header.name) == lanes::emit_id_header) record.id = to_view(header.value);
-    }
+    const SunkRecord record = sunk_record_of(key, value, headers);
     Surroundings& around = host_.around_;
     if (around.plan.trace != nullptr)
-      around.trace(host_.node_, std::string(to_view(key)) + " emits " + record.value);
+      around.trace(host_.node_, std::string(to_view(key)) + " emits " + record.value.substr(0, 2'000));
     around.world.trace(std::hash<std::string>{}(record.value));
-    around.oracle.emitted(host_.uid_, to_view(key), record);
+    if (around.pipelines != nullptr) {
+      around.pipelines->oracle().sunk(record);
+    } else {
+      around.oracle.emitted(host_.uid_, to_view(key), record);
+    }
     reports.push_back({tag, true, false, static_cast<std::uint32_t>(key.size + value.size), ""});
     return {};
   }
@@ -116,7 +117,8 @@ std::unique_ptr<lanes::Lane> Host::make_lane(std::uint32_t index,
   options.index = LaneIndex{index};
   options.lane_count = static_cast<std::uint32_t>(lanes_.size());
   options.sinks = {"out"};
-  options.outputs = {{"out", {}}};
+  options.outputs = {{"out", {}}, {"dead-letters", {}}};
+  if (around_.pipelines != nullptr) options.dead_letter_routes = pipelines::routes_to(1);
   options.producer = state.sink.get();
   options.make_reader = [this](const lanes::SourcePlan&) -> Result<std::unique_ptr<kafka::PartitionReader>> {
     return around_.topics.make_reader();
@@ -165,7 +167,9 @@ void Host::make_keeper() {
 void Host::open_type(std::uint32_t type) {
   const auto partition_of = [](shoal_bytes key, std::uint32_t) { return shard_of(to_view(key)); };
   const std::string name = type_names[type];
-  types_.push_back(group_->open_type(loaded_modules().find_type(name),
+  const modules::Registry& loaded =
+      around_.pipelines != nullptr ? pipelines::stage_modules() : loaded_modules();
+  types_.push_back(group_->open_type(loaded.find_type(name),
                                      std::make_shared<lanes::Placement>(shard_count, partition_of), "digit"));
   lanes::SourcePlan source;
   source.source = lanes::SourceIndex{type};
@@ -211,7 +215,7 @@ void Host::receive_sharding(Uid from, const std::string& bytes) {
 }
 
 void Host::receive_user(Uid from, const std::string& bytes) {
-  around_.oracle.arrived({from, uid_}, bytes);
+  if (around_.pipelines == nullptr) around_.oracle.arrived({from, uid_}, bytes);
   if (const auto taken = group_->receive(from.value, bytes); !taken)
     around_.oracle.breach("a frame is dropped: " + taken.error().message);
   wake_lanes();
@@ -228,8 +232,19 @@ bool Host::put(const std::string& entity, std::string commands, std::int64_t tim
   message.id = entity.substr(slash + 1);
   message.message = modules::message_number("do");
   message.body = std::move(commands);
-  message.deadline = lanes::Clock::time_point(milliseconds(now_ms() + timeout_ms));
   message.on_reply = std::move(on_reply);
+  return put(message, timeout_ms);
+}
+
+bool Host::put(lanes::Message& message, std::int64_t timeout_ms) {
+  const auto& type = *std::ranges::find(types_, message.type, &lanes::OpenType::number);
+  message.deadline = lanes::Clock::time_point(milliseconds(now_ms() + timeout_ms));
+  if (around_.plan.bug == HostsBug::doubt_called_refusal) {
+    message.on_reply = [on_reply = std::move(message.on_reply)](const Result<lanes::Reply>& reply) {
+      const bool is_in_doubt = !reply && reply.error().code == ErrorCode::unreachable;
+      on_reply(is_in_doubt ? error(ErrorCode::unavailable, reply.error().message) : reply);
+    };
+  }
   wake_lanes();
   around_.world.plan_wake(node_);
   return group_->put(*type->placement, message);
@@ -333,6 +348,11 @@ void Host::step_lane(std::uint32_t index) {
     lane.run_once();
     has_worked = state.idle_rounds == idle_rounds;
   }
+  if (around_.plan.workload == Workload::floods) {
+    for (const auto& type : types_)
+      lane.for_each_shard(type->number,
+                          [this](lanes::Shard& shard) { around_.was_blocked |= shard.is_blocked(); });
+  }
   if (now_ms() >= stalled_until_ms(Part::lane_logs) && logs_.work(index)) has_worked = true;
   if (!state.sink->reports.empty()) {
     if (around_.chance.once_in(2)) lane.put(std::exchange(state.sink->reports, {}));
@@ -356,6 +376,13 @@ std::uint64_t Host::sum(const std::function<std::uint64_t(const lanes::LaneCount
   std::uint64_t all = 0;
   for (std::uint32_t lane = 0; lane < lanes_.size(); ++lane)
     all += of_lane(group_->lane(LaneIndex{lane}).counters());
+  return all;
+}
+
+std::string Host::stalled_tells() const {
+  std::string all;
+  for (std::uint32_t lane = 0; lane < lanes_.size(); ++lane)
+    all += group_->lane(LaneIndex{lane}).counters().stalled_tells.text();
   return all;
 }
 

@@ -19,6 +19,7 @@
 #include "host/sharding/shard_keeper.hpp"
 #include "tests/sim/hosts/host_logs.hpp"
 #include "tests/sim/hosts/watched_topics.hpp"
+#include "tests/sim/pipelines/pipelines.hpp"
 #include "tests/sim/world.hpp"
 
 namespace shoal::sim::hosts {
@@ -32,7 +33,9 @@ struct Surroundings {
   WatchedTopics& topics;
   MessageOracle& oracle;
   std::function<std::shared_ptr<lanes::HostLink>(Uid from, Uid to)> link;
-  std::uint64_t lane_changes = 0;  // of shards that have come back to a host
+  std::uint64_t lane_changes = 0;             // of shards that have come back to a host
+  pipelines::Pipelines* pipelines = nullptr;  // where the plan has them
+  bool was_blocked = false;                   // a shard, by its unacknowledged tells
 
   void trace(std::size_t node, const std::string& what) const;
 };
@@ -55,6 +58,7 @@ class Host {
 
   // False where the host refuses it. Without `on_reply` it is a tell.
   bool put(const std::string& entity, std::string commands, std::int64_t timeout_ms, lanes::OnReply on_reply);
+  bool put(lanes::Message& message, std::int64_t timeout_ms);
   void stall(Part part, std::int64_t length_ms);
   // The shards of the first lane seem to have worked hard.
   void burden_first_lane();
@@ -69,6 +73,8 @@ class Host {
   const host_sharding::ShardKeeper& keeper() const { return *keeper_; }
   std::uint64_t sum(const std::function<std::uint64_t(const lanes::LaneCounters&)>& of_lane) const;
   bool has_parted() const { return group_->has_parted(); }
+  // What its lanes report of tells that make no progress.
+  std::string stalled_tells() const;
   // Messages wait in or for its entities.
   bool retains() const;
   // The shard is on a lane, in whatever phase.

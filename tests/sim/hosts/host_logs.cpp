@@ -6,16 +6,13 @@
 #include "host/sharding/coordinator_log.hpp"
 #include "journal/kafka/kafka_log.hpp"
 #include "shoal/base/assert.hpp"
+#include "tests/sim/pipelines/pipelines.hpp"
 
 namespace shoal::sim::hosts {
 
-namespace {
-
-constexpr std::size_t log_record_bytes = 64 * 1024;
-
-}  // namespace
-
-SharedJournal::SharedJournal(LogKind of) : kind(of) {
+SharedJournal::SharedJournal(const Plan& plan)
+    : kind(plan.log),
+      record_bytes(plan.workload == Workload::floods ? pipelines::flood_record_bytes : 64 * 1024) {
   kafka.first_partitions = {
       {type_names[1], 0}, {type_names[2], shard_count}, {host_sharding::coordinator_type, 2 * shard_count}};
 }
@@ -42,17 +39,17 @@ std::unique_ptr<journal::LaneLog> HostLogs::open() {
     options.owner = journal::OwnerId{random()};
     options.random = random;
     options.journal_of = [](const std::string&) { return std::optional(journal::JournalId{7}); };
-    options.record_bytes_max = log_record_bytes;
+    options.record_bytes_max = journal_.record_bytes;
     options.chunk_bytes = 2'048;
     options.wake = [] {};
     return std::make_unique<journal::KafkaLog>(std::move(client), std::move(options));
   }
   journal::FileLaneLogOptions options;
   options.log.owner = journal::OwnerId{random()};
-  options.log.data.segment_bytes = 2 * log_record_bytes;
+  options.log.data.segment_bytes = 2 * journal_.record_bytes;
   options.log.data.spare_segments_max = 1;
   options.log.data.random = random;
-  options.record_bytes_max = log_record_bytes;
+  options.record_bytes_max = journal_.record_bytes;
   options.chunk_bytes = 2'048;
   options.ahead = std::launch::deferred;
   options.wake = [] {};

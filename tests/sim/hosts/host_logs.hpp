@@ -16,11 +16,12 @@ namespace shoal::sim::hosts {
 struct SharedJournal {
   static constexpr std::uint32_t partition_count = 2 * shard_count + 1;
 
-  explicit SharedJournal(LogKind of);
+  explicit SharedJournal(const Plan& plan);
   // A message whose writer has given it up, or has died, lands now or never.
   void land_a_stray(Chance& chance);
 
   LogKind kind;
+  std::size_t record_bytes;
   MemoryDisk disk;
   MemoryKafka kafka{partition_count};
   std::uint32_t process_count = 0;

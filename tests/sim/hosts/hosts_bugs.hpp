@@ -1,6 +1,6 @@
 #pragma once
-// Mistakes planted around the production objects, which have no switch for any of them. Each spoils the
-// entries that one lane sends to another host.
+// Mistakes planted around the production objects, which have no switch for any of them. All but the last
+// spoil the entries that one lane sends to another host.
 
 #include <array>
 #include <cstdint>
@@ -16,6 +16,9 @@ enum class HostsBug : std::uint8_t {
   former_self_answered,     // a reply for a former incarnation is taken by its successor
   credit_lost,              // room is not given back
   acknowledgement_dropped,  // nobody hears that a reliable tell has arrived
+  refused_tells_given_up,   // a reliable tell says that all before it are acknowledged
+  acknowledged_when_sent,   // the tell of a record without a log is acknowledged as soon as it has left
+  doubt_called_refusal,     // a client is told that a request in doubt has not run
 };
 
 inline constexpr std::array all_hosts_bugs = {HostsBug::marker_overtakes,       HostsBug::echo_overtakes,
@@ -31,7 +34,10 @@ inline const char* name_of(HostsBug bug) {
                                 "waiting_forgotten",
                                 "former_self_answered",
                                 "credit_lost",
-                                "acknowledgement_dropped"};
+                                "acknowledgement_dropped",
+                                "refused_tells_given_up",
+                                "acknowledged_when_sent",
+                                "doubt_called_refusal"};
   return names[static_cast<std::size_t>(bug)];
 }
 

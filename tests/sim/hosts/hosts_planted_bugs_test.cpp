@@ -31,5 +31,28 @@ TEST_P(HostsBugTest, IsCaught) {
 INSTANTIATE_TEST_SUITE_P(Planted, HostsBugTest, testing::ValuesIn(all_hosts_bugs),
                          [](const auto& each) { return std::string(name_of(each.param)); });
 
+// The breach has to name the guarantee that the bug breaks.
+void expect_caught(HostsBug bug, const Scenario& scenario, std::string_view guarantee) {
+  for (std::uint64_t seed = 1; seed <= scenario.seeds; ++seed) {
+    const Outcome outcome = run(scenario, seed, bug);
+    if (outcome.breaches.empty() || !outcome.breaches.front().starts_with(guarantee)) continue;
+    std::cout << "caught by seed " << seed << ": " << outcome.breaches.front() << "\n";
+    return;
+  }
+  FAIL() << name_of(bug) << " was not caught";
+}
+
+TEST(BugInHostPipelines, TellsGivenUpAreCaught) {
+  expect_caught(HostsBug::refused_tells_given_up, pipeline_stories()[1], "back-pressure");
+}
+
+TEST(BugInHostPipelines, EarlyOffsetsAreCaught) {
+  expect_caught(HostsBug::acknowledged_when_sent, pipeline_runs()[1], "safe records");
+}
+
+TEST(BugInHostPipelines, FalseRefusalsAreCaught) {
+  expect_caught(HostsBug::doubt_called_refusal, pipeline_runs()[1], "honest status");
+}
+
 }  // namespace
 }  // namespace shoal::sim::hosts

@@ -32,11 +32,15 @@ TEST_P(HostsTest, Holds) {
     all.answers += one.answers;
     all.lost += one.lost;
     all.lane_changes += one.lane_changes;
+    all.was_blocked = all.was_blocked || one.was_blocked;
   }
   std::cout << seeds << " seeds, " << all.messages << " messages, " << all.answers << " answers, " << all.lost
             << " lost, " << all.lane_changes << " changes of lane\n";
   EXPECT_GT(all.answers, 0U);
-  if (scenario.nodes == 0 && !is_sanitized) {
+  if (is_sanitized) return;
+  if (scenario.workload == Workload::floods) {
+    EXPECT_TRUE(all.was_blocked);
+  } else if (scenario.nodes == 0) {
     EXPECT_GT(all.lane_changes, 0U);
   }
 }
@@ -45,6 +49,8 @@ std::string name_of_test(const testing::TestParamInfo<Scenario>& each) { return 
 
 INSTANTIATE_TEST_SUITE_P(Random, HostsTest, testing::ValuesIn(random_runs()), name_of_test);
 INSTANTIATE_TEST_SUITE_P(Story, HostsTest, testing::ValuesIn(stories()), name_of_test);
+INSTANTIATE_TEST_SUITE_P(Pipelines, HostsTest, testing::ValuesIn(pipeline_runs()), name_of_test);
+INSTANTIATE_TEST_SUITE_P(PipelineStory, HostsTest, testing::ValuesIn(pipeline_stories()), name_of_test);
 
 // In this one a host gets shards after its farewell.
 TEST(HostsWorld, HoldsOverASeedThatOnceFailed) {
@@ -86,6 +92,14 @@ TEST(HostsWorld, EndsOnlyTheAsksThatAHostHasForwardedInVain) {
 TEST(HostsWorld, CountsTheTellsInDoubtOfAHostThatEnds) {
   for (const auto& [scenario, seed] : {std::pair(3UL, 522UL), std::pair(2UL, 1'368UL)}) {
     const Outcome outcome = run(random_runs()[scenario], seed, HostsBug::none);
+    EXPECT_TRUE(outcome.breaches.empty()) << "seed " << seed << ": " << outcome.breaches.front();
+  }
+}
+
+// In these an entity takes a reply token at a former home, which then learns that it has lost its log.
+TEST(HostsWorld, RetriesAnAskWhoseTokenWasTakenByALostTurn) {
+  for (const std::uint64_t seed : {87ULL, 97ULL, 147ULL}) {
+    const Outcome outcome = run(pipeline_runs()[1], seed, HostsBug::none);
     EXPECT_TRUE(outcome.breaches.empty()) << "seed " << seed << ": " << outcome.breaches.front();
   }
 }

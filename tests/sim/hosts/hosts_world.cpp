@@ -66,7 +66,27 @@ HostsWorld::HostsWorld(const Plan& plan)
               oracle_,
               [this](Uid from, Uid to) { return way(from, to); }},
       signatures_(plan.nodes),
-      hosts_(plan.nodes) {}
+      hosts_(plan.nodes) {
+  if (!plan.has_pipelines()) return;
+  around_.pipelines = &pipelines_.emplace(pipelines::Pipelines::Options{
+      .chance = &chance_,
+      .topics = &topics_.unwatched(),
+      .topic_suffix = "",
+      .shard_count = shard_count,
+      .oracle = {true, [this](const std::string& what) { oracle_.breach(what); }},
+      .trace = [this](const std::string& what) {
+        if (plan_.trace != nullptr) *plan_.trace << world_.now_ms() << " " << what << "\n";
+      }});
+}
+
+pipelines::Gateway HostsWorld::gateway(std::size_t node) {
+  using State = pipelines::Gateway::State;
+  Host& host = *hosts_[node];
+  return {[&host](lanes::Message& message, std::int64_t timeout_ms) { return host.put(message, timeout_ms); },
+          [this, uid = host.uid()] {
+            return !node_of(uid) ? State::gone : leaving_.contains(uid) ? State::leaving : State::steady;
+          }};
+}
 
 std::shared_ptr<Way> HostsWorld::way(Uid from, Uid to) {
   std::shared_ptr<Way>& found = ways_[to][from];
@@ -79,8 +99,9 @@ std::shared_ptr<Way> HostsWorld::way(Uid from, Uid to) {
     Host* host = hosts_[node].get();
     if (host != nullptr && host->uid() != to) host->receive_user(from, readdressed(reply, host->uid()));
   };
+  const auto send_back = [this, from, to](const std::string& section) { way(to, from)->send(section); };
   found = std::make_shared<Way>(Way::Options{&world_, nodes.first, nodes.second, plan_.link_bytes_max,
-                                             delay_ms, plan_.bug, answer_successor});
+                                             delay_ms, plan_.bug, answer_successor, send_back});
   if (!node_of(to)) found->break_until(INT64_MAX);
   return found;
 }
@@ -181,6 +202,7 @@ void HostsWorld::crash(std::size_t node) {
   trace(node, "dies");
   const Uid uid = hosts_[node]->uid();
   oracle_.expect_faults();
+  if (pipelines_) pipelines_->oracle().host_crashed();
   oracle_.has_forgotten(uid);
   world_.crash(node);
   remove(node);
@@ -281,6 +303,8 @@ std::string HostsWorld::disorder_of_messages() {
       return name + " has reliable tells that are not acknowledged";
     if (host.sum([](const Counters& lane) { return lane.waiting.mail_bytes + lane.remote.held_bytes; }) > 0)
       return name + " holds messages";
+    if (pipelines_ && host.sum([](const Counters& lane) { return lane.waiting.asks.load(); }) > 0)
+      return name + " has open asks";
     if (host.retains()) return "messages wait for entities of " + name;
     if (host.sum([](const Counters& lane) { return lane.shards_closed.load(); }) > 0)
       return name + " has a shard without its log";

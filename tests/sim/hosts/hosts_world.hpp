@@ -27,6 +27,11 @@ class HostsWorld final : private Program {
   Chance& chance() { return chance_; }
   MessageOracle& oracle() { return oracle_; }
   WatchedTopics& topics() { return topics_; }
+  // Null where the plan has none.
+  pipelines::Pipelines* pipelines() { return around_.pipelines; }
+  // Requires: a host runs there.
+  pipelines::Gateway gateway(std::size_t node);
+  bool was_blocked() const { return around_.was_blocked; }
   void trace(std::size_t node, const std::string& what) const { around_.trace(node, what); }
   // Null where none runs.
   Host* host(std::size_t node) { return hosts_[node].get(); }
@@ -73,8 +78,9 @@ class HostsWorld final : private Program {
   SeededChance chance_{plan_.seed};
   World world_;
   MessageOracle oracle_;
-  SharedJournal journal_{plan_.log};
+  SharedJournal journal_{plan_};
   WatchedTopics topics_{oracle_, chance_};
+  std::optional<pipelines::Pipelines> pipelines_;
   Surroundings around_;
   std::map<Uid, std::size_t> nodes_;                         // of all incarnations
   std::map<Uid, std::map<Uid, std::shared_ptr<Way>>> ways_;  // by receiver and sender

@@ -23,14 +23,22 @@ inline constexpr std::int64_t tell_hold_ms = 1'000;
 
 enum class LogKind : std::uint8_t { file, kafka, none };
 
+enum class Workload : std::uint8_t {
+  messages,   // of the modules "script" and "diary"
+  pipelines,  // of the module "stages"
+  floods,     // pipelines, some of which send more than blocks a shard
+};
+
 struct Plan {
   // Without a journal there is only the first type.
   std::size_t type_count() const { return log == LogKind::none ? 1 : type_names.size(); }
+  bool has_pipelines() const { return workload != Workload::messages; }
 
   std::uint64_t seed = 1;
   std::size_t nodes = 3;
   std::vector<std::size_t> lanes;  // by node; empty: each incarnation has one to three
   LogKind log = LogKind::file;
+  Workload workload = Workload::messages;
   std::size_t link_bytes_max = 8 * 1024 * 1024;
   HostsBug bug = HostsBug::none;
   std::ostream* trace = nullptr;

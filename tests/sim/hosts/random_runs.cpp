@@ -55,7 +55,9 @@ class Episodes {
   // The first messages come before any shard has a home.
   bool begin() {
     start_ended();
-    return clients_.send_until(30'000, [this] { return hosts_.disorder_of_shards(); });
+    if (!clients_.send_until(30'000, [this] { return hosts_.disorder_of_shards(); })) return false;
+    if (hosts_.plan().workload == Workload::floods) hosts_.pipelines()->draw_floods();
+    return true;
   }
 
   void start_ended() {
@@ -180,6 +182,15 @@ const std::vector<Scenario>& random_runs() {
       {"joins_and_leaves_without_a_journal", run_gently, 40, 0, false},
       {"faults_without_a_journal", run_with_faults, 40, 0, false},
       {"faults", run_with_faults, 80, 0},
+  };
+  return all;
+}
+
+const std::vector<Scenario>& pipeline_runs() {
+  static const std::vector<Scenario> all = {
+      {"pipelines_with_joins_and_leaves", run_gently, 12, 0, true, Workload::pipelines},
+      {"pipelines_with_faults", run_with_faults, 30, 0, true, Workload::pipelines},
+      {"floods_with_faults", run_with_faults, 4, 0, true, Workload::floods},
   };
   return all;
 }

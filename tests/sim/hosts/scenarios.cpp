@@ -14,6 +14,7 @@ Outcome run(const Scenario& scenario, std::uint64_t seed, HostsBug bug, std::ost
   if (scenario.nodes == 0 && seed % 5 == 0) plan.link_bytes_max = 300;
   if (scenario.nodes != 0)
     plan.lanes = {1, 2, 2 + seed / 2 % 2, 2, 1};  // so that each host gets a shard of each type
+  plan.workload = scenario.workload;
   plan.bug = bug;
   plan.trace = trace;
   HostsWorld hosts(plan);
@@ -21,8 +22,9 @@ Outcome run(const Scenario& scenario, std::uint64_t seed, HostsBug bug, std::ost
   if (!scenario.has_journal) hosts.oracle().let_records_repeat();
   scenario.play(hosts, clients);
   const MessageOracle& oracle = hosts.oracle();
-  return {oracle.breaches(), hosts.world().trace_hash(), oracle.sent(), clients.answers(),
-          oracle.lost(),     hosts.lane_changes()};
+  const std::uint64_t sent = plan.has_pipelines() ? hosts.pipelines()->oracle().size() : oracle.sent();
+  return {oracle.breaches(),    hosts.world().trace_hash(), sent, clients.answers(), oracle.lost(),
+          hosts.lane_changes(), hosts.was_blocked()};
 }
 
 bool begin_with(std::size_t nodes, HostsWorld& hosts, Clients& clients) {

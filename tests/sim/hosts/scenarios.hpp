@@ -16,10 +16,13 @@ struct Scenario {
   std::uint64_t seeds;  // of preset dev
   std::size_t nodes;    // 0: three to five, by seed
   bool has_journal = true;
+  Workload workload = Workload::messages;
 };
 
 const std::vector<Scenario>& random_runs();
 const std::vector<Scenario>& stories();
+const std::vector<Scenario>& pipeline_runs();  // random ones
+const std::vector<Scenario>& pipeline_stories();
 
 struct Outcome {
   std::vector<std::string> breaches;
@@ -28,6 +31,7 @@ struct Outcome {
   std::uint64_t answers = 0;
   std::uint64_t lost = 0;
   std::uint64_t lane_changes = 0;
+  bool was_blocked = false;
 };
 
 // Every other seed has Kafka logs. `trace` gets what happens.

@@ -15,13 +15,24 @@ namespace {
 
 constexpr std::size_t header_bytes = 3;
 
-// `section` has one entry, and outlives it.
-lanes::SectionEntry only_entry(std::string_view section) {
+// `section` has one entry, and outlives it. Valid until the next call.
+const lanes::SectionEntry& only_entry(std::string_view section) {
   static lanes::Hosts numbers(1);
-  lanes::SectionEntry entry;
+  static lanes::SectionEntry entry;
   SHOAL_ASSERT(lanes::SectionReader::open(section, numbers, 0).value().next(entry).value());
-  entry.parts.tell = nullptr;
   return entry;
+}
+
+std::string section_of(const lanes::EnvelopeParts& parts, const Entry& like, cluster::Uid host) {
+  const auto numbers = std::make_unique<lanes::Hosts>(host.value);
+  const std::uint16_t lane = lanes::SectionReader::open(like.section, *numbers, 0).value().lane();
+  lanes::SectionWriter writer(*numbers, lane);
+  lanes::EnvelopeBuffer buffer;
+  lanes::Envelope& envelope = buffer.add(parts);
+  envelope.set_route({}, like.decision);
+  writer.begin(0);
+  writer.add(envelope);
+  return std::string(writer.bytes());
 }
 
 }  // namespace
@@ -33,10 +44,12 @@ std::vector<Entry> entries_of(std::string_view section) {
     Entry& entry = entries.emplace_back();
     entry.section = std::string(section.substr(0, header_bytes)).append(rest.substr(0, size));
     rest.remove_prefix(size);
-    const lanes::SectionEntry read = only_entry(entry.section);
+    const lanes::SectionEntry& read = only_entry(entry.section);
     entry.is_credit = read.is_credit;
     entry.kind = read.parts.kind;
     entry.is_awaited = read.parts.reply_to.somebody();
+    entry.is_reliable = entry.is(lanes::EnvelopeKind::tell) && read.parts.tell != nullptr;
+    entry.is_volatile = entry.is_reliable && read.tell.is_volatile;
     if (entry.kind != lanes::EnvelopeKind::forwarded) entry.body = to_view(read.parts.body);
     entry.decision = read.decision;
     const std::string id =
@@ -64,12 +77,28 @@ std::string text_of_section(std::string_view section) {
 std::string readdressed(const Entry& reply, cluster::Uid to) {
   lanes::EnvelopeParts parts = only_entry(reply.section).parts;
   parts.reply_to.host = lanes::this_host;
-  const auto numbers = std::make_unique<lanes::Hosts>(to.value);
-  lanes::SectionWriter writer(*numbers, 0);
-  lanes::EnvelopeBuffer buffer;
-  writer.begin(0);
-  writer.add(buffer.add(parts));
-  return std::string(writer.bytes());
+  return section_of(parts, reply, to);
+}
+
+std::string with_earlier_tells_given_up(const Entry& tell) {
+  lanes::EnvelopeParts parts = only_entry(tell.section).parts;
+  lanes::TellMark mark = *parts.tell;
+  mark.first_pending = mark.number;
+  parts.tell = &mark;
+  return section_of(parts, tell, cluster::Uid{1});
+}
+
+std::string acknowledgement_of(const Entry& tell) {
+  const lanes::SectionEntry& sent = only_entry(tell.section);
+  const lanes::TellMark mark{.source = sent.tell.source,
+                             .peer_type = sent.parts.type,
+                             .peer_shard = sent.parts.shard,
+                             .number = sent.tell.number + 1};
+  return section_of({.kind = lanes::EnvelopeKind::acknowledgement,
+                     .type = sent.tell.peer_type,
+                     .shard = sent.tell.peer_shard,
+                     .tell = &mark},
+                    tell, cluster::Uid{1});
 }
 
 }  // namespace shoal::sim::hosts

@@ -16,7 +16,9 @@ struct Entry {
   bool is_credit = false;
   lanes::EnvelopeKind kind = lanes::EnvelopeKind::tell;
   bool is_awaited = false;
-  std::string entity;  // TYPE/ID; without an id TYPE/SHARD
+  bool is_reliable = false;  // a tell
+  bool is_volatile = false;  // a reliable tell whose sender has no log
+  std::string entity;        // TYPE/ID; without an id TYPE/SHARD
   std::string body;
   lanes::DecisionStamp decision = 0;
 
@@ -28,5 +30,8 @@ std::vector<Entry> entries_of(std::string_view section);
 std::string text_of_section(std::string_view section);
 // The same reply, for an ask of another host.
 std::string readdressed(const Entry& reply, cluster::Uid to);
+// Requires for both: it is a reliable tell.
+std::string with_earlier_tells_given_up(const Entry& tell);
+std::string acknowledgement_of(const Entry& tell);
 
 }  // namespace shoal::sim::hosts

@@ -151,6 +151,7 @@ void tokens_outlast_their_asker(HostsWorld& hosts, Clients& clients) {
   wait_for_reply(hosts, clients, second, 1'000);
 }
 
+// The host cannot retry what has reached an entity without a log. It retries the ask to the durable one.
 void asks_end_when_their_home_dies(HostsWorld& hosts, Clients& clients) {
   if (!begin_with(3, hosts, clients)) return;
   const std::string durable = entity_at(hosts, 2, "board/a");

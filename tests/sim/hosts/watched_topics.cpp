@@ -101,6 +101,7 @@ void WatchedTopics::add(const std::string& entity, std::uint64_t number, std::st
 void WatchedTopics::check_commit(const MemoryTopics::PartitionKey& key, std::int64_t next) {
   if (oracle_.is_gentle() && next < topics_.partition(key.first, key.second).committed)
     oracle_.breach("the offset of " + name_of_partition(key) + " goes back");
+  if (topics_.on_commit) return;
   for (Watch& watch = watches_[key]; watch.checked < next; ++watch.checked) {
     if (!oracle_.has_run(watch.numbers.at(static_cast<std::size_t>(watch.checked))))
       return oracle_.breach("the offset of " + name_of_partition(key) + " is ahead of what counts");
@@ -114,7 +115,7 @@ std::string WatchedTopics::disorder(std::size_t type_count) {
       const Watch& watch = watches_[key];
       if (watch.readers != 1)
         return name_of_partition(key) + " has " + std::to_string(watch.readers) + " readers";
-      if (std::cmp_not_equal(watch.committed, watch.numbers.size()))
+      if (std::cmp_not_equal(watch.committed, topics_.partition(topic, partition).records.size()))
         return name_of_partition(key) + " is not committed to its end";
     }
   }

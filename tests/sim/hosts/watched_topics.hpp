@@ -24,6 +24,9 @@ class WatchedTopics {
     return topics_.partition(topic, partition.value).committed;
   }
 
+  // For pipelines, which write and check their own records.
+  MemoryTopics& unwatched() { return topics_; }
+
   // Meanwhile no commit of offsets begins.
   void hold_commits() { holds_commits_ = true; }
   void release_commits() { holds_commits_ = false; }

@@ -28,7 +28,8 @@ class Way final : public lanes::HostLink {
     std::size_t bytes_max = 0;  // one frame always fits
     std::function<std::int64_t()> delay_ms;
     HostsBug bug = HostsBug::none;
-    std::function<void(const Entry&)> on_reply;  // for the bug `former_self_answered`
+    std::function<void(const Entry&)> on_reply;         // for the bug `former_self_answered`
+    std::function<void(const std::string&)> send_back;  // for the bug `acknowledged_when_sent`
   };
   explicit Way(Options options) : options_(std::move(options)) {}
 
@@ -85,7 +86,11 @@ class Way final : public lanes::HostLink {
       return;
     const bool overtakes = (bug == HostsBug::marker_overtakes && entry.is(Kind::marker)) ||
                            (bug == HostsBug::echo_overtakes && entry.is(Kind::echo));
-    add(overtakes ? frames_.begin() : frames_.end(), entry.section);
+    const bool gives_up = bug == HostsBug::refused_tells_given_up && entry.is_reliable;
+    add(overtakes ? frames_.begin() : frames_.end(),
+        gives_up ? with_earlier_tells_given_up(entry) : entry.section);
+    if (bug == HostsBug::acknowledged_when_sent && entry.is_volatile)
+      options_.send_back(acknowledgement_of(entry));
     if (bug == HostsBug::former_self_answered && entry.is(Kind::reply)) options_.on_reply(entry);
   }
 

@@ -17,7 +17,10 @@ const char* name_of(LaneBug bug) {
                                 "recovers_uncounted",
                                 "stores_uncounted",
                                 "tells_before_counting",
-                                "leases_by_steady_clock"};
+                                "leases_by_steady_clock",
+                                "forgets_open_asks",
+                                "forgets_outcomes",
+                                "forgets_letter_bodies"};
   return names[static_cast<std::size_t>(bug)];
 }
 

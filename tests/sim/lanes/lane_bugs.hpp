@@ -21,6 +21,9 @@ enum class LaneBug : std::uint8_t {
   stores_uncounted,         // a state is in the state store before its record counts
   tells_before_counting,    // a tell to another shard leaves before its record counts
   leases_by_steady_clock,   // a lease ends by the steady clock alone, which misses a suspension
+  forgets_open_asks,        // the asks in a log are not read
+  forgets_outcomes,         // the outcomes of requests in a log are not read
+  forgets_letter_bodies,    // a dead letter that is read from a log has no body
 };
 
 inline constexpr std::array all_lane_bugs = {

@@ -11,7 +11,6 @@ namespace {
 
 constexpr std::int64_t ms = 1'000'000;
 constexpr std::int64_t wall_begin_ns = 1'700'000'000'000 * ms;
-constexpr std::size_t record_bytes = 8 * 1024;
 constexpr const char* lost_log = "the log does not know it";
 
 std::uint32_t partition_of_id(shoal_bytes key, std::uint32_t) { return shard_of_id(to_view(key)); }
@@ -32,7 +31,12 @@ LaneWorld::Host::Host(LaneWorld& world, std::uint32_t number, std::size_t direct
       lane_fiber_([this] { run_lane_fiber(); }),
       log_fiber_([this] { run_log_fiber(); }) {}
 
-LaneWorld::Host::~Host() = default;
+// A host that was killed still has its entities without a log.
+LaneWorld::Host::~Host() {
+  if (lane_ == nullptr || world_.types_.size() == lane_types.size()) return;
+  lane_->for_each_shard(world_.types_.back()->number,
+                        [](lanes::Shard& shard) { shard.throw_away([](const lanes::Retained&) {}); });
+}
 
 std::int64_t LaneWorld::Host::steady_ns() const {
   const std::int64_t passed_ns = world_.now_ns_ - started_ns_ - stood_still_ns_;
@@ -126,7 +130,7 @@ bool LaneWorld::Host::open_log() {
   options.log.data.segment_bytes = world_.plan_.segment_bytes;
   options.log.data.spare_segments_max = 1;
   options.log.data.random = [this] { return world_.ids_(); };
-  options.record_bytes_max = record_bytes;
+  options.record_bytes_max = world_.plan_.record_bytes;
   options.chunk_bytes = 512;
   options.gather_bytes = 512;
   options.scan_step_bytes = 4 * 1024;
@@ -171,6 +175,7 @@ void LaneWorld::Host::make_lane() {
   const bool has_longer = plan.longer_lease_ms > 0 && number_ % 2 == 0;
   options.lease = std::chrono::milliseconds(has_longer ? plan.longer_lease_ms : plan.lease_ms);
   options.checkpoint_bytes = world_.plan_.checkpoint_bytes;
+  if (plan.has_pipelines) options.dead_letter_routes = pipelines::routes_to(1);
   if (plan.cuts_replays) options.replay_slice = {};
   options.clock = {read_steady, read_wall, wait, this, read_boot};
   lane_ = std::make_unique<lanes::Lane>(std::move(options));
@@ -187,11 +192,13 @@ void LaneWorld::Host::make_lane() {
 }
 
 void LaneWorld::Host::open_types() {
-  for (std::uint32_t type = 0; type < lane_types.size(); ++type) {
+  for (std::uint32_t type = 0; type < world_.types_.size(); ++type) {
     lanes::TypePlan plan;
     plan.placement = std::make_shared<lanes::Placement>(lane_shards, partition_of_id);
     plan.type = world_.types_[type];
-    plan.policy.durability = type == 0 ? lanes::Durability::events : lanes::Durability::state;
+    const bool is_durable = type < lane_types.size();
+    if (is_durable) plan.policy.durability = type == 0 ? lanes::Durability::events : lanes::Durability::state;
+    plan.policy.requests.window_ms = pipelines::unlimited_ms;
     if (const std::int64_t idle_ms = world_.plan_.passivate_after_ms; idle_ms > 0)
       plan.policy.passivate_after = std::chrono::milliseconds(idle_ms);
     if (world_.plan_.active_max > 0)
@@ -210,7 +217,7 @@ void LaneWorld::Host::open_types() {
       const Offset committed{world_.topics_.partition(topic_of(type), number).committed};
       source.partitions.push_back({topic_of(type), Partition{number}, committed, letters,
                                    std::make_shared<lanes::PartitionCounters>()});
-      if (committed > Offset{0}) source.partitions.back().lost_reason = lost_log;
+      if (is_durable && committed > Offset{0}) source.partitions.back().lost_reason = lost_log;
     }
     lane_->put([source](lanes::Lane& lane) { SHOAL_ASSERT(lane.open_source(source).has_value()); });
   }
@@ -241,16 +248,21 @@ void LaneWorld::Host::close_or_open(std::uint32_t type, std::uint32_t shard) {
   away_.erase(away);
 }
 
+bool LaneWorld::Host::has_shard_away(std::uint32_t type, std::uint32_t shard) const {
+  return away_.contains({type, shard});
+}
+
 bool LaneWorld::Host::has_no_shard() const {
-  return away_.size() == lane_types.size() * lane_shards &&
+  return away_.size() == world_.types_.size() * lane_shards &&
          std::all_of(away_.begin(), away_.end(), [](const auto& entry) { return entry.second.has_value(); });
 }
 
 bool LaneWorld::Host::is_any_journal(const std::function<bool(const lanes::ShardJournal&)>& is_so) const {
   bool is_any = false;
-  for (std::uint32_t type = 0; type < lane_types.size(); ++type) {
-    lane_->for_each_shard(world_.types_[type]->number,
-                          [&](lanes::Shard& shard) { is_any = is_any || is_so(*shard.journal()); });
+  for (std::uint32_t type = 0; type < world_.types_.size(); ++type) {
+    lane_->for_each_shard(world_.types_[type]->number, [&](lanes::Shard& shard) {
+      is_any = is_any || (shard.is_durable() && is_so(*shard.journal()));
+    });
   }
   return is_any;
 }
@@ -258,6 +270,13 @@ bool LaneWorld::Host::is_any_journal(const std::function<bool(const lanes::Shard
 bool LaneWorld::Host::in_checkpoint() const {
   return is_any_journal(
       [](const lanes::ShardJournal& journal) { return journal.checkpoint().is_under_way(); });
+}
+
+bool LaneWorld::Host::is_blocked() const {
+  bool is_any = false;
+  for (const auto& type : world_.types_)
+    lane_->for_each_shard(type->number, [&](lanes::Shard& shard) { is_any = is_any || shard.is_blocked(); });
+  return is_any;
 }
 
 bool LaneWorld::Host::has_refused() const {
@@ -275,6 +294,7 @@ void LaneWorld::Host::kill() {
   if (has_ended() || is_dead_) return;
   world_.trace(number_, "is killed");
   is_dead_ = true;
+  if (world_.pipelines_) world_.pipelines_->oracle().host_crashed();
   sender_.die();
   if (log_ != nullptr) log_->die();
   world_.disk_->kill(number_);
@@ -291,8 +311,12 @@ bool LaneWorld::Host::ask(std::uint32_t type, const std::string& id, const std::
   message.message = modules::message_number("do");
   message.body = commands;
   const std::int64_t timeout_ms = !world_.is_quiet_ && world_.chance_.once_in(12) ? 3 : 20'000;
-  message.deadline = lanes::Clock::time_point(std::chrono::nanoseconds(steady_ns() + timeout_ms * ms));
   message.on_reply = std::move(on_reply);
+  return put(message, timeout_ms);
+}
+
+bool LaneWorld::Host::put(lanes::Message& message, std::int64_t timeout_ms) {
+  message.deadline = lanes::Clock::time_point(std::chrono::nanoseconds(steady_ns() + timeout_ms * ms));
   auto parcel = std::make_unique<lanes::Parcel>();
   lanes::add(*parcel, message);
   return lane_->put(parcel);

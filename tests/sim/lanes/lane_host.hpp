@@ -57,12 +57,17 @@ class LaneWorld::Host {
   void kill();
   // Closes a shard of its lane; opens it again where it is closed. Nothing while the shard closes.
   void close_or_open(std::uint32_t type, std::uint32_t shard);
+  bool has_shard_away(std::uint32_t type, std::uint32_t shard) const;
   bool has_no_shard() const;
 
   bool ask(std::uint32_t type, const std::string& id, const std::string& commands, lanes::OnReply on_reply);
+  bool put(lanes::Message& message, std::int64_t timeout_ms);
   MemorySender& sender() { return sender_; }
   // Between entities, that nobody had acknowledged at the lane's last tick.
   bool has_tells() const { return lane_->counters().waiting.tells > 0; }
+  // Of any shard, by its unacknowledged tells.
+  bool is_blocked() const;
+  bool has_asks() const { return lane_->counters().waiting.asks > 0; }
   // That the sink has refused, likewise.
   bool has_refused() const;
   // Of any shard.

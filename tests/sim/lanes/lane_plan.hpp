@@ -21,7 +21,11 @@ inline constexpr std::array<const char*, 4> lane_ids = {"a0", "b0", "a1", "b1"};
 inline std::uint32_t shard_of_id(std::string_view id) {
   return static_cast<std::uint32_t>(id.back() - '0') % lane_shards;
 }
-inline std::string topic_of(std::uint32_t type) { return std::string(lane_types[type]) + "s"; }
+// Runs with pipelines have a third type, without a log.
+inline std::string name_of_type(std::uint32_t type) {
+  return type < lane_types.size() ? lane_types[type] : "script";
+}
+inline std::string topic_of(std::uint32_t type) { return name_of_type(type) + "s"; }
 
 struct LanePlan {
   std::uint64_t steps = 2'500;
@@ -33,14 +37,17 @@ struct LanePlan {
   bool has_standing_clocks = false;  // hosts are suspended: their steady clocks stand
   bool has_failing_turns = false;
   bool remakes_topics = false;
-  bool has_late_records = false;   // some are stashed by their first turn, which changes the entity
-  bool has_early_records = false;  // some find nothing to do, or fail, and would not after the next one
-  bool has_last_words = false;     // who stops itself emits in its last turn
-  bool has_refusals = false;       // the sink takes nothing for a while, for good as it says
-  bool has_dead_letters = false;   // records are refused by their turns, which may change the entity
-  bool closes_shards = false;      // hosts close some, and open them again
-  bool only_tells = false;         // records do, each; nobody asks, nothing is emitted
-  std::uint64_t records_max = 60;  // of sources
+  bool has_late_records = false;        // some are stashed by their first turn, which changes the entity
+  bool has_early_records = false;       // some find nothing to do, or fail, and would not after the next one
+  bool has_last_words = false;          // who stops itself emits in its last turn
+  bool has_refusals = false;            // the sink takes nothing for a while, for good as it says
+  bool has_dead_letters = false;        // records are refused by their turns, which may change the entity
+  bool closes_shards = false;           // hosts close some, and open them again
+  bool only_tells = false;              // records do, each; nobody asks, nothing is emitted
+  bool has_pipelines = false;           // they are all that clients send
+  bool has_floods = false;              // among the pipelines
+  std::size_t record_bytes = 8 * 1024;  // of a log
+  std::uint64_t records_max = 60;       // of sources
   std::int64_t lease_ms = 48;
   std::int64_t longer_lease_ms = 0;   // of every other host; 0: all have the same
   std::uint64_t stops_a_pause = 20;   // of a lane, about, if nothing is calm

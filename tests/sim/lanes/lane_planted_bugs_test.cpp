@@ -33,5 +33,30 @@ TEST_P(BugInLanesTest, IsCaught) {
 INSTANTIATE_TEST_SUITE_P(Planted, BugInLanesTest, testing::ValuesIn(all_lane_bugs),
                          [](const auto& each) { return std::string(name_of(each.param)); });
 
+// The breach has to name the guarantee that the bug breaks.
+void expect_caught_in_pipelines(LaneBug bug, std::string_view guarantee) {
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    const LaneRun run = run_lane_pipelines(seed, bug);
+    if (run.breaches.empty() || !run.breaches.front().starts_with(guarantee)) continue;
+    std::cout << "caught by seed " << seed << ": " << run.breaches.front() << "\n";
+    const LaneRun mended = run_lane_pipelines(seed, LaneBug::none);
+    EXPECT_TRUE(mended.breaches.empty()) << "it is not the bug: " << mended.breaches.front();
+    return;
+  }
+  FAIL() << name_of(bug) << " was not caught";
+}
+
+TEST(BugInLanePipelines, ForgottenAsksAreCaught) {
+  expect_caught_in_pipelines(LaneBug::forgets_open_asks, "one reply");
+}
+
+TEST(BugInLanePipelines, ForgottenOutcomesAreCaught) {
+  expect_caught_in_pipelines(LaneBug::forgets_outcomes, "one effect");
+}
+
+TEST(BugInLanePipelines, LettersWithoutBodiesAreCaught) {
+  expect_caught_in_pipelines(LaneBug::forgets_letter_bodies, "dead letters");
+}
+
 }  // namespace
 }  // namespace shoal::sim

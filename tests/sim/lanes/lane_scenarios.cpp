@@ -144,10 +144,37 @@ LanePlan plan_of(std::uint64_t seed, LaneBug bug) {
   return plan;
 }
 
+LanePlan plan_of_pipelines(std::uint64_t seed, std::ostream* trace) {
+  LanePlan plan;
+  plan.has_pipelines = true;
+  plan.hosts = static_cast<std::uint32_t>(1 + seed % 3);
+  plan.has_crashes = seed % 5 != 0;
+  plan.has_power_failures = seed % 10 == 3;
+  plan.has_disk_errors = seed % 10 == 7;
+  plan.has_refusals = seed % 13 == 8;
+  plan.closes_shards = seed % 4 == 1;
+  plan.active_max = seed % 8 == 3 ? 1 : 0;
+  plan.has_store = seed % 4 == 3;
+  plan.passivate_after_ms = seed % 8 == 7 || seed % 11 == 4 ? 60 : 0;
+  plan.checkpoint_bytes = seed % 7 < 3 ? 500 : 8'000;
+  plan.cuts_replays = seed % 19 == 6;
+  plan.calm = 1 + seed / 2 % 4;
+  plan.trace = trace;
+  return plan;
+}
+
+LaneTypes stage_types() {
+  LaneTypes types;
+  for (std::uint32_t type = 0; type <= lane_types.size(); ++type)
+    types.push_back(pipelines::stage_modules().find_type(name_of_type(type)));
+  return types;
+}
+
 LaneRun run(const LanePlan& plan, std::uint64_t seed) {
   spdlog::set_level(plan.trace == nullptr ? spdlog::level::off : spdlog::level::info);
   SeededChance chance(seed);
-  LaneWorld world(plan, diary_types(), chance, seed);
+  const LaneTypes types = plan.has_pipelines ? stage_types() : diary_types();
+  LaneWorld world(plan, types, chance, seed);
   return world.run();
 }
 
@@ -164,6 +191,22 @@ LaneRun run_lanes_that_close(std::uint64_t seed, std::ostream* trace) {
   LanePlan plan = plan_of(seed, LaneBug::none);
   plan.closes_shards = true;
   plan.trace = trace;
+  return run(plan, seed);
+}
+
+LaneRun run_lane_pipelines(std::uint64_t seed, LaneBug bug, std::ostream* trace) {
+  LanePlan plan = plan_of_pipelines(seed, trace);
+  plan.bug = bug;
+  return run(plan, seed);
+}
+
+LaneRun run_lane_floods(std::uint64_t seed, std::ostream* trace) {
+  LanePlan plan = plan_of_pipelines(seed, trace);
+  plan.has_floods = true;
+  plan.record_bytes = pipelines::flood_record_bytes;
+  plan.segment_bytes = 4 * plan.record_bytes;
+  plan.starts_max = 3;
+  plan.calm += 2;
   return run(plan, seed);
 }
 

@@ -23,6 +23,10 @@ LaneRun run_lanes(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr
 LaneRun run_lanes_mended(std::uint64_t seed, LaneBug bug);
 // Hosts also close shards, and open them again.
 LaneRun run_lanes_that_close(std::uint64_t seed, std::ostream* trace = nullptr);
+// Clients send pipelines; with `LaneBug::none` unless one is planted.
+LaneRun run_lane_pipelines(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
+// Some pipelines send more than blocks a shard.
+LaneRun run_lane_floods(std::uint64_t seed, std::ostream* trace = nullptr);
 // SHOAL_SIM_SEED, which is run alone and traced.
 std::optional<std::uint64_t> lane_seed_to_trace();
 

@@ -27,11 +27,13 @@ LaneWorld::LaneWorld(const LanePlan& plan, const LaneTypes& types, Chance& chanc
   disk_->set_hook([this](const DiskCall& call) { return called(call); });
   topics_.on_sunk = [this](const SunkRecord& record) {
     note(record.id);
-    trace(0, "the sink has " + record.id + ": " + record.value);
+    trace(0, "the sink has " + record.id + ": " + record.value.substr(0, 2'000));
+    if (pipelines_) return pipelines_->oracle().sunk(record);
     if (record.reason) return oracle_.refused(record);
     oracle_.sunk(record);
   };
   if (plan.has_refusals) oracle_.let_emits_overtake();
+  if (plan.has_pipelines) begin_pipelines();
 }
 
 LaneWorld::~LaneWorld() { kill_all(); }
@@ -106,8 +108,12 @@ void LaneWorld::step() {
   pass_time();
   run_somebody();
   if (chance_.once_in(4) && !hosts_.empty()) hosts_[chance_.below(hosts_.size())]->sender().go_on();
-  if (!plan_.only_tells && chance_.once_in(6)) ask_somebody();
-  if (chance_.once_in(16) && records_ < plan_.records_max) add_record();
+  if (pipelines_) {
+    step_pipelines();
+  } else {
+    if (!plan_.only_tells && chance_.once_in(6)) ask_somebody();
+    if (chance_.once_in(16) && records_ < plan_.records_max) add_record();
+  }
   meddle();
   remove_ended();
 }
@@ -125,7 +131,7 @@ void LaneWorld::meddle() {
   if (chance_.once_in(plan_.steps_a_drain * plan_.calm) && !host.is_draining() && host.has_lane())
     return host.drain();
   if (plan_.closes_shards && chance_.once_in(40) && host.has_lane()) {
-    return host.close_or_open(static_cast<std::uint32_t>(chance_.below(lane_types.size())),
+    return host.close_or_open(static_cast<std::uint32_t>(chance_.below(types_.size())),
                               static_cast<std::uint32_t>(chance_.below(lane_shards)));
   }
   if (plan_.has_crashes && chance_.once_in(250 * plan_.calm)) return host.kill();
@@ -326,7 +332,8 @@ LaneRun LaneWorld::run() {
   for (std::uint64_t i = 0; i < plan_.steps && oracle_.breaches().empty(); ++i) step();
   if (oracle_.breaches().empty()) end_in_quiet();
   kill_all();
-  return {oracle_.breaches(), hash_, oracle_.answers(), oracle_.emits(), records_, next_host_ - 1};
+  const std::uint64_t answers = pipelines_ ? pipelines_->answers() : oracle_.answers();
+  return {oracle_.breaches(), hash_, answers, oracle_.emits(), records_, next_host_ - 1, was_blocked_};
 }
 
 }  // namespace shoal::sim

@@ -25,6 +25,7 @@
 #include "tests/sim/lanes/machine_states.hpp"
 #include "tests/sim/lanes/memory_topics.hpp"
 #include "tests/sim/lanes/spoiled_log.hpp"
+#include "tests/sim/pipelines/pipelines.hpp"
 
 namespace shoal::sim {
 
@@ -35,13 +36,14 @@ struct LaneRun {
   std::uint64_t emits = 0;
   std::uint64_t records = 0;  // of sources
   std::uint64_t hosts = 0;
+  bool was_blocked = false;  // a shard, by its unacknowledged tells
 };
 
 using LaneTypes = std::vector<std::shared_ptr<const modules::EntityType>>;
 
 class LaneWorld {
  public:
-  // `types`: of the module "diary", in the order of lane_types.
+  // `types`: of the module "diary", in the order of lane_types; with pipelines all three of "stages".
   LaneWorld(const LanePlan& plan, const LaneTypes& types, Chance& chance, std::uint64_t seed);
   ~LaneWorld();
   LaneRun run();
@@ -73,6 +75,11 @@ class LaneWorld {
   void append_record(std::uint32_t type, const std::string& id, const std::string& commands);
   std::vector<Host*> hosts() const;
 
+  void begin_pipelines();
+  pipelines::Gateway gateway_of(Host& host);
+  void step_pipelines();
+  void finish_pipelines(Host& host);
+
   void end_in_quiet();
   bool run_quietly(const char* what, const std::function<bool()>& is_done);
   std::map<std::string, Numbers> look_at_all(Host& host);
@@ -89,6 +96,7 @@ class LaneWorld {
   std::int64_t now_ns_ = 0;
   LaneOracle oracle_;
   MemoryTopics topics_;
+  std::optional<pipelines::Pipelines> pipelines_;
   VoidRecords void_records_;
   std::map<MemoryTopics::PartitionKey, std::size_t> longest_;  // of partitions made anew: that they ever were
   std::unique_ptr<MemoryDisk> disk_;
@@ -102,6 +110,7 @@ class LaneWorld {
   std::uint64_t hash_ = 0xcbf29ce484222325U;
   bool is_disk_sound_ = true;
   bool is_quiet_ = false;
+  bool was_blocked_ = false;
 };
 
 }  // namespace shoal::sim

@@ -45,6 +45,37 @@ TEST(LaneWorld, HoldsWhileShardsCloseAndOpen) {
   }
 }
 
+TEST(LaneWorld, KeepsTheGuaranteesOfPipelines) {
+  if (const auto seed = lane_seed_to_trace()) {
+    const LaneRun run = run_lane_pipelines(*seed, LaneBug::none, &std::cout);
+    ASSERT_TRUE(run.breaches.empty()) << run.breaches.front();
+    return;
+  }
+  const std::uint64_t seeds = lane_seeds_of_a_run() / 5;
+  std::uint64_t answers = 0;
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    const LaneRun run = run_lane_pipelines(seed, LaneBug::none);
+    EXPECT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
+    answers += run.answers;
+  }
+  EXPECT_GT(answers, 10 * seeds);
+}
+
+TEST(LaneWorld, KeepsTheGuaranteesUnderBackPressure) {
+  if (const auto seed = lane_seed_to_trace()) {
+    const LaneRun run = run_lane_floods(*seed, &std::cout);
+    ASSERT_TRUE(run.breaches.empty()) << run.breaches.front();
+    return;
+  }
+  bool was_blocked = false;
+  for (std::uint64_t seed = 1; seed <= 1 + lane_seeds_of_a_run() / 200; ++seed) {
+    const LaneRun run = run_lane_floods(seed);
+    EXPECT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
+    was_blocked = was_blocked || run.was_blocked;
+  }
+  EXPECT_TRUE(was_blocked);
+}
+
 // Beyond those of every run.
 TEST(LaneWorld, HoldsOverSeedsThatOnceFailed) {
   for (const std::uint64_t seed : {2'947ULL, 5'673ULL, 23'929ULL, 87'591ULL}) {

@@ -30,6 +30,20 @@ shoal_record record_of(const std::string& topic, std::int32_t partition, std::in
   return record;
 }
 
+SunkRecord sunk_record_of(shoal_bytes key, shoal_bytes value, std::span<const shoal_header> headers) {
+  SunkRecord record{"", std::string(to_view(value)), "", {}};
+  for (const shoal_header& header : headers) {
+    const std::string_view name = to_view(header.name);
+    const std::string text(to_view(header.value));
+    if (name == lanes::emit_id_header) record.id = text;
+    if (name == "shoal-error") record.reason = text;
+    if (name == "shoal-entity-type") record.entity = text + "/" + std::string(to_view(key));
+    if (name == "shoal-sender-type") record.sender.insert(0, text + "/");
+    if (name == "shoal-sender-id") record.sender += text;
+  }
+  return record;
+}
+
 void MemoryTopics::make_anew(const std::string& topic, std::int32_t number) {
   partitions_[{topic, number}] = {};
 }
@@ -72,6 +86,7 @@ std::size_t MemoryReader::take(kafka::PartitionSlot slot, std::span<shoal_record
 void MemoryReader::apply(const kafka::CommitPosition& position) {
   const Assigned& assigned = slots_[position.slot.value];
   topics_.partition(assigned.topic, assigned.number).committed = position.next.value;
+  if (topics_.on_commit) topics_.on_commit({assigned.topic, assigned.number}, position.next.value);
 }
 
 kafka::CommitStart MemoryReader::commit(std::span<const kafka::CommitPosition> positions) {
@@ -115,17 +130,8 @@ kafka::SendResult MemorySender::send(LaneIndex, std::uint64_t tag, kafka::SinkTo
   }
   if (options_.topics->refuses && options_.chance->once_in(4))
     return {kafka::SendStatus::refused, "refused at once"};
-  Queued queued{tag,
-                static_cast<std::uint32_t>(key.size + value.size),
-                {"", std::string(to_view(value)), "", {}},
+  Queued queued{tag, static_cast<std::uint32_t>(key.size + value.size), sunk_record_of(key, value, headers),
                 kafka::copy_of(key, value, headers, timestamp_ms)};
-  for (const shoal_header& header : headers) {
-    const std::string_view name = to_view(header.name);
-    if (name == lanes::emit_id_header) queued.record.id = to_view(header.value);
-    if (name == "shoal-error") queued.record.reason = to_view(header.value);
-    if (name == "shoal-entity-type")
-      queued.record.entity = std::string(to_view(header.value)) + "/" + std::string(to_view(key));
-  }
   if (options_.acknowledges_early) arrived_.push_back({tag, true, false, queued.bytes, ""});
   queued_.push_back(std::move(queued));
   return {};

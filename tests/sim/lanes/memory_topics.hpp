@@ -34,7 +34,10 @@ struct SunkRecord {
   std::string value;
   std::string entity;                 // TYPE/ID, of a dead letter,
   std::optional<std::string> reason;  // and what its entity said
+  std::string sender{};               // TYPE/ID, of a dead letter that was a tell
 };
+
+SunkRecord sunk_record_of(shoal_bytes key, shoal_bytes value, std::span<const shoal_header> headers);
 
 class MemoryTopics {
  public:
@@ -52,7 +55,8 @@ class MemoryTopics {
   const std::map<PartitionKey, PartitionLog>& partitions() const { return partitions_; }
 
   std::function<void(const SunkRecord&)> on_sunk;
-  bool refuses = false;  // the sink takes nothing
+  std::function<void(const PartitionKey&, std::int64_t next)> on_commit;  // may be empty
+  bool refuses = false;                                                   // the sink takes nothing
 
  private:
   std::map<PartitionKey, PartitionLog> partitions_;

@@ -200,7 +200,7 @@ void SpoiledLog::shard_closed(LogShard shard) {
 
 bool SpoiledLog::spoils_records() const {
   return options_.bug == LaneBug::forgets_emits || options_.bug == LaneBug::forgets_positions ||
-         options_.bug == LaneBug::believes_new_topics;
+         options_.bug == LaneBug::believes_new_topics || options_.bug >= LaneBug::forgets_open_asks;
 }
 
 void SpoiledLog::read_chunk(const ReadChunk& chunk) {
@@ -234,6 +234,8 @@ std::string SpoiledLog::spoiled(std::string_view bytes) {
   if (auto* states = std::get_if<States>(&body)) spoil(states->effects);
   if (auto* part = std::get_if<CheckpointPart>(&body)) {
     if (options_.bug == LaneBug::forgets_emits) part->emits = {};
+    if (options_.bug == LaneBug::forgets_open_asks) part->asks = {};
+    if (options_.bug == LaneBug::forgets_outcomes) part->answers = {};
     progress_.assign(part->sources.begin(), part->sources.end());
     if (options_.bug == LaneBug::forgets_positions) progress_.clear();
     for (SourceProgress& progress : progress_) spoil(progress.last);
@@ -244,6 +246,15 @@ std::string SpoiledLog::spoiled(std::string_view bytes) {
 
 void SpoiledLog::spoil(Effects& effects) {
   if (options_.bug == LaneBug::forgets_emits) effects.emits = {};
+  if (options_.bug == LaneBug::forgets_open_asks) effects.asks = {};
+  if (options_.bug == LaneBug::forgets_outcomes) effects.answers = {};
+  if (options_.bug == LaneBug::forgets_letter_bodies) {
+    emits_.assign(effects.emits.begin(), effects.emits.end());
+    for (Emit& emit : emits_) {
+      if (emit.sink.find("dead-letters") != std::string_view::npos) emit.value.reset();
+    }
+    effects.emits = emits_;
+  }
   positions_.assign(effects.sources.begin(), effects.sources.end());
   if (options_.bug == LaneBug::forgets_positions) positions_.clear();
   for (SourcePosition& position : positions_) spoil(position);

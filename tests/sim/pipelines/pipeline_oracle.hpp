@@ -1,0 +1,100 @@
+#pragma once
+// PipelineOracle: the delivery guarantees, as bounds on how often each step takes effect. It stands outside
+// the hosts. A durable step has taken effect once for each emit id; another one once for each logged turn.
+// Each breach begins with the guarantee that it breaks.
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "host/lanes/messages/parcel.hpp"
+#include "tests/sim/lanes/memory_topics.hpp"
+#include "tests/sim/pipelines/step.hpp"
+
+namespace shoal::sim::pipelines {
+
+class PipelineOracle {
+ public:
+  struct Options {
+    bool is_cluster = false;  // then every ask to a durable type is retried
+    std::function<void(const std::string&)> breach;
+  };
+  explicit PipelineOracle(Options options) : options_(std::move(options)) {}
+
+  StepNumber add(Step step);
+  // References stay valid.
+  Step& step(StepNumber number) { return seen_.at(number - 1).step; }
+  std::size_t size() const { return seen_.size(); }
+  // The ask or request is retried until a durable entity has answered it.
+  bool is_retried(StepNumber ask) const;
+  // The last step of its forwards.
+  StepNumber answerer_of(StepNumber ask) const;
+
+  // --- what happens
+  void logged(std::string_view turn);
+  void sunk(const SunkRecord& record);
+  void attempted(StepNumber request) { ++at(request).attempts; }
+  // `is_steady`: the host that has taken the attempt is a member, and does not leave.
+  struct Attempt {
+    StepNumber request;
+    bool is_steady;
+  };
+  void ended(const Attempt& attempt, const Result<lanes::Reply>& reply);
+  void committed(StepNumber record);
+  // Entities without a log may have lost their open asks.
+  void host_crashed() { has_crashes_ = true; }
+
+  // --- in quiet
+  // What has to happen yet; empty where nothing has.
+  std::string unfinished() const;
+  // `histories`: of all durable entities. Requires: nothing is unfinished or under way.
+  void check(const std::map<std::string, std::string>& histories) const;
+
+ private:
+  // What an asker has got.
+  struct Outcome {
+    shoal_status status = SHOAL_STATUS_OK;
+    std::string reply;
+  };
+  struct Seen {
+    Step step;
+    std::size_t turns = 0;
+    bool is_emitted = false;
+    std::map<std::string, std::size_t> places{};  // in its durable entity's history, by emit id
+    std::set<std::string> letters{};              // the emit ids of its dead letters
+    std::vector<Outcome> outcomes{};              // of an ask or a request
+    std::size_t attempts = 0;                     // of a request
+  };
+
+  Seen& at(StepNumber number) { return seen_.at(number - 1); }
+  const Seen& at(StepNumber number) const { return seen_.at(number - 1); }
+  std::string name_of(StepNumber number) const;
+  void breach(const char* guarantee, StepNumber number, const std::string& what) const;
+  void take_outcome(const Step& reply, std::string_view text);
+  void take_letter(const SunkRecord& letter);
+
+  std::size_t effects(StepNumber number) const;
+  std::size_t completions(StepNumber number) const;
+  bool holds_record(StepNumber number) const;
+  bool is_reliable(const Step& tell) const;
+  shoal_status expected_status(StepNumber ask) const;
+  bool is_safe(StepNumber number) const;
+  std::string unfinished(StepNumber number) const;
+  void check_repeats(StepNumber number) const;
+  void check_outcomes(StepNumber ask) const;
+  void check_history(const std::string& entity, std::string_view history) const;
+
+  Options options_;
+  std::deque<Seen> seen_;
+  bool has_crashes_ = false;
+};
+
+}  // namespace shoal::sim::pipelines
