@@ -48,7 +48,6 @@ void LaneWorld::step_pipelines() {
 
 // A lane shows what it waits for at its ticks, so the quiet has to last.
 void LaneWorld::finish_pipelines(Host& host) {
-  topics_.refuses = false;
   const auto disorder = [&]() -> std::string {
     if (std::string found = pipelines_->unfinished(); !found.empty()) return found;
     if (!all_is_committed()) return "an offset is not committed";

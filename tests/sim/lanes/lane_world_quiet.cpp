@@ -84,6 +84,8 @@ bool LaneWorld::close_and_open_all(Host& host, const std::map<std::string, Numbe
 
 void LaneWorld::end_in_quiet() {
   is_quiet_ = true;
+  // Without a log, a refused emit holds its partition until the host restarts.
+  if (pipelines_) topics_.refuses = false;
   if (chance_.once_in(2)) {
     kill_all();
   } else {

@@ -4,6 +4,8 @@
 #include <array>
 #include <charconv>
 
+#include "host/lanes/turns/turn_result.hpp"
+
 namespace shoal::sim::pipelines {
 
 namespace {
@@ -129,6 +131,10 @@ void PipelineOracle::take_letter(const SunkRecord& letter) {
   const StepNumber number = value.starts_with("{\"token") ? 0 : take_number(value);
   if (number == 0) return options_.breach(dead_letters + (": one has no step: " + *letter.reason));
   const Step& step = at(number).step;
+  if (step.cause == Cause::reply && !step.is_durable() && *letter.reason == lanes::why_closing) {
+    ++at(number).too_late;
+    return;
+  }
   if (step.ending != Ending::fail && step.ending != Ending::refuse)
     return breach(back_pressure, number, "is a dead letter: " + *letter.reason);
   const std::string sender = step.cause == Cause::tell ? at(step.parent).step.entity : "";
@@ -214,7 +220,8 @@ std::string PipelineOracle::unfinished(StepNumber number) const {
   if (step.cause != Cause::reply) return "";
   if (is_logged && step.ending == Ending::fail && seen.turns > 0 && seen.letters.size() < sent)
     return lacks(dead_letters, "has no dead letter");
-  if ((is_logged || !has_crashes_) && completions(number) < sent) return lacks(one_reply, "has not run");
+  if ((is_logged || !has_crashes_) && completions(number) + seen.too_late < sent)
+    return lacks(one_reply, "has not run");
   return "";
 }
 

@@ -67,6 +67,7 @@ class PipelineOracle {
   struct Seen {
     Step step;
     std::size_t turns = 0;
+    std::size_t too_late = 0;  // replies that came while the entities of its shard were stopping
     bool is_emitted = false;
     std::map<std::string, std::size_t> places{};  // in its durable entity's history, by emit id
     std::set<std::string> letters{};              // the emit ids of its dead letters
