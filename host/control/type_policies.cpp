@@ -79,6 +79,12 @@ Result<lanes::TypePolicy> read_policy(const config::EntityType& from, const modu
 
 Result<lanes::TypePolicy> type_policy(const config::Config& config, const modules::EntityType& type) {
   SHOAL_TRY(policy, read_policy(config::settings_of(config, type.name), type));
+
+  policy.requests.longest_window_ms = config::EntityType().request_window_ms;
+  for (const config::EntityType& other : config.types) {
+    policy.requests.longest_window_ms =
+        std::max<std::int64_t>(policy.requests.longest_window_ms, other.request_window_ms);
+  }
   if (policy.durability == lanes::Durability::none) return policy;
   for (const config::EntityType& other : config.types) {
     if (other.name == type.name || other.durability == "none" ||

@@ -32,7 +32,7 @@ Result<rd_kafka_resp_err_t> FirstMessages::read(int timeout_ms) {
   if (!start) start = Offset(record->offset);
   if (is_end && start->value > 0) {
     return error(ErrorCode::refused, "the journal's topic " + topic_ +
-                                         " has been emptied by something else: delete it to begin anew, or "
+                                         " has been emptied by something else: delete it to start afresh, or "
                                          "restore it");
   }
   if (!is_end) SHOAL_TRYV(take(*record, *start));

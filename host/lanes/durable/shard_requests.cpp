@@ -46,7 +46,9 @@ void forward_again(Turn& turn, std::string_view forward) {
   if (target == nullptr || ask->shard.value >= target->placement->shard_count())
     return reply_in_doubt(turn, "the request was forwarded and may have run; it cannot be forwarded again");
   ask->is_to_durable = (flags & forward_to_durable) != 0;
-  if (!ask->is_to_durable && (turn.message()->is_repeat() || ask->request_id.empty()))
+  // A log outlasts the keys that a type without one keeps in memory.
+  const bool outlasts_target = turn.options().catalogue->at(turn.message()->type()).is_durable;
+  if (!ask->is_to_durable && (outlasts_target || ask->request_id.empty()))
     return reply_in_doubt(turn, "the request was forwarded to a type without a log, and may have run");
   if ((flags & forward_same_body) != 0) ask->body = turn.message()->body();
   turn.forward_again(*ask);
@@ -114,7 +116,7 @@ ShardRequests::Names ShardRequests::names_of(const Envelope& request, std::int64
     const shoal_bytes body = request.body();
     names.all[names.count++] = {{hash.high64, hash.low64 << 1},
                                 XXH3_64bits_withSeed(body.data, body.size, request.message().value),
-                                window_.window_ms(),
+                                request.inherits_key() ? window_.forwarded_window_ms() : window_.window_ms(),
                                 false};
   }
   return names;
@@ -173,7 +175,10 @@ RequestOutcome ShardRequests::outcome_of(const Turn& turn) const {
 
 void ShardRequests::settle(const Turn& turn, const TurnResult& result) {
   const Envelope& request = *turn.message();
-  if (result.reason != DeadLetterReason::none || asks_for_retry(turn)) return forget(request);
+  // A turn that refuses its message keeps its effects.
+  const bool has_run =
+      result.reason == DeadLetterReason::none || result.reason == DeadLetterReason::refused_by_turn;
+  if (!has_run || asks_for_retry(turn)) return forget(request);
   const bool waits = result.retained && turn.answer() == nullptr;
   for (const Name& name : names_of(request, turn.steady_now_ns())) {
     if (is_superseded(name)) continue;

@@ -6,6 +6,8 @@
 // owners reject new keys while it is exceeded.
 #pragma once
 
+#include <algorithm>
+
 #include <atomic>
 #include <compare>
 #include <cstddef>
@@ -60,6 +62,10 @@ class RequestWindow {
  public:
   struct Options {
     std::int64_t window_ms = 60'000;
+
+    // The longest window of any type. A forwarded key is kept that long, since its first entity may forward
+    // it again.
+    std::int64_t longest_window_ms = 0;
     std::uint64_t bytes_max = 256 * 1024 * 1024;
     // Copies of the options share it. [any-thread]
     std::shared_ptr<std::atomic<std::uint64_t>> bytes_used = std::make_shared<std::atomic<std::uint64_t>>(0);
@@ -73,6 +79,10 @@ class RequestWindow {
   RequestWindow& operator=(const RequestWindow&) = delete;
 
   std::int64_t window_ms() const { return options_.window_ms; }
+
+  std::int64_t forwarded_window_ms() const {
+    return std::max(options_.window_ms, options_.longest_window_ms);
+  }
   // The windows of the type use at least `factor` times their budget.
   bool is_full(std::uint64_t factor = 1) const {
     return options_.bytes_used->load(std::memory_order_relaxed) >= factor * options_.bytes_max;

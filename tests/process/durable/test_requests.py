@@ -66,6 +66,15 @@ class Requests(unittest.TestCase):
         self.assertEqual((410, "reply_not_kept"), (code, problem["code"]))
         self.assertEqual((200, {"sum": 1, "changes": 1}), self.host.ask("account", "a", "look"))
 
+    def test_a_forward_to_a_type_without_a_log_is_not_repeated(self):
+        add = {"by": 1, "then": "to script"}
+        self.assertEqual(204, self.host.ask("account", "a", "add", add, "k")[0])
+        self.host.kill()
+        self.host.start_ready()
+        code, problem = self.host.ask("account", "a", "add", add, "k")
+        self.assertEqual((504, "in_doubt"), (code, problem["code"]))
+        self.assertEqual((200, ""), self.script("read"))
+
     def test_a_turn_without_a_reply_runs_once_too(self):
         self.assertEqual([(204, None)] * 2, [self.script("note a", "k") for _ in range(2)])
         self.assertEqual((200, "a"), self.script("read"))

@@ -172,6 +172,30 @@ TEST_F(DeliveryPart, ARequestThatIsForwardedBackIsNoRepeat) {
   EXPECT_EQ(answers_, Lines{"b1"});
 }
 
+TEST_F(DeliveryPart, AForwardedKeyIsKeptForTheLongestWindow) {
+  TypePolicy policy;
+  policy.requests.window_ms = 1'000;
+  policy.requests.longest_window_ms = 10'000;
+  open_durable(policy);
+  for (int i = 0; i < 2; ++i) {
+    ask("a0", "forward reply", "key");
+    run_for_ms(4'000);
+  }
+  EXPECT_EQ(answers_, (Lines{"b1", "b1"}));
+  EXPECT_EQ(turns_of("b1 reply"), 1);
+}
+
+TEST_F(DeliveryPart, ARefusedRequestKeepsItsKeyWithoutALog) {
+  add_shards();
+  for (int i = 0; i < 2; ++i) {
+    ask("a0", "refuse", "key");
+    run_for_ms(0);
+  }
+  ASSERT_EQ(answers_.size(), 2U);
+  EXPECT_EQ(answers_[0], answers_[1]);
+  EXPECT_EQ(turns_of("a0 refuse"), 1);
+}
+
 TEST_F(DeliveryPart, AFullWindowRejectsNewKeysAndKeepsTheOldOnes) {
   TypePolicy policy;
   policy.requests.bytes_max = RequestWindow::entry_bytes;
