@@ -63,7 +63,7 @@ class TellWindows {
     std::string sink;  // entity:TYPE
     ShardId shard{};
     std::uint32_t source = 0;   // the sender, as the receiver's log names it
-    std::int64_t began_ms = 0;  // when it got the first number: another log numbers anew, and begins later
+    std::int64_t began_ms = 0;  // when it got the first number: another log restarts, and begins later
     std::uint64_t first = 0;    // number of the first that is not acknowledged
     TellQueue queue{};          // from `first` on
     std::int64_t due_ns = 0;    // when they are sent again
