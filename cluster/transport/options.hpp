@@ -26,7 +26,7 @@ struct Limits {
   // That is 4 × what a link keeps, since frames of the node's former incarnations may wait as well.
   std::array<std::size_t, channels> receive_bytes_max{4 * 1024 * 1024, 32 * 1024 * 1024, 32 * 1024 * 1024,
                                                       32 * 1024 * 1024};
-  // Of one connection in the listener's queue (see Backlog). At least twice the sum of send_bytes_max:
+  // Bytes per connection in the listener's queue (see Backlog). At least twice the sum of send_bytes_max:
   // the smallest frames take twice as much memory in that queue as they do in a link.
   std::size_t backlog_bytes_max = 50 * 1024 * 1024;
   std::size_t links_max = 8'192;      // addresses to which something was sent and not forgotten

@@ -9,7 +9,7 @@ namespace shoal::transport {
 namespace {
 
 constexpr unsigned unanswered_heartbeats_max = 2;
-// Of greetings that are read without finding the queue empty: tens of thousands of acknowledgements.
+// Greeting bytes that may be read before the queue is empty: tens of thousands of acknowledgements.
 constexpr std::size_t greetings_bytes_max = 4 * 1024 * 1024;
 
 std::string how_to_allow(const PublicKey& key, const std::string& name, const std::string& address) {

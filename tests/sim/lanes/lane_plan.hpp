@@ -40,7 +40,7 @@ struct LanePlan {
   bool has_late_records = false;        // some are stashed by their first turn, which changes the entity
   bool has_early_records = false;       // some find nothing to do, or fail, and would not after the next one
   bool has_last_words = false;          // who stops itself emits in its last turn
-  bool has_refusals = false;            // the sink takes nothing for a while, for good as it says
+  bool has_refusals = false;            // for a while the sink returns permanent errors
   bool has_dead_letters = false;        // records are refused by their turns, which may change the entity
   bool closes_shards = false;           // hosts close some, and open them again
   bool only_tells = false;              // records do, each; nobody asks, nothing is emitted
