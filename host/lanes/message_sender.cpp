@@ -76,9 +76,10 @@ std::size_t MessageSender::ask_room() const {
   return room > claimed ? room - claimed : 0;
 }
 
-// The types of unopened asks are not known yet, so those alone pause the records of all.
+// The types of unopened asks are not known yet, so those alone pause the records of all. The capacity that a
+// blocking turn reserves is not load: the turn may never ask.
 bool MessageSender::admit_records() {
-  const std::size_t unopened = unopened_asks();
+  const std::size_t unopened = unopened_asks() - ctx_.mail().lent_asks();
   ctx_.surroundings.is_ask_window_full = asks_.window().is_full(unopened);
   return !asks_.is_half_full() && unopened < asks_.window().size();
 }

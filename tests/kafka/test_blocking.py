@@ -90,6 +90,13 @@ class Blocking(ScriptCase):
         self.assertEqual(0, host.stop())
         self.assertEqual(5, self.committed("order"))
 
+    def test_records_that_arrive_while_a_turn_blocks_run(self):
+        gate = self.gate("later")
+        host = self.start("later", [(b"a", f"block {gate.path}".encode())])
+        gate.wait_reached()
+        topics.produce(self.bootstrap, "later", [(b"b", b"note 1")])
+        self.wait_counts(host, done_total=1, in_flight=1)
+
     def test_a_failed_turn_is_a_dead_letter_and_the_next_record_runs(self):
         records = [(b"a", b"note 1;fail on purpose"), (b"a", b"note 2"), (b"b", b"note 3")]
         host = self.start("failing", records)

@@ -50,6 +50,7 @@ class Mail {
   void set_ask_room(std::size_t asks) { ask_room_ = asks > lent_asks_ ? asks - lent_asks_ : 0; }
   // Asks that wait here or are lent: nobody else may take their room.
   std::size_t claimed_asks() const { return asks_.size() + lent_asks_; }
+  std::size_t lent_asks() const { return lent_asks_; }
 
   // Puts so many asks of the room aside at most, for a turn that fills a mail of its own. Gives how many.
   std::size_t lend_asks(std::size_t wanted);
