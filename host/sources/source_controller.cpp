@@ -147,6 +147,7 @@ bool SourceController::is_stopping() const {
 void SourceController::type_loaded(std::shared_ptr<const modules::EntityType> type) {
   {
     const std::lock_guard lock(mutex_);
+    module_of_type_[type->name] = type->module_id;
     loaded_.emplace(type->name, std::move(type));
   }
   look_soon();
@@ -197,6 +198,7 @@ void SourceController::loop() {
       step(*source);
       if (source->state != State::waiting) look_at_progress(*source);
     }
+    for (const auto& source : sources_) start_reading(*source);
     has_tried_ = true;
     lock.lock();
     changed_.wait_until(lock, next_look(Clock::now()), [this] { return stopping_ || look_now_; });
@@ -209,7 +211,7 @@ SourceController::Clock::time_point SourceController::next_look(Clock::time_poin
   bool is_in_trouble = !kafka_reason_.empty();
   auto next = Clock::time_point::max();
   for (const auto& source : sources_) {
-    is_in_trouble = is_in_trouble || source->state == State::held;
+    is_in_trouble = is_in_trouble || source->state == State::held || !source->awaited_type.empty();
     if (source->state == State::waiting) next = std::min(next, source->opening.due());
     if (!source->startless.empty()) next = std::min(next, source->starting.due());
   }
@@ -222,9 +224,13 @@ void SourceController::step(Source& source) {
   if (!source.opening.is_due(Clock::now())) return;
   if (const auto opened = open(source); !opened) {
     source.opening.failed(Clock::now(), random_());
+    const ErrorCode code = opened.error().code;
+    source.is_refused =
+        code == ErrorCode::not_found || code == ErrorCode::refused || code == ErrorCode::bad_config;
     set_state(source, State::waiting, opened.error().message);
   } else {
     source.opening.succeeded();
+    source.is_refused = false;
   }
 }
 
@@ -251,7 +257,9 @@ Result<void> SourceController::open(Source& source) {
   {
     const std::lock_guard lock(mutex_);
     source.partitions = std::move(partitions);
+    source.awaited_type = config.type;
   }
+  options_.lanes->hold_source(source.index);
   source.counts = source.first_counts = std::move(counts);
   source.type = std::move(open_type);
   source.message = message;
@@ -372,6 +380,10 @@ std::string SourceController::why_nobody_reads(const Source& source) const {
 std::string SourceController::whole_reason(const Source& source) const {
   if (is_in_cluster() && !loaded_.contains(source.config->type)) return why_nobody_reads(source);
   std::string whole = source.state == State::running ? why_nobody_reads(source) : source.reason;
+  if (whole.empty() && !source.awaited_type.empty()) {
+    whole = "it waits until type " + source.awaited_type +
+            " is open, because its turns may send messages to it: see the source or the homes of that type";
+  }
   if (const std::size_t count = source.startless.size(); count > 0) {
     const std::string more = count == 1 ? "" : " and " + std::to_string(count - 1) + " more";
     append_trouble(
@@ -388,7 +400,7 @@ std::string SourceController::whole_reason(const Source& source) const {
 // A member without the source's type has none of its partitions to read. Requires: the mutex is locked.
 std::string SourceController::state_of(const Source& source) const {
   const bool lacks_type = is_in_cluster() && !loaded_.contains(source.config->type);
-  if (source.state == State::waiting && !lacks_type) return "waiting";
+  if ((source.state == State::waiting && !lacks_type) || !source.awaited_type.empty()) return "waiting";
   const bool is_held =
       source.state == State::held || !source.troubles.empty() || !why_nobody_reads(source).empty();
   return is_held ? "held" : "running";

@@ -132,9 +132,11 @@ class SourceController {
     std::vector<lanes::PartitionPlan> partitions;     // that are read, here or by other members
     std::map<std::string, lanes::Trouble> startless;  // partitions that wait for their start, by name
     std::string why_startless;                        // of the last search
+    std::string awaited_type;                         // reading starts when turns can address it
     // Of [sources] alone.
     Retry opening{{500, 5'000}};
     Retry starting{{500, 5'000}};
+    bool is_refused = false;               // it failed to open, and not because Kafka was unavailable
     std::vector<lanes::Trouble> searched;  // of `startless`: those whose starts are being searched
     std::shared_ptr<const lanes::OpenType> type;
     PartitionCounts counts;        // of the topics that are read
@@ -209,6 +211,8 @@ class SourceController {
   Result<std::vector<kafka::Partitioner>> choose_partitioners(const Source& source);
   bool is_placement_known(const lanes::OpenType& type) const;
   void let_address(const std::shared_ptr<const lanes::OpenType>& type, std::chrono::milliseconds timeout);
+  std::string awaited_type(const Source& source) const;
+  void start_reading(Source& source);
   // source_watch.cpp
   static std::string why_hold(const Source& source, const Result<PartitionCounts>& counted);
   void watch(Source& source);
@@ -240,6 +244,7 @@ class SourceController {
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   std::map<std::string, std::shared_ptr<const modules::EntityType>, std::less<>> loaded_;
+  std::map<std::string, std::string> module_of_type_;  // of all loaded types
   // Of [sources] alone.
   std::map<std::string, std::shared_ptr<const lanes::OpenType>>
       opened_;  // some of them not to be addressed yet

@@ -85,6 +85,39 @@ void SourceController::let_address(const std::shared_ptr<const lanes::OpenType>&
   if (is_placement_known(*type)) options_.types->add(type);
 }
 
+// A type that turns of the source may address, and that is not open yet; empty if there is none. A type of
+// another module is not awaited once its source is refused, so that one bad topic does not stop all modules.
+std::string SourceController::awaited_type(const Source& source) const {
+  const auto is_expected = [this](const std::string& type) {
+    return std::ranges::any_of(
+        sources_, [&type](const auto& other) { return other->config->type == type && !other->is_refused; });
+  };
+  std::unique_lock lock(mutex_);
+  std::map<std::string, std::string> module_of_type = module_of_type_;
+  lock.unlock();
+  const std::string own_module = module_of_type[source.config->type];
+  for (const auto& [type, module] : module_of_type) {
+    if (type == source.config->type || options_.types->known(type)) continue;
+    if (module == own_module || is_expected(type)) return type;
+  }
+  if (!is_in_cluster()) return "";
+  const auto view = options_.sharding();
+  for (const auto& [number, type] : view->table->types()) {
+    const bool runs = std::ranges::any_of(type.homes, [](const auto& home) { return home.owner.exists(); });
+    if (runs && !options_.types->known(type.shape.name)) return type.shape.name;
+  }
+  return "";
+}
+
+// A source is opened on hold: a turn that addresses a type before it is open fails.
+void SourceController::start_reading(Source& source) {
+  if (source.awaited_type.empty()) return;
+  std::string awaited = awaited_type(source);
+  if (awaited.empty() && source.state == State::running) options_.lanes->resume_source(source.index);
+  const std::lock_guard lock(mutex_);
+  source.awaited_type = std::move(awaited);
+}
+
 Result<std::shared_ptr<const lanes::OpenType>> SourceController::require_type(
     const Source& source, const std::shared_ptr<const modules::EntityType>& type, std::uint32_t shard_count) {
   std::shared_ptr<const lanes::OpenType>& opened = opened_[type->name];

@@ -105,7 +105,8 @@ void SourceController::watch(Source& source) {
     return refresh_topics(source);
   }
   if (fits == (source.state == State::running)) return;
-  fits ? options_.lanes->resume_source(source.index) : options_.lanes->hold_source(source.index);
+  if (!fits) options_.lanes->hold_source(source.index);
+  if (fits && source.awaited_type.empty()) options_.lanes->resume_source(source.index);
   set_state(source, fits ? State::running : State::held, reason);
 }
 

@@ -153,6 +153,17 @@ class Pipelines(HostCase):
     def test_stateless_orders_all_come_out_across_a_stop(self):
         self.stop_while_orders_run("none")
 
+    def test_orders_wait_until_the_type_that_they_ask_is_open(self):
+        tables = self.example("order-lookup")
+        late = self.topic("late-customers")
+        tables["sources"][0]["topics"] = [late]
+        self.produce(self.topic("orders"), orders(100))
+        host = self.host(tables).start()
+        self.wait_unready(host, "it waits until type customer is open")
+        self.assertEqual(0, self.source(host, "orders")["in_total"])
+        topics.create(self.bootstrap, {late: 4})
+        self.check_enriched(host, 100)
+
     def test_an_open_ask_is_answered_after_its_shard_has_moved(self):
         tables = self.example("order-lookup")
         staying, leaving, customers = self.members(tables, ["order", "order", "customer"])
