@@ -10,6 +10,7 @@
 #include "host/kafka/topics.hpp"
 #include "tests/kafka-mock/host/kafka/lane_fixture.hpp"
 #include "tests/kafka-mock/host/kafka/test_cluster.hpp"
+#include "tests/waiting.hpp"
 
 namespace shoal::kafka {
 namespace {
@@ -23,7 +24,12 @@ class AnyClusterTest : public testing::Test {
  protected:
   std::vector<StartOffset> starts(config::Start start) {
     const auto asked_at = std::chrono::steady_clock::now();
-    auto found = client->start_offsets(start_question(group, topic, partitions, start), test_deadline);
+    // A new broker's group coordinator may still be loading.
+    Result<std::vector<StartOffset>> found = std::vector<StartOffset>();
+    EXPECT_TRUE(comes_true([&] {
+      found = client->start_offsets(start_question(group, topic, partitions, start), test_deadline);
+      return found || found.error().code != ErrorCode::unreachable;
+    }));
     EXPECT_TRUE(found) << found.error().message;
     const auto took = std::chrono::steady_clock::now() - asked_at;
     std::cout << "start offsets took " << std::chrono::duration_cast<std::chrono::milliseconds>(took).count()
