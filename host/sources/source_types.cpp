@@ -85,8 +85,8 @@ void SourceController::let_address(const std::shared_ptr<const lanes::OpenType>&
   if (is_placement_known(*type)) options_.types->add(type);
 }
 
-// A type that turns of the source may address, and that is not open yet; empty if there is none. A type of
-// another module is not awaited once its source is refused, so that one bad topic does not stop all modules.
+// Returns a type that the source's entities may address but that is not open yet, or an empty string. Another
+// module's type is skipped once its source is refused, so that one bad topic does not stop all modules.
 std::string SourceController::awaited_type(const Source& source) const {
   const auto is_expected = [this](const std::string& type) {
     return std::ranges::any_of(
