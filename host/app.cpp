@@ -296,8 +296,9 @@ void Host::make_watchdog() {
     lanes::TurnWatchdog::Names names;
     for (const auto& open : types_.all()) {
       if (open->number != number) continue;
-      const modules::Generation& generation = *open->type->generation;
-      names = {open->type->name, generation.id(), generation.version()};
+      const auto rollout = open->rollout->current();
+      const modules::Generation& generation = *rollout->newest()->generation;
+      names = {open->name, generation.id(), generation.version()};
     }
     return names;
   };
@@ -333,7 +334,7 @@ void Host::make_shedder() {
   };
   options.name_of = [this](lanes::TypeNumber number) {
     for (const auto& open : types_.all()) {
-      if (open->number == number) return open->type->name;
+      if (open->number == number) return open->name;
     }
     return std::string("?");
   };
@@ -565,8 +566,8 @@ int Host::stop() {
   for (const auto& type : types_.all()) {
     if (!type->pool) continue;
     type->pool->drain();
-    spdlog::info("stopping: type {} begins no turn of a record any more, {} of its turns run",
-                 type->type->name, type->pool->running());
+    spdlog::info("stopping: type {} begins no turn of a record any more, {} of its turns run", type->name,
+                 type->pool->running());
   }
   wait_for([this] { return lanes_->unended(); }, [this] { return lanes_->ended(); }, deadline);
   if (sources_ && stop_ == control::ControlLoop::End::condition) {
@@ -625,7 +626,7 @@ void Host::force_stop(const std::string& late_step) const {
       stop_ == control::ControlLoop::End::signal ? "second signal" : "the grace period is over", late_step);
   for (const auto& type : types_.all()) {
     for (const std::string& id : control::running_entities(*type))
-      spdlog::error("the turn of entity {} of type {} has not ended", id, type->type->name);
+      spdlog::error("the turn of entity {} of type {} has not ended", id, type->name);
   }
   process::await_log();
   std::_Exit(process::exit_failed);

@@ -31,7 +31,7 @@ std::optional<management::BlockingStatus> blocking_status(const lanes::OpenType&
 std::string blocking_trouble(const lanes::OpenType& type) {
   const auto status = blocking_status(type);
   if (!status || status->stuck.size() < status->threads) return "";
-  const std::string& name = type.type->name;
+  const std::string& name = type.name;
   return "each of the " + std::to_string(status->threads) + " threads of type " + name +
          " has been inside of one turn for longer than types." + name +
          ".blocking_warning_ms: look at what they wait for (`shoal status`), or raise types." + name +

@@ -52,14 +52,15 @@ std::vector<std::string> texts_of(const Page& page) {
 void read_history(const config::Config& config, lanes::LaneGroup& lanes, const lanes::OpenType& type,
                   ShardId shard, std::string id, const management::HistoryQuery& query,
                   const management::Callback<management::EntityHistory>& done) {
-  const std::string& name = type.type->name;
+  const std::string& name = type.name;
   if (durability_of(config, name) == "none") {
     return done(error(
         ErrorCode::refused,
         "nothing of type " + name + " is kept: its durability is none, set types." + name + ".durability"));
   }
   journal::EntityRecords::Wanted wanted{id, journal::Sequence(query.from), query.limit, history_bytes_max};
-  auto page = std::make_shared<Page>(Page{std::move(id), names_of(config, type.type->behaviour), {}});
+  auto page = std::make_shared<Page>(
+      Page{std::move(id), names_of(config, type.rollout->current()->newest()->behaviour), {}});
   const bool wants_all = query.from <= 1;
   auto take = [page, wants_all, name, done](Result<Found> found) {
     if (!found) return done(found.error());

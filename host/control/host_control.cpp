@@ -136,7 +136,7 @@ std::string HostControl::sharding_trouble() {
   if (!options_.loading->opens_types()) return "this host waits for the table of homes";
   for (const auto& type : options_.types->all()) {
     if (view->table->find(sharding::TypeNumber{type->number.value}) == nullptr)
-      return "type " + type->type->name + " has no homes yet";
+      return "type " + type->name + " has no homes yet";
   }
   const std::size_t coming = has_opened_shards_ ? 0 : view->coming();
   if (coming == 0) has_opened_shards_ = true;
@@ -154,9 +154,10 @@ management::Status HostControl::status() {
     status.reasons.push_back(check.name + ": " + check.reason);
   }
   for (const auto& type : options_.types->all()) {
-    const modules::Generation& generation = *type->type->generation;
+    const auto rollout = type->rollout->current();
+    const modules::Generation& generation = *rollout->newest()->generation;
     management::TypeStatus one;
-    one.name = type->type->name;
+    one.name = type->name;
     one.module = generation.id();
     one.generation = generation.number().value;
     one.shards = type->shard_count;

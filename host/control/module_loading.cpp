@@ -125,7 +125,7 @@ void ModuleLoading::open_type(const std::shared_ptr<const modules::EntityType>& 
   const std::string name = sources::agreed_shape(*options_.config, options_.sharding, type->name).partitioner;
   const kafka::Partitioner& way = name.empty() ? kafka::partitioners.front() : kafka::partitioner_of(name);
   const auto placement = std::make_shared<lanes::Placement>(shard_count_of(*type), way.partition_of);
-  options_.types->add(options_.lanes->open_type(type, placement, std::string(way.name)));
+  options_.types->add(options_.lanes->open_type({type}, placement, std::string(way.name)));
 }
 
 void ModuleLoading::load_configured(const std::vector<config::Module>& modules,

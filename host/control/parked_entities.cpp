@@ -50,8 +50,7 @@ void list_parked(lanes::LaneGroup& lanes, const lanes::OpenType& type, std::size
 void unpark_entity(lanes::LaneGroup& lanes, const lanes::OpenType& type, ShardId shard, std::string id,
                    const Callback<void>& done) {
   lanes.lane(type, shard)
-      .put([number = type.number, shard, name = type.type->name, id = std::move(id),
-            done](lanes::Lane& lane) {
+      .put([number = type.number, shard, name = type.name, id = std::move(id), done](lanes::Lane& lane) {
         const lanes::Shard* const home = lane.find_shard(number, shard);
         if (home != nullptr && home->unrecovered().all().contains(id))
           return done(error(ErrorCode::refused, home->unrecovered().all().at(id).reason));

@@ -125,7 +125,7 @@ Result<void> ShardDirectory::check_runs(const std::string& type) const {
 std::vector<std::shared_ptr<const lanes::OpenType>> ShardDirectory::open_types(
     const std::string& type) const {
   auto types = options_.types->all();
-  std::erase_if(types, [&](const auto& open) { return !type.empty() && open->type->name != type; });
+  std::erase_if(types, [&](const auto& open) { return !type.empty() && open->name != type; });
   return types;
 }
 
@@ -196,7 +196,7 @@ Result<management::ShardTable> ShardDirectory::table(const std::string& type) {
     const management::MemberName self{0, options_.config->node.name, ""};
     for (const auto& open : open_types(type)) {
       for (std::uint32_t shard = 0; shard < open->shard_count; ++shard)
-        shown.shards.push_back({open->type->name, shard, self});
+        shown.shards.push_back({open->name, shard, self});
     }
   }
   if (!type.empty() && shown.shards.empty()) return why_not_in_table(type);
@@ -209,8 +209,8 @@ void ShardDirectory::shards_here(const std::string& type, management::Callback<s
     std::vector<ShardHere> found;
     for (const auto& open : types) {
       lane.for_each_shard(open->number, [&](const lanes::Shard& shard) {
-        found.push_back({open->type->name, shard.id().value, shard.is_open() ? "open" : "opening", 0,
-                         shard.entity_count()});
+        found.push_back(
+            {open->name, shard.id().value, shard.is_open() ? "open" : "opening", 0, shard.entity_count()});
       });
     }
     return found;

@@ -15,7 +15,7 @@ namespace {
 
 // The threads of a type whose turns may block, and who watches them.
 void make_pool(OpenType& opened, const TypePolicy& policy, std::uint32_t lanes) {
-  const modules::EntityType& type = *opened.type;
+  const modules::EntityType& type = *opened.rollout->current()->old_type;
   opened.pool =
       std::make_shared<BlockingPool>(BlockingPool::Options{type.name, policy.blocking_threads, lanes});
   TurnWatchdog::Options options;
@@ -175,9 +175,10 @@ void LaneGroup::make_known(const Catalogue::Entry& type) {
   if (receiver_) receiver_->make_known(type);
 }
 
-std::shared_ptr<const OpenType> LaneGroup::open_type(const std::shared_ptr<const modules::EntityType>& type,
+std::shared_ptr<const OpenType> LaneGroup::open_type(modules::Rollout rollout,
                                                      const std::shared_ptr<Placement>& placement,
                                                      std::string partitioner) {
+  const std::shared_ptr<const modules::EntityType> type = rollout.old_type;
   const TypePolicy policy = policy_of_(*type);
   for (std::uint32_t shard = 0; shard < placement->shard_count() && !is_in_cluster(); ++shard)
     choice_.take(*placement, ShardId{shard});
@@ -188,7 +189,8 @@ std::shared_ptr<const OpenType> LaneGroup::open_type(const std::shared_ptr<const
   opened->placement = placement;
   opened->partitioner = std::move(partitioner);
   opened->durability = policy.durability;
-  opened->type = type;
+  opened->name = type->name;
+  opened->rollout->set(std::make_shared<const modules::Rollout>(std::move(rollout)));
   opened->active_max = limits_.of(type->name);
   if (is_in_cluster()) opened->loads = std::make_shared<ShardLoads>(opened->shard_count);
   if (type->behaviour.may_block()) make_pool(*opened, policy, count());

@@ -68,9 +68,14 @@ class LaneGroup {
   // Gives each shard of a type a lane, which makes it, and gives the type's entry. In a cluster no shard is
   // made: each waits for `open_shard`, and `partitioner` names the placement's one way. Requires: it was
   // admitted, and no two callers open the same type.
-  std::shared_ptr<const OpenType> open_type(const std::shared_ptr<const modules::EntityType>& type,
+  std::shared_ptr<const OpenType> open_type(modules::Rollout rollout,
                                             const std::shared_ptr<Placement>& placement,
                                             std::string partitioner = {});
+  // Makes the type's entities follow that rollout, and tries stuck ones again; `OpenType::rollout` shows the
+  // progress. Entities that are still on a generation which it lacks switch first, or are reset. Requires:
+  // with a `new_type`, its `old_type` is a generation of the last rollout; else, unless it keeps such a
+  // generation, all shards of the type have closed. [control]
+  void roll_out(const OpenType& type, modules::Rollout rollout);
   // All that were opened. `opened` is called behind each, on the thread that has opened it.
   std::vector<std::shared_ptr<const OpenType>> types() const;
   void on_type_opened(std::function<void()> opened);

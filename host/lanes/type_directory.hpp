@@ -14,19 +14,43 @@
 #include <vector>
 
 #include "host/lanes/entities/shard.hpp"
+#include "host/lanes/telemetry/rollout_progress.hpp"
 #include "host/lanes/turn_watchdog.hpp"
 #include "host/modules/registry.hpp"
+#include "host/modules/rollout.hpp"
 
 namespace shoal::lanes {
 
+// What changes of an open type when its module is replaced. [any-thread]
+class TypeRollout {
+ public:
+  // Never null. Holding it delays the end of a replaced generation.
+  std::shared_ptr<const modules::Rollout> current() const {
+    const std::lock_guard lock(mutex_);
+    return current_;
+  }
+  // At most a tick old. It waits for no lane.
+  RolloutProgress progress() const;
+
+  void set(std::shared_ptr<const modules::Rollout> rollout) {
+    const std::lock_guard lock(mutex_);
+    current_ = std::move(rollout);
+  }
+
+ private:
+  mutable std::mutex mutex_;
+  std::shared_ptr<const modules::Rollout> current_;
+};
+
 struct OpenType {
   Catalogue::Entry known;
+  std::string name;
   TypeNumber number;
   std::uint32_t shard_count = 0;
   std::shared_ptr<Placement> placement;  // which shard an id belongs to
   std::string partitioner;               // the name of its way; in a cluster it has one
   Durability durability = Durability::none;
-  std::shared_ptr<const modules::EntityType> type;
+  std::shared_ptr<TypeRollout> rollout = std::make_shared<TypeRollout>();
   std::vector<std::shared_ptr<TypeCounters>> counters;     // one a lane
   std::shared_ptr<std::atomic<std::uint32_t>> active_max;  // entities; 0: any number
   std::shared_ptr<ShardLoads> loads;                       // null: the host runs alone
@@ -66,7 +90,7 @@ class TypeDirectory {
   void add(std::shared_ptr<const OpenType> type) {
     const std::lock_guard lock(mutex_);
     catalogue_.add(type->known);
-    types_.emplace(type->type->name, std::move(type));
+    types_.emplace(type->name, std::move(type));
   }
 
   std::vector<std::shared_ptr<const OpenType>> all() const {

@@ -84,6 +84,11 @@ class Behaviour {
   // The state of an entity as bytes: `save` writes and `load` reads it.
   bool keeps_state() const { return table_.save != nullptr && table_.load != nullptr; }
   std::uint32_t state_version() const { return table_.state_version; }
+  // The oldest version in which the type can write its state.
+  std::uint32_t state_version_min() const {
+    const bool has_save_as = table_.size >= sizeof(shoal_entity_type) && table_.save_as != nullptr;
+    return has_save_as ? table_.state_version_min : table_.state_version;
+  }
   shoal_status save(const void* slot, const shoal_writer& to) const { return table_.save(state_, slot, &to); }
   shoal_status load(void* slot, std::uint32_t version, const shoal_reader& from) const {
     return table_.load(state_, slot, version, &from);
@@ -91,6 +96,8 @@ class Behaviour {
   // Appends the state to `bytes`. TOO_LARGE beyond `bytes_max` bytes; of another status than OK nothing is
   // appended. Requires: `keeps_state()`.
   shoal_status save(const void* slot, std::size_t bytes_max, std::vector<std::uint8_t>& bytes) const;
+  // The same in that version, without a limit. UNSUPPORTED where the type can't write the version.
+  shoal_status save_as(const void* slot, std::uint32_t version, std::vector<std::uint8_t>& bytes) const;
   // Gives a constructed slot the state of that version. UNSUPPORTED where that is newer than the type's:
   // older code would take away what it does not know. Requires: `keeps_state()`.
   shoal_status load(void* slot, std::uint32_t version, shoal_bytes state) const;

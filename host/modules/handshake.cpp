@@ -223,7 +223,8 @@ Result<std::vector<const shoal_entity_type*>> check_entity_factory(const shoal_e
   Numbered numbered;
   for (std::uint32_t index = 0; index < factory->type_count; ++index) {
     const shoal_entity_type* type = table_element(factory->types, index);
-    if (type->size != factory->types->size || !is_stride(type->size, sizeof(shoal_entity_type))) {
+    constexpr std::size_t size_min = offsetof(shoal_entity_type, state_version_min);
+    if (type->size != factory->types->size || !is_stride(type->size, size_min)) {
       return bad_table("entity type " + std::to_string(index) +
                        ": its size field is wrong: rebuild the module with this host's SDK");
     }

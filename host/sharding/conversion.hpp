@@ -19,7 +19,7 @@ inline sharding::TypeShape shape_of(const lanes::OpenType& type) {
   const auto durability = type.durability == lanes::Durability::none    ? sharding::Durability::none
                           : type.durability == lanes::Durability::state ? sharding::Durability::state
                                                                         : sharding::Durability::events;
-  return {type.type->name, type.shard_count, durability, type.partitioner};
+  return {type.name, type.shard_count, durability, type.partitioner};
 }
 
 }  // namespace shoal::host_sharding

@@ -9,7 +9,8 @@ namespace shoal::host_sharding {
 
 void LocalShards::open(std::shared_ptr<const lanes::OpenType> type, const sharding::ShardOrder& order) {
   lanes_.open_shard(*type, order.key.shard, {to_lanes(order.decision), order.handover, order.state_version});
-  const std::uint32_t version_max = std::max(order.state_version, type->type->behaviour.state_version());
+  const std::uint32_t version_max =
+      std::max(order.state_version, type->rollout->current()->state_version_max());
   shards_[order.key] = {.type = std::move(type), .state_version_max = version_max};
 }
 

@@ -12,8 +12,8 @@ bool OfferedTypes::offer(const lanes::LaneGroup& lanes, sharding::Sharding& shar
   for (const auto& type : lanes.types()) {
     const sharding::TypeNumber number = to_sharding(type->number);
     if (!types_.emplace(number, type).second) continue;
-    offers_.push_back({number, shape_of(*type), role_of_ ? role_of_(type->type->name) : "",
-                       type->type->behaviour.state_version()});
+    offers_.push_back({number, shape_of(*type), role_of_ ? role_of_(type->name) : "",
+                       type->rollout->current()->state_version_max()});
     const Result<void> offered = sharding.offer(offers_);
     if (offered) continue;
     offers_.pop_back();

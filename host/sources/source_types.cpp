@@ -66,7 +66,7 @@ Result<std::vector<kafka::Partitioner>> SourceController::choose_partitioners(co
 }
 
 bool SourceController::is_placement_known(const lanes::OpenType& type) const {
-  return type.placement->is_settled() || durability_of(*options_.config, type.type->name) == "none" ||
+  return type.placement->is_settled() || durability_of(*options_.config, type.name) == "none" ||
          (!options_.lanes->is_opening() && type.sum(&lanes::TypeCounters::shards_closed) == 0);
 }
 
@@ -75,7 +75,7 @@ bool SourceController::is_placement_known(const lanes::OpenType& type) const {
 // In a cluster the placement is settled from the beginning.
 void SourceController::let_address(const std::shared_ptr<const lanes::OpenType>& type,
                                    std::chrono::milliseconds timeout) {
-  if (options_.types->find(type->type->name) != nullptr) return;
+  if (options_.types->find(type->name) != nullptr) return;
   const auto until = Clock::now() + timeout;
   {
     std::unique_lock lock(mutex_);
@@ -127,7 +127,7 @@ Result<std::shared_ptr<const lanes::OpenType>> SourceController::require_type(
   for (const kafka::Partitioner& one : fitting) ways.push_back(one.partition_of);
   if (shard_count == 1) ways.resize(1);
   SHOAL_TRYV(options_.lanes->admit_type(*type, shard_count));
-  opened = options_.lanes->open_type(type, std::make_shared<lanes::Placement>(shard_count, ways),
+  opened = options_.lanes->open_type({type}, std::make_shared<lanes::Placement>(shard_count, ways),
                                      std::string(fitting.front().name));
   return opened;
 }

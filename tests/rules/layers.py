@@ -28,8 +28,10 @@ HOST_LAYERS = {
     "sources": ("config", "kafka", "lanes", "management", "modules", "process", "sharding"),
     "node": ("config", "management", "modules", "process"),
     "sharding": ("config", "lanes", "management", "modules", "node", "process", "strategies"),
+    "deployment": ("config", "management", "modules", "process"),
     "control": (
         "config",
+        "deployment",
         "kafka",
         "lanes",
         "management",

@@ -169,7 +169,7 @@ void Host::open_type(std::uint32_t type) {
   const std::string name = type_names[type];
   const modules::Registry& loaded =
       around_.pipelines != nullptr ? pipelines::stage_modules() : loaded_modules();
-  types_.push_back(group_->open_type(loaded.find_type(name),
+  types_.push_back(group_->open_type({loaded.find_type(name)},
                                      std::make_shared<lanes::Placement>(shard_count, partition_of), "digit"));
   lanes::SourcePlan source;
   source.source = lanes::SourceIndex{type};

@@ -260,6 +260,13 @@ typedef struct shoal_entity_type {
   shoal_status (*load)(void* type, void* slot, uint32_t state_version, const shoal_reader* reader);
   /* Writes the state for people, as one JSON value. Optional. */
   shoal_status (*describe)(void* type, const void* slot, const shoal_writer* writer);
+
+  /* The table of a module that was built earlier may end here: see `size`. */
+  uint32_t state_version_min; /* the oldest version that `save_as` writes; 0 where there is no `save_as` */
+  uint32_t reserved_2;
+  /* Writes the state as an older version, from `state_version_min` to `state_version` - 1, so that an earlier
+   * build of the module can load it. Optional: without it a higher `state_version` can't be rolled back. */
+  shoal_status (*save_as)(void* type, const void* slot, uint32_t state_version, const shoal_writer* writer);
 } shoal_entity_type;
 
 /* What `get_factory("shoal.entity/1")` gives. */

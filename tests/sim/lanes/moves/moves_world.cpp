@@ -199,7 +199,7 @@ std::vector<std::unique_ptr<lanes::Lane>> MovesWorld::make_lanes() {
 void MovesWorld::open_types() {
   for (std::uint32_t type = 0; type < type_names.size(); ++type) {
     const std::string name = type_names[type];
-    types_.push_back(group_->open_type(registry().find_type(name),
+    types_.push_back(group_->open_type({registry().find_type(name)},
                                        std::make_shared<lanes::Placement>(shards_made, partition_of_id)));
     lanes::SourcePlan source;
     source.source = lanes::SourceIndex{type};

@@ -38,7 +38,7 @@ class LaneGroupTest : public testing::Test {
     shoal_entity_type& table = tables_.at(opened_);
     table.name = names.at(opened_++);
     table.slot_size = table.slot_alignment = 8;
-    last_ = group_.open_type(std::make_shared<modules::EntityType>(nullptr, table, nullptr), placement);
+    last_ = group_.open_type({std::make_shared<modules::EntityType>(nullptr, table, nullptr)}, placement);
     std::vector<std::uint32_t> lanes;
     for (std::uint32_t shard = 0; shard < placement->shard_count(); ++shard)
       lanes.push_back(placement->lane_of(ShardId{shard}).value);

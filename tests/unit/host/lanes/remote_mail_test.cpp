@@ -77,7 +77,7 @@ class ThreeHosts : public testing::Test {
       made.push_back(std::make_unique<Lane>(options));
     host.lanes = std::make_unique<LaneGroup>(
         std::move(made), [](const modules::EntityType&) { return TypePolicy{}; }, host.limits);
-    host.type = host.lanes->open_type(registry_.find_type("script"),
+    host.type = host.lanes->open_type({registry_.find_type("script")},
                                       std::make_shared<Placement>(shard_count, last_digit));
     host.lanes->start();
   }

@@ -74,7 +74,7 @@ class ShardKeeperTest : public testing::Test {
     shoal_entity_type& table = tables_.at(lanes_.types().size());
     table.name = name;
     table.slot_size = table.slot_alignment = 8;
-    lanes_.open_type(std::make_shared<modules::EntityType>(nullptr, table, nullptr),
+    lanes_.open_type({std::make_shared<modules::EntityType>(nullptr, table, nullptr)},
                      std::make_shared<lanes::Placement>(shards, kafka::partition_of), "murmur2");
   }
 
