@@ -61,21 +61,26 @@ shoal_status Behaviour::save(const void* slot, std::size_t bytes_max,
 shoal_status Behaviour::save_as(const void* slot, std::uint32_t version,
                                 std::vector<std::uint8_t>& bytes) const {
   clear_logged_error();
-  if (version == table_.state_version) return save(slot, SIZE_MAX, bytes);
   if (version < state_version_min() || version > table_.state_version) return SHOAL_STATUS_UNSUPPORTED;
   const std::size_t before = bytes.size();
   Target target{&bytes, SIZE_MAX};
   const shoal_writer writer{sizeof(shoal_writer), 0, &target, &append};
-  const shoal_status status = table_.save_as(state_, slot, version, &writer);
+  begin_error_capture();
+  const shoal_status status =
+      version == table_.state_version ? save(slot, writer) : table_.save_as(state_, slot, version, &writer);
+  end_error_capture(status);
   if (status != SHOAL_STATUS_OK) bytes.resize(before);
   return status;
 }
 
 shoal_status Behaviour::load(void* slot, std::uint32_t version, shoal_bytes state) const {
-  if (version > table_.state_version) return SHOAL_STATUS_UNSUPPORTED;
   clear_logged_error();
+  if (version > table_.state_version) return SHOAL_STATUS_UNSUPPORTED;
   const shoal_reader reader{sizeof(shoal_reader), 0, &state, state.size, &take};
-  return load(slot, version, reader);
+  begin_error_capture();
+  const shoal_status status = load(slot, version, reader);
+  end_error_capture(status);
+  return status;
 }
 
 }  // namespace shoal::modules

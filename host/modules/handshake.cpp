@@ -155,6 +155,19 @@ Result<void> check_functions(const shoal_entity_type& type, const std::string& o
   return success();
 }
 
+// A table that ends before these fields is from an earlier SDK.
+Result<void> check_older_versions(const shoal_entity_type& type, const std::string& of) {
+  if (type.size < sizeof(shoal_entity_type)) return success();
+  const std::string has = of + " has state_version_min " + std::to_string(type.state_version_min);
+  if (type.save_as == nullptr) {
+    if (type.state_version_min == 0) return success();
+    return bad_table(has + " and no function save_as: it must be 0 where save_as is absent");
+  }
+  if (type.state_version_min >= 1 && type.state_version_min < type.state_version) return success();
+  return bad_table(has + " and a function save_as: it must be at least 1, and below its state version " +
+                   std::to_string(type.state_version));
+}
+
 // Requires: the element's size has been checked.
 Result<void> check_entity_type(const shoal_entity_type& type, std::uint32_t index) {
   const auto name = bounded_string(type.name, 64);
@@ -168,6 +181,7 @@ Result<void> check_entity_type(const shoal_entity_type& type, std::uint32_t inde
   }
   SHOAL_TRYV(check_slot(type, of));
   SHOAL_TRYV(check_functions(type, of));
+  SHOAL_TRYV(check_older_versions(type, of));
   SHOAL_TRYV(check_messages(type, of));
   return check_events(type, of);
 }

@@ -60,7 +60,7 @@ void HostTable::log(shoal_log_level level, std::string_view text) const {
 void HostTable::abi_log(void* state, shoal_log_level level, shoal_bytes text) {
   const auto& self = *static_cast<const HostTable*>(state);
   const shoal_log_level known = std::clamp<shoal_log_level>(level, SHOAL_LOG_DEBUG, SHOAL_LOG_ERROR);
-  if (known == SHOAL_LOG_ERROR) set_logged_error(to_view(text));
+  if (known == SHOAL_LOG_ERROR && capture_error(self, to_view(text))) return;
   self.log(known, detail::utf8_prefix(to_view(text), log_bytes_max));
 }
 

@@ -5,6 +5,10 @@
 #
 #   NAME.so goes to CMAKE_LIBRARY_OUTPUT_DIRECTORY, or to CMAKE_BINARY_DIR where that is not set.
 #   LINKS: shoal::sdk is always linked; name shoal::json, shoal::msgpack and libraries of your own.
+#   target_compile_definitions(NAME …), target_link_libraries, target_sources and the like work as usual.
+#
+# To keep rebuilds short, the codecs in LINKS are compiled once a project, and the SDK's headers are
+# precompiled. -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON turns the latter off, which suits builds with ccache.
 #
 # The flags belong together; without one of them a module either never unmaps or meets another one's symbols:
 #   hidden visibility and the version script   only shoal_module_entry is exported
@@ -18,19 +22,28 @@ function(shoal_add_module name)
                         "no SOURCES, or unknown words: ${ARG_UNPARSED_ARGUMENTS}")
   endif()
 
-  set(exports_map ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/module_exports.map)
+  set(codecs "")
+  foreach(codec json msgpack)
+    if("shoal::${codec}" IN_LIST ARG_LINKS)
+      _shoal_add_codec(${codec})
+      list(APPEND codecs ${codec})
+      list(APPEND ARG_LINKS shoal_${codec}_codec)
+    endif()
+  endforeach()
+
   add_library(${name}_linked OBJECT ${ARG_SOURCES})
   target_link_libraries(${name}_linked PUBLIC shoal::sdk ${ARG_LINKS})
-  target_compile_options(${name}_linked PRIVATE $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-fno-gnu-unique>)
-  set_target_properties(${name}_linked PROPERTIES
-    POSITION_INDEPENDENT_CODE ON
-    C_VISIBILITY_PRESET hidden
-    CXX_VISIBILITY_PRESET hidden
-    VISIBILITY_INLINES_HIDDEN ON)
+  _shoal_compile_for_module(${name}_linked)
+  # In Shoal's own tree the headers change, and ccache cannot cache what uses a precompiled header.
+  get_target_property(is_installed shoal::sdk IMPORTED)
+  if(is_installed)
+    target_precompile_headers(${name}_linked PRIVATE "$<$<COMPILE_LANGUAGE:CXX>:<shoal/shoal.hpp$<ANGLE-R>>")
+  endif()
 
   if(NOT CMAKE_LIBRARY_OUTPUT_DIRECTORY)
     set(CMAKE_LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
   endif()
+  set(exports_map ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/module_exports.map)
   add_library(${name} MODULE $<TARGET_OBJECTS:${name}_linked>)
   target_link_libraries(${name} PRIVATE shoal::sdk ${ARG_LINKS})
   set_target_properties(${name} PROPERTIES
@@ -42,11 +55,81 @@ function(shoal_add_module name)
     LINK_DEPENDS ${exports_map})
   target_link_options(${name} PRIVATE -Wl,--version-script=${exports_map})
 
-  # clang leaves a sanitizer's symbols undefined in a shared library: the program brings them.
-  get_target_property(options ${name}_linked COMPILE_OPTIONS)
+  # The rest depends on what the project does to the target later. EVAL expands the arguments now.
   string(TOUPPER "${CMAKE_BUILD_TYPE}" build_type)
-  set(flags "${options} ${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_${build_type}}")
-  if(NOT (CMAKE_CXX_COMPILER_ID MATCHES "Clang" AND flags MATCHES "-fsanitize="))
+  set(flags "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_${build_type}}")
+  cmake_language(EVAL CODE "cmake_language(DEFER DIRECTORY [==[${CMAKE_SOURCE_DIR}]==]
+                            CALL _shoal_finish_module ${name} [==[${codecs}]==] [==[${flags}]==])")
+endfunction()
+
+function(_shoal_compile_for_module target)
+  target_compile_options(${target} PRIVATE $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-fno-gnu-unique>)
+  set_target_properties(${target} PROPERTIES
+    POSITION_INDEPENDENT_CODE ON
+    C_VISIBILITY_PRESET hidden
+    CXX_VISIBILITY_PRESET hidden
+    VISIBILITY_INLINES_HIDDEN ON)
+endfunction()
+
+# The static library shoal_CODEC_codec, with the flags of the first directory that needs it.
+function(_shoal_add_codec codec)
+  set(target shoal_${codec}_codec)
+  if(NOT TARGET ${target})
+    add_library(${target} STATIC EXCLUDE_FROM_ALL ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/${codec}_codec.cpp)
+    target_link_libraries(${target} PRIVATE shoal::${codec})
+    _shoal_compile_for_module(${target})
+  endif()
+endfunction()
+
+# NAME only links; NAME_linked compiles. This moves what was set on the former to the latter.
+function(_shoal_forward_settings name)
+  foreach(property COMPILE_DEFINITIONS COMPILE_FEATURES COMPILE_OPTIONS INCLUDE_DIRECTORIES LINK_DIRECTORIES
+                   LINK_LIBRARIES PRECOMPILE_HEADERS)
+    foreach(scoped ${property} INTERFACE_${property})
+      get_property(values TARGET ${name} PROPERTY ${scoped})
+      set_property(TARGET ${name}_linked APPEND PROPERTY ${scoped} ${values})
+    endforeach()
+  endforeach()
+  # A test program links the objects, so it needs their libraries.
+  foreach(property LINK_DIRECTORIES LINK_LIBRARIES)
+    get_property(values TARGET ${name} PROPERTY ${property})
+    set_property(TARGET ${name}_linked APPEND PROPERTY INTERFACE_${property} ${values})
+  endforeach()
+
+  foreach(property C_STANDARD C_EXTENSIONS CXX_STANDARD CXX_EXTENSIONS CXX_CLANG_TIDY COMPILE_FLAGS
+                   COMPILE_WARNING_AS_ERROR DISABLE_PRECOMPILE_HEADERS INTERPROCEDURAL_OPTIMIZATION
+                   UNITY_BUILD)
+    get_property(value TARGET ${name} PROPERTY ${property})
+    if(NOT "${value}" STREQUAL "")
+      set_property(TARGET ${name}_linked PROPERTY ${property} "${value}")
+    endif()
+  endforeach()
+
+  get_property(sources TARGET ${name} PROPERTY SOURCES)
+  list(POP_FRONT sources objects)
+  set_property(TARGET ${name} PROPERTY SOURCES ${objects})
+  set_property(TARGET ${name}_linked APPEND PROPERTY SOURCES ${sources})
+  get_property(dependencies TARGET ${name} PROPERTY MANUALLY_ADDED_DEPENDENCIES)
+  if(dependencies)
+    add_dependencies(${name}_linked ${dependencies})
+  endif()
+endfunction()
+
+# Runs when the whole project has been read. `flags`: the compiler's id and the directory's flags.
+function(_shoal_finish_module name codecs flags)
+  _shoal_forward_settings(${name})
+  get_property(options TARGET ${name}_linked PROPERTY COMPILE_OPTIONS)
+  get_property(definitions TARGET ${name}_linked PROPERTY COMPILE_DEFINITIONS)
+
+  # A module that chooses its own standard library, or a mode of it, compiles its own codecs.
+  if(NOT "${options} ${definitions}" MATCHES "_GLIBCXX_|_LIBCPP_|-stdlib=")
+    list(TRANSFORM codecs TOUPPER)
+    list(TRANSFORM codecs PREPEND SHOAL_COMPILED_CODEC_)
+    target_compile_definitions(${name}_linked PRIVATE ${codecs})
+  endif()
+
+  # clang leaves a sanitizer's symbols undefined in a shared library: the program brings them.
+  if(NOT "${flags} ${options}" MATCHES "^[A-Za-z]*Clang .*-fsanitize=")
     target_link_options(${name} PRIVATE -Wl,-z,defs)
   endif()
 endfunction()

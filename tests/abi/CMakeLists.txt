@@ -10,11 +10,13 @@ target_compile_definitions(abi_layout_test PRIVATE
 # The C11 module, and the same one claiming other ABI numbers than the headers' draft 1.
 shoal_add_module(abi_plain SOURCES plain_module.c)
 shoal_add_module(abi_plain_newer_draft SOURCES plain_module.c)
-target_compile_definitions(abi_plain_newer_draft_linked PRIVATE SHOAL_TESTS_MODULE_ABI=0x80000002)
+target_compile_definitions(abi_plain_newer_draft PRIVATE SHOAL_TESTS_MODULE_ABI=0x80000002)
 shoal_add_module(abi_plain_older_draft SOURCES plain_module.c)
-target_compile_definitions(abi_plain_older_draft_linked PRIVATE SHOAL_TESTS_MODULE_ABI=0x80000000)
+target_compile_definitions(abi_plain_older_draft PRIVATE SHOAL_TESTS_MODULE_ABI=0x80000000)
 shoal_add_module(abi_plain_frozen SOURCES plain_module.c)
-target_compile_definitions(abi_plain_frozen_linked PRIVATE SHOAL_TESTS_MODULE_ABI=1)
+target_compile_definitions(abi_plain_frozen PRIVATE SHOAL_TESTS_MODULE_ABI=1)
+shoal_add_module(abi_plain_short_table SOURCES plain_module.c)
+target_compile_definitions(abi_plain_short_table PRIVATE SHOAL_TESTS_SHORT_TABLE)
 
 # probe.cpp by each compiler, in a project of its own that knows the installed SDK only.
 set(sdk_prefix ${CMAKE_CURRENT_BINARY_DIR}/sdk)
@@ -52,7 +54,7 @@ add_custom_target(abi_probes ALL DEPENDS ${probes})
 
 shoal_test(abi_modules_test LABEL abi SOURCES modules_test.cpp turn_driver.cpp LINKS shoal_modules)
 add_dependencies(abi_modules_test abi_probes abi_plain abi_plain_newer_draft abi_plain_older_draft
-                 abi_plain_frozen)
+                 abi_plain_frozen abi_plain_short_table)
 target_compile_definitions(abi_modules_test PRIVATE SHOAL_ABI_MODULES="${CMAKE_LIBRARY_OUTPUT_DIRECTORY}"
                            SHOAL_ABI_CLANG="${SHOAL_ABI_CLANG}")
 

@@ -14,7 +14,9 @@
 #include <vector>
 
 #include "host/modules/check.hpp"
+#include "host/modules/logged_error.hpp"
 #include "host/modules/registry.hpp"
+#include "shoal/base/bytes.hpp"
 #include "tests/abi/turn_driver.hpp"
 
 namespace shoal::tests {
@@ -58,7 +60,9 @@ class AbiModules : public testing::Test {
     Registry::Options options;
     options.copies_dir = directory_;
     options.host_version = "0.1.0";
-    options.log = [](shoal_log_level, std::string_view, std::string_view) {};
+    options.log = [this](shoal_log_level level, std::string_view, std::string_view) {
+      if (level == SHOAL_LOG_ERROR) ++logged_errors_;
+    };
     registry_ = std::make_unique<Registry>(std::move(options));
   }
 
@@ -82,6 +86,7 @@ class AbiModules : public testing::Test {
     return load_type("probe_" + variant, "probe_" + variant);
   }
 
+  int logged_errors_ = 0;
   std::filesystem::path directory_;
   std::unique_ptr<Registry> registry_;
 };
@@ -123,6 +128,23 @@ TEST_P(AbiCompiler, SaysWhatItCannotDecode) {
   EXPECT_NE(wrong_type.error.find("text"), std::string::npos) << wrong_type.error;
   EXPECT_EQ(entity.receive("append", R"({"text": "cut)").status, SHOAL_STATUS_UNDECODABLE);
   EXPECT_EQ(entity.load(version_of_nobody, "{}"), SHOAL_STATUS_UNDECODABLE);
+}
+
+TEST_P(AbiCompiler, WritesAnOlderStateOrGivesTheReasonWithoutLogging) {
+  REQUIRE_BUILT(GetParam());
+  const auto type = load_probe(GetParam());
+  const modules::Behaviour& behaviour = type->behaviour;
+  Entity entity(type, "one");
+  EXPECT_EQ(behaviour.state_version_min(), 1U);
+  std::vector<std::uint8_t> bytes;
+  EXPECT_EQ(behaviour.save_as(entity.slot(), 1, bytes), SHOAL_STATUS_FAILED);
+  EXPECT_EQ(modules::with_logged_error("stuck"), "stuck (field 'last': there is no text)");
+  entity.receive("append", R"({"text": "x"})");
+  ASSERT_EQ(behaviour.save_as(entity.slot(), 1, bytes), SHOAL_STATUS_OK);
+  EXPECT_EQ(std::string(bytes.begin(), bytes.end()), "\x81\xA4last\xA1x");
+  EXPECT_EQ(behaviour.load(entity.slot(), 1, to_bytes(std::string_view("\x80"))), SHOAL_STATUS_UNDECODABLE);
+  EXPECT_NE(modules::with_logged_error("").find("field 'last': the field is missing"), std::string::npos);
+  EXPECT_EQ(logged_errors_, 0);
 }
 
 TEST_P(AbiCompiler, PassesTheModuleCheck) {
@@ -218,6 +240,20 @@ TEST_F(AbiModules, InPlainCRunsTurnsAndMovesState) {
   EXPECT_EQ(other.load(1, entity.save().value()), SHOAL_STATUS_OK);
   EXPECT_EQ(other.receive("get", "").reply, "1234567890123");
   EXPECT_EQ(other.load(version_of_nobody, "1"), SHOAL_STATUS_UNDECODABLE);
+}
+
+TEST_F(AbiModules, WithTheShorterTableOfAnEarlierSdkRunTurns) {
+  ASSERT_TRUE(load("abi_plain_short_table"));
+  for (const char* name : {"plain", "second"}) {
+    const auto type = registry_->find_type(name);
+    Entity entity(type, "one");
+    EXPECT_EQ(entity.receive("add", "7").status, SHOAL_STATUS_OK);
+    EXPECT_EQ(type->behaviour.state_version_min(), 1U);
+    std::vector<std::uint8_t> bytes;
+    EXPECT_EQ(type->behaviour.save_as(entity.slot(), 0, bytes), SHOAL_STATUS_UNSUPPORTED);
+    EXPECT_EQ(type->behaviour.save_as(entity.slot(), 1, bytes), SHOAL_STATUS_OK);
+    EXPECT_EQ(bytes, std::vector<std::uint8_t>{'7'});
+  }
 }
 
 class AbiNumber : public AbiModules,

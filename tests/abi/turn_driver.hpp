@@ -37,6 +37,8 @@ class Entity {
   std::optional<std::string> save() const;
   shoal_status load(std::uint32_t state_version, std::string_view state);
 
+  void* slot() const { return slot_.get(); }
+
  private:
   struct SlotRelease {
     std::uint64_t size;

@@ -31,7 +31,7 @@ add_executable(bench_journal append_row.cpp ask_row.cpp journal.cpp local_lanes.
 target_link_options(bench_journal PRIVATE "LINKER:--no-as-needed")
 target_link_libraries(bench_journal PRIVATE mimalloc shoal_lanes RocksDB::rocksdb-shared shoal_options)
 shoal_add_module(local_bench SOURCES local_module.c)
-target_include_directories(local_bench_linked PRIVATE ${PROJECT_SOURCE_DIR})
+target_include_directories(local_bench PRIVATE ${PROJECT_SOURCE_DIR})
 
 shoal_add_module(evenly_bench SOURCES ${PROJECT_SOURCE_DIR}/sdk/template/evenly.cpp)
 add_executable(bench_plan plan_rows.cpp)

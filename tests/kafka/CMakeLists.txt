@@ -2,10 +2,10 @@
 set(python /usr/bin/python3 -B)
 
 shoal_add_module(echo SOURCES echo_module.c)
-target_include_directories(echo_linked PRIVATE ${PROJECT_SOURCE_DIR})
+target_include_directories(echo PRIVATE ${PROJECT_SOURCE_DIR})
 shoal_add_module(overload SOURCES overload_module.cpp LINKS shoal::json)
 shoal_add_module(logbook SOURCES logbook_module.cpp LINKS shoal::json)
-target_compile_options(logbook_linked PRIVATE $<$<CONFIG:Release>:-O2>)  # it decodes whole years
+target_compile_options(logbook PRIVATE $<$<CONFIG:Release>:-O2>)  # it decodes whole years
 
 add_executable(moving_host moving_host.cpp)
 target_link_libraries(moving_host PRIVATE shoal_app shoal_options)

@@ -83,8 +83,8 @@ LIBRARIES = (
     ("boost/beast", ("host/management/*",), 3),
     ("boost/asio", ("host/management/*",), 3),
     ("boost/outcome", ("sdk/base/*",), None),
-    ("nlohmann/", ("sdk/include/shoal/json.hpp", "host/*"), None),
-    ("msgpack", ("sdk/include/shoal/msgpack.hpp", "host/*"), None),
+    ("nlohmann/", ("sdk/include/shoal/detail/json_decoder.hpp", "host/*"), None),
+    ("msgpack", ("sdk/include/shoal/detail/msgpack_codec.hpp", "host/*"), None),
     ("toml++", ("host/config/*",), None),
     ("CLI/", ("host/command/*",), None),
     ("spdlog/", ("host/*",), None),
@@ -108,7 +108,10 @@ SYSTEM = re.compile(
 )
 C_STANDARD = ("stdint.h", "stddef.h", "stdbool.h", "string.h", "stdlib.h")
 # What the SDK's codec headers stand on; every other SDK header needs the standard library alone.
-SDK_CODECS = {"sdk/include/shoal/json.hpp": "nlohmann/", "sdk/include/shoal/msgpack.hpp": "msgpack"}
+SDK_CODECS = {
+    "sdk/include/shoal/detail/json_decoder.hpp": "nlohmann/",
+    "sdk/include/shoal/detail/msgpack_codec.hpp": "msgpack",
+}
 
 
 def includes(text):

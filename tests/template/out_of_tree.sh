@@ -11,6 +11,8 @@
 #       a module that lacks a function must fail to build, not to load
 #   out_of_tree.sh BUILD newer_msgpack
 #       msgpack-c is found by the names it has from version 6 on
+#   out_of_tree.sh BUILD target_settings
+#       what a project sets on a module's target reaches its sources and its test program
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 build=$1
@@ -36,7 +38,8 @@ project() {
   shift 2
   cp -r "$source" "$work/project"
   cd "$work/project"
-  cmake -S . -B build -DCMAKE_PREFIX_PATH="$work/sdk" "$@"
+  # ccache cannot cache what uses a precompiled header.
+  cmake -S . -B build -DCMAKE_PREFIX_PATH="$work/sdk" -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON "$@"
   cmake --build build
   if grep -q enable_testing CMakeLists.txt; then
     ctest --test-dir build --output-on-failure --no-tests=error
@@ -87,7 +90,8 @@ TEXT
 const shoal_module* nowhere_defined();
 const shoal_module* shoal_module_entry() { return nowhere_defined(); }
 TEXT
-  cmake -S "$work/project" -B "$work/project/build" -DCMAKE_PREFIX_PATH="$work/sdk"
+  cmake -S "$work/project" -B "$work/project/build" -DCMAKE_PREFIX_PATH="$work/sdk" \
+    -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON
   must_fail "nowhere_defined" cmake --build "$work/project/build"
 }
 
@@ -108,8 +112,49 @@ TEXT
 #endif
 const shoal_module* shoal_module_entry() { return nullptr; }
 TEXT
-  cmake -S "$work/project" -B "$work/project/build" -DCMAKE_PREFIX_PATH="$work/sdk;$work/newer"
+  cmake -S "$work/project" -B "$work/project/build" -DCMAKE_PREFIX_PATH="$work/sdk;$work/newer" \
+    -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON
   cmake --build "$work/project/build"
+}
+
+target_settings() {
+  write_project <<'TEXT'
+find_package(shoal CONFIG REQUIRED COMPONENTS sdk)
+add_library(answer STATIC answer.cpp)
+set_target_properties(answer PROPERTIES POSITION_INDEPENDENT_CODE ON)
+target_compile_definitions(answer INTERFACE OF_A_LIBRARY)
+shoal_add_module(settings SOURCES settings.cpp)
+target_compile_definitions(settings PRIVATE OF_A_DEFINITION)
+target_compile_definitions(settings_linked PRIVATE OF_THE_OBJECTS)
+target_compile_options(settings PRIVATE -DOF_AN_OPTION)
+target_include_directories(settings PRIVATE include)
+target_link_libraries(settings PRIVATE answer)
+target_sources(settings PRIVATE entry.cpp)
+add_executable(program main.cpp)
+target_link_libraries(program PRIVATE settings_linked)
+TEXT
+  cd "$work/project"
+  mkdir include
+  echo 'int answer(); int twice();' >include/answer.hpp
+  echo 'int answer() { return 21; }' >answer.cpp
+  cat >settings.cpp <<'TEXT'
+#include <answer.hpp>
+static_assert(OF_A_LIBRARY && OF_A_DEFINITION && OF_THE_OBJECTS && OF_AN_OPTION);
+int twice() { return 2 * answer(); }
+TEXT
+  cat >entry.cpp <<'TEXT'
+#include <answer.hpp>
+#include "shoal/abi/module.h"
+const shoal_module* shoal_module_entry() { return twice(), nullptr; }
+TEXT
+  cat >main.cpp <<'TEXT'
+#include "shoal/abi/module.h"
+int main() { return shoal_module_entry() != nullptr; }
+TEXT
+  cmake -S . -B build -DCMAKE_PREFIX_PATH="$work/sdk" -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON
+  cmake --build build
+  "$here/../abi/check_exports.sh" build
+  build/program
 }
 
 "$action" "$@"

@@ -28,6 +28,8 @@
 //       One overload for each event of ctx.persist; also while the entity is recovered.
 //   void migrate(const OlderState&);
 //       One overload for each older struct of the state.
+//   void revert(OlderState&) const;
+//       The reverse of `migrate`, for a rollback. Optional: from the newest older struct back, without a gap.
 
 #include <array>
 #include <concepts>
@@ -36,6 +38,7 @@
 #include <optional>
 #include <string_view>
 #include <type_traits>
+#include <utility>
 
 #include "shoal/abi/entity.h"
 #include "shoal/codec.hpp"
@@ -67,6 +70,31 @@ concept Applies = requires(Behaviour& behaviour, const Event& event) { behaviour
 
 template <class Behaviour, class State>
 concept Migrates = requires(Behaviour& behaviour, const State& state) { behaviour.migrate(state); };
+
+// Only a parameter that binds no temporary can take the result.
+template <class Behaviour, class State>
+concept Reverts = requires(const Behaviour& behaviour, State& state) {
+                    { behaviour.revert(state) } -> std::same_as<void>;
+                  } && (!requires(const Behaviour& behaviour) { behaviour.revert(std::declval<State>()); });
+
+// A function that is meant as `revert`, whatever its signature. Ignoring it would surface at a rollback.
+template <class Behaviour, class State>
+concept DeclaresRevert = requires(Behaviour& behaviour, State& state) { behaviour.revert(state); } ||
+                         requires(Behaviour& behaviour, State& state) { behaviour.revert(&state); } ||
+                         requires(Behaviour& behaviour) {
+                           { behaviour.revert() } -> std::same_as<State>;
+                         };
+
+// The number of older structs, newest first, before the first one without `revert`.
+template <class Behaviour, class... Older>
+consteval std::uint32_t revertible_count(Types<Older...>) {
+  std::uint32_t count = 0;
+  for (const bool reverts : {Reverts<Behaviour, Older>..., false}) {
+    if (!reverts) break;
+    ++count;
+  }
+  return count;
+}
 
 template <class Behaviour>
 concept Configures = requires(const Config& config) { Behaviour::configure(config); };
@@ -173,13 +201,20 @@ struct Entity {
   }
 
   // The codec of saved state. Structs of older versions follow, the newest of them first; each needs a
-  // `migrate`. Without this call the state is saved as version 1, by the one codec of all that the type
-  // receives and sends; where that has several, the module does not compile. `shoal::raw`: nothing is saved.
+  // `migrate` and may have a `revert`. Without this call the state is saved as version 1, by the one codec of
+  // all that the type receives and sends; where that has several, the module does not compile. `shoal::raw`:
+  // nothing is saved.
   template <class... Older>
   consteval auto state(const Codec& codec) const {
     static_assert(Described<Behaviour>, "the behaviour has no SHOAL_FIELDS, so there is no state to save");
     static_assert((detail::Migrates<Behaviour, Older> && ...),
                   "the behaviour has no function migrate(const OlderState&) for an older state");
+    static_assert(((detail::Reverts<Behaviour, Older> || !detail::DeclaresRevert<Behaviour, Older>)&&...),
+                  "revert has the wrong signature: declare it as void revert(OlderState&) const");
+    static_assert(
+        detail::revertible_count<Behaviour>(detail::Types<Older...>{}) ==
+            (0U + ... + unsigned{detail::Reverts<Behaviour, Older>}),
+        "revert skips a version: each struct that is newer than one with revert(OlderState&) needs one too");
     Entity<Behaviour, Messages, Events, detail::Types<Older...>> changed{};
     changed.messages = messages;
     changed.events = events;

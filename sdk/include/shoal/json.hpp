@@ -7,86 +7,30 @@
 // field and what follows the value are errors. Writing: an empty std::optional is null; whole numbers have no
 // fraction (1400, never 1400.0); text that is not UTF-8 and numbers that are not finite are errors.
 
-#include <cstddef>
-#include <cstdint>
-#include <nlohmann/json.hpp>
-#include <string>
 #include <string_view>
 
 #include "shoal/codec.hpp"
-#include "shoal/detail/json_text.hpp"
 #include "shoal/detail/json_writer.hpp"
-#include "shoal/detail/value_reader.hpp"
+#include "shoal/detail/standard_library.hpp"
+
+// shoal_add_module compiles the decoder once a project.
+#ifndef SHOAL_COMPILED_CODEC_JSON
+#include "shoal/detail/json_decoder.hpp"
+#endif
 
 namespace shoal {
 namespace detail {
 
-// Hands the events of nlohmann's parser to a ValueReader. The names are the parser's.
-class JsonEvents {
- public:
-  JsonEvents(ValueReader& reader, JsonText& text) : reader_(reader), text_(text) {}
-
-  bool null() { return reader_.value({.kind = EventKind::null}); }
-  bool boolean(bool value) { return reader_.value({.kind = EventKind::boolean, .boolean = value}); }
-  bool number_integer(std::int64_t value) {
-    return reader_.value({.kind = EventKind::integer, .integer = value});
-  }
-  bool number_unsigned(std::uint64_t value) {
-    return reader_.value({.kind = EventKind::natural, .natural = value});
-  }
-  bool number_float(double value, const std::string&) {
-    return reader_.value({.kind = EventKind::real, .real = value});
-  }
-  bool string(const std::string& value) { return reader_.value({.kind = EventKind::text, .text = value}); }
-  bool binary(const nlohmann::json::binary_t&) { return false; }  // JSON text has none
-  bool start_object(std::size_t) { return reader_.value({.kind = EventKind::object}); }
-  bool key(const std::string& name) {
-    if (!reader_.key(name)) return false;
-    if (reader_.wants_value()) return true;
-    const std::string_view value = text_.pass_over_value(depth_max - reader_.depth());
-    return !reader_.preserves_value() || reader_.preserve(value);
-  }
-  bool end_object() { return reader_.end(); }
-  bool start_array(std::size_t) { return reader_.value({.kind = EventKind::array}); }
-  bool end_array() { return reader_.end(); }
-
-  // Only the kind of fault: the parser quotes what it read.
-  bool parse_error(std::size_t, const std::string&, const nlohmann::json::exception& exception) {
-    std::string_view text = exception.what();
-    text = text.substr(0, text.find("; last read: "));
-    const std::size_t reason =
-        text.find(" - ");  // "[…] parse error at line 1, column 5: … - invalid literal"
-    const bool overflow = text.find("number overflow") != std::string_view::npos;
-    syntax_error_ = overflow                           ? "the number is too large"
-                    : reason != std::string_view::npos ? std::string(text.substr(reason + 3))
-                                                       : "a syntax error";
-    return false;
-  }
-
-  std::string error() const { return reader_.failed() ? reader_.error() : "not JSON: " + syntax_error_; }
-
- private:
-  ValueReader& reader_;
-  JsonText& text_;
-  std::string syntax_error_;
-};
-
-inline void decode_json(std::string_view text, const ValueSlot& value, const ReadOptions& options) {
-  ValueReader reader(value, options);
-  JsonText input(text);
-  JsonEvents events(reader, input);
-  const bool parsed = nlohmann::json::sax_parse(input.begin(), JsonText::end(), &events);
-  // The parser takes a NUL for the end, whatever follows.
-  const bool whole = parsed && text[input.offset() - 1] != '\0';
-  if (whole) return;
-  throw DecodeError((parsed ? "not JSON: a NUL character" : events.error()) + " (at byte " +
-                    std::to_string(input.offset()) + " of " + std::to_string(text.size()) + ")");
-}
+#ifdef SHOAL_COMPILED_CODEC_JSON
+template <class Library>
+void decode_json(std::string_view text, const ValueSlot& value, const ReadOptions& options);
+#endif
 
 inline void encode_json(const ValueView& value, Buffer& out) { write_json(value, out, Unwritable::refuse); }
 
 }  // namespace detail
 
-inline constexpr Codec json{SHOAL_CODEC_JSON, "json", &detail::encode_json, &detail::decode_json};
+inline constexpr Codec json{SHOAL_CODEC_JSON, "json", &detail::encode_json,
+                            &detail::decode_json<detail::StandardLibrary>};
 
 }  // namespace shoal

@@ -28,6 +28,11 @@ struct Fail {
   SHOAL_FIELDS(Fail, reason)
 };
 
+struct FirstProbe {
+  std::string last;
+  SHOAL_FIELDS(FirstProbe, last)
+};
+
 struct Probe {
   std::vector<std::string> texts;
   std::map<std::string, std::int64_t> lengths;
@@ -36,6 +41,12 @@ struct Probe {
 
   explicit Probe(const shoal::Context& ctx) {
     if (ctx.id() == "refuse") throw std::invalid_argument("an id that is refused");
+  }
+
+  void migrate(const FirstProbe& first) { texts = {first.last}; }
+  void revert(FirstProbe& first) const {
+    if (texts.empty()) throw std::range_error("field 'last': there is no text");
+    first.last = texts.back();
   }
 
   void on(shoal::Context&, const Append& append) {
@@ -61,4 +72,4 @@ SHOAL_MODULE("probe_" SHOAL_PROBE_VARIANT, "1.0.0",
                  .on<Get>("get", shoal::json)
                  .on<Fail>("fail", shoal::json)
                  .sends(shoal::msgpack)
-                 .state(shoal::msgpack))
+                 .state<FirstProbe>(shoal::msgpack))

@@ -28,7 +28,8 @@ add_dependencies(sdk_allocation_test test_module_evenly test_module_misbehaving 
                  test_module_probe)
 
 # Each is a script in which the compiler looks at sources.
-foreach(script state_codec_is_named strategy_mistakes_are_named core_headers_stand_alone)
+foreach(script revert_mistakes_are_named state_codec_is_named strategy_mistakes_are_named
+               core_headers_stand_alone)
   add_test(NAME sdk_${script}
            COMMAND ${CMAKE_COMMAND} -DCOMPILER=${CMAKE_CXX_COMPILER} -DSDK=${PROJECT_SOURCE_DIR}/sdk
                    -P ${CMAKE_CURRENT_SOURCE_DIR}/${script}.cmake)

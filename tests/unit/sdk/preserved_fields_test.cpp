@@ -65,6 +65,7 @@ struct Trip {
   void on(shoal::Context&, const Redirect& redirect) { route.to = redirect.to; }
   void apply(const Counted&) { ++count; }
   void migrate(const FirstTrip& first) { count = first.turns; }
+  void revert(FirstTrip& first) const { first.turns = count; }
 };
 
 // The same state in a newer module.
@@ -161,6 +162,17 @@ TEST_F(PreservedFields, OfAStateToMigrateAreRefused) {
   EXPECT_EQ(kit_.load("a", 1, R"({"turns":1,"points":2})"), Status::undecodable);
   EXPECT_THAT(error(), HasSubstr("field 'points'"));
   EXPECT_EQ(kit_.load("a", 1, R"({"turns":1,"note":2})"), Status::ok);
+}
+
+TEST_F(PreservedFields, AreNotLostByRevert) {
+  ASSERT_EQ(load(R"("points":2)"), Status::ok);
+  EXPECT_THROW(kit_.save_as("a", 1), shoal::testkit::Misuse);
+  EXPECT_THAT(error(), testing::AllOf(HasSubstr("field 'points'"), HasSubstr("SHOAL_REMOVED")));
+  ASSERT_EQ(load(R"("route":{"from":{"city":"Bonn"},"to":{"city":"Rome","zip":2}})"), Status::ok);
+  EXPECT_THROW(kit_.save_as("a", 1), shoal::testkit::Misuse);
+  EXPECT_THAT(error(), HasSubstr("field 'route.to.zip'"));
+  kit_.tell("a", "redirect", "{}");
+  EXPECT_EQ(kit_.save_as("a", 1), R"({"turns":1})");
 }
 
 TEST_F(PreservedFields, OfAnEventAreRefused) {

@@ -77,6 +77,11 @@ struct Ledger {
 
   void migrate(const StateOfTextSum& older) { sum = std::stoll(older.sum); }
   void migrate(const StateOfFirst& older) { sum = older.first; }
+  void revert(StateOfTextSum& older) const { older.sum = std::to_string(sum); }
+  void revert(StateOfFirst& older) const {
+    if (sum < 0) throw std::range_error("field 'first' cannot be negative");
+    older.first = sum;
+  }
 };
 
 // Effects are out of reach while an event is applied.
@@ -115,6 +120,30 @@ TEST_F(State, OfEveryOlderVersionIsMigrated) {
   EXPECT_EQ(kit_.describe("a"), R"({"sum":77,"last_reason":""})");
   EXPECT_EQ(kit_.load("a", 1, shoal::encode(shoal::msgpack, StateOfFirst{9})), Status::ok);
   EXPECT_EQ(kit_.describe("a"), R"({"sum":9,"last_reason":""})");
+}
+
+TEST_F(State, IsRevertedToEveryOlderVersion) {
+  kit_.tell("a", "change", change(5));
+  EXPECT_EQ(kit_.state_version_min(), 1U);
+  EXPECT_EQ(kit_.save_as("a", 3), kit_.save("a"));
+  EXPECT_EQ(kit_.save_as("a", 2), shoal::encode(shoal::msgpack, StateOfTextSum{"5"}));
+  EXPECT_EQ(kit_.save_as("a", 1), shoal::encode(shoal::msgpack, StateOfFirst{5}));
+  for (const std::uint32_t version : {0U, 4U})
+    EXPECT_THROW(kit_.save_as("a", version), shoal::testkit::Misuse);
+}
+
+TEST_F(State, ThatCannotBeRevertedGivesTheReason) {
+  kit_.tell("a", "change", change(-5));
+  EXPECT_THROW(kit_.save_as("a", 1), shoal::testkit::Misuse);
+  EXPECT_EQ(kit_.log().back().text, "field 'first' cannot be negative");
+  EXPECT_EQ(kit_.describe("a"), R"({"sum":-5,"last_reason":"told"})");
+}
+
+TEST_F(State, ThatLacksANewFieldSaysWhatToWrite) {
+  EXPECT_EQ(kit_.load("a", 3, "\x81\xA3sum\x01"), Status::undecodable);
+  EXPECT_NE(kit_.log().back().text.find("field 'last_reason': the field is missing (name a new field in "
+                                        "SHOAL_DEFAULTED"),
+            std::string::npos);
 }
 
 TEST_F(State, OfAnUnknownVersionIsRefused) {

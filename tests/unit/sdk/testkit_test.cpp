@@ -114,6 +114,7 @@ TEST_F(Testkit, RefusesATypeThatBreaksARule) {
   EXPECT_NE(refused([](auto& type) { type.receive = nullptr; }).find("receive"), std::string::npos);
   EXPECT_NE(refused([](auto& type) { type.apply = nullptr; }).find("apply"), std::string::npos);
   EXPECT_NE(refused([](auto& type) { type.state_version = 1; }).find("state_version"), std::string::npos);
+  EXPECT_NE(refused([](auto& type) { type.state_version_min = 1; }).find("save_as"), std::string::npos);
   EXPECT_NE(refused([](auto& type) { type.size = 1; }).find("sizeof(shoal_entity_type)"), std::string::npos);
 }
 

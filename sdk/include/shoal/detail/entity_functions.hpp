@@ -21,6 +21,7 @@
 #include "shoal/detail/json_writer.hpp"
 #include "shoal/detail/module_instance.hpp"
 #include "shoal/detail/preserved_fields.hpp"
+#include "shoal/detail/printable.hpp"
 #include "shoal/entity.hpp"
 
 namespace shoal::detail {
@@ -97,6 +98,8 @@ struct EntityFunctions {
                 ".state(codec); shoal::raw saves none");
   static constexpr bool has_state = Described<Behaviour> && state_codec->id != SHOAL_CODEC_BYTES;
   static constexpr std::uint32_t state_version = has_state ? 1 + Entity::OlderStates::size : 0;
+  static constexpr std::uint32_t state_version_min =
+      has_state ? state_version - revertible_count<Behaviour>(typename Entity::OlderStates{}) : 0;
 
   using Slot = EntitySlot<Behaviour, has_state>;
   static_assert(sizeof(Slot) <= 1024 * 1024,
@@ -329,6 +332,36 @@ struct EntityFunctions {
     });
   }
 
+  static shoal_status save_as(void* type, const void* slot, std::uint32_t version,
+                              const shoal_writer* writer) noexcept {
+    if (version < state_version_min || version >= state_version) return SHOAL_STATUS_UNSUPPORTED;
+    return state_call(type, "revert its state", [&] {
+      Buffer out;
+      revert_version(typename Entity::OlderStates{}, *static_cast<const Slot*>(slot), version, out);
+      return write_chunks(*writer, out.view());
+    });
+  }
+
+  template <class... Older>
+  static void revert_version(Types<Older...> structs, const Slot& source, std::uint32_t version,
+                             Buffer& out) {
+    if (source.preserved != nullptr) {
+      const std::string path = first_preserved(source.behaviour, *source.preserved);
+      if (!path.empty()) {
+        throw EncodeError(
+            "field '" + printable(path, path.size()) +
+            "': the struct has no such field, so `revert` would lose it (SHOAL_REMOVED drops it)");
+      }
+    }
+    with_version(version, structs, [&]<class State>() {
+      if constexpr (Reverts<Behaviour, State>) {
+        State older{};
+        source.behaviour.revert(older);
+        encode_into(*state_codec, older, out);
+      }
+    });
+  }
+
   static shoal_status load(void* type, void* slot, std::uint32_t version,
                            const shoal_reader* reader) noexcept {
     return state_call(type, "load its state", [&] {
@@ -436,6 +469,10 @@ struct EntityFunctions {
     if constexpr (has_state) {
       type.save = &save;
       type.load = &load;
+    }
+    if constexpr (state_version_min < state_version) {
+      type.state_version_min = state_version_min;
+      type.save_as = &save_as;
     }
     if constexpr (Described<Behaviour>) type.describe = &describe;
     return type;

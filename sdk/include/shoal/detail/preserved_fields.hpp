@@ -54,6 +54,24 @@ void discard_orphans(const T& value, PreservedFields& preserved) {
   }
 }
 
+// The path of one preserved field that a save would write, such as `route.toll`. Empty where there is none.
+template <class T>
+std::string first_preserved(const T& value, const PreservedFields& preserved) {
+  std::string path;
+  if constexpr (Optional<T>) {
+    if (value) path = first_preserved(*value, preserved);
+  } else if constexpr (Described<T>) {
+    if (!preserved.values.empty()) return preserved.values.front().name;
+    for_each_field(value, [&](std::string_view name, const auto& field) {
+      const PreservedFields* nested = find_nested(preserved, name);
+      if (nested == nullptr || !path.empty()) return;
+      path = first_preserved(field, *nested);
+      if (!path.empty()) path = std::string(name) + '.' + path;
+    });
+  }
+  return path;
+}
+
 // Like write_value, and adds the preserved fields to their structs.
 template <class T>
 void write_preserving(const T& value, const PreservedFields* preserved, ValueWriter& writer, unsigned depth) {

@@ -159,6 +159,11 @@ class ValueReader {
       frame_at(depth_ - 1).key = {};
     }
   }
+  bool missing_field() {
+    return fail(options_.input == Input::stored
+                    ? "the field is missing (name a new field in SHOAL_DEFAULTED, or make it a std::optional)"
+                    : "the field is missing");
+  }
   bool skips_unknown() const { return options_.input == Input::message; }
 
   // Tells the codec, behind `key`, to call `preserve` with the bytes of the value that follows. It then
@@ -321,7 +326,7 @@ struct ObjectFrame {
       bit <<= 1;
       if (seen || is_optional<typename F::member_type> || is_defaulted<T>(field)) return true;
       frame.key = field.name;
-      return reader.fail("the field is missing");
+      return reader.missing_field();
     };
     return std::apply([&](const auto&... field) { return (present(field) && ...); }, fields<T>());
   }

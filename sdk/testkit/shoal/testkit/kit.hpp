@@ -88,11 +88,17 @@ class Kit {
 
   // The state as the module saves it, of its current version. Requires: the entity is in memory.
   std::string save(std::string_view id);
+  // The same in an older version, as a rollback asks for it. Misuse, with the reason, where that fails.
+  std::string save_as(std::string_view id, std::uint32_t state_version);
   // Makes an entity of a saved state, in place of one in memory. Not ok: there is none then.
   Status load(std::string_view id, std::uint32_t state_version, std::string_view state);
   // Does what a swap of the module does, with chunks of one byte: save, make anew, load.
   Status reload(std::string_view id);
   std::uint32_t state_version() const { return type_->state_version; }
+  // The oldest version that the type can write.
+  std::uint32_t state_version_min() const {
+    return type_->save_as != nullptr ? type_->state_version_min : type_->state_version;
+  }
 
   // The state for people, as JSON text. Requires: the entity is in memory.
   std::string describe(std::string_view id);

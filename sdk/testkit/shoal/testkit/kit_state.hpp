@@ -43,10 +43,19 @@ inline Incarnation& Kit::in_memory(std::string_view id) {
   return *found->second;
 }
 
-inline std::string Kit::save(std::string_view id) {
-  require(type_->save != nullptr, "type '" + std::string(type_->name) + "' has no save");
+inline std::string Kit::save(std::string_view id) { return save_as(id, type_->state_version); }
+
+inline std::string Kit::save_as(std::string_view id, std::uint32_t state_version) {
+  const std::string type = "type '" + std::string(type_->name) + "'";
+  require(type_->save != nullptr, type + " has no save");
+  require(state_version >= state_version_min() && state_version <= type_->state_version,
+          type + " cannot write state version " + std::to_string(state_version) +
+              " (in C++: revert(OlderState&) const)");
   StringWriter writer(std::size_t{1} << 30);
-  const shoal_status status = type_->save(type_instance_, in_memory(id).slot.memory(), writer.abi());
+  const void* const slot = in_memory(id).slot.memory();
+  const shoal_status status = state_version == type_->state_version
+                                  ? type_->save(type_instance_, slot, writer.abi())
+                                  : type_->save_as(type_instance_, slot, state_version, writer.abi());
   require(status == SHOAL_STATUS_OK, "save of entity '" + std::string(id) +
                                          "': " + std::string(to_string(Status{status})) + ": " + last_line());
   return writer.text();

@@ -112,6 +112,10 @@ inline void entity_type(const shoal_entity_type& type) {
           name + "construct, destroy or receive is NULL");
   require((type.save == nullptr) == (type.load == nullptr), name + "save and load belong together");
   require((type.save == nullptr) == (type.state_version == 0), name + "save and state_version disagree");
+  require((type.save_as == nullptr) == (type.state_version_min == 0),
+          name + "save_as and state_version_min disagree");
+  require(type.save_as == nullptr || type.state_version_min < type.state_version,
+          name + "state_version_min is not below state_version");
 }
 
 inline void handshake(const shoal_module* module) {

@@ -130,6 +130,23 @@ TEST_F(EntityTableTest, StrideIsTheModules) {
   EXPECT_STREQ(check_entity_factory(&factory_).value().at(1)->name, "airport");
 }
 
+TEST_F(EntityTableTest, OlderStateVersionsAreChecked) {
+  types_[0].state_version = 3;
+  types_[0].state_version_min = 1;
+  EXPECT_THAT(refusal(), HasSubstr("aircraft has state_version_min 1 and no function save_as"));
+  types_[0].save_as = [](void*, const void*, std::uint32_t, const shoal_writer*) -> shoal_status {
+    return SHOAL_STATUS_OK;
+  };
+  EXPECT_EQ(refusal(), "");
+  for (const std::uint32_t version : {0U, 3U, 4U}) {
+    types_[0].state_version_min = version;
+    EXPECT_THAT(refusal(), HasSubstr("at least 1, and below its state version 3"));
+  }
+  factory_.type_count = 1;
+  types_[0].size = offsetof(shoal_entity_type, state_version_min);
+  EXPECT_EQ(refusal(), "") << "nothing beyond `size` is read";
+}
+
 TEST_F(EntityTableTest, FactoryIsChecked) {
   EXPECT_FALSE(check_entity_factory(nullptr).has_value());
   factory_.size = 4;

@@ -11,6 +11,7 @@
 #include <thread>
 #include <vector>
 
+#include "host/modules/logged_error.hpp"
 #include "shoal/base/bytes.hpp"
 #include "tests/modules/fixtures/test_modules.hpp"
 
@@ -39,6 +40,26 @@ TEST_F(HostTableTest, SaysWhatItIs) {
   EXPECT_EQ(host_.abi, SHOAL_ABI);
   EXPECT_STREQ(host_.version, "0.1.0");
   EXPECT_EQ(host_.allocator.size, sizeof(shoal_allocator));
+}
+
+TEST_F(HostTableTest, WithholdsOnlyTheReasonOfAFailedCall) {
+  std::vector<std::string> lines;
+  const HostTable table("probe", "0.1.0", [&](shoal_log_level, std::string_view, std::string_view text) {
+    lines.emplace_back(text);
+  });
+  const auto log = [abi = table.abi()](std::string_view text) {
+    abi->log(abi->state, SHOAL_LOG_ERROR, to_bytes(text));
+  };
+  begin_error_capture();
+  log("earlier");
+  log("reason");
+  end_error_capture(SHOAL_STATUS_FAILED);
+  EXPECT_EQ(with_logged_error("stuck"), "stuck (reason)");
+  begin_error_capture();
+  log("recovered");
+  end_error_capture(SHOAL_STATUS_OK);
+  log("later");
+  EXPECT_THAT(lines, ElementsAre("earlier", "recovered", "later"));
 }
 
 TEST_F(HostTableTest, AllocatesAligned) {

@@ -1,0 +1,10 @@
+// shoal::msgpack, compiled once for all modules of a project: see shoal_add_module.cmake.
+
+#include "shoal/msgpack.hpp"
+
+namespace shoal::detail {
+
+template void encode_msgpack<StandardLibrary>(const ValueView&, Buffer&);
+template void decode_msgpack<StandardLibrary>(std::string_view, const ValueSlot&, const ReadOptions&);
+
+}  // namespace shoal::detail
