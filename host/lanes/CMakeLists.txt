@@ -35,10 +35,12 @@ shoal_library(shoal_lanes
     remote_mail.cpp
     remote_receiver.cpp
     reply_run.cpp
+    rollout_run.cpp
     shard_table.cpp
     source_reader.cpp
     store_backlog.cpp
     turn_watchdog.cpp
+    type_rollout.cpp
     durable/checkpoint.cpp
     durable/dead_letter_emits.cpp
     durable/event_recorder.cpp
@@ -62,8 +64,10 @@ shoal_library(shoal_lanes
     entities/entity_life.cpp
     entities/entity_reloads.cpp
     entities/entity_snapshots.cpp
+    entities/entity_switch.cpp
     entities/entity_table.cpp
     entities/entity_timers.cpp
+    entities/generations.cpp
     entities/inactive_states.cpp
     entities/own_turns.cpp
     entities/passivation.cpp
@@ -72,8 +76,10 @@ shoal_library(shoal_lanes
     entities/shard.cpp
     entities/shard_context.cpp
     entities/shard_entities.cpp
+    entities/shard_rollout.cpp
     entities/shard_stop.cpp
     entities/shedding.cpp
+    entities/state_transfer.cpp
     entities/unrecovered_entities.cpp
     entities/waiting_turns.cpp
     entities/wakeups.cpp

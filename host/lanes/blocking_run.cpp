@@ -14,7 +14,7 @@ constexpr std::size_t taken_back_at_once = 256;
 }  // namespace
 
 void BlockingRun::open_port(LaneType& type) {
-  SHOAL_ASSERT((type.plan.pool != nullptr) == type.plan.type->behaviour.may_block());
+  SHOAL_ASSERT((type.plan.pool != nullptr) == type.memory->generations.old_type().behaviour.may_block());
   if (type.plan.pool == nullptr) return;
   type.blocking = std::make_unique<BlockingPort>(BlockingPort::Options{
       std::move(type.plan.pool), ctx_.options.index, &returned_turns_, ctx_.turn.options(), &ctx_.mail()});
@@ -87,9 +87,9 @@ bool BlockingRun::send_turns(BlockingPort& port) {
 void BlockingRun::send_next(const EntityRef& ready) {
   Shard& shard = ctx_.shards.at(ready);
   const MeasuredTurn measured = ctx_.measured(shard);
-  shard.pool_turns().start_own(ctx_.turn, ready);
+  outflow_.messages().settle_own(shard, shard.pool_turns().start_own(ctx_.turn, ready));
   while (auto retained = shard.take_waiting(ready)) send_retained(shard, ready, *retained);
-  shard.pool_turns().start_own(ctx_.turn, ready);
+  outflow_.messages().settle_own(shard, shard.pool_turns().start_own(ctx_.turn, ready));
 }
 
 void BlockingRun::send_retained(Shard& shard, const EntityRef& ready, Retained& retained) {

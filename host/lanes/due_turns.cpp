@@ -40,7 +40,7 @@ void DueTurns::start_remembered() {
 void DueTurns::start_remembered(const LaneType& type) {
   const std::uint64_t cost = ticks_a_second * ctx_.options.lane_count;
   const std::uint64_t starts_a_second = type.plan.policy.remembered_starts_a_second;
-  std::uint64_t& credit = start_credits_[type.plan.type->number];
+  std::uint64_t& credit = start_credits_[type.name->number];
   credit = std::min(credit + starts_a_second, starts_a_second + cost - 1);
   if (credit < cost) return;
   const Outflow::Turns turns(outflow_);

@@ -20,7 +20,7 @@ constexpr Backoff claim_pauses{1'000, 60'000};
 constexpr auto last_count_timeout = std::chrono::seconds(12);
 
 void warn_of_newer_states(const Shard& shard) {
-  const modules::EntityType& type = shard.type();
+  const modules::EntityType& type = shard.generations().with_newest_state();
   const std::uint32_t version = shard.journal()->state_version();
   if (version <= type.behaviour.state_version()) return;
   spdlog::warn(
@@ -32,11 +32,12 @@ void warn_of_newer_states(const Shard& shard) {
 
 }  // namespace
 
-void DurableShards::add(const TypePlan& plan, ShardId shard, const std::optional<journal::Decision>& decision,
+void DurableShards::add(const LaneType& type, ShardId shard, const std::optional<journal::Decision>& decision,
                         std::uint32_t state_version) {
   SHOAL_ASSERT(ctx_.log != nullptr);
+  const TypePlan& plan = type.plan;
   ShardJournal::Options options;
-  options.type = plan.type;
+  options.type = type.name;
   options.shard = shard;
   options.decision = decision;
   options.remembers = plan.policy.remembers();
@@ -51,7 +52,7 @@ void DurableShards::add(const TypePlan& plan, ShardId shard, const std::optional
   options.requests = plan.policy.requests;
   options.dead_letter_routes = &ctx_.options.dead_letter_routes;
   options.ownership = ++shards_added_ << 32U;
-  Shard& added = ctx_.shards.add(plan.type->number, shard, std::make_unique<ShardJournal>(std::move(options)),
+  Shard& added = ctx_.shards.add(type.name->number, shard, std::make_unique<ShardJournal>(std::move(options)),
                                  ctx_.steady_ns());
   if (decision) added.set_decision(stamp_of(decision->number));
   ctx_.shards.durable(added).state_version = state_version;
@@ -238,12 +239,13 @@ void DurableShards::counted(const journal::Counted& outcome) {
   report_state_version(shard);
 }
 
-// A newer module that has written nothing yet keeps no older one from the shard.
+// A newer module that has written nothing yet keeps no older one from the shard. Only an open shard knows all
+// of its log, so only that lowers the version.
 void DurableShards::report_state_version(Shard& shard) {
   if (ctx_.options.hosts == nullptr) return;
   const std::uint32_t version = shard.journal()->state_version();
   std::uint32_t& known = ctx_.shards.durable(shard).state_version;
-  if (version <= known) return;
+  if (version == known || (version < known && !shard.is_open())) return;
   known = version;
   ctx_.report({ShardEvent::Kind::state_version, shard.type_number(), shard.id(), std::nullopt, version});
 }
@@ -253,7 +255,7 @@ void DurableShards::report_state_version(Shard& shard) {
 // the entities that the module cannot read are parked.
 bool DurableShards::is_log_too_new(Shard& shard) {
   if (ctx_.options.hosts == nullptr) return false;
-  const modules::EntityType& type = shard.type();
+  const modules::EntityType& type = shard.generations().with_newest_state();
   const std::uint32_t version = shard.journal()->state_version();
   if (version <= std::max(type.behaviour.state_version(), ctx_.shards.durable(shard).state_version))
     return false;

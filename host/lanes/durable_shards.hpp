@@ -26,7 +26,7 @@ class DurableShards final : private journal::LogListener, private journal::Store
 
   // Makes a shard of a durable type, and asks for its log. `state_version` is the newest in it that the
   // coordinator knows of. Requires: the lane has a log.
-  void add(const TypePlan& plan, ShardId shard, const std::optional<journal::Decision>& decision,
+  void add(const LaneType& type, ShardId shard, const std::optional<journal::Decision>& decision,
            std::uint32_t state_version = 0);
   // Makes the claims that are due, and takes in what log and store have answered, of records that were
   // read one slice. False where there was nothing to do.

@@ -95,6 +95,7 @@ bool Lane::work() {
   worked |= blocking_.run();
   worked |= messages_.run();
   worked |= records_.run();
+  worked |= rollouts_.run(worked ? RolloutRun::LaneLoad::busy : RolloutRun::LaneLoad::idle);
   return worked;
 }
 
@@ -135,6 +136,7 @@ void Lane::tick() {
   write_checkpoints(ctx_, outflow_.backlog());
   if (remote_ != nullptr) remote_->tick();
   messages_.tick();
+  rollouts_.tick();
   was_idle_ = false;  // the next round runs and sends what the tick has left
   due_.show();
   ctx_.shards.show_loads();
@@ -200,19 +202,19 @@ void Lane::make_known(const Catalogue::Entry& type) {
 void Lane::open_type(TypePlan plan) {
   LaneType& type = ctx_.shards.add_type(std::move(plan));
   blocking_.open_port(type);
-  make_known(type.plan.catalogue_entry());
+  make_known(type.catalogue_entry());
   if (ctx_.options.hosts != nullptr) return;
   for (std::uint32_t shard = 0; shard < type.shards.size(); ++shard) {
     if (type.plan.placement->lane_of(ShardId{shard}) == ctx_.options.index)
-      open_shard(type.plan.type->number, ShardId{shard});
+      open_shard(type.name->number, ShardId{shard});
   }
 }
 
 void Lane::open_shard(TypeNumber type, ShardId shard, const std::optional<journal::Decision>& decision,
                       std::uint32_t state_version) {
   if (step() != LaneStep::runs) return;
-  const TypePlan& plan = ctx_.shards.find(type)->plan;
-  if (plan.policy.durability != Durability::none) return durable_.add(plan, shard, decision, state_version);
+  const LaneType& of = *ctx_.shards.find(type);
+  if (of.plan.policy.durability != Durability::none) return durable_.add(of, shard, decision, state_version);
   Shard& added = ctx_.shards.add(type, shard, nullptr, ctx_.steady_ns());
   if (decision) added.set_decision(stamp_of(decision->number));
   messages_.take_up_waiting(added);

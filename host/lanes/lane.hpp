@@ -20,6 +20,7 @@
 #include "host/lanes/due_turns.hpp"
 #include "host/lanes/messages/message.hpp"
 #include "host/lanes/ready_run.hpp"
+#include "host/lanes/rollout_run.hpp"
 
 namespace shoal::lanes {
 
@@ -89,6 +90,10 @@ class Lane {
   void make_known(const Catalogue::Entry& type);
   // Makes a type known, and this lane's shards of it; in a cluster none. Requires: not opened before.
   void open_type(TypePlan plan);
+  // See RolloutRun::follow.
+  void roll_out(TypeNumber type, std::shared_ptr<const modules::Rollout> rollout, std::uint64_t number) {
+    rollouts_.follow(type, std::move(rollout), number);
+  }
   // Makes a shard of an open type. Requires: its placement says this lane, and it is not here. In a
   // cluster it needs the decision for this host, and the state version that the coordinator knows of its log.
   void open_shard(TypeNumber type, ShardId shard, const std::optional<journal::Decision>& decision = {},
@@ -151,6 +156,7 @@ class Lane {
   ReadyRun ready_{ctx_, outflow_, records_, messages_};
   BlockingRun blocking_{ctx_, outflow_, records_, messages_};
   DueTurns due_{ctx_, outflow_};
+  RolloutRun rollouts_{ctx_, outflow_, blocking_};
   DurableShards durable_{ctx_, outflow_, sources_, records_, messages_};
   ClosingShards closing_{ctx_, outflow_, sources_, records_, messages_.replies(), durable_};
 

@@ -35,16 +35,21 @@ void write_checkpoints(LaneContext& ctx, const StoreBacklog& backlog) {
         return journal.checkpoint().is_under_way() || journal.checkpoint().is_due();
       });
   const std::size_t share = lane_bytes_a_tick / std::max(static_cast<std::size_t>(busy), std::size_t{1});
-  const ClockReading now = ctx.options.clock.read_all();  // before the commit: the lease begins no later
+  const std::int64_t now_ns = ctx.steady_ns();
   std::uint64_t growing = 0;
   for (const auto& [key, durable] : ctx.shards.durable()) {
     Shard* shard = durable.shard;
     if (!shard->is_open()) continue;
-    shard->journal()->append_unlogged(now.steady_ns);
-    shard->checkpoint().write(std::min(share, shard_bytes_a_tick));
+    shard->journal()->append_unlogged(now_ns);
+    if (!shard->rollout().writes_checkpoint()) shard->checkpoint().write(std::min(share, shard_bytes_a_tick));
     if (shard->unrecovered().needs_whole_log()) ++growing;
   }
   ctx.counters.shards_growing.store(growing, std::memory_order_relaxed);
+  commit_checkpoints(ctx);
+}
+
+void commit_checkpoints(LaneContext& ctx) {
+  const ClockReading now = ctx.options.clock.read_all();  // before the commit: the lease begins no later
   ctx.log->commit();
   for (const auto& [key, durable] : ctx.shards.durable()) {
     Shard* shard = durable.shard;

@@ -10,5 +10,7 @@ namespace shoal::lanes {
 // Writes a bounded part of the checkpoints that are due or under way, where there is room. With each tick.
 // Requires: no batch is open.
 void write_checkpoints(LaneContext& ctx, const StoreBacklog& backlog);
+// Commits what the shards have appended outside of a batch. Requires: the lane has a log.
+void commit_checkpoints(LaneContext& ctx);
 
 }  // namespace shoal::lanes

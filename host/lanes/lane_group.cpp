@@ -22,8 +22,12 @@ void make_pool(OpenType& opened, const TypePolicy& policy, std::uint32_t lanes) 
   for (std::uint32_t thread = 0; thread < opened.pool->threads(); ++thread)
     options.watches.push_back(&opened.pool->watch(thread));
   options.warn_after = policy.blocking_warning;
-  options.names_of = [names = TurnWatchdog::Names{type.name, type.generation->id(),
-                                                  type.generation->version()}](TypeNumber) { return names; };
+  options.names_of = [name = type.name, rollout = opened.rollout](TypeNumber) {
+    const auto current = rollout->current();
+    const modules::EntityType* newest = current->newest();
+    return newest == nullptr ? TurnWatchdog::Names{name, "", ""}
+                             : TurnWatchdog::Names{name, newest->module_id, newest->module_version};
+  };
   options.warn = [](const std::string& text) { spdlog::warn("{}", text); };
   options.text = blocking_text_of;
   opened.watchdog = std::make_unique<TurnWatchdog>(std::move(options));
@@ -183,28 +187,30 @@ std::shared_ptr<const OpenType> LaneGroup::open_type(modules::Rollout rollout,
   for (std::uint32_t shard = 0; shard < placement->shard_count() && !is_in_cluster(); ++shard)
     choice_.take(*placement, ShardId{shard});
   auto opened = std::make_shared<OpenType>();
-  opened->known = TypePlan{placement, type, policy}.catalogue_entry();
   opened->number = type->number;
   opened->shard_count = placement->shard_count();
   opened->placement = placement;
   opened->partitioner = std::move(partitioner);
   opened->durability = policy.durability;
   opened->name = type->name;
-  opened->rollout->set(std::make_shared<const modules::Rollout>(std::move(rollout)));
+  const auto first = std::make_shared<const modules::Rollout>(std::move(rollout));
+  opened->rollout = std::make_shared<TypeRollout>(count());
+  opened->rollout->set(first, known_type_of(*first, nullptr));
   opened->active_max = limits_.of(type->name);
   if (is_in_cluster()) opened->loads = std::make_shared<ShardLoads>(opened->shard_count);
   if (type->behaviour.may_block()) make_pool(*opened, policy, count());
   for (const auto& lane : lanes_) {
     opened->counters.push_back(std::make_shared<TypeCounters>());
-    TypePlan plan{placement,          type,         policy,       opened->counters.back(),
-                  opened->active_max, opened->pool, opened->loads};
+    TypePlan plan{placement,          type,         policy,        opened->counters.back(),
+                  opened->active_max, opened->pool, opened->loads, opened->rollout};
     opening_.fetch_add(1, std::memory_order_relaxed);
-    lane->put([this, plan = std::move(plan)](Lane& self) {
+    lane->put([this, plan = std::move(plan), first](Lane& self) {
       self.open_type(plan);
+      self.roll_out(plan.type->number, first, 1);
       opening_.fetch_sub(1, std::memory_order_release);
     });
   }
-  if (receiver_) receiver_->make_known(opened->known);
+  if (receiver_) receiver_->make_known(opened->known());
 
   std::unique_lock lock(mutex_);
   for (std::uint32_t shard = 0; shard < opened->shard_count && is_in_cluster(); ++shard)
@@ -214,6 +220,28 @@ std::shared_ptr<const OpenType> LaneGroup::open_type(modules::Rollout rollout,
   lock.unlock();
   if (type_opened) type_opened();
   return opened;
+}
+
+// Senders learn of new messages only when every lane has its command, and no lane runs the new generation
+// before the others have it. So no message arrives at a lane that does not know it.
+void LaneGroup::roll_out(const OpenType& type, modules::Rollout rollout) {
+  const std::uint64_t number = type.rollout->number() + 1;
+  const auto put_all = [&](const modules::Rollout& given, std::uint64_t as_number) {
+    const auto shared = std::make_shared<const modules::Rollout>(given);
+    for (const auto& lane : lanes_)
+      lane->put([of = type.number, shared, as_number](Lane& self) { self.roll_out(of, shared, as_number); });
+  };
+  if (rollout.new_type && rollout.new_type != type.rollout->current()->new_type &&
+      rollout.stage == modules::Rollout::Stage::switching)
+    put_all({rollout.old_type, rollout.new_type, rollout.share, modules::Rollout::Stage::loaded}, 0);
+  put_all(rollout, number);
+  auto known = rollout.old_type ? known_type_of(rollout, type.rollout->known().get()) : type.rollout->known();
+  type.rollout->set(std::make_shared<const modules::Rollout>(std::move(rollout)), std::move(known));
+  if (receiver_) receiver_->make_known(type.known());
+  std::unique_lock lock(mutex_);
+  const std::function<void()> changed = type_opened_;
+  lock.unlock();
+  if (changed) changed();
 }
 
 std::vector<std::shared_ptr<const OpenType>> LaneGroup::types() const {

@@ -76,7 +76,8 @@ class LaneGroup {
   // with a `new_type`, its `old_type` is a generation of the last rollout; else, unless it keeps such a
   // generation, all shards of the type have closed. [control]
   void roll_out(const OpenType& type, modules::Rollout rollout);
-  // All that were opened. `opened` is called behind each, on the thread that has opened it.
+  // All that were opened. `opened` is called after each, and after each rollout, on the thread that has
+  // opened it.
   std::vector<std::shared_ptr<const OpenType>> types() const;
   void on_type_opened(std::function<void()> opened);
 

@@ -186,9 +186,9 @@ void MessageRun::settle(const Envelope& message, const TurnResult& result) {
   if (is_awaited && shard.is_durable()) shard.journal()->add_part(ctx_.turn);
   if (has_failed) return sender_.drop(ctx_.turn.mail(), message, result.reason, ctx_.turn.error());
   if (is_receipt) return give_receipt(message.reply_to());
-  add_host_reply(
-      ctx_.turn.mail(), message.reply_to(), SHOAL_STATUS_NO_REPLY,
-      std::string("the behaviour gave no reply to message ") + shard.type().message(message.message()).name);
+  add_host_reply(ctx_.turn.mail(), message.reply_to(), SHOAL_STATUS_NO_REPLY,
+                 std::string("the behaviour gave no reply to message ") +
+                     shard.generations().known().message(message.message()).name);
 }
 
 void MessageRun::give_receipt(const ReplyAddress& sender) const {
@@ -222,7 +222,10 @@ void MessageRun::run_unfit(const Envelope& message) {
         "load the same version of its module on all hosts",
         known == nullptr ? "?" : known->type->name);
   }
-  sender_.drop(ctx_.mail(), message, DeadLetterReason::undecodable,
+  const Catalogue::Entry* known = ctx_.catalogue.find(message.type());
+  const bool has_message = known != nullptr && known->type->find_message(message.message()) != nullptr;
+  sender_.drop(ctx_.mail(), message,
+               has_message ? DeadLetterReason::undecodable : DeadLetterReason::unknown_message,
                "the module at its home does not have this message, or has it with another codec: load the "
                "same version on all hosts");
 }
@@ -262,7 +265,7 @@ void MessageRun::run_unopened(const Shard* shard, const Envelope& message) {
 // This lane stands for the caller outside that has sent the message.
 void MessageRun::route(const Envelope& message) {
   const Catalogue::Entry& entry = ctx_.catalogue.at(message.type());
-  const modules::MessageType* known = entry.type->find_message(message.message());
+  const modules::MessageType* known = entry.type->find_any_message(message.message());
   if (known == nullptr) return run_unfit(message);
   const bool is_ask = message.reply_to().somebody();
   if (is_ask && remote_->is_parting())

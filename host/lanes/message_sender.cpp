@@ -20,6 +20,8 @@ shoal_status status_of(DeadLetterReason reason) {
       return SHOAL_STATUS_IN_PROGRESS;
     case DeadLetterReason::key_reused:
       return SHOAL_STATUS_KEY_REUSED;
+    case DeadLetterReason::unknown_message:
+      return SHOAL_STATUS_NOT_FOUND;
     case DeadLetterReason::no_shard:
     case DeadLetterReason::shard_lost:
     case DeadLetterReason::home_lost:
@@ -169,7 +171,7 @@ void MessageSender::drop(Mail& mail, const Envelope& message, DeadLetterReason r
   DeadLetters::Meant meant;
   if (const Catalogue::Entry* known = ctx_.catalogue.find(message.type())) {
     meant.type = known->type->name;
-    if (const modules::MessageType* found = known->type->find_message(message.message()))
+    if (const modules::MessageType* found = known->type->find_any_message(message.message()))
       meant.message = found->name;
   }
   // A retry that finds its first attempt still running is part of the protocol.

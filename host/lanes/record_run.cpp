@@ -59,13 +59,8 @@ bool RecordRun::take_batch() {
 }
 
 void RecordRun::begin_batch(SourceReader& reader, const SourceReader::Batch& batch) {
-  running_ = Running{&reader,
-                     batch.partition,
-                     &batch.partition->shard->type().message(reader.plan().message),
-                     batch.records,
-                     0,
-                     ctx_.steady_ns(),
-                     !batch.partition->plan.crashing.empty()};
+  running_ = Running{&reader, batch.partition,  batch.records,
+                     0,       ctx_.steady_ns(), !batch.partition->plan.crashing.empty()};
   for (std::size_t i = 0; i < batch.records.size(); ++i) hashes_[i] = hash_of(to_view(batch.records[i].key));
   batch.partition->shard->look_at_keys(batch.records);
 }
@@ -76,6 +71,8 @@ bool RecordRun::run_batch() {
   LanePartition& partition = *running_->partition;
   set_source(partition);
   Lookahead lookahead;
+  // The module may be replaced while a batch pauses.
+  running_->message = &partition.shard->generations().known().message(running_->reader->plan().message);
   std::size_t ahead = running_->next;
   const auto look_ahead = [&] {
     const bool is_there = ahead < running_->records.size();
@@ -173,7 +170,7 @@ void RecordRun::stop_before(const shoal_record& record) {
 std::uint32_t RecordRun::add_dead_letter(SourceReader& reader, LanePartition& partition,
                                          const shoal_record& record, std::uint64_t tag,
                                          DeadLetterReason reason) {
-  const modules::EntityType& type = partition.shard->type();
+  const modules::KnownType& type = partition.shard->generations().known();
   if (const auto framing = framing_error(record.value); framing && reason == DeadLetterReason::undecodable)
     ctx_.turn.set_error(*framing);
   outflow_.messages().dead_letters().add_record(record, {reader.plan().name, partition.plan.topic},
@@ -186,7 +183,8 @@ std::uint32_t RecordRun::add_dead_letter(SourceReader& reader, LanePartition& pa
   if (journal != nullptr)
     journal->add_part(ctx_.turn);  // it says what the shard knew, and leaves when that counts
   Outbox& outbox = journal == nullptr ? ctx_.outbox() : ctx_.held.open().outputs.records;
-  const DeadLetterRecord letter(record, {partition.plan.topic, type, reason, ctx_.turn.error()});
+  const DeadLetterRecord letter(record,
+                                {partition.plan.topic, *ctx_.turn.entity().type, reason, ctx_.turn.error()});
   const OutboxRecord sent = letter.to(*output, tag);
   if (!outbox.add(sent)) {
     outflow_.outputs().keep_letter(with_output(tag, *output),

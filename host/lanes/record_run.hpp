@@ -41,11 +41,11 @@ class RecordRun {
   struct Running {
     SourceReader* reader;
     LanePartition* partition;
-    const modules::MessageType* message;  // that its records are
     std::span<shoal_record> records;
     std::size_t next;
     std::int64_t taken_ns;
-    bool has_crashing;  // its partition has records that crash the process
+    bool has_crashing;                              // its partition has records that crash the process
+    const modules::MessageType* message = nullptr;  // that its records are; void while the batch pauses
   };
 
   bool take_batch();

@@ -24,7 +24,7 @@ bool cannot_send(const Shard& shard, TellWindows::Window& window, const StoredTe
   if (!std::exchange(window.is_told, true)) {
     spdlog::error(
         "type {} shard {}: {} tells wait for type {}, which is not open here, not durable, or has no message "
-        "'{}': configure it, or load a module that has it, and restart the host",
+        "'{}': load a module that has it",
         shard.type().name, shard.id().value, window.queue.size(), window.type(), tell.message);
   }
   return false;
@@ -136,7 +136,9 @@ bool ReliableTells::send(const Shard& shard, TellWindows::Window& window, const 
                          std::uint64_t number) {
   const Catalogue::Entry* entry = ctx_.catalogue.find(window.type());
   const modules::MessageType* message =
-      entry == nullptr || !entry->is_durable ? nullptr : entry->type->find_message(tell.message);
+      entry == nullptr || !entry->is_durable
+          ? nullptr
+          : entry->type->find_any_message(modules::message_number(tell.message));
   if (message == nullptr) return cannot_send(shard, window, tell);
   // Half of the mail's capacity stays free for turns.
   if (ctx_.mail().bytes() >= mail_bytes_max / 2) return false;

@@ -95,7 +95,7 @@ Result<std::uint32_t> RemoteReceiver::lane_for(const Catalogue& catalogue, Secti
   if (parts.kind == EnvelopeKind::farewell_echo) return own_lane(entry.lane);
 
   const Catalogue::Entry* type = catalogue.find(parts.type);
-  if (type == nullptr || (type->loaded == nullptr && !goes_back(parts.kind)))
+  if (type == nullptr || (!type->is_loaded && !goes_back(parts.kind)))
     return bad_entry("is for type number " + std::to_string(parts.type.value) + ", which does not run here");
   if (parts.shard.value >= type->placement->shard_count())
     return bad_entry("is for shard " + std::to_string(parts.shard.value) + ", which type " +

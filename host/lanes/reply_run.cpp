@@ -31,6 +31,7 @@ std::optional<ErrorCode> code_of(shoal_status status) {
     case SHOAL_STATUS_IN_DOUBT:
       return ErrorCode::unreachable;
     case SHOAL_STATUS_NOT_ACTIVE:
+    case SHOAL_STATUS_NOT_FOUND:
       return ErrorCode::not_found;
     case SHOAL_STATUS_FAILED:
       return ErrorCode::failed;
@@ -142,7 +143,8 @@ void ReplyRun::settle(Shard& shard, const AskReply& reply, const TurnResult& res
   shard.ask_ended();
   if (has_failed) {
     if (const auto output = ctx_.options.dead_letter_routes.find(shard.type_number(), shard.type_number()))
-      turn.send(DeadLetterRecord(reply, {{}, shard.type(), result.reason, turn.error()}).to(*output, 0));
+      turn.send(
+          DeadLetterRecord(reply, {{}, *turn.entity().type, result.reason, turn.error()}).to(*output, 0));
   }
   if (reply.cause != 0) release_message(ctx_, reply.cause, holds_of_turn(ctx_, shard));
 }

@@ -32,6 +32,8 @@ LaneType& ShardTable::add_type(TypePlan plan) {
   if (plan.policy.durability == Durability::none) plan.policy.remembered_starts_a_second = 0;
   LaneType& type = types_.add(plan.type->number, {});
   type.memory = std::make_unique<TypeMemory>(plan.policy, plan.counters);
+  type.name = std::make_shared<const modules::NamedType>(modules::NamedType{plan.type->name});
+  type.memory->generations.follow({std::move(plan.type)});
   type.shards.resize(plan.placement->shard_count());
   type.plan = std::move(plan);
   return type;
@@ -42,7 +44,7 @@ Shard& ShardTable::add(TypeNumber type, ShardId shard, std::unique_ptr<ShardJour
   LaneType& of = *types_.find(type);
   std::unique_ptr<Shard>& place = of.shards[shard.value];
   SHOAL_ASSERT(place == nullptr);
-  place = std::make_unique<Shard>(Shard::Options{shard, type, of.plan.type, of.plan.placement, of.plan.policy,
+  place = std::make_unique<Shard>(Shard::Options{shard, type, of.name, of.plan.placement, of.plan.policy,
                                                  of.memory.get(), &surroundings_, of.blocking.get(),
                                                  std::move(journal), now_ns});
   if (place->is_durable()) by_log_[place->journal()->log_shard()].shard = place.get();

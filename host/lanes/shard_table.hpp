@@ -13,6 +13,7 @@
 #include "host/lanes/entities/shard.hpp"
 #include "host/lanes/entities/shedding.hpp"
 #include "host/lanes/messages/envelope.hpp"
+#include "host/lanes/type_rollout.hpp"
 #include "host/modules/number_map.hpp"
 #include "journal/ids.hpp"
 #include "shoal/base/assert.hpp"
@@ -21,23 +22,25 @@ namespace shoal::lanes {
 
 // An entity type as every lane gets it.
 struct TypePlan {
-  Catalogue::Entry catalogue_entry() const {
-    return {type, placement, policy.durability != Durability::none, type.get()};
-  }
-
-  std::shared_ptr<Placement> placement;  // which all lanes share
-  std::shared_ptr<const modules::EntityType> type;
+  std::shared_ptr<Placement> placement;             // which all lanes share
+  std::shared_ptr<const modules::EntityType> type;  // its first generation; null once the lane has the type
   TypePolicy policy;
   std::shared_ptr<TypeCounters> counters{};  // of this lane; null: nobody looks at them
   // How many entities may be active in all shards of the host, 0: any number. It may change at any time.
   // Null: what the policy says counts.
   std::shared_ptr<const std::atomic<std::uint32_t>> active_max{};
-  std::shared_ptr<BlockingPool> pool{};  // of a type that blocks, and of no other
-  std::shared_ptr<ShardLoads> loads{};   // which all lanes share; null: nothing is measured
+  std::shared_ptr<BlockingPool> pool{};    // of a type that blocks, and of no other
+  std::shared_ptr<ShardLoads> loads{};     // which all lanes share; null: nothing is measured
+  std::shared_ptr<TypeRollout> rollout{};  // where the lane shows its progress; null: nobody looks
 };
 
 // An entity type as one lane has it.
 struct LaneType {
+  // Requires: it has a generation.
+  Catalogue::Entry catalogue_entry() const {
+    return {memory->generations.shared_known(), plan.placement, plan.policy.durability != Durability::none,
+            true};
+  }
   // Null where it is not on this lane.
   Shard* find(ShardId shard) const {
     return shard.value < shards.size() ? shards[shard.value].get() : nullptr;
@@ -50,6 +53,7 @@ struct LaneType {
     }
   }
 
+  std::shared_ptr<const modules::NamedType> name;
   TypePlan plan;
   std::unique_ptr<TypeMemory> memory;
   std::unique_ptr<BlockingPort> blocking;      // of a type that blocks

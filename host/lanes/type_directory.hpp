@@ -1,6 +1,6 @@
 #pragma once
 // TypeDirectory: the host's catalogue of entity types, and the counters and threads of those that run here.
-// Written on the control side, read by any thread; one mutex, never held while anything else is called. Open
+// Written on the control side, read by any thread; one mutex. Open
 // types are immutable and stay for the host's life.
 
 #include <atomic>
@@ -14,43 +14,25 @@
 #include <vector>
 
 #include "host/lanes/entities/shard.hpp"
-#include "host/lanes/telemetry/rollout_progress.hpp"
 #include "host/lanes/turn_watchdog.hpp"
+#include "host/lanes/type_rollout.hpp"
 #include "host/modules/registry.hpp"
-#include "host/modules/rollout.hpp"
 
 namespace shoal::lanes {
 
-// What changes of an open type when its module is replaced. [any-thread]
-class TypeRollout {
- public:
-  // Never null. Holding it delays the end of a replaced generation.
-  std::shared_ptr<const modules::Rollout> current() const {
-    const std::lock_guard lock(mutex_);
-    return current_;
-  }
-  // At most a tick old. It waits for no lane.
-  RolloutProgress progress() const;
-
-  void set(std::shared_ptr<const modules::Rollout> rollout) {
-    const std::lock_guard lock(mutex_);
-    current_ = std::move(rollout);
-  }
-
- private:
-  mutable std::mutex mutex_;
-  std::shared_ptr<const modules::Rollout> current_;
-};
-
 struct OpenType {
-  Catalogue::Entry known;
+  // What senders know of it now.
+  Catalogue::Entry known() const {
+    return {rollout->known(), placement, durability != Durability::none, true};
+  }
+
   std::string name;
   TypeNumber number;
   std::uint32_t shard_count = 0;
   std::shared_ptr<Placement> placement;  // which shard an id belongs to
   std::string partitioner;               // the name of its way; in a cluster it has one
   Durability durability = Durability::none;
-  std::shared_ptr<TypeRollout> rollout = std::make_shared<TypeRollout>();
+  std::shared_ptr<TypeRollout> rollout;
   std::vector<std::shared_ptr<TypeCounters>> counters;     // one a lane
   std::shared_ptr<std::atomic<std::uint32_t>> active_max;  // entities; 0: any number
   std::shared_ptr<ShardLoads> loads;                       // null: the host runs alone
@@ -71,8 +53,11 @@ class TypeDirectory {
   // All that a sender needs of a type, whether or not its module is here.
   std::optional<Catalogue::Entry> known(std::string_view name) const {
     const std::lock_guard lock(mutex_);
-    const Catalogue::Entry* entry = catalogue_.find(name);
-    return entry == nullptr ? std::nullopt : std::optional(*entry);
+    const Catalogue::Entry* foreign = catalogue_.find(name);
+    const auto open = types_.find(name);
+    if (open != types_.end() && (foreign == nullptr || open->second->rollout->current()->old_type))
+      return open->second->known();
+    return foreign == nullptr ? std::nullopt : std::optional(*foreign);
   }
   // Null where no type of this name is open.
   std::shared_ptr<const OpenType> find(std::string_view name) const {
@@ -89,7 +74,6 @@ class TypeDirectory {
   // Requires: no type of this name is open.
   void add(std::shared_ptr<const OpenType> type) {
     const std::lock_guard lock(mutex_);
-    catalogue_.add(type->known);
     types_.emplace(type->name, std::move(type));
   }
 

@@ -9,6 +9,8 @@ namespace shoal::modules {
 
 namespace {
 
+constexpr std::size_t build_hash_digits = 8;
+
 Result<void*> call_configure(const Generation& generation, const shoal_entity_type& type,
                              const config::ModuleTable& table) {
   const std::string of = about_file(generation.source()) + "entity type " + type.name;
@@ -60,7 +62,8 @@ EntityType::EntityType(std::shared_ptr<const Generation> from, const shoal_entit
 
       events(type),
       module_id(generation ? generation->id() : ""),
-      module_version(generation ? generation->version() : "") {}
+      module_version(generation ? generation->version() : ""),
+      build(generation ? module_version + "+" + generation->sha256().substr(0, build_hash_digits) : "") {}
 
 EntityType::~EntityType() { behaviour.release(); }
 

@@ -30,6 +30,9 @@ struct EntityType : KnownType {
   // Both are empty without a generation.
   const std::string module_id;
   const std::string module_version;
+  // "VERSION+HASH", with the start of the file's hash: by this a log names the code that has recorded an
+  // event.
+  const std::string build;
 };
 
 }  // namespace shoal::modules

@@ -4,10 +4,20 @@
 
 namespace shoal::modules {
 
-KnownType::KnownType(std::string type_name, const std::vector<MessageType>& messages)
-    : name(std::move(type_name)) {
+KnownType::KnownType(std::string type_name, const std::vector<MessageType>& messages,
+                     const std::vector<MessageType>& former)
+    : NamedType{std::move(type_name)} {
   for (const MessageType& one : messages) messages_.add(one.number, one);
   for (const MessageType& one : messages_.values()) by_name_.emplace(one.name, &one);
+  for (const MessageType& one : former) {
+    if (find_any_message(one.number) == nullptr) removed_.add(one.number, one).index = MessageType::no_index;
+  }
+}
+
+std::vector<MessageType> KnownType::all_messages() const {
+  std::vector<MessageType> all = messages_.values();
+  all.insert(all.end(), removed_.values().begin(), removed_.values().end());
+  return all;
 }
 
 const MessageType* KnownType::find_message(std::string_view message_name) const {

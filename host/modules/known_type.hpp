@@ -21,6 +21,9 @@ using MessageNumber = StrongId<struct MessageNumberTag, std::uint32_t>;
 constexpr MessageNumber message_number(std::string_view name) { return MessageNumber{event_number(name)}; }
 
 struct MessageType {
+  // The index of a message that has to be looked up in the generation that runs it.
+  static constexpr std::uint32_t no_index = UINT32_MAX;
+
   std::string name;
   shoal_codec codec = SHOAL_CODEC_BYTES;
   std::uint32_t flags = 0;  // SHOAL_MESSAGE_TYPE_…
@@ -28,29 +31,42 @@ struct MessageType {
   MessageNumber number = message_number(name);
 };
 
-struct KnownType {
-  // Requires: no two messages share a number.
-  KnownType(std::string type_name, const std::vector<MessageType>& messages);
+// What all versions of an entity type have in common.
+struct NamedType {
+  const std::string name;
+  const journal::TypeNumber number{event_number(name)};
+};
+
+struct KnownType : NamedType {
+  // `former`: messages of earlier versions. Those that it does not have any more count as removed. Requires:
+  // no two of `messages` share a number.
+  KnownType(std::string type_name, const std::vector<MessageType>& messages,
+            const std::vector<MessageType>& former = {});
   KnownType(const KnownType&) = delete;
   KnownType& operator=(const KnownType&) = delete;
 
   // Both give null where the type has no such message.
   const MessageType* find_message(std::string_view message_name) const;
   const MessageType* find_message(MessageNumber of) const { return messages_.find(of); }
-  // Requires: the type has it.
-  const MessageType& message(MessageNumber of) const {
+  // Also finds a removed message, which may still be in a queue or a log. It has no index.
+  const MessageType* find_any_message(MessageNumber of) const {
     const MessageType* found = find_message(of);
+    return found != nullptr ? found : removed_.find(of);
+  }
+  // Requires: the type has it, or had it.
+  const MessageType& message(MessageNumber of) const {
+    const MessageType* found = find_any_message(of);
     SHOAL_ASSERT(found != nullptr);
     return *found;
   }
 
   const std::vector<MessageType>& messages() const { return messages_.values(); }
-
-  const std::string name;
-  const journal::TypeNumber number{event_number(name)};
+  // With the removed ones.
+  std::vector<MessageType> all_messages() const;
 
  private:
   NumberMap<MessageNumber, MessageType> messages_;
+  NumberMap<MessageNumber, MessageType> removed_;
   std::unordered_map<std::string_view, const MessageType*> by_name_;
 };
 

@@ -64,17 +64,18 @@ void Checkpoint::claimed(const journal::Claimed& outcome) {
 void Checkpoint::revoke() {
   begin_.reset();
   earlier_bytes_ = 0;
-  needs_.log.reset_new_bytes();
+  needs_.log.revoke();
 }
 
 void Checkpoint::request() {
-  if (!begin_ && needs_.ownership.counted() >= last_end_) interval_bytes_ = 0;
+  if (is_committed()) interval_bytes_ = 0;
 }
 
 void Checkpoint::begin() {
   earlier_bytes_ += needs_.log.new_bytes();
   needs_.log.reset_new_bytes();
   needs_.log.reset_repeated_bytes();
+  needs_.log.checkpoint_begins();
   begin_ = needs_.log.next();
   needs_.log.append_repeated(journal::CheckpointBegin{});
   if (needs_.remembered != nullptr) needs_.remembered->begin_walk();
@@ -92,6 +93,7 @@ bool Checkpoint::try_end() {
   needs_.log.append_repeated(journal::CheckpointEnd{*begin_});
   begin_.reset();
   last_end_ = needs_.ownership.appended();
+  needs_.log.checkpoint_ended();
   last_bytes_ = needs_.log.repeated_bytes();
   earlier_bytes_ = last_bytes_;
   // Large checkpoints come less often, so that they are a third of what is written at most.

@@ -14,6 +14,14 @@ std::string_view sender_type_of(const Turn& turn, const Envelope& tell) {
   return sender == nullptr ? std::string_view("?") : sender->type->name;
 }
 
+DeadLetterRecord::Cause cause_of(const Turn& turn, const Envelope& tell, DeadLetterReason reason) {
+  const Catalogue::Entry* receiver = turn.options().catalogue->find(tell.type());
+  const modules::MessageType* message =
+      receiver == nullptr ? nullptr : receiver->type->find_any_message(tell.message());
+  return {sender_type_of(turn, tell), *turn.entity().type, reason, turn.error(),
+          message == nullptr ? std::string_view() : message->name};
+}
+
 }  // namespace
 
 // The letter goes into the turn's own record if there is room for both, so that no crash comes between them.
@@ -57,32 +65,30 @@ bool DeadLetterEmits::add(Turn& turn, const shoal_record& record, DeadLetterReas
 // The letter becomes the turn's last emit. False where the outbox has no room.
 bool DeadLetterEmits::send(Turn& turn, const shoal_record& record, DeadLetterReason reason) const {
   const PartitionPlan& plan = *needs_.recorded->source().plan;
-  DeadLetterRecord letter(record, {plan.topic, needs_.type, reason, turn.error()});
+  DeadLetterRecord letter(record, {plan.topic, *turn.entity().type, reason, turn.error()});
   letter.add_header(emit_id_header, needs_.recorded->emit_id(turn.emits()));
   return turn.send(letter.to(*plan.dead_letters, 0));
 }
 
 bool DeadLetterEmits::add_tell_to_turn(Turn& turn) const {
   const Envelope& tell = *turn.message();
-  DeadLetterRecord letter(
-      tell, {sender_type_of(turn, tell), needs_.type, DeadLetterReason::refused_by_turn, turn.error()});
+  DeadLetterRecord letter(tell, cause_of(turn, tell, DeadLetterReason::refused_by_turn));
   return send(turn, letter, tell.tell_mark().peer_type);
 }
 
 void DeadLetterEmits::add(Turn& turn, const Envelope& tell, DeadLetterReason reason) const {
-  DeadLetterRecord letter(tell, {sender_type_of(turn, tell), needs_.type, reason, turn.error()});
+  DeadLetterRecord letter(tell, cause_of(turn, tell, reason));
   stage(turn, letter, tell.tell_mark().peer_type);
 }
 
 void DeadLetterEmits::add(Turn& turn, const AskReply& reply, DeadLetterReason reason) const {
-  DeadLetterRecord letter(reply, {{}, needs_.type, reason, turn.error()});
-  stage(turn, letter, needs_.type.number);
+  DeadLetterRecord letter(reply, {{}, *turn.entity().type, reason, turn.error()});
+  stage(turn, letter, needs_.type);
 }
 
 // A letter without a topic goes to a sink that no host has, for which PendingEmits keeps it.
 bool DeadLetterEmits::send(Turn& turn, DeadLetterRecord& letter, TypeNumber sender) const {
-  const auto output =
-      needs_.routes == nullptr ? std::nullopt : needs_.routes->find(needs_.type.number, sender);
+  const auto output = needs_.routes == nullptr ? std::nullopt : needs_.routes->find(needs_.type, sender);
   letter.add_header(emit_id_header, needs_.recorded->emit_id(turn.emits()));
   if (!output) letter.add_header(dead_letters_prefix, {});
   OutboxRecord record = letter.to(output.value_or(foreign_sink), 0);

@@ -20,7 +20,7 @@ class DeadLetterEmits {
  public:
   // All of these outlive the object.
   struct Needs {
-    const modules::EntityType& type;
+    TypeNumber type;
     const DeadLetterRoutes* routes;  // null: there is no topic for tells and replies
     DurableTurn* recorded;
     NextRecord& next;

@@ -8,14 +8,17 @@ Recorder::Outcome EventRecorder::record(Turn& turn, std::string_view id, const v
     next_.skip_turn(turn);
     return {};
   }
+  const modules::EntityType& type = *turn.entity().type;
   events_.clear();
   for (const DurableTurn::Event& event : recorded.events()) {
-    const modules::EventTable::Identity& identity = type_.events[event.index];
+    const modules::EventTable::Identity& identity = type.events[event.index];
     events_.push_back({identity.number, identity.version, recorded.bytes_of(event)});
   }
   next_.add_turn(turn, id);
-  const journal::RecordBody body = journal::TurnRecord{
-      id, state.revision + events_.size(), type_.behaviour.state_version(), events_, next_.effects()};
+  journal::Effects effects = next_.effects();
+  if (!events_.empty()) effects.module_version = type.build;
+  const journal::RecordBody body = journal::TurnRecord{id, state.revision + events_.size(),
+                                                       type.behaviour.state_version(), events_, effects};
   if (lacks_dead_letter(turn) || !next_.fits(body)) {
     next_.discard();
     turn.set_error("what the turn recorded and sent is more than a record of the log holds");

@@ -7,22 +7,22 @@
 
 #include "host/lanes/durable/next_record.hpp"
 #include "host/lanes/durable/recorder.hpp"
-#include "host/modules/entity_type.hpp"
 
 namespace shoal::lanes {
 
 class EventRecorder final : public Recorder {
  public:
-  // Both arguments outlive this.
-  EventRecorder(const modules::EntityType& type, NextRecord& next) : type_(type), next_(next) {}
+  // `next` outlives this.
+  explicit EventRecorder(NextRecord& next) : next_(next) {}
 
   Outcome record(Turn& turn, std::string_view id, const void* slot, DurableState& state) override;
   void append_staged() override;
-  std::optional<shoal_bytes> staged_state(const DurableState&) const override { return std::nullopt; }
+  std::optional<journal::StoredState> staged_state(const DurableState&) const override {
+    return std::nullopt;
+  }
   void drop_staged_states() override {}
 
  private:
-  const modules::EntityType& type_;
   NextRecord& next_;
   std::vector<journal::Event> events_;  // reused for each record
 };

@@ -37,18 +37,34 @@ class LogAppender {
   // Records that a recovery reads count as new.
   void replayed(std::size_t bytes) { new_bytes_ += bytes; }
 
-  // Of a record that was read, or is appended. The states of one record have one version.
+  // Takes in a record that was read, or is appended.
   void note_state_version(const journal::RecordBody& body) {
     if (const auto* turn = std::get_if<journal::TurnRecord>(&body)) {
-      if (!turn->events.empty()) state_version_ = std::max(state_version_, turn->state_version);
+      if (!turn->events.empty()) note_state_version(turn->state_version);
     } else if (const auto* states = std::get_if<journal::States>(&body)) {
-      if (!states->entities.empty()) state_version_ = std::max(state_version_, states->entities[0].version);
+      for (const journal::StoredState& state : states->entities) note_state_version(state.version);
     } else if (const auto* snapshot = std::get_if<journal::Snapshot>(&body)) {
-      state_version_ = std::max(state_version_, snapshot->state.version);
+      note_state_version(snapshot->state.version);
     }
   }
-  // The newest of the states and events that were read or appended; 0: there were none.
-  std::uint32_t state_version() const { return state_version_; }
+  // The newest version of the states and events that a new owner would read; 0: there are none. It falls when
+  // a checkpoint without newer states is committed.
+  std::uint32_t state_version() const {
+    const bool is_committed = checkpoint_end_ != 0 && ownership_.counted() >= checkpoint_end_;
+    return is_committed ? state_version_ : std::max(state_version_, earlier_state_version_);
+  }
+  // The next record begins a checkpoint; the last one has ended it.
+  void checkpoint_begins() {
+    earlier_state_version_ = state_version();
+    state_version_ = 0;
+    checkpoint_end_ = 0;
+  }
+  void checkpoint_ended() { checkpoint_end_ = ownership_.appended(); }
+  // The log is lost, with all that was not committed.
+  void revoke() {
+    checkpoint_begins();
+    new_bytes_ = 0;
+  }
 
   std::size_t new_bytes() const { return new_bytes_; }
   std::size_t repeated_bytes() const { return repeated_bytes_; }
@@ -56,6 +72,7 @@ class LogAppender {
   void reset_repeated_bytes() { repeated_bytes_ = 0; }
 
  private:
+  void note_state_version(std::uint32_t version) { state_version_ = std::max(state_version_, version); }
   std::size_t write(const journal::RecordBody& body) {
     const journal::Sequence sequence = log_->append(shard_, body);
     SHOAL_ASSERT(sequence == next());
@@ -69,7 +86,9 @@ class LogAppender {
   LogOwnership& ownership_;
   std::size_t new_bytes_ = 0;
   std::size_t repeated_bytes_ = 0;
-  std::uint32_t state_version_ = 0;
+  std::uint32_t state_version_ = 0;          // since the last checkpoint began
+  std::uint32_t earlier_state_version_ = 0;  // before that
+  std::uint64_t checkpoint_end_ = 0;         // its last record; 0: it has not ended
 };
 
 }  // namespace shoal::lanes

@@ -48,7 +48,7 @@ class NextRecord {
     Reminders& reminders;
     HeldOutputs* held;
     const SinkNames* outputs;
-    std::string_view module_version;
+    const std::string& module_version;
   };
 
   explicit NextRecord(const Needs& needs) : needs_(needs) {}

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "host/lanes/turns/turn.hpp"
+#include "journal/record.hpp"
 
 namespace shoal::lanes {
 
@@ -29,13 +30,13 @@ class Recorder {
 
   virtual ~Recorder() = default;
 
-  // Appends or stages a turn that has ended well; `slot` holds the entity's object. With a status other than
-  // OK nothing is recorded, and the turn's error says why.
+  // Appends or stages a turn that has ended well; `slot` holds an object of the turn's type. With a status
+  // other than OK nothing is recorded, and the turn's error says why.
   virtual Outcome record(Turn& turn, std::string_view id, const void* slot, DurableState& state) = 0;
   // Appends one record with all that is staged, even if that is nothing.
   virtual void append_staged() = 0;
   // The entity's last staged state, if it has one. The view lives until the next turn.
-  virtual std::optional<shoal_bytes> staged_state(const DurableState& state) const = 0;
+  virtual std::optional<journal::StoredState> staged_state(const DurableState& state) const = 0;
   virtual void drop_staged_states() = 0;
 };
 

@@ -13,8 +13,8 @@ namespace {
 constexpr std::size_t staged_share = 8;  // of a record, that may be staged when a turn begins
 
 std::unique_ptr<Recorder> make_recorder(const ShardJournal::Options& options, NextRecord& next) {
-  if (options.takes_events) return std::make_unique<EventRecorder>(*options.type, next);
-  return std::make_unique<StateRecorder>(*options.type, next);
+  if (options.takes_events) return std::make_unique<EventRecorder>(next);
+  return std::make_unique<StateRecorder>(next);
 }
 
 }  // namespace
@@ -30,9 +30,9 @@ ShardJournal::ShardJournal(Options options)
       requests_(options_.requests, journal::answer_bytes_max),
       remembered_(appender_),
       next_({appender_, positions_, emits_, tells_, asks_, requests_, reminders_, options_.held,
-             options_.outputs, options_.type->module_version}),
+             options_.outputs, module_version_}),
       recorder_(make_recorder(options_, next_)),
-      dead_letters_({*options_.type, options_.dead_letter_routes, options_.turn, next_, positions_,
+      dead_letters_({options_.type->number, options_.dead_letter_routes, options_.turn, next_, positions_,
                      *recorder_, options_.takes_events, [this](const Turn& turn) { add_part(turn); }}),
       checkpoint_({appender_, ownership_, positions_.logged(), emits_, tells_, asks_, requests_, reminders_,
                    options_.remembers ? &remembered_.entities() : nullptr},
@@ -129,7 +129,7 @@ bool ShardJournal::give_back(std::int64_t now_ns) const {
 std::uint64_t ShardJournal::begin(Turn& turn) {
   if (next_.bytes() > next_.bytes_max() / staged_share) flush();
   turn.send_to(options_.held->open().outputs, options_.turn);
-  options_.turn->begin(*options_.type, reminders_);
+  options_.turn->begin(reminders_);
   options_.turn->set_record(turn.abi()->record);
   options_.turn->send_tells_to(tells_.windows());
   if (holds() && turn.abi()->record == nullptr && turn.abi()->phase != SHOAL_PHASE_REPLY &&
@@ -234,7 +234,7 @@ void ShardJournal::append_unlogged(std::int64_t now_ns) {
 // without the turn's position and emits.
 void ShardJournal::append_snapshot(const journal::StoredState& state) {
   flush();
-  appender_.append_repeated(journal::Snapshot{state, options_.type->module_version});
+  appender_.append_repeated(journal::Snapshot{state, module_version_});
 }
 
 void ShardJournal::flush() {

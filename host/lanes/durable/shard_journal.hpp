@@ -41,7 +41,7 @@ class ShardJournal {
       "the host's log says which";
 
   struct Options {
-    std::shared_ptr<const modules::EntityType> type;
+    std::shared_ptr<const modules::NamedType> type;
     ShardId shard;
     bool takes_events = false;  // else its durability is `state`
     bool remembers = false;     // its entities run again after a restart
@@ -78,6 +78,9 @@ class ShardJournal {
   ShardRequests& requests() { return requests_; }
   Remembered& remembered() { return remembered_.entities(); }
   Reminders& reminders() { return reminders_; }
+
+  // The version that records name, except those with events, which name their generation.
+  void set_module_version(const std::string& version) { module_version_ = version; }
 
   // --- frequent questions; LogOwnership explains most of them
   journal::LogShard log_shard() const { return appender_.shard(); }
@@ -137,7 +140,9 @@ class ShardJournal {
   // Gives the tag anew, where a record was appended since the turn began. Requires: it has emitted nothing.
   std::uint64_t number_emits() const { return next_.number_emits(*options_.turn); }
   // `slot` holds the object of the entity whose turn it is.
-  void enter(void* slot) const { options_.turn->enter(slot, options_.takes_events); }
+  void enter(const Turn& turn, void* slot) const {
+    options_.turn->enter(*turn.entity().type, slot, options_.takes_events);
+  }
   // The reminder that causes the turn is cancelled, or due again later, if the turn ends well.
   void reminder_fires(const Reminders::Due& due, std::int64_t now_ms) const;
   // The turn has ended well: appends or stages what it did. TOO_LARGE where no record of the log can hold it,
@@ -148,7 +153,7 @@ class ShardJournal {
     options_.held->add_part(*this, ownership(), turn.sends() ? turn.sending_from() : turn.mark_now());
   }
   // The state to which an entity returns after a failed turn, if one is staged. Valid until the next turn.
-  std::optional<shoal_bytes> staged_state(const DurableState& state) const {
+  std::optional<journal::StoredState> staged_state(const DurableState& state) const {
     return recorder_->staged_state(state);
   }
   // The entity has stopped itself, and is remembered no more. Requires: open.
@@ -181,6 +186,7 @@ class ShardJournal {
 
   // Each part refers only to parts above it.
   Options options_;
+  std::string module_version_;
   LogOwnership ownership_;
   bool is_deferring_ = false;
   LogAppender appender_;

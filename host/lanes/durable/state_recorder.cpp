@@ -27,11 +27,12 @@ std::uint64_t state_hash(std::string_view state, std::uint32_t version) {
 }
 
 // The last `size` bytes become the entity's staged state, in place of an earlier one.
-inline void StateRecorder::stage(std::string_view id, DurableState& state, std::size_t size) {
+inline void StateRecorder::stage(std::string_view id, DurableState& state, std::size_t size,
+                                 std::uint32_t version) {
   const std::size_t at = bytes_.size() - size;
   if (!is_staged(state)) {
     next_.add_state_bytes(id.size() + size + state_bytes_beside);
-    staged_.push_back({std::string(id), ++state.revision, at, size});
+    staged_.push_back({std::string(id), ++state.revision, at, size, version});
     state.staged = staged_from_ + staged_.size();
     return;
   }
@@ -44,21 +45,23 @@ inline void StateRecorder::stage(std::string_view id, DurableState& state, std::
     staged.at = at;
   }
   staged.size = size;
+  staged.version = version;
 }
 
 Recorder::Outcome StateRecorder::record(Turn& turn, std::string_view id, const void* slot,
                                         DurableState& state) {
   if (is_staged(state)) __builtin_prefetch(&staged_[state.staged - staged_from_ - 1].size, 1);  // for `stage`
+  const modules::EntityType& type = *turn.entity().type;
+  const std::uint32_t version = type.behaviour.state_version();
   const std::size_t bytes_max = next_.bytes_max();
   const std::size_t room = bytes_max / 2;
   const std::size_t at = bytes_.size();
-  if (const shoal_status status = type_.behaviour.save(slot, room, bytes_); status != SHOAL_STATUS_OK) {
-    turn.set_error(why_not_saved(type_, id, slot, room));
+  if (const shoal_status status = type.behaviour.save(slot, room, bytes_); status != SHOAL_STATUS_OK) {
+    turn.set_error(why_not_saved(type, id, slot, room));
     return {.status = status};
   }
   const std::size_t size = bytes_.size() - at;
-  const std::uint64_t hash =
-      state_hash({reinterpret_cast<const char*>(bytes_.data()) + at, size}, type_.behaviour.state_version());
+  const std::uint64_t hash = state_hash({reinterpret_cast<const char*>(bytes_.data()) + at, size}, version);
   const bool changed = state.revision == 0 || hash != state.saved_hash;
   if (!changed) bytes_.resize(at);
   if (!changed && !next_.is_needed_by(turn)) {
@@ -81,7 +84,7 @@ Recorder::Outcome StateRecorder::record(Turn& turn, std::string_view id, const v
   next_.accept_turn(turn, id);
   if (changed) {
     state.saved_hash = hash;
-    stage(id, state, size);
+    stage(id, state, size, version);
   }
   return {.names_entity = is_staged(state)};
 }
@@ -95,19 +98,21 @@ void StateRecorder::append_before(std::size_t at) {
 
 void StateRecorder::append_staged() {
   const std::string_view bytes(reinterpret_cast<const char*>(bytes_.data()), bytes_.size());
-  const std::uint32_t version = type_.behaviour.state_version();
   views_.clear();
   for (const StagedState& staged : staged_)
-    views_.push_back({staged.id, staged.revision, version, bytes.substr(staged.at, staged.size)});
+    views_.push_back({staged.id, staged.revision, staged.version, bytes.substr(staged.at, staged.size)});
   next_.append(journal::States{views_, next_.effects()});
   staged_from_ += staged_.size();
   drop_staged_states();
 }
 
-std::optional<shoal_bytes> StateRecorder::staged_state(const DurableState& state) const {
+std::optional<journal::StoredState> StateRecorder::staged_state(const DurableState& state) const {
   if (!is_staged(state)) return std::nullopt;
   const StagedState& staged = staged_[state.staged - staged_from_ - 1];
-  return shoal_bytes{bytes_.data() + staged.at, staged.size};
+  return journal::StoredState{staged.id,
+                              staged.revision,
+                              staged.version,
+                              {reinterpret_cast<const char*>(bytes_.data()) + staged.at, staged.size}};
 }
 
 void StateRecorder::drop_staged_states() {

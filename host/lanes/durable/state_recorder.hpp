@@ -11,7 +11,6 @@
 
 #include "host/lanes/durable/next_record.hpp"
 #include "host/lanes/durable/recorder.hpp"
-#include "host/modules/entity_type.hpp"
 
 namespace shoal::lanes {
 
@@ -21,12 +20,12 @@ std::uint64_t state_hash(std::string_view state, std::uint32_t version);
 
 class StateRecorder final : public Recorder {
  public:
-  // Both arguments outlive this.
-  StateRecorder(const modules::EntityType& type, NextRecord& next) : type_(type), next_(next) {}
+  // `next` outlives this.
+  explicit StateRecorder(NextRecord& next) : next_(next) {}
 
   Outcome record(Turn& turn, std::string_view id, const void* slot, DurableState& state) override;
   void append_staged() override;
-  std::optional<shoal_bytes> staged_state(const DurableState& state) const override;
+  std::optional<journal::StoredState> staged_state(const DurableState& state) const override;
   void drop_staged_states() override;
 
  private:
@@ -35,13 +34,13 @@ class StateRecorder final : public Recorder {
     std::uint64_t revision = 0;
     std::size_t at = 0;  // in `bytes_`
     std::size_t size = 0;
+    std::uint32_t version = 0;
   };
 
   bool is_staged(const DurableState& state) const { return state.staged > staged_from_; }
   void append_before(std::size_t at);
-  void stage(std::string_view id, DurableState& state, std::size_t size);
+  void stage(std::string_view id, DurableState& state, std::size_t size, std::uint32_t version);
 
-  const modules::EntityType& type_;
   NextRecord& next_;
   std::uint64_t staged_from_ = 0;  // the number of states in earlier records
   std::vector<StagedState> staged_;

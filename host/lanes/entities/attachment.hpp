@@ -44,6 +44,7 @@ struct EntityTimer {
   std::uint32_t continuation_id = 0;
   std::string payload;
   TimerId due;
+  std::chrono::milliseconds delay{0};  // with which it was set
 };
 
 // Somebody wants to see the state. Called once, on the lane.
@@ -54,9 +55,12 @@ struct LastTurn {
   shoal_stop_reason reason;
 };
 
+// The entity switches to the generation of its id.
+struct SwitchTurn {};
+
 // A turn beside those of messages, for an entity whose turns may block: it runs when a thread takes it. What
 // is `Retained` here is a reply.
-using OwnTurn = std::variant<TimerQueue::Due, Retained, OnDescribed, LastTurn>;
+using OwnTurn = std::variant<TimerQueue::Due, Retained, OnDescribed, LastTurn, SwitchTurn>;
 
 struct Attachment {
   EntityMode mode = EntityMode::running;
@@ -65,13 +69,16 @@ struct Attachment {
   std::int64_t last_message_ns = 0;              // steady clock
   TimerId receive_timeout_due;
   TimerId mode_due;     // the end of stopping or backing off
-  std::string failure;  // while reloading: why
+  std::string failure;  // why it reloads, or why its switch on a thread has failed
   journal::SharedState
       returned;  // what the store had of it, until there is an object; of revision 0: nothing
   bool stop_message_due = false;  // while stopping
   bool in_pool = false;           // a turn of the entity is out: nothing but the pool touches its slot
   bool left = false;              // that turn was the last one: the object is gone
   bool was_own = false;           // that turn was one of `own`: a message comes next
+  bool is_switching = false;      // a switch waits for a thread, or is out
+  bool is_retried = false;        // while reloading: it was parked, and no turn has failed
+  std::uint32_t stuck_in = 0;     // the `Generations::attempt` in which its switch on a thread has failed
   std::list<OwnTurn> own;
   std::list<Retained> stash;
   std::list<Retained> waiting;

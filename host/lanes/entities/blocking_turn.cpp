@@ -1,5 +1,7 @@
 #include "host/lanes/entities/blocking_turn.hpp"
 
+#include <vector>
+
 #include "host/lanes/turns/last_turn.hpp"
 #include "host/modules/bounded_writer.hpp"
 
@@ -25,7 +27,7 @@ Result<std::string> describe_slot(const modules::EntityType& type, const void* s
   modules::BoundedWriter text(description_bytes_max);
   if (type.behaviour.describe(slot, text.abi()) != SHOAL_STATUS_OK) {
     return error(ErrorCode::failed,
-                 "describing an entity of type " + type.name + " failed in module " + type.generation->id());
+                 "describing an entity of type " + type.name + " failed in module " + type.module_id);
   }
   return std::string(text.text());
 }
@@ -43,6 +45,16 @@ void BlockingTurn::run(std::int64_t wall_clock_ns, std::int64_t steady_ns, TurnW
 }
 
 void BlockingTurn::run_calls(std::int64_t steady_ns, TurnWatch& watch) {
+  if (switches_to.type != nullptr) {
+    std::vector<std::uint8_t> buffer;
+    const Result<void> made = transfer_object(turn, {type, slot}, switches_to, without_state, buffer);
+    if (!made) switch_failure = made.error().message;
+    return;
+  }
+  if (is_unhandled) {
+    end = BlockingEnd::unhandled;
+    return;
+  }
   if (!call) return last_turn(last_reason, watch);
   if (deadline_ns != 0 && steady_ns >= deadline_ns) {
     end = BlockingEnd::too_late;
@@ -81,6 +93,9 @@ void BlockingTurn::clear() {
   retained.reset();
   deadline_ns = 0;
   on_described = nullptr;
+  is_unhandled = false;
+  switches_to = {};
+  switch_failure.clear();
   end = BlockingEnd::ran;
   status = SHOAL_STATUS_OK;
   left = false;

@@ -14,6 +14,7 @@
 
 #include "host/lanes/entities/attachment.hpp"
 #include "host/lanes/entities/leave_rule.hpp"
+#include "host/lanes/entities/state_transfer.hpp"
 #include "host/lanes/messages/mail.hpp"
 #include "host/lanes/messages/outbox.hpp"
 #include "host/lanes/telemetry/turn_watch.hpp"
@@ -34,6 +35,7 @@ enum class BlockingEnd : std::uint8_t {
   construct_failed,  // there is no object in the slot
   too_late,          // not begun: the deadline of its message had passed
   not_begun,         // the host stops: its record is read again after the restart
+  unhandled,         // not begun: the generation has no handler for its message
 };
 
 // The call into the behaviour.
@@ -69,12 +71,16 @@ struct BlockingTurn {
   std::optional<Retained> retained;   // the message it runs
   std::int64_t deadline_ns = 0;       // of that
   OnDescribed on_described;           // only looks at the state
+  bool is_unhandled = false;          // the generation has no handler for `retained`
+  TypedSlot switches_to;              // with a type: the turn only moves the entity there
+  WithoutState without_state = WithoutState::fail;
 
   // Set by the thread.
   BlockingEnd end = BlockingEnd::ran;
   shoal_status status = SHOAL_STATUS_OK;
   bool left = false;  // the object has had its last turn and is gone
   std::optional<Result<std::string>> description;
+  std::string switch_failure;  // empty: the entity has switched
   std::size_t effect_bytes = 0;
 
   // For its next use.

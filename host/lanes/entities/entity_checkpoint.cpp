@@ -1,18 +1,27 @@
 #include "host/lanes/entities/entity_checkpoint.hpp"
 
+#include <memory>
 #include <utility>
 
 namespace shoal::lanes {
 
-void EntityCheckpoint::write(std::size_t bytes) {
+bool EntityCheckpoint::write(std::size_t bytes, const Check* check) {
   ShardJournal& journal = *context_.journal;
   // A closing shard may have ended an entity that waited for its reload, whose state only the log has.
-  if (unrecovered_.needs_whole_log() || entities_.is_closing()) return;
+  if (unrecovered_.needs_whole_log() || entities_.is_closing()) return false;
   if (journal.checkpoint().is_due()) {
     journal.checkpoint().begin();
     progress_ = {};
   }
-  if (!journal.checkpoint().is_under_way()) return;
+  if (!journal.checkpoint().is_under_way()) return false;
+  const std::uint64_t last_record = journal.appended();
+  const Step step = progress_.step;
+  append_entities(bytes, check);
+  return journal.appended() != last_record || progress_.step != step;
+}
+
+void EntityCheckpoint::append_entities(std::size_t bytes, const Check* check) {
+  ShardJournal& journal = *context_.journal;
   std::size_t appended = 0;
   for (; appended < bytes && progress_.block < entities_.block_count(); ++progress_.block) {
     if (const Entity* entity = entities_.in_block(progress_.block))
@@ -23,14 +32,21 @@ void EntityCheckpoint::write(std::size_t bytes) {
   // read.
   if (!progress_.reloads) progress_.reloads = reloads_.wanted();
   if (reloads_.finished() < *progress_.reloads) return;
-  if (!append_inactive(bytes - appended) || unrecovered_.needs_whole_log()) return;
+  if (!append_inactive(bytes - appended, check) || unrecovered_.needs_whole_log()) return;
+  if (progress_.starts_over) {
+    progress_ = {};
+    return;
+  }
   const journal::Sequence begin = *journal.checkpoint().first_record();
   if (journal.checkpoint().try_end()) states_.checkpoint_appended(begin);
 }
 
+// The store has one walk at a time, so the one that has begun goes to its end.
+void EntityCheckpoint::start_over() { progress_.starts_over = true; }
+
 // Appends about so many bytes; true when all inactive entities are written. The walk finds the states that
 // are on their way to the store when it begins.
-bool EntityCheckpoint::append_inactive(std::size_t bytes) {
+bool EntityCheckpoint::append_inactive(std::size_t bytes, const Check* check) {
   if (progress_.step == Step::active) {
     progress_.step = Step::settling;
     progress_.puts = states_.ledger().puts();
@@ -43,16 +59,17 @@ bool EntityCheckpoint::append_inactive(std::size_t bytes) {
       const journal::SharedState state = states_.ledger().find(progress_.in_memory.back());
       progress_.in_memory.pop_back();
       if (state == nullptr) continue;
-      snapshots_.append(state->view());
+      append_state(state, check);
       appended += state->bytes.size();
     }
     return progress_.in_memory.empty();
   }
   if (progress_.step == Step::settling && !states_.ledger().given_out(progress_.puts)) return false;
-  if (progress_.step == Step::walked) append_chunk();
+  if (progress_.step == Step::walked) append_chunk(check);
   if (progress_.step == Step::appended) return true;
   if (progress_.step != Step::walking) {
     progress_.step = Step::walking;
+    if (check != nullptr) states_.pin();
     states_.walk(bytes);
   }
   return false;
@@ -71,14 +88,34 @@ void EntityCheckpoint::states_walked(const journal::StatesWalked& outcome) {
   progress_.is_last_chunk = outcome.is_end;
 }
 
-// Active entities are in the checkpoint as they are now.
-void EntityCheckpoint::append_chunk() {
-  for (const journal::ReadState& state : std::exchange(progress_.chunk, {})) {
+// Active entities are in the checkpoint as they are now. A checked state may go back to the store in another
+// form, so it has to be the entity's newest.
+void EntityCheckpoint::append_chunk(const Check* check) {
+  for (journal::ReadState& state : std::exchange(progress_.chunk, {})) {
     const Entity* entity = entities_.find(state.entity, hash_of(state.entity));
     if (entity != nullptr && entities_.is_active(*entity)) continue;
-    snapshots_.append(state.view());
+    if (check == nullptr || !states_.is_pinned()) {
+      snapshots_.append(state.view());
+    } else if (const journal::SharedState newer = states_.ledger().find(state.entity)) {
+      append_state(newer, check);
+    } else {
+      append_state(std::make_shared<const journal::ReadState>(std::move(state)), check);
+    }
   }
+  states_.unpin();
   progress_.step = progress_.is_last_chunk ? Step::appended : Step::settling;
+}
+
+// An entity that is being reloaded has failed since the checkpoint visited it, or will be appended when it
+// has been read. What is here of it may be outdated.
+void EntityCheckpoint::append_state(const journal::SharedState& state, const Check* check) {
+  if (check == nullptr) return snapshots_.append(state->view());
+  const Entity* entity = entities_.find(state->entity, hash_of(state->entity));
+  const Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
+  if (attachment != nullptr &&
+      (attachment->mode == EntityMode::reloading || attachment->mode == EntityMode::rebuilding))
+    return;
+  snapshots_.append_checked(check->turn, state, check->stuck);
 }
 
 }  // namespace shoal::lanes

@@ -32,9 +32,17 @@ class EntityCheckpoint {
         reloads_(reloads),
         snapshots_(snapshots) {}
 
-  // Goes on with the checkpoint, or begins one where it is time, for about so many bytes. Requires: nothing
-  // is staged.
-  void write(std::size_t bytes);
+  // What checks the inactive states of the checkpoint that ends a replacement.
+  struct Check {
+    const Turn& turn;
+    StuckEntities& stuck;
+  };
+
+  // Goes on with the checkpoint, or begins one where it is time, for about so many bytes. False where it has
+  // nothing to do, or has to wait. Requires: nothing is staged.
+  bool write(std::size_t bytes, const Check* check = nullptr);
+  // A checkpoint that is under way visits all entities again.
+  void start_over();
   // The store has given the next states of its walk.
   void states_walked(const journal::StatesWalked& outcome);
 
@@ -56,10 +64,13 @@ class EntityCheckpoint {
     std::size_t walked = 0;
     std::vector<journal::ReadState> chunk;  // of the walk, to be written
     bool is_last_chunk = false;
+    bool starts_over = false;  // once the walk has ended
   };
 
-  bool append_inactive(std::size_t bytes);
-  void append_chunk();
+  void append_entities(std::size_t bytes, const Check* check);
+  bool append_inactive(std::size_t bytes, const Check* check);
+  void append_chunk(const Check* check);
+  void append_state(const journal::SharedState& state, const Check* check);
 
   const ShardContext& context_;
   const ShardEntities& entities_;

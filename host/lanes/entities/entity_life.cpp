@@ -35,19 +35,25 @@ DeadLetterReason EntityLife::check_new(Turn& turn, std::string_view id) const {
   return DeadLetterReason::none;
 }
 
+Entity& EntityLife::place_on(const Turn& turn, Entity& entity, Side side) {
+  if (context_.journal) side = snapshots_.adapt(turn, entity, side);
+  if (side != context_.generations().side_of(entity.hash())) switches_.note_stray();
+  return entities_.move_empty(entity.block(), side);
+}
+
 bool EntityLife::construct(Turn& turn, Entity& entity) {
-  const modules::EntityType& type = *context_.type;
+  const modules::EntityType& type = context_.type_of(entity);
   if (context_.journal) snapshots_.append_again(turn, entity);
   const shoal_phase phase = turn.abi()->phase;
   turn.enter(SHOAL_PHASE_CONSTRUCT);
-  const shoal_status status = type.behaviour.construct(entities_.slot(entity), turn.abi());
+  const shoal_status status = type.behaviour.construct(ShardEntities::slot(entity), turn.abi());
   turn.enter(phase);
   return constructed(turn, entity, status);
 }
 
 bool EntityLife::constructed(Turn& turn, Entity& entity, shoal_status status) {
   if (status == SHOAL_STATUS_OK) {
-    context_.memory->entity_made();
+    context_.memory->entity_made(entity.side());
     activity_.add(turn, entity);
     if (Attachment* attachment = entities_.attachment_of(entity)) attachment->mode = EntityMode::replaying;
     return true;
@@ -87,20 +93,37 @@ std::optional<Retained> EntityLife::take_waiting(const EntityRef& ready) {
 void EntityLife::lend_to_pool(Turn& turn, Entity& entity, std::unique_ptr<BlockingTurn> next) const {
   context_.prepare(turn, entity, entities_.attachment_of(entity));
   next->turn.begin_like(turn);
-  next->type = context_.type.get();
+  next->type = &context_.type_of(entity);
+  ++context_.generations().usage(entity.side()).lent;
   next->entity = context_.ref_of(entity);
-  next->slot = entities_.slot(entity);
+  next->slot = ShardEntities::slot(entity);
   next->rule = rule_of(entity);
   entities_.attachment_of(entity)->in_pool = true;
   context_.blocking->put(std::move(next));
 }
 
+void EntityLife::take_from_pool(Entity& entity) const {
+  entities_.attachment_of(entity)->in_pool = false;
+  --context_.generations().usage(entity.side()).lent;
+}
+
+TurnResult EntityLife::unhandled(Turn& turn, Entity& entity, bool is_new, std::string_view what) {
+  const modules::EntityType& type = context_.type_of(entity);
+  const std::string why = fmt::format("the entity runs on module {} {}, in which type {} has no {}",
+                                      type.module_id, type.build, type.name, what);
+  failed(turn, entity, SHOAL_STATUS_UNDECODABLE, is_new);
+  turn.set_error(why);
+  return {DeadLetterReason::unknown_message};
+}
+
 // The effects of the turn go to the log. Requires: there is an object in the slot.
 shoal_status EntityLife::record(Turn& turn, Entity& entity) const {
-  return context_.journal->turn_ended(turn, entity.id(), entities_.slot(entity), entities_.durable(entity));
+  return context_.journal->turn_ended(turn, entity.id(), ShardEntities::slot(entity),
+                                      ShardEntities::durable(entity));
 }
 
 TurnResult EntityLife::own_ended(Turn& turn, Entity& entity, shoal_status status) {
+  ++context_.generations().usage(entity.side()).turns;
   if (status == SHOAL_STATUS_OK && context_.journal) status = record(turn, entity);
   if (status != SHOAL_STATUS_OK) [[unlikely]] {
     if (status == SHOAL_STATUS_UNDECODABLE) status = SHOAL_STATUS_FAILED;
@@ -130,6 +153,7 @@ TurnResult EntityLife::failed(Turn& turn, Entity& entity, shoal_status status, b
     }
     return {DeadLetterReason::undecodable};
   }
+  ++context_.generations().usage(entity.side()).failed_turns;
   destroy_object(entity);
   if (context_.journal) {
     reload_later(turn, entity);
@@ -141,7 +165,7 @@ TurnResult EntityLife::failed(Turn& turn, Entity& entity, shoal_status status, b
 
 // The state before the failed turn is at hand, or is read from the log. Requires: the object is gone.
 void EntityLife::reload_later(Turn& turn, Entity& entity) {
-  DurableState& state = entities_.durable(entity);
+  DurableState& state = ShardEntities::durable(entity);
   if (snapshots_.retain_staged(entity)) return settle_failure(turn, entity);
   if (std::exchange(state, DurableState{}).revision == 0) return settle_failure(turn, entity);
   Attachment& attachment = entities_.attach(entity);
@@ -232,12 +256,14 @@ void EntityLife::unload(Turn& turn, Entity& entity) {
 // A last turn may run inside of another turn, whose record is in the log already: its outputs go into the
 // next record.
 void EntityLife::last_turn(Turn& turn, Entity& entity, shoal_stop_reason reason) {
+  turn.entity().type = &context_.type_of(entity);
   if (context_.journal) {
     context_.direct_outputs(turn);
     turn.durable()->set_record(nullptr);
   }
   if (!context_.blocks()) {
-    run_last_turn(*context_.type, entities_.slot(entity), turn, reason, context_.surroundings->turn_watch);
+    run_last_turn(context_.type_of(entity), ShardEntities::slot(entity), turn, reason,
+                  context_.surroundings->turn_watch);
   }
   if (context_.journal) {
     if (record(turn, entity) != SHOAL_STATUS_OK) {
@@ -252,8 +278,8 @@ void EntityLife::last_turn(Turn& turn, Entity& entity, shoal_stop_reason reason)
 
 void EntityLife::destroy_object(Entity& entity) {
   // A thread of the pool has destroyed the object of a type that blocks.
-  if (!context_.blocks()) context_.type->behaviour.destroy(entities_.slot(entity));
-  context_.memory->entity_gone();
+  if (!context_.blocks()) context_.type_of(entity).behaviour.destroy(ShardEntities::slot(entity));
+  context_.memory->entity_gone(entity.side());
   const Attachment* attachment = entities_.attachment_of(entity);
   if (attachment == nullptr || attachment->mode != EntityMode::stopping) activity_.remove(entity);
 }

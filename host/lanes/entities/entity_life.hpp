@@ -27,7 +27,7 @@ class EntityLife {
  public:
   EntityLife(const ShardContext& context, ShardEntities& entities, EntityActivity& activity,
              const EntityTimers& timers, const WaitingTurns& waiting, UnrecoveredEntities& unrecovered,
-             EntityReloads& reloads, EntitySnapshots& snapshots)
+             EntityReloads& reloads, EntitySnapshots& snapshots, EntitySwitch& switches)
       : context_(context),
         entities_(entities),
         activity_(activity),
@@ -35,11 +35,22 @@ class EntityLife {
         waiting_(waiting),
         unrecovered_(unrecovered),
         reloads_(reloads),
-        snapshots_(snapshots) {}
+        snapshots_(snapshots),
+        switches_(switches) {}
 
   // --- the beginning
   // Gives the reason why no entity of this id may be made here, or `none`.
   DeadLetterReason check_new(Turn& turn, std::string_view id) const;
+  // Puts an entity without an object on the generation that is to make it, and gives it there: that of its
+  // id, unless only the other one has its first `message` or can load its state.
+  Entity& place(const Turn& turn, Entity& entity, std::optional<MessageNumber> message = {}) {
+    if (!context_.generations().are_two()) [[likely]]
+      return entity;
+    const Side side = context_.generations().side_of(entity.hash());
+    return place_on(turn, entity, message ? switches_.side_for(side, entity.hash(), *message) : side);
+  }
+  // The same for a given side. Requires: there are two generations.
+  Entity& place_on(const Turn& turn, Entity& entity, Side side);
   // Makes the object. False where that failed: the entity is gone, or backs off. Requires: the slot is raw
   // memory.
   bool construct(Turn& turn, Entity& entity);
@@ -48,7 +59,7 @@ class EntityLife {
   // Gives the new object of a durable entity its state. False where it cannot read it: the entity is parked.
   bool load_state(Turn& turn, Entity& entity) {
     const auto unreadable = snapshots_.load(entity);
-    if (unreadable) not_recovered(turn, entity, why_not_loaded(*context_.type, *unreadable));
+    if (unreadable) not_recovered(turn, entity, why_not_loaded(context_.type_of(entity), *unreadable));
     return !unreadable;
   }
 
@@ -62,6 +73,10 @@ class EntityLife {
   template <class MakeRetained>
   TurnResult received(Turn& turn, Entity& entity, shoal_status status, bool is_new,
                       MakeRetained&& make_retained);
+  // The entity's generation has no handler for the turn's message, and the entity is as it was before.
+  TurnResult unhandled(Turn& turn, Entity& entity, bool is_new, std::string_view what);
+  // A turn has come back from the pool.
+  void take_from_pool(Entity& entity) const;
   // A turn without a message has ended. What it did goes to the log here.
   TurnResult own_ended(Turn& turn, Entity& entity, shoal_status status);
   // Does what a turn without a message wants for its entity.
@@ -111,11 +126,13 @@ class EntityLife {
   UnrecoveredEntities& unrecovered_;
   EntityReloads& reloads_;
   EntitySnapshots& snapshots_;
+  EntitySwitch& switches_;
 };
 
 template <class MakeRetained>
 [[gnu::always_inline]] inline TurnResult EntityLife::received(Turn& turn, Entity& entity, shoal_status status,
                                                               bool is_new, MakeRetained&& make_retained) {
+  ++context_.generations().usage(entity.side()).turns;
   if (status != SHOAL_STATUS_OK) [[unlikely]]
     return failed(turn, entity, status, is_new);
   const auto reason = turn.dead_lettered() ? DeadLetterReason::refused_by_turn : DeadLetterReason::none;

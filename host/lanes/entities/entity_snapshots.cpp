@@ -33,15 +33,26 @@ journal::SharedState EntitySnapshots::state_at_hand(const Entity& entity) const 
   return state == nullptr || state->revision == 0 ? nullptr : state;
 }
 
+Side EntitySnapshots::adapt(const Turn& turn, Entity& entity, Side side) {
+  const journal::SharedState stored = state_at_hand(entity);
+  if (stored == nullptr) return side;
+  const EntitySwitch::Adapted adapted = switches_.adapt(turn, stored, side);
+  if (adapted.state != stored && !states_.ledger().replace(adapted.state, entity.hash()))
+    entities_.attachment_of(entity)->returned = adapted.state;
+  const Generations& generations = context_.generations();
+  const bool must_leave = context_.is_open() && generations.is_final() && generations.resets();
+  return adapted.why_stuck.empty() || must_leave ? side : other_side(side);
+}
+
 std::optional<std::uint32_t> EntitySnapshots::load(Entity& entity) {
-  entities_.durable(entity) = {};
+  ShardEntities::durable(entity) = {};
   const journal::SharedState stored = state_at_hand(entity);
   if (Attachment* attachment = entities_.attachment_of(entity)) attachment->returned.reset();
   if (stored == nullptr) return std::nullopt;
-  const shoal_status status = context_.type->behaviour.load(entities_.slot(entity), stored->version,
-                                                            to_bytes(std::string_view(stored->bytes)));
+  const shoal_status status = context_.type_of(entity).behaviour.load(
+      ShardEntities::slot(entity), stored->version, to_bytes(std::string_view(stored->bytes)));
   if (status != SHOAL_STATUS_OK) return stored->version;
-  entities_.durable(entity) = {stored->revision, state_hash(stored->bytes, stored->version), 0};
+  ShardEntities::durable(entity) = {stored->revision, state_hash(stored->bytes, stored->version), 0};
   states_.ledger().activated(entity.id());
   return std::nullopt;
 }
@@ -49,40 +60,41 @@ std::optional<std::uint32_t> EntitySnapshots::load(Entity& entity) {
 // Writes the entity's state into `snapshot_`; events may have made it of any size.
 bool EntitySnapshots::save(const Entity& entity) {
   snapshot_.clear();
-  if (context_.type->behaviour.save(entities_.slot(entity), SIZE_MAX, snapshot_) == SHOAL_STATUS_OK)
+  if (context_.type_of(entity).behaviour.save(ShardEntities::slot(entity), SIZE_MAX, snapshot_) ==
+      SHOAL_STATUS_OK)
     return true;
   unrecovered_.cannot_checkpoint(entity.id(), "`save` failed");
   return false;
 }
 
 void EntitySnapshots::retain(Turn& turn, Entity& entity) {
-  const DurableState& state = entities_.durable(entity);
+  const DurableState& state = ShardEntities::durable(entity);
   if (state.revision == 0) return;  // nothing of it is in the log
   if (!states_.retains()) return;
   if (save(entity)) {
-    return states_.retain({std::string(entity.id()), state.revision, context_.type->behaviour.state_version(),
-                           std::string(snapshot_.begin(), snapshot_.end())},
-                          entity.hash(), StoredStates::not_appended);
+    return states_.retain(
+        {std::string(entity.id()), state.revision, context_.type_of(entity).behaviour.state_version(),
+         std::string(snapshot_.begin(), snapshot_.end())},
+        entity.hash(), StoredStates::not_appended);
   }
   turn.set_error("`save` failed");
   unrecovered_.park(turn, entity.id(), with_another_module("its state could not be written as it ended"));
 }
 
 bool EntitySnapshots::retain_staged(const Entity& entity) {
-  const DurableState& state = entities_.durable(entity);
+  const DurableState& state = ShardEntities::durable(entity);
   const auto staged = context_.journal->staged_state(state);
   if (!staged) return false;
-  states_.retain({std::string(entity.id()), state.revision, context_.type->behaviour.state_version(),
-                  std::string(to_view(*staged))},
+  states_.retain({std::string(entity.id()), state.revision, staged->version, std::string(staged->bytes)},
                  entity.hash(), StoredStates::not_appended);
   return true;
 }
 
 std::size_t EntitySnapshots::append_active(const Entity& entity) {
-  const DurableState& state = entities_.durable(entity);
+  const DurableState& state = ShardEntities::durable(entity);
   if (!entities_.is_active(entity) || state.revision == 0 || !save(entity)) return 0;
   const std::string_view bytes(reinterpret_cast<const char*>(snapshot_.data()), snapshot_.size());
-  const std::uint32_t version = context_.type->behaviour.state_version();
+  const std::uint32_t version = context_.type_of(entity).behaviour.state_version();
   if (states_.ledger().has_store()) {
     append(std::make_shared<const journal::ReadState>(
                journal::ReadState{std::string(entity.id()), state.revision, version, std::string(bytes)}),
@@ -107,6 +119,21 @@ void EntitySnapshots::append(const journal::StoredState& state) {
 void EntitySnapshots::append(const journal::SharedState& state, std::uint64_t hash) {
   append(state->view());
   if (states_.ledger().has_store()) states_.ledger().put(state, hash, context_.journal->appended());
+}
+
+void EntitySnapshots::append_checked(const Turn& turn, const journal::SharedState& state,
+                                     StuckEntities& stuck) {
+  const std::uint64_t hash = hash_of(state->entity);
+  const WatchedTurn watch = context_.watched(state->entity);
+  const EntitySwitch::Adapted adapted = switches_.adapt(turn, state, context_.generations().side_of(hash));
+  if (adapted.state != state) {
+    states_.ledger().replace(adapted.state, hash);
+    return append(adapted.state, hash);
+  }
+  append(state->view());
+  if (adapted.why_stuck.empty()) return;
+  if (!context_.generations().resets()) return stuck.add(state->entity, adapted.why_stuck);
+  unrecovered_.park(turn, state->entity, with_another_module(adapted.why_stuck));
 }
 
 void EntitySnapshots::append_again(Turn& turn, const Entity& entity) {

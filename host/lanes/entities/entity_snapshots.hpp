@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "host/lanes/entities/entity_switch.hpp"
 #include "host/lanes/entities/inactive_states.hpp"
 #include "host/lanes/entities/shard_context.hpp"
 #include "host/lanes/entities/shard_entities.hpp"
@@ -20,13 +21,20 @@ namespace shoal::lanes {
 class EntitySnapshots {
  public:
   EntitySnapshots(const ShardContext& context, ShardEntities& entities, InactiveStates& states,
-                  UnrecoveredEntities& unrecovered)
-      : context_(context), entities_(entities), states_(states), unrecovered_(unrecovered) {}
+                  UnrecoveredEntities& unrecovered, EntitySwitch& switches)
+      : context_(context),
+        entities_(entities),
+        states_(states),
+        unrecovered_(unrecovered),
+        switches_(switches) {}
 
   // Whether the store has to be asked for the entity's state first. `entity` may be null.
   bool is_in_store(const Entity* entity, std::string_view id, std::uint64_t hash) const;
   // Asks for it; messages for the entity wait from now on. The entity is inserted where `entity` is null.
   Entity& await_state(Entity* entity, std::string_view id, std::uint64_t hash);
+  // Prepares the state of an entity without an object for the generation on `side`, and gives the side that
+  // can load it. Requires: there are two generations.
+  Side adapt(const Turn& turn, Entity& entity, Side side);
   // Gives a new object the state that its entity had when it left memory. The result is the version of a
   // state that the object cannot read.
   std::optional<std::uint32_t> load(Entity& entity);
@@ -40,6 +48,9 @@ class EntitySnapshots {
   // nothing in the log.
   std::size_t append_active(const Entity& entity);
   void append(const journal::StoredState& state);
+  // Appends an inactive state in a form that the generation which stays has loaded; else adds it to `stuck`.
+  // Requires: the rollout is final, and no newer state of the entity is on its way to the store.
+  void append_checked(const Turn& turn, const journal::SharedState& state, StuckEntities& stuck);
   // Appends the state of an entity that gets an object while a checkpoint is written, which may have passed
   // its block already. Requires: the turn has done nothing yet.
   void append_again(Turn& turn, const Entity& entity);
@@ -53,6 +64,7 @@ class EntitySnapshots {
   ShardEntities& entities_;
   InactiveStates& states_;
   UnrecoveredEntities& unrecovered_;
+  EntitySwitch& switches_;
   std::vector<std::uint8_t> snapshot_;  // reused
 };
 

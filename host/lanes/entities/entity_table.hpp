@@ -3,8 +3,11 @@
 //
 // Open addressing with linear probing over 8-byte cells (half of the hash and a block number), so that a
 // look-up touches one cache line of cells and one of the block. Blocks (header, id, the module's slot) stand
-// in chunks that never move: a slot keeps its address for the entity's life. Used only by the lane that owns
-// the shard.
+// in chunks that never move: a slot keeps its address for the life of its object. Used only by the lane that
+// owns the shard.
+//
+// While a module is replaced the table has two sides, each with the slots of one generation. A block is on
+// one side, and keeps its number and its entity's incarnation when it moves to the other.
 
 #include <cstdint>
 #include <cstring>
@@ -16,6 +19,10 @@ namespace shoal::lanes {
 
 class EntityTable;
 
+// One of the two places for a generation of a type: 0 or 1.
+using Side = std::uint8_t;
+constexpr Side other_side(Side side) { return side ^ 1U; }
+
 // The header in front of each slot.
 class Entity {
  public:
@@ -25,6 +32,7 @@ class Entity {
   std::uint64_t hash() const { return hash_; }
   std::uint32_t block() const { return block_; }
   std::uint32_t incarnation() const { return incarnation_; }
+  Side side() const { return side_; }
 
   // Number of what the shard keeps for this entity beside its slot, or no_attachment.
   std::uint32_t attachment = no_attachment;
@@ -41,19 +49,27 @@ class Entity {
     return id;
   }
 
+  std::uint16_t slot_offset_ = 0;
+  Side side_ = 0;
   std::uint64_t hash_ = 0;  // of a free block: the number of the next free one
   std::uint32_t block_ = 0;
   std::uint32_t incarnation_ = 0;  // 0: the block is free
   std::uint16_t id_size_ = 0;
-  char id_[inline_id_bytes];  // the id, or for a longer one the pointer to it: keeps the header at 40 bytes
+  char id_[inline_id_bytes];  // the id, or for a longer one the pointer to it
 };
 
 class EntityTable {
  public:
   static constexpr std::size_t chunks_at_once = 16;
 
-  // Requires: `slot_size` > 0, `slot_alignment` a power of two of at most 4096.
-  EntityTable(std::uint64_t slot_size, std::uint64_t slot_alignment);
+  // Requires: `bytes` > 0, `alignment` a power of two of at most 4096.
+  struct SlotLayout {
+    std::uint64_t bytes;
+    std::uint64_t alignment;
+  };
+
+  // A table with one side. `prefix_bytes`, a multiple of 8, stand between each header and its slot.
+  explicit EntityTable(const SlotLayout& layout, Side side = 0, std::size_t prefix_bytes = 0);
   ~EntityTable();
   EntityTable(const EntityTable&) = delete;
   EntityTable& operator=(const EntityTable&) = delete;
@@ -84,17 +100,18 @@ class EntityTable {
   // Brings what leads to the cells into the cache.
   void prefetch() const {
     __builtin_prefetch(this);
-    __builtin_prefetch(reinterpret_cast<const char*>(this + 1) - 1);
+    __builtin_prefetch(&first_.chunks);
   }
   // Brings the cell of `hash` into the cache.
   void prefetch_cell(std::uint64_t hash) const { __builtin_prefetch(&cells_[hash & mask_]); }
   // Brings the block to which the cell of `hash` points into the cache: its header, and where the slot
-  // begins. Gives the block, for `find`: blocks never move.
+  // begins. Gives the block, for `find`, until `free_empty_chunks` or `remove_side`.
   Entity* prefetch_entity(std::uint64_t hash) const {
     Entity* entity = probe(hash, [](const Entity*) { return true; });
     if (entity == nullptr) return nullptr;
     __builtin_prefetch(entity, 1);
-    __builtin_prefetch(slot(*entity), 1);
+    __builtin_prefetch(reinterpret_cast<char*>(entity) + first_.slot_offset,
+                       1);  // without reading the header
     return entity;
   }
 
@@ -107,16 +124,31 @@ class EntityTable {
   // Requires: the slot's object has been destroyed. `entity` dangles afterwards.
   void erase(Entity& entity);
 
-  void* slot(Entity& entity) const { return reinterpret_cast<char*>(&entity) + slot_offset_; }
-  const void* slot(const Entity& entity) const {
-    return reinterpret_cast<const char*>(&entity) + slot_offset_;
+  static void* slot(Entity& entity) { return reinterpret_cast<char*>(&entity) + entity.slot_offset_; }
+  static const void* slot(const Entity& entity) {
+    return reinterpret_cast<const char*>(&entity) + entity.slot_offset_;
   }
+
+  // Requires: the table has one side.
+  void add_side(const SlotLayout& layout);
+  // Moves the blocks that are left there. Requires: there are two sides, and no object is on this one.
+  void remove_side(Side side);
+  // Raw memory for the entity's object on the other side, until `move` or `cancel_move`.
+  void* begin_move(const Entity& entity);
+  void cancel_move(const Entity& entity);
+  // Moves header and prefix to the other side, and gives the entity there. The old header stays readable, as
+  // a free block, until `free_empty_chunks`. Requires: `begin_move`; the old slot has no object.
+  Entity& move(Entity& entity);
+  // Moves a block without an object, which may be free, unless it is on that side.
+  Entity& move_empty(std::uint32_t number, Side side);
+  // Frees the chunks that all blocks have left. No pointer to a block may be kept across this call.
+  void free_empty_chunks();
 
   std::uint64_t size() const { return size_; }
   // Memory of the cells, and of the blocks that are in use.
-  std::uint64_t bytes() const { return cells_.size() * sizeof(Cell) + size_ * stride_; }
+  std::uint64_t bytes() const { return cells_.size() * sizeof(Cell) + size_ * first_.stride; }
   // Memory of blocks that are free.
-  std::uint64_t free_bytes() const { return (next_block_ - size_) * stride_; }
+  std::uint64_t free_bytes() const { return (next_block_ - size_) * first_.stride; }
   // Frees up to `chunks_at_once` chunks. True when none is left. Requires: the table is empty, and stays so.
   bool drop_some();
 
@@ -139,6 +171,32 @@ class EntityTable {
     void operator()(std::byte* memory) const;
   };
   using Chunk = std::unique_ptr<std::byte, FreeChunk>;
+  // The blocks of one side, by number.
+  struct Arena {
+    Arena(const SlotLayout& layout, Side of_side, std::size_t prefix_bytes);
+
+    Entity* block(std::uint32_t number) const {
+      const std::uint32_t in_chunk = number & ((1U << blocks_per_chunk_log2) - 1);
+      return reinterpret_cast<Entity*>(chunks[number >> blocks_per_chunk_log2].get() + in_chunk * stride);
+    }
+    // Makes the block's chunk where that is missing.
+    Entity* occupy(std::uint32_t number);
+    void vacate(std::uint32_t number);
+    void free_empty_chunks();
+
+    std::uint32_t slot_offset;
+    std::uint32_t stride;
+    std::uint32_t blocks_per_chunk_log2;
+    Side side;
+    std::vector<Chunk> chunks;  // null: no block of it is on this side
+    std::size_t alignment;
+    std::vector<std::uint16_t> occupied;  // blocks, by chunk
+    std::vector<std::uint32_t> emptied;   // chunks
+  };
+  struct SecondSide {
+    Arena arena;
+    std::vector<bool> has;  // by block
+  };
 
   static constexpr std::uint32_t no_block = UINT32_MAX;
 
@@ -176,9 +234,11 @@ class EntityTable {
     }
   }
 
+  Arena& arena_of(Side side) { return side == first_.side ? first_ : second_->arena; }
   Entity* block(std::uint32_t number) const {
-    const std::uint32_t in_chunk = number & ((1U << blocks_per_chunk_log2_) - 1);
-    return reinterpret_cast<Entity*>(chunks_[number >> blocks_per_chunk_log2_].get() + in_chunk * stride_);
+    if (second_ != nullptr && second_->has[number]) [[unlikely]]
+      return second_->arena.block(number);
+    return first_.block(number);
   }
   std::uint32_t next_incarnation() {
     if (++last_incarnation_ == 0) ++last_incarnation_;
@@ -190,15 +250,13 @@ class EntityTable {
 
   std::vector<Cell> cells_;
   std::uint64_t mask_;
+  std::unique_ptr<SecondSide> second_;  // null: there is one side
+  Arena first_;                         // new blocks begin here
   std::uint64_t size_ = 0;
-  std::uint64_t slot_offset_;
-  std::uint64_t stride_;
-  std::size_t alignment_;
-  std::uint32_t blocks_per_chunk_log2_;
+  std::size_t prefix_bytes_;
   std::uint32_t next_block_ = 0;
   std::uint32_t last_incarnation_ = 0;
   std::uint32_t first_free_ = no_block;
-  std::vector<Chunk> chunks_;
 };
 
 }  // namespace shoal::lanes

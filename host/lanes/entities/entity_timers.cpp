@@ -25,8 +25,8 @@ void EntityTimers::change(const Turn& turn, const Entity& entity, Attachment& at
   if (wanted.cancels) return;
   const auto due = add(entity, turn.steady_now_ns() + to_ns(wanted.delay));
   if (!due) return;
-  attachment.timers.push_back(
-      {std::move(wanted.name), wanted.interval, wanted.continuation_id, std::move(wanted.payload), *due});
+  attachment.timers.push_back({std::move(wanted.name), wanted.interval, wanted.continuation_id,
+                               std::move(wanted.payload), *due, wanted.delay});
 }
 
 void EntityTimers::set_receive_timeout(const Turn& turn, const Entity& entity, Attachment& attachment,
@@ -38,6 +38,19 @@ void EntityTimers::set_receive_timeout(const Turn& turn, const Entity& entity, A
   if (const auto due = add(entity, turn.steady_now_ns() + to_ns(timeout))) {
     attachment.receive_timeout_due = *due;
   }
+}
+
+void EntityTimers::merge(Turn& constructed, const Entity& entity, Attachment& attachment) const {
+  EntityChanges& changes = constructed.changes();
+  for (TimerChange& wanted : changes.timers) {
+    const auto is_same = [&wanted](const EntityTimer& timer) {
+      return timer.name == wanted.name && timer.delay == wanted.delay && timer.interval == wanted.interval &&
+             timer.continuation_id == wanted.continuation_id && timer.payload == wanted.payload;
+    };
+    if (std::ranges::none_of(attachment.timers, is_same)) change(constructed, entity, attachment, wanted);
+  }
+  if (changes.receive_timeout && changes.receive_timeout != attachment.receive_timeout)
+    set_receive_timeout(constructed, entity, attachment, *changes.receive_timeout);
 }
 
 bool EntityTimers::set_mode_end(const Entity& entity, Attachment& attachment, std::int64_t due_ns) const {

@@ -25,6 +25,9 @@ class EntityTimers {
   // Sets the time at which the entity's stopping or backing off ends. False where the queue is full.
   bool set_mode_end(const Entity& entity, Attachment& attachment, std::int64_t due_ns) const;
   void cancel_all(Attachment& attachment) const;
+  // Takes the timers and the receive timeout of a constructor that has run for a switch. One that is set as
+  // it was keeps its time.
+  void merge(Turn& constructed, const Entity& entity, Attachment& attachment) const;
 
   // Gives the named timer that is due, and sets it anew or takes it away. None where it was cancelled or
   // replaced since it became due.

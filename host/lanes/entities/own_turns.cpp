@@ -35,8 +35,9 @@ TurnResult OwnTurns::run_own(Turn& turn, Entity& entity, Call&& call) {
   }
   const WatchedTurn watch = context_.watched(entity.id());
   context_.prepare(turn, entity, entities_.attachment_of(entity));
-  if (context_.journal) context_.journal->enter(entities_.slot(entity));
-  return life_.own_ended(turn, entity, call(*context_.type, entities_.slot(entity), turn.abi()));
+  if (context_.journal) context_.journal->enter(turn, ShardEntities::slot(entity));
+  return life_.own_ended(turn, entity,
+                         call(context_.type_of(entity), ShardEntities::slot(entity), turn.abi()));
 }
 
 TurnResult OwnTurns::run_stop_message(Turn& turn, const EntityRef& ready) {
@@ -74,18 +75,30 @@ TurnResult OwnTurns::fire(Turn& turn, Entity& entity, Attachment& attachment, co
   if (due.id == attachment.mode_due) return end_mode(turn, entity, attachment);
   std::optional<EntityTimer> named = timers_.take_named(turn, entity, attachment, due.id);
   if (!named) return {};
+  context_.begin(turn, context_.start_of(SHOAL_PHASE_TIMER, entity));
+  if (!context_.type_of(entity).behaviour.takes_timers()) {
+    TimerChange cancel;
+    cancel.name = named->name;
+    cancel.cancels = true;
+    timers_.change(turn, entity, attachment, cancel);
+    return life_.unhandled(turn, entity, false, "on_timer");
+  }
   auto call = [timer = std::move(*named)](const modules::EntityType& type, void* slot,
                                           const shoal_turn* abi) {
     const shoal_continuation continuation{timer.continuation_id, 0, to_bytes(timer.payload)};
     return type.behaviour.on_timer(slot, abi, to_bytes(timer.name), continuation);
   };
-  context_.begin(turn, context_.start_of(SHOAL_PHASE_TIMER, entity));
+
   return run_own(turn, entity, std::move(call));
 }
 
 TurnResult OwnTurns::fire_receive_timeout(Turn& turn, Entity& entity, Attachment& attachment) {
   if (!timers_.take_receive_timeout(turn, entity, attachment)) return {};
   context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE_TIMEOUT, entity));
+  if (!context_.type_of(entity).behaviour.takes_receive_timeouts()) {
+    timers_.set_receive_timeout(turn, entity, attachment, {});
+    return life_.unhandled(turn, entity, false, "on_receive_timeout");
+  }
   return run_own(turn, entity, [](const modules::EntityType& type, void* slot, const shoal_turn* abi) {
     return type.behaviour.on_receive_timeout(slot, abi);
   });
@@ -109,7 +122,7 @@ TurnResult OwnTurns::end_mode(Turn& turn, Entity& entity, Attachment& attachment
 void OwnTurns::note_stop_timeout(const Entity& entity) const {
   context_.memory->stop_timed_out();
   if (!context_.surroundings->stop_timeout_lines.admits()) return;
-  const modules::EntityType& type = *context_.type;
+  const modules::EntityType& type = context_.type_of(entity);
   spdlog::warn(
       "type {}, entity {}, module {} {}: it has not stopped within {} ms of its stop message and is stopped: "
       "let the module call `stop` sooner, or raise types.{}.stop_timeout_ms",

@@ -23,29 +23,30 @@ bool may_take_message(const Attachment& attachment) {
 }  // namespace
 
 // The entity's own turns and its messages take turns, so that neither keeps the other waiting.
-void PoolTurns::start_own(Turn& turn, const EntityRef& ready) {
+TurnResult PoolTurns::start_own(Turn& turn, const EntityRef& ready) {
   for (;;) {
     Entity* entity = entities_.at(ready);
     Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
-    if (attachment == nullptr || attachment->in_pool) return;
-    if (attachment->stop_message_due) {
-      own_turns_.run_stop_message(turn, ready);
-      return;
-    }
-    if (attachment->own.empty() || (attachment->was_own && may_take_message(*attachment))) return;
+    if (attachment == nullptr || attachment->in_pool) return {};
+    if (attachment->stop_message_due) return own_turns_.run_stop_message(turn, ready);
+    if (attachment->own.empty() || (attachment->was_own && may_take_message(*attachment))) return {};
     OwnTurn own = std::move(attachment->own.front());
     attachment->own.pop_front();
     attachment->was_own = true;
-    start_one(turn, *entity, std::move(own));
+    if (const TurnResult result = start_one(turn, *entity, std::move(own));
+        result.reason != DeadLetterReason::none) {
+      go_on(ready);
+      return result;
+    }
   }
 }
 
 // Sends the turn out, unless it has become void meanwhile.
-void PoolTurns::start_one(Turn& turn, Entity& entity, OwnTurn own) {
+TurnResult PoolTurns::start_one(Turn& turn, Entity& entity, OwnTurn own) {
   Attachment& attachment = *entities_.attachment_of(entity);
-  if (const auto* due = std::get_if<TimerQueue::Due>(&own)) {
-    own_turns_.fire(turn, entity, attachment, *due);
-  } else if (auto* reply = std::get_if<Retained>(&own)) {
+  if (const auto* due = std::get_if<TimerQueue::Due>(&own))
+    return own_turns_.fire(turn, entity, attachment, *due);
+  if (auto* reply = std::get_if<Retained>(&own)) {
     start(turn, context_.ref_of(entity), *reply);
     attachment.was_own = true;
   } else if (const auto* last = std::get_if<LastTurn>(&own)) {
@@ -53,22 +54,77 @@ void PoolTurns::start_one(Turn& turn, Entity& entity, OwnTurn own) {
     next->last_reason = last->reason;
     context_.begin(turn, context_.start_of(SHOAL_PHASE_STOP, entity));
     life_.lend_to_pool(turn, entity, std::move(next));
+  } else if (std::holds_alternative<SwitchTurn>(own)) {
+    attachment.is_switching = false;
+    const Generations& generations = context_.generations();
+    if (generations.is_switching() && has_object(attachment.mode) &&
+        entity.side() != generations.side_of(entity.hash()))
+      start_switch(turn, entity);
+  } else if (auto& done = std::get<OnDescribed>(own); !has_object(attachment.mode)) {
+    done(context_.not_active());
   } else {
-    auto& done = std::get<OnDescribed>(own);
-    if (!has_object(attachment.mode)) return done(context_.not_active());
     std::unique_ptr<BlockingTurn> next = context_.blocking->make();
     next->on_described = std::move(done);
     context_.begin(turn, context_.start_of(SHOAL_PHASE_STOP, entity));  // in which it may do nothing
     life_.lend_to_pool(turn, entity, std::move(next));
   }
+  return {};
+}
+
+void PoolTurns::start_switch(Turn& turn, Entity& entity) {
+  const Side to = other_side(entity.side());
+  std::unique_ptr<BlockingTurn> next = context_.blocking->make();
+  next->switches_to = {&context_.generations()[to], entities_.begin_move(entity)};
+  next->without_state = switches_.without_state();
+  ++context_.generations().usage(to).lent;
+  Attachment& attachment = *entities_.attachment_of(entity);
+  attachment.is_switching = true;
+  attachment.stuck_in = context_.generations().attempt();
+  context_.begin(turn, context_.start_of(SHOAL_PHASE_CONSTRUCT, entity));
+  life_.lend_to_pool(turn, entity, std::move(next));
+}
+
+// An entity that can't even start empty leaves.
+void PoolTurns::finish_switch(Turn& turn, Entity& entity, const BlockingTurn& done) {
+  --context_.generations().usage(other_side(entity.side())).lent;
+  Attachment& attachment = *entities_.attachment_of(entity);
+  attachment.is_switching = false;
+  attachment.failure = done.switch_failure;
+  if (done.switch_failure.empty()) {
+    attachment.stuck_in = 0;
+    const Entity& moved = switches_.finish_switch(turn, entity);
+    if (moved.side() != context_.generations().side_of(moved.hash())) switches_.note_stray();
+    return;
+  }
+  entities_.cancel_move(entity);
+  if (done.without_state == WithoutState::start_empty && attachment.mode != EntityMode::stopping)
+    life_.queue_last_turn(entity, SHOAL_STOP_REASON_PASSIVATED);
+}
+
+bool PoolTurns::needs_switch(const Entity& entity, const Retained& retained) const {
+  const Generations& generations = context_.generations();
+  return generations.are_two() && retained.reply() == nullptr &&
+         entities_.attachment_of(entity)->stuck_in != generations.attempt() &&
+         switches_.side_for(entity.side(), entity.hash(), context_.body_of(retained).message) !=
+             entity.side();
 }
 
 TurnResult PoolTurns::start(Turn& turn, const EntityRef& ready, Retained& retained) {
-  Entity& entity = *entities_.at(ready);
-  Attachment& attachment = *entities_.attachment_of(entity);
+  Entity* found = entities_.at(ready);
+  Attachment& attachment = *entities_.attachment_of(*found);
   attachment.was_own = false;
-  context_.begin(turn, context_.start_of(retained, entity));
   const bool is_new = !has_object(attachment.mode);
+  if (is_new) {
+    found = &life_.place(
+        turn, *found,
+        retained.reply() == nullptr ? std::optional(context_.body_of(retained).message) : std::nullopt);
+  } else if (needs_switch(*found, retained)) {
+    waiting_.put_back(attachment, std::move(retained));
+    start_switch(turn, *found);
+    return {DeadLetterReason::none, true};
+  }
+  Entity& entity = *found;
+  context_.begin(turn, context_.start_of(retained, entity));
   if (is_new) {
     if (const auto reason = life_.check_new(turn, entity.id()); reason != DeadLetterReason::none)
       return {reason};
@@ -78,13 +134,15 @@ TurnResult PoolTurns::start(Turn& turn, const EntityRef& ready, Retained& retain
   std::unique_ptr<BlockingTurn> next = context_.blocking->make();
   // Both calls refer to memory that stays where it is.
   if (const AskReply* reply = retained.reply()) {
+    next->is_unhandled = !context_.type_of(entity).behaviour.takes_replies();
     next->call = [reply](const modules::EntityType& type, void* slot, const shoal_turn* abi) {
       return type.behaviour.on_reply(slot, abi, reply->reply, reply->continuation);
     };
   } else {
-    next->call = [body = context_.body_of(retained)](const modules::EntityType& type, void* slot,
-                                                     const shoal_turn* abi) {
-      return type.behaviour.receive(slot, abi, body.message_index, body.bytes);
+    const MessageBody body = context_.body_of(retained);
+    next->is_unhandled = body.index_in(context_.type_of(entity)) == modules::MessageType::no_index;
+    next->call = [body](const modules::EntityType& type, void* slot, const shoal_turn* abi) {
+      return type.behaviour.receive(slot, abi, body.index_in(type), body.bytes);
     };
   }
   next->constructs = is_new;
@@ -97,9 +155,8 @@ TurnResult PoolTurns::start(Turn& turn, const EntityRef& ready, Retained& retain
 TurnResult PoolTurns::complete(Turn& turn, BlockingTurn& done) {
   Entity* entity = entities_.at(done.entity);
   SHOAL_ASSERT(entity != nullptr);
-  Attachment& attachment = *entities_.attachment_of(*entity);
-  attachment.in_pool = false;
-  attachment.left = done.left;
+  life_.take_from_pool(*entity);
+  entities_.attachment_of(*entity)->left = done.left;
   context_.direct_outputs(turn);
   turn.take_over(done.turn);
   const TurnResult result = settle(turn, *entity, done);
@@ -119,10 +176,17 @@ TurnResult PoolTurns::settle(Turn& turn, Entity& entity, BlockingTurn& done) {
     case BlockingEnd::too_late:
       turn.set_error("the deadline passed before the entity's turn");
       return {DeadLetterReason::deadline};
+    case BlockingEnd::unhandled:
+      return life_.unhandled(turn, entity, false,
+                             done.retained->reply() != nullptr ? "on_reply" : "such message");
     case BlockingEnd::not_begun:
       return {DeadLetterReason::none, true};
   }
   if (done.on_described) return {};
+  if (done.switches_to.type != nullptr) {
+    finish_switch(turn, entity, done);
+    return {};
+  }
   if (!done.call) {
     life_.destroy_object(entity);
     life_.end(entity);

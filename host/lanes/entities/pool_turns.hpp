@@ -18,18 +18,21 @@ namespace shoal::lanes {
 
 class PoolTurns {
  public:
-  PoolTurns(const ShardContext& context, const ShardEntities& entities, EntityActivity& activity,
-            const WaitingTurns& waiting, EntityLife& life, OwnTurns& own_turns, ShardStop& stop)
+  PoolTurns(const ShardContext& context, ShardEntities& entities, EntityActivity& activity,
+            const WaitingTurns& waiting, EntitySwitch& switches, EntityLife& life, OwnTurns& own_turns,
+            ShardStop& stop)
       : context_(context),
         entities_(entities),
         activity_(activity),
         waiting_(waiting),
+        switches_(switches),
         life_(life),
         own_turns_(own_turns),
         stop_(stop) {}
 
   // Sends out a turn of the entity's own, if one waits and is next. Requires: the port has room.
-  void start_own(Turn& turn, const EntityRef& ready);
+  // The result is that of a timer that was dropped.
+  TurnResult start_own(Turn& turn, const EntityRef& ready);
   // Sends out the turn of a message that has waited. Where the result is `retained`, the turn has taken the
   // message with it. Requires: the port has room.
   TurnResult start(Turn& turn, const EntityRef& ready, Retained& retained);
@@ -39,14 +42,18 @@ class PoolTurns {
   void describe(std::string_view id, OnDescribed done);
 
  private:
-  void start_one(Turn& turn, Entity& entity, OwnTurn own);
+  TurnResult start_one(Turn& turn, Entity& entity, OwnTurn own);
   TurnResult settle(Turn& turn, Entity& entity, BlockingTurn& done);
   void go_on(const EntityRef& ended);
+  void start_switch(Turn& turn, Entity& entity);
+  void finish_switch(Turn& turn, Entity& entity, const BlockingTurn& done);
+  bool needs_switch(const Entity& entity, const Retained& retained) const;
 
   const ShardContext& context_;
-  const ShardEntities& entities_;
+  ShardEntities& entities_;
   EntityActivity& activity_;
   const WaitingTurns& waiting_;
+  EntitySwitch& switches_;
   EntityLife& life_;
   OwnTurns& own_turns_;
   ShardStop& stop_;

@@ -79,8 +79,7 @@ void Recovery::check_placement(std::string_view id) {
 }
 
 bool Recovery::is_replayed(std::string_view id) const {
-  if (context_.is_open()) return reloads_.includes(id);
-  return unrecovered_.find(id) == nullptr;
+  return unrecovered_.find(id) == nullptr && (!context_.is_open() || reloads_.includes(id));
 }
 
 // Events that a snapshot has held are passed over. Events behind a gap are too: their snapshot is still to
@@ -92,7 +91,7 @@ void Recovery::replay_events(Turn& turn, const journal::TurnRecord& record) {
   Entity* known = entities_.find(record.entity, hash);
   const bool has_state = known != nullptr && entities_.is_made(*known);
   const journal::SharedState stored = has_state ? nullptr : states_.ledger().find(record.entity);
-  const std::uint64_t revision = has_state ? entities_.durable(*known).revision
+  const std::uint64_t revision = has_state ? ShardEntities::durable(*known).revision
                                  : stored  ? stored->revision
                                            : 0;
   if (record.revision <= revision) return;
@@ -100,12 +99,16 @@ void Recovery::replay_events(Turn& turn, const journal::TurnRecord& record) {
     stateless_.emplace(record.entity);
     return;
   }
-  Entity* const entity = has_state ? known : recover(turn, record.entity, hash, known);
+  const std::optional<Side> recorder = recorder_of(record);
+  Entity* entity = has_state ? known : recover(turn, record.entity, known, recorder);
+  if (entity != nullptr && recorder && entity->side() != *recorder)
+    entity = switch_to(turn, *entity, *recorder);
   if (entity == nullptr) {
     unrecovered_.keep_whole_log();  // a checkpoint would say what it was before these events
     return;
   }
-  const modules::EntityType& type = *context_.type;
+  const modules::EntityType& type = context_.type_of(*entity);
+  turn.entity().type = &type;
   turn.enter(SHOAL_PHASE_APPLY);
   for (std::uint64_t at = revision + 1 - first; at < record.events.size(); ++at) {
     const journal::Event& event = record.events[at];
@@ -113,14 +116,38 @@ void Recovery::replay_events(Turn& turn, const journal::TurnRecord& record) {
     shoal_status status = SHOAL_STATUS_NOT_FOUND;
     if (index) {
       modules::clear_logged_error();
-      status = type.behaviour.apply(entities_.slot(*entity), *index, event.version, to_bytes(event.bytes));
+      status =
+          type.behaviour.apply(ShardEntities::slot(*entity), *index, event.version, to_bytes(event.bytes));
     }
     if (status != SHOAL_STATUS_OK) [[unlikely]] {
       unrecovered_.keep_whole_log();
       return life_.not_recovered(turn, *entity, why_not_applied(type, event, first + at));
     }
   }
-  entities_.durable(*entity).revision = record.revision;
+  ShardEntities::durable(*entity).revision = record.revision;
+}
+
+// Another `apply` might give a state that nobody has seen. None where the entity's own generation applies the
+// events: there is only one, or the file that recorded them is not loaded.
+std::optional<Side> Recovery::recorder_of(const journal::TurnRecord& record) const {
+  const Generations& generations = context_.generations();
+  if (!generations.are_two()) return std::nullopt;
+  for (const Side side : {generations.old_side(), generations.new_side()}) {
+    if (generations[side].build == record.effects.module_version) return side;
+  }
+  return std::nullopt;
+}
+
+// Null where the entity can't switch: it is parked.
+Entity* Recovery::switch_to(Turn& turn, Entity& entity, Side side) {
+  if (side != context_.generations().side_of(entity.hash())) switches_.note_stray();
+  context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE, entity));
+  const Result<Entity*> switched = switches_.switch_entity(turn, entity);
+  if (switched) return switched.value();
+  life_.not_recovered(
+      turn, entity,
+      "it can't switch to the generation that recorded its events: " + switched.error().message);
+  return nullptr;
 }
 
 // A state makes no object: it is kept as bytes where its entity has none.
@@ -128,36 +155,51 @@ void Recovery::replay_state(Turn& turn, const journal::StoredState& state) {
   if (!stateless_.empty()) stateless_.erase(std::string(state.entity));
   const std::uint64_t hash = hash_of(state.entity);
   Entity* entity = entities_.find(state.entity, hash);
-  if (entity == nullptr || !entities_.is_made(*entity)) {
-    const journal::SharedState known = states_.ledger().find(state.entity);
-    if (known != nullptr && state.revision <= known->revision) return;
+  const auto retain = [&] {
     // States that are read again wait for the end: a checkpoint may have an older one behind a newer one.
     const std::uint64_t needs = context_.is_open() ? StoredStates::held : 1;
-    return states_.retain(
-        {std::string(state.entity), state.revision, state.version, std::string(state.bytes)}, hash, needs);
+    states_.retain({std::string(state.entity), state.revision, state.version, std::string(state.bytes)}, hash,
+                   needs);
+  };
+  if (entity == nullptr || !entities_.is_made(*entity)) {
+    const journal::SharedState known = states_.ledger().find(state.entity);
+    if (known == nullptr || state.revision > known->revision) retain();
+    return;
   }
-  DurableState& known = entities_.durable(*entity);
+  DurableState& known = ShardEntities::durable(*entity);
   if (state.revision <= known.revision) return;
+  if (context_.generations().are_two()) {
+    // The state may need the other generation, so it is loaded like that of an entity without an object.
+    life_.destroy_object(*entity);
+    if (context_.is_open()) {
+      entities_.attachment_of(*entity)->mode = EntityMode::reloading;
+    } else {
+      life_.end(*entity);
+    }
+    return retain();
+  }
   context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE, *entity));
   context_.prepare(turn, *entity, entities_.attachment_of(*entity));
-  const shoal_status status =
-      context_.type->behaviour.load(entities_.slot(*entity), state.version, to_bytes(state.bytes));
+  const shoal_status status = context_.type_of(*entity).behaviour.load(ShardEntities::slot(*entity),
+                                                                       state.version, to_bytes(state.bytes));
   if (status != SHOAL_STATUS_OK) {
     unrecovered_.keep_whole_log();
-    return life_.not_recovered(turn, *entity, why_not_loaded(*context_.type, state.version));
+    return life_.not_recovered(turn, *entity, why_not_loaded(context_.type_of(*entity), state.version));
   }
   known.revision = state.revision;
   known.saved_hash = state_hash(state.bytes, state.version);
 }
 
-// Gives the entity with an object; null where that could not be made. `entity` may be null.
-Entity* Recovery::recover(Turn& turn, std::string_view id, std::uint64_t hash, Entity* entity) {
-  if (entity == nullptr) entity = &entities_.insert(id, hash);
+// Gives the entity with an object, on `side` if that can load its state; null where the object could not be
+// made. `entity` may be null.
+Entity* Recovery::recover(Turn& turn, std::string_view id, Entity* entity, std::optional<Side> side) {
+  if (entity == nullptr) entity = &entities_.insert(id, hash_of(id));
   context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE, *entity));
+  entity = side ? &life_.place_on(turn, *entity, *side) : &life_.place(turn, *entity);
   context_.prepare(turn, *entity, entities_.attachment_of(*entity));
   turn.enter(SHOAL_PHASE_CONSTRUCT);
-  const modules::EntityType& type = *context_.type;
-  const shoal_status status = type.behaviour.construct(entities_.slot(*entity), turn.abi());
+  const modules::EntityType& type = context_.type_of(*entity);
+  const shoal_status status = type.behaviour.construct(ShardEntities::slot(*entity), turn.abi());
   turn.enter(SHOAL_PHASE_RECEIVE);
   if (status != SHOAL_STATUS_OK) {
     unrecovered_.park(turn, id, with_another_module("the entity could not be made"));
@@ -259,9 +301,24 @@ void Recovery::reloaded(Turn& turn) {
       snapshots_.retain(turn, *entity);
       life_.destroy_object(*entity);
     }
+    const Generations& generations = context_.generations();
+    if (generations.are_two()) snapshots_.adapt(turn, *entity, generations.side_of(entity->hash()));
     snapshots_.append_again(turn, *entity);
+    if (std::exchange(attachment->is_retried, false)) return life_.end(*entity);
     life_.settle_failure(turn, *entity);
   });
+}
+
+void Recovery::retry_parked() {
+  for (const auto& [id, parked] : unrecovered_.all()) {
+    if (!unrecovered_.needs_whole_log()) break;
+    Entity* found = entities_.find(id, hash_of(id));
+    Attachment& attachment = entities_.attach(found != nullptr ? *found : entities_.insert(id, hash_of(id)));
+    attachment.mode = EntityMode::reloading;
+    attachment.is_retried = true;
+    reloads_.add(id);
+  }
+  unrecovered_.clear();
 }
 
 void Recovery::clear() {

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_set>
@@ -27,13 +28,14 @@ class Recovery {
  public:
   Recovery(const ShardContext& context, ShardEntities& entities, InactiveStates& states,
            UnrecoveredEntities& unrecovered, EntityReloads& reloads, EntitySnapshots& snapshots,
-           EntityLife& life)
+           EntitySwitch& switches, EntityLife& life)
       : context_(context),
         entities_(entities),
         states_(states),
         unrecovered_(unrecovered),
         reloads_(reloads),
         snapshots_(snapshots),
+        switches_(switches),
         life_(life) {}
 
   // Takes in a record of the log. `bytes` are the record's own.
@@ -48,6 +50,9 @@ class Recovery {
   bool has_found_all(Turn& turn);
   // The log has been read again: entities that were reloaded go on as their type's policy says.
   void reloaded(Turn& turn);
+  // Unparks the entities that could not be recovered, for another generation. Those whose state only the log
+  // has are reloaded. Requires: the shard is open.
+  void retry_parked();
 
   // The reason and the remedy, where the log has an entity that belongs to another shard; else empty.
   const std::string& misplaced() const { return misplaced_; }
@@ -62,7 +67,9 @@ class Recovery {
 
   // A shard that closes is losing its entities: it makes none, reloads none and never opens.
   bool is_abandoned() const { return entities_.is_closing(); }
-  Entity* recover(Turn& turn, std::string_view id, std::uint64_t hash, Entity* entity);
+  std::optional<Side> recorder_of(const journal::TurnRecord& record) const;
+  Entity* recover(Turn& turn, std::string_view id, Entity* entity, std::optional<Side> side);
+  Entity* switch_to(Turn& turn, Entity& entity, Side side);
   void replay_entities(Turn& turn, const journal::Record& record, std::string_view bytes);
   void replay_events(Turn& turn, const journal::TurnRecord& record);
   void replay_state(Turn& turn, const journal::StoredState& state);
@@ -77,6 +84,7 @@ class Recovery {
   UnrecoveredEntities& unrecovered_;
   EntityReloads& reloads_;
   EntitySnapshots& snapshots_;
+  EntitySwitch& switches_;
   EntityLife& life_;
   std::string misplaced_;
   std::unordered_set<std::string> stateless_;  // of which events were read, but not yet the state before them

@@ -13,20 +13,27 @@ namespace {
 
 constexpr std::size_t reason_bytes_max = 1024;
 
-[[gnu::always_inline]] inline shoal_status call_behaviour(const modules::Behaviour& behaviour, void* slot,
+std::optional<MessageNumber> number_of(const MessageBody& body) { return body.message; }
+std::optional<MessageNumber> number_of(const AskReply&) { return std::nullopt; }
+
+// Null where the generation has a handler, else what it lacks.
+[[gnu::always_inline]] inline const char* missing_handler(const modules::EntityType& type,
+                                                          const MessageBody& body) {
+  return body.index_in(type) == modules::MessageType::no_index ? "such message" : nullptr;
+}
+const char* missing_handler(const modules::EntityType& type, const AskReply&) {
+  return type.behaviour.takes_replies() ? nullptr : "on_reply";
+}
+
+[[gnu::always_inline]] inline shoal_status call_behaviour(const modules::EntityType& type, void* slot,
                                                           const Turn& turn, const MessageBody& body) {
-  return behaviour.receive(slot, turn.abi(), body.message_index, body.bytes);
+  return type.behaviour.receive(slot, turn.abi(), body.index_in(type), body.bytes);
 }
 
 // UNDECODABLE would mean that the entity is unchanged, which only `receive` can promise.
-shoal_status call_behaviour(const modules::Behaviour& behaviour, void* slot, Turn& turn,
-                            const AskReply& reply) {
-  if (!behaviour.takes_replies()) {
-    turn.set_error("the module no longer has on_reply");
-    return SHOAL_STATUS_FAILED;
-  }
+shoal_status call_behaviour(const modules::EntityType& type, void* slot, Turn& turn, const AskReply& reply) {
   if (turn.durable() != nullptr) turn.durable()->end_ask(reply.cause);
-  const shoal_status status = behaviour.on_reply(slot, turn.abi(), reply.reply, reply.continuation);
+  const shoal_status status = type.behaviour.on_reply(slot, turn.abi(), reply.reply, reply.continuation);
   return status == SHOAL_STATUS_UNDECODABLE ? shoal_status{SHOAL_STATUS_FAILED} : status;
 }
 
@@ -52,27 +59,36 @@ template <class Body, class MakeRetained>
       if (context_.blocks()) return waiting_.add_first(turn, id, hash, make_retained());
       entity = &entities_.insert(id, hash);
     }
+    entity = &life_.place(turn, *entity, number_of(body));
+  } else if (generations().are_two()) [[unlikely]] {
+    if (const auto message = number_of(body)) entity = &switches_.switch_for(turn, *entity, *message);
   }
   context_.prepare(turn, *entity, entities_.attachment_of(*entity));
   if (is_new && !life_.construct(turn, *entity)) return {DeadLetterReason::construct_failed};
   if (context_.journal) [[unlikely]] {
     if (is_new && !life_.load_state(turn, *entity)) return {DeadLetterReason::parked};
-    context_.journal->enter(entities_.slot(*entity));
+    context_.journal->enter(turn, ShardEntities::slot(*entity));
   }
+  const modules::EntityType& type = *turn.entity().type;
+  if (const char* missing = missing_handler(type, body)) [[unlikely]]
+    return life_.unhandled(turn, *entity, is_new, missing);
   // A reply also runs for an entity that is stopping, which is no candidate for eviction any more.
   if (!is_new && !std::is_same_v<Body, AskReply>) activity_.touch(turn, *entity);
   if (entity->attachment != Entity::no_attachment) [[unlikely]]
     entities_.attachment_of(*entity)->last_message_ns = turn.steady_now_ns();
-  shoal_status status = call_behaviour(context_.type->behaviour, entities_.slot(*entity), turn, body);
+  shoal_status status = call_behaviour(type, ShardEntities::slot(*entity), turn, body);
   if (status == SHOAL_STATUS_OK && context_.journal) [[unlikely]]
-    status =
-        context_.journal->turn_ended(turn, entity->id(), entities_.slot(*entity), entities_.durable(*entity));
+    status = context_.journal->turn_ended(turn, entity->id(), ShardEntities::slot(*entity),
+                                          ShardEntities::durable(*entity));
   return life_.received(turn, *entity, status, is_new, make_retained);
 }
 
 [[gnu::always_inline]] inline DeadLetterReason Shard::admit(Turn& turn, const shoal_record& record,
-                                                            const modules::MessageType& message) const {
-  const modules::EntityType& type = *context_.type;
+                                                            const modules::MessageType& known,
+                                                            std::uint64_t hash) const {
+  if (generations().are_two()) [[unlikely]]
+    turn.entity().type = &generations()[generations().side_of(hash)];
+  const modules::EntityType& type = *turn.entity().type;
   if (type.behaviour.can_admit()) {
     modules::BoundedWriter reason(reason_bytes_max);
     if (type.behaviour.admit(record, reason.abi()) != SHOAL_STATUS_OK) {
@@ -88,8 +104,10 @@ template <class Body, class MakeRetained>
     turn.set_error("the key has " + std::to_string(record.key.size) + " bytes, an entity id at most 1024");
     return DeadLetterReason::key_too_long;
   }
-  if (is_null(record.value) && (message.flags & SHOAL_MESSAGE_TYPE_ACCEPTS_NULL) == 0) {
-    turn.set_error("message " + message.name + " of type " + type.name + " takes no null value");
+  if (is_null(record.value)) {
+    const modules::MessageType* own = type.find_message(known.number);
+    if (own == nullptr || (own->flags & SHOAL_MESSAGE_TYPE_ACCEPTS_NULL) != 0) return DeadLetterReason::none;
+    turn.set_error("message " + known.name + " of type " + type.name + " takes no null value");
     return DeadLetterReason::null_value;
   }
   return DeadLetterReason::none;
@@ -102,7 +120,8 @@ TurnResult Shard::run(Turn& turn, const shoal_record& record, const modules::Mes
   context_.begin(
       turn,
       {.phase = SHOAL_PHASE_RECEIVE, .shard = context_.id, .entity_id = id, .record = &record, .tag = tag});
-  if (const auto reason = admit(turn, record, message); reason != DeadLetterReason::none) return {reason};
+  if (const auto reason = admit(turn, record, message, hash); reason != DeadLetterReason::none)
+    return {reason};
   Entity* entity = entities_.find(id, hash, guess);
   const auto make_retained = [&] { return Retained(record, message.number, tag); };
   if (entity != nullptr && waiting_.has_to_wait(entities_.attachment_of(*entity))) [[unlikely]]
@@ -126,12 +145,12 @@ TurnResult Shard::run(Turn& turn, const Envelope& message, Entity* guess) {
   context_.begin(
       turn,
       {.phase = SHOAL_PHASE_RECEIVE, .shard = context_.id, .entity_id = message.id(), .message = &message});
-  const modules::MessageType* known = type().find_message(message.message());
+  const modules::MessageType* known = generations().known().find_any_message(message.message());
   if (known == nullptr) [[unlikely]] {
     turn.set_error("the type has no such message in this host's module");
-    return {DeadLetterReason::undecodable};
+    return {DeadLetterReason::unknown_message};
   }
-  const MessageBody body{known->index, message.body()};
+  const MessageBody body{known->index, known->number, message.body()};
   if (message.is_request()) [[unlikely]]
     return run_request(turn, message, body, guess);
   return receive_or_keep(turn, message, body, guess);
@@ -225,14 +244,14 @@ void Shard::throw_away(const DropWaiting& drop) {
   reloads_.clear();
   states_.clear();
   unrecovered_.clear();
+  rollout_.restart();
 }
 
 Result<std::string> Shard::describe(std::string_view id) const {
-  const modules::EntityType& type = *context_.type;
   const Entity* entity = entities_.find(id, hash_of(id));
   if (entity == nullptr || !entities_.is_active(*entity)) return context_.not_active();
   const WatchedTurn watch = context_.watched(id);
-  return describe_slot(type, entities_.slot(*entity));
+  return describe_slot(context_.type_of(*entity), ShardEntities::slot(*entity));
 }
 
 void Shard::describe(std::string_view id, OnDescribed done) {

@@ -22,6 +22,7 @@
 #include "host/lanes/entities/pool_turns.hpp"
 #include "host/lanes/entities/recovery.hpp"
 #include "host/lanes/entities/shard_context.hpp"
+#include "host/lanes/entities/shard_rollout.hpp"
 #include "host/lanes/entities/shard_stop.hpp"
 #include "host/lanes/entities/wakeups.hpp"
 #include "host/lanes/telemetry/shard_work.hpp"
@@ -39,7 +40,8 @@ class Shard {
   Shard(const Shard&) = delete;
   Shard& operator=(const Shard&) = delete;
 
-  const modules::EntityType& type() const { return *context_.type; }
+  const modules::NamedType& type() const { return *context_.type; }
+  const Generations& generations() const { return context_.generations(); }
   TypeNumber type_number() const { return context_.type_number; }
   ShardId id() const { return context_.id; }
   // The type's turns run on the threads of a pool: all messages wait, and `pool_turns` sends them out.
@@ -90,6 +92,7 @@ class Shard {
   EntityCheckpoint& checkpoint() { return checkpoint_; }
   const UnrecoveredEntities& unrecovered() const { return unrecovered_; }
   ShardWork& work() { return work_; }
+  ShardRollout& rollout() { return rollout_; }
   ShardTells& tells() const { return context_.tells(); }
   ShardRequests& requests() const { return context_.requests(); }
 
@@ -100,7 +103,7 @@ class Shard {
   void prefetch_cell(std::uint64_t hash) const { entities_.prefetch_cell(hash); }
   Entity* prefetch_entity(std::uint64_t hash) const {
     Entity* entity = entities_.prefetch_entity(hash);
-    if (entity != nullptr && is_durable()) __builtin_prefetch(&entities_.durable(*entity), 1);
+    if (entity != nullptr && is_durable()) __builtin_prefetch(&ShardEntities::durable(*entity), 1);
     return entity;
   }
   // Keys that are about to run here tell how their producers choose partitions.
@@ -131,6 +134,12 @@ class Shard {
   TurnResult run_retained(Turn& turn, const EntityRef& ready, const Retained& retained);
   // A message that take_waiting gave does not run: if it is a request, it may come again.
   void refused(const Retained& retained) const;
+
+  // --- another rollout
+  // The generation on that side is about to end. Requires: no entity uses it.
+  void remove_generation(Side side) { entities_.remove_side(side); }
+  // `generations` has a second one now.
+  void add_generation() { entities_.add_side(generations()); }
 
   // --- the state store
   // Gives the store the states that count, which a reload may have waited for.
@@ -174,7 +183,8 @@ class Shard {
   void list(std::size_t limit, std::vector<std::string>& ids) const;
 
  private:
-  DeadLetterReason admit(Turn& turn, const shoal_record& record, const modules::MessageType& message) const;
+  DeadLetterReason admit(Turn& turn, const shoal_record& record, const modules::MessageType& known,
+                         std::uint64_t hash) const;
   TurnResult run_request(Turn& turn, const Envelope& message, const MessageBody& body, Entity* guess);
   TurnResult receive_or_keep(Turn& turn, const Envelope& message, const MessageBody& body, Entity* guess);
   template <class Body, class MakeRetained>
@@ -194,15 +204,19 @@ class Shard {
   UnrecoveredEntities unrecovered_{context_};
   InactiveStates states_{context_};
   EntityReloads reloads_{context_, states_};
-  EntitySnapshots snapshots_{context_, entities_, states_, unrecovered_};
-  EntityLife life_{context_, entities_, activity_, timers_, waiting_, unrecovered_, reloads_, snapshots_};
+  EntitySwitch switches_{context_, entities_, timers_};
+  EntitySnapshots snapshots_{context_, entities_, states_, unrecovered_, switches_};
+  EntityLife life_{context_,     entities_, activity_,  timers_,  waiting_,
+                   unrecovered_, reloads_,  snapshots_, switches_};
   OwnTurns own_turns_{context_, entities_, timers_, waiting_, life_};
   Passivation passivation_{context_, entities_, activity_, life_};
   Wakeups wakeups_{context_, entities_, activity_, waiting_, states_, snapshots_, life_};
-  Recovery recovery_{context_, entities_, states_, unrecovered_, reloads_, snapshots_, life_};
+  Recovery recovery_{context_, entities_, states_, unrecovered_, reloads_, snapshots_, switches_, life_};
   EntityCheckpoint checkpoint_{context_, entities_, states_, unrecovered_, reloads_, snapshots_};
   ShardStop stop_{context_, entities_, waiting_, life_};
-  PoolTurns pool_turns_{context_, entities_, activity_, waiting_, life_, own_turns_, stop_};
+  PoolTurns pool_turns_{context_, entities_, activity_, waiting_, switches_, life_, own_turns_, stop_};
+  ShardRollout rollout_{{context_, entities_, waiting_, unrecovered_, states_, reloads_, switches_, life_,
+                         recovery_, checkpoint_}};
 };
 
 }  // namespace shoal::lanes

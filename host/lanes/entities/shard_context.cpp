@@ -12,6 +12,7 @@ ShardContext::ShardContext(ShardOptions options, Shard* shard)
     : ShardOptions(std::move(options)), shard_(shard) {
   SHOAL_ASSERT(surroundings != nullptr && memory != nullptr);
   if (!journal) volatile_ = std::make_unique<VolatileLedgers>(*this, surroundings->tell_times);
+  if (journal) journal->set_module_version(generations().old_type().module_version);
 }
 
 void ShardContext::direct_outputs(Turn& turn) const {

@@ -25,10 +25,10 @@ namespace shoal::lanes {
 struct ShardOptions {
   ShardId id;
   TypeNumber type_number;
-  std::shared_ptr<const modules::EntityType> type;
+  std::shared_ptr<const modules::NamedType> type;
   std::shared_ptr<Placement> placement;  // which ids are this shard's
   TypePolicy policy;
-  TypeMemory* memory = nullptr;
+  TypeMemory* memory = nullptr;  // has the generations
   ShardSurroundings* surroundings = nullptr;
   BlockingPort* blocking = nullptr;         // where the turns run, of a type that blocks
   std::unique_ptr<ShardJournal> journal{};  // of a durable type
@@ -37,7 +37,16 @@ struct ShardOptions {
 
 // The arguments of a behaviour's `receive`. The bytes are those of the record or message.
 struct MessageBody {
-  std::uint32_t message_index;
+  // The message's index in that generation; `no_index` where it has no such message.
+  std::uint32_t index_in(const modules::EntityType& type) const {
+    if (message_index != modules::MessageType::no_index) [[likely]]
+      return message_index;
+    const modules::MessageType* found = type.find_message(message);
+    return found == nullptr ? message_index : found->index;
+  }
+
+  std::uint32_t message_index;  // as `Generations::known` has it
+  MessageNumber message;
   shoal_bytes bytes;
 };
 
@@ -58,6 +67,9 @@ class ShardContext : public ShardOptions {
   // `shard` is only ever put into the lane's lists.
   ShardContext(ShardOptions options, Shard* shard);
 
+  Generations& generations() const { return memory->generations; }
+  // The generation of the entity's object.
+  const modules::EntityType& type_of(const Entity& entity) const { return generations()[entity.side()]; }
   // The type's turns run on the threads of a pool.
   bool blocks() const { return blocking != nullptr; }
   // The shard has its log, or needs none: its entities may have turns.
@@ -74,6 +86,7 @@ class ShardContext : public ShardOptions {
   // Every call into a behaviour starts here.
   [[gnu::always_inline]] void begin(Turn& turn, const TurnStart& start) const {
     turn.begin(start);
+    turn.entity().type = &generations().old_type();  // until the entity is known
     if (journal || turn.durable() != nullptr) [[unlikely]]
       direct_outputs(turn);
   }
@@ -120,7 +133,7 @@ class ShardContext : public ShardOptions {
   of_turn.ref.shard = id;
   of_turn.ref.block = entity.block();
   of_turn.ref.incarnation = entity.incarnation();
-  of_turn.behaviour = &type->behaviour;
+  of_turn.type = &type_of(entity);
   of_turn.timers_full = surroundings->timers.size() >= entity_timers_max;
   of_turn.retained = {attachment == nullptr ? 0 : attachment->retained_bytes,
                       memory->retained_message_bytes()};
@@ -139,12 +152,14 @@ inline TurnStart ShardContext::start_of(const Retained& retained, const Entity& 
 
 inline MessageBody ShardContext::body_of(const shoal_record& record,
                                          const modules::MessageType& message) const {
-  return {message.index, detail::body_of(record, message.codec)};
+  return {message.index, message.number, detail::body_of(record, message.codec)};
 }
 
 inline MessageBody ShardContext::body_of(const Retained& retained) const {
-  if (retained.record() != nullptr) return body_of(*retained.record(), type->message(retained.message()));
-  return {type->message(retained.envelope().message()).index, retained.envelope().body()};
+  const modules::KnownType& known = generations().known();
+  if (retained.record() != nullptr) return body_of(*retained.record(), known.message(retained.message()));
+  const Envelope& message = retained.envelope();
+  return {known.message(message.message()).index, message.message(), message.body()};
 }
 
 }  // namespace shoal::lanes

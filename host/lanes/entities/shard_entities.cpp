@@ -1,32 +1,25 @@
 #include "host/lanes/entities/shard_entities.hpp"
 
-#include <algorithm>
-
 namespace shoal::lanes {
 
 namespace {
 
-// The place behind the module's part of the slot.
-std::uint64_t durable_offset_of(const modules::Behaviour& behaviour) {
-  constexpr std::uint64_t alignment = alignof(DurableState);
-  return (behaviour.slot_bytes() + alignment - 1) / alignment * alignment;
-}
-
-std::uint64_t slot_bytes_of(const ShardContext& context) {
-  const modules::Behaviour& behaviour = context.type->behaviour;
-  return context.journal ? durable_offset_of(behaviour) + sizeof(DurableState) : behaviour.slot_bytes();
-}
-
-std::uint64_t slot_alignment_of(const ShardContext& context) {
-  const std::uint64_t alignment = context.type->behaviour.slot_alignment();
-  return context.journal ? std::max<std::uint64_t>(alignment, alignof(DurableState)) : alignment;
+EntityTable::SlotLayout layout_of(const modules::EntityType& type) {
+  return {type.behaviour.slot_bytes(), type.behaviour.slot_alignment()};
 }
 
 }  // namespace
 
 ShardEntities::ShardEntities(const ShardContext& context)
-    : EntityTable(slot_bytes_of(context), slot_alignment_of(context)),
-      durable_offset_(context.journal ? durable_offset_of(context.type->behaviour) : 0) {}
+    : EntityTable(layout_of(context.generations().old_type()), context.generations().old_side(),
+                  context.journal ? sizeof(DurableState) : 0),
+      is_durable_(context.journal != nullptr) {
+  if (context.generations().are_two()) add_side(context.generations());
+}
+
+void ShardEntities::add_side(const Generations& generations) {
+  EntityTable::add_side(layout_of(generations[generations.new_side()]));
+}
 
 std::vector<Entity*> ShardEntities::all() const {
   std::vector<Entity*> found;

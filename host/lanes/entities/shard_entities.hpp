@@ -19,19 +19,28 @@ class ShardEntities : private EntityTable {
  public:
   explicit ShardEntities(const ShardContext& context);
 
+  using EntityTable::begin_move;
   using EntityTable::block_count;
   using EntityTable::bytes;
+  using EntityTable::cancel_move;
   using EntityTable::drop_some;
   using EntityTable::find;
   using EntityTable::for_each;
   using EntityTable::free_bytes;
+  using EntityTable::free_empty_chunks;
   using EntityTable::in_block;
+  using EntityTable::move;
+  using EntityTable::move_empty;
   using EntityTable::prefetch;
   using EntityTable::prefetch_cell;
   using EntityTable::prefetch_entity;
+  using EntityTable::remove_side;
   using EntityTable::renew;
   using EntityTable::size;
   using EntityTable::slot;
+
+  // Adds the side of the generation that has just come.
+  void add_side(const Generations& generations);
 
   // The entity, or null where that incarnation has ended.
   Entity* at(const EntityRef& ref) const { return EntityTable::at(ref.block, ref.incarnation); }
@@ -41,7 +50,7 @@ class ShardEntities : private EntityTable {
   // A new entity whose slot is raw memory. Requires: `id` is not in the table.
   Entity& insert(std::string_view id, std::uint64_t hash) {
     Entity& entity = EntityTable::insert(id, hash);
-    if (durable_offset_ != 0) durable(entity) = {};
+    if (is_durable_) durable(entity) = {};
     return entity;
   }
   // Requires: the entity has no object and no attachment.
@@ -70,15 +79,13 @@ class ShardEntities : private EntityTable {
   }
 
   // Requires: the type is durable.
-  DurableState& durable(Entity& entity) const {
-    return *reinterpret_cast<DurableState*>(static_cast<char*>(slot(entity)) + durable_offset_);
-  }
-  const DurableState& durable(const Entity& entity) const {
-    return *reinterpret_cast<const DurableState*>(static_cast<const char*>(slot(entity)) + durable_offset_);
+  static DurableState& durable(Entity& entity) { return *reinterpret_cast<DurableState*>(&entity + 1); }
+  static const DurableState& durable(const Entity& entity) {
+    return *reinterpret_cast<const DurableState*>(&entity + 1);
   }
 
  private:
-  std::uint64_t durable_offset_;                          // in the slot; 0: the type is not durable
+  bool is_durable_;
   std::vector<std::unique_ptr<Attachment>> attachments_;  // by number; null: free
   std::vector<std::uint32_t> free_attachments_;
   bool is_closing_ = false;

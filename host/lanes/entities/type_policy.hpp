@@ -10,6 +10,7 @@
 #include <string_view>
 #include <utility>
 
+#include "host/lanes/entities/generations.hpp"
 #include "host/lanes/eviction/eviction.hpp"
 #include "host/lanes/ledgers/failure_budget.hpp"
 #include "host/lanes/ledgers/request_window.hpp"
@@ -59,8 +60,14 @@ class TypeMemory {
 
   // Entities with an object.
   std::uint64_t entities() const { return entities_; }
-  void entity_made() { show(counters_->entities, ++entities_); }
-  void entity_gone() { show(counters_->entities, --entities_); }
+  void entity_made(Side side) {
+    ++generations.usage(side).entities;
+    show(counters_->entities, ++entities_);
+  }
+  void entity_gone(Side side) {
+    --generations.usage(side).entities;
+    show(counters_->entities, --entities_);
+  }
 
   // Counts a message or record that waits for its entity: stashed, or come while it could not run.
   void retained(const Retained& one) {
@@ -92,6 +99,7 @@ class TypeMemory {
     return was_parked;
   }
 
+  Generations generations;
   FailureBudget failures;
 
  private:

@@ -1,6 +1,6 @@
 #pragma once
 // UnrecoveredEntities: the entities of a durable shard whose state could not be read or written. They are
-// parked while the host runs, and a shard with a state that only its log has writes no checkpoint.
+// parked until another generation comes, and a shard with a state that only its log has writes no checkpoint.
 //
 // Owned by the shard and used only on its lane.
 
@@ -14,8 +14,6 @@
 
 namespace shoal::lanes {
 
-// Says for people why a state of that version could not be loaded.
-std::string why_not_loaded(const modules::EntityType& type, std::uint32_t version);
 // Adds the operator's next step to a reason.
 std::string with_another_module(std::string_view why);
 

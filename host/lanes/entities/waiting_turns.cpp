@@ -1,6 +1,7 @@
 #include "host/lanes/entities/waiting_turns.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <list>
 #include <utility>
 #include <variant>
@@ -49,6 +50,12 @@ Retained WaitingTurns::take(Attachment& attachment) const {
   return retained;
 }
 
+void WaitingTurns::put_back(Attachment& attachment, Retained retained) const {
+  push(attachment, std::move(retained));
+  attachment.waiting.splice(attachment.waiting.begin(), attachment.waiting,
+                            std::prev(attachment.waiting.end()));
+}
+
 void WaitingTurns::stash(Attachment& attachment, Retained retained) const {
   attachment.retained_bytes += retained.bytes();
   context_.memory->retained(retained);
@@ -86,6 +93,7 @@ void WaitingTurns::add_own(const Entity& entity, OwnTurn own) const {
 void WaitingTurns::drop_own(Attachment& attachment) const {
   for (OwnTurn& own : attachment.own) {
     if (auto* reply = std::get_if<Retained>(&own)) push(attachment, std::move(*reply));
+    if (std::holds_alternative<SwitchTurn>(own)) attachment.is_switching = false;
     if (const auto* done = std::get_if<OnDescribed>(&own)) {
       (*done)(error(ErrorCode::not_found, "the entity of type " + context_.type->name + " has just ended"));
     }

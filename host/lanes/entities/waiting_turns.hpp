@@ -37,6 +37,8 @@ class WaitingTurns {
   TurnResult add_first(Turn& turn, std::string_view id, std::uint64_t hash, Retained retained);
   // Takes the oldest message out. Requires: one waits.
   Retained take(Attachment& attachment) const;
+  // Undoes `take`.
+  void put_back(Attachment& attachment, Retained retained) const;
   void stash(Attachment& attachment, Retained retained) const;
   // Stashed messages wait again, before all others.
   void unstash(const Entity& entity, Attachment& attachment) const;

@@ -43,13 +43,13 @@ TurnResult Wakeups::remind(Turn& turn, Entity* entity, const Reminders::Due& due
       context_.journal->reminders().postpone(due, turn.abi()->now_ns / ns_per_ms + look_again_ms);
       return {};
     }
-    entity = &entities_.insert(due.entity, hash);
+    entity = &life_.place(turn, entities_.insert(due.entity, hash));
   }
   context_.journal->reminder_fires(due, turn.abi()->now_ns / ns_per_ms);
   context_.prepare(turn, *entity, entities_.attachment_of(*entity));
   if (is_new && !life_.construct(turn, *entity)) return {DeadLetterReason::construct_failed};
   if (is_new && !life_.load_state(turn, *entity)) return {DeadLetterReason::parked};
-  context_.journal->enter(entities_.slot(*entity));
+  context_.journal->enter(turn, ShardEntities::slot(*entity));
   turn.enter(SHOAL_PHASE_REMINDER);
   const TurnResult result = life_.own_ended(turn, *entity, call_reminder(turn, *entity, due));
   if (result.reason == DeadLetterReason::none) context_.memory->reminder_ran();
@@ -57,7 +57,7 @@ TurnResult Wakeups::remind(Turn& turn, Entity* entity, const Reminders::Due& due
 }
 
 shoal_status Wakeups::call_reminder(Turn& turn, Entity& entity, const Reminders::Due& due) const {
-  const modules::EntityType& type = *context_.type;
+  const modules::EntityType& type = context_.type_of(entity);
   const auto content = read_content(due.content);
   if (!content || !type.behaviour.takes_reminders()) {
     turn.set_error(content ? "the module takes no reminders any more"
@@ -65,7 +65,8 @@ shoal_status Wakeups::call_reminder(Turn& turn, Entity& entity, const Reminders:
     return SHOAL_STATUS_FAILED;
   }
   const shoal_continuation continuation{content->continuation_id, 0, to_bytes(content->payload)};
-  return type.behaviour.on_reminder(entities_.slot(entity), turn.abi(), to_bytes(due.name), continuation);
+  return type.behaviour.on_reminder(ShardEntities::slot(entity), turn.abi(), to_bytes(due.name),
+                                    continuation);
 }
 
 void Wakeups::find_remembered(Turn& turn) {
@@ -141,11 +142,12 @@ void Wakeups::returned(Turn& turn, Entity& entity, journal::SharedState state) {
 }
 
 // Makes the object and gives it the state that it had. Requires: the turn has begun.
-TurnResult Wakeups::make_active(Turn& turn, Entity& entity) {
+TurnResult Wakeups::make_active(Turn& turn, Entity& unplaced) {
+  Entity& entity = life_.place(turn, unplaced);
   context_.prepare(turn, entity, entities_.attachment_of(entity));
   if (!life_.construct(turn, entity)) return {DeadLetterReason::construct_failed};
   if (!life_.load_state(turn, entity)) return {};
-  context_.journal->enter(entities_.slot(entity));
+  context_.journal->enter(turn, ShardEntities::slot(entity));
   if (entities_.attachment_of(entity) != nullptr) waiting_.make_ready(entity);
   return life_.own_ended(turn, entity, SHOAL_STATUS_OK);
 }

@@ -50,7 +50,7 @@ class Wakeups {
   shoal_status call_reminder(Turn& turn, Entity& entity, const Reminders::Due& due) const;
   TurnResult start_one_remembered(Turn& turn, std::string_view id);
   void returned(Turn& turn, Entity& entity, journal::SharedState state);
-  TurnResult make_active(Turn& turn, Entity& entity);
+  TurnResult make_active(Turn& turn, Entity& unplaced);
 
   const ShardContext& context_;
   ShardEntities& entities_;

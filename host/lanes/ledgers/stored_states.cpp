@@ -79,6 +79,14 @@ void StoredStates::put(journal::SharedState state, std::uint64_t hash, std::uint
   hashes_.add(hash);
 }
 
+bool StoredStates::replace(journal::SharedState state, std::uint64_t hash) {
+  const auto found = index_.find(state->entity);
+  if (found == index_.end()) return false;
+  const std::uint64_t needs = found->second->needs;
+  put(std::move(state), hash, needs);
+  return true;
+}
+
 journal::SharedState StoredStates::find(std::string_view id) const {
   const auto found = index_.find(id);
   return found == index_.end() ? nullptr : found->second->state;

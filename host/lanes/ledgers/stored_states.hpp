@@ -58,6 +58,9 @@ class StoredStates {
   // `needs`: the sequence of the record that says it. Replaces what is here of the entity, in its place if it
   // is in no write.
   void put(journal::SharedState state, std::uint64_t hash, std::uint64_t needs);
+  // Replaces the state by another form of the same revision, which waits for the same record. False where the
+  // entity has no state here.
+  bool replace(journal::SharedState state, std::uint64_t hash);
   // Null where it is not here; it may be in the store.
   journal::SharedState find(std::string_view id) const;
   // Whether the store has to be asked, and is all that knows.

@@ -29,9 +29,10 @@ enum class DeadLetterReason : std::uint8_t {
   crashed,           // the process has ended in its turn too often
   home_lost,         // its shard's home has ended, or was replaced without its word
   key_reused,        // its idempotency key was first used with another message or body
+  unknown_message,   // the generation that runs its entity has no handler for it
 };
 
-inline constexpr std::size_t dead_letter_reasons = 21;
+inline constexpr std::size_t dead_letter_reasons = 22;
 
 // In logs, before the name of a dead-letter topic: no sink can be called that. Alone it marks a dead letter
 // without a topic, which stays in the log.
@@ -81,6 +82,8 @@ constexpr std::string_view name_of(DeadLetterReason reason) {
       return "home_lost";
     case DeadLetterReason::key_reused:
       return "key_reused";
+    case DeadLetterReason::unknown_message:
+      return "unknown_message";
   }
   return "unknown";
 }

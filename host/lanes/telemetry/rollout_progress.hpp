@@ -25,6 +25,12 @@ struct RolloutProgress {
     std::string reason;
   };
 
+  void add_stuck(const std::vector<Stuck>& more) {
+    for (const Stuck& one : more) {
+      if (stuck.size() < stuck_listed_max) stuck.push_back(one);
+    }
+  }
+
   // Every lane runs the last rollout. Until then the other members describe only those that do.
   bool is_applied = false;
   Generation old_type;

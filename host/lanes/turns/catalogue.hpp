@@ -6,6 +6,7 @@
 #include <memory>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "host/lanes/messages/entity_ref.hpp"
 #include "host/lanes/turns/placement.hpp"
@@ -17,27 +18,34 @@ namespace shoal::lanes {
 class Catalogue {
  public:
   struct Entry {
-    // The type has the message, with that codec.
+    // The type has the message with that codec, or has removed it.
     bool takes(MessageNumber message, shoal_codec codec) const {
       const modules::MessageType* found = type->find_message(message);
-      return found != nullptr && found->codec == codec;
+      return found != nullptr ? found->codec == codec : type->find_any_message(message) != nullptr;
     }
 
     std::shared_ptr<const modules::KnownType> type;
     std::shared_ptr<Placement> placement;
     bool is_durable = false;
-    const modules::EntityType* loaded = nullptr;  // the same type; null: its module is not on this host
+    bool is_loaded = false;  // its module is on this host
   };
 
-  // Replaces what was known of the type, unless its module is here. Requires: no module comes twice.
+  // Replaces what was known of the type, unless that is from its module and `entry` is not. Messages that
+  // `entry` lacks stay known as removed.
   void add(const Entry& entry) {
     if (Entry* known = entries_.find(entry.type->number)) {
-      SHOAL_ASSERT(known->loaded == nullptr || entry.loaded == nullptr);
-      if (known->loaded == nullptr) *known = entry;
+      if (known->is_loaded && !entry.is_loaded) return;
+      std::vector<modules::MessageType> former = known->type->all_messages();
+      for (modules::MessageType& one : entry.type->all_messages()) former.push_back(std::move(one));
+      *known = entry;
+      known->type = std::make_shared<modules::KnownType>(entry.type->name, entry.type->messages(), former);
     } else {
       entries_.add(entry.type->number, entry);
     }
   }
+
+  // The type's module has left this host. Requires: it is known.
+  void unload(TypeNumber type) { entries_.find(type)->is_loaded = false; }
 
   // Null where no type of this name is known. There are few types, so looking through all is the fastest.
   const Entry* find(std::string_view name) const {

@@ -69,19 +69,20 @@ class Text {
 };
 
 void add_turn(Text& text, const TurnWatch::Look& look, const Turn& turn) {
-  const modules::EntityType& type = *turn.options().catalogue->at(look.type).loaded;
+  const modules::KnownType& type = *turn.options().catalogue->at(look.type).type;
   text << " in a turn of type " << type.name << ", entity ";
   text.add_id(look.id());
   if (look.id().size() < look.id_bytes) {
     text << "... (" << static_cast<std::int64_t>(look.id_bytes) << " bytes)";
   }
-  text << ", module " << type.generation->id() << " " << type.generation->version();
+  if (const modules::EntityType* runs = turn.entity().type; runs != nullptr && runs->number == type.number)
+    text << ", module " << runs->module_id << " " << runs->module_version;
   if (const shoal_record* record = turn.abi()->record) {
     text << ", by the record at offset " << record->offset << " of " << to_view(record->topic) << "/"
          << std::int64_t{record->partition};
   } else if (const Envelope* message = turn.message()) {
-    text << (message->asker().somebody() ? ", by an ask '" : ", by a tell '")
-         << type.message(message->message()).name << "'";
+    if (const modules::MessageType* known = type.find_any_message(message->message()))
+      text << (message->asker().somebody() ? ", by an ask '" : ", by a tell '") << known->name << "'";
   }
 }
 

@@ -62,8 +62,7 @@ DeadLetterRecord::DeadLetterRecord(const Envelope& tell, const Cause& cause)
     : key_(to_bytes(tell.id())), value_(tell.body()) {
   if (!tell.traceparent().empty()) add_header("traceparent", tell.traceparent());
   add_cause(cause);
-  if (const modules::MessageType* known = cause.type.find_message(tell.message()))
-    add_header(message_name_header, known->name);
+  if (!cause.message.empty()) add_header(message_name_header, cause.message);
   add_header(sender_type_header, cause.origin);
   add_header(sender_header, tell.sender_id());
   add_entity_type(cause);

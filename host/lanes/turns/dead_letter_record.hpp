@@ -34,6 +34,7 @@ class DeadLetterRecord {
     const modules::EntityType& type;
     DeadLetterReason reason;
     std::string_view error;
+    std::string_view message{};  // of a tell: its name, which `type` may lack
   };
 
   // The arguments outlive the record.

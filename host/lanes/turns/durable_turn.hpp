@@ -34,8 +34,7 @@ class DurableTurn {
   };
 
   // `reminders` are those of its shard; they outlive the turn.
-  void begin(const modules::EntityType& type, const Reminders& reminders) {
-    type_ = &type;
+  void begin(const Reminders& reminders) {
     reminders_ = &reminders;
     slot_ = nullptr;
     takes_events_ = false;
@@ -49,7 +48,8 @@ class DurableTurn {
   bool may_emit() const { return may_emit_; }
   // There is an object in the slot: from now on events are taken, where the type has any. What its making
   // has set stays.
-  void enter(void* slot, bool takes_events) {
+  void enter(const modules::EntityType& type, void* slot, bool takes_events) {
+    type_ = &type;
     slot_ = slot;
     takes_events_ = takes_events;
   }

@@ -221,7 +221,7 @@ shoal_status MessageEffects::ask(const shoal_turn* abi, const shoal_message* mes
   if (!legal(abi, SHOAL_EFFECT_ASK)) return SHOAL_STATUS_WRONG_PHASE;
   Turn& turn = of(abi);
   if (message->timeout_ms < 1 || message->timeout_ms > ask_timeout_ms_max ||
-      !turn.entity_.behaviour->takes_replies()) {
+      !turn.entity_.type->behaviour.takes_replies()) {
     return SHOAL_STATUS_INVALID_ARGUMENT;
   }
   if (continuation->payload.size > continuation_bytes_max) return SHOAL_STATUS_TOO_LARGE;

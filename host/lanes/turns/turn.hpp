@@ -54,10 +54,10 @@ struct TurnStart {
 // The entity whose turn it is, and what bounds it.
 struct TurnEntity {
   EntityRef ref;
-  const modules::Behaviour* behaviour = nullptr;
-  RetainedBytes retained;    // as it was when the turn began
-  std::size_t timers = 0;    // that it has already
-  bool timers_full = false;  // the lane has no room for more
+  const modules::EntityType* type = nullptr;  // as the generation that runs the turn has it
+  RetainedBytes retained;                     // as it was when the turn began
+  std::size_t timers = 0;                     // that it has already
+  bool timers_full = false;                   // the lane has no room for more
 };
 
 // The names a module may emit to, in the order of the lane's outputs.
@@ -92,6 +92,7 @@ class Turn {
   void begin(const TurnStart& start);
   // To be filled in before the behaviour is called.
   TurnEntity& entity() { return entity_; }
+  const TurnEntity& entity() const { return entity_; }
   // Starts the call that `other` has begun, elsewhere.
   void begin_like(const Turn& other);
   // Goes on where `done` has ended, elsewhere: what it wants to send is this turn's now, as if the call had

@@ -105,7 +105,7 @@ struct TurnEffects {
     Turn& turn = of(abi);
     const bool good = timer->size == sizeof(shoal_timer) && is_timer_name(timer->name) &&
                       timer->delay_ms <= delay_ms_max && timer->interval_ms <= delay_ms_max &&
-                      turn.entity_.behaviour->takes_timers();
+                      turn.entity_.type->behaviour.takes_timers();
     if (!good) return SHOAL_STATUS_INVALID_ARGUMENT;
     if (timer->continuation.payload.size > continuation_bytes_max ||
         turn.entity_.timers + turn.changes_.timers.size() >= timers_max) {
@@ -132,7 +132,8 @@ struct TurnEffects {
   static shoal_status set_receive_timeout(const shoal_turn* abi, std::uint64_t timeout_ms) {
     if (!legal(abi, SHOAL_EFFECT_SET_RECEIVE_TIMEOUT)) return SHOAL_STATUS_WRONG_PHASE;
     Turn& turn = of(abi);
-    if (timeout_ms > delay_ms_max || (timeout_ms != 0 && !turn.entity_.behaviour->takes_receive_timeouts())) {
+    if (timeout_ms > delay_ms_max ||
+        (timeout_ms != 0 && !turn.entity_.type->behaviour.takes_receive_timeouts())) {
       return SHOAL_STATUS_INVALID_ARGUMENT;
     }
     turn.change().receive_timeout = std::chrono::milliseconds(timeout_ms);
@@ -167,7 +168,7 @@ struct TurnEffects {
     if (turn.durable_ == nullptr) return SHOAL_STATUS_UNSUPPORTED;
     const bool good = reminder->size == sizeof(shoal_reminder) && is_timer_name(reminder->name) &&
                       reminder->due_ms >= 0 && reminder->interval_ms <= reminder_interval_ms_max &&
-                      turn.entity_.behaviour->takes_reminders();
+                      turn.entity_.type->behaviour.takes_reminders();
     if (!good) return SHOAL_STATUS_INVALID_ARGUMENT;
     if (reminder->continuation.payload.size > continuation_bytes_max) return SHOAL_STATUS_TOO_LARGE;
     return turn.durable_->set_reminder(to_view(abi->entity_id), *reminder, events_bytes_max);

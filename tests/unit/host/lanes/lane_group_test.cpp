@@ -100,7 +100,7 @@ TEST_F(LaneGroupTest, ATypeIsKnownBeforeItsModuleIsHere) {
   open(1);
   types.add(last_);
   types.add(far);  // a home's answer that comes late
-  EXPECT_EQ(types.known("a").value().loaded, last_->type.get());
+  EXPECT_TRUE(types.known("a").value().is_loaded);
   EXPECT_TRUE(comes_true([this] { return !group_.is_opening(); }));
 }
 

@@ -101,7 +101,8 @@ class WithFakeLane : public testing::Test {
   void emit(std::string_view value) { turn_.send({0, 0, null_bytes, to_bytes(value), {}, -1}); }
   void persist(std::string_view event) {
     shoal_turn abi{};
-    recorded_.enter(&slot_, true);
+    recorded_.enter(*type_, &slot_, true);
+ turn_.entity().type = type_.get();
     EXPECT_EQ(recorded_.persist(abi, 0, to_bytes(event), SIZE_MAX), SHOAL_STATUS_OK);
   }
 
@@ -132,7 +133,7 @@ class WithOpenLog : public WithFakeLane {
   void begin_turn(std::int64_t offset) {
     start_turn(offset);
     turn_.send_to(held_.open().outputs, &recorded_);
-    recorded_.begin(*type_, reminders_);
+    recorded_.begin(reminders_);
     recorded_.set_record(&records_.back());
     turn_.set_tag(next_.number_emits(recorded_));
   }

@@ -17,7 +17,7 @@ class StateRecorderTest : public WithOpenLog {
     return recorder_.record(turn_, "a", &text, state_).status;
   }
 
-  StateRecorder recorder_{*type_, next_};
+  StateRecorder recorder_{next_};
   std::int64_t offset_ = 0;
 };
 
@@ -49,7 +49,7 @@ TEST_F(StateRecorderTest, AFailedTurnLeavesTheStateBeforeIt) {
   begin_turn(2);
   emit(std::string(2049, 'x'));
   EXPECT_EQ(recorder_.record(turn_, "a", &slot_, state_).status, SHOAL_STATUS_TOO_LARGE);
-  EXPECT_EQ(to_view(recorder_.staged_state(state_).value()), "good");
+  EXPECT_EQ(recorder_.staged_state(state_).value().bytes, "good");
 }
 
 }  // namespace

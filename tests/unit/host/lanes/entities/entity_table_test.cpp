@@ -18,7 +18,7 @@ Entity& insert(EntityTable& table, const std::string& id) { return table.insert(
 Entity* find(const EntityTable& table, const std::string& id) { return table.find(id, hash_of(id)); }
 
 TEST(EntityTableTest, FindsIdsOfEveryLength) {
-  EntityTable table(8, 8);
+  EntityTable table({8, 8});
   for (std::size_t length = 1; length <= 1024; ++length) insert(table, std::string(length, 'x'));
   EXPECT_EQ(table.size(), 1024U);
   for (std::size_t length = 1; length <= 1024; ++length) {
@@ -30,7 +30,7 @@ TEST(EntityTableTest, FindsIdsOfEveryLength) {
 }
 
 TEST(EntityTableTest, IdsAreArbitraryBytes) {
-  EntityTable table(8, 8);
+  EntityTable table({8, 8});
   const std::string zero("\0", 1);
   const std::string two_zeros("\0\0", 2);
   insert(table, zero);
@@ -39,7 +39,7 @@ TEST(EntityTableTest, IdsAreArbitraryBytes) {
 }
 
 TEST(EntityTableTest, SameHashIsNotSameId) {
-  EntityTable table(8, 8);
+  EntityTable table({8, 8});
   table.insert("a", 7);
   table.insert("b", 7);
   EXPECT_EQ(table.find("a", 7)->id(), "a");
@@ -52,7 +52,7 @@ TEST(EntityTableTest, SameHashIsNotSameId) {
 // Each size of an id has its own way to be compared.
 TEST(EntityTableTest, EveryByteOfAnIdCounts) {
   for (std::size_t size = 1; size <= 20; ++size) {
-    EntityTable table(8, 8);
+    EntityTable table({8, 8});
     const std::string id(size, 'a');
     const Entity& entity = table.insert(id, 7);
     EXPECT_EQ(table.find(id, 7), &entity) << size;
@@ -68,7 +68,7 @@ TEST(EntityTableTest, EveryByteOfAnIdCounts) {
 TEST(EntityTableTest, AGuessIsOnlyBelievedWhereItIsTheEntity) {
   for (const std::size_t padding : {0U, 100U}) {  // ids inside of the block, and beside it
     const auto id = [padding](const char* name) { return name + std::string(padding, '.'); };
-    EntityTable table(8, 8);
+    EntityTable table({8, 8});
     Entity& one = insert(table, id("one"));
     Entity& other = insert(table, id("other"));
     const std::uint64_t hash = hash_of(id("one"));
@@ -87,10 +87,10 @@ TEST(EntityTableTest, AGuessIsOnlyBelievedWhereItIsTheEntity) {
 
 TEST(EntityTableTest, SlotsAreAlignedAndApart) {
   for (const std::uint64_t alignment : {1U, 8U, 64U, 4096U}) {
-    EntityTable table(100, alignment);
+    EntityTable table({100, alignment});
     std::vector<char*> slots;
     for (int i = 0; i < 50; ++i) {
-      auto* slot = static_cast<char*>(table.slot(insert(table, std::to_string(i))));
+      auto* slot = static_cast<char*>(EntityTable::slot(insert(table, std::to_string(i))));
       EXPECT_EQ(reinterpret_cast<std::uintptr_t>(slot) % alignment, 0U);
       std::memset(slot, i, 100);
       slots.push_back(slot);
@@ -106,7 +106,7 @@ class EntityTableRandomTest : public testing::TestWithParam<std::uint64_t> {};
 TEST_P(EntityTableRandomTest, EqualsTheModel) {
   SCOPED_TRACE("seed " + std::to_string(GetParam()));
   std::mt19937_64 random(GetParam());
-  EntityTable table(sizeof(int), alignof(int));
+  EntityTable table({sizeof(int), alignof(int)});
   std::unordered_map<std::string, std::pair<Entity*, int>> model;
   for (int step = 0; step < 20'000; ++step) {
     std::string id = std::to_string(random() % 3'000);
@@ -116,11 +116,11 @@ TEST_P(EntityTableRandomTest, EqualsTheModel) {
     ASSERT_EQ(entity != nullptr, known != model.end());
     if (entity == nullptr) {
       Entity& made = insert(table, id);
-      *static_cast<int*>(table.slot(made)) = step;
+      *static_cast<int*>(EntityTable::slot(made)) = step;
       model[id] = {&made, step};
     } else {
       ASSERT_EQ(entity, known->second.first);
-      ASSERT_EQ(*static_cast<int*>(table.slot(*entity)), known->second.second);
+      ASSERT_EQ(*static_cast<int*>(EntityTable::slot(*entity)), known->second.second);
       if (random() % 3 != 0) continue;
       table.erase(*entity);
       model.erase(known);
@@ -136,7 +136,7 @@ TEST_P(EntityTableRandomTest, EqualsTheModel) {
 }
 
 TEST(EntityTableDropTest, AnEmptiedTableFreesItsMemoryInSteps) {
-  EntityTable table(64 * 1024, 8);  // a chunk for each entity
+  EntityTable table({64 * 1024, 8});  // a chunk for each entity
   for (std::size_t id = 0; id <= EntityTable::chunks_at_once; ++id) insert(table, std::to_string(id));
   for (std::uint32_t block = 0; block < table.block_count(); ++block) table.erase(*table.in_block(block));
   EXPECT_FALSE(table.drop_some());

@@ -27,7 +27,7 @@ struct PoolTurnsPart : testing::Test, FakeLife {
   }
   OwnTurns own{context, entities, timers, waiting, life};
   ShardStop stop{context, entities, waiting, life};
-  PoolTurns pool{context, entities, activity, waiting, life, own, stop};
+  PoolTurns pool{context, entities, activity, waiting, switches, life, own, stop};
   EntityRef ref;
 };
 

@@ -21,7 +21,7 @@ struct RecoveryPart : testing::Test, FakeLife {
     recovery.replay(turn, record, bytes);
   }
   std::uint32_t event_version = 1;
-  Recovery recovery{context, entities, states, unrecovered, reloads, snapshots, life};
+  Recovery recovery{context, entities, states, unrecovered, reloads, snapshots, switches, life};
 };
 
 TEST_F(RecoveryPart, EventsWaitForTheStoredStateAndAreAppliedOnce) {

@@ -12,7 +12,7 @@ TEST(ShardEntitiesPart, ABlockAndAnAttachmentAreFreshWhenUsedAgain) {
   ShardEntities entities(fake.context);
   Entity& first = entities.insert("a", 1);
   const EntityRef ref = fake.context.ref_of(first);
-  entities.durable(first).revision = 7;
+  ShardEntities::durable(first).revision = 7;
   entities.attach(first).mode = EntityMode::reloading;
   EXPECT_FALSE(entities.is_made(first));
   entities.detach(first);
@@ -20,7 +20,7 @@ TEST(ShardEntitiesPart, ABlockAndAnAttachmentAreFreshWhenUsedAgain) {
   Entity& second = entities.insert("b", 2);
   EXPECT_EQ(second.block(), ref.block);
   EXPECT_FALSE(entities.at(ref));
-  EXPECT_EQ(entities.durable(second).revision, 0U);
+  EXPECT_EQ(ShardEntities::durable(second).revision, 0U);
   EXPECT_EQ(entities.attach(second).mode, EntityMode::running);
 }
 

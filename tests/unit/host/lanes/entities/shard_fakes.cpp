@@ -54,6 +54,7 @@ std::uint32_t home_of(shoal_bytes id, std::uint32_t) { return to_view(id).starts
 ShardOptions options_of(FakeContext& fake, ShardKind kind, const TypePolicy& policy) {
   static const shoal_entity_type table = make_table();
   const auto type = std::make_shared<const modules::EntityType>(nullptr, table, &fake.calls);
+  fake.memory.generations.follow({type});
   ShardOptions options{ShardId{0},   TypeNumber{0},     type, std::make_shared<Placement>(2, home_of), policy,
                        &fake.memory, &fake.surroundings};
   if (kind == ShardKind::blocking) {
@@ -120,7 +121,7 @@ Entity& FakeLife::make(std::string_view id, std::string_view state) {
   context.prepare(turn, entity, nullptr);
   life.construct(turn, entity);
   object(id) = state;
-  if (context.journal) entities.durable(entity).revision = 1;
+  if (context.journal) ShardEntities::durable(entity).revision = 1;
   return entity;
 }
 

@@ -87,7 +87,7 @@ struct FakeLife : FakeContext {
   Entity& make(std::string_view id, std::string_view state = "");
   Entity* find(std::string_view id) const { return entities.find(id, hash_of(id)); }
   std::string& object(std::string_view id) const {
-    return *static_cast<std::string*>(entities.slot(*find(id)));
+    return *static_cast<std::string*>(ShardEntities::slot(*find(id)));
   }
 
   ShardEntities entities{context};
@@ -97,8 +97,9 @@ struct FakeLife : FakeContext {
   UnrecoveredEntities unrecovered{context};
   InactiveStates states{context};
   EntityReloads reloads{context, states};
-  EntitySnapshots snapshots{context, entities, states, unrecovered};
-  EntityLife life{context, entities, activity, timers, waiting, unrecovered, reloads, snapshots};
+  EntitySwitch switches{context, entities, timers};
+  EntitySnapshots snapshots{context, entities, states, unrecovered, switches};
+  EntityLife life{context, entities, activity, timers, waiting, unrecovered, reloads, snapshots, switches};
 };
 
 // A tell for the entity "a".

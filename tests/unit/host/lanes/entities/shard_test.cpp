@@ -30,6 +30,7 @@ class ShardTest : public testing::Test {
     const auto placement = std::make_shared<Placement>(shard_count, partition_of);
     catalogue_.add({type, placement});
     mail_.set_ask_room(100);
+    memory_.generations.follow({type});
     shard_.emplace(Shard::Options{ShardId{1}, type->number, type, placement, {}, &memory_, &surroundings_});
     turn_.begin_batch(1'700'000'000'000'000'000, 1'000'000'000);
   }

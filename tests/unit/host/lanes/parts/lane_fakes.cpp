@@ -203,8 +203,9 @@ LaneType& LanePartTest::add_type(const TypePolicy& policy, std::shared_ptr<Block
                 std::make_shared<TypeCounters>(),
                 nullptr,
                 std::move(pool)};
-  ctx_.catalogue.add(plan.catalogue_entry());
-  return ctx_.shards.add_type(std::move(plan));
+  LaneType& type = ctx_.shards.add_type(std::move(plan));
+  ctx_.catalogue.add(type.catalogue_entry());
+  return type;
 }
 
 void LanePartTest::add_shards(const TypePolicy& policy) {
@@ -213,7 +214,7 @@ void LanePartTest::add_shards(const TypePolicy& policy) {
     if (policy.durability == Durability::none) {
       ctx_.shards.add(type_, number, nullptr, now_ns_);
     } else {
-      durable_.add(type.plan, number, std::nullopt);
+      durable_.add(type, number, std::nullopt);
     }
   }
 }

@@ -42,7 +42,7 @@ class DeliveryPart : public LanePartTest {
     while (ctx_.shards.find(type_, ShardId{number}) != nullptr) work();
   }
   void open(std::uint32_t number) {
-    durable_.add(ctx_.shards.find(type_)->plan, ShardId{number}, std::nullopt);
+    durable_.add(*ctx_.shards.find(type_), ShardId{number}, std::nullopt);
     hear_log();
   }
   // The shard opens from a checkpoint alone.

@@ -1,0 +1,88 @@
+#include "host/lanes/entities/entity_switch.hpp"
+
+#include <memory>
+#include <utility>
+
+namespace shoal::lanes {
+
+namespace {
+
+// The turn of a constructor that runs beside the turn at hand. Its reminders are dropped with it.
+class ConstructorTurn {
+ public:
+  ConstructorTurn(const ShardContext& context, const Turn& beside, std::string_view id)
+      : turn_(options_of(beside)) {
+    turn_.begin_batch(beside.abi()->now_ns, beside.steady_now_ns());
+    turn_.begin({.phase = SHOAL_PHASE_CONSTRUCT, .shard = context.id, .entity_id = id});
+    if (context.journal) durable_.begin(context.journal->reminders());
+    turn_.send_to(context.surroundings->outputs, context.journal ? &durable_ : nullptr);
+  }
+
+  Turn& get() { return turn_; }
+
+ private:
+  static Turn::Options options_of(const Turn& beside) {
+    Turn::Options options = beside.options();
+    options.random_seed = beside.abi()->random;
+    return options;
+  }
+
+  DurableTurn durable_;
+  Turn turn_;
+};
+
+}  // namespace
+
+Result<Entity*> EntitySwitch::switch_entity(const Turn& turn, Entity& entity) {
+  ConstructorTurn constructor(context_, turn, entity.id());
+  context_.prepare(constructor.get(), entity, nullptr);
+  const TypedSlot from{&context_.type_of(entity), ShardEntities::slot(entity)};
+  const TypedSlot to{&context_.generations()[other_side(entity.side())], entities_.begin_move(entity)};
+  if (auto made = transfer_object(constructor.get(), from, to, without_state(), buffer_); !made) {
+    entities_.cancel_move(entity);
+    return std::move(made).error();
+  }
+  return &finish_switch(constructor.get(), entity);
+}
+
+// A canary resets only a type that has no state to transfer: a failure there can still be rolled back.
+WithoutState EntitySwitch::without_state() const {
+  const Generations& generations = context_.generations();
+  const bool keeps_state = generations[0].behaviour.keeps_state() && generations[1].behaviour.keeps_state();
+  const bool resets = generations.resets() && !context_.journal && (generations.is_final() || !keeps_state);
+  return resets ? WithoutState::start_empty : WithoutState::fail;
+}
+
+Entity& EntitySwitch::finish_switch(Turn& constructed, Entity& entity) {
+  --context_.generations().usage(entity.side()).entities;
+  Entity& moved = entities_.move(entity);
+  ++context_.generations().usage(moved.side()).entities;
+  if (constructed.changed()) timers_.merge(constructed, moved, entities_.attach(moved));
+  return moved;
+}
+
+Side EntitySwitch::side_for(Side side, std::uint64_t hash, MessageNumber message) const {
+  const Generations& generations = context_.generations();
+  if (generations[side].find_message(message) != nullptr) return side;
+  const Side allowed = generations.side_by_share(hash);
+  return generations[allowed].find_message(message) != nullptr ? allowed : side;
+}
+
+Entity& EntitySwitch::switch_for(const Turn& turn, Entity& entity, MessageNumber message) {
+  if (side_for(entity.side(), entity.hash(), message) == entity.side()) return entity;
+  const Result<Entity*> switched = switch_entity(turn, entity);
+  return switched ? *switched.value() : entity;
+}
+
+EntitySwitch::Adapted EntitySwitch::adapt(const Turn& turn, const journal::SharedState& state,
+                                          Side side) const {
+  const modules::EntityType& own = context_.generations()[side];
+  const modules::EntityType& other = context_.generations()[other_side(side)];
+  ConstructorTurn constructor(context_, turn, state->entity);
+  if (try_load(constructor.get(), own, *state) || !try_load(constructor.get(), other, *state)) return {state};
+  Result<journal::ReadState> converted = convert_state(constructor.get(), other, own, *state);
+  if (!converted) return {state, std::move(converted).error().message};
+  return {std::make_shared<const journal::ReadState>(std::move(converted).value())};
+}
+
+}  // namespace shoal::lanes

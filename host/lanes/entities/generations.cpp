@@ -1,0 +1,41 @@
+#include "host/lanes/entities/generations.hpp"
+
+#include <string>
+#include <vector>
+
+namespace shoal::lanes {
+
+std::shared_ptr<const modules::KnownType> known_type_of(const modules::Rollout& rollout,
+                                                        const modules::KnownType* former) {
+  std::vector<modules::MessageType> messages = rollout.old_type->messages();
+  if (rollout.new_type) {
+    for (const modules::MessageType& message : rollout.new_type->messages()) {
+      if (rollout.old_type->find_message(message.number) == nullptr) messages.push_back(message);
+    }
+    for (modules::MessageType& message : messages) message.index = modules::MessageType::no_index;
+  }
+  std::vector<modules::MessageType> removed;
+  if (former != nullptr) removed = former->all_messages();
+  for (const std::string& name : rollout.removed_messages) removed.push_back({name});
+  return std::make_shared<const modules::KnownType>(rollout.old_type->name, messages, removed);
+}
+
+void Generations::follow(const modules::Rollout& rollout) {
+  if (rollout.old_type && sides_[new_side()].type == rollout.old_type) old_side_ = new_side();
+  if (sides_[old_side_].type != rollout.old_type) sides_[old_side_] = {rollout.old_type, {}};
+  if (sides_[new_side()].type != rollout.new_type) sides_[new_side()] = {rollout.new_type, {}};
+  are_two_ = rollout.new_type != nullptr;
+  is_switching_ = are_two_ && rollout.stage == modules::Rollout::Stage::switching;
+  resets_ = rollout.on_stuck == modules::Rollout::OnStuck::reset;
+  share_ = are_two_ ? rollout.share : 0;
+  ++attempt_;
+  if (rollout.old_type) known_ = known_type_of(rollout, known_.get());
+}
+
+const modules::EntityType& Generations::with_newest_state() const {
+  const bool is_new =
+      are_two_ && (*this)[new_side()].behaviour.state_version() > old_type().behaviour.state_version();
+  return (*this)[is_new ? new_side() : old_side_];
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,80 @@
+#pragma once
+// ShardRollout: brings one shard to its type's rollout, in small steps. replacement.md has the rules.
+//
+//   entities ─► (share 0 or 100, durable) earlier checkpoint ─► checkpoint ─► commit ─► resting
+//      ▲  └ some are busy: again with the next tick                                        │
+//      └───────────────── another rollout; an entity on the wrong generation ◄─────────────┘
+//
+// Owned by the shard and used only on its lane.
+
+#include <cstdint>
+
+#include "host/lanes/entities/entity_checkpoint.hpp"
+#include "host/lanes/entities/entity_life.hpp"
+#include "host/lanes/entities/recovery.hpp"
+
+namespace shoal::lanes {
+
+class ShardRollout {
+ public:
+  enum class Outcome : std::uint8_t {
+    worked,
+    waits,  // for the log, the store or the pool, each of which wakes the lane
+    rests   // until a tick at least
+  };
+  // All of these stand before it in the shard.
+  struct Needs {
+    const ShardContext& context;
+    ShardEntities& entities;
+    const WaitingTurns& waiting;
+    const UnrecoveredEntities& unrecovered;
+    InactiveStates& states;
+    const EntityReloads& reloads;
+    EntitySwitch& switches;
+    EntityLife& life;
+    Recovery& recovery;
+    EntityCheckpoint& checkpoint;
+  };
+
+  explicit ShardRollout(const Needs& needs) : needs_(needs) {}
+
+  // The rollout has changed, or the shard has lost its entities.
+  void restart();
+  // Does some tens of microseconds of work. Requires: the generations are switching; the shard takes
+  // messages; turns have begun, and nothing is staged.
+  Outcome step(Turn& turn);
+
+  // It writes the shard's checkpoint, which the lane's tick leaves alone.
+  bool writes_checkpoint() const { return step_ == Step::earlier_checkpoint || step_ == Step::checkpoint; }
+  // Adds the shard to its type's progress. Requires: the generations are switching.
+  void report(RolloutProgress& progress) const;
+
+ private:
+  enum class Step : std::uint8_t { begin, entities, earlier_checkpoint, checkpoint, commit, resting };
+
+  Outcome visit_entities(Turn& turn);
+  void visit(Turn& turn, std::uint32_t block);
+  void visit_on_thread(Entity& entity);
+  Outcome end_pass(std::int64_t now_ns);
+  Outcome write_checkpoint(const Turn& turn);
+  Outcome rest(std::int64_t now_ns);
+  void begin_pass();
+
+  Needs needs_;
+  Step step_ = Step::begin;
+  // The pass over the entities.
+  std::uint32_t next_block_ = 0;
+  bool has_busy_ = false;  // one could not be switched yet
+  StuckEntities stuck_in_pass_;
+  std::uint32_t queued_ = 0;    // switches that were given to the pool since it last had none waiting
+  std::int64_t resume_ns_ = 0;  // of a pass that pauses, or of the next one
+  // The checkpoint.
+  std::uint64_t checkpoint_end_ = 0;
+  std::uint64_t reloads_ = 0;  // that may have read the log from before the checkpoint
+  // The result so far.
+  bool is_settled_ = false;  // it has rested since the restart
+  StuckEntities stuck_active_;
+  StuckEntities stuck_stored_;
+};
+
+}  // namespace shoal::lanes

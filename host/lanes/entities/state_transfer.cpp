@@ -1,0 +1,122 @@
+#include "host/lanes/entities/state_transfer.hpp"
+
+#include <spdlog/fmt/fmt.h>
+
+#include <algorithm>
+#include <new>
+#include <utility>
+
+#include "host/modules/logged_error.hpp"
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+Error failure_of(const modules::EntityType& type, std::string_view what) {
+  return error(ErrorCode::failed, fmt::format("module {} {}: {}", type.module_id, type.build, what));
+}
+
+Result<void> construct_object(Turn& turn, const TypedSlot& in) {
+  turn.entity().type = in.type;
+  turn.enter(SHOAL_PHASE_CONSTRUCT);
+  turn.roll_back();
+  if (in.type->behaviour.construct(in.slot, turn.abi()) == SHOAL_STATUS_OK) return success();
+  turn.roll_back();
+  return failure_of(*in.type, "its constructor failed: " + turn.error());
+}
+
+// After an error the slot is raw memory.
+Result<void> load_object(Turn& turn, const TypedSlot& in, std::uint32_t version, shoal_bytes state) {
+  SHOAL_TRYV(construct_object(turn, in));
+  if (in.type->behaviour.load(in.slot, version, state) == SHOAL_STATUS_OK) return success();
+  Error why = failure_of(*in.type, why_not_loaded(*in.type, version));
+  in.type->behaviour.destroy(in.slot);
+  turn.roll_back();
+  return why;
+}
+
+// Gives the version in which `bytes` have the state.
+Result<std::uint32_t> save_for(const TypedSlot& from, const modules::EntityType& reader,
+                               std::vector<std::uint8_t>& bytes) {
+  for (const modules::EntityType* type : {from.type, &reader}) {
+    if (!type->behaviour.keeps_state())
+      return failure_of(*type, "the type does not save its state: list its fields in SHOAL_FIELDS");
+  }
+  const modules::Behaviour& writer = from.type->behaviour;
+  const std::uint32_t version = std::min(writer.state_version(), reader.behaviour.state_version());
+  if (version < writer.state_version_min()) {
+    return failure_of(*from.type,
+                      fmt::format("it can't write state version {}: give the state a `revert`", version));
+  }
+  bytes.clear();
+  if (writer.save_as(from.slot, version, bytes) == SHOAL_STATUS_OK) return version;
+  return failure_of(*from.type, modules::with_logged_error(
+                                    fmt::format("its state could not be written as version {}", version)));
+}
+
+// An object that belongs to no entity.
+class TemporaryObject {
+ public:
+  explicit TemporaryObject(const modules::EntityType& type)
+      : in_{&type,
+            ::operator new(type.behaviour.slot_bytes(), std::align_val_t{type.behaviour.slot_alignment()})} {}
+  ~TemporaryObject() {
+    if (is_made_) in_.type->behaviour.destroy(in_.slot);
+    ::operator delete(in_.slot, std::align_val_t{in_.type->behaviour.slot_alignment()});
+  }
+  TemporaryObject(const TemporaryObject&) = delete;
+  TemporaryObject& operator=(const TemporaryObject&) = delete;
+
+  Result<void> load(Turn& turn, const journal::ReadState& state) {
+    Result<void> loaded = load_object(turn, in_, state.version, to_bytes(std::string_view(state.bytes)));
+    is_made_ = loaded.has_value();
+    return loaded;
+  }
+  const TypedSlot& slot() const { return in_; }
+
+ private:
+  TypedSlot in_;
+  bool is_made_ = false;
+};
+
+Result<void> copy_object(Turn& turn, const TypedSlot& from, const TypedSlot& to,
+                         std::vector<std::uint8_t>& buffer) {
+  SHOAL_TRY(version, save_for(from, *to.type, buffer));
+  return load_object(turn, to, version, {buffer.data(), buffer.size()});
+}
+
+}  // namespace
+
+Result<void> transfer_object(Turn& turn, const TypedSlot& from, const TypedSlot& to,
+                             WithoutState without_state, std::vector<std::uint8_t>& buffer) {
+  Result<void> made = copy_object(turn, from, to, buffer);
+  if (!made && without_state == WithoutState::start_empty) made = construct_object(turn, to);
+  if (made) from.type->behaviour.destroy(from.slot);
+  return made;
+}
+
+Result<void> try_load(Turn& turn, const modules::EntityType& type, const journal::ReadState& state) {
+  return TemporaryObject(type).load(turn, state);
+}
+
+Result<journal::ReadState> convert_state(Turn& turn, const modules::EntityType& from,
+                                         const modules::EntityType& to, const journal::ReadState& state) {
+  TemporaryObject object(from);
+  SHOAL_TRYV(object.load(turn, state));
+  std::vector<std::uint8_t> bytes;
+  SHOAL_TRY(version, save_for(object.slot(), to, bytes));
+  journal::ReadState converted{state.entity, state.revision, version,
+                               std::string(bytes.begin(), bytes.end())};
+  SHOAL_TRYV(try_load(turn, to, converted));
+  return converted;
+}
+
+std::string why_not_loaded(const modules::EntityType& type, std::uint32_t version) {
+  const std::uint32_t newest = type.behaviour.state_version();
+  if (version <= newest) return modules::with_logged_error("its state could not be read");
+  return "its state has version " + std::to_string(version) + ", module " + type.module_id + " " +
+         type.module_version + " reads up to " + std::to_string(newest);
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,47 @@
+#pragma once
+// TypeRollout: what changes of an open type when its module is replaced: the last rollout that the lanes were
+// given, and how far they have followed it. One mutex, never held while anything else is called. [any-thread]
+
+#include <cstdint>
+#include <memory>
+#include <mutex>
+#include <vector>
+
+#include "host/lanes/telemetry/rollout_progress.hpp"
+#include "host/modules/rollout.hpp"
+#include "shoal/base/ids.hpp"
+
+namespace shoal::lanes {
+
+class TypeRollout {
+ public:
+  explicit TypeRollout(std::uint32_t lanes = 0) : lanes_(lanes) {}
+
+  // Never null. Holding it delays the end of a replaced generation.
+  std::shared_ptr<const modules::Rollout> current() const;
+  // The type as senders know it. Never null.
+  std::shared_ptr<const modules::KnownType> known() const;
+  // At most a tick old. It waits for no lane.
+  RolloutProgress progress() const;
+
+  // Rollouts are numbered from 1; this is the number of the current one.
+  std::uint64_t number() const;
+  // Makes the rollout with the next number the current one. [one thread]
+  void set(std::shared_ptr<const modules::Rollout> rollout, std::shared_ptr<const modules::KnownType> known);
+  // A lane's part of the progress under the rollout with that number.
+  void show(LaneIndex lane, std::uint64_t number, RolloutProgress progress);
+
+ private:
+  struct LaneProgress {
+    std::uint64_t number = 0;
+    RolloutProgress progress;
+  };
+
+  mutable std::mutex mutex_;
+  std::shared_ptr<const modules::Rollout> current_;
+  std::shared_ptr<const modules::KnownType> known_;
+  std::uint64_t number_ = 0;
+  std::vector<LaneProgress> lanes_;
+};
+
+}  // namespace shoal::lanes
