@@ -45,6 +45,14 @@ lanes::TypePolicy policy_of(const modules::EntityType& type) {
 
 }  // namespace
 
+Replacements::Types types_of(const Plan& plan) {
+  const modules::Registry& loaded = plan.has_pipelines() ? pipelines::stage_modules() : loaded_modules();
+  Replacements::Types types;
+  for (std::size_t type = 0; type < plan.type_count(); ++type)
+    types.push_back(loaded.find_type(type_names[type]));
+  return types;
+}
+
 void Surroundings::trace(std::size_t node, const std::string& what) const {
   if (plan.trace != nullptr) *plan.trace << world.now_ms() << " node-" << node << " " << what << "\n";
 }
@@ -167,9 +175,9 @@ void Host::make_keeper() {
 void Host::open_type(std::uint32_t type) {
   const auto partition_of = [](shoal_bytes key, std::uint32_t) { return shard_of(to_view(key)); };
   const std::string name = type_names[type];
-  const modules::Registry& loaded =
-      around_.pipelines != nullptr ? pipelines::stage_modules() : loaded_modules();
-  types_.push_back(group_->open_type({loaded.find_type(name)},
+  const Replacements* replacements = around_.replacements;
+  types_.push_back(group_->open_type(replacements != nullptr ? replacements->rollout_of(type)
+                                                             : modules::Rollout{types_of(around_.plan)[type]},
                                      std::make_shared<lanes::Placement>(shard_count, partition_of), "digit"));
   lanes::SourcePlan source;
   source.source = lanes::SourceIndex{type};
@@ -269,6 +277,14 @@ void Host::request(sharding::Request request) {
   ++last_request_.value;
   keeper_->request(last_request_, std::move(request));
   is_keeper_due_ = true;
+  around_.world.plan_wake(node_);
+}
+
+void Host::roll_out() {
+  for (std::size_t type = 0; type < types_.size(); ++type)
+    group_->roll_out(*types_[type], around_.replacements->rollout_of(type));
+  is_keeper_due_ = true;
+  wake_lanes();
   around_.world.plan_wake(node_);
 }
 

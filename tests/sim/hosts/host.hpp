@@ -20,9 +20,13 @@
 #include "tests/sim/hosts/host_logs.hpp"
 #include "tests/sim/hosts/watched_topics.hpp"
 #include "tests/sim/pipelines/pipelines.hpp"
+#include "tests/sim/pipelines/replacements.hpp"
 #include "tests/sim/world.hpp"
 
 namespace shoal::sim::hosts {
+
+// The types of a run, as their modules give them.
+Replacements::Types types_of(const Plan& plan);
 
 // What the hosts of a run share. It outlives them.
 struct Surroundings {
@@ -36,6 +40,7 @@ struct Surroundings {
   std::uint64_t lane_changes = 0;             // of shards that have come back to a host
   pipelines::Pipelines* pipelines = nullptr;  // where the plan has them
   bool was_blocked = false;                   // a shard, by its unacknowledged tells
+  Replacements* replacements = nullptr;       // where the plan has them
 
   void trace(std::size_t node, const std::string& what) const;
 };
@@ -64,6 +69,9 @@ class Host {
   void burden_first_lane();
   // Nobody takes the reply.
   void request(sharding::Request request);
+  // Gives the lanes the rollouts of the run's replacements.
+  void roll_out();
+  lanes::RolloutProgress progress_of(std::size_t type) const { return types_[type]->rollout->progress(); }
   // It has left its cluster: its lanes end, under a clock that races.
   void drain();
   bool is_stalled() const { return now_ms() < std::ranges::max(stalled_until_ms_); }

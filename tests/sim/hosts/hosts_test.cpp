@@ -32,11 +32,13 @@ TEST_P(HostsTest, Holds) {
     all.answers += one.answers;
     all.lost += one.lost;
     all.lane_changes += one.lane_changes;
+    all.replacements += one.replacements;
     all.was_blocked = all.was_blocked || one.was_blocked;
   }
   std::cout << seeds << " seeds, " << all.messages << " messages, " << all.answers << " answers, " << all.lost
             << " lost, " << all.lane_changes << " changes of lane\n";
   EXPECT_GT(all.answers, 0U);
+  EXPECT_GE(all.replacements, scenario.replaces_module ? seeds : 0);
   if (is_sanitized) return;
   if (scenario.workload == Workload::floods) {
     EXPECT_TRUE(all.was_blocked);
@@ -50,6 +52,7 @@ std::string name_of_test(const testing::TestParamInfo<Scenario>& each) { return 
 INSTANTIATE_TEST_SUITE_P(Random, HostsTest, testing::ValuesIn(random_runs()), name_of_test);
 INSTANTIATE_TEST_SUITE_P(Story, HostsTest, testing::ValuesIn(stories()), name_of_test);
 INSTANTIATE_TEST_SUITE_P(Pipelines, HostsTest, testing::ValuesIn(pipeline_runs()), name_of_test);
+INSTANTIATE_TEST_SUITE_P(Replacements, HostsTest, testing::ValuesIn(replacement_runs()), name_of_test);
 INSTANTIATE_TEST_SUITE_P(PipelineStory, HostsTest, testing::ValuesIn(pipeline_stories()), name_of_test);
 
 // In this one a host gets shards after its farewell.

@@ -67,6 +67,8 @@ HostsWorld::HostsWorld(const Plan& plan)
               [this](Uid from, Uid to) { return way(from, to); }},
       signatures_(plan.nodes),
       hosts_(plan.nodes) {
+  if (plan.replaces_module)
+    around_.replacements = &replacements_.emplace(types_of(plan), chance_, tests::BuildBug::none);
   if (!plan.has_pipelines()) return;
   around_.pipelines = &pipelines_.emplace(pipelines::Pipelines::Options{
       .chance = &chance_,
@@ -165,6 +167,7 @@ void HostsWorld::run_for(std::int64_t length_ms) {
   for (; length_ms > 0; length_ms -= 5) {
     world_.run_for(std::min<std::int64_t>(length_ms, 5));
     if (chance_.once_in(20)) journal_.land_a_stray(chance_);
+    if (replacements_ && chance_.once_in(8)) step_replacements();
     for (std::size_t node = 0; node < hosts_.size(); ++node) {
       if (!hosts_[node] || world_.is_running(node)) continue;
       if (world_.stop_reason(node) == cluster::StopReason::left) {
@@ -178,6 +181,33 @@ void HostsWorld::run_for(std::int64_t length_ms) {
       }
     }
   }
+}
+
+void HostsWorld::step_replacements() {
+  if (replacements_->is_final() && is_replacement_finished()) {
+    replacements_->end();
+  } else if (chance_.once_in(replacements_->is_final() ? 100 : 15)) {
+    replacements_->command();
+  } else {
+    return;
+  }
+  for (std::size_t node = 0; node < hosts_.size(); ++node) {
+    if (!hosts_[node]) continue;
+    trace(node, replacements_->describe());
+    hosts_[node]->roll_out();
+  }
+}
+
+bool HostsWorld::is_replacement_finished() const {
+  for (std::size_t type = 0; type < plan_.type_count(); ++type) {
+    std::set<ShardId> finished;
+    for (const auto& host : hosts_) {
+      if (!host) continue;
+      for (const ShardId shard : host->progress_of(type).finished_shards) finished.insert(shard);
+    }
+    if (replacements_->is_replaced(type) && finished.size() < shard_count) return false;
+  }
+  return true;
 }
 
 // An ask that a move cuts off is in doubt as well, but it is no dead letter.

@@ -32,6 +32,7 @@ class HostsWorld final : private Program {
   // Requires: a host runs there.
   pipelines::Gateway gateway(std::size_t node);
   bool was_blocked() const { return around_.was_blocked; }
+  std::uint64_t replacements() const { return replacements_ ? replacements_->ended() : 0; }
   void trace(std::size_t node, const std::string& what) const { around_.trace(node, what); }
   // Null where none runs.
   Host* host(std::size_t node) { return hosts_[node].get(); }
@@ -71,6 +72,8 @@ class HostsWorld final : private Program {
   std::shared_ptr<Way> way(Uid from, Uid to);
   void deliver(std::size_t node, Uid from, const std::string& section);
   void check_doubts(const Host& host);
+  void step_replacements();
+  bool is_replacement_finished() const;
   void remove(std::size_t node);
   std::optional<std::size_t> node_of(Uid uid) const;
 
@@ -81,6 +84,7 @@ class HostsWorld final : private Program {
   SharedJournal journal_{plan_};
   WatchedTopics topics_{oracle_, chance_};
   std::optional<pipelines::Pipelines> pipelines_;
+  std::optional<Replacements> replacements_;
   Surroundings around_;
   std::map<Uid, std::size_t> nodes_;                         // of all incarnations
   std::map<Uid, std::map<Uid, std::shared_ptr<Way>>> ways_;  // by receiver and sender

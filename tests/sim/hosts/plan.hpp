@@ -39,6 +39,7 @@ struct Plan {
   std::vector<std::size_t> lanes;  // by node; empty: each incarnation has one to three
   LogKind log = LogKind::file;
   Workload workload = Workload::messages;
+  bool replaces_module = false;
   std::size_t link_bytes_max = 8 * 1024 * 1024;
   HostsBug bug = HostsBug::none;
   std::ostream* trace = nullptr;

@@ -186,6 +186,15 @@ const std::vector<Scenario>& random_runs() {
   return all;
 }
 
+const std::vector<Scenario>& replacement_runs() {
+  static const std::vector<Scenario> all = {
+      {"replacements_with_joins_and_leaves", run_gently, 8, 0, true, Workload::messages, true},
+      {"replacements_with_faults", run_with_faults, 16, 0, true, Workload::messages, true},
+      {"replacements_of_pipelines", run_with_faults, 10, 0, true, Workload::pipelines, true},
+  };
+  return all;
+}
+
 const std::vector<Scenario>& pipeline_runs() {
   static const std::vector<Scenario> all = {
       {"pipelines_with_joins_and_leaves", run_gently, 12, 0, true, Workload::pipelines},

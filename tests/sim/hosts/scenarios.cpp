@@ -15,6 +15,7 @@ Outcome run(const Scenario& scenario, std::uint64_t seed, HostsBug bug, std::ost
   if (scenario.nodes != 0)
     plan.lanes = {1, 2, 2 + seed / 2 % 2, 2, 1};  // so that each host gets a shard of each type
   plan.workload = scenario.workload;
+  plan.replaces_module = scenario.replaces_module;
   plan.bug = bug;
   plan.trace = trace;
   HostsWorld hosts(plan);
@@ -23,8 +24,14 @@ Outcome run(const Scenario& scenario, std::uint64_t seed, HostsBug bug, std::ost
   scenario.play(hosts, clients);
   const MessageOracle& oracle = hosts.oracle();
   const std::uint64_t sent = plan.has_pipelines() ? hosts.pipelines()->oracle().size() : oracle.sent();
-  return {oracle.breaches(),    hosts.world().trace_hash(), sent, clients.answers(), oracle.lost(),
-          hosts.lane_changes(), hosts.was_blocked()};
+  return {oracle.breaches(),
+          hosts.world().trace_hash(),
+          sent,
+          clients.answers(),
+          oracle.lost(),
+          hosts.lane_changes(),
+          hosts.was_blocked(),
+          hosts.replacements()};
 }
 
 bool begin_with(std::size_t nodes, HostsWorld& hosts, Clients& clients) {

@@ -17,12 +17,14 @@ struct Scenario {
   std::size_t nodes;    // 0: three to five, by seed
   bool has_journal = true;
   Workload workload = Workload::messages;
+  bool replaces_module = false;
 };
 
 const std::vector<Scenario>& random_runs();
 const std::vector<Scenario>& stories();
 const std::vector<Scenario>& pipeline_runs();  // random ones
 const std::vector<Scenario>& pipeline_stories();
+const std::vector<Scenario>& replacement_runs();  // random ones
 
 struct Outcome {
   std::vector<std::string> breaches;
@@ -32,6 +34,7 @@ struct Outcome {
   std::uint64_t lost = 0;
   std::uint64_t lane_changes = 0;
   bool was_blocked = false;
+  std::uint64_t replacements = 0;  // that have ended
 };
 
 // Every other seed has Kafka logs. `trace` gets what happens.

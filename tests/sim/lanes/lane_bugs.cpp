@@ -20,7 +20,8 @@ const char* name_of(LaneBug bug) {
                                 "leases_by_steady_clock",
                                 "forgets_open_asks",
                                 "forgets_outcomes",
-                                "forgets_letter_bodies"};
+                                "forgets_letter_bodies",
+                                "ends_before_checkpoint"};
   return names[static_cast<std::size_t>(bug)];
 }
 

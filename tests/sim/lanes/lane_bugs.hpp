@@ -24,6 +24,7 @@ enum class LaneBug : std::uint8_t {
   forgets_open_asks,        // the asks in a log are not read
   forgets_outcomes,         // the outcomes of requests in a log are not read
   forgets_letter_bodies,    // a dead letter that is read from a log has no body
+  ends_before_checkpoint,   // a generation ends when no entity is on it any more
 };
 
 inline constexpr std::array all_lane_bugs = {

@@ -195,7 +195,8 @@ void LaneWorld::Host::open_types() {
   for (std::uint32_t type = 0; type < world_.types_.size(); ++type) {
     lanes::TypePlan plan;
     plan.placement = std::make_shared<lanes::Placement>(lane_shards, partition_of_id);
-    plan.type = world_.types_[type];
+    plan.type = world_.replacements_ ? world_.replacements_->rollout_of(type).old_type : world_.types_[type];
+    plan.rollout = rollouts_.emplace_back(std::make_shared<lanes::TypeRollout>(1));
     const bool is_durable = type < lane_types.size();
     if (is_durable) plan.policy.durability = type == 0 ? lanes::Durability::events : lanes::Durability::state;
     plan.policy.requests.window_ms = pipelines::unlimited_ms;
@@ -204,6 +205,7 @@ void LaneWorld::Host::open_types() {
     if (world_.plan_.active_max > 0)
       plan.active_max = std::make_shared<const std::atomic<std::uint32_t>>(world_.plan_.active_max);
     lane_->put([plan](lanes::Lane& lane) { lane.open_type(plan); });
+    if (world_.replacements_) roll_out(type);
     lanes::SourcePlan source;
     source.source = lanes::SourceIndex{type};
     source.name = topic_of(type);
@@ -221,6 +223,18 @@ void LaneWorld::Host::open_types() {
     }
     lane_->put([source](lanes::Lane& lane) { SHOAL_ASSERT(lane.open_source(source).has_value()); });
   }
+}
+
+void LaneWorld::Host::roll_out() {
+  for (std::uint32_t type = 0; type < rollouts_.size(); ++type) roll_out(type);
+}
+
+void LaneWorld::Host::roll_out(std::uint32_t type) {
+  const auto rollout = std::make_shared<const modules::Rollout>(world_.replacements_->rollout_of(type));
+  rollouts_[type]->set(rollout, nullptr);
+  lane_->put([rollout, number = rollouts_[type]->number()](lanes::Lane& lane) {
+    lane.roll_out(rollout->old_type->number, rollout, number);
+  });
 }
 
 void LaneWorld::Host::close_or_open(std::uint32_t type, std::uint32_t shard) {

@@ -15,6 +15,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "host/lanes/lane.hpp"
 #include "journal/store/store_queue.hpp"
@@ -60,6 +61,10 @@ class LaneWorld::Host {
   bool has_shard_away(std::uint32_t type, std::uint32_t shard) const;
   bool has_no_shard() const;
 
+  // Gives the lane the world's rollouts.
+  void roll_out();
+  lanes::RolloutProgress progress_of(std::uint32_t type) const { return rollouts_[type]->progress(); }
+
   bool ask(std::uint32_t type, const std::string& id, const std::string& commands, lanes::OnReply on_reply);
   bool put(lanes::Message& message, std::int64_t timeout_ms);
   MemorySender& sender() { return sender_; }
@@ -90,6 +95,7 @@ class LaneWorld::Host {
   bool open_log();
   void make_lane();
   void open_types();
+  void roll_out(std::uint32_t type);
 
   LaneWorld& world_;
   std::uint32_t number_;
@@ -111,8 +117,9 @@ class LaneWorld::Host {
   std::unique_ptr<journal::Storage> disk_;
   MemorySender sender_;
   std::unique_ptr<SpoiledLog> opened_;
-  SpoiledLog* log_ = nullptr;             // the lane's
-  journal::StoreQueue* store_ = nullptr;  // the lane's; null: there is none
+  SpoiledLog* log_ = nullptr;                                  // the lane's
+  journal::StoreQueue* store_ = nullptr;                       // the lane's; null: there is none
+  std::vector<std::shared_ptr<lanes::TypeRollout>> rollouts_;  // by type
   std::unique_ptr<lanes::Lane> lane_;
   Fiber lane_fiber_;
   Fiber log_fiber_;

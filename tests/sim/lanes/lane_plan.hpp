@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "shoal/base/ids.hpp"
+#include "tests/modules/fixtures/builds.hpp"
 #include "tests/sim/lanes/lane_bugs.hpp"
 
 namespace shoal::sim {
@@ -59,6 +60,8 @@ struct LanePlan {
   std::uint32_t active_max = 0;         // of a type, in all shards; 0: any number
   std::int64_t passivate_after_ms = 0;  // 0: entities stay in memory
   bool has_store = false;               // states of those that leave it are in a state store
+  bool replaces_module = false;
+  tests::BuildBug build_bug = tests::BuildBug::none;
   LaneBug bug = LaneBug::none;
   std::ostream* trace = nullptr;
 };

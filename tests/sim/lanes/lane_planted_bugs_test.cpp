@@ -46,6 +46,42 @@ void expect_caught_in_pipelines(LaneBug bug, std::string_view guarantee) {
   FAIL() << name_of(bug) << " was not caught";
 }
 
+void expect_caught_in_replacements(LaneBug bug, tests::BuildBug build_bug) {
+  for (std::uint64_t seed = 1; seed <= 1'000; ++seed) {
+    const LaneRun run = run_lane_replacements(seed, bug, build_bug);
+    if (run.breaches.empty()) continue;
+    std::cout << "caught by seed " << seed << ": " << run.breaches.front() << "\n";
+    const LaneRun without = run_lane_replacements(seed, LaneBug::none, tests::BuildBug::none);
+    EXPECT_TRUE(without.breaches.empty()) << "it is not the bug: " << without.breaches.front();
+    return;
+  }
+  FAIL() << "it was not caught";
+}
+
+TEST(BugInReplacements, AnEndBeforeTheCheckpointIsCaught) {
+  expect_caught_in_replacements(LaneBug::ends_before_checkpoint, tests::BuildBug::none);
+}
+
+TEST(BugInReplacements, AnOldObjectThatIsDestroyedFirstIsCaught) {
+  expect_caught_in_replacements(LaneBug::none, tests::BuildBug::old_object_destroyed_first);
+}
+
+TEST(BugInReplacements, AStateUnderTheWrongVersionIsCaught) {
+  expect_caught_in_replacements(LaneBug::none, tests::BuildBug::state_under_wrong_version);
+}
+
+TEST(BugInReplacements, AnEventOfTheWrongGenerationIsCaught) {
+  expect_caught_in_replacements(LaneBug::none, tests::BuildBug::events_of_wrong_generation);
+}
+
+TEST(BugInReplacements, ALostReplyIsCaught) {
+  expect_caught_in_replacements(LaneBug::none, tests::BuildBug::reply_lost);
+}
+
+TEST(BugInReplacements, ALostStashIsCaught) {
+  expect_caught_in_replacements(LaneBug::none, tests::BuildBug::stash_lost);
+}
+
 TEST(BugInLanePipelines, ForgottenAsksAreCaught) {
   expect_caught_in_pipelines(LaneBug::forgets_open_asks, "one reply");
 }

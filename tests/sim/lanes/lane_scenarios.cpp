@@ -210,6 +210,19 @@ LaneRun run_lane_floods(std::uint64_t seed, std::ostream* trace) {
   return run(plan, seed);
 }
 
+LaneRun run_lane_replacements(std::uint64_t seed, LaneBug bug, tests::BuildBug build_bug,
+                              std::ostream* trace) {
+  LanePlan plan =
+      seed % 4 == 0 ? plan_of_pipelines(seed / 4, trace) : plan_of(seed - seed / 4, LaneBug::none);
+  plan.closes_shards = plan.closes_shards || seed % 7 == 2;
+  plan.replaces_module = true;
+  plan.calm += 1;
+  plan.bug = bug;
+  plan.build_bug = build_bug;
+  plan.trace = trace;
+  return run(plan, seed);
+}
+
 LaneRun run_lanes_mended(std::uint64_t seed, LaneBug bug) { return run(plan_of(seed, bug), seed); }
 
 }  // namespace shoal::sim

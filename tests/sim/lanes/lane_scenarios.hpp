@@ -27,6 +27,9 @@ LaneRun run_lanes_that_close(std::uint64_t seed, std::ostream* trace = nullptr);
 LaneRun run_lane_pipelines(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
 // Some pipelines send more than blocks a shard.
 LaneRun run_lane_floods(std::uint64_t seed, std::ostream* trace = nullptr);
+// The module is replaced again and again. Every fourth seed has pipelines.
+LaneRun run_lane_replacements(std::uint64_t seed, LaneBug bug, tests::BuildBug build_bug,
+                              std::ostream* trace = nullptr);
 // SHOAL_SIM_SEED, which is run alone and traced.
 std::optional<std::uint64_t> lane_seed_to_trace();
 

@@ -34,6 +34,7 @@ LaneWorld::LaneWorld(const LanePlan& plan, const LaneTypes& types, Chance& chanc
   };
   if (plan.has_refusals) oracle_.let_emits_overtake();
   if (plan.has_pipelines) begin_pipelines();
+  if (plan.replaces_module) replacements_.emplace(types, chance, plan.build_bug);
 }
 
 LaneWorld::~LaneWorld() { kill_all(); }
@@ -114,6 +115,7 @@ void LaneWorld::step() {
     if (!plan_.only_tells && chance_.once_in(6)) ask_somebody();
     if (chance_.once_in(16) && records_ < plan_.records_max) add_record();
   }
+  if (replacements_) step_replacements();
   meddle();
   remove_ended();
 }
@@ -333,7 +335,8 @@ LaneRun LaneWorld::run() {
   if (oracle_.breaches().empty()) end_in_quiet();
   kill_all();
   const std::uint64_t answers = pipelines_ ? pipelines_->answers() : oracle_.answers();
-  return {oracle_.breaches(), hash_, answers, oracle_.emits(), records_, next_host_ - 1, was_blocked_};
+  return {oracle_.breaches(), hash_,          answers,      oracle_.emits(),
+          records_,           next_host_ - 1, was_blocked_, replacements_ ? replacements_->ended() : 0};
 }
 
 }  // namespace shoal::sim

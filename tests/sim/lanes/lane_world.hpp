@@ -26,6 +26,7 @@
 #include "tests/sim/lanes/memory_topics.hpp"
 #include "tests/sim/lanes/spoiled_log.hpp"
 #include "tests/sim/pipelines/pipelines.hpp"
+#include "tests/sim/pipelines/replacements.hpp"
 
 namespace shoal::sim {
 
@@ -36,7 +37,8 @@ struct LaneRun {
   std::uint64_t emits = 0;
   std::uint64_t records = 0;  // of sources
   std::uint64_t hosts = 0;
-  bool was_blocked = false;  // a shard, by its unacknowledged tells
+  bool was_blocked = false;        // a shard, by its unacknowledged tells
+  std::uint64_t replacements = 0;  // that have ended
 };
 
 using LaneTypes = std::vector<std::shared_ptr<const modules::EntityType>>;
@@ -80,6 +82,11 @@ class LaneWorld {
   void step_pipelines();
   void finish_pipelines(Host& host);
 
+  void step_replacements();
+  void roll_out();
+  bool end_replacement(const Host& host);
+  bool conclude_replacement(const Host& host);
+
   void end_in_quiet();
   bool run_quietly(const char* what, const std::function<bool()>& is_done);
   std::map<std::string, Numbers> look_at_all(Host& host);
@@ -97,6 +104,7 @@ class LaneWorld {
   LaneOracle oracle_;
   MemoryTopics topics_;
   std::optional<pipelines::Pipelines> pipelines_;
+  std::optional<Replacements> replacements_;
   VoidRecords void_records_;
   std::map<MemoryTopics::PartitionKey, std::size_t> longest_;  // of partitions made anew: that they ever were
   std::unique_ptr<MemoryDisk> disk_;

@@ -98,6 +98,7 @@ void LaneWorld::end_in_quiet() {
   start_host();
   Host& first = *hosts_.back();
   if (!run_quietly("a host", [&first] { return first.has_lane(); })) return;
+  if (!conclude_replacement(first)) return;
   if (pipelines_) return finish_pipelines(first);
   const std::int64_t begin_ns = now_ns_;
   const auto has_settled = [&] {

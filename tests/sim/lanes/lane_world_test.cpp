@@ -76,6 +76,23 @@ TEST(LaneWorld, KeepsTheGuaranteesUnderBackPressure) {
   EXPECT_TRUE(was_blocked);
 }
 
+TEST(LaneWorld, HoldsWhileTheModuleIsReplaced) {
+  if (const auto seed = lane_seed_to_trace()) {
+    const LaneRun run = run_lane_replacements(*seed, LaneBug::none, tests::BuildBug::none, &std::cout);
+    ASSERT_TRUE(run.breaches.empty()) << run.breaches.front();
+    return;
+  }
+  const std::uint64_t seeds = lane_seeds_of_a_run() / 2;
+  std::uint64_t replacements = 0;
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    const LaneRun run = run_lane_replacements(seed, LaneBug::none, tests::BuildBug::none);
+    EXPECT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
+    replacements += run.replacements;
+  }
+  std::cout << seeds << " seeds, " << replacements << " replacements\n";
+  EXPECT_GT(replacements, seeds);
+}
+
 // Beyond those of every run.
 TEST(LaneWorld, HoldsOverSeedsThatOnceFailed) {
   for (const std::uint64_t seed : {2'947ULL, 5'673ULL, 23'929ULL, 87'591ULL}) {

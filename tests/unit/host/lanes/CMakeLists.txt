@@ -125,3 +125,5 @@ shoal_test(unit_host_lanes_blocking LABEL unit
                     receipt_test.cpp
            LINKS shoal_lanes shoal_module_fixtures)
 target_compile_definitions(unit_host_lanes_blocking PRIVATE SCRIPT_TYPE="blocking")
+shoal_test(unit_host_lanes_replacement LABEL unit THREADED replacement_test.cpp
+           LINKS shoal_lanes shoal_module_fixtures)

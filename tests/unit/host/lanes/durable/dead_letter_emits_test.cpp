@@ -16,8 +16,8 @@ class DeadLetterEmitsTest : public WithOpenLog {
   bool add() { return letters_.add(turn_, records_.back(), DeadLetterReason::undecodable); }
 
   bool is_held_ = false;
-  EventRecorder recorder_{*type_, next_};
-  DeadLetterEmits letters_{{*type_, nullptr, &recorded_, next_, positions_, recorder_, true,
+  EventRecorder recorder_{next_};
+  DeadLetterEmits letters_{{type_->number, nullptr, &recorded_, next_, positions_, recorder_, true,
                             [this](const Turn&) { is_held_ = true; }}};
 };
 

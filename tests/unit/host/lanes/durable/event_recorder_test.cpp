@@ -13,7 +13,7 @@ class EventRecorderTest : public WithOpenLog {
  protected:
   Recorder::Outcome end_turn() { return recorder_.record(turn_, "a", &slot_, state_); }
 
-  EventRecorder recorder_{*type_, next_};
+  EventRecorder recorder_{next_};
 };
 
 TEST_F(EventRecorderTest, ATurnWithEventsTakesAlongThePositionOfOneWithout) {

@@ -93,7 +93,10 @@ class WithFakeLane : public testing::Test {
  protected:
   static constexpr std::uint32_t source_number = 7;
 
-  WithFakeLane() { recorded_.set_source({source_number, Offset{0}, &plan_}); }
+  WithFakeLane() {
+    recorded_.set_source({source_number, Offset{0}, &plan_});
+    turn_.entity().type = type_.get();
+  }
 
   void start_turn(std::int64_t offset) {
     turn_.begin({SHOAL_PHASE_RECEIVE, {}, "a", &records_.emplace_back(record_at(offset))});
@@ -102,7 +105,7 @@ class WithFakeLane : public testing::Test {
   void persist(std::string_view event) {
     shoal_turn abi{};
     recorded_.enter(*type_, &slot_, true);
- turn_.entity().type = type_.get();
+
     EXPECT_EQ(recorded_.persist(abi, 0, to_bytes(event), SIZE_MAX), SHOAL_STATUS_OK);
   }
 
@@ -146,8 +149,9 @@ class WithOpenLog : public WithFakeLane {
   OpenAsks asks_;
   ShardRequests requests_{{}, journal::answer_bytes_max};
   Reminders reminders_;
-  NextRecord next_{
-      {appender_, positions_, emits_, tells_, asks_, requests_, reminders_, &held_, &outputs_, "1.2"}};
+  const std::string module_version_ = "1.2";
+  NextRecord next_{{appender_, positions_, emits_, tells_, asks_, requests_, reminders_, &held_, &outputs_,
+                    module_version_}};
 };
 
 }  // namespace shoal::lanes::journal_parts_test

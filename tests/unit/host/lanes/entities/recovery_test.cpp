@@ -13,7 +13,7 @@ namespace {
 struct RecoveryPart : testing::Test, FakeLife {
   RecoveryPart() : FakeLife(ShardKind::recovering) {}
   void replay(std::string_view id, std::uint64_t revision, std::string_view text) {
-    const journal::Event event{context.type->events[0].number, event_version, text};
+    const journal::Event event{context.generations().old_type().events[0].number, event_version, text};
     journal::Record record{{}, journal::TurnRecord{id, revision, 1, {&event, 1}, {}}};
     record.header.sequence = journal::Sequence{revision};
     std::string bytes(journal::encoded_bytes_max(record.body), '\0');

@@ -37,7 +37,7 @@ class ShardTest : public testing::Test {
   ~ShardTest() override { shard_->stop_all(turn_, SHOAL_STOP_REASON_SHUTDOWN); }
 
   const modules::MessageType& message(std::string_view name) const {
-    return *shard_->type().find_message(name);
+    return *shard_->generations().known().find_message(name);
   }
 
   DeadLetterReason ask(std::string_view id, std::string_view name, std::string_view body,
@@ -236,7 +236,7 @@ TEST_F(ShardTest, DescribingWhatIsNotThereOrCannotDescribeItselfIsAnError) {
   EXPECT_EQ(shard_->describe("nobody").error().code, ErrorCode::not_found);
   run_record(to_bytes("a"), to_bytes("v"), "count");
   const auto described = shard_->describe("a");
-  EXPECT_EQ(described.has_value(), shard_->type().behaviour.describes());
+  EXPECT_EQ(described.has_value(), shard_->generations().old_type().behaviour.describes());
 }
 
 }  // namespace

@@ -24,9 +24,10 @@ TEST(UnrecoveredEntitiesPart, ParkingAloneDoesNotStopCheckpoints) {
 TEST(UnrecoveredEntitiesPart, TheReasonHasTheErrorThatTheModuleLogged) {
   const FakeContext fake;
   modules::set_logged_error("field 'legs[0].gate'");
-  EXPECT_EQ(why_not_loaded(*fake.context.type, 1), "its state could not be read (field 'legs[0].gate')");
+  EXPECT_EQ(why_not_loaded(fake.context.generations().old_type(), 1),
+            "its state could not be read (field 'legs[0].gate')");
   modules::clear_logged_error();
-  EXPECT_EQ(why_not_loaded(*fake.context.type, 1), "its state could not be read");
+  EXPECT_EQ(why_not_loaded(fake.context.generations().old_type(), 1), "its state could not be read");
 }
 
 }  // namespace

@@ -38,7 +38,7 @@ class DurableTurnTest : public testing::Test {
     const std::size_t one = reminder_bytes(entity_id, name(0), reminder_content_header_bytes + payload_bytes);
     fill(reminder_bytes_max / one, payload_bytes);
   }
-  void begin() { turn_.begin(*registry_.find_type("account"), reminders_); }
+  void begin() { turn_.begin(reminders_); }
   shoal_status set(std::string_view name, std::size_t payload_bytes = 0) {
     const std::string payload(payload_bytes, 'p');
     shoal_reminder reminder{};
