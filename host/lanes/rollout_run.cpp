@@ -103,6 +103,8 @@ bool RolloutRun::run_slice(LaneLoad load) {
   if (has_worked) {
     outflow_.release();
     if (ctx_.log != nullptr) commit_checkpoints(ctx_);
+  } else if (waits) {
+    outflow_.backlog().write();  // for which a checkpoint may wait
   }
   const std::int64_t ended_ns = ctx_.steady_ns();
   busy_slice_ns_ = ended_ns + pause_per_slice * std::min(ended_ns - began_ns, 5 * switch_slice_ns);

@@ -128,10 +128,10 @@ void Recovery::replay_events(Turn& turn, const journal::TurnRecord& record) {
 }
 
 // Another `apply` might give a state that nobody has seen. None where the entity's own generation applies the
-// events: there is only one, or the file that recorded them is not loaded.
+// events: there is only one build, or the file that recorded them is not loaded.
 std::optional<Side> Recovery::recorder_of(const journal::TurnRecord& record) const {
   const Generations& generations = context_.generations();
-  if (!generations.are_two()) return std::nullopt;
+  if (!generations.are_two() || generations[0].build == generations[1].build) return std::nullopt;
   for (const Side side : {generations.old_side(), generations.new_side()}) {
     if (generations[side].build == record.effects.module_version) return side;
   }
@@ -307,6 +307,11 @@ void Recovery::reloaded(Turn& turn) {
     if (std::exchange(attachment->is_retried, false)) return life_.end(*entity);
     life_.settle_failure(turn, *entity);
   });
+}
+
+bool Recovery::may_retry_parked() const {
+  return std::ranges::none_of(unrecovered_.all(),
+                              [this](const auto& parked) { return reloads_.includes(parked.first); });
 }
 
 void Recovery::retry_parked() {

@@ -51,8 +51,10 @@ class Recovery {
   // The log has been read again: entities that were reloaded go on as their type's policy says.
   void reloaded(Turn& turn);
   // Unparks the entities that could not be recovered, for another generation. Those whose state only the log
-  // has are reloaded. Requires: the shard is open.
+  // has are reloaded. Requires: the shard is open, and `may_retry_parked()`.
   void retry_parked();
+  // False while the reading that has parked an entity goes on, and would give it the rest of its records.
+  bool may_retry_parked() const;
 
   // The reason and the remedy, where the log has an entity that belongs to another shard; else empty.
   const std::string& misplaced() const { return misplaced_; }

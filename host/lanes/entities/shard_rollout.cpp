@@ -15,7 +15,9 @@ constexpr std::uint32_t step_cost_max = 512;
 constexpr std::uint32_t switch_cost = 64;
 constexpr std::size_t checkpoint_step_bytes = 2 * 1024;
 constexpr std::uint32_t queued_switches_max = 64;
-constexpr std::int64_t busy_pause_ns = 50 * ns_per_ms;
+constexpr std::int64_t queue_pause_ns = 50 * ns_per_ms;
+constexpr std::int64_t pass_pause_each_ns =
+    200;  // by block, before a pass that looks for busy entities again
 // Stuck entities may change or stop, so they are tried again, the more the less often.
 constexpr std::int64_t retry_pause_ns = 2'000 * ns_per_ms;
 constexpr std::int64_t retry_pause_each_ns = 1 * ns_per_ms;
@@ -42,6 +44,7 @@ ShardRollout::Outcome ShardRollout::step(Turn& turn) {
   const std::int64_t now_ns = turn.steady_now_ns();
   switch (step_) {
     case Step::begin:
+      if (!needs_.recovery.may_retry_parked()) return Outcome::waits;
       if (needs_.unrecovered.needs_whole_log()) needs_.checkpoint.start_over();
       needs_.recovery.retry_parked();
       resume_ns_ = 0;
@@ -77,7 +80,7 @@ ShardRollout::Outcome ShardRollout::visit_entities(Turn& turn) {
     queued_ = 0;
     if (next_block_ > 0) resume_ns_ = 0;
   }
-  if (now_ns < resume_ns_) return queued_ > 0 ? Outcome::waits : Outcome::rests;
+  if (now_ns < resume_ns_) return Outcome::waits;
   if (queued_ >= queued_switches_max) queued_ = 0;
   const Generations& generations = needs_.context.generations();
   for (std::uint32_t cost = 0; cost < step_cost_max; ++cost, ++next_block_) {
@@ -95,7 +98,7 @@ ShardRollout::Outcome ShardRollout::visit_entities(Turn& turn) {
       cost += switch_cost;
     }
   }
-  if (queued_ >= queued_switches_max) resume_ns_ = now_ns + busy_pause_ns;
+  if (queued_ >= queued_switches_max) resume_ns_ = now_ns + queue_pause_ns;
   return Outcome::worked;
 }
 
@@ -138,9 +141,9 @@ void ShardRollout::visit_on_thread(Entity& entity) {
 // The first checkpoint is written whatever is stuck, since it finds the stuck ones among the stored states.
 ShardRollout::Outcome ShardRollout::end_pass(std::int64_t now_ns) {
   if (has_busy_) {
-    resume_ns_ = now_ns + busy_pause_ns;
+    resume_ns_ = now_ns + needs_.entities.block_count() * pass_pause_each_ns;
     begin_pass();
-    return Outcome::rests;
+    return Outcome::waits;
   }
   stuck_active_ = std::move(stuck_in_pass_);
   const bool needs_checkpoint = needs_.context.journal && needs_.context.generations().is_final();

@@ -2,7 +2,7 @@
 // ShardRollout: brings one shard to its type's rollout, in small steps. replacement.md has the rules.
 //
 //   entities ─► (share 0 or 100, durable) earlier checkpoint ─► checkpoint ─► commit ─► resting
-//      ▲  └ some are busy: again with the next tick                                        │
+//      ▲  └ some are busy: again after a pause                                        │
 //      └───────────────── another rollout; an entity on the wrong generation ◄─────────────┘
 //
 // Owned by the shard and used only on its lane.
@@ -19,7 +19,7 @@ class ShardRollout {
  public:
   enum class Outcome : std::uint8_t {
     worked,
-    waits,  // for the log, the store or the pool, each of which wakes the lane
+    waits,  // for the log, the store or a turn, each of which wakes the lane
     rests   // until a tick at least
   };
   // All of these stand before it in the shard.

@@ -108,7 +108,7 @@ TEST(EventNamesTest, AnEventThatTheModuleHasNoMoreParksItsEntityAlone) {
     EXPECT_EQ(
         host.look("a"),
         "parked: the entity could not be recovered: event 0xe486bb8d version 1 (revision 2) is unknown to "
-        "module wallet 3.0.0: load a module that can read it and restart the host");
+        "module wallet 3.0.0: load a module that can read it");
     EXPECT_EQ(host.change("b", "earn", 1), seen(2, "e1f1"));
     EXPECT_EQ(host.change("c", "lose", 1), seen(-1, "l-1"));
   }
@@ -129,7 +129,7 @@ TEST(EventNamesTest, AnEventOfANewerVersionParksItsEntityAlone) {
   EXPECT_EQ(
       host.look("a"),
       "parked: the entity could not be recovered: event earned version 2 (revision 1) is unknown to module "
-      "wallet 1.0.0, which has version 1: load a module that can read it and restart the host");
+      "wallet 1.0.0, which has version 1: load a module that can read it");
   EXPECT_EQ(host.change("b", "earn", 1), seen(0, "s-1e1"));
 }
 
@@ -188,7 +188,7 @@ TEST(EventNamesTest, AStateOfANewerVersionLosesNoEventsToAnOlderModule) {
     WalletHost host(journal, 1);
     EXPECT_EQ(host.look("a"),
               "parked: the entity could not be recovered: its state has version 2, module wallet 1.0.0 reads "
-              "up to 1: load a module that can read it and restart the host");
+              "up to 1: load a module that can read it");
     expect_no_checkpoint(journal, host);
   }
   EXPECT_EQ(WalletHost(journal, 2).look("a"), seen(3, "f5s-2"));
