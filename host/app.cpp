@@ -297,8 +297,9 @@ void Host::make_watchdog() {
     for (const auto& open : types_.all()) {
       if (open->number != number) continue;
       const auto rollout = open->rollout->current();
-      const modules::Generation& generation = *rollout->newest()->generation;
-      names = {open->name, generation.id(), generation.version()};
+      names.type = open->name;
+      if (const modules::EntityType* type = rollout->newest())
+        names = {open->name, type->module_id, type->module_version};
     }
     return names;
   };

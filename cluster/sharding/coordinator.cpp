@@ -97,6 +97,13 @@ void Coordinator::take_loads(Uid from, const Loads& loads) {
   goals_.follow_loads();
 }
 
+void Coordinator::take_deployment(const Deployment& deployment) {
+  if (state_ != State::gathering) return;
+  if (gathered_.size() >= deployments_max && !gathered_.contains(deployment.version.module)) return;
+  Deployment& highest = gathered_[deployment.version.module];
+  if (deployment.version.number > highest.version.number) highest = deployment;
+}
+
 void Coordinator::step(Now now, Outputs& outputs) {
   follow_roster(now.ms);
   if (asks_.finish(now)) {
@@ -128,17 +135,23 @@ void Coordinator::decide(Now now, Outputs& outputs) {
     opening.version = next_version();
     append(std::move(opening), now, outputs);
   }
-  if (state_ == State::gathering && roster_.may_decide() && has_all_reports()) {
-    if (epoch_seen_ > 0) number_seen_ += numbers_left_out;
-    const auto applied = table_.apply(planner_.rebuild(last_, next_version(), now));
-    SHOAL_ASSERT(applied == HomeTable::Applied::changed);
-    number_seen_ = table_.version().number;
-    reports_due_ms_ = now.ms;
-    state_ = State::deciding;
-    send_whole(reachable(), outputs);
-  }
+  if (state_ == State::gathering && roster_.may_decide() && has_all_reports() && has_all_deployments())
+    rebuild(now, outputs);
   if (state_ == State::counted) publish(now, outputs);
   if (now.ms >= review_due_ms()) review(now, outputs);
+}
+
+void Coordinator::rebuild(Now now, Outputs& outputs) {
+  if (epoch_seen_ > 0) number_seen_ += numbers_left_out;
+  Update whole = planner_.rebuild(last_, next_version(), now);
+  for (auto& [module, deployment] : std::exchange(gathered_, {}))
+    whole.deployments.push_back(std::move(deployment));
+  const auto applied = table_.apply(whole);
+  SHOAL_ASSERT(applied == HomeTable::Applied::changed);
+  number_seen_ = table_.version().number;
+  reports_due_ms_ = now.ms;
+  state_ = State::deciding;
+  send_whole(reachable(), outputs);
 }
 
 void Coordinator::follow_roster(std::int64_t now_ms) {
@@ -168,6 +181,17 @@ bool Coordinator::has_all_reports() const {
     }
   }
   return true;
+}
+
+// A module that the table has no capacity for is not waited for.
+bool Coordinator::has_all_deployments() const {
+  const auto is_gathered = [this](const DeploymentVersion& listed) {
+    const auto found = gathered_.find(listed.module);
+    return found == gathered_.end() ? gathered_.size() >= deployments_max
+                                    : found->second.version.number >= listed.number;
+  };
+  return std::ranges::all_of(
+      reports_, [&](const auto& each) { return std::ranges::all_of(each.second.deployments, is_gathered); });
 }
 
 bool Coordinator::may_end() const {

@@ -7,7 +7,7 @@
 //
 // A member that has reported for an epoch takes no table of an earlier one. So a coordinator without a log
 // that has all reports knows every shard that is open, or that an earlier coordinator's decision may yet
-// open.
+// open. It also takes the highest deployment of each module that any member has.
 //
 // The owner ends it when the log is lost or `is_superseded`. Bounds: one update under way, one report a
 // member.
@@ -41,6 +41,7 @@ class Coordinator {
   void log_counted();
   void take_report(Uid from, const Report& report, Now now);
   void take_loads(Uid from, const Loads& loads);
+  void take_deployment(const Deployment& deployment);
   void answered(AskId ask, AllocationAnswer answer) { asks_.answered(ask, std::move(answer)); }
   void request(RequestId id, Request request, Now now) { steering_.take(id, std::move(request), now); }
   void want_table(Uid member) { wanting_.insert(member); }
@@ -61,6 +62,8 @@ class Coordinator {
 
   void follow_roster(std::int64_t now_ms);
   bool has_all_reports() const;
+  bool has_all_deployments() const;
+  void rebuild(Now now, Outputs& outputs);
   std::int64_t review_due_ms() const;
   void decide(Now now, Outputs& outputs);
   void review(Now now, Outputs& outputs);
@@ -91,6 +94,7 @@ class Coordinator {
   Goals goals_{known_, asks_};
   Planner planner_{known_, goals_};
   Steering steering_{known_, asks_, goals_, history_};
+  HomeTable::Deployments gathered_;  // the highest of each module, while it gathers
   std::set<Uid> wanting_;
   std::uint64_t roster_revision_ = 0;
   std::size_t logged_bytes_ = 0;  // since the last checkpoint began

@@ -1,6 +1,7 @@
 #include "cluster/sharding/home_table.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 namespace shoal::sharding {
@@ -27,6 +28,14 @@ bool fits(HomeTable::Policies policies, HomeTable::Pins pins, const Update& upda
   std::size_t bytes = 0;
   for (const auto& [key, host] : pins) bytes += PinRecord{key, host}.bytes();
   return policies.size() <= types_max && bytes <= pins_bytes_max;
+}
+
+bool fits(const HomeTable::Deployments& deployments, const Update& update) {
+  std::set<std::string_view> added;
+  for (const Deployment& each : update.deployments) {
+    if (!deployments.contains(each.version.module)) added.insert(each.version.module);
+  }
+  return deployments.size() + added.size() <= deployments_max;
 }
 
 }  // namespace
@@ -64,7 +73,7 @@ bool HomeTable::is_valid(const Update& update) const {
   std::erase_if(counts, [](const auto& count) { return count.second == 0; });
   std::size_t shards = 0;
   for (const auto& [number, count] : counts) shards += count;
-  if (counts.size() > types_max || shards > shards_max) return false;
+  if (counts.size() > types_max || shards > shards_max || !fits(deployments_, update)) return false;
   if ((!update.policies.empty() || !update.pins.empty()) && !fits(policies_, pins_, update)) return false;
   return std::ranges::all_of(update.homes, [&](const HomeRecord& record) {
     const auto count = counts.find(record.key.type);
@@ -80,6 +89,7 @@ void HomeTable::change(const Update& update) {
   for (const auto& [key, home] : update.homes) types_[key.type].homes[key.shard.value] = home;
   change_policies(policies_, update);
   change_pins(pins_, update);
+  for (const Deployment& each : update.deployments) deployments_[each.version.module] = each;
   version_ = update.version;
 }
 
@@ -101,6 +111,15 @@ std::vector<Update> HomeTable::whole() const {
   for (const auto& [type, policy] : policies_) pieces.back().policies.push_back({type, policy});
   if (!pins_.empty()) pieces.emplace_back();
   for (const auto& [key, host] : pins_) pieces.back().pins.push_back({key, host});
+  bytes = update_bytes;
+  for (const auto& [module, deployment] : deployments_) {
+    if (bytes >= update_bytes) {
+      pieces.emplace_back();
+      bytes = 0;
+    }
+    pieces.back().deployments.push_back(deployment);
+    bytes += deployment.bytes();
+  }
   for (std::size_t index = 0; index < pieces.size(); ++index) {
     pieces[index].version = version_;
     pieces[index].piece = static_cast<std::uint16_t>(index);
@@ -127,6 +146,17 @@ const Policy& HomeTable::policy(TypeNumber type) const {
 
 HomeTable::PinRange HomeTable::pins(TypeNumber type) const {
   return {pins_.lower_bound({type, ShardId{0}}), pins_.upper_bound({type, ShardId{UINT32_MAX}})};
+}
+
+std::uint64_t HomeTable::deployment_number(const std::string& module) const {
+  const auto found = deployments_.find(module);
+  return found == deployments_.end() ? 0 : found->second.version.number;
+}
+
+bool HomeTable::is_ahead_of(const DeploymentVersion& followed, std::string_view type) const {
+  const auto found = deployments_.find(followed.module);
+  return found != deployments_.end() && found->second.version.number > followed.number &&
+         found->second.names(type);
 }
 
 std::size_t HomeTable::shard_count() const {

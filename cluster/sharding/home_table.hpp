@@ -2,13 +2,14 @@
 // HomeTable: the home of every shard of every type, at one version. Only updates change it: those of the
 // coordinator at a member, those of the log at a new coordinator.
 //
-// Pointers into it are valid until the next `apply`. Bounds: `types_max`, `shards_max`, `pins_bytes_max`, and
-// the pieces of one whole table.
+// Pointers into it are valid until the next `apply`. Bounds: `types_max`, `shards_max`, `pins_bytes_max`,
+// `deployments_max`, and the pieces of one whole table.
 
 #include <cstddef>
 #include <cstdint>
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "cluster/sharding/message.hpp"
@@ -24,7 +25,8 @@ class HomeTable {
   };
   using Types = std::map<TypeNumber, Type>;
   using Policies = std::map<TypeNumber, Policy>;
-  using Pins = std::map<ShardKey, std::string>;  // the names of hosts
+  using Pins = std::map<ShardKey, std::string>;           // the names of hosts
+  using Deployments = std::map<std::string, Deployment>;  // by module
   struct PinRange {
     Pins::const_iterator begin() const { return first; }
     Pins::const_iterator end() const { return last; }
@@ -55,6 +57,11 @@ class HomeTable {
   const Policy& policy(TypeNumber type) const;
   const Pins& pins() const { return pins_; }
   PinRange pins(TypeNumber type) const;
+  const Deployments& deployments() const { return deployments_; }
+  // 0 where the module has none.
+  std::uint64_t deployment_number(const std::string& module) const;
+  // Whether the table has a later deployment of the type's module than the one that a host follows.
+  bool is_ahead_of(const DeploymentVersion& followed, std::string_view type) const;
   std::size_t shard_count() const;
   // Whether the member is the owner or the former owner of any shard.
   bool names(Uid member) const;
@@ -68,6 +75,7 @@ class HomeTable {
   Types types_;
   Policies policies_;
   Pins pins_;
+  Deployments deployments_;
   std::map<std::uint16_t, Update> pieces_;  // of one whole table
 };
 

@@ -10,6 +10,7 @@
 #include <variant>
 #include <vector>
 
+#include "cluster/sharding/deployment.hpp"
 #include "cluster/sharding/home.hpp"
 #include "cluster/sharding/policy.hpp"
 
@@ -59,8 +60,11 @@ struct Update {
   std::vector<HomeRecord> homes;
   std::vector<PolicyRecord> policies{};
   std::vector<PinRecord> pins{};
+  std::vector<Deployment> deployments{};
 
-  bool is_empty() const { return types.empty() && homes.empty() && policies.empty() && pins.empty(); }
+  bool is_empty() const {
+    return types.empty() && homes.empty() && policies.empty() && pins.empty() && deployments.empty();
+  }
   bool is_whole() const { return base == Decision{}; }
   friend bool operator==(const Update&, const Update&) = default;
 };
@@ -123,6 +127,8 @@ struct Report {
   bool has_broken_journal = false;
   std::vector<FileChoice> files{};
   std::vector<StrategyOffer> strategies{};
+  // Those in its table. Listed only for a coordinator without a log that has not sent a table yet.
+  std::vector<DeploymentVersion> deployments{};
 
   const Offer* find(TypeNumber type) const {
     const auto found = std::ranges::find(offers, type, &Offer::number);
@@ -153,6 +159,7 @@ struct Loads {
   friend bool operator==(const Loads&, const Loads&) = default;
 };
 
-using Message = std::variant<Update, Heartbeat, TableWanted, Report, Loads>;
+// A member sends each Deployment that its report lists.
+using Message = std::variant<Update, Heartbeat, TableWanted, Report, Loads, Deployment>;
 
 }  // namespace shoal::sharding

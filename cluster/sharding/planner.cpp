@@ -38,6 +38,8 @@ void note_state_version(const Survey& survey, const Survey::Shard& found, const 
     home.text = "its log has state version " + std::to_string(home.state_version) +
                 ", which no member reads, so entities with such a state are parked: start a member with a "
                 "newer module";
+  } else if (home.state_version < before.state_version && home.owner == before.owner) {
+    home.text.clear();
   }
 }
 

@@ -32,8 +32,7 @@ void Region::opened(ShardKey key) {
 }
 
 void Region::found_state_version(ShardKey key, std::uint32_t version) {
-  LocalShard& shard = running(key).shard;
-  shard.state_version = std::max(shard.state_version, version);
+  running(key).shard.state_version = version;
 }
 
 Region::Entry& Region::end(ShardKey key, Phase phase) {
@@ -61,10 +60,23 @@ void Region::lost(ShardKey key, std::int64_t now_ms) {
 void Region::refused(ShardKey key, Decision standing) { end(key, Phase::refused).shard.standing = standing; }
 
 void Region::follow(const Update& update) {
-  if (update.is_whole() || !update.types.empty()) return mark_all();
+  if (update.is_whole() || !update.types.empty() || !update.deployments.empty()) return mark_all();
   for (const auto& [key, home] : update.homes) {
     if (home.owner.member == self_ || home.former.member == self_ || entries_.contains(key)) due_.insert(key);
   }
+}
+
+void Region::set_followed(Followed followed) {
+  if (followed == followed_) return;
+  followed_ = std::move(followed);
+  mark_all();
+}
+
+const DeploymentVersion* Region::outdated_deployment(TypeNumber type) const {
+  const auto followed = followed_.find(type);
+  const HomeTable::Type* known = table_.find(type);
+  if (followed == followed_.end() || known == nullptr) return nullptr;
+  return table_.is_ahead_of(followed->second, known->shape.name) ? &followed->second : nullptr;
 }
 
 void Region::stop_opening() {
@@ -115,6 +127,7 @@ void Region::look(ShardKey key, std::int64_t now_ms, Outputs& outputs) {
     }
     return;
   }
+  if (outdated_deployment(key.type) != nullptr) return;
   const bool is_again = entry != nullptr && entry->shard.decision == home->owner.decision;
   if (is_again && entry->shard.phase == Phase::refused) return;
   if (is_again && entry->shard.phase == Phase::waiting && now_ms < entry->retry_ms) {

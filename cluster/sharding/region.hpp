@@ -29,13 +29,16 @@ class Region {
     std::int64_t retry_ms = never_ms;
   };
 
+  using Followed = std::map<TypeNumber, DeploymentVersion>;
+
   // The table outlives it.
   Region(Uid self, const HomeTable& table) : self_(self), table_(table) {}
 
   // What comes of the orders. Requires: the shard was ordered to open and has not ended.
   // Its log is read, and it runs.
   void opened(ShardKey key);
-  // Its log holds states or events of this version. If the module is older, `lost` follows.
+  // The newest version of the states and events in its log. It falls with the last checkpoint of a rollback.
+  // If the module is older, `lost` follows.
   void found_state_version(ShardKey key, std::uint32_t version);
   // It has closed as ordered. A `handover` of more than `handover_bytes_max` is not passed on.
   void closed(ShardKey key, std::string handover);
@@ -46,6 +49,9 @@ class Region {
 
   // The table has been changed by this update.
   void follow(const Update& update);
+  // The deployment that this host follows for each of its types. No shard of a type opens while the table
+  // has a later one; those that are open stay.
+  void set_followed(Followed followed);
   // No shard opens here any more.
   void stop_opening();
   // Every shard closes, whatever the table says.
@@ -57,8 +63,11 @@ class Region {
   std::uint64_t revision() const { return revision_; }
   std::vector<LocalShard> report() const;
   const std::map<ShardKey, Entry>& entries() const { return entries_; }
+  Uid self() const { return self_; }
   bool closes_all() const { return closes_all_; }
   bool has_running_shards() const;
+  // Null unless the type's shards wait for this host to follow a later deployment than this one.
+  const DeploymentVersion* outdated_deployment(TypeNumber type) const;
 
  private:
   Entry& running(ShardKey key);
@@ -71,6 +80,7 @@ class Region {
   const HomeTable& table_;
   std::map<ShardKey, Entry> entries_;
   std::set<ShardKey> due_;  // to be compared with the table
+  Followed followed_;
   bool opens_ = true;
   bool closes_all_ = false;
   std::int64_t retry_ms_ = never_ms;

@@ -5,6 +5,7 @@
 // Errors name the thing, what there is, and the next step:
 //   not_found         an unknown type, strategy, shard, host or plan
 //   invalid_argument  a setting, a time or a count that cannot be
+//   already_exists    the deployment has another number than the request expects
 //   refused           it cannot be done as things are, or the strategy has failed
 //   overloaded        too many requests wait
 //   unavailable       this host is not the coordinator, or may not decide now; nothing was changed
@@ -16,6 +17,7 @@
 #include <variant>
 #include <vector>
 
+#include "cluster/sharding/deployment.hpp"
 #include "cluster/sharding/policy.hpp"
 #include "shoal/allocation_view.hpp"
 #include "shoal/base/ids.hpp"
@@ -92,8 +94,14 @@ struct ExplainRequest {
 // Gives the Strategies.
 struct ListRequest {};
 
+// Compare-and-set of a module's deployment. Gives Deployed.
+struct DeployRequest {
+  Deployment deployment;
+  std::uint64_t expected = 0;  // the number of the one that it replaces; 0: there is none
+};
+
 using Request = std::variant<PlanRequest, TrialRequest, ApplyRequest, MoveRequest, PinsRequest, PauseRequest,
-                             ExplainRequest, ListRequest>;
+                             ExplainRequest, ListRequest, DeployRequest>;
 
 struct Plan {
   struct Share {
@@ -200,6 +208,10 @@ struct Strategies {
   std::vector<Type> types;
 };
 
-using Reply = std::variant<Plan, Pins, Explanation, Strategies>;
+struct Deployed {
+  DeploymentVersion version;
+};
+
+using Reply = std::variant<Plan, Pins, Explanation, Strategies, Deployed>;
 
 }  // namespace shoal::sharding

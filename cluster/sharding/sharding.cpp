@@ -130,6 +130,7 @@ Result<void> Sharding::receive(Uid from, const Message& message, std::int64_t no
   if (const auto* report = std::get_if<Report>(&message))
     coordinator_->take_report(from, *report, at(now_ms));
   if (const auto* loads = std::get_if<Loads>(&message)) coordinator_->take_loads(from, *loads);
+  if (const auto* deployment = std::get_if<Deployment>(&message)) coordinator_->take_deployment(*deployment);
   if (std::holds_alternative<TableWanted>(message)) coordinator_->want_table(from);
   return success();
 }
@@ -165,6 +166,8 @@ void Sharding::take_heartbeat(Uid from, const Heartbeat& heartbeat, std::int64_t
   if (!hear_coordinator(from, heartbeat.version.epoch, now_ms)) return;
   if (heartbeat.version.number > 0 && heartbeat.version > table_.version()) wants_table_ = true;
   if (heartbeat.report_sequence != report_sequence_) owes_report_ = true;
+  // They are sent again with each heartbeat, since any of them may have been lost.
+  owes_deployments_ = true;
 }
 
 bool Sharding::is_current(Attempt attempt) const {
@@ -245,6 +248,7 @@ void Sharding::step_member(std::int64_t now_ms, Outputs& outputs) {
     if (listens) outputs.sends.push_back({{holder}, make_report()});
   }
   if (loads_ && listens && std::exchange(owes_loads_, false)) outputs.sends.push_back({{holder}, *loads_});
+  if (std::exchange(owes_deployments_, false) && listens) send_deployments(holder, outputs);
   if (wants_table_ && now_ms >= next_wish_ms_) {
     wants_table_ = false;
     next_wish_ms_ = now_ms + wish_interval_ms;
@@ -252,7 +256,16 @@ void Sharding::step_member(std::int64_t now_ms, Outputs& outputs) {
   }
 }
 
+void Sharding::send_deployments(Uid to, Outputs& outputs) const {
+  if (!is_coordinator_gathering()) return;
+  for (const auto& [module, deployment] : table_.deployments()) outputs.sends.push_back({{to}, deployment});
+}
+
 Report Sharding::make_report() const {
+  std::vector<DeploymentVersion> deployments;
+  if (is_coordinator_gathering()) {
+    for (const auto& [module, deployment] : table_.deployments()) deployments.push_back(deployment.version);
+  }
   return {.sequence = report_sequence_,
           .epoch = election_.epoch(),
           .coordinator = election_.holder(),
@@ -262,7 +275,8 @@ Report Sharding::make_report() const {
           .shards = region_.report(),
           .has_broken_journal = has_broken_journal_,
           .files = files_,
-          .strategies = strategies_};
+          .strategies = strategies_,
+          .deployments = std::move(deployments)};
 }
 
 // The coordinator's own host gets its messages as all others do, but not over the network.

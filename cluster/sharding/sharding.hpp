@@ -89,6 +89,10 @@ class Sharding {
   void step_coordinator(Now now, Outputs& outputs);
   void step_member(std::int64_t now_ms, Outputs& outputs);
   std::int64_t report_due_ms() const { return owes_report_ && !holds_reports_ ? next_report_ms_ : never_ms; }
+  bool is_coordinator_gathering() const {
+    return !config_.has_journal && table_.version().epoch < election_.epoch();
+  }
+  void send_deployments(Uid to, Outputs& outputs) const;
   Report make_report() const;
   bool deliver_own(std::vector<Send>& sends, std::size_t first, std::int64_t now_ms);
 
@@ -118,6 +122,7 @@ class Sharding {
   std::uint64_t report_sequence_ = 0;
   std::uint64_t reported_revision_ = 0;  // of the region
   bool owes_report_ = false;
+  bool owes_deployments_ = false;
   bool holds_reports_ = false;
   std::int64_t next_report_ms_ = 0;
   Uid superseded_;  // a coordinator that has to hear of its successor

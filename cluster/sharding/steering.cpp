@@ -107,7 +107,8 @@ void Steering::plan(RequestId id, const PlanRequest& request, Now now) {
 bool Steering::Pending::waits_for_review() const {
   return state == State::waiting &&
          (std::holds_alternative<ApplyRequest>(request) || std::holds_alternative<MoveRequest>(request) ||
-          std::holds_alternative<PinsRequest>(request) || std::holds_alternative<PauseRequest>(request));
+          std::holds_alternative<PinsRequest>(request) || std::holds_alternative<PauseRequest>(request) ||
+          std::holds_alternative<DeployRequest>(request));
 }
 
 bool Steering::has_change() const {
@@ -132,6 +133,7 @@ std::optional<MoveOrder> Steering::review(Update& update, Now now) {
     if (const auto* applied = std::get_if<ApplyRequest>(&request)) return apply(*applied, update, now);
     if (const auto* moved = std::get_if<MoveRequest>(&request)) return move(*moved, order, now);
     if (const auto* pinned = std::get_if<PinsRequest>(&request)) return pin(*pinned, update);
+    if (const auto* deployed = std::get_if<DeployRequest>(&request)) return deploy(*deployed, update);
     return pause(std::get<PauseRequest>(request), update, now);
   }();
   if (!then) {
@@ -262,6 +264,24 @@ Result<Steering::Then> Steering::pause(const PauseRequest& request, Update& upda
     update.policies.push_back({number, std::move(policy)});
   }
   return Then([this](Now then) { return list_strategies(known_, goals_, files_, then); });
+}
+
+Result<Steering::Then> Steering::deploy(const DeployRequest& request, Update& update) const {
+  const DeploymentVersion& version = request.deployment.version;
+  const std::string subject = "the deployment of module " + version.module;
+  SHOAL_TRYV(request.deployment.check());
+  if (version.number <= request.expected)
+    return error(ErrorCode::invalid_argument, subject + " needs a higher number than the one it replaces");
+  const std::uint64_t current = known_.table.deployment_number(version.module);
+  if (current != request.expected)
+    return error(ErrorCode::already_exists, subject + " has changed meanwhile: check it, and try again");
+  if (current == 0 && known_.table.deployments().size() >= deployments_max) {
+    return error(ErrorCode::refused, "a cluster keeps the deployments of " + std::to_string(deployments_max) +
+                                         " modules at most: name module " + version.module +
+                                         " in the hosts' configuration instead");
+  }
+  update.deployments.push_back(request.deployment);
+  return Then([version](Now) { return Deployed{version}; });
 }
 
 // The policies of types that have left the table go when the room is needed.

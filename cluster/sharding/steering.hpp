@@ -39,7 +39,8 @@ class Steering {
   void serve(Now now);
   // A change waits for a review.
   bool has_change() const;
-  // Begins a review. It puts policies or pins into the update, or gives a move for the planner, or neither.
+  // Begins a review. It puts policies, pins or a deployment into the update, or gives a move for the planner,
+  // or neither.
   std::optional<MoveOrder> review(Update& update, Now now);
   // The update of the last review counts, or was empty.
   void counted(const Update& update, Now now);
@@ -71,6 +72,7 @@ class Steering {
   Result<Then> move(const MoveRequest& request, std::optional<MoveOrder>& order, Now now);
   Result<Then> pin(const PinsRequest& request, Update& update) const;
   Result<Then> pause(const PauseRequest& request, Update& update, Now now);
+  Result<Then> deploy(const DeployRequest& request, Update& update) const;
   void make_room(Update& update) const;
   void reply(RequestId id, Result<Reply> reply);
 

@@ -55,6 +55,8 @@ void Survey::look_at(std::uint32_t shard, Now now, const WhatIf& what_if) {
       is_candidate ? next_reported(found.owner, key) : known_.reported(home.owner.member, key);
   const LocalShard* last = home.former.exists() ? known_.reported(home.former.member, key) : there;
   found.state_version = std::max(home.state_version, last == nullptr ? 0 : last->state_version);
+  // Only an owner that has read the log under the current decision can know that the version has fallen.
+  if (is_open_at(home, there)) found.state_version = there->state_version;
   const bool stays = is_candidate && candidates_.may_have(home.owner.member, found.state_version);
   if (stays) {
     if (there != nullptr && there->phase == Phase::refused && there->decision == home.owner.decision)

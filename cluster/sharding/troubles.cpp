@@ -81,6 +81,17 @@ void add_troubles_of_region(const HomeTable& table, const Region& region, std::i
     const std::string verb = phase == Phase::closing ? "close" : "open";
     found[key.type]["this host does not " + verb + " it: look at its log"].push_back(key.shard);
   }
+  for (const auto& [number, type] : table.types()) {
+    const DeploymentVersion* outdated = region.outdated_deployment(number);
+    for (std::uint32_t shard = 0; outdated != nullptr && shard < type.homes.size(); ++shard) {
+      if (type.homes[shard].owner.member != region.self() ||
+          region.entries().contains({number, ShardId{shard}}))
+        continue;
+      found[number]["it opens when this host follows the deployment: see 'shoal module show " +
+                    outdated->module + "'"]
+          .emplace_back(shard);
+    }
+  }
   for (const auto& [number, shards] : found) {
     const HomeTable::Type* type = table.find(number);
     add_sentences(type == nullptr ? std::to_string(number.value) : type->shape.name, shards, troubles);

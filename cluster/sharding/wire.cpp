@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -37,7 +38,9 @@ class Encoder {
     writer_.put(static_cast<std::uint8_t>(value));
   }
   void text(const char*, const std::string& value, std::size_t) { cluster::put_text(writer_, value); }
+  void payload(const char*, const std::string& value) { cluster::put_payload(writer_, value); }
   void require(bool, const char*, const char*) {}
+  static bool has_more() { return true; }
 
   template <class Element>
   void list(const char*, const std::vector<Element>& elements, std::size_t);
@@ -67,9 +70,12 @@ class Decoder {
     value = reader_.text(field);
     require(value.size() <= bytes_max, field, "is too long");
   }
+  void payload(const char* field, std::string& value) { value = reader_.payload(field); }
   void require(bool condition, const char* field, const char* problem) {
     reader_.require(condition, field, problem);
   }
+  // False where an earlier version has written the bytes, and they end here.
+  bool has_more() const { return !reader_.at_end(); }
 
   template <class Element>
   void list(const char* field, std::vector<Element>& elements, std::size_t count_max);
@@ -211,6 +217,26 @@ void fields(Codec& codec, Field<Codec, LocalShard>& shard) {
 }
 
 template <class Codec>
+void fields(Codec& codec, Field<Codec, std::string>& name) {
+  codec.text("name", name, name_bytes_max);
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, DeploymentVersion>& version) {
+  codec.text("module", version.module, name_bytes_max);
+  codec.number("number", version.number);
+  codec.require(version.number <= deployment_number_max, "number", "is too high");
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, Deployment>& deployment) {
+  fields(codec, deployment.version);
+  codec.payload("contents", deployment.contents);
+  codec.list("types", deployment.types, types_max);
+  codec.require(deployment.check().has_value(), "a deployment", "is out of bounds");
+}
+
+template <class Codec>
 void fields(Codec& codec, Field<Codec, Update>& update) {
   fields(codec, update.base);
   fields(codec, update.version);
@@ -223,6 +249,7 @@ void fields(Codec& codec, Field<Codec, Update>& update) {
   codec.list("homes", update.homes, shards_max);
   codec.list("policies", update.policies, 2 * types_max);
   codec.list("pins", update.pins, cluster::wire_list_max);
+  if (codec.has_more()) codec.list("deployments", update.deployments, deployments_max);
 }
 
 template <class Codec>
@@ -252,7 +279,12 @@ void fields(Codec& codec, Field<Codec, Report>& report) {
   codec.choice("broken", report.has_broken_journal, true);
   codec.list("files", report.files, types_max);
   codec.list("strategies", report.strategies, strategies_max);
+  if (codec.has_more()) codec.list("deployments", report.deployments, deployments_max);
 }
+
+// Its size takes four bytes instead of two.
+template <class Element>
+constexpr bool is_long_part = std::is_same_v<Element, Deployment>;
 
 // Each element is a part: its size, then its fields.
 template <class Element>
@@ -263,7 +295,7 @@ void Encoder::list(const char*, const std::vector<Element>& elements, std::size_
     part.clear();
     Encoder encoder(part);
     fields(encoder, element);
-    cluster::put_text(writer_, part);
+    is_long_part<Element> ? cluster::put_payload(writer_, part) : cluster::put_text(writer_, part);
   }
 }
 
@@ -272,7 +304,7 @@ void Decoder::list(const char* field, std::vector<Element>& elements, std::size_
   const std::size_t count = reader_.count(field, cluster::wire_text_bytes_min);
   require(count <= count_max, field, "are too many");
   for (std::size_t index = 0; index < count && reader_.ok(); ++index) {
-    const std::string part = reader_.text(field);
+    const std::string part = is_long_part<Element> ? reader_.payload(field) : reader_.text(field);
     Decoder decoder(part);
     fields(decoder, elements.emplace_back());
     if (!decoder.error().empty()) reader_.fail(field, ("have an element whose " + decoder.error()).c_str());
@@ -302,7 +334,7 @@ Result<Message> decode(std::string_view bytes) {
   decoder.number("subject", about);
   decoder.require(about == about_homes, "subject", "is not homes");
   decoder.choice("kind", kind, std::uint8_t{std::variant_size_v<Message> - 1});
-  const Message kinds[] = {Update{}, Heartbeat{}, TableWanted{}, Report{}, Loads{}};
+  const Message kinds[] = {Update{}, Heartbeat{}, TableWanted{}, Report{}, Loads{}, Deployment{}};
   Message message = kinds[kind];
   std::visit([&](auto& body) { fields(decoder, body); }, message);
   if (decoder.error().empty()) return message;

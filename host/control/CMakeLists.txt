@@ -1,6 +1,7 @@
 shoal_library(shoal_control
   SOURCES
     blocking_status.cpp
+    cluster_peers.cpp
     control_loop.cpp
     entity_history.cpp
     foreign_types.cpp

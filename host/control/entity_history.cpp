@@ -58,9 +58,11 @@ void read_history(const config::Config& config, lanes::LaneGroup& lanes, const l
         ErrorCode::refused,
         "nothing of type " + name + " is kept: its durability is none, set types." + name + ".durability"));
   }
+  const auto rollout = type.rollout->current();
+  if (rollout->newest() == nullptr)
+    return done(error(ErrorCode::not_found, "type " + name + " is unloaded: load a module that has it"));
   journal::EntityRecords::Wanted wanted{id, journal::Sequence(query.from), query.limit, history_bytes_max};
-  auto page = std::make_shared<Page>(
-      Page{std::move(id), names_of(config, type.rollout->current()->newest()->behaviour), {}});
+  auto page = std::make_shared<Page>(Page{std::move(id), names_of(config, rollout->newest()->behaviour), {}});
   const bool wants_all = query.from <= 1;
   auto take = [page, wants_all, name, done](Result<Found> found) {
     if (!found) return done(found.error());

@@ -2,19 +2,21 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <memory>
 #include <set>
 #include <utility>
 #include <vector>
 
 #include "host/kafka/partitioner.hpp"
-#include "host/management/percent.hpp"
 #include "host/management/type_messages.hpp"
+#include "host/sharding/conversion.hpp"
 
 namespace shoal::control {
 
 namespace {
 
+constexpr const char* messages_call = "messages";  // target: the type; body: the number of the caller's table
 constexpr std::chrono::milliseconds question_timeout{3'000};
 constexpr std::chrono::milliseconds question_pause{200};
 
@@ -29,7 +31,7 @@ std::vector<cluster::Uid> owners_of(const sharding::HomeTable::Type& type) {
 Result<lanes::Catalogue::Entry> entry_of(const sharding::TypeShape& shape,
                                          const Result<management::MemberAnswer>& answer) {
   if (!answer) return answer.error();
-  if (answer.value().status != 200) return error(ErrorCode::unavailable, "it does not have the type now");
+  if (answer.value().status != 200) return error(ErrorCode::unavailable, answer.value().body);
   SHOAL_TRY(read, management::read_messages(answer.value().body));
   const kafka::Partitioner* way = kafka::find_partitioner(shape.partitioner);
   if (way == nullptr)
@@ -44,28 +46,70 @@ Result<lanes::Catalogue::Entry> entry_of(const sharding::TypeShape& shape,
 
 }  // namespace
 
+void ForeignTypes::take_part(OtherMembers& others) {
+  others.serve(messages_call,
+               [this](const management::MemberRequest& request, const management::Deliver& deliver) {
+                 OtherMembers::answer(deliver, messages_for(request));
+               });
+}
+
+// The caller keeps the answer until its table has another deployment, so an outdated one must not be given.
+Result<std::string> ForeignTypes::messages_for(const management::MemberRequest& request) const {
+  const std::string& type = request.target;
+  const auto open = types_.find(type);
+  const auto rollout = open == nullptr ? nullptr : open->rollout->current();
+  if (rollout == nullptr || rollout->newest() == nullptr)
+    return error(ErrorCode::unavailable, "it does not have the type now");
+  const auto table = shards_.view()->table;
+  if (table->version().number < OtherMembers::number_in(request.body).value_or(0) ||
+      table->is_ahead_of(host_sharding::deployment_of(*rollout), type))
+    return error(ErrorCode::unavailable, "it does not follow the module's deployment yet");
+  std::vector<management::MessageInfo> messages;
+  for (const auto* generation : {rollout->old_type.get(), rollout->new_type.get()}) {
+    if (generation == nullptr) continue;
+    for (const modules::MessageType& message : generation->messages()) {
+      if (std::ranges::count(messages, message.name, &management::MessageInfo::name) == 0)
+        messages.push_back({message.name, message.codec, message.flags});
+    }
+  }
+  return management::messages_json(type, messages);
+}
+
+bool ForeignTypes::has_module_of(const std::string& type) const {
+  const auto open = types_.find(type);
+  return open != nullptr && open->rollout->current()->newest() != nullptr;
+}
+
 void ForeignTypes::look(Clock::time_point now) {
   const auto view = shards_.view();
   if (!view) return;
   for (const auto& [number, type] : view->table->types()) {
-    if (types_.find(type.shape.name) != nullptr) continue;
+    if (has_module_of(type.shape.name)) continue;
+    Subject subject{type.shape};
+    for (const auto& [module, deployment] : view->table->deployments()) {
+      if (deployment.names(type.shape.name)) subject.deployments.push_back(deployment.version);
+    }
     std::unique_lock lock(mutex_);
     Question& question = questions_[type.shape.name];
-    if (question.learnt == type.shape || now < question.due) continue;
+    if (question.learnt == subject || now < question.due) continue;
     const std::vector<cluster::Uid> owners = owners_of(type);
     if (owners.empty()) continue;
     const management::MemberName home = name_in(*view, owners[question.count++ % owners.size()]);
     question.due = Clock::time_point::max();
     lock.unlock();
-    shards_.call(home, {"GET", "/v1/types/" + management::percent_encode(type.shape.name)}, question_timeout,
-                 [this, shape = type.shape, home](const auto& answer) { learn(shape, home, answer); });
+    shards_.call(home, {messages_call, type.shape.name, std::to_string(view->table->version().number)},
+                 question_timeout,
+                 [this, subject, home](const auto& answer) { learn(subject, home, answer); });
   }
 }
 
-void ForeignTypes::learn(const sharding::TypeShape& shape, const management::MemberName& home,
+void ForeignTypes::learn(const Subject& subject, const management::MemberName& home,
                          const Result<management::MemberAnswer>& answer) {
-  const Result<lanes::Catalogue::Entry> entry = entry_of(shape, answer);
+  const sharding::TypeShape& shape = subject.shape;
+  Result<lanes::Catalogue::Entry> entry = entry_of(shape, answer);
   if (entry) {
+    // The lanes keep using the placement of a type that was open here.
+    if (const auto open = types_.find(shape.name)) entry.value().placement = open->placement;
     lanes_.make_known(entry.value());
     types_.add(entry.value());
     spdlog::info("type {} runs on other members; {} has told its messages", shape.name, home.text());
@@ -73,7 +117,7 @@ void ForeignTypes::learn(const sharding::TypeShape& shape, const management::Mem
   const std::lock_guard lock(mutex_);
   Question& question = questions_[shape.name];
   question.due = Clock::now() + question_pause;
-  if (entry) question.learnt = shape;
+  if (entry) question.learnt = subject;
   question.failure = entry ? "" : " (" + home.text() + ": " + entry.error().message + ")";
 }
 

@@ -155,6 +155,7 @@ management::Status HostControl::status() {
   }
   for (const auto& type : options_.types->all()) {
     const auto rollout = type->rollout->current();
+    if (rollout->newest() == nullptr) continue;
     const modules::Generation& generation = *rollout->newest()->generation;
     management::TypeStatus one;
     one.name = type->name;
@@ -245,7 +246,7 @@ void HostControl::load_module(std::string path, management::Callback<management:
 }
 
 Result<std::shared_ptr<const lanes::OpenType>> HostControl::find_type(const std::string& name) const {
-  if (auto open = options_.types->find(name)) return open;
+  if (auto open = options_.types->find(name); open && !options_.lanes->has_closed(*open)) return open;
   return shards_.why_not_open(name);
 }
 

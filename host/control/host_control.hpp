@@ -59,7 +59,10 @@ class HostControl : public management::HostApi {
   void take_part(node::ClusterNode& cluster) { cluster_ = &cluster; }
 
   // The same for the other members, as long as anybody calls this. [control]
-  void take_part(OtherMembers& others) { shards_.take_part(others); }
+  void take_part(OtherMembers& others) {
+    shards_.take_part(others);
+    foreign_types_.take_part(others);
+  }
   // Now and then: learns the cluster's types whose modules are not here, and the members' sources and sinks.
   // [control]
   void look(ForeignTypes::Clock::time_point now);

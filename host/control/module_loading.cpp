@@ -56,7 +56,7 @@ Result<management::ModuleInfo> ModuleLoading::open(modules::Registry::Begun begu
   }
   if (options_.on_strategies) options_.on_strategies(options_.registry->strategies());
   for (const auto& type : options_.registry->types_of(*generation)) {
-    if (options_.sources != nullptr) options_.sources->type_loaded(type);
+    if (options_.sources != nullptr) options_.sources->type_loaded(type->name, {type});
     if (!has_source(*options_.config, type->name)) unopened_.push_back(type);
   }
   if (opens_types_) open_types();

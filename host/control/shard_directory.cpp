@@ -79,21 +79,20 @@ void sort_shards(std::vector<Shard>& shards) {
 
 }  // namespace
 
-management::MemberName name_in(const ShardingView& view, cluster::Uid member) {
-  const ShardingView::Member* known = view.find(member);
-  if (known == nullptr) return {member.value, "a former member", ""};
-  return {member.value, known->name, known->address};
-}
-
 std::shared_ptr<const ShardingView> ShardDirectory::view() const {
   const OtherMembers* others = others_;
   return others == nullptr ? nullptr : others->view();
 }
 
+bool ShardDirectory::is_withdrawn(const std::string& type) const {
+  const auto open = options_.types->find(type);
+  return open != nullptr && options_.lanes->is_withdrawn(*open);
+}
+
 Error ShardDirectory::why_not_open(const std::string& type) const {
   for (const management::ModuleInfo& info : options_.loading->list()) {
     if (std::find(info.types.begin(), info.types.end(), type) == info.types.end()) continue;
-    if (options_.loading->opens_types() && !has_source(*options_.config, type)) break;
+    if (is_withdrawn(type) || (options_.loading->opens_types() && !has_source(*options_.config, type))) break;
     const char* what = options_.loading->opens_types() ? "the partition count of its source's topic"
                                                        : "this host to join its cluster";
     return error(ErrorCode::unavailable, "type " + type + " waits for " + what + ": see /readyz");
@@ -107,7 +106,7 @@ Error ShardDirectory::why_not_open(const std::string& type) const {
 }
 
 Error ShardDirectory::why_not_in_table(const std::string& type) const {
-  if (options_.types->find(type) == nullptr) return why_not_open(type);
+  if (options_.types->find(type) == nullptr || is_withdrawn(type)) return why_not_open(type);
   return error(ErrorCode::unavailable, "type " + type + " has no homes yet: see /readyz");
 }
 
@@ -115,6 +114,7 @@ Error ShardDirectory::why_not_in_table(const std::string& type) const {
 Result<void> ShardDirectory::check_runs(const std::string& type) const {
   const auto now = view();
   const sharding::HomeTable::Type* of = now ? sources::find_in_table(*now, type) : nullptr;
+  if (of == nullptr && is_withdrawn(type)) return why_not_open(type);
   const auto is_hopeless = [](const sharding::Home& home) {
     return !home.owner.exists() && !home.former.exists() && !home.text.empty();
   };
@@ -125,7 +125,9 @@ Result<void> ShardDirectory::check_runs(const std::string& type) const {
 std::vector<std::shared_ptr<const lanes::OpenType>> ShardDirectory::open_types(
     const std::string& type) const {
   auto types = options_.types->all();
-  std::erase_if(types, [&](const auto& open) { return !type.empty() && open->name != type; });
+  std::erase_if(types, [&](const auto& open) {
+    return (!type.empty() && open->name != type) || options_.lanes->has_closed(*open);
+  });
   return types;
 }
 
@@ -240,9 +242,7 @@ Result<std::vector<management::MemberName>> ShardDirectory::members() {
     return error(ErrorCode::unavailable,
                  "this host does not know the members of its cluster yet: see /readyz");
   for (const ShardingView::Member& member : now->members) {
-    const bool is_in =
-        member.state == cluster::MemberState::up || member.state == cluster::MemberState::leaving;
-    if (member.uid == now->self || (is_in && member.presence != sharding::Presence::gone))
+    if (member.uid == now->self || member.is_up_or_leaving())
       all.push_back({member.uid.value, member.name, member.address});
   }
   return all;

@@ -40,7 +40,7 @@ class ShardDirectory : public management::ShardsApi, public management::Coordina
 
   // Why this host runs no shards of the type.
   Error why_not_open(const std::string& type) const;
-  // not_found: the table says that no member can run the type.
+  // not_found: the type is unloaded, or the table says that no member can run it.
   Result<void> check_runs(const std::string& type) const;
   std::uint32_t open_here(const lanes::OpenType& type) const;
   std::optional<management::ShardingStatus> status() const;
@@ -63,12 +63,11 @@ class ShardDirectory : public management::ShardsApi, public management::Coordina
  private:
   // All where `type` is empty.
   std::vector<std::shared_ptr<const lanes::OpenType>> open_types(const std::string& type) const;
+  bool is_withdrawn(const std::string& type) const;
   Error why_not_in_table(const std::string& type) const;
 
   Options options_;
   std::atomic<OtherMembers*> others_{nullptr};
 };
-
-management::MemberName name_in(const host_sharding::ShardingView& view, cluster::Uid member);
 
 }  // namespace shoal::control

@@ -13,6 +13,9 @@ namespace shoal::lanes {
 
 namespace {
 
+// For the records that a shard of a withdrawn type has taken; the others are read again when it is restored.
+constexpr std::chrono::seconds withdrawal_close_limit{5};
+
 // The threads of a type whose turns may block, and who watches them.
 void make_pool(OpenType& opened, const TypePolicy& policy, std::uint32_t lanes) {
   const modules::EntityType& type = *opened.rollout->current()->old_type;
@@ -102,8 +105,9 @@ void LaneGroup::close_shard(const OpenType& type, ShardId shard, std::chrono::mi
   });
 }
 
-void LaneGroup::open_shard(const OpenType& type, ShardId shard, const ShardOpening& opening) {
+bool LaneGroup::open_shard(const OpenType& type, ShardId shard, const ShardOpening& opening) {
   const std::lock_guard lock(mutex_);
+  if (withdrawn_.contains(type.number)) return false;
   auto away = away_.extract(ShardKey(type.number, shard));
   SHOAL_ASSERT(!away.empty() && away.mapped().has_closed);
   const LaneIndex index =
@@ -114,6 +118,49 @@ void LaneGroup::open_shard(const OpenType& type, ShardId shard, const ShardOpeni
   if (is_in_cluster()) away.mapped().sources = shard_sources_.arrive(type.number, shard, opening.handover);
   for (SourcePlan& plan : away.mapped().sources) put_source(index, std::move(plan));
   for (Task& task : away.mapped().orders) lane(index).put(std::move(task));
+  return true;
+}
+
+void LaneGroup::withdraw_type(const OpenType& type) {
+  {
+    const std::lock_guard lock(mutex_);
+    if (!withdrawn_.insert(type.number).second) return;
+  }
+  for (std::uint32_t shard = 0; shard < type.shard_count && !is_in_cluster(); ++shard)
+    close_shard(type, ShardId{shard}, withdrawal_close_limit, [](const std::string&) {});
+  notify_of_type();
+}
+
+bool LaneGroup::is_withdrawn(const OpenType& type) const {
+  const std::lock_guard lock(mutex_);
+  return withdrawn_.contains(type.number);
+}
+
+bool LaneGroup::has_closed(const OpenType& type) const {
+  const std::lock_guard lock(mutex_);
+  if (!withdrawn_.contains(type.number)) return false;
+  for (std::uint32_t shard = 0; shard < type.shard_count; ++shard) {
+    const auto away = away_.find(ShardKey(type.number, ShardId{shard}));
+    if (away == away_.end() || !away->second.has_closed) return false;
+  }
+  return true;
+}
+
+void LaneGroup::restore_type(const OpenType& type) {
+  {
+    const std::lock_guard lock(mutex_);
+    if (withdrawn_.erase(type.number) == 0) return;
+  }
+  for (std::uint32_t shard = 0; shard < type.shard_count && !is_in_cluster(); ++shard)
+    open_shard(type, ShardId{shard});
+  notify_of_type();
+}
+
+void LaneGroup::notify_of_type() {
+  std::unique_lock lock(mutex_);
+  const std::function<void()> type_opened = type_opened_;
+  lock.unlock();
+  if (type_opened) type_opened();
 }
 
 void LaneGroup::order(const OpenType& type, ShardId shard, Task task) {
@@ -216,9 +263,8 @@ std::shared_ptr<const OpenType> LaneGroup::open_type(modules::Rollout rollout,
   for (std::uint32_t shard = 0; shard < opened->shard_count && is_in_cluster(); ++shard)
     away_[ShardKey(opened->number, ShardId{shard})].has_closed = true;
   types_.push_back(opened);
-  const std::function<void()> type_opened = type_opened_;
   lock.unlock();
-  if (type_opened) type_opened();
+  notify_of_type();
   return opened;
 }
 
@@ -238,10 +284,7 @@ void LaneGroup::roll_out(const OpenType& type, modules::Rollout rollout) {
   auto known = rollout.old_type ? known_type_of(rollout, type.rollout->known().get()) : type.rollout->known();
   type.rollout->set(std::make_shared<const modules::Rollout>(std::move(rollout)), std::move(known));
   if (receiver_) receiver_->make_known(type.known());
-  std::unique_lock lock(mutex_);
-  const std::function<void()> changed = type_opened_;
-  lock.unlock();
-  if (changed) changed();
+  notify_of_type();
 }
 
 std::vector<std::shared_ptr<const OpenType>> LaneGroup::types() const {

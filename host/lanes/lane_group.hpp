@@ -76,8 +76,8 @@ class LaneGroup {
   // with a `new_type`, its `old_type` is a generation of the last rollout; else, unless it keeps such a
   // generation, all shards of the type have closed. [control]
   void roll_out(const OpenType& type, modules::Rollout rollout);
-  // All that were opened. `opened` is called after each, and after each rollout, on the thread that has
-  // opened it.
+  // All that were opened. `opened` is called after a type was opened, rolled out, withdrawn or restored, on
+  // that thread.
   std::vector<std::shared_ptr<const OpenType>> types() const;
   void on_type_opened(std::function<void()> opened);
 
@@ -86,8 +86,19 @@ class LaneGroup {
   // to open and not to close, and `drain` was not called. [any-thread]
   void close_shard(const OpenType& type, ShardId shard, std::chrono::milliseconds limit,
                    std::function<void(std::string handover)> done);
-  // Opens a shard that is not here, with its sources, on the lane that LaneChoice gives it. [any-thread]
-  void open_shard(const OpenType& type, ShardId shard, const ShardOpening& opening = {});
+  // Opens a shard that is not here, with its sources, on the lane that LaneChoice gives it. False: the type
+  // is withdrawn, and nothing is done. [any-thread]
+  bool open_shard(const OpenType& type, ShardId shard, const ShardOpening& opening = {});
+
+  // No shard of the type opens any more. Without a cluster its shards close, and keep their sources; in a
+  // cluster the type is no longer offered, so the coordinator takes its shards away. Requires: `drain` was
+  // not called. [control]
+  void withdraw_type(const OpenType& type);
+  bool is_withdrawn(const OpenType& type) const;
+  // The type is withdrawn, and all of its shards here have closed.
+  bool has_closed(const OpenType& type) const;
+  // Undoes `withdraw_type`. Requires: the type has a generation; if it is withdrawn, `has_closed`. [control]
+  void restore_type(const OpenType& type);
 
   // --- In a cluster
   bool is_in_cluster() const { return lanes_.front()->options().hosts != nullptr; }
@@ -132,6 +143,7 @@ class LaneGroup {
     std::vector<Task> orders;
   };
 
+  void notify_of_type();
   void put_source(LaneIndex lane, SourcePlan plan);
 
   std::vector<std::unique_ptr<Lane>> lanes_;
@@ -147,6 +159,7 @@ class LaneGroup {
   std::function<void()> type_opened_;
   std::map<ShardKey, AwayShard> away_;  // that close, or are not here
   ShardSources shard_sources_;          // in a cluster
+  std::set<TypeNumber> withdrawn_;
   std::set<SourceIndex> held_sources_;
   std::atomic<std::uint32_t> opening_{0};  // types, each as often as lanes have yet to open it
 };

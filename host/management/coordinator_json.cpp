@@ -152,6 +152,10 @@ Json document_of(const sharding::Strategies& all) {
           {"types", array_of(all.types, policy_json)}};
 }
 
+Json document_of(const sharding::Deployed& deployed) {
+  return {{"module", deployed.version.module}, {"number", deployed.version.number}};
+}
+
 }  // namespace
 
 std::string reply_json(const sharding::Reply& reply) {

@@ -67,15 +67,6 @@ Result<std::vector<std::byte>> read_bytes(const fs::path& path) {
   return bytes;
 }
 
-std::string sha256_of(std::span<const std::byte> bytes) {
-  SHOAL_ASSERT(::sodium_init() >= 0);
-  std::array<unsigned char, crypto_hash_sha256_BYTES> digest{};
-  ::crypto_hash_sha256(digest.data(), reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size());
-  std::array<char, 2 * crypto_hash_sha256_BYTES + 1> text{};
-  ::sodium_bin2hex(text.data(), text.size(), digest.data(), digest.size());
-  return text.data();
-}
-
 bool has_content(const fs::path& path, const std::string& sha256) {
   const auto bytes = read_bytes(path);
   return bytes.has_value() && sha256_of(bytes.value()) == sha256;
@@ -107,6 +98,15 @@ Result<void> write_bytes(const fs::path& source, const fs::path& path, std::span
 }
 
 }  // namespace
+
+std::string sha256_of(std::span<const std::byte> bytes) {
+  SHOAL_ASSERT(::sodium_init() >= 0);
+  std::array<unsigned char, crypto_hash_sha256_BYTES> digest{};
+  ::crypto_hash_sha256(digest.data(), reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size());
+  std::array<char, 2 * crypto_hash_sha256_BYTES + 1> text{};
+  ::sodium_bin2hex(text.data(), text.size(), digest.data(), digest.size());
+  return text.data();
+}
 
 std::string about_file(const fs::path& path) { return "module file " + path.string() + ": "; }
 

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,9 @@ std::string about_file(const std::filesystem::path& path);
 
 // Absolute, with symbolic links resolved where the file exists.
 std::filesystem::path resolve_module_path(const std::filesystem::path& path);
+
+// 64 hexadecimal digits.
+std::string sha256_of(std::span<const std::byte> bytes);
 
 // Reads the whole file and checks it. Errors name the file.
 Result<ModuleFile> read_module_file(const std::filesystem::path& path);

@@ -1,6 +1,7 @@
 #pragma once
 // The values that both the lanes and sharding have, converted. Pure.
 
+#include "cluster/sharding/deployment.hpp"
 #include "cluster/sharding/home.hpp"
 #include "host/lanes/type_directory.hpp"
 #include "journal/ids.hpp"
@@ -20,6 +21,11 @@ inline sharding::TypeShape shape_of(const lanes::OpenType& type) {
                           : type.durability == lanes::Durability::state ? sharding::Durability::state
                                                                         : sharding::Durability::events;
   return {type.name, type.shard_count, durability, type.partitioner};
+}
+
+// Requires: the rollout has a generation.
+inline sharding::DeploymentVersion deployment_of(const modules::Rollout& rollout) {
+  return {rollout.newest()->module_id, rollout.deployment};
 }
 
 }  // namespace shoal::host_sharding

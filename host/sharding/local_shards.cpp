@@ -7,11 +7,23 @@
 
 namespace shoal::host_sharding {
 
-void LocalShards::open(std::shared_ptr<const lanes::OpenType> type, const sharding::ShardOrder& order) {
-  lanes_.open_shard(*type, order.key.shard, {to_lanes(order.decision), order.handover, order.state_version});
-  const std::uint32_t version_max =
-      std::max(order.state_version, type->rollout->current()->state_version_max());
-  shards_[order.key] = {.type = std::move(type), .state_version_max = version_max};
+bool LocalShards::open(std::shared_ptr<const lanes::OpenType> type, const sharding::ShardOrder& order) {
+  const std::uint32_t module_version = type->rollout->current()->state_version_max();
+  if (!lanes_.open_shard(*type, order.key.shard,
+                         {to_lanes(order.decision), order.handover, order.state_version}))
+    return false;
+  shards_[order.key] = {
+      .type = std::move(type), .ordered_version = order.state_version, .module_version = module_version};
+  return true;
+}
+
+// Until the shard is open, the lane may have judged its log by the generations of the order's time, or by
+// today's. A shard that it has refused waits to be closed, and closing one needlessly costs only a second
+// recovery.
+bool LocalShards::may_open_with(const Local& local, std::uint32_t state_version) {
+  const std::uint32_t current = local.type->rollout->current()->state_version_max();
+  return state_version <=
+         std::max(local.ordered_version, local.is_open ? current : std::min(local.module_version, current));
 }
 
 void LocalShards::close(sharding::ShardKey key) {
@@ -68,6 +80,7 @@ void LocalShards::take(const lanes::ShardEvent& event, sharding::Region& region)
   Local& local = found->second;
   switch (event.kind) {
     case lanes::ShardEvent::Kind::opened:
+      local.is_open = true;
       if (!local.is_closing) region.opened(key);
       break;
     case lanes::ShardEvent::Kind::taken:
@@ -79,7 +92,7 @@ void LocalShards::take(const lanes::ShardEvent& event, sharding::Region& region)
       break;
     case lanes::ShardEvent::Kind::state_version:
       region.found_state_version(key, event.state_version);
-      if (event.state_version > local.state_version_max) begin_close(key, local, {});
+      if (!may_open_with(local, event.state_version)) begin_close(key, local, {});
       break;
   }
 }

@@ -31,7 +31,8 @@ class LocalShards {
   LocalShards(lanes::LaneGroup& lanes, std::chrono::milliseconds close_limit, std::function<void()> wake)
       : lanes_(lanes), close_limit_(close_limit), wake_(std::move(wake)) {}
 
-  void open(std::shared_ptr<const lanes::OpenType> type, const sharding::ShardOrder& order);
+  // False where the type is withdrawn; no answer follows.
+  bool open(std::shared_ptr<const lanes::OpenType> type, const sharding::ShardOrder& order);
   void close(sharding::ShardKey key);
   void hear(const lanes::ShardEvent& event) { put(event); }  // [any-thread]
   // Tells the region all that the lanes have said.
@@ -49,12 +50,15 @@ class LocalShards {
   using Answer = std::variant<lanes::ShardEvent, Closed>;
   struct Local {
     std::shared_ptr<const lanes::OpenType> type;
-    std::uint32_t state_version_max = 0;  // with which it may open
+    std::uint32_t ordered_version = 0;  // the state version in the order, with which it may open in any case
+    std::uint32_t module_version = 0;   // the highest that the generations read at that time
+    bool is_open = false;
     bool is_closing = false;
     bool is_given_away = false;                    // the region has ordered it to close
     std::optional<sharding::Decision> standing{};  // of the claim for which its own was refused
   };
 
+  static bool may_open_with(const Local& local, std::uint32_t state_version);
   void put(Answer answer);
   void take(const lanes::ShardEvent& event, sharding::Region& region);
   void take(Closed closed, sharding::Region& region, std::int64_t now_ms);

@@ -2,25 +2,47 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
+
 #include "host/sharding/conversion.hpp"
+#include "shoal/base/assert.hpp"
 
 namespace shoal::host_sharding {
 
-// One at a time, so that a type that is refused takes no other one along.
 bool OfferedTypes::offer(const lanes::LaneGroup& lanes, sharding::Sharding& sharding) {
-  const std::size_t before = types_.size();
+  const std::size_t count_before = types_.size();
+  std::vector<sharding::Offer> wanted;
+  sharding::Region::Followed followed;
   for (const auto& type : lanes.types()) {
     const sharding::TypeNumber number = to_sharding(type->number);
-    if (!types_.emplace(number, type).second) continue;
-    offers_.push_back({number, shape_of(*type), role_of_ ? role_of_(type->name) : "",
-                       type->rollout->current()->state_version_max()});
-    const Result<void> offered = sharding.offer(offers_);
-    if (offered) continue;
-    offers_.pop_back();
-    refusals_.push_back(offered.error().message);
-    spdlog::error("sharding: {}", refusals_.back());
+    if (types_.emplace(number, type).first->second != type) continue;
+    const auto rollout = type->rollout->current();
+    if (rollout->newest() == nullptr || lanes.is_withdrawn(*type)) continue;
+    wanted.push_back(
+        {number, shape_of(*type), role_of_ ? role_of_(type->name) : "", rollout->state_version_max()});
+    followed[number] = deployment_of(*rollout);
   }
-  return types_.size() > before;
+  sharding.region().set_followed(std::move(followed));
+  if (wanted != wanted_) replace_offers(std::move(wanted), sharding);
+  return types_.size() > count_before;
+}
+
+// One at a time, so that a type that is refused takes no other one along.
+void OfferedTypes::replace_offers(std::vector<sharding::Offer> wanted, sharding::Sharding& sharding) {
+  wanted_ = std::move(wanted);
+  const std::vector<std::string> logged = std::exchange(refusals_, {});
+  if (sharding.offer(wanted_)) return;
+  std::vector<sharding::Offer> offers;
+  for (const sharding::Offer& offer : wanted_) {
+    offers.push_back(offer);
+    const Result<void> offered = sharding.offer(offers);
+    if (offered) continue;
+    offers.pop_back();
+    refusals_.push_back(offered.error().message);
+    if (std::ranges::count(logged, refusals_.back()) == 0) spdlog::error("sharding: {}", refusals_.back());
+  }
+  const Result<void> offered = sharding.offer(std::move(offers));
+  SHOAL_ASSERT(offered.has_value());
 }
 
 std::shared_ptr<const lanes::OpenType> OfferedTypes::find(sharding::TypeNumber type,

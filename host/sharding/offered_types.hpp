@@ -23,7 +23,8 @@ class OfferedTypes {
 
   explicit OfferedTypes(RoleOf role_of) : role_of_(std::move(role_of)) {}
 
-  // Offers the types that the lanes have opened since the last call. False where there is none.
+  // Offers the types that are not withdrawn, each with the state version that its generations read, and tells
+  // the region which deployments they follow. True where the lanes have opened a type since the last call.
   bool offer(const lanes::LaneGroup& lanes, sharding::Sharding& sharding);
   // Null where the lanes don't have the type in this shape.
   std::shared_ptr<const lanes::OpenType> find(sharding::TypeNumber type,
@@ -36,9 +37,11 @@ class OfferedTypes {
   const std::vector<std::string>& refusals() const { return refusals_; }
 
  private:
+  void replace_offers(std::vector<sharding::Offer> wanted, sharding::Sharding& sharding);
+
   RoleOf role_of_;
   std::map<sharding::TypeNumber, std::shared_ptr<const lanes::OpenType>> types_;
-  std::vector<sharding::Offer> offers_;
+  std::vector<sharding::Offer> wanted_;  // with those that were refused
   std::vector<std::string> refusals_;
 };
 

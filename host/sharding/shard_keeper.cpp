@@ -180,12 +180,12 @@ bool ShardKeeper::carry_out(std::int64_t now_ms) {
   return (log_ && log_->poll(sharding_)) || is_answered;
 }
 
-// False where the table gives this host a shard of a type that it has not offered in that shape.
+// False where the table gives this host a shard of a type that it has not offered in that shape, or has
+// withdrawn.
 bool ShardKeeper::open(const sharding::ShardOrder& order) {
   const sharding::HomeTable& table = sharding_.table();
   auto type = types_.find(order.key.type, table.find(order.key.type)->shape);
-  if (!type) return false;
-  shards_.open(std::move(type), order);
+  if (!type || !shards_.open(std::move(type), order)) return false;
   const auto cause = static_cast<std::size_t>(table.find(order.key)->cause);
   const bool is_new = std::exchange(opened_with_[order.key], order.decision) != order.decision;
   if (is_new && cause < moves_.size()) ++moves_[cause];

@@ -20,6 +20,11 @@ namespace shoal::host_sharding {
 
 struct ShardingView {
   struct Member {
+    bool is_up_or_leaving() const {
+      return (state == cluster::MemberState::up || state == cluster::MemberState::leaving) &&
+             presence != sharding::Presence::gone;
+    }
+
     cluster::Uid uid;
     std::string name;
     std::string address;

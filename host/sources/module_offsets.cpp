@@ -112,9 +112,14 @@ ModuleOffsets::~ModuleOffsets() {
 }
 
 void ModuleOffsets::add(std::shared_ptr<const modules::Generation> module) {
-  if (module->offsets() == nullptr) return;
+  if (module->offsets() == nullptr) return remove(module->id());
   const std::lock_guard lock(mutex_);
   modules_[module->id()] = std::move(module);
+}
+
+void ModuleOffsets::remove(const std::string& module) {
+  const std::lock_guard lock(mutex_);
+  modules_.erase(module);
 }
 
 Result<std::shared_ptr<const modules::Generation>> ModuleOffsets::find(const std::string& module) const {
@@ -163,7 +168,7 @@ Result<ModuleOffsets::Starts> ModuleOffsets::starts(const Question& question) {
 void ModuleOffsets::release(const Question& question, const std::vector<Offset>& next) {
   const std::lock_guard lock(mutex_);
   const auto module = find(question.module);
-  if (!module) return;  // it was never asked, so nothing was read
+  if (!module) return;  // it was never asked, or was told when it was unloaded
   const auto [untold, is_first] = untold_.try_emplace(question.source);
   for (std::size_t i = 0; i < next.size(); ++i)
     untold->second[{question.partitions[i].topic, question.partitions[i].partition}] = next[i];

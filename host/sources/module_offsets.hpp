@@ -48,8 +48,10 @@ class ModuleOffsets {
   ModuleOffsets(const ModuleOffsets&) = delete;
   ModuleOffsets& operator=(const ModuleOffsets&) = delete;
 
-  // A module was loaded. [control]
+  // This generation keeps the offsets of its module from now on, if it can. [control]
   void add(std::shared_ptr<const modules::Generation> module);
+  // Calls that are queued still reach the module. [control]
+  void remove(const std::string& module);
 
   // not_found: no loaded module of this id keeps offsets. Requires: no module is added meanwhile.
   Result<std::shared_ptr<const modules::Generation>> find(const std::string& module) const;

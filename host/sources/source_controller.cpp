@@ -115,7 +115,7 @@ SourceController::SourceController(Options options)
         source->topics.push_back(topic);
       }
     }
-    source->reason = "type " + configured.type + " is not loaded: load the module that has it";
+    source->reason = type_not_loaded(configured.type).message;
     sources_.push_back(std::move(source));
   }
 }
@@ -144,17 +144,18 @@ bool SourceController::is_stopping() const {
   return stopping_;
 }
 
-void SourceController::type_loaded(std::shared_ptr<const modules::EntityType> type) {
-  {
-    const std::lock_guard lock(mutex_);
-    module_of_type_[type->name] = type->module_id;
-    loaded_.emplace(type->name, std::move(type));
-  }
-  look_soon();
-}
-
 void SourceController::module_loaded(std::shared_ptr<const modules::Generation> module) {
   module_offsets_.add(std::move(module));
+}
+
+void SourceController::module_unloaded(const std::string& id) {
+  {
+    const std::lock_guard lock(mutex_);
+    for (const auto& source : sources_) {
+      if (source->config->offsets_module == id) release_offsets(*source);
+    }
+  }
+  module_offsets_.remove(id);
 }
 
 void SourceController::look_soon() {
@@ -177,8 +178,7 @@ std::vector<std::string> SourceController::topics_of(std::string_view type) cons
 
 bool SourceController::has_a_type() const {
   const std::lock_guard lock(mutex_);
-  return std::ranges::any_of(sources_,
-                             [this](const auto& one) { return loaded_.contains(one->config->type); });
+  return std::ranges::any_of(sources_, [this](const auto& one) { return is_loaded(one->config->type); });
 }
 
 void SourceController::loop() {
@@ -196,7 +196,8 @@ void SourceController::loop() {
       if (is_stopping()) break;
       if (has_changed) source->opening.hurry();
       step(*source);
-      if (source->state != State::waiting) look_at_progress(*source);
+      if (source->state != State::waiting && !options_.lanes->is_withdrawn(*source->type))
+        look_at_progress(*source);
     }
     for (const auto& source : sources_) start_reading(*source);
     has_tried_ = true;
@@ -236,15 +237,9 @@ void SourceController::step(Source& source) {
 
 Result<void> SourceController::open(Source& source) {
   const config::Source& config = *source.config;
-  std::shared_ptr<const modules::EntityType> type;
-  {
-    const std::lock_guard lock(mutex_);
-    if (const auto found = loaded_.find(config.type); found != loaded_.end()) type = found->second;
-  }
-  if (!type) {
-    return error(ErrorCode::not_found, "type " + config.type + " is not loaded: load the module that has it");
-  }
+  SHOAL_TRY(type, require_generation(config.type));
   SHOAL_TRY(message, source_message(config, *type));
+  type.reset();  // a replaced generation must not wait for Kafka's answers
   SHOAL_TRYV(find_topics(source));
   SHOAL_TRY(counts, partition_counts(source));
   SHOAL_TRY(shard_count, shards_for(source, counts));
@@ -253,7 +248,7 @@ Result<void> SourceController::open(Source& source) {
   for (const auto& [topic, count] : counts) all.push_back({topic, 0, count});
   // Before the type is opened: its shards look for their partitions when they have their logs.
   SHOAL_TRY(partitions, plan_partitions(source, all, config.start));
-  SHOAL_TRY(open_type, require_type(source, type, shard_count));
+  SHOAL_TRY(open_type, require_type(source, shard_count));
   {
     const std::lock_guard lock(mutex_);
     source.partitions = std::move(partitions);
@@ -372,13 +367,14 @@ std::string SourceController::why_nobody_reads(const Source& source) const {
   if (!is_in_cluster()) return "";
   const std::string& type = source.config->type;
   if (const auto why = why_no_homes(*options_.sharding(), type)) return *why;
-  if (loaded_.contains(type)) return "type " + type + " has no homes yet";
+  if (is_loaded(type)) return "type " + type + " has no homes yet";
   return nobody_can_run(*options_.config, type);
 }
 
 // Why the source is not read, or not all of it, or does not go on. Requires: the mutex is locked.
 std::string SourceController::whole_reason(const Source& source) const {
-  if (is_in_cluster() && !loaded_.contains(source.config->type)) return why_nobody_reads(source);
+  if (!is_loaded(source.config->type))
+    return is_in_cluster() ? why_nobody_reads(source) : type_not_loaded(source.config->type).message;
   std::string whole = source.state == State::running ? why_nobody_reads(source) : source.reason;
   if (whole.empty() && !source.awaited_type.empty()) {
     whole = "it waits until type " + source.awaited_type +
@@ -399,8 +395,8 @@ std::string SourceController::whole_reason(const Source& source) const {
 
 // A member without the source's type has none of its partitions to read. Requires: the mutex is locked.
 std::string SourceController::state_of(const Source& source) const {
-  const bool lacks_type = is_in_cluster() && !loaded_.contains(source.config->type);
-  if ((source.state == State::waiting && !lacks_type) || !source.awaited_type.empty()) return "waiting";
+  if (is_loaded(source.config->type) ? source.state == State::waiting : !is_in_cluster()) return "waiting";
+  if (!source.awaited_type.empty()) return "waiting";
   const bool is_held =
       source.state == State::held || !source.troubles.empty() || !why_nobody_reads(source).empty();
   return is_held ? "held" : "running";

@@ -89,10 +89,14 @@ class SourceController {
   void begin_stop();
   bool has_stopped() const { return has_stopped_.load(std::memory_order_acquire); }
 
-  // A module that may keep offsets of sources. [control]
+  // The generation that keeps its module's offsets from now on, if it can. [control]
   void module_loaded(std::shared_ptr<const modules::Generation> module);
-  // A type of a loaded module that a source may feed. [control]
-  void type_loaded(std::shared_ptr<const modules::EntityType> type);
+  // The module is told the offsets that its sources have reached, and is released. [control]
+  void module_unloaded(const std::string& id);
+  // The rollout with which a source is to open the type; one without a generation unloads it. Where a source
+  // has opened the type already, the rollout is not kept: the type is returned, and the caller rolls it out.
+  // [control]
+  std::shared_ptr<const lanes::OpenType> type_loaded(const std::string& name, modules::Rollout rollout);
   // The topics of its sources, as far as they are known. [any-thread]
   std::vector<std::string> topics_of(std::string_view type) const;
 
@@ -162,6 +166,9 @@ class SourceController {
 
   bool is_in_cluster() const { return static_cast<bool>(options_.sharding); }
   bool has_a_type() const;
+  std::shared_ptr<const modules::EntityType> generation_of(const std::string& type) const;
+  bool is_loaded(const std::string& type) const { return generation_of(type) != nullptr; }
+  Result<std::shared_ptr<const modules::EntityType>> require_generation(const std::string& type) const;
   void loop();
   Clock::time_point next_look(Clock::time_point now) const;
   bool is_stopping() const;
@@ -197,6 +204,7 @@ class SourceController {
   static config::Start start_of(const Source& source, const std::string& topic, Partition partition);
   void give_starts(Source& source);
   Result<void> search_starts(const Source& source);
+  void release_offsets(const Source& source);
   void forget(Source& source, const lanes::Trouble& left);
 
   Result<void> require_outputs(const Source& source, std::uint32_t partition_count) const;
@@ -205,9 +213,8 @@ class SourceController {
   // source_types.cpp
   Result<std::optional<std::uint32_t>> standing_shards(const std::string& type);
   Result<std::uint32_t> shards_for(const Source& source, const PartitionCounts& counts);
-  Result<std::shared_ptr<const lanes::OpenType>> require_type(
-      const Source& source, const std::shared_ptr<const modules::EntityType>& type,
-      std::uint32_t shard_count);
+  Result<std::shared_ptr<const lanes::OpenType>> require_type(const Source& source,
+                                                              std::uint32_t shard_count);
   Result<std::vector<kafka::Partitioner>> choose_partitioners(const Source& source);
   bool is_placement_known(const lanes::OpenType& type) const;
   void let_address(const std::shared_ptr<const lanes::OpenType>& type, std::chrono::milliseconds timeout);
@@ -243,11 +250,11 @@ class SourceController {
   std::thread thread_;
   mutable std::mutex mutex_;
   std::condition_variable changed_;
-  std::map<std::string, std::shared_ptr<const modules::EntityType>, std::less<>> loaded_;
   std::map<std::string, std::string> module_of_type_;  // of all loaded types
+  std::map<std::string, modules::Rollout> unopened_;  // the loaded types of sources, until they are opened
+  // Written by [sources], under the mutex. Some of them are not to be addressed yet.
+  std::map<std::string, std::shared_ptr<const lanes::OpenType>> opened_;
   // Of [sources] alone.
-  std::map<std::string, std::shared_ptr<const lanes::OpenType>>
-      opened_;  // some of them not to be addressed yet
   std::vector<ProgressWatch> output_watches_;
   std::map<std::size_t, LazyTopic> lazy_topics_;  // by output
   std::string outputs_reason_;

@@ -9,4 +9,8 @@ Result<modules::MessageNumber> source_message(const config::Source& source, cons
                                           "': name one of its messages, which `shoal module check` lists");
 }
 
+Error type_not_loaded(const std::string& type) {
+  return error(ErrorCode::not_found, "type " + type + " is not loaded: load the module that has it");
+}
+
 }  // namespace shoal::sources

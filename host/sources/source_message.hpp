@@ -10,4 +10,7 @@ namespace shoal::sources {
 // bad_config: the type has no message of the configured name.
 Result<modules::MessageNumber> source_message(const config::Source& source, const modules::EntityType& type);
 
+// Why a source waits for its type.
+Error type_not_loaded(const std::string& type);
+
 }  // namespace shoal::sources

@@ -219,17 +219,19 @@ void SourceController::tell_of_crashes(const config::Source& source, const lanes
 }
 
 void SourceController::release_offsets() {
-  for (const auto& source : sources_) {
-    if (source->config->offsets != config::OffsetKeeper::module) continue;
-    ModuleOffsets::Question question{source->config->offsets_module, source->config->name, {}};
-    std::vector<Offset> next;
-    for (const lanes::PartitionPlan& plan : source->partitions) {
-      if (!plan.is_read_here()) continue;
-      question.partitions.push_back({plan.topic, plan.partition});
-      next.emplace_back(plan.counters->next_commit.load(std::memory_order_relaxed));
-    }
-    if (!next.empty()) module_offsets_.release(question, next);
+  for (const auto& source : sources_) release_offsets(*source);
+}
+
+void SourceController::release_offsets(const Source& source) {
+  if (source.config->offsets != config::OffsetKeeper::module) return;
+  ModuleOffsets::Question question{source.config->offsets_module, source.config->name, {}};
+  std::vector<Offset> next;
+  for (const lanes::PartitionPlan& plan : source.partitions) {
+    if (!plan.is_read_here()) continue;
+    question.partitions.push_back({plan.topic, plan.partition});
+    next.emplace_back(plan.counters->next_commit.load(std::memory_order_relaxed));
   }
+  if (!next.empty()) module_offsets_.release(question, next);
 }
 
 }  // namespace shoal::sources

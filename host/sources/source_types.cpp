@@ -5,6 +5,7 @@
 #include "host/config/type_settings.hpp"
 #include "host/kafka/newest_keys.hpp"
 #include "host/sources/source_controller.hpp"
+#include "host/sources/source_message.hpp"
 
 namespace shoal::sources {
 
@@ -22,6 +23,39 @@ std::string names_of(const std::vector<kafka::Partitioner>& partitioners) {
 }
 
 }  // namespace
+
+std::shared_ptr<const lanes::OpenType> SourceController::type_loaded(const std::string& name,
+                                                                     modules::Rollout rollout) {
+  std::unique_lock lock(mutex_);
+  module_of_type_.erase(name);
+  if (rollout.newest() != nullptr) module_of_type_.emplace(name, rollout.newest()->module_id);
+  if (!has_source(*options_.config, name)) return nullptr;
+  if (const auto opened = opened_.find(name); opened != opened_.end()) return opened->second;
+  unopened_.erase(name);
+  if (rollout.newest() != nullptr) unopened_.emplace(name, std::move(rollout));
+  lock.unlock();
+  look_soon();
+  return nullptr;
+}
+
+// The newest one. Null where the type is not loaded, or is withdrawn. Requires: the mutex is locked.
+std::shared_ptr<const modules::EntityType> SourceController::generation_of(const std::string& type) const {
+  const auto newest = [](const modules::Rollout& rollout) {
+    return rollout.new_type ? rollout.new_type : rollout.old_type;
+  };
+  if (const auto unopened = unopened_.find(type); unopened != unopened_.end())
+    return newest(unopened->second);
+  const auto opened = opened_.find(type);
+  if (opened == opened_.end() || options_.lanes->is_withdrawn(*opened->second)) return nullptr;
+  return newest(*opened->second->rollout->current());
+}
+
+Result<std::shared_ptr<const modules::EntityType>> SourceController::require_generation(
+    const std::string& type) const {
+  const std::lock_guard lock(mutex_);
+  if (auto generation = generation_of(type)) return generation;
+  return type_not_loaded(type);
+}
 
 // The partitioners that fit, the preferred one first. All sources of the type have a say.
 Result<std::vector<kafka::Partitioner>> SourceController::choose_partitioners(const Source& source) {
@@ -118,23 +152,28 @@ void SourceController::start_reading(Source& source) {
   source.awaited_type = std::move(awaited);
 }
 
-Result<std::shared_ptr<const lanes::OpenType>> SourceController::require_type(
-    const Source& source, const std::shared_ptr<const modules::EntityType>& type, std::uint32_t shard_count) {
-  std::shared_ptr<const lanes::OpenType>& opened = opened_[type->name];
-  if (opened != nullptr) return opened;
+Result<std::shared_ptr<const lanes::OpenType>> SourceController::require_type(const Source& source,
+                                                                              std::uint32_t shard_count) {
+  const std::string& name = source.config->type;
+  if (const auto opened = opened_.find(name); opened != opened_.end()) return opened->second;
   SHOAL_TRY(fitting, choose_partitioners(source));
   std::vector<lanes::PartitionOf> ways;
   for (const kafka::Partitioner& one : fitting) ways.push_back(one.partition_of);
   if (shard_count == 1) ways.resize(1);
+  SHOAL_TRY(type, require_generation(name));
   SHOAL_TRYV(options_.lanes->admit_type(*type, shard_count));
-  opened = options_.lanes->open_type({type}, std::make_shared<lanes::Placement>(shard_count, ways),
-                                     std::string(fitting.front().name));
-  return opened;
+  // With the mutex held, `type_loaded` either changes the rollout before this, or finds the type open.
+  const std::lock_guard lock(mutex_);
+  auto rollout = unopened_.extract(name);
+  if (rollout.empty()) return type_not_loaded(name);
+  return opened_[name] = options_.lanes->open_type(std::move(rollout.mapped()),
+                                                   std::make_shared<lanes::Placement>(shard_count, ways),
+                                                   std::string(fitting.front().name));
 }
 
 // How many shards the type has for good: here, in its cluster, or in its journal. None: its topics decide.
 Result<std::optional<std::uint32_t>> SourceController::standing_shards(const std::string& type) {
-  if (const auto opened = opened_.find(type); opened != opened_.end() && opened->second != nullptr)
+  if (const auto opened = opened_.find(type); opened != opened_.end())
     return std::optional(opened->second->shard_count);
   if (is_in_cluster()) {
     if (const auto agreed = agreed_shape(*options_.config, options_.sharding, type).shard_count)

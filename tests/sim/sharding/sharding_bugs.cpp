@@ -37,7 +37,10 @@ const char* name_of(ShardingBug bug) {
       "pause_without_end",
       "rest_forgotten",
       "follower_left_behind",
-      "killed_answer_taken"};
+      "killed_answer_taken",
+      "deployments_not_read",
+      "deployments_not_awaited",
+      "opens_with_old_code"};
   return names[static_cast<std::size_t>(bug)];
 }
 
@@ -75,6 +78,7 @@ bool Spoiler::spoil_sent(sharding::Message& message) {
     last_report_ = report->sequence;
     own_files_ = report->files;
     if (bug_ == ShardingBug::reports_without_shards) report->shards.clear();
+    if (bug_ == ShardingBug::deployments_not_awaited) report->deployments.clear();
     if (bug_ == ShardingBug::state_version_overstated) {
       for (sharding::Offer& offer : report->offers) offer.state_version = 100;
     }
@@ -124,11 +128,15 @@ void Spoiler::spoil_for_strategies(sharding::Message& message, const sharding::H
 }
 
 std::vector<std::string> Spoiler::spoil_read(std::vector<std::string> records) const {
-  if (bug_ != ShardingBug::pin_overwritten && bug_ != ShardingBug::rest_forgotten) return records;
+  if (bug_ != ShardingBug::pin_overwritten && bug_ != ShardingBug::rest_forgotten &&
+      bug_ != ShardingBug::deployments_not_read)
+    return records;
   for (std::string& record : records) {
     sharding::Update update = update_of(record);
     if (bug_ == ShardingBug::pin_overwritten) {
       update.pins.clear();
+    } else if (bug_ == ShardingBug::deployments_not_read) {
+      update.deployments.clear();
     } else {
       for (sharding::HomeRecord& each : update.homes) each.home.rests_until_ms = 0;
     }

@@ -42,6 +42,10 @@ enum class ShardingBug : std::uint8_t {
   rest_forgotten,             // a new coordinator reads no rests
   follower_left_behind,       // does not hear that a shard follows its leader
   killed_answer_taken,        // what a killed process has left in its pipe answers the next ask
+  // Those from here on need deployments.
+  deployments_not_read,     // a new coordinator reads no deployments from the log
+  deployments_not_awaited,  // a new coordinator without a log does not wait for the members' deployments
+  opens_with_old_code,      // opens a shard before it follows the deployment
   count
 };
 

@@ -29,6 +29,8 @@ TEST_P(PlantedShardingBugTest, IsCaught) {
   const auto bug = static_cast<ShardingBug>(GetParam());
   if (bug < ShardingBug::old_view_carried_out) {
     EXPECT_TRUE(catches(stories(), 2, bug) || catches(random_runs(), 100, bug));
+  } else if (bug >= ShardingBug::deployments_not_read) {
+    EXPECT_TRUE(catches(deployment_runs(), deployment_run_seeds, bug));
   } else {
     EXPECT_TRUE(catches(strategy_stories(), 2, bug) || catches(strategy_runs(), strategy_run_seeds, bug));
   }

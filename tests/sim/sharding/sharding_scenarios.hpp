@@ -23,6 +23,9 @@ const std::vector<ShardingScenario>& stories();
 const std::vector<ShardingScenario>& strategy_runs();
 const std::vector<ShardingScenario>& strategy_stories();
 inline constexpr std::uint64_t strategy_run_seeds = 40;  // of every test run
+// Faults while operators replace deployments.
+const std::vector<ShardingScenario>& deployment_runs();
+inline constexpr std::uint64_t deployment_run_seeds = 30;
 // 200 hosts and 2,000 shards.
 Outcome run_large_cluster(std::uint64_t seed);
 

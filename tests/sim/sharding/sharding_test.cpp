@@ -57,6 +57,14 @@ TEST_P(StrategyRunTest, ReplaysToTheBit) { expect_to_replay(GetParam()); }
 
 INSTANTIATE_TEST_SUITE_P(All, StrategyRunTest, testing::ValuesIn(strategy_runs()), name_of_scenario);
 
+class DeploymentRunTest : public RandomRunTest {};
+
+TEST_P(DeploymentRunTest, HoldsForEverySeed) {
+  expect_to_hold(GetParam(), is_sanitized ? 2 : wants_full_counts() ? 3'000 : deployment_run_seeds);
+}
+
+INSTANTIATE_TEST_SUITE_P(All, DeploymentRunTest, testing::ValuesIn(deployment_runs()), name_of_scenario);
+
 class StoryTest : public testing::TestWithParam<ShardingScenario> {};
 
 TEST_P(StoryTest, EndsWell) { expect_to_hold(GetParam(), is_sanitized ? 1 : wants_full_counts() ? 500 : 6); }

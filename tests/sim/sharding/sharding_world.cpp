@@ -359,7 +359,8 @@ std::string ShardingWorld::disorder() const {
   for (std::size_t node = 0; node < hosts_.size(); ++node) {
     if (!world_.is_running(node)) continue;
     const sharding::HomeTable& own = sharding(node).table();
-    if (own.types() != table.types() || own.policies() != table.policies() || own.pins() != table.pins()) {
+    if (own.types() != table.types() || own.policies() != table.policies() || own.pins() != table.pins() ||
+        own.deployments() != table.deployments()) {
       return "tables of one version differ";
     }
     const std::vector<std::string> troubles = sharding(node).troubles(world_.clock_ms(node));

@@ -127,6 +127,29 @@ TEST_F(PlannerTest, ALogThatNobodyReadsGoesToTheNewestModuleUntilAMemberReadsIt)
   EXPECT_EQ(home_of(0).text, "host-2 may no longer run it");
 }
 
+TEST_F(PlannerTest, OnlyTheOwnerThatHasAShardOpenLowersItsStateVersion) {
+  join(1, cars_shape(1));
+  reports_[Uid{1}].offers.front().state_version = 2;
+  review();
+  comply(1);
+  LocalShard& reported = reports_[Uid{1}].shards.front();
+  reported.state_version = 2;
+  review();
+  reported.state_version = 1;
+  for (const Phase phase : {Phase::opening, Phase::closing, Phase::closed, Phase::waiting}) {
+    reported.phase = phase;
+    review();
+    EXPECT_EQ(home_of(0).state_version, 2U);
+  }
+  reported.phase = Phase::open;
+  --reported.decision.number;
+  review();
+  EXPECT_EQ(home_of(0).state_version, 2U);
+  ++reported.decision.number;
+  review();
+  EXPECT_EQ(home_of(0).state_version, 1U);
+}
+
 TEST_F(PlannerTest, ANewerLogWaitsForAnUnreachableMemberThatReadsItUntilThatIsDown) {
   join(2, cars_shape(1));
   reports_[Uid{2}].offers.front().state_version = 2;

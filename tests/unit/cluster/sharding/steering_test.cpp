@@ -421,5 +421,24 @@ TEST_F(SteeringTest, WorkIsTheMeanOfFiveMinutesAndGoesWithAShard) {
   EXPECT_NEAR(work(2, 155, 2'000), 3'000, 10);
 }
 
+TEST_F(SteeringTest, ADeploymentIsReplacedByCompareAndSetAndOutlivesTheCoordinator) {
+  const auto deploy = [this](const std::string& module, std::uint64_t number, std::uint64_t expected) {
+    const Result<Reply> reply = reply_to(DeployRequest{{{module, number}, "files", {}}, expected});
+    return reply ? std::nullopt : std::optional(reply.error().code);
+  };
+  EXPECT_EQ(deploy("fleet", 4, 0), std::nullopt);
+  EXPECT_EQ(deploy("fleet", 5, 0), ErrorCode::already_exists);
+  EXPECT_EQ(deploy("fleet", 4, 4), ErrorCode::invalid_argument);
+  EXPECT_EQ(deploy("", 1, 0), ErrorCode::invalid_argument);
+  for (std::size_t index = 1; index < deployments_max; ++index)
+    EXPECT_EQ(deploy(std::to_string(index), 1, 0), std::nullopt);
+  EXPECT_EQ(deploy("one-more", 1, 0), ErrorCode::refused);
+  EXPECT_EQ(deploy("fleet", 5, 4), std::nullopt);
+  kill(1);
+  run(10'000);
+  ASSERT_EQ(host(3).coordinator(), Uid{2});
+  EXPECT_EQ(host(3).table().deployment_number("fleet"), 5U);
+}
+
 }  // namespace
 }  // namespace shoal::sharding

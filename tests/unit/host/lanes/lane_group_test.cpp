@@ -75,6 +75,24 @@ TEST_F(LaneGroupTest, AnOrderForAClosedShardWaitsUntilItHasOpened) {
   EXPECT_TRUE(comes_true([this] { return steps_ == 2; }));
 }
 
+TEST_F(LaneGroupTest, TheShardsOfAWithdrawnTypeCloseAndOpenWhenItIsRestored) {
+  open(3);
+  group_.withdraw_type(*last_);
+  group_.withdraw_type(*last_);
+  EXPECT_FALSE(group_.has_closed(*last_));
+  group_.start();
+  ASSERT_TRUE(comes_true([this] { return group_.has_closed(*last_); }));
+  EXPECT_FALSE(group_.open_shard(*last_, ShardId{0}));
+  group_.restore_type(*last_);
+  EXPECT_FALSE(group_.is_withdrawn(*last_));
+  for (std::uint32_t shard = 0; shard < 3; ++shard) {
+    group_.order(*last_, ShardId{shard}, [this, shard](Lane& lane) {
+      if (lane.find_shard(last_->number, ShardId{shard}) != nullptr) ++steps_;
+    });
+  }
+  EXPECT_TRUE(comes_true([this] { return steps_ == 3; }));
+}
+
 TEST_F(LaneGroupTest, ATypeIsKnownBeforeItsModuleIsHere) {
   const auto placement = std::make_shared<Placement>(1, durable_test::partition_of);
   const Catalogue::Entry far{

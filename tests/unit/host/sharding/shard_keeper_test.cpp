@@ -229,6 +229,39 @@ TEST_F(ShardKeeperTest, AShardWithANewerStateVersionClosesAndASecondTryIsNoMove)
   EXPECT_EQ(keeper_.view()->moves.at(static_cast<std::size_t>(sharding::Cause::first)), 1U);
 }
 
+TEST_F(ShardKeeperTest, AWithdrawnTypeIsNotOfferedAndOpensNoShardUntilItIsRestored) {
+  open_type("cars", 1);
+  const auto cars = lanes_.types().front();
+  lanes_.withdraw_type(*cars);
+  give_to(self);
+  ASSERT_TRUE(reports(Phase::waiting));
+  EXPECT_THAT(report_.offers, testing::IsEmpty());
+  EXPECT_TRUE(lanes_.has_closed(*cars));
+  lanes_.restore_type(*cars);
+  now_ms_ += 100;
+  ASSERT_TRUE(reports(Phase::open));
+  EXPECT_THAT(report_.offers, testing::SizeIs(1));
+}
+
+TEST_F(ShardKeeperTest, TheOfferedAndTheReportedStateVersionRiseAndFall) {
+  open_type("cars", 1);
+  give_to(self);
+  ASSERT_TRUE(reports(Phase::open));
+  lanes::TypeRollout& rollout = *lanes_.types().front()->rollout;
+  const auto first = rollout.current();
+  tables_[1] = tables_[0];
+  tables_[1].state_version = 2;
+  const auto second = std::make_shared<const modules::Rollout>(
+      modules::Rollout{first->old_type, std::make_shared<modules::EntityType>(nullptr, tables_[1], nullptr)});
+  for (const auto& [next, version] : {std::pair{second, 2U}, std::pair{first, 0U}}) {
+    rollout.set(next, rollout.known());
+    keeper_.hear({lanes::ShardEvent::Kind::state_version, to_lanes(key_.type), key_.shard, {}, version});
+    ASSERT_TRUE(reports(Phase::open));
+    EXPECT_EQ(report_.offers.at(0).state_version, version);
+    EXPECT_EQ(report_.shards.at(0).state_version, version);
+  }
+}
+
 TEST_F(ShardKeeperTest, AShardOfATypeInAnotherShapeDoesNotOpen) {
   open_type("cars", 2);
   give_to(self);
