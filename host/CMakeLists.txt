@@ -2,7 +2,8 @@
 find_package(spdlog REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
 
-foreach(folder config process modules strategies kafka lanes management node sharding sources control)
+foreach(folder config process modules strategies kafka lanes management node sharding sources deployment
+               control)
   add_subdirectory(${folder})
 endforeach()
 
@@ -12,7 +13,8 @@ shoal_library(shoal_app SOURCES app.cpp
 add_subdirectory(command)
 
 # No record and no message passes through these. With less optimization a user's first build is shorter.
-foreach(library app command command_text config control host_sharding module_input node sources)
+foreach(library app command command_text config control deployment deployment_core host_sharding
+                module_input node sources)
   target_compile_options(shoal_${library} PRIVATE $<$<CONFIG:Release>:-O1>)
 endforeach()
 

@@ -11,6 +11,7 @@
 #include "host/config/reload.hpp"
 #include "host/config/type_settings.hpp"
 #include "host/control/blocking_status.hpp"
+#include "host/control/cluster_peers.hpp"
 #include "host/control/control_loop.hpp"
 #include "host/control/free_memory.hpp"
 #include "host/control/host_control.hpp"
@@ -22,6 +23,7 @@
 #include "host/control/module_loading.hpp"
 #include "host/control/shard_logs.hpp"
 #include "host/control/type_policies.hpp"
+#include "host/deployment/disk_store.hpp"
 #include "host/kafka/producer.hpp"
 #include "host/kafka/topics.hpp"
 #include "host/lanes/lane_group.hpp"
@@ -95,6 +97,7 @@ class Host {
   std::uint64_t memory_limit() const;
   void make_shedder();
   Result<void> make_sources();
+  void make_loading();
   Result<void> join();
   Result<void> make_cluster();
   Result<void> make_management();
@@ -133,6 +136,7 @@ class Host {
   std::optional<process::DataDirectory> data_;
   std::optional<control::JournalLock> journal_lock_;  // of file logs
   sources::CrashedRecords crashed_;
+  std::optional<deployment::DiskStore> deployments_;
   std::optional<modules::Registry> registry_;
   lanes::TypeDirectory types_;
   lanes::ActiveLimits limits_;
@@ -153,6 +157,7 @@ class Host {
   std::unique_ptr<node::ClusterNode> cluster_;  // null: the host runs alone, or has not joined yet
   steady_clock::time_point join_due_{};         // with the modules that are loaded then
   node::NodeLoad load_;
+  std::optional<control::ClusterPeers> peers_;  // none: the host runs alone
   std::optional<control::ModuleLoading> loading_;
   std::unique_ptr<control::HostControl> host_control_;
   std::optional<control::OtherMembers> other_members_;
@@ -166,6 +171,11 @@ Result<void> Host::start() {
   data_.emplace(std::move(data));
   crashed_ = sources::CrashedRecords(process::crashed_records_file(config_), std::time(nullptr));
   lanes::report_crashes(process::crashed_records_file(config_), process::await_log);
+  SHOAL_TRY(deployments, deployment::DiskStore::open({process::deployments_directory(config_),
+                                                      process::module_copies_directory(config_),
+                                                      process::crashed_modules_file(config_)}));
+  deployments_.emplace(std::move(deployments));
+  lanes::report_crashed_modules(process::crashed_modules_file(config_));
   registry_.emplace(
       modules::Registry::Options{process::module_copies_directory(config_), log_of_module, process::version});
   SHOAL_TRY(output_topics, sources::output_topics(config_));
@@ -188,11 +198,7 @@ Result<void> Host::start() {
   make_watchdog();
   make_shedder();
   if (producer_) SHOAL_TRYV(make_sources());
-  control::ModuleLoading::Options loading{&config_, &*registry_,    lanes_.get(),
-                                          &types_,  sources_.get(), [this] { control_.put([] {}); }};
-  loading.sharding = view_of_sharding();
-  if (strategies_) loading.on_strategies = [this](const auto& loaded) { strategies_->follow(loaded); };
-  loading_.emplace(std::move(loading));
+  make_loading();
   host_control_ = std::make_unique<control::HostControl>(control::HostControl::Options{
       &config_, &control_, lanes_.get(), &types_, sources_.get(), &*watchdog_, &*shedder_, &*dead_letters_,
       stores_.get(), kafka_logs_.get(), &*loading_, sharding_.get()});
@@ -354,6 +360,21 @@ Result<void> Host::make_sources() {
   return success();
 }
 
+void Host::make_loading() {
+  control::ModuleLoading::Options options;
+  options.types = {&config_, lanes_.get(), &types_, sources_.get(), view_of_sharding()};
+  options.registry = &*registry_;
+  options.store = &*deployments_;
+  options.wake = [this] { control_.put([] {}); };
+  if (strategies_) options.on_strategies = [this](const auto& loaded) { strategies_->follow(loaded); };
+  if (sharding_) {
+    options.make_peers = [this, wake = options.wake](deployment::PeerService& service) -> deployment::Peers& {
+      return peers_.emplace(control::ClusterPeers::Options{sharding_.get(), &service, wake});
+    };
+  }
+  loading_.emplace(std::move(options));
+}
+
 // The types of the configured modules are compared with the other members'. Those of a module that begins
 // late, or is loaded by hand, are compared with the table of homes. A host that is to be refused opens no
 // type, in the journal or in Kafka.
@@ -362,7 +383,8 @@ Result<void> Host::join() {
     open_types();
     return success();
   }
-  if (!cluster_ && (loading_->has_loaded() || steady_clock::now() >= join_due_)) return make_cluster();
+  const bool has_modules = loading_->has_loaded() && !loading_->awaits_deployed_file();
+  if (!cluster_ && (has_modules || steady_clock::now() >= join_due_)) return make_cluster();
   if (!has_joined()) return success();
   if (!sharding_->is_started()) {
     SHOAL_TRY(may_use_journal, node::has_journal_of_cluster(config_, *cluster_->view()));
@@ -371,7 +393,8 @@ Result<void> Host::join() {
   }
   if (!loading_->opens_types() && !awaits_table()) open_types();
   // The first report names the types of sources, too: else the fastest host would get all their shards.
-  const bool has_types = loading_->opens_types() && (!sources_ || sources_->has_tried());
+  const bool has_types =
+      loading_->opens_types() && !loading_->awaits_deployed_file() && (!sources_ || sources_->has_tried());
   // An emit to another member's sink waits in a log or a partition, from the first turn on.
   if ((needs_journal(config_) || !config_.sources.empty()) && !host_control_->knows_sinks()) return success();
   // A coordinator without a log has no table until every member has reported.
@@ -414,6 +437,7 @@ Result<void> Host::make_cluster() {
   other_members_.emplace(
       *cluster_, [this] { return sharding_->view(); }, *host_control_);
   host_control_->take_part(*other_members_);
+  peers_->take_part(*other_members_);
   return success();
 }
 
@@ -475,7 +499,8 @@ void Host::reload() {
     const auto keys = cluster_->reload_allow_list();
     if (!keys) spdlog::error("the keys that are let in stay as they were: {}", keys.error().message);
   }
-  loading_->reload(reload.modules, [this, reload] { host_control_->reload_applied(reload); });
+  loading_->reload(next.value().config, reload.modules,
+                   [this, reload] { host_control_->reload_applied(reload); });
 }
 
 bool Host::is_ready() const {
@@ -500,6 +525,7 @@ void Host::look_around() {
     if (type->watchdog) type->watchdog->look(steady_clock::now(), epoch_ms);
   }
   shedder_->look(steady_clock::now());
+  if (peers_) peers_->poll();
   loading_->look(steady_clock::now());
   host_control_->look(steady_clock::now());
   if (cluster_ && load_.is_due(steady_clock::now())) tell_load();

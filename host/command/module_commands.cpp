@@ -56,7 +56,7 @@ int perform(const ModuleLoad& request, const Process& process) {
   if (request.client.format == Format::json) {
     std::cout << reply.value().dump() << '\n';
   } else {
-    std::cout << modules_text(Json{{"modules", Json::array({reply.value()})}});
+    std::cout << reply.value().value("id", "") << ": " << reply.value().value("phase", "") << '\n';
   }
   return process::exit_ok;
 }

@@ -32,6 +32,7 @@ struct Node {
   std::uint32_t memory_shed_target_percent = 75;
   std::uint32_t memory_poll_ms = 5'000;
   std::vector<std::filesystem::path> module_directories;  // what POST /v1/modules may load from
+  std::uint32_t module_trial_ms = 600'000;
 };
 
 struct Log {

@@ -273,6 +273,9 @@ constexpr std::array all_keys = {
         .store = to_node<&Node::module_directories>,
         .take_over = copy_node<&Node::module_directories>,
         .doc = "Where modules may be loaded from while the host runs."},
+    node_integer<&Node::module_trial_ms>(
+        "module_trial_ms", "600_000", 0, day_ms, "ms",
+        "A crash in a module's new version up to this long after its replacement ended rolls it back."),
 
     Key{.section = "log",
         .name = "level",

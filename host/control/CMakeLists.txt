@@ -16,12 +16,16 @@ shoal_library(shoal_control
     memory_limit.cpp
     memory_shedder.cpp
     module_loading.cpp
+    module_runtime.cpp
     module_thread.cpp
+    module_trial.cpp
     other_members.cpp
     parked_entities.cpp
     shard_directory.cpp
     shard_logs.cpp
     start_check.cpp
     type_policies.cpp
-  LINKS shoal_host_sharding shoal_journal_kafka shoal_management shoal_node shoal_sources shoal_state_store)
+    type_rollouts.cpp
+  LINKS shoal_deployment shoal_host_sharding shoal_journal_kafka shoal_management shoal_node shoal_sources
+        shoal_state_store shoal_strategies)
 target_link_libraries(shoal_control PRIVATE nlohmann_json::nlohmann_json)

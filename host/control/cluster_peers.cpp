@@ -8,6 +8,7 @@
 #include <variant>
 
 #include "cluster/sharding/wire.hpp"
+#include "host/deployment/deployment.hpp"
 #include "host/management/problem.hpp"
 #include "host/modules/module_file.hpp"
 #include "host/sharding/request_queue.hpp"
@@ -36,9 +37,6 @@ Error not_joined() {
   return error(ErrorCode::unavailable, "this host has not joined its cluster yet: see /readyz");
 }
 
-bool is_sha256(const std::string& text) {
-  return text.size() == 64 && text.find_first_not_of("0123456789abcdef") == std::string::npos;
-}
 
 // The errors that say that the coordinator has changed nothing keep their code.
 Result<void> outcome_of_proposal(const management::MemberName& coordinator,
@@ -228,7 +226,7 @@ void ClusterPeers::on_chunk(const std::shared_ptr<Download>& download, const Res
 // The file is read on the thread of the calls.
 void ClusterPeers::serve_chunk(const MemberRequest& request, const management::Deliver& deliver) {
   const std::optional<std::uint64_t> offset = OtherMembers::number_in(request.body);
-  if (!is_sha256(request.target) || !offset || *offset > modules::module_file_bytes_max)
+  if (!deployment::is_sha256(request.target) || !offset || *offset > modules::module_file_bytes_max)
     return OtherMembers::reject(deliver);
   post([this, sha256 = request.target, offset = *offset, deliver] {
     deliver([path = options_.service->file(sha256), offset] {

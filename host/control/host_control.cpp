@@ -195,6 +195,7 @@ management::Status HostControl::status() {
     status.sharding->differences = differences_.sentences();
   }
   status.module_metrics = options_.loading->metrics();
+  status.deployments = options_.loading->deployments();
   const std::lock_guard lock(mutex_);
   status.last_reload = last_reload_;
   return status;
@@ -240,8 +241,10 @@ management::DeadLetterPage HostControl::dead_letters(std::optional<std::uint64_t
   return shown;
 }
 
-void HostControl::load_module(std::string path, management::Callback<management::ModuleInfo> done) {
-  const bool taken = options_.control->put([this, path, done] { options_.loading->load_file(path, done); });
+void HostControl::command_module(management::ModuleCommand command,
+                                 management::Callback<management::ModuleAnswer> done) {
+  const bool taken =
+      options_.control->put([this, command, done] { options_.loading->command(command, done); });
   if (!taken) done(error(ErrorCode::overloaded, "too many orders wait already: try again"));
 }
 

@@ -80,7 +80,8 @@ class HostControl : public management::HostApi {
   management::Status status() override;
   std::vector<management::ModuleInfo> modules() override;
   management::DeadLetterPage dead_letters(std::optional<std::uint64_t> after, std::size_t limit) override;
-  void load_module(std::string path, management::Callback<management::ModuleInfo> done) override;
+  void command_module(management::ModuleCommand command,
+                      management::Callback<management::ModuleAnswer> done) override;
   void ask(management::EntityMessage message, management::Callback<management::Reply> done) override;
   void tell(management::EntityMessage message, management::Callback<void> done) override;
   void list_entities(std::string type, std::size_t limit,

@@ -6,198 +6,239 @@
 #include <utility>
 
 #include "host/config/type_settings.hpp"
-#include "host/control/type_policies.hpp"
-#include "host/kafka/partitioner.hpp"
+#include "host/process/clock.hpp"
 
 namespace shoal::control {
 
 namespace {
 
-management::ModuleInfo to_management(const modules::ModuleInfo& info) {
-  return {info.id,    info.version,   info.built_with, info.sha256, info.path.string(), info.generation.value,
-          info.types, info.strategies};
+// A command is refused while the module thread has so many jobs.
+constexpr std::size_t module_jobs_max = 256;
+
+// The module whose deployment knows that file, and the file's version; both are empty where there is none.
+TriedModule known_module(const std::vector<deployment::Deployment>& deployments, const std::string& sha256) {
+  for (const deployment::Deployment& deployment : deployments) {
+    if (!deployment.knows(sha256)) continue;
+    const std::vector<deployment::File> files = deployment.files();
+    const auto named = std::ranges::find(files, sha256, &deployment::File::sha256);
+    return {deployment.module, named == files.end() ? "" : named->version};
+  }
+  return {};
 }
 
 }  // namespace
 
 ModuleLoading::ModuleLoading(Options options)
-    : options_(std::move(options)), thread_(*options_.registry, options_.wake) {}
+    : options_(std::move(options)),
+      runtime_({&config_, options_.registry, options_.types.sources, &types_, &thread_, options_.trial,
+                [this](const std::string& module) { return settings_of_module(module); },
+                [this] { return unread_ > 0; }, options_.on_strategies}),
+      peers_(options_.make_peers ? options_.make_peers(*this)
+                                 : solo_.emplace(config_.node.name, *options_.store, *this, options_.wake)),
+      deployer_({config_.node.name, config_.node.module_trial_ms, &runtime_, &peers_, options_.store,
+                 [](const std::string& text) { spdlog::info("{}", text); },
+                 [](const std::string& text) { spdlog::warn("{}", text); }}) {}
 
-void ModuleLoading::load(const config::Module& module, const Loaded& done, const std::string& unless_sha256) {
-  // The other thread reads a copy: the configuration may be read again meanwhile.
-  const auto config = std::make_shared<const config::Config>(*options_.config);
-  const bool taken = thread_.load(
-      module, [config](std::string_view type) { return settings_of(*config, type).config; },
-      [this, path = module.path, done](Result<modules::Registry::Begun> begun) {
-        if (!begun) return done(begun.error());
-        if (!begun.value().generation) return done(management::ModuleInfo{});
-        done(open(std::move(begun).value(), path));
-      },
-      unless_sha256);
-  if (!taken) done(error(ErrorCode::unavailable, "too many modules wait to be loaded: try again"));
-}
-
-Result<management::ModuleInfo> ModuleLoading::open(modules::Registry::Begun begun,
-                                                   const std::filesystem::path& path) {
-  const bool has_strategies = !begun.strategies.empty();
-  SHOAL_TRY(generation,
-            options_.registry->add(std::move(begun), [this](const modules::Registry::Types& types) {
-              return admit_types(types);
-            }));
-  spdlog::info("module {} {} is loaded as generation {} from {}", generation->id(), generation->version(),
-               generation->number().value, path.string());
-  if (const auto provider = check_provider(*generation); !provider)
-    spdlog::warn("{}", provider.error().message);
-  if (has_strategies) {
-    strategy_files_[path] = generation->sha256();
-  } else {
-    strategy_files_.erase(path);
-    if (options_.sources != nullptr) options_.sources->module_loaded(generation);
-  }
-  if (options_.on_strategies) options_.on_strategies(options_.registry->strategies());
-  for (const auto& type : options_.registry->types_of(*generation)) {
-    if (options_.sources != nullptr) options_.sources->type_loaded(type->name, {type});
-    if (!has_source(*options_.config, type->name)) unopened_.push_back(type);
-  }
-  if (opens_types_) open_types();
-  std::vector<management::ModuleInfo> listed;
-  for (const modules::ModuleInfo& info : options_.registry->list()) listed.push_back(to_management(info));
-  const std::lock_guard lock(mutex_);
-  modules_ = std::move(listed);
-  if (!has_strategies) generations_.push_back(generation);
-  failed_modules_.erase(path.string());
-  return modules_.back();
-}
-
-void ModuleLoading::open_types() {
-  std::vector<std::string> awaited;
-  for (const auto& type : std::exchange(unopened_, {})) {
-    if (awaits_shape(*type)) {
-      unopened_.push_back(type);
-      awaited.push_back(sources::nobody_can_run(*options_.config, type->name));
-      continue;
+// The module thread reads a copy: the configuration may be read again meanwhile.
+ModuleRuntime::Settings ModuleLoading::settings_of_module(const std::string& module) const {
+  const auto config = last_read_ ? last_read_ : std::make_shared<const config::Config>(config_);
+  ModuleRuntime::Settings settings{
+      {}, [config](std::string_view type) { return settings_of(*config, type).config; }};
+  for (const config::Config* source : {&config_, config.get()}) {
+    for (const config::Module& one : source->modules) {
+      const auto configured = configured_.find(one.path);
+      if (configured != configured_.end() && configured->second.module == module)
+        settings.of_module = one.config;
     }
-    const Result<void> admitted = is_admitted_late(*type) ? admit_to_journal(*type) : success();
-    if (admitted) {
-      open_type(type);
-      continue;
-    }
-    spdlog::error("{}", admitted.error().message);
-    const std::lock_guard lock(mutex_);
-    refused_types_.push_back(admitted.error().message);
   }
-  const std::lock_guard lock(mutex_);
-  awaited_types_ = std::move(awaited);
-  opens_types_ = true;
+  return settings;
 }
 
-bool ModuleLoading::lacks_role(const modules::EntityType& type) const {
-  return !may_be_home(*options_.config, settings_of(*options_.config, type.name));
+// A file that a deployment knows may be one that has crashed in its `init`, so nothing of it runs here.
+void ModuleLoading::load(const config::Module& module, std::function<void(Result<void>)> done) {
+  const Configured& before = configured_[module.path];
+  const auto read = [this, module, of_type = settings_of_module("").of_type,
+                     unchanged = before.has_strategies ? before.sha256 : "",
+                     known = runtime_.allows_loading() ? deployer_.deployments()
+                                                       : std::vector<deployment::Deployment>()]() -> Read {
+    const auto file = modules::read_module_file(module.path);
+    if (!file) return {"", file.error()};
+    const std::string& sha256 = file.value().sha256;
+    if (sha256 == unchanged) return {};
+    if (known_module(known, sha256).id.empty())
+      return {sha256, options_.registry->begin(file.value(), module.config, of_type)};
+    const auto copied = modules::copy_module_file(file.value(), runtime_.copies_directory());
+    return copied ? Read{sha256} : Read{sha256, copied.error()};
+  };
+  thread_.put(module.path, [this, read, path = module.path, done = std::move(done)] {
+    return [this, path, done, outcome = read()] { done(take(path, outcome)); };
+  });
 }
 
-// The homes may have a source that this host lacks. A default that it offered would bind them.
-bool ModuleLoading::awaits_shape(const modules::EntityType& type) const {
-  if (!lacks_role(type)) return false;
-  const sources::AgreedShape shape = sources::agreed_shape(*options_.config, options_.sharding, type.name);
-  return !shape.shard_count || shape.partitioner.empty();
-}
-
-// All that may be wrong with the types of a module, before any of them is there.
-Result<void> ModuleLoading::admit_types(const modules::Registry::Types& types) const {
-  for (const auto& type : types) SHOAL_TRYV(type_policy(*options_.config, *type));
-  for (const auto& type : types) {
-    if (!has_source(*options_.config, type->name) && !is_admitted_late(*type))
-      SHOAL_TRYV(admit_to_journal(*type));
+Result<void> ModuleLoading::take(const std::filesystem::path& path, const Read& read) {
+  Configured& configured = configured_[path];
+  if (!read.begun) {
+    if (read.sha256.empty()) return success();
+    configured.sha256 = read.sha256;
+    const TriedModule known = known_module(deployer_.deployments(), read.sha256);
+    if (known.id.empty())
+      return error(ErrorCode::unavailable, "the deployment of " + path.string() + " is gone");
+    configure(configured, known.id, known.version);
+    return success();
   }
+  if (configured.module.empty()) configured.sha256 = read.sha256;
+  SHOAL_TRY(begun, *read.begun);
+  SHOAL_TRYV(runtime_.add(begun));
+  configured.sha256 = read.sha256;
+  configured.has_strategies = !begun.strategies.empty();
+  configure(configured, begun.generation->id(), begun.generation->version());
   return success();
 }
 
-std::uint32_t ModuleLoading::shard_count_of(const modules::EntityType& type) const {
-  return sources::agreed_shape(*options_.config, options_.sharding, type.name)
-      .shard_count.value_or(shards_without_source(*options_.config, type.name));
+void ModuleLoading::configure(Configured& configured, const std::string& module, const std::string& version) {
+  if (!configured.module.empty() && configured.module != module)
+    deployer_.follower(configured.module).configure(std::nullopt);
+  configured.module = module;
+  configured.failure.clear();
+  deployer_.follower(module).configure(deployment::File{configured.sha256, version});
 }
 
-Result<void> ModuleLoading::admit_to_journal(const modules::EntityType& type) const {
-  return options_.lanes->admit_type(type, shard_count_of(type));
-}
-
-void ModuleLoading::open_type(const std::shared_ptr<const modules::EntityType>& type) const {
-  const std::string name = sources::agreed_shape(*options_.config, options_.sharding, type->name).partitioner;
-  const kafka::Partitioner& way = name.empty() ? kafka::partitioners.front() : kafka::partitioner_of(name);
-  const auto placement = std::make_shared<lanes::Placement>(shard_count_of(*type), way.partition_of);
-  options_.types->add(options_.lanes->open_type({type}, placement, std::string(way.name)));
+// An old image's file may fail with today's settings, and the table may say only later that it need not run.
+// A path that an operator has loaded by hand is no failure any more either.
+void ModuleLoading::adopt_known_files() {
+  for (auto& [path, configured] : configured_) {
+    if (configured.failure.empty() || !runtime_.allows_loading()) continue;
+    if (!configured.module.empty()) {
+      if (deployer_.report(configured.module).running) configured.failure.clear();
+      continue;
+    }
+    const TriedModule known = known_module(deployer_.deployments(), configured.sha256);
+    if (!known.id.empty() && !deployer_.follower(known.id).is_configured())
+      configure(configured, known.id, known.version);
+  }
 }
 
 void ModuleLoading::load_configured(const std::vector<config::Module>& modules,
                                     const std::function<void()>& then) {
   auto left = std::make_shared<std::size_t>(modules.size());
-  if (modules.empty() && then) then();
+  if (modules.empty() && then) after_follow_.push_back(then);
   loading_configured_ += modules.size();
+  unread_ += modules.size();
   for (const config::Module& module : modules) {
-    load(module, [this, module, left, then](const Result<management::ModuleInfo>& loaded) {
+    load(module, [this, module, left, then](const Result<void>& loaded) {
       if (!loaded) load_failed(module, loaded.error());
-      --loading_configured_;
-      if (--*left == 0 && then) then();
+      --unread_;
+      after_follow_.emplace_back([this, left, then] {
+        --loading_configured_;
+        if (--*left == 0 && then) then();
+      });
     });
   }
 }
 
-void ModuleLoading::reload(const std::vector<config::Module>& modules, const std::function<void()>& then) {
+void ModuleLoading::reload(const config::Config& next, const std::vector<config::Module>& modules,
+                           const std::function<void()>& then) {
+  last_read_ = std::make_shared<const config::Config>(next);
   auto left = std::make_shared<std::size_t>(1);
   const auto go_on = [this, modules, then, left] {
     if (--*left == 0) load_configured(modules, then);
   };
-  const auto done = [go_on](const Result<management::ModuleInfo>& loaded) {
+  const auto done = [go_on](const Result<void>& loaded) {
     if (!loaded) spdlog::error("{}; the strategies that were loaded from it stay", loaded.error().message);
     go_on();
   };
-  for (const config::Module& module : options_.config->modules) {
-    const auto known = strategy_files_.find(module.path);
-    if (known == strategy_files_.end()) continue;
+  const std::vector<management::ModuleInfo> running = list();
+  for (const config::Module& module : config_.modules) {
+    Configured& configured = configured_[module.path];
+    for (const management::ModuleInfo& info : running) {
+      if (info.id == configured.module) configured.has_strategies = !info.strategies.empty();
+    }
+    if (!configured.has_strategies) continue;
     ++*left;
-    load(module, done, known->second);
+    load(module, done);
   }
   go_on();
 }
 
 void ModuleLoading::load_failed(const config::Module& module, const Error& why) {
   if (why.code == ErrorCode::unavailable) waiting_modules_.push_back(module);
-  const std::lock_guard lock(mutex_);
-  std::string& reason = failed_modules_[module.path.string()];
+  std::string& reason = configured_[module.path].failure;
   if (reason != why.message) spdlog::error("{}", why.message);
   reason = why.message;
 }
 
-void ModuleLoading::load_file(const std::string& path, const Loaded& done) {
+void ModuleLoading::command(const management::ModuleCommand& command,
+                            const deployment::Commands::Done& done) {
   if (is_shut_down_) return done(error(ErrorCode::unavailable, "the host is shutting down"));
-  if (const auto allowed = check_directory(path); !allowed) return done(allowed.error());
-  std::error_code ignored;
-  const std::filesystem::path file = std::filesystem::canonical(path, ignored);
-  for (const config::Module& configured : options_.config->modules) {
-    std::error_code other;
-    if (std::filesystem::canonical(configured.path, other) == file) return load(configured, done);
-  }
-  load({file, {}}, done);
+  if (command.kind != management::ModuleCommand::Kind::load)
+    return commands_.add(command, std::nullopt, done);
+  if (const auto allowed = check_directory(command.path); !allowed) return done(allowed.error());
+  if (thread_.job_count() >= module_jobs_max)
+    return done(error(ErrorCode::unavailable, "too many modules wait to be loaded: try again"));
+  const std::filesystem::path path = modules::resolve_module_path(command.path);
+  runtime_.inspect(path, [this, command, path, done](const Result<ModuleRuntime::Inspected>& inspected) {
+    if (!inspected) return done(inspected.error());
+    management::ModuleCommand named = command;
+    named.module = inspected.value().module;
+    for (auto& [configured_path, configured] : configured_) {
+      if (configured.module.empty() && modules::resolve_module_path(configured_path) == path)
+        configured.module = named.module;
+    }
+    commands_.add(std::move(named), inspected.value().file, done);
+  });
 }
 
 void ModuleLoading::look(Clock::time_point now) {
   if (is_shut_down_) return;
   thread_.look();
-  if (opens_types_ && !unopened_.empty()) open_types();
+  follow(now);
+  for (const auto& call : std::exchange(after_follow_, {})) call();
   if (std::string late = late_module(); late != named_) {
     named_ = std::move(late);
     if (!named_.empty()) spdlog::error("{}", named_);
   }
   if (!has_loaded()) return;
+  retry_configured(now);
+  // Else the copy of a file that no deployment names yet would go.
+  if (thread_.job_count() > 0 || !commands_.is_idle()) return;
+  if (const auto needed = deployer_.needed_copies()) runtime_.keep_copies(*needed);
+}
+
+void ModuleLoading::follow(Clock::time_point now) {
+  const std::int64_t now_ms = std::chrono::floor<std::chrono::milliseconds>(now.time_since_epoch()).count();
+  types_.poll();
+  runtime_.poll();
+  deployer_.poll({now_ms, process::unix_ms()});
+  adopt_known_files();
+  std::vector<std::string> issues;
+  for (const auto& [path, configured] : configured_) {
+    if (!configured.failure.empty()) issues.push_back(configured.failure);
+  }
+  std::ranges::move(deployer_.health_issues(), std::back_inserter(issues));
+  std::map<std::string, deployment::Report> reports = deployer_.reports();
+  std::vector<management::DeploymentStatus> deployments;
+  for (const deployment::Deployment& one : deployer_.deployments()) {
+    const deployment::Progress& progress = reports[one.module].progress;
+    deployments.push_back(
+        {one.module, one.number, progress.generations.size(), one.share, progress.stuck_count});
+  }
+  {
+    const std::lock_guard lock(mutex_);
+    issues_ = std::move(issues);
+    reports_ = std::move(reports);
+    deployments_ = std::move(deployments);
+  }
+  commands_.poll(now_ms);
+  if (solo_) solo_->poll();
+}
+
+void ModuleLoading::retry_configured(Clock::time_point now) {
   if (waiting_modules_.empty()) return retry_.succeeded();
   if (!retry_.is_due(now)) return;
   retry_.failed(now, 0);
   std::vector<config::Module> modules = std::exchange(waiting_modules_, {});
-  {
-    const std::lock_guard lock(mutex_);
-    // Somebody may have loaded one of them by hand.
-    std::erase_if(modules, [this](const auto& one) { return !failed_modules_.contains(one.path.string()); });
-  }
+  // Somebody may have loaded one of them by hand.
+  std::erase_if(modules, [this](const auto& one) { return configured_[one.path].failure.empty(); });
   load_configured(modules);
 }
 
@@ -205,7 +246,7 @@ Result<void> ModuleLoading::check_directory(const std::string& path) const {
   std::error_code failed;
   const std::filesystem::path file = std::filesystem::canonical(path, failed);
   if (failed) return error(ErrorCode::not_found, modules::about_file(path) + failed.message());
-  for (const std::filesystem::path& directory : options_.config->node.module_directories) {
+  for (const std::filesystem::path& directory : config_.node.module_directories) {
     const std::filesystem::path allowed = std::filesystem::canonical(directory, failed);
     if (failed) continue;
     const auto [end, unused] = std::mismatch(allowed.begin(), allowed.end(), file.begin(), file.end());
@@ -216,29 +257,16 @@ Result<void> ModuleLoading::check_directory(const std::string& path) const {
                    " is in no directory of node.module_directories: add its directory there");
 }
 
-// types.NAME.module says who must provide a type: somebody else does.
-Result<void> ModuleLoading::check_provider(const modules::Generation& generation) const {
-  for (const auto& type : options_.registry->types_of(generation)) {
-    for (const config::EntityType& configured : options_.config->types) {
-      if (configured.name != type->name || configured.module.empty() || configured.module == generation.id())
-        continue;
-      return error(ErrorCode::bad_config, "types." + type->name + ".module is " + configured.module +
-                                              ", but module " + generation.id() + " provides the type");
-    }
-  }
-  return success();
-}
-
 std::string ModuleLoading::trouble() const {
   std::string text = late_module();
   if (text.empty() && !has_loaded()) {
     const std::string path = current();
     text = path.empty() ? "modules are being loaded" : "module " + path + " is being loaded";
   }
+  const std::vector<std::string> of_types = types_.health_issues();
   const std::lock_guard lock(mutex_);
-  for (const auto& [path, why] : failed_modules_) text += (text.empty() ? "" : "; ") + why;
-  for (const std::string& why : refused_types_) text += (text.empty() ? "" : "; ") + why;
-  for (const std::string& why : awaited_types_) text += (text.empty() ? "" : "; ") + why;
+  for (const std::string& why : issues_) text += (text.empty() ? "" : "; ") + why;
+  for (const std::string& why : of_types) text += (text.empty() ? "" : "; ") + why;
   return text;
 }
 
@@ -255,21 +283,21 @@ std::string ModuleLoading::current() const {
   return current ? current->path : "";
 }
 
-std::vector<management::ModuleInfo> ModuleLoading::list() const {
+std::vector<management::DeploymentStatus> ModuleLoading::deployments() const {
   const std::lock_guard lock(mutex_);
-  return modules_;
+  return deployments_;
 }
 
-std::vector<management::ModuleMetric> ModuleLoading::metrics() const {
-  std::vector<management::ModuleMetric> all;
+std::string ModuleLoading::report(const std::string& module) const {
   const std::lock_guard lock(mutex_);
-  for (const auto& generation : generations_) {
-    for (modules::MetricValue& metric : generation->metrics()) {
-      all.push_back({generation->id(), generation->number().value, std::move(metric.name),
-                     std::move(metric.help), metric.kind == SHOAL_METRIC_COUNTER, metric.value});
-    }
-  }
-  return all;
+  const auto found = reports_.find(module);
+  return deployment::encode(found == reports_.end() ? deployment::Report{.is_loading = !has_loaded()}
+                                                    : found->second);
+}
+
+std::optional<std::filesystem::path> ModuleLoading::file(const std::string& sha256) const {
+  if (!deployment::is_sha256(sha256) || !runtime_.has_copy({sha256, ""})) return std::nullopt;
+  return modules::copy_path(runtime_.copies_directory(), sha256);
 }
 
 }  // namespace shoal::control

@@ -1,8 +1,8 @@
 #pragma once
-// ModuleThread: the thread on which modules begin, one after the other. A module whose `init` does not
-// return delays the modules behind it, and nothing else.
+// ModuleThread: the thread on which modules begin and end, and their files are copied, one job after the
+// other. A module whose `init` does not return delays the jobs behind it, and nothing else.
 //
-// Owned by the composition root. All functions but `current` are for one thread. [control]
+// All functions but `current` are for one thread. [control]
 
 #include <chrono>
 #include <condition_variable>
@@ -13,32 +13,28 @@
 #include <string>
 #include <thread>
 
-#include "host/config/config.hpp"
-#include "host/modules/registry.hpp"
-
 namespace shoal::control {
 
 class ModuleThread {
  public:
   using Clock = std::chrono::steady_clock;
-  using Done = std::function<void(Result<modules::Registry::Begun>)>;
+  // A job gives its completion, which `look` runs before the next job begins.
+  using Completion = std::function<void()>;
+  using Job = std::function<Completion()>;
 
-  static constexpr std::size_t waiting_max = 256;
-
-  // `wake` is called on the thread of the modules when `look` has something to do. The registry outlives
-  // this, and changes only inside of a `Done`.
-  ModuleThread(const modules::Registry& registry, std::function<void()> wake);
-  // Waits for the module that is about to begin; the others do not.
+  // `wake` is called on this thread when `look` has something to do.
+  explicit ModuleThread(std::function<void()> wake);
+  // Waits for the job in progress, and drops the others.
   ~ModuleThread();
   ModuleThread(const ModuleThread&) = delete;
   ModuleThread& operator=(const ModuleThread&) = delete;
 
-  // False where too many wait already. A file with the hash `unless_sha256` does not begin: `done` gets no
-  // generation.
-  bool load(config::Module module, modules::Registry::TypeConfig type_config, Done done,
-            std::string unless_sha256 = {});
+  // `path` names the module file that the job loads; it is empty for other work. The callers bound the queue.
+  void put(std::string path, Job job);
+  // The jobs that have not completed.
+  std::size_t job_count() const { return job_count_; }
 
-  // Tells who asked for it of the module that has begun, or failed to. To be called again and again.
+  // To be called repeatedly.
   void look();
 
   struct Current {
@@ -49,27 +45,20 @@ class ModuleThread {
   std::optional<Current> current() const;
 
  private:
-  struct Begun {
-    Done done;
-    Result<modules::Registry::Begun> module;
-  };
-  struct Order {
-    config::Module module;
-    modules::Registry::TypeConfig type_config;
-    Done done;
-    std::string unless_sha256;
+  struct Queued {
+    std::string path;
+    Job job;
   };
 
   void run();
-  Result<modules::Registry::Begun> begin(const Order& order) const;
 
-  const modules::Registry& registry_;
   const std::function<void()> wake_;
+  std::size_t job_count_ = 0;
   mutable std::mutex mutex_;
   std::condition_variable changed_;
-  std::deque<Order> waiting_;
+  std::deque<Queued> waiting_;
   std::optional<Current> current_;
-  std::optional<Begun> begun_;  // until the registry knows it: none begins before
+  std::optional<Completion> completion_;
   bool is_ending_ = false;
   std::thread thread_;  // last: it uses the others
 };

@@ -34,6 +34,7 @@ shoal_library(shoal_management_routes
     member_wire.cpp
     metrics.cpp
     metrics_text.cpp
+    module_routes.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp
     page_query.cpp
     parked_json.cpp

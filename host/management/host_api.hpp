@@ -11,6 +11,7 @@
 
 #include "host/management/callback.hpp"
 #include "host/management/cluster_api.hpp"
+#include "host/management/modules_api.hpp"
 #include "host/management/shards_api.hpp"
 #include "shoal/abi/base.h"
 #include "shoal/base/result.hpp"
@@ -208,6 +209,7 @@ struct Status {
   std::optional<ShardingStatus> sharding;       // likewise
   std::optional<ReloadStatus> last_reload;      // empty: the configuration is the one of the start
   std::vector<ModuleMetric> module_metrics;
+  std::vector<DeploymentStatus> deployments;
 };
 
 // A readiness check. The reason says what is wrong and the operator's next step; empty where it is ok.
@@ -335,9 +337,10 @@ class HostApi {
   // The first `limit` dead letters after a number; without one the last `limit`.
   virtual DeadLetterPage dead_letters(std::optional<std::uint64_t> after, std::size_t limit) = 0;
 
-  // `path` is as the caller wrote it: the implementation refuses (ErrorCode::refused) what lies outside the
-  // directories the configuration names.
-  virtual void load_module(std::string path, Callback<ModuleInfo> done) = 0;
+  // Applies to the whole cluster. ErrorCode::refused: the file lies outside the configured directories, a
+  // member can't load it, or a loss was not allowed. ErrorCode::already_exists: the command conflicts with
+  // the module's phase. ErrorCode::not_found: no such file or module.
+  virtual void command_module(ModuleCommand command, Callback<ModuleAnswer> done) = 0;
 
   // ErrorCode::not_found: no such type or message. ErrorCode::invalid_argument: the body does not fit the
   // message. A tell with a receipt comes here as well, and the receipt is its reply: OK when its level is

@@ -46,6 +46,19 @@ const Metric<Status> host_metrics[] = {
      read<&Status::journal_foreign_records>},
 };
 
+const Metric<DeploymentStatus> deployment_metrics[] = {
+    {"shoal_deployment_number", gauge, "The number of the module's deployment that this host has.",
+     read<&DeploymentStatus::number>},
+    {"shoal_deployment_generations", gauge,
+     "Generations of the module that are loaded: 2 during a replacement.",
+     read<&DeploymentStatus::generations>},
+    {"shoal_deployment_share_percent", gauge, "Ids that belong to the newest generation.",
+     read<&DeploymentStatus::share>},
+    {"shoal_deployment_stuck_entities", gauge,
+     "Entities on this host that cannot switch to their generation.",
+     read<&DeploymentStatus::stuck_entities>},
+};
+
 const Metric<SourceStatus> source_metrics[] = {
     {"shoal_source_running", gauge, "Whether the source is being read: 1 or 0.",
      [](const SourceStatus& source) -> MetricValue { return source.state == "running"; }},
@@ -441,6 +454,10 @@ std::string metrics_page(const Status& status) {
   const StateStoreStatus store = status.state_store.value_or(StateStoreStatus{});
   add<StateStoreStatus>(text, state_store_metrics, {{{}, &store}});
   add<ProcessStatus>(text, process_metrics, {{{}, &status.process}});
+  add<DeploymentStatus>(text, deployment_metrics,
+                        labelled(status.deployments, [](const DeploymentStatus& one) {
+                          return MetricLabels{{"module", one.module}};
+                        }));
   add_modules(text, status.module_metrics);
   return text.text();
 }

@@ -81,14 +81,6 @@ Result<EntityMessage> read_message(std::string_view body, MessageKind kind) {
   return message;
 }
 
-Result<std::string> read_module_path(std::string_view body) {
-  SHOAL_TRY(path, read_single(body, "path", "name the module's file"));
-  if (path.find('\0') != std::string::npos) {
-    return error(ErrorCode::invalid_argument, "the member \"path\" has a NUL character");
-  }
-  return path;
-}
-
 Result<TypeChange> read_type_change(std::string_view body) {
   SHOAL_TRY(members, json_members(body));
   if (members.empty()) {

@@ -27,9 +27,6 @@ enum class MessageKind { ask, tell };
 // also its receipt.
 Result<EntityMessage> read_message(std::string_view body, MessageKind kind);
 
-// Of a module to load.
-Result<std::string> read_module_path(std::string_view body);
-
 // Of a type to change; a limit that is null is none.
 Result<TypeChange> read_type_change(std::string_view body);
 

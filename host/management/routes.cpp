@@ -201,14 +201,19 @@ std::span<const Routes::Route> Routes::table() {
   namespace asks = coordinator_requests;
   constexpr Route::Handler pins = &Routes::coordinate<asks::pins>;
   constexpr Route::Handler pin = &Routes::coordinate<asks::pin>;
-  static const std::array<Route, 36> routes{{
+  static const std::array<Route, 41> routes{{
       {{"livez"}, &Routes::livez, nullptr},
       {{"readyz"}, &Routes::readyz, nullptr},
       {{"metrics"}, &Routes::metrics, nullptr},
       {{"v1", "openapi.json"}, &Routes::openapi, nullptr},
       {{"v1", "status"}, &Routes::status, nullptr},
       {{"v1", "dead-letters"}, &Routes::dead_letters, nullptr},
-      {{"v1", "modules"}, &Routes::modules, &Routes::load_module},
+      {{"v1", "modules"}, &Routes::modules, &Routes::command_module},
+      {{"v1", "modules", "{id}"}, &Routes::command_module, nullptr},
+      {{"v1", "modules", "{id}", "share"}, nullptr, &Routes::command_module},
+      {{"v1", "modules", "{id}", "rollback"}, nullptr, &Routes::command_module},
+      {{"v1", "modules", "{id}", "unload"}, nullptr, &Routes::command_module},
+      {{"v1", "modules", "{id}", "forget"}, nullptr, &Routes::command_module},
       {{"v1", "entities", "{type}"}, &Routes::list_entities, nullptr},
       {{"v1", "entities", "{type}", "{id}"}, &Routes::describe_entity, nullptr},
       {{"v1", "entities", "{type}", "{id}", "history"}, &Routes::entity_history, nullptr},
@@ -328,26 +333,6 @@ Handling Routes::dead_letters(const Call& call) {
   if (!query.has_value()) return call.refuse(query.error());
   const DeadLetterPage page = host_.dead_letters(query.value().number, query.value().limit);
   return answer(json_response(200, dead_letters_json(page)));
-}
-
-Handling Routes::modules(const Call& call) {
-  const auto none = query_value(call.target.query, "");
-  if (!none.has_value()) return call.refuse(none.error());
-  return answer(json_response(200, modules_json(host_.modules())));
-}
-
-Handling Routes::load_module(const Call& call) {
-  Result<std::string> path = read_module_path(call.request.body);
-  if (!path.has_value()) return call.refuse(path.error());
-  if (!call.deliver) return call.no_room();
-  const auto done = [deliver = call.deliver, target = call.request.target](Result<ModuleInfo> result) {
-    deliver([result = std::move(result), target] {
-      return result.has_value() ? json_response(201, module_json(result.value()))
-                                : problem(result.error(), target);
-    });
-  };
-  host_.load_module(std::move(path).value(), done);
-  return wait_for(options_.answer_timeout);
 }
 
 Handling Routes::list_entities(const Call& call) {

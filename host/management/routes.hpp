@@ -88,8 +88,6 @@ class Routes {
   Handling metrics(const Call& call);
   Handling openapi(const Call& call);
   Handling status(const Call& call);
-  Handling modules(const Call& call);
-  Handling load_module(const Call& call);
   Handling list_entities(const Call& call);
   Handling describe_entity(const Call& call);
   Handling entity_history(const Call& call);
@@ -101,6 +99,10 @@ class Routes {
   // `read` is one of coordinator_requests.hpp.
   template <auto read>
   Handling coordinate(const Call& call);
+
+  // module_routes.cpp
+  Handling modules(const Call& call);
+  Handling command_module(const Call& call);
 
   // shard_routes.cpp
   Handling shards(const Call& call);

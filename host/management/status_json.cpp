@@ -236,8 +236,6 @@ std::string type_json(const std::string& type, const TypeChange& change) {
   return line_of({{"type", type}, {"active_entities_max", limit_or_null(change.active_entities_max)}});
 }
 
-std::string module_json(const ModuleInfo& module) { return line_of(json_of(module)); }
-
 std::string modules_json(const std::vector<ModuleInfo>& modules) {
   Json document = Json::object();
   document["modules"] = array_of(modules, json_of);

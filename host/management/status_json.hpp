@@ -14,8 +14,6 @@ std::string status_json(const Status& status);
 // The settings of a type that count after a change.
 std::string type_json(const std::string& type, const TypeChange& change);
 
-std::string module_json(const ModuleInfo& module);
-
 // {"modules": […]}
 std::string modules_json(const std::vector<ModuleInfo>& modules);
 

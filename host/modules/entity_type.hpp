@@ -1,7 +1,7 @@
 #pragma once
 // EntityType: an entity type of a generation, configured. Shared with the lanes, which only read it; any
-// thread. Made on `control`; its end calls the module's `release`, so the last reference must go on `control`
-// as well: the registry keeps one until it is destroyed, after the lanes have stopped.
+// thread. Its end calls the module's `release`, so the last reference must not go on a lane: the control side
+// keeps one until no other is left.
 
 #include <memory>
 #include <string>

@@ -31,6 +31,10 @@ Result<std::shared_ptr<Generation>> Generation::open(const ModuleFile& file, con
                                    ": a module needs SHOAL_MODULE(…) and the SDK's shoal_add_module()");
   }
   SHOAL_TRY(copy, copy_module_file(file, options.copies_dir));
+  for (std::uint32_t ordinal = 2; is_mapped(copy); ++ordinal) {
+    copy = copy_path(options.copies_dir, file.sha256, ordinal);
+    if (!is_mapped(copy)) SHOAL_TRYV(copy_module_file(file, options.copies_dir, ordinal));
+  }
   auto library = Library::open(copy);
   if (!library) {
     const auto executable = check_executable(options.copies_dir, options.copies_key);

@@ -38,7 +38,8 @@ class Generation {
     std::string copies_key = "node.data_dir";  // what an operator changes to have the copies elsewhere
   };
 
-  // Copies and maps the file and checks its handshake; the module's `init` has not run. Errors name the file.
+  // Copies and maps the file and checks its handshake; the module's `init` has not run. Each generation has
+  // a copy, and so statics, of its own. Errors name the file.
   static Result<std::shared_ptr<Generation>> open(const ModuleFile& file, const Options& options);
 
   ~Generation();

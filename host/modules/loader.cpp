@@ -27,6 +27,8 @@ std::string linker_error() {
   return text == nullptr ? "the dynamic linker gave no reason" : text;
 }
 
+}  // namespace
+
 bool is_mapped(const std::filesystem::path& copy) {
   struct Search {
     std::string_view path;
@@ -40,8 +42,6 @@ bool is_mapped(const std::filesystem::path& copy) {
   ::dl_iterate_phdr(visit, &search);
   return search.found;
 }
-
-}  // namespace
 
 Library::Library(std::filesystem::path copy, std::unique_ptr<Handle> handle)
     : copy_(std::move(copy)), handle_(std::move(handle)) {}

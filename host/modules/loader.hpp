@@ -13,6 +13,9 @@
 
 namespace shoal::modules {
 
+// Whether the dynamic linker has a library of that name; to open it again would give that one.
+bool is_mapped(const std::filesystem::path& copy);
+
 class Library {
  public:
   // Maps the file at `copy` with every symbol bound at once and none given to other libraries. The error is

@@ -7,6 +7,7 @@
 
 #include <array>
 #include <cerrno>
+#include <cstring>
 #include <system_error>
 #include <utility>
 
@@ -67,9 +68,10 @@ Result<std::vector<std::byte>> read_bytes(const fs::path& path) {
   return bytes;
 }
 
-bool has_content(const fs::path& path, const std::string& sha256) {
+bool has_content(const fs::path& path, const std::vector<std::byte>& content) {
   const auto bytes = read_bytes(path);
-  return bytes.has_value() && sha256_of(bytes.value()) == sha256;
+  return bytes.has_value() && bytes.value().size() == content.size() &&
+         (content.empty() || std::memcmp(bytes.value().data(), content.data(), content.size()) == 0);
 }
 
 // Another attempt may succeed, as soon as somebody has seen to the directory.
@@ -133,15 +135,21 @@ Result<ModuleFile> read_module_file(const fs::path& path) {
   return file;
 }
 
-Result<fs::path> copy_module_file(const ModuleFile& file, const fs::path& copies_dir) {
+fs::path copy_path(const fs::path& copies_dir, const std::string& sha256, std::uint32_t ordinal) {
+  std::error_code ignored;
+  const std::string name = sha256 + (ordinal == 1 ? "" : "." + std::to_string(ordinal)) + ".so";
+  return fs::absolute(copies_dir, ignored).lexically_normal() / name;
+}
+
+Result<fs::path> copy_module_file(const ModuleFile& file, const fs::path& copies_dir, std::uint32_t ordinal) {
   std::error_code code;
-  const fs::path directory = fs::absolute(copies_dir, code).lexically_normal();
+  const fs::path copy = copy_path(copies_dir, file.sha256, ordinal);
+  const fs::path directory = copy.parent_path();
   fs::create_directories(directory, code);
   if (code) {
     return not_copied(file.source, directory, code.message());
   }
-  const fs::path copy = directory / (file.sha256 + ".so");
-  if (has_content(copy, file.sha256)) {
+  if (has_content(copy, file.bytes)) {
     return copy;
   }
   const fs::path unfinished = directory / (file.sha256 + ".unfinished");
@@ -151,6 +159,30 @@ Result<fs::path> copy_module_file(const ModuleFile& file, const fs::path& copies
     return not_copied(file.source, copy, code.message());
   }
   return copy;
+}
+
+Result<void> sync_path(const fs::path& path) {
+  const Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
+  if (file.number() >= 0 && ::fsync(file.number()) == 0) return success();
+  const int number = errno;
+  return error(number == ENOENT ? ErrorCode::not_found : ErrorCode::failed,
+               path.string() + " cannot be synced: " + reason_of(number));
+}
+
+Result<void> sync_copy(const fs::path& copies_dir, const std::string& sha256) {
+  const Result<void> synced = sync_path(copy_path(copies_dir, sha256));
+  if (!synced) return synced.error().code == ErrorCode::not_found ? success() : synced;
+  return sync_path(copies_dir);
+}
+
+void remove_other_copies(const fs::path& copies_dir, const std::set<fs::path>& kept) {
+  constexpr std::size_t hash_digits = std::size_t{2} * crypto_hash_sha256_BYTES;
+  std::error_code ignored;
+  for (fs::directory_iterator at(copies_dir, ignored), end; at != end; at.increment(ignored)) {
+    const fs::path name = at->path().filename();
+    const bool is_copy = name.native().find_first_not_of("0123456789abcdef") == hash_digits;
+    if (is_copy && !kept.contains(name)) fs::remove(at->path(), ignored);
+  }
 }
 
 }  // namespace shoal::modules

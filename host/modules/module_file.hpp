@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -36,9 +37,24 @@ std::string sha256_of(std::span<const std::byte> bytes);
 // Reads the whole file and checks it. Errors name the file.
 Result<ModuleFile> read_module_file(const std::filesystem::path& path);
 
-// Makes `<copies_dir>/<sha256>.so`, or reuses it where it already has this content. It is written under
-// another name and renamed, so that no file that may be mapped is ever written to.
+// `<copies_dir>/<sha256>.so`. The dynamic linker maps a name only once, so further generations of that file
+// have the ordinals from 2 on: `<sha256>.2.so`.
+std::filesystem::path copy_path(const std::filesystem::path& copies_dir, const std::string& sha256,
+                                std::uint32_t ordinal = 1);
+
+// Makes that copy, or reuses it where it already has this content. It is written under another name and
+// renamed, so that no file that may be mapped is ever written to.
 Result<std::filesystem::path> copy_module_file(const ModuleFile& file,
-                                               const std::filesystem::path& copies_dir);
+                                               const std::filesystem::path& copies_dir,
+                                               std::uint32_t ordinal = 1);
+
+// fsync of a file or a directory.
+Result<void> sync_path(const std::filesystem::path& path);
+// Makes the first copy survive a power failure, if there is one.
+Result<void> sync_copy(const std::filesystem::path& copies_dir, const std::string& sha256);
+
+// Removes the copies whose names are not in `kept`. One that is mapped stays mapped.
+void remove_other_copies(const std::filesystem::path& copies_dir,
+                         const std::set<std::filesystem::path>& kept);
 
 }  // namespace shoal::modules

@@ -19,6 +19,7 @@ std::string about(const Generation& generation) {
 constexpr std::size_t version_hash_digits = 12;
 
 bool replaces(const Registry::Begun& next, const Registry::Begun& loaded) {
+  if (next.is_beside) return next.generation->id() == loaded.generation->id();
   if (loaded.strategies.empty()) return false;
   return next.generation->source() == loaded.generation->source() ||
          (!next.strategies.empty() && next.generation->id() == loaded.generation->id());
@@ -28,15 +29,15 @@ bool replaces(const Registry::Begun& next, const Registry::Begun& loaded) {
 
 Registry::Registry(Options options) : options_(std::move(options)) {}
 
-// Types first, newest first: each holds its generation.
+// Newest first.
 Registry::~Registry() {
-  types_.clear();
   while (!loaded_.empty()) {
     loaded_.pop_back();
   }
 }
 
 Result<void> Registry::refuse_loaded_path(const std::filesystem::path& path) const {
+  const std::lock_guard lock(mutex_);
   for (const Begun& loaded : loaded_) {
     if (loaded.strategies.empty() && loaded.generation->source() == path) {
       return error(ErrorCode::already_exists, about_file(path) + "it is already loaded as " +
@@ -48,6 +49,7 @@ Result<void> Registry::refuse_loaded_path(const std::filesystem::path& path) con
 }
 
 Result<void> Registry::refuse_loaded_content(const ModuleFile& file) const {
+  const std::lock_guard lock(mutex_);
   for (const Begun& loaded : loaded_) {
     if (loaded.strategies.empty() && loaded.generation->sha256() == file.sha256) {
       return error(ErrorCode::already_exists,
@@ -58,19 +60,37 @@ Result<void> Registry::refuse_loaded_content(const ModuleFile& file) const {
   return success();
 }
 
-Result<void> Registry::refuse_duplicate_types(const Generation& generation,
+Result<void> Registry::refuse_loaded_id(const Begun& begun) const {
+  const std::lock_guard lock(mutex_);
+  for (const Begun& loaded : loaded_) {
+    if (loaded.generation->id() != begun.generation->id() || replaces(begun, loaded)) continue;
+    return error(ErrorCode::already_exists,
+                 about_file(begun.generation->source()) + "its id is already that of " +
+                     about(*loaded.generation) + " from " + loaded.generation->source().string() +
+                     ": give it another id, or replace that module with `shoal module load`");
+  }
+  return success();
+}
+
+Result<void> Registry::refuse_duplicate_types(const Begun& begun,
                                               const std::vector<const shoal_entity_type*>& types) const {
-  for (const shoal_entity_type* type : types) {
-    if (const auto other = find_type(type->name)) {
-      return error(ErrorCode::already_exists, about_file(generation.source()) + "entity type " + type->name +
-                                                  " is already provided by " + about(*other->generation) +
-                                                  " from " + other->generation->source().string());
-    }
-    for (const auto& [name, other] : types_) {
-      if (event_number(name) != event_number(type->name)) continue;
-      return error(ErrorCode::already_exists, about_file(generation.source()) + "the names of entity type " +
-                                                  type->name + " and of " + name + ", of " +
-                                                  about(*other->generation) +
+  const std::lock_guard lock(mutex_);
+  const std::string file = about_file(begun.generation->source());
+  for (const Begun& loaded : loaded_) {
+    const bool is_replaced = replaces(begun, loaded);
+    for (const auto& other : loaded.types) {
+      const auto same =
+          std::ranges::find(types, event_number(other->name),
+                            [](const shoal_entity_type* type) { return event_number(type->name); });
+      if (same == types.end() || (is_replaced && other->name == (*same)->name)) continue;
+      if (other->name == (*same)->name) {
+        return error(ErrorCode::already_exists, file + "entity type " + other->name +
+                                                    " is already provided by " + about(*loaded.generation) +
+                                                    " from " + loaded.generation->source().string());
+      }
+      return error(ErrorCode::already_exists, file + "the names of entity type " + (*same)->name +
+                                                  " and of " + other->name + ", of " +
+                                                  about(*loaded.generation) +
                                                   ", have the same CRC32C, by which journals and other "
                                                   "hosts name them: rename one");
     }
@@ -79,6 +99,7 @@ Result<void> Registry::refuse_duplicate_types(const Generation& generation,
 }
 
 Result<void> Registry::refuse_strategies(const Begun& begun) const {
+  const std::lock_guard lock(mutex_);
   const std::string file = about_file(begun.generation->source());
   std::size_t count = begun.strategies.size();
   for (const Begun& loaded : loaded_) {
@@ -102,20 +123,35 @@ Result<std::shared_ptr<const Generation>> Registry::load(const std::filesystem::
                                                          const config::ModuleTable& module_config,
                                                          const TypeConfig& type_config,
                                                          const Accept& accept) {
-  SHOAL_TRY(begun, begin(path, module_config, type_config));
+  SHOAL_TRY(file, read_module_file(path));
+  SHOAL_TRY(begun, begin(file, module_config, type_config));
   return add(std::move(begun), accept);
 }
 
-Result<Registry::Begun> Registry::begin(const std::filesystem::path& path,
-                                        const config::ModuleTable& module_config,
+Result<Registry::Begun> Registry::begin(const ModuleFile& file, const config::ModuleTable& module_config,
                                         const TypeConfig& type_config) const {
-  SHOAL_TRYV(refuse_loaded_path(resolve_module_path(path)));
-  SHOAL_TRY(file, read_module_file(path));
+  SHOAL_TRYV(refuse_loaded_path(file.source));
+  return begin_file(file, module_config, type_config, Place::alone);
+}
+
+Result<Registry::Begun> Registry::begin_beside(const ModuleFile& file,
+                                               const config::ModuleTable& module_config,
+                                               const TypeConfig& type_config) const {
+  return begin_file(file, module_config, type_config, Place::beside);
+}
+
+GenerationNumber Registry::next_number() const {
+  const std::lock_guard lock(mutex_);
+  return GenerationNumber{loads_ + 1};
+}
+
+Result<Registry::Begun> Registry::begin_file(const ModuleFile& file, const config::ModuleTable& module_config,
+                                             const TypeConfig& type_config, Place place) const {
   SHOAL_TRYV(refuse_loaded_content(file));
-  SHOAL_TRY(generation, Generation::open(file, {GenerationNumber{loads_ + 1}, options_.copies_dir,
-                                                options_.host_version, options_.log, options_.copies_key}));
+  SHOAL_TRY(generation, Generation::open(file, {next_number(), options_.copies_dir, options_.host_version,
+                                                options_.log, options_.copies_key}));
   SHOAL_TRYV(generation->init(module_config));
-  Begun begun{generation, {}};
+  Begun begun{generation, {}, {}, place == Place::beside};
   SHOAL_TRY(strategies, generation->strategies());
   for (const shoal_strategy* strategy : strategies) {
     begun.strategies.push_back({strategy->name, file.source, generation->copy(), module_config,
@@ -125,11 +161,13 @@ Result<Registry::Begun> Registry::begin(const std::filesystem::path& path,
   if (!strategies.empty()) {
     generation->end();
     SHOAL_TRYV(refuse_strategies(begun));
+    SHOAL_TRYV(refuse_loaded_id(begun));
     return begun;
   }
 
   SHOAL_TRY(tables, generation->entity_types());
-  SHOAL_TRYV(refuse_duplicate_types(*generation, tables));
+  SHOAL_TRYV(refuse_duplicate_types(begun, tables));
+  SHOAL_TRYV(refuse_loaded_id(begun));
   for (const shoal_entity_type* table : tables) {
     SHOAL_TRY(type, EntityType::configure(generation, *table,
                                           type_config ? type_config(table->name) : config::ModuleTable{}));
@@ -141,21 +179,44 @@ Result<Registry::Begun> Registry::begin(const std::filesystem::path& path,
 Result<std::shared_ptr<const Generation>> Registry::add(Begun begun, const Accept& accept) {
   if (accept) SHOAL_TRYV(accept(begun.types));
   begun.generation->finish_loading();
+  const std::lock_guard lock(mutex_);
   ++loads_;
-  for (const auto& type : begun.types) {
-    types_.emplace(type->name, type);
-  }
-  std::erase_if(loaded_, [&](const Begun& loaded) { return replaces(begun, loaded); });
+  if (!begun.is_beside) std::erase_if(loaded_, [&](const Begun& loaded) { return replaces(begun, loaded); });
   loaded_.push_back(std::move(begun));
   return loaded_.back().generation;
 }
 
+std::optional<Registry::Begun> Registry::find(std::string_view sha256) const {
+  const std::lock_guard lock(mutex_);
+  for (const Begun& loaded : loaded_) {
+    if (loaded.generation->sha256() == sha256) return loaded;
+  }
+  return std::nullopt;
+}
+
+std::vector<Registry::Begun> Registry::remove(std::string_view module, const std::vector<std::string>& kept) {
+  const std::lock_guard lock(mutex_);
+  std::vector<Begun> removed;
+  for (Begun& loaded : std::exchange(loaded_, {})) {
+    const Generation& generation = *loaded.generation;
+    const bool stays = generation.id() != module || std::ranges::count(kept, generation.sha256()) > 0;
+    (stays ? loaded_ : removed).push_back(std::move(loaded));
+  }
+  return removed;
+}
+
 std::shared_ptr<const EntityType> Registry::find_type(std::string_view name) const {
-  const auto found = types_.find(name);
-  return found == types_.end() ? nullptr : found->second;
+  const std::lock_guard lock(mutex_);
+  for (const Begun& loaded : loaded_) {
+    for (const auto& type : loaded.types) {
+      if (type->name == name) return type;
+    }
+  }
+  return nullptr;
 }
 
 Registry::Types Registry::types_of(const Generation& generation) const {
+  const std::lock_guard lock(mutex_);
   for (const Begun& loaded : loaded_) {
     if (loaded.generation.get() == &generation) {
       return loaded.types;
@@ -165,6 +226,7 @@ Registry::Types Registry::types_of(const Generation& generation) const {
 }
 
 std::vector<ModuleInfo> Registry::list() const {
+  const std::lock_guard lock(mutex_);
   std::vector<ModuleInfo> modules;
   modules.reserve(loaded_.size());
   for (const Begun& loaded : loaded_) {
@@ -181,6 +243,7 @@ std::vector<ModuleInfo> Registry::list() const {
 }
 
 std::vector<Strategy> Registry::strategies() const {
+  const std::lock_guard lock(mutex_);
   std::vector<Strategy> all;
   for (const Begun& loaded : loaded_)
     all.insert(all.end(), loaded.strategies.begin(), loaded.strategies.end());

@@ -58,6 +58,12 @@ Result<void> check_directory(const std::string& key, const fs::path& directory) 
 
 fs::path module_copies_directory(const config::Config& config) { return config.node.data_dir / "modules"; }
 
+fs::path deployments_directory(const config::Config& config) { return config.node.data_dir / "deployments"; }
+
+fs::path crashed_modules_file(const config::Config& config) {
+  return config.node.data_dir / "crashed-modules";
+}
+
 fs::path crashed_records_file(const config::Config& config) {
   return config.node.data_dir / "crashed-records";
 }

@@ -13,11 +13,15 @@ namespace shoal::process {
 
 // Copies of the modules that are loaded.
 std::filesystem::path module_copies_directory(const config::Config& config);
+// Which files of each module run.
+std::filesystem::path deployments_directory(const config::Config& config);
 // The shard logs, where they are files.
 std::filesystem::path journal_directory(const config::Config& config);
 std::filesystem::path state_store_directory(const config::Config& config);
 // The records in whose turns a process has ended.
 std::filesystem::path crashed_records_file(const config::Config& config);
+// The module files inside which a process has ended.
+std::filesystem::path crashed_modules_file(const config::Config& config);
 
 // Whether all directories that this configuration needs can be made and written; nothing is made. bad_config,
 // a line for each that cannot, with its key.

@@ -9,6 +9,7 @@
 #include <random>
 #include <vector>
 #include "host/app.hpp"
+#include "host/control/module_trial.hpp"
 #include "host/lanes/lane_group.hpp"
 #include "host/process/logging.hpp"
 #include "host/strategies/serve.hpp"
@@ -57,6 +58,7 @@ class Mover {
 int main(int argument_count, char** arguments) {
   using namespace shoal;
   strategies::serve_if_asked(argument_count, arguments);
+  control::try_module_if_asked(argument_count, arguments);
   config::LoadOptions options;
   options.file = arguments[argument_count - 1];
   options.working_directory = options.file->parent_path();

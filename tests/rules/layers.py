@@ -40,6 +40,7 @@ HOST_LAYERS = {
         "process",
         "sharding",
         "sources",
+        "strategies",
     ),
     "command": (
         "",

@@ -28,6 +28,7 @@ else()
 endif()
 
 if(SHOAL_TESTS)
+  add_subdirectory(deployments)
   add_subdirectory(hosts)
   add_subdirectory(lanes)
   add_subdirectory(pipelines)

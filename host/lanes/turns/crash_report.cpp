@@ -1,6 +1,9 @@
 #include "host/lanes/turns/crash_report.hpp"
 
+#include <dlfcn.h>
+#include <execinfo.h>
 #include <fcntl.h>
+#include <link.h>
 #include <poll.h>
 #include <signal.h>
 #include <string.h>
@@ -12,6 +15,7 @@
 #include <array>
 #include <charconv>
 #include <cstdint>
+#include <span>
 #include <string_view>
 
 #include "host/lanes/turns/turn.hpp"
@@ -22,9 +26,11 @@ namespace shoal::lanes {
 namespace {
 
 constexpr std::size_t stack_bytes = 64 * 1024;
+constexpr int frames_max = 128;
 
 // The handler gets no arguments of ours: these are what it has.
 int crash_file = -1;
+int crashed_modules_file = -1;
 bool (*await_log_lines)() = nullptr;
 constinit thread_local const TurnWatch* watch_of_thread = nullptr;
 
@@ -68,6 +74,29 @@ class Text {
   std::size_t size_ = 0;
 };
 
+void note_module(std::string_view sha256) {
+  timespec now{};
+  ::clock_gettime(CLOCK_REALTIME, &now);
+  Text line;
+  line << std::int64_t{now.tv_sec} * 1'000 + now.tv_nsec / 1'000'000 << " " << sha256 << "\n";
+  line.write_to(crashed_modules_file);
+}
+
+// The name of a module's copy begins with the file's hash. `_dl_find_object` takes no lock.
+void note_module_on_stack() {
+  constexpr std::size_t hash_digits = 64;
+  std::array<void*, frames_max> frames{};
+  const int count = ::backtrace(frames.data(), frames_max);
+  for (void* const frame : std::span(frames).first(static_cast<std::size_t>(count))) {
+    dl_find_object found{};
+    if (::_dl_find_object(frame, &found) != 0) continue;
+    const std::string_view path = found.dlfo_link_map->l_name;
+    const std::string_view name = path.substr(path.rfind('/') + 1);
+    if (name.find_first_not_of("0123456789abcdef") == hash_digits)
+      return note_module(name.substr(0, hash_digits));
+  }
+}
+
 void add_turn(Text& text, const TurnWatch::Look& look, const Turn& turn) {
   const modules::KnownType& type = *turn.options().catalogue->at(look.type).type;
   text << " in a turn of type " << type.name << ", entity ";
@@ -75,8 +104,10 @@ void add_turn(Text& text, const TurnWatch::Look& look, const Turn& turn) {
   if (look.id().size() < look.id_bytes) {
     text << "... (" << static_cast<std::int64_t>(look.id_bytes) << " bytes)";
   }
-  if (const modules::EntityType* runs = turn.entity().type; runs != nullptr && runs->number == type.number)
+  if (const modules::EntityType* runs = turn.entity().type; runs != nullptr && runs->number == type.number) {
+    note_module(runs->generation->sha256());
     text << ", module " << runs->module_id << " " << runs->module_version;
+  }
   if (const shoal_record* record = turn.abi()->record) {
     text << ", by the record at offset " << record->offset << " of " << to_view(record->topic) << "/"
          << std::int64_t{record->partition};
@@ -122,6 +153,8 @@ void on_crash(int signal, siginfo_t* info, void*) {
   text << "\n";
   await_log_lines();
   write_line(text);
+  // Last, since a corrupt stack may end the process in here.
+  if (crashed_modules_file >= 0) note_module_on_stack();
   // A fault happens again when this returns; a signal that somebody has sent does not.
   if (info->si_code <= 0) ::raise(signal);
 }
@@ -139,6 +172,12 @@ void report_crashes(const std::filesystem::path& file, bool (*await_log)()) {
     action.sa_flags = SA_SIGINFO | SA_ONSTACK;
     ::sigaction(signal, &action, nullptr);
   }
+}
+
+void report_crashed_modules(const std::filesystem::path& file) {
+  void* frame = nullptr;
+  ::backtrace(&frame, 1);  // its first call loads the unwinder, which a signal handler must not do
+  crashed_modules_file = ::open(file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
 }
 
 CrashWitness::CrashWitness(const TurnWatch& watch) {

@@ -19,6 +19,11 @@ namespace shoal::lanes {
 // lines out. [control]
 void report_crashes(const std::filesystem::path& file, bool (*await_log)());
 
+// From now on such a signal also adds "UNIX_MS SHA256" to `file`: for the module file whose turn it was, and
+// for the innermost one on the thread's stack. That covers every call of a module, and its own threads.
+// [control]
+void report_crashed_modules(const std::filesystem::path& file);
+
 // While it lives, this thread's turns are known by name, and a stack that overflows is told, too. [lane], or
 // a thread of a pool.
 class CrashWitness {

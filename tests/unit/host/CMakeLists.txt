@@ -7,6 +7,7 @@ endforeach()
 # Nothing in them has threads.
 if(NOT SHOAL_SANITIZER STREQUAL "thread")
   add_subdirectory(config)
+  add_subdirectory(deployment)
   add_subdirectory(kafka)
   add_subdirectory(command)
 endif()

@@ -299,10 +299,10 @@ TEST_F(ClientCommands, StatusOfAReadyHostEndsWithZero) {
 }
 
 TEST_F(ClientCommands, ModuleLoadSendsTheWholePath) {
-  host_.load_result = management::ModuleInfo{"aircraft", "1", "g++", "00", "/m/a.so", 1, {"aircraft"}};
+  host_.load_result = management::ModuleAnswer{management::ModuleAnswer::Outcome::created, {"aircraft"}};
   const Outcome outcome = run({"module", "load", "sub/../a.so"});
   EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
-  EXPECT_THAT(outcome.out, HasSubstr("aircraft  1        1           aircraft  -           /m/a.so\n"));
+  EXPECT_THAT(outcome.out, HasSubstr("aircraft: steady\n"));
   EXPECT_EQ(stopped_host().loaded_path, (std::filesystem::current_path() / "a.so").string());
 }
 

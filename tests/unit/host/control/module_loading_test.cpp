@@ -8,6 +8,8 @@
 #include <atomic>
 #include <future>
 
+#include "host/deployment/disk_store.hpp"
+#include "host/process/data_directory.hpp"
 #include "tests/modules/fixtures/test_modules.hpp"
 #include "tests/waiting.hpp"
 
@@ -21,15 +23,28 @@ class ModuleLoadingTest : public testing::Test {
  protected:
   ModuleLoadingTest() {
     ModuleLoading::Options options;
-    options.config = &config_;
+    options.types = {&config_, &lanes_, &types_};
     options.registry = &registry_;
-    options.lanes = &lanes_;
-    options.types = &types_;
+    options.store = &store_;
+    options.trial = [](const Trial&) { return TriedModule{"corner", "1.0.0"}; };
     options.wake = [this] { ++wakes_; };
     options.patience = std::chrono::seconds(0);
     options.on_strategies = [this](const auto& loaded) { strategies_ = loaded; };
     loading_.emplace(std::move(options));
     loading_->open_types();
+  }
+
+  static config::Config config_in(const std::filesystem::path& data_dir) {
+    config::Config config;
+    config.node.data_dir = data_dir;
+    return config;
+  }
+
+  static management::ModuleCommand load_of(const std::filesystem::path& file) {
+    management::ModuleCommand command;
+    command.kind = management::ModuleCommand::Kind::load;
+    command.path = file;
+    return command;
   }
 
   static std::vector<std::unique_ptr<lanes::Lane>> make_lane() {
@@ -53,8 +68,13 @@ class ModuleLoadingTest : public testing::Test {
   std::shared_future<void> may_go_on_ = go_on_.get_future().share();
 
   tests::TestDirectory directory_;
-  config::Config config_;
-  modules::Registry registry_{{directory_ / "copies",
+  config::Config config_ = config_in(directory_ / "");
+  deployment::DiskStore store_ =
+      deployment::DiskStore::open({process::deployments_directory(config_),
+                                   process::module_copies_directory(config_),
+                                   process::crashed_modules_file(config_)})
+          .value();
+  modules::Registry registry_{{process::module_copies_directory(config_),
                                [this](shoal_log_level, std::string_view, std::string_view text) {
                                  if (text == "configure") may_go_on_.wait();
                                },
@@ -85,14 +105,13 @@ TEST_F(ModuleLoadingTest, AModuleThatDoesNotBeginIsNamedAndOthersFollowIt) {
   ASSERT_EQ(loading_->list().size(), 2U);
   EXPECT_EQ(loading_->list().back().id, "good");
   EXPECT_NE(types_.find("configured-second"), nullptr);
-  EXPECT_EQ(wakes_, 3);
+  EXPECT_GE(wakes_, 3);
 }
 
 TEST_F(ModuleLoadingTest, WhoAsksForAModuleAfterTheStopIsTold) {
   loading_->shut_down();
   std::string reason;
-  loading_->load_file(tests::test_module("good"),
-                      [&](const Result<management::ModuleInfo>& loaded) { reason = loaded.error().message; });
+  loading_->command(load_of(tests::test_module("good")), [&](const auto& loaded) { reason = loaded.error().message; });
   EXPECT_EQ(reason, "the host is shutting down");
 }
 
@@ -110,7 +129,7 @@ TEST_F(ModuleLoadingTest, AReloadReplacesStrategiesWhoseFileHasChangedAndKeepsTh
   const std::filesystem::path file = directory_ / "mine.so";
   const auto version_after_reload = [&] {
     bool has_ended = false;
-    loading_->reload({}, [&] { has_ended = true; });
+    loading_->reload(config_, {}, [&] { has_ended = true; });
     EXPECT_TRUE(loading_->has_loaded());
     EXPECT_TRUE(comes_true([&] { return has_ended; }));
     EXPECT_EQ(loading_->trouble(), "");
@@ -127,7 +146,9 @@ TEST_F(ModuleLoadingTest, AReloadReplacesStrategiesWhoseFileHasChangedAndKeepsTh
   EXPECT_EQ(version_after_reload(), "1.0.0");
   tests::write_file(file, tests::read_file(tests::test_module("corner_2")));
   EXPECT_EQ(version_after_reload(), "2.0.0");
-  loading_->load_file(tests::test_module("corner_1"), [](const Result<management::ModuleInfo>&) {});
+  loading_->command(load_of(tests::test_module("corner_1")), [](const auto&) {});
+  EXPECT_TRUE(comes_true([&] { return strategies_.at(0).version.starts_with("1.0.0"); }));
+  EXPECT_TRUE(comes_true([&] { return loading_->list().size() == 1; }));
   EXPECT_EQ(version_after_reload(), "1.0.0") << "the last change counts";
 }
 

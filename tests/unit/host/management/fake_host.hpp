@@ -143,8 +143,9 @@ class FakeHost : public HostApi {
   Status status() override { return status_value; }
   std::vector<ModuleInfo> modules() override { return module_list; }
 
-  void load_module(std::string path, Callback<ModuleInfo> done) override {
-    loaded_path = std::move(path);
+  void command_module(ModuleCommand command, Callback<ModuleAnswer> done) override {
+    loaded_path = command.path;
+    module_commands.push_back(std::move(command));
     done(load_result);
   }
 
@@ -227,7 +228,7 @@ class FakeHost : public HostApi {
   std::vector<Check> checks{{"broker", true, ""}};
   Status status_value;
   std::vector<ModuleInfo> module_list;
-  Result<ModuleInfo> load_result = ModuleInfo{};
+  Result<ModuleAnswer> load_result = ModuleAnswer{};  // of every command for a module
   Result<Reply> ask_result = Reply{SHOAL_STATUS_OK, SHOAL_CODEC_JSON, "{\"flights\":3}", ""};
   Result<void> tell_result = success();
   Result<std::vector<std::string>> list_result = std::vector<std::string>{};
@@ -241,6 +242,7 @@ class FakeHost : public HostApi {
   bool drops_asks = false;
 
   std::string loaded_path;
+  std::vector<ModuleCommand> module_commands;
   std::vector<EntityMessage> asked;
   std::vector<EntityMessage> told;
   std::string listed_type;

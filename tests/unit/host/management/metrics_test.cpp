@@ -22,6 +22,7 @@ Status full_status() {
   Status status;
   status.ready = true;
   status.version = "0.1.0";
+  status.deployments = {{"aircraft", 7, 2, 5, 3}};
   SourceStatus source;
   source.name = "flights";
   source.type = "aircraft";
@@ -195,6 +196,15 @@ TEST(Metrics, WhatModulesCountThemselves) {
   EXPECT_EQ(families.at("shoal_module_paid_total").type, "counter");
   EXPECT_EQ(families.at("shoal_module_paid_total").help, "Orders\npaid \xef\xbf\xbd.");
   EXPECT_EQ(families.at("shoal_module_level").type, "untyped");
+}
+
+TEST(Metrics, Deployments) {
+  const std::string page = metrics_page(full_status());
+  const Labels module = {{"module", "aircraft"}};
+  EXPECT_EQ(value_of(page, "shoal_deployment_number", module), 7);
+  EXPECT_EQ(value_of(page, "shoal_deployment_generations", module), 2);
+  EXPECT_EQ(value_of(page, "shoal_deployment_share_percent", module), 5);
+  EXPECT_EQ(value_of(page, "shoal_deployment_stuck_entities", module), 3);
 }
 
 TEST(Metrics, TheMemoryThatDecidesOnEntities) {

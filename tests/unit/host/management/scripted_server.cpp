@@ -41,6 +41,15 @@ ModuleInfo a_module(const std::string& path) {
   return {"aircraft", "1.0", "g++ 12", std::string(64, 'a'), path, 3, {"aircraft"}};
 }
 
+ModuleOverview an_overview() {
+  ModuleOverview overview{"aircraft", ModuleOverview::Phase::stuck};
+  overview.generations = {{"1.0", std::string(64, 'a'), 1, 9, 0}};
+  overview.stuck = {{"aircraft", "N1", "it does not load"}};
+  overview.members = {{"a", {std::string(64, 'a')}, ""}, {"b", {}, "it has no file"}};
+  overview.unanswered = {"c"};
+  return overview;
+}
+
 // More has happened at each look.
 Status a_status(std::uint64_t looks) {
   Status status;
@@ -196,8 +205,13 @@ class ScriptedHost : public HostApi {
   }
   Status status() override { return a_status(++looks_); }
   std::vector<ModuleInfo> modules() override { return {a_module("/m/a.so")}; }
-  void load_module(std::string path, Callback<ModuleInfo> done) override {
-    done(answer_to(path, a_module(path)));
+  void command_module(ModuleCommand command, Callback<ModuleAnswer> done) override {
+    using Outcome = ModuleAnswer::Outcome;
+    const bool is_unchanged = command.kind == ModuleCommand::Kind::show || command.path == "same";
+    const Outcome outcome = is_unchanged            ? Outcome::unchanged
+                            : command.path == "new" ? Outcome::created
+                                                    : Outcome::accepted;
+    done(answer_to(command.path + command.module, ModuleAnswer{outcome, an_overview()}));
   }
   void ask(EntityMessage message, Callback<Reply> done) override {
     Reply reply{SHOAL_STATUS_OK, SHOAL_CODEC_JSON, "{\"flights\":3}", ""};

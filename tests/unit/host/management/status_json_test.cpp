@@ -175,7 +175,6 @@ TEST(StatusJson, Modules) {
   const Json expected =
       Json::parse(R"({"id": "aircraft", "version": "1.0", "built_with": "g++ 12", "sha256": "ab",
     "path": "/m/aircraft.so", "generation": 3, "types": ["aircraft"], "strategies": []})");
-  EXPECT_EQ(Json::parse(module_json(module)), expected);
   EXPECT_EQ(Json::parse(modules_json({module})), Json({{"modules", Json::array({expected})}}));
   EXPECT_EQ(Json::parse(modules_json({})), Json({{"modules", Json::array()}}));
 }

@@ -123,7 +123,8 @@ class OpenApi(unittest.TestCase):
     # --- Making things happen ---------------------------------------------------------------------
 
     def ask_for(self, path, method, name="m", headers=None, body=None, query="", entity_type="aircraft"):
-        target = path.replace("{type}", entity_type).replace("{id}", "N1").replace("{node}", name) + query
+        target = path.replace("modules/{id}", f"modules/{name}")
+        target = target.replace("{type}", entity_type).replace("{id}", "N1").replace("{node}", name) + query
         target = target.replace("{shard}", "2").replace("{number}", "7")
         sent = {"Content-Type": "application/json"} if method in ("POST", "PUT") else {}
         if sent and body is None and path in OF_COORDINATOR:
@@ -135,8 +136,10 @@ class OpenApi(unittest.TestCase):
             body = json.dumps({member: name})
             if path == "/v1/types/{type}":
                 body = '{"active_entities_max": 5}'
-            if path.endswith("/unpark"):
+            if path.endswith(("/unpark", "/rollback", "/unload", "/forget")):
                 body = "{}"
+            if path.endswith("/share"):
+                body = '{"share": 5, "allow": ["one-way"]}'
         sent.update(headers or {})
         return Exchange(self.port, method, target, sent, body)
 
@@ -167,7 +170,7 @@ class OpenApi(unittest.TestCase):
                     yield self.ask_for(path, method)
                 elif "{type}" in path and by_type:
                     yield self.ask_for(path, method, entity_type=name)
-                elif method == "POST" or "{node}" in path:
+                elif method == "POST" or "{node}" in path or path == "/v1/modules/{id}":
                     yield self.ask_for(path, method, name=name)
 
     def test_every_documented_status_happens_and_no_other(self):
@@ -178,6 +181,8 @@ class OpenApi(unittest.TestCase):
             exchanges += self.of_calls(path, method, operation)
             if path == "/readyz":
                 exchanges += [self.ask_for(path, method, query=q) for q in ("", "", "?verbose", "?verbose")]
+            if (method, path) == ("POST", "/v1/modules"):
+                exchanges += [self.ask_for(path, method, name) for name in ("same", "new")]
             if path.endswith("/ask"):
                 exchanges += [self.ask_for(path, method, f"reply-{number}") for number in REPLIES]
             if path in ("/v1/entities/{type}", "/v1/parked/{type}"):

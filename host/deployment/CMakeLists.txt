@@ -1,0 +1,14 @@
+# What needs no disk.
+shoal_library(shoal_deployment_core
+  SOURCES
+    commands.cpp
+    deployer.cpp
+    deployment.cpp
+    differences.cpp
+    follower.cpp
+    overview.cpp
+    report.cpp
+    solo_peers.cpp
+    transitions.cpp)
+
+shoal_library(shoal_deployment SOURCES disk_store.cpp LINKS shoal_deployment_core shoal_module_input)

@@ -1,0 +1,92 @@
+#include "host/deployment/differences.hpp"
+
+#include <utility>
+
+namespace shoal::deployment {
+
+namespace {
+
+void keep_first(std::string& text, std::string found) {
+  if (text.empty()) text = std::move(found);
+}
+
+void add_messages_missing_in(const Signature::Type& other, const std::string& name,
+                             const Signature::Type& type, std::vector<MessageName>& missing) {
+  for (const auto& [message, codec] : type.codecs) {
+    if (!other.codecs.contains(message) && missing.size() < Differences::messages_max)
+      missing.push_back({name, message});
+  }
+}
+
+void compare_type(const std::string& name, const Signature::Type& before, const Signature::Type& after,
+                  Differences& found) {
+  if (before.may_block != after.may_block) {
+    keep_first(found.incompatible,
+               "the turns of type " + name + (after.may_block ? " may block now" : " no longer block") +
+                   ", which a running host can't change: a restart with the new file can");
+  }
+  for (const auto& [message, codec] : before.codecs) {
+    const auto same = after.codecs.find(message);
+    if (same == after.codecs.end() || same->second == codec) continue;
+    keep_first(found.incompatible,
+               "message '" + message + "' of type " + name +
+                   " has another codec, so the messages in flight would not decode: give it a new name. A "
+                   "restart with the new file can do it only if no such message is stored in a log or topic");
+  }
+  add_messages_missing_in(after, name, before, found.dropped_messages);
+  add_messages_missing_in(before, name, after, found.added_messages);
+  if (!before.keeps_state || !after.keeps_state) {
+    keep_first(found.cannot_save, "type " + name +
+                                      " can't save its state (in C++: SHOAL_FIELDS), so its entities would "
+                                      "start empty");
+  } else if (after.state_version_min > before.state_version) {
+    keep_first(found.one_way, "type " + name + " can't write its old state version " +
+                                  std::to_string(before.state_version) +
+                                  " (in C++: revert), so it could not be rolled back");
+  }
+}
+
+std::string text_of(const MessageName& name) { return "message '" + name.message + "' of type " + name.type; }
+
+std::string dead_letters_of(const Differences& differences, std::uint32_t share) {
+  if (!differences.dropped_messages.empty())
+    return "the new file lacks " + text_of(differences.dropped_messages.front());
+  if (differences.added_messages.empty() || share == full_share) return "";
+  return "the new file adds " + text_of(differences.added_messages.front()) +
+         ", which entities outside of the share would not know";
+}
+
+}  // namespace
+
+Differences compare(const Signature& old_one, const Signature& new_one) {
+  Differences found;
+  if (old_one.has_strategies != new_one.has_strategies)
+    found.incompatible = "one file has strategies and the other has none: give the new module another id";
+  for (const auto& [name, before] : old_one.types) {
+    const auto after = new_one.types.find(name);
+    if (after == new_one.types.end()) {
+      keep_first(found.dropped_type, "the new file lacks type " + name + ", whose shards would close");
+    } else {
+      compare_type(name, before, after->second, found);
+    }
+  }
+  return found;
+}
+
+Result<void> check_losses(const Differences& differences, std::uint32_t share, Losses allowed) {
+  if (!differences.incompatible.empty()) return error(ErrorCode::refused, differences.incompatible);
+  std::string refusal;
+  const auto check = [&](Loss loss, const std::string& reason) {
+    if (reason.empty() || allowed.has(loss)) return;
+    refusal.append(refusal.empty() ? "" : "; ").append(reason).append(": accept that with --allow ");
+    refusal.append(management::loss_names.at(static_cast<std::size_t>(loss)));
+  };
+  check(Loss::one_way, differences.one_way);
+  check(Loss::dead_letters, dead_letters_of(differences, share));
+  check(Loss::reset, differences.cannot_save);
+  check(Loss::drop_type, differences.dropped_type);
+  if (refusal.empty()) return success();
+  return error(ErrorCode::refused, refusal);
+}
+
+}  // namespace shoal::deployment

@@ -1,0 +1,109 @@
+#include "host/deployment/disk_store.hpp"
+
+#include <cerrno>
+#include <fstream>
+#include <sstream>
+#include <system_error>
+#include <utility>
+
+#include "host/modules/module_file.hpp"
+
+namespace shoal::deployment {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* deployment_extension = ".deployment";
+constexpr std::size_t crashes_max = 64;  // the last ones
+
+Result<Deployment> read_deployment(const fs::path& path) {
+  std::ifstream in(path, std::ios::binary);
+  if (!in) return error(ErrorCode::failed, std::generic_category().message(errno));
+  std::string bytes(entry_bytes_max + 1, '\0');
+  in.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
+  bytes.resize(static_cast<std::size_t>(in.gcount()));
+  SHOAL_TRY(deployment, decode_deployment(bytes));
+  if (deployment.module == path.stem()) return deployment;
+  return error(ErrorCode::failed, "it is that of module " + deployment.module);
+}
+
+// A line that the end of the process has cut off is skipped.
+std::vector<Crash> read_crashes(const fs::path& path) {
+  std::vector<Crash> crashes;
+  std::ifstream in(path);
+  for (std::string line; std::getline(in, line);) {
+    Crash crash;
+    std::istringstream(line) >> crash.unix_ms >> crash.sha256;
+    if (is_sha256(crash.sha256)) crashes.push_back(std::move(crash));
+    if (crashes.size() > crashes_max) crashes.erase(crashes.begin());
+  }
+  return crashes;
+}
+
+Result<void> write_deployment(const DiskStore::Paths& paths, const Deployment& deployment) {
+  for (const File& file : deployment.files()) SHOAL_TRYV(modules::sync_copy(paths.copies, file.sha256));
+  std::error_code failed;
+  if (fs::create_directories(paths.deployments, failed))
+    SHOAL_TRYV(modules::sync_path(paths.deployments / ".."));
+  const fs::path unfinished = paths.deployments / (deployment.module + ".unfinished");
+  std::ofstream out(unfinished, std::ios::binary | std::ios::trunc);
+  out << to_entry(deployment).bytes;
+  out.close();
+  if (!out) return error(ErrorCode::failed, std::generic_category().message(errno));
+  SHOAL_TRYV(modules::sync_path(unfinished));
+  fs::rename(unfinished, paths.deployments / (deployment.module + deployment_extension), failed);
+  if (failed) return error(ErrorCode::failed, failed.message());
+  return modules::sync_path(paths.deployments);
+}
+
+}  // namespace
+
+Result<DiskStore> DiskStore::open(Paths paths) {
+  DiskStore store(std::move(paths));
+  const fs::path& directory = store.paths_.deployments;
+  std::error_code failed;
+  for (fs::directory_iterator at(directory, failed), end; at != end; at.increment(failed)) {
+    if (at->path().extension() != deployment_extension) continue;
+    auto read = read_deployment(at->path());
+    if (!read) {
+      return error(ErrorCode::failed, "deployment " + at->path().string() +
+                                          " cannot be read: " + read.error().message +
+                                          ": restore the file, or remove it to run the configured module");
+    }
+    store.saved_.emplace(at->path().stem(), std::move(read).value());
+  }
+  if (failed && failed != std::errc::no_such_file_or_directory)
+    return error(ErrorCode::failed,
+                 "directory " + directory.string() + " cannot be read: " + failed.message());
+  store.crashes_ = read_crashes(store.paths_.crashes);
+  return store;
+}
+
+std::vector<Deployment> DiskStore::deployments() const {
+  std::vector<Deployment> all;
+  all.reserve(saved_.size());
+  for (const auto& [module, deployment] : saved_) all.push_back(deployment);
+  return all;
+}
+
+Result<void> DiskStore::save(const Deployment& deployment) {
+  const auto saved = saved_.find(deployment.module);
+  if (saved != saved_.end() && saved->second == deployment) return success();
+  if (const auto written = write_deployment(paths_, deployment); !written) {
+    return error(ErrorCode::failed, "the deployment of module " + deployment.module +
+                                        " cannot be written to " + paths_.deployments.string() + ": " +
+                                        written.error().message + ": check that directory and its disk");
+  }
+  saved_[deployment.module] = deployment;
+  return success();
+}
+
+// The file stays, since the signal handler has it open.
+void DiskStore::clear_crashes() {
+  crashes_.clear();
+  std::error_code ignored;
+  fs::resize_file(paths_.crashes, 0, ignored);
+}
+
+}  // namespace shoal::deployment

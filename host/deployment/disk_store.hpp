@@ -1,0 +1,37 @@
+#pragma once
+// DiskStore: the deployments of a host as one file for each module, replaced by rename. [control]
+
+#include <filesystem>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "host/deployment/store.hpp"
+
+namespace shoal::deployment {
+
+class DiskStore : public Store {
+ public:
+  struct Paths {
+    std::filesystem::path deployments;  // a directory, created when first needed
+    std::filesystem::path copies;       // the directory of module files
+    std::filesystem::path crashes;      // lines of "UNIX_MS SHA256"
+  };
+
+  // failed: a deployment can't be read. To ignore it would bring old code back.
+  static Result<DiskStore> open(Paths paths);
+
+  std::vector<Deployment> deployments() const override;
+  Result<void> save(const Deployment& deployment) override;
+  std::vector<Crash> crashes() const override { return crashes_; }
+  void clear_crashes() override;
+
+ private:
+  explicit DiskStore(Paths paths) : paths_(std::move(paths)) {}
+
+  Paths paths_;
+  std::map<std::string, Deployment> saved_;
+  std::vector<Crash> crashes_;
+};
+
+}  // namespace shoal::deployment

@@ -1,0 +1,48 @@
+#include "host/deployment/solo_peers.hpp"
+
+#include <algorithm>
+
+namespace shoal::deployment {
+
+SoloPeers::SoloPeers(std::string name, Store& store, const PeerService& service, std::function<void()> wake)
+    : name_(std::move(name)), store_(store), service_(service), wake_(std::move(wake)) {
+  for (const Deployment& deployment : store_.deployments()) table_.push_back(to_entry(deployment));
+}
+
+void SoloPeers::poll() {
+  for (const auto& call : std::exchange(deferred_, {})) call();
+}
+
+void SoloPeers::defer(std::function<void()> call) {
+  deferred_.push_back(std::move(call));
+  wake_();
+}
+
+Result<void> SoloPeers::replace(const Entry& entry, std::uint64_t expected) {
+  const auto found = std::ranges::find(table_, entry.module, &Entry::module);
+  const bool is_new = found == table_.end();
+  if ((is_new ? 0 : found->number) != expected)
+    return error(ErrorCode::already_exists, "the deployment of module " + entry.module + " has changed");
+  if (is_new && table_.size() >= entries_max) {
+    return error(ErrorCode::refused, "this host has the deployments of " + std::to_string(entries_max) +
+                                         " modules, which is the maximum: configure the module instead");
+  }
+  SHOAL_TRY(deployment, decode_deployment(entry.bytes));
+  SHOAL_TRYV(store_.save(deployment));
+  (is_new ? table_.emplace_back() : *found) = entry;
+  return success();
+}
+
+void SoloPeers::propose(Entry entry, std::uint64_t expected, Proposed done) {
+  defer([done = std::move(done), result = replace(entry, expected)] { done(result); });
+}
+
+void SoloPeers::gather(const std::string& module, Gathered done) {
+  defer([this, module, done = std::move(done)] { done({{Member{0, name_}, service_.report(module)}}); });
+}
+
+void SoloPeers::fetch(const std::string&, Fetched done) {
+  defer([done = std::move(done)] { done(error(ErrorCode::not_found, "this host runs alone")); });
+}
+
+}  // namespace shoal::deployment

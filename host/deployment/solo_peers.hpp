@@ -1,0 +1,41 @@
+#pragma once
+// SoloPeers: the cluster of a host that runs alone. Its table is the host's store. [control]
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "host/deployment/peers.hpp"
+#include "host/deployment/store.hpp"
+
+namespace shoal::deployment {
+
+class SoloPeers : public Peers {
+ public:
+  // `wake` lets `poll` be called soon. The store and the service outlive this.
+  SoloPeers(std::string name, Store& store, const PeerService& service, std::function<void()> wake);
+
+  // Calls the callbacks.
+  void poll();
+
+  std::optional<std::vector<Entry>> table() const override { return table_; }
+  bool is_coordinator() const override { return true; }
+  void propose(Entry entry, std::uint64_t expected, Proposed done) override;
+  void gather(const std::string& module, Gathered done) override;
+  void fetch(const std::string& sha256, Fetched done) override;
+
+ private:
+  Result<void> replace(const Entry& entry, std::uint64_t expected);
+  void defer(std::function<void()> call);
+
+  const std::string name_;
+  Store& store_;
+  const PeerService& service_;
+  const std::function<void()> wake_;
+  std::vector<Entry> table_;
+  std::vector<std::function<void()>> deferred_;  // the callers bound it: one for each command and module
+};
+
+}  // namespace shoal::deployment

@@ -1,0 +1,466 @@
+#include "host/deployment/transitions.hpp"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <set>
+#include <utility>
+
+namespace shoal::deployment {
+
+namespace {
+
+using Cause = Deployment::Cause;
+using Role = Report::Role;
+using Step = Deployment::Step;
+using management::ModuleCommand;
+
+bool has_hash(const std::optional<File>& file, const std::string& sha256) {
+  return file && file->sha256 == sha256;
+}
+
+bool is_follower(const Answer& answer) { return answer.report && answer.report->role == Role::follower; }
+
+bool have_all_settled(const Deployment& current, const Answers& answers) {
+  return std::ranges::all_of(answers,
+                             [&](const Answer& answer) { return answer.has_settled(current.number); });
+}
+
+// The report of a member that runs both generations of the deployment; null where there is none.
+const Report* report_of_both(const Deployment& current, const Answers& answers) {
+  for (const Answer& answer : answers) {
+    if (answer.report && answer.report->number == current.number && answer.report->differences)
+      return &*answer.report;
+  }
+  return nullptr;
+}
+
+// The followers' types for which `is_wanted` holds.
+template <class Predicate>
+std::vector<std::string> reported_types(const Answers& answers, const Predicate& is_wanted) {
+  std::set<std::string> names;
+  for (const Answer& answer : answers) {
+    if (!answer.report || answer.report->role == Role::bystander) continue;
+    for (const TypeProgress& type : answer.report->progress.types) {
+      if (is_wanted(*answer.report, type)) names.insert(type.name);
+    }
+  }
+  return {names.begin(), names.end()};
+}
+
+Next successor(Deployment next) {
+  ++next.number;
+  trim(next);
+  return next;
+}
+
+Losses allowed_in_rollback(Losses given) {
+  for (const Loss loss : {Loss::one_way, Loss::dead_letters, Loss::drop_type}) given.add(loss);
+  return given;
+}
+
+void begin_replacement(Deployment& next, File file, Cause cause) {
+  next.step = Step::loading;
+  next.cause = cause;
+  next.new_file = std::move(file);
+  next.share = full_share;
+  next.attempt = next.number + 1;
+  next.note.clear();
+}
+
+// The share decides which generation stays.
+void end_replacement(Deployment& next) {
+  if (next.share != 0) {
+    next.former_file = next.cause == Cause::load ? next.old_file : std::nullopt;
+    next.old_file = next.new_file;
+  } else if (next.cause == Cause::load) {
+    next.former_file.reset();  // so that a repeated rollback goes no further back
+  }
+  next.step = Step::steady;
+  next.new_file.reset();
+  next.share = full_share;
+  next.allowed = {};
+}
+
+// A member that has loaded the new file may have switched an entity for a message already.
+void give_up(Deployment& next, std::string reason, bool may_have_switched) {
+  const bool has_two_generations = next.old_file && next.cause != Cause::repair;
+  next.step = Step::switching;
+  next.cause = Cause::refused;
+  next.share = 0;
+  next.note = std::move(reason);
+  if (!has_two_generations || !may_have_switched) end_replacement(next);
+}
+
+// --- Commands
+
+Error conflict(const Deployment& current, const std::string& text) {
+  return error(ErrorCode::already_exists, "module " + current.module + " " + text);
+}
+
+Error replacement_conflict(const Deployment& current) {
+  const std::string& id = current.module;
+  if (current.step == Step::loading)
+    return conflict(current,
+                    "is loading " + current.new_file->text() + ": wait for `shoal module show " + id + "`");
+  return conflict(current, "runs two generations, " + current.old_file->text() + " and " +
+                               current.new_file->text() + ": end that first, with `shoal module share " + id +
+                               " 100` or `shoal module rollback " + id + "`");
+}
+
+Result<void> check_all_allow_loading(const Answers& answers) {
+  for (const Answer& answer : answers) {
+    if (!answer.report || answer.report->role == Role::bystander || answer.report->allows_loading) continue;
+    return error(ErrorCode::refused, "member " + answer.member.name +
+                                         " forbids loading: set its node.module_directories, or restart it "
+                                         "with the files that it should run");
+  }
+  return success();
+}
+
+// The one file that the members run; none where no member has the module.
+Result<std::optional<File>> common_file(const Deployment& current, const Answers& answers) {
+  std::optional<File> common;
+  std::string first;
+  for (const Answer& answer : answers) {
+    if (!answer.report) continue;
+    const std::optional<File>& file = is_follower(answer) ? current.old_file : answer.report->running;
+    if (!file || has_hash(common, file->sha256)) continue;
+    if (common) {
+      return conflict(current, "runs from different files, " + common->text() + " on " + first + " and " +
+                                   file->text() + " on " + answer.member.name +
+                                   ": finish the rolling restart, so that all members run one file");
+    }
+    common = file;
+    first = answer.member.name;
+  }
+  return common;
+}
+
+// From now on the members' own files do not run unless the deployment says so.
+void adopt_members(Deployment& next, const Answers& answers) {
+  for (const Answer& answer : answers) {
+    if (!answer.report) continue;
+    if (answer.report->running) remember(next.loaded, answer.report->running->sha256);
+    if (answer.report->configured) remember(next.configured, answer.report->configured->sha256);
+  }
+  auto types = reported_types(answers, [](const Report&, const TypeProgress&) { return true; });
+  if (!types.empty() && fits(types)) next.types = std::move(types);
+}
+
+Result<Next> after_share(const Deployment& current, std::uint32_t share, Losses allowed,
+                         const Answers& answers) {
+  if (current.step == Step::loading) return replacement_conflict(current);
+  if (current.step == Step::steady || (current.cause == Cause::refused && share != 0))
+    return conflict(current, "has no new generation: load one with `shoal module load FILE --share N`");
+  for (const Answer& answer : answers) {
+    if (!answer.report || !answer.report->differences || answer.report->number < current.attempt) continue;
+    SHOAL_TRYV(check_losses(*answer.report->differences, share,
+                            share == 0 ? allowed_in_rollback(allowed) : allowed));
+  }
+  Deployment next = current;
+  next.share = share;
+  next.allowed = allowed;
+  if (share != 0 && current.cause == Cause::load) next.note.clear();
+  return successor(std::move(next));
+}
+
+Result<Next> after_load(const Deployment& current, const ModuleCommand& command, const File& file,
+                        const Report& asker, const Answers& answers) {
+  Deployment next = current;
+  const bool needs_repair = is_missing(current, answers);
+  if (current.step != Step::steady && !needs_repair) {
+    if (!has_hash(current.new_file, file.sha256) || current.cause == Cause::refused)
+      return replacement_conflict(current);
+    if (current.step == Step::loading) return Next();
+    return after_share(current, command.share, {current.allowed.bits | command.allowed.bits}, answers);
+  }
+  SHOAL_TRY(running, common_file(current, answers));
+  if (needs_repair && std::ranges::count(std::array{current.old_file, current.new_file}, file) > 0)
+    return successor(std::move(next));  // the members try again, and now the asker has the file
+  if (running && running != current.old_file) {
+    next.old_file = running;
+    next.former_file.reset();
+  }
+  adopt_members(next, answers);
+  if (has_hash(next.old_file, file.sha256)) {
+    const bool is_recorded = current.is_empty() || current.old_file == next.old_file;
+    if (asker.running && is_recorded) return Next();
+    next.cause = Cause::load;
+    next.note.clear();
+    return successor(std::move(next));
+  }
+  SHOAL_TRYV(check_all_allow_loading(answers));
+  begin_replacement(next, file, needs_repair ? Cause::repair : Cause::load);
+  next.share = next.old_file && !needs_repair ? command.share : full_share;
+  next.allowed = command.allowed;
+  next.is_for_all = next.is_for_all || !next.old_file;
+  return successor(std::move(next));
+}
+
+Result<Next> after_rollback(const Deployment& current, Losses given, const Answers& answers) {
+  Deployment next = current;
+  const Losses allowed = allowed_in_rollback(given);
+  if (current.step == Step::steady) {
+    if (!current.former_file)
+      return conflict(current, "has no former file to roll back to: load the file that should run");
+    SHOAL_TRY(running, common_file(current, answers));
+    if (running && running != current.old_file)
+      return conflict(current, "runs from the members' own files: load the file that should run");
+    SHOAL_TRYV(check_all_allow_loading(answers));
+    begin_replacement(next, *current.former_file,
+                      is_missing(current, answers) ? Cause::repair : Cause::rollback);
+    next.allowed = allowed;
+    next.note = "rolled back from " + current.old_file->text() + " by command";
+    return successor(std::move(next));
+  }
+  if (current.step == Step::loading) {
+    if (current.cause == Cause::rollback) return Next();
+    give_up(next, "the load of " + current.new_file->text() + " was rolled back by command", true);
+    return successor(std::move(next));
+  }
+  const std::uint32_t share = current.cause == Cause::rollback ? full_share : 0;
+  if (current.share == share && (current.allowed.has(Loss::reset) || !given.has(Loss::reset))) return Next();
+  if (next.note.empty()) next.note = "rolled back from " + current.new_file->text() + " by command";
+  return after_share(next, share, allowed, answers);
+}
+
+Result<Next> after_unload(const Deployment& current, const Answers& answers) {
+  if (current.step != Step::steady) return replacement_conflict(current);
+  SHOAL_TRYV(check_all_allow_loading(answers));
+  Deployment next = current;
+  adopt_members(next, answers);
+  if (next.old_file) remember(next.loaded, next.old_file->sha256);
+  next.cause = Cause::load;
+  next.old_file.reset();
+  next.former_file.reset();
+  next.types.clear();
+  next.note.clear();
+  return successor(std::move(next));
+}
+
+Result<Next> after_forget(const Deployment& current, const Answers& answers) {
+  if (current.step != Step::steady && !is_missing(current, answers)) return replacement_conflict(current);
+  if (current.is_empty()) return Next();
+  return successor({current.module, current.number});
+}
+
+// --- Reports
+
+// Empty where no member has refused the new file.
+std::string first_refusal(const Deployment& current, const Answers& answers) {
+  for (const Answer& answer : answers) {
+    if (!answer.report || answer.report->number != current.number) continue;
+    if (const Failure* failure = answer.failure_of(current.new_file))
+      return "member " + answer.member.name + ": " + failure->reason;
+  }
+  return "";
+}
+
+Next after_loading(const Deployment& current, const Answers& answers, Age age) {
+  Deployment next = current;
+  const std::string refused = current.new_file->text() + " was refused: ";
+  if (const std::string refusal = first_refusal(current, answers); !refusal.empty()) {
+    const bool is_loaded_nowhere = have_all_settled(current, answers) && !report_of_both(current, answers);
+    give_up(next, refused + refusal, !is_loaded_nowhere);
+    return successor(std::move(next));
+  }
+  const auto late = std::ranges::find_if(answers, [&](const Answer& answer) {
+    return answer.member.is_reachable && !answer.has_settled(current.number);
+  });
+  const bool is_loaded = std::ranges::any_of(answers, [&](const Answer& answer) {
+    return answer.has_settled(current.number) &&
+           std::ranges::count(answer.report->progress.generations, current.new_file->sha256,
+                              &management::ModuleOverview::Generation::sha256) > 0;
+  });
+  if (late != answers.end() || !is_loaded) {
+    if (age.of_number_ms < loading_timeout_ms) return std::nullopt;
+    const std::string who =
+        late == answers.end() ? "no member has" : "member " + late->member.name + " has not";
+    give_up(next, refused + who + " loaded it within 30 s: see its log, and what the module's init waits for",
+            true);
+    return successor(std::move(next));
+  }
+  next.types = reported_types(
+      answers, [](const Report& report, const TypeProgress&) { return report.role == Role::follower; });
+  if (!fits(next.types)) {
+    next.types = current.types;
+    give_up(next, refused + "the names of its types exceed 8 KiB: split the module", true);
+    return successor(std::move(next));
+  }
+  remember(next.loaded, current.new_file->sha256);
+  next.step = Step::switching;
+  if (!current.old_file || current.cause == Cause::repair) {
+    end_replacement(next);
+    next.ended_ms = age.unix_ms;
+  }
+  return successor(std::move(next));
+}
+
+// Without a member that runs both generations nothing can switch. The replacement then ends only if that is
+// the way back, or if no member runs the deployment at all.
+bool ends_without_switch(const Deployment& current, const Answers& answers) {
+  if (!have_all_settled(current, answers)) return false;
+  return current.share == 0 || current.cause == Cause::rollback || current.allowed.has(Loss::reset) ||
+         std::ranges::none_of(answers, is_follower);
+}
+
+void note_removed_messages(Deployment& next, const Differences& differences) {
+  const bool new_stays = next.share != 0;
+  for (const MessageName& name : new_stays ? differences.added_messages : differences.dropped_messages)
+    std::erase(next.removed_messages, name);
+  for (const MessageName& name : new_stays ? differences.dropped_messages : differences.added_messages) {
+    std::erase(next.removed_messages, name);
+    next.removed_messages.push_back(name);
+  }
+}
+
+Next after_switching(const Deployment& current, const Answers& answers, Age age) {
+  if (current.share != 0 && current.share != full_share) return std::nullopt;
+  const Report* both = report_of_both(current, answers);
+  if (both ? !unfinished_shards(current, answers).empty() : !ends_without_switch(current, answers))
+    return std::nullopt;
+  Deployment next = current;
+  if (both) {
+    note_removed_messages(next, *both->differences);
+    auto types = reported_types(answers, [&](const Report& report, const TypeProgress& type) {
+      return &report == both && (current.share == 0 ? type.is_in_old : type.is_in_new);
+    });
+    if (fits(types)) next.types = std::move(types);
+  }
+  if (current.share != 0) next.ended_ms = age.unix_ms;
+  end_replacement(next);
+  return successor(std::move(next));
+}
+
+struct TypeTotals {
+  bool is_in_both = false;
+  bool is_durable = false;
+  bool is_busy = false;
+  std::uint32_t shard_count = 0;
+  std::set<std::uint32_t> finished;
+};
+
+std::map<std::string, TypeTotals> totals_of(const Deployment& current, const Answers& answers) {
+  std::map<std::string, TypeTotals> all;
+  for (const Answer& answer : answers) {
+    if (!answer.report || answer.report->number != current.number) continue;
+    const Progress& progress = answer.report->progress;
+    for (const TypeProgress& type : progress.types) {
+      TypeTotals& totals = all[type.name];
+      totals.is_in_both = totals.is_in_both || (type.is_in_old && type.is_in_new);
+      totals.is_durable = totals.is_durable || type.is_durable;
+      totals.is_busy = totals.is_busy || type.switching_shards > 0 || progress.stuck_count > 0;
+      totals.shard_count = std::max(totals.shard_count, type.shard_count);
+      if (answer.has_settled(current.number))
+        totals.finished.insert(type.finished_shards.begin(), type.finished_shards.end());
+    }
+  }
+  return all;
+}
+
+}  // namespace
+
+Result<Next> after_command(const Deployment& current, const ModuleCommand& command,
+                           const std::optional<File>& file, const Report& asker, const Answers& answers) {
+  if (command.kind == ModuleCommand::Kind::load) return after_load(current, command, *file, asker, answers);
+  const bool exists = !current.is_empty() || std::ranges::any_of(answers, [](const Answer& answer) {
+    return answer.report && answer.report->running;
+  });
+  if (!exists) {
+    return error(ErrorCode::not_found, "there is no module " + current.module + ": see `shoal module list`");
+  }
+  switch (command.kind) {
+    case ModuleCommand::Kind::share:
+      return after_share(current, command.share, {current.allowed.bits | command.allowed.bits}, answers);
+    case ModuleCommand::Kind::rollback:
+      return after_rollback(current, command.allowed, answers);
+    case ModuleCommand::Kind::unload:
+      return after_unload(current, answers);
+    case ModuleCommand::Kind::forget:
+      return after_forget(current, answers);
+    default:
+      return Next();
+  }
+}
+
+Next after_reports(const Deployment& current, const Answers& answers, Age age) {
+  if (current.step == Step::loading) return after_loading(current, answers, age);
+  if (current.step == Step::switching) return after_switching(current, answers, age);
+  return std::nullopt;
+}
+
+Remedy remedy_for(const Crash& crash, const Deployment& followed, std::int64_t trial_ms) {
+  if (crash.unix_ms == followed.crashed_ms) return Remedy::none;
+  if (followed.step == Step::steady) {
+    const bool is_on_trial = followed.former_file && crash.unix_ms < followed.ended_ms + trial_ms;
+    return is_on_trial && has_hash(followed.old_file, crash.sha256) ? Remedy::roll_back : Remedy::none;
+  }
+  if (followed.cause == Cause::rollback) {
+    if (!has_hash(followed.old_file, crash.sha256)) return Remedy::none;
+    return followed.step == Step::loading ? Remedy::roll_back : Remedy::abandon;
+  }
+  if (!has_hash(followed.new_file, crash.sha256)) return Remedy::none;
+  return followed.share == 0 ? Remedy::abandon : Remedy::roll_back;
+}
+
+Next after_crash(const Deployment& current, const Crash& crash, Remedy remedy, const std::string& member) {
+  const bool goes_forward = current.step != Step::steady && current.cause != Cause::rollback;
+  const std::optional<File>& suspect = goes_forward ? current.new_file : current.old_file;
+  const bool is_handled = remedy == Remedy::none || current.crashed_ms == crash.unix_ms;
+  if (is_handled || !has_hash(suspect, crash.sha256)) return std::nullopt;
+  Deployment next = current;
+  if (current.step == Step::steady) {
+    if (!current.former_file) return std::nullopt;
+    begin_replacement(next, *current.former_file, Cause::rollback);
+  }
+  remember(next.loaded, crash.sha256);
+  next.crashed_ms = crash.unix_ms;
+  next.note = "rolled back from " + suspect->text() + ", which crashed member " + member;
+  if (goes_forward && current.step == Step::loading) {
+    give_up(next, next.note, true);
+    return successor(std::move(next));
+  }
+  // No step `loading`: in it the crashed file would still run the turns.
+  const std::uint32_t share = goes_forward ? 0 : full_share;
+  const bool is_on_its_way_back = current.step == Step::switching && current.share == share;
+  if (is_on_its_way_back && remedy == Remedy::roll_back) return std::nullopt;
+  next.step = Step::switching;
+  next.share = share;
+  next.allowed = allowed_in_rollback(next.allowed);
+  if (is_on_its_way_back) end_replacement(next);
+  return successor(std::move(next));
+}
+
+bool is_missing(const Deployment& current, const Answers& answers) {
+  if (current.step == Step::loading || std::ranges::none_of(answers, is_follower)) return false;
+  return std::ranges::all_of(answers, [&](const Answer& answer) {
+    if (!answer.report) return false;
+    return !is_follower(answer) || (answer.report->number == current.number && !answer.report->running &&
+                                    !answer.report->failures.empty());
+  });
+}
+
+// A shard without a home has no entities. If its type is durable it has a log, though, that may need either
+// generation, so the end waits for it. `reset` gives up on a durable type that runs nowhere.
+std::string unfinished_shards(const Deployment& current, const Answers& answers) {
+  const bool have_settled = have_all_settled(current, answers);
+  for (const auto& [name, totals] : totals_of(current, answers)) {
+    if (!totals.is_in_both) continue;
+    const auto finished = static_cast<std::uint32_t>(
+        std::distance(totals.finished.begin(), totals.finished.lower_bound(totals.shard_count)));
+    if (finished > 0 && finished == totals.shard_count) continue;
+    const bool is_idle = have_settled && !totals.is_busy;
+    if (is_idle && (!totals.is_durable || (finished == 0 && current.allowed.has(Loss::reset)))) continue;
+    if (is_idle && finished == 0) {
+      return "the durable type " + name +
+             " runs on no member, so its logs can't be checked: see /readyz, or " +
+             "accept that with --allow reset";
+    }
+    return std::to_string(totals.shard_count - finished) + " of " + std::to_string(totals.shard_count) +
+           " shards of type " + name + " have not finished";
+  }
+  return "";
+}
+
+}  // namespace shoal::deployment
