@@ -8,6 +8,7 @@ shoal_library(shoal_command_text
     cluster_text.cpp
     json_line.cpp
     json_table.cpp
+    module_text.cpp
     shards_text.cpp
     status_text.cpp
     strategy_text.cpp
@@ -26,18 +27,24 @@ shoal_library(shoal_command
     completion_command.cpp
     configuration.cpp
     dead_letters_command.cpp
+    dev_module_command.cpp
+    dev_processes.cpp
     entity_commands.cpp
     history_command.cpp
     journal_commands.cpp
     kafka_commands.cpp
     key_commands.cpp
+    module_calls.cpp
+    module_command_line.cpp
     module_commands.cpp
+    module_project.cpp
     open_journal.cpp
     pages.cpp
     parked_commands.cpp
     report.cpp
     shard_commands.cpp
     sharding_command_line.cpp
+    source_watcher.cpp
     status_command.cpp
     strategy_commands.cpp
     terminal.cpp

@@ -33,7 +33,7 @@ CommandDescription description_of(const CLI::App& command) {
   for (const CLI::Option* option : command.get_options()) {
     const std::string& form = option->get_option_text();
     ValueDescription value{form == config_key_form ? config::key_patterns() : choices_of(form),
-                           form == "FILE" || form == "PATH"};
+                           form == "FILE" || form == "PATH" || form == "DIR"};
     if (!option->nonpositional()) {
       described.arguments.push_back(std::move(value));
       continue;

@@ -9,6 +9,7 @@
 #include "host/command/arguments.hpp"
 #include "host/command/command_description.hpp"
 #include "host/command/command_options.hpp"
+#include "host/command/module_command_line.hpp"
 #include "host/command/sharding_command_line.hpp"
 #include "host/config/names.hpp"
 #include "host/management/idempotency_key.hpp"
@@ -60,7 +61,7 @@ class CommandTree {
     add_dead_letters(root);
     add_type_commands(root);
     sharding_.add_to(root);
-    add_module_commands(root);
+    modules_.add_to(root);
     add_cluster_commands(root);
     add_key_commands(root);
     add_journal_commands(root);
@@ -96,14 +97,6 @@ class CommandTree {
     top.footer("Ends with q, SIGINT or SIGTERM. Where stdout is no terminal, a block follows the other.");
   }
 
-  static void add_config(CLI::App& command, ConfigSource& source) {
-    command.add_option("--config", source.file, "The configuration file; without it the defaults hold")
-        ->option_text("FILE");
-    command.add_option("--set", source.sets, "Sets one key; wins over file and environment; may be repeated")
-        ->option_text("KEY=VALUE")
-        ->allow_extra_args(false);
-  }
-
   void add_host_commands(CLI::App& root) {
     CLI::App& run = leaf(root, "run", "Run a host until SIGTERM or SIGINT", run_);
     add_config(run, run_.source);
@@ -127,6 +120,7 @@ class CommandTree {
 
   void add_kafka_commands(CLI::App& root) {
     CLI::App& dev = group(root, "dev", "Tools for development");
+    modules_.add_edit_loop(dev);
     CLI::App& kafka = leaf(dev, "kafka", "Run a mock Kafka cluster until SIGTERM or SIGINT", dev_kafka_);
     kafka
         .add_option_function<std::vector<std::string>>(
@@ -252,24 +246,6 @@ class CommandTree {
     add_client(set, type_set_.client);
   }
 
-  void add_module_commands(CLI::App& root) {
-    CLI::App& module_group = group(root, "module", "Check, load and list modules");
-    CLI::App& check =
-        leaf(module_group, "check", "Load a module here, as a host would, and report", module_check_);
-    check.add_option("file", module_check_.file, "The shared library")->required()->option_text("FILE");
-    add_config(check, module_check_.source);
-    add_format(check, module_check_.format);
-    CLI::App& load = leaf(module_group, "load", "Load a module into a running host", module_load_);
-    load.add_option("file", module_load_.file,
-                    "The shared library, in one of the host's node.module_directories")
-        ->required()
-        ->option_text("FILE");
-    add_client(load, module_load_.client);
-    CLI::App& list = leaf(module_group, "list", "List the modules of a host", module_list_);
-    add_client(list, module_list_.client);
-    add_watch(list, module_list_.watch);
-  }
-
   void add_cluster_commands(CLI::App& root) {
     CLI::App& cluster = group(root, "cluster", "Look at a host's cluster, and change it");
     CLI::App& members = leaf(cluster, "members", "List the members as a host knows them", cluster_members_);
@@ -385,9 +361,6 @@ class CommandTree {
   EntityUnpark entity_unpark_;
   DeadLetters dead_letters_;
   TypeSet type_set_;
-  ModuleCheck module_check_;
-  ModuleLoad module_load_;
-  ModuleList module_list_;
   ClusterMembers cluster_members_;
   ClusterJoin cluster_join_;
   ClusterChange cluster_leave_;
@@ -408,6 +381,7 @@ class CommandTree {
   Completion completion_;
   Chosen chosen_;
   ShardingCommands sharding_{chosen_};
+  ModuleCommands modules_{chosen_};
 };
 
 }  // namespace

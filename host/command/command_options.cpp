@@ -10,6 +10,14 @@ CLI::App& group(CLI::App& parent, const std::string& name, const std::string& do
   return *command;
 }
 
+void add_config(CLI::App& command, ConfigSource& source) {
+  command.add_option("--config", source.file, "The configuration file; without it the defaults hold")
+      ->option_text("FILE");
+  command.add_option("--set", source.sets, "Sets one key; wins over file and environment; may be repeated")
+      ->option_text("KEY=VALUE")
+      ->allow_extra_args(false);
+}
+
 void add_format(CLI::App& command, Format& format) {
   add_read(command, "--format", format, read_format, "text for people, json for one JSON document on a line")
       ->option_text("text|json");

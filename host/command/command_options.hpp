@@ -41,6 +41,8 @@ CLI::Option* add_read(CLI::App& command, const std::string& name, T& slot, Read 
 
 // KEY=VALUE, any number of times; of one key the last counts.
 void add_assignments(CLI::App& command, const std::string& name, Assignments& slot, const std::string& doc);
+// --config and --set.
+void add_config(CLI::App& command, ConfigSource& source);
 void add_format(CLI::App& command, Format& format);
 // --management and --timeout, whose default is what `client` has.
 void add_connection(CLI::App& command, Client& client);

@@ -59,6 +59,12 @@ struct DevKafka {
   std::filesystem::path bootstrap_file;             // empty: none
 };
 
+struct DevModule {
+  std::filesystem::path directory = ".";        // of a CMake project
+  std::optional<std::filesystem::path> config;  // none: host.toml of that directory, if it has one
+  bool reset = false;                           // entities that can't switch start empty
+};
+
 struct FeedCsv {
   std::filesystem::path file;
   std::string topic;
@@ -268,9 +274,43 @@ struct ModuleCheck {
   Format format = Format::text;
 };
 
-struct ModuleLoad {
-  Client client;
+// A host answers a `load` when all members have loaded the file, or after 30 s with the one that has not.
+struct DeploymentClient : Client {
+  DeploymentClient() { timeout = std::chrono::seconds(60); }
+};
+
+struct ModuleChange {
+  DeploymentClient client;
+  std::uint32_t share = 100;         // percent of the ids on the new generation
+  std::vector<std::string> allowed;  // losses, by name
+};
+
+struct ModuleLoad : ModuleChange {
   std::filesystem::path file;
+};
+
+struct ModuleShare : ModuleChange {
+  std::string id;
+};
+
+struct ModuleRollback : ModuleChange {
+  std::string id;
+};
+
+struct ModuleUnload {
+  DeploymentClient client;
+  std::string id;
+};
+
+struct ModuleForget {
+  DeploymentClient client;
+  std::string id;
+};
+
+struct ModuleShow {
+  Client client;
+  Watch watch;
+  std::string id;
 };
 
 struct ModuleList {
@@ -297,10 +337,11 @@ struct Completion {
 };
 
 using Request =
-    std::variant<Run, CheckConfig, PrintConfig, DevKafka, FeedCsv, Ask, Tell, EntityShow, EntityList,
-                 EntityHistory, EntityParked, EntityUnpark, DeadLetters, TypeSet, ShardList, ShardExplain,
-                 ShardMove, ShardPin, StrategyList, StrategyPlan, StrategyApply, StrategyUse, StrategyPause,
-                 ModuleCheck, ModuleLoad, ModuleList, Status, Top, Completion, ClusterMembers, ClusterJoin,
+    std::variant<Run, CheckConfig, PrintConfig, DevKafka, DevModule, FeedCsv, Ask, Tell, EntityShow,
+                 EntityList, EntityHistory, EntityParked, EntityUnpark, DeadLetters, TypeSet, ShardList,
+                 ShardExplain, ShardMove, ShardPin, StrategyList, StrategyPlan, StrategyApply, StrategyUse,
+                 StrategyPause, ModuleCheck, ModuleLoad, ModuleShare, ModuleRollback, ModuleUnload,
+                 ModuleForget, ModuleShow, ModuleList, Status, Top, Completion, ClusterMembers, ClusterJoin,
                  ClusterChange, ClusterExplain, ClusterEvents, KeyGenerate, KeyAllow, KeyRevoke, KeyRotate,
                  JournalList, JournalStat, JournalVerify, JournalDump, JournalCompact>;
 

@@ -174,6 +174,14 @@ std::optional<std::string> ChildProcess::ending() const {
   return name == nullptr ? "by signal " + std::to_string(info.si_status) : std::string("by SIG") + name;
 }
 
+bool ChildProcess::has_succeeded() const {
+  siginfo_t info{};
+  return ::waitid(P_PID, static_cast<id_t>(id_), &info, WEXITED | WNOHANG | WNOWAIT) == 0 &&
+         info.si_pid != 0 && info.si_code == CLD_EXITED && info.si_status == 0;
+}
+
+void ChildProcess::terminate() const { ::kill(-id_, SIGTERM); }
+
 std::uint64_t ChildProcess::memory_bytes() const {
   std::ifstream status("/proc/" + std::to_string(id_) + "/status");
   std::uint64_t kib = 0;

@@ -38,6 +38,10 @@ class ChildProcess {
 
   // "by SIGSEGV" or "with exit code 3"; none while the child runs.
   std::optional<std::string> ending() const;
+  // Whether it has exited with code 0.
+  bool has_succeeded() const;
+  // Sends SIGTERM to the child and its forks.
+  void terminate() const;
   // Resident or swapped out, without the files that it maps.
   std::uint64_t memory_bytes() const;
 

@@ -1,6 +1,7 @@
 // shoal::json, compiled once for all modules of a project: see shoal_add_module.cmake.
 
-#include "shoal/json.hpp"
+#include "shoal/detail/json_decoder.hpp"
+#include "shoal/detail/standard_library.hpp"
 
 namespace shoal::detail {
 

@@ -1,6 +1,7 @@
 // shoal::msgpack, compiled once for all modules of a project: see shoal_add_module.cmake.
 
-#include "shoal/msgpack.hpp"
+#include "shoal/detail/msgpack_codec.hpp"
+#include "shoal/detail/standard_library.hpp"
 
 namespace shoal::detail {
 

@@ -55,11 +55,26 @@ function(shoal_add_module name)
     LINK_DEPENDS ${exports_map})
   target_link_options(${name} PRIVATE -Wl,--version-script=${exports_map})
 
+  if(SHOAL_DEV_MODULE)
+    _shoal_list_for_edit_loop(${name})
+  endif()
+
   # The rest depends on what the project does to the target later. EVAL expands the arguments now.
   string(TOUPPER "${CMAKE_BUILD_TYPE}" build_type)
   set(flags "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_${build_type}}")
   cmake_language(EVAL CODE "cmake_language(DEFER DIRECTORY [==[${CMAKE_SOURCE_DIR}]==]
                             CALL _shoal_finish_module ${name} [==[${codecs}]==] [==[${flags}]==])")
+endfunction()
+
+# `shoal dev module` builds the target shoal_dev_modules, and loads the files in shoal_dev_modules.txt.
+function(_shoal_list_for_edit_loop name)
+  if(NOT TARGET shoal_dev_modules)
+    add_custom_target(shoal_dev_modules)
+    file(GENERATE OUTPUT ${CMAKE_BINARY_DIR}/shoal_dev_modules.txt
+         CONTENT "$<GENEX_EVAL:$<TARGET_PROPERTY:shoal_dev_modules,SHOAL_FILES>>")
+  endif()
+  add_dependencies(shoal_dev_modules ${name})
+  set_property(TARGET shoal_dev_modules APPEND_STRING PROPERTY SHOAL_FILES "$<TARGET_FILE:${name}>\n")
 endfunction()
 
 function(_shoal_compile_for_module target)

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "host/command/json_line.hpp"
+#include "host/command/module_text.hpp"
 #include "host/command/shards_text.hpp"
 #include "host/command/status_text.hpp"
 #include "host/command/strategy_text.hpp"
@@ -23,6 +24,9 @@ void run(std::string_view input) {
   if (document.is_discarded() || !is_json(input)) return;
   require(steers_no_terminal(command::status_text(document)), "no status can steer a terminal");
   require(steers_no_terminal(command::modules_text(document)), "no list of modules can");
+  require(steers_no_terminal(command::module_text(document) +
+                             command::shortfall_of(document, command::rollback_target_of(document))),
+          "no deployment can");
   require(steers_no_terminal(command::shards_text(document) + command::list_note(document)),
           "no list of shards can");
   require(steers_no_terminal(command::strategies_text(document) + command::pauses_text(document, "") +

@@ -5,6 +5,9 @@ if(NOT SHOAL_SANITIZER)  # which has its own words for a crash
 endif()
 add_subdirectory(demo)
 add_subdirectory(durable)
+if(NOT SHOAL_SANITIZER)  # a user's project has none
+  add_subdirectory(edit_loop)
+endif()
 add_subdirectory(feed)
 add_subdirectory(log)
 add_subdirectory(memory)

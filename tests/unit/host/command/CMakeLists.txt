@@ -7,6 +7,7 @@ shoal_test(test_unit_host_command LABEL unit
     cluster_text_test.cpp
     json_line_test.cpp
     json_log_test.cpp
+    source_watcher_test.cpp
     status_text_test.cpp
     strategy_commands_test.cpp
     text_table_test.cpp
@@ -18,7 +19,7 @@ target_compile_definitions(test_unit_host_command PRIVATE SHOAL_BINARY="$<TARGET
                            SHOAL_MISBEHAVING_MODULE="$<TARGET_FILE:test_module_misbehaving>")
 add_dependencies(test_unit_host_command shoal test_module_misbehaving)
 
-set(scripts live)
+set(scripts live module_commands)
 if(NOT SHOAL_SANITIZER)  # it starts shoal some hundred times
   list(APPEND scripts completion)
 endif()

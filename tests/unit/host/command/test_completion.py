@@ -89,6 +89,7 @@ class Completion(unittest.TestCase):
         self.assertEqual({"json"}, offered("entity", "show", "a", "1", "--format", "j"))
         self.assertEqual({"text", "json"}, offered("status", "--format", "="))
         self.assertEqual({"json"}, offered("status", "--format", "=", "js"))
+        self.assertEqual({"dead-letters", "drop-type"}, offered("module", "load", "--allow", "d"))
         self.assertEqual({"bash"}, offered("completion", "b"))
         self.assertEqual({"node.lanes"}, offered("print-config", "--explain", "node.lanes"))
         self.assertLess({"sources[].topics", "types.NAME.shards"}, offered("print-config", "--explain", ""))

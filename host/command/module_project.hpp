@@ -1,0 +1,43 @@
+#pragma once
+// ModuleProject: a CMake project with modules, as `shoal dev module` builds it: without optimization, the
+// modules only, and in a build directory of its own. It makes command lines and runs none. [main]
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "host/command/perform.hpp"
+
+namespace shoal::command {
+
+class ModuleProject {
+ public:
+  // Requires: `directory` is absolute; `process` outlives this.
+  ModuleProject(const std::filesystem::path& directory, const Process& process)
+      : directory_(directory), build_directory_(directory / "build" / "dev"), process_(process) {}
+
+  const std::filesystem::path& directory() const { return directory_; }
+  const std::filesystem::path& build_directory() const { return build_directory_; }
+
+  // Both are arguments of env(1).
+  std::vector<std::string> configure_command() const;
+  std::vector<std::string> build_command() const;
+
+  // The files that shoal_add_module builds. Requires: the project is configured.
+  std::vector<std::filesystem::path> modules() const;
+
+  // A source that is saved while it is compiled is older than its stale object file, so the build tool would
+  // not compile it again.
+  void remove_objects_since(std::filesystem::file_time_type time) const;
+
+ private:
+  std::string variable(const std::string& name) const;
+  std::string prefix_path() const;
+  bool has_ninja() const;
+
+  std::filesystem::path directory_;
+  std::filesystem::path build_directory_;
+  const Process& process_;
+};
+
+}  // namespace shoal::command
