@@ -6,3 +6,16 @@ add_subdirectory(order-lookup)
 target_link_libraries(order-lookup PRIVATE shoal_options)
 add_subdirectory(word-count)
 target_link_libraries(word-count PRIVATE shoal_options)
+
+# aircraft-1.1.so, with which the demo replaces `aircraft`: the same source after these edits.
+file(READ aircraft/aircraft.cpp source)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS aircraft/aircraft.cpp)
+string(REPLACE "SHOAL_FIELDS(Aircraft," "std::optional<std::string> last_flight;
+  SHOAL_FIELDS(Aircraft," source "${source}")
+string(REPLACE " longest_delay_minutes)" " longest_delay_minutes, last_flight)" source "${source}")
+string(REPLACE "++flights;" "++flights;
+    last_flight = flight.time_hour;" source "${source}")
+string(REPLACE "1.0.0" "1.1.0" source "${source}")
+file(CONFIGURE OUTPUT aircraft-1.1.cpp CONTENT "${source}" @ONLY)
+shoal_add_module(aircraft-1.1 SOURCES ${CMAKE_CURRENT_BINARY_DIR}/aircraft-1.1.cpp LINKS shoal::json)
+target_link_libraries(aircraft-1.1 PRIVATE shoal_options)

@@ -37,7 +37,6 @@ Error not_joined() {
   return error(ErrorCode::unavailable, "this host has not joined its cluster yet: see /readyz");
 }
 
-
 // The errors that say that the coordinator has changed nothing keep their code.
 Result<void> outcome_of_proposal(const management::MemberName& coordinator,
                                  const Result<MemberAnswer>& answer) {

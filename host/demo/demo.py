@@ -1,4 +1,5 @@
-"""The demo: three hosts share the aircraft of a month of real flights. One is killed, and a fourth joins.
+"""The demo: three hosts share the aircraft of a month of real flights. Their module is replaced, one host
+is killed, and a fourth joins.
 
 Starts an embedded Kafka (or uses yours), shows a live line, checks every aircraft against the file, stops
 everything in order and leaves nothing behind. README.md beside this file says more. Needs Python 3.11 alone.
@@ -65,6 +66,11 @@ def parse_arguments(arguments):
         "--config", default=os.path.join(ROOT, "configs", "aircraft.toml"), help="the hosts' config"
     )
     parser.add_argument(
+        "--replacement",
+        default=os.path.join(ROOT, "build", "release", "modules", "aircraft-1.1.so"),
+        help="the module's next version",
+    )
+    parser.add_argument(
         "--set", action="append", default=[], metavar="KEY=VALUE", help="passed to each host"
     )
     options = parser.parse_args(arguments)
@@ -87,6 +93,7 @@ def shares_text(homes):
 class Demo:
     def __init__(self, options, stops, directory):
         self._options = options
+        self._replacement = os.path.abspath(options.replacement)
         self._stops = stops
         self._directory = directory
         self._line = LiveLine()
@@ -109,6 +116,7 @@ class Demo:
         flights = flights_by_tailnum(self._options.records)
         earlier = self._earlier_flights(flights)
         self._start_feed()
+        self._replace_module()
         self._kill_host()
         self._add_host()
         self._finish_feed()
@@ -147,6 +155,7 @@ class Demo:
             f"kafka.bootstrap_servers={self._bootstrap}",
             f"journal.directory={self._directory}/journal",
             "cluster.members_min=3",
+            f"node.module_directories={json.dumps([os.path.dirname(self._replacement)])}",
             "sources.0.lost_journal=continue",  # that of the run before went with its directory
             *self._options.set,
         ]
@@ -200,10 +209,25 @@ class Demo:
     def _feed_seconds(self):
         return self._options.records / self._options.rate + STEP_SECONDS
 
+    def _wait_for_flights(self, fraction):
+        enough = self._options.records * fraction
+        self._wait(lambda: self._progress.finished() >= enough, "take flights", seconds=self._feed_seconds())
+
+    def _replace_module(self):
+        self._wait_for_flights(0.15)
+        began = time.monotonic()
+        self._say(f"shoal module load {os.path.basename(self._replacement)}")
+        self._command(self._hosts[0], "module", "load", self._replacement)
+        seconds = time.monotonic() - began
+        (running,) = self._wait(self._hosts[0].generations, "answer")
+        self._say(
+            f"version {running['version']} runs on all hosts after {seconds:.1f} s: "
+            f"{running['entities']:,} aircraft have the new field last_flight"
+        )
+
     def _kill_host(self):
         """The first host stays: it is the one that a user's commands reach."""
-        enough = self._options.records / 5
-        self._wait(lambda: self._progress.finished() >= enough, "take flights", seconds=self._feed_seconds())
+        self._wait_for_flights(0.3)
         victim = self._hosts.pop(1)
         victim.stop(self._stops, signal.SIGKILL, OTHER_GRACE_SECONDS)
         began = time.monotonic()

@@ -99,6 +99,10 @@ class Host(Child):
         shards = self._call("/v1/shards/aircraft")["shards"]
         return [shard["home"]["name"] if shard["phase"] == "open" else None for shard in shards]
 
+    def generations(self):
+        """Of the module, over all hosts."""
+        return self._call("/v1/modules/aircraft")["generations"]
+
     def summary(self, tailnum):
         """Of any aircraft: the host passes the question on to its home."""
         path = f"/v1/entities/aircraft/{urllib.parse.quote(tailnum, safe='')}/ask"

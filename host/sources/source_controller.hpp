@@ -251,7 +251,7 @@ class SourceController {
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   std::map<std::string, std::string> module_of_type_;  // of all loaded types
-  std::map<std::string, modules::Rollout> unopened_;  // the loaded types of sources, until they are opened
+  std::map<std::string, modules::Rollout> unopened_;   // the loaded types of sources, until they are opened
   // Written by [sources], under the mutex. Some of them are not to be addressed yet.
   std::map<std::string, std::shared_ptr<const lanes::OpenType>> opened_;
   // Of [sources] alone.

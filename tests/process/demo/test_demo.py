@@ -1,4 +1,5 @@
-"""Goal: the demo loses a host, gains one, shows the right numbers and leaves nothing behind on every way out.
+"""Goal: the demo replaces its module, loses a host, gains one, shows the right numbers and leaves nothing
+behind on every way out.
 
 Method: it runs as a user runs it, in a pipe and in a terminal, with an embedded Kafka and with another one.
 Its numbers are compared with an own calculation over the CSV file. Every process it starts carries a mark in
@@ -25,6 +26,7 @@ import uuid
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 SHOAL = os.environ["SHOAL_BINARY"]
 MODULE = os.environ["SHOAL_AIRCRAFT_MODULE"]
+REPLACEMENT = os.environ["SHOAL_REPLACEMENT_MODULE"]
 FLIGHTS = ROOT / "tests" / "data" / "flights-2013.csv.gz"
 MARK = "SHOAL_DEMO_TEST_MARK"
 JANUARY = 27_004
@@ -59,6 +61,7 @@ def calculate(records):
             },
         )
         state["flights"] += 1
+        state["last_flight"] = row["time_hour"]
         if whole(row["dep_time"]) is None:
             state["cancelled"] += 1
             continue
@@ -94,7 +97,8 @@ class DemoTest(unittest.TestCase):
 
     def start(self, *arguments, **options):
         command = [sys.executable, str(ROOT / "host" / "demo" / "demo.py"), "--shoal", SHOAL]
-        command += ["--set", "modules=[{path=%s}]" % json.dumps(MODULE), *arguments]
+        command += ["--set", "modules=[{path=%s}]" % json.dumps(MODULE), "--replacement", REPLACEMENT]
+        command += arguments
         environment = {**os.environ, "TMPDIR": self.temporary.name, MARK: self.mark}
         options = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE, "text": True, **options}
         process = subprocess.Popen(command, env=environment, **options)
@@ -132,7 +136,9 @@ class DemoTest(unittest.TestCase):
         summaries = dict(re.findall(r"^(\w+), asked at \w: (.*)$", output, re.MULTILINE))
         self.assertEqual(set(summaries), {"N14228", "N384HA"})
         for tailnum, text in summaries.items():
-            self.assertEqual(json.loads(text), aircraft[tailnum], tailnum)
+            # The new field is null where an aircraft's last flight came before the replacement.
+            expected = aircraft[tailnum]
+            self.assertIn(json.loads(text), (expected, {**expected, "last_flight": None}), tailnum)
             self.assertNotRegex(text, r"\d\.\d")
 
     def test_january_in_a_pipe(self):
@@ -142,6 +148,7 @@ class DemoTest(unittest.TestCase):
         self.check_numbers(output, JANUARY)
         for step in (
             r"they share the 8 shards of type aircraft: a has [23], b has [23], c has [23]",
+            r"version 1.1.0 runs on all hosts after [\d.]+ s: [\d,]+ aircraft have the new field last_flight",
             r"its shards are open again after [\d.]+ s: a has \d, c has \d",
             r"it has its share after [\d.]+ s: a has [23], c has [23], d has [23]",
         ):

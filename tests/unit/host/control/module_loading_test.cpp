@@ -69,11 +69,10 @@ class ModuleLoadingTest : public testing::Test {
 
   tests::TestDirectory directory_;
   config::Config config_ = config_in(directory_ / "");
-  deployment::DiskStore store_ =
-      deployment::DiskStore::open({process::deployments_directory(config_),
-                                   process::module_copies_directory(config_),
-                                   process::crashed_modules_file(config_)})
-          .value();
+  deployment::DiskStore store_ = deployment::DiskStore::open({process::deployments_directory(config_),
+                                                              process::module_copies_directory(config_),
+                                                              process::crashed_modules_file(config_)})
+                                     .value();
   modules::Registry registry_{{process::module_copies_directory(config_),
                                [this](shoal_log_level, std::string_view, std::string_view text) {
                                  if (text == "configure") may_go_on_.wait();
@@ -111,7 +110,8 @@ TEST_F(ModuleLoadingTest, AModuleThatDoesNotBeginIsNamedAndOthersFollowIt) {
 TEST_F(ModuleLoadingTest, WhoAsksForAModuleAfterTheStopIsTold) {
   loading_->shut_down();
   std::string reason;
-  loading_->command(load_of(tests::test_module("good")), [&](const auto& loaded) { reason = loaded.error().message; });
+  loading_->command(load_of(tests::test_module("good")),
+                    [&](const auto& loaded) { reason = loaded.error().message; });
   EXPECT_EQ(reason, "the host is shutting down");
 }
 
