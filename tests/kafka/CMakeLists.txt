@@ -7,6 +7,11 @@ shoal_add_module(overload SOURCES overload_module.cpp LINKS shoal::json)
 shoal_add_module(logbook SOURCES logbook_module.cpp LINKS shoal::json)
 target_compile_options(logbook PRIVATE $<$<CONFIG:Release>:-O2>)  # it decodes whole years
 
+foreach(edition new_field new_state picky crashing)
+  shoal_add_module(aircraft_${edition} SOURCES later_aircraft_module.cpp LINKS shoal::json)
+  target_compile_definitions(aircraft_${edition} PRIVATE EDITION=${edition})
+endforeach()
+
 add_executable(moving_host moving_host.cpp)
 target_link_libraries(moving_host PRIVATE shoal_app shoal_options)
 
@@ -21,6 +26,7 @@ set(environment SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_AIRCRAFT_MODULE=$<TARGET
     SHOAL_KEEPER_MODULE=$<TARGET_FILE:test_module_keeper> SHOAL_BANK_MODULE=$<TARGET_FILE:test_module_bank>
     SHOAL_TEST_MODULES=$<TARGET_FILE_DIR:test_module_placing>
     SHOAL_EXAMPLE_MODULES=$<TARGET_FILE_DIR:word-count>
+    SHOAL_LATER_AIRCRAFT_MODULES=$<TARGET_FILE_DIR:aircraft_picky>
     SHOAL_LEAST_LOAD_MODULE=$<TARGET_FILE:least-load>)
 
 # shoal_kafka_test(NAME TIMEOUT seconds COMMAND…): a program that starts or is given a broker. As many run at
@@ -59,6 +65,7 @@ shoal_kafka_test(offset_keepers TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/
 shoal_kafka_test(overload TIMEOUT 1200 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_overload.py)
 shoal_kafka_test(pipelines TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_pipelines.py)
 shoal_kafka_test(placement TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_placement.py)
+shoal_kafka_test(replaced_year TIMEOUT 1800 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_replaced_year.py)
 shoal_kafka_test(security TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_security.py)
 shoal_kafka_test(silent_broker TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_silent_broker.py)
 shoal_kafka_test(source_topics TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_source_topics.py)

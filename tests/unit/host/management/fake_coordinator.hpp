@@ -103,6 +103,7 @@ class FakeCoordinator : public CoordinatorApi {
   sharding::Pins reply_to(const sharding::PinsRequest&) const { return pins; }
   sharding::Strategies reply_to(const sharding::PauseRequest&) const { return strategies; }
   sharding::Strategies reply_to(const sharding::ListRequest&) const { return strategies; }
+  static sharding::Deployed reply_to(const sharding::DeployRequest&) { return {}; }
 };
 
 }  // namespace shoal::management
