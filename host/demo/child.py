@@ -22,7 +22,7 @@ def read_text(path):
 class Child:
     def __init__(self, name, command, directory):
         self.name = name
-        base = os.path.join(directory, name.replace(" ", "-"))
+        base = os.path.join(directory, "-".join(map(os.path.basename, name.split())))
         self._output, self._errors = base + ".out", base + ".err"
         c_library = ctypes.CDLL(None)
         with open(self._output, "wb") as output, open(self._errors, "wb") as errors:

@@ -223,13 +223,19 @@ class Strategies(SteeredCase):
     @undisturbed
     def test_a_new_version_replaces_the_old_and_hosts_that_lack_it_are_named(self):
         shards = self.shards
-        if "corner" in shards.shoal("strategy list"):  # from a try before this one
-            shards.kill_all()
         coordinator = shards.coordinator()
         second, third = shards.others(coordinator)
+        if "corner" in shards.shoal("strategy list"):  # from a try before this one
+            shards.shoal("module unload corner")
+        third.command = lambda: [*type(third).command(third), "--set", "node.module_directories=[]"]
+        self.addCleanup(vars(third).pop, "command", None)
+        shards.kill(third)
+        before = children_of(coordinator)
         shards.shoal(f"module load {TEST_MODULES}/corner_1.so", second)
         shards.wait(lambda: "corner" in shards.shoal("strategy list"), "the coordinator knows of it")
-        self.assert_refused("strategy use aircraft corner", coordinator.name, third.name, "load its module")
+        self.assert_refused("strategy use aircraft corner", third.name, "load its module")
+        del third.command
+        shards.kill(third)
 
         def cornered(version):
             shards.shoal(f"module load {TEST_MODULES}/corner_{version}.so", coordinator)
@@ -238,20 +244,19 @@ class Strategies(SteeredCase):
             view = shards.call("POST", "/v1/plans", {"type": "aircraft", "mode": "trial"})["view"]
             return shards.wait_homes("aircraft", [view["members"][1 - version]["name"]] * SHARDS)
 
-        before = children_of(coordinator)
         cornered(1)
         first_version = children_of(coordinator) - before
         self.assertEqual(1, len(first_version))
         cornered(2)
         wait_ended(first_version)
-        shards.wait_policy("aircraft", lacking=[third.name])
+        shards.wait_policy("aircraft", lacking=[])
 
-        shards.kill(second)
-        homes = shards.wait_homes("aircraft", [second.name] * SHARDS)
+        homes = shards.homes("aircraft")
+        shards.shoal("module unload corner", second)
+        shards.wait_policy("aircraft", lacking=sorted(self.hosts))
         shards.kill(coordinator)
         failure = shards.wait(lambda: shards.policy("aircraft")["failure"], "the strategy is missed")
         self.assertEqual("missing", failure["fault"])
-        shards.wait_policy("aircraft", lacking=sorted(self.hosts))
         for old, new in zip(homes, shards.homes("aircraft")):
             self.assertIn(old, (new, coordinator.name))
 
