@@ -30,6 +30,10 @@ add_executable(bench_journal append_row.cpp ask_row.cpp journal.cpp local_lanes.
                persist_row.cpp raw_file.cpp recovery_row.cpp rocksdb_writer.cpp shard_cycle_row.cpp)
 target_link_options(bench_journal PRIVATE "LINKER:--no-as-needed")
 target_link_libraries(bench_journal PRIVATE mimalloc shoal_lanes RocksDB::rocksdb-shared shoal_options)
+add_executable(bench_swap local_lanes.cpp swap.cpp)
+target_link_options(bench_swap PRIVATE "LINKER:--no-as-needed")
+target_link_libraries(bench_swap PRIVATE mimalloc shoal_lanes shoal_state_store shoal_options)
+shoal_add_module(swap_bench SOURCES swap_module.cpp LINKS shoal::json)
 shoal_add_module(local_bench SOURCES local_module.c)
 target_include_directories(local_bench PRIVATE ${PROJECT_SOURCE_DIR})
 

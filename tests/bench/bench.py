@@ -34,7 +34,12 @@ GROUPS = {
     "swap": swap_rows.measure,
 }
 # The rows that can run alone.
-SINGLE_ROWS = {"kafka": kafka_rows.ROWS, "sharding": sharding_rows.ROWS, "strategies": strategy_rows.ROWS}
+SINGLE_ROWS = {
+    "kafka": kafka_rows.ROWS,
+    "sharding": sharding_rows.ROWS,
+    "strategies": strategy_rows.ROWS,
+    "swap": swap_rows.ROWS,
+}
 
 
 def number(value):
@@ -45,7 +50,7 @@ def table(rows):
     print(f"{'id':<20} {'value':>12} {'unit':<15} {'floor':>12} {'ratio':>6}")
     for row in rows:
         floor = "" if row["floor"] is None else number(row["floor"])
-        ratio = "" if row["ratio"] is None else f"{row['ratio']:.2f}"
+        ratio = "" if row["ratio"] is None else f"{row['ratio']:.{3 if row['ratio'] < 0.1 else 2}f}"
         print(f"{row['id']:<20} {number(row['value']):>12} {row['unit']:<15} {floor:>12} {ratio:>6}")
 
 
@@ -55,16 +60,17 @@ def main():
     parser.add_argument("--build", type=pathlib.Path, required=True, help="the release build's folder")
     parser.add_argument("--json", type=pathlib.Path, help="write the rows there instead of a table")
     parser.add_argument("--long", action="store_true", help="more records and runs")
-    parser.add_argument("--row", action="append", help="of kafka, sharding and strategies: only these")
-    parser.add_argument("--runs", type=int, help="of kafka, sharding and strategies: so many of each row")
-    parser.add_argument("--against", type=pathlib.Path, help="of strategies: an earlier release build")
+    parser.add_argument("--row", action="append", help=f"of {', '.join(SINGLE_ROWS)}: only these")
+    parser.add_argument("--runs", type=int, help=f"of {', '.join(SINGLE_ROWS)}: so many of each row")
+    parser.add_argument("--against", type=pathlib.Path, help="of strategies, swap: an earlier release build")
     options = parser.parse_args()
     groups = dict(GROUPS)
     if options.against:
-        groups["strategies"] = functools.partial(groups["strategies"], against=options.against.resolve())
+        for name in ("strategies", "swap"):
+            groups[name] = functools.partial(groups[name], against=options.against.resolve())
     if options.row or options.runs is not None:
         if options.group not in SINGLE_ROWS or (options.runs is not None and options.runs < 1):
-            parser.error("--row and --runs go with kafka, sharding and strategies; --runs is at least 1")
+            parser.error(f"--row and --runs go with {', '.join(SINGLE_ROWS)}; --runs is at least 1")
         if not set(options.row or ()) <= set(SINGLE_ROWS[options.group]):
             parser.error(f"the rows of {options.group} are {', '.join(SINGLE_ROWS[options.group])}")
         groups[options.group] = functools.partial(groups[options.group], names=options.row, runs=options.runs)

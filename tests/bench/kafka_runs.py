@@ -10,6 +10,8 @@ import itertools
 import subprocess
 import time
 
+import replacement
+
 PARTITIONS = 8
 LOOK_S = 0.05
 
@@ -79,17 +81,19 @@ class Runs:
             tables[f"types.{receiver}"] = {"durability": durability, "shards": PARTITIONS}
         return {**tables, f"types.{entity_type}": {"durability": durability}}
 
-    def host(self, entity_type, topic, lanes, sinks=None, binary="shoal", **more):
+    def host(self, entity_type, topic, lanes, sinks=None, binary="shoal", node=None, **more):
         """One whose group and journal are new; it is not started."""
         self.shoal_host.SHOAL = str(self.build / binary)
-        return self.shoal_host.Host(self.tables(entity_type, topic, sinks, **more), lanes)
+        return self.shoal_host.Host(self.tables(entity_type, topic, sinks, **more), lanes, **(node or {}))
 
-    def rate(self, hosts, records, first, progress=records_done):
+    def rate(self, hosts, records, first, progress=records_done, prepare=lambda: None):
         """Records a second that the hosts have done together, in the steady part. `progress(host)` counts the
-        records that have passed the last stage. Everything is committed in the end."""
+        records that have passed the last stage. Everything is committed in the end. `prepare()` runs once
+        the hosts are started; the steady part does not begin before it returns."""
         with contextlib.ExitStack() as stack:
             for host in hosts:
                 stack.enter_context(host).start()
+            prepare()
             looks = []
 
             def done():
@@ -108,6 +112,17 @@ class Runs:
 
     def count(self, topic, records, first, lanes, **more):
         return self.rate([self.host("counted", topic, lanes, **more)], records, first)
+
+    def count_replaced(self, topic, records, first, lanes, **more):
+        """`count` after the module was replaced during the first records."""
+        host = self.host("counted", topic, lanes, node=replacement.NODE, **more)
+
+        def replace():
+            host.wait(lambda: host.get("/readyz")[0] == 200 and records_done(host), "records are counted")
+            replacement.run(host, self.module)
+            assert records_done(host) < records * 0.8, "the replacement has left too few records to measure"
+
+        return self.rate([host], records, first, prepare=replace)
 
     def transform(self, topic, records, first, lanes):
         with self.new_topic() as out:

@@ -1,5 +1,6 @@
 // bench_local MODULE ROW [ARGUMENT]: one run of a local row. Prints the row's figures, each with its floor.
 //   tell LANES    messages/s
+//   tell_replaced LANES   the same after a replacement of the module
 //   ask SPIN_US   median round trip in µs to another lane, one ask at a time
 //   asks          asks/s to another lane, 64 at a time
 //   ask_same      median round trip in µs on one lane; no floor
@@ -19,9 +20,9 @@ constexpr std::uint32_t outstanding_asks = 64;
 void print(const Figures& figures) { std::printf("%.3f %.3f\n", figures.value, figures.floor); }
 
 void run(const std::string& row, const std::string& argument, LocalLanes::Options options) {
-  if (row == "tell") {
+  if (row == "tell" || row == "tell_replaced") {
     options.lanes = static_cast<std::uint32_t>(std::stoul(argument));
-    print(measure_tell(options));
+    print(measure_tell(options, row == "tell" ? Entities::as_made : Entities::switched));
   } else if (row == "ask") {
     options.lanes = 2;
     options.spin = std::chrono::microseconds(std::stol(argument));

@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "host/kafka/partitioner.hpp"
+#include "journal/store/store_thread.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::bench {
@@ -54,7 +55,7 @@ std::unique_ptr<journal::LaneLog> start_log(journal::Storage& storage, std::func
   return value_of(journal::LogThread::start(storage, std::move(options)));
 }
 
-LocalLanes::LocalLanes(const Options& options) : directory_(new_directory()), shards_(options.shards) {
+LocalLanes::LocalLanes(const Options& options) : options_(options), directory_(new_directory()) {
   if (!options.journal.empty()) storage_ = value_of(journal::PosixStorage::open(options.journal));
   modules::Registry::Options registry;
   registry.copies_dir = directory_;
@@ -74,6 +75,10 @@ LocalLanes::LocalLanes(const Options& options) : directory_(new_directory()), sh
     lanes_.push_back(std::make_unique<lanes::Lane>(std::move(lane)));
     all.push_back(lanes_.back().get());
     if (storage_ != nullptr) lanes_.back()->use_log(start_log(*storage_, lanes_.back()->waker()));
+    if (options.store == nullptr) continue;
+    journal::StoreThreadOptions store;
+    store.wake = lanes_.back()->waker();
+    lanes_.back()->use_store(std::make_unique<journal::StoreThread>(*options.store, std::move(store)));
   }
   for (const auto& lane : lanes_) lane->connect(all);
   for (const auto& type : registry_->types_of(*loaded.value())) open(type->name);
@@ -84,26 +89,60 @@ LocalLanes::~LocalLanes() {
   for (const auto& lane : lanes_) lane->drain();
   for (const auto& lane : lanes_) lane->join();
   lanes_.clear();
+  rollouts_.clear();
   registry_.reset();
   std::filesystem::remove_all(directory_);
 }
 
 void LocalLanes::open(std::string_view type) {
   lanes::TypePlan plan;
-  plan.placement = std::make_shared<lanes::Placement>(shards_, kafka::partition_of);
-  for (std::uint32_t shard = 0; shard < shards_; ++shard)
+  plan.placement = std::make_shared<lanes::Placement>(options_.shards, kafka::partition_of);
+  for (std::uint32_t shard = 0; shard < options_.shards; ++shard)
     plan.placement->set_lane(ShardId{shard}, LaneIndex{lane_of(ShardId{shard})});
   plan.type = registry_->find_type(type);
   const bool is_durable = storage_ != nullptr && plan.type->behaviour.event_count() > 0;
+  if (options_.store != nullptr) plan.policy.durability = lanes::Durability::state;
   if (is_durable) plan.policy.durability = lanes::Durability::events;
   placements_[plan.type->number] = plan.placement;
+  plan.rollout = rollouts_[plan.type->number] = std::make_shared<lanes::TypeRollout>(lane_count());
   for (const auto& lane : lanes_) {
     lane->put([plan](lanes::Lane& opened) { opened.open_type(plan); });
   }
+  roll_out({plan.type});
+}
+
+void LocalLanes::roll_out(modules::Rollout rollout) {
+  const lanes::TypeNumber type = rollout.old_type->number;
+  lanes::TypeRollout& shown = *rollouts_.at(type);
+  const auto shared = std::make_shared<const modules::Rollout>(std::move(rollout));
+  shown.set(shared, lanes::known_type_of(*shared, nullptr));
+  for (const auto& lane : lanes_) {
+    lane->put(
+        [type, shared, number = shown.number()](lanes::Lane& self) { self.roll_out(type, shared, number); });
+  }
+}
+
+void LocalLanes::begin_replacement(std::string_view type) {
+  modules::ModuleFile file = value_of(modules::read_module_file(options_.module));
+  file.bytes.emplace_back();  // the same code with another hash
+  file.sha256 = modules::sha256_of(file.bytes);
+  const auto next = value_of(registry_->add(value_of(registry_->begin_beside(file, {}, {}))));
+  for (const auto& new_type : registry_->types_of(*next)) {
+    if (new_type->name == type) roll_out({registry_->find_type(type), new_type, modules::full_share});
+  }
+}
+
+bool LocalLanes::try_end_replacement(std::string_view type) {
+  const lanes::TypeRollout& shown = *rollouts_.at(this->type(type).number);
+  const lanes::RolloutProgress progress = shown.progress();
+  if (!progress.stuck.empty()) fail("an entity is stuck: " + progress.stuck.front().reason);
+  if (!progress.is_applied || progress.finished_shards.size() < options_.shards) return false;
+  roll_out({shown.current()->new_type});
+  return true;
 }
 
 ShardId LocalLanes::shard_of(std::string_view id) const {
-  return ShardId{kafka::partition_of(to_bytes(id), shards_)};
+  return ShardId{kafka::partition_of(to_bytes(id), options_.shards)};
 }
 
 std::string LocalLanes::id_on(std::uint32_t lane, std::string_view prefix) const {

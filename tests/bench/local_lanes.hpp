@@ -1,5 +1,5 @@
 #pragma once
-// LocalLanes: running lanes of a host without Kafka, with the types of local_module.c open, and the ways to
+// LocalLanes: running lanes of a host without Kafka, with the types of a module open, and the ways to
 // send to them from one thread outside. What fails ends the program: a figure of a failed run is none.
 
 #include <cstdint>
@@ -15,6 +15,7 @@
 #include "host/modules/registry.hpp"
 #include "journal/file/log_thread.hpp"
 #include "journal/file/posix_storage.hpp"
+#include "journal/state_store.hpp"
 
 namespace shoal::bench {
 
@@ -42,7 +43,8 @@ class LocalLanes {
     std::uint32_t lanes = 1;
     std::uint32_t shards = 100;
     std::chrono::microseconds spin{0};
-    std::filesystem::path journal{};  // types with events are durable there; empty: none is
+    std::filesystem::path journal{};       // types with events are durable there; empty: none is
+    journal::StateStore* store = nullptr;  // with it, the other types have durability `state`
   };
 
   explicit LocalLanes(const Options& options);
@@ -66,6 +68,10 @@ class LocalLanes {
   std::string ask(lanes::Message message);
   // Closes a shard, and opens it again on the next lane. Its entities may be asked when it gives back.
   void move(std::string_view type, ShardId shard);
+  // Loads the module once more, and has all entities of the type switch to that generation. Once at most.
+  void begin_replacement(std::string_view type);
+  // Ends the old generation if all shards have finished; false until then.
+  bool try_end_replacement(std::string_view type);
   // Until every lane has run all that this thread has put before.
   void wait_until_run();
   // Of all lanes: messages whose turns have run.
@@ -75,12 +81,14 @@ class LocalLanes {
 
  private:
   void open(std::string_view type);
+  void roll_out(modules::Rollout rollout);
 
+  Options options_;
   std::filesystem::path directory_;
-  std::uint32_t shards_;
   std::unique_ptr<modules::Registry> registry_;
   std::unique_ptr<journal::PosixStorage> storage_;  // null: nothing is durable
   std::map<lanes::TypeNumber, std::shared_ptr<lanes::Placement>> placements_;
+  std::map<lanes::TypeNumber, std::shared_ptr<lanes::TypeRollout>> rollouts_;
   std::vector<std::unique_ptr<lanes::Lane>> lanes_;
 };
 

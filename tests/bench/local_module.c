@@ -44,6 +44,24 @@ static shoal_status counter_receive(void* type, void* slot, const shoal_turn* tu
   return SHOAL_STATUS_OK;
 }
 
+static shoal_status counter_save(void* type, const void* slot, const shoal_writer* writer) {
+  const shoal_bytes state = {(const uint8_t*)slot, sizeof(uint64_t)};
+  (void)type;
+  return writer->write(writer->state, state);
+}
+
+static shoal_status counter_load(void* type, void* slot, uint32_t state_version, const shoal_reader* reader) {
+  shoal_bytes state = {NULL, 0};
+  (void)type;
+  (void)state_version;
+  if (reader->read(reader->state, sizeof(uint64_t), &state) != SHOAL_STATUS_OK ||
+      state.size != sizeof(uint64_t)) {
+    return SHOAL_STATUS_UNDECODABLE;
+  }
+  memcpy(slot, state.data, sizeof(uint64_t));
+  return SHOAL_STATUS_OK;
+}
+
 /* ledger: each message is an event */
 
 enum { LEDGER_RECORD = 0, LEDGER_GET = 1, LEDGER_EVENT = 0, LEDGER_VERSION = 1 };
@@ -65,24 +83,6 @@ static shoal_status ledger_apply(void* type, void* slot, uint32_t event_index, u
   (void)event_index;
   (void)version;
   *(uint64_t*)slot += event.size > 0;
-  return SHOAL_STATUS_OK;
-}
-
-static shoal_status ledger_save(void* type, const void* slot, const shoal_writer* writer) {
-  const shoal_bytes state = {(const uint8_t*)slot, sizeof(uint64_t)};
-  (void)type;
-  return writer->write(writer->state, state);
-}
-
-static shoal_status ledger_load(void* type, void* slot, uint32_t state_version, const shoal_reader* reader) {
-  shoal_bytes state = {NULL, 0};
-  (void)type;
-  (void)state_version;
-  if (reader->read(reader->state, sizeof(uint64_t), &state) != SHOAL_STATUS_OK ||
-      state.size != sizeof(uint64_t)) {
-    return SHOAL_STATUS_UNDECODABLE;
-  }
-  memcpy(slot, state.data, sizeof(uint64_t));
   return SHOAL_STATUS_OK;
 }
 
@@ -204,11 +204,14 @@ static const shoal_entity_type types[] = {
      .name = "counter",
      .slot_size = sizeof(uint64_t),
      .slot_alignment = _Alignof(uint64_t),
+     .state_version = 1,
      .message_count = 2,
      .messages = counter_messages,
      .construct = counter_construct,
      .destroy = destroy,
-     .receive = counter_receive},
+     .receive = counter_receive,
+     .save = counter_save,
+     .load = counter_load},
     {.size = sizeof(shoal_entity_type),
      .execution = SHOAL_EXECUTION_LANE,
      .name = "ledger",
@@ -223,8 +226,8 @@ static const shoal_entity_type types[] = {
      .destroy = destroy,
      .receive = ledger_receive,
      .apply = ledger_apply,
-     .save = ledger_save,
-     .load = ledger_load},
+     .save = counter_save,
+     .load = counter_load},
     {.size = sizeof(shoal_entity_type),
      .execution = SHOAL_EXECUTION_LANE,
      .name = "asker",

@@ -10,7 +10,8 @@ namespace shoal::bench {
 
 // Messages a second from one thread to 10,000 entities; the floor does the same with a queue, a table and a
 // call.
-Figures measure_tell(const LocalLanes::Options& options);
+enum class Entities : std::uint8_t { as_made, switched };  // to a second generation, before the measurement
+Figures measure_tell(const LocalLanes::Options& options, Entities entities);
 
 struct AskPlan {
   std::uint32_t outstanding = 1;

@@ -11,10 +11,12 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process" / "cluster"))
 
+import replacement  # noqa: E402
 from broker import free_ports  # noqa: E402
 from cluster_hosts import Cluster, Member  # noqa: E402
 from cluster_process_rows import event_ms  # noqa: E402
 from shared_shards import SharedShards, homes_of, table_of  # noqa: E402
+from shoal_host import Host  # noqa: E402
 from waiting import wait_until  # noqa: E402
 
 # The host's defaults, which a Member of the tests has shorter.
@@ -119,13 +121,27 @@ def asks_per_second(driver, count, outstanding):
 # --- Hosts that go and come
 
 
+def durable_tables(build, journal):
+    return {**tables_of(build, {}, {"durability": "state"}), "journal": {"directory": journal}}
+
+
+@contextlib.contextmanager
+def durable_host(build, targets):
+    """As `durable_cluster`, with one host that runs alone."""
+    with tempfile.TemporaryDirectory(prefix="shoal-journal-", dir=build) as journal:
+        with Host(durable_tables(build, journal), lanes=2, **replacement.NODE) as host:
+            Driver(host.start_ready()).run(targets, targets, 256)
+            yield host
+
+
 @contextlib.contextmanager
 def durable_cluster(build, targets, modules=()):
     """Three of four hosts run, with two lanes each and one journal; each target has counted one."""
     with tempfile.TemporaryDirectory(prefix="shoal-journal-", dir=build) as journal:
-        tables = {**tables_of(build, {}, {"durability": "state"}), "journal": {"directory": journal}}
+        tables = durable_tables(build, journal)
         tables["modules"] += [{"path": str(path)} for path in modules]
-        cluster = Cluster("abcd", seeds=3, cluster={**DEFAULTS, "members_min": 3}, tables=tables, lanes=2)
+        settings = {**DEFAULTS, "members_min": 3}
+        cluster = Cluster("abcd", seeds=3, cluster=settings, tables=tables, lanes=2, **replacement.NODE)
         with contextlib.closing(cluster):
             shards = SharedShards(cluster, DRIVER_SHARDS + TARGET_SHARDS).start()
             Driver(shards.running[0]).run(targets, targets, 256)

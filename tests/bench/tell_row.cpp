@@ -11,6 +11,7 @@
 #include "host/lanes/messages/entity_ref.hpp"
 #include "local_rows.hpp"
 #include "shoal/base/bytes.hpp"
+#include "tests/waiting.hpp"
 
 namespace shoal::bench {
 
@@ -155,7 +156,7 @@ double measure_floor(const std::vector<Target>& targets, std::uint32_t lane_coun
 
 }  // namespace
 
-Figures measure_tell(const LocalLanes::Options& options) {
+Figures measure_tell(const LocalLanes::Options& options, Entities entities) {
   LocalLanes lanes(options);
   std::vector<Target> targets;
   for (std::uint32_t i = 0; i < receiver_count; ++i) {
@@ -173,6 +174,11 @@ Figures measure_tell(const LocalLanes::Options& options) {
   send_all(targets, receiver_count, send);  // makes the entities
   sender.flush();
   lanes.wait_until_run();
+  if (entities == Entities::switched) {
+    lanes.begin_replacement("counter");
+    if (!comes_true([&] { return lanes.try_end_replacement("counter"); }))
+      fail("the replacement does not end");
+  }
   const std::uint64_t before = lanes.messages();
   const auto begin = std::chrono::steady_clock::now();
   send_all(targets, message_count, send);
