@@ -84,9 +84,10 @@ class ReplacedShards(SharedShards):
     def try_version(self, edition, phase):
         """The version reaches that phase, and is rolled back. The short run has one kill in between."""
         first, later = shoal_host.AIRCRAFT_MODULE, file_of(edition)
+        left = [later] if phase == "steady" else [first, later]
         steps = [
             ("/v1/modules", {"path": str(later), "share": 30}, None),
-            (f"{ROUTE}/share", {"share": 100}, (phase, later) if phase == "steady" else (phase, first, later)),
+            (f"{ROUTE}/share", {"share": 100}, (phase, *left)),
             (f"{ROUTE}/rollback", {}, ("steady", first)),
         ]
         killed_in = self.chance.randrange(len(steps))
@@ -118,7 +119,7 @@ class ReplacedShards(SharedShards):
                 pass
             return False
 
-        wait_until(is_rolled_back, lambda: f"the crashing version is rolled back; {self}{self.logs()}", SECONDS, 0.1)
+        wait_until(is_rolled_back, lambda: f"it is rolled back; {self}{self.logs()}", SECONDS, 0.1)
         assert self.wait_phase("steady", shoal_host.AIRCRAFT_MODULE)["note"], f"a note says why; {self}"
 
 

@@ -51,8 +51,7 @@ class Strategies(SteeredCase):
         plan = shards.shoal("strategy plan aircraft --module build/mine.so --plan-timeout 60s")
         self.assertRegex(plan, r"host-1 +2 +18 -> 6 ")
         self.assertEqual(12, plan.count("its host had more shards than others"), plan)
-        for host in shards.running:
-            shards.shoal("module load build/mine.so", host)
+        shards.shoal("module load build/mine.so")
         loaded = "mine .* host-1,host-2,host-3"
         shards.wait(lambda: re.search(loaded, shards.shoal("strategy list")), "it is listed")
         shards.shoal("strategy use aircraft mine")
@@ -233,14 +232,13 @@ class Strategies(SteeredCase):
         before = children_of(coordinator)
         shards.shoal(f"module load {TEST_MODULES}/corner_1.so", second)
         shards.wait(lambda: "corner" in shards.shoal("strategy list"), "the coordinator knows of it")
-        self.assert_refused("strategy use aircraft corner", third.name, "load its module")
+        shards.insist("strategy use aircraft corner")
+        shards.wait_policy("aircraft", lacking=[third.name])
         del third.command
         shards.kill(third)
 
         def cornered(version):
             shards.shoal(f"module load {TEST_MODULES}/corner_{version}.so", coordinator)
-            if version == 1:
-                shards.insist("strategy use aircraft corner")
             view = shards.call("POST", "/v1/plans", {"type": "aircraft", "mode": "trial"})["view"]
             return shards.wait_homes("aircraft", [view["members"][1 - version]["name"]] * SHARDS)
 

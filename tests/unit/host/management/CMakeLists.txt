@@ -10,6 +10,7 @@ shoal_test(test_unit_host_management LABEL unit
     json_text_test.cpp
     metrics_test.cpp
     metrics_text_test.cpp
+    module_routes_test.cpp
     openapi_test.cpp
     percent_test.cpp
     problem_test.cpp

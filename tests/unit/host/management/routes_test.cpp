@@ -1,62 +1,9 @@
 // Goal: every route calls the host with what the request said and answers what routes.md promises; every bad
 // request is a problem document. Method: the routes against a fake host, without a socket.
-#include "host/management/routes.hpp"
-
-#include <gtest/gtest.h>
-
-#include <nlohmann/json.hpp>
-
-#include "fake_host.hpp"
+#include "routes_fixture.hpp"
 
 namespace shoal::management {
 namespace {
-
-using Json = nlohmann::json;
-
-class RoutesTest : public testing::Test {
- protected:
-  Response call(Request request) {
-    std::optional<Response> delivered;
-    const Handling handling =
-        routes_.handle(request, [&](std::function<Response()> make) { delivered = make(); });
-    EXPECT_NE(handling.response.has_value(), delivered.has_value())
-        << request.method << " " << request.target;
-    timeout_ = handling.timeout;
-    return handling.response ? *handling.response : delivered.value_or(Response{});
-  }
-
-  static Request request(std::string method, std::string target, std::string body = {}) {
-    Request made;
-    made.method = std::move(method);
-    made.target = std::move(target);
-    made.host = "127.0.0.1:8558";
-    if (made.method == "POST") made.content_type = "application/json";
-    made.body = std::move(body);
-    return made;
-  }
-
-  Response get(std::string target) { return call(request("GET", std::move(target))); }
-  Response post(std::string target, std::string body) {
-    return call(request("POST", std::move(target), std::move(body)));
-  }
-
-  static void expect_problem(const Response& response, unsigned status, std::string_view code) {
-    EXPECT_EQ(response.status, status) << response.body;
-    EXPECT_EQ(response.content_type, "application/problem+json");
-    const Json document = Json::parse(response.body, nullptr, false);
-    ASSERT_TRUE(document.is_object()) << response.body;
-    EXPECT_EQ(document.value("type", ""), "about:blank");
-    EXPECT_FALSE(document.value("title", "").empty());
-    EXPECT_EQ(document.value("status", 0U), status);
-    EXPECT_FALSE(document.value("detail", "").empty());
-    EXPECT_FALSE(document.value("instance", "").empty());
-    EXPECT_EQ(document.value("code", ""), code);
-  }
-
-  FakeHost host_;
-  Routes routes_{host_, {8558, std::chrono::milliseconds(1'234)}};
-  std::chrono::milliseconds timeout_{0};
-};
 
 TEST_F(RoutesTest, Liveness) {
   EXPECT_EQ(get("/livez").status, 200U);
@@ -97,41 +44,6 @@ TEST_F(RoutesTest, StatusAndModules) {
   host_.module_list.push_back({"aircraft", "1", "g++", "ab", "/m.so", 1, {"aircraft"}});
   EXPECT_EQ(Json::parse(get("/v1/status").body)["node"], "host-1");
   EXPECT_EQ(Json::parse(get("/v1/modules").body)["modules"][0]["id"], "aircraft");
-}
-
-TEST_F(RoutesTest, LoadsAModule) {
-  host_.load_result = ModuleAnswer{ModuleAnswer::Outcome::created, {"aircraft"}};
-  const Response response = post("/v1/modules", "{\"path\":\"/m/\\u0061.so\"}");
-  EXPECT_EQ(response.status, 201U);
-  EXPECT_EQ(Json::parse(response.body)["phase"], "steady");
-  EXPECT_EQ(host_.loaded_path, "/m/a.so");
-  EXPECT_EQ(host_.module_commands.back().share, 100U);
-  EXPECT_EQ(timeout_, std::chrono::milliseconds(2 * 1'234));
-}
-
-TEST_F(RoutesTest, CommandsForAModuleHaveTheirArguments) {
-  host_.load_result = ModuleAnswer{ModuleAnswer::Outcome::accepted, {"aircraft"}};
-  EXPECT_EQ(post("/v1/modules/aircraft/share", R"({"share": 0, "allow": ["reset"]})").status, 202U);
-  const ModuleCommand share = host_.module_commands.back();
-  EXPECT_EQ(share.module, "aircraft");
-  EXPECT_EQ(share.share, 0U);
-  EXPECT_TRUE(share.allowed.has(Loss::reset) && !share.allowed.has(Loss::one_way));
-  EXPECT_EQ(post("/v1/modules/aircraft/forget", "{}").status, 204U);
-  for (const char* body :
-       {"{}", R"({"share": 101})", R"({"share": 1, "allow": ["all"]})", R"({"path": "a"})"})
-    expect_problem(post("/v1/modules/aircraft/share", body), 400, "invalid_argument");
-  expect_problem(post("/v1/modules", R"({"path": "a", "share": 0})"), 400, "invalid_argument");
-  expect_problem(get("/v1/modules/..%2Fa"), 404, "not_found");
-  EXPECT_EQ(host_.module_commands.size(), 2U);
-}
-
-TEST_F(RoutesTest, LoadRefusesBadBodies) {
-  for (const char* body :
-       {"", "{}", "[]", "{\"path\":1}", "{\"path\":\"\"}", "{\"path\":\"a\",\"x\":1}", "{\"path\":null}",
-        "{\"path\":\"a\\u0000b\"}", "{\"path\":\"a\",\"path\":\"b\"}"}) {
-    expect_problem(post("/v1/modules", body), 400, "invalid_argument");
-  }
-  EXPECT_EQ(host_.loaded_path, "");
 }
 
 TEST_F(RoutesTest, ErrorsOfTheHostHaveTheirStatus) {
