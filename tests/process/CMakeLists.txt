@@ -9,6 +9,7 @@ if(NOT SHOAL_SANITIZER)  # a user's project has none
   add_subdirectory(edit_loop)
 endif()
 add_subdirectory(feed)
+add_subdirectory(hot_loading)
 add_subdirectory(log)
 add_subdirectory(memory)
 add_subdirectory(metrics)

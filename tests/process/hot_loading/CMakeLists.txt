@@ -1,0 +1,16 @@
+# Modules that are replaced, rolled back and unloaded while their entities run.
+shoal_test_module(tally SOURCE tally_module.cpp)
+target_link_libraries(test_module_tally PRIVATE shoal::json)
+
+set(subjects replacement refusals starts members)
+if(NOT SHOAL_SANITIZER)  # which handles a crash itself
+  list(APPEND subjects crashes)
+endif()
+math(EXPR timeout "600 * ${SHOAL_TEST_TIME}")
+foreach(subject ${subjects})
+  add_test(NAME process_hot_${subject}
+           COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${subject}.py)
+  set_tests_properties(process_hot_${subject} PROPERTIES
+    LABELS process TIMEOUT ${timeout}
+    ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_TEST_MODULES=$<TARGET_FILE_DIR:test_module_tally>")
+endforeach()

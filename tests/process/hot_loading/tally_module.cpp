@@ -1,0 +1,173 @@
+// The module "tally", compiled once for all of its versions. A test overwrites `traits` in a copy of the
+// file; that text is the copy's version, and its words select the behaviour:
+//   note          the state has one more field, which the added message "annotate" sets
+//   cents         state version 2, with `migrate` and `revert`
+//   one-way       no `revert`
+//   picky         `migrate` refuses a count of 13
+//   no-save, no-add, blocking, msgpack, spare
+//                 no state is saved; "add" is missing; turns may block; its codec differs; a second type
+//   abort-init, abort-migrate, hang-init
+//   singleton     its static constructor aborts where a second copy is in the process
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <csignal>
+#include <cstdint>
+#include <cstdlib>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <thread>
+
+#include "shoal/json.hpp"
+#include "shoal/shoal.hpp"
+
+namespace {
+
+volatile const char traits[65] = "the traits of this copy of the module tally.....................";
+
+const std::string version = [] {
+  std::string text;
+  for (const volatile char* at = traits; *at != '\0'; ++at) text += *at;
+  return text;
+}();
+
+bool has(std::string_view trait) { return version.find(trait) != std::string::npos; }
+
+// A signal's handler belongs to the whole process, as the registry of libprotobuf does.
+[[maybe_unused]] const bool is_registered = [] {
+  if (has("singleton") && std::signal(SIGURG, [](int) {}) != SIG_DFL) std::abort();
+  return true;
+}();
+
+[[noreturn]] void abort_together() {
+  static std::atomic<int> arrived{0};
+  for (++arrived; arrived < 2;) std::this_thread::yield();
+  std::abort();
+}
+
+void abort_on_two_threads() {
+  std::thread(abort_together).detach();
+  abort_together();
+}
+
+struct Settings {
+  explicit Settings(const shoal::Config& config) : label(config.get<std::string>("label").value_or("")) {
+    if (has("abort-init")) abort_on_two_threads();
+    while (has("hang-init")) ::pause();
+    if (config.get<std::string>("refuse") == version) throw std::runtime_error("told to refuse");
+  }
+  std::string label;
+};
+
+struct Add {
+  std::int64_t by = 0;
+  SHOAL_FIELDS(Add, by)
+};
+struct Look {};
+struct Crash {};
+struct Annotate {};
+struct Seen {
+  std::int64_t changes = 0;
+  std::string note;
+  std::string version;
+  std::string label;
+  SHOAL_FIELDS(Seen, changes, note, version, label)
+};
+
+void reply(shoal::Context& ctx, std::int64_t count, const std::string& note) {
+  ctx.reply(Seen{count, note, version, ctx.shared<Settings>().label});
+}
+
+struct Plain {
+  std::int64_t count = 0;
+  SHOAL_FIELDS(Plain, count)
+
+  void on(shoal::Context& ctx, const Add& add) { reply(ctx, count += add.by, ""); }
+  void on(shoal::Context& ctx, const Look&) const { reply(ctx, count, ""); }
+  void on(shoal::Context&, const Crash&) const { std::abort(); }
+};
+
+struct Noted {
+  std::int64_t count = 0;
+  std::string note;
+  SHOAL_FIELDS(Noted, count, note)
+  SHOAL_DEFAULTED(Noted, note)
+
+  void on(shoal::Context& ctx, const Add& add) { reply(ctx, count += add.by, note); }
+  void on(shoal::Context& ctx, const Look&) const { reply(ctx, count, note); }
+  void on(shoal::Context&, const Crash&) const { std::abort(); }
+  void on(shoal::Context& ctx, const Annotate&) { reply(ctx, count, note = "annotated"); }
+};
+
+struct Cents {
+  std::int64_t cents = 0;
+  SHOAL_FIELDS(Cents, cents)
+
+  void migrate(const Plain& older) {
+    if (has("abort-migrate")) std::abort();
+    if (has("picky") && older.count == 13) throw std::runtime_error("13 is unlucky");
+    cents = 100 * older.count;
+  }
+  void revert(Plain& older) const { older.count = cents / 100; }
+
+  void on(shoal::Context& ctx, const Add& add) { reply(ctx, (cents += 100 * add.by) / 100, ""); }
+  void on(shoal::Context& ctx, const Look&) const { reply(ctx, cents / 100, ""); }
+  void on(shoal::Context&, const Crash&) const { std::abort(); }
+};
+
+template <class Behaviour>
+consteval auto form(const char* name) {
+  return shoal::entity<Behaviour>(name)
+      .template on<Add>("add", shoal::json)
+      .template on<Look>("look", shoal::json)
+      .template on<Crash>("crash", shoal::json);
+}
+
+constexpr auto forms =
+    shoal::detail::define_module("tally", "", shoal::shared<Settings>(), form<Plain>("spare"),
+                                 form<Noted>("noted").on<Annotate>("annotate", shoal::json),
+                                 form<Cents>("cents").state<Plain>(shoal::json));
+using Forms = shoal::detail::ModuleFunctions<forms>;
+
+shoal_entity_type tally_type() {
+  static std::array<shoal_message_type, 4> messages{};
+  shoal_entity_type type = Forms::Factory::types.at(has("cents") ? 2 : has("note") ? 1 : 0);
+  std::copy_n(type.messages, type.message_count, messages.begin());
+  type.name = "tally";
+  type.messages = messages.data();
+  if (has("no-add")) messages.front().name = "increase";
+  if (has("msgpack")) messages.front().codec = SHOAL_CODEC_MSGPACK;
+  if (has("blocking")) type.execution = SHOAL_EXECUTION_BLOCKING;
+  if (has("one-way")) {
+    type.state_version_min = 0;
+    type.save_as = nullptr;
+  }
+  if (has("no-save")) {
+    type.state_version = 0;
+    type.save = nullptr;
+    type.load = nullptr;
+  }
+  return type;
+}
+
+const void* get_factory(void*, const char* id) {
+  static const std::array types{tally_type(), Forms::Factory::types.front()};
+  static const shoal_entity_factory factory{sizeof factory, has("spare") ? 2U : 1U, types.data()};
+  return std::string_view(id) == SHOAL_ENTITY_FACTORY_ID ? &factory : nullptr;
+}
+
+}  // namespace
+
+extern "C" SHOAL_EXPORT const shoal_module* shoal_module_entry(void) {
+  static const shoal_module table = [] {
+    shoal_module made = Forms::table;
+    made.version = version.c_str();
+    made.get_factory = get_factory;
+    return made;
+  }();
+  return &table;
+}

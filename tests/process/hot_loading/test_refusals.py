@@ -1,0 +1,118 @@
+"""Goal: a bad file or command is refused with its reason and changes nothing, and a loss happens only when it
+is allowed. Method: a real host is given each; its entities are asked afterwards."""
+
+import pathlib
+import shutil
+import unittest
+
+from tally_case import LONG, ROUTE, TEST_MODULES, TallyCase
+
+
+class Refusals(TallyCase):
+    def test_each_loss_has_to_be_allowed_by_its_name(self):
+        host = self.start("1 spare", "none")
+        self.assert_all(host, 1, "1 spare")
+        losses = {
+            "one-way": "2 cents one-way spare",
+            "dead-letters": "2 no-add spare",
+            "reset": "2 no-save spare",
+            "drop-type": "2",
+        }
+        for loss, version in losses.items():
+            self.post_load(host, 422, version, f"--allow {loss}", allow=sorted(set(losses) - {loss}))
+            self.assert_runs(self.show(host), "steady", "1 spare")
+        self.post_load(host, 422, "2 note spare", "annotate", "--allow dead-letters", share=99)
+        code, _, err = host.shoal("module", "load", self.file("2"))
+        self.assertEqual(1, code)
+        self.assertIn("--allow drop-type", err)
+        self.assert_all(host, 2, "1 spare")
+
+        self.load(host, "2", "--allow", "drop-type")
+        self.load(host, "3 cents one-way", "--allow", "one-way")
+        self.assert_all(host, 3, "3 cents one-way")
+        self.load(host, "4 cents no-add", "--allow", "dead-letters")
+        self.assertEqual(404, host.ask("tally", "a", "add", {"by": 1})[0])
+        self.load(host, "5 no-save", "--allow", "reset", "--allow", "dead-letters")
+        self.assert_all(host, 1, "5 no-save")
+
+    def test_what_a_running_host_cannot_change(self):
+        host = self.start("1 singleton", "none", settings={"refuse": "2"})
+        self.assert_all(host, 1, "1 singleton")
+        self.post_load(host, 422, "2 blocking", "block", "restart")
+        self.post_load(host, 422, "2 msgpack", "codec", "restart")
+        self.post_load(host, 422, "2", "member test", "told to refuse")
+        self.post_load(host, 422, "2 singleton", "in a process twice")
+        (self.files / "text.so").write_text("no library", encoding="utf-8")
+        self.post_load(host, 422, "text")
+        self.assert_runs(self.show(host), "steady", "1 singleton")
+        self.assert_all(host, 2, "1 singleton")
+        self.assertEqual(0, host.stop())
+
+    def test_conflicts_name_the_next_step(self):
+        host = self.start()
+        self.post(host, 409, f"{ROUTE}/rollback", {}, "no former file")
+        self.post(host, 409, f"{ROUTE}/share", {"share": 5}, "shoal module load")
+        for route in ("rollback", "unload", "forget"):
+            self.post(host, 404, f"/v1/modules/nothing/{route}", {})
+        self.assertEqual(1, host.shoal("module", "show", "nothing")[0])
+        self.load(host, "2", "--share", "50")
+        self.post_load(host, 409, "3", "shoal module rollback tally")
+        self.post(host, 409, f"{ROUTE}/forget", {}, "shoal module share tally 100")
+        self.post(host, 409, f"{ROUTE}/unload", {}, "two generations")
+        self.assert_all(host, 1, "1", "2")
+
+    def make_stuck(self, durability):
+        """Entity 13 works on in the old generation, until `reset` ends that."""
+        host = self.start("1", durability)
+        self.assert_all(host, 1, "1")
+        self.ask(host, "13", "add", {"by": 13})
+        stuck = self.load(host, "2 cents picky", code=1)
+        self.assert_runs(stuck, "stuck", "1", "2 cents picky")
+        self.assertEqual((1, "13"), (stuck["stuck_count"], stuck["stuck"][0]["id"]))
+        self.assertIn("13 is unlucky", stuck["stuck"][0]["reason"])
+        self.assertEqual("1", self.ask(host, "13")["version"])
+        self.assert_runs(self.command(host, "share", "tally", "100", code=1), "stuck", "1", "2 cents picky")
+        ended = self.command(host, "share", "tally", "100", "--allow", "reset")
+        self.assert_runs(ended, "steady", "2 cents picky")
+        self.assert_all(host, 2, "2 cents picky")
+        return host
+
+    def test_reset_starts_a_stuck_entity_without_a_log_empty(self):
+        self.assertEqual(0, self.ask(self.make_stuck("none"), "13")["changes"])
+
+    def test_reset_parks_a_stuck_durable_entity_until_a_generation_can_read_it(self):
+        host = self.make_stuck("state")
+        self.assertNotEqual(200, host.ask("tally", "13", "look")[0])
+        self.assertIn('"13"', host.get("/v1/parked/tally")[1])
+        self.load(host, "3 cents")
+        host.wait(lambda: host.ask("tally", "13", "look")[0] == 200, "the entity is no longer parked")
+        self.assertEqual(13, self.ask(host, "13")["changes"])
+
+    def test_a_shard_that_cannot_write_a_checkpoint_keeps_both_generations(self):
+        first, second, third = (shutil.copy(TEST_MODULES / f"wallet_{n}.so", self.files) for n in "123")
+        types = {"types.wallet": {"durability": "events", "shards": 1}, "types.purse": {"shards": 1}}
+        host = self.start(tables={"modules": [{"path": first}], "journal": {"lease_ms": 100}, **types})
+        self.ask(host, "a", "change", {"what": "spend", "by": 5}, "wallet")
+        host.kill()
+        self.edit_configuration(host, first, third)  # which cannot apply that event
+        host.start().wait(lambda: '"a"' in host.get("/v1/parked/wallet")[1], "the wallet is parked")
+        rebuilt = self.files / "rebuilt.so"
+        rebuilt.write_bytes(pathlib.Path(third).read_bytes() + b"\0")
+        self.assert_runs(self.command(host, "load", str(rebuilt), code=1), "stuck", "3.0.0", "3.0.0")
+        ended = self.command(host, "share", "wallet", "100", "--allow", "reset")
+        self.assert_runs(ended, "steady", "3.0.0")
+        self.assert_runs(self.command(host, "load", second), "steady", "2.0.0")
+        self.assertEqual(-5, self.ask(host, "a", kind="wallet")["sum"])
+
+    if LONG:
+
+        def test_a_file_that_takes_over_30_s_to_load(self):
+            host = self.start()
+            code, _, err = host.shoal("module", "load", self.file("2 hang-init"))
+            self.assertEqual(1, code)
+            self.assertIn("member test has not loaded it within 30 s", err)
+            self.assert_all(host, 1, "1")
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,82 @@
+"""Goal: at a start a host follows its deployment where that knows the configured file, and runs that file
+otherwise. Method: a real host is restarted with other files and settings."""
+
+import hashlib
+import pathlib
+import unittest
+
+from tally_case import TallyCase
+
+
+class Starts(TallyCase):
+    def test_an_old_image_does_not_bring_old_code_back_until_forget(self):
+        host = self.start()
+        self.load(host, "2", "--share", "50")
+        versions = self.add_to_all(host, 1)
+        host.kill()
+        host.start_ready()
+        self.assertEqual(versions, self.add_to_all(host, 2))
+        self.command(host, "share", "tally", "100")
+        pathlib.Path(self.file("2")).unlink()
+        self.restart(host)
+        self.assert_all(host, 3, "2")
+        self.assertIn("configured files differ", self.show(host)["note"])
+        self.command(host, "forget", "tally")
+        self.assert_all(host, 4, "2")
+        self.restart(host)
+        self.assert_all(host, 5, "1")
+
+    def test_an_unknown_file_runs(self):
+        host = self.start()
+        self.load(host, "2")
+        self.assert_all(host, 1, "2")
+        self.edit_configuration(host, self.file("1"), self.file("3"))
+        self.restart(host)
+        self.assert_all(host, 2, "3")
+        self.load(host, "4")
+        self.assert_all(host, 3, "4")
+
+    def test_a_host_that_forbids_loading_runs_its_own_file(self):
+        host = self.start()
+        self.load(host, "2")
+        self.edit_configuration(host, f'["{self.files}"]', "[]")
+        self.restart(host)
+        self.assert_all(host, 1, "1")
+        self.post_load(host, 422, "2", "node.module_directories")
+
+    def test_a_host_without_a_configured_file_follows(self):
+        host = self.start(None)
+        self.load(host, "1")
+        self.assert_all(host, 1, "1")
+        self.restart(host)
+        self.assert_all(host, 2, "1")
+
+    def lose_the_deployed_file(self):
+        host = self.start()
+        self.load(host, "2")
+        self.assert_all(host, 1, "2")
+        self.assertEqual(0, host.stop())
+        sha256 = hashlib.sha256(pathlib.Path(self.file("2")).read_bytes()).hexdigest()
+        for copy in list((host.folder / "data").rglob(f"*{sha256}*")):
+            copy.unlink()
+        self.assertIn(sha256, self.wait_runs(host.start(), "missing", "2")["members"][0]["error"])
+        code, text = host.get("/readyz?verbose")
+        self.assertEqual(503, code)
+        self.assertIn("no home", text)
+        self.assertNotEqual(200, host.ask("tally", "a", "look")[0])
+        return host
+
+    def test_load_ends_the_phase_missing(self):
+        host = self.lose_the_deployed_file()
+        self.assert_runs(self.load(host, "3"), "steady", "3")
+        self.assert_all(host, 2, "3")
+
+    def test_forget_ends_the_phase_missing(self):
+        host = self.lose_the_deployed_file()
+        self.command(host, "forget", "tally")
+        host.wait(lambda: host.get("/readyz")[0] == 200, "the host is ready")
+        self.assert_all(host, 2, "1")
+
+
+if __name__ == "__main__":
+    unittest.main()
