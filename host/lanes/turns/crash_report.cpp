@@ -13,6 +13,7 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <charconv>
 #include <cstdint>
 #include <span>
@@ -27,11 +28,13 @@ namespace {
 
 constexpr std::size_t stack_bytes = 64 * 1024;
 constexpr int frames_max = 128;
+constexpr int report_timeout_ms = 10'000;
 
 // The handler gets no arguments of ours: these are what it has.
 int crash_file = -1;
 int crashed_modules_file = -1;
 bool (*await_log_lines)() = nullptr;
+constinit std::atomic<pid_t> reporting_thread{0};
 constinit thread_local const TurnWatch* watch_of_thread = nullptr;
 
 // Text put together without memory of its own; what does not fit is cut off. Everything fits that a pipe
@@ -133,11 +136,7 @@ void write_line(const Text& text) {
 }
 
 // Only what POSIX lets a signal handler do, and reads of what this thread itself has written.
-void on_crash(int signal, siginfo_t* info, void*) {
-  struct sigaction as_before {};
-  as_before.sa_handler = SIG_DFL;
-  ::sigaction(signal, &as_before, nullptr);
-
+void report_crash(int signal) {
   Text text;
   text << "shoal: SIG" << ::sigabbrev_np(signal) << " ends this process";
   const auto look = watch_of_thread == nullptr ? std::nullopt : watch_of_thread->look();
@@ -155,6 +154,20 @@ void on_crash(int signal, siginfo_t* info, void*) {
   write_line(text);
   // Last, since a corrupt stack may end the process in here.
   if (crashed_modules_file >= 0) note_module_on_stack();
+}
+
+// A bad module often crashes on several lanes at once. The first thread reports, and ends the process; the
+// others wait for that, or the next start would not know what to roll back.
+void on_crash(int signal, siginfo_t* info, void*) {
+  pid_t first = 0;
+  if (reporting_thread.compare_exchange_strong(first, ::gettid())) {
+    report_crash(signal);
+  } else if (first != ::gettid()) {
+    ::poll(nullptr, 0, report_timeout_ms);
+  }
+  struct sigaction as_before {};
+  as_before.sa_handler = SIG_DFL;
+  ::sigaction(signal, &as_before, nullptr);
   // A fault happens again when this returns; a signal that somebody has sent does not.
   if (info->si_code <= 0) ::raise(signal);
 }
