@@ -217,8 +217,9 @@ void ModuleLoading::follow(Clock::time_point now) {
   std::ranges::move(deployer_.health_issues(), std::back_inserter(issues));
   std::map<std::string, deployment::Report> reports = deployer_.reports();
   std::vector<management::DeploymentStatus> deployments;
-  for (const deployment::Deployment& one : deployer_.deployments()) {
-    const deployment::Progress& progress = reports[one.module].progress;
+  for (const auto& [module, report] : reports) {
+    const deployment::Deployment one = deployer_.deployment(module);
+    const deployment::Progress& progress = report.progress;
     deployments.push_back(
         {one.module, one.number, progress.generations.size(), one.share, progress.stuck_count});
   }

@@ -20,6 +20,8 @@ using namespace std::chrono_literals;
 constexpr auto tick_interval = 100ms;
 constexpr auto blocked_interval = 1ms;
 constexpr auto end_interval = 100ms;
+// A round has one slice for switches, so a long round would give them less than their share of the time.
+constexpr std::size_t parcels_while_switching = 8;
 constexpr auto latency_window = 10s;
 
 Error shutting_down() { return error(ErrorCode::unavailable, "the host is shutting down"); }
@@ -93,7 +95,7 @@ bool Lane::work() {
   worked |= ready_.run_timers();
   worked |= ready_.run_ready();
   worked |= blocking_.run();
-  worked |= messages_.run();
+  worked |= messages_.run(rollouts_.has_work() ? parcels_while_switching : parcels_at_once);
   worked |= records_.run();
   worked |= rollouts_.run(worked ? RolloutRun::LaneLoad::busy : RolloutRun::LaneLoad::idle);
   return worked;

@@ -11,7 +11,6 @@ namespace shoal::lanes {
 
 namespace {
 
-constexpr std::size_t parcels_at_once = 64;
 constexpr std::size_t unopened_bytes_max = 16 * 1024 * 1024;
 constexpr std::size_t paused_bytes_max = 16 * unopened_bytes_max;
 constexpr std::int64_t unplaced_patience_ns = 60'000 * ns_per_ms;
@@ -36,9 +35,9 @@ bool is_turned_away(DeadLetterReason reason) {
 
 }  // namespace
 
-bool MessageRun::run() {
+bool MessageRun::run(std::size_t parcels_max) {
   std::size_t ran = 0;
-  while (ran < parcels_at_once && outflow_.room().for_message() && next_parcel()) {
+  while (ran < parcels_max && outflow_.room().for_message() && next_parcel()) {
     run_parcel();
     ++ran;
   }

@@ -20,14 +20,16 @@
 
 namespace shoal::lanes {
 
+inline constexpr std::size_t parcels_at_once = 64;
+
 class MessageRun {
  public:
   // `run_tasks` is called when a parcel has come: the order that opens a message's type was given before it.
   MessageRun(LaneContext& ctx, Outflow& outflow, ReliableTells& tells, std::function<void()> run_tasks)
       : ctx_(ctx), outflow_(outflow), tells_(tells), run_tasks_(std::move(run_tasks)) {}
 
-  // Runs a bounded number of parcels. False where there is none, or no room.
-  bool run();
+  // Runs at most that many parcels. False where there is none, or no room.
+  bool run(std::size_t parcels_max = parcels_at_once);
   // A parcel pauses for want of room.
   bool is_paused() const { return parcel_ != nullptr || !next_.empty(); }
 

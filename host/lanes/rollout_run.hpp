@@ -26,6 +26,7 @@ class RolloutRun {
   void follow(TypeNumber type, std::shared_ptr<const modules::Rollout> rollout, std::uint64_t number);
   // Runs a slice, if one is due. False where it has done nothing.
   bool run(LaneLoad load) { return has_work_ && run_slice(load); }
+  bool has_work() const { return has_work_; }
   // Shows the progress, and looks for work that waited for its time.
   void tick();
 
