@@ -113,7 +113,6 @@ bool RolloutRun::run_slice(LaneLoad load) {
   return has_worked;
 }
 
-// A pinned shard has to go on, since it keeps the store's backlog from shrinking.
 ShardRollout::Outcome RolloutRun::run_shard(Shard& shard, std::int64_t until_ns, std::uint32_t& steps_left) {
   using Outcome = ShardRollout::Outcome;
   if (!shard.takes_messages() || ctx_.is_draining()) {
@@ -121,8 +120,7 @@ ShardRollout::Outcome RolloutRun::run_shard(Shard& shard, std::int64_t until_ns,
     return Outcome::rests;
   }
   for (; steps_left > 0; --steps_left) {
-    if (shard.rollout().writes_checkpoint() &&
-        (!ctx_.log->has_room() || (outflow_.backlog().is_full() && !shard.states().is_pinned())))
+    if (shard.rollout().writes_checkpoint() && (!ctx_.log->has_room() || outflow_.backlog().is_full()))
       return Outcome::waits;
     if (const Outcome outcome = shard.rollout().step(ctx_.turn); outcome != Outcome::worked) return outcome;
     if (ctx_.steady_ns() >= until_ns) steps_left = 1;

@@ -51,6 +51,7 @@ bool EntityCheckpoint::append_inactive(std::size_t bytes, const Check* check) {
     progress_.step = Step::settling;
     progress_.puts = states_.ledger().puts();
     progress_.in_store_min = states_.ledger().in_store_min();
+    if (check != nullptr && states_.ledger().has_store()) states_.ledger().track_puts();
     if (!states_.ledger().has_store())
       states_.ledger().for_each([&](const auto& state) { progress_.in_memory.push_back(state.entity); });
   }
@@ -69,7 +70,6 @@ bool EntityCheckpoint::append_inactive(std::size_t bytes, const Check* check) {
   if (progress_.step == Step::appended) return true;
   if (progress_.step != Step::walking) {
     progress_.step = Step::walking;
-    if (check != nullptr) states_.pin();
     states_.walk(bytes);
   }
   return false;
@@ -88,13 +88,13 @@ void EntityCheckpoint::states_walked(const journal::StatesWalked& outcome) {
   progress_.is_last_chunk = outcome.is_end;
 }
 
-// Active entities are in the checkpoint as they are now. A checked state may go back to the store in another
-// form, so it has to be the entity's newest.
+// Active entities are in the checkpoint as they are now. The walk has the states of its beginning, which
+// may be outdated.
 void EntityCheckpoint::append_chunk(const Check* check) {
   for (journal::ReadState& state : std::exchange(progress_.chunk, {})) {
     const Entity* entity = entities_.find(state.entity, hash_of(state.entity));
     if (entity != nullptr && entities_.is_active(*entity)) continue;
-    if (check == nullptr || !states_.is_pinned()) {
+    if (check == nullptr || !states_.ledger().is_tracking()) {
       snapshots_.append(state.view());
     } else if (const journal::SharedState newer = states_.ledger().find(state.entity)) {
       append_state(newer, check);
@@ -102,7 +102,7 @@ void EntityCheckpoint::append_chunk(const Check* check) {
       append_state(std::make_shared<const journal::ReadState>(std::move(state)), check);
     }
   }
-  states_.unpin();
+  if (progress_.is_last_chunk) states_.ledger().stop_tracking();
   progress_.step = progress_.is_last_chunk ? Step::appended : Step::settling;
 }
 

@@ -127,6 +127,9 @@ void EntitySnapshots::append_checked(const Turn& turn, const journal::SharedStat
   const WatchedTurn watch = context_.watched(state->entity);
   const EntitySwitch::Adapted adapted = switches_.adapt(turn, state, context_.generations().side_of(hash));
   if (adapted.state != state) {
+    // An outdated state is a valid base for the records that follow, but must not overwrite the store's.
+    if (states_.ledger().was_put(hash) && states_.ledger().find(state->entity) != state)
+      return append(adapted.state->view());
     states_.ledger().replace(adapted.state, hash);
     return append(adapted.state, hash);
   }

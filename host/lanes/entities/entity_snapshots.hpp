@@ -49,7 +49,7 @@ class EntitySnapshots {
   std::size_t append_active(const Entity& entity);
   void append(const journal::StoredState& state);
   // Appends an inactive state in a form that the generation which stays has loaded; else adds it to `stuck`.
-  // Requires: the rollout is final, and no newer state of the entity is on its way to the store.
+  // Requires: the rollout is final, the ledger has no other state of the entity, and it tracks puts.
   void append_checked(const Turn& turn, const journal::SharedState& state, StuckEntities& stuck);
   // Appends the state of an entity that gets an object while a checkpoint is written, which may have passed
   // its block already. Requires: the turn has done nothing yet.

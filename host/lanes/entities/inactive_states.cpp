@@ -124,7 +124,6 @@ bool InactiveStates::drop_some() {
 void InactiveStates::clear() {
   is_store_open_ = false;
   written_ = writes_;
-  is_pinned_ = false;
   appended_checkpoint_.reset();
   to_fetch_.clear();
   stored_.clear();

@@ -56,16 +56,8 @@ class InactiveStates {
   void write();
   void written(std::uint64_t number) {
     written_ = number;
-    if (!is_pinned_) stored_.written(number);
+    stored_.written(number);
   }
-
-  // While pinned, states stay in the ledger after they are written. So the ledger has every state that is
-  // newer than what the store has answered since.
-  void pin() { is_pinned_ = true; }
-  void unpin() {
-    if (std::exchange(is_pinned_, false)) stored_.written(written_);
-  }
-  bool is_pinned() const { return is_pinned_; }
 
   // The next `fetch` asks the store for the state of this entity.
   void want(std::string_view id);
@@ -101,7 +93,6 @@ class InactiveStates {
   std::uint64_t writes_ = 0;
   std::uint64_t written_ = 0;  // of these
   bool is_to_stamp_ = false;
-  bool is_pinned_ = false;
   std::vector<std::string> to_fetch_;
 };
 

@@ -25,7 +25,7 @@ constexpr std::int64_t retry_pause_each_ns = 1 * ns_per_ms;
 }  // namespace
 
 void ShardRollout::restart() {
-  needs_.states.unpin();
+  needs_.states.ledger().stop_tracking();
   step_ = Step::begin;
   is_settled_ = false;
   stuck_active_ = stuck_stored_ = {};
@@ -155,7 +155,7 @@ ShardRollout::Outcome ShardRollout::end_pass(std::int64_t now_ns) {
 // Only a checkpoint that begins after the last switch says that the other generation is not needed.
 ShardRollout::Outcome ShardRollout::write_checkpoint(const Turn& turn) {
   if (needs_.unrecovered.needs_whole_log()) {
-    needs_.states.unpin();
+    needs_.states.ledger().stop_tracking();
     stuck_stored_ = {};
     if (!needs_.context.generations().resets()) {
       stuck_stored_.add(

@@ -77,6 +77,7 @@ void StoredStates::put(journal::SharedState state, std::uint64_t hash, std::uint
   if (backlog_ == nullptr) return;
   *backlog_ += bytes_of(*entry);
   hashes_.add(hash);
+  if (tracked_) tracked_->add(hash);
 }
 
 bool StoredStates::replace(journal::SharedState state, std::uint64_t hash) {
@@ -136,6 +137,7 @@ void StoredStates::clear() {
   next_ = entries_.end();
   unstamped_.clear();
   hashes_ = {};
+  tracked_.reset();
 }
 
 }  // namespace shoal::lanes

@@ -12,6 +12,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <list>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -61,6 +62,12 @@ class StoredStates {
   // Replaces the state by another form of the same revision, which waits for the same record. False where the
   // entity has no state here.
   bool replace(journal::SharedState state, std::uint64_t hash);
+  // A walk over the store has the states of its beginning. While puts are tracked, the store's state of an
+  // entity is known to be unchanged unless `was_put`.
+  void track_puts() { tracked_.emplace(); }
+  void stop_tracking() { tracked_.reset(); }
+  bool is_tracking() const { return tracked_.has_value(); }
+  bool was_put(std::uint64_t hash) const { return tracked_ && tracked_->has(hash); }
   // Null where it is not here; it may be in the store.
   journal::SharedState find(std::string_view id) const;
   // Whether the store has to be asked, and is all that knows.
@@ -115,6 +122,7 @@ class StoredStates {
   std::unordered_map<std::string_view, Entries::iterator> index_;  // ids are the states' own
   Entries::iterator next_ = entries_.end();                        // the first that is in no write
   IdHashes hashes_;
+  std::optional<IdHashes> tracked_;
   std::uint64_t puts_ = 0;
   std::vector<std::string> unstamped_;  // ids that were put since the last stamp
 };
