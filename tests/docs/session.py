@@ -1,0 +1,50 @@
+"""Runs steps in one `bash -e`, as a new user with an empty home directory would type them."""
+
+import contextlib
+import os
+import signal
+import subprocess
+
+END_OF_STEP = "----- end of a step -----"
+SECONDS_MAX = 900  # ends a session in which a loop waits for something that never happens
+
+
+def environment(home):
+    """The environment of a new user, but with this machine's compiler cache."""
+    cache = os.environ.get("CCACHE_DIR") or os.path.expanduser("~/.cache/ccache")
+    inherited = {name: value for name, value in os.environ.items() if not name.startswith(("SHOAL_", "CI"))}
+    return {**inherited, "HOME": str(home), "CCACHE_DIR": cache}
+
+
+def run(steps, checkout, home):
+    """The output of each step that has succeeded. Prints the transcript, and kills what is left running."""
+    script = "set -e\n" + "".join(f"{step.commands}\necho '{END_OF_STEP}'\n" for step in steps)
+    transcript = home / "transcript"
+    with open(transcript, "wb") as output:
+        shell = subprocess.Popen(
+            ["bash", "-c", script],
+            cwd=checkout,
+            env=environment(home),
+            stdin=subprocess.DEVNULL,
+            stdout=output,
+            stderr=subprocess.STDOUT,
+            start_new_session=True,
+        )
+    try:
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            shell.wait(SECONDS_MAX)
+    finally:
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(shell.pid, signal.SIGKILL)
+        shell.wait()
+    text = transcript.read_text(encoding="utf-8", errors="replace")
+    print(text)
+    return text.split(END_OF_STEP)[:-1]
+
+
+def logs(home):
+    """The last lines of each log file that the session has written."""
+    return "".join(
+        f"\n==> {log.name} <==\n" + "\n".join(log.read_text(errors="replace").splitlines()[-15:])
+        for log in sorted(home.glob("*/*.log"), key=lambda log: log.stat().st_mtime)
+    )

@@ -1,0 +1,61 @@
+"""The commands of the README, the tutorial and the recipes succeed, and print what the pages show.
+
+Each test is one shell session. It starts in a fresh copy of the project, which the tests share.
+"""
+
+import pathlib
+import shutil
+import subprocess
+import tempfile
+import unittest
+
+import session
+from pages import missing, section, steps
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+RECIPES = ROOT / "docs/recipes"
+# This recipe continues in the README's project. All others use the project of the recipes' index.
+STRATEGY = RECIPES / "strategy.md"
+
+
+def read(page):
+    return page.read_text(encoding="utf-8")
+
+
+class Examples(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.folder = pathlib.Path(tempfile.mkdtemp(prefix="shoal-docs-"))
+        cls.addClassCleanup(shutil.rmtree, cls.folder, ignore_errors=True)
+        cls.checkout = cls.folder / "shoal"
+        skipped = shutil.ignore_patterns("build", ".git", "__pycache__", "shoal-data")
+        shutil.copytree(ROOT, cls.checkout, ignore=skipped, symlinks=True)
+        # The pages build, too. With an empty compiler cache that would exceed a session's timeout.
+        subprocess.run(["./dev", "build"], cwd=cls.checkout, env=session.environment(cls.folder), check=True)
+
+    def follow(self, *texts):
+        of_pages = [steps(text) for text in texts]
+        self.assertTrue(all(of_pages), "a page has no commands")
+        all_steps = [step for of_page in of_pages for step in of_page]
+        home = pathlib.Path(tempfile.mkdtemp(dir=self.folder))
+        outputs = session.run(all_steps, self.checkout, home)
+        for step, output in zip(all_steps, outputs):
+            self.assertIsNone(missing(output, step.prints), f"not printed by:\n{step.commands}{output}")
+        if len(outputs) < len(all_steps):
+            self.fail(f"{session.logs(home)}\nfailed or timed out:\n{all_steps[len(outputs)].commands}")
+
+    def test_first_module_and_strategy(self):
+        self.follow(section(read(ROOT / "README.md"), "Your first module"), read(STRATEGY))
+
+    def test_tutorial(self):
+        self.follow(read(ROOT / "docs/tutorial.md"))
+
+    def test_recipes(self):
+        index = RECIPES / "README.md"
+        recipes = sorted(set(RECIPES.glob("*.md")) - {index, STRATEGY})
+        self.assertTrue(recipes)
+        self.follow(*map(read, [index, *recipes]))
+
+
+if __name__ == "__main__":
+    unittest.main()

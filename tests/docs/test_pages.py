@@ -1,0 +1,73 @@
+"""Pages are read as their conventions say, and quoted code matches its file. Nothing is built or run."""
+
+import pathlib
+import tempfile
+import unittest
+
+import links
+from pages import excerpts, missing, patched, section, steps
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+
+
+class Reading(unittest.TestCase):
+    PAGE = (
+        "# P\n## First\ntext\n```sh\n# comment\na\n```\n```text\nx … z\n```\n"
+        "### Inner\n```sh\nb\n```\n## Next\n```sh\nc\n```\n"
+    )
+
+    def test_steps_of_a_section(self):
+        found = steps(section(self.PAGE, "First"))
+        self.assertEqual(["# comment\na\n", "b\n"], [step.commands for step in found])
+        self.assertEqual([["x … z"], []], [step.prints for step in found])
+
+    def test_an_absent_section_is_an_error(self):
+        with self.assertRaises(ValueError):
+            section(self.PAGE, "Absent")
+
+    def test_missing_lines(self):
+        self.assertIsNone(missing("a x 1 z\nb   c\n", ["x … z", "", "b  c"]))
+        self.assertEqual("b", missing("b\nx z\n", ["x … z", "b"]))
+
+    def test_only_named_files_are_saved_and_edited(self):
+        saved, edited = steps(
+            "Save `a.c`:\n\n```c\none\ntwo\n```\nNot a file:\n```c\nthree\n```\n"
+            "Edit `a.c`:\n```diff\n one\n-two\n+2\n```\n"
+        )
+        self.assertRegex(saved.commands, r"^cat > a\.c .*\none\ntwo\n")
+        self.assertRegex(edited.commands, r"^cat > a\.c .*\none\n2\n")
+
+    def test_a_hunk_must_match_one_place(self):
+        self.assertEqual("1\nb\n3\n", patched("a\nb\nc\n", "-a\n+1\n@@\n-c\n+3\n"))
+        for source in ("b\n", "a\na\n"):
+            with self.assertRaises(ValueError):
+                patched(source, "-a\n+1\n")
+
+    def test_broken_links_and_anchors_are_found(self):
+        with tempfile.TemporaryDirectory() as folder:
+            root = pathlib.Path(folder)
+            (root / "b.md").write_text("# The `a.b` key\n## Twice\n## Twice\n```sh\n# comment\n```\n")
+            (root / "a.md").write_text(
+                "# A\n[1](b.md#the-ab-key) [2](b.md#twice-1) [3](#a) [4](https://example.org) `[5](code)`\n"
+                "[`6`](c.md) [7](b.md#comment) [8](..)\n"
+            )
+            self.assertEqual(["a.md:3: c.md", "a.md:3: b.md#comment", "a.md:3: .."], links.broken(root))
+
+
+class Tree(unittest.TestCase):
+    maxDiff = None
+
+    def test_quoted_code_matches_its_file(self):
+        quoted = [
+            (page, path, lines)
+            for page in (ROOT / "README.md", *links.markdown_files(ROOT / "docs/recipes"))
+            for path, lines in excerpts(page.read_text(encoding="utf-8"))
+        ]
+        self.assertTrue(quoted)
+        for page, path, lines in quoted:
+            source = (page.parent / path).read_text(encoding="utf-8")
+            self.assertIsNone(missing(source, lines), f"{page.name} quotes a line that {path} does not have")
+
+
+if __name__ == "__main__":
+    unittest.main()
