@@ -11,7 +11,7 @@
 
 #include "host/command/command_line.hpp"
 #include "host/command/perform.hpp"
-#include "host/control/module_trial.hpp"
+#include "host/control/loading/module_trial.hpp"
 #include "host/strategies/serve.hpp"
 
 namespace {

@@ -1,5 +1,26 @@
 shoal_library(shoal_sharding
-  SOURCES asks.cpp candidates.cpp coordinator.cpp deployment.cpp election.cpp explanations.cpp files.cpp
-          goals.cpp history.cpp home_table.cpp knowledge.cpp least_shards.cpp load.cpp pace.cpp planner.cpp
-          plans.cpp region.cpp roster.cpp sharding.cpp steering.cpp survey.cpp troubles.cpp wire.cpp
+  SOURCES
+    allocation/asks.cpp
+    allocation/candidates.cpp
+    allocation/goals.cpp
+    allocation/knowledge.cpp
+    allocation/least_shards.cpp
+    allocation/load.cpp
+    allocation/pace.cpp
+    allocation/survey.cpp
+    coordinator/coordinator.cpp
+    coordinator/election.cpp
+    coordinator/explanations.cpp
+    coordinator/files.cpp
+    coordinator/history.cpp
+    coordinator/planner.cpp
+    coordinator/plans.cpp
+    coordinator/steering.cpp
+    coordinator/troubles.cpp
+    protocol/deployment.cpp
+    protocol/home_table.cpp
+    protocol/region.cpp
+    protocol/roster.cpp
+    protocol/wire.cpp
+    sharding.cpp
   LINKS shoal_cluster)

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "cluster/sharding/coordinator.hpp"
-#include "cluster/sharding/troubles.hpp"
+#include "cluster/sharding/coordinator/coordinator.hpp"
+#include "cluster/sharding/coordinator/troubles.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::sharding {

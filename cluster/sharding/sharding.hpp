@@ -16,10 +16,10 @@
 #include <utility>
 #include <vector>
 
-#include "cluster/sharding/election.hpp"
-#include "cluster/sharding/history.hpp"
-#include "cluster/sharding/load.hpp"
-#include "cluster/sharding/region.hpp"
+#include "cluster/sharding/allocation/load.hpp"
+#include "cluster/sharding/coordinator/election.hpp"
+#include "cluster/sharding/coordinator/history.hpp"
+#include "cluster/sharding/protocol/region.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::sharding {

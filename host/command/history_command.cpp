@@ -9,7 +9,7 @@
 #include "host/command/open_journal.hpp"
 #include "host/command/perform.hpp"
 #include "host/command/report.hpp"
-#include "host/control/journal_text.hpp"
+#include "host/control/api/journal_text.hpp"
 #include "host/management/percent.hpp"
 #include "journal/entity_records.hpp"
 #include "shoal/base/assert.hpp"

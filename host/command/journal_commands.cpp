@@ -6,7 +6,7 @@
 #include "host/command/open_journal.hpp"
 #include "host/command/perform.hpp"
 #include "host/command/report.hpp"
-#include "host/control/journal_text.hpp"
+#include "host/control/api/journal_text.hpp"
 #include "host/process/exit_code.hpp"
 #include "journal/file/compaction.hpp"
 #include "journal/hex.hpp"

@@ -11,7 +11,8 @@
 
 namespace shoal::config {
 
-// The cluster's bounds (cluster/sharding/policy.hpp): of one type's strategy with its settings, and of all.
+// The cluster's bounds (cluster/sharding/protocol/policy.hpp): of one type's strategy with its settings, and
+// of all.
 inline constexpr std::size_t strategy_bytes_max = 1'024;
 inline constexpr std::size_t strategies_bytes_max = 48 * 1024;
 

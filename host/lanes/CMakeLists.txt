@@ -8,39 +8,39 @@ shoal_library(shoal_mail SOURCES messages/envelope.cpp messages/mail.cpp)
 
 shoal_library(shoal_lanes
   SOURCES
-    ask_table.cpp
-    asks_away.cpp
-    blocking_run.cpp
-    closing_shards.cpp
-    dead_letters.cpp
-    due_turns.cpp
-    durable_batches.cpp
-    durable_shards.cpp
-    handover.cpp
-    inspection.cpp
+    send/ask_table.cpp
+    send/asks_away.cpp
+    run/blocking_run.cpp
+    run/closing_shards.cpp
+    send/dead_letters.cpp
+    run/due_turns.cpp
+    send/durable_batches.cpp
+    run/durable_shards.cpp
+    intake/handover.cpp
+    run/inspection.cpp
     lane.cpp
-    lane_checkpoints.cpp
-    lane_choice.cpp
-    lane_context.cpp
-    lane_group.cpp
-    lane_sources.cpp
-    message_run.cpp
-    message_sender.cpp
-    output_sender.cpp
-    post_office.cpp
-    ready_run.cpp
-    record_run.cpp
-    record_holds.cpp
-    reliable_tells.cpp
-    remote_mail.cpp
-    remote_receiver.cpp
-    reply_run.cpp
-    rollout_run.cpp
-    shard_table.cpp
-    source_reader.cpp
-    store_backlog.cpp
-    turn_watchdog.cpp
-    type_rollout.cpp
+    run/lane_checkpoints.cpp
+    group/lane_choice.cpp
+    context/lane_context.cpp
+    group/lane_group.cpp
+    run/lane_sources.cpp
+    run/message_run.cpp
+    send/message_sender.cpp
+    send/output_sender.cpp
+    send/post_office.cpp
+    run/ready_run.cpp
+    run/record_run.cpp
+    send/record_holds.cpp
+    run/reliable_tells.cpp
+    send/remote_mail.cpp
+    group/remote_receiver.cpp
+    run/reply_run.cpp
+    run/rollout_run.cpp
+    context/shard_table.cpp
+    intake/source_reader.cpp
+    send/store_backlog.cpp
+    group/turn_watchdog.cpp
+    context/type_rollout.cpp
     durable/checkpoint.cpp
     durable/dead_letter_emits.cpp
     durable/event_recorder.cpp
@@ -135,7 +135,7 @@ foreach(source ${sources})
   set(group lane)
   if(SHOAL_SANITIZER)
     set(group all)  # without optimization, much of a unit's time goes to what all three have
-  elseif(source MATCHES "^(remote|durable/|turns/durable_turn|ledgers/(re|source|tell|unlogged))")
+  elseif(source MATCHES "remote|^(durable/|turns/durable_turn|ledgers/(re|source|tell|unlogged))")
     set(group durable)
   elseif(source MATCHES "^(entities/|eviction/|turns/|ledgers/(failure|stored))")
     set(group entities)

@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "host/lanes/inspection.hpp"
-#include "host/lanes/lane_checkpoints.hpp"
+#include "host/lanes/run/inspection.hpp"
+#include "host/lanes/run/lane_checkpoints.hpp"
 #include "host/lanes/turns/crash_report.hpp"
 #include "shoal/base/assert.hpp"
 

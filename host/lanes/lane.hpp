@@ -15,12 +15,12 @@
 #include <thread>
 #include <vector>
 
-#include "host/lanes/blocking_run.hpp"
-#include "host/lanes/closing_shards.hpp"
-#include "host/lanes/due_turns.hpp"
 #include "host/lanes/messages/message.hpp"
-#include "host/lanes/ready_run.hpp"
-#include "host/lanes/rollout_run.hpp"
+#include "host/lanes/run/blocking_run.hpp"
+#include "host/lanes/run/closing_shards.hpp"
+#include "host/lanes/run/due_turns.hpp"
+#include "host/lanes/run/ready_run.hpp"
+#include "host/lanes/run/rollout_run.hpp"
 
 namespace shoal::lanes {
 

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "cluster/sharding/request.hpp"
+#include "cluster/sharding/protocol/request.hpp"
 #include "host/management/shards_api.hpp"
 
 namespace shoal::management {

@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <string>
 
-#include "cluster/sharding/request.hpp"
+#include "cluster/sharding/protocol/request.hpp"
 
 namespace shoal::management {
 

@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "cluster/sharding/policy.hpp"
+#include "cluster/sharding/protocol/policy.hpp"
 #include "shoal/detail/names.hpp"
 #include "shoal/event_number.hpp"
 

@@ -1,9 +1,9 @@
 #pragma once
 // The values that both the lanes and sharding have, converted. Pure.
 
-#include "cluster/sharding/deployment.hpp"
-#include "cluster/sharding/home.hpp"
-#include "host/lanes/type_directory.hpp"
+#include "cluster/sharding/protocol/deployment.hpp"
+#include "cluster/sharding/protocol/home.hpp"
+#include "host/lanes/group/type_directory.hpp"
 #include "journal/ids.hpp"
 
 namespace shoal::host_sharding {

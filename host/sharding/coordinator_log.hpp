@@ -17,7 +17,7 @@
 #include <string>
 #include <vector>
 
-#include "cluster/sharding/outputs.hpp"
+#include "cluster/sharding/protocol/outputs.hpp"
 #include "cluster/sharding/sharding.hpp"
 #include "journal/lane_log.hpp"
 #include "journal/record_codec.hpp"

@@ -19,9 +19,9 @@
 #include <variant>
 #include <vector>
 
-#include "cluster/sharding/load.hpp"
-#include "cluster/sharding/region.hpp"
-#include "host/lanes/lane_group.hpp"
+#include "cluster/sharding/allocation/load.hpp"
+#include "cluster/sharding/protocol/region.hpp"
+#include "host/lanes/group/lane_group.hpp"
 
 namespace shoal::host_sharding {
 

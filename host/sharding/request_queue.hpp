@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "cluster/sharding/outputs.hpp"
+#include "cluster/sharding/protocol/outputs.hpp"
 
 namespace shoal::host_sharding {
 

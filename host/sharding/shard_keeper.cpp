@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "cluster/sharding/wire.hpp"
+#include "cluster/sharding/protocol/wire.hpp"
 #include "host/sharding/conversion.hpp"
 
 namespace shoal::host_sharding {

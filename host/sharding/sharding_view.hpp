@@ -12,8 +12,8 @@
 #include <tuple>
 #include <vector>
 
-#include "cluster/sharding/home_table.hpp"
-#include "cluster/sharding/roster.hpp"
+#include "cluster/sharding/protocol/home_table.hpp"
+#include "cluster/sharding/protocol/roster.hpp"
 #include "shoal/allocation_view.hpp"
 
 namespace shoal::host_sharding {

@@ -1,6 +1,6 @@
 #include "host/sources/offset_verdict.hpp"
 
-#include "host/lanes/source_reader.hpp"
+#include "host/lanes/intake/source_reader.hpp"
 
 namespace shoal::sources {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "cluster/sharding/policy.hpp"
+#include "cluster/sharding/protocol/policy.hpp"
 #include "host/config/config.hpp"
 #include "host/strategies/strategy_process.hpp"
 #include "shoal/allocation_view.hpp"

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "cluster/sharding/policy.hpp"
+#include "cluster/sharding/protocol/policy.hpp"
 #include "host/config/config.hpp"
 #include "shoal/base/result.hpp"
 

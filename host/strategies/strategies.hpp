@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "cluster/sharding/outputs.hpp"
+#include "cluster/sharding/protocol/outputs.hpp"
 
 namespace shoal::strategies {
 

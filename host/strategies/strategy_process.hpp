@@ -16,7 +16,7 @@
 #include <variant>
 #include <vector>
 
-#include "cluster/sharding/policy.hpp"
+#include "cluster/sharding/protocol/policy.hpp"
 #include "host/modules/registry.hpp"
 #include "host/strategies/child_process.hpp"
 #include "host/strategies/serve.hpp"

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "host/lanes/durable/checkpoint.hpp"
-#include "host/lanes/source_reader.hpp"
+#include "host/lanes/intake/source_reader.hpp"
 #include "journal/record_codec.hpp"
 #include "journal_rows.hpp"
 #include "local_module.h"

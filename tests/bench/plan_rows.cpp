@@ -11,7 +11,7 @@
 #include <semaphore>
 #include <vector>
 
-#include "cluster/sharding/least_shards.hpp"
+#include "cluster/sharding/allocation/least_shards.hpp"
 #include "host/modules/config_view.hpp"
 #include "host/modules/temporary_directory.hpp"
 #include "host/strategies/strategy_pool.hpp"

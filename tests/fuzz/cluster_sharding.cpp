@@ -1,7 +1,7 @@
 // Messages of sharding as they come off the wire, each behind its size as two bytes. What decodes reads back,
 // and a host takes any series of them, as a coordinator and as a member.
+#include "cluster/sharding/protocol/wire.hpp"
 #include "cluster/sharding/sharding.hpp"
-#include "cluster/sharding/wire.hpp"
 #include "target.hpp"
 #include "tests/unit/cluster/sharding/samples.hpp"
 

@@ -9,8 +9,8 @@
 #include <random>
 #include <vector>
 #include "host/app.hpp"
-#include "host/control/module_trial.hpp"
-#include "host/lanes/lane_group.hpp"
+#include "host/control/loading/module_trial.hpp"
+#include "host/lanes/group/lane_group.hpp"
 #include "host/process/logging.hpp"
 #include "host/strategies/serve.hpp"
 

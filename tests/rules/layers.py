@@ -54,19 +54,27 @@ HOST_LAYERS = {
         "strategies",
     ),
 }
-# The same for folders below one of them.
+# The same for the subfolders of a folder. A subfolder that is not listed includes no other.
+LANE_CORE = ("remote", "entities", "durable", "eviction", "turns", "ledgers", "telemetry", "messages")
 INNER_LAYERS = {
-    "kafka": ("",),
-    "kafka/feed": ("",),
-    "lanes": ("remote", "entities", "durable", "eviction", "turns", "ledgers", "telemetry", "messages"),
-    "lanes/entities": ("durable", "eviction", "turns", "ledgers", "telemetry", "messages"),
-    "lanes/durable": ("turns", "ledgers", "telemetry", "messages"),
-    "lanes/remote": ("ledgers", "messages"),
-    "lanes/eviction": (),
-    "lanes/turns": ("ledgers", "telemetry", "messages"),
-    "lanes/ledgers": ("telemetry", "messages"),
-    "lanes/telemetry": ("messages",),
-    "lanes/messages": (),
+    "cluster/sharding": ("coordinator", "allocation", "protocol"),
+    "cluster/sharding/coordinator": ("allocation", "protocol"),
+    "cluster/sharding/allocation": ("protocol",),
+    "host/control": ("loading", "storage"),
+    "host/control/api": ("", "loading", "storage", "memory"),
+    "host/kafka/feed": ("",),
+    "host/lanes/group": ("", "run", "send", "context", "intake", *LANE_CORE),
+    "host/lanes": ("run", "send", "context", "intake", *LANE_CORE),
+    "host/lanes/run": ("send", "context", "intake", *LANE_CORE),
+    "host/lanes/send": ("context", "intake", *LANE_CORE),
+    "host/lanes/context": ("intake", *LANE_CORE),
+    "host/lanes/intake": LANE_CORE,
+    "host/lanes/entities": ("durable", "eviction", "turns", "ledgers", "telemetry", "messages"),
+    "host/lanes/durable": ("turns", "ledgers", "telemetry", "messages"),
+    "host/lanes/remote": ("ledgers", "messages"),
+    "host/lanes/turns": ("ledgers", "telemetry", "messages"),
+    "host/lanes/ledgers": ("telemetry", "messages"),
+    "host/lanes/telemetry": ("messages",),
 }
 # Inside cluster/ and journal/: the folders beside it that a folder may include; none where it is not named.
 # All may include the files that lie directly in cluster/ or journal/, and those include no folder.
@@ -140,28 +148,20 @@ def folder_of(target):
     return target.split("/")[0] if target.startswith(OWN) else None
 
 
-def is_allowed_in_host(path, target):
-    """Whether a file of host/ may include that header of host/."""
-    (outer, inner), (outer_of_target, inner_of_target) = place_of(path), place_of(target)
-    if not outer:
-        return True
-    if outer == outer_of_target:
-        layers = INNER_LAYERS.get(f"{outer}/{inner}" if inner else outer, ())
-        return inner == inner_of_target or inner_of_target in layers
-    below = f"{outer_of_target}/{inner_of_target}"
-    if below in INNER_LAYERS and outer_of_target != "lanes":
-        return below in HOST_LAYERS[outer]
-    return outer_of_target in HOST_LAYERS[outer]
-
-
 def is_allowed_inside(top, path, target):
     """Whether a file may include that header of its own top folder."""
-    if top == "host":
-        return is_allowed_in_host(path, target)
-    if top not in SIBLING_LAYERS:
+    if top != "host" and top not in SIBLING_LAYERS:
         return True
-    folder = place_of(path)[0]
-    return place_of(target)[0] in ("", folder, *SIBLING_LAYERS[top].get(folder, ()))
+    (outer, inner), (outer_of_target, inner_of_target) = place_of(path), place_of(target)
+    if outer == outer_of_target:
+        layers = INNER_LAYERS.get(f"{top}/{outer}/{inner}".rstrip("/"), ())
+        return inner == inner_of_target or inner_of_target in layers
+    if top != "host":
+        return outer_of_target in ("", *SIBLING_LAYERS[top].get(outer, ()))
+    if not outer:
+        return True
+    is_feed = (outer_of_target, inner_of_target) == ("kafka", "feed")
+    return ("kafka/feed" if is_feed else outer_of_target) in HOST_LAYERS[outer]
 
 
 def place_of(path):

@@ -18,8 +18,10 @@ NOT_A_FUNCTION = re.compile(
 
 
 def listed(tree, path):
-    """Names that the README of the file's folder lists under `## Sizes`."""
+    """Names that the nearest README above the file lists under `## Sizes`."""
     folder = path.rsplit("/", 1)[0] if "/" in path else ""
+    while folder and f"{folder}/README.md" not in tree.files:
+        folder = folder.rpartition("/")[0]
     readme = tree.files.get(f"{folder}/README.md" if folder else "README.md", "")
     section = re.search(r"^## Sizes\n(.*?)(?=^## |\Z)", readme, re.M | re.S)
     return re.findall(r"^- `([^`]+)`: \S", section.group(1), re.M) if section else []

@@ -11,6 +11,7 @@ PURE_FILES = (
     "cluster/*",
     "cluster/membership/*",
     "cluster/sharding/*",
+    "cluster/sharding/*/*",
     "cluster/singleton/*",
     "cluster/transport/admission.*",
     "cluster/transport/allow_list.*",

@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-#include "host/lanes/lane_group.hpp"
+#include "host/lanes/group/lane_group.hpp"
 #include "host/sharding/shard_keeper.hpp"
 #include "tests/sim/hosts/host_logs.hpp"
 #include "tests/sim/hosts/watched_topics.hpp"

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "host/lanes/lane_options.hpp"
+#include "host/lanes/context/lane_options.hpp"
 #include "host/lanes/messages/message.hpp"
 #include "host/modules/registry.hpp"
 #include "tests/sim/pipelines/pipeline_maker.hpp"

@@ -4,7 +4,7 @@
 #include <array>
 #include <cstdint>
 
-#include "cluster/sharding/policy.hpp"
+#include "cluster/sharding/protocol/policy.hpp"
 #include "shoal/allocation_view.hpp"
 
 namespace shoal::sim::shards {

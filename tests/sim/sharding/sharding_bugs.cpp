@@ -3,7 +3,7 @@
 #include <array>
 #include <cstddef>
 
-#include "cluster/sharding/wire.hpp"
+#include "cluster/sharding/protocol/wire.hpp"
 #include "tests/sim/sharding/sharding_oracle.hpp"
 
 namespace shoal::sim::shards {

@@ -1,6 +1,6 @@
 #include "tests/sim/sharding/sharding_oracle.hpp"
 
-#include "cluster/sharding/wire.hpp"
+#include "cluster/sharding/protocol/wire.hpp"
 
 namespace shoal::sim::shards {
 

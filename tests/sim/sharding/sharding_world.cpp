@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "cluster/sharding/wire.hpp"
+#include "cluster/sharding/protocol/wire.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::sim::shards {

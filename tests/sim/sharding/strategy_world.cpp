@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "cluster/sharding/least_shards.hpp"
+#include "cluster/sharding/allocation/least_shards.hpp"
 #include "shoal/base/assert.hpp"
 #include "tests/sim/sharding/work_model.hpp"
 

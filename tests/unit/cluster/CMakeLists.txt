@@ -7,10 +7,11 @@ shoal_test(unit_cluster LABEL unit
            LINKS shoal_cluster)
 
 shoal_test(unit_sharding LABEL unit
-           SOURCES sharding/election_test.cpp sharding/history_test.cpp sharding/home_table_test.cpp
-                   sharding/least_shards_test.cpp sharding/planner_test.cpp sharding/region_test.cpp
-                   sharding/roster_test.cpp sharding/sharding_test.cpp sharding/steering_test.cpp
-                   sharding/wire_test.cpp
+           SOURCES sharding/allocation/least_shards_test.cpp sharding/coordinator/election_test.cpp
+                   sharding/coordinator/history_test.cpp sharding/coordinator/planner_test.cpp
+                   sharding/coordinator/steering_test.cpp sharding/protocol/home_table_test.cpp
+                   sharding/protocol/region_test.cpp sharding/protocol/roster_test.cpp
+                   sharding/protocol/wire_test.cpp sharding/sharding_test.cpp
            LINKS shoal_sharding)
 
 add_subdirectory(transport)

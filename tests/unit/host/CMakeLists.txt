@@ -14,14 +14,14 @@ endif()
 # The folders whose tests need no program of their own.
 shoal_test(unit_host LABEL unit
   SOURCES
-    control/journal_lock_test.cpp
-    control/journal_text_test.cpp
-    control/member_differences_test.cpp
-    control/memory_limit_test.cpp
-    control/memory_pressure_test.cpp
-    control/memory_shedder_test.cpp
-    control/type_policies_test.cpp
-    lanes/turn_watchdog_test.cpp
+    control/storage/journal_lock_test.cpp
+    control/api/journal_text_test.cpp
+    control/api/member_differences_test.cpp
+    control/memory/memory_limit_test.cpp
+    control/memory/memory_pressure_test.cpp
+    control/memory/memory_shedder_test.cpp
+    control/loading/type_policies_test.cpp
+    lanes/group/turn_watchdog_test.cpp
     node/cluster_settings_test.cpp
     node/node_load_test.cpp
     node/shared_journal_test.cpp
@@ -41,10 +41,10 @@ shoal_test(unit_host LABEL unit
     sources/retry_test.cpp
   THREADED
     control/control_loop_test.cpp
-    control/lane_stores_test.cpp
-    control/module_loading_test.cpp
+    control/storage/lane_stores_test.cpp
+    control/loading/module_loading_test.cpp
     control/start_check_test.cpp
-    lanes/lane_group_test.cpp
+    lanes/group/lane_group_test.cpp
     process/log_writer_test.cpp
     process/logging_test.cpp
     process/process_status_test.cpp

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "cluster/sharding/least_shards.hpp"
+#include "cluster/sharding/allocation/least_shards.hpp"
 #include "shoal/strategy_testkit.hpp"
 
 namespace shoal::testkit {

@@ -16,7 +16,7 @@
 #include <utility>
 #include <vector>
 
-#include "host/lanes/lane_group.hpp"
+#include "host/lanes/group/lane_group.hpp"
 #include "tests/sim/journal/chance.hpp"
 #include "tests/sim/lanes/memory_topics.hpp"
 #include "tests/unit/host/lanes/memory_log.hpp"

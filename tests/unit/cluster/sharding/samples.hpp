@@ -5,8 +5,8 @@
 #include <memory>
 #include <string>
 
-#include "cluster/sharding/home_table.hpp"
-#include "cluster/sharding/roster.hpp"
+#include "cluster/sharding/protocol/home_table.hpp"
+#include "cluster/sharding/protocol/roster.hpp"
 
 namespace shoal::sharding {
 

@@ -3,14 +3,14 @@ set(CMAKE_UNITY_BUILD_BATCH_SIZE 90)  # each unit compiles the lanes' headers an
 
 shoal_test(unit_host_lanes LABEL unit PARTS 24
   SOURCES
-    dead_letters_test.cpp
-    handover_test.cpp
+    send/dead_letters_test.cpp
+    intake/handover_test.cpp
     lane_batches_test.cpp
-    lane_choice_test.cpp
+    group/lane_choice_test.cpp
     lane_journal_test.cpp
     lane_loads_test.cpp
     lost_journal_test.cpp
-    room_test.cpp
+    send/room_test.cpp
     source_commits_test.cpp
     tell_property_test.cpp
     durable/origins_test.cpp
@@ -68,26 +68,26 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     ledgers/tell_windows_test.cpp
     ledgers/timer_queue_test.cpp
     messages/outbox_test.cpp
-    parts/blocking_run_test.cpp
-    parts/closing_shards_test.cpp
-    parts/due_turns_test.cpp
-    parts/durable_batches_test.cpp
-    parts/durable_shards_test.cpp
-    parts/inspection_test.cpp
-    parts/lane_checkpoints_test.cpp
-    parts/lane_fakes.cpp
-    parts/lane_sources_test.cpp
-    parts/message_run_test.cpp
-    parts/message_sender_test.cpp
-    parts/outflow_test.cpp
-    parts/output_sender_test.cpp
-    parts/ready_run_test.cpp
-    parts/record_run_test.cpp
-    parts/reliable_tells_test.cpp
-    parts/reply_run_test.cpp
-    parts/shard_table_test.cpp
-    parts/source_reader_test.cpp
-    parts/store_backlog_test.cpp
+    run/blocking_run_test.cpp
+    run/closing_shards_test.cpp
+    run/due_turns_test.cpp
+    send/durable_batches_test.cpp
+    run/durable_shards_test.cpp
+    run/inspection_test.cpp
+    run/lane_checkpoints_test.cpp
+    lane_fakes.cpp
+    run/lane_sources_test.cpp
+    run/message_run_test.cpp
+    send/message_sender_test.cpp
+    send/outflow_test.cpp
+    send/output_sender_test.cpp
+    run/ready_run_test.cpp
+    run/record_run_test.cpp
+    run/reliable_tells_test.cpp
+    run/reply_run_test.cpp
+    context/shard_table_test.cpp
+    intake/source_reader_test.cpp
+    send/store_backlog_test.cpp
     remote/wire_test.cpp
     telemetry/latency_histogram_test.cpp
     telemetry/latency_window_test.cpp
@@ -106,11 +106,11 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     lane_refused_test.cpp
     lane_test.cpp
     messages_test.cpp
-    post_office_test.cpp
+    send/post_office_test.cpp
     receipt_test.cpp
     remember_test.cpp
     reminder_test.cpp
-    remote_mail_test.cpp
+    send/remote_mail_test.cpp
     stored_test.cpp
     tell_test.cpp
     waiting_test.cpp

@@ -7,7 +7,7 @@
 #include <future>
 #include <thread>
 
-#include "host/lanes/lane_group.hpp"
+#include "host/lanes/group/lane_group.hpp"
 #include "tests/unit/host/lanes/durable_host.hpp"
 #include "tests/unit/host/lanes/tally_type.hpp"
 

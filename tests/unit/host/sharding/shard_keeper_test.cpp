@@ -7,7 +7,7 @@
 #include <array>
 #include <future>
 
-#include "cluster/sharding/wire.hpp"
+#include "cluster/sharding/protocol/wire.hpp"
 #include "host/kafka/partitioner.hpp"
 #include "host/sharding/conversion.hpp"
 #include "tests/unit/cluster/sharding/samples.hpp"

@@ -5,7 +5,7 @@
 
 #include <gmock/gmock.h>
 
-#include "host/lanes/source_reader.hpp"
+#include "host/lanes/intake/source_reader.hpp"
 #include "host/modules/registry.hpp"
 #include "shoal/base/bytes.hpp"
 #include "tests/unit/host/lanes/durable_host.hpp"

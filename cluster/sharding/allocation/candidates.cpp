@@ -1,0 +1,123 @@
+#include "cluster/sharding/allocation/candidates.hpp"
+
+#include <algorithm>
+
+#include "cluster/random.hpp"
+#include "shoal/allocation_view.hpp"
+
+namespace shoal::sharding {
+
+Candidates::Candidates(const Knowledge& known, TypeNumber type, const WhatIf& what_if)
+    : known_(known), type_(type), shape_(known.table.find(type)->shape) {
+  std::int64_t sound_version = -1;
+  for (const Uid uid : known.roster.active()) {
+    if (!why_barred(uid).empty()) continue;
+    const Report& report = *known.report_of(uid);
+    const Member& member = members_.emplace_back(Member{uid, known.roster.find(uid)->profile.get(),
+                                                        report.lanes, report.find(type)->state_version,
+                                                        shape_.has_log() && report.has_broken_journal});
+    if (!member.is_broken) sound_version = std::max<std::int64_t>(sound_version, member.state_version);
+  }
+  std::erase_if(members_, [sound_version](const Member& member) {
+    return member.is_broken && member.state_version <= sound_version;
+  });
+  for (std::uint32_t count = 0; count < what_if.joining && !members_.empty(); ++count) {
+    Member joiner = members_.back();
+    joiner.uid = Uid{~std::uint64_t{count}};
+    ++joiner.supposed;
+    members_.push_back(joiner);
+  }
+  std::erase_if(members_,
+                [&](const Member& member) { return std::ranges::count(what_if.leaving, member.uid); });
+  for (const Member& member : members_) {
+    indexes_.emplace(member.uid.value, static_cast<std::uint32_t>(indexes_.size()));
+    digest_ += cluster::mix(member.uid.value);
+  }
+  digest_ |= 1U;
+  if (members_.empty()) return;
+  const auto [oldest, newest] = std::ranges::minmax(members_, {}, &Member::state_version);
+  oldest_version_ = oldest.state_version;
+  newest_version_ = newest.state_version;
+  required_max_ = std::max(newest.state_version, newest_unreachable_version());
+}
+
+// Of the members that may come back.
+std::uint32_t Candidates::newest_unreachable_version() const {
+  std::uint32_t newest = 0;
+  for (const auto& [uid, entry] : known_.roster.entries()) {
+    if (entry.presence != Presence::unreachable || entry.state != cluster::MemberState::up) continue;
+    const Report* report = known_.report_of(uid);
+    const Offer* offer = report == nullptr ? nullptr : report->find(type_);
+    if (offer == nullptr || offer->shape != shape_) continue;
+    if (offer->role.empty() || entry.profile->has_role(offer->role))
+      newest = std::max(newest, offer->state_version);
+  }
+  return newest;
+}
+
+// Why the member may have no shard of the type, whatever the others are like. Empty: it may.
+std::string Candidates::why_barred(Uid member) const {
+  const Roster::Entry& entry = *known_.roster.find(member);
+  if (entry.presence != Presence::reachable) return "it is unreachable";
+  if (entry.state > cluster::MemberState::up) return "it leaves the cluster";
+  if (entry.state < cluster::MemberState::up) return "it still joins";
+  const Report* report = known_.report_of(member);
+  if (report == nullptr) return "it has not said yet what it can run";
+  const Offer* offer = report->find(type_);
+  if (offer == nullptr) return "it lacks the type's module, or its role";
+  if (offer->shape != shape_) return "it has the type with other shards, durability or partitioner";
+  if (!offer->role.empty() && !entry.profile->has_role(offer->role))
+    return "it lacks the role " + offer->role;
+  return {};
+}
+
+std::vector<Uid> Candidates::uids() const {
+  std::vector<Uid> uids(members_.size());
+  std::ranges::transform(members_, uids.begin(), &Member::uid);
+  return uids;
+}
+
+std::uint32_t Candidates::index_of(Uid member) const {
+  const auto found = indexes_.find(member.value);
+  return found == indexes_.end() ? no_member : found->second;
+}
+
+std::string Candidates::name_of(Uid member) const {
+  const std::uint32_t index = index_of(member);
+  if (index != no_member && members_[index].supposed > 0)
+    return "new-" + std::to_string(members_[index].supposed);
+  return member == Uid{} ? "" : known_.roster.name_of(member);
+}
+
+bool Candidates::may_have(Uid member, std::uint32_t state_version) const {
+  const std::uint32_t index = index_of(member);
+  return index != no_member && members_[index].state_version >= required(state_version);
+}
+
+bool Candidates::reads(Uid member, std::uint32_t state_version) const {
+  return members_[index_of(member)].state_version >= state_version;
+}
+
+std::string Candidates::why_not(Uid member, std::uint32_t state_version) const {
+  if (may_have(member, state_version)) return {};
+  if (index_of(member) != no_member)
+    return "its module does not read state version " + std::to_string(state_version);
+  std::string why = why_barred(member);
+  return why.empty() ? "it cannot write its journal" : why;
+}
+
+std::string Candidates::why_nobody(std::uint32_t state_version) const {
+  std::string where = "a member";
+  for (const auto& [uid, report] : known_.reports) {
+    const Offer* offer = report.find(type_);
+    if (offer == nullptr || offer->shape != shape_) continue;
+    if (!offer->role.empty()) where += " of role " + offer->role;
+    break;
+  }
+  if (members_.empty())
+    return "no member can run type " + shape_.name + ": load a module that has it on " + where;
+  return "its log has state version " + std::to_string(state_version) +
+         ", and the member with the newest module is unreachable: restart it, or load its module on " + where;
+}
+
+}  // namespace shoal::sharding

@@ -1,0 +1,95 @@
+#include "cluster/sharding/allocation/least_shards.hpp"
+
+#include <charconv>
+#include <utility>
+
+#include "shoal/base/assert.hpp"
+
+namespace shoal::sharding {
+
+namespace {
+
+struct Counted {
+  std::uint64_t lanes = 1;
+  std::uint64_t other_shards = 0;
+  std::uint64_t shards = 0;
+  std::vector<std::uint32_t> movable;
+};
+
+// Shards a lane of this type, then of all types, with `more` of them. Scaled to be compared with `other`.
+auto weight(const Counted& host, std::uint64_t more, const Counted& other) {
+  return std::pair{(host.shards + more) * other.lanes,
+                   (host.shards + host.other_shards + more) * other.lanes};
+}
+
+std::uint32_t lightest(const std::vector<Counted>& hosts) {
+  std::uint32_t found = 0;
+  for (std::uint32_t index = 1; index < hosts.size(); ++index) {
+    if (weight(hosts[index], 1, hosts[found]) < weight(hosts[found], 1, hosts[index])) found = index;
+  }
+  return found;
+}
+
+// Of those that have a shard to give.
+std::uint32_t heaviest(const std::vector<Counted>& hosts) {
+  std::uint32_t found = no_member;
+  for (std::uint32_t index = 0; index < hosts.size(); ++index) {
+    if (hosts[index].movable.empty()) continue;
+    if (found == no_member || weight(hosts[found], 0, hosts[index]) < weight(hosts[index], 0, hosts[found]))
+      found = index;
+  }
+  return found;
+}
+
+}  // namespace
+
+AllocationAnswer least_shards(const AllocationView& view, std::uint32_t threshold) {
+  SHOAL_ASSERT(!view.members.empty() && threshold > 0);
+  std::vector<Counted> hosts;
+  hosts.reserve(view.members.size());
+  for (const auto& member : view.members) hosts.push_back({member.lanes, member.other_shards, 0, {}});
+  AllocationAnswer answer;
+  answer.homes.resize(view.shards.size(), no_member);
+  const auto give = [&](std::uint32_t shard, std::uint32_t member) {
+    answer.homes[shard] = member;
+    ++hosts[member].shards;
+    if (!view.shards[shard].is_fixed) hosts[member].movable.push_back(shard);
+  };
+  for (std::uint32_t shard = 0; shard < view.shards.size(); ++shard) {
+    if (view.shards[shard].home != no_member) give(shard, view.shards[shard].home);
+  }
+  for (std::uint32_t shard = 0; shard < view.shards.size(); ++shard) {
+    if (view.shards[shard].home == no_member && !view.shards[shard].is_fixed) give(shard, lightest(hosts));
+  }
+  for (std::uint32_t from = heaviest(hosts); from != no_member; from = heaviest(hosts)) {
+    const std::uint32_t to = lightest(hosts);
+    const auto taking = weight(hosts[to], threshold, hosts[from]);
+    const auto giving = weight(hosts[from], 0, hosts[to]);
+    if (threshold == 1 ? taking >= giving : taking.first >= giving.first) break;
+    const std::uint32_t shard = hosts[from].movable.back();
+    hosts[from].movable.pop_back();
+    --hosts[from].shards;
+    give(shard, to);
+    answer.reasons[shard] =
+        view.members[from].name +
+        (taking.first < giving.first ? " had more shards a lane" : " had more shards of all types a lane");
+  }
+  return answer;
+}
+
+Result<std::uint32_t> threshold_of(const Choice& choice) {
+  std::uint32_t threshold = 1;
+  for (const auto& [key, value] : choice.settings) {
+    if (key != "threshold") {
+      return error(ErrorCode::invalid_argument, "least-shards has no setting " + key + ": it has threshold");
+    }
+    const auto read = std::from_chars(value.data(), value.data() + value.size(), threshold);
+    if (read.ec != std::errc{} || read.ptr != value.data() + value.size() || threshold == 0) {
+      return error(ErrorCode::invalid_argument,
+                   "the threshold of least-shards is " + value + ": give a whole number from 1 on");
+    }
+  }
+  return threshold;
+}
+
+}  // namespace shoal::sharding

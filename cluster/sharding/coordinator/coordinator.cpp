@@ -1,0 +1,302 @@
+#include "cluster/sharding/coordinator/coordinator.hpp"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "cluster/sharding/protocol/wire.hpp"
+#include "shoal/base/assert.hpp"
+
+namespace shoal::sharding {
+
+namespace {
+
+// A review looks at every shard, so reports that come close together share one.
+constexpr std::int64_t review_interval_ms = 5;
+// A new coordinator waits so long for reports: else the first member to report would get all free shards.
+constexpr std::int64_t report_patience_ms = 1'000;
+// A checkpoint is written when the log has grown by the size of the last one and this.
+constexpr std::size_t checkpoint_after_bytes = 64 * 1024;
+// Lanes tell decisions apart by their numbers alone. Without a log a predecessor may have used numbers that
+// nobody has reported, so a new coordinator leaves these out.
+constexpr std::uint64_t numbers_left_out = 10'000;
+
+}  // namespace
+
+Coordinator::Coordinator(const Config& config, const Roster& roster, const Election& election,
+                         const HomeTable& last, History& history, Attempt attempt, std::uint64_t epoch_seen)
+    : config_(config),
+      roster_(roster),
+      election_(election),
+      last_(last),
+      history_(history),
+      attempt_(attempt),
+      epoch_(epoch_seen + 1),
+      epoch_seen_(epoch_seen),
+      number_seen_(last.version().number) {}
+
+Result<void> Coordinator::log_claimed(std::uint64_t log_epoch, const std::vector<std::string>& records) {
+  SHOAL_ASSERT(state_ == State::claiming);
+  for (const std::string& record : records) {
+    SHOAL_TRY(message, decode(record));
+    const Update* update = std::get_if<Update>(&message);
+    const auto applied = update == nullptr ? HomeTable::Applied::invalid : table_.apply(*update);
+    if (applied == HomeTable::Applied::gap || applied == HomeTable::Applied::invalid) {
+      return error(ErrorCode::failed, "a record does not follow the one before it");
+    }
+    logged_bytes_ += record.size();
+  }
+  if (!records.empty() && table_.version() == Decision{}) {
+    return error(ErrorCode::failed, "it begins with a checkpoint that is not whole");
+  }
+  epoch_ = std::max({log_epoch, epoch_seen_ + 1, table_.version().epoch + 1});
+  number_seen_ = std::max(number_seen_, table_.version().number);
+  state_ = State::claimed;
+  return success();
+}
+
+void Coordinator::log_counted() {
+  SHOAL_ASSERT(state_ == State::appending);
+  state_ = State::counted;
+}
+
+void Coordinator::hear_epoch(std::uint64_t epoch) {
+  epoch_seen_ = std::max(epoch_seen_, epoch);
+  // A claim under way goes on: it may have fenced the other one already.
+  if (epoch >= epoch_ && state_ > State::claiming) is_superseded_ = true;
+}
+
+void Coordinator::take_report(Uid from, const Report& report, Now now) {
+  if (report.coordinator != roster_.self() || report.epoch != epoch_) return hear_epoch(report.epoch);
+  if (roster_.presence(from) == Presence::gone) return;
+  Report& known = reports_[from];
+  if (report.sequence <= known.sequence) return;
+  if (report.offers != known.offers) known_.unsettle(now.ms);
+  if (known.sequence == 0 || std::tie(report.offers, report.files, report.strategies) !=
+                                 std::tie(known.offers, known.files, known.strategies))
+    steering_.look_again();
+  for (const LocalShard& shard : report.shards) {
+    if (shard.phase != Phase::open || known.sequence == 0) continue;
+    const LocalShard* before = known.find(shard.key);
+    if (before == nullptr || before->phase != Phase::open || before->decision != shard.decision)
+      history_.note_open(shard, now.wall_ms);
+  }
+  known = report;
+  needs_review_ = true;
+  number_seen_ = std::max(number_seen_, report.version.number);
+  for (const LocalShard& shard : report.shards) {
+    number_seen_ = std::max({number_seen_, shard.decision.number, shard.standing.number});
+    if (shard.standing.epoch > epoch_) hear_epoch(shard.standing.epoch);
+  }
+}
+
+void Coordinator::take_loads(Uid from, const Loads& loads) {
+  if (roster_.presence(from) == Presence::gone) return;
+  if (known_.loads.find(from) == nullptr) needs_review_ = true;
+  known_.loads.take(from, loads);
+  goals_.follow_loads();
+}
+
+void Coordinator::take_deployment(const Deployment& deployment) {
+  if (state_ != State::gathering) return;
+  if (gathered_.size() >= deployments_max && !gathered_.contains(deployment.version.module)) return;
+  Deployment& highest = gathered_[deployment.version.module];
+  if (deployment.version.number > highest.version.number) highest = deployment;
+}
+
+void Coordinator::step(Now now, Outputs& outputs) {
+  follow_roster(now.ms);
+  if (asks_.finish(now)) {
+    needs_review_ = true;
+    steering_.look_again();
+  }
+  decide(now, outputs);
+  if (table_.version().epoch == epoch_) steering_.serve(now);
+  // A plan that is to be used may have become a change.
+  if (now.ms >= review_due_ms()) review(now, outputs);
+  steering_.send(now, outputs);
+  goals_.send(outputs);
+  asks_.send(outputs);
+  if (!may_speak()) return;
+  if (!wanting_.empty() && state_ != State::gathering)
+    send_whole({wanting_.begin(), wanting_.end()}, outputs);
+  wanting_.clear();
+  send_heartbeats(now.ms, outputs);
+}
+
+void Coordinator::decide(Now now, Outputs& outputs) {
+  if (state_ == State::idle) {
+    state_ = config_.has_journal ? State::claiming : State::gathering;
+    if (config_.has_journal) outputs.log.push_back({LogOrder::Kind::claim, attempt_, {}});
+  }
+  if (state_ == State::claimed) {
+    Update opening;
+    opening.base = table_.version();
+    opening.version = next_version();
+    append(std::move(opening), now, outputs);
+  }
+  if (state_ == State::gathering && roster_.may_decide() && has_all_reports() && has_all_deployments())
+    rebuild(now, outputs);
+  if (state_ == State::counted) publish(now, outputs);
+  if (now.ms >= review_due_ms()) review(now, outputs);
+}
+
+void Coordinator::rebuild(Now now, Outputs& outputs) {
+  if (epoch_seen_ > 0) number_seen_ += numbers_left_out;
+  Update whole = planner_.rebuild(last_, next_version(), now);
+  for (auto& [module, deployment] : std::exchange(gathered_, {}))
+    whole.deployments.push_back(std::move(deployment));
+  const auto applied = table_.apply(whole);
+  SHOAL_ASSERT(applied == HomeTable::Applied::changed);
+  number_seen_ = table_.version().number;
+  reports_due_ms_ = now.ms;
+  state_ = State::deciding;
+  send_whole(reachable(), outputs);
+}
+
+void Coordinator::follow_roster(std::int64_t now_ms) {
+  if (std::exchange(roster_revision_, roster_.revision()) == roster_.revision()) return;
+  std::erase_if(reports_, [&](const auto& each) { return roster_.presence(each.first) == Presence::gone; });
+  known_.loads.forget_gone(roster_);
+  known_.unsettle(now_ms);
+  steering_.look_again();
+  needs_review_ = true;
+  greets_ = true;
+}
+
+bool Coordinator::has_all_reports() const {
+  const auto is_known = [&](Uid member) {
+    return member == Uid{} || reports_.contains(member) || roster_.presence(member) == Presence::gone;
+  };
+  if (!std::ranges::all_of(roster_.entries(), [&](const auto& each) { return is_known(each.first); })) {
+    return false;
+  }
+  // Only a table says which members that this host has never seen may have shards.
+  const auto has_table = [](const auto& each) { return each.second.version != Decision{}; };
+  if (last_.version() == Decision{} && std::ranges::any_of(reports_, has_table))
+    return roster_.are_strangers_gone();
+  for (const auto& [number, type] : last_.types()) {
+    for (const Home& home : type.homes) {
+      if (!is_known(home.owner.member) || !is_known(home.former.member)) return false;
+    }
+  }
+  return true;
+}
+
+// A module that the table has no capacity for is not waited for.
+bool Coordinator::has_all_deployments() const {
+  const auto is_gathered = [this](const DeploymentVersion& listed) {
+    const auto found = gathered_.find(listed.module);
+    return found == gathered_.end() ? gathered_.size() >= deployments_max
+                                    : found->second.version.number >= listed.number;
+  };
+  return std::ranges::all_of(
+      reports_, [&](const auto& each) { return std::ranges::all_of(each.second.deployments, is_gathered); });
+}
+
+bool Coordinator::may_end() const {
+  if (config_.has_journal) return true;
+  for (const auto& [number, type] : table_.types()) {
+    for (std::uint32_t shard = 0; shard < type.homes.size(); ++shard) {
+      const Home& home = type.homes[shard];
+      const bool is_due =
+          !home.former.exists() && std::ranges::count(roster_.active(), home.owner.member) > 0;
+      if (is_due && known_.reported(home.owner.member, {number, ShardId{shard}}) == nullptr) return false;
+    }
+  }
+  return true;
+}
+
+std::int64_t Coordinator::review_due_ms() const {
+  if (state_ != State::deciding || !roster_.may_decide() || election_.must_yield()) return never_ms;
+  const std::int64_t due_ms =
+      needs_review_ || steering_.has_change()
+          ? next_review_ms_
+          : std::max(next_review_ms_, std::min(planner_.wakeup_ms(), steering_.review_due_ms()));
+  if (due_ms == never_ms) return never_ms;
+  const auto silent = static_cast<std::size_t>(
+      std::ranges::count_if(roster_.active(), [&](Uid member) { return !reports_.contains(member); }));
+  // A host that is cut off may claim the log before it calls anybody unreachable.
+  if (2 * silent > roster_.active().size()) return never_ms;
+  return silent == 0 ? due_ms : std::max(due_ms, reports_due_ms_);
+}
+
+void Coordinator::review(Now now, Outputs& outputs) {
+  reports_due_ms_ = now.ms;
+  needs_review_ = false;
+  next_review_ms_ = now.ms + review_interval_ms;
+  Update update;
+  update.base = table_.version();
+  update.version = next_version();
+  const std::optional<MoveOrder> by_hand = steering_.review(update, now);
+  if (update.is_empty()) update = planner_.review(update.version, now, by_hand);
+  if (!update.is_empty()) return append(std::move(update), now, outputs);
+  steering_.counted(update, now);
+  if (logged_bytes_ < 2 * checkpoint_bytes_ + checkpoint_after_bytes) return;
+  LogOrder order{LogOrder::Kind::checkpoint, attempt_, {}};
+  logged_bytes_ = 0;
+  for (Update& piece : table_.whole()) {
+    logged_bytes_ += order.records.emplace_back(encode(std::move(piece))).size();
+  }
+  checkpoint_bytes_ = logged_bytes_;
+  outputs.log.push_back(std::move(order));
+  state_ = State::appending;
+  appended_ms_ = now.ms;
+}
+
+void Coordinator::append(Update update, Now now, Outputs& outputs) {
+  pending_ = std::move(update);
+  if (!config_.has_journal) return publish(now, outputs);
+  outputs.log.push_back({LogOrder::Kind::append, attempt_, {encode(*pending_)}});
+  logged_bytes_ += outputs.log.back().records.front().size();
+  state_ = State::appending;
+  appended_ms_ = now.ms;
+}
+
+void Coordinator::publish(Now now, Outputs& outputs) {
+  state_ = State::deciding;
+  if (!pending_) return;
+  history_.note(*pending_, table_, roster_, now.wall_ms);
+  const auto applied = table_.apply(*pending_);
+  SHOAL_ASSERT(applied == HomeTable::Applied::changed);
+  number_seen_ = std::max(number_seen_, table_.version().number);
+  reports_due_ms_ = std::min(reports_due_ms_, now.ms + report_patience_ms);
+  goals_.follow(*pending_);
+  steering_.counted(*pending_, now);
+  needs_review_ = true;
+  outputs.sends.push_back({reachable(), std::move(*pending_)});
+  pending_.reset();
+}
+
+void Coordinator::send_whole(const std::vector<Uid>& to, Outputs& outputs) const {
+  for (Update& piece : table_.whole()) outputs.sends.push_back({to, std::move(piece)});
+}
+
+// A coordinator whose log does not answer falls silent, so that another member tries.
+void Coordinator::send_heartbeats(std::int64_t now_ms, Outputs& outputs) {
+  const bool is_due = now_ms >= next_heartbeat_ms_;
+  if (!std::exchange(greets_, false) && !is_due) return;
+  if (is_due) next_heartbeat_ms_ = now_ms + config_.heartbeat_interval_ms;
+  if (state_ == State::appending && now_ms - appended_ms_ >= config_.heartbeat_interval_ms) return;
+  for (const Uid member : reachable()) {
+    const auto report = reports_.find(member);
+    const std::uint64_t sequence = report == reports_.end() ? 0 : report->second.sequence;
+    if (!is_due && sequence != 0) continue;
+    outputs.sends.push_back({{member}, Heartbeat{{epoch_, table_.version().number}, sequence}});
+  }
+}
+
+std::vector<Uid> Coordinator::reachable() const {
+  std::vector<Uid> members;
+  for (const auto& [uid, entry] : roster_.entries()) {
+    if (entry.presence == Presence::reachable) members.push_back(uid);
+  }
+  return members;
+}
+
+std::int64_t Coordinator::wakeup_ms() const {
+  const std::int64_t own_ms = may_speak() ? std::min(next_heartbeat_ms_, review_due_ms()) : never_ms;
+  return std::min({own_ms, asks_.wakeup_ms(), steering_.wakeup_ms()});
+}
+
+}  // namespace shoal::sharding

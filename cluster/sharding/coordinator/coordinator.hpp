@@ -1,0 +1,110 @@
+#pragma once
+// Coordinator: one epoch of deciding homes. Planner and Steering say what to decide; this writes it to the
+// log, and tells the members once it counts.
+//
+//   with a log:    claiming ──log read──► deciding ⇄ appending
+//   without one:   gathering ──every member has reported or is gone──► deciding
+//
+// A member that has reported for an epoch takes no table of an earlier one. So a coordinator without a log
+// that has all reports knows every shard that is open, or that an earlier coordinator's decision may yet
+// open. It also takes the highest deployment of each module that any member has.
+//
+// The owner ends it when the log is lost or `is_superseded`. Bounds: one update under way, one report a
+// member.
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "cluster/sharding/coordinator/election.hpp"
+#include "cluster/sharding/coordinator/steering.hpp"
+#include "cluster/sharding/protocol/outputs.hpp"
+#include "shoal/base/result.hpp"
+
+namespace shoal::sharding {
+
+class Coordinator {
+ public:
+  // `last` is this host's own table. All five outlive it. `epoch_seen`: the highest that this host knows of.
+  Coordinator(const Config& config, const Roster& roster, const Election& election, const HomeTable& last,
+              History& history, Attempt attempt, std::uint64_t epoch_seen);
+  Coordinator(const Coordinator&) = delete;
+  Coordinator& operator=(const Coordinator&) = delete;
+
+  // failed: a record cannot be read, or does not follow the one before it.
+  Result<void> log_claimed(std::uint64_t log_epoch, const std::vector<std::string>& records);
+  void log_counted();
+  void take_report(Uid from, const Report& report, Now now);
+  void take_loads(Uid from, const Loads& loads);
+  void take_deployment(const Deployment& deployment);
+  void answered(AskId ask, AllocationAnswer answer) { asks_.answered(ask, std::move(answer)); }
+  void request(RequestId id, Request request, Now now) { steering_.take(id, std::move(request), now); }
+  void want_table(Uid member) { wanting_.insert(member); }
+  // Another coordinator has spoken.
+  void hear_epoch(std::uint64_t epoch);
+  void step(Now now, Outputs& outputs);
+  // Before it is destroyed: the requests that wait get their replies.
+  void end(Outputs& outputs) { steering_.end(outputs); }
+
+  std::int64_t wakeup_ms() const;
+  bool is_superseded() const { return is_superseded_; }
+  // A successor would find all its decisions: in the log, or else in the reports of the owners that answer.
+  bool may_end() const;
+  std::uint64_t epoch_seen() const { return epoch_seen_; }
+
+ private:
+  enum class State : std::uint8_t { idle, claiming, claimed, gathering, deciding, appending, counted };
+
+  void follow_roster(std::int64_t now_ms);
+  bool has_all_reports() const;
+  bool has_all_deployments() const;
+  void rebuild(Now now, Outputs& outputs);
+  std::int64_t review_due_ms() const;
+  void decide(Now now, Outputs& outputs);
+  void review(Now now, Outputs& outputs);
+  void append(Update update, Now now, Outputs& outputs);
+  void publish(Now now, Outputs& outputs);
+  void send_whole(const std::vector<Uid>& to, Outputs& outputs) const;
+  void send_heartbeats(std::int64_t now_ms, Outputs& outputs);
+  std::vector<Uid> reachable() const;
+  bool may_speak() const { return state_ == State::gathering || table_.version().epoch == epoch_; }
+  Decision next_version() const { return {epoch_, number_seen_ + 1}; }
+
+  const Config& config_;
+  const Roster& roster_;
+  const Election& election_;
+  const HomeTable& last_;
+  History& history_;
+  Attempt attempt_;
+  State state_ = State::idle;
+  std::uint64_t epoch_;
+  std::uint64_t epoch_seen_;
+  std::uint64_t number_seen_;
+  bool is_superseded_ = false;
+  Knowledge known_{config_, roster_};
+  HomeTable& table_ = known_.table;
+  std::optional<Update> pending_;  // what is appended; empty for a checkpoint
+  std::map<Uid, Report>& reports_ = known_.reports;
+  Asks asks_{known_, attempt_};
+  Goals goals_{known_, asks_};
+  Planner planner_{known_, goals_};
+  Steering steering_{known_, asks_, goals_, history_};
+  HomeTable::Deployments gathered_;  // the highest of each module, while it gathers
+  std::set<Uid> wanting_;
+  std::uint64_t roster_revision_ = 0;
+  std::size_t logged_bytes_ = 0;  // since the last checkpoint began
+  std::size_t checkpoint_bytes_ = 0;
+  bool needs_review_ = true;
+  bool greets_ = false;  // members without a report get a heartbeat at once
+  std::int64_t reports_due_ms_ = never_ms;
+  std::int64_t next_review_ms_ = 0;
+  std::int64_t next_heartbeat_ms_ = 0;
+  std::int64_t appended_ms_ = 0;
+};
+
+}  // namespace shoal::sharding

@@ -1,0 +1,85 @@
+#include "cluster/sharding/coordinator/election.hpp"
+
+#include <algorithm>
+
+namespace shoal::sharding {
+
+namespace {
+
+constexpr std::int64_t stagger_ms = 1'000;
+constexpr std::uint32_t doublings_max = 16;
+constexpr std::int64_t backoff_ms_min = 1'000;
+constexpr std::int64_t backoff_ms_max = 16'000;
+constexpr std::int64_t backoff_forgotten_ms = 30'000;
+
+}  // namespace
+
+Election::Heard Election::hear(Uid speaker, std::uint64_t epoch, std::int64_t now_ms) {
+  if (epoch < epoch_ || (epoch == epoch_ && speaker != holder_)) return Heard::superseded;
+  const Heard heard = epoch == epoch_ ? Heard::known : Heard::new_epoch;
+  if (heard == Heard::new_epoch) vacant_since_ms_.reset();
+  holder_ = speaker;
+  epoch_ = epoch;
+  silent_at_ms_ = now_ms + config_.silence_ms;
+  return heard;
+}
+
+void Election::lost(std::int64_t now_ms) {
+  if (now_ms - backoff_until_ms_ >= backoff_forgotten_ms) backoff_ms_ = 0;
+  backoff_ms_ = std::clamp(2 * backoff_ms_, backoff_ms_min, backoff_ms_max);
+  backoff_until_ms_ = now_ms + backoff_ms_;
+  if (holder_ == roster_.self()) silent_at_ms_ = now_ms;
+}
+
+bool Election::has_holder(std::int64_t now_ms) const {
+  return now_ms < silent_at_ms_ && roster_.presence(holder_) == Presence::reachable;
+}
+
+std::int64_t Election::due_ms(std::int64_t now_ms) {
+  // Without a log, a successor needs the holder's report. So it does not help against a silent one.
+  const bool may_be_silent = !config_.has_journal && holder_ != roster_.self();
+  const bool is_there = may_be_silent ? roster_.presence(holder_) == Presence::reachable : has_holder(now_ms);
+  const bool is_held = is_there && (!roster_.is_leaving(holder_) || would_successor_wait());
+  const std::optional<std::uint32_t> own = is_held ? std::nullopt : rank();
+  if (!own) {
+    vacant_since_ms_.reset();
+    return is_held && !may_be_silent ? silent_at_ms_ : never_ms;
+  }
+  if (!vacant_since_ms_) vacant_since_ms_ = now_ms;
+  const std::int64_t delay_ms = *own == 0 ? 0 : stagger_ms << std::min(*own - 1, doublings_max);
+  return std::max(*vacant_since_ms_, backoff_until_ms_) + delay_ms;
+}
+
+bool Election::has_role(Uid member) const {
+  return config_.coordinator_role.empty() ||
+         roster_.find(member)->profile->has_role(config_.coordinator_role);
+}
+
+bool Election::has_candidate() const {
+  return std::ranges::any_of(roster_.heirs(), [&](Uid member) { return has_role(member); });
+}
+
+bool Election::would_successor_wait() const {
+  const auto is_unreachable = [](const auto& each) { return each.second.presence == Presence::unreachable; };
+  return !config_.has_journal &&
+         (table_.version() == Decision{} || std::ranges::any_of(roster_.entries(), is_unreachable));
+}
+
+bool Election::must_yield() const {
+  return !config_.has_journal && roster_.is_leaving(roster_.self()) && !would_successor_wait() &&
+         std::ranges::any_of(roster_.active(), [&](Uid member) { return has_role(member); });
+}
+
+// How many candidates are older than this host. Empty where it is none. A silent holder is passed over.
+std::optional<std::uint32_t> Election::rank() const {
+  if (!roster_.may_decide()) return std::nullopt;
+  std::uint32_t older = 0;
+  for (const Uid member : roster_.active()) {
+    if (!has_role(member)) continue;
+    if (member == roster_.self()) return older;
+    if (member != holder_) ++older;
+  }
+  return std::nullopt;
+}
+
+}  // namespace shoal::sharding

@@ -1,0 +1,40 @@
+#pragma once
+// History: the last moves of all shards, as this host has seen them. Every member keeps one, so a new
+// coordinator has it, too. Only a coordinator sees a shard open.
+//
+// Bounds: `moves_max` moves of each shard; the types of the table and of an update.
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "cluster/sharding/protocol/home_table.hpp"
+#include "cluster/sharding/protocol/request.hpp"
+#include "cluster/sharding/protocol/roster.hpp"
+
+namespace shoal::sharding {
+
+class History {
+ public:
+  static constexpr std::size_t moves_max = 20;
+
+  // Before the update is applied to the table.
+  void note(const Update& update, const HomeTable& table, const Roster& roster, std::uint64_t wall_ms);
+  void note_open(const LocalShard& shard, std::uint64_t wall_ms);
+  std::vector<Explanation::Move> of(ShardKey key) const;
+
+ private:
+  struct Shard {
+    std::vector<Explanation::Move> moves;  // the oldest first
+    Decision decision;                     // of the last one
+  };
+
+  // Null where the shard's last move is not that decision's.
+  Explanation::Move* last_move(ShardKey key, Decision decision);
+  void forget_removed(const Update& update, const HomeTable& table);
+
+  std::map<TypeNumber, std::vector<Shard>> types_;  // by shard, up to the last one that has moved
+};
+
+}  // namespace shoal::sharding

@@ -1,0 +1,70 @@
+#pragma once
+// Plans: what a strategy would do with the shards of a type, shown before anything moves. A plan has a
+// number, and is kept so that exactly its moves can be applied.
+//
+// Bounds: the last `kept_max` plans.
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "cluster/sharding/allocation/goals.hpp"
+#include "cluster/sharding/protocol/request.hpp"
+
+namespace shoal::sharding {
+
+class Plans {
+ public:
+  static constexpr std::size_t kept_max = 16;
+  static constexpr std::uint32_t joining_max = 1'000;
+
+  using Done = std::function<void(Result<Plan>)>;
+
+  struct Applicable {
+    TypeNumber type;
+    Plan plan;
+    Goal goal;  // of the shards that move
+  };
+
+  Plans(const Knowledge& known, Asks& asks, Goals& goals) : known_(known), asks_(asks), goals_(goals) {}
+
+  // False, and nothing is done, while the strategy is asked something else. Else `done` is called once.
+  bool make(const PlanRequest& request, Now now, const Done& done);
+  Result<Plan> complete(const TrialRequest& request);
+  // refused: it is only to be looked at, or no longer holds.
+  Result<Applicable> to_apply(std::uint64_t number, Now now);
+
+ private:
+  struct Kept {
+    Plan plan;
+    TypeNumber type;
+    std::vector<Uid> members;  // of the view
+    std::vector<Uid> owners;   // by shard
+    std::vector<std::string> owner_names;
+    std::vector<Hold> holds;
+    Goal goal;
+    std::vector<Uid> leader_homes;  // of a `with:`
+    std::string why_only_shown;
+    bool is_used = false;
+    std::uint64_t revision = 0;  // of the goals
+    std::vector<Uid> living;
+  };
+
+  Result<Choice> choice_of(TypeNumber type, const PlanRequest& request) const;
+  Result<WhatIf> what_if_of(const PlanRequest& request) const;
+  Kept begin(const PlanRequest& request, const Survey& survey, Choice choice, Now now);
+  void add_notes(Plan& plan, const Survey& survey, Now now) const;
+  Result<Plan> finish(Kept kept, AllocationAnswer answer);
+  Result<const Kept*> find(std::uint64_t number) const;
+
+  const Knowledge& known_;
+  Asks& asks_;
+  Goals& goals_;
+  std::deque<Kept> kept_;
+  std::uint64_t count_ = 0;
+};
+
+}  // namespace shoal::sharding

@@ -1,0 +1,237 @@
+#include "host/control/api/cluster_peers.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <fstream>
+#include <span>
+#include <variant>
+
+#include "cluster/sharding/protocol/wire.hpp"
+#include "host/deployment/deployment.hpp"
+#include "host/management/problem.hpp"
+#include "host/modules/module_file.hpp"
+#include "host/sharding/request_queue.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+using management::MemberAnswer;
+using management::MemberRequest;
+
+static_assert(deployment::entry_bytes_max == sharding::deployment_bytes_max &&
+              deployment::entries_max == sharding::deployments_max);
+
+constexpr const char* propose_call = "propose";  // target: the expected number; body: the deployment
+constexpr const char* report_call = "report";    // target: the module
+constexpr const char* chunk_call = "chunk";      // target: the file's hash; body: the offset
+constexpr unsigned status_no_file = 410;         // 404 is the answer of a host that does not serve calls yet
+
+constexpr std::chrono::milliseconds proposal_timeout{sharding::request_timeout_ms + 2'000};
+constexpr std::chrono::milliseconds report_timeout{2'000};
+constexpr std::chrono::milliseconds chunk_timeout{5'000};
+constexpr std::chrono::milliseconds replication_timeout{2'000};
+
+Error not_joined() {
+  return error(ErrorCode::unavailable, "this host has not joined its cluster yet: see /readyz");
+}
+
+// The errors that say that the coordinator has changed nothing keep their code.
+Result<void> outcome_of_proposal(const management::MemberName& coordinator,
+                                 const Result<MemberAnswer>& answer) {
+  if (answer && answer.value().status == 200) return success();
+  for (const ErrorCode code : {ErrorCode::already_exists, ErrorCode::invalid_argument, ErrorCode::refused}) {
+    if (answer && answer.value().status == management::problem(error(code, ""), "").status)
+      return error(code, answer.value().body);
+  }
+  return error(ErrorCode::unavailable, "coordinator " + coordinator.text() + ": " +
+                                           (answer ? answer.value().body : answer.error().message));
+}
+
+// Shorter than a chunk at the end of the file.
+management::Response read_chunk(const std::filesystem::path& path, std::uint64_t offset) {
+  std::ifstream file(path, std::ios::binary);
+  std::string chunk(ClusterPeers::chunk_bytes, '\0');
+  file.seekg(static_cast<std::streamoff>(offset));
+  file.read(chunk.data(), static_cast<std::streamsize>(chunk.size()));
+  if (!file && !file.eof())
+    return OtherMembers::response_of(error(ErrorCode::failed, "it cannot read its copy"));
+  chunk.resize(static_cast<std::size_t>(file.gcount()));
+  return OtherMembers::response_of(std::move(chunk));
+}
+
+}  // namespace
+
+void ClusterPeers::take_part(OtherMembers& others) {
+  others_ = &others;
+  others.serve(propose_call, std::bind_front(&ClusterPeers::serve_proposal, this));
+  others.serve(report_call, std::bind_front(&ClusterPeers::serve_report, this));
+  others.serve(chunk_call, std::bind_front(&ClusterPeers::serve_chunk, this));
+}
+
+void ClusterPeers::post(std::function<void()> task) {
+  {
+    const std::lock_guard lock(mutex_);
+    tasks_.push_back(std::move(task));
+  }
+  options_.wake();
+}
+
+void ClusterPeers::poll() {
+  std::unique_lock lock(mutex_);
+  const auto tasks = std::exchange(tasks_, {});
+  lock.unlock();
+  for (const auto& task : tasks) task();
+  for (Committed& each : std::exchange(committed_, {})) {
+    const std::uint64_t known = options_.sharding->view()->table->deployment_number(each.version.module);
+    if (known >= each.version.number || Clock::now() >= each.deadline) {
+      each.done(success());
+    } else {
+      committed_.push_back(std::move(each));
+    }
+  }
+}
+
+void ClusterPeers::call(const management::MemberName& member, MemberRequest request,
+                        std::chrono::milliseconds timeout, Answered done) {
+  others_->calls().call(member, std::move(request), timeout,
+                        [this, done = std::move(done)](Result<MemberAnswer> answer) {
+                          post([done, answer = std::move(answer)]() mutable { done(std::move(answer)); });
+                        });
+}
+
+std::optional<std::vector<deployment::Entry>> ClusterPeers::table() const {
+  const auto view = options_.sharding->view();
+  if (view->table->version() == sharding::Decision{}) return std::nullopt;
+  std::vector<deployment::Entry> entries;
+  for (const auto& [module, each] : view->table->deployments())
+    entries.push_back({module, each.version.number, each.contents, each.types});
+  return entries;
+}
+
+bool ClusterPeers::is_coordinator() const {
+  const auto view = options_.sharding->view();
+  return view->coordinator != cluster::Uid{} && view->coordinator == view->self;
+}
+
+void ClusterPeers::propose(deployment::Entry entry, std::uint64_t expected, Proposed done) {
+  const auto fail = [&](Error why) { post([done, why = std::move(why)] { done(why); }); };
+  const sharding::Deployment proposed{
+      {std::move(entry.module), entry.number}, std::move(entry.bytes), std::move(entry.types)};
+  if (const Result<void> valid = proposed.check(); !valid) return fail(valid.error());
+  const auto view = options_.sharding->view();
+  if (others_ == nullptr) return fail(not_joined());
+  if (view->coordinator == cluster::Uid{})
+    return fail(error(ErrorCode::unavailable, "this host knows no coordinator yet: see /readyz"));
+  const management::MemberName coordinator = name_in(*view, view->coordinator);
+  call(coordinator, {propose_call, std::to_string(expected), sharding::encode(proposed)}, proposal_timeout,
+       [this, coordinator, version = proposed.version, done](const Result<MemberAnswer>& answer) {
+         if (const Result<void> outcome = outcome_of_proposal(coordinator, answer); !outcome)
+           return done(outcome);
+         committed_.push_back({version, Clock::now() + replication_timeout, done});
+       });
+}
+
+void ClusterPeers::serve_proposal(const MemberRequest& request, const management::Deliver& deliver) const {
+  const std::optional<std::uint64_t> expected = OtherMembers::number_in(request.target);
+  Result<sharding::Message> message = sharding::decode(request.body);
+  auto* proposed = message ? std::get_if<sharding::Deployment>(&message.value()) : nullptr;
+  if (!expected || proposed == nullptr) return OtherMembers::reject(deliver);
+  options_.sharding->requests().add(
+      sharding::DeployRequest{std::move(*proposed), *expected},
+      [deliver](const Result<sharding::Reply>& reply) {
+        OtherMembers::answer(deliver, reply ? Result<std::string>(std::string()) : reply.error());
+      });
+}
+
+void ClusterPeers::gather(const std::string& module, Gathered done) {
+  const auto view = options_.sharding->view();
+  const auto reports = std::make_shared<std::vector<deployment::MemberReport>>();
+  reports->push_back({{view->self.value, name_in(*view, view->self).name}, {}});
+  for (const host_sharding::ShardingView::Member& member : view->members) {
+    if (member.uid == view->self || !member.is_up_or_leaving()) continue;
+    reports->push_back(
+        {{member.uid.value, member.name, member.presence == sharding::Presence::reachable}, {}});
+  }
+  const auto left = std::make_shared<std::size_t>(reports->size());
+  const auto complete = [reports, left, done = std::move(done)](std::size_t index,
+                                                                std::optional<std::string> bytes) {
+    (*reports)[index].bytes = std::move(bytes);
+    if (--*left == 0) done(std::move(*reports));
+  };
+  post([this, module, complete] { complete(0, options_.service->report(module)); });
+  for (std::size_t index = 1; index < reports->size(); ++index) {
+    call(name_in(*view, cluster::Uid{(*reports)[index].member.uid}), {report_call, module}, report_timeout,
+         [complete, index](Result<MemberAnswer> answer) {
+           const bool is_report = answer && answer.value().status == 200 &&
+                                  answer.value().body.size() <= deployment::report_bytes_max;
+           complete(index, is_report ? std::optional(std::move(answer.value().body)) : std::nullopt);
+         });
+  }
+}
+
+void ClusterPeers::serve_report(const MemberRequest& request, const management::Deliver& deliver) {
+  post([this, module = request.target, deliver] {
+    OtherMembers::answer(deliver, options_.service->report(module));
+  });
+}
+
+// A member that still joins may have the file on its disk.
+void ClusterPeers::fetch(const std::string& sha256, Fetched done) {
+  const auto view = options_.sharding->view();
+  if (others_ == nullptr || view->find(view->self) == nullptr) return post([done] { done(not_joined()); });
+  const auto download = std::make_shared<Download>(Download{sha256, std::move(done), {}});
+  for (const host_sharding::ShardingView::Member& member : view->members) {
+    const bool is_in =
+        member.state <= cluster::MemberState::leaving && member.presence != sharding::Presence::gone;
+    if (member.uid != view->self && is_in) download->untried.push_back(name_in(*view, member.uid));
+  }
+  post([this, download] { request_chunk(download); });
+}
+
+void ClusterPeers::request_chunk(const std::shared_ptr<Download>& download) {
+  if (!download->untried.empty()) {
+    return call(download->untried.back(),
+                {chunk_call, download->sha256, std::to_string(download->bytes.size())}, chunk_timeout,
+                std::bind_front(&ClusterPeers::on_chunk, this, download));
+  }
+  const std::string file = "the module file with hash " + download->sha256;
+  download->done(
+      download->unanswered.empty()
+          ? error(ErrorCode::not_found, "no member has " + file)
+          : error(ErrorCode::unavailable, file + " could not be fetched from " + download->unanswered));
+}
+
+void ClusterPeers::on_chunk(const std::shared_ptr<Download>& download, const Result<MemberAnswer>& answer) {
+  const std::string member = download->untried.back().text();
+  std::vector<std::byte>& bytes = download->bytes;
+  if (answer && answer.value().status == 200) {
+    const auto chunk = std::as_bytes(std::span(answer.value().body));
+    bytes.insert(bytes.end(), chunk.begin(), chunk.end());
+    if (chunk.size() == chunk_bytes && bytes.size() <= modules::module_file_bytes_max)
+      return request_chunk(download);
+    if (modules::sha256_of(bytes) == download->sha256) return download->done(std::move(bytes));
+    spdlog::warn("the copy of module file {} at member {} does not match its hash, and is not used",
+                 download->sha256, member);
+  } else if (!answer || answer.value().status != status_no_file) {
+    download->unanswered = member + ": " + (answer ? answer.value().body : answer.error().message);
+  }
+  bytes.clear();
+  download->untried.pop_back();
+  request_chunk(download);
+}
+
+// The file is read on the thread of the calls.
+void ClusterPeers::serve_chunk(const MemberRequest& request, const management::Deliver& deliver) {
+  const std::optional<std::uint64_t> offset = OtherMembers::number_in(request.body);
+  if (!deployment::is_sha256(request.target) || !offset || *offset > modules::module_file_bytes_max)
+    return OtherMembers::reject(deliver);
+  post([this, sha256 = request.target, offset = *offset, deliver] {
+    deliver([path = options_.service->file(sha256), offset] {
+      return path ? read_chunk(*path, offset) : management::Response{status_no_file, "", "", ""};
+    });
+  });
+}
+
+}  // namespace shoal::control

@@ -1,0 +1,83 @@
+#pragma once
+// ClusterPeers: `deployment::Peers` for a member of a cluster. The entries are part of the coordinator's
+// table. Proposals, reports and files are calls between members, which the management port has no route to.
+//
+// Callbacks and the PeerService run only in `poll`. It outlives the OtherMembers that it was given. Bounds:
+// those of MemberCalls, since each queued task belongs to one call. [control]
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "host/control/api/other_members.hpp"
+#include "host/deployment/peers.hpp"
+#include "host/sharding/sharding_thread.hpp"
+
+namespace shoal::control {
+
+class ClusterPeers final : public deployment::Peers {
+ public:
+  static constexpr std::size_t chunk_bytes = 1024 * 1024;  // of a file, in one call
+
+  struct Options {
+    const host_sharding::ShardingThread* sharding = nullptr;
+    const deployment::PeerService* service = nullptr;
+    std::function<void()> wake;  // lets `poll` be called soon [any-thread]
+  };
+
+  explicit ClusterPeers(Options options) : options_(std::move(options)) {}
+
+  // Until this is called, proposals and fetches fail as unavailable.
+  void take_part(OtherMembers& others);
+  void poll();
+
+  std::optional<std::vector<deployment::Entry>> table() const override;
+  bool is_coordinator() const override;
+  // After a success `table` has the entry, unless this host has lost contact with the coordinator.
+  void propose(deployment::Entry entry, std::uint64_t expected, Proposed done) override;
+  void gather(const std::string& module, Gathered done) override;
+  void fetch(const std::string& sha256, Fetched done) override;
+
+ private:
+  using Clock = std::chrono::steady_clock;
+  using Answered = std::function<void(Result<management::MemberAnswer>)>;
+
+  // A committed proposal that this host's table does not have yet.
+  struct Committed {
+    sharding::DeploymentVersion version;
+    Clock::time_point deadline;
+    Proposed done;
+  };
+  struct Download {
+    std::string sha256;
+    Fetched done;
+    std::vector<management::MemberName> untried;  // the last one is being asked
+    std::vector<std::byte> bytes{};
+    std::string unanswered{};  // the last member that did not answer, and why
+  };
+
+  void post(std::function<void()> task);  // [any-thread]
+  void call(const management::MemberName& member, management::MemberRequest request,
+            std::chrono::milliseconds timeout, Answered done);
+  void request_chunk(const std::shared_ptr<Download>& download);
+  void on_chunk(const std::shared_ptr<Download>& download, const Result<management::MemberAnswer>& answer);
+
+  // [member-calls]
+  void serve_proposal(const management::MemberRequest& request, const management::Deliver& deliver) const;
+  void serve_report(const management::MemberRequest& request, const management::Deliver& deliver);
+  void serve_chunk(const management::MemberRequest& request, const management::Deliver& deliver);
+
+  const Options options_;
+  OtherMembers* others_ = nullptr;
+  std::vector<Committed> committed_;
+  std::mutex mutex_;  // of the tasks
+  std::vector<std::function<void()>> tasks_;
+};
+
+}  // namespace shoal::control

@@ -1,0 +1,140 @@
+#include "host/control/api/foreign_types.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <memory>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "host/kafka/partitioner.hpp"
+#include "host/management/type_messages.hpp"
+#include "host/sharding/conversion.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+constexpr const char* messages_call = "messages";  // target: the type; body: the number of the caller's table
+constexpr std::chrono::milliseconds question_timeout{3'000};
+constexpr std::chrono::milliseconds question_pause{200};
+
+std::vector<cluster::Uid> owners_of(const sharding::HomeTable::Type& type) {
+  std::set<cluster::Uid> owners;
+  for (const sharding::Home& home : type.homes) {
+    if (home.owner.exists()) owners.insert(home.owner.member);
+  }
+  return {owners.begin(), owners.end()};
+}
+
+Result<lanes::Catalogue::Entry> entry_of(const sharding::TypeShape& shape,
+                                         const Result<management::MemberAnswer>& answer) {
+  if (!answer) return answer.error();
+  if (answer.value().status != 200) return error(ErrorCode::unavailable, answer.value().body);
+  SHOAL_TRY(read, management::read_messages(answer.value().body));
+  const kafka::Partitioner* way = kafka::find_partitioner(shape.partitioner);
+  if (way == nullptr)
+    return error(ErrorCode::refused, "this host does not know partitioner " + shape.partitioner);
+  std::vector<modules::MessageType> messages;
+  messages.reserve(read.size());
+  for (const management::MessageInfo& one : read) messages.push_back({one.name, one.codec, one.flags});
+  return lanes::Catalogue::Entry{std::make_shared<const modules::KnownType>(shape.name, messages),
+                                 std::make_shared<lanes::Placement>(shape.shards, way->partition_of),
+                                 shape.has_log()};
+}
+
+}  // namespace
+
+void ForeignTypes::take_part(OtherMembers& others) {
+  others.serve(messages_call,
+               [this](const management::MemberRequest& request, const management::Deliver& deliver) {
+                 OtherMembers::answer(deliver, messages_for(request));
+               });
+}
+
+// The caller keeps the answer until its table has another deployment, so an outdated one must not be given.
+Result<std::string> ForeignTypes::messages_for(const management::MemberRequest& request) const {
+  const std::string& type = request.target;
+  const auto open = types_.find(type);
+  const auto rollout = open == nullptr ? nullptr : open->rollout->current();
+  if (rollout == nullptr || rollout->newest() == nullptr)
+    return error(ErrorCode::unavailable, "it does not have the type now");
+  const auto table = shards_.view()->table;
+  if (table->version().number < OtherMembers::number_in(request.body).value_or(0) ||
+      table->is_ahead_of(host_sharding::deployment_of(*rollout), type))
+    return error(ErrorCode::unavailable, "it does not follow the module's deployment yet");
+  std::vector<management::MessageInfo> messages;
+  for (const auto* generation : {rollout->old_type.get(), rollout->new_type.get()}) {
+    if (generation == nullptr) continue;
+    for (const modules::MessageType& message : generation->messages()) {
+      if (std::ranges::count(messages, message.name, &management::MessageInfo::name) == 0)
+        messages.push_back({message.name, message.codec, message.flags});
+    }
+  }
+  return management::messages_json(type, messages);
+}
+
+bool ForeignTypes::has_module_of(const std::string& type) const {
+  const auto open = types_.find(type);
+  return open != nullptr && open->rollout->current()->newest() != nullptr;
+}
+
+void ForeignTypes::look(Clock::time_point now) {
+  const auto view = shards_.view();
+  if (!view) return;
+  for (const auto& [number, type] : view->table->types()) {
+    if (has_module_of(type.shape.name)) continue;
+    Subject subject{type.shape};
+    for (const auto& [module, deployment] : view->table->deployments()) {
+      if (deployment.names(type.shape.name)) subject.deployments.push_back(deployment.version);
+    }
+    std::unique_lock lock(mutex_);
+    Question& question = questions_[type.shape.name];
+    if (question.learnt == subject || now < question.due) continue;
+    const std::vector<cluster::Uid> owners = owners_of(type);
+    if (owners.empty()) continue;
+    const management::MemberName home = name_in(*view, owners[question.count++ % owners.size()]);
+    question.due = Clock::time_point::max();
+    lock.unlock();
+    shards_.call(home, {messages_call, type.shape.name, std::to_string(view->table->version().number)},
+                 question_timeout,
+                 [this, subject, home](const auto& answer) { learn(subject, home, answer); });
+  }
+}
+
+void ForeignTypes::learn(const Subject& subject, const management::MemberName& home,
+                         const Result<management::MemberAnswer>& answer) {
+  const sharding::TypeShape& shape = subject.shape;
+  Result<lanes::Catalogue::Entry> entry = entry_of(shape, answer);
+  if (entry) {
+    // The lanes keep using the placement of a type that was open here.
+    if (const auto open = types_.find(shape.name)) entry.value().placement = open->placement;
+    lanes_.make_known(entry.value());
+    types_.add(entry.value());
+    spdlog::info("type {} runs on other members; {} has told its messages", shape.name, home.text());
+  }
+  const std::lock_guard lock(mutex_);
+  Question& question = questions_[shape.name];
+  question.due = Clock::now() + question_pause;
+  if (entry) question.learnt = subject;
+  question.failure = entry ? "" : " (" + home.text() + ": " + entry.error().message + ")";
+}
+
+std::string ForeignTypes::trouble(const std::string& type) const {
+  std::string text;
+  const auto view = shards_.view();
+  if (!view) return text;
+  for (const auto& [number, of] : view->table->types()) {
+    const std::string& name = of.shape.name;
+    if ((!type.empty() && name != type) || types_.known(name) || owners_of(of).empty()) continue;
+    text.append(text.empty() ? "" : "; ")
+        .append("this host asks a home for the messages of type ")
+        .append(name);
+    const std::lock_guard lock(mutex_);
+    if (const auto asked = questions_.find(name); asked != questions_.end()) text += asked->second.failure;
+  }
+  return text;
+}
+
+}  // namespace shoal::control

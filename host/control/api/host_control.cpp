@@ -1,0 +1,385 @@
+#include "host/control/api/host_control.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <atomic>
+#include <iterator>
+
+#include "cluster/sharding/coordinator/troubles.hpp"
+#include "host/config/secrets.hpp"
+#include "host/config/type_settings.hpp"
+#include "host/control/api/blocking_status.hpp"
+#include "host/control/api/entity_history.hpp"
+#include "host/control/api/lane_gathering.hpp"
+#include "host/control/api/parked_entities.hpp"
+#include "host/control/loading/type_policies.hpp"
+#include "host/control/storage/shard_logs.hpp"
+#include "host/kafka/partitioner.hpp"
+#include "host/management/body_codec.hpp"
+#include "host/process/clock.hpp"
+#include "host/process/logging.hpp"
+#include "host/process/process_status.hpp"
+#include "host/process/version.hpp"
+#include "host/sources/cluster_type.hpp"
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+static_assert(management::body_bytes_max == lanes::body_bytes_max, "the lanes get what management takes");
+
+Result<void> check_entity_id(const std::string& id) {
+  if (id.empty() || id.size() > SHOAL_ENTITY_ID_BYTES_MAX) {
+    return error(ErrorCode::invalid_argument,
+                 "an entity id has 1 to 1024 bytes, this one has " + std::to_string(id.size()));
+  }
+  return success();
+}
+
+}  // namespace
+
+void HostControl::reload_applied(const config::Reload& reload) {
+  const std::lock_guard lock(mutex_);
+  last_reload_ = {process::unix_ms(), true, "", reload.changed, reload.needs_restart};
+}
+
+void HostControl::reload_refused(const std::string& reason) {
+  const std::lock_guard lock(mutex_);
+  last_reload_ = {process::unix_ms(), false, config::mask_urls(reason), {}, {}};
+}
+
+void HostControl::look(ForeignTypes::Clock::time_point now) {
+  foreign_types_.look(now);
+  differences_.look(now);
+  const auto& hosts = options_.lanes->lane(LaneIndex{0}).options().hosts;
+  if (!hosts) return;
+  knows_sinks_ = differences_.has_tried_all();  // first, since an answer may come in between
+  hosts->set_sinks(differences_.sinks());
+}
+
+void HostControl::shut_down() {
+  const std::lock_guard lock(mutex_);
+  shutting_down_ = true;
+}
+
+// Sources first, then lanes, then the journal: what one of them waits for shows in the next as soon as it has
+// come.
+std::vector<management::Check> HostControl::readiness() {
+  std::vector<management::Check> of_sources;
+  if (options_.sources != nullptr) of_sources = options_.sources->checks();
+  std::vector<management::Check> checks;
+  std::string of_modules = options_.loading->trouble();
+  if (of_modules.empty()) of_modules = foreign_types_.trouble();
+  checks.push_back({"modules", of_modules.empty(), of_modules});
+  {
+    const std::lock_guard lock(mutex_);
+    const std::string trouble = shutting_down_ ? "the host is shutting down" : lane_trouble();
+    checks.push_back({"lanes", trouble.empty(), trouble});
+  }
+  if (needs_journal(*options_.config)) {
+    // The check `sharding` names shards that are late. Else each move would make its new home unready.
+    const std::size_t coming = options_.sharding == nullptr ? 0 : options_.sharding->view()->coming();
+    const std::string trouble = journal_trouble(
+        *options_.lanes,
+        options_.kafka_logs == nullptr ? std::nullopt : std::optional(options_.kafka_logs->trouble()),
+        coming);
+    checks.push_back({"journal", trouble.empty(), trouble});
+  }
+  if (options_.stores != nullptr) {
+    const std::string trouble = options_.stores->trouble(*options_.lanes);
+    checks.push_back({"state_store", trouble.empty(), trouble});
+  }
+  if (options_.config->cluster.is_on()) {
+    const std::string trouble = cluster_trouble();
+    checks.push_back({"cluster", trouble.empty(), trouble});
+  }
+  if (options_.sharding != nullptr) {
+    const std::string trouble = sharding_trouble();
+    checks.push_back({"sharding", trouble.empty(), trouble});
+  }
+  std::move(of_sources.begin(), of_sources.end(), std::back_inserter(checks));
+  return checks;
+}
+
+Result<management::ClusterApi*> HostControl::cluster() {
+  if (node::ClusterNode* cluster = cluster_) return cluster;
+  if (options_.config->cluster.is_on()) return error(ErrorCode::unavailable, std::string(joins_later));
+  return management::runs_alone();
+}
+
+// Empty where this host is a member that others count on.
+std::string HostControl::cluster_trouble() const {
+  if (cluster_ == nullptr) return std::string(joins_later);
+  const auto view = cluster_.load()->view();
+  if (view->is_up()) return "";
+  if (view->self.status != "Joining")
+    return "this host is on its way out of the cluster: " + view->self.status;
+  const auto& seeds = options_.config->cluster.seeds;
+  if (!view->members.empty()) return "this host is joining: its members have to agree on that";
+  if (seeds.empty()) return "this host is no member yet: 'shoal cluster join HOST:PORT' makes it one";
+  std::string asked;
+  for (const std::string& seed : seeds) asked += (asked.empty() ? "" : ", ") + seed;
+  return "this host is no member yet: it asks " + asked + "; one of them must run and be reachable";
+}
+
+// Empty where every shard has a home, and this host has opened its first ones. Shards that come later, or
+// that wait for a lost member, would make all members unready at once.
+std::string HostControl::sharding_trouble() {
+  const auto view = options_.sharding->view();
+  std::string text;
+  for (const std::string& trouble : view->troubles) {
+    if (!sharding::waits_for_downing(trouble)) text += (text.empty() ? "" : "; ") + trouble;
+  }
+  if (!text.empty()) return text;
+  if (!options_.loading->opens_types()) return "this host waits for the table of homes";
+  for (const auto& type : options_.types->all()) {
+    if (view->table->find(sharding::TypeNumber{type->number.value}) == nullptr)
+      return "type " + type->name + " has no homes yet";
+  }
+  const std::size_t coming = has_opened_shards_ ? 0 : view->coming();
+  if (coming == 0) has_opened_shards_ = true;
+  return coming == 0 ? "" : std::to_string(coming) + " shards of this host are not open yet";
+}
+
+management::Status HostControl::status() {
+  management::Status status;
+  status.node = options_.config->node.name;
+  status.version = process::version;
+  status.ready = true;
+  for (const management::Check& check : readiness()) {
+    if (check.ok) continue;
+    status.ready = false;
+    status.reasons.push_back(check.name + ": " + check.reason);
+  }
+  for (const auto& type : options_.types->all()) {
+    const auto rollout = type->rollout->current();
+    if (rollout->newest() == nullptr) continue;
+    const modules::Generation& generation = *rollout->newest()->generation;
+    management::TypeStatus one;
+    one.name = type->name;
+    one.module = generation.id();
+    one.generation = generation.number().value;
+    one.shards = type->shard_count;
+    one.shards_here = shards_.open_here(*type);
+    one.entities = type->sum(&lanes::TypeCounters::entities);
+    one.parked = type->sum(&lanes::TypeCounters::parked);
+    one.kept_bytes = type->sum(&lanes::TypeCounters::retained_bytes);
+    one.stop_timeouts_total = type->sum(&lanes::TypeCounters::stop_timeouts);
+    one.remembered = type->sum(&lanes::TypeCounters::remembered);
+    one.remembered_to_start = type->sum(&lanes::TypeCounters::to_start);
+    one.reminders = type->sum(&lanes::TypeCounters::reminders);
+    one.reminders_run_total = type->sum(&lanes::TypeCounters::reminders_run);
+    one.shed_total = options_.shedder->shed_total(type->number);
+    one.active_entities_max = type->active_max->load(std::memory_order_relaxed);
+    one.blocking = blocking_status(*type);
+    status.entities += one.entities;
+    status.types.push_back(std::move(one));
+  }
+  if (options_.sources != nullptr) status.sources = options_.sources->status();
+  status.sinks = sink_status();
+  status.record_latency = latency();
+  status.lanes = lane_status();
+  status.message_dead_letters = count_reasons(&lanes::LaneCounters::message_dead_letters_by_reason);
+  status.record_dead_letters = count_reasons(&lanes::LaneCounters::record_dead_letters_by_reason);
+  status.process = process::read_process_status();
+  status.log_lines_lost = process::log_lines_lost();
+  if (options_.kafka_logs != nullptr) status.journal_foreign_records = options_.kafka_logs->foreign_records();
+  status.memory = options_.shedder->status();
+  if (options_.stores != nullptr) status.state_store = options_.stores->status(*options_.lanes);
+  if (node::ClusterNode* cluster = cluster_) status.cluster = cluster->status();
+  status.sharding = shards_.status();
+  if (status.sharding) {
+    status.sharding->sources_and_sinks = sources_and_sinks_;
+    status.sharding->differences = differences_.sentences();
+  }
+  status.module_metrics = options_.loading->metrics();
+  status.deployments = options_.loading->deployments();
+  const std::lock_guard lock(mutex_);
+  status.last_reload = last_reload_;
+  return status;
+}
+
+// Empty where every lane and every type goes on.
+std::string HostControl::lane_trouble() const {
+  std::string text = options_.lanes->is_opening() ? "the shards of a type are being made" : "";
+  for (std::uint32_t index = 0; index < options_.lanes->count(); ++index) {
+    const auto turn = options_.watchdog->state(LaneIndex{index}, lanes::TurnWatchdog::Clock::now());
+    if (turn.stuck) text += (text.empty() ? "" : "; ") + text_of(LaneIndex{index}, turn);
+    const std::string stalled = options_.lanes->lane(LaneIndex{index}).counters().stalled_tells.text();
+    if (!stalled.empty()) text += (text.empty() ? "" : "; ") + stalled;
+  }
+  for (const auto& type : options_.types->all()) {
+    const std::string trouble = blocking_trouble(*type);
+    if (!trouble.empty()) text += (text.empty() ? "" : "; ") + trouble;
+  }
+  return text;
+}
+
+std::vector<management::ModuleInfo> HostControl::modules() { return options_.loading->list(); }
+
+management::DeadLetterPage HostControl::dead_letters(std::optional<std::uint64_t> after, std::size_t limit) {
+  lanes::DeadLetterLog::Page page = options_.dead_letters->read(after, limit);
+  management::DeadLetterPage shown{{}, page.last, page.missed};
+  for (lanes::DeadLetterEntry& entry : page.entries) {
+    management::DeadLetter letter;
+    letter.number = entry.number;
+    letter.time_ms = entry.time_ms;
+    letter.kind = lanes::name_of(entry.kind);
+    letter.reason = lanes::name_of(entry.reason);
+    letter.detail = std::move(entry.detail);
+    letter.type = std::move(entry.type);
+    letter.id = std::move(entry.id);
+    letter.message = std::move(entry.message);
+    letter.body_bytes = entry.body_bytes;
+    if (entry.sender) letter.sender = {entry.sender->type, entry.sender->id};
+    if (entry.position)
+      letter.position = {entry.position->topic, entry.position->partition, entry.position->offset};
+    shown.dead_letters.push_back(std::move(letter));
+  }
+  return shown;
+}
+
+void HostControl::command_module(management::ModuleCommand command,
+                                 management::Callback<management::ModuleAnswer> done) {
+  const bool taken =
+      options_.control->put([this, command, done] { options_.loading->command(command, done); });
+  if (!taken) done(error(ErrorCode::overloaded, "too many orders wait already: try again"));
+}
+
+Result<std::shared_ptr<const lanes::OpenType>> HostControl::find_type(const std::string& name) const {
+  if (auto open = options_.types->find(name); open && !options_.lanes->has_closed(*open)) return open;
+  return shards_.why_not_open(name);
+}
+
+Result<HostControl::Addressed> HostControl::address(const std::string& type, const std::string& id) const {
+  SHOAL_TRY(open, find_type(type));
+  SHOAL_TRYV(check_entity_id(id));
+  const ShardId shard = open->placement->home(to_bytes(id));
+  return Addressed{std::move(open), shard};
+}
+
+Result<HostControl::TypedMessage> HostControl::make_message(const management::EntityMessage& message) const {
+  if (refuses_messages_) return error(ErrorCode::unavailable, "the host is shutting down");
+  auto entry = options_.types->known(message.type);
+  if (!entry) {
+    const std::string learns = foreign_types_.trouble(message.type);
+    return learns.empty() ? shards_.why_not_open(message.type)
+                          : error(ErrorCode::unavailable, learns + ": try again");
+  }
+  SHOAL_TRYV(shards_.check_runs(message.type));
+  SHOAL_TRYV(check_entity_id(message.id));
+  const modules::KnownType& type = *entry->type;
+  const modules::MessageType* known = type.find_message(message.message);
+  if (known == nullptr) {
+    const std::string advice =
+        options_.config->cluster.is_on() ? ": " + sources::module_advice(*options_.config, message.type) : "";
+    return error(ErrorCode::not_found,
+                 "type " + message.type + " has no message '" + message.message + "'" + advice);
+  }
+  SHOAL_TRY(body, management::transcode(message.body, known->codec));
+  lanes::Message made;
+  made.type = type.number;
+  made.shard = entry->placement->place(to_bytes(message.id));
+  made.id = message.id;
+  made.message = known->number;
+  made.body = std::move(body);
+  made.traceparent = message.traceparent;
+  made.request_id = message.idempotency_key;
+  return TypedMessage{std::move(*entry), std::move(made)};
+}
+
+void HostControl::ask(management::EntityMessage message, management::Callback<management::Reply> done) {
+  auto made = make_message(message);
+  if (!made) return done(made.error());
+  if (message.receipt == "persisted" && !made.value().type.is_durable) {
+    return done(management::Reply{SHOAL_STATUS_UNSUPPORTED, SHOAL_CODEC_JSON, "",
+                                  "no receipt says \"persisted\": the durability of type " + message.type +
+                                      " is none, ask for \"processed\""});
+  }
+  lanes::Message& asked = made.value().message;
+  if (!message.receipt.empty()) {
+    asked.receipt = message.receipt == "accepted" ? lanes::Receipt::accepted : lanes::Receipt::processed;
+  }
+  asked.deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(message.timeout_ms);
+  asked.on_reply = [done](Result<lanes::Reply> reply) {
+    if (!reply) return done(reply.error());
+    lanes::Reply& turn = reply.value();
+    if (turn.status == SHOAL_STATUS_OK)
+      return done(management::Reply{turn.status, turn.codec, turn.body, ""});
+    done(management::Reply{turn.status, turn.codec, "", turn.body});
+  };
+  if (!options_.lanes->put(*made.value().type.placement, asked))
+    done(error(ErrorCode::overloaded, "the entity's lane has no room: try again later"));
+}
+
+void HostControl::tell(management::EntityMessage message, management::Callback<void> done) {
+  auto made = make_message(message);
+  if (!made) return done(made.error());
+  if (!options_.lanes->put(*made.value().type.placement, made.value().message)) {
+    return done(error(ErrorCode::overloaded, "the entity's lane has no room: try again later"));
+  }
+  done(success());
+}
+
+void HostControl::list_entities(std::string type, std::size_t limit,
+                                management::Callback<std::vector<std::string>> done) {
+  const auto open = find_type(type);
+  if (!open) return done(open.error());
+  const auto read = [limit, number = open.value()->number](lanes::Lane& lane) {
+    std::vector<std::string> ids;
+    lane.for_each_shard(number, [&](lanes::Shard& shard) { shard.list(limit, ids); });
+    return ids;
+  };
+  gather_from_lanes<std::string>(*options_.lanes, read,
+                                 [limit, done = std::move(done)](std::vector<std::string> all) {
+                                   all.resize(std::min(all.size(), limit));
+                                   done(std::move(all));
+                                 });
+}
+
+void HostControl::describe_entity(std::string type, std::string id, management::Callback<std::string> done) {
+  const auto addressed = address(type, id);
+  if (!addressed) return done(addressed.error());
+  const Addressed& to = addressed.value();
+  options_.lanes->lane(*to.type, to.shard)
+      .put([number = to.type->number, shard = to.shard, id = std::move(id), done](lanes::Lane& lane) {
+        lane.describe_entity(number, shard, id, done);
+      });
+}
+
+void HostControl::entity_history(std::string type, std::string id, management::HistoryQuery query,
+                                 management::Callback<management::EntityHistory> done) {
+  const auto addressed = address(type, id);
+  if (!addressed) return done(addressed.error());
+  const Addressed& to = addressed.value();
+  read_history(*options_.config, *options_.lanes, *to.type, to.shard, std::move(id), query, done);
+}
+
+void HostControl::list_parked(std::string type, std::size_t limit,
+                              management::Callback<std::vector<management::ParkedEntity>> done) {
+  const auto open = find_type(type);
+  if (!open) return done(open.error());
+  control::list_parked(*options_.lanes, *open.value(), limit, std::move(done));
+}
+
+void HostControl::unpark_entity(std::string type, std::string id, management::Callback<void> done) {
+  const auto addressed = address(type, id);
+  if (!addressed) return done(addressed.error());
+  const Addressed& to = addressed.value();
+  control::unpark_entity(*options_.lanes, *to.type, to.shard, std::move(id), done);
+}
+
+void HostControl::change_type(std::string type, management::TypeChange change,
+                              management::Callback<management::TypeChange> done) {
+  const auto open = find_type(type);
+  if (!open) return done(open.error());
+  open.value()->active_max->store(change.active_entities_max, std::memory_order_relaxed);
+  spdlog::info(
+      "type {}: active_entities_max is {} from now on, until the host starts again", type,
+      change.active_entities_max == 0 ? "without a limit" : std::to_string(change.active_entities_max));
+  done(change);
+}
+
+}  // namespace shoal::control

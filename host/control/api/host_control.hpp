@@ -1,0 +1,135 @@
+#pragma once
+// HostControl: what the management port may ask of this host, joined from the parts that know it.
+//
+// Made and owned by the composition root; called on the management thread, answers from lanes or `control`.
+// Loading a module is work of `control`; asks, tells and look-ups go to the lane that has the shard. In a
+// cluster the routes have found the home of a look-up before, and the lanes find that of an ask or tell.
+
+#include <array>
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "host/config/reload.hpp"
+#include "host/control/api/foreign_types.hpp"
+#include "host/control/api/member_differences.hpp"
+#include "host/control/control_loop.hpp"
+#include "host/control/loading/module_loading.hpp"
+#include "host/control/memory/memory_shedder.hpp"
+#include "host/control/storage/kafka_shard_logs.hpp"
+#include "host/control/storage/lane_stores.hpp"
+#include "host/lanes/group/lane_group.hpp"
+#include "host/lanes/group/turn_watchdog.hpp"
+#include "host/lanes/group/type_directory.hpp"
+#include "host/management/host_api.hpp"
+#include "host/node/cluster_node.hpp"
+#include "host/sharding/sharding_thread.hpp"
+#include "host/sources/source_controller.hpp"
+
+namespace shoal::control {
+
+class HostControl : public management::HostApi {
+ public:
+  struct Options {
+    const config::Config* config = nullptr;
+    ControlLoop* control = nullptr;
+    lanes::LaneGroup* lanes = nullptr;
+    lanes::TypeDirectory* types = nullptr;
+    sources::SourceController* sources = nullptr;  // null without Kafka
+    const lanes::TurnWatchdog* watchdog = nullptr;
+    const MemoryShedder* shedder = nullptr;
+    const lanes::DeadLetterLog* dead_letters = nullptr;
+    const LaneStores* stores = nullptr;          // null where states stay in memory
+    const KafkaShardLogs* kafka_logs = nullptr;  // null: the journal is not in Kafka
+    ModuleLoading* loading = nullptr;
+    const host_sharding::ShardingThread* sharding = nullptr;  // null: the host runs alone
+  };
+
+  explicit HostControl(Options options) : options_(options) {}
+
+  // Keeps the outcome of reading the configuration again, for the status. [control]
+  void reload_applied(const config::Reload& reload);
+  void reload_refused(const std::string& reason);
+
+  // The host's part in a cluster, which outlives this. [control]
+  void take_part(node::ClusterNode& cluster) { cluster_ = &cluster; }
+
+  // The same for the other members, as long as anybody calls this. [control]
+  void take_part(OtherMembers& others) {
+    shards_.take_part(others);
+    foreign_types_.take_part(others);
+  }
+  // Now and then: learns the cluster's types whose modules are not here, and the members' sources and sinks.
+  // [control]
+  void look(ForeignTypes::Clock::time_point now);
+  // Whether the lanes know the sinks of all members that answer. [control]
+  bool knows_sinks() const { return knows_sinks_; }
+
+  // From now on the host is not ready. [control]
+  void shut_down();
+  // From now on it takes no ask and no tell. [control]
+  void refuse_messages() { refuses_messages_ = true; }
+
+  std::vector<management::Check> readiness() override;
+  Result<management::ClusterApi*> cluster() override;
+  management::ShardsApi& shards() override { return shards_; }
+  management::Status status() override;
+  std::vector<management::ModuleInfo> modules() override;
+  management::DeadLetterPage dead_letters(std::optional<std::uint64_t> after, std::size_t limit) override;
+  void command_module(management::ModuleCommand command,
+                      management::Callback<management::ModuleAnswer> done) override;
+  void ask(management::EntityMessage message, management::Callback<management::Reply> done) override;
+  void tell(management::EntityMessage message, management::Callback<void> done) override;
+  void list_entities(std::string type, std::size_t limit,
+                     management::Callback<std::vector<std::string>> done) override;
+  void describe_entity(std::string type, std::string id, management::Callback<std::string> done) override;
+  void entity_history(std::string type, std::string id, management::HistoryQuery query,
+                      management::Callback<management::EntityHistory> done) override;
+  void list_parked(std::string type, std::size_t limit,
+                   management::Callback<std::vector<management::ParkedEntity>> done) override;
+  void unpark_entity(std::string type, std::string id, management::Callback<void> done) override;
+  void change_type(std::string type, management::TypeChange change,
+                   management::Callback<management::TypeChange> done) override;
+
+ private:
+  struct Addressed {
+    std::shared_ptr<const lanes::OpenType> type;
+    ShardId shard;
+  };
+  struct TypedMessage {
+    lanes::Catalogue::Entry type;
+    lanes::Message message;
+  };
+
+  Result<std::shared_ptr<const lanes::OpenType>> find_type(const std::string& name) const;
+  Result<Addressed> address(const std::string& type, const std::string& id) const;
+  Result<TypedMessage> make_message(const management::EntityMessage& message) const;
+  std::vector<management::SinkStatus> sink_status() const;
+  management::LatencyStatus latency() const;
+  std::string lane_trouble() const;
+  std::string cluster_trouble() const;
+  std::string sharding_trouble();
+  std::vector<management::LaneStatus> lane_status() const;
+  using CountsOfReasons = std::array<std::atomic<std::uint64_t>, lanes::dead_letter_reasons>;
+  std::vector<management::ReasonCount> count_reasons(CountsOfReasons lanes::LaneCounters::*counts) const;
+
+  Options options_;
+  ShardDirectory shards_{
+      {options_.config, options_.lanes, options_.types, options_.loading, options_.sharding}};
+  ForeignTypes foreign_types_{shards_, *options_.lanes, *options_.types};
+  const std::vector<std::string> sources_and_sinks_ = sources_and_sinks(*options_.config);
+  MemberDifferences differences_{shards_};
+  bool knows_sinks_ = false;
+  std::atomic<node::ClusterNode*> cluster_{nullptr};  // null: the host runs alone, or has not joined yet
+  std::atomic<bool> refuses_messages_{false};
+  std::atomic<bool> has_opened_shards_{false};  // all that the table gave it, once
+  mutable std::mutex mutex_;
+  std::optional<management::ReloadStatus> last_reload_;
+  bool shutting_down_ = false;
+};
+
+}  // namespace shoal::control

@@ -1,0 +1,88 @@
+#include "host/control/api/other_members.hpp"
+
+#include <charconv>
+#include <utility>
+
+#include "host/management/problem.hpp"
+
+namespace shoal::control {
+
+management::MemberName name_in(const host_sharding::ShardingView& view, cluster::Uid member) {
+  const host_sharding::ShardingView::Member* known = view.find(member);
+  if (known == nullptr) return {member.value, "a former member", ""};
+  return {member.value, known->name, known->address};
+}
+
+OtherMembers::OtherMembers(node::ClusterNode& node, ViewOfShards view, management::HostApi& host)
+    : node_(node), view_(std::move(view)), routes_(host, {}), calls_(call_options()) {
+  node_.listen(transport::Channel::management, [this] { calls_.wake(); });
+}
+
+OtherMembers::~OtherMembers() { node_.listen(transport::Channel::management, {}); }
+
+management::MemberCalls::Options OtherMembers::call_options() {
+  management::MemberCalls::Options options;
+  options.self = node_.uid().value;
+  options.send = [this](const management::MemberName& to, std::string_view bytes) {
+    return node_.transport()
+        .send(to.address, transport::Channel::management, bytes, cluster::Uid{to.uid})
+        .has_value();
+  };
+  options.take = [this](const management::MemberCalls::Receive& receive) { take(receive); };
+  options.is_reachable = [this](std::uint64_t uid) {
+    const auto now = view();
+    const auto* member = now->find(cluster::Uid{uid});
+    return member != nullptr && member->presence == sharding::Presence::reachable;
+  };
+  options.serve = std::bind_front(&OtherMembers::handle, this);
+  return options;
+}
+
+void OtherMembers::serve(const std::string& method, Handler handler) {
+  const std::lock_guard lock(mutex_);
+  handlers_.emplace(method, std::move(handler));
+}
+
+management::Handling OtherMembers::handle(const management::MemberRequest& request,
+                                          const management::Deliver& deliver) {
+  std::unique_lock lock(mutex_);
+  const auto found = handlers_.find(request.method);
+  const Handler* handler = found == handlers_.end() ? nullptr : &found->second;
+  lock.unlock();
+  if (handler == nullptr) return routes_.handle(request, deliver);
+  if (!deliver) return {response_of(error(ErrorCode::overloaded, "it is answering too many calls"))};
+  (*handler)(request, deliver);
+  return {};
+}
+
+management::Response OtherMembers::response_of(Result<std::string> body) {
+  if (body) return {200, "", "", std::move(body).value()};
+  return {management::problem(body.error(), "").status, "", "", body.error().message};
+}
+
+void OtherMembers::answer(const management::Deliver& deliver, Result<std::string> body) {
+  deliver([response = response_of(std::move(body))] { return response; });
+}
+
+void OtherMembers::reject(const management::Deliver& deliver) {
+  answer(deliver,
+         error(ErrorCode::invalid_argument, "it cannot read the call: run hosts of one release line"));
+}
+
+std::optional<std::uint64_t> OtherMembers::number_in(std::string_view text) {
+  std::uint64_t number = 0;
+  const auto [end, failure] = std::from_chars(text.begin(), text.end(), number);
+  return failure == std::errc{} && end == text.end() ? std::optional(number) : std::nullopt;
+}
+
+// A node that was never let into the cluster may ask nothing.
+void OtherMembers::take(const management::MemberCalls::Receive& receive) {
+  const auto take_one = [&](const transport::Received& received, std::string_view bytes) -> Result<void> {
+    const transport::Node& from = *received.from;
+    if (view()->find(from.uid) == nullptr) return success();
+    return receive({from.uid.value, from.name, from.address}, bytes);
+  };
+  messages_.take_all(node_.transport(), take_one);
+}
+
+}  // namespace shoal::control

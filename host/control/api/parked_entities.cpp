@@ -1,0 +1,63 @@
+#include "host/control/api/parked_entities.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "host/control/api/lane_gathering.hpp"
+#include "host/lanes/messages/lane_clock.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+using management::Callback;
+using management::ParkedEntity;
+
+// The entities that have failed too often, and those that could not be made again from the log.
+std::vector<ParkedEntity> read(lanes::Lane& lane, lanes::TypeNumber type, std::uint32_t shard_count,
+                               std::size_t limit) {
+  const std::int64_t epoch_ms = (lanes::wall_clock_ns() - lanes::steady_ns()) / lanes::ns_per_ms;
+  std::vector<ParkedEntity> parked;
+  const auto add = [&](std::string_view id, const lanes::FailureBudget::Parked& entity) {
+    parked.push_back({std::string(id), epoch_ms + entity.since_ms, entity.failures, entity.reason});
+    return parked.size() < limit;
+  };
+  lane.find_memory(type)->failures.list_parked("", add);
+  for (std::uint32_t index = 0; index < shard_count; ++index) {
+    const lanes::Shard* shard = lane.find_shard(type, ShardId{index});
+    if (shard == nullptr) continue;
+    for (const auto& [id, entity] : shard->unrecovered().all()) add(id, entity);
+  }
+  return parked;
+}
+
+}  // namespace
+
+void list_parked(lanes::LaneGroup& lanes, const lanes::OpenType& type, std::size_t limit,
+                 Callback<std::vector<ParkedEntity>> done) {
+  const auto read_lane = [number = type.number, shards = type.shard_count, limit](lanes::Lane& lane) {
+    return read(lane, number, shards, limit);
+  };
+  gather_from_lanes<ParkedEntity>(
+      lanes, read_lane, [limit, done = std::move(done)](std::vector<ParkedEntity> all) {
+        std::sort(all.begin(), all.end(),
+                  [](const ParkedEntity& left, const ParkedEntity& right) { return left.id < right.id; });
+        all.resize(std::min(all.size(), limit));
+        done(std::move(all));
+      });
+}
+
+void unpark_entity(lanes::LaneGroup& lanes, const lanes::OpenType& type, ShardId shard, std::string id,
+                   const Callback<void>& done) {
+  lanes.lane(type, shard)
+      .put([number = type.number, shard, name = type.name, id = std::move(id), done](lanes::Lane& lane) {
+        const lanes::Shard* const home = lane.find_shard(number, shard);
+        if (home != nullptr && home->unrecovered().all().contains(id))
+          return done(error(ErrorCode::refused, home->unrecovered().all().at(id).reason));
+        if (lane.find_memory(number)->unpark(id)) return done(success());
+        done(error(ErrorCode::not_found, "the entity of type " + name +
+                                             " is not parked: `shoal entity parked` lists those that are"));
+      });
+}
+
+}  // namespace shoal::control

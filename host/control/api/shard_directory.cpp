@@ -1,0 +1,301 @@
+#include "host/control/api/shard_directory.hpp"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <tuple>
+#include <utility>
+
+#include "host/config/type_settings.hpp"
+#include "host/control/api/lane_gathering.hpp"
+#include "host/kafka/partitioner.hpp"
+#include "host/process/clock.hpp"
+#include "host/sharding/request_queue.hpp"
+#include "host/sources/cluster_type.hpp"
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+using host_sharding::ShardingView;
+using management::ShardHere;
+
+// By `sharding::Phase`.
+constexpr std::array phase_names{"opening", "open", "closing", "closed", "waiting", "refused"};
+
+management::ShardHome shown_home(const ShardingView& view, const sharding::HomeTable::Type& type,
+                                 std::uint32_t shard) {
+  const sharding::Home& home = type.homes[shard];
+  const auto cause = static_cast<std::size_t>(home.cause);
+  management::ShardHome shown{type.shape.name, shard};
+  if (home.owner.exists()) shown.home = name_in(view, home.owner.member);
+  if (home.former.exists()) shown.former = name_in(view, home.former.member);
+  shown.since_ms = home.decided_at_ms;
+  if (cause < sharding::cause_names.size()) shown.cause = sharding::cause_names.at(cause);
+  shown.reason = home.text;
+  return shown;
+}
+
+// A scraper sees the first failure as a rise only if it has seen a 0 before.
+auto failures_from_zero(const ShardingView& view) {
+  auto failures = view.strategy_failures;
+  for (const auto& [number, type] : view.table->types()) {
+    const std::string& strategy = view.table->policy(number).choice.strategy;
+    for (std::size_t fault = 1; fault < std::size(allocation_fault_names); ++fault)
+      failures.try_emplace({type.shape.name, strategy, static_cast<AllocationFault>(fault)}, 0);
+  }
+  return failures;
+}
+
+Result<std::uint32_t> shard_with(const sharding::TypeShape& type, const std::string& id) {
+  const kafka::Partitioner* way = kafka::find_partitioner(type.partitioner);
+  if (way != nullptr) return way->partition_of(to_bytes(id), type.shards);
+  return error(ErrorCode::unavailable, "this host does not know partitioner " + type.partitioner +
+                                           " of type " + type.name + ": ask another host");
+}
+
+// In a cluster the phases are those of the view, and the lanes only count.
+std::vector<ShardHere> with_phases(const ShardingView& view, const std::string& type,
+                                   const std::vector<ShardHere>& on_lanes) {
+  std::map<std::pair<std::string, std::uint32_t>, std::uint64_t> entities;
+  for (const ShardHere& shard : on_lanes) entities[{shard.type, shard.shard}] = shard.entities;
+  std::vector<ShardHere> all;
+  for (const auto& [key, shard] : view.shards) {
+    const sharding::HomeTable::Type* of = view.table->find(key.type);
+    if (of == nullptr || (!type.empty() && of->shape.name != type)) continue;
+    all.push_back({of->shape.name, key.shard.value, phase_names.at(static_cast<std::size_t>(shard.phase)),
+                   shard.since_ms, entities[{of->shape.name, key.shard.value}]});
+  }
+  return all;
+}
+
+template <class Shard>
+void sort_shards(std::vector<Shard>& shards) {
+  std::sort(shards.begin(), shards.end(), [](const Shard& left, const Shard& right) {
+    return std::tie(left.type, left.shard) < std::tie(right.type, right.shard);
+  });
+}
+
+}  // namespace
+
+std::shared_ptr<const ShardingView> ShardDirectory::view() const {
+  const OtherMembers* others = others_;
+  return others == nullptr ? nullptr : others->view();
+}
+
+bool ShardDirectory::is_withdrawn(const std::string& type) const {
+  const auto open = options_.types->find(type);
+  return open != nullptr && options_.lanes->is_withdrawn(*open);
+}
+
+Error ShardDirectory::why_not_open(const std::string& type) const {
+  for (const management::ModuleInfo& info : options_.loading->list()) {
+    if (std::find(info.types.begin(), info.types.end(), type) == info.types.end()) continue;
+    if (is_withdrawn(type) || (options_.loading->opens_types() && !has_source(*options_.config, type))) break;
+    const char* what = options_.loading->opens_types() ? "the partition count of its source's topic"
+                                                       : "this host to join its cluster";
+    return error(ErrorCode::unavailable, "type " + type + " waits for " + what + ": see /readyz");
+  }
+  if (!options_.config->cluster.is_on())
+    return error(ErrorCode::not_found,
+                 "no loaded module has a type '" + type + "': load the module that has it");
+  if (const auto now = view(); !now || now->table->version() == sharding::Decision{})
+    return error(ErrorCode::unavailable, "this host has no table of homes yet: see /readyz");
+  return error(ErrorCode::not_found, sources::nobody_can_run(*options_.config, type));
+}
+
+Error ShardDirectory::why_not_in_table(const std::string& type) const {
+  if (options_.types->find(type) == nullptr || is_withdrawn(type)) return why_not_open(type);
+  return error(ErrorCode::unavailable, "type " + type + " has no homes yet: see /readyz");
+}
+
+// The coordinator says in each home why nobody may have it.
+Result<void> ShardDirectory::check_runs(const std::string& type) const {
+  const auto now = view();
+  const sharding::HomeTable::Type* of = now ? sources::find_in_table(*now, type) : nullptr;
+  if (of == nullptr && is_withdrawn(type)) return why_not_open(type);
+  const auto is_hopeless = [](const sharding::Home& home) {
+    return !home.owner.exists() && !home.former.exists() && !home.text.empty();
+  };
+  if (of == nullptr || !std::ranges::all_of(of->homes, is_hopeless)) return success();
+  return error(ErrorCode::not_found, of->homes.front().text);
+}
+
+std::vector<std::shared_ptr<const lanes::OpenType>> ShardDirectory::open_types(
+    const std::string& type) const {
+  auto types = options_.types->all();
+  std::erase_if(types, [&](const auto& open) {
+    return (!type.empty() && open->name != type) || options_.lanes->has_closed(*open);
+  });
+  return types;
+}
+
+std::uint32_t ShardDirectory::open_here(const lanes::OpenType& type) const {
+  if (!options_.config->cluster.is_on()) return type.shard_count;
+  const auto now = view();
+  if (!now) return 0;
+  return static_cast<std::uint32_t>(std::ranges::count_if(now->shards, [&](const auto& shard) {
+    return shard.first.type.value == type.number.value && shard.second.phase == sharding::Phase::open;
+  }));
+}
+
+std::optional<management::ShardingStatus> ShardDirectory::status() const {
+  const OtherMembers* others = others_;
+  if (others == nullptr) return std::nullopt;
+  const auto now = others->view();
+  management::ShardingStatus status;
+  if (now->coordinator != cluster::Uid{}) status.coordinator = name_in(*now, now->coordinator).name;
+  for (std::size_t phase = 0; phase < phase_names.size(); ++phase)
+    status.shards_here[phase_names.at(phase)] = now->count(static_cast<sharding::Phase>(phase));
+  for (std::size_t cause = 0; cause < now->moves.size(); ++cause)
+    status.moves[sharding::cause_names.at(cause)] = now->moves.at(cause);
+  for (const auto& [key, count] : failures_from_zero(*now)) {
+    const auto& [type, strategy, fault] = key;
+    status.strategy_failures.push_back(
+        {type, strategy, allocation_fault_names[static_cast<std::size_t>(fault)], count});
+  }
+  for (const auto& [number, type] : now->table->types()) {
+    const sharding::Policy& policy = now->table->policy(number);
+    const bool is_paused = policy.paused_until_ms > static_cast<std::uint64_t>(process::unix_ms());
+    status.strategies.push_back({type.shape.name, policy.choice.strategy, is_paused});
+    for (const sharding::Home& home : type.homes) {
+      if (!home.owner.exists()) ++status.shards_homeless;
+      if (home.owner.exists() && home.former.exists()) ++status.shards_moving;
+    }
+  }
+  for (std::uint32_t lane = 0; lane < options_.lanes->count(); ++lane) {
+    const lanes::RemoteCounters& remote = options_.lanes->lane(LaneIndex{lane}).counters().remote;
+    status.sent_total += remote.sent.load(std::memory_order_relaxed);
+    status.received_total += remote.received.load(std::memory_order_relaxed);
+    status.held_total += remote.held.load(std::memory_order_relaxed);
+    status.held_bytes += remote.held_bytes.load(std::memory_order_relaxed);
+    status.returned_total += remote.returned.load(std::memory_order_relaxed);
+    status.refused_total += remote.refused.load(std::memory_order_relaxed);
+    status.in_doubt_total += remote.in_doubt.load(std::memory_order_relaxed);
+  }
+  status.bad_frames_total = options_.lanes->bad_frames() + now->refused_messages + others->unreadable_total();
+  return status;
+}
+
+Result<management::ShardTable> ShardDirectory::table(const std::string& type) {
+  management::ShardTable shown;
+  if (const auto now = view()) {
+    if (now->coordinator != cluster::Uid{}) shown.coordinator = name_in(*now, now->coordinator);
+    shown.troubles = now->troubles;
+    for (const auto& [number, of] : now->table->types()) {
+      if (!type.empty() && of.shape.name != type) continue;
+      const std::size_t first = shown.shards.size();
+      for (std::uint32_t shard = 0; shard < of.homes.size(); ++shard)
+        shown.shards.push_back(shown_home(*now, of, shard));
+      for (const auto& [key, host] : now->table->pins(number)) {
+        if (key.shard.value < of.homes.size()) shown.shards[first + key.shard.value].pin = host;
+      }
+    }
+  } else if (options_.config->cluster.is_on()) {
+    return error(ErrorCode::unavailable, joins_later);
+  } else {
+    const management::MemberName self{0, options_.config->node.name, ""};
+    for (const auto& open : open_types(type)) {
+      for (std::uint32_t shard = 0; shard < open->shard_count; ++shard)
+        shown.shards.push_back({open->name, shard, self});
+    }
+  }
+  if (!type.empty() && shown.shards.empty()) return why_not_in_table(type);
+  sort_shards(shown.shards);
+  return shown;
+}
+
+void ShardDirectory::shards_here(const std::string& type, management::Callback<std::vector<ShardHere>> done) {
+  const auto read = [types = open_types(type)](lanes::Lane& lane) {
+    std::vector<ShardHere> found;
+    for (const auto& open : types) {
+      lane.for_each_shard(open->number, [&](const lanes::Shard& shard) {
+        found.push_back(
+            {open->name, shard.id().value, shard.is_open() ? "open" : "opening", 0, shard.entity_count()});
+      });
+    }
+    return found;
+  };
+  gather_from_lanes<ShardHere>(*options_.lanes, read,
+                               [now = view(), type, done = std::move(done)](std::vector<ShardHere> all) {
+                                 if (now) all = with_phases(*now, type, all);
+                                 sort_shards(all);
+                                 done(std::move(all));
+                               });
+}
+
+Result<std::vector<management::MessageInfo>> ShardDirectory::messages(const std::string& type) {
+  const auto known = options_.types->known(type);
+  if (!known) return why_not_open(type);
+  std::vector<management::MessageInfo> all;
+  for (const modules::MessageType& message : known->type->messages())
+    all.push_back({message.name, message.codec, message.flags});
+  return all;
+}
+
+Result<std::vector<management::MemberName>> ShardDirectory::members() {
+  std::vector<management::MemberName> all;
+  if (!options_.config->cluster.is_on()) return all;
+  const auto now = view();
+  if (!now || now->find(now->self) == nullptr)
+    return error(ErrorCode::unavailable,
+                 "this host does not know the members of its cluster yet: see /readyz");
+  for (const ShardingView::Member& member : now->members) {
+    if (member.uid == now->self || member.is_up_or_leaving())
+      all.push_back({member.uid.value, member.name, member.address});
+  }
+  return all;
+}
+
+Result<std::optional<management::MemberName>> ShardDirectory::other_home(const std::string& type,
+                                                                         const std::string& id) {
+  using Other = std::optional<management::MemberName>;
+  if (!options_.config->cluster.is_on()) return Other();
+  const auto now = view();
+  const sharding::HomeTable::Type* of = now ? sources::find_in_table(*now, type) : nullptr;
+  if (of == nullptr) return why_not_in_table(type);
+  SHOAL_TRYV(check_runs(type));
+  SHOAL_TRY(number, shard_with(of->shape, id));
+  const management::ShardHome home = shown_home(*now, *of, number);
+  const std::string shard = "shard " + std::to_string(home.shard) + " of type " + type;
+  if (!home.home) return error(ErrorCode::unavailable, shard + " has no home: " + home.reason);
+  if (home.former) {
+    return error(ErrorCode::unavailable,
+                 shard + " moves from " + home.former->text() + " to " + home.home->text() + ": try again");
+  }
+  return home.home->uid == now->self.value ? Other() : home.home;
+}
+
+void ShardDirectory::call(const management::MemberName& member, management::MemberRequest request,
+                          std::chrono::milliseconds timeout,
+                          management::Callback<management::MemberAnswer> done) {
+  others_.load()->calls().call(member, std::move(request), timeout, std::move(done));
+}
+
+Result<std::optional<management::MemberName>> ShardDirectory::other_coordinator() {
+  const auto now = view();
+  if (!now) return error(ErrorCode::unavailable, joins_later);
+  if (now->coordinator == cluster::Uid{})
+    return error(ErrorCode::unavailable, "this host knows no coordinator yet: see /readyz");
+  if (now->coordinator == now->self) return std::optional<management::MemberName>();
+  const management::MemberName name = name_in(*now, now->coordinator);
+  const ShardingView::Member* member = now->find(now->coordinator);
+  if (member != nullptr && member->presence == sharding::Presence::reachable) return std::optional(name);
+  return error(ErrorCode::unavailable, "the coordinator, " + name.name +
+                                           ", is unreachable or has left, and no other has taken over yet: "
+                                           "try again, or see 'shoal cluster members'");
+}
+
+Result<std::uint32_t> ShardDirectory::shard_of(const std::string& type, const std::string& id) {
+  const auto now = view();
+  const sharding::HomeTable::Type* of = now ? sources::find_in_table(*now, type) : nullptr;
+  if (of == nullptr) return why_not_in_table(type);
+  return shard_with(of->shape, id);
+}
+
+void ShardDirectory::request(sharding::Request request, management::Callback<sharding::Reply> done) {
+  options_.sharding->requests().add(std::move(request), std::move(done));
+}
+
+}  // namespace shoal::control

@@ -1,0 +1,73 @@
+#pragma once
+// ShardDirectory: where the shards are, for the management port: by the cluster's table of homes, or all on
+// this host where it runs alone. [any-thread]
+
+#include <atomic>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "host/config/config.hpp"
+#include "host/control/api/other_members.hpp"
+#include "host/control/loading/module_loading.hpp"
+#include "host/lanes/group/lane_group.hpp"
+#include "host/management/coordinator_api.hpp"
+#include "host/sharding/sharding_thread.hpp"
+
+namespace shoal::control {
+
+inline constexpr const char* joins_later =
+    "this host joins its cluster when its modules are loaded and its journal, if any, is reachable";
+
+class ShardDirectory : public management::ShardsApi, public management::CoordinatorApi {
+ public:
+  struct Options {
+    const config::Config* config = nullptr;
+    lanes::LaneGroup* lanes = nullptr;
+    const lanes::TypeDirectory* types = nullptr;
+    const ModuleLoading* loading = nullptr;
+    const host_sharding::ShardingThread* sharding = nullptr;  // null: the host runs alone
+  };
+
+  explicit ShardDirectory(Options options) : options_(options) {}
+
+  // Requires: nobody calls this object once `others` has ended.
+  void take_part(OtherMembers& others) { others_ = &others; }
+  // Null where the host runs alone, or has yet to join.
+  std::shared_ptr<const host_sharding::ShardingView> view() const;
+
+  // Why this host runs no shards of the type.
+  Error why_not_open(const std::string& type) const;
+  // not_found: the type is unloaded, or the table says that no member can run it.
+  Result<void> check_runs(const std::string& type) const;
+  std::uint32_t open_here(const lanes::OpenType& type) const;
+  std::optional<management::ShardingStatus> status() const;
+
+  Result<management::ShardTable> table(const std::string& type) override;
+  void shards_here(const std::string& type,
+                   management::Callback<std::vector<management::ShardHere>> done) override;
+  Result<std::vector<management::MessageInfo>> messages(const std::string& type) override;
+  Result<std::vector<management::MemberName>> members() override;
+  Result<std::optional<management::MemberName>> other_home(const std::string& type,
+                                                           const std::string& id) override;
+  void call(const management::MemberName& member, management::MemberRequest request,
+            std::chrono::milliseconds timeout, management::Callback<management::MemberAnswer> done) override;
+  management::CoordinatorApi* coordinator() override { return options_.sharding == nullptr ? nullptr : this; }
+
+  Result<std::optional<management::MemberName>> other_coordinator() override;
+  Result<std::uint32_t> shard_of(const std::string& type, const std::string& id) override;
+  void request(sharding::Request request, management::Callback<sharding::Reply> done) override;
+
+ private:
+  // All where `type` is empty.
+  std::vector<std::shared_ptr<const lanes::OpenType>> open_types(const std::string& type) const;
+  bool is_withdrawn(const std::string& type) const;
+  Error why_not_in_table(const std::string& type) const;
+
+  Options options_;
+  std::atomic<OtherMembers*> others_{nullptr};
+};
+
+}  // namespace shoal::control

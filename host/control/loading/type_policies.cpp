@@ -1,0 +1,101 @@
+#include "host/control/loading/type_policies.hpp"
+
+#include <algorithm>
+
+#include "host/config/duration.hpp"
+#include "host/config/type_settings.hpp"
+#include "journal/ids.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+lanes::OnFailure on_failure(const std::string& text) {
+  if (text == "restart") return lanes::OnFailure::restart;
+  return text == "park" ? lanes::OnFailure::park : lanes::OnFailure::stop;
+}
+
+lanes::Durability durability(const std::string& text) {
+  if (text == "state") return lanes::Durability::state;
+  return text == "events" ? lanes::Durability::events : lanes::Durability::none;
+}
+
+// Whether the type can do what its durability asks of it.
+Result<void> check_durable(lanes::Durability wanted, const modules::EntityType& type) {
+  if (wanted == lanes::Durability::none) return success();
+  const std::string key = "types." + type.name + ".durability";
+  if (type.behaviour.may_block()) {
+    return error(ErrorCode::bad_config, key + " must be \"none\": turns of this type may block");
+  }
+  if (!type.behaviour.keeps_state()) {
+    return error(ErrorCode::bad_config,
+                 key + " must be \"none\": the type cannot save and load its state (in C++: SHOAL_FIELDS)");
+  }
+  if (wanted == lanes::Durability::events && type.behaviour.event_count() == 0) {
+    return error(ErrorCode::bad_config,
+                 key + " must be \"none\" or \"state\": the type has no events (in C++: .event<…>)");
+  }
+  return success();
+}
+
+Result<lanes::TypePolicy> read_policy(const config::EntityType& from, const modules::EntityType& type) {
+  const std::string prefix = "types." + type.name + ".";
+  lanes::TypePolicy policy;
+  policy.durability = durability(from.durability);
+  SHOAL_TRYV(check_durable(policy.durability, type));
+  if (from.remember_entities) policy.remembered_starts_a_second = from.remembered_start_rate;
+  if (from.passivate_after != "never") {
+    SHOAL_TRY(idle, config::read_duration(from.passivate_after));
+    policy.passivate_after = idle;
+  }
+  policy.is_shed = from.on_memory_pressure == "passivate";
+  policy.eviction = from.eviction == "lru" ? lanes::EvictionPolicy::lru : lanes::EvictionPolicy::tinylfu;
+  if (!from.stop_message.empty()) {
+    policy.stop_message = modules::message_number(from.stop_message);
+    if (type.find_message(from.stop_message) == nullptr) {
+      return error(ErrorCode::bad_config,
+                   prefix + "stop_message is '" + from.stop_message +
+                       "', but the type has no such message: see `shoal module check`");
+    }
+  }
+  policy.stop_timeout = std::chrono::milliseconds(from.stop_timeout_ms);
+  if (from.backoff_min_ms > from.backoff_max_ms) {
+    return error(ErrorCode::bad_config,
+                 prefix + "backoff_min_ms is greater than backoff_max_ms: raise the second");
+  }
+  policy.failure.on_failure = on_failure(from.on_failure);
+  policy.failure.backoff_min_ms = from.backoff_min_ms;
+  policy.failure.backoff_max_ms = from.backoff_max_ms;
+  policy.failure.failures_max = from.failures_max;
+  policy.failure.failure_window_ms = from.failure_window_ms;
+  policy.requests.window_ms = from.request_window_ms;
+  policy.requests.bytes_max = std::uint64_t{from.request_window_mib} * 1024 * 1024;
+  policy.blocking_threads = from.blocking_threads;
+  policy.blocking_warning = std::chrono::milliseconds(from.blocking_warning_ms);
+  return policy;
+}
+
+}  // namespace
+
+Result<lanes::TypePolicy> type_policy(const config::Config& config, const modules::EntityType& type) {
+  SHOAL_TRY(policy, read_policy(config::settings_of(config, type.name), type));
+
+  policy.requests.longest_window_ms = config::EntityType().request_window_ms;
+  for (const config::EntityType& other : config.types) {
+    policy.requests.longest_window_ms =
+        std::max<std::int64_t>(policy.requests.longest_window_ms, other.request_window_ms);
+  }
+  if (policy.durability == lanes::Durability::none) return policy;
+  for (const config::EntityType& other : config.types) {
+    if (other.name == type.name || other.durability == "none" ||
+        journal::type_number(other.name) != journal::type_number(type.name)) {
+      continue;
+    }
+    return error(ErrorCode::bad_config, "the types " + type.name + " and " + other.name +
+                                            " have the same number in the journal: give one of them another "
+                                            "name, or the durability \"none\"");
+  }
+  return policy;
+}
+
+}  // namespace shoal::control

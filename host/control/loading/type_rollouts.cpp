@@ -1,0 +1,206 @@
+#include "host/control/loading/type_rollouts.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <numeric>
+#include <utility>
+
+#include "host/config/type_settings.hpp"
+#include "host/control/loading/type_policies.hpp"
+#include "host/kafka/partitioner.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+using management::ModuleOverview;
+
+void add_counts(const modules::EntityType* type, const lanes::RolloutProgress::Generation& counts,
+                deployment::Progress& progress) {
+  for (ModuleOverview::Generation& generation : progress.generations) {
+    if (type == nullptr || generation.sha256 != type->generation->sha256()) continue;
+    generation.entities += counts.entities;
+    generation.turns += counts.turns;
+    generation.failed_turns += counts.failed_turns;
+  }
+}
+
+}  // namespace
+
+bool TypeRollouts::lacks_role(const modules::EntityType& type) const {
+  return !may_be_home(*options_.config, settings_of(*options_.config, type.name));
+}
+
+bool TypeRollouts::is_admitted_late(const modules::EntityType& type) const {
+  return (options_.config->cluster.is_on() && !opens_types_) || lacks_role(type);
+}
+
+// The homes may have a source that this host lacks. A default that it offered would bind them.
+bool TypeRollouts::awaits_shape(const modules::EntityType& type) const {
+  if (!lacks_role(type)) return false;
+  const sources::AgreedShape shape = sources::agreed_shape(*options_.config, options_.sharding, type.name);
+  return !shape.shard_count || shape.partitioner.empty();
+}
+
+std::uint32_t TypeRollouts::shard_count_of(const modules::EntityType& type) const {
+  return sources::agreed_shape(*options_.config, options_.sharding, type.name)
+      .shard_count.value_or(shards_without_source(*options_.config, type.name));
+}
+
+std::shared_ptr<const lanes::OpenType> TypeRollouts::find_open(const std::string& name) const {
+  for (const auto& open : options_.lanes->types()) {
+    if (open->name == name) return open;
+  }
+  return nullptr;
+}
+
+Result<void> TypeRollouts::admit_to_journal(const modules::EntityType& type) {
+  if (!admitted_.contains(type.name)) SHOAL_TRYV(options_.lanes->admit_type(type, shard_count_of(type)));
+  admitted_.insert(type.name);
+  return success();
+}
+
+Result<void> TypeRollouts::admit(const modules::Registry::Types& types) {
+  for (const auto& type : types) SHOAL_TRYV(type_policy(*options_.config, *type));
+  for (const auto& type : types) {
+    const auto open = find_open(type->name);
+    if (open && (open->pool != nullptr) != type->behaviour.may_block()) {
+      return error(ErrorCode::refused,
+                   "the turns of type " + type->name + (open->pool ? " no longer block" : " may block now") +
+                       ", which a running host can't change: a restart with the new file can");
+    }
+    if (!open && !has_source(*options_.config, type->name) && !is_admitted_late(*type))
+      SHOAL_TRYV(admit_to_journal(*type));
+  }
+  return success();
+}
+
+void TypeRollouts::set(const std::string& module, Rollouts rollouts, std::uint64_t deployment) {
+  for (const auto& [name, type] : types_) {
+    if (type.module == module && type.wanted.old_type) rollouts.try_emplace(name);
+  }
+  for (auto& [name, rollout] : rollouts) {
+    Type& type = types_[name];
+    type.module = module;
+    type.wanted = std::move(rollout);
+    type.wanted.deployment = deployment;
+    type.refusal.clear();
+    if (!type.open && options_.sources != nullptr)
+      type.open = options_.sources->type_loaded(name, type.wanted);
+    type.is_given = !type.open;
+  }
+  poll();
+}
+
+bool TypeRollouts::has(const std::string& type) const {
+  const auto found = types_.find(type);
+  return found != types_.end() && found->second.wanted.old_type;
+}
+
+void TypeRollouts::open_types() {
+  opens_types_ = true;
+  poll();
+}
+
+void TypeRollouts::poll() {
+  std::vector<std::string> issues;
+  for (auto& [name, type] : types_) {
+    if (!type.open) type.open = find_open(name);
+    if (!type.is_given) give(type);
+    if (!type.open && type.wanted.old_type && opens_types_ && !has_source(*options_.config, name))
+      open(name, type, issues);
+  }
+  const std::lock_guard lock(mutex_);
+  issues_ = std::move(issues);
+}
+
+void TypeRollouts::open(const std::string& name, Type& type, std::vector<std::string>& issues) {
+  const modules::EntityType& loaded = *type.wanted.old_type;
+  if (awaits_shape(loaded)) return issues.push_back(sources::nobody_can_run(*options_.config, name));
+  if (type.refusal.empty()) {
+    const Result<void> admitted = admit_to_journal(loaded);
+    if (!admitted) type.refusal = admitted.error().message;
+    if (!admitted) spdlog::error("{}", type.refusal);
+  }
+  if (!type.refusal.empty()) return issues.push_back(type.refusal);
+  const std::string agreed = sources::agreed_shape(*options_.config, options_.sharding, name).partitioner;
+  const kafka::Partitioner& way =
+      agreed.empty() ? kafka::partitioners.front() : kafka::partitioner_of(agreed);
+  const auto placement = std::make_shared<lanes::Placement>(shard_count_of(loaded), way.partition_of);
+  type.open = options_.lanes->open_type(type.wanted, placement, std::string(way.name));
+  options_.types->add(type.open);
+}
+
+// Entities switch only between the generations of one rollout. A host that has missed a whole replacement
+// therefore closes the type's shards first, as for an unload.
+void TypeRollouts::give(Type& type) const {
+  const modules::Rollout& wanted = type.wanted;
+  const auto current = type.open->rollout->current();
+  const bool continues =
+      wanted.old_type && (wanted.old_type == current->old_type || wanted.old_type == current->new_type);
+  if (!continues) options_.lanes->withdraw_type(*type.open);
+  if (options_.lanes->is_withdrawn(*type.open) && !options_.lanes->has_closed(*type.open)) return;
+  if (!continues && wanted.new_type) options_.lanes->roll_out(*type.open, {wanted.old_type});
+  options_.lanes->roll_out(*type.open, wanted);
+  if (wanted.old_type) options_.lanes->restore_type(*type.open);
+  type.is_given = true;
+}
+
+std::vector<std::string> TypeRollouts::health_issues() const {
+  const std::lock_guard lock(mutex_);
+  return issues_;
+}
+
+std::vector<std::uint32_t> TypeRollouts::shards_here(const lanes::OpenType& type) const {
+  std::vector<std::uint32_t> shards;
+  if (!options_.sharding) {
+    shards.resize(type.shard_count);
+    std::iota(shards.begin(), shards.end(), 0U);
+    return shards;
+  }
+  const auto view = options_.sharding();
+  for (const auto& [key, shard] : view->shards) {
+    if (key.type.value == type.number.value && shard.phase == sharding::Phase::open)
+      shards.push_back(key.shard.value);
+  }
+  return shards;
+}
+
+// Requires: it is the last type of `progress`.
+void TypeRollouts::add_open_type(const Type& type, deployment::Progress& progress) const {
+  const lanes::RolloutProgress lanes = type.open->rollout->progress();
+  progress.is_applied = progress.is_applied && type.is_given && lanes.is_applied;
+  deployment::TypeProgress& shown = progress.types.back();
+  shown.shard_count = type.open->shard_count;
+  if (!type.is_given) return;
+  add_counts(type.wanted.old_type.get(), lanes.old_type, progress);
+  add_counts(type.wanted.new_type.get(), lanes.new_type, progress);
+  if (!type.wanted.new_type) {
+    shown.finished_shards = shards_here(*type.open);
+    return;
+  }
+  shown.switching_shards = lanes.switching_shards;
+  for (const ShardId shard : lanes.finished_shards) shown.finished_shards.push_back(shard.value);
+  progress.stuck_count += lanes.stuck_count;
+  for (const lanes::RolloutProgress::Stuck& stuck : lanes.stuck) {
+    if (progress.stuck.size() < ModuleOverview::stuck_listed_max)
+      progress.stuck.push_back({shown.name, stuck.id, stuck.reason});
+  }
+}
+
+void TypeRollouts::add_progress(const std::string& module, deployment::Progress& progress) const {
+  progress.is_applied = true;
+  for (const auto& [name, type] : types_) {
+    if (type.module != module) continue;
+    if (!type.wanted.old_type) {
+      progress.is_applied = progress.is_applied && type.is_given;
+      continue;
+    }
+    progress.types.push_back({name});
+    progress.types.back().is_durable = durability_of(*options_.config, name) != "none";
+    if (type.open) add_open_type(type, progress);
+  }
+}
+
+}  // namespace shoal::control

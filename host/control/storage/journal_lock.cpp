@@ -1,0 +1,96 @@
+#include "host/control/storage/journal_lock.hpp"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstring>
+#include <fstream>
+#include <optional>
+#include <utility>
+
+#include "journal/crc32c.hpp"
+#include "journal/file/posix_storage.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+constexpr off_t byte_of_lone_hosts = 1;
+
+off_t byte_of(const config::Cluster& cluster) {
+  return byte_of_lone_hosts + (cluster.is_on() ? 1 + off_t{journal::crc32c(cluster.name)} : 0);
+}
+
+// A length of 0 is all bytes from `start` on.
+struct flock byte_range(short type, off_t start, off_t length) {
+  struct flock range {};
+  range.l_type = type;
+  range.l_whence = SEEK_SET;
+  range.l_start = start;
+  range.l_len = length;
+  return range;
+}
+
+// Asking takes no lock, so that two hosts which ask at once do not see each other.
+std::optional<off_t> other_locked_byte(int fd, off_t own) {
+  for (struct flock range : {byte_range(F_WRLCK, 0, own), byte_range(F_WRLCK, own + 1, 0)}) {
+    if (::fcntl(fd, F_OFD_GETLK, &range) == 0 && range.l_type != F_UNLCK) return range.l_start;
+  }
+  return std::nullopt;
+}
+
+Result<void> check_other_users(int fd, const std::filesystem::path& directory,
+                               const config::Cluster& cluster) {
+  const std::optional<off_t> other = other_locked_byte(fd, byte_of(cluster));
+  if (!other) return success();
+  const char* const users =
+      !cluster.is_on() ? "the members of a cluster: set cluster.seeds to make this host join them"
+      : *other == byte_of_lone_hosts
+          ? "a host without a cluster: stop that host, and give it cluster.seeds to make it a member"
+          : "the members of another cluster: set cluster.name and cluster.seeds to make this host join them";
+  return error(ErrorCode::bad_config, "journal.directory " + directory.string() + " is used by " + users +
+                                          ", or choose another directory");
+}
+
+std::string machine_boot_id() {
+  std::string id;
+  std::ifstream("/proc/sys/kernel/random/boot_id") >> id;
+  return id;
+}
+
+}  // namespace
+
+Result<JournalLock> JournalLock::take(const std::filesystem::path& directory,
+                                      const config::Cluster& cluster) {
+  SHOAL_TRYV(journal::PosixStorage::open(directory));
+  JournalLock lock(directory);
+  struct flock own = byte_range(F_RDLCK, byte_of(cluster), 1);
+  struct stat about {};
+  if (lock.fd_ < 0 || ::fcntl(lock.fd_, F_OFD_SETLK, &own) != 0 || ::fstat(lock.fd_, &about) != 0) {
+    const std::string why = std::strerror(errno);
+    return error(ErrorCode::failed, "journal.directory " + directory.string() + " cannot be locked: " + why +
+                                        ": choose a directory on a local disk");
+  }
+  SHOAL_TRYV(check_other_users(lock.fd_, directory, cluster));
+  lock.place_ = "inode " + std::to_string(about.st_ino) + " of device " + std::to_string(about.st_dev) +
+                " on the machine with boot id " + machine_boot_id();
+  return lock;
+}
+
+Result<void> JournalLock::check(const std::filesystem::path& directory, const config::Cluster& cluster) {
+  return check_other_users(JournalLock(directory).fd_, directory, cluster);
+}
+
+JournalLock::JournalLock(const std::filesystem::path& directory)
+    : fd_(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)) {}
+
+JournalLock::JournalLock(JournalLock&& other) noexcept
+    : fd_(std::exchange(other.fd_, -1)), place_(std::move(other.place_)) {}
+
+JournalLock::~JournalLock() {
+  if (fd_ >= 0) ::close(fd_);
+}
+
+}  // namespace shoal::control

@@ -1,0 +1,100 @@
+#include "host/control/storage/kafka_shard_logs.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <bit>
+#include <random>
+#include <utility>
+
+#include "host/kafka/client_config.hpp"
+#include "host/sharding/coordinator_log.hpp"
+#include "journal/kafka/kafka_client.hpp"
+#include "journal/kafka/kafka_log.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+void log_of_journal(journal::KafkaLogLevel level, const std::string& text) {
+  const auto severity = level == journal::KafkaLogLevel::error     ? spdlog::level::err
+                        : level == journal::KafkaLogLevel::warning ? spdlog::level::warn
+                        : level == journal::KafkaLogLevel::info    ? spdlog::level::info
+                                                                   : spdlog::level::debug;
+  spdlog::log(severity, "{}", text);
+}
+
+}  // namespace
+
+journal::KafkaClientOptions journal_client(const config::Config& config) {
+  kafka::KeysByKind keys = kafka::keys_by_kind(config.kafka.client);
+  journal::KafkaClientOptions client;
+  client.bootstrap_servers = config.kafka.bootstrap_servers;
+  client.producer = std::move(keys.producer);
+  client.consumer = std::move(keys.consumer);
+  client.client_id = "shoal-" + config.node.name + "-journal";
+  client.topic_prefix = config.journal.kafka_topic_prefix;
+  client.message_timeout_ms = config.journal.kafka_timeout_ms;
+  client.log = log_of_journal;
+  return client;
+}
+
+Result<std::unique_ptr<KafkaShardLogs>> KafkaShardLogs::create(const config::Config& config,
+                                                               std::uint64_t owner) {
+  journal::KafkaClientOptions client = journal_client(config);
+  journal::KafkaTopicKeeper::Options options;
+  options.client = client;
+  options.replication_factor = config.journal.kafka_replication_factor;
+  SHOAL_TRY(keeper, journal::KafkaTopicKeeper::start(std::move(options)));
+  return std::unique_ptr<KafkaShardLogs>(new KafkaShardLogs(std::move(client), owner, std::move(keeper)));
+}
+
+KafkaShardLogs::KafkaShardLogs(journal::KafkaClientOptions client, std::uint64_t owner,
+                               std::shared_ptr<journal::KafkaTopicKeeper> keeper)
+    : client_(std::move(client)), owner_(owner), keeper_(std::move(keeper)) {}
+
+KafkaShardLogs::~KafkaShardLogs() { keeper_->stop(); }
+
+Result<std::unique_ptr<journal::LaneLog>> KafkaShardLogs::make_log(std::function<void()> wake) {
+  SHOAL_TRY(client, journal::KafkaClient::create(client_, wake));
+  journal::KafkaLogOptions options;
+  options.owner = journal::OwnerId{owner_};
+  options.random = [random = std::mt19937_64(std::random_device{}())]() mutable { return random(); };
+  options.journal_of = [keeper = keeper_](const std::string& type) { return keeper->journal_of(type); };
+  options.writer_of = [keeper = keeper_](const std::string& type) { return keeper->writer_of(type); };
+  options.watch = [keeper = keeper_](const std::string& type) { keeper->watch(type); };
+  options.ends = [keeper = keeper_, revision = std::uint64_t{0}]() mutable {
+    return keeper->ends_after(revision);
+  };
+  options.on_foreign = [count = foreign_records_, prefix = client_.topic_prefix](
+                           const std::string& type, ShardId shard, Offset offset) {
+    const std::uint64_t total = count->fetch_add(1, std::memory_order_relaxed) + 1;
+    if (!std::has_single_bit(total)) return;  // a busy producer must not fill the host's log
+    spdlog::warn(
+        "the journal's topic {}{} partition {} has a foreign record at offset {}, which is skipped ({} so "
+        "far): stop the producer that writes to this topic",
+        prefix, type, shard.value, offset.value, total);
+  };
+  options.wake = wake;
+  keeper_->add_wake(std::move(wake));
+  return std::unique_ptr<journal::LaneLog>(
+      std::make_unique<journal::KafkaLog>(std::move(client), std::move(options)));
+}
+
+Result<void> KafkaShardLogs::give(lanes::Lane& lane) {
+  SHOAL_TRY(log, make_log(lane.waker()));
+  keeper_->on_cut([&lane](const journal::LogShard& shard) {
+    lane.put([shard](lanes::Lane& self) { self.make_checkpoint(shard); });
+  });
+  lane.use_log(std::move(log));
+  return success();
+}
+
+void KafkaShardLogs::open_coordinator_topic(const std::string& host) {
+  open_type(host_sharding::coordinator_type, 1, {host, {}}, journal::OtherTopics::accept);
+}
+
+std::optional<journal::JournalId> KafkaShardLogs::identity() const {
+  return keeper_->journal_of(host_sharding::coordinator_type);
+}
+
+}  // namespace shoal::control

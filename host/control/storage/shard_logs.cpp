@@ -1,0 +1,127 @@
+#include "host/control/storage/shard_logs.hpp"
+
+#include <spdlog/spdlog.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "host/config/type_settings.hpp"
+#include "host/process/random_number.hpp"
+#include "host/sharding/coordinator_log.hpp"
+#include "journal/file/log_thread.hpp"
+#include "journal/file/writer_file.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+constexpr std::uint64_t log_segment_bytes = 16 * 1024 * 1024;
+constexpr std::uint64_t coordinator_segment_bytes = 2 * 1024 * 1024;  // the longest record fits
+constexpr std::uint64_t slow_log_ms = 5'000;
+
+Error other_count(const std::filesystem::path& directory, const std::string& type, std::uint32_t standing,
+                  std::uint32_t shards) {
+  const std::string kept = std::to_string(standing);
+  return error(ErrorCode::refused, "type " + type + " has " + kept + " shards in the journal " +
+                                       directory.string() + " and would have " + std::to_string(shards) +
+                                       " now, in which its entities would not be found: set types." + type +
+                                       ".shards = " + kept + ", or another journal.directory");
+}
+
+}  // namespace
+
+Result<std::unique_ptr<journal::LaneLog>> ShardLogs::start_log(std::uint64_t segment_bytes,
+                                                               std::function<void()> wake) {
+  if (!storage_) {
+    SHOAL_TRY(storage, journal::PosixStorage::open(directory_));
+    storage_ = std::move(storage);
+  }
+  journal::LogThreadOptions options;
+  options.log.owner = journal::OwnerId{owner_};
+  options.log.data.segment_bytes = segment_bytes;
+  options.log.data.random = process::random_number;
+  options.log.on_undeleted = [](const std::string& why) {
+    spdlog::warn("journal: files that nobody needs any more stay for now: {}", why);
+  };
+  options.wake = std::move(wake);
+  auto log = journal::LogThread::start(*storage_, std::move(options));
+  if (!log) {
+    return error(log.error().code, "the journal in " + directory_.string() + " cannot be written: " +
+                                       log.error().message + ": see to its disk, then start the host again");
+  }
+  return std::unique_ptr<journal::LaneLog>(std::move(log).value());
+}
+
+Result<void> ShardLogs::give(lanes::Lane& lane) {
+  SHOAL_TRY(log, start_log(log_segment_bytes, lane.waker()));
+  lane.use_log(std::move(log));
+  return success();
+}
+
+Result<std::unique_ptr<journal::LaneLog>> ShardLogs::coordinator_log(std::function<void()> wake) {
+  SHOAL_TRY(log, start_log(coordinator_segment_bytes, std::move(wake)));
+  SHOAL_TRYV(
+      journal::keep_shard_count(*storage_, host_sharding::coordinator_type, 1, process::random_number));
+  return log;
+}
+
+Result<void> ShardLogs::open_type(const std::string& type, std::uint32_t shards, journal::Writer writer,
+                                  journal::OtherTopics answer) const {
+  SHOAL_TRY(standing, journal::keep_shard_count(*storage_, type, shards, process::random_number));
+  // Hosts that share a directory may have the name of their machine in common.
+  writer.host += " (process " + std::to_string(::getpid()) + ")";
+  if (standing == shards)
+    return journal::keep_writer(*storage_, type, writer, answer, process::random_number);
+  return other_count(directory_, type, standing, shards);
+}
+
+journal::OtherTopics other_topics(const config::Config& config, std::string_view type) {
+  return settings_of(config, type).renamed_topics == "accept" ? journal::OtherTopics::accept
+                                                              : journal::OtherTopics::refuse;
+}
+
+Result<void> check_journal(const std::filesystem::path& directory, const std::string& type,
+                           std::optional<std::uint32_t> shards, const journal::Writer& writer,
+                           journal::OtherTopics answer) {
+  if (!std::filesystem::is_directory(directory)) return success();
+  SHOAL_TRY(storage, journal::PosixStorage::open(directory));
+  SHOAL_TRY(journal, journal::read_identity(*storage));
+  if (!journal) return success();
+  SHOAL_TRY(standing, journal::read_shard_count(*storage, type));
+  if (standing && shards && *standing != *shards) return other_count(directory, type, *standing, *shards);
+  return journal::check_file_writer(*storage, type, writer, answer);
+}
+
+std::string journal_trouble(const lanes::LaneGroup& lanes, const std::optional<std::string>& topics,
+                            std::uint64_t coming) {
+  std::uint64_t closed = 0;
+  bool is_full = false;
+  std::uint64_t delay_ms = 0;
+  for (std::uint32_t index = 0; index < lanes.count(); ++index) {
+    const lanes::LaneCounters& counters = lanes.lane(LaneIndex{index}).counters();
+    closed += counters.shards_closed.load(std::memory_order_relaxed);
+    is_full = is_full || counters.log_full.load(std::memory_order_relaxed) != 0;
+    delay_ms = std::max(delay_ms, counters.log_delay_ms.load(std::memory_order_relaxed));
+  }
+  std::string text;
+  const auto add = [&text](const std::string& trouble) { text += (text.empty() ? "" : "; ") + trouble; };
+  if (is_full) add(topics ? "the journal's broker does not answer" : "the journal has no room");
+  if (closed > coming) add(std::to_string(closed - coming) + " shards do not have their logs");
+  if (topics && !topics->empty()) {
+    text += (text.empty() ? "" : ": ") + *topics;
+  } else if (!text.empty()) {
+    text += ": the host's log says why";
+  }
+  if (delay_ms >= slow_log_ms && !is_full) {
+    add("the journal has not answered for " + std::to_string(delay_ms / 1'000) +
+        " s: what entities do meanwhile waits for it");
+  }
+  for (std::uint32_t index = 0; index < lanes.count(); ++index) {
+    const std::string refused = lanes.lane(LaneIndex{index}).counters().refused.text();
+    if (!refused.empty()) add(refused);
+  }
+  return text;
+}
+
+}  // namespace shoal::control

@@ -1,0 +1,117 @@
+#include "host/lanes/context/shard_table.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace shoal::lanes {
+
+namespace {
+
+// A shard's part of the limit for all shards; none where there is no limit.
+std::optional<std::uint32_t> active_max_of_shard(const TypePlan& plan) {
+  if (plan.active_max == nullptr) return plan.policy.active_max;
+  const std::uint32_t of_all = plan.active_max->load(std::memory_order_relaxed);
+  if (of_all == 0) return std::nullopt;
+  return std::max<std::uint32_t>(1, of_all / plan.placement->shard_count());
+}
+
+// The entities begin without their failures wherever the shard opens next, as they do after a restart.
+void unpark_all(LaneType& type, ShardId shard) {
+  std::vector<std::string> ids;
+  type.memory->failures.list_parked("", [&](std::string_view id, const FailureBudget::Parked&) {
+    if (type.plan.placement->home(to_bytes(id)) == shard) ids.emplace_back(id);
+    return true;
+  });
+  for (const std::string& id : ids) type.memory->unpark(id);
+}
+
+}  // namespace
+
+LaneType& ShardTable::add_type(TypePlan plan) {
+  plan.policy.active_max = active_max_of_shard(plan);
+  if (plan.policy.durability == Durability::none) plan.policy.remembered_starts_a_second = 0;
+  LaneType& type = types_.add(plan.type->number, {});
+  type.memory = std::make_unique<TypeMemory>(plan.policy, plan.counters);
+  type.name = std::make_shared<const modules::NamedType>(modules::NamedType{plan.type->name});
+  type.memory->generations.follow({std::move(plan.type)});
+  type.shards.resize(plan.placement->shard_count());
+  type.plan = std::move(plan);
+  return type;
+}
+
+Shard& ShardTable::add(TypeNumber type, ShardId shard, std::unique_ptr<ShardJournal> journal,
+                       std::int64_t now_ns) {
+  LaneType& of = *types_.find(type);
+  std::unique_ptr<Shard>& place = of.shards[shard.value];
+  SHOAL_ASSERT(place == nullptr);
+  place = std::make_unique<Shard>(Shard::Options{shard, type, of.name, of.plan.placement, of.plan.policy,
+                                                 of.memory.get(), &surroundings_, of.blocking.get(),
+                                                 std::move(journal), now_ns});
+  if (place->is_durable()) by_log_[place->journal()->log_shard()].shard = place.get();
+  return *place;
+}
+
+void ShardTable::remove(const Shard& shard) {
+  LaneType& type = *types_.find(shard.type_number());
+  surroundings_.lists.remove(shard);
+  std::erase_if(surroundings_.ready, [&shard](const EntityRef& ready) {
+    return ready.type == shard.type_number() && ready.shard == shard.id();
+  });
+  if (type.blocking != nullptr) type.blocking->forget(shard.id());
+  shedding_.forget(shard);
+  unpark_all(type, shard.id());
+  if (shard.is_durable()) by_log_.erase(shard.journal()->log_shard());
+  type.shards[shard.id().value].reset();
+}
+
+void ShardTable::clear() {
+  types_ = {};
+  by_log_.clear();
+}
+
+void ShardTable::apply_limits() {
+  for (LaneType& type : types_.values()) {
+    const auto limit = active_max_of_shard(type.plan);
+    if (std::exchange(type.plan.policy.active_max, limit) == limit) continue;
+    type.for_each_shard([limit](Shard& shard) { shard.passivation().set_active_max(limit); });
+  }
+}
+
+void ShardTable::expire_requests(std::int64_t now_ns) const {
+  constexpr std::size_t expired_at_once = 8 * 1024;
+  for_each([now_ns](const Shard& shard) {
+    if (!shard.is_open()) return;
+    RequestWindow& window = shard.requests().window();
+    window.set_time(now_ns / ns_per_ms);
+    window.expire(expired_at_once);
+    if (shard.is_durable()) shard.journal()->asks().set_time(now_ns);
+  });
+}
+
+void ShardTable::show_loads() const {
+  for (const LaneType& type : types()) {
+    if (type.plan.loads == nullptr) continue;
+    type.for_each_shard([&loads = *type.plan.loads](Shard& shard) {
+      ShardLoad& load = loads[shard.id().value];
+      count(load.work_ns, shard.work().take_ns());
+      load.memory_bytes.store(shard.memory_bytes(), std::memory_order_relaxed);
+      load.log_bytes.store(shard.is_durable() ? shard.journal()->checkpoint().log_bytes() : 0,
+                           std::memory_order_relaxed);
+    });
+  }
+}
+
+Shard* ShardTable::find(const journal::LogShard& shard) const {
+  const auto found = by_log_.find(shard);
+  return found == by_log_.end() ? nullptr : found->second.shard;
+}
+
+std::vector<Shard*> ShardTable::sheddable() const {
+  std::vector<Shard*> shards;
+  for_each([&shards](Shard& shard) {
+    if (shard.passivation().shed_candidates() != nullptr) shards.push_back(&shard);
+  });
+  return shards;
+}
+
+}  // namespace shoal::lanes

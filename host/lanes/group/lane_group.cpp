@@ -1,0 +1,348 @@
+#include "host/lanes/group/lane_group.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "host/lanes/group/remote_receiver.hpp"
+#include "shoal/base/assert.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+// For the records that a shard of a withdrawn type has taken; the others are read again when it is restored.
+constexpr std::chrono::seconds withdrawal_close_limit{5};
+
+// The threads of a type whose turns may block, and who watches them.
+void make_pool(OpenType& opened, const TypePolicy& policy, std::uint32_t lanes) {
+  const modules::EntityType& type = *opened.rollout->current()->old_type;
+  opened.pool =
+      std::make_shared<BlockingPool>(BlockingPool::Options{type.name, policy.blocking_threads, lanes});
+  TurnWatchdog::Options options;
+  for (std::uint32_t thread = 0; thread < opened.pool->threads(); ++thread)
+    options.watches.push_back(&opened.pool->watch(thread));
+  options.warn_after = policy.blocking_warning;
+  options.names_of = [name = type.name, rollout = opened.rollout](TypeNumber) {
+    const auto current = rollout->current();
+    const modules::EntityType* newest = current->newest();
+    return newest == nullptr ? TurnWatchdog::Names{name, "", ""}
+                             : TurnWatchdog::Names{name, newest->module_id, newest->module_version};
+  };
+  options.warn = [](const std::string& text) { spdlog::warn("{}", text); };
+  options.text = blocking_text_of;
+  opened.watchdog = std::make_unique<TurnWatchdog>(std::move(options));
+}
+
+}  // namespace
+
+LaneGroup::LaneGroup(std::vector<std::unique_ptr<Lane>> lanes, PolicyOf policy_of, ActiveLimits& limits)
+    : lanes_(std::move(lanes)), policy_of_(std::move(policy_of)), limits_(limits), choice_(count()) {
+  std::vector<Lane*> all;
+  all.reserve(lanes_.size());
+  for (const auto& lane : lanes_) all.push_back(lane.get());
+  for (const auto& lane : lanes_) lane->connect(all);
+  if (is_in_cluster()) receiver_ = std::make_unique<RemoteReceiver>(std::move(all), choice_);
+}
+
+LaneGroup::~LaneGroup() = default;
+
+void LaneGroup::start() {
+  for (const auto& lane : lanes_) lane->start();
+}
+
+void LaneGroup::drain() {
+  for (const auto& lane : lanes_) lane->announce_drain();
+  for (const auto& lane : lanes_) lane->drain();
+}
+
+bool LaneGroup::ended() const {
+  return std::all_of(lanes_.begin(), lanes_.end(), [](const auto& lane) { return lane->ended(); });
+}
+
+std::string LaneGroup::unended() const {
+  std::string text;
+  for (std::size_t index = 0; index < lanes_.size(); ++index) {
+    const LaneStep step = lanes_[index]->step();
+    if (step == LaneStep::ended) continue;
+    text += (text.empty() ? "lane " : ", lane ") + std::to_string(index) + ": " + std::string(text_of(step));
+  }
+  return text;
+}
+
+void LaneGroup::join() {
+  for (const auto& lane : lanes_) lane->join();
+}
+
+Result<void> LaneGroup::admit_type(const modules::EntityType& type, std::uint32_t shard_count) const {
+  if (!admit_durable_ || policy_of_(type).durability == Durability::none) return success();
+  return admit_durable_(type.name, shard_count);
+}
+
+void LaneGroup::close_shard(const OpenType& type, ShardId shard, std::chrono::milliseconds limit,
+                            std::function<void(std::string handover)> done) {
+  const ShardKey key(type.number, shard);
+  const std::lock_guard lock(mutex_);
+  SHOAL_ASSERT(away_.try_emplace(key).second);
+  const LaneIndex index = type.placement->lane_of(shard);
+  choice_.release(*type.placement, shard);
+  // The log of a durable shard knows where its partitions have ended.
+  const bool hands_over = is_in_cluster() && type.durability == Durability::none;
+  lane(index).put([this, key, limit, hands_over, done = std::move(done)](Lane& self) {
+    self.close_shard(key.first, key.second, limit, [this, key, hands_over, done](ClosedShard closed) {
+      std::string handover;
+      {
+        const std::lock_guard lock_of_lane(mutex_);
+        AwayShard& away = away_.at(key);
+        away.has_closed = true;
+        if (hands_over) handover = shard_sources_.depart(key.first, key.second, closed.sources);
+        if (!is_in_cluster()) std::ranges::move(closed.sources, std::back_inserter(away.sources));
+      }
+      done(std::move(handover));
+    });
+  });
+}
+
+bool LaneGroup::open_shard(const OpenType& type, ShardId shard, const ShardOpening& opening) {
+  const std::lock_guard lock(mutex_);
+  if (withdrawn_.contains(type.number)) return false;
+  auto away = away_.extract(ShardKey(type.number, shard));
+  SHOAL_ASSERT(!away.empty() && away.mapped().has_closed);
+  const LaneIndex index =
+      choice_.take(*type.placement, shard,
+                   opening.decision ? std::optional(stamp_of(opening.decision->number)) : std::nullopt);
+  lane(index).put([type = type.number, shard, decision = opening.decision, version = opening.state_version](
+                      Lane& self) { self.open_shard(type, shard, decision, version); });
+  if (is_in_cluster()) away.mapped().sources = shard_sources_.arrive(type.number, shard, opening.handover);
+  for (SourcePlan& plan : away.mapped().sources) put_source(index, std::move(plan));
+  for (Task& task : away.mapped().orders) lane(index).put(std::move(task));
+  return true;
+}
+
+void LaneGroup::withdraw_type(const OpenType& type) {
+  {
+    const std::lock_guard lock(mutex_);
+    if (!withdrawn_.insert(type.number).second) return;
+  }
+  for (std::uint32_t shard = 0; shard < type.shard_count && !is_in_cluster(); ++shard)
+    close_shard(type, ShardId{shard}, withdrawal_close_limit, [](const std::string&) {});
+  notify_of_type();
+}
+
+bool LaneGroup::is_withdrawn(const OpenType& type) const {
+  const std::lock_guard lock(mutex_);
+  return withdrawn_.contains(type.number);
+}
+
+bool LaneGroup::has_closed(const OpenType& type) const {
+  const std::lock_guard lock(mutex_);
+  if (!withdrawn_.contains(type.number)) return false;
+  for (std::uint32_t shard = 0; shard < type.shard_count; ++shard) {
+    const auto away = away_.find(ShardKey(type.number, ShardId{shard}));
+    if (away == away_.end() || !away->second.has_closed) return false;
+  }
+  return true;
+}
+
+void LaneGroup::restore_type(const OpenType& type) {
+  {
+    const std::lock_guard lock(mutex_);
+    if (withdrawn_.erase(type.number) == 0) return;
+  }
+  for (std::uint32_t shard = 0; shard < type.shard_count && !is_in_cluster(); ++shard)
+    open_shard(type, ShardId{shard});
+  notify_of_type();
+}
+
+void LaneGroup::notify_of_type() {
+  std::unique_lock lock(mutex_);
+  const std::function<void()> type_opened = type_opened_;
+  lock.unlock();
+  if (type_opened) type_opened();
+}
+
+void LaneGroup::order(const OpenType& type, ShardId shard, Task task) {
+  const std::lock_guard lock(mutex_);
+  const auto away = away_.find(ShardKey(type.number, shard));
+  if (away == away_.end()) return lane(type, shard).put(std::move(task));
+  if (!is_in_cluster()) away->second.orders.push_back(std::move(task));
+}
+
+void LaneGroup::give_start(const OpenType& type, Partition partition, FoundStart found) {
+  order(type, type.placement->shard_of(partition),
+        [found = std::move(found)](Lane& self) { self.begin_partition(found); });
+}
+
+// Requires: mutex_ is held, so that a lane gets its orders in the order in which they were decided.
+void LaneGroup::put_source(LaneIndex index, SourcePlan plan) {
+  plan.is_held = held_sources_.contains(plan.source);
+  lane(index).put([this, plan = std::move(plan)](Lane& self) {
+    if (const auto opened = self.open_source(plan); !opened) source_failed_(plan, opened.error());
+  });
+}
+
+void LaneGroup::open_source(const OpenType& type, const SourcePlan& plan) {
+  SourcePlan empty = plan;
+  empty.partitions.clear();
+  const std::lock_guard lock(mutex_);
+  std::vector<SourcePlan> of_lanes(lanes_.size(), empty);
+  for (const PartitionPlan& partition : plan.partitions) {
+    const ShardId shard = type.placement->shard_of(partition.partition);
+    const auto away = away_.find(ShardKey(type.number, shard));
+    if (is_in_cluster()) {
+      SourcePlan own = empty;
+      own.partitions.push_back(partition);
+      own = shard_sources_.add(type.number, shard, std::move(own));
+      if (away == away_.end()) put_source(type.placement->lane_of(shard), std::move(own));
+      continue;
+    }
+    SourcePlan& taker = away == away_.end() ? of_lanes[type.placement->lane_of(shard).value]
+                                            : away->second.sources.emplace_back(empty);
+    taker.partitions.push_back(partition);
+  }
+  for (std::uint32_t index = 0; index < count(); ++index) {
+    if (!of_lanes[index].partitions.empty()) put_source(LaneIndex{index}, std::move(of_lanes[index]));
+  }
+}
+
+void LaneGroup::hold_source(SourceIndex source) {
+  const std::lock_guard lock(mutex_);
+  held_sources_.insert(source);
+  for (const auto& lane : lanes_)
+    lane->put([source](Lane& self) { self.with_source(source, &SourceReader::hold); });
+}
+
+void LaneGroup::resume_source(SourceIndex source) {
+  const std::lock_guard lock(mutex_);
+  held_sources_.erase(source);
+  for (const auto& lane : lanes_)
+    lane->put([source](Lane& self) { self.with_source(source, &SourceReader::resume); });
+}
+
+void LaneGroup::make_known(const Catalogue::Entry& type) {
+  for (const auto& lane : lanes_) lane->put([type](Lane& self) { self.make_known(type); });
+  if (receiver_) receiver_->make_known(type);
+}
+
+std::shared_ptr<const OpenType> LaneGroup::open_type(modules::Rollout rollout,
+                                                     const std::shared_ptr<Placement>& placement,
+                                                     std::string partitioner) {
+  const std::shared_ptr<const modules::EntityType> type = rollout.old_type;
+  const TypePolicy policy = policy_of_(*type);
+  for (std::uint32_t shard = 0; shard < placement->shard_count() && !is_in_cluster(); ++shard)
+    choice_.take(*placement, ShardId{shard});
+  auto opened = std::make_shared<OpenType>();
+  opened->number = type->number;
+  opened->shard_count = placement->shard_count();
+  opened->placement = placement;
+  opened->partitioner = std::move(partitioner);
+  opened->durability = policy.durability;
+  opened->name = type->name;
+  const auto first = std::make_shared<const modules::Rollout>(std::move(rollout));
+  opened->rollout = std::make_shared<TypeRollout>(count());
+  opened->rollout->set(first, known_type_of(*first, nullptr));
+  opened->active_max = limits_.of(type->name);
+  if (is_in_cluster()) opened->loads = std::make_shared<ShardLoads>(opened->shard_count);
+  if (type->behaviour.may_block()) make_pool(*opened, policy, count());
+  for (const auto& lane : lanes_) {
+    opened->counters.push_back(std::make_shared<TypeCounters>());
+    TypePlan plan{placement,          type,         policy,        opened->counters.back(),
+                  opened->active_max, opened->pool, opened->loads, opened->rollout};
+    opening_.fetch_add(1, std::memory_order_relaxed);
+    lane->put([this, plan = std::move(plan), first](Lane& self) {
+      self.open_type(plan);
+      self.roll_out(plan.type->number, first, 1);
+      opening_.fetch_sub(1, std::memory_order_release);
+    });
+  }
+  if (receiver_) receiver_->make_known(opened->known());
+
+  std::unique_lock lock(mutex_);
+  for (std::uint32_t shard = 0; shard < opened->shard_count && is_in_cluster(); ++shard)
+    away_[ShardKey(opened->number, ShardId{shard})].has_closed = true;
+  types_.push_back(opened);
+  lock.unlock();
+  notify_of_type();
+  return opened;
+}
+
+// Senders learn of new messages only when every lane has its command, and no lane runs the new generation
+// before the others have it. So no message arrives at a lane that does not know it.
+void LaneGroup::roll_out(const OpenType& type, modules::Rollout rollout) {
+  const std::uint64_t number = type.rollout->number() + 1;
+  const auto put_all = [&](const modules::Rollout& given, std::uint64_t as_number) {
+    const auto shared = std::make_shared<const modules::Rollout>(given);
+    for (const auto& lane : lanes_)
+      lane->put([of = type.number, shared, as_number](Lane& self) { self.roll_out(of, shared, as_number); });
+  };
+  if (rollout.new_type && rollout.new_type != type.rollout->current()->new_type &&
+      rollout.stage == modules::Rollout::Stage::switching)
+    put_all({rollout.old_type, rollout.new_type, rollout.share, modules::Rollout::Stage::loaded}, 0);
+  put_all(rollout, number);
+  auto known = rollout.old_type ? known_type_of(rollout, type.rollout->known().get()) : type.rollout->known();
+  type.rollout->set(std::make_shared<const modules::Rollout>(std::move(rollout)), std::move(known));
+  if (receiver_) receiver_->make_known(type.known());
+  notify_of_type();
+}
+
+std::vector<std::shared_ptr<const OpenType>> LaneGroup::types() const {
+  const std::lock_guard lock(mutex_);
+  return types_;
+}
+
+void LaneGroup::on_type_opened(std::function<void()> opened) {
+  const std::lock_guard lock(mutex_);
+  type_opened_ = std::move(opened);
+}
+
+// A shard has its lane before any lane sends to it.
+void LaneGroup::follow(const std::shared_ptr<const Homes>& homes) {
+  const LaneOptions& options = lanes_.front()->options();
+  std::vector<std::uint64_t> members;
+  members.reserve(homes->members.size());
+  for (const Homes::Member& member : homes->members) members.push_back(member.uid);
+  options.hosts->keep(members);
+  for (const std::uint64_t member : members) options.hosts->add(member);
+  for (const auto& type : types()) {
+    const auto found = homes->types.find(type->number);
+    // A type that has opened just now may differ from the cluster's. The next homes leave it out.
+    if (found == homes->types.end() || found->second.size() != type->shard_count) continue;
+    for (std::uint32_t shard = 0; shard < type->shard_count; ++shard) {
+      const ShardHome& home = found->second[shard];
+      choice_.follow(
+          *type->placement, ShardId{shard},
+          home.host == options.host_number ? std::optional(stamp_of(home.decision)) : std::nullopt);
+    }
+  }
+  for (const auto& lane : lanes_) lane->put([homes](Lane& self) { self.follow(homes); });
+}
+
+void LaneGroup::weigh(std::int64_t elapsed_ms) {
+  for (const auto& type : types()) choice_.weigh(*type->placement, *type->loads, elapsed_ms);
+}
+
+Result<void> LaneGroup::receive(std::uint64_t from, std::string_view bytes) {
+  auto received = receiver_->receive(from, bytes);
+  if (!received) bad_frames_.fetch_add(1, std::memory_order_relaxed);
+  return received;
+}
+
+bool LaneGroup::has_parted() const {
+  return std::ranges::all_of(lanes_,
+                             [](const auto& lane) { return lane->counters().remote.has_parted.load(); });
+}
+
+bool LaneGroup::put(const Placement& placement, Message& message) {
+  auto parcel = std::make_unique<Parcel>();
+  add(*parcel, message);
+  // In a cluster always the same lane routes for a shard, so that the order is kept.
+  const LaneIndex first =
+      is_in_cluster() ? LaneIndex{message.shard.value % count()} : placement.lane_of(message.shard);
+  if (lane(first).put(parcel)) return true;
+  if (!parcel->callbacks.empty()) message.on_reply = std::move(parcel->callbacks.front());
+  return false;
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,118 @@
+#include "host/lanes/group/remote_receiver.hpp"
+
+#include <string>
+#include <utility>
+
+namespace shoal::lanes {
+namespace {
+
+Error bad_entry(const std::string& what) { return error(ErrorCode::invalid_argument, "an entry " + what); }
+
+}  // namespace
+
+void RemoteReceiver::make_known(const Catalogue::Entry& type) {
+  const std::lock_guard lock(mutex_);
+  auto more = std::make_shared<Catalogue>(*catalogue_);
+  more->add(type);
+  catalogue_ = std::move(more);
+}
+
+Result<void> RemoteReceiver::receive(std::uint64_t from, std::string_view bytes) {
+  const LaneOptions& options = lanes_.front()->options();
+  if (from == 0 || from == options.host_number)
+    return error(ErrorCode::invalid_argument, "a section is of no other host");
+  SHOAL_TRY(reader, SectionReader::open(bytes, *options.hosts, options.clock.steady_ns()));
+  const LaneAddress sender{reader.lane(), options.hosts->add(from)};
+  std::unique_lock lock(mutex_);
+  const std::shared_ptr<const Catalogue> catalogue = catalogue_;
+  lock.unlock();
+
+  section_bytes_ = bytes.size();
+  Result<void> outcome = success();
+  SectionEntry entry;
+  for (;;) {
+    const Result<bool> read = reader.next(entry);
+    if (read && !read.value()) break;
+    Result<void> taken = read ? take(*catalogue, sender, entry) : read.error();
+    if (!taken && outcome) outcome = std::move(taken);
+  }
+  for (std::size_t lane = 0; lane < lanes_.size(); ++lane) {
+    if (parcels_[lane] != nullptr) lanes_[lane]->put_remote(std::move(parcels_[lane]));
+  }
+  return outcome;
+}
+
+// A credit is a task, since a lane that waits for one takes no parcels.
+Result<void> RemoteReceiver::take(const Catalogue& catalogue, const LaneAddress& from, SectionEntry& entry) {
+  if (entry.is_credit) {
+    SHOAL_TRY(lane, own_lane(entry.lane));
+    lanes_[lane]->put([host = from.host, credit = entry.credit](Lane& self) { self.credit(host, credit); });
+    return success();
+  }
+  if (entry.parts.kind == EnvelopeKind::farewell) {
+    for (std::uint32_t lane = 0; lane < lanes_.size(); ++lane) pack(lane, from, entry);
+    return success();
+  }
+  const bool is_message = entry.parts.kind < EnvelopeKind::reply;
+  const ReplyAddress& asker = entry.parts.reply_to;
+  if (asker.somebody() && asker.host == this_host) SHOAL_TRYV(own_lane(asker.lane));
+  const Result<std::uint32_t> found = lane_for(catalogue, entry);
+  if (!found && !is_message) return found.error();
+  // A message gets its credit and its dead letter all the same.
+  if (!found) entry.parts.kind = EnvelopeKind::unfit;
+  const std::uint32_t lane = found ? found.value() : 0;
+  const Envelope& envelope = pack(lane, from, entry);
+  if (!is_message) return success();
+  parcels_[lane]->credit.add(envelope);
+  ++parcels_[lane]->messages;
+  if (!found) return found.error();
+  return success();
+}
+
+const Envelope& RemoteReceiver::pack(std::uint32_t lane, const LaneAddress& from, const SectionEntry& entry) {
+  std::unique_ptr<Parcel>& parcel = parcels_[lane];
+  if (parcel == nullptr) {
+    parcel = std::make_unique<Parcel>(2 * section_bytes_ / lanes_.size());
+    parcel->from = from;
+  }
+  Envelope& envelope = parcel->envelopes.add(entry.parts);
+  envelope.set_route(from, entry.decision);
+  return envelope;
+}
+
+Result<std::uint32_t> RemoteReceiver::own_lane(std::uint16_t lane) const {
+  if (lane >= lanes_.size()) return bad_entry("is for lane " + std::to_string(lane) + ", which is none here");
+  return std::uint32_t{lane};
+}
+
+// A message that its type does not have here becomes `unfit`, so that its asker is told.
+Result<std::uint32_t> RemoteReceiver::lane_for(const Catalogue& catalogue, SectionEntry& entry) {
+  EnvelopeParts& parts = entry.parts;
+  if (goes_to_asker(parts.kind)) {
+    if (parts.reply_to.host != this_host) return bad_entry("is a reply for another host");
+    return std::uint32_t{parts.reply_to.lane};
+  }
+  if (parts.kind == EnvelopeKind::farewell_echo) return own_lane(entry.lane);
+
+  const Catalogue::Entry* type = catalogue.find(parts.type);
+  if (type == nullptr || (!type->is_loaded && !goes_back(parts.kind)))
+    return bad_entry("is for type number " + std::to_string(parts.type.value) + ", which does not run here");
+  if (parts.shard.value >= type->placement->shard_count())
+    return bad_entry("is for shard " + std::to_string(parts.shard.value) + ", which type " +
+                     type->type->name + " does not have");
+  if (goes_back(parts.kind)) return own_lane(entry.lane);
+
+  if (parts.kind == EnvelopeKind::acknowledgement && catalogue.find(entry.tell.peer_type) == nullptr)
+    return bad_entry("acknowledges tells to a type that is not known here");
+  const bool is_message = parts.kind < EnvelopeKind::reply;
+  if (is_message &&
+      (!type->takes(parts.message, parts.codec) || (parts.tell != nullptr && !type->is_durable)))
+    parts.kind = EnvelopeKind::unfit;
+  Placement& placement = *type->placement;
+  if (parts.kind == EnvelopeKind::acknowledgement) return placement.lane_of(parts.shard).value;
+  // The sender's table may be newer than this host's.
+  if (!placement.has_lane(parts.shard)) choice_.expect(placement, parts.shard, entry.decision);
+  return placement.lane_by(parts.shard, entry.decision).value;
+}
+
+}  // namespace shoal::lanes

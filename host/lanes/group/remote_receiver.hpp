@@ -1,0 +1,45 @@
+#pragma once
+// RemoteReceiver: brings what other hosts send to the lanes of this one, as a parcel for each. It checks all
+// that a lane relies on. It never waits and never refuses for want of room: each sender has a window.
+//
+// Owned by the LaneGroup. One thread receives; any thread makes types known.
+
+#include <cstdint>
+#include <memory>
+#include <mutex>
+#include <string_view>
+#include <vector>
+
+#include "host/lanes/group/lane_choice.hpp"
+#include "host/lanes/lane.hpp"
+#include "host/lanes/remote/wire.hpp"
+
+namespace shoal::lanes {
+
+class RemoteReceiver {
+ public:
+  // The lanes and `choice` outlive it.
+  RemoteReceiver(std::vector<Lane*> lanes, LaneChoice& choice)
+      : lanes_(std::move(lanes)), choice_(choice), parcels_(lanes_.size()) {}
+
+  // Requires: the lanes were told of it before.
+  void make_known(const Catalogue::Entry& type);
+  // invalid_argument: the first thing that was wrong. The entries that can be read are taken all the same.
+  Result<void> receive(std::uint64_t from, std::string_view bytes);
+
+ private:
+  Result<void> take(const Catalogue& catalogue, const LaneAddress& from, SectionEntry& entry);
+  const Envelope& pack(std::uint32_t lane, const LaneAddress& from, const SectionEntry& entry);
+  Result<std::uint32_t> lane_for(const Catalogue& catalogue, SectionEntry& entry);
+  Result<std::uint32_t> own_lane(std::uint16_t lane) const;
+
+  std::vector<Lane*> lanes_;
+  LaneChoice& choice_;
+  std::vector<std::unique_ptr<Parcel>> parcels_;  // by lane, of the section that is read; null: none
+  std::size_t section_bytes_ = 0;
+
+  std::mutex mutex_;  // of the pointer
+  std::shared_ptr<const Catalogue> catalogue_ = std::make_shared<Catalogue>();
+};
+
+}  // namespace shoal::lanes

@@ -1,0 +1,94 @@
+#pragma once
+// TypeDirectory: the host's catalogue of entity types, and the counters and threads of those that run here.
+// Written on the control side, read by any thread; one mutex. Open
+// types are immutable and stay for the host's life.
+
+#include <atomic>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "host/lanes/context/type_rollout.hpp"
+#include "host/lanes/entities/shard.hpp"
+#include "host/lanes/group/turn_watchdog.hpp"
+#include "host/modules/registry.hpp"
+
+namespace shoal::lanes {
+
+struct OpenType {
+  // What senders know of it now.
+  Catalogue::Entry known() const {
+    return {rollout->known(), placement, durability != Durability::none, true};
+  }
+
+  std::string name;
+  TypeNumber number;
+  std::uint32_t shard_count = 0;
+  std::shared_ptr<Placement> placement;  // which shard an id belongs to
+  std::string partitioner;               // the name of its way; in a cluster it has one
+  Durability durability = Durability::none;
+  std::shared_ptr<TypeRollout> rollout;
+  std::vector<std::shared_ptr<TypeCounters>> counters;     // one a lane
+  std::shared_ptr<std::atomic<std::uint32_t>> active_max;  // entities; 0: any number
+  std::shared_ptr<ShardLoads> loads;                       // null: the host runs alone
+  // Of a type whose turns may block; null of others.
+  std::shared_ptr<BlockingPool> pool;
+  std::unique_ptr<TurnWatchdog> watchdog;
+
+  // Over all lanes.
+  std::uint64_t sum(std::atomic<std::uint64_t> TypeCounters::*counter) const {
+    std::uint64_t sum = 0;
+    for (const auto& of_lane : counters) sum += (of_lane.get()->*counter).load(std::memory_order_relaxed);
+    return sum;
+  }
+};
+
+class TypeDirectory {
+ public:
+  // All that a sender needs of a type, whether or not its module is here.
+  std::optional<Catalogue::Entry> known(std::string_view name) const {
+    const std::lock_guard lock(mutex_);
+    const Catalogue::Entry* foreign = catalogue_.find(name);
+    const auto open = types_.find(name);
+    if (open != types_.end() && (foreign == nullptr || open->second->rollout->current()->old_type))
+      return open->second->known();
+    return foreign == nullptr ? std::nullopt : std::optional(*foreign);
+  }
+  // Null where no type of this name is open.
+  std::shared_ptr<const OpenType> find(std::string_view name) const {
+    const std::lock_guard lock(mutex_);
+    const auto found = types_.find(name);
+    return found == types_.end() ? nullptr : found->second;
+  }
+
+  // Requires: the lanes were told of it before (LaneGroup::make_known).
+  void add(const Catalogue::Entry& type) {
+    const std::lock_guard lock(mutex_);
+    catalogue_.add(type);
+  }
+  // Requires: no type of this name is open.
+  void add(std::shared_ptr<const OpenType> type) {
+    const std::lock_guard lock(mutex_);
+    types_.emplace(type->name, std::move(type));
+  }
+
+  std::vector<std::shared_ptr<const OpenType>> all() const {
+    const std::lock_guard lock(mutex_);
+    std::vector<std::shared_ptr<const OpenType>> types;
+    types.reserve(types_.size());
+    for (const auto& [name, type] : types_) types.push_back(type);
+    return types;
+  }
+
+ private:
+  mutable std::mutex mutex_;
+  Catalogue catalogue_;
+  std::map<std::string, std::shared_ptr<const OpenType>, std::less<>> types_;
+};
+
+}  // namespace shoal::lanes

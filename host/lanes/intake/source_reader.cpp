@@ -1,0 +1,493 @@
+#include "host/lanes/intake/source_reader.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <string_view>
+#include <utility>
+
+#include "shoal/base/assert.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr Offset no_offset{-1};  // before any offset
+constexpr std::chrono::milliseconds commit_retry{1'000};
+constexpr std::chrono::milliseconds unchanged_timeout{1'000};  // of a last commit without news
+
+std::string name_of(const PartitionPlan& plan) {
+  return plan.topic + "/" + std::to_string(plan.partition.value);
+}
+
+}  // namespace
+
+void LanePartition::forget_unfinished(Offset at) {
+  ledger = OffsetLedger(at);
+  retained_records = 0;
+  awaited_messages = 0;
+  retained_bytes = 0;
+  plan.counters->in = plan.counters->done + plan.counters->dead_letters;
+}
+
+SourceReader::SourceReader(SourcePlan plan, std::unique_ptr<kafka::PartitionReader> consumer,
+                           OnTrouble on_trouble, const LaneClock& clock)
+    : plan_(std::move(plan)),
+      consumer_(std::move(consumer)),
+      on_trouble_(std::move(on_trouble)),
+      clock_(clock),
+      records_(batch_records_max),
+      held_(plan_.is_held) {}
+
+Result<void> SourceReader::assign(std::span<const PartitionPlan> partitions,
+                                  const std::function<Shard&(Partition)>& shard_of) {
+  std::vector<kafka::PartitionStart> starts;
+  starts.reserve(partitions.size());
+  for (const PartitionPlan& partition : partitions) {
+    if (!partition.needs_start) starts.push_back({partition.topic, partition.partition, partition.start});
+  }
+  SHOAL_TRY(slots, consumer_->assign(starts));
+  auto slot = slots.begin();
+  for (const PartitionPlan& plan : partitions) {
+    LanePartition& partition = *partitions_.emplace_back(std::make_unique<LanePartition>(
+        plan, plan.needs_start ? LanePartition::no_slot : *slot++, shard_of(plan.partition)));
+    partition.stay = ++stays_;
+    partition.failed = partition.stopped = plan.is_stopped;
+    if (plan.needs_start) {
+      plan.counters->reading = Reading::not_yet;
+    } else {
+      show_begun(partition);
+    }
+    if (plan.is_anew) start_anew(plan.topic, plan.partition, plan.start);
+  }
+  schedule_commit();
+  return success();
+}
+
+// In a cluster the group gets the start at once: the next home goes on there if this host dies.
+void SourceReader::show_begun(LanePartition& partition) {
+  PartitionCounters& counters = *partition.plan.counters;
+  counters.position = partition.position.value;
+  counters.next_commit = partition.position.value;
+  if (!plan_.follows_shards) return;
+  counters.reading = Reading::here;
+  partition.asked = partition.confirmed = no_offset;
+  commit_due_ = clock_.now();
+}
+
+std::optional<SourceReader::Batch> SourceReader::take() {
+  for (std::size_t tried = 0; tried < partitions_.size(); ++tried) {
+    LanePartition& partition = *partitions_[next_partition_];
+    next_partition_ = next_partition_ + 1 == partitions_.size() ? 0 : next_partition_ + 1;
+    if (const auto batch = take_from(partition)) return batch;
+  }
+  return std::nullopt;
+}
+
+std::optional<SourceReader::Batch> SourceReader::take_from(LanePartition& partition) {
+  if (takes_none(partition) != TakesNone::no) return std::nullopt;
+  std::span<shoal_record> taken(records_.data(), consumer_->take(partition.slot, records_));
+  if (partition.proof && !taken.empty()) [[unlikely]] {
+    taken = after_proof(partition, taken);
+    if (taken.empty()) consumer_->release();
+  }
+  if (taken.empty()) return std::nullopt;
+  batch_is_out_ = true;
+  count(partition.plan.counters->in, taken.size());
+  partition.position = Offset{taken.back().offset + 1};
+  partition.plan.counters->position.store(partition.position.value, std::memory_order_relaxed);
+  partition.plan.counters->last_timestamp.store(taken.back().timestamp_ms, std::memory_order_relaxed);
+  return Batch{&partition, taken};
+}
+
+TakesNone SourceReader::takes_none(const LanePartition& partition) const {
+  if (held_ || partition.failed || partition.is_leaving) return TakesNone::told;
+  if (!partition.shard->takes_records()) return TakesNone::journal;
+  if (!partition.is_assigned()) return TakesNone::told;
+  if (partition.shard->waits_for_receivers()) return TakesNone::receivers;
+  if (partition.ledger.window() >= plan_.in_flight_records_max) return TakesNone::unfinished;
+  return partition.retained_bytes >= partition_retained_bytes_max ? TakesNone::retained : TakesNone::no;
+}
+
+// Gives the records that are to be run: none where they only show which topic it is, or that it is another
+// one.
+std::span<shoal_record> SourceReader::after_proof(LanePartition& partition, std::span<shoal_record> taken) {
+  if (partition.proof_step == ProofStep::follower) {
+    // Topics expire from their beginning: where an earlier record is there, the known one never was.
+    if (taken.front().offset < partition.proof->offset.value) {
+      fail(partition, "the record at offset " + std::to_string(partition.proof->offset.value) +
+                          ", which the journal knows, is not there, and the one at offset " +
+                          std::to_string(taken.front().offset) + " is: the topic was made anew or cut off; " +
+                          std::string(other_topic_step));
+      return {};
+    }
+    partition.proof_step = ProofStep::again;
+    assign_anew(partition);
+    return {};
+  }
+  const RecordMark known = *std::exchange(partition.proof, std::nullopt);
+  const shoal_record& first = taken.front();
+  const RecordMark found{Offset{first.offset}, first.timestamp_ms, record_crc(first)};
+  const bool is_there = found.offset == known.offset;
+  if (is_there && found != known) {
+    fail(partition, "the record at offset " + std::to_string(known.offset.value) +
+                        " is not the one that the journal knows (it was of " +
+                        std::to_string(known.timestamp_ms) + " ms since 1970, this one is of " +
+                        std::to_string(found.timestamp_ms) + "): the topic was made anew or written over; " +
+                        std::string(other_topic_step));
+  } else if (is_there && known.offset.value + 1 == partition.position.value) {
+    return taken.subspan(1);
+  } else {
+    assign_anew(partition);  // at its position, which the proof was not at
+  }
+  return {};
+}
+
+void SourceReader::finished(LanePartition& partition, RecordEnd end, std::uint64_t records) {
+  if (records == 0) return;
+  PartitionCounters& counters = *partition.plan.counters;
+  count(end == RecordEnd::done ? counters.done : counters.dead_letters, records);
+  counters.next_commit.store(partition.ledger.committable().value, std::memory_order_relaxed);
+  if (finished_since_commit_ == 0) schedule_commit();
+  finished_since_commit_ += records;
+}
+
+void SourceReader::give_back(LanePartition& partition, Offset first, std::size_t records) {
+  partition.position = first;
+  PartitionCounters& counters = *partition.plan.counters;
+  counters.position.store(first.value, std::memory_order_relaxed);
+  counters.in.fetch_sub(records, std::memory_order_release);
+}
+
+void SourceReader::begin_to_leave(LanePartition& partition) { partition.is_leaving = true; }
+
+// A commit that is out could set the group's offset back when another reader has the partition.
+bool SourceReader::has_committed(const LanePartition& partition) const {
+  const auto next = committable(partition);
+  return !partition.commit_is_out && (!next || *next <= partition.confirmed);
+}
+
+PartitionPlan SourceReader::leave(LanePartition& partition) {
+  PartitionPlan plan = partition.plan;
+  plan.start = partition.anew.value_or(partition.ledger.committable());
+  plan.is_stopped = partition.stopped;
+  plan.is_anew = partition.anew.has_value();
+  if (plan_.follows_shards) {
+    const std::optional<Offset> end = reached(partition);
+    plan.needs_start = !end;
+    partition.position = end.value_or(no_offset);
+    plan.counters->forget_offsets();
+    tell(partition, Trouble::Kind::left, "");
+  }
+  partition.forget_unfinished(plan.start);
+  if (const auto unassigned = unassign(partition); !unassigned)
+    spdlog::error("source {}: {}: {}", plan_.name, name_of(partition.plan), unassigned.error().message);
+  std::erase_if(partitions_, [&partition](const auto& one) { return one.get() == &partition; });
+  next_partition_ = 0;
+  return plan;
+}
+
+Result<void> SourceReader::unassign(const LanePartition& partition) {
+  return partition.is_assigned() ? consumer_->unassign(std::span(&partition.slot, 1)) : success();
+}
+
+void SourceReader::ask_for_start(const LanePartition& partition) const {
+  tell(partition, Trouble::Kind::start_wanted, "");
+}
+
+void SourceReader::schedule_commit() {
+  commit_due_ = std::min(commit_due_, clock_.now() + plan_.commit_interval);
+}
+
+void SourceReader::fail(LanePartition& partition, std::string reason) {
+  report(partition, Trouble::Kind::stopped, std::move(reason));
+}
+
+void SourceReader::report(LanePartition& partition, Trouble::Kind kind, std::string reason) {
+  const bool stops = kind == Trouble::Kind::stopped;
+  if (partition.stopped || (partition.failed && !stops)) return;
+  partition.failed = true;
+  partition.stopped = stops;
+  spdlog::error("source {}: {} is held at offset {}: {}", plan_.name, name_of(partition.plan),
+                partition.ledger.committable().value, reason);
+  tell(partition, kind, std::move(reason));
+}
+
+void SourceReader::tell(const LanePartition& partition, Trouble::Kind kind, std::string reason) const {
+  on_trouble_({kind, plan_.source, partition.plan.topic, partition.plan.partition, partition.position,
+               std::move(reason), partition.stay});
+}
+
+void SourceReader::go_on(const std::string& topic, Partition number, Offset at) {
+  LanePartition* partition = find(topic, number);
+  // An order that was given before the partition failed once more has come too late.
+  if (partition == nullptr || !partition->failed || at < partition->position) return;
+  partition->go_on_from = at;
+}
+
+// Requires: no batch is out, since its records stand before the ones that are passed over.
+void SourceReader::begin_again(LanePartition& partition) {
+  const Offset at = *partition.go_on_from;
+  partition.go_on_from.reset();
+  if (partition.stopped || partition.anew) return;
+  partition.proof.reset();
+  if (at > partition.position) {
+    const std::int64_t lost = at.value - partition.position.value;
+    count(partition.plan.counters->lost, static_cast<std::uint64_t>(lost));
+    pass_over(partition, at);
+  }
+  partition.failed = false;
+  partition.unsure = false;
+  assign_anew(partition);
+  schedule_commit();
+}
+
+// Nothing can be read between the partition's position and `to`. Requires: as above.
+void SourceReader::pass_over(LanePartition& partition, Offset to) {
+  if (to <= partition.position) return;
+  // A place for all of it, so that the group moves on once what was taken before has finished.
+  partition.ledger.add(Offset{to.value - 1}, 0, RecordEnd::done);
+  partition.position = to;
+  PartitionCounters& counters = *partition.plan.counters;
+  counters.position.store(to.value, std::memory_order_relaxed);
+  counters.next_commit.store(partition.ledger.committable().value, std::memory_order_relaxed);
+  schedule_commit();
+}
+
+void SourceReader::start_anew(const std::string& topic, Partition number, Offset first) {
+  LanePartition* partition = find(topic, number);
+  if (partition == nullptr) return;
+  partition->failed = true;
+  partition->anew = first;
+  partition->asked = partition->confirmed = no_offset;
+  partition->plan.counters->next_commit.store(first.value, std::memory_order_relaxed);
+  schedule_commit();
+}
+
+// Where the next reader goes on; none where this host can't say that. Another host may have the partition of
+// a shard that has lost its log.
+std::optional<Offset> SourceReader::reached(const LanePartition& partition) const {
+  const ShardJournal* journal = partition.shard->journal();
+  if (!partition.is_assigned() || (plan_.follows_shards && journal != nullptr && !journal->is_open()))
+    return std::nullopt;
+  if (partition.anew || partition.unsure) return partition.anew;
+  return partition.ledger.committable();
+}
+
+// The offset that the group may have; none where it may not have any.
+std::optional<Offset> SourceReader::committable(const LanePartition& partition) const {
+  if (!plan_.commits) return std::nullopt;
+  // A log that does not know a partition of which the group has an offset counts as lost: the group gets its
+  // first one when the log knows the partition.
+  if (const ShardJournal* journal = partition.shard->journal();
+      journal != nullptr && !partition.anew && partition.plan.counters->committed == unknown_offset &&
+      !journal->positions().knows(partition.source_number, partition.plan.partition))
+    return std::nullopt;
+  return reached(partition);
+}
+
+std::vector<kafka::CommitPosition> SourceReader::behind(Offset LanePartition::*known) const {
+  std::vector<kafka::CommitPosition> positions;
+  for (const auto& partition : partitions_) {
+    const auto next = committable(*partition);
+    if (next && *next > (*partition).*known) positions.push_back({partition->slot, *next});
+  }
+  return positions;
+}
+
+void SourceReader::commit_again() {
+  for (const auto& partition : partitions_) partition->asked = no_offset;
+  schedule_commit();
+}
+
+void SourceReader::commit_soon(Clock::time_point now) {
+  commit_due_ = now;
+  tick(now);
+}
+
+void SourceReader::start_commit(Clock::time_point now) {
+  if (now >= commit_again_due_) {
+    commit_again();
+    commit_again_due_ = now + plan_.commit_again_interval;
+  }
+  const auto positions = behind(&LanePartition::asked);
+  if (positions.empty()) {
+    finished_since_commit_ = 0;
+    commit_due_ = commit_again_due_;
+    return;
+  }
+  if (consumer_->commit(positions) == kafka::CommitStart::busy) return;  // its events bring us here again
+  for (const kafka::CommitPosition& position : positions) {
+    LanePartition& partition = *find(position.slot);
+    partition.asked = position.next;
+    partition.commit_is_out = true;
+  }
+  finished_since_commit_ = 0;
+  commit_due_ = now + plan_.commit_interval;
+}
+
+void SourceReader::tick(Clock::time_point now) {
+  consumer_->poll(events_);
+  commit_failures(events_);
+  for (const kafka::ConsumerEvent& event : events_) handle(event);
+  events_.clear();
+  const bool due = now >= commit_due_ || finished_since_commit_ >= plan_.commit_records;
+  if (due && now >= commit_not_before_) start_commit(now);
+  for (const auto& partition : partitions_) {
+    if (partition->go_on_from && !batch_is_out_ && !partition->is_leaving) begin_again(*partition);
+    if (partition->end && !batch_is_out_) {
+      const Offset end = *std::exchange(partition->end, std::nullopt);
+      // A partition that leaves may have taken records that get no turn here.
+      if (!partition->failed && !partition->is_leaving) pass_over(*partition, end);
+    }
+    partition->plan.counters->takes_none.store(takes_none(*partition), std::memory_order_relaxed);
+    if (!partition->is_assigned()) continue;
+    if (const auto end = consumer_->high_watermark(partition->slot)) {
+      partition->plan.counters->high_watermark.store(*end, std::memory_order_relaxed);
+    }
+  }
+}
+
+LanePartition* SourceReader::find(const std::string& topic, Partition number) {
+  for (const auto& partition : partitions_) {
+    if (partition->plan.topic == topic && partition->plan.partition == number) return partition.get();
+  }
+  return nullptr;
+}
+
+LanePartition* SourceReader::find(kafka::PartitionSlot slot) {
+  for (const auto& partition : partitions_) {
+    if (partition->slot == slot) return partition.get();
+  }
+  return nullptr;
+}
+
+// The log gets one line for a commit of any number of partitions, and none where the one before has
+// failed, too. The next commit waits, however short the interval is.
+void SourceReader::commit_failures(const std::vector<kafka::ConsumerEvent>& events) {
+  std::size_t failures = 0;
+  const kafka::ConsumerEvent* first = nullptr;
+  for (const kafka::ConsumerEvent& event : events) {
+    if (event.kind != kafka::ConsumerEvent::Kind::commit_failed || failures++ > 0) continue;
+    first = &event;
+  }
+  if (first == nullptr) return;
+  commit_not_before_ = clock_.now() + commit_retry;
+  if (find(first->slot)->commit_fails) return;
+  spdlog::warn("source {}: offsets of {} partitions could not be committed, they are tried again: {}",
+               plan_.name, failures, first->message);
+}
+
+void SourceReader::handle(const kafka::ConsumerEvent& event) {
+  using Kind = kafka::ConsumerEvent::Kind;
+  if (event.kind == Kind::unreachable || event.kind == Kind::failed) {
+    spdlog::warn("source {}: {}", plan_.name, event.message);
+    if (event.kind == Kind::unreachable) return;
+    for (const auto& partition : partitions_) tell(*partition, Trouble::Kind::fetch_failed, event.message);
+    return;
+  }
+  LanePartition* partition = find(event.slot);
+  SHOAL_ASSERT(partition != nullptr);
+  if (event.kind == Kind::committed || event.kind == Kind::commit_failed) partition->commit_is_out = false;
+  switch (event.kind) {
+    case Kind::committed:
+      if (partition->anew && event.offset != *partition->anew) break;  // asked for before
+      // An older commit may be told of after a newer one.
+      partition->confirmed = std::max(partition->confirmed, event.offset);
+      partition->plan.counters->committed.store(partition->confirmed.value, std::memory_order_relaxed);
+      count(partition->plan.counters->commits);
+      if (std::exchange(partition->commit_fails, false)) tell(*partition, Trouble::Kind::committed, "");
+      break;
+    case Kind::commit_failed:
+      // The offset is still committable: the next commit takes it along.
+      partition->asked = no_offset;
+      partition->commit_fails = true;
+      schedule_commit();
+      tell(*partition, Trouble::Kind::commit_failed, event.message);
+      break;
+    case Kind::offset_out_of_range:
+      if (partition->proof && partition->proof_step != ProofStep::follower) {
+        if (partition->proof_step == ProofStep::again) partition->proof.reset();  // it has expired
+        partition->proof_step = ProofStep::follower;
+        assign_anew(*partition);
+        break;
+      }
+      partition->proof.reset();
+      report(*partition, Trouble::Kind::offset_gone,
+             "offset " + std::to_string(event.offset.value) + " is not in the topic");
+      break;
+    case Kind::topic_gone:
+      partition->unsure = true;
+      report(*partition, Trouble::Kind::topic_gone, event.message);
+      break;
+    case Kind::misrouted:
+      if (!partition->anew) assign_anew(*partition);
+      break;
+    case Kind::end_reached:
+      partition->end = event.offset;
+      break;
+    case Kind::damaged:
+      // Once more, since it may have happened on the way.
+      if (std::exchange(partition->damaged, partition->position) != partition->position) {
+        assign_anew(*partition);
+        break;
+      }
+      fail(*partition, "the broker's copy of the next record is damaged (" + event.message +
+                           "): " + std::string(damaged_step));
+      break;
+    default:
+      spdlog::warn("source {}: {}: {}", plan_.name, name_of(partition->plan), event.message);
+      tell(*partition, Trouble::Kind::fetch_failed, event.message);
+  }
+}
+
+void SourceReader::assign_anew(LanePartition& partition) {
+  const bool wants_proof = partition.proof && partition.proof_step != ProofStep::follower;
+  const Offset from = wants_proof ? partition.proof->offset : partition.position;
+  const kafka::PartitionStart start{partition.plan.topic, partition.plan.partition, from};
+  if (const auto unassigned = unassign(partition); !unassigned)
+    return fail(partition, unassigned.error().message);
+  const auto slots = consumer_->assign(std::span(&start, 1));
+  if (!slots) return fail(partition, slots.error().message);
+  partition.slot = slots.value().front();
+  partition.end.reset();
+  partition.commit_is_out = false;  // what came of it is not told
+}
+
+void SourceReader::read_from(LanePartition& partition, Offset at, const std::optional<RecordMark>& last,
+                             std::uint64_t origin) {
+  partition.origin = origin;
+  partition.proof = last;
+  partition.proof_step = ProofStep::record;
+  partition.forget_unfinished(at);
+  partition.position = at;
+  partition.plan.needs_start = false;
+  show_begun(partition);
+  if (partition.failed) return;  // where it goes on, it goes on from there
+  assign_anew(partition);
+  schedule_commit();
+}
+
+Result<void> SourceReader::commit_now(std::chrono::milliseconds timeout) {
+  // A commit in flight may still fail, and somebody may have set the group's offsets meanwhile.
+  const bool has_news = !behind(&LanePartition::confirmed).empty();
+  commit_again();
+  const auto positions = behind(&LanePartition::asked);
+  if (positions.empty()) return success();
+  const auto committed =
+      consumer_->commit_now(positions, has_news ? timeout : std::min(timeout, unchanged_timeout));
+  if (!committed) return has_news ? committed : success();
+  for (const kafka::CommitPosition& position : positions) {
+    LanePartition& partition = *find(position.slot);
+    partition.asked = partition.confirmed = position.next;
+    partition.plan.counters->committed.store(position.next.value, std::memory_order_relaxed);
+  }
+  return success();
+}
+
+std::uint64_t SourceReader::unfinished() const {
+  std::uint64_t total = 0;
+  for (const auto& partition : partitions_) total += partition->ledger.unfinished();
+  return total;
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,112 @@
+#include "host/lanes/run/blocking_run.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "shoal/base/assert.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::size_t taken_back_at_once = 256;
+
+}  // namespace
+
+void BlockingRun::open_port(LaneType& type) {
+  SHOAL_ASSERT((type.plan.pool != nullptr) == type.memory->generations.old_type().behaviour.may_block());
+  if (type.plan.pool == nullptr) return;
+  type.blocking = std::make_unique<BlockingPort>(BlockingPort::Options{
+      std::move(type.plan.pool), ctx_.options.index, &returned_turns_, ctx_.turn.options(), &ctx_.mail()});
+  ports_.push_back(type.blocking.get());
+}
+
+void BlockingRun::share_catalogue() {
+  const auto catalogue = std::make_shared<const Catalogue>(ctx_.catalogue);
+  for (BlockingPort* port : ports_) port->set_catalogue(catalogue);
+}
+
+bool BlockingRun::is_idle() const { return std::ranges::all_of(ports_, &BlockingPort::idle); }
+
+bool BlockingRun::run() {
+  if (is_idle()) return false;
+  // Turns that are out wait like messages and records, and none follows them.
+  if (!outflow_.room().for_returned_turn()) return false;
+  if (!exchange()) return false;
+  outflow_.release();
+  return true;
+}
+
+bool BlockingRun::exchange() {
+  ctx_.begin_turns(ctx_.steady_ns());
+  bool ran = take_turns_back();
+  for (BlockingPort* port : ports_) ran |= send_turns(*port);
+  return ran;
+}
+
+bool BlockingRun::take_turns_back() {
+  std::size_t taken = 0;
+  while (taken < taken_back_at_once && !outflow_.must_release()) {
+    std::unique_ptr<BlockingTurn> done = returned_turns_.take();
+    if (!done) break;
+    ++taken;
+    complete(std::move(done));
+  }
+  return taken > 0;
+}
+
+void BlockingRun::complete(std::unique_ptr<BlockingTurn> done) {
+  Shard& shard = ctx_.shards.at(done->entity);
+  const MeasuredTurn measured = ctx_.measured(shard);
+  const TurnResult result = shard.pool_turns().complete(ctx_.turn, *done);
+  if (done->on_described) {
+    done->on_described(std::move(*done->description));
+  } else if (!done->retained) {
+    outflow_.messages().settle_own(shard, result);
+  } else if (done->retained->record() != nullptr) {
+    records_.finish_retained(shard, *done->retained, result);
+  } else if (const AskReply* reply = done->retained->reply()) {
+    messages_.replies().settle(shard, *reply, result);
+  } else {
+    messages_.settle(*done->retained, result);
+  }
+  ctx_.shards.find(shard.type_number())->blocking->give_back(std::move(done));
+}
+
+bool BlockingRun::send_turns(BlockingPort& port) {
+  bool sent = false;
+  while (port.has_ready() && port.has_room()) {
+    if (outflow_.must_release()) break;
+    send_next(port.take_ready());
+    sent = true;
+  }
+  return sent;
+}
+
+// At most one turn goes out: after it the entity has nothing more to give.
+void BlockingRun::send_next(const EntityRef& ready) {
+  Shard& shard = ctx_.shards.at(ready);
+  const MeasuredTurn measured = ctx_.measured(shard);
+  outflow_.messages().settle_own(shard, shard.pool_turns().start_own(ctx_.turn, ready));
+  while (auto retained = shard.take_waiting(ready)) send_retained(shard, ready, *retained);
+  outflow_.messages().settle_own(shard, shard.pool_turns().start_own(ctx_.turn, ready));
+}
+
+void BlockingRun::send_retained(Shard& shard, const EntityRef& ready, Retained& retained) {
+  if (retained.record() != nullptr) {
+    // A host that stops leaves it uncommitted: it is read again after the restart.
+    if (ctx_.is_draining() || records_.is_given_back(retained)) return;
+    const TurnResult result = shard.pool_turns().start(ctx_.turn, ready, retained);
+    if (!result.retained) records_.finish_retained(shard, retained, result);
+    return;
+  }
+  if (const AskReply* reply = retained.reply())
+    return messages_.replies().settle(shard, *reply, shard.pool_turns().start(ctx_.turn, ready, retained));
+  if (outflow_.messages().refuse_late(retained.envelope())) return shard.refused(retained);
+  const TurnResult result = shard.pool_turns().start(ctx_.turn, ready, retained);
+  if (result.retained) return;
+  shard.refused(retained);
+  messages_.settle(retained, result);
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,156 @@
+#include "host/lanes/run/closing_shards.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "shoal/base/assert.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::size_t asks_at_once = 1'024;
+
+// In a cluster the records have half of the handover's time. The last quarter is for the last turns and the
+// log.
+std::chrono::milliseconds commit_limit(const LaneOptions& options) {
+  if (!options.hosts) return last_commit_timeout;
+  return std::min<std::chrono::milliseconds>(last_commit_timeout, options.handover_timeout / 4);
+}
+
+}  // namespace
+
+void ClosingShards::close(Shard& shard, std::chrono::milliseconds limit, OnShardClosed done) {
+  sources_.for_each_partition(
+      shard, [](SourceReader& reader, LanePartition& partition) { reader.begin_to_leave(partition); });
+  if (shard.is_durable()) durable_.begin_close(shard);
+  const Clock::time_point now = ctx_.options.clock.now();
+  closing_.push_back(
+      {&shard, CloseStep::finish, now + limit, now + last_replies_timeout, 0, 0, std::move(done), {}});
+}
+
+bool ClosingShards::run_slice() {
+  slice_until_ns_ = ctx_.steady_ns() + slice_ns;
+  bool went_on = false;
+  for (auto closing = closing_.begin(); closing != closing_.end(); ++closing) {
+    while (do_step(*closing)) {
+      closing->step = static_cast<CloseStep>(static_cast<std::uint8_t>(closing->step) + 1);
+      went_on = true;
+    }
+    if (closing->step == CloseStep::gone) {
+      Closing gone = std::move(*closing);
+      closing_.erase(closing);
+      remove(*gone.shard);
+      gone.done(std::move(gone.closed));
+      return true;
+    }
+    if (!has_time()) {
+      std::rotate(closing_.begin(), closing + 1, closing_.end());  // the next slice begins with the others
+      return true;
+    }
+  }
+  return went_on;
+}
+
+// Does the shard's step, or a part of it. True when the step is over.
+bool ClosingShards::do_step(Closing& closing) {
+  Shard& shard = *closing.shard;
+  const Clock::time_point now = ctx_.options.clock.now();
+  const bool is_late = now >= closing.until;
+  switch (closing.step) {
+    case CloseStep::finish:
+      return is_late || (records_.paused() != &shard && sources_.has_finished(shard) &&
+                         (shard.asks_at_risk() == 0 || now >= closing.replies_until));
+    case CloseStep::message:
+      if (!is_late && !send_stop_messages(shard)) return false;
+      records_.abandon(shard);
+      closing.until = now + commit_limit(ctx_.options);
+      return true;
+    case CloseStep::commit:
+      if (!sources_.commit(shard) && !is_late) return false;
+      closing.closed.sources = sources_.give_back(shard);
+      closing.replies_until = now + last_replies_timeout;
+      return true;
+    case CloseStep::replies:
+      if (!end_asks(closing, now)) return false;
+      shard.states().stop_retaining();
+      shard.begin_stop(SHOAL_STOP_REASON_SHUTDOWN, [this, &shard](const Retained& retained) {
+        outflow_.messages().refuse(retained, DeadLetterReason::no_shard, why_closing);
+        if (retained.reply() != nullptr && !shard.is_durable())
+          outflow_.messages().dead_letters().add_failed_reply(shard.type().name, *retained.reply(),
+                                                              DeadLetterReason::no_shard, why_closing);
+      });
+      return true;
+    case CloseStep::stop:
+      closing.until = now + last_reports_timeout;
+      return stop_entities(shard);
+    case CloseStep::count:
+      return !shard.is_durable() || (!ctx_.held.has_part_of(*shard.journal()) &&
+                                     (is_late || !shard.journal()->emits().awaits_reports()));
+    case CloseStep::log:
+      if (!shard.is_durable()) return true;
+      if (!durable_.close_log(shard, ctx_.steady_ns()) || ctx_.held.has_part_of(*shard.journal()))
+        return false;
+      if (ctx_.store != nullptr) shard.states().close_store();
+      return true;
+    case CloseStep::store:
+      while (!shard.drop_some()) {
+        if (!has_time()) return false;
+      }
+      return !shard.is_durable() || ctx_.store == nullptr || ctx_.shards.durable(shard).is_store_closed;
+    case CloseStep::asks:
+      return forget_asks(closing);
+    case CloseStep::gone:
+      break;
+  }
+  return false;
+}
+
+// The partitions have left, so a record whose ask ends here is read again. The turn of a type that blocks
+// takes a while to come back.
+bool ClosingShards::end_asks(Closing& closing, Clock::time_point now) {
+  const Shard& shard = *closing.shard;
+  if (shard.is_durable()) return true;
+  while (closing.cut_offs < cut_offs_max && replies_.cut_off(shard)) ++closing.cut_offs;
+  return shard.asks_at_risk() == 0 || now >= closing.replies_until ||
+         (closing.cut_offs == cut_offs_max && !shard.blocks());
+}
+
+bool ClosingShards::send_stop_messages(Shard& shard) {
+  const Outflow::Turns turns(outflow_);
+  return shard.send_stop_messages(ctx_.turn, [this] { return may_run_turn(); });
+}
+
+bool ClosingShards::stop_entities(Shard& shard) {
+  const Outflow::Turns turns(outflow_);
+  return shard.stop_some(ctx_.turn, [this] { return may_run_turn(); });
+}
+
+bool ClosingShards::forget_asks(Closing& closing) {
+  AskTable& asks = outflow_.messages().asks();
+  for (; closing.next_ask < asks.slot_count(); closing.next_ask += asks_at_once) {
+    if (!has_time()) return false;
+    const Shard& shard = *closing.shard;
+    for (const Ask& ask : asks.close_of(shard.type_number(), shard.id(), closing.next_ask, asks_at_once)) {
+      ctx_.surroundings.timers.cancel(ask.deadline);
+      if (!shard.is_durable()) replies_.abandon(shard, ask);
+    }
+  }
+  return true;
+}
+
+void ClosingShards::remove(Shard& shard) {
+  shard.throw_away([](const Retained&) { SHOAL_ASSERT(false); });
+  if (ShardJournal* journal = shard.journal()) {
+    ctx_.log_reads.drop(journal->log_shard());
+    ctx_.origins.forget(journal->emits().origin());
+    journal->revoke();
+  }
+  ctx_.shards.remove(shard);
+}
+
+void ClosingShards::lane_ended() {
+  for (Closing& closing : std::exchange(closing_, {})) closing.done(std::move(closing.closed));
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,80 @@
+#include "host/lanes/run/due_turns.hpp"
+
+#include <algorithm>
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::size_t reminders_a_tick = 1024;
+constexpr std::uint64_t ticks_a_second = 10;
+
+}  // namespace
+
+void DueTurns::run_reminders() {
+  if (ctx_.shards.durable().empty() || ctx_.is_draining()) return;
+  const Outflow::Turns turns(outflow_);
+  const std::int64_t now_ms = ctx_.turn.abi()->now_ns / ns_per_ms;
+  const std::size_t share = std::max<std::size_t>(reminders_a_tick / ctx_.shards.durable().size(), 1);
+  for (const auto& [key, durable] : ctx_.shards.durable()) {
+    Shard& shard = *durable.shard;
+    for (std::size_t ran = 0; ran < share && takes_turns(shard); ++ran) {
+      if (!outflow_.make_room_for_own_turn()) return;
+      const auto due = shard.journal()->reminders().due(now_ms);
+      if (!due) break;
+      const MeasuredTurn measured = ctx_.measured(shard);
+      outflow_.messages().settle_own(shard, shard.wakeups().run_reminder(ctx_.turn, *due));
+    }
+  }
+}
+
+void DueTurns::start_remembered() {
+  if (ctx_.is_draining()) return;
+  for (const LaneType& type : ctx_.shards.types()) {
+    if (type.plan.policy.remembers()) start_remembered(type);
+  }
+}
+
+// A start costs a lane's ticks times the lanes. Credit that a tick has not used is not kept for the next
+// ones, but for the part of one start.
+void DueTurns::start_remembered(const LaneType& type) {
+  const std::uint64_t cost = ticks_a_second * ctx_.options.lane_count;
+  const std::uint64_t starts_a_second = type.plan.policy.remembered_starts_a_second;
+  std::uint64_t& credit = start_credits_[type.name->number];
+  credit = std::min(credit + starts_a_second, starts_a_second + cost - 1);
+  if (credit < cost) return;
+  const Outflow::Turns turns(outflow_);
+  type.for_each_shard([&](Shard& shard) {
+    if (!takes_turns(shard)) return;
+    const std::size_t shards_left = type.shards.size() - shard.id().value;
+    const auto share = static_cast<std::uint32_t>((credit / cost + shards_left - 1) / shards_left);
+    credit -= cost * shard.wakeups().start_remembered(
+                         ctx_.turn, share, [this] { return outflow_.make_room_for_own_turn(); },
+                         [&](const TurnResult& result) { outflow_.messages().settle_own(shard, result); });
+  });
+}
+
+void DueTurns::passivate_idle() {
+  const Outflow::Turns turns(outflow_);
+  ctx_.shards.for_each([this](Shard& shard) { shard.passivation().passivate_idle(ctx_.turn); });
+  ctx_.shards.shedding().step(ctx_.turn, ctx_.options.clock);
+}
+
+void DueTurns::show() const {
+  for (const LaneType& type : ctx_.shards.types()) {
+    if (type.plan.counters == nullptr || type.plan.policy.durability == Durability::none) continue;
+    std::uint64_t reminders = 0;
+    std::uint64_t remembered = 0;
+    std::uint64_t to_start = 0;
+    type.for_each_shard([&](const Shard& shard) {
+      reminders += shard.journal()->reminders().size();
+      remembered += shard.journal()->remembered().size();
+      to_start += shard.journal()->remembered().waiting();
+    });
+    type.plan.counters->reminders.store(reminders, std::memory_order_relaxed);
+    type.plan.counters->remembered.store(remembered, std::memory_order_relaxed);
+    type.plan.counters->to_start.store(to_start, std::memory_order_relaxed);
+  }
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,481 @@
+#include "host/lanes/run/durable_shards.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "host/lanes/ledgers/backoff.hpp"
+#include "host/lanes/turns/dead_letter_record.hpp"
+#include "shoal/base/assert.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::size_t records_between_looks = 32;  // at the clock, in a replay
+constexpr std::chrono::nanoseconds deferred_record_time{500};
+constexpr std::int64_t replay_slice_ns_max = 3'000'000;
+constexpr Backoff claim_pauses{1'000, 60'000};
+constexpr auto last_count_timeout = std::chrono::seconds(12);
+
+void warn_of_newer_states(const Shard& shard) {
+  const modules::EntityType& type = shard.generations().with_newest_state();
+  const std::uint32_t version = shard.journal()->state_version();
+  if (version <= type.behaviour.state_version()) return;
+  spdlog::warn(
+      "type {} shard {}: it opens with state version {} in its log, and module {} {} reads up to {}: "
+      "entities with a newer state are parked until a host with a newer module has the shard",
+      type.name, shard.id().value, version, type.module_id, type.module_version,
+      type.behaviour.state_version());
+}
+
+}  // namespace
+
+void DurableShards::add(const LaneType& type, ShardId shard, const std::optional<journal::Decision>& decision,
+                        std::uint32_t state_version) {
+  SHOAL_ASSERT(ctx_.log != nullptr);
+  const TypePlan& plan = type.plan;
+  ShardJournal::Options options;
+  options.type = type.name;
+  options.shard = shard;
+  options.decision = decision;
+  options.remembers = plan.policy.remembers();
+  options.takes_events = plan.policy.durability == Durability::events;
+  options.log = ctx_.log.get();
+  options.held = &ctx_.held;
+  options.turn = &ctx_.durable_turn;
+  options.outputs = &ctx_.output_names;
+  options.lease_ns = std::chrono::nanoseconds(ctx_.options.lease).count();
+  options.checkpoint_bytes = ctx_.options.checkpoint_bytes;
+  options.tell_times = ctx_.options.tell_times;
+  options.requests = plan.policy.requests;
+  options.dead_letter_routes = &ctx_.options.dead_letter_routes;
+  options.ownership = ++shards_added_ << 32U;
+  Shard& added = ctx_.shards.add(type.name->number, shard, std::make_unique<ShardJournal>(std::move(options)),
+                                 ctx_.steady_ns());
+  if (decision) added.set_decision(stamp_of(decision->number));
+  ctx_.shards.durable(added).state_version = state_version;
+  show_closed(added, 1);
+  claim(added);
+}
+
+// The shard and its partitions get new numbers for the labels of their outputs when the shard has its log.
+void DurableShards::claim(Shard& shard) {
+  ShardJournal& journal = *shard.journal();
+  std::size_t origins = 1;
+  sources_.for_each_partition(shard, [&origins](const SourceReader&, const LanePartition&) { ++origins; });
+  if (!ctx_.origins.has_room(origins)) {
+    spdlog::error(
+        "type {} shard {}: its lane has no number left for it, it stays closed: give the host more lanes, or "
+        "the type fewer shards",
+        shard.type().name, journal.log_shard().shard.value);
+    return journal.log_ownership().give_up();
+  }
+  journal.emits().set_origin(ctx_.origins.add({nullptr, nullptr, &shard}));
+  ctx_.shards.durable(shard).in_log = ShardTable::InLog::claimed;
+  journal.claim();
+}
+
+bool DurableShards::poll() {
+  if (ctx_.log == nullptr) return false;
+  const std::int64_t now_ns = ctx_.steady_ns();
+  ctx_.begin_turns(now_ns);
+  std::erase_if(ctx_.surroundings.lists[ShardList::to_claim], [this, now_ns](Shard* shard) {
+    const bool is_due = ctx_.shards.durable(*shard).claim_at_ns <= now_ns;
+    if (is_due) claim(*shard);
+    return is_due;
+  });
+  std::erase_if(ctx_.surroundings.lists[ShardList::leaving],
+                [now_ns](const Shard* shard) { return shard->journal()->give_back(now_ns); });
+  polled_ns_ = now_ns;
+  bool came = !unreplayed_.empty();
+  // A replay that goes on gets as much time as the lane's other work has had, so that load can't starve it.
+  const std::int64_t others_ns = came ? std::min(now_ns - replay_until_ns_, replay_slice_ns_max) : 0;
+  replay_until_ns_ = now_ns + std::max(ctx_.options.replay_slice.count(), others_ns);
+  replay();
+  if (ctx_.log->poll(*this)) came = true;
+  if (ctx_.store != nullptr && ctx_.store->poll(*this)) came = true;
+  if (came) outflow_.release();
+  return came;
+}
+
+void DurableShards::claimed(const journal::Claimed& outcome) {
+  Shard& shard = ctx_.shards.at(outcome.shard);
+  shard.journal()->claimed(outcome, ctx_.steady_ns());
+  shard.states().open_store(outcome);
+}
+
+void DurableShards::claim_refused(const journal::ClaimRefused& outcome) {
+  Shard& shard = ctx_.shards.at(journal::LogShard{journal::type_number(outcome.type), outcome.shard});
+  ctx_.shards.durable(shard).in_log = ShardTable::InLog::no;
+  const bool is_taken = outcome.standing || outcome.reason == journal::ClaimRefusal::newer_claim;
+  if (is_taken && hand_back(shard, outcome.standing, outcome.message)) return;
+  const bool is_final =
+      outcome.reason == journal::ClaimRefusal::newer_claim || outcome.reason == journal::ClaimRefusal::broken;
+  spdlog::error("type {} shard {}: its log cannot be had, {}: {}", outcome.type, outcome.shard.value,
+                is_final ? "the shard stays closed here" : "it is tried again", outcome.message);
+  revoke(shard, is_final ? After::nothing : After::claim);
+  if (outcome.reason == journal::ClaimRefusal::broken)
+    ctx_.report({ShardEvent::Kind::broken, shard.type_number(), shard.id()});
+}
+
+void DurableShards::read_chunk(const journal::ReadChunk& chunk) {
+  unreplayed_.push_back({chunk, chunk.bytes});
+  if (unreplayed_.size() == 1) replay();
+}
+
+void DurableShards::read_end(const journal::ReadEnd& outcome) {
+  unreplayed_.push_back({{outcome.shard, {}}, {}, true});
+  if (unreplayed_.size() == 1) replay();
+}
+
+// Takes in what was read, in its order, until the slice is over.
+void DurableShards::replay() {
+  while (!unreplayed_.empty()) {
+    Unreplayed next = unreplayed_.front();
+    unreplayed_.pop_front();
+    Shard& shard = ctx_.shards.at(next.chunk.shard);
+    if (next.is_end) {
+      end_read(shard);
+    } else if (!replay_records(shard, next.rest)) {
+      return unreplayed_.push_front(next);
+    } else if (outflow_.backlog().is_full() && !shard.is_open()) {
+      // Where entities of an open shard are read again, the store's next write may wait for the end of that.
+      outflow_.backlog().hold(next.chunk);
+    } else {
+      ctx_.log->give_back(next.chunk);
+    }
+  }
+}
+
+// Takes records off `bytes`, one at least. False where the slice is over first.
+bool DurableShards::replay_records(Shard& shard, std::string_view& bytes) {
+  // Once the entities have had their last turns, none is made again.
+  if (is_ending_) return true;
+  const journal::LogShard log_shard = shard.journal()->log_shard();
+  journal::EntityRecords* history = ctx_.log_reads.history_of(log_shard);
+  for (std::size_t taken = 0;; ++taken) {
+    if (taken % records_between_looks == 1 && ctx_.steady_ns() >= replay_until_ns_) return false;
+    const auto bytes_of_record = journal::take_record(bytes);
+    if (!bytes_of_record) break;
+    if (history != nullptr) {
+      history->record(log_shard, *bytes_of_record);
+      continue;
+    }
+    const auto record = decoder_.decode(*bytes_of_record);
+    if (!record) {
+      spdlog::error(
+          "type {} shard {}: its log holds a record that cannot be read, the shard stays closed: {}",
+          shard.type().name, shard.id().value, record.error().message);
+      revoke(shard, After::nothing);
+      break;
+    }
+    if (!shard.is_open() && !shard.journal()->is_recovering()) break;
+    if (!shard.is_open()) {
+      shard.journal()->replayed(*record.value(), bytes_of_record->size());
+      if (is_log_too_new(shard)) break;
+    }
+    shard.recovery().replay(ctx_.turn, *record.value(), *bytes_of_record);
+  }
+  return true;
+}
+
+// Nothing that was read of the shard's log is replayed any more.
+void DurableShards::drop_reads(journal::LogShard shard) {
+  ctx_.log_reads.drop(shard);
+  std::erase_if(unreplayed_, [this, shard](const Unreplayed& one) {
+    if (one.chunk.shard != shard) return false;
+    if (!one.is_end) ctx_.log->give_back(one.chunk);
+    return true;
+  });
+}
+
+void DurableShards::end_read(Shard& shard) {
+  if (ctx_.log_reads.end(shard.journal()->log_shard())) return;
+  if (shard.is_open()) return shard.recovery().reloaded(ctx_.turn);
+  fetch_or_open(shard);
+}
+
+// Records that wait for states from the store are replayed a slice for each answer.
+void DurableShards::fetch_or_open(Shard& shard) {
+  if (is_ending_ || !shard.journal()->is_recovering()) return;
+  const auto records_max = 1 + static_cast<std::size_t>(ctx_.options.replay_slice / deferred_record_time);
+  if (!shard.recovery().fetch_deferred(records_max)) open(shard);
+}
+
+// The shard knows all that its log holds: what waited for it may run.
+void DurableShards::open(Shard& shard) {
+  if (ctx_.shards.durable(shard).is_closing) return;
+  if (!shard.recovery().misplaced().empty()) {
+    spdlog::error("type {} shard {}: the shard stays closed: {}", shard.type().name,
+                  shard.journal()->log_shard().shard.value, shard.recovery().misplaced());
+    revoke(shard, After::nothing);
+    return sources_.align(shard);
+  }
+  if (!shard.recovery().has_found_all(ctx_.turn)) return;
+  if (sources_.has_lost_log(shard)) {
+    ctx_.log->close(shard.journal()->log_shard());  // no lease was ever given on an empty log
+    ctx_.shards.durable(shard).in_log = ShardTable::InLog::closing;
+    return revoke(shard, After::nothing);
+  }
+  shard.journal()->recovered();
+  warn_of_newer_states(shard);
+  ctx_.shards.durable(shard).claims_failed = 0;
+  shard.wakeups().find_remembered(ctx_.turn);
+  for (const auto& [id, letter] : shard.journal()->emits().kept_letters())
+    outflow_.messages().dead_letters().show(entry_of(letter.record));
+  show_closed(shard, -1);
+  ctx_.surroundings.lists.add(ShardList::resending, shard);
+  sources_.align(shard);
+  messages_.take_up_waiting(shard);
+  report_state_version(shard);
+  ctx_.report({ShardEvent::Kind::opened, shard.type_number(), shard.id()});
+}
+
+void DurableShards::counted(const journal::Counted& outcome) {
+  Shard& shard = ctx_.shards.at(outcome.shard);
+  shard.journal()->log_ownership().count_through(outcome.through);
+  report_state_version(shard);
+}
+
+// A newer module that has written nothing yet keeps no older one from the shard. Only an open shard knows all
+// of its log, so only that lowers the version.
+void DurableShards::report_state_version(Shard& shard) {
+  if (ctx_.options.hosts == nullptr) return;
+  const std::uint32_t version = shard.journal()->state_version();
+  std::uint32_t& known = ctx_.shards.durable(shard).state_version;
+  if (version == known || (version < known && !shard.is_open())) return;
+  known = version;
+  ctx_.report({ShardEvent::Kind::state_version, shard.type_number(), shard.id(), std::nullopt, version});
+}
+
+// The shard then waits for the order to close, since another member may read its log. Where the coordinator
+// has chosen this host although it knew the version, and on a host that runs alone, the recovery goes on, and
+// the entities that the module cannot read are parked.
+bool DurableShards::is_log_too_new(Shard& shard) {
+  if (ctx_.options.hosts == nullptr) return false;
+  const modules::EntityType& type = shard.generations().with_newest_state();
+  const std::uint32_t version = shard.journal()->state_version();
+  if (version <= std::max(type.behaviour.state_version(), ctx_.shards.durable(shard).state_version))
+    return false;
+  spdlog::warn(
+      "type {} shard {}: its log has state version {}, module {} {} reads up to {}: the shard moves to a "
+      "member with a newer module, or opens here again if there is none",
+      type.name, shard.id().value, version, type.module_id, type.module_version,
+      type.behaviour.state_version());
+  ctx_.shards.durable(shard).is_taken = true;
+  revoke(shard, After::nothing);
+  report_state_version(shard);
+  return true;
+}
+
+void DurableShards::failed(const journal::Failed& outcome) {
+  Shard& shard = ctx_.shards.at(outcome.shard);
+  ctx_.shards.durable(shard).in_log = ShardTable::InLog::no;
+  // The host that has taken the log has a newer decision than this one could make.
+  const bool is_taken = outcome.reason == journal::LogFailure::newer_claim;
+  if (is_taken && hand_back(shard, std::nullopt, outcome.message)) return;
+  spdlog::error("type {} shard {}: its log is lost, {}: {}", shard.type().name, outcome.shard.shard.value,
+                is_taken ? "the shard stays closed here" : "it is claimed again", outcome.message);
+  revoke(shard, is_taken ? After::nothing : After::claim);
+}
+
+// In a cluster the table of homes says what becomes of a shard whose log another host has claimed. False on
+// a host that runs alone.
+bool DurableShards::hand_back(Shard& shard, const std::optional<journal::Decision>& standing,
+                              const std::string& why) {
+  if (ctx_.options.hosts == nullptr) return false;
+  spdlog::warn("type {} shard {}: another host has claimed its log, the cluster decides where it runs: {}",
+               shard.type().name, shard.id().value, why);
+  ctx_.shards.durable(shard).is_taken = true;
+  revoke(shard, After::nothing);
+  ctx_.report({ShardEvent::Kind::taken, shard.type_number(), shard.id(), standing});
+  return true;
+}
+
+// Nothing of the shard leaves any more. Its entities are thrown away, and its records are read again if it
+// gets its log back.
+void DurableShards::revoke(Shard& shard, After after) {
+  ShardJournal& journal = *shard.journal();
+  if (journal.is_open()) show_closed(shard, 1);
+  drop_reads(journal.log_shard());
+  journal.revoke();
+  forget(shard);
+  if (after == After::claim && !ctx_.shards.durable(shard).is_closing) {
+    // The log opens these shards one after the other, so that the pause needs no chance in it.
+    ShardTable::Durable& durable = ctx_.shards.durable(shard);
+    const std::chrono::milliseconds pause(claim_pauses.pause_ms(++durable.claims_failed, 0));
+    durable.claim_at_ns = ctx_.steady_ns() + std::chrono::nanoseconds(pause).count();
+    return ctx_.surroundings.lists.add(ShardList::to_claim, shard);
+  }
+  journal.log_ownership().give_up();
+  messages_.take_up_waiting(shard);
+}
+
+// The log still is the shard's. It is closed, and claimed anew then: so nothing that was asked of it before
+// is taken for what comes of the new claim.
+void DurableShards::recreate(Shard& shard) {
+  ShardJournal& journal = *shard.journal();
+  if (!journal.is_open() && !journal.is_recovering()) return;
+  if (journal.is_open()) show_closed(shard, 1);
+  drop_reads(journal.log_shard());
+  journal.leave();
+  forget(shard);
+  if (!journal.give_back(ctx_.steady_ns())) ctx_.surroundings.lists.add(ShardList::leaving, shard);
+}
+
+void DurableShards::forget(Shard& shard) {
+  ctx_.origins.forget(shard.journal()->emits().origin());
+  shard.journal()->emits().set_origin(0);
+  records_.abandon(shard);
+  sources_.forget_unfinished(shard);
+  throw_away(shard);
+}
+
+void DurableShards::throw_away(Shard& shard) {
+  shard.throw_away([this](const Retained& retained) {
+    outflow_.messages().refuse(retained, DeadLetterReason::shard_lost,
+                               "it waited for an entity of a shard that lost its log");
+  });
+}
+
+void DurableShards::show_closed(const Shard& shard, std::int64_t change) {
+  if (ctx_.shards.durable(shard).is_closing) return;  // it is not to have its log
+  count(ctx_.counters.shards_closed, static_cast<std::uint64_t>(change));
+  const auto& of_type = ctx_.shards.find(shard.type_number())->plan.counters;
+  if (of_type) count(of_type->shards_closed, static_cast<std::uint64_t>(change));
+}
+
+void DurableShards::stop_opening() {
+  is_ending_ = true;
+  for (const auto& [key, durable] : ctx_.shards.durable()) drop_reads(key);
+}
+
+void DurableShards::begin_close(Shard& shard) {
+  if (!shard.is_open()) show_closed(shard, -1);
+  ctx_.shards.durable(shard).is_closing = true;
+  std::erase(ctx_.surroundings.lists[ShardList::to_claim], &shard);
+  messages_.take_up_waiting(shard);
+}
+
+bool DurableShards::close_log(Shard& shard, std::int64_t now_ns) {
+  ShardJournal& journal = *shard.journal();
+  ShardTable::InLog& in_log = ctx_.shards.durable(shard).in_log;
+  if (journal.is_recovering()) {
+    recreate(shard);
+  } else if (journal.is_open()) {
+    if (journal.may_speak(now_ns) && !ctx_.held.has_part_of(journal)) journal.close(now_ns);
+  } else if (journal.is_given_up() && in_log == ShardTable::InLog::claimed && journal.may_speak(now_ns)) {
+    ctx_.log->close(journal.log_shard());
+    in_log = ShardTable::InLog::closing;
+  }
+  return in_log == ShardTable::InLog::no;
+}
+
+void DurableShards::shard_closed(journal::LogShard shard) {
+  drop_reads(shard);
+  Shard& closed = ctx_.shards.at(shard);
+  ctx_.shards.durable(closed).in_log = ShardTable::InLog::no;
+  if (closed.journal()->is_given_up()) return;
+  const bool claims_again = closed.journal()->log_ownership().is_leaving() && !is_ending_ &&
+                            !ctx_.shards.durable(closed).is_closing;
+  closed.journal()->log_ownership().closed();
+  if (!claims_again) return;
+  closed.journal()->revoke();
+  claim(closed);
+}
+
+// The logs close when what the last turns left counts and has gone. They say that nobody answers for them
+// here.
+void DurableShards::close_logs(const std::function<void()>& wait) {
+  if (ctx_.log == nullptr) return;
+  const auto until = ctx_.options.clock.now() + last_count_timeout;
+  const auto reports_until = ctx_.options.clock.now() + last_reports_timeout;
+  for (Shard* shard : ctx_.surroundings.lists.take(ShardList::leaving))
+    shard->journal()->log_ownership().closed();  // and does not say so
+  outflow_.batches().commit();
+  const auto all_closed = [this] {
+    return std::none_of(ctx_.shards.durable().begin(), ctx_.shards.durable().end(), [](const auto& entry) {
+      const ShardJournal::Phase phase = entry.second.shard->journal()->phase();
+      return phase == ShardJournal::Phase::open || phase == ShardJournal::Phase::closing;
+    });
+  };
+  while (ctx_.options.clock.now() < until && !(ctx_.held.empty() && all_closed())) {
+    outflow_.outputs().take_reports();
+    bool goes_on = ctx_.log->poll(*this);
+    outflow_.batches().release_counted();
+    if (ctx_.held.empty()) {
+      const bool waits = ctx_.options.clock.now() < reports_until;
+      for (const auto& [key, durable] : ctx_.shards.durable()) {
+        const Shard* shard = durable.shard;
+        if (!shard->is_open() || (waits && shard->journal()->emits().awaits_reports())) continue;
+        shard->journal()->close(ctx_.steady_ns());
+        goes_on = true;
+      }
+    }
+    if (!goes_on) wait();
+  }
+}
+
+void DurableShards::disk_full(const std::string& message) {
+  ctx_.counters.log_full.store(1, std::memory_order_relaxed);
+  spdlog::error("lane {}: {}", ctx_.options.index.value, message);
+}
+
+void DurableShards::disk_has_room() {
+  ctx_.counters.log_full.store(0, std::memory_order_relaxed);
+  spdlog::info("lane {}: the journal has room again", ctx_.options.index.value);
+}
+
+// Null where the answer is for an earlier life of the shard.
+Shard* DurableShards::shard_in_store(const journal::StoreShard& of) const {
+  Shard* shard = ctx_.shards.find(of.shard);
+  return shard == nullptr || shard->journal()->ownership() != of.ownership ? nullptr : shard;
+}
+
+void DurableShards::store_opened(const journal::StoreOpened& outcome) {
+  Shard* shard = shard_in_store(outcome.of);
+  if (shard == nullptr) return;
+  // In a cluster that is usual for a shard that comes back.
+  const bool is_expected = outcome.was_outdated && ctx_.options.hosts != nullptr;
+  if (!outcome.dropped.empty() && !is_expected) {
+    ctx_.counters.store_rebuilds.fetch_add(1, std::memory_order_relaxed);
+    spdlog::warn("type {} shard {}: what the state store has of it is made again from its log: {}",
+                 shard->type().name, outcome.of.shard.shard.value, outcome.dropped);
+  }
+  shard->states().store_opened(outcome.mark);
+}
+
+void DurableShards::states_written(const journal::StatesWritten& outcome) {
+  if (Shard* shard = shard_in_store(outcome.of)) shard->states().written(outcome.number);
+  outflow_.backlog().release_chunks();
+}
+
+void DurableShards::states_read(const journal::StatesRead& outcome) {
+  Shard* shard = shard_in_store(outcome.of);
+  if (shard == nullptr) return;
+  shard->states_fetched(ctx_.turn, outcome);
+  fetch_or_open(*shard);
+}
+
+void DurableShards::states_walked(const journal::StatesWalked& outcome) {
+  if (Shard* shard = shard_in_store(outcome.of)) shard->checkpoint().states_walked(outcome);
+}
+
+void DurableShards::store_closed(const journal::StoreClosed& outcome) {
+  if (const Shard* shard = ctx_.shards.find(outcome.of.shard))
+    ctx_.shards.durable(*shard).is_store_closed = true;
+}
+
+// The log has everything that the store had.
+void DurableShards::store_failed(const journal::StoreFailed& outcome) {
+  Shard* shard = shard_in_store(outcome.of);
+  if (shard == nullptr) return;
+  ctx_.counters.store_rebuilds.fetch_add(1, std::memory_order_relaxed);
+  spdlog::error("type {} shard {}: what the state store has of it is made again from its log: {}",
+                shard->type().name, outcome.of.shard.shard.value, outcome.message);
+  recreate(*shard);
+}
+
+}  // namespace shoal::lanes

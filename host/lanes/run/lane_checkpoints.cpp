@@ -1,0 +1,60 @@
+#include "host/lanes/run/lane_checkpoints.hpp"
+
+#include <algorithm>
+#include <cstdint>
+
+#include "host/lanes/ledgers/log_keepers.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::size_t shard_bytes_a_tick = 256 * 1024;
+constexpr std::size_t lane_bytes_a_tick = 4 * 1024 * 1024;
+
+// The shard for whose sake too much of the log stays is to write one.
+void want_checkpoint(LaneContext& ctx) {
+  LogKeepers keepers(ctx.options.checkpoint_bytes);
+  Shard* next = nullptr;
+  for (const auto& [key, durable] : ctx.shards.durable()) {
+    Shard* shard = durable.shard;
+    if (shard->is_open() && keepers.add(ctx.log->kept_bytes(key), shard->journal()->checkpoint().bytes()))
+      next = shard;
+  }
+  if (keepers.wants_checkpoint()) next->journal()->checkpoint().request();
+}
+
+}  // namespace
+
+void write_checkpoints(LaneContext& ctx, const StoreBacklog& backlog) {
+  if (ctx.log == nullptr || !ctx.log->has_room() || backlog.is_full()) return;
+  want_checkpoint(ctx);
+  const auto busy =
+      std::count_if(ctx.shards.durable().begin(), ctx.shards.durable().end(), [](const auto& entry) {
+        const ShardJournal& journal = *entry.second.shard->journal();
+        return journal.checkpoint().is_under_way() || journal.checkpoint().is_due();
+      });
+  const std::size_t share = lane_bytes_a_tick / std::max(static_cast<std::size_t>(busy), std::size_t{1});
+  const std::int64_t now_ns = ctx.steady_ns();
+  std::uint64_t growing = 0;
+  for (const auto& [key, durable] : ctx.shards.durable()) {
+    Shard* shard = durable.shard;
+    if (!shard->is_open()) continue;
+    shard->journal()->append_unlogged(now_ns);
+    if (!shard->rollout().writes_checkpoint()) shard->checkpoint().write(std::min(share, shard_bytes_a_tick));
+    if (shard->unrecovered().needs_whole_log()) ++growing;
+  }
+  ctx.counters.shards_growing.store(growing, std::memory_order_relaxed);
+  commit_checkpoints(ctx);
+}
+
+void commit_checkpoints(LaneContext& ctx) {
+  const ClockReading now = ctx.options.clock.read_all();  // before the commit: the lease begins no later
+  ctx.log->commit();
+  for (const auto& [key, durable] : ctx.shards.durable()) {
+    Shard* shard = durable.shard;
+    if (shard->is_open()) shard->journal()->log_ownership().handed_over(now);
+  }
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,183 @@
+#include "host/lanes/run/lane_sources.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <utility>
+
+#include "host/kafka/lane_consumer.hpp"
+#include "shoal/base/assert.hpp"
+
+namespace shoal::lanes {
+
+Result<void> LaneSources::open(SourcePlan plan) {
+  const std::vector<PartitionPlan> partitions = std::move(plan.partitions);
+  if (!ctx_.origins.has_room(partitions.size())) {
+    return error(ErrorCode::overloaded, "this lane has too many partitions: give the host more lanes");
+  }
+  SHOAL_TRY(reader, reader_of(std::move(plan)));
+  const std::size_t before = reader->partitions().size();
+  SHOAL_TRYV(reader->assign(partitions, [this, type = reader->plan().type](Partition partition) -> Shard& {
+    Shard* shard = ctx_.shards.find(type, ctx_.catalogue.at(type).placement->shard_of(partition));
+    SHOAL_ASSERT(shard != nullptr);
+    return *shard;
+  }));
+  for (std::size_t i = before; i < reader->partitions().size(); ++i) {
+    LanePartition& partition = *reader->partitions()[i];
+    partition.origin = ctx_.origins.add({reader, &partition, nullptr});
+  }
+  for (std::size_t i = before; i < reader->partitions().size(); ++i) {
+    align(*reader, *reader->partitions()[i]);
+  }
+  return success();
+}
+
+SourceReader* LaneSources::find(SourceIndex source) const {
+  for (const auto& reader : readers_) {
+    if (reader->plan().source == source) return reader.get();
+  }
+  return nullptr;
+}
+
+Result<SourceReader*> LaneSources::reader_of(SourcePlan plan) {
+  if (SourceReader* reader = find(plan.source)) return reader;
+  SHOAL_TRY(consumer, ctx_.options.make_reader ? ctx_.options.make_reader(plan) : make_consumer(plan));
+  readers_.push_back(std::make_unique<SourceReader>(std::move(plan), std::move(consumer),
+                                                    ctx_.options.on_trouble, ctx_.options.clock));
+  return readers_.back().get();
+}
+
+Result<std::unique_ptr<kafka::PartitionReader>> LaneSources::make_consumer(const SourcePlan& plan) {
+  kafka::LaneConsumer::Options options;
+  options.wake_fd = ctx_.inbox.wake_fd();
+  options.names_group = plan.commits;
+  options.client_id = "shoal-" + plan.name + "-" + std::to_string(ctx_.options.index.value);
+  options.commit_note = plan.commit_note;
+  options.last_commit_note = plan.last_commit_note;
+  options.connections = plan.connections;
+  SHOAL_TRY(consumer, kafka::LaneConsumer::create(ctx_.options.kafka, plan.group, options));
+  return std::unique_ptr<kafka::PartitionReader>(std::move(consumer));
+}
+
+void LaneSources::for_each_partition(const Shard& shard,
+                                     const std::function<void(SourceReader&, LanePartition&)>& visit) const {
+  for (const auto& reader : readers_) {
+    for (std::size_t i = reader->partitions().size(); i > 0; --i) {
+      LanePartition& partition = *reader->partitions()[i - 1];
+      if (partition.shard == &shard) visit(*reader, partition);
+    }
+  }
+}
+
+void LaneSources::align(const Shard& shard) {
+  for_each_partition(shard,
+                     [this](SourceReader& reader, LanePartition& partition) { align(reader, partition); });
+}
+
+void LaneSources::begin(const FoundStart& found) {
+  SourceReader* reader = find(found.source);
+  if (reader == nullptr) return;
+  for (const auto& partition : reader->partitions()) {
+    if (partition->stay != found.stay || !partition->plan.needs_start) continue;
+    partition->plan.start = found.start;
+    partition->plan.lost_reason = found.lost_reason;
+    partition->plan.needs_start = false;
+    align(*reader, *partition);
+  }
+}
+
+void LaneSources::align(SourceReader& reader, LanePartition& partition) {
+  if (!partition.shard->recovery().misplaced().empty())
+    return reader.fail(partition, partition.shard->recovery().misplaced());
+  ShardJournal* journal = partition.shard->journal();
+  if (journal == nullptr) {
+    if (partition.plan.needs_start) return reader.ask_for_start(partition);
+    if (partition.is_assigned()) return;
+    return reader.read_from(partition, partition.plan.start, std::nullopt, partition.origin);
+  }
+  if (!journal->is_open()) return;
+  partition.source_number = journal::type_number(partition.plan.topic).value;
+  const Partition number = partition.plan.partition;
+  const auto* position = journal->positions().find(partition.source_number, number);
+  if (position == nullptr) {
+    if (partition.plan.needs_start) return reader.ask_for_start(partition);
+    if (!partition.plan.lost_reason.empty()) return reader.fail(partition, partition.plan.lost_reason);
+    journal->positions().begin_partition(partition.source_number, number, partition.plan.start);
+  }
+  const Offset from = position == nullptr ? partition.plan.start : position->low;
+  partition.replayed_up_to =
+      position == nullptr || position->above.empty() ? from : Offset{position->above.back().value + 1};
+  const bool is_known = partition.is_assigned() && ctx_.origins[partition.origin].partition == &partition;
+  const bool has_last = position != nullptr && position->last.offset >= Offset{0};
+  if (is_known && !has_last && partition.position == from && partition.ledger.window() == 0) return;
+  ctx_.origins.forget(partition.origin);
+  reader.read_from(partition, from, has_last ? std::optional(position->last) : std::nullopt,
+                   ctx_.origins.add({&reader, &partition, nullptr}));
+}
+
+bool LaneSources::has_lost_log(const Shard& shard) const {
+  if (!shard.journal()->log_ownership().was_empty()) return false;
+  bool is_lost = false;
+  for_each_partition(shard, [&is_lost](SourceReader& reader, LanePartition& partition) {
+    if (partition.plan.lost_reason.empty()) return;
+    reader.fail(partition, partition.plan.lost_reason);
+    is_lost = true;
+  });
+  return is_lost;
+}
+
+void LaneSources::forget_unfinished(const Shard& shard) {
+  for_each_partition(shard, [this](const SourceReader&, LanePartition& partition) {
+    ctx_.origins.forget(std::exchange(partition.origin, 0));
+    partition.forget_unfinished(partition.ledger.committable());
+  });
+}
+
+bool LaneSources::has_finished(const Shard& shard) const {
+  bool is_waiting = false;
+  for_each_partition(shard, [&is_waiting](const SourceReader&, const LanePartition& partition) {
+    is_waiting |= !partition.failed && partition.ledger.unfinished() > 0;
+  });
+  return !is_waiting;
+}
+
+bool LaneSources::commit(const Shard& shard) const {
+  const Clock::time_point now = ctx_.options.clock.now();
+  bool has_committed = true;
+  for_each_partition(shard, [&](SourceReader& reader, const LanePartition& partition) {
+    if (reader.has_committed(partition)) return;
+    reader.commit_soon(now);
+    has_committed = reader.has_committed(partition) && has_committed;
+  });
+  return has_committed;
+}
+
+std::vector<SourcePlan> LaneSources::give_back(const Shard& shard) {
+  std::vector<SourcePlan> plans;
+  for_each_partition(shard, [&](SourceReader& reader, LanePartition& partition) {
+    if (plans.empty() || plans.back().source != reader.plan().source) plans.push_back(reader.plan());
+    ctx_.origins.forget(partition.origin);
+    plans.back().partitions.push_back(reader.leave(partition));
+  });
+  return plans;
+}
+
+bool LaneSources::is_drained() const {
+  for (const auto& reader : readers_) {
+    for (const auto& partition : reader->partitions()) {
+      const std::uint64_t may_stay = partition->retained_records + partition->awaited_messages;
+      if (!partition->failed && partition->ledger.unfinished() > may_stay) return false;
+    }
+  }
+  return true;
+}
+
+void LaneSources::commit_last() const {
+  for (const auto& reader : readers_) {
+    if (const auto committed = reader->commit_now(last_commit_timeout); !committed) {
+      spdlog::error("source {}: the last commit failed, records will be read again: {}", reader->plan().name,
+                    committed.error().message);
+    }
+  }
+}
+
+}  // namespace shoal::lanes

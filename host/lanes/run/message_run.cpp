@@ -1,0 +1,360 @@
+#include "host/lanes/run/message_run.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <string>
+#include <utility>
+
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::size_t unopened_bytes_max = 16 * 1024 * 1024;
+constexpr std::size_t paused_bytes_max = 16 * unopened_bytes_max;
+constexpr std::int64_t unplaced_patience_ns = 60'000 * ns_per_ms;
+
+// The message gets no turn, now or later.
+bool is_turned_away(DeadLetterReason reason) {
+  return reason == DeadLetterReason::parked || reason == DeadLetterReason::not_active ||
+         reason == DeadLetterReason::overloaded || reason == DeadLetterReason::repeated ||
+         reason == DeadLetterReason::key_reused || reason == DeadLetterReason::no_shard;
+}
+
+// Another core may have written the envelopes, and each says where the next one is: without this the lane
+// would wait for one after the other.
+[[gnu::always_inline]] inline void prefetch_behind(const EnvelopeBuffer& envelopes, std::size_t at) {
+  constexpr std::size_t distance_bytes = 1024;
+  constexpr std::size_t line_bytes = 64;
+  constexpr std::size_t lines = 3;
+  if (at + distance_bytes + lines * line_bytes > envelopes.bytes()) return;
+  const char* first = reinterpret_cast<const char*>(&envelopes.at(at)) + distance_bytes;
+  for (std::size_t line = 0; line < lines; ++line) __builtin_prefetch(first + line * line_bytes);
+}
+
+}  // namespace
+
+bool MessageRun::run(std::size_t parcels_max) {
+  std::size_t ran = 0;
+  while (ran < parcels_max && outflow_.room().for_message() && next_parcel()) {
+    run_parcel();
+    ++ran;
+  }
+  return ran > 0;
+}
+
+// The next parcel is the rest of the last one, what has waited for a shard, what this lane has sent to
+// itself, or what came. False where there is none.
+bool MessageRun::next_parcel() {
+  if (parcel_) return true;
+  parcel_at_ = 0;
+  if (next_.empty()) {
+    parcel_ = sender_.post_office().take_local();
+    if (parcel_) return true;
+    parcel_ = ctx_.inbox.take_parcel();
+    if (!parcel_) return false;
+    if (parcel_->from.somebody()) remote_->taken(*parcel_);
+    run_tasks_();
+    if (parcel_) return true;
+  }
+  parcel_ = std::move(next_.front().parcel);
+  parcel_at_ = next_.front().at;
+  next_.pop_front();
+  return true;
+}
+
+void MessageRun::run_parcel() {
+  const Outflow::Turns turns(outflow_);
+  EnvelopeBuffer& envelopes = parcel_->envelopes;
+  Lookahead lookahead;
+  std::size_t ahead_at = parcel_at_;
+  // Neighbours in a parcel are mostly of one type.
+  TypeNumber number;
+  const LaneType* type = nullptr;
+  const auto next_heading = [&] {
+    Heading heading;
+    if (ahead_at < envelopes.bytes()) {
+      const Envelope& ahead = envelopes.at(ahead_at);
+      ahead_at += ahead.size();
+      if (ahead.is_message()) {
+        if (type == nullptr || number != ahead.type()) {
+          number = ahead.type();
+          type = ctx_.shards.find(number);
+        }
+        if (type != nullptr) heading = {type->find(ahead.shard()), ahead.hash()};
+      }
+    }
+    return heading;
+  };
+  // An envelope that is alone has nothing to look ahead to.
+  const bool is_alone = !envelopes.empty() && envelopes.at(0).size() == envelopes.bytes();
+  for (std::size_t i = 0; !is_alone && i < Lookahead::steps_ahead; ++i) lookahead.step(next_heading());
+  while (parcel_at_ < envelopes.bytes() && !outflow_.must_release()) {
+    prefetch_behind(envelopes, ahead_at);
+    const Heading heading = is_alone ? next_heading() : lookahead.step(next_heading());
+    Envelope& envelope = envelopes.at(parcel_at_);
+    parcel_at_ += envelope.size();
+    run_envelope(envelope, heading);
+  }
+  if (parcel_at_ < envelopes.bytes()) return;
+  if (remote_ != nullptr) remote_->parcel_ended(*parcel_);
+  sender_.post_office().reuse(std::move(parcel_));
+}
+
+[[gnu::always_inline]] inline void MessageRun::run_envelope(Envelope& envelope, const Heading& heading) {
+  if (!envelope.is_message())
+    return envelope.kind() == EnvelopeKind::reply ? replies_.run(envelope) : run_other(envelope);
+  if (envelope.reply_to().lane == ReplyAddress::callback_lane) {
+    OnReply on_reply = std::move(parcel_->callbacks[envelope.reply_to().slot]);
+    if (sender_.ask_room() == 0)
+      return on_reply(error(ErrorCode::overloaded, "too many asks wait for their replies: try again"));
+    envelope.set_reply_to(sender_.open_ask(std::move(on_reply), envelope.deadline_ns()));
+  }
+  run_message(envelope, heading);
+}
+
+[[gnu::always_inline]] inline void MessageRun::run_message(Envelope& message, const Heading& heading) {
+  if (sender_.refuse_late(message)) return;
+  if (heading.shard == nullptr || !heading.shard->takes_messages() ||
+      !heading.shard->serves(message.decision())) [[unlikely]]
+    return run_unopened(heading.shard, message);
+  if (heading.shard->work().is_sampled()) [[unlikely]]
+    return run_sample(message, heading);
+  run_turn(message, heading);
+}
+
+[[gnu::noinline]] void MessageRun::run_sample(Envelope& message, const Heading& heading) {
+  heading.shard->work().begin_sample(ctx_.options.clock);
+  run_turn(message, heading);
+  heading.shard->work().end_sample(ctx_.options.clock);
+}
+
+[[gnu::always_inline]] inline void MessageRun::run_turn(Envelope& message, const Heading& heading) {
+  if (message.has_tell_mark()) [[unlikely]]
+    return tells_.run(*heading.shard, message, heading.entity);
+  if (ShardJournal* journal = heading.shard->journal(); journal != nullptr && journal->defers_messages())
+      [[unlikely]] {
+    journal->begin_deferring();
+    return wait(message);
+  }
+  if (message.receipt() == Receipt::accepted) [[unlikely]]
+    return run_accepted(*heading.shard, message);
+  const TurnResult result = heading.shard->run(ctx_.turn, message, heading.entity);
+  count(ctx_.counters.messages);
+  if (result.reason != DeadLetterReason::none || result.retained || message.reply_to().somebody())
+    settle(message, result);
+}
+
+// The sender of this tell is told here that it was taken, whatever becomes of its turn.
+void MessageRun::run_accepted(Shard& shard, Envelope& message) {
+  const ReplyAddress sender = message.take_receipt();
+  // It is a plain tell from here on, but its sender waits for no credit.
+  if (remote_ != nullptr && parcel_->has_waited) remote_->kept(message);
+  const TurnResult result = shard.run(ctx_.turn, message, nullptr);
+  count(ctx_.counters.messages);
+  settle(message, result);
+  if (!is_turned_away(result.reason)) return give_receipt(sender);
+  add_host_reply(ctx_.turn.mail(), sender, status_of(result.reason),
+                 text_of(result.reason, ctx_.turn.error()));
+}
+
+void MessageRun::settle(const Retained& message, const TurnResult& result) {
+  if (result.retained) return;
+  settle(message.envelope(), result);
+  sender_.taken_up(message);
+}
+
+// The message has had its turn, or waits for it. Its asker is told where the behaviour has not replied.
+void MessageRun::settle(const Envelope& message, const TurnResult& result) {
+  if (result.retained) {
+    if (remote_ != nullptr) remote_->kept(message);
+    return;
+  }
+  if (result.reason == DeadLetterReason::no_shard) [[unlikely]]
+    return sender_.refuse(message, result.reason, ctx_.turn.error());
+  if (message.has_tell_mark()) [[unlikely]]
+    return tells_.settle(*ctx_.shards.find(message.type(), message.shard()), message, result);
+  const bool has_failed = result.reason != DeadLetterReason::none;
+  const bool is_receipt = message.receipt() == Receipt::processed;
+  const bool is_awaited = message.reply_to().somebody();
+  if (!has_failed && (!is_awaited || (ctx_.turn.answered() && !is_receipt))) return;
+  const Shard& shard = *ctx_.shards.find(message.type(), message.shard());
+  // The host's answer for a turn tells what the shard knew: it leaves no sooner than what the turn has
+  // sent.
+  if (is_awaited && shard.is_durable()) shard.journal()->add_part(ctx_.turn);
+  if (has_failed) return sender_.drop(ctx_.turn.mail(), message, result.reason, ctx_.turn.error());
+  if (is_receipt) return give_receipt(message.reply_to());
+  add_host_reply(ctx_.turn.mail(), message.reply_to(), SHOAL_STATUS_NO_REPLY,
+                 std::string("the behaviour gave no reply to message ") +
+                     shard.generations().known().message(message.message()).name);
+}
+
+void MessageRun::give_receipt(const ReplyAddress& sender) const {
+  EnvelopeParts parts;
+  parts.kind = EnvelopeKind::reply;
+  parts.reply_to = sender;
+  parts.body = to_bytes(std::string_view(""));
+  ctx_.turn.mail().add_unbounded(parts);
+}
+
+void MessageRun::run_other(Envelope& envelope) {
+  switch (envelope.kind()) {
+    case EnvelopeKind::acknowledgement:
+      return tells_.run_acknowledgement(envelope);
+    case EnvelopeKind::marker:
+      return run_marker(envelope);
+    case EnvelopeKind::unfit:
+      return run_unfit(envelope);
+    default:
+      return remote_->hear(envelope);
+  }
+}
+
+// A reliable tell stays in its sender's log, and comes again.
+void MessageRun::run_unfit(const Envelope& message) {
+  if (message.has_tell_mark()) {
+    if (std::exchange(has_named_unfit_tells_, true)) return;
+    const Catalogue::Entry* known = ctx_.catalogue.find(message.type());
+    return spdlog::error(
+        "type {}: tells of another host wait, since the type is not durable here or lacks their message: "
+        "load the same version of its module on all hosts",
+        known == nullptr ? "?" : known->type->name);
+  }
+  const Catalogue::Entry* known = ctx_.catalogue.find(message.type());
+  const bool has_message = known != nullptr && known->type->find_message(message.message()) != nullptr;
+  sender_.drop(ctx_.mail(), message,
+               has_message ? DeadLetterReason::undecodable : DeadLetterReason::unknown_message,
+               "the module at its home does not have this message, or has it with another codec: load the "
+               "same version on all hosts");
+}
+
+// The echo leaves when the shard has gone, and so behind all that the shard gives back. A shard that stays
+// under a newer decision gives nothing back, and its echo says so.
+void MessageRun::run_marker(const Envelope& marker) {
+  const Shard* shard = ctx_.shards.find(marker.type(), marker.shard());
+  if (shard != nullptr && shard->serves(marker.decision())) {
+    const bool stays = shard->decision() != marker.decision() && shard->takes_messages();
+    return stays ? remote_->echo_staying(marker, shard->decision()) : wait(marker);
+  }
+  if (!remote_->is_outdated(marker)) return wait(marker);
+  remote_->give_back(marker, marker.decision());
+}
+
+// A message that its shard does not take now waits, in order, if the shard may yet open. In a cluster it also
+// waits while the shard closes, and for a table that is as new as its sender's.
+void MessageRun::run_unopened(const Shard* shard, const Envelope& message) {
+  if (remote_ != nullptr) {
+    if (!message.sender().somebody()) return route(message);
+    if (shard == nullptr || !shard->serves(message.decision()))
+      return remote_->is_outdated(message) ? remote_->give_back(message, message.decision()) : wait(message);
+  } else if (shard == nullptr) {
+    const bool has_type = ctx_.shards.find(message.type()) != nullptr;
+    return sender_.refuse(message, DeadLetterReason::no_shard,
+                          has_type ? "the shard of its entity is not open here" : "the type is not open");
+  }
+  const ShardTable::Durable* durable = shard->is_durable() ? &ctx_.shards.durable(*shard) : nullptr;
+  const bool closes = durable == nullptr || durable->is_closing || durable->is_taken;
+  if (closes && remote_ == nullptr) return sender_.refuse(message, DeadLetterReason::no_shard, why_closing);
+  if (!closes && shard->journal()->is_given_up())
+    return sender_.refuse(message, DeadLetterReason::shard_lost, ShardJournal::why_given_up);
+  wait(message);
+}
+
+// This lane stands for the caller outside that has sent the message.
+void MessageRun::route(const Envelope& message) {
+  const Catalogue::Entry& entry = ctx_.catalogue.at(message.type());
+  const modules::MessageType* known = entry.type->find_any_message(message.message());
+  if (known == nullptr) return run_unfit(message);
+  const bool is_ask = message.reply_to().somebody();
+  if (is_ask && remote_->is_parting())
+    return sender_.drop(ctx_.mail(), message, DeadLetterReason::no_shard, "the host is shutting down");
+  if (!is_ask || !entry.is_durable) return ctx_.mail().add_copy(message, nullptr).set_codec(known->codec);
+  const AskId unassigned;
+  EnvelopeParts parts = message.parts();
+  parts.codec = known->codec;
+  parts.is_to_durable = true;
+  if (may_be_retried(parts)) parts.ask_id = &unassigned;
+  Envelope& ask = ctx_.mail().add_unbounded(parts);
+  if (ask.has_ask_id()) sender_.keep_for_retry(ask);
+}
+
+// In a cluster the sender of a message beyond the bound is paused. What it has sent until it hears of that is
+// bounded by its window and its queue; the second bound is for a host that does not pause. A reliable tell
+// comes again.
+void MessageRun::wait(const Envelope& envelope) {
+  Waiting& waiting = waiting_[shard_key_of(envelope)];
+  if (waiting.envelopes.empty()) waiting.since_ns = ctx_.turn.steady_now_ns();
+  if (envelope.is_message() && waiting.envelopes.bytes() + envelope.size() > unopened_bytes_max) {
+    if (remote_ == nullptr || envelope.has_tell_mark() || waiting.envelopes.bytes() > paused_bytes_max)
+      return sender_.refuse(envelope, DeadLetterReason::overloaded,
+                            "too many messages wait for the shard to recover, or for its receivers");
+    if (!std::exchange(paused_[{shard_key_of(envelope), envelope.sender(), envelope.decision()}], true))
+      remote_->signal(EnvelopeKind::pause, shard_key_of(envelope), envelope.sender(), envelope.decision());
+  }
+  waiting.envelopes.add(envelope);
+  if (remote_ != nullptr) remote_->kept(envelope);
+}
+
+// What has been taken up may wait again. A sender passes over a pause while its route changes, so one that
+// goes on sending gets another.
+void MessageRun::resume_senders() {
+  const bool takes_up = !next_.empty() || (parcel_ != nullptr && parcel_->has_waited);
+  for (auto next = paused_.begin(); next != paused_.end();) {
+    const auto at = next++;
+    const auto& [key, sender, decision] = at->first;
+    at->second = false;
+    if (takes_up || waiting_.contains(key)) continue;
+    remote_->signal(EnvelopeKind::resume, key, sender, decision);
+    paused_.erase(at);
+  }
+}
+
+void MessageRun::take_up_waiting(const ShardKey& key) {
+  if (const Shard* shard = ctx_.shards.find(key.first, key.second); shard != nullptr && shard->is_durable())
+    shard->journal()->stop_deferring();
+  auto waiting = waiting_.extract(key);
+  if (waiting.empty()) return;
+  if (parcel_) next_.push_front({std::move(parcel_), parcel_at_});
+  next_.push_front({std::make_unique<Parcel>()});
+  next_.front().parcel->envelopes = std::move(waiting.mapped().envelopes);
+  next_.front().parcel->has_waited = true;
+}
+
+void MessageRun::take_up_waiting() {
+  while (!waiting_.empty()) take_up_waiting(waiting_.begin()->first);
+}
+
+void MessageRun::refuse(Waiting& waiting, DeadLetterReason reason, std::string_view text) {
+  waiting.envelopes.for_each([&](const Envelope& envelope) {
+    if (envelope.is_message()) sender_.refuse(envelope, reason, text);
+    if (remote_ != nullptr) remote_->taken_up(envelope);
+  });
+}
+
+void MessageRun::tick() {
+  for (const auto& [key, durable] : ctx_.shards.durable()) {
+    if (durable.shard->journal()->defers_messages() && !durable.shard->is_blocked())
+      take_up_waiting(*durable.shard);
+  }
+  if (remote_ == nullptr) return;
+  const std::int64_t now_ns = ctx_.steady_ns();
+  for (auto next = waiting_.begin(); next != waiting_.end();) {
+    const auto at = next++;
+    auto& [key, waiting] = *at;
+    if (now_ns - waiting.since_ns < unplaced_patience_ns || remote_->is_home(key) ||
+        ctx_.shards.find(key.first, key.second) != nullptr)
+      continue;
+    refuse(waiting, DeadLetterReason::no_shard,
+           "its sender takes this host for its home, and no table has said so");
+    waiting_.erase(at);
+  }
+  resume_senders();
+}
+
+void MessageRun::refuse_waiting() {
+  for (auto& [key, waiting] : std::exchange(waiting_, {}))
+    refuse(waiting, DeadLetterReason::shard_lost, "the host ends before its shard had its log");
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,81 @@
+#include "host/lanes/run/ready_run.hpp"
+
+#include <cstdint>
+#include <utility>
+#include <vector>
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::size_t timers_at_once = 256;
+constexpr std::size_t ready_at_once = 64;
+constexpr std::uint32_t eviction_tries_at_once = 4'096;
+
+}  // namespace
+
+bool ReadyRun::run_timers() {
+  const std::int64_t now_ns = ctx_.steady_ns();
+  std::size_t ran = 0;
+  while (ran < timers_at_once) {
+    const auto due = ctx_.surroundings.timers.pop_due(now_ns);
+    if (!due) break;
+    if (ran++ == 0) ctx_.begin_turns(now_ns);
+    const EntityRef& owner = due->payload.owner;
+    if (owner.incarnation == 0) {
+      messages_.replies().expire(static_cast<std::uint32_t>(due->payload.owner_timer), due->id);
+      continue;
+    }
+    Shard& shard = ctx_.shards.at(owner);
+    const MeasuredTurn measured = ctx_.measured(shard);
+    outflow_.messages().settle_own(shard, shard.own_turns().run_timer(ctx_.turn, *due));
+  }
+  if (ran == 0) return false;
+  outflow_.release();
+  return true;
+}
+
+bool ReadyRun::run_ready() {
+  const bool evicts = evict();
+  bool ran = false;
+  for (std::size_t i = 0; i < ready_at_once && !ctx_.surroundings.ready.empty(); ++i) {
+    if (outflow_.must_release()) break;
+    if (!ran) ctx_.begin_turns(ctx_.steady_ns());
+    ran = true;
+    const EntityRef ready = ctx_.surroundings.ready.front();
+    ctx_.surroundings.ready.pop_front();
+    Shard& shard = ctx_.shards.at(ready);
+    const MeasuredTurn measured = ctx_.measured(shard);
+    outflow_.messages().settle_own(shard, shard.own_turns().run_stop_message(ctx_.turn, ready));
+    while (const auto retained = shard.take_waiting(ready)) run_retained(shard, ready, *retained);
+  }
+  if (!ran) return evicts;
+  outflow_.release();
+  return true;
+}
+
+void ReadyRun::run_retained(Shard& shard, const EntityRef& ready, const Retained& retained) {
+  if (retained.record() != nullptr) return records_.run_retained(shard, ready, retained);
+  if (const AskReply* reply = retained.reply())
+    return messages_.replies().settle(shard, *reply, shard.run_retained(ctx_.turn, ready, retained));
+  if (outflow_.messages().refuse_late(retained.envelope())) return shard.refused(retained);
+  messages_.settle(retained, shard.run_retained(ctx_.turn, ready, retained));
+}
+
+// The tries are bounded over all shards; the next round does the rest. True where some entities went and more
+// may have to.
+bool ReadyRun::evict() {
+  std::vector<Shard*>& over_limit = ctx_.surroundings.lists[ShardList::over_limit];
+  if (over_limit.empty()) return false;
+  const Outflow::Turns turns(outflow_);
+  std::uint32_t tries = eviction_tries_at_once;
+  std::uint32_t gone = 0;
+  const std::vector<Shard*> shards = std::exchange(over_limit, {});
+  auto next = shards.begin();
+  for (; next != shards.end() && tries > 0; ++next) gone += (*next)->passivation().evict(ctx_.turn, tries);
+  // Shards that this round did not come to are the first of the next one.
+  over_limit.insert(over_limit.begin(), next, shards.end());
+  return gone > 0 && !over_limit.empty();
+}
+
+}  // namespace shoal::lanes

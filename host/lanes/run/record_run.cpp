@@ -1,0 +1,235 @@
+#include "host/lanes/run/record_run.hpp"
+
+#include <algorithm>
+#include <string>
+
+#include "host/lanes/send/record_holds.hpp"
+#include "host/lanes/turns/dead_letter_record.hpp"
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::int64_t of_one_partition_ns = 4'000'000;
+
+// The shard's log has the record already: it is not run again.
+bool is_replayed(const LanePartition& partition, Offset offset) {
+  if (offset >= partition.replayed_up_to) return false;
+  const auto* position =
+      partition.shard->journal()->positions().find(partition.source_number, partition.plan.partition);
+  return position != nullptr && position->holds(offset);
+}
+
+}  // namespace
+
+// A partition that has more goes on while nobody waits for the lane or for what its turns have sent: its
+// entities are in the cache, and a durable one's state is written once for all of them.
+bool RecordRun::run() {
+  if (!outflow_.room().for_record()) return false;
+  const bool is_measured = ctx_.options.hosts != nullptr && !sources_.readers().empty();
+  const std::int64_t began_ns = is_measured ? ctx_.steady_ns() : 0;
+  if (!running_ && !take_batch()) return false;
+  SourceReader& reader = *running_->reader;
+  LanePartition& partition = *running_->partition;
+  const std::int64_t until_ns = ctx_.steady_ns() + of_one_partition_ns;
+  while (run_batch() && outflow_.room().for_record() && nobody_waits() &&
+         ctx_.turn.steady_now_ns() < until_ns) {
+    const auto batch = reader.take_from(partition);
+    if (!batch) break;
+    begin_batch(reader, *batch);
+  }
+  outflow_.release();
+  if (is_measured) partition.shard->work().add(ctx_.steady_ns() - began_ns);
+  return true;
+}
+
+bool RecordRun::take_batch() {
+  if (ctx_.is_draining() || !outflow_.messages().admit_records()) return false;
+  const LaneSources::Readers& readers = sources_.readers();
+  for (std::size_t tried = 0; tried < readers.size(); ++tried) {
+    SourceReader& reader = *readers[next_reader_];
+    next_reader_ = next_reader_ + 1 == readers.size() ? 0 : next_reader_ + 1;
+    if (const auto batch = reader.take()) {
+      begin_batch(reader, *batch);
+      return true;
+    }
+  }
+  return false;
+}
+
+void RecordRun::begin_batch(SourceReader& reader, const SourceReader::Batch& batch) {
+  running_ = Running{&reader, batch.partition,  batch.records,
+                     0,       ctx_.steady_ns(), !batch.partition->plan.crashing.empty()};
+  for (std::size_t i = 0; i < batch.records.size(); ++i) hashes_[i] = hash_of(to_view(batch.records[i].key));
+  batch.partition->shard->look_at_keys(batch.records);
+}
+
+// False where it has to pause for want of room.
+bool RecordRun::run_batch() {
+  ctx_.begin_turns(ctx_.steady_ns());
+  LanePartition& partition = *running_->partition;
+  set_source(partition);
+  Lookahead lookahead;
+  // The module may be replaced while a batch pauses.
+  running_->message = &partition.shard->generations().known().message(running_->reader->plan().message);
+  std::size_t ahead = running_->next;
+  const auto look_ahead = [&] {
+    const bool is_there = ahead < running_->records.size();
+    return lookahead.step(is_there ? Heading{partition.shard, hashes_[ahead++], nullptr} : Heading{});
+  };
+  for (std::size_t i = 0; i < Lookahead::steps_ahead; ++i) look_ahead();
+  while (running_->next < running_->records.size()) {
+    if (outflow_.must_release()) {
+      note_plain_tells(*partition.shard);
+      outflow_.release();
+      if (!outflow_.room().for_record()) return false;
+    }
+    run_record(partition, running_->records[running_->next++], look_ahead());
+  }
+  note_plain_tells(*partition.shard);
+  const auto latency_ns = static_cast<std::uint64_t>(ctx_.steady_ns() - running_->taken_ns);
+  ctx_.counters.record_latency.add(latency_ns, running_->records.size());
+  ctx_.counters.record_latency_total.add(latency_ns, running_->records.size());
+  if (ShardJournal* journal = partition.shard->journal()) journal->positions().sum_up_record();
+  running_->reader->release();
+  running_.reset();
+  return true;
+}
+
+[[gnu::always_inline]] inline void RecordRun::run_record(LanePartition& partition, const shoal_record& record,
+                                                         const Heading& heading) {
+  SourceReader& reader = *running_->reader;
+  const ShardJournal* journal = partition.shard->journal();
+  if (journal != nullptr && is_replayed(partition, Offset{record.offset})) {
+    partition.ledger.add(Offset{record.offset}, 0, RecordEnd::done);
+    return reader.finished(partition, RecordEnd::done);
+  }
+  const std::uint64_t tag = tag_of(partition.origin, partition.ledger.next_ticket().value);
+  TurnResult result;
+  if (running_->has_crashing && std::ranges::binary_search(partition.plan.crashing, Offset{record.offset}))
+      [[unlikely]] {
+    result = heading.shard->refuse(ctx_.turn, record, tag, DeadLetterReason::crashed,
+                                   "the process has ended too often in the turn of this record");
+  } else {
+    result = heading.shard->run(ctx_.turn, record, *running_->message, heading.hash, heading.entity, tag);
+  }
+  RecordEnd end = RecordEnd::done;
+  std::uint32_t outputs = journal == nullptr ? holds_of_turn(ctx_, *partition.shard) : 1;
+  if (result.reason != DeadLetterReason::none) [[unlikely]] {
+    if (result.reason == DeadLetterReason::misaligned_key && reader.plan().holds_misplaced)
+      return stop_before(record);
+    end = RecordEnd::dead_letter;
+    outputs += add_dead_letter(reader, partition, record, tag, result.reason);
+  } else if (result.retained) [[unlikely]] {
+    ++outputs;
+    ++partition.retained_records;
+    partition.retained_bytes += record.key.size + record.value.size;
+  }
+  const Ticket ticket = partition.ledger.add(Offset{record.offset}, outputs, end);
+  if (journal != nullptr) [[unlikely]]
+    ctx_.held.add_record(partition.origin, ticket);
+  if (outputs == 0) reader.finished(partition, end);
+}
+
+// The records whose turns follow are this partition's.
+void RecordRun::set_source(const LanePartition& partition) {
+  ctx_.durable_turn.set_source({partition.source_number, partition.ledger.committable(), &partition.plan});
+}
+
+// No message waits for the lane, and nothing that its turns have sent waits to leave.
+bool RecordRun::nobody_waits() const {
+  return ctx_.inbox.idle() && !outflow_.messages().post_office().has_local() && ctx_.outbox().empty() &&
+         ctx_.mail().empty() && ctx_.held.bytes() == 0;
+}
+
+// The partition stands still before the record, as if that and those behind it had not been taken.
+void RecordRun::stop_before(const shoal_record& record) {
+  const std::size_t untaken = running_->records.size() - running_->next + 1;
+  running_->next = running_->records.size();
+  running_->reader->give_back(*running_->partition, Offset{record.offset}, untaken);
+  const Shard& shard = *running_->partition->shard;
+  const std::string& type = shard.type().name;
+  std::string first_step =
+      shard.is_durable() ? "" : "restart the host, which then follows the topic as it is, or ";
+  // A member that starts takes the cluster's shard count and partitioner.
+  if (running_->reader->plan().follows_shards) {
+    first_step = "stop all members and " +
+                 (shard.is_durable() ? "" : "set types." + type + ".shards to the topic's partitions, or ");
+  }
+  running_->reader->fail(
+      *running_->partition,
+      ctx_.turn.error() + ": partitions were added to the topic while type " + type +
+          " kept its shards, or a producer uses another partitioner; " + first_step +
+          "name the partitioner in types." + type +
+          ".partitioner, or set misplaced_records = \"refuse\" in the source, which makes such records dead "
+          "letters");
+}
+
+// The record goes to the dead-letter topic, where there is one. Gives the outputs that hold the record.
+std::uint32_t RecordRun::add_dead_letter(SourceReader& reader, LanePartition& partition,
+                                         const shoal_record& record, std::uint64_t tag,
+                                         DeadLetterReason reason) {
+  const modules::KnownType& type = partition.shard->generations().known();
+  if (const auto framing = framing_error(record.value); framing && reason == DeadLetterReason::undecodable)
+    ctx_.turn.set_error(*framing);
+  outflow_.messages().dead_letters().add_record(record, {reader.plan().name, partition.plan.topic},
+                                                {type.name, type.message(reader.plan().message).name}, reason,
+                                                ctx_.turn.error());
+  ShardJournal* journal = partition.shard->journal();
+  if (journal != nullptr && journal->dead_letters().add(ctx_.turn, record, reason)) return 0;
+  const auto output = output_of_letter(partition.plan, record);
+  if (!output) return 0;
+  if (journal != nullptr)
+    journal->add_part(ctx_.turn);  // it says what the shard knew, and leaves when that counts
+  Outbox& outbox = journal == nullptr ? ctx_.outbox() : ctx_.held.open().outputs.records;
+  const DeadLetterRecord letter(record,
+                                {partition.plan.topic, *ctx_.turn.entity().type, reason, ctx_.turn.error()});
+  const OutboxRecord sent = letter.to(*output, tag);
+  if (!outbox.add(sent)) {
+    outflow_.outputs().keep_letter(with_output(tag, *output),
+                                   kafka::copy_of(sent.key, sent.value, sent.headers, sent.timestamp_ms),
+                                   "it is more than the host sends at once", !fits(sent, outbox_bytes_max));
+  }
+  return 1;
+}
+
+void RecordRun::abandon(const Shard& shard) {
+  if (paused() != &shard) return;
+  running_->reader->release();
+  running_.reset();
+}
+
+void RecordRun::run_retained(Shard& shard, const EntityRef& ready, const Retained& retained) {
+  if (is_given_back(retained)) return;
+  if (shard.is_durable()) set_source(*ctx_.origin_of(retained.tag()).partition);
+  finish_retained(shard, retained, shard.run_retained(ctx_.turn, ready, retained));
+}
+
+// The record was held by one place in its ledger; what its turn emitted, or that this has to count, holds it
+// from now on.
+void RecordRun::finish_retained(Shard& shard, const Retained& retained, const TurnResult& result) {
+  note_plain_tells(shard);
+  const bool is_durable = shard.is_durable();
+  std::uint32_t outputs = is_durable ? 1 : holds_of_turn(ctx_, shard);
+  if (is_given_back(retained)) return;
+  SourceReader* reader = ctx_.origin_of(retained.tag()).reader;
+  LanePartition* partition = ctx_.origin_of(retained.tag()).partition;
+  const Ticket ticket = partition->ledger.ticket_of(ticket_of(retained.tag()), ticket_bits);
+  RecordEnd end = RecordEnd::done;
+  if (result.reason != DeadLetterReason::none) {
+    end = RecordEnd::dead_letter;
+    outputs += add_dead_letter(*reader, *partition, *retained.record(), retained.tag(), result.reason);
+  }
+  partition->ledger.more(ticket, outputs, end);
+  if (is_durable) {
+    partition->shard->journal()->positions().sum_up_record();
+    ctx_.held.add_record(partition->origin, ticket);
+  }
+  if (result.retained) return;
+  --partition->retained_records;
+  partition->retained_bytes -= retained.record()->key.size + retained.record()->value.size;
+  if (partition->ledger.acknowledge(ticket)) reader->finished(*partition, end);
+}
+
+}  // namespace shoal::lanes

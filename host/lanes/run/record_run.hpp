@@ -1,0 +1,72 @@
+#pragma once
+// RecordRun: the walk of a record. It takes a batch of one partition, runs its turns, releases what they want
+// to send and tells the ledger. The commit follows from the ledger in SourceReader::tick.
+//
+// Owned and used by one lane.
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "host/lanes/run/lane_sources.hpp"
+#include "host/lanes/run/lookahead.hpp"
+#include "host/lanes/send/outflow.hpp"
+
+namespace shoal::lanes {
+
+class RecordRun {
+ public:
+  RecordRun(LaneContext& ctx, Outflow& outflow, const LaneSources& sources)
+      : ctx_(ctx), outflow_(outflow), sources_(sources), hashes_(SourceReader::batch_records_max) {}
+
+  // Runs the next batch, or the rest of one that had to pause. False where there is none, or no room.
+  bool run();
+  // The shard whose batch pauses for want of room; null where none does.
+  const Shard* paused() const { return running_ ? running_->partition->shard : nullptr; }
+  // Ends that batch, if it is this shard's. Its records that had no turn are read again.
+  void abandon(const Shard& shard);
+
+  // Runs a record that has waited for its entity.
+  void run_retained(Shard& shard, const EntityRef& ready, const Retained& retained);
+  // Such a record has had its turn.
+  void finish_retained(Shard& shard, const Retained& retained, const TurnResult& result);
+  // The record's partition has gone, and it is read again by whoever has that now.
+  bool is_given_back(const Retained& retained) const {
+    return ctx_.origin_of(retained.tag()).partition == nullptr;
+  }
+
+ private:
+  struct Running {
+    SourceReader* reader;
+    LanePartition* partition;
+    std::span<shoal_record> records;
+    std::size_t next;
+    std::int64_t taken_ns;
+    bool has_crashing;                              // its partition has records that crash the process
+    const modules::MessageType* message = nullptr;  // that its records are; void while the batch pauses
+  };
+
+  bool take_batch();
+  void begin_batch(SourceReader& reader, const SourceReader::Batch& batch);
+  void set_source(const LanePartition& partition);
+  bool run_batch();
+  bool nobody_waits() const;
+  void note_plain_tells(Shard& shard) {
+    if (ctx_.turn.take_plain_tells()) shard.note_plain_tells();
+  }
+  void run_record(LanePartition& partition, const shoal_record& record, const Heading& heading);
+  void stop_before(const shoal_record& record);
+  std::uint32_t add_dead_letter(SourceReader& reader, LanePartition& partition, const shoal_record& record,
+                                std::uint64_t tag, DeadLetterReason reason);
+
+  LaneContext& ctx_;
+  Outflow& outflow_;
+  const LaneSources& sources_;
+  std::size_t next_reader_ = 0;
+  std::optional<Running> running_;
+  std::vector<std::uint64_t> hashes_;  // of the batch's keys
+};
+
+}  // namespace shoal::lanes

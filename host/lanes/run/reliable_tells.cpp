@@ -1,0 +1,170 @@
+#include "host/lanes/run/reliable_tells.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <functional>
+#include <optional>
+#include <utility>
+
+#include "host/lanes/send/record_holds.hpp"
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+// The last record whose tells may be sent again. None while an earlier owner of the log may still answer.
+std::optional<std::uint64_t> resendable_through(const Shard& shard, std::int64_t now_ns) {
+  if (!shard.is_durable()) return UINT64_MAX;
+  return shard.journal()->may_speak(now_ns) ? std::optional(shard.journal()->counted()) : std::nullopt;
+}
+
+// The tell waits in the log until there is such a type again. The host's log says so once for each window.
+bool cannot_send(const Shard& shard, TellWindows::Window& window, const StoredTell& tell) {
+  if (!std::exchange(window.is_told, true)) {
+    spdlog::error(
+        "type {} shard {}: {} tells wait for type {}, which is not open here, not durable, or has no message "
+        "'{}': load a module that has it",
+        shard.type().name, shard.id().value, window.queue.size(), window.type(), tell.message);
+  }
+  return false;
+}
+
+}  // namespace
+
+void ReliableTells::run(Shard& shard, const Envelope& message, Entity* guess) {
+  ShardTells& tells = shard.journal()->tells();
+  const TellMark mark = message.tell_mark();
+  acknowledge_later(shard);
+  const TellArrival arrival = tells.arrivals().look(mark, message.sender().host);
+  if (arrival != TellArrival::next) return count(ctx_.counters.tells_repeated);
+  if (!tells.windows().admits(mark.distance) || shard.journal()->holds())
+    return tells.arrivals().refused(mark);
+  const TurnResult result = shard.run(ctx_.turn, message, guess);
+  if (result.reason == DeadLetterReason::overloaded || result.reason == DeadLetterReason::no_shard)
+    return tells.arrivals().refused(mark);
+  count(ctx_.counters.messages);
+  tells.arrivals().taken(mark);
+  settle(shard, message, result);
+}
+
+void ReliableTells::settle(Shard& shard, const Envelope& message, const TurnResult& result) {
+  if (result.retained) return;
+  if (result.reason != DeadLetterReason::none) {
+    outflow_.messages().drop(ctx_.turn.mail(), message, result.reason, ctx_.turn.error());
+    // The record of a turn that has refused the tell has the letter already.
+    if (!shard.tells().arrivals().is_held(message.tell_mark()))
+      shard.journal()->dead_letters().add(ctx_.turn, message, result.reason);
+  }
+  shard.journal()->end_tell(message.tell_mark());
+  acknowledge_later(shard);
+}
+
+void ReliableTells::acknowledge_later(Shard& shard) {
+  if (shard.journal()->tells().begin_acknowledging())
+    ctx_.surroundings.lists.add(ShardList::acknowledging, shard);
+}
+
+void ReliableTells::run_acknowledgement(const Envelope& acknowledgement) {
+  Shard* shard = ctx_.shards.find(acknowledgement.type(), acknowledgement.shard());
+  if (shard == nullptr || !shard->is_open()) return;
+  const TellMark mark = acknowledgement.tell_mark();
+  const TellTarget target{number_of_sink(ctx_.catalogue.at(mark.peer_type).type->name), mark.peer_shard};
+  const std::int64_t now_ns = ctx_.turn.steady_now_ns();
+  TellWindows::Window* window = shard->tells().windows().acknowledge(
+      target, mark, now_ns, [this](std::uint64_t tag) { release_message(ctx_, tag); });
+  // Acknowledgements clock a retransmission, as in TCP.
+  if (window == nullptr || !window->resend_from || *window->resend_from >= window->first + tell_window_max)
+    return;
+  if (const auto through = resendable_through(*shard, now_ns))
+    TellWindows::resend_burst(*window, *through,
+                              std::bind_front(&ReliableTells::send, this, std::cref(*shard)));
+}
+
+void ReliableTells::send_again() {
+  const Outflow::Turns turns(outflow_);
+  std::size_t pending = 0;
+  std::string stall;
+  ctx_.shards.for_each([&](Shard& shard) {
+    if (!shard.takes_messages()) return;
+    ShardTells& tells = shard.tells();
+    pending += tells.windows().size();
+    if (stall.empty()) stall = describe_stall(shard);
+    if (ctx_.is_draining()) return;
+    send_again(shard);
+    if (!shard.is_durable() || shard.journal()->holds()) return;
+    const bool has_news = tells.windows().admits(cycle_distance)
+                              ? tells.arrivals().want_refused()
+                              : tells.has_new_distance() && tells.arrivals().notify_refused();
+    if (has_news) acknowledge_later(shard);
+  });
+  ctx_.counters.waiting.tells = pending;
+  ctx_.counters.stalled_tells.show(std::move(stall));
+}
+
+// Empty where the shard's tells make progress.
+std::string ReliableTells::describe_stall(const Shard& shard) const {
+  const TellWindows::Window* window = shard.tells().windows().oldest();
+  if (window == nullptr) return "";
+  const std::chrono::nanoseconds waited(ctx_.turn.steady_now_ns() - window->moved_ns);
+  if (waited < ctx_.options.progress_warning) return "";
+  return fmt::format(
+      "type {} shard {} has not acknowledged {} tells of type {} shard {} for {} s: see 'shoal shard list' "
+      "for "
+      "its home, and whether its entities stash them or its own tells wait",
+      window->type(), window->shard.value, window->queue.size(), shard.type().name, shard.id().value,
+      std::chrono::duration_cast<std::chrono::seconds>(waited).count());
+}
+
+void ReliableTells::hurry(const std::set<ShardKey>& targets) {
+  ctx_.shards.for_each([&targets](const Shard& shard) {
+    shard.tells().windows().hurry([&targets](const TellWindows::Window& window) {
+      return targets.contains({journal::type_number(window.type()), window.shard});
+    });
+  });
+  send_again();
+}
+
+void ReliableTells::send_again(Shard& shard) {
+  const std::int64_t now_ns = ctx_.turn.steady_now_ns();
+  if (const auto through = resendable_through(shard, now_ns))
+    shard.tells().windows().resend(now_ns, *through,
+                                   std::bind_front(&ReliableTells::send, this, std::cref(shard)));
+}
+
+bool ReliableTells::send(const Shard& shard, TellWindows::Window& window, const StoredTell& tell,
+                         std::uint64_t number) {
+  const Catalogue::Entry* entry = ctx_.catalogue.find(window.type());
+  const modules::MessageType* message =
+      entry == nullptr || !entry->is_durable
+          ? nullptr
+          : entry->type->find_any_message(modules::message_number(tell.message));
+  if (message == nullptr) return cannot_send(shard, window, tell);
+  // Half of the mail's capacity stays free for turns.
+  if (ctx_.mail().bytes() >= mail_bytes_max / 2) return false;
+  const TellMark mark{window.source,
+                      shard.type_number(),
+                      shard.id(),
+                      false,
+                      number,
+                      window.first,
+                      shard.tells().windows().distance(),
+                      !shard.is_durable()};
+  EnvelopeParts parts;
+  parts.type = entry->type->number;
+  parts.shard = window.shard;
+  parts.message = message->number;
+  parts.codec = message->codec;
+  parts.id = tell.id;
+  parts.hash = hash_of(tell.id);
+  parts.body = tell.body ? to_bytes(*tell.body) : null_bytes;
+  parts.traceparent = tell.traceparent;
+  parts.request_id = tell.request_id;
+  parts.tell = &mark;
+  parts.sender_id = tell.sender_id;
+  if (!ctx_.mail().add(parts)) return false;
+  count(ctx_.counters.tells_resent);
+  return true;
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,227 @@
+#include "host/lanes/run/reply_run.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "host/lanes/ledgers/backoff.hpp"
+#include "host/lanes/send/record_holds.hpp"
+#include "host/lanes/turns/dead_letter_record.hpp"
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::lanes {
+namespace {
+
+constexpr Backoff retry_pauses{25, 1'000};
+// A retry needs a tick to leave. Closer to the deadline, the asker gets the reason instead of a timeout.
+constexpr std::int64_t retry_margin_ns = 150 * ns_per_ms;
+
+// The error that a caller outside gets for a status of the host. None: it gets the status itself.
+std::optional<ErrorCode> code_of(shoal_status status) {
+  switch (status) {
+    case SHOAL_STATUS_UNDECODABLE:
+      return ErrorCode::invalid_argument;
+    case SHOAL_STATUS_DEADLINE:
+      return ErrorCode::deadline;
+    case SHOAL_STATUS_OVERLOADED:
+      return ErrorCode::overloaded;
+    case SHOAL_STATUS_UNAVAILABLE:
+      return ErrorCode::unavailable;
+    case SHOAL_STATUS_IN_DOUBT:
+      return ErrorCode::unreachable;
+    case SHOAL_STATUS_NOT_ACTIVE:
+    case SHOAL_STATUS_NOT_FOUND:
+      return ErrorCode::not_found;
+    case SHOAL_STATUS_FAILED:
+      return ErrorCode::failed;
+    case SHOAL_STATUS_DEAD_LETTER:
+      return ErrorCode::refused;
+    default:
+      return std::nullopt;
+  }
+}
+
+}  // namespace
+
+// Only the latest attempt's reply is accepted, since a turn without an effect may run again with another
+// result. A turn that takes a token is logged, so its reply is valid for all attempts.
+void ReplyRun::run(const Envelope& reply) {
+  const ReplyAddress address = reply.is_deferred() ? asks_.latest(reply.reply_to()) : reply.reply_to();
+  Ask* open = asks_.find(address);
+  if (open == nullptr) return sender_.dead_letters().add_reply(reply);
+  if (reply.from_host() && stays_open(*open, address, reply.status())) return;
+  asks_.window().adapt(open->share, ctx_.turn.steady_now_ns());
+
+  const std::optional<Ask> ask = asks_.close(address);
+  ctx_.surroundings.timers.cancel(ask->deadline);
+  if (reply.from_host()) return end_by_host(*ask, reply.status(), to_view(reply.body()));
+  if (!ask->on_reply)
+    return deliver(*ask, {sizeof(shoal_reply), reply.status(), reply.codec(), 0, reply.body()});
+  ask->on_reply(Reply{reply.status(), reply.codec(), std::string(to_view(reply.body()))});
+}
+
+// Whether the ask goes on after this status of the host.
+bool ReplyRun::stays_open(Ask& ask, const ReplyAddress& address, shoal_status status) {
+  const bool is_in_doubt = status == SHOAL_STATUS_IN_DOUBT;
+  // A failure that the host's own stop has caused must not finish a record. `cut_off` ends the ask later.
+  const bool is_cut_off =
+      ctx_.is_draining() && !ask.on_reply && ask.cause != 0 && (is_in_doubt || is_transient(status));
+  if (!ask.retry) return is_cut_off;
+  AskRetry& retry = *ask.retry;
+  const Envelope& message = retry.message.at(0);
+  retry.may_have_run = retry.may_have_run || is_in_doubt;
+  bool retries =
+      is_in_doubt || is_transient(status) || (status == SHOAL_STATUS_IN_PROGRESS && retry.may_have_run);
+  // A caller outside can back off, or turn to the other side of a split.
+  if (ask.on_reply && !retry.may_have_run)
+    retries = status == SHOAL_STATUS_UNAVAILABLE && !sender_.remote()->is_beyond_split(shard_key_of(message));
+  if (!retries) return false;
+  const std::int64_t due_ns =
+      ctx_.turn.steady_now_ns() + retry_pauses.pause_ms(retry.retries + 1, 0) * ns_per_ms;
+  // An attempt that is in progress may still be answered by its token.
+  if (due_ns + retry_margin_ns >= message.deadline_ns())
+    return is_cut_off || status == SHOAL_STATUS_IN_PROGRESS;
+  schedule(retry, address, due_ns);
+  return true;
+}
+
+void ReplyRun::schedule(AskRetry& retry, const ReplyAddress& address, std::int64_t due_ns) {
+  if (!std::exchange(retry.is_scheduled, true))
+    scheduled_.push_back({address, due_ns, retry.message.at(0).ask_id().number});
+}
+
+void ReplyRun::expire(std::uint32_t slot, TimerId deadline) {
+  const ReplyAddress address = asks_.in_slot(slot);
+  const Ask* found = asks_.find(address);
+  if (found == nullptr || found->deadline != deadline) return;
+  std::string text = "no reply came before the deadline";
+  const RemoteMail* remote = sender_.remote();
+  if (const std::string why = remote == nullptr ? "" : remote->why_unanswered(*found); !why.empty())
+    text += ": " + why;
+  asks_.window().adapt(found->share, ctx_.turn.steady_now_ns());
+
+  end_by_host(*asks_.close(address), SHOAL_STATUS_DEADLINE, text);
+}
+
+void ReplyRun::end_by_host(const Ask& ask, shoal_status status, std::string_view text) {
+  std::string reason(text);
+  const bool says_not_run =
+      is_transient(status) || status == SHOAL_STATUS_NOT_ACTIVE || status == SHOAL_STATUS_IN_PROGRESS;
+  if (ask.retry && ask.retry->may_have_run && says_not_run) {
+    status = SHOAL_STATUS_IN_DOUBT;
+    reason = "an earlier attempt may have run, and the last one was refused: " + reason;
+  }
+  if (ask.retry && status == SHOAL_STATUS_IN_DOUBT) count(ctx_.counters.remote.in_doubt);
+  if (!ask.on_reply)
+    return deliver(ask, {sizeof(shoal_reply), status, SHOAL_CODEC_BYTES, 0, to_bytes(reason)});
+  if (const auto code = code_of(status)) return ask.on_reply(error(*code, std::move(reason)));
+  ask.on_reply(Reply{status, SHOAL_CODEC_BYTES, std::move(reason)});
+}
+
+// The ask of a durable shard that has lost its log, or closes, is still in that log.
+void ReplyRun::deliver(const Ask& ask, const shoal_reply& reply) {
+  Shard& shard = ctx_.shards.at(ask.asker);
+  if (shard.is_durable() && (!shard.takes_messages() || shard.journal()->ownership() != ask.ownership))
+    return;
+  const MeasuredTurn measured = ctx_.measured(shard);
+  const AskReply to_asker{reply, {ask.continuation_id, 0, to_bytes(ask.payload)}, ask.asker_id, ask.cause};
+  settle(shard, to_asker, shard.run(ctx_.turn, to_asker));
+}
+
+void ReplyRun::settle(Shard& shard, const AskReply& reply, const TurnResult& result) {
+  if (result.retained || (shard.is_durable() && result.reason == DeadLetterReason::no_shard)) return;
+  Turn& turn = ctx_.turn;
+  const bool has_failed = result.reason != DeadLetterReason::none;
+  if (has_failed)
+    sender_.dead_letters().add_failed_reply(shard.type().name, reply, result.reason, turn.error());
+  if (ShardJournal* journal = shard.journal()) {
+    if (!has_failed) return;
+    journal->dead_letters().add(turn, reply, result.reason);
+    return journal->end_ask(turn, reply.cause);
+  }
+  shard.ask_ended();
+  if (has_failed) {
+    if (const auto output = ctx_.options.dead_letter_routes.find(shard.type_number(), shard.type_number()))
+      turn.send(
+          DeadLetterRecord(reply, {{}, *turn.entity().type, result.reason, turn.error()}).to(*output, 0));
+  }
+  if (reply.cause != 0) release_message(ctx_, reply.cause, holds_of_turn(ctx_, shard));
+}
+
+void ReplyRun::tick() {
+  const Outflow::Turns turns(outflow_);
+  const std::int64_t now_ns = ctx_.turn.steady_now_ns();
+  for (const auto& [key, durable] : ctx_.shards.durable()) {
+    if (durable.shard->takes_messages() && durable.shard->journal()->may_speak(now_ns))
+      recover(*durable.shard);
+  }
+  std::ranges::sort(scheduled_, {}, &Scheduled::number);
+  std::erase_if(scheduled_, [&](const Scheduled& one) { return one.due_ns <= now_ns && resend(one); });
+}
+
+// A receiver may have forgotten an ask that is older than its retention.
+void ReplyRun::recover(Shard& shard) {
+  const std::int64_t now_ns = ctx_.turn.steady_now_ns();
+  const std::int64_t retained_from_ms = ctx_.turn.abi()->now_ns / ns_per_ms - logged_ask_retention_ms;
+  // Turns keep their share of the table: see MessageSender::share_ask_room.
+  for (std::size_t room = asks_.is_half_full() ? 0 : sender_.ask_room() / 4; room > 0; --room) {
+    std::optional<OpenAsks::Recovered> ask = shard.journal()->asks().take_recovered(now_ns);
+    if (!ask) break;
+    const EntityRef asker{shard.type_number(), shard.id()};
+    const ReplyAddress address = sender_.open_ask(
+        {asker, ask->continuation_id, ask->payload, ask->asker_id, ask->number}, ask->deadline_ns);
+    if (!ask->message || ask->asked_ms < retained_from_ms) {
+      add_host_reply(ctx_.mail(), address, SHOAL_STATUS_IN_DOUBT,
+                     "the asker's shard was closed before the reply came: the ask may have run");
+      continue;
+    }
+    ask->message->reply_to = address;
+    ask->message->deadline_ns = ask->deadline_ns;
+    ask->message->ask_id = &ask->id;
+    EnvelopeBuffer message;
+    asks_.keep_for_retry(message.add(*ask->message));
+    AskRetry& retry = *asks_.find(address)->retry;
+    retry.may_have_run = true;
+    schedule(retry, address, now_ns);
+  }
+}
+
+// False where the retry has to wait: for the lane's capacity, or for its type to be opened.
+bool ReplyRun::resend(const Scheduled& scheduled) {
+  Ask* ask = asks_.find(scheduled.address);
+  if (ask == nullptr) return true;
+  AskRetry& retry = *ask->retry;
+  const Envelope& message = retry.message.at(0);
+  const Catalogue::Entry* target = ctx_.catalogue.find(message.type());
+  if (target == nullptr || message.shard().value >= target->placement->shard_count()) return false;
+  if (!outflow_.make_room_for_own_turn()) return false;
+  AskId id = message.ask_id();
+  id.is_repeat = retry.may_have_run;
+  Envelope& attempt = ctx_.mail().add_copy(message, nullptr);
+  attempt.set_ask_id(id);
+  attempt.set_reply_to(asks_.renew(scheduled.address));
+  retry.is_scheduled = false;
+  ++retry.retries;
+  return true;
+}
+
+bool ReplyRun::cut_off(const Shard& shard) {
+  if (shard.is_durable() || shard.asks_at_risk() == 0) return false;
+  const Outflow::Turns turns(outflow_);
+  const std::vector<Ask> asks = asks_.close_of(shard.type_number(), shard.id(), 0, asks_.slot_count());
+  for (const Ask& ask : asks) {
+    ctx_.surroundings.timers.cancel(ask.deadline);
+    if (outflow_.must_release()) outflow_.release();
+    end_by_host(ask, SHOAL_STATUS_IN_DOUBT,
+                "the asker's shard closes before the reply has come: the ask may have run");
+  }
+  return !asks.empty();
+}
+
+void ReplyRun::abandon(const Shard& shard, const Ask& ask) {
+  const AskReply none{{}, {ask.continuation_id, 0, to_bytes(ask.payload)}, ask.asker_id};
+  sender_.dead_letters().add_failed_reply(shard.type().name, none, DeadLetterReason::no_shard, why_closing);
+}
+
+}  // namespace shoal::lanes

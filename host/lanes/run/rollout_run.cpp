@@ -1,0 +1,157 @@
+#include "host/lanes/run/rollout_run.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "host/lanes/run/lane_checkpoints.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::int64_t switch_slice_ns = 200'000;
+constexpr std::int64_t pause_per_slice = 19;  // makes a slice 5 % of a busy lane's time
+constexpr std::uint32_t slice_steps_max = 64;
+
+// The side of the generation that the rollout lacks, where it keeps the other one.
+std::optional<Side> ending_side(const Generations& generations, const modules::Rollout& rollout) {
+  if (!generations.are_two()) return std::nullopt;
+  const bool keeps_old = generations.shared(generations.old_side()) == rollout.old_type;
+  if (keeps_old && generations.shared(generations.new_side()) == rollout.new_type) return std::nullopt;
+  return keeps_old ? generations.new_side() : generations.old_side();
+}
+
+RolloutProgress::Generation totals_of(const Generations::Usage& usage) {
+  return {usage.entities, usage.turns, usage.failed_turns};
+}
+
+}  // namespace
+
+void RolloutRun::follow(TypeNumber type, std::shared_ptr<const modules::Rollout> rollout,
+                        std::uint64_t number) {
+  const LaneType* found = ctx_.shards.find(type);
+  if (found == nullptr) return;  // the lane has ended
+  types_[type].pending.push_back({std::move(rollout), number});
+  tick();
+}
+
+void RolloutRun::tick() {
+  for (auto& [number, following] : types_) {
+    const LaneType& type = *ctx_.shards.find(number);
+    apply_pending(type, following);
+    has_work_ = has_work_ || type.memory->generations.is_switching();
+  }
+  show();
+}
+
+void RolloutRun::apply_pending(const LaneType& type, Following& following) {
+  Generations& generations = type.memory->generations;
+  for (; !following.pending.empty(); following.pending.pop_front()) {
+    const modules::Rollout& next = *following.pending.front().rollout;
+    if (const std::optional<Side> ending = ending_side(generations, next)) {
+      const Generations::Usage& usage = generations.usage(*ending);
+      if (usage.entities + usage.lent > 0) {
+        if (std::exchange(following.is_evicting, true)) return;
+        return apply(type,
+                     {generations.shared(generations.old_side()), generations.shared(generations.new_side()),
+                      *ending == generations.old_side() ? modules::full_share : 0,
+                      modules::Rollout::Stage::switching, modules::Rollout::OnStuck::reset});
+      }
+      type.for_each_shard([&](Shard& shard) { shard.remove_generation(*ending); });
+      generations.follow({generations.shared(other_side(*ending))});
+      following.is_evicting = false;
+    }
+    apply(type, next);
+    following.number = following.pending.front().number;
+  }
+}
+
+// Requires: the rollout has every generation that a shard has.
+void RolloutRun::apply(const LaneType& type, const modules::Rollout& rollout) {
+  Generations& generations = type.memory->generations;
+  const bool had_two = generations.are_two();
+  generations.follow(rollout);
+  ctx_.turn.entity().type = nullptr;
+  if (generations.empty()) return ctx_.catalogue.unload(type.name->number);
+  const modules::EntityType& named = generations[generations.side_of(0)];
+  type.for_each_shard([&](Shard& shard) {
+    if (generations.are_two() && !had_two) shard.add_generation();
+    if (shard.is_durable()) shard.journal()->set_module_version(named.module_version);
+    shard.rollout().restart();
+  });
+  ctx_.catalogue.add(type.catalogue_entry());
+  blocking_.share_catalogue();
+}
+
+bool RolloutRun::run_slice(LaneLoad load) {
+  const std::int64_t began_ns = ctx_.steady_ns();
+  if (load == LaneLoad::busy && began_ns < busy_slice_ns_) return false;
+  outflow_.release();
+  ctx_.begin_turns(began_ns);
+  std::uint32_t steps_left = slice_steps_max;
+  bool waits = false;
+  for (const LaneType& type : ctx_.shards.types()) {
+    if (!type.memory->generations.is_switching()) continue;
+    type.for_each_shard([&](Shard& shard) {
+      if (run_shard(shard, began_ns + switch_slice_ns, steps_left) != ShardRollout::Outcome::rests)
+        waits = true;
+    });
+  }
+  const bool has_worked = steps_left < slice_steps_max;
+  if (has_worked) {
+    outflow_.release();
+    if (ctx_.log != nullptr) commit_checkpoints(ctx_);
+  } else if (waits) {
+    outflow_.backlog().write();  // for which a checkpoint may wait
+  }
+  const std::int64_t ended_ns = ctx_.steady_ns();
+  busy_slice_ns_ = ended_ns + pause_per_slice * std::min(ended_ns - began_ns, 5 * switch_slice_ns);
+  has_work_ = waits;
+  if (!waits) show();
+  return has_worked;
+}
+
+ShardRollout::Outcome RolloutRun::run_shard(Shard& shard, std::int64_t until_ns, std::uint32_t& steps_left) {
+  using Outcome = ShardRollout::Outcome;
+  if (!shard.takes_messages() || ctx_.is_draining()) {
+    if (shard.rollout().writes_checkpoint()) shard.rollout().restart();
+    return Outcome::rests;
+  }
+  for (; steps_left > 0; --steps_left) {
+    if (shard.rollout().writes_checkpoint() && (!ctx_.log->has_room() || outflow_.backlog().is_full()))
+      return Outcome::waits;
+    if (const Outcome outcome = shard.rollout().step(ctx_.turn); outcome != Outcome::worked) return outcome;
+    if (ctx_.steady_ns() >= until_ns) steps_left = 1;
+  }
+  return Outcome::worked;
+}
+
+void RolloutRun::show() {
+  for (const auto& [number, following] : types_) {
+    const LaneType& type = *ctx_.shards.find(number);
+    if (type.plan.rollout && following.pending.empty())
+      type.plan.rollout->show(ctx_.options.index, following.number, progress_of(type));
+  }
+}
+
+// In a cluster a shard without its log moves on, and is finished by its next home.
+RolloutProgress RolloutRun::progress_of(const LaneType& type) const {
+  Generations& generations = type.memory->generations;
+  RolloutProgress progress;
+  progress.old_type = totals_of(generations.usage(generations.old_side()));
+  progress.new_type = totals_of(generations.usage(generations.new_side()));
+  if (!generations.is_switching()) return progress;
+  type.for_each_shard([&](Shard& shard) {
+    if (ctx_.options.hosts != nullptr || !shard.is_durable() || !shard.journal()->is_given_up())
+      return shard.rollout().report(progress);
+    if (generations.resets()) return progress.finished_shards.push_back(shard.id());
+    ++progress.stuck_count;
+    progress.add_stuck(
+        {{"", "shard " + std::to_string(shard.id().value) + " is closed: the host's log says why"}});
+  });
+  return progress;
+}
+
+}  // namespace shoal::lanes

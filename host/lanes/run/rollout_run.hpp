@@ -1,0 +1,60 @@
+#pragma once
+// RolloutRun: makes the lane's types follow their rollouts. It switches entities in slices of 200 µs:
+// whenever the lane is idle, and in 5 % of the time of a busy one. entities/replacement.md has the rules.
+//
+// Owned and used by one lane.
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+
+#include "host/lanes/context/lane_context.hpp"
+#include "host/lanes/run/blocking_run.hpp"
+#include "host/lanes/send/outflow.hpp"
+
+namespace shoal::lanes {
+
+class RolloutRun {
+ public:
+  enum class LaneLoad : std::uint8_t { idle, busy };
+
+  RolloutRun(LaneContext& ctx, Outflow& outflow, BlockingRun& blocking)
+      : ctx_(ctx), outflow_(outflow), blocking_(blocking) {}
+
+  // See LaneGroup::roll_out. `number`: under which the progress is shown. Requires: the type is open.
+  void follow(TypeNumber type, std::shared_ptr<const modules::Rollout> rollout, std::uint64_t number);
+  // Runs a slice, if one is due. False where it has done nothing.
+  bool run(LaneLoad load) { return has_work_ && run_slice(load); }
+  bool has_work() const { return has_work_; }
+  // Shows the progress, and looks for work that waited for its time.
+  void tick();
+
+ private:
+  struct Numbered {
+    std::shared_ptr<const modules::Rollout> rollout;
+    std::uint64_t number;
+  };
+  struct Following {
+    std::uint64_t number = 0;  // of the rollout that the generations follow
+    // The first of these ends a generation that is still in use.
+    std::deque<Numbered> pending;
+    bool is_evicting = false;  // the entities of that generation are made to leave it
+  };
+
+  void apply_pending(const LaneType& type, Following& following);
+  void apply(const LaneType& type, const modules::Rollout& rollout);
+  bool run_slice(LaneLoad load);
+  ShardRollout::Outcome run_shard(Shard& shard, std::int64_t until_ns, std::uint32_t& steps_left);
+  void show();
+  RolloutProgress progress_of(const LaneType& type) const;
+
+  LaneContext& ctx_;
+  Outflow& outflow_;
+  BlockingRun& blocking_;
+  std::map<TypeNumber, Following> types_;
+  bool has_work_ = false;
+  std::int64_t busy_slice_ns_ = 0;  // from when a busy lane runs its next slice
+};
+
+}  // namespace shoal::lanes

@@ -1,0 +1,150 @@
+#include "host/lanes/send/dead_letters.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <utility>
+
+#include "shoal/base/bytes.hpp"
+#include "shoal/detail/schema_framing.hpp"
+
+namespace shoal::lanes {
+
+static_assert(name_of(DeadLetterReason{dead_letter_reasons}) == "unknown",
+              "dead_letter_reasons has to count all");
+
+namespace {
+
+void count_reason(std::array<std::atomic<std::uint64_t>, dead_letter_reasons>& of, DeadLetterReason reason) {
+  count(of[static_cast<std::size_t>(reason)]);
+}
+
+std::string_view shown(std::string_view name) { return name.empty() ? "?" : name; }
+
+}  // namespace
+
+std::string text_of(DeadLetterReason reason, std::string_view detail) {
+  std::string text(name_of(reason));
+  if (!detail.empty()) text.append(": ").append(detail);
+  return text;
+}
+
+std::optional<std::string_view> framing_error(shoal_bytes value) {
+  if (!detail::has_schema_framing(value) || detail::is_framed_json(value)) return std::nullopt;
+  return "the value has a schema registry's framing and holds no JSON, so it is Avro or Protobuf: write JSON "
+         "to the topic, or take the message with the codec `raw` and decode it in the module";
+}
+
+void DeadLetters::add_record(const shoal_record& record, const Origin& origin, const Meant& meant,
+                             DeadLetterReason reason, std::string_view detail) {
+  count_reason(counters_.record_dead_letters_by_reason, reason);
+  if (keeps_next()) {
+    DeadLetterEntry entry;
+    entry.kind = DeadLetterKind::record;
+    entry.type = meant.type;
+    entry.id = to_view(record.key).substr(0, SHOAL_ENTITY_ID_BYTES_MAX);
+    entry.message = meant.message;
+    entry.body_bytes = record.value.size;
+    entry.position = {std::string(origin.topic), record.partition, record.offset};
+    keep(std::move(entry), reason, detail);
+  }
+  if (lines_.admits()) {
+    spdlog::warn("source {}: dead letter: {}/{} offset {}: {}", origin.source, origin.topic, record.partition,
+                 record.offset, text_of(reason, detail));
+  }
+}
+
+void DeadLetters::add_message(const Envelope& message, const Meant& meant, DeadLetterReason reason,
+                              std::string_view detail) {
+  count(counters_.message_dead_letters);
+  count_reason(counters_.message_dead_letters_by_reason, reason);
+  if (keeps_next()) {
+    DeadLetterEntry entry;
+    entry.kind = message.asker().somebody() ? DeadLetterKind::ask : DeadLetterKind::tell;
+    entry.type = meant.type;
+    entry.id = message.id();
+    entry.message = meant.message;
+    entry.body_bytes = message.body().size;
+    if (options_.sender_of) entry.sender = options_.sender_of(message);
+    keep(std::move(entry), reason, detail);
+  }
+  if (lines_.admits()) {
+    spdlog::warn("dead letter: message {} to type {}: {}", shown(meant.message), shown(meant.type),
+                 text_of(reason, detail));
+  }
+}
+
+void DeadLetters::add_reply(const Envelope& reply) {
+  count_reason(counters_.message_dead_letters_by_reason, DeadLetterReason::nobody_waits);
+  if (!keeps_next()) return;
+  DeadLetterEntry entry;
+  entry.kind = DeadLetterKind::reply;
+  entry.body_bytes = reply.body().size;
+  keep(std::move(entry), DeadLetterReason::nobody_waits, "");
+}
+
+void DeadLetters::add_in_doubt(std::uint64_t tells, std::string_view how) {
+  const std::string detail =
+      std::to_string(tells) + " tells " + std::string(how) + ": they may have run, and are not sent again";
+  count(counters_.message_dead_letters);
+  count_reason(counters_.message_dead_letters_by_reason, DeadLetterReason::home_lost);
+  if (keeps_next()) {
+    DeadLetterEntry entry;
+    entry.kind = DeadLetterKind::tell;
+    keep(std::move(entry), DeadLetterReason::home_lost, detail);
+  }
+  spdlog::warn("lane {}: {}", options_.lane.value, detail);
+}
+
+void DeadLetters::add_turn(std::string_view type, DeadLetterReason reason, std::string_view detail) {
+  count(counters_.message_dead_letters);
+  count_reason(counters_.message_dead_letters_by_reason, reason);
+  if (keeps_next()) {
+    DeadLetterEntry entry;
+    entry.kind = DeadLetterKind::turn;
+    entry.type = type;
+    keep(std::move(entry), reason, detail);
+  }
+  if (lines_.admits())
+    spdlog::warn("a turn of type {} that no message caused failed: {}", type, text_of(reason, detail));
+}
+
+void DeadLetters::add_failed_reply(std::string_view type, const AskReply& reply, DeadLetterReason reason,
+                                   std::string_view detail) {
+  count(counters_.message_dead_letters);
+  count_reason(counters_.message_dead_letters_by_reason, reason);
+  if (keeps_next()) {
+    DeadLetterEntry entry;
+    entry.kind = DeadLetterKind::reply;
+    entry.type = type;
+    entry.id = reply.asker_id;
+    entry.body_bytes = reply.continuation.payload.size;
+    keep(std::move(entry), reason, detail);
+  }
+  if (lines_.admits()) spdlog::warn("dead letter: a reply to type {}: {}", type, text_of(reason, detail));
+}
+
+void DeadLetters::show(DeadLetterEntry entry) const {
+  if (options_.kept != nullptr) options_.kept->add(options_.lane, std::move(entry));
+}
+
+void DeadLetters::tick() {
+  kept_since_tick_ = 0;
+  if (const std::uint64_t more = lines_.take_rest(); more > 0)
+    spdlog::warn("lane {}: {} more dead letters", options_.lane.value, more);
+}
+
+bool DeadLetters::keeps_next() {
+  if (options_.kept == nullptr) return false;
+  if (kept_since_tick_++ < DeadLetterLog::kept_by_lane) return true;
+  options_.kept->pass_over();
+  return false;
+}
+
+void DeadLetters::keep(DeadLetterEntry entry, DeadLetterReason reason, std::string_view detail) const {
+  entry.reason = reason;
+  entry.detail = detail.substr(0, DeadLetterLog::detail_bytes_max);
+  entry.time_ms = options_.clock.wall_ns() / ns_per_ms;
+  options_.kept->add(options_.lane, std::move(entry));
+}
+
+}  // namespace shoal::lanes

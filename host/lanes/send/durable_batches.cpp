@@ -1,0 +1,160 @@
+#include "host/lanes/send/durable_batches.hpp"
+
+#include <algorithm>
+#include <string>
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::size_t held_bytes_max = 32 * 1024 * 1024;
+constexpr std::size_t held_batches_max = 64;
+
+}  // namespace
+
+// Does what brings a batch from the stage before into this one. False where the batch has to wait.
+bool DurableBatches::enter(Batch& batch, BatchStage stage) {
+  switch (stage) {
+    case BatchStage::run:
+      break;
+    case BatchStage::appended:
+      for (HeldOutputs::Part& part : batch.parts) {
+        if (!part.is_lost()) part.journal->batch_ended(part);
+      }
+      break;
+    case BatchStage::committed:
+      commit(batch);
+      break;
+    case BatchStage::counted:
+      return counts(batch);
+    case BatchStage::released:
+      return release(batch);
+  }
+  return true;
+}
+
+bool DurableBatches::advance(Batch& batch, BatchStage goal) {
+  while (batch.stage != goal && enter(batch, next_stage(batch.stage))) batch.stage = next_stage(batch.stage);
+  return batch.stage == goal;
+}
+
+void DurableBatches::commit() {
+  acknowledge_tells();
+  if (!ctx_.held.open().empty()) {
+    advance(ctx_.held.open(), BatchStage::committed);
+    ctx_.held.seal();
+    messages_.share_ask_room();
+  }
+  serve_states();
+}
+
+bool DurableBatches::release_counted() {
+  if (ctx_.held.front() == nullptr && ctx_.surroundings.lists[ShardList::resending].empty() &&
+      resent_.empty())
+    return true;
+  now_ = ctx_.options.clock.read_all();
+  if (!resend()) return false;
+  while (Batch* batch = ctx_.held.front()) {
+    // A batch that has waited for the producer is looked at again: a lease may be over, or a log lost.
+    batch->stage = BatchStage::committed;
+    if (!advance(*batch, BatchStage::released)) return batch->stage != BatchStage::counted;
+    ctx_.held.pop();
+  }
+  return true;
+}
+
+void DurableBatches::commit(Batch& batch) {
+  const ClockReading now = ctx_.options.clock.read_all();  // before the commit: the lease begins no later
+  batch.committed_ns = now.steady_ns;
+  ctx_.log->commit();
+  for (const HeldOutputs::Part& part : batch.parts) {
+    if (!part.is_lost()) part.journal->log_ownership().handed_over(now);
+  }
+}
+
+// A part that only lacks a lease appends a sign of life, and waits for that.
+bool DurableBatches::counts(Batch& batch) const {
+  for (HeldOutputs::Part& part : batch.parts) {
+    if (part.is_lost() || part.journal->may_leave(part, now_)) continue;
+    if (part.journal->renew(part, now_.steady_ns)) {
+      ctx_.log->commit();
+      part.journal->log_ownership().handed_over(now_);
+      batch.committed_ns = now_.steady_ns;
+    }
+    return false;
+  }
+  return true;
+}
+
+bool DurableBatches::release(Batch& batch) {
+  if (std::ranges::any_of(batch.parts, &HeldOutputs::Part::is_lost)) {
+    const std::uint64_t tells = batch.drop_lost([this](const ReplyAddress& asker) {
+      add_host_reply(ctx_.mail(), asker, SHOAL_STATUS_IN_DOUBT,
+                     "the shard lost its log before the turn was committed: it may have taken effect");
+    });
+    if (RemoteMail* remote = messages_.remote())
+      remote->count_in_doubt(tells, "had run in, or were sent by, a shard that then lost its log");
+  }
+  if (!outputs_.send(batch.outputs.records)) return false;
+  messages_.send(batch.outputs.mail);
+  for (const HeldOutputs::Records& records : batch.records) finish(records);
+  return true;
+}
+
+void DurableBatches::finish(const HeldOutputs::Records& records) const {
+  const Origin& origin = ctx_.origins[records.origin];
+  if (origin.partition == nullptr || origin.partition->origin != records.origin) return;
+  const auto finished = origin.partition->ledger.acknowledge(records.first, records.count);
+  origin.reader->finished(*origin.partition, RecordEnd::done, finished.done);
+  origin.reader->finished(*origin.partition, RecordEnd::dead_letter, finished.dead_letters);
+}
+
+// Acknowledgements of reliable tells leave with the batch that has run the tells.
+void DurableBatches::acknowledge_tells() {
+  for (Shard* shard : ctx_.surroundings.lists.take(ShardList::acknowledging)) {
+    shard->journal()->tells().end_acknowledging();
+    if (shard->is_open()) shard->journal()->acknowledge_tells();
+  }
+}
+
+// States that left memory get the place of their records, and those that are wanted are asked for.
+void DurableBatches::serve_states() {
+  ShardLists& lists = ctx_.surroundings.lists;
+  for (Shard* shard : lists.take(ShardList::to_stamp)) shard->states().stamp();
+  for (Shard* shard : lists.take(ShardList::to_fetch)) shard->states().fetch();
+  for (Shard* shard : lists.take(ShardList::to_reload)) {
+    if (!shard->is_open() || !shard->reloads().is_due()) continue;
+    shard->reloads().start();
+    ctx_.log_reads.begin_reload(shard->journal()->log_shard());
+    ctx_.log->read(shard->journal()->log_shard(), journal::Sequence{1});
+  }
+}
+
+// Emits that nobody had acknowledged before a recovery leave before all newer ones. False while the
+// producer has no room.
+bool DurableBatches::resend() {
+  do {
+    if (!outputs_.send(resent_)) return false;
+    std::erase_if(ctx_.surroundings.lists[ShardList::resending], [this](const Shard* shard) {
+      ShardJournal& journal = *shard->journal();
+      return !shard->is_open() || (journal.may_speak(now_.steady_ns) && journal.emits().resend(resent_));
+    });
+  } while (!resent_.empty());
+  return true;
+}
+
+bool DurableBatches::is_full() const {
+  return ctx_.held.bytes() >= held_bytes_max || ctx_.held.batches() >= held_batches_max ||
+         !ctx_.log->has_room();
+}
+
+std::int64_t DurableBatches::delay_ns(std::int64_t at_ns) const {
+  const Batch* batch = ctx_.held.front();
+  if (batch == nullptr) return 0;
+  const bool waits = std::ranges::any_of(batch->parts, [](const HeldOutputs::Part& part) {
+    return !part.is_lost() && part.journal->counted() < part.needs;
+  });
+  return waits ? std::max<std::int64_t>(0, at_ns - batch->committed_ns) : 0;
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,200 @@
+#include "host/lanes/send/message_sender.hpp"
+
+#include <string>
+#include <utility>
+
+#include "shoal/base/assert.hpp"
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::lanes {
+
+shoal_status status_of(DeadLetterReason reason) {
+  switch (reason) {
+    case DeadLetterReason::undecodable:
+      return SHOAL_STATUS_UNDECODABLE;
+    case DeadLetterReason::deadline:
+      return SHOAL_STATUS_DEADLINE;
+    case DeadLetterReason::overloaded:
+      return SHOAL_STATUS_OVERLOADED;
+    case DeadLetterReason::repeated:
+      return SHOAL_STATUS_IN_PROGRESS;
+    case DeadLetterReason::key_reused:
+      return SHOAL_STATUS_KEY_REUSED;
+    case DeadLetterReason::unknown_message:
+      return SHOAL_STATUS_NOT_FOUND;
+    case DeadLetterReason::no_shard:
+    case DeadLetterReason::shard_lost:
+    case DeadLetterReason::home_lost:
+      return SHOAL_STATUS_UNAVAILABLE;
+    case DeadLetterReason::not_active:
+      return SHOAL_STATUS_NOT_ACTIVE;
+    case DeadLetterReason::refused_by_turn:
+    case DeadLetterReason::parked:
+      return SHOAL_STATUS_DEAD_LETTER;
+    default:
+      return SHOAL_STATUS_FAILED;
+  }
+}
+
+MessageSender::MessageSender(LaneContext& ctx)
+    : ctx_(ctx),
+      asks_(ctx.options.index.value),
+      dead_letters_({ctx.options.index, ctx.options.clock, ctx.options.dead_letters,
+                     [this](const Envelope& ask) { return sender_of(ask); }},
+                    ctx.counters) {
+  if (ctx.options.hosts != nullptr) remote_ = std::make_unique<RemoteMail>(ctx, asks_, dead_letters_);
+}
+
+void MessageSender::connect(std::vector<Inbox*> inboxes) {
+  const LaneOptions& options = ctx_.options;
+  post_office_.emplace(PostOffice::Options{options.index.value, std::move(inboxes), &ctx_.catalogue,
+                                           options.tell_hold, options.clock, remote_.get()});
+  share_ask_room();
+}
+
+void MessageSender::send(Mail& mail) {
+  const auto open_it = [this](const AskStart& start, Envelope& ask) {
+    ask.set_reply_to(open_ask(start, ask.deadline_ns()));
+    if (ask.has_ask_id()) keep_for_retry(ask);
+  };
+  post_office_->deliver(mail, open_it);
+  for (EnvelopeBuffer& refused : post_office_->take_refused()) {
+    refused.for_each([this](const Envelope& message) {
+      if (message.is_message())
+        refuse(message, DeadLetterReason::overloaded, "the target's lane has no room");
+    });
+  }
+  if (remote_ != nullptr) {
+    for (RemoteMail::Refusal& refusal : remote_->take_refused())
+      refusal.messages.for_each(
+          [&](const Envelope& message) { drop(ctx_.mail(), message, refusal.reason, refusal.text); });
+  }
+  share_ask_room();
+}
+
+std::size_t MessageSender::ask_room() const {
+  const std::size_t room = asks_.room();
+  const std::size_t claimed = unopened_asks();
+  return room > claimed ? room - claimed : 0;
+}
+
+// The types of unopened asks are not known yet, so those alone pause the records of all. The capacity that a
+// blocking turn reserves is not load: the turn may never ask.
+bool MessageSender::admit_records() {
+  const std::size_t unopened = unopened_asks() - ctx_.mail().lent_asks();
+  ctx_.surroundings.is_ask_window_full = asks_.window().is_full(unopened);
+  return !asks_.is_half_full() && unopened < asks_.window().size();
+}
+
+ReplyAddress MessageSender::open_ask(OnReply on_reply, std::int64_t deadline_ns) {
+  const ReplyAddress address = open({{}, 0, {}, std::move(on_reply), {}}, deadline_ns);
+  share_ask_room();
+  return address;
+}
+
+ReplyAddress MessageSender::open_ask(const AskStart& start, std::int64_t deadline_ns) {
+  const Shard& shard = ctx_.shards.at(start.asker);
+  if (!shard.is_durable()) shard.ask_opened();
+
+  ctx_.surroundings.asking_types.insert(start.asker.type);
+  const std::uint64_t ownership = shard.is_durable() ? shard.journal()->ownership() : 0;
+  return open({start.asker,
+               start.continuation_id,
+               std::string(start.payload),
+               {},
+               {},
+               {},
+               std::string(start.asker_id),
+               start.cause,
+               ownership,
+               {},
+               asks_.window().open(ctx_.turn.steady_now_ns(), deadline_ns)},
+              deadline_ns);
+}
+
+void MessageSender::keep_for_retry(Envelope& ask) {
+  if (!ask.ask_id().is_logged) {
+    // The host's number is random. The multiplier keeps apart the sessions of hosts with adjacent numbers.
+    const std::uint64_t session = ctx_.options.host_number * 0x9e3779b97f4a7c15U + ctx_.options.index.value;
+    ask.set_ask_id({session, ++last_ask_number_, ask.reply_to().slot});
+  }
+  asks_.keep_for_retry(ask);
+}
+
+ReplyAddress MessageSender::open(Ask&& ask, std::int64_t deadline_ns) {
+  const ReplyAddress address = asks_.open(std::move(ask));
+  const auto deadline = ctx_.surroundings.timers.add(deadline_ns, TimerPayload{{}, address.slot});
+  SHOAL_ASSERT(deadline.has_value());  // entities leave the asks their room
+  asks_.find(address)->deadline = *deadline;
+  return address;
+}
+
+void MessageSender::share_ask_room() {
+  if (ctx_.log == nullptr) return ctx_.mail().set_ask_room(asks_.room());
+  const std::size_t share = ask_room() / 2;
+  Mail& held = ctx_.held.open().outputs.mail;
+  ctx_.mail().set_ask_room(ctx_.mail().claimed_asks() + share);
+  held.set_ask_room(held.claimed_asks() + share);
+}
+
+void MessageSender::refuse(const Envelope& message, DeadLetterReason reason, std::string_view text) {
+  if (message.has_tell_mark()) return;
+  // A new coordinator without a log begins with a table that has no homes.
+  const auto has_moved = [&] {
+    return remote_->is_outdated(message) ||
+           (message.sender().somebody() && !remote_->is_home(shard_key_of(message)));
+  };
+  if (reason == DeadLetterReason::no_shard && remote_ != nullptr && has_moved()) {
+    // It has waited in a shard that may have got a newer decision since, which its sender goes by.
+    const Shard* shard = ctx_.shards.find(message.type(), message.shard());
+    return remote_->give_back(message, shard == nullptr ? message.decision() : shard->decision());
+  }
+  drop(ctx_.mail(), message, reason, text);
+}
+
+void MessageSender::refuse(const Retained& retained, DeadLetterReason reason, std::string_view text) {
+  if (!retained.is_message()) return;
+  refuse(retained.envelope(), reason, text);
+  taken_up(retained);
+}
+
+void MessageSender::turn_away(EnvelopeBuffer& envelopes) {
+  Mail unsent;
+  envelopes.for_each([&](const Envelope& envelope) {
+    if ((envelope.is_message() || envelope.kind() == EnvelopeKind::returned) && !envelope.has_tell_mark())
+      drop(unsent, envelope, DeadLetterReason::no_shard, "the host ends");
+  });
+}
+
+void MessageSender::drop(Mail& mail, const Envelope& message, DeadLetterReason reason,
+                         std::string_view text) {
+  DeadLetters::Meant meant;
+  if (const Catalogue::Entry* known = ctx_.catalogue.find(message.type())) {
+    meant.type = known->type->name;
+    if (const modules::MessageType* found = known->type->find_any_message(message.message()))
+      meant.message = found->name;
+  }
+  // A retry that finds its first attempt still running is part of the protocol.
+  if (reason != DeadLetterReason::repeated || !message.is_repeat())
+    dead_letters_.add_message(message, meant, reason, text);
+  if (!message.reply_to().somebody()) return;
+  // A forwarded ask has had a turn already, so its refusal cannot promise that it has not run.
+  const shoal_status status = status_of(reason);
+  add_host_reply(mail, message.reply_to(),
+                 message.hops() > 0 && is_transient(status) ? shoal_status{SHOAL_STATUS_IN_DOUBT} : status,
+                 reason == DeadLetterReason::deadline ? std::string(text) : text_of(reason, text));
+}
+
+// A reliable tell names its sender. Of an ask, only the lane that waits for the reply knows it.
+std::optional<DeadLetterEntry::Sender> MessageSender::sender_of(const Envelope& message) {
+  const auto sender = [this](TypeNumber type, std::string_view id) {
+    const Catalogue::Entry* known = ctx_.catalogue.find(type);
+    return known == nullptr ? std::nullopt
+                            : std::optional(DeadLetterEntry::Sender{known->type->name, std::string(id)});
+  };
+  if (message.has_tell_mark()) return sender(message.tell_mark().peer_type, message.sender_id());
+  const Ask* ask = asks_.find(message.reply_to());
+  return ask == nullptr || ask->on_reply ? std::nullopt : sender(ask->asker.type, ask->asker_id);
+}
+
+}  // namespace shoal::lanes

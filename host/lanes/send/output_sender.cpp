@@ -1,0 +1,182 @@
+#include "host/lanes/send/output_sender.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <utility>
+
+#include "host/lanes/send/record_holds.hpp"
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::size_t reports_at_once = 256;
+constexpr std::size_t reports_a_round = 4'096;
+
+// Only other members have the record's sink. A durable shard keeps the emit. Without a log its record never
+// finishes, so the next home reads that again.
+void wait_for_sink(const Origin& origin, OutboxRecord record) {
+  if (origin.shard != nullptr) return origin.shard->journal()->emits().retain_foreign(record);
+  if (origin.partition == nullptr || origin.partition->stopped) return;
+  origin.reader->fail(*origin.partition, "a record emits to sink '" +
+                                             std::string(to_view(record.take_foreign_sink())) +
+                                             "', which only other members have; add it to [[sinks]] and "
+                                             "restart the host, or move the shard: the record is read again");
+}
+
+}  // namespace
+
+OutputSender::OutputSender(LaneContext& ctx) : ctx_(ctx), reports_(reports_at_once) {}
+
+bool OutputSender::send(Outbox& outbox) {
+  while (!outbox.empty()) {
+    const OutboxRecord record = outbox.front();
+    if (record.output == foreign_sink) {
+      wait_for_sink(ctx_.origin_of(record.tag), record);
+      outbox.pop();
+      continue;
+    }
+    const std::uint64_t tag = with_output(record.tag, record.output);
+    const kafka::SendResult sent =
+        ctx_.options.producer->send(ctx_.options.index, tag, ctx_.options.outputs[record.output].handle,
+                                    record.key, record.value, record.headers, record.timestamp_ms);
+    if (sent.status == kafka::SendStatus::queue_full) return false;
+    OutputCounters& output = ctx_.counters.outputs[record.output];
+    count(output.emitted);
+    if (sent.status == kafka::SendStatus::sent) {
+      count(output.sent_bytes, record.key.size + record.value.size);
+    } else {
+      count(output.failed);
+      not_sent({tag, false, false, 0, sent.reason,
+                std::make_shared<const kafka::RecordCopy>(
+                    kafka::copy_of(record.key, record.value, record.headers, record.timestamp_ms)),
+                sent.too_large});
+    }
+    outbox.pop();
+  }
+  return true;
+}
+
+// A batch may send several outputs a record: their reports must not fall behind.
+bool OutputSender::take_reports() {
+  std::size_t all = 0;
+  while (all < reports_a_round) {
+    const std::size_t taken = ctx_.inbox.take_reports(reports_);
+    for (std::size_t i = 0; i < taken; ++i) acknowledge(reports_[i]);
+    all += taken;
+    if (taken < reports_.size()) break;
+  }
+  return all > 0;
+}
+
+void OutputSender::acknowledge(kafka::DeliveryReport& report) {
+  OutputCounters& output = ctx_.counters.outputs[output_of(report.tag)];
+  count(report.ok ? output.acknowledged : output.failed);
+  count(output.reported_bytes, report.bytes);
+  if (!report.ok) return not_sent(std::exchange(report, {}));
+  const Origin& origin = ctx_.origin_of(report.tag);
+  if (origin.shard != nullptr) return origin.shard->journal()->emits().acknowledged(ticket_of(report.tag));
+  if (origin.partition == nullptr) return letter_taken(report.tag);
+  release_output(origin, report.tag);
+}
+
+// Kafka does not take an output: its record can never finish, so that its partition stands still before it. A
+// durable shard keeps what it sent, and the lane dead letters.
+void OutputSender::not_sent(const kafka::DeliveryReport& report) {
+  const std::string& topic = ctx_.options.outputs[output_of(report.tag)].topic;
+  const Origin& origin = ctx_.origin_of(report.tag);
+  if (origin.shard != nullptr) return origin.shard->journal()->emits().retain_refused(report);
+  if (is_letter_again(report.tag))
+    return letters_.refused_again(lower_bits(report.tag, emit_ticket_bits), report);
+  if (origin.partition == nullptr) {
+    // Of a shard or partition that was read anew since, it is sent again.
+    if (origin_number_of(report.tag) == 0)
+      spdlog::error("an output to topic {} that no record caused is lost: {}", topic, report.reason);
+    return;
+  }
+  if (output_of(report.tag) >= ctx_.options.sinks.size())
+    return keep_letter(report.tag, *report.record, report.reason, report.too_large);
+  origin.reader->fail(*origin.partition,
+                      "an output to topic " + topic + " was not taken: " + std::string(report.reason) +
+                          "; mend the cause and restart the host: its record is read again");
+}
+
+void OutputSender::keep_letter(std::uint64_t tag, kafka::RecordCopy letter, std::string_view reason,
+                               bool too_large) {
+  const auto output = static_cast<OutputIndex>(output_of(tag));
+  RefusedEmits::Refused refused{{ctx_.output_names[output], std::move(letter)}, output, reason};
+  LanePartition& partition = *ctx_.origin_of(tag).partition;
+  ++partition.retained_records;
+  partition.retained_bytes += bytes_of(refused.emit);
+  letters_.add({journal::Sequence{tag}, letters_kept_++}, std::move(refused), too_large);
+}
+
+void OutputSender::letter_taken(std::uint64_t tag) {
+  if (!is_letter_again(tag)) return;
+  const auto taken = letters_.taken(lower_bits(tag, emit_ticket_bits));
+  const std::uint64_t first_tag = taken.key().sequence.value;
+  const Origin& origin = ctx_.origin_of(first_tag);
+  if (origin.partition == nullptr) return;  // it has been read anew since
+  --origin.partition->retained_records;
+  origin.partition->retained_bytes -= bytes_of(taken.mapped().emit);
+  release_output(origin, first_tag);
+}
+
+void OutputSender::retry_refused() {
+  std::string shown;
+  std::size_t others = 0;
+  for (const auto& [key, durable] : ctx_.shards.durable()) {
+    const Shard* shard = durable.shard;
+    ShardJournal& journal = *shard->journal();
+    if (!shard->is_open() || journal.emits().refused().all().empty()) continue;
+    if (!ctx_.is_draining()) journal.emits().send_refused(ctx_.outbox(), ctx_.steady_ns());
+    if (journal.emits().refused().stuck() == nullptr) continue;
+    if (shown.empty()) {
+      shown = describe_refused(*shard);
+    } else {
+      ++others;
+    }
+  }
+  retry_letters();
+  if (others > 0) shown += "; so it is with " + std::to_string(others) + " more shards of the lane";
+  ctx_.counters.refused.show(std::move(shown));
+}
+
+void OutputSender::retry_letters() {
+  if (letters_.all().empty()) return ctx_.counters.retained_letters.show("");
+  if (!ctx_.is_draining()) {
+    letters_.send_again(ctx_.steady_ns(), [this](const RefusedEmits::Refused& refused, std::size_t number) {
+      return refused.add_to(ctx_.outbox(), tag_of_letter_again(number));
+    });
+  }
+  const RefusedEmits::Refused* stuck = letters_.stuck();
+  ctx_.counters.retained_letters.show(
+      stuck == nullptr ? ""
+                       : "topic " + ctx_.options.outputs[*stuck->output].topic + " takes no dead letter (" +
+                             std::to_string(letters_.all().size()) + " wait): " + std::string(stuck->reason) +
+                             "; mend the cause: they are sent again by themselves");
+}
+
+std::string OutputSender::describe_refused(const Shard& shard) const {
+  const ShardJournal& journal = *shard.journal();
+  const auto& all = journal.emits().refused().all();
+  const RefusedEmits::Refused& first = *journal.emits().refused().stuck();
+  std::string text = "type " + shard.type().name + " shard " +
+                     std::to_string(journal.log_shard().shard.value) +
+                     " keeps outputs that cannot be sent (" + std::to_string(all.size()) +
+                     "), the first to sink '" + first.emit.sink + "'";
+  if (first.output) text += ", topic " + ctx_.options.outputs[*first.output].topic;
+  text.append(": ").append(first.reason);
+  if (first.output) {
+    text += "; mend the cause: they are sent again by themselves";
+  } else {
+    const bool is_letter = first.emit.sink.starts_with(dead_letters_prefix);
+    text += is_letter ? ": give a source that dead_letter_topic" : ": add it to [[sinks]]";
+    text += " and restart the host";
+  }
+  if (journal.holds()) text += "; until then the shard takes no records";
+  return text;
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,42 @@
+#pragma once
+// StoreBacklog: the bound on states that wait to be written to the state store. While it is reached, no turn
+// begins and no more of a log is read. Nobody waits for a store that cannot be written, as long as there is
+// memory.
+//
+// Owned and used by one lane.
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "host/lanes/context/lane_context.hpp"
+
+namespace shoal::lanes {
+
+class StoreBacklog {
+ public:
+  static constexpr std::size_t bytes_max_default = 64 * 1024 * 1024;
+
+  explicit StoreBacklog(LaneContext& ctx) : ctx_(ctx) {}
+  // The bound while the store cannot be written, and until it has caught up.
+  void set_unwritten_bytes_max(std::size_t bytes) { unwritten_bytes_max_ = bytes; }
+
+  bool is_full() const { return ctx_.surroundings.store_backlog >= bytes_max_; }
+  // Gives the store the states that count.
+  void write();
+  // Keeps a chunk of a log until there is room, so that the log reads no further.
+  void hold(const journal::ReadChunk& chunk);
+  // Gives those chunks back, if there is room.
+  void release_chunks();
+
+  void store_stuck(const std::string& message);
+  void store_goes_on();
+
+ private:
+  LaneContext& ctx_;
+  std::size_t bytes_max_ = bytes_max_default;
+  std::size_t unwritten_bytes_max_ = 0;
+  std::vector<journal::ReadChunk> chunks_;
+};
+
+}  // namespace shoal::lanes

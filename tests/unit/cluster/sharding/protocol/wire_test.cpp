@@ -1,0 +1,142 @@
+// Goal: messages of sharding read back as they were written, and bad bytes are refused by name. Method: a
+// sample of each kind, cut off, extended and spoiled.
+
+#include "cluster/sharding/protocol/wire.hpp"
+
+#include <gmock/gmock.h>
+
+#include "tests/unit/cluster/sharding/samples.hpp"
+
+namespace shoal::sharding {
+namespace {
+
+Deployment sample_deployment() { return {{"fleet", 3}, "files", {"cars", "drivers"}}; }
+
+Update sample_update() {
+  const Home home{{Uid{1}, {2, 3}}, {Uid{4}, {1, 5}}, Cause::leaving, true, 6, 7, "text", "handover", 8, 9};
+  const Policy policy{{"mine", {{"limit", "2"}}}, {}, Setter::command, 1, 2, 3, 4};
+  return {{2, 2},
+          {2, 3},
+          0,
+          1,
+          {{cars, cars_shape(4)}},
+          {{car_shard(3), home}},
+          {{cars, policy}},
+          {{car_shard(2), "host"}},
+          {sample_deployment()}};
+}
+
+Report sample_report() {
+  const LocalShard shard{car_shard(1), {2, 3}, Phase::refused, 4, {5, 6}, "handover"};
+  return {1,
+          2,
+          Uid{3},
+          {2, 4},
+          5,
+          {{cars, cars_shape(4), "back", 6}},
+          {shard},
+          true,
+          {{cars, {}}},
+          {{"mine", "1"}},
+          {{"fleet", 3}}};
+}
+
+std::string refusal_of(const std::string& bytes) {
+  const auto decoded = decode(bytes);
+  return decoded ? "" : decoded.error().message;
+}
+
+// As a version before deployments wrote it. None for the kinds that have not grown.
+std::optional<std::string> without_deployments(Message message) {
+  auto* update = std::get_if<Update>(&message);
+  auto* report = std::get_if<Report>(&message);
+  if (update == nullptr && report == nullptr) return std::nullopt;
+  update != nullptr ? update->deployments.clear() : report->deployments.clear();
+  const std::string bytes = encode(message);
+  return bytes.substr(0, bytes.size() - 2);
+}
+
+TEST(ShardingWireTest, ALogRecordFromBeforeDeploymentsIsRead) {
+  Update update = sample_update();
+  update.deployments.clear();
+  EXPECT_TRUE(decode(without_deployments(update).value_or("")).value() == Message{update});
+}
+
+TEST(ShardingWireTest, ATableWithTheLargestDeploymentsGoesInPieces) {
+  HomeTable table;
+  Update update = next_of(table);
+  const std::string name(name_bytes_max, 'x');
+  for (std::size_t index = 0; index < deployments_max; ++index) {
+    update.deployments.push_back(
+        {{std::to_string(index), 1}, std::string(deployment_bytes_max, 'x'), std::vector(types_max, name)});
+  }
+  ASSERT_EQ(table.apply(update), HomeTable::Applied::changed);
+  HomeTable copy;
+  for (const Update& piece : table.whole()) copy.apply(std::get<Update>(decode(encode(piece)).value()));
+  EXPECT_TRUE(copy.deployments() == table.deployments());
+  update = next_of(table);
+  update.deployments = {sample_deployment()};
+  EXPECT_EQ(table.apply(update), HomeTable::Applied::invalid);
+}
+
+TEST(ShardingWireTest, EachKindReadsBackAndIsRefusedWhenCutOff) {
+  for (const Message& message :
+       std::vector<Message>{sample_update(), Heartbeat{{1, 2}, 3}, TableWanted{}, sample_report(),
+                            Loads{1, 2, {{car_shard(1), {2, 3}, 4, 5, 6, 7}}}, sample_deployment()}) {
+    const std::string bytes = encode(message);
+    ASSERT_EQ(refusal_of(bytes), "");
+    EXPECT_TRUE(decode(bytes).value() == message);
+    for (std::size_t size = 0; size < bytes.size(); ++size) {
+      if (bytes.substr(0, size) == without_deployments(message)) continue;
+      EXPECT_THAT(refusal_of(bytes.substr(0, size)), testing::HasSubstr("cut off"));
+    }
+  }
+}
+
+TEST(ShardingWireTest, TheBytesOfAHeartbeatStayAsTheyAre) {
+  using namespace std::string_literals;
+  EXPECT_EQ(encode(Heartbeat{{4, 5}, 6}), "\1\2\1\4\0\0\0\0\0\0\0\5\0\0\0\0\0\0\0\6\0\0\0\0\0\0\0"s);
+}
+
+TEST(ShardingWireTest, WhatALaterVersionAddsIsPassedOver) {
+  Update update = sample_update();
+  update.homes.front().home.cause = Cause{200};
+  update.policies.clear();
+  update.pins.clear();
+  update.deployments.clear();
+  Update without_homes = update;
+  without_homes.homes.clear();
+  constexpr std::size_t empty_lists = 6;
+  std::string bytes = encode(update);
+  bytes[encode(without_homes).size() - empty_lists] += 5;  // the size of the one home
+  bytes.insert(bytes.size() - empty_lists, "field");
+  bytes += "and a part";
+  ASSERT_EQ(refusal_of(bytes), "");
+  EXPECT_TRUE(decode(bytes).value() == Message{update});
+}
+
+TEST(ShardingWireTest, NamesWhatIsWrong) {
+  std::string bytes = encode(TableWanted{});
+  EXPECT_THAT(refusal_of(bytes + std::string(message_bytes_max, 0)), testing::HasSubstr("too long"));
+  bytes[2] = 6;
+  EXPECT_THAT(refusal_of(bytes), testing::HasSubstr("kind is none"));
+  bytes[0] = 2;
+  EXPECT_THAT(refusal_of(bytes), testing::HasSubstr("version is not 1"));
+  EXPECT_THAT(refusal_of(encode(Heartbeat{{1, ~std::uint64_t{0}}, 0})), testing::HasSubstr("too high"));
+  Update update = sample_update();
+  update.pieces = 2;
+  EXPECT_THAT(refusal_of(encode(update)), testing::HasSubstr("piece is none"));
+  Deployment deployment = sample_deployment();
+  deployment.contents.resize(deployment_bytes_max + 1);
+  EXPECT_THAT(refusal_of(encode(deployment)), testing::HasSubstr("out of bounds"));
+  Report report = sample_report();
+  report.shards.push_back(report.shards.front());
+  EXPECT_THAT(refusal_of(encode(report)), testing::HasSubstr("out of order"));
+  report.offers.push_back(report.offers.front());
+  EXPECT_THAT(refusal_of(encode(report)), testing::HasSubstr("a type twice"));
+  report.lanes = 0;
+  EXPECT_THAT(refusal_of(encode(report)), testing::HasSubstr("lanes"));
+}
+
+}  // namespace
+}  // namespace shoal::sharding

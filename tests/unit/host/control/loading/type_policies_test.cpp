@@ -1,0 +1,79 @@
+// Goal: a durability that a type cannot have is refused, with what is wrong. Method: fixtures' types, and a
+// name with the same CRC32C.
+
+#include "host/control/loading/type_policies.hpp"
+
+#include <gmock/gmock.h>
+
+#include "host/modules/registry.hpp"
+#include "tests/modules/fixtures/test_modules.hpp"
+
+namespace shoal::control {
+namespace {
+
+using testing::HasSubstr;
+
+constexpr const char* same_number = "loan-door-lamp-wqyx";
+
+config::EntityType named(const std::string& name, const std::string& durability) {
+  config::EntityType type;
+  type.name = name;
+  type.durability = durability;
+  return type;
+}
+
+class TypePoliciesTest : public testing::Test {
+ protected:
+  // Why the type of that module cannot have it.
+  std::string refusal(const char* module, const char* type, const char* durability) {
+    EXPECT_TRUE(registry_.load(tests::test_module(module), {}, {}));
+    config::Config config;
+    config.types = {named(type, durability)};
+    const auto policy = type_policy(config, *registry_.find_type(type));
+    return policy ? "" : policy.error().message;
+  }
+
+  tests::TestDirectory directory_;
+  tests::LogLines lines_;
+  modules::Registry registry_{modules::Registry::Options{directory_ / "copies", lines_.function(), "0.1.0"}};
+};
+
+TEST_F(TypePoliciesTest, WhoBlocksIsNotDurable) {
+  EXPECT_THAT(refusal("script", "blocking", "state"), HasSubstr("turns of this type may block"));
+}
+
+TEST_F(TypePoliciesTest, WhoCannotSaveItsStateIsNotDurable) {
+  EXPECT_THAT(refusal("other", "other", "state"), HasSubstr("cannot save and load its state"));
+}
+
+TEST_F(TypePoliciesTest, WhoHasNoEventsHasAState) {
+  EXPECT_THAT(refusal("durable", "register", "events"), HasSubstr("the type has no events"));
+}
+
+TEST_F(TypePoliciesTest, TheRequestWindowHasItsConfiguredSize) {
+  ASSERT_TRUE(registry_.load(tests::test_module("durable"), {}, {}));
+  const auto type = registry_.find_type("account");
+  config::Config config;
+  EXPECT_EQ(type_policy(config, *type).value().requests.bytes_max, std::uint64_t{256} << 20);
+  config.types = {named("account", "events")};
+  config.types[0].request_window_mib = 8'192;
+  EXPECT_EQ(type_policy(config, *type).value().requests.bytes_max, std::uint64_t{8} << 30);
+}
+
+TEST_F(TypePoliciesTest, TwoDurableTypesNeedTwoNumbers) {
+  ASSERT_TRUE(registry_.load(tests::test_module("durable"), {}, {}));
+  const auto type = registry_.find_type("account");
+  config::Config config;
+  config.types = {named("account", "events"), named(same_number, "state")};
+  const auto refused = type_policy(config, *type);
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, ErrorCode::bad_config);
+  EXPECT_THAT(refused.error().message, HasSubstr("account and loan-door-lamp-wqyx have the same number"));
+  config.types = {named("account", "events"), named(same_number, "none")};
+  EXPECT_TRUE(type_policy(config, *type));
+  config.types = {named("account", "none"), named(same_number, "state")};
+  EXPECT_TRUE(type_policy(config, *type));
+}
+
+}  // namespace
+}  // namespace shoal::control

@@ -1,0 +1,62 @@
+// Goal: hosts of one kind share a journal's directory, and keep other kinds out while they run. Method: locks
+// of one process on a temporary directory.
+#include "host/control/storage/journal_lock.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "host/modules/temporary_directory.hpp"
+
+namespace shoal::control {
+namespace {
+
+class JournalLockTest : public testing::Test {
+ protected:
+  static config::Cluster cluster_named(const std::string& name) {
+    config::Cluster cluster;
+    cluster.name = name;
+    cluster.seeds = {"127.0.0.1:1"};
+    return cluster;
+  }
+  // Empty where the lock is given. `check` says the same.
+  std::string refusal(const config::Cluster& cluster) const {
+    const Result<void> checked = JournalLock::check(journal_, cluster);
+    const Result<JournalLock> taken = JournalLock::take(journal_, cluster);
+    EXPECT_EQ(checked ? "" : checked.error().message, taken ? "" : taken.error().message);
+    if (taken) return "";
+    EXPECT_EQ(taken.error().code, ErrorCode::bad_config);
+    return taken.error().message;
+  }
+
+  modules::TemporaryDirectory directory_ = modules::TemporaryDirectory::make().value();
+  std::filesystem::path journal_ = directory_.path() / "journal";
+};
+
+TEST_F(JournalLockTest, MembersKeepOutHostsWithoutAClusterAndOtherClustersWhileTheyRun) {
+  for (const auto& [own, other] : {std::pair{"red", "blue"}, std::pair{"blue", "red"}}) {
+    const auto member = JournalLock::take(journal_, cluster_named(own)).value();
+    EXPECT_EQ(refusal(cluster_named(own)), "");
+    EXPECT_THAT(refusal({}), testing::HasSubstr("members of a cluster: set cluster.seeds"));
+    EXPECT_THAT(refusal(cluster_named(other)), testing::HasSubstr("members of another cluster"));
+  }
+  EXPECT_EQ(refusal({}), "");
+}
+
+TEST_F(JournalLockTest, AHostWithoutAClusterKeepsOutMembersOnly) {
+  EXPECT_EQ(refusal(cluster_named("red")), "");
+  const auto alone = JournalLock::take(journal_, {}).value();
+  EXPECT_EQ(refusal({}), "");
+  EXPECT_THAT(refusal(cluster_named("red")), testing::HasSubstr("used by a host without a cluster"));
+}
+
+TEST_F(JournalLockTest, ADirectoryIsOnePlaceByAnyPathAndItsCopyAnother) {
+  const auto lock = JournalLock::take(journal_, {}).value();
+  std::filesystem::create_directory_symlink(journal_, directory_.path() / "link");
+  std::filesystem::copy(journal_, directory_.path() / "copy");
+  EXPECT_EQ(JournalLock::take(directory_.path() / "link", {}).value().place(), lock.place());
+  EXPECT_NE(JournalLock::take(directory_.path() / "copy", {}).value().place(), lock.place());
+  EXPECT_THAT(lock.place(), testing::ContainsRegex("boot id [0-9a-f]{8}-"));
+}
+
+}  // namespace
+}  // namespace shoal::control

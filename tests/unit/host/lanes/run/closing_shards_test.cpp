@@ -1,0 +1,86 @@
+// Goal: a shard closes in slices, within the limit for its records, and leaves nothing behind. Method: fakes,
+// driven by hand.
+#include "host/lanes/run/closing_shards.hpp"
+
+#include <cstdint>
+
+#include "tests/unit/host/lanes/lane_fakes.hpp"
+
+namespace shoal::lanes {
+namespace {
+
+class ClosingShardsPart : public LanePartTest {
+ protected:
+  void close(Shard& one) {
+    closing_.close(one, std::chrono::milliseconds(50),
+                   [this](ClosedShard closed) { closed_.push_back(std::move(closed)); });
+  }
+
+  ClosingShards closing_{ctx_, outflow_, sources_, records_, messages_.replies(), durable_};
+  std::vector<ClosedShard> closed_;
+};
+
+TEST_F(ClosingShardsPart, RecordsThatDoNotFinishWithinTheLimitAreReadAgain) {
+  add_shards();
+  feed({"timer", "stash"});
+  records_.run();
+  ask("b0", "stash");
+  messages_.run();
+  close(shard());
+  EXPECT_FALSE(closing_.run());
+  pass_ms(50);
+  while (closing_.run()) continue;
+  EXPECT_EQ(closed_.at(0).sources.at(0).partitions.at(0).start, Offset{1});
+  EXPECT_EQ(topic_.committed, 1);
+  messages_.run();
+  EXPECT_THAT(answers_.at(0), testing::HasSubstr(why_closing));
+  EXPECT_EQ(ctx_.surroundings.timers.size(), 0U);
+  EXPECT_EQ(ctx_.shards.find(type_, ShardId{0}), nullptr);
+}
+
+TEST_F(ClosingShardsPart, ShardsShareASliceAndTheLaneDoesNotSleepBetweenTwo) {
+  add_shards();
+  for (int id = 0; id < 1'000; ++id) tell(std::to_string(id), "x");
+  while (messages_.run()) continue;
+  close(shard(0));
+  close(shard(1));
+  ns_a_look_ = 20'000;
+  while (closed_.size() < 2) {
+    const std::int64_t before_ns = now_ns_;
+    ASSERT_TRUE(closing_.run());
+    EXPECT_LT(now_ns_ - before_ns, 2 * ClosingShards::slice_ns);
+  }
+  EXPECT_EQ(turns_.size(), 2'000U) << "each has had its last turn";
+}
+
+TEST_F(ClosingShardsPart, TellsThatKeepComingDoNotHoldAShardOpen) {
+  open_durable();
+  tell("a0", "tell");
+  messages_.run();
+  close(shard(1));
+  for (int round = 0; round < 5; ++round) {
+    hear_log();
+    tell("a0", "tell");
+    messages_.run();
+    closing_.run();
+  }
+  EXPECT_EQ(closed_.size(), 1U);
+}
+
+TEST_F(ClosingShardsPart, ALogClosesBehindWhatCounts) {
+  open_durable();
+  const journal::LogShard log = shard().journal()->log_shard();
+  ask("a0", "reply");
+  messages_.run();
+  close(shard());
+  closing_.run();
+  EXPECT_FALSE(journal_.logs[log].is_closed);
+  while (durable_.poll()) closing_.run();
+  messages_.run();
+  EXPECT_EQ(answers_, Lines{"a0"});
+  EXPECT_TRUE(journal_.logs[log].is_closed);
+  EXPECT_EQ(closed_.size(), 1U);
+}
+
+}  // namespace
+}  // namespace shoal::lanes

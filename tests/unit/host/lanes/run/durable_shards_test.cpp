@@ -1,0 +1,82 @@
+// Goal: a shard whose log is revoked claims it again, unless another host has it. Method: fakes, driven by
+// hand.
+#include "host/lanes/run/durable_shards.hpp"
+#include "tests/unit/host/lanes/lane_fakes.hpp"
+
+namespace shoal::lanes {
+namespace {
+
+class DurableShardsPart : public LanePartTest {
+ protected:
+  void lose_log(journal::LogFailure why) {
+    open_durable();
+    tell("a0", "counts");
+    messages_.run();
+    hear_log();
+    journal_.failure = why;
+    journal_.fails_next = true;
+    tell("a0", "lost");
+    messages_.run();
+    hear_log();
+    EXPECT_EQ(ctx_.counters.shards_closed, 1U);
+  }
+};
+
+TEST_F(DurableShardsPart, MessagesWaitUntilTheShardHasItsLogAgain) {
+  lose_log(journal::LogFailure::storage);
+  tell("a0", "waits");
+  messages_.run();
+  EXPECT_EQ(turns_.back(), "a0 lost");
+  pass_ms(1'000);
+  hear_log();
+  messages_.run();
+  EXPECT_EQ(ctx_.counters.shards_closed, 0U);
+  EXPECT_EQ(shard().describe("a0").value(), "2") << "the one that counted, and the one that waited";
+}
+
+TEST_F(DurableShardsPart, ALongLogIsReplayedInSlices) {
+  open_durable();
+  for (int turn = 0; turn <= 500; ++turn) {
+    journal_.failure = journal::LogFailure::storage;
+    journal_.fails_next = turn == 500;
+    tell("a0", "counts");
+    messages_.run();
+    hear_log();
+  }
+  pass_ms(1'000);
+  ns_a_look_ = ctx_.options.replay_slice.count() / 2;
+  int rounds = 0;
+  for (; !shard().is_open(); ++rounds) ASSERT_TRUE(durable_.poll()) << "the lane would sleep";
+  EXPECT_GT(rounds, 5);
+  tell("a0", "next");
+  messages_.run();
+  EXPECT_EQ(shard().describe("a0").value(), "501");
+}
+
+TEST_F(DurableShardsPart, AShardThatAnotherHostHasStaysClosed) {
+  lose_log(journal::LogFailure::newer_claim);
+  pass_ms(60'000);
+  hear_log();
+  ask("a0", "reply");
+  messages_.run();
+  EXPECT_THAT(answers_.at(0), testing::HasSubstr("another host has the log"));
+}
+
+TEST_F(DurableShardsPart, ALogThatCannotBeReadIsGivenBackWhenItsShardCloses) {
+  lose_log(journal::LogFailure::storage);
+  journal_.spoil(shard().journal()->log_shard());
+  pass_ms(1'000);
+  hear_log();
+  ASSERT_TRUE(shard().journal()->is_given_up());
+  durable_.begin_close(shard());
+  for (const bool is_lease_over : {false, true}) {
+    EXPECT_FALSE(durable_.close_log(shard(), now_ns_));
+    hear_log();
+    EXPECT_EQ(journal_.logs[shard().journal()->log_shard()].is_closed, is_lease_over);
+    pass_ms(10'000);
+  }
+  EXPECT_TRUE(durable_.close_log(shard(), now_ns_));
+}
+
+}  // namespace
+}  // namespace shoal::lanes

@@ -1,0 +1,54 @@
+// Goal: nothing of a batch leaves before it counts, or after its shard has lost its log. Method: fakes,
+// driven by hand.
+#include "host/lanes/send/durable_batches.hpp"
+#include "tests/unit/host/lanes/lane_fakes.hpp"
+
+namespace shoal::lanes {
+namespace {
+
+class DurableBatchesPart : public LanePartTest {
+ protected:
+  DurableBatches& batches_ = outflow_.batches();
+};
+
+TEST_F(DurableBatchesPart, ABatchGoesThroughItsStages) {
+  open_durable();
+  feed({"emit"});
+  records_.run();
+  EXPECT_TRUE(batches_.release_counted());
+  EXPECT_EQ(ctx_.held.front()->stage, BatchStage::committed);
+  EXPECT_EQ(batches_.delay_ns(now_ns_ + 7), 7);
+  EXPECT_EQ(producer_.values, Lines{});
+  producer_.status = kafka::SendStatus::queue_full;
+  hear_log();
+  EXPECT_FALSE(batches_.release_counted());
+  EXPECT_EQ(ctx_.held.front()->stage, BatchStage::counted);
+  EXPECT_EQ(counters_->done, 0U);
+  producer_.status = kafka::SendStatus::sent;
+  EXPECT_TRUE(batches_.release_counted());
+  EXPECT_EQ(producer_.values, Lines{"a0"});
+  EXPECT_EQ(counters_->done, 1U);
+}
+
+TEST_F(DurableBatchesPart, TheAskerOfALostBatchIsToldSo) {
+  open_durable();
+  journal_.fails_next = true;
+  ask("a0", "reply");
+  messages_.run();
+  hear_log();
+  messages_.run();
+  EXPECT_THAT(answers_.at(0), testing::HasSubstr("lost its log before the turn was committed"));
+}
+
+TEST_F(DurableBatchesPart, TheBatchesThatWaitAreBounded) {
+  open_durable();
+  for (int i = 0; i < 100; ++i) tell("a0", "x");
+  while (messages_.run()) continue;
+  EXPECT_TRUE(batches_.is_full());
+  EXPECT_EQ(turns_.size(), 64U);
+  hear_log();
+  EXPECT_TRUE(outflow_.room().for_message());
+}
+
+}  // namespace
+}  // namespace shoal::lanes

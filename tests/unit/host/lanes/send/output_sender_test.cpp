@@ -1,0 +1,45 @@
+// Goal: an output that Kafka refuses holds its partition, and a dead letter is sent again. Method: fakes,
+// driven by hand.
+#include "host/lanes/send/output_sender.hpp"
+#include "tests/unit/host/lanes/lane_fakes.hpp"
+
+namespace shoal::lanes {
+namespace {
+
+class OutputSenderPart : public LanePartTest {
+ protected:
+  void send_refused(OutputIndex output) {
+    add_shards();
+    feed({});
+    const Ticket ticket = partition().ledger.add(Offset{0}, 1, RecordEnd::done);
+    ctx_.outbox().add(
+        {output, tag_of(partition().origin, ticket.value), null_bytes, to_bytes("value"), {}, -1});
+    producer_.status = kafka::SendStatus::queue_full;
+    EXPECT_FALSE(sender_.send(ctx_.outbox()));
+    producer_.status = kafka::SendStatus::refused;
+    EXPECT_TRUE(sender_.send(ctx_.outbox()));
+  }
+
+  OutputSender& sender_ = outflow_.outputs();
+};
+
+TEST_F(OutputSenderPart, ARefusedOutputHoldsItsPartitionByName) {
+  send_refused(0);
+  EXPECT_THAT(troubles_.at(0).reason, testing::HasSubstr("an output to topic out was not taken: told to"));
+  EXPECT_EQ(partition().ledger.committable(), Offset{0});
+}
+
+TEST_F(OutputSenderPart, ARefusedDeadLetterIsSentAgainAndItsRecordFinishesThen) {
+  send_refused(1);
+  EXPECT_EQ(partition().retained_records, 1U);
+  producer_.status = kafka::SendStatus::sent;
+  for (int ticks = 0; ticks < 2; ++ticks, pass_ms(60'000)) sender_.retry_refused();
+  EXPECT_TRUE(sender_.send(ctx_.outbox()));
+  acknowledge();
+  EXPECT_EQ(producer_.values, Lines{"value"});
+  EXPECT_EQ(partition().ledger.committable(), Offset{1});
+  EXPECT_TRUE(troubles_.empty());
+}
+
+}  // namespace
+}  // namespace shoal::lanes
