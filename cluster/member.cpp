@@ -9,9 +9,9 @@ namespace shoal::cluster {
 
 namespace {
 
-bool merge_accusers(Accusers& known, const Accusers& told) {
-  const Accusers before = known;
-  for (const Uid accuser : told) known.insert(accuser);
+bool merge_observers(Observers& known, const Observers& told) {
+  const Observers before = known;
+  for (const Uid observer : told) known.insert(observer);
   return !(known == before);
 }
 
@@ -19,10 +19,10 @@ bool merge_health(Health& known, const Health& told) {
   bool news = false;
   if (told.refutation > known.refutation) {
     known.refutation = told.refutation;
-    known.accusers = told.accusers;
+    known.observers = told.observers;
     news = true;
   } else if (told.refutation == known.refutation) {
-    news = merge_accusers(known.accusers, told.accusers);
+    news = merge_observers(known.observers, told.observers);
   }
   if (told.unreachable_through > known.unreachable_through) {
     known.unreachable_through = told.unreachable_through;
@@ -43,15 +43,15 @@ bool Profile::has_role(const std::string& role) const {
   return std::find(roles.begin(), roles.end(), role) != roles.end();
 }
 
-void Accusers::insert(Uid accuser) {
-  Uid* const place = std::lower_bound(uids_.data(), uids_.data() + size_, accuser);
-  if (place == uids_.data() + accusers_max || (place != end() && *place == accuser)) return;
-  if (size_ < accusers_max) ++size_;
+void Observers::insert(Uid observer) {
+  Uid* const place = std::lower_bound(uids_.data(), uids_.data() + size_, observer);
+  if (place == uids_.data() + observers_max || (place != end() && *place == observer)) return;
+  if (size_ < observers_max) ++size_;
   std::move_backward(place, uids_.data() + size_ - 1, uids_.data() + size_);
-  *place = accuser;
+  *place = observer;
 }
 
-bool Accusers::contains(Uid accuser) const { return std::find(begin(), end(), accuser) != end(); }
+bool Observers::contains(Uid observer) const { return std::find(begin(), end(), observer) != end(); }
 
 bool merge(Member& known, const Member& told) {
   SHOAL_ASSERT(known.uid() == told.uid());
@@ -74,7 +74,7 @@ bool merge(Member& known, const Member& told) {
 
 std::uint64_t content_hash(const Member& member) {
   std::uint64_t hash = mix(view_hash(member) ^ member.health.refutation);
-  for (const Uid accuser : member.health.accusers) hash = mix(hash ^ accuser.value);
+  for (const Uid observer : member.health.observers) hash = mix(hash ^ observer.value);
   return hash;
 }
 

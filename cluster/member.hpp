@@ -42,22 +42,22 @@ struct Profile {
   bool has_role(const std::string& role) const;
 };
 
-// The nodes that accuse an incarnation of not answering: at most `accusers_max`, the smallest uids of all
+// The nodes that accuse an incarnation of not answering: at most `observers_max`, the smallest uids of all
 // that do.
-class Accusers {
+class Observers {
  public:
-  static constexpr std::size_t accusers_max = 4;
+  static constexpr std::size_t observers_max = 4;
 
-  void insert(Uid accuser);
-  bool contains(Uid accuser) const;
+  void insert(Uid observer);
+  bool contains(Uid observer) const;
   std::size_t size() const { return size_; }
   bool empty() const { return size_ == 0; }
   const Uid* begin() const { return uids_.data(); }
   const Uid* end() const { return uids_.data() + size_; }
-  friend bool operator==(const Accusers&, const Accusers&) = default;
+  friend bool operator==(const Observers&, const Observers&) = default;
 
  private:
-  std::array<Uid, accusers_max> uids_{};  // ascending; unused ones are 0
+  std::array<Uid, observers_max> uids_{};  // ascending; unused ones are 0
   std::uint8_t size_ = 0;
 };
 
@@ -69,10 +69,10 @@ struct Health {
 
   std::uint32_t refutation = 0;
   std::uint32_t unreachable_through = 0;  // unreachable while the refutation number is below this
-  Accusers accusers;                      // of this refutation number
+  Observers observers;                    // of this refutation number
 
   bool is_unreachable() const { return unreachable_through > refutation; }
-  bool is_suspect() const { return !accusers.empty(); }
+  bool is_suspect() const { return !observers.empty(); }
   friend bool operator==(const Health&, const Health&) = default;
 };
 

@@ -61,7 +61,7 @@ using namespace std::chrono_literals;
 constexpr std::chrono::milliseconds stop_step_quiet = 1s;  // shorter steps of a stop are not worth a line
 constexpr std::uint64_t unwritten_share = 4;  // of memory, for states that their store does not take: one in
 constexpr std::chrono::milliseconds flush_slice = 100ms;
-constexpr std::chrono::seconds join_patience = 30s;  // for the modules, whose types the cluster compares
+constexpr std::chrono::seconds join_timeout = 30s;  // for the modules, whose types the cluster compares
 constexpr std::chrono::milliseconds end_timeout_min = 5s;  // of threads and handles, when all is committed
 
 void log_of_module(shoal_log_level level, std::string_view module, std::string_view text) {
@@ -204,7 +204,7 @@ Result<void> Host::start() {
       stores_.get(), kafka_logs_.get(), &*loading_, sharding_.get()});
   lanes_->start();
   loading_->load_configured(config_.modules);
-  join_due_ = steady_clock::now() + join_patience;
+  join_due_ = steady_clock::now() + join_timeout;
   SHOAL_TRYV(make_management());
   spdlog::info("host {} {} runs with {} lanes; management on 127.0.0.1:{}", config_.node.name,
                process::version, lanes_->count(), server_->port());
@@ -253,7 +253,7 @@ Result<void> Host::make_lanes() {
     options.random_seed = process::random_number();
     options.host_number = host_number_;
     options.tell_hold = std::chrono::milliseconds(config_.node.tell_hold_ms);
-    options.on_trouble = [this](lanes::Trouble trouble) { sources_->report_trouble(std::move(trouble)); };
+    options.on_issue = [this](lanes::Issue issue) { sources_->report_issue(std::move(issue)); };
     options.dead_letters = &*dead_letters_;
     options.dead_letter_routes = output_topics_.routes;
     options.progress_warning = std::chrono::milliseconds(config_.node.progress_warning_ms);
@@ -334,7 +334,7 @@ void Host::make_shedder() {
       });
     });
   };
-  options.shed = [this](std::uint32_t lane, const lanes::ShedOrder& order, lanes::Shedding::Shed done) {
+  options.shed = [this](std::uint32_t lane, const lanes::ShedCommand& order, lanes::Shedding::Shed done) {
     lanes_->lane(LaneIndex{lane}).put([order, done = std::move(done)](lanes::Lane& self) {
       self.shed(order, done);
     });

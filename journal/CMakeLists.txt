@@ -13,7 +13,7 @@ shoal_library(shoal_journal
 # and kafka_connections.
 shoal_library(shoal_journal_kafka
   SOURCES kafka/first_messages.cpp kafka/kafka_admin.cpp kafka/kafka_client.cpp
-          kafka/kafka_connections.cpp kafka/kafka_handles.cpp kafka/kafka_topic_keeper.cpp
+          kafka/kafka_connections.cpp kafka/kafka_handles.cpp kafka/kafka_topic_monitor.cpp
   LINKS shoal_journal)
 target_link_libraries(shoal_journal_kafka PRIVATE PkgConfig::RDKAFKA)
 

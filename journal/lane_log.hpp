@@ -19,8 +19,8 @@
 // Deletion needs no call: when a checkpoint_end counts, what stands before its begin is no longer read, and
 // goes, once the reads that were asked for before are done.
 //
-// Full: `has_room` is false while `append_bytes_max` bytes wait to be written, or the disk is full
-// (`DiskFull` is said once, `DiskHasRoom` when it goes on). The lane then holds its sources; what it has
+// Full: `has_capacity` is false while `append_bytes_max` bytes wait to be written, or the disk is full
+// (`DiskFull` is said once, `DiskHasSpace` when it goes on). The lane then holds its sources; what it has
 // begun it may append, since a batch and a turn have their own bounds.
 //
 // All calls: [lane].
@@ -73,7 +73,7 @@ struct ClaimRefused {
 };
 
 // Everything of this shard up to and with `through` counts.
-struct Counted {
+struct Committed {
   LogShard shard;
   Epoch epoch;
   Sequence through;
@@ -114,7 +114,7 @@ class LogListener {
   virtual ~LogListener() = default;
   virtual void claimed(const Claimed& outcome) = 0;
   virtual void claim_refused(const ClaimRefused& outcome) = 0;
-  virtual void counted(const Counted& outcome) = 0;
+  virtual void committed(const Committed& outcome) = 0;
   virtual void failed(const Failed& outcome) = 0;
   virtual void read_chunk(const ReadChunk& chunk) = 0;
   virtual void read_end(const ReadEnd& outcome) = 0;
@@ -122,7 +122,7 @@ class LogListener {
   virtual void shard_closed(LogShard shard) = 0;
   // `message` names the directory and says what to do.
   virtual void disk_full(const std::string& message) = 0;
-  virtual void disk_has_room() = 0;
+  virtual void disk_has_space() = 0;
 };
 
 // Of files that this log has made.
@@ -153,13 +153,13 @@ class LaneLog {
   // Hands over what was appended since as one group commit; Counted or Failed comes of each shard in it. The
   // records of one commit reach the disk together; after a crash a part of them may be there, of each shard a
   // beginning.
-  virtual void commit() = 0;
-  virtual bool has_room() const = 0;
+  virtual void submit() = 0;
+  virtual bool has_capacity() const = 0;
   virtual std::size_t record_bytes_max() const = 0;
   // So many bytes of the log, whichever shards they are of, stay for the sake of this one: those from the
   // begin of its last checkpoint that counts on, or from its claim. 0 where each shard has a log of its own.
   // Requires: claimed, neither failed nor closed.
-  virtual std::uint64_t kept_bytes(LogShard shard) const = 0;
+  virtual std::uint64_t retained_bytes(LogShard shard) const = 0;
   // The log's share of the host's disk; nothing where it is not there.
   virtual LogSpace space() const { return {}; }
 

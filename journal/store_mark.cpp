@@ -11,12 +11,12 @@ MarkVerdict judge(const StoreMark& mark, std::span<const OwnedEpoch> epochs) {
   if (at == epochs.end()) return MarkVerdict::unknown_epoch;
   if (at->owner != mark.owner) return MarkVerdict::other_owner;
   // An owner begins with what stood before it: its first mark may be of the record before its own first.
-  if (mark.counted.value + 1 < at->first.value) return MarkVerdict::unknown_epoch;
-  if (mark.counted < at->end) return MarkVerdict::stands;
+  if (mark.committed.value + 1 < at->first.value) return MarkVerdict::unknown_epoch;
+  if (mark.committed < at->end) return MarkVerdict::stands;
   // The last commit of an owner may stand in the epoch after it, whose owner has nothing of its own there
   // yet.
   const auto next = std::next(at);
-  const bool is_again = next != epochs.end() && std::next(next) == epochs.end() && mark.counted < next->end;
+  const bool is_again = next != epochs.end() && std::next(next) == epochs.end() && mark.committed < next->end;
   return is_again ? MarkVerdict::stands : MarkVerdict::past_its_end;
 }
 

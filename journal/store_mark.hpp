@@ -20,7 +20,7 @@ namespace shoal::journal {
 struct StoreMark {
   Epoch epoch;
   OwnerId owner;
-  Sequence counted;
+  Sequence committed;
   Sequence checkpoint_begin;
   Sequence checkpoint_end;
   friend bool operator==(const StoreMark&, const StoreMark&) = default;

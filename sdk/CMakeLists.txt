@@ -17,7 +17,8 @@ add_library(shoal_base INTERFACE)
 target_include_directories(shoal_base INTERFACE
   ${CMAKE_CURRENT_SOURCE_DIR}/include ${CMAKE_CURRENT_SOURCE_DIR}/base)
 target_compile_features(shoal_base INTERFACE cxx_std_20)
-target_link_libraries(shoal_base INTERFACE Boost::headers)
+find_package(fmt 9 CONFIG REQUIRED)
+target_link_libraries(shoal_base INTERFACE Boost::headers fmt::fmt)
 
 # Modules of this tree are built side by side, where tests and configs find them.
 set(CMAKE_LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/modules PARENT_SCOPE)

@@ -60,7 +60,7 @@ bool Downing::would_keep(Uid member, const MemberTable& table, const Bits& ackno
   if (!is_split_) return true;
   Split split = split_of(table, acknowledged);
   for (SplitMember& each : split) {
-    if (each.is_reachable && !each.accusers.empty()) each.is_reachable = each.has_acknowledged = false;
+    if (each.is_reachable && !each.observers.empty()) each.is_reachable = each.has_acknowledged = false;
   }
   const SplitDecision decision = decide(*strategy_, split, config_.down_all_when_indirectly_connected);
   return std::ranges::find(decision.to_down, member) == decision.to_down.end();
@@ -85,7 +85,7 @@ Split Downing::split_of(const MemberTable& table, const Bits& acknowledged) cons
                      .is_reachable = !member.health.is_unreachable(),
                      .has_role = config_.role.empty() || member.profile->has_role(config_.role),
                      .has_acknowledged = acknowledged.test(rank),
-                     .accusers = member.health.accusers});
+                     .observers = member.health.observers});
   }
   std::sort(split.begin(), split.end(),
             [](const SplitMember& left, const SplitMember& right) { return left.address < right.address; });

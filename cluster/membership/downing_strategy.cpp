@@ -141,8 +141,8 @@ std::vector<Uid> indirectly_connected(const Split& split) {
   for (const SplitMember& member : split) {
     if (member.is_reachable) continue;
     const bool accuses_back = std::any_of(split.begin(), split.end(), [&](const SplitMember& other) {
-      return !other.is_reachable && member.accusers.contains(other.uid) &&
-             other.accusers.contains(member.uid);
+      return !other.is_reachable && member.observers.contains(other.uid) &&
+             other.observers.contains(member.uid);
     });
     if (member.has_acknowledged || accuses_back) found.push_back(member.uid);
   }

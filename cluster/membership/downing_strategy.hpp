@@ -34,7 +34,7 @@ struct SplitMember {
   bool is_reachable = true;
   bool has_role = true;           // always where no role is asked for
   bool has_acknowledged = false;  // the view that calls it unreachable: so it is connected after all
-  Accusers accusers = {};
+  Observers observers = {};
 
   bool is_counted() const { return has_role && (state == MemberState::up || state == MemberState::leaving); }
 };

@@ -35,7 +35,7 @@ void FailureDetector::table_changed(const MemberTable& table, Uid uid, std::int6
       suspicions_.try_emplace(uid, Suspicion{member->health.refutation, now_ms});
   const bool is_new = is_first || suspicion->second.refutation != member->health.refutation;
   if (is_new) suspicion->second = {member->health.refutation, now_ms};
-  if (is_new && !member->health.accusers.contains(self_) && watches(uid) && !is_probing(uid)) {
+  if (is_new && !member->health.observers.contains(self_) && watches(uid) && !is_probing(uid)) {
     probe(uid, now_ms, actions);
   }
   wakeup_ms_ = std::min(wakeup_ms_, now_ms);
@@ -143,7 +143,7 @@ void FailureDetector::probe_next(const MemberTable& table, std::int64_t now_ms, 
 void FailureDetector::sweep(const MemberTable& table, std::int64_t now_ms, DetectorActions& actions) {
   std::vector<Uid> others;
   for (const Member& member : table.members()) {
-    const bool is_known_bad = member.health.is_unreachable() || member.health.accusers.contains(self_);
+    const bool is_known_bad = member.health.is_unreachable() || member.health.observers.contains(self_);
     if (member.uid() != self_ && member.state != MemberState::down && !is_known_bad &&
         !is_probing(member.uid())) {
       others.push_back(member.uid());
@@ -203,7 +203,8 @@ void FailureDetector::fail(const Probe& probe, const MemberTable& table, Detecto
   note_outcome(false);
   ++contacts_[probe.subject].unanswered;
   const Member* member = table.find(probe.subject);
-  if (member == nullptr || member->health.is_unreachable() || member->health.accusers.contains(self_)) return;
+  if (member == nullptr || member->health.is_unreachable() || member->health.observers.contains(self_))
+    return;
   actions.accuse(probe.subject);
 }
 
@@ -212,7 +213,7 @@ void FailureDetector::follow_suspicions(const MemberTable& table, std::int64_t n
   std::vector<Uid> expired;
   for (const auto& [uid, suspicion] : suspicions_) {
     const Member& member = *table.find(uid);
-    if (now_ms - suspicion.since_ms >= allowed_ms(table, member) && has_enough_accusers(table, member)) {
+    if (now_ms - suspicion.since_ms >= allowed_ms(table, member) && has_enough_observers(table, member)) {
       expired.push_back(uid);
     }
   }
@@ -236,7 +237,7 @@ void FailureDetector::follow_unreachable(const MemberTable& table, std::int64_t 
   for (const Uid uid : lost) actions.quarantine(uid);
 }
 
-bool FailureDetector::has_enough_accusers(const MemberTable& table, const Member& member) const {
+bool FailureDetector::has_enough_observers(const MemberTable& table, const Member& member) const {
   const std::vector<Uid> watchers = ring_.watchers_of(member.uid(), config_.watchers_max);
   // Possible accusers are this node, and those of its watchers that are not suspect themselves. Where the
   // network has split, those on the other side never will.
@@ -245,7 +246,7 @@ bool FailureDetector::has_enough_accusers(const MemberTable& table, const Member
     const Member* other = table.find(watcher);
     if (watcher != self_ && other != nullptr && !other->health.is_suspect()) ++possible;
   }
-  return member.health.accusers.size() >= std::min<std::size_t>(config_.accusers_min, possible);
+  return member.health.observers.size() >= std::min<std::size_t>(config_.observers_min, possible);
 }
 
 bool FailureDetector::is_probing(Uid subject) const {
@@ -264,9 +265,9 @@ bool FailureDetector::is_lost(Uid subject) const {
 
 // How long an accused one has to refute.
 std::int64_t FailureDetector::allowed_ms(const MemberTable& table, const Member& member) const {
-  const Accusers& accusers = member.health.accusers;
-  if (is_lost(member.uid()) && accusers.contains(self_)) return 0;
-  return suspicion_ms(config_.suspicion, config_.probe_interval_ms, table.members().size(), accusers.size());
+  const Observers& observers = member.health.observers;
+  if (is_lost(member.uid()) && observers.contains(self_)) return 0;
+  return suspicion_ms(config_.suspicion, config_.probe_interval_ms, table.members().size(), observers.size());
 }
 
 void FailureDetector::note_outcome(bool answered) {

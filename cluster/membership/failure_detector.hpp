@@ -43,7 +43,7 @@ struct DetectorConfig {
   std::int64_t lost_deadline_ms = 250;   // the same where its connection closed; times the same factor
   std::uint32_t watchers_max = 5;        // of one member
   std::uint32_t mediators = 3;           // asked to probe for us
-  std::uint32_t accusers_min = 2;        // where there are that many watchers that could
+  std::uint32_t observers_min = 2;       // where there are that many watchers that could
   std::uint32_t local_health_worst = 4;  // local_health.hpp
   Lifeguard lifeguard = Lifeguard::on;
   std::int64_t quarantine_after_ms = 120'000;  // of being unreachable, with nothing acknowledged
@@ -124,7 +124,7 @@ class FailureDetector {
   void fail(const Probe& probe, const MemberTable& table, DetectorActions& actions);
   void follow_suspicions(const MemberTable& table, std::int64_t now_ms, DetectorActions& actions);
   void follow_unreachable(const MemberTable& table, std::int64_t now_ms, DetectorActions& actions);
-  bool has_enough_accusers(const MemberTable& table, const Member& member) const;
+  bool has_enough_observers(const MemberTable& table, const Member& member) const;
   bool is_probing(Uid subject) const;
   bool is_lost(Uid subject) const;
   std::int64_t allowed_ms(const MemberTable& table, const Member& member) const;

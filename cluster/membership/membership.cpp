@@ -174,7 +174,7 @@ void Membership::refute() {
   if (health.unreachable_through == Health::quarantined) return;
   Record refuted{*self, 0};
   refuted.member.health.refutation = std::max(health.refutation + 1, health.unreachable_through);
-  refuted.member.health.accusers = {};
+  refuted.member.health.observers = {};
   detector_.was_accused();
   apply(refuted, Spread::told);
 }
@@ -295,7 +295,7 @@ void Membership::stop(StopReason reason, std::string text) {
 
 void Membership::accuse(Uid subject) {
   Record record{*table_.find(subject), 0};
-  record.member.health.accusers.insert(self_->uid);
+  record.member.health.observers.insert(self_->uid);
   apply(record, Spread::told);
 }
 

@@ -78,9 +78,9 @@ void Membership::answer(const Message& message) {
     case MessageKind::ping_request: {
       // The nack must be there before the asker gives up.
       const DetectorConfig& detector = config_.detector;
-      const std::int64_t patience_ms = (detector.probe_deadline_ms - detector.probe_timeout_ms) * 2 / 3;
+      const std::int64_t timeout_ms = (detector.probe_deadline_ms - detector.probe_timeout_ms) * 2 / 3;
       const auto sequence =
-          relays_.add(message.from, message.sequence, message.subject, now_ms_ + patience_ms);
+          relays_.add(message.from, message.sequence, message.subject, now_ms_ + timeout_ms);
       return sequence ? ping(message.subject, *sequence) : void();
     }
     case MessageKind::ack: {
@@ -129,7 +129,7 @@ std::optional<Uid> Membership::draw_listener(const std::vector<Uid>& besides) {
   for (std::size_t step = 0; step < members.size(); ++step) {
     const Member& member = members[(first + step) % members.size()];
     const Health& health = member.health;
-    const bool is_silent = health.is_unreachable() || health.accusers.contains(self_->uid);
+    const bool is_silent = health.is_unreachable() || health.observers.contains(self_->uid);
     const bool is_besides = std::find(besides.begin(), besides.end(), member.uid()) != besides.end();
     if (member.uid() != self_->uid && !is_silent && !is_besides) return member.uid();
   }
@@ -185,8 +185,8 @@ void Membership::fill(Message& message) {
     return true;
   });
   if (bytes >= config_.gossip.message_bytes_max) return;
-  const std::size_t room = (config_.gossip.message_bytes_max - bytes) / wire_metrics_bytes;
-  message.metrics = metrics_.tell(std::min(room, config_.gossip.metrics_max));
+  const std::size_t capacity = (config_.gossip.message_bytes_max - bytes) / wire_metrics_bytes;
+  message.metrics = metrics_.tell(std::min(capacity, config_.gossip.metrics_max));
 }
 
 void Membership::publish(NodeMetrics metrics, Outputs& outputs) {

@@ -20,6 +20,6 @@ struct SuspicionConfig {
 };
 
 std::int64_t suspicion_ms(const SuspicionConfig& config, std::int64_t probe_interval_ms, std::size_t members,
-                          std::size_t accusers);
+                          std::size_t observers);
 
 }  // namespace shoal::cluster

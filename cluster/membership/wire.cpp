@@ -34,8 +34,8 @@ void put_record(Sink& sink, const Record& record) {
   sink.put(health.unreachable_through);
   sink.put(age_s(record));
   sink.put(static_cast<std::uint8_t>(record.member.state));
-  sink.put(static_cast<std::uint8_t>(health.accusers.size()));
-  for (const Uid accuser : health.accusers) sink.put(accuser.value);
+  sink.put(static_cast<std::uint8_t>(health.observers.size()));
+  for (const Uid observer : health.observers) sink.put(observer.value);
   put_text(sink, profile.name);
   put_text(sink, profile.address);
   put_count(sink, profile.roles.size());
@@ -86,18 +86,18 @@ void put_message(Sink& sink, const Message& message) {
   put_text(sink, message.reason);
 }
 
-Accusers read_accusers(WireReader& reader) {
+Observers read_observers(WireReader& reader) {
   const std::size_t count = reader.number<std::uint8_t>("number of accusers");
-  reader.require(count <= Accusers::accusers_max, "number of accusers", "is above 4");
-  Accusers accusers;
+  reader.require(count <= Observers::observers_max, "number of accusers", "is above 4");
+  Observers observers;
   std::uint64_t last = 0;
   for (std::size_t i = 0; i < count && reader.ok(); ++i) {
-    const auto uid = reader.number<std::uint64_t>("accuser");
-    reader.require(uid > last, "accuser", "is not above the one before");
+    const auto uid = reader.number<std::uint64_t>("observer");
+    reader.require(uid > last, "observer", "is not above the one before");
     last = uid;
-    if (reader.ok()) accusers.insert(Uid{uid});
+    if (reader.ok()) observers.insert(Uid{uid});
   }
-  return accusers;
+  return observers;
 }
 
 Record read_record(WireReader& reader) {
@@ -112,7 +112,7 @@ Record read_record(WireReader& reader) {
   const auto state = reader.number<std::uint8_t>("state");
   reader.require(state <= static_cast<std::uint8_t>(MemberState::removed), "state", "is none");
   if (reader.ok()) record.member.state = MemberState{state};
-  record.member.health.accusers = read_accusers(reader);
+  record.member.health.observers = read_observers(reader);
   profile.name = reader.text("name");
   profile.address = reader.text("address");
   const std::size_t roles = reader.count("roles", wire_text_bytes_min);

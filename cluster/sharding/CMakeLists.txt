@@ -2,12 +2,12 @@ shoal_library(shoal_sharding
   SOURCES
     allocation/asks.cpp
     allocation/candidates.cpp
-    allocation/goals.cpp
-    allocation/knowledge.cpp
+    allocation/targets.cpp
+    allocation/coordinator_state.cpp
     allocation/least_shards.cpp
     allocation/load.cpp
-    allocation/pace.cpp
-    allocation/survey.cpp
+    allocation/throttle.cpp
+    allocation/type_snapshot.cpp
     coordinator/coordinator.cpp
     coordinator/election.cpp
     coordinator/explanations.cpp
@@ -15,12 +15,12 @@ shoal_library(shoal_sharding
     coordinator/history.cpp
     coordinator/planner.cpp
     coordinator/plans.cpp
-    coordinator/steering.cpp
-    coordinator/troubles.cpp
+    coordinator/admin_requests.cpp
+    coordinator/health_issues.cpp
     protocol/deployment.cpp
     protocol/home_table.cpp
     protocol/region.cpp
-    protocol/roster.cpp
+    protocol/member_list.cpp
     protocol/wire.cpp
     sharding.cpp
   LINKS shoal_cluster)

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "cluster/sharding/coordinator/coordinator.hpp"
-#include "cluster/sharding/coordinator/troubles.hpp"
+#include "cluster/sharding/coordinator/health_issues.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::sharding {
@@ -14,7 +14,7 @@ namespace {
 // A report names all shards of the host, so changes that come close together share one.
 constexpr std::int64_t report_interval_ms = 5;
 // The whole table may be on its way already.
-constexpr std::int64_t wish_interval_ms = 100;
+constexpr std::int64_t desired_move_interval_ms = 100;
 
 // Epochs and numbers count up from the highest that was heard. One message must not use them up.
 constexpr std::uint64_t jump_max = std::uint64_t{1} << 32;
@@ -39,7 +39,7 @@ std::uint64_t highest_of(const Message& message) {
 }  // namespace
 
 Sharding::Sharding(Uid self, Config config)
-    : config_(std::move(config)), roster_(self), region_(self, table_) {
+    : config_(std::move(config)), member_list_(self), region_(self, table_) {
   SHOAL_ASSERT(config_.lanes > 0);
 }
 
@@ -51,24 +51,23 @@ Result<void> Sharding::offer(std::vector<Offer> offers) {
                  "a cluster has " + std::to_string(types_max) + " entity types at most: load fewer modules");
   }
   for (const Offer& offer : offers) {
-    const TypeShape& shape = offer.shape;
+    const TypeSpec& spec = offer.spec;
     const Offer& first = *std::ranges::find(offers, offer.number, &Offer::number);
     if (&first != &offer) {
       return error(ErrorCode::invalid_argument,
-                   "types " + first.shape.name + " and " + shape.name + " have one number: rename one");
+                   "types " + first.spec.name + " and " + spec.name + " have one number: rename one");
     }
-    if (shape.shards == 0 || shape.shards > shards_max) {
-      return error(ErrorCode::invalid_argument, "type " + shape.name + " has " +
-                                                    std::to_string(shape.shards) + " shards: give it 1 to " +
-                                                    std::to_string(shards_max));
+    if (spec.shards == 0 || spec.shards > shards_max) {
+      return error(ErrorCode::invalid_argument, "type " + spec.name + " has " + std::to_string(spec.shards) +
+                                                    " shards: give it 1 to " + std::to_string(shards_max));
     }
-    if (std::max({shape.name.size(), shape.partitioner.size(), offer.role.size()}) > name_bytes_max) {
-      return error(ErrorCode::invalid_argument, "type " + shape.name + ": shorten its name and its role to " +
+    if (std::max({spec.name.size(), spec.partitioner.size(), offer.role.size()}) > name_bytes_max) {
+      return error(ErrorCode::invalid_argument, "type " + spec.name + ": shorten its name and its role to " +
                                                     std::to_string(name_bytes_max) + " bytes");
     }
-    if (shape.has_log() && !config_.has_journal) {
+    if (spec.has_log() && !config_.has_journal) {
       return error(ErrorCode::invalid_argument,
-                   "type " + shape.name + " is durable: give the cluster a journal that its members share");
+                   "type " + spec.name + " is durable: give the cluster a journal that its members share");
     }
   }
   offers_ = std::move(offers);
@@ -118,11 +117,12 @@ void Sharding::journal_broke() {
 }
 
 Result<void> Sharding::receive(Uid from, const Message& message, std::int64_t now_ms) {
-  if (!roster_.is_living(from)) return success();
+  if (!member_list_.is_living(from)) return success();
   const std::uint64_t known = std::max(election_.epoch(), table_.version().number);
-  if (from != roster_.self() && highest_of(message) > (known == 0 ? first_heard_max : known + jump_max)) {
+  if (from != member_list_.self() &&
+      highest_of(message) > (known == 0 ? first_heard_max : known + jump_max)) {
     return error(ErrorCode::invalid_argument,
-                 roster_.name_of(from) + " has sent a decision from the far future: restart that host");
+                 member_list_.name_of(from) + " has sent a decision from the far future: restart that host");
   }
   if (const auto* update = std::get_if<Update>(&message)) return take_update(from, *update, now_ms);
   if (const auto* heartbeat = std::get_if<Heartbeat>(&message)) take_heartbeat(from, *heartbeat, now_ms);
@@ -138,11 +138,11 @@ Result<void> Sharding::receive(Uid from, const Message& message, std::int64_t no
 // False where a later coordinator is known.
 bool Sharding::hear_coordinator(Uid from, std::uint64_t epoch, std::int64_t now_ms) {
   const Election::Heard heard = election_.hear(from, epoch, now_ms);
-  if (coordinator_ && from != roster_.self()) coordinator_->hear_epoch(epoch);
+  if (coordinator_ && from != member_list_.self()) coordinator_->hear_epoch(epoch);
   if (heard == Election::Heard::superseded) superseded_ = from;
   if (heard == Election::Heard::new_epoch) {
     owes_report_ = owes_loads_ = true;
-    next_wish_ms_ = now_ms;
+    next_desired_move_ms_ = now_ms;
   }
   return heard != Election::Heard::superseded;
 }
@@ -150,10 +150,12 @@ bool Sharding::hear_coordinator(Uid from, std::uint64_t epoch, std::int64_t now_
 Result<void> Sharding::take_update(Uid from, const Update& update, std::int64_t now_ms) {
   if (!hear_coordinator(from, update.version.epoch, now_ms)) return success();
   // A coordinator has noted its own changes already.
-  if (from != roster_.self() || update.is_whole()) history_.note(update, table_, roster_, at(now_ms).wall_ms);
+  if (from != member_list_.self() || update.is_whole())
+    history_.note(update, table_, member_list_, at(now_ms).wall_ms);
   const HomeTable::Applied applied = table_.apply(update);
   if (applied == HomeTable::Applied::invalid) {
-    return error(ErrorCode::invalid_argument, roster_.name_of(from) + " has sent a table of homes with a " +
+    return error(ErrorCode::invalid_argument, member_list_.name_of(from) +
+                                                  " has sent a table of homes with a " +
                                                   "shard that is none: run hosts of one release line");
   }
   if (applied == HomeTable::Applied::changed) region_.follow(update);
@@ -171,31 +173,31 @@ void Sharding::take_heartbeat(Uid from, const Heartbeat& heartbeat, std::int64_t
 }
 
 bool Sharding::is_current(Attempt attempt) const {
-  return coordinator_ && attempt == last_attempt_ && !log_trouble_;
+  return coordinator_ && attempt == last_attempt_ && !log_issue_;
 }
 
 void Sharding::log_claimed(Attempt attempt, std::uint64_t epoch, const std::vector<std::string>& records) {
   if (!is_current(attempt)) return;
   const Result<void> read = coordinator_->log_claimed(epoch, records);
-  if (!read) log_trouble_ = "it cannot be read: " + read.error().message;
+  if (!read) log_issue_ = "it cannot be read: " + read.error().message;
 }
 
-void Sharding::log_counted(Attempt attempt) {
-  if (is_current(attempt)) coordinator_->log_counted();
+void Sharding::log_committed(Attempt attempt) {
+  if (is_current(attempt)) coordinator_->log_committed();
 }
 
 void Sharding::log_lost(Attempt attempt, std::string why) {
-  if (is_current(attempt)) log_trouble_ = std::move(why);
+  if (is_current(attempt)) log_issue_ = std::move(why);
 }
 
 void Sharding::step(Now now, Outputs& outputs) {
   wall_offset_ms_ = now.wall_ms - static_cast<std::uint64_t>(now.ms);
-  roster_.tick(now.ms);
-  if (roster_.is_leaving(roster_.self())) {
+  member_list_.tick(now.ms);
+  if (member_list_.is_leaving(member_list_.self())) {
     region_.stop_opening();
     // Shards close where they are if no member can take them, or no coordinator can give them away.
     const bool has_coordinator = coordinator_ || election_.has_holder(now.ms) || election_.has_candidate();
-    if (roster_.heirs().empty() || !roster_.would_go_on() || !has_coordinator) region_.close_all();
+    if (member_list_.heirs().empty() || !member_list_.would_go_on() || !has_coordinator) region_.close_all();
   }
   std::size_t first = 0;
   do {
@@ -207,8 +209,8 @@ void Sharding::step(Now now, Outputs& outputs) {
 }
 
 void Sharding::step_coordinator(Now now, Outputs& outputs) {
-  if (coordinator_ && (log_trouble_ || coordinator_->is_superseded())) {
-    if (config_.has_journal) outputs.log.push_back({LogOrder::Kind::release, last_attempt_, {}});
+  if (coordinator_ && (log_issue_ || coordinator_->is_superseded())) {
+    if (config_.has_journal) outputs.log.push_back({LogCommand::Kind::release, last_attempt_, {}});
     epoch_seen_ = coordinator_->epoch_seen();
     coordinator_->end(outputs);
     coordinator_.reset();
@@ -220,16 +222,16 @@ void Sharding::step_coordinator(Now now, Outputs& outputs) {
     } else {
       outputs.replies.push_back(
           {id, error(ErrorCode::unavailable,
-                     roster_.name_of(roster_.self()) + " is not the coordinator now: try again")});
+                     member_list_.name_of(member_list_.self()) + " is not the coordinator now: try again")});
     }
   }
   if (!coordinator_) {
     election_due_ms_ = election_.due_ms(now.ms);
     if (now.ms < election_due_ms_) return;
     last_attempt_ = Attempt{last_attempt_.value + 1};
-    log_trouble_.reset();
-    coordinator_ = std::make_unique<Coordinator>(config_, roster_, election_, table_, history_, last_attempt_,
-                                                 std::max(epoch_seen_, election_.epoch()));
+    log_issue_.reset();
+    coordinator_ = std::make_unique<Coordinator>(config_, member_list_, election_, table_, history_,
+                                                 last_attempt_, std::max(epoch_seen_, election_.epoch()));
   }
   coordinator_->step(now, outputs);
 }
@@ -240,7 +242,8 @@ void Sharding::step_member(std::int64_t now_ms, Outputs& outputs) {
   if (superseded_ != Uid{}) outputs.sends.push_back({{std::exchange(superseded_, Uid{})}, make_report()});
   const Uid holder = election_.holder();
   // A report that is not sent has its number all the same. So the next heartbeat shows that it is missing.
-  const bool listens = roster_.is_living(holder) && roster_.presence(holder) != Presence::unreachable;
+  const bool listens =
+      member_list_.is_living(holder) && member_list_.presence(holder) != Presence::unreachable;
   if (now_ms >= report_due_ms()) {
     owes_report_ = false;
     next_report_ms_ = now_ms + report_interval_ms;
@@ -249,9 +252,9 @@ void Sharding::step_member(std::int64_t now_ms, Outputs& outputs) {
   }
   if (loads_ && listens && std::exchange(owes_loads_, false)) outputs.sends.push_back({{holder}, *loads_});
   if (std::exchange(owes_deployments_, false) && listens) send_deployments(holder, outputs);
-  if (wants_table_ && now_ms >= next_wish_ms_) {
+  if (wants_table_ && now_ms >= next_desired_move_ms_) {
     wants_table_ = false;
-    next_wish_ms_ = now_ms + wish_interval_ms;
+    next_desired_move_ms_ = now_ms + desired_move_interval_ms;
     if (listens) outputs.sends.push_back({{holder}, TableWanted{}});
   }
 }
@@ -283,49 +286,49 @@ Report Sharding::make_report() const {
 bool Sharding::deliver_own(std::vector<Send>& sends, std::size_t first, std::int64_t now_ms) {
   bool has_delivered = false;
   for (std::size_t index = first; index < sends.size(); ++index) {
-    if (std::erase(sends[index].to, roster_.self()) == 0) continue;
+    if (std::erase(sends[index].to, member_list_.self()) == 0) continue;
     has_delivered = true;
-    const Result<void> taken = receive(roster_.self(), sends[index].message, now_ms);
+    const Result<void> taken = receive(member_list_.self(), sends[index].message, now_ms);
     SHOAL_ASSERT(taken.has_value());
   }
   return has_delivered;
 }
 
 std::int64_t Sharding::wakeup_ms() const {
-  return std::min({roster_.wakeup_ms(), region_.wakeup_ms(),
+  return std::min({member_list_.wakeup_ms(), region_.wakeup_ms(),
                    coordinator_ ? coordinator_->wakeup_ms() : election_due_ms_, report_due_ms(),
-                   wants_table_ ? next_wish_ms_ : never_ms});
+                   wants_table_ ? next_desired_move_ms_ : never_ms});
 }
 
 // While the table names this host, the next owners have yet to get its handovers.
 bool Sharding::may_leave() const {
-  if (!roster_.is_leaving(roster_.self()) || region_.has_running_shards()) return false;
+  if (!member_list_.is_leaving(member_list_.self()) || region_.has_running_shards()) return false;
   if (region_.closes_all()) return true;
-  return !table_.names(roster_.self()) && (!coordinator_ || coordinator_->may_end());
+  return !table_.names(member_list_.self()) && (!coordinator_ || coordinator_->may_end());
 }
 
-std::vector<std::string> Sharding::troubles(std::int64_t now_ms) const {
+std::vector<std::string> Sharding::issues(std::int64_t now_ms) const {
   std::vector<std::string> found;
-  if (!roster_.would_go_on()) {
+  if (!member_list_.would_go_on()) {
     found.emplace_back("this side of a split would not go on, so no shard moves: restore the network");
   } else if (!election_.has_holder(now_ms)) {
-    found.push_back(log_trouble_
-                        ? "no coordinator: this host has lost the coordinator's log: " + *log_trouble_
+    found.push_back(log_issue_
+                        ? "no coordinator: this host has lost the coordinator's log: " + *log_issue_
                         : "no coordinator has been heard: shards stay where they are until there is one");
   } else if (table_.version().epoch < election_.epoch()) {
-    found.push_back("coordinator " + roster_.name_of(election_.holder()) +
+    found.push_back("coordinator " + member_list_.name_of(election_.holder()) +
                     " has no table yet: it waits until every member has reported or is gone");
   }
-  if (!roster_.is_join_known())
+  if (!member_list_.is_join_known())
     found.emplace_back("not all members have seen this host join, so its messages to other hosts wait");
   if (has_broken_journal_) {
     found.emplace_back(
         "this host cannot write its journal, so others take its durable shards if they can: see to its disk, "
         "and restart it");
   }
-  add_troubles_of_offers(table_, offers_, found);
-  add_troubles_of_homes(table_, roster_, found);
-  add_troubles_of_region(table_, region_, now_ms - config_.handover_timeout_ms, found);
+  add_issues_of_offers(table_, offers_, found);
+  add_issues_of_homes(table_, member_list_, found);
+  add_issues_of_region(table_, region_, now_ms - config_.handover_timeout_ms, found);
   return found;
 }
 

@@ -34,7 +34,7 @@ class Sharding {
   Sharding& operator=(const Sharding&) = delete;
 
   // Whenever there are events, the table of members has changed, or its view has been acknowledged.
-  void follow(const MembersView& view, std::int64_t now_ms) { roster_.follow(view, now_ms); }
+  void follow(const MembersView& view, std::int64_t now_ms) { member_list_.follow(view, now_ms); }
   // All types whose modules this host has. invalid_argument: a bound of home.hpp is passed; nothing changes.
   Result<void> offer(std::vector<Offer> offers);
   // What this host's file says of each type that it names. invalid_argument: a bound of policy.hpp is passed;
@@ -58,7 +58,7 @@ class Sharding {
 
   // The answers to `Outputs::log`. `why` is for people.
   void log_claimed(Attempt attempt, std::uint64_t epoch, const std::vector<std::string>& records);
-  void log_counted(Attempt attempt);
+  void log_committed(Attempt attempt);
   void log_lost(Attempt attempt, std::string why);
   // The answer to one of `Outputs::asks`. It is checked; a late one is ignored.
   void answered(AskId ask, AllocationAnswer answer);
@@ -71,14 +71,14 @@ class Sharding {
   std::int64_t wakeup_ms() const;
 
   const HomeTable& table() const { return table_; }
-  const Roster& roster() const { return roster_; }
+  const MemberList& member_list() const { return member_list_; }
   const Region& region() const { return region_; }
   // The one that this host follows; 0 before it has heard of any.
   Uid coordinator() const { return election_.holder(); }
   // This host is leaving and has no shard any more: `Membership::release_leave` is due.
   bool may_leave() const;
   // A sentence for each thing that keeps a shard from running, with the next step. Empty: all is well.
-  std::vector<std::string> troubles(std::int64_t now_ms) const;
+  std::vector<std::string> issues(std::int64_t now_ms) const;
 
  private:
   bool hear_coordinator(Uid from, std::uint64_t epoch, std::int64_t now_ms);
@@ -97,9 +97,9 @@ class Sharding {
   bool deliver_own(std::vector<Send>& sends, std::size_t first, std::int64_t now_ms);
 
   Config config_;
-  Roster roster_;
+  MemberList member_list_;
   HomeTable table_;
-  Election election_{config_, roster_, table_};
+  Election election_{config_, member_list_, table_};
   Region region_;
   std::vector<Offer> offers_;
   bool has_broken_journal_ = false;
@@ -116,7 +116,7 @@ class Sharding {
   std::unique_ptr<Coordinator> coordinator_;
   Attempt last_attempt_;
   std::uint64_t epoch_seen_ = 0;
-  std::optional<std::string> log_trouble_;  // why the last attempt has lost the log
+  std::optional<std::string> log_issue_;  // why the last attempt has lost the log
   std::int64_t election_due_ms_ = never_ms;
 
   std::uint64_t report_sequence_ = 0;
@@ -127,7 +127,7 @@ class Sharding {
   std::int64_t next_report_ms_ = 0;
   Uid superseded_;  // a coordinator that has to hear of its successor
   bool wants_table_ = false;
-  std::int64_t next_wish_ms_ = 0;
+  std::int64_t next_desired_move_ms_ = 0;
 };
 
 }  // namespace shoal::sharding

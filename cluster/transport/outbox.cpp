@@ -13,7 +13,7 @@ void Outbox::queue(Waiting waiting) {
   if (waiting.to != cluster::Uid{} && waiting.to != there_) {
     if (waiting.connection_count < connection_count_) note_gone(waiting.to);
     if (std::ranges::find(gone_, waiting.to) != gone_.end()) {
-      settled_.push_back({std::move(waiting.batch), Fate::replaced, waiting.to});
+      settled_.push_back({std::move(waiting.batch), Outcome::replaced, waiting.to});
       return;
     }
     is_in_doubt_ = true;
@@ -89,24 +89,24 @@ void Outbox::send_new(Channel channel, const Send& send) {
       session.keep(std::move(batch));
     } else {
       settled_.push_back(
-          {.batch = std::move(batch), .fate = Fate::delivered, .to = there_, .was_sent = true});
+          {.batch = std::move(batch), .outcome = Outcome::delivered, .to = there_, .was_sent = true});
     }
     waiting.pop_front();
   }
 }
 
-void Outbox::drop_waiting(Channel channel, Fate fate) {
+void Outbox::drop_waiting(Channel channel, Outcome outcome) {
   auto& of_channel = waiting_[index_of(channel)];
-  for (Waiting& waiting : of_channel) settled_.push_back({std::move(waiting.batch), fate, waiting.to});
+  for (Waiting& waiting : of_channel) settled_.push_back({std::move(waiting.batch), outcome, waiting.to});
   of_channel.clear();
 }
 
-void Outbox::drop_stale() { drop_waiting(Channel::membership, Fate::stale); }
+void Outbox::drop_stale() { drop_waiting(Channel::membership, Outcome::stale); }
 
 void Outbox::drop_all() {
   for (const Channel channel : all_channels) {
-    sessions_[index_of(channel)].drop_all(Fate::forgotten, settled_);
-    drop_waiting(channel, Fate::forgotten);
+    sessions_[index_of(channel)].drop_all(Outcome::forgotten, settled_);
+    drop_waiting(channel, Outcome::forgotten);
   }
 }
 

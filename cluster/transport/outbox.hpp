@@ -65,7 +65,7 @@ class Outbox {
   void note_gone(cluster::Uid uid);
   bool is_possible(cluster::Uid from, const Progresses& progress) const;
   void send_new(Channel channel, const Send& send);
-  void drop_waiting(Channel channel, Fate fate);
+  void drop_waiting(Channel channel, Outcome outcome);
 
   std::array<std::deque<Waiting>, channels> waiting_;
   std::array<SendingSession, channels> sessions_;  // that of membership stays empty

@@ -16,17 +16,17 @@ std::string how_to_allow(const PublicKey& key, const std::string& name, const st
   return "shoal key allow " + to_hex(key) + " " + name + " " + address;
 }
 
-Drop drop_of(Fate fate) {
-  if (fate == Fate::stale) return Drop::stale;
-  return fate == Fate::replaced ? Drop::replaced : Drop::forgotten;
+Drop drop_of(Outcome outcome) {
+  if (outcome == Outcome::stale) return Drop::stale;
+  return outcome == Outcome::replaced ? Drop::replaced : Drop::forgotten;
 }
 
 }  // namespace
 
-void settle(Link& link, Settled settled, PeerSurroundings& around) {
+void settle(Link& link, Settled settled, PeerSharedState& around) {
   link.release(settled.batch);
-  if (settled.fate == Fate::delivered) return around.tally.out(settled.batch);
-  around.tally.drop(drop_of(settled.fate), settled.batch.count());
+  if (settled.outcome == Outcome::delivered) return around.tally.out(settled.batch);
+  around.tally.drop(drop_of(settled.outcome), settled.batch.count());
   if (!is_reliable(settled.batch.channel()) || !around.undelivered) return;
   around.undelivered({link.address(), settled.to, std::move(settled.batch), settled.was_sent});
 }
@@ -35,7 +35,7 @@ std::string endpoint_of(const std::string& address) {
   return address.starts_with("ipc://") ? address : "tcp://" + address;
 }
 
-Peer::Peer(std::shared_ptr<Link> link, PeerSurroundings& around, std::uint64_t token, SessionId session)
+Peer::Peer(std::shared_ptr<Link> link, PeerSharedState& around, std::uint64_t token, SessionId session)
     : link_(std::move(link)), around_(around), token_(token), session_(session) {}
 
 Peer::~Peer() {
@@ -59,7 +59,8 @@ bool Peer::serve(std::int64_t now_ms) {
 // True where a batch was for an incarnation that is replaced.
 bool Peer::settle_all() {
   outbox_.take_settled(settled_);
-  const bool has_replaced = std::ranges::find(settled_, Fate::replaced, &Settled::fate) != settled_.end();
+  const bool has_replaced =
+      std::ranges::find(settled_, Outcome::replaced, &Settled::outcome) != settled_.end();
   for (Settled& settled : settled_) settle(*link_, std::move(settled), around_);
   return has_replaced;
 }
@@ -130,9 +131,9 @@ Result<void> Peer::connect(std::int64_t now_ms) {
   SHOAL_TRYV(socket.connect(endpoint_of(link_->address())));
   around_.poller.add(socket.fd(), token_);
   around_.poller.add(monitor.fd(), token_ | Poller::monitor_bit);
-  const std::int64_t patience_ms = options.limits.connect_ms + options.limits.handshake_ms;
+  const std::int64_t timeout_ms = options.limits.connect_ms + options.limits.handshake_ms;
   connection_.emplace(
-      Connection{std::move(monitor), std::move(socket), other, {}, now_ms + patience_ms, now_ms});
+      Connection{std::move(monitor), std::move(socket), other, {}, now_ms + timeout_ms, now_ms});
   outbox_.connecting();
   send_greeting(Hello{options.cluster_name, options.self, session_});
   return success();

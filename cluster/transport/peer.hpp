@@ -32,7 +32,7 @@
 namespace shoal::transport {
 
 // The parts of a transport that all its peers use. It outlives them.
-struct PeerSurroundings {
+struct PeerSharedState {
   const Options& options;
   SocketBounds bounds;
   ZeroMq& zeromq;
@@ -46,13 +46,13 @@ struct PeerSurroundings {
 };
 
 // Gives the batch's room back to its link, counts it, and reports it where it is undelivered.
-void settle(Link& link, Settled settled, PeerSurroundings& around);
+void settle(Link& link, Settled settled, PeerSharedState& around);
 
 class Peer {
  public:
   static constexpr std::size_t frames_at_once = 32;
 
-  Peer(std::shared_ptr<Link> link, PeerSurroundings& around, std::uint64_t token, SessionId session);
+  Peer(std::shared_ptr<Link> link, PeerSharedState& around, std::uint64_t token, SessionId session);
   ~Peer();  // drops what waits and what is kept
   Peer(const Peer&) = delete;
   Peer& operator=(const Peer&) = delete;
@@ -105,7 +105,7 @@ class Peer {
   bool settle_all();
 
   const std::shared_ptr<Link> link_;
-  PeerSurroundings& around_;
+  PeerSharedState& around_;
   const std::uint64_t token_;
   const SessionId session_;
   Outbox outbox_;

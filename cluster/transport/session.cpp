@@ -30,7 +30,7 @@ bool SendingSession::is_possible(cluster::Uid from, Progress progress) const {
 
 void SendingSession::resume(cluster::Uid with, Progress progress, std::vector<Settled>& settled) {
   if (with != to_ || progress.received < received_) {
-    drop_all(with != to_ ? Fate::replaced : Fate::forgotten, settled);
+    drop_all(with != to_ ? Outcome::replaced : Outcome::forgotten, settled);
     to_ = with;
     last_ = received_ = progress.received;
   }
@@ -42,18 +42,18 @@ void SendingSession::acknowledge(Progress progress, std::vector<Settled>& settle
   SHOAL_ASSERT(progress.taken <= progress.received && progress.received <= last_);
   received_ = std::max(received_, progress.received);
   skip_through(received_);
-  settle_through(progress.taken, Fate::delivered, settled);
+  settle_through(progress.taken, Outcome::delivered, settled);
 }
 
-void SendingSession::drop_all(Fate fate, std::vector<Settled>& settled) {
+void SendingSession::drop_all(Outcome outcome, std::vector<Settled>& settled) {
   skip_through(last_);
-  settle_through(last_, fate, settled);
+  settle_through(last_, outcome, settled);
 }
 
 // Requires: no repeat of those frames is due.
-void SendingSession::settle_through(FrameNumber number, Fate fate, std::vector<Settled>& settled) {
+void SendingSession::settle_through(FrameNumber number, Outcome outcome, std::vector<Settled>& settled) {
   while (!kept_.empty() && kept_.front().number() <= number) {
-    settled.push_back({.batch = std::move(kept_.front()), .fate = fate, .to = to_, .was_sent = true});
+    settled.push_back({.batch = std::move(kept_.front()), .outcome = outcome, .to = to_, .was_sent = true});
     kept_.pop_front();
     --repeat_index_;
   }

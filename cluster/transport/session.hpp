@@ -22,7 +22,7 @@
 
 namespace shoal::transport {
 
-enum class Fate : std::uint8_t {
+enum class Outcome : std::uint8_t {
   delivered,  // taken by the other side; of membership: given to a connection
   stale,      // of membership: it waited when a connection failed
   replaced,   // another incarnation answers at the address
@@ -32,7 +32,7 @@ enum class Fate : std::uint8_t {
 // A batch that the sender needs no more. Its room is free.
 struct Settled {
   Batch batch;
-  Fate fate = Fate::delivered;
+  Outcome outcome = Outcome::delivered;
   cluster::Uid to;        // 0: it was for whoever is at the address, and was never sent
   bool was_sent = false;  // the other side may have taken it
 };
@@ -57,13 +57,13 @@ class SendingSession {
   void resume(cluster::Uid with, Progress progress, std::vector<Settled>& settled);
   // Requires: is_possible.
   void acknowledge(Progress progress, std::vector<Settled>& settled);
-  void drop_all(Fate fate, std::vector<Settled>& settled);
+  void drop_all(Outcome outcome, std::vector<Settled>& settled);
 
   bool empty() const { return kept_.empty(); }
   bool is_all_received() const { return received_ == last_; }
 
  private:
-  void settle_through(FrameNumber number, Fate fate, std::vector<Settled>& settled);
+  void settle_through(FrameNumber number, Outcome outcome, std::vector<Settled>& settled);
   void skip_through(FrameNumber number);
 
   cluster::Uid to_;

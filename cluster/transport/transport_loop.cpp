@@ -66,9 +66,9 @@ Result<void> TransportLoop::bind() {
   const SocketBounds bounds = bounds_of(options_.limits);
   SHOAL_TRY(receiver, Receiver::bind(options_, bounds, *zeromq_, allow_list_, *tally_, warnings_));
   receiver_ = std::move(receiver);
-  around_ = std::make_unique<PeerSurroundings>(PeerSurroundings{options_, bounds, *zeromq_, poller_,
-                                                                directory_, allow_list_, *tally_, warnings_,
-                                                                new_changes_, hooks_.undelivered});
+  around_ = std::make_unique<PeerSharedState>(PeerSharedState{options_, bounds, *zeromq_, poller_, directory_,
+                                                              allow_list_, *tally_, warnings_, new_changes_,
+                                                              hooks_.undelivered});
   poller_.add(send_queue_->wake_fd(), wake_event);
   receiver_->add_to(poller_, receiver_event);
   return success();
@@ -89,8 +89,8 @@ void TransportLoop::take(Channel channel, std::vector<Received>& received) {
 
 void TransportLoop::tell(Order order) {
   {
-    const std::lock_guard lock(orders_mutex_);
-    orders_.push_back(std::move(order));
+    const std::lock_guard lock(commands_mutex_);
+    commands_.push_back(std::move(order));
   }
   send_queue_->wake();
 }
@@ -186,8 +186,8 @@ void TransportLoop::notice(std::uint64_t token) {
 void TransportLoop::obey() {
   std::vector<Order> orders;
   {
-    const std::lock_guard lock(orders_mutex_);
-    orders.swap(orders_);
+    const std::lock_guard lock(commands_mutex_);
+    orders.swap(commands_);
   }
   for (Order& order : orders) order();
 }
@@ -211,7 +211,7 @@ bool TransportLoop::hand_out() {
       has_carried_ = has_carried_ || channel == Channel::user;
       Peer* peer = peer_of(item.link);
       if (peer == nullptr) {
-        settle(*item.link, {std::move(item.batch), Fate::forgotten, item.to}, *around_);
+        settle(*item.link, {std::move(item.batch), Outcome::forgotten, item.to}, *around_);
         continue;
       }
       peer->put(std::move(item.batch), item.to);

@@ -72,8 +72,8 @@ class TransportLoop {
   Directory directory_;
   Changes changes_;
 
-  std::mutex orders_mutex_;
-  std::vector<Order> orders_;
+  std::mutex commands_mutex_;
+  std::vector<Order> commands_;
 
   // The thread's.
   Warnings warnings_;
@@ -83,7 +83,7 @@ class TransportLoop {
   std::unique_ptr<ZeroMq> zeromq_;
   std::unique_ptr<Receiver> receiver_;
   std::vector<Change> new_changes_;
-  std::unique_ptr<PeerSurroundings> around_;
+  std::unique_ptr<PeerSharedState> around_;
   std::unordered_map<const Link*, std::unique_ptr<Peer>> peers_;
   std::unordered_set<Peer*> busy_;  // to be served in this round
   std::uint64_t session_count_ = 0;

@@ -31,8 +31,8 @@ Result<Look> look_at_members(const ClusterMembers& request) {
 Result<Look> look_at_health(const ClusterMembers& request) {
   SHOAL_TRY(status, call_host_for_json(request.client, {"GET", "/v1/status", ""}));
   SHOAL_TRY(cluster, call_host_for_json(request.client, {"GET", "/v1/cluster", ""}));
-  const std::string trouble = cluster_trouble(cluster);
-  if (!trouble.empty()) return error(ErrorCode::unavailable, trouble);
+  const std::string issue = cluster_issue(cluster);
+  if (!issue.empty()) return error(ErrorCode::unavailable, issue);
   if (!status.value("ready", false)) {
     const auto reasons = status.value("reasons", Json::array());
     return error(ErrorCode::unavailable, "the host is not ready: " + reasons.dump());

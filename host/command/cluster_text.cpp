@@ -24,11 +24,11 @@ std::string notes_of(const Json& cluster, const Json& member) {
   if (address == cell_of(member_of(cluster, "self"), "address")) add("this host");
   if (address == cell_of(cluster, "leader")) add("leader");
   if (address == cell_of(cluster, "oldest")) add("oldest");
-  const std::string accusers = cell_of(member, "accusers");
+  const std::string observers = cell_of(member, "observers");
   if (is_false(member, "reachable")) {
-    add("UNREACHABLE" + (accusers == "-" ? "" : " for " + accusers));
-  } else if (accusers != "-") {
-    add("suspected by " + accusers);
+    add("UNREACHABLE" + (observers == "-" ? "" : " for " + observers));
+  } else if (observers != "-") {
+    add("suspected by " + observers);
   }
   return notes.empty() ? "-" : notes;
 }
@@ -53,7 +53,7 @@ std::string decision_text(const Json& decision) {
   text += "\n";
   for (const Json& member : list_of(decision, "members")) {
     text += "    " + cell_of(member, "address") + " " + cell_of(member, "status");
-    if (is_false(member, "reachable")) text += ", unreachable for " + cell_of(member, "accusers");
+    if (is_false(member, "reachable")) text += ", unreachable for " + cell_of(member, "observers");
     text += "\n";
   }
   return text;
@@ -70,8 +70,8 @@ std::string members_text(const Json& cluster) {
                     load_cell(load, "lanes_percent"), memory_cell(load), load_cell(load, "shards"),
                     load_cell(load, "lag"), notes_of(cluster, member)});
   }
-  const std::string trouble = cluster_trouble(cluster);
-  return to_table(rows) + (trouble.empty() ? "all members agree\n" : trouble + "\n");
+  const std::string issue = cluster_issue(cluster);
+  return to_table(rows) + (issue.empty() ? "all members agree\n" : issue + "\n");
 }
 
 std::string event_text(const Json& event) {
@@ -79,8 +79,8 @@ std::string event_text(const Json& event) {
   const Json& member = member_of(event, "member");
   if (!member.is_object()) return text + cell_of(event, "leader");
   text += named(member);
-  const std::string accusers = cell_of(member, "accusers");
-  return accusers == "-" ? text : text + ", accused by " + accusers;
+  const std::string observers = cell_of(member, "observers");
+  return observers == "-" ? text : text + ", accused by " + observers;
 }
 
 std::string explanation_text(const Json& explanation) {
@@ -90,7 +90,7 @@ std::string explanation_text(const Json& explanation) {
     text += named(member) + ", incarnation " + cell_of(member, "uid") + ", is " + cell_of(member, "status") +
             (is_false(member, "reachable") ? " and unreachable" : "") +
             (is_false(explanation, "quarantined") ? "" : " for good: down it and start it again") + "\n";
-    text += "accused by: " + cell_of(member, "accusers") + "; it has answered " +
+    text += "accused by: " + cell_of(member, "observers") + "; it has answered " +
             cell_of(explanation, "refutations") + " accusations\n";
     if (!is_false(explanation, "watched")) {
       text += "this host probes it; phi of its silence: " + cell_of(explanation, "phi") + "\n";
@@ -105,7 +105,7 @@ std::string explanation_text(const Json& explanation) {
   return text;
 }
 
-std::string cluster_trouble(const Json& cluster) {
+std::string cluster_issue(const Json& cluster) {
   const std::string status = cell_of(member_of(cluster, "self"), "status");
   if (status != "Up") return "this host is " + status + ", not Up";
   for (const Json& member : list_of(cluster, "members")) {

@@ -16,6 +16,6 @@ std::string event_text(const nlohmann::ordered_json& event);
 std::string explanation_text(const nlohmann::ordered_json& explanation);
 
 // Why a host is not healthy: not up, or members do not agree; empty where it is.
-std::string cluster_trouble(const nlohmann::ordered_json& cluster);
+std::string cluster_issue(const nlohmann::ordered_json& cluster);
 
 }  // namespace shoal::command

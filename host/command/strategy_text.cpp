@@ -128,7 +128,8 @@ std::string shard_facts_text(const Json& shard) {
   add("strategy:", choice_text(shard));
   add("pinned:", if_there("to ", shard, "pin"));
   if (has(shard, "rests_until_ms")) add("rests:", "until " + time_of(shard, "rests_until_ms"));
-  if (has(shard, "goal")) add("goes to:", cell_of(shard, "goal") + if_there(": ", shard, "goal_reason"));
+  if (has(shard, "target"))
+    add("goes to:", cell_of(shard, "target") + if_there(": ", shard, "target_reason"));
   add("waits:", if_there("", shard, "waits_for"));
   add("load:", work_text(shard) + " of a lane, " + size_text(amount_of(shard, "memory_bytes")) +
                    " of memory, " + size_text(amount_of(shard, "log_bytes")) + " of log");

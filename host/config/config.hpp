@@ -146,7 +146,7 @@ struct EntityType {
 enum class Start { committed, earliest, latest, time };
 
 // The keeper of the offset at which a source goes on after a restart.
-enum class OffsetKeeper {
+enum class OffsetStorage {
   group,   // the consumer group, in Kafka
   none,    // nobody: `start` counts each time
   module,  // a module's factory shoal.offsets/1
@@ -169,7 +169,7 @@ struct Source {
   std::string type;
   std::string message;
   std::string group;  // resolved: the type's name where none is given
-  OffsetKeeper offsets = OffsetKeeper::group;
+  OffsetStorage offsets = OffsetStorage::group;
   std::string offsets_module;  // id of the module that keeps them
   Start start = Start::committed;
   std::int64_t start_time_ms = 0;  // of Start::time, since 1970

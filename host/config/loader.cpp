@@ -164,7 +164,7 @@ class Reader {
         }
         break;
       case Default::start_of_source: {
-        const bool in_group = element.target.source->offsets == OffsetKeeper::group;
+        const bool in_group = element.target.source->offsets == OffsetStorage::group;
         read_value(element, key, Value{in_group ? "committed" : "earliest", {}, {}, {}});
         break;
       }

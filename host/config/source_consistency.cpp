@@ -48,8 +48,8 @@ class SourceChecker {
   }
 
   void check_offsets() {
-    if (source_.offsets == OffsetKeeper::group || source_.start != Start::committed) return;
-    const std::string keeper = source_.offsets == OffsetKeeper::none
+    if (source_.offsets == OffsetStorage::group || source_.start != Start::committed) return;
+    const std::string keeper = source_.offsets == OffsetStorage::none
                                    ? "\"none\", so that nothing is committed"
                                    : "\"module:" + source_.offsets_module + "\", so that the module says";
     report("has offsets = " + keeper +
@@ -57,7 +57,7 @@ class SourceChecker {
   }
 
   void check_start_offsets() {
-    if (source_.offsets == OffsetKeeper::module && !source_.start_offsets.empty()) {
+    if (source_.offsets == OffsetStorage::module && !source_.start_offsets.empty()) {
       report("has start_offsets, but module '" + source_.offsets_module +
              "' says where to start: remove one of both");
     }
@@ -114,7 +114,7 @@ void check_pair(const Source& source, const Source& earlier, const std::vector<E
 
 Clash clash_of(const Source& one, const Source& other, const std::vector<EntityType>& types) {
   if (!share_a_partition(one, other)) return Clash::none;
-  const bool both_commit = one.offsets == OffsetKeeper::group && other.offsets == OffsetKeeper::group;
+  const bool both_commit = one.offsets == OffsetStorage::group && other.offsets == OffsetStorage::group;
   if (both_commit && one.group == other.group) return Clash::group;
   const bool is_durable = std::ranges::any_of(
       types, [&](const EntityType& type) { return type.name == one.type && type.durability != "none"; });

@@ -37,12 +37,12 @@ std::string_view start_problem(std::string_view text) {
 }
 
 std::optional<OffsetsValue> read_offsets(std::string_view text) {
-  if (text == "group") return OffsetsValue{OffsetKeeper::group, {}};
-  if (text == "none") return OffsetsValue{OffsetKeeper::none, {}};
+  if (text == "group") return OffsetsValue{OffsetStorage::group, {}};
+  if (text == "none") return OffsetsValue{OffsetStorage::none, {}};
   if (!text.starts_with(module_prefix)) return std::nullopt;
   const std::string_view module = text.substr(module_prefix.size());
   if (!type_name_problem(module).empty()) return std::nullopt;
-  return OffsetsValue{OffsetKeeper::module, std::string{module}};
+  return OffsetsValue{OffsetStorage::module, std::string{module}};
 }
 
 std::string_view offsets_problem(std::string_view text) {

@@ -21,7 +21,7 @@ std::optional<StartValue> read_start(std::string_view text);
 
 // group, none or module:ID.
 struct OffsetsValue {
-  OffsetKeeper keeper = OffsetKeeper::group;
+  OffsetStorage keeper = OffsetStorage::group;
   std::string module;
 };
 std::string_view offsets_problem(std::string_view text);

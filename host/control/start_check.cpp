@@ -117,7 +117,7 @@ void check_modules(const config::Config& config, process::Problems& problems) {
   if (!are_loaded) return;  // who lacks a type or a keeper of offsets may lack that module
   for (const config::Source& source : config.sources) {
     check_source(config, source, registry, problems);
-    if (source.offsets == config::OffsetKeeper::module && config.node.module_directories.empty())
+    if (source.offsets == config::OffsetStorage::module && config.node.module_directories.empty())
       problems.add(offsets.find(source.offsets_module));
   }
 }

@@ -4,7 +4,7 @@ find_path(XXHASH_INCLUDE_DIR xxhash.h REQUIRED)
 find_package(spdlog REQUIRED)
 
 # How messages are packed. It calls nobody.
-shoal_library(shoal_mail SOURCES messages/envelope.cpp messages/mail.cpp)
+shoal_library(shoal_envelopes SOURCES messages/envelope.cpp messages/outgoing_messages.cpp)
 
 shoal_library(shoal_lanes
   SOURCES
@@ -27,12 +27,12 @@ shoal_library(shoal_lanes
     run/message_run.cpp
     send/message_sender.cpp
     send/output_sender.cpp
-    send/post_office.cpp
+    send/message_router.cpp
     run/ready_run.cpp
     run/record_run.cpp
     send/record_holds.cpp
     run/reliable_tells.cpp
-    send/remote_mail.cpp
+    send/remote_router.cpp
     group/remote_receiver.cpp
     run/reply_run.cpp
     run/rollout_run.cpp
@@ -121,7 +121,7 @@ shoal_library(shoal_lanes
     turns/placement.cpp
     turns/turn.cpp
     turns/turn_effects.cpp
-  LINKS shoal_config shoal_journal shoal_kafka shoal_mail shoal_management_routes shoal_modules spdlog::spdlog
+  LINKS shoal_config shoal_journal shoal_kafka shoal_envelopes shoal_management_routes shoal_modules spdlog::spdlog
         Threads::Threads)
 # Debian and Ubuntu keep the queue's header in different folders.
 target_include_directories(shoal_lanes SYSTEM PUBLIC ${CONCURRENTQUEUE_INCLUDE_DIR})

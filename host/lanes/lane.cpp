@@ -21,7 +21,7 @@ constexpr auto tick_interval = 100ms;
 constexpr auto blocked_interval = 1ms;
 constexpr auto end_interval = 100ms;
 // A round has one slice for switches, so a long round would give them less than their share of the time.
-constexpr std::size_t parcels_while_switching = 8;
+constexpr std::size_t batches_while_switching = 8;
 constexpr auto latency_window = 10s;
 
 Error shutting_down() { return error(ErrorCode::unavailable, "the host is shutting down"); }
@@ -45,18 +45,18 @@ void Lane::connect(const std::vector<Lane*>& lanes) {
 
 void Lane::use_log(std::unique_ptr<journal::LaneLog> log) {
   ctx_.log = std::move(log);
-  outflow_.messages().share_ask_room();
+  outflow_.messages().share_ask_capacity();
 }
 
 void Lane::use_store(std::unique_ptr<journal::LaneStore> store, std::size_t unwritten_bytes_max) {
   ctx_.store = std::move(store);
-  ctx_.surroundings.store = ctx_.store.get();
+  ctx_.shared_state.store = ctx_.store.get();
   outflow_.backlog().set_unwritten_bytes_max(unwritten_bytes_max);
 }
 
 void Lane::start() {
   thread_ = std::thread([this] {
-    const CrashWitness witness(ctx_.surroundings.turn_watch);
+    const CrashWitness witness(ctx_.shared_state.turn_watch);
     while (run_once()) continue;
   });
   pthread_setname_np(thread_.native_handle(), ("lane-" + std::to_string(ctx_.options.index.value)).c_str());
@@ -95,7 +95,7 @@ bool Lane::work() {
   worked |= ready_.run_timers();
   worked |= ready_.run_ready();
   worked |= blocking_.run();
-  worked |= messages_.run(rollouts_.has_work() ? parcels_while_switching : parcels_at_once);
+  worked |= messages_.run(rollouts_.has_work() ? batches_while_switching : batches_at_once);
   worked |= records_.run();
   worked |= rollouts_.run(worked ? RolloutRun::LaneLoad::busy : RolloutRun::LaneLoad::idle);
   return worked;
@@ -124,7 +124,7 @@ void Lane::tick() {
   ctx_.wall_clock_ahead_ns = ctx_.options.clock.wall_ns() - ctx_.steady_ns();
   for (const auto& reader : sources_.readers()) reader->tick(now);
   outflow_.messages().dead_letters().tick();
-  if (const std::uint64_t more = ctx_.surroundings.stop_timeout_lines.take_rest(); more > 0)
+  if (const std::uint64_t more = ctx_.shared_state.stop_timeout_lines.take_rest(); more > 0)
     spdlog::warn("lane {}: {} more entities did not stop in time", ctx_.options.index.value, more);
   ctx_.shards.apply_limits();
   due_.run_reminders();
@@ -152,10 +152,10 @@ void Lane::tick() {
 
 void Lane::show_waiting() {
   ctx_.counters.waiting.outbox_bytes = ctx_.outbox().bytes();
-  ctx_.counters.waiting.mail_bytes = ctx_.mail().bytes() + outflow_.messages().post_office().bytes();
+  ctx_.counters.waiting.outgoing_bytes = ctx_.outgoing().bytes() + outflow_.messages().router().bytes();
   ctx_.counters.waiting.asks = outflow_.messages().asks().size();
-  ctx_.counters.waiting.timers = ctx_.surroundings.timers.size();
-  ctx_.counters.store_backlog_bytes = ctx_.surroundings.store_backlog;
+  ctx_.counters.waiting.timers = ctx_.shared_state.timers.size();
+  ctx_.counters.store_backlog_bytes = ctx_.shared_state.store_backlog;
   if (ctx_.log == nullptr) return;
   const journal::LogSpace space = ctx_.log->space();
   ctx_.counters.log_bytes = space.bytes;
@@ -173,16 +173,16 @@ void Lane::sleep() {
   }
   const auto now = ctx_.options.clock.now();
   auto due = tick_due_;
-  if (const auto timer = ctx_.surroundings.timers.next_due_ns()) {
+  if (const auto timer = ctx_.shared_state.timers.next_due_ns()) {
     due = std::min(due, Clock::time_point(std::chrono::nanoseconds(*timer)));
   }
   const auto timeout =
       std::chrono::ceil<std::chrono::milliseconds>(std::max(due - now, Clock::duration::zero()));
-  const PostOffice& post_office = outflow_.messages().post_office();
+  const MessageRouter& router = outflow_.messages().router();
   // A full lane does not tell when it has capacity again, nor a draining one when it has its replies.
-  const bool polls = post_office.blocked() || (replies_until_ && now < *replies_until_) ||
+  const bool polls = router.blocked() || (replies_until_ && now < *replies_until_) ||
                      (remote_ != nullptr && remote_->needs_retry());
-  const bool is_full = post_office.full() || (remote_ != nullptr && remote_->holds_messages());
+  const bool is_full = router.full() || (remote_ != nullptr && remote_->holds_messages());
   wait(polls ? blocked_interval : timeout,
        outflow_.waits_for_producer() || is_full ? WakeFor::no_messages : WakeFor::messages);
 }
@@ -257,7 +257,7 @@ void Lane::count_sheddable(std::uint32_t now_tick, Shedding::Counted done) {
   ctx_.shards.shedding().count(ctx_.shards.sheddable(), now_tick, std::move(done));
 }
 
-void Lane::shed(const ShedOrder& order, Shedding::Shed done) {
+void Lane::shed(const ShedCommand& order, Shedding::Shed done) {
   ctx_.shards.shedding().shed(ctx_.shards.sheddable(), order, std::move(done));
 }
 
@@ -303,7 +303,7 @@ bool Lane::awaits_replies() {
   const Clock::time_point now = ctx_.options.clock.now();
   if (!replies_until_) {
     replies_until_ = now + last_replies_timeout;
-    outflow_.messages().post_office().stop_waiting();
+    outflow_.messages().router().stop_waiting();
   }
   bool awaits = !ctx_.held.empty() || (remote_ != nullptr && outflow_.messages().asks().external() > 0);
   ctx_.shards.for_each([&awaits](const Shard& shard) {
@@ -312,15 +312,15 @@ bool Lane::awaits_replies() {
   });
   const bool has_time = now < *replies_until_;
   ctx_.inbox.set_awaits_replies(awaits && has_time);
-  return has_time && (awaits || outflow_.messages().post_office().others_await_replies());
+  return has_time && (awaits || outflow_.messages().router().others_await_replies());
 }
 
 bool Lane::is_drained() {
   if (!ctx_.is_draining() || awaits_replies() || records_.paused() != nullptr || messages_.is_paused())
     return false;
-  const PostOffice& post_office = outflow_.messages().post_office();
-  return ctx_.outbox().empty() && ctx_.held.empty() && ctx_.inbox.idle() && !post_office.has_local() &&
-         !post_office.blocked() && blocking_.is_idle() && sources_.is_drained() &&
+  const MessageRouter& router = outflow_.messages().router();
+  return ctx_.outbox().empty() && ctx_.held.empty() && ctx_.inbox.idle() && !router.has_local() &&
+         !router.blocked() && blocking_.is_idle() && sources_.is_drained() &&
          (remote_ == nullptr || remote_->is_drained());
 }
 
@@ -378,7 +378,7 @@ void Lane::stop_blocking() {
   while (!blocking_.is_idle()) {
     turn_away();
     const bool ran = blocking_.exchange();
-    ctx_.mail().roll_back({0, 0, 0});
+    ctx_.outgoing().roll_back({0, 0, 0});
     if (!outflow_.outputs().send(ctx_.outbox())) {
       wait(end_interval, WakeFor::no_messages);
     } else if (!ran) {
@@ -391,9 +391,9 @@ void Lane::stop_blocking() {
 void Lane::turn_away() {
   outflow_.outputs().take_reports();
   run_tasks();
-  while (const auto parcel = ctx_.inbox.take_parcel()) {
-    for (const OnReply& on_reply : parcel->callbacks) refuse_stopping(on_reply);
-    if (parcel->from.somebody()) outflow_.messages().turn_away(parcel->envelopes);
+  while (const auto message_batch = ctx_.inbox.take_batch()) {
+    for (const OnReply& on_reply : message_batch->callbacks) refuse_stopping(on_reply);
+    if (message_batch->from.somebody()) outflow_.messages().turn_away(message_batch->envelopes);
   }
 }
 

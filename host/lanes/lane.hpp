@@ -68,8 +68,10 @@ class Lane {
   bool ended() const { return step() == LaneStep::ended; }
 
   // False where the inbox is full: the parcel is left with the caller.
-  bool put(std::unique_ptr<Parcel>& parcel) { return ctx_.inbox.put(parcel); }
-  void put_remote(std::unique_ptr<Parcel> parcel) { ctx_.inbox.put_always(std::move(parcel)); }
+  bool put(std::unique_ptr<MessageBatch>& message_batch) { return ctx_.inbox.put(message_batch); }
+  void put_remote(std::unique_ptr<MessageBatch> message_batch) {
+    ctx_.inbox.put_always(std::move(message_batch));
+  }
   void put(Task task) { ctx_.inbox.put(std::move(task)); }
   void put(std::span<const kafka::DeliveryReport> reports) { ctx_.inbox.put(reports); }
 
@@ -81,7 +83,7 @@ class Lane {
   // `join`.
   double cpu_seconds() const;
   // The turn it is inside of.
-  const TurnWatch& turn_watch() const { return ctx_.surroundings.turn_watch; }
+  const TurnWatch& turn_watch() const { return ctx_.shared_state.turn_watch; }
 
   // --- Orders, which other threads give as tasks. [lane]
   // The lane looks for work so long before it sleeps, from now on.
@@ -112,7 +114,7 @@ class Lane {
   // Counts the entities that may leave memory for want of it; passivates some of them. Bounded steps, one a
   // tick.
   void count_sheddable(std::uint32_t now_tick, Shedding::Counted done);
-  void shed(const ShedOrder& order, Shedding::Shed done);
+  void shed(const ShedCommand& order, Shedding::Shed done);
   // Writes all of the shard anew, if it is open here, since its log has lost something.
   void make_checkpoint(const journal::LogShard& shard) const;
 
@@ -127,7 +129,7 @@ class Lane {
   void read_history(TypeNumber type, ShardId shard, journal::EntityRecords::Wanted wanted,
                     const LogReads::Done& done);
   // The lists in which its shards stand, and their timers: a simulator checks them.
-  ShardSurroundings& surroundings() { return ctx_.surroundings; }
+  ShardSharedState& shared_state() { return ctx_.shared_state; }
 
  private:
   bool work();
@@ -148,7 +150,7 @@ class Lane {
   // A part knows only parts that stand before it.
   LaneContext ctx_;
   Outflow outflow_{ctx_};
-  RemoteMail* const remote_ = outflow_.messages().remote();  // null: the host runs alone
+  RemoteRouter* const remote_ = outflow_.messages().remote();  // null: the host runs alone
   LaneSources sources_{ctx_};
   RecordRun records_{ctx_, outflow_, sources_};
   ReliableTells tells_{ctx_, outflow_};

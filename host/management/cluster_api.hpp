@@ -30,8 +30,8 @@ struct ClusterMember {
   std::string status;     // Joining, WeaklyUp, Up, Leaving, Exiting, Down, Removed
   std::vector<std::string> roles;
   bool is_reachable = true;
-  std::vector<std::string> accusers;  // addresses of members that get no answer from it
-  std::optional<MemberLoad> load{};   // in a view; empty: it has not said anything yet
+  std::vector<std::string> observers;  // addresses of members that get no answer from it
+  std::optional<MemberLoad> load{};    // in a view; empty: it has not said anything yet
 };
 
 // One node's knowledge of the cluster.

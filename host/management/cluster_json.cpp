@@ -27,7 +27,7 @@ Json json_of(const ClusterMember& member) {
           {"status", member.status},
           {"roles", member.roles},
           {"reachable", member.is_reachable},
-          {"accusers", member.accusers}};
+          {"observers", member.observers}};
 }
 
 Json json_of(const std::optional<MemberLoad>& load) {
@@ -84,7 +84,8 @@ std::string akka_members_json(const ClusterView& view) {
     members.push_back(akka_json(view, member));
     if (member.is_reachable) continue;
     Json observers = Json::array();
-    for (const std::string& accuser : member.accusers) observers.push_back(node_text(view.cluster, accuser));
+    for (const std::string& observer : member.observers)
+      observers.push_back(node_text(view.cluster, observer));
     unreachable.push_back(
         {{"node", node_text(view.cluster, member.address)}, {"observedBy", std::move(observers)}});
   }

@@ -122,7 +122,7 @@ Handling Routes::explain_member(const Call& call) {
   if (!node.has_value()) return call.refuse(node.error());
   const Result<ClusterApi*> cluster = host_.cluster();
   if (!cluster.has_value()) return call.refuse(cluster.error());
-  if (!call.deliver) return call.no_room();
+  if (!call.deliver) return call.no_capacity();
   const auto done = [deliver = call.deliver, target = call.request.target](Result<MemberExplanation> result) {
     deliver([result = std::move(result), target] {
       return result.has_value() ? json_response(200, explanation_json(result.value()))
@@ -148,7 +148,7 @@ Handling Routes::join(const Call& call) {
   if (!address.has_value()) return call.refuse(address.error());
   const Result<ClusterApi*> cluster = host_.cluster();
   if (!cluster.has_value()) return call.refuse(cluster.error());
-  if (!call.deliver) return call.no_room();
+  if (!call.deliver) return call.no_capacity();
   const auto done = [deliver = call.deliver, address = address.value(),
                      target = call.request.target](Result<void> result) {
     deliver([result = std::move(result), address, target] {
@@ -184,7 +184,7 @@ Handling Routes::change_member(const Call& call) {
   if (!operation.has_value()) return call.refuse(operation.error());
   const Result<ClusterApi*> cluster = host_.cluster();
   if (!cluster.has_value()) return call.refuse(cluster.error());
-  if (!call.deliver) return call.no_room();
+  if (!call.deliver) return call.no_capacity();
   const bool is_leave = operation.value() == MemberOperation::leave;
   const auto done = [deliver = call.deliver, is_leave, cluster_name = cluster.value()->view()->cluster,
                      target = call.request.target](Result<ClusterMember> result) {

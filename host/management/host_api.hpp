@@ -85,7 +85,7 @@ struct TypeStatus {
   std::uint32_t shards = 0;
   std::uint64_t entities = 0;                // active in memory
   std::uint64_t parked = 0;                  // entities whose messages are refused after failures
-  std::uint64_t kept_bytes = 0;              // of records and messages that wait for their entity
+  std::uint64_t retained_bytes = 0;          // of records and messages that wait for their entity
   std::uint64_t shed_total = 0;              // entities that have left memory for want of it
   std::uint64_t stop_timeouts_total = 0;     // entities that did not stop in time after their stop message
   std::uint64_t remembered = 0;              // entities that run again after a restart
@@ -120,10 +120,10 @@ struct LaneStatus {
   std::uint64_t message_dead_letters_total = 0;  // tells and asks refused or failed
   std::uint64_t inbox_bytes = 0;                 // of the messages and replies that wait for the lane
   std::uint64_t outbox_bytes = 0;                // of the records that wait for room in the producer
-  std::uint64_t mail_bytes = 0;  // of the messages and replies that have not left it, or are for itself
-  std::uint64_t asks = 0;        // that wait for their reply
-  std::uint64_t timers = 0;      // that wait for their time, those of asks among them
-  std::uint64_t tells = 0;       // between durable entities, that wait for their acknowledgement
+  std::uint64_t outgoing_bytes = 0;  // of the messages and replies that have not left it, or are for itself
+  std::uint64_t asks = 0;            // that wait for their reply
+  std::uint64_t timers = 0;          // that wait for their time, those of asks among them
+  std::uint64_t tells = 0;           // between durable entities, that wait for their acknowledgement
   std::uint64_t tells_resent_total = 0;
   std::uint64_t tells_repeated_total = 0;       // that came again, or before their turn, and did not run
   std::uint64_t journal_bytes = 0;              // of the lane's files in journal.directory

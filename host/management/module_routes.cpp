@@ -132,7 +132,7 @@ Handling Routes::modules(const Call& call) {
 Handling Routes::command_module(const Call& call) {
   Result<ModuleCommand> command = read_module_command(call);
   if (!command) return call.refuse(command.error());
-  if (!call.deliver) return call.no_room();
+  if (!call.deliver) return call.no_capacity();
   const auto done = [deliver = call.deliver, kind = command.value().kind,
                      target = call.request.target](Result<ModuleAnswer> result) {
     deliver([result = std::move(result), kind, target] { return module_response(result, kind, target); });

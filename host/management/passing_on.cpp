@@ -162,7 +162,7 @@ Handling try_at_home(ShardsApi& shards, const RouteCall& call, std::chrono::mill
 
 Handling patient(ShardsApi& shards, Handling handling) {
   if (const auto members = shards.members(); members && !members.value().empty())
-    handling.patience = move_patience;
+    handling.retry_period = move_timeout;
   return handling;
 }
 
@@ -225,7 +225,7 @@ Handling at_coordinator(ShardsApi& shards, const RouteCall& call, ReadRequest re
                               std::to_string(member_field_bytes_max) + " bytes: write it without blanks",
                           call.request.target));
   }
-  if (!call.deliver) return call.no_room();
+  if (!call.deliver) return call.no_capacity();
   return patient(shards, try_at_coordinator(shards, call, read, timeout));
 }
 

@@ -16,14 +16,14 @@
 namespace shoal::management {
 
 inline constexpr std::chrono::milliseconds gather_timeout{3'000};
-inline constexpr std::chrono::milliseconds move_patience{5'000};
+inline constexpr std::chrono::milliseconds move_timeout{5'000};
 
 // The home's response is this host's. Where this host is the home, `ask_here` sees to the delivery. In a
-// cluster the handling has `move_patience`.
+// cluster the handling has `move_timeout`.
 Handling at_home(ShardsApi& shards, const RouteCall& call, std::chrono::milliseconds timeout,
                  const std::function<void()>& ask_here);
 
-// The coordinator's response is this host's, with `move_patience`. A change that may have counted is answered
+// The coordinator's response is this host's, with `move_timeout`. A change that may have counted is answered
 // with 504, so that nobody repeats it.
 Handling at_coordinator(ShardsApi& shards, const RouteCall& call, ReadRequest read,
                         std::chrono::milliseconds timeout);

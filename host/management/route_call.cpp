@@ -21,7 +21,7 @@ Target split_target(std::string_view text) {
 
 Handling RouteCall::refuse(const Error& cause) const { return answer(problem(cause, request.target)); }
 
-Handling RouteCall::no_room() const {
+Handling RouteCall::no_capacity() const {
   return refuse(error(ErrorCode::overloaded, "too many calls wait for the host: try again later"));
 }
 

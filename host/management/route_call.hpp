@@ -29,7 +29,7 @@ struct RouteCall {
   std::string id;    // likewise
 
   Handling refuse(const Error& cause) const;
-  Handling no_room() const;
+  Handling no_capacity() const;
 };
 
 Response json_response(unsigned status, std::string body);

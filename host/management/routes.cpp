@@ -338,7 +338,7 @@ Handling Routes::dead_letters(const Call& call) {
 Handling Routes::list_entities(const Call& call) {
   const Result<std::size_t> limit = read_limit(call.target.query);
   if (!limit.has_value()) return call.refuse(limit.error());
-  if (!call.deliver) return call.no_room();
+  if (!call.deliver) return call.no_capacity();
   if (auto gathered = gather(host_.shards(), call, list_merger("ids", limit.value())))
     return std::move(*gathered);
   const auto done = [deliver = call.deliver, type = call.type, count_max = limit.value(),
@@ -355,7 +355,7 @@ Handling Routes::list_entities(const Call& call) {
 Handling Routes::describe_entity(const Call& call) {
   const auto none = query_value(call.target.query, "");
   if (!none.has_value()) return call.refuse(none.error());
-  if (!call.deliver) return call.no_room();
+  if (!call.deliver) return call.no_capacity();
   const auto done = [deliver = call.deliver, type = call.type, id = call.id,
                      target = call.request.target](Result<std::string> result) {
     deliver(
@@ -368,7 +368,7 @@ Handling Routes::describe_entity(const Call& call) {
 Handling Routes::entity_history(const Call& call) {
   const Result<PageQuery> query = read_page_query(call.target.query, "from");
   if (!query.has_value()) return call.refuse(query.error());
-  if (!call.deliver) return call.no_room();
+  if (!call.deliver) return call.no_capacity();
   const auto done = [deliver = call.deliver, type = call.type, id = call.id,
                      target = call.request.target](Result<EntityHistory> result) {
     deliver([result = std::move(result), type, id, target] {
@@ -390,7 +390,7 @@ Handling Routes::ask_or_tell(const Call& call) {
   if (!parsed.has_value()) return call.refuse(parsed.error());
   Result<std::string> key = read_idempotency_key(call.request.idempotency_keys);
   if (!key.has_value()) return call.refuse(key.error());
-  if (!call.deliver) return call.no_room();
+  if (!call.deliver) return call.no_capacity();
   EntityMessage message = std::move(parsed).value();
   message.idempotency_key = std::move(key).value();
   const std::string level = message.receipt;
@@ -423,7 +423,7 @@ Handling Routes::ask_or_tell(const Call& call) {
 Handling Routes::list_parked(const Call& call) {
   const Result<std::size_t> limit = read_limit(call.target.query);
   if (!limit.has_value()) return call.refuse(limit.error());
-  if (!call.deliver) return call.no_room();
+  if (!call.deliver) return call.no_capacity();
   if (auto gathered = gather(host_.shards(), call, list_merger("parked", limit.value())))
     return std::move(*gathered);
   const auto done = [deliver = call.deliver, type = call.type, count_max = limit.value(),
@@ -443,7 +443,7 @@ Handling Routes::unpark_entity(const Call& call) {
   if (!none.has_value()) return call.refuse(none.error());
   const Result<void> nothing = read_nothing(call.request.body);
   if (!nothing.has_value()) return call.refuse(nothing.error());
-  if (!call.deliver) return call.no_room();
+  if (!call.deliver) return call.no_capacity();
   const auto done = [deliver = call.deliver, target = call.request.target](Result<void> result) {
     deliver([result = std::move(result), target] {
       return result.has_value() ? Response{204, {}, {}, {}} : problem(result.error(), target);
@@ -458,7 +458,7 @@ Handling Routes::change_type(const Call& call) {
   if (!none.has_value()) return call.refuse(none.error());
   const Result<TypeChange> change = read_type_change(call.request.body);
   if (!change.has_value()) return call.refuse(change.error());
-  if (!call.deliver) return call.no_room();
+  if (!call.deliver) return call.no_capacity();
   if (auto gathered = gather(host_.shards(), call, alike_merger())) return std::move(*gathered);
   const auto done = [deliver = call.deliver, type = call.type,
                      target = call.request.target](Result<TypeChange> result) {

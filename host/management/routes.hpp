@@ -47,7 +47,7 @@ struct Handling {
   std::optional<Response> response;
   std::chrono::milliseconds timeout{0};
   // While the response is 503, the server repeats the request for so long after it came.
-  std::chrono::milliseconds patience{0};
+  std::chrono::milliseconds retry_period{0};
 };
 
 struct RouteOptions {

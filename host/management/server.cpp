@@ -182,7 +182,7 @@ class Server::Impl::Connection : public std::enable_shared_from_this<Connection>
   std::string target_;
   Request request_;
   std::chrono::steady_clock::time_point came_at_;
-  std::chrono::milliseconds patience_{0};
+  std::chrono::milliseconds retry_period_{0};
   bool is_head_ = false;
   bool keep_alive_ = false;
   http::response<http::string_body> response_;
@@ -258,15 +258,16 @@ void Server::Impl::Connection::attempt() {
   } catch (const std::exception& failure) {
     handling.response = problem(error(ErrorCode::failed, failure.what()), target_);
   }
-  patience_ = handling.patience;
-  if (patience_.count() == 0) request_ = {};  // its body may be large
+  retry_period_ = handling.retry_period;
+  if (retry_period_.count() == 0) request_ = {};  // its body may be large
   if (handling.response) return respond_or_repeat(std::move(*handling.response));
   await_answer(handling.timeout);
   watch_client(request_number_);
 }
 
 void Server::Impl::Connection::respond_or_repeat(Response response) {
-  const bool is_patient = !server_.is_stopping_ && std::chrono::steady_clock::now() < came_at_ + patience_;
+  const bool is_patient =
+      !server_.is_stopping_ && std::chrono::steady_clock::now() < came_at_ + retry_period_;
   if (response.status != 503 || !is_patient) return respond(std::move(response));
   ++request_number_;  // nothing more counts of this attempt
   error_code ignored;
@@ -296,8 +297,8 @@ void Server::Impl::Connection::watch_client(std::uint64_t number) {
         const auto size = ::recv(self->stream_.socket().native_handle(), &byte, 1, MSG_PEEK | MSG_DONTWAIT);
         if (size < 0 && errno == EAGAIN) return self->watch_client(number);
         if (size < 0) return self->close();
-        const auto patience = std::chrono::steady_clock::now() + self->server_.options_.request_timeout;
-        if (size == 0 && self->deadline_.expiry() > patience)
+        const auto retry_period = std::chrono::steady_clock::now() + self->server_.options_.request_timeout;
+        if (size == 0 && self->deadline_.expiry() > retry_period)
           self->await_answer(self->server_.options_.request_timeout);
       });
 }

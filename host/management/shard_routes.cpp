@@ -55,7 +55,7 @@ class ShardsMerger : public Merger {
     for (const ShardHome& shard : table_.shards) shards.push_back(row_of(shard));
     return {{"coordinator", name_json(table_.coordinator)},
             {"shards", std::move(shards)},
-            {"troubles", table_.troubles},
+            {"issues", table_.issues},
             {"unanswered", Json::array()}};
   }
 
@@ -118,7 +118,7 @@ void show_shards_here(ShardsApi& shards, const RouteCall& call,
 Handling Routes::shards(const Call& call) {
   const auto none = query_value(call.target.query, "");
   if (!none.has_value()) return call.refuse(none.error());
-  if (!call.deliver) return call.no_room();
+  if (!call.deliver) return call.no_capacity();
   if (call.asker == Asker::member) {
     show_shards_here(host_.shards(), call, shards_here_json);
     return wait_for(options_.answer_timeout);
@@ -157,7 +157,7 @@ Handling Routes::akka_shards(const Call& call) {
   if (!none.has_value()) return call.refuse(none.error());
   const Result<ShardTable> homes = host_.shards().table(call.type);
   if (!homes.has_value()) return call.refuse(homes.error());
-  if (!call.deliver) return call.no_room();
+  if (!call.deliver) return call.no_capacity();
   show_shards_here(host_.shards(), call, akka_regions_json);
   return wait_for(options_.answer_timeout);
 }

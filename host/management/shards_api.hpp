@@ -38,7 +38,7 @@ struct ShardHome {
 struct ShardTable {
   std::optional<MemberName> coordinator;
   std::vector<ShardHome> shards;  // by type and shard
-  std::vector<std::string> troubles;
+  std::vector<std::string> issues;
 };
 
 // What a host says of a shard that it has.

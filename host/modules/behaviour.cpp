@@ -13,18 +13,18 @@ namespace {
 
 struct Target {
   std::vector<std::uint8_t>* bytes;
-  std::size_t room;
+  std::size_t capacity;
 };
 
 shoal_status append(void* state, shoal_bytes chunk) {
   auto& target = *static_cast<Target*>(state);
-  if (chunk.size > target.room) return SHOAL_STATUS_TOO_LARGE;
+  if (chunk.size > target.capacity) return SHOAL_STATUS_TOO_LARGE;
   try {
     target.bytes->insert(target.bytes->end(), chunk.data, chunk.data + chunk.size);
   } catch (const std::bad_alloc&) {
     return SHOAL_STATUS_OUT_OF_MEMORY;
   }
-  target.room -= chunk.size;
+  target.capacity -= chunk.size;
   return SHOAL_STATUS_OK;
 }
 

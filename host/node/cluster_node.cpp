@@ -130,8 +130,8 @@ void ClusterNode::tell_owner(transport::Channel channel) {
 bool ClusterNode::put(std::function<void()> order) {
   {
     const std::lock_guard lock(mutex_);
-    if (orders_.size() >= orders_max) return false;
-    orders_.push_back(std::move(order));
+    if (commands_.size() >= commands_max) return false;
+    commands_.push_back(std::move(order));
   }
   wake();
   return true;
@@ -238,7 +238,7 @@ void ClusterNode::run() {
   pthread_setname_np(pthread_self(), "membership");
   if (!options_.membership.join.seeds.empty()) begin(options_.membership.join.seeds);
   while (!is_stopping_.load(std::memory_order_acquire)) {
-    run_orders();
+    run_commands();
     take_leave();
     take_signs_and_changes();
     messages_.take_all(*transport_, std::bind_front(&ClusterNode::take_message, this));
@@ -260,11 +260,11 @@ void ClusterNode::begin(std::vector<std::string> seeds) {
   follow();
 }
 
-void ClusterNode::run_orders() {
+void ClusterNode::run_commands() {
   std::deque<std::function<void()>> orders;
   {
     const std::lock_guard lock(mutex_);
-    orders.swap(orders_);
+    orders.swap(commands_);
   }
   for (const auto& order : orders) order();
 }

@@ -7,7 +7,7 @@
 //   orders of other threads ──────►  ▲                     │
 //                 Membership::wakeup_ms                    └─► ClusterHistory (view, events) · the log
 //
-// Bounds: `orders_max` orders wait, more are refused; what the transport holds is its own.
+// Bounds: `commands_max` orders wait, more are refused; what the transport holds is its own.
 
 #include <array>
 #include <atomic>
@@ -55,7 +55,7 @@ inline bool is_unwanted(cluster::StopReason reason) {
 
 class ClusterNode final : public management::ClusterApi {
  public:
-  static constexpr std::size_t orders_max = 256;
+  static constexpr std::size_t commands_max = 256;
 
   // The transport's errors: bad_config, unavailable.
   static Result<std::unique_ptr<ClusterNode>> start(ClusterNodeOptions options);
@@ -115,7 +115,7 @@ class ClusterNode final : public management::ClusterApi {
   // [membership]
   void run();
   void begin(std::vector<std::string> seeds);
-  void run_orders();
+  void run_commands();
   void take_leave();
   void take_signs_and_changes();
   Result<void> take_message(const transport::Received& received, std::string_view bytes);
@@ -141,7 +141,7 @@ class ClusterNode final : public management::ClusterApi {
   std::array<std::function<void()>, transport::channels> owners_;
 
   mutable std::mutex mutex_;  // of the orders and of what has ended
-  std::deque<std::function<void()>> orders_;
+  std::deque<std::function<void()>> commands_;
   std::optional<cluster::Stop> ended_;
   std::atomic<bool> begins_leave_{false};
   std::atomic<bool> releases_leave_{false};

@@ -49,10 +49,10 @@ management::ClusterMember view_of(const cluster::Profile& profile, cluster::Memb
 management::ClusterMember view_of(const cluster::Member& member, const cluster::MemberTable& table) {
   management::ClusterMember view = view_of(*member.profile, member.state);
   view.is_reachable = !member.health.is_unreachable();
-  for (const cluster::Uid accuser : member.health.accusers) {
-    view.accusers.push_back(address_of(accuser, table));
+  for (const cluster::Uid observer : member.health.observers) {
+    view.observers.push_back(address_of(observer, table));
   }
-  std::sort(view.accusers.begin(), view.accusers.end());
+  std::sort(view.observers.begin(), view.observers.end());
   return view;
 }
 
@@ -115,7 +115,7 @@ management::DowningDecision view_of(const cluster::DowningRecord& record, const 
     shown.uid = member.uid.value;
     shown.status = status_name(member.state);
     shown.is_reachable = member.is_reachable;
-    for (const cluster::Uid accuser : member.accusers) shown.accusers.push_back(address_then(accuser));
+    for (const cluster::Uid observer : member.observers) shown.observers.push_back(address_then(observer));
     view.members.push_back(std::move(shown));
   }
   for (const cluster::Uid uid : record.decision.to_down) view.downed.push_back(address_then(uid));

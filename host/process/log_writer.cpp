@@ -12,7 +12,7 @@ namespace shoal::process {
 
 namespace {
 
-constexpr std::size_t kept_bytes_max = 64 * 1024;  // of memory that a burst has taken
+constexpr std::size_t retained_bytes_max = 64 * 1024;  // of memory that a burst has taken
 
 // The piece has as many whole lines as a pipe takes at once, so that no line of another process that writes
 // there comes to stand inside of one.
@@ -89,7 +89,7 @@ void LogWriter::run() {
     lost_.fetch_add(refused, std::memory_order_relaxed);
     unreported_ += refused + lost;
     report_lost();
-    if (text.capacity() > kept_bytes_max) text = {};
+    if (text.capacity() > retained_bytes_max) text = {};
     done_ = through;
   }
 }
@@ -109,8 +109,8 @@ std::uint64_t LogWriter::write_lines(std::string_view text) {
       text.remove_prefix(static_cast<std::size_t>(written));
     } else if (written < 0 && errno == EAGAIN) {
       // Somebody who shares the descriptor has made it non-blocking.
-      pollfd room{options_.fd, POLLOUT, 0};
-      ::poll(&room, 1, -1);
+      pollfd capacity{options_.fd, POLLOUT, 0};
+      ::poll(&capacity, 1, -1);
     } else if (written == 0 || errno != EINTR) {
       return static_cast<std::uint64_t>(std::count(text.begin(), text.end(), '\n'));
     }

@@ -4,7 +4,7 @@ shoal_library(shoal_host_sharding
     local_shards.cpp
     offered_types.cpp
     request_queue.cpp
-    shard_keeper.cpp
+    shard_reconciler.cpp
     sharding_thread.cpp
     sharding_view.cpp
     strategy_asks.cpp

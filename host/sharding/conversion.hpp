@@ -16,7 +16,7 @@ inline sharding::Decision to_sharding(journal::Decision decision) {
 }
 inline journal::Decision to_lanes(sharding::Decision decision) { return {decision.epoch, decision.number}; }
 
-inline sharding::TypeShape shape_of(const lanes::OpenType& type) {
+inline sharding::TypeSpec spec_of(const lanes::OpenType& type) {
   const auto durability = type.durability == lanes::Durability::none    ? sharding::Durability::none
                           : type.durability == lanes::Durability::state ? sharding::Durability::state
                                                                         : sharding::Durability::events;

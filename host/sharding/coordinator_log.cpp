@@ -17,8 +17,8 @@ journal::LogShard coordinator_shard() { return {journal::type_number(coordinator
 
 }  // namespace
 
-void CoordinatorLog::carry_out(const sharding::LogOrder& order) {
-  using Kind = sharding::LogOrder::Kind;
+void CoordinatorLog::carry_out(const sharding::LogCommand& order) {
+  using Kind = sharding::LogCommand::Kind;
   if (order.kind == Kind::claim) {
     wanted_ = order.attempt;
     answer_.reset();
@@ -47,23 +47,23 @@ void CoordinatorLog::go_on() {
 }
 
 // A piece's `revision` is its number from 1, and its `version` the number of the last piece.
-void CoordinatorLog::write(const sharding::LogOrder& order) {
+void CoordinatorLog::write(const sharding::LogCommand& order) {
   SHOAL_ASSERT(state_ == State::owned && is_wanted() && !awaited_ && !order.records.empty());
   const journal::LogShard shard = coordinator_shard();
-  const bool is_checkpoint = order.kind == sharding::LogOrder::Kind::checkpoint;
+  const bool is_checkpoint = order.kind == sharding::LogCommand::Kind::checkpoint;
   const journal::Sequence begin =
       is_checkpoint ? log_->append(shard, journal::CheckpointBegin{}) : journal::Sequence{};
-  const std::size_t room = log_->record_bytes_max() - piece_overhead_bytes;
+  const std::size_t capacity = log_->record_bytes_max() - piece_overhead_bytes;
   for (const std::string_view record : order.records) {
-    const auto last = static_cast<std::uint32_t>(record.size() / room + 1);
+    const auto last = static_cast<std::uint32_t>(record.size() / capacity + 1);
     for (std::uint32_t index = 0; index < last; ++index) {
-      const journal::StoredState piece{"homes", index + 1, last, record.substr(index * room, room)};
+      const journal::StoredState piece{"homes", index + 1, last, record.substr(index * capacity, capacity)};
       awaited_ = is_checkpoint ? log_->append(shard, journal::Snapshot{piece, {}})
                                : log_->append(shard, journal::States{{&piece, 1}, {}});
     }
   }
   if (is_checkpoint) awaited_ = log_->append(shard, journal::CheckpointEnd{begin});
-  log_->commit();
+  log_->submit();
 }
 
 bool CoordinatorLog::poll(sharding::Sharding& sharding) {
@@ -74,8 +74,8 @@ bool CoordinatorLog::poll(sharding::Sharding& sharding) {
     case Answer::Kind::claimed:
       sharding.log_claimed(attempt, answer->epoch, answer->records);
       break;
-    case Answer::Kind::counted:
-      sharding.log_counted(attempt);
+    case Answer::Kind::committed:
+      sharding.log_committed(attempt);
       break;
     case Answer::Kind::lost:
       sharding.log_lost(attempt, std::move(answer->why));
@@ -132,10 +132,10 @@ void CoordinatorLog::read_end(const journal::ReadEnd&) {
   if (is_wanted()) answer_ = std::move(read);
 }
 
-void CoordinatorLog::counted(const journal::Counted& outcome) {
+void CoordinatorLog::committed(const journal::Committed& outcome) {
   if (!awaited_ || outcome.through < *awaited_) return;
   awaited_.reset();
-  if (is_wanted()) answer_ = Answer{.kind = Answer::Kind::counted};
+  if (is_wanted()) answer_ = Answer{.kind = Answer::Kind::committed};
 }
 
 void CoordinatorLog::claim_refused(const journal::ClaimRefused& outcome) {

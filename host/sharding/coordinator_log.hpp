@@ -1,5 +1,5 @@
 #pragma once
-// CoordinatorLog: carries out the `LogOrder`s of sharding on the one shard of the journal's type
+// CoordinatorLog: carries out the `LogCommand`s of sharding on the one shard of the journal's type
 // `_coordinator`. It claims without a decision and without a lease: a coordinator says nothing before it
 // counts.
 //
@@ -30,7 +30,7 @@ inline constexpr const char* coordinator_type = "_coordinator";
 class CoordinatorLog final : private journal::LogListener {
  public:
   struct Answer {
-    enum class Kind : std::uint8_t { claimed, counted, lost };
+    enum class Kind : std::uint8_t { claimed, committed, lost };
 
     Kind kind = Kind::lost;
     std::uint64_t epoch = 0;             // claimed
@@ -41,7 +41,7 @@ class CoordinatorLog final : private journal::LogListener {
   // Nobody else uses `log`.
   explicit CoordinatorLog(std::unique_ptr<journal::LaneLog> log) : log_(std::move(log)) {}
 
-  void carry_out(const sharding::LogOrder& order);
+  void carry_out(const sharding::LogCommand& order);
   // Gives `sharding` the answer that has come. True: there was one, and `Sharding::step` is due.
   bool poll(sharding::Sharding& sharding);
   // The same, for whoever gives the orders without a `Sharding`. It is for the attempt that claimed last.
@@ -51,7 +51,7 @@ class CoordinatorLog final : private journal::LogListener {
   enum class State : std::uint8_t { idle, claiming, reading, owned, closing };
 
   void go_on();
-  void write(const sharding::LogOrder& order);
+  void write(const sharding::LogCommand& order);
   void take(const journal::RecordBody& body);
   void take_piece(const journal::StoredState& piece, std::vector<std::string>& records);
   void lose(const std::string& why);
@@ -59,14 +59,14 @@ class CoordinatorLog final : private journal::LogListener {
 
   void claimed(const journal::Claimed& outcome) override;
   void claim_refused(const journal::ClaimRefused& outcome) override;
-  void counted(const journal::Counted& outcome) override;
+  void committed(const journal::Committed& outcome) override;
   void failed(const journal::Failed& outcome) override;
   void read_chunk(const journal::ReadChunk& chunk) override;
   void read_end(const journal::ReadEnd& outcome) override;
   void shard_closed(journal::LogShard shard) override;
   // The order waits meanwhile. The coordinator falls silent, so that another member tries.
   void disk_full(const std::string&) override {}
-  void disk_has_room() override {}
+  void disk_has_space() override {}
 
   std::unique_ptr<journal::LaneLog> log_;
   State state_ = State::idle;

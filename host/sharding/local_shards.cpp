@@ -7,7 +7,7 @@
 
 namespace shoal::host_sharding {
 
-bool LocalShards::open(std::shared_ptr<const lanes::OpenType> type, const sharding::ShardOrder& order) {
+bool LocalShards::open(std::shared_ptr<const lanes::OpenType> type, const sharding::ShardCommand& order) {
   const std::uint32_t module_version = type->rollout->current()->state_version_max();
   if (!lanes_.open_shard(*type, order.key.shard,
                          {to_lanes(order.decision), order.handover, order.state_version}))

@@ -32,7 +32,7 @@ class LocalShards {
       : lanes_(lanes), close_limit_(close_limit), wake_(std::move(wake)) {}
 
   // False where the type is withdrawn; no answer follows.
-  bool open(std::shared_ptr<const lanes::OpenType> type, const sharding::ShardOrder& order);
+  bool open(std::shared_ptr<const lanes::OpenType> type, const sharding::ShardCommand& order);
   void close(sharding::ShardKey key);
   void hear(const lanes::ShardEvent& event) { put(event); }  // [any-thread]
   // Tells the region all that the lanes have said.

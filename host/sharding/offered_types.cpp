@@ -19,7 +19,7 @@ bool OfferedTypes::offer(const lanes::LaneGroup& lanes, sharding::Sharding& shar
     const auto rollout = type->rollout->current();
     if (rollout->newest() == nullptr || lanes.is_withdrawn(*type)) continue;
     wanted.push_back(
-        {number, shape_of(*type), role_of_ ? role_of_(type->name) : "", rollout->state_version_max()});
+        {number, spec_of(*type), role_of_ ? role_of_(type->name) : "", rollout->state_version_max()});
     followed[number] = deployment_of(*rollout);
   }
   sharding.region().set_followed(std::move(followed));
@@ -46,9 +46,9 @@ void OfferedTypes::replace_offers(std::vector<sharding::Offer> wanted, sharding:
 }
 
 std::shared_ptr<const lanes::OpenType> OfferedTypes::find(sharding::TypeNumber type,
-                                                          const sharding::TypeShape& shape) const {
+                                                          const sharding::TypeSpec& spec) const {
   const auto found = types_.find(type);
-  return found == types_.end() || shape_of(*found->second) != shape ? nullptr : found->second;
+  return found == types_.end() || spec_of(*found->second) != spec ? nullptr : found->second;
 }
 
 }  // namespace shoal::host_sharding

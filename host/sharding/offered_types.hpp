@@ -28,10 +28,10 @@ class OfferedTypes {
   bool offer(const lanes::LaneGroup& lanes, sharding::Sharding& sharding);
   // Null where the lanes don't have the type in this shape.
   std::shared_ptr<const lanes::OpenType> find(sharding::TypeNumber type,
-                                              const sharding::TypeShape& shape) const;
+                                              const sharding::TypeSpec& spec) const;
   // Whether the lanes have the type in another shape, and so must not send by its homes.
-  bool differs(sharding::TypeNumber type, const sharding::TypeShape& shape) const {
-    return types_.contains(type) && find(type, shape) == nullptr;
+  bool differs(sharding::TypeNumber type, const sharding::TypeSpec& spec) const {
+    return types_.contains(type) && find(type, spec) == nullptr;
   }
   // Why types could not be offered, with the next step.
   const std::vector<std::string>& refusals() const { return refusals_; }

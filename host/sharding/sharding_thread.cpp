@@ -13,7 +13,7 @@
 #include "host/process/clock.hpp"
 #include "host/sharding/conversion.hpp"
 #include "host/sharding/request_queue.hpp"
-#include "host/sharding/shard_keeper.hpp"
+#include "host/sharding/shard_reconciler.hpp"
 
 namespace shoal::host_sharding {
 
@@ -78,7 +78,7 @@ void ShardingThread::Alarm::wait(std::int64_t at_most_ms) {
 
 ShardingThread::ShardingThread() : requests_(std::make_unique<RequestQueue>(waker())) {
   auto first = std::make_shared<ShardingView>();
-  first->troubles.emplace_back("this host gets the table of homes when it has joined its cluster");
+  first->issues.emplace_back("this host gets the table of homes when it has joined its cluster");
   view_ = std::move(first);
 }
 
@@ -98,7 +98,7 @@ void ShardingThread::follow(node::Members members) {
   alarm_->ring();
 }
 
-void ShardingThread::hear(const lanes::ShardEvent& event) { keeper_->hear(event); }
+void ShardingThread::hear(const lanes::ShardEvent& event) { reconciler_->hear(event); }
 
 void ShardingThread::start(Options options) {
   node_ = options.node;
@@ -106,7 +106,7 @@ void ShardingThread::start(Options options) {
   std::map<std::string, std::string> roles;
   for (const config::EntityType& type : options.config->types) roles[type.name] = type.role;
 
-  ShardKeeper::Options made;
+  ShardReconciler::Options made;
   made.self = node_->uid();
   made.config = sharding_config(*options.config);
   made.lanes = options.lanes;
@@ -124,14 +124,14 @@ void ShardingThread::start(Options options) {
   made.wake = waker();
   made.memory_bytes_max = options.memory_bytes_max;
   made.resident_bytes = options.resident_bytes;
-  keeper_ = std::make_unique<ShardKeeper>(std::move(made));
-  keeper_->hold_reports();
+  reconciler_ = std::make_unique<ShardReconciler>(std::move(made));
+  reconciler_->hold_reports();
   read_again(*options.config);
 
   node_->listen(Channel::sharding, waker());
   node_->listen(Channel::user, [this, &transport] {
     sections_.take_all(transport, [this](const transport::Received& received, std::string_view bytes) {
-      return keeper_->receive_section(received.from->uid, bytes);
+      return reconciler_->receive_section(received.from->uid, bytes);
     });
   });
   thread_ = std::thread([this] { run(); });
@@ -174,17 +174,17 @@ void ShardingThread::run() {
     take_members(now_ms);
     take_file_strategies();
     take_messages(now_ms);
-    for (auto& [id, request] : requests_->take()) keeper_->request(id, std::move(request));
-    if (may_report_) keeper_->release_reports();
-    if (closes_all_) keeper_->close_all();
-    keeper_->step({now_ms, static_cast<std::uint64_t>(process::unix_ms())});
+    for (auto& [id, request] : requests_->take()) reconciler_->request(id, std::move(request));
+    if (may_report_) reconciler_->release_reports();
+    if (closes_all_) reconciler_->close_all();
+    reconciler_->step({now_ms, static_cast<std::uint64_t>(process::unix_ms())});
     {
       const std::lock_guard lock(mutex_);
-      view_ = keeper_->view();
+      view_ = reconciler_->view();
     }
-    requests_->answer(keeper_->take_replies());
-    if (keeper_->may_leave() && !std::exchange(has_let_go, true)) node_->leave();
-    alarm_->wait(keeper_->wakeup_ms() - process::steady_ms());
+    requests_->answer(reconciler_->take_replies());
+    if (reconciler_->may_leave() && !std::exchange(has_let_go, true)) node_->leave();
+    alarm_->wait(reconciler_->wakeup_ms() - process::steady_ms());
   }
 }
 
@@ -193,9 +193,9 @@ void ShardingThread::take_members(std::int64_t now_ms) {
   const std::optional<node::Members> members = std::exchange(members_, std::nullopt);
   lock.unlock();
   if (!members) return;
-  keeper_->follow({members->table, members->events, members->is_acknowledged, members->would_go_on,
-                   members->stable_after_ms, members->removal_margin_ms},
-                  now_ms);
+  reconciler_->follow({members->table, members->events, members->is_acknowledged, members->would_go_on,
+                       members->stable_after_ms, members->removal_margin_ms},
+                      now_ms);
 }
 
 void ShardingThread::take_file_strategies() {
@@ -208,14 +208,14 @@ void ShardingThread::take_file_strategies() {
     files.push_back({to_sharding(journal::type_number(type)), {strategy.name, {}}});
     for (const auto& [key, value] : strategy.settings) files.back().choice.settings.push_back({key, value});
   }
-  if (const Result<void> set = keeper_->set_file_choices(std::move(files)); !set) {
+  if (const Result<void> set = reconciler_->set_file_choices(std::move(files)); !set) {
     spdlog::error("sharding: the strategies of this host's file do not count: {}", set.error().message);
   }
 }
 
 void ShardingThread::take_messages(std::int64_t now_ms) {
   messages_.take_all(node_->transport(), [&](const transport::Received& received, std::string_view bytes) {
-    return keeper_->receive(received.from->uid, bytes, now_ms);
+    return reconciler_->receive(received.from->uid, bytes, now_ms);
   });
 }
 

@@ -1,6 +1,6 @@
 #pragma once
-// ShardingThread: runs a ShardKeeper on a thread of its own, "sharding", between a ClusterNode and the lanes.
-// It also gives the lanes what arrives for them, on the transport's thread.
+// ShardingThread: runs a ShardReconciler on a thread of its own, "sharding", between a ClusterNode and the
+// lanes. It also gives the lanes what arrives for them, on the transport's thread.
 //
 // The composition root makes it before the node, starts it when the host has joined, and stops it before the
 // lanes drain. It goes after the node, and after the threads of the lanes have ended. Bounds: one copy of the
@@ -36,7 +36,7 @@ class Strategies;
 namespace shoal::host_sharding {
 
 class RequestQueue;
-class ShardKeeper;
+class ShardReconciler;
 
 class ShardingThread {
  public:
@@ -64,7 +64,7 @@ class ShardingThread {
 
   // Once the host is leaving and has no shard any more, the thread lets the node go. [control]
   void start(Options options);
-  bool is_started() const { return keeper_ != nullptr; }  // [control]
+  bool is_started() const { return reconciler_ != nullptr; }  // [control]
   // The coordinator learns what the file says of the types' strategies now. [control]
   void read_again(const config::Config& config);
   // Until this is called the host gets the table, and does not report to the coordinator. [control]
@@ -97,7 +97,7 @@ class ShardingThread {
   const std::shared_ptr<Alarm> alarm_ = std::make_shared<Alarm>();
   const std::unique_ptr<RequestQueue> requests_;
   node::ClusterNode* node_ = nullptr;
-  std::unique_ptr<ShardKeeper> keeper_;
+  std::unique_ptr<ShardReconciler> reconciler_;
   std::atomic<bool> may_report_{false};
   std::atomic<bool> closes_all_{false};
   std::atomic<bool> is_stopping_{false};

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "cluster/sharding/protocol/home_table.hpp"
-#include "cluster/sharding/protocol/roster.hpp"
+#include "cluster/sharding/protocol/member_list.hpp"
 #include "shoal/allocation_view.hpp"
 
 namespace shoal::host_sharding {
@@ -61,7 +61,7 @@ struct ShardingView {
   std::vector<Member> members;  // this host too, and removed ones until they are gone; ascending uids
   std::map<sharding::ShardKey, Shard> shards;
   // A sentence for each thing that keeps a shard from running, with the next step.
-  std::vector<std::string> troubles;
+  std::vector<std::string> issues;
   // Shards that came to this host, by `sharding::Cause`.
   std::array<std::uint64_t, sharding::cause_names.size()> moves{};
   StrategyFailures strategy_failures;  // answers that were dropped while this host was coordinator

@@ -10,24 +10,24 @@ namespace shoal::sources {
 const sharding::HomeTable::Type* find_in_table(const host_sharding::ShardingView& view,
                                                const std::string& type) {
   for (const auto& [number, known] : view.table->types()) {
-    if (known.shape.name == type) return &known;
+    if (known.spec.name == type) return &known;
   }
   return nullptr;
 }
 
-AgreedShape agreed_shape(const config::Config& config, const ViewOfSharding& sharding,
-                         const std::string& type) {
+AgreedSpec agreed_spec(const config::Config& config, const ViewOfSharding& sharding,
+                       const std::string& type) {
   const config::EntityType& settings = settings_of(config, type);
-  AgreedShape shape{settings.shards, settings.partitioner == "auto" ? "" : settings.partitioner};
-  if (!sharding) return shape;
+  AgreedSpec spec{settings.shards, settings.partitioner == "auto" ? "" : settings.partitioner};
+  if (!sharding) return spec;
   const auto view = sharding();
   const sharding::HomeTable::Type* known = find_in_table(*view, type);
-  if (known == nullptr) return shape;
-  if (!shape.shard_count) shape.shard_count = known->shape.shards;
+  if (known == nullptr) return spec;
+  if (!spec.shard_count) spec.shard_count = known->spec.shards;
   // A later version may have one more. This host is no home of such a type.
-  const bool has_partitioner = kafka::find_partitioner(known->shape.partitioner) != nullptr;
-  if (shape.partitioner.empty() && has_partitioner) shape.partitioner = known->shape.partitioner;
-  return shape;
+  const bool has_partitioner = kafka::find_partitioner(known->spec.partitioner) != nullptr;
+  if (spec.partitioner.empty() && has_partitioner) spec.partitioner = known->spec.partitioner;
+  return spec;
 }
 
 std::string module_advice(const config::Config& config, const std::string& type) {

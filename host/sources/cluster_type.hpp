@@ -23,12 +23,11 @@ const sharding::HomeTable::Type* find_in_table(const host_sharding::ShardingView
                                                const std::string& type);
 
 // None and empty where neither the configuration nor the cluster says it.
-struct AgreedShape {
+struct AgreedSpec {
   std::optional<std::uint32_t> shard_count;
   std::string partitioner;
 };
-AgreedShape agreed_shape(const config::Config& config, const ViewOfSharding& sharding,
-                         const std::string& type);
+AgreedSpec agreed_spec(const config::Config& config, const ViewOfSharding& sharding, const std::string& type);
 
 // The next step where nobody has a type, or one of its messages.
 std::string module_advice(const config::Config& config, const std::string& type);

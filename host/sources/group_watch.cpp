@@ -5,7 +5,7 @@ namespace shoal::sources {
 namespace {
 
 // An operator who has set offsets looks at the status some time later.
-constexpr int reset_patience = 10;
+constexpr int reset_timeout = 10;
 
 }  // namespace
 
@@ -25,8 +25,8 @@ bool GroupWatch::look(std::span<const Found> all, Clock::time_point now) {
     others_.try_emplace(note->run, Other{text_of_host(*note, found), now}).first->second.seen = now;
   }
   if (first_set != nullptr) reset_ = Other{text_of_reset(*first_set, set), now};
-  std::erase_if(others_, [&](const auto& other) { return now - other.second.seen > options_.patience; });
-  if (reset_ && now - reset_->seen > reset_patience * options_.patience) reset_.reset();
+  std::erase_if(others_, [&](const auto& other) { return now - other.second.seen > options_.timeout; });
+  if (reset_ && now - reset_->seen > reset_timeout * options_.timeout) reset_.reset();
   return has_foreign;
 }
 

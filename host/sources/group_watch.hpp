@@ -32,8 +32,8 @@ class GroupWatch {
     std::string group;
     std::uint64_t run = 0;  // of this host
     bool is_durable = false;
-    std::chrono::milliseconds patience{60'000};  // another host counts until it was not seen for so long
-    IsMember is_member = {};                     // empty: this host runs alone
+    std::chrono::milliseconds timeout{60'000};  // another host counts until it was not seen for so long
+    IsMember is_member = {};                    // empty: this host runs alone
   };
   // The group's commit of a partition.
   struct Found {

@@ -8,11 +8,11 @@ namespace {
 
 std::string how_to_correct(const config::Source& source, bool is_durable) {
   if (is_durable) return std::string(lanes::other_topic_step);
-  if (source.offsets == config::OffsetKeeper::module) {
+  if (source.offsets == config::OffsetStorage::module) {
     return "stop the host, correct what module " + source.offsets_module + " keeps, and start the host again";
   }
   if (!source.start_offsets.empty()) return "correct start_offsets of the source and restart the host";
-  if (source.offsets == config::OffsetKeeper::none) return "restart the host";
+  if (source.offsets == config::OffsetStorage::none) return "restart the host";
   return "stop the host, set the group's offset with Kafka's tools to where it is to begin, and start the "
          "host again";
 }

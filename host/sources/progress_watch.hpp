@@ -14,8 +14,8 @@ class ProgressWatch {
  public:
   using Clock = std::chrono::steady_clock;
 
-  // Nothing is stuck before it has stood still for `patience`.
-  explicit ProgressWatch(std::chrono::milliseconds patience) : patience_(patience) {}
+  // Nothing is stuck before it has stood still for `timeout`.
+  explicit ProgressWatch(std::chrono::milliseconds timeout) : timeout_(timeout) {}
 
   // How much waits now, and a number that changes whenever any of it goes on.
   void look(std::uint64_t waiting, std::uint64_t progress, Clock::time_point now) {
@@ -25,12 +25,12 @@ class ProgressWatch {
     quiet_ = now - *since_;
   }
 
-  // How much waits, where none of it has gone on for at least `patience`; 0 where all is well.
-  std::uint64_t stuck() const { return quiet_ >= patience_ ? waiting_ : 0; }
+  // How much waits, where none of it has gone on for at least `timeout`; 0 where all is well.
+  std::uint64_t stuck() const { return quiet_ >= timeout_ ? waiting_ : 0; }
   std::chrono::seconds quiet() const { return std::chrono::duration_cast<std::chrono::seconds>(quiet_); }
 
  private:
-  std::chrono::milliseconds patience_;
+  std::chrono::milliseconds timeout_;
   std::uint64_t waiting_ = 0;
   std::uint64_t progress_ = 0;
   std::optional<Clock::time_point> since_;

@@ -15,11 +15,11 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto trouble_interval = 500ms;  // while Kafka does not answer, or a source is held
-constexpr auto watch_interval = 1s;       // while all are read
-constexpr auto logs_timeout = 2s;         // of shards that have yet to tell how their ids are placed
+constexpr auto issue_interval = 500ms;  // while Kafka does not answer, or a source is held
+constexpr auto watch_interval = 1s;     // while all are read
+constexpr auto logs_timeout = 2s;       // of shards that have yet to tell how their ids are placed
 // Records in flight may wait so long: longer than a leader change or a broker's restart usually takes.
-constexpr auto output_patience = 10s;
+constexpr auto output_timeout = 10s;
 
 CommitNote note_of(const std::string& node, std::uint64_t run) {
   char machine[256] = "";
@@ -33,9 +33,9 @@ std::optional<std::int64_t> known(const std::atomic<std::int64_t>& offset) {
   return value;
 }
 
-void append_trouble(std::string& reason, const std::string& partition, const std::string& trouble) {
+void append_issue(std::string& reason, const std::string& partition, const std::string& issue) {
   if (!reason.empty()) reason += "; ";
-  reason.append(partition).append(": ").append(trouble);
+  reason.append(partition).append(": ").append(issue);
 }
 
 management::PartitionStatus status_of(const lanes::PartitionPlan& plan) {
@@ -54,18 +54,18 @@ management::PartitionStatus status_of(const lanes::PartitionPlan& plan) {
   return status;
 }
 
-bool is_tried_again(lanes::Trouble::Kind kind) {
-  using Kind = lanes::Trouble::Kind;
+bool is_tried_again(lanes::Issue::Kind kind) {
+  using Kind = lanes::Issue::Kind;
   return kind == Kind::fetch_failed || kind == Kind::commit_failed || kind == Kind::committed;
 }
 
 std::string text_of_keeper(const config::Source& source) {
   switch (source.offsets) {
-    case config::OffsetKeeper::none:
+    case config::OffsetStorage::none:
       return ", nothing is committed";
-    case config::OffsetKeeper::module:
+    case config::OffsetStorage::module:
       return ", module " + source.offsets_module + " keeps the offsets";
-    case config::OffsetKeeper::group:
+    case config::OffsetStorage::group:
       break;
   }
   return " as group " + source.group;
@@ -84,7 +84,7 @@ SourceController::SourceController(Options options)
       output_watches_(
           options_.outputs.topics.size(),
           ProgressWatch(std::min<std::chrono::milliseconds>(
-              output_patience, std::chrono::milliseconds(options_.config->node.progress_warning_ms)))),
+              output_timeout, std::chrono::milliseconds(options_.config->node.progress_warning_ms)))),
       random_(options_.random_seed),
       note_(note_of(options_.config->node.name,
                     is_in_cluster() ? options_.lanes->lane(LaneIndex{0}).options().host_number : random_())),
@@ -92,8 +92,8 @@ SourceController::SourceController(Options options)
           {std::chrono::milliseconds(options_.config->node.turn_warning_ms), [this] { look_soon(); }}) {
   options_.lanes->on_source_failed([this](const lanes::SourcePlan& plan, const Error& why) {
     const lanes::PartitionPlan& first = plan.partitions.front();
-    report_trouble(
-        {lanes::Trouble::Kind::stopped, plan.source, first.topic, first.partition, first.start, why.message});
+    report_issue(
+        {lanes::Issue::Kind::stopped, plan.source, first.topic, first.partition, first.start, why.message});
   });
   for (std::size_t i = options_.outputs.first_lazy; i < options_.outputs.topics.size(); ++i)
     lazy_topics_.emplace(i, options_.outputs.topics[i]);
@@ -209,14 +209,14 @@ void SourceController::loop() {
 
 // Sources that wait are tried again each in its own time; the others are looked at all together.
 SourceController::Clock::time_point SourceController::next_look(Clock::time_point now) const {
-  bool is_in_trouble = !kafka_reason_.empty();
+  bool has_issue_now = !kafka_reason_.empty();
   auto next = Clock::time_point::max();
   for (const auto& source : sources_) {
-    is_in_trouble = is_in_trouble || source->state == State::held || !source->awaited_type.empty();
+    has_issue_now = has_issue_now || source->state == State::held || !source->awaited_type.empty();
     if (source->state == State::waiting) next = std::min(next, source->opening.due());
     if (!source->startless.empty()) next = std::min(next, source->starting.due());
   }
-  return std::min(next, now + (is_in_trouble ? trouble_interval : watch_interval));
+  return std::min(next, now + (has_issue_now ? issue_interval : watch_interval));
 }
 
 // Why a source waits may last: who would ask as often as at first would only add to a broker's trouble.
@@ -318,7 +318,7 @@ void SourceController::give_to_lanes(const Source& source,
   plan.type = source.type->number;
   plan.message = source.message;
   plan.connections = source.progress->connections();
-  plan.commits = source.config->offsets == config::OffsetKeeper::group;
+  plan.commits = source.config->offsets == config::OffsetStorage::group;
   plan.holds_misplaced = source.config->misplaced_records == "hold";
   plan.commit_note = text_of(note_);
   plan.last_commit_note = text_of(last_note);
@@ -348,18 +348,18 @@ void SourceController::set_kafka(std::string reason) {
   kafka_reason_ = std::move(reason);
 }
 
-void SourceController::report_trouble(lanes::Trouble trouble) {
-  Source& source = *sources_[trouble.source.value];
-  if (is_tried_again(trouble.kind)) return source.progress->report(trouble, Clock::now());
-  if (trouble.kind == lanes::Trouble::Kind::left) return forget(source, trouble);
+void SourceController::report_issue(lanes::Issue issue) {
+  Source& source = *sources_[issue.source.value];
+  if (is_tried_again(issue.kind)) return source.progress->report(issue, Clock::now());
+  if (issue.kind == lanes::Issue::Kind::left) return forget(source, issue);
   const std::lock_guard lock(mutex_);
-  if (trouble.kind == lanes::Trouble::Kind::start_wanted) {
-    source.startless[name_of(trouble.topic, trouble.partition)] = trouble;
+  if (issue.kind == lanes::Issue::Kind::start_wanted) {
+    source.startless[name_of(issue.topic, issue.partition)] = issue;
     look_now_ = true;
     return changed_.notify_all();
   }
-  source.troubles[name_of(trouble.topic, trouble.partition)] = trouble.reason;
-  if (trouble.kind != lanes::Trouble::Kind::stopped) source.questions.push_back(std::move(trouble));
+  source.issues[name_of(issue.topic, issue.partition)] = issue.reason;
+  if (issue.kind != lanes::Issue::Kind::stopped) source.questions.push_back(std::move(issue));
 }
 
 // Empty where a member is a home of the source's type, and without a cluster. Requires: the mutex is locked.
@@ -382,11 +382,11 @@ std::string SourceController::whole_reason(const Source& source) const {
   }
   if (const std::size_t count = source.startless.size(); count > 0) {
     const std::string more = count == 1 ? "" : " and " + std::to_string(count - 1) + " more";
-    append_trouble(
+    append_issue(
         whole, source.startless.begin()->first + more,
         "the start is not known yet" + (source.why_startless.empty() ? "" : ": " + source.why_startless));
   }
-  for (const auto& [partition, trouble] : source.troubles) append_trouble(whole, partition, trouble);
+  for (const auto& [partition, issue] : source.issues) append_issue(whole, partition, issue);
   for (const auto& [topic, why] : source.refused) whole += (whole.empty() ? "" : "; ") + why;
   if (const std::string why = source.progress->reason(); !why.empty())
     whole += (whole.empty() ? "" : "; ") + why;
@@ -398,7 +398,7 @@ std::string SourceController::state_of(const Source& source) const {
   if (is_loaded(source.config->type) ? source.state == State::waiting : !is_in_cluster()) return "waiting";
   if (!source.awaited_type.empty()) return "waiting";
   const bool is_held =
-      source.state == State::held || !source.troubles.empty() || !why_nobody_reads(source).empty();
+      source.state == State::held || !source.issues.empty() || !why_nobody_reads(source).empty();
   return is_held ? "held" : "running";
 }
 

@@ -106,7 +106,7 @@ class SourceController {
   bool are_offsets_released() const { return module_offsets_.is_idle(); }
 
   // A partition stands still, something about it fails again and again, or it comes or goes. [lane]
-  void report_trouble(lanes::Trouble trouble);
+  void report_issue(lanes::Issue issue);
 
   std::vector<management::Check> checks() const;         // [any-thread]
   std::vector<management::SourceStatus> status() const;  // [any-thread]
@@ -129,19 +129,19 @@ class SourceController {
     State state = State::waiting;
     std::string reason;
     std::unique_ptr<SourceProgress> progress;
-    std::map<std::string, std::string> troubles;      // by "topic/partition"
-    std::vector<lanes::Trouble> questions;            // troubles that wait for an answer
-    std::vector<std::string> topics;                  // that are read
-    std::map<std::string, std::string> refused;       // topics that match and are not read: why
-    std::vector<lanes::PartitionPlan> partitions;     // that are read, here or by other members
-    std::map<std::string, lanes::Trouble> startless;  // partitions that wait for their start, by name
-    std::string why_startless;                        // of the last search
-    std::string awaited_type;                         // reading starts when turns can address it
+    std::map<std::string, std::string> issues;      // by "topic/partition"
+    std::vector<lanes::Issue> questions;            // troubles that wait for an answer
+    std::vector<std::string> topics;                // that are read
+    std::map<std::string, std::string> refused;     // topics that match and are not read: why
+    std::vector<lanes::PartitionPlan> partitions;   // that are read, here or by other members
+    std::map<std::string, lanes::Issue> startless;  // partitions that wait for their start, by name
+    std::string why_startless;                      // of the last search
+    std::string awaited_type;                       // reading starts when turns can address it
     // Of [sources] alone.
     Retry opening{{500, 5'000}};
     Retry starting{{500, 5'000}};
-    bool is_refused = false;               // it failed to open, and not because Kafka was unavailable
-    std::vector<lanes::Trouble> searched;  // of `startless`: those whose starts are being searched
+    bool is_refused = false;             // it failed to open, and not because Kafka was unavailable
+    std::vector<lanes::Issue> searched;  // of `startless`: those whose starts are being searched
     std::shared_ptr<const lanes::OpenType> type;
     PartitionCounts counts;        // of the topics that are read
     PartitionCounts first_counts;  // when the source was opened
@@ -205,7 +205,7 @@ class SourceController {
   void give_starts(Source& source);
   Result<void> search_starts(const Source& source);
   void release_offsets(const Source& source);
-  void forget(Source& source, const lanes::Trouble& left);
+  void forget(Source& source, const lanes::Issue& left);
 
   Result<void> require_outputs(const Source& source, std::uint32_t partition_count) const;
   Result<void> require_sinks() const;
@@ -235,7 +235,7 @@ class SourceController {
                           const std::map<std::size_t, Offset>& starts, std::string reason);
   void answer_questions(Source& source);
   static bool was_read(const Source& source, const std::string& topic);
-  bool answer(Source& source, const lanes::Trouble& question);
+  bool answer(Source& source, const lanes::Issue& question);
   void order(const Source& source, const lanes::PartitionPlan& partition,
              std::function<void(lanes::SourceReader&)> act) const;
   std::string why_nobody_reads(const Source& source) const;

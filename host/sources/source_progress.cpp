@@ -15,9 +15,9 @@ namespace {
 // Hosts that commit to one group in turns see each other in half of their looks.
 constexpr int looks = 10;
 
-// A state that has lasted so long is told by the next look, which comes before `patience` is over.
-std::chrono::milliseconds patience_of(const SourceProgress::Options& options) {
-  return options.patience - options.patience / looks;
+// A state that has lasted so long is told by the next look, which comes before `timeout` is over.
+std::chrono::milliseconds timeout_of(const SourceProgress::Options& options) {
+  return options.timeout - options.timeout / looks;
 }
 
 std::int64_t seconds_of(std::chrono::steady_clock::duration time) {
@@ -43,29 +43,29 @@ bool is_own_without_note(const kafka::GroupOffset& found, const lanes::Partition
 SourceProgress::SourceProgress(Options options)
     : options_(std::move(options)),
       connections_(std::make_shared<journal::KafkaConnections>(options_.bootstrap_servers)),
-      group_({options_.source->group, options_.run, options_.is_durable, options_.patience,
+      group_({options_.source->group, options_.run, options_.is_durable, options_.timeout,
               options_.is_member}) {}
 
-void SourceProgress::report(const lanes::Trouble& trouble, Clock::time_point now) {
-  const std::string partition = name_of(trouble.topic, trouble.partition);
+void SourceProgress::report(const lanes::Issue& issue, Clock::time_point now) {
+  const std::string partition = name_of(issue.topic, issue.partition);
   const std::lock_guard lock(mutex_);
-  const bool has_left = trouble.kind == lanes::Trouble::Kind::left;
+  const bool has_left = issue.kind == lanes::Issue::Kind::left;
   if (has_left) fetches_.erase(partition);
   if (has_left && still_.starts_with(partition + " ")) still_.clear();
-  if (has_left || trouble.kind == lanes::Trouble::Kind::committed) {
+  if (has_left || issue.kind == lanes::Issue::Kind::committed) {
     commits_.erase(partition);
     if (commits_.empty()) uncommitted_.clear();
     return;
   }
-  Failures& failures = trouble.kind == lanes::Trouble::Kind::commit_failed ? commits_ : fetches_;
+  Failures& failures = issue.kind == lanes::Issue::Kind::commit_failed ? commits_ : fetches_;
   Failure& failure = failures.try_emplace(partition, Failure{now, {}, {}}).first->second;
-  failure.next = trouble.next;
-  failure.reason = trouble.reason;
+  failure.next = issue.next;
+  failure.reason = issue.reason;
 }
 
 bool SourceProgress::look(kafka::TopicClient& topics, const Partitions& partitions, Clock::time_point now) {
   if (now < due_) return false;
-  due_ = now + options_.patience / looks;
+  due_ = now + options_.timeout / looks;
   find_still(topics, partitions, now);
   find_uncommitted(partitions, now);
   find_failing(now);
@@ -104,7 +104,7 @@ std::vector<bool> SourceProgress::find_behind(kafka::TopicClient& topics, const 
 
 void SourceProgress::find_still(kafka::TopicClient& topics, const Partitions& partitions,
                                 Clock::time_point now) {
-  watches_.resize(partitions.size(), ProgressWatch(patience_of(options_)));
+  watches_.resize(partitions.size(), ProgressWatch(timeout_of(options_)));
   const std::vector<bool> behind = find_behind(topics, partitions, options_.request_timeout);
   std::vector<std::size_t> still;
   for (std::size_t i = 0; i < partitions.size(); ++i) {
@@ -170,9 +170,9 @@ std::string SourceProgress::why_still(kafka::TopicClient& topics,
 
 // Commits that have no answer are told by nobody: what has finished, and is not committed, tells of them.
 void SourceProgress::find_uncommitted(const Partitions& partitions, Clock::time_point now) {
-  if (options_.source->offsets != config::OffsetKeeper::group) return;
+  if (options_.source->offsets != config::OffsetStorage::group) return;
   const std::chrono::milliseconds interval(options_.source->commit_interval_ms);
-  commit_watches_.resize(partitions.size(), ProgressWatch(interval + patience_of(options_)));
+  commit_watches_.resize(partitions.size(), ProgressWatch(interval + timeout_of(options_)));
   const std::lock_guard lock(mutex_);
   for (std::size_t i = 0; i < partitions.size(); ++i) {
     const lanes::PartitionCounters& counters = *partitions[i].counters;
@@ -194,20 +194,20 @@ void SourceProgress::find_uncommitted(const Partitions& partitions, Clock::time_
   }
 }
 
-void SourceProgress::searched_topics(std::string trouble, Clock::time_point now) {
+void SourceProgress::searched_topics(std::string issue, Clock::time_point now) {
   const std::lock_guard lock(mutex_);
-  if (trouble.empty()) {
+  if (issue.empty()) {
     search_.reset();
     topics_.clear();
   } else if (search_) {
-    search_->reason = std::move(trouble);
+    search_->reason = std::move(issue);
   } else {
-    search_ = Failure{now, {}, std::move(trouble)};
+    search_ = Failure{now, {}, std::move(issue)};
   }
 }
 
 bool SourceProgress::lasts(const Failure& failure, Clock::time_point now) const {
-  return now - failure.since >= patience_of(options_);
+  return now - failure.since >= timeout_of(options_);
 }
 
 void SourceProgress::find_failing(Clock::time_point now) {

@@ -2,8 +2,8 @@
 // SourceProgress: whether a source that is read goes on, whether its offsets are committed, and who else
 // commits to its group; where something is wrong, why, in words for its operator.
 //
-// It looks some times in `patience` at what the lanes have counted, and asks Kafka about what stands still.
-// What has failed or stood still for less than `patience` is no trouble: brokers restart, leaders change.
+// It looks some times in `timeout` at what the lanes have counted, and asks Kafka about what stands still.
+// What has failed or stood still for less than `timeout` is no trouble: brokers restart, leaders change.
 
 #include <chrono>
 #include <cstdint>
@@ -36,7 +36,7 @@ class SourceProgress {
     std::string bootstrap_servers;
     bool is_durable = false;
     std::uint64_t run = 0;  // of this host
-    std::chrono::milliseconds patience{60'000};
+    std::chrono::milliseconds timeout{60'000};
     std::chrono::milliseconds request_timeout{3'000};
     GroupWatch::IsMember is_member = {};
   };
@@ -47,10 +47,10 @@ class SourceProgress {
   const std::shared_ptr<journal::KafkaConnections>& connections() const { return connections_; }
 
   // Something about a partition fails again and again, or does so no more, or it has left. [any-thread]
-  void report(const lanes::Trouble& trouble, Clock::time_point now);
+  void report(const lanes::Issue& issue, Clock::time_point now);
 
   // How the search for more topics has ended: why not in order, or empty. [sources]
-  void searched_topics(std::string trouble, Clock::time_point now);
+  void searched_topics(std::string issue, Clock::time_point now);
 
   // Looks, if it is time. `partitions` grows at its end only. True: the lanes have to commit the offsets
   // again. [sources]

@@ -71,7 +71,7 @@ Result<std::vector<kafka::TopicPartition>> SourceController::chosen(
 // The configuration's or a module's answer comes before anything that Kafka says.
 Result<ModuleOffsets::Starts> SourceController::own_starts(
     const config::Source& source, const std::vector<kafka::TopicPartition>& partitions) {
-  if (source.offsets != config::OffsetKeeper::module) return configured_starts(source, partitions);
+  if (source.offsets != config::OffsetStorage::module) return configured_starts(source, partitions);
   return module_offsets_.starts({source.offsets_module, source.name, partitions});
 }
 
@@ -79,7 +79,7 @@ Result<std::vector<SourceController::Beginning>> SourceController::beginnings(
     const config::Source& source, std::vector<kafka::TopicPartition> partitions,
     const ModuleOffsets::Starts& own, config::Start start) const {
   kafka::StartQuestion question{std::nullopt, std::move(partitions), start, source.start_time_ms};
-  if (source.offsets == config::OffsetKeeper::group) question.group = source.group;
+  if (source.offsets == config::OffsetStorage::group) question.group = source.group;
   SHOAL_TRY(starts, options_.topics->start_offsets(
                         question, start == config::Start::time ? times_timeout : request_timeout));
   const bool is_durable = durability_of(*options_.config, source.type) != "none";
@@ -145,7 +145,7 @@ void SourceController::give_starts(Source& source) {
   std::unique_lock lock(mutex_);
   if (source.searched.empty()) {
     for (const auto& [name, one] : source.startless) {
-      const lanes::Trouble& first = source.searched.empty() ? one : source.searched.front();
+      const lanes::Issue& first = source.searched.empty() ? one : source.searched.front();
       if (start_of(source, one.topic, one.partition) == start_of(source, first.topic, first.partition))
         source.searched.push_back(one);
     }
@@ -165,7 +165,7 @@ void SourceController::give_starts(Source& source) {
   }
   source.starting.succeeded();
   source.why_startless.clear();
-  for (const lanes::Trouble& one : std::exchange(source.searched, {})) {
+  for (const lanes::Issue& one : std::exchange(source.searched, {})) {
     const auto waits = source.startless.find(name_of(one.topic, one.partition));
     if (waits != source.startless.end() && waits->second.stay == one.stay) source.startless.erase(waits);
   }
@@ -174,7 +174,7 @@ void SourceController::give_starts(Source& source) {
 Result<void> SourceController::search_starts(const Source& source) {
   std::vector<kafka::TopicPartition> partitions;
   partitions.reserve(source.searched.size());
-  for (const lanes::Trouble& one : source.searched) partitions.push_back({one.topic, one.partition});
+  for (const lanes::Issue& one : source.searched) partitions.push_back({one.topic, one.partition});
   const config::Start start = start_of(source, partitions.front().topic, partitions.front().partition);
   SHOAL_TRY(own, own_starts(*source.config, partitions));
   SHOAL_TRY(starts, beginnings(*source.config, partitions, own, start));
@@ -187,17 +187,17 @@ Result<void> SourceController::search_starts(const Source& source) {
 }
 
 // A partition has left with its shard. [lane]
-void SourceController::forget(Source& source, const lanes::Trouble& left) {
+void SourceController::forget(Source& source, const lanes::Issue& left) {
   const config::Source& config = *source.config;
-  if (config.offsets == config::OffsetKeeper::module && left.next >= Offset{0})
+  if (config.offsets == config::OffsetStorage::module && left.next >= Offset{0})
     module_offsets_.release({config.offsets_module, config.name, {{left.topic, left.partition}}},
                             {left.next});
   source.progress->report(left, Clock::now());
   const std::string name = name_of(left.topic, left.partition);
   const std::lock_guard lock(mutex_);
-  source.troubles.erase(name);
+  source.issues.erase(name);
   source.startless.erase(name);
-  std::erase_if(source.questions, [&left](const lanes::Trouble& one) {
+  std::erase_if(source.questions, [&left](const lanes::Issue& one) {
     return one.topic == left.topic && one.partition == left.partition;
   });
 }
@@ -223,7 +223,7 @@ void SourceController::release_offsets() {
 }
 
 void SourceController::release_offsets(const Source& source) {
-  if (source.config->offsets != config::OffsetKeeper::module) return;
+  if (source.config->offsets != config::OffsetStorage::module) return;
   ModuleOffsets::Question question{source.config->offsets_module, source.config->name, {}};
   std::vector<Offset> next;
   for (const lanes::PartitionPlan& plan : source.partitions) {

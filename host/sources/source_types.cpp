@@ -60,7 +60,7 @@ Result<std::shared_ptr<const modules::EntityType>> SourceController::require_gen
 // The partitioners that fit, the preferred one first. All sources of the type have a say.
 Result<std::vector<kafka::Partitioner>> SourceController::choose_partitioners(const Source& source) {
   const std::string& type = source.config->type;
-  const std::string agreed = agreed_shape(*options_.config, options_.sharding, type).partitioner;
+  const std::string agreed = agreed_spec(*options_.config, options_.sharding, type).partitioner;
   if (!agreed.empty()) return std::vector{kafka::partitioner_of(agreed)};
   std::map<std::string, std::uint32_t> topics;
   for (const auto& other : sources_) {
@@ -74,8 +74,7 @@ Result<std::vector<kafka::Partitioner>> SourceController::choose_partitioners(co
   const std::string client_id = "shoal-" + options_.config->node.name + "-keys";
   SHOAL_TRY(keys, kafka::newest_keys(options_.config->kafka, client_id, topics, request_timeout));
   // Another member may have brought the type meanwhile.
-  if (const AgreedShape now = agreed_shape(*options_.config, options_.sharding, type);
-      !now.partitioner.empty())
+  if (const AgreedSpec now = agreed_spec(*options_.config, options_.sharding, type); !now.partitioner.empty())
     return std::vector{kafka::partitioner_of(now.partitioner)};
   auto fitting = kafka::fitting_partitioners(keys);
   if (fitting.empty() && source.config->misplaced_records == "refuse")
@@ -138,7 +137,7 @@ std::string SourceController::awaited_type(const Source& source) const {
   const auto view = options_.sharding();
   for (const auto& [number, type] : view->table->types()) {
     const bool runs = std::ranges::any_of(type.homes, [](const auto& home) { return home.owner.exists(); });
-    if (runs && !options_.types->known(type.shape.name)) return type.shape.name;
+    if (runs && !options_.types->known(type.spec.name)) return type.spec.name;
   }
   return "";
 }
@@ -176,8 +175,7 @@ Result<std::optional<std::uint32_t>> SourceController::standing_shards(const std
   if (const auto opened = opened_.find(type); opened != opened_.end())
     return std::optional(opened->second->shard_count);
   if (is_in_cluster()) {
-    if (const auto agreed = agreed_shape(*options_.config, options_.sharding, type).shard_count)
-      return agreed;
+    if (const auto agreed = agreed_spec(*options_.config, options_.sharding, type).shard_count) return agreed;
   }
   if (durability_of(*options_.config, type) == "none") return std::optional<std::uint32_t>();
   if (options_.journal_shards) return options_.journal_shards(type);

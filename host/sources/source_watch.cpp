@@ -88,8 +88,8 @@ void SourceController::watch(Source& source) {
   let_address(source.type, std::chrono::milliseconds(0));
   {
     const std::lock_guard lock(mutex_);
-    for (const lanes::Trouble& question : source.questions) {
-      if (question.kind == lanes::Trouble::Kind::topic_gone) source.gone.insert(question.topic);
+    for (const lanes::Issue& question : source.questions) {
+      if (question.kind == lanes::Issue::Kind::topic_gone) source.gone.insert(question.topic);
     }
   }
   const auto counted = partition_counts(source);
@@ -214,8 +214,8 @@ void SourceController::declare_anew(Source& source, const std::string& topic) {
       "topic " + topic +
           " was deleted and made anew while it was read: its offsets mean other records now; restart the "
           "host, it then reads the new topic from " +
-          (source.config->offsets == config::OffsetKeeper::none ? "where the source's start says"
-                                                                : "its beginning"));
+          (source.config->offsets == config::OffsetStorage::none ? "where the source's start says"
+                                                                 : "its beginning"));
 }
 
 // Some partitions have lost the end of what was read, and perhaps have other records there already: `lost`
@@ -239,7 +239,7 @@ void SourceController::declare_cut(Source& source, const std::string& topic,
           " lost records that were read, those from offset " + std::to_string(end.value) +
           " on: a broker has crashed, or one without them became the leader; " +
           (is_durable ? std::string(lanes::other_topic_step)
-           : source.config->offsets == config::OffsetKeeper::none
+           : source.config->offsets == config::OffsetStorage::none
                ? "restart the host, it then reads from where the source's start says"
                : "restart the host, it then goes on there"));
 }
@@ -252,7 +252,7 @@ void SourceController::hold_until_restart(Source& source, const std::string& top
   {
     // Troubles of its partitions ask for other steps than the one that mends all.
     const std::lock_guard lock(mutex_);
-    std::erase_if(source.troubles, [&topic](const auto& one) { return one.first.starts_with(topic + "/"); });
+    std::erase_if(source.issues, [&topic](const auto& one) { return one.first.starts_with(topic + "/"); });
     source.questions.clear();
   }
   options_.lanes->hold_source(source.index);
@@ -266,12 +266,12 @@ void SourceController::hold_until_restart(Source& source, const std::string& top
 }
 
 void SourceController::answer_questions(Source& source) {
-  std::vector<lanes::Trouble> questions;
+  std::vector<lanes::Issue> questions;
   {
     const std::lock_guard lock(mutex_);
     questions.swap(source.questions);
   }
-  for (lanes::Trouble& question : questions) {
+  for (lanes::Issue& question : questions) {
     if (answer(source, question)) continue;
     const std::lock_guard lock(mutex_);
     source.questions.push_back(std::move(question));
@@ -286,10 +286,10 @@ bool SourceController::was_read(const Source& source, const std::string& topic) 
 }
 
 // False where Kafka does not say what is needed for an answer.
-bool SourceController::answer(Source& source, const lanes::Trouble& question) {
+bool SourceController::answer(Source& source, const lanes::Issue& question) {
   const std::string name = name_of(question.topic, question.partition);
   OffsetVerdict verdict{OffsetVerdict::Kind::go_on, question.next, 0, {}};
-  if (question.kind == lanes::Trouble::Kind::offset_gone) {
+  if (question.kind == lanes::Issue::Kind::offset_gone) {
     const auto marks = options_.topics->watermarks(question.topic, question.partition, request_timeout);
     if (!marks) return false;
     if (question.next > marks.value().high && was_read(source, question.topic)) {
@@ -307,12 +307,12 @@ bool SourceController::answer(Source& source, const lanes::Trouble& question) {
   }
   {
     const std::lock_guard lock(mutex_);
-    const auto reported = source.troubles.find(name);
-    if (reported == source.troubles.end() || reported->second != question.reason)
+    const auto reported = source.issues.find(name);
+    if (reported == source.issues.end() || reported->second != question.reason)
       return true;  // worse has followed
     reported->second = verdict.reason;
     if (verdict.kind == OffsetVerdict::Kind::hold) return true;
-    source.troubles.erase(reported);
+    source.issues.erase(reported);
   }
   for (const lanes::PartitionPlan& plan : source.partitions) {
     if (plan.topic != question.topic || plan.partition != question.partition) continue;

@@ -20,7 +20,7 @@ namespace shoal::strategies {
 namespace {
 
 constexpr int lifeline_in_child = channel_in_child + 1;
-constexpr std::int64_t end_patience_ms = 2'000;  // a killed process may hang in the kernel
+constexpr std::int64_t end_timeout_ms = 2'000;  // a killed process may hang in the kernel
 
 Error not_started(int number) {
   return error(ErrorCode::unavailable, std::generic_category().message(number));
@@ -157,7 +157,7 @@ Result<std::unique_ptr<ChildProcess>> ChildProcess::start(const std::filesystem:
 ChildProcess::~ChildProcess() {
   if (id_ == 0) return;
   ::kill(-id_, SIGKILL);
-  const std::int64_t deadline_ms = process::steady_ms() + end_patience_ms;
+  const std::int64_t deadline_ms = process::steady_ms() + end_timeout_ms;
   while (process::steady_ms() < deadline_ms) {
     const pid_t ended = ::waitpid(-id_, nullptr, WNOHANG);
     if (ended < 0) return;

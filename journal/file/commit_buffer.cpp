@@ -8,18 +8,18 @@
 
 namespace shoal::journal {
 
-static_assert(CommitBuffer::room_before == sector_bytes + commit_head_bytes);
+static_assert(CommitBuffer::capacity_before == sector_bytes + commit_head_bytes);
 
-CommitBuffer::CommitBuffer() : bytes_(room_before), used_(room_before), written_(room_before) {}
+CommitBuffer::CommitBuffer() : bytes_(capacity_before), used_(capacity_before), written_(capacity_before) {}
 
-std::size_t CommitBuffer::bytes() const { return used_ - room_before; }
+std::size_t CommitBuffer::bytes() const { return used_ - capacity_before; }
 
 CommitBuffer::PartIndex CommitBuffer::add_part(LogShard shard, Epoch epoch) {
   parts_.push_back({shard, epoch, Sequence(0), std::nullopt, std::nullopt, false});
   return parts_.size() - 1;
 }
 
-char* CommitBuffer::room_for(std::size_t bytes) {
+char* CommitBuffer::capacity_for(std::size_t bytes) {
   if (used_ + bytes > bytes_.size()) bytes_.resize(std::max(used_ + bytes, 2 * bytes_.size()));
   return bytes_.data() + used_;
 }
@@ -40,13 +40,13 @@ void CommitBuffer::note(PartIndex index, Sequence sequence, const RecordBody& bo
 
 void CommitBuffer::append(PartIndex index, Sequence sequence, const RecordBody& body) {
   const Part& part = parts_[index];
-  char* const place = room_for(encoded_bytes_max(body));
+  char* const place = capacity_for(encoded_bytes_max(body));
   take(encode({part.shard, part.epoch, sequence, kind_of(body)}, body, place));
   note(index, sequence, body);
 }
 
 void CommitBuffer::append_again(PartIndex index, std::string_view record) {
-  char* const place = room_for(record.size());
+  char* const place = capacity_for(record.size());
   std::copy(record.begin(), record.end(), place);
   take(record.size());
   set_epoch(place, parts_[index].epoch);
@@ -54,8 +54,8 @@ void CommitBuffer::append_again(PartIndex index, std::string_view record) {
 }
 
 void CommitBuffer::clear() {
-  used_ = room_before;
-  written_ = room_before;
+  used_ = capacity_before;
+  written_ = capacity_before;
   position_.reset();
   beside_sync_.reset();
   records_ = 0;
@@ -64,7 +64,7 @@ void CommitBuffer::clear() {
 
 CommitBuffer::Piece CommitBuffer::next_piece(std::size_t bytes_max) {
   Piece piece;
-  if (written_ == room_before && bytes() <= bytes_max) {
+  if (written_ == capacity_before && bytes() <= bytes_max) {
     piece.bytes = bytes();
     piece.records = records_;
   }
@@ -78,7 +78,7 @@ CommitBuffer::Piece CommitBuffer::next_piece(std::size_t bytes_max) {
   SHOAL_ASSERT(piece.records > 0);
   piece.is_last = written_ + piece.bytes == used_;
   piece.beside_sync = beside_sync_;
-  piece.with_room = std::span(bytes_).subspan(written_ - room_before, room_before + piece.bytes);
+  piece.with_capacity = std::span(bytes_).subspan(written_ - capacity_before, capacity_before + piece.bytes);
   return piece;
 }
 

@@ -46,9 +46,9 @@ class CommitBuffer {
 
   // A piece is written at once: records behind room for what stands before them on the disk. The room of a
   // later piece lies over records that were written.
-  static constexpr std::size_t room_before = 536;  // a segment's head and a commit's
+  static constexpr std::size_t capacity_before = 536;  // a segment's head and a commit's
   struct Piece {
-    std::span<char> with_room;
+    std::span<char> with_capacity;
     std::size_t bytes = 0;
     std::uint32_t records = 0;
     bool is_last = false;
@@ -65,7 +65,7 @@ class CommitBuffer {
   Position position() const { return *position_; }
 
  private:
-  char* room_for(std::size_t bytes);
+  char* capacity_for(std::size_t bytes);
   void take(std::size_t bytes);
   void note(PartIndex part, Sequence sequence, const RecordBody& body);
 

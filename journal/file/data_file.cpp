@@ -111,8 +111,8 @@ Result<std::unique_ptr<DataFile>> DataFile::create(Storage& storage, const Journ
   }
 }
 
-DataFile::SegmentOrder DataFile::order_segment() {
-  SegmentOrder order{index_ + 1, std::nullopt};
+DataFile::SegmentCommand DataFile::order_segment() {
+  SegmentCommand order{index_ + 1, std::nullopt};
   if (!spares_.empty()) {
     order.spare = spares_.back();
     spares_.pop_back();
@@ -120,7 +120,7 @@ DataFile::SegmentOrder DataFile::order_segment() {
   return order;
 }
 
-Result<std::unique_ptr<File>> DataFile::make_segment(const SegmentOrder& order) const {
+Result<std::unique_ptr<File>> DataFile::make_segment(const SegmentCommand& order) const {
   const std::string path = segment_path(volume_, order.index);
   if (!order.spare) return make_of_zeros(path);
   return make_of_spare(spare_path(volume_, *order.spare), path);
@@ -162,7 +162,7 @@ std::size_t DataFile::commit_bytes_max() const {
 }
 
 // A mark has room behind every commit.
-std::uint64_t DataFile::room_behind(Position end, std::uint64_t index) const {
+std::uint64_t DataFile::capacity_behind(Position end, std::uint64_t index) const {
   const std::uint64_t left = (index + 1) * segment_bytes_ - end.value;
   return left < 2 * commit_head_bytes ? 0 : left - 2 * commit_head_bytes;
 }
@@ -188,15 +188,15 @@ Result<void> DataFile::write_records(File& segment, std::uint64_t at, std::span<
 }
 
 void DataFile::write_ahead(CommitBuffer& next, const Place& place) const {
-  const CommitBuffer::Piece piece = next.next_piece(place.room);
+  const CommitBuffer::Piece piece = next.next_piece(place.capacity);
   const std::uint64_t at = place.head.value + commit_head_bytes - place.segment_index * segment_bytes_;
   const std::uint32_t seed = sum_seed(journal_, volume_, place.segment_index);
-  const std::span<char> records = piece.with_room.subspan(CommitBuffer::room_before);
+  const std::span<char> records = piece.with_capacity.subspan(CommitBuffer::capacity_before);
   if (write_records(*place.segment, at, records, 0, seed)) next.written_beside(place.write);
 }
 
 Result<Position> DataFile::write(const CommitBuffer::Piece& piece, const BesideSync& beside_sync) {
-  const bool fits_here = piece.bytes <= room();
+  const bool fits_here = piece.bytes <= capacity();
   if (!fits_here && next_ == nullptr) {
     SHOAL_TRY(segment, make_segment(order_segment()));
     next_ = std::move(segment);
@@ -204,7 +204,7 @@ Result<Position> DataFile::write(const CommitBuffer::Piece& piece, const BesideS
   const std::uint64_t index = fits_here ? index_ : index_ + 1;
   const Position head(fits_here ? end_.value : index * segment_bytes_ + sector_bytes);
   const std::uint32_t seed = sum_seed(journal_, volume_, index);
-  std::span<char> bytes = piece.with_room;
+  std::span<char> bytes = piece.with_capacity;
   encode_commit_head({head, static_cast<std::uint32_t>(piece.bytes), piece.records}, seed,
                      bytes.data() + sector_bytes);
   if (fits_here) {
@@ -226,8 +226,8 @@ Result<Position> DataFile::write(const CommitBuffer::Piece& piece, const BesideS
   }
   const Position end(head.value + commit_head_bytes + piece.bytes);
   if (beside_sync) {
-    const std::uint64_t room = std::min<std::uint64_t>(room_behind(end, index), commit_bytes_max());
-    beside_sync({&segment, index, end, room, writes_});
+    const std::uint64_t capacity = std::min<std::uint64_t>(capacity_behind(end, index), commit_bytes_max());
+    beside_sync({&segment, index, end, capacity, writes_});
   }
   SHOAL_TRYV(segment.datasync());
   // Only now: where the disk was full, the same is tried again.

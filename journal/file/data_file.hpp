@@ -66,8 +66,8 @@ class DataFile {
     File* segment = nullptr;
     std::uint64_t segment_index = 0;
     Position head;
-    std::uint64_t room = 0;   // for the records
-    std::uint64_t write = 0;  // the number of the one that is synced meanwhile
+    std::uint64_t capacity = 0;  // for the records
+    std::uint64_t write = 0;     // the number of the one that is synced meanwhile
   };
   using BesideSync = std::function<void(const Place& next)>;
 
@@ -86,18 +86,18 @@ class DataFile {
   Result<void> mark();
 
   // The segment after the current one, and the spare that it is made of, which is no spare from now on.
-  struct SegmentOrder {
+  struct SegmentCommand {
     std::uint64_t index = 0;
     std::optional<std::uint64_t> spare;  // none: of zeros
   };
-  SegmentOrder order_segment();
+  SegmentCommand order_segment();
   // From any thread. After an error the next order makes the segment anew. overloaded: the disk is full.
-  Result<std::unique_ptr<File>> make_segment(const SegmentOrder& order) const;
+  Result<std::unique_ptr<File>> make_segment(const SegmentCommand& order) const;
   // Whether it takes no other segment: what is longer than one commit may.
   bool fits(const CommitBuffer& buffer) const {
-    return buffer.bytes() <= room() && buffer.bytes() <= commit_bytes_max();
+    return buffer.bytes() <= capacity() && buffer.bytes() <= commit_bytes_max();
   }
-  bool is_half_full() const { return room() < segment_bytes_ / 2; }
+  bool is_half_full() const { return capacity() < segment_bytes_ / 2; }
   bool wants_segment() const { return next_ == nullptr; }
   // Requires: made by the last order.
   void take_segment(std::unique_ptr<File> segment) { next_ = std::move(segment); }
@@ -107,8 +107,8 @@ class DataFile {
 
  private:
   DataFile(Storage& storage, const JournalId& journal, Volume volume, const DataFileOptions& options);
-  std::uint64_t room() const { return room_behind(end_, index_); }
-  std::uint64_t room_behind(Position end, std::uint64_t index) const;
+  std::uint64_t capacity() const { return capacity_behind(end_, index_); }
+  std::uint64_t capacity_behind(Position end, std::uint64_t index) const;
   Result<std::unique_ptr<File>> make_of_zeros(const std::string& path) const;
   Result<std::unique_ptr<File>> make_of_spare(const std::string& spare, const std::string& path) const;
   Result<Position> write(const CommitBuffer::Piece& piece, const BesideSync& beside_sync);

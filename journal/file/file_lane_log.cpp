@@ -40,7 +40,7 @@ void FileLaneLog::read(LogShard shard, Sequence from) {
   SHOAL_ASSERT(at != shards_.end());
   {
     const std::lock_guard lock(mutex_);
-    reads_ordered_.push_back({shard, at->second.epoch, from, at->second.committed});
+    reads_ordered_.push_back({shard, at->second.epoch, from, at->second.submitted});
   }
   ordered();
 }
@@ -78,12 +78,12 @@ Sequence FileLaneLog::append(LogShard shard, const RecordBody& body) {
   return sequence;
 }
 
-void FileLaneLog::commit() {
+void FileLaneLog::submit() {
   if (filling_->empty()) return;
   is_commit_wanted_ = true;
   for (const CommitBuffer::Part& part : filling_->parts()) {
     const auto at = shards_.find(part.shard);
-    if (at != shards_.end() && at->second.epoch == part.epoch) at->second.committed = part.through;
+    if (at != shards_.end() && at->second.epoch == part.epoch) at->second.submitted = part.through;
   }
   hand_over();
 }
@@ -122,20 +122,20 @@ void FileLaneLog::gather() {
   is_commit_wanted_ = true;
 }
 
-bool FileLaneLog::has_room() const {
+bool FileLaneLog::has_capacity() const {
   if (is_disk_full_) return false;
   const std::lock_guard lock(mutex_);
   return filling_->bytes() + bytes_handed_over_ < options_.append_bytes_max;
 }
 
-std::uint64_t FileLaneLog::kept_bytes(LogShard shard) const {
+std::uint64_t FileLaneLog::retained_bytes(LogShard shard) const {
   const std::uint64_t end = end_.load(std::memory_order_relaxed);
   return end - std::min(end, shards_.at(shard).needed_from.value);
 }
 
 void FileLaneLog::close(LogShard shard) {
   append(shard, Closed{});
-  commit();
+  submit();
 }
 
 bool FileLaneLog::poll(LogListener& listener) {
@@ -160,7 +160,7 @@ void FileLaneLog::deliver(Outcome& outcome, LogListener& listener) {
     shards_.at(needed->shard).needed_from = needed->position;
     return;
   }
-  if (const auto* counted = std::get_if<Counted>(&outcome)) return listener.counted(*counted);
+  if (const auto* committed = std::get_if<Committed>(&outcome)) return listener.committed(*committed);
   if (const auto* failed = std::get_if<Failed>(&outcome)) {
     disown(failed->shard);
     return listener.failed(*failed);
@@ -180,7 +180,7 @@ void FileLaneLog::deliver(Outcome& outcome, LogListener& listener) {
     return listener.disk_full(full->message);
   }
   is_disk_full_ = false;
-  listener.disk_has_room();
+  listener.disk_has_space();
 }
 
 // --- The log's side -------------------------------------------------------------------------------
@@ -203,7 +203,7 @@ void FileLaneLog::report(Outcome outcome) {
   if (was_empty) options_.wake();
 }
 
-bool FileLaneLog::has_orders() const {
+bool FileLaneLog::has_commands() const {
   return !claims_ordered_.empty() || !reads_ordered_.empty() || (!waiting_.empty() && writing_ == nullptr) ||
          (reading_ != nullptr && chunks_out_ < options_.chunks_out_max);
 }
@@ -291,7 +291,7 @@ bool FileLaneLog::write(CommitBuffer& buffer) {
     is_reported_full_ = true;
     return false;
   }
-  if (is_reported_full_) report(DiskHasRoom{});
+  if (is_reported_full_) report(DiskHasSpace{});
   is_reported_full_ = false;
   is_marked_ = false;
   if (outcome.state == CommitState::broken) {
@@ -303,7 +303,7 @@ bool FileLaneLog::write(CommitBuffer& buffer) {
   for (const CommitBuffer::Part& part : buffer.parts()) {
     if (part.ends_checkpoint && log_->owns(part.shard, part.epoch)) report_needed(part.shard);
   }
-  for (const Counted& counted : outcome.counted) report(counted);
+  for (const Committed& committed : outcome.committed) report(committed);
   for (const LogShard shard : outcome.closed) report(ShardClosed{shard});
   for (Failed& failed : outcome.failed) report(std::move(failed));
   if (ahead.valid()) ahead.get();
@@ -317,7 +317,7 @@ std::future<void> FileLaneLog::write_ahead(const DataFile::Place& place) {
     const std::lock_guard lock(mutex_);
     if (!waiting_.empty() && (waiting_.size() > 1 || !is_gathering())) next = waiting_.front().get();
   }
-  if (next == nullptr || next->bytes() > place.room) return {};
+  if (next == nullptr || next->bytes() > place.capacity) return {};
   return std::async(options_.ahead, [this, next, place] { log_->data().write_ahead(*next, place); });
 }
 
@@ -373,7 +373,7 @@ bool FileLaneLog::start_reading() {
   std::vector<ReadPlan> plans;
   std::erase_if(reads_, [&](const FileLog::ReadRequest& request) {
     if (!log_->owns(request.shard, request.epoch)) return true;  // its end has been said
-    if (log_->counted(request.shard) < request.through) return false;
+    if (log_->committed(request.shard) < request.through) return false;
     const auto is_same = [&](const auto& other) { return other.shard == request.shard; };
     if (std::any_of(requests.begin(), requests.end(), is_same)) return false;
     if (std::optional<Failed> failed = log_->look(request.shard)) {

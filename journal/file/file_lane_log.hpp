@@ -3,9 +3,9 @@
 // calls `work` writes, syncs and looks, claims, and reads, while the lane fills the next buffer. LogThread
 // does so from a thread of its own; a simulator from wherever it wants to.
 //
-// Bounds: four buffers (one filled, two waiting, one being written), together append_bytes_max by has_room;
-// chunks_out_max chunks with the lane, and two of each shard that is read here; one outcome per shard and
-// commit.
+// Bounds: four buffers (one filled, two waiting, one being written), together append_bytes_max by
+// has_capacity; chunks_out_max chunks with the lane, and two of each shard that is read here; one outcome per
+// shard and commit.
 //
 // While the log writes, what is committed gathers, so that one sync does for all of it. What has gathered
 // enough waits as it is: the next commit, whose records are written while the one before is synced.
@@ -68,10 +68,10 @@ class FileLaneLog : public LaneLog {
   void read(LogShard shard, Sequence from) override;
   void give_back(const ReadChunk& chunk) override;
   Sequence append(LogShard shard, const RecordBody& body) override;
-  void commit() override;
-  bool has_room() const override;
+  void submit() override;
+  bool has_capacity() const override;
   std::size_t record_bytes_max() const override { return options_.record_bytes_max; }
-  std::uint64_t kept_bytes(LogShard shard) const override;
+  std::uint64_t retained_bytes(LogShard shard) const override;
   LogSpace space() const override { return {space_bytes_, freed_bytes_}; }
   void close(LogShard shard) override;
   bool poll(LogListener& listener) override;
@@ -89,9 +89,9 @@ class FileLaneLog : public LaneLog {
   // The lane has ordered something. [lane]
   virtual void ordered() {}
   // Whether `work` would find something. Requires: `mutex_` is held. [log]
-  bool has_orders() const;
-  bool waits_for_room() const { return writing_ != nullptr; }           // on the disk [log]
-  bool wants_mark() const { return !is_marked_ && !waits_for_room(); }  // `idle` would write one [log]
+  bool has_commands() const;
+  bool waits_for_capacity() const { return writing_ != nullptr; }           // on the disk [log]
+  bool wants_mark() const { return !is_marked_ && !waits_for_capacity(); }  // `idle` would write one [log]
 
   const FileLaneLogOptions options_;
   mutable std::mutex mutex_;  // of what is between both sides
@@ -102,7 +102,7 @@ class FileLaneLog : public LaneLog {
   struct Shard {
     Epoch epoch;
     Sequence next;
-    Sequence committed;  // the last that a commit was asked for
+    Sequence submitted;  // the last that a commit was asked for
     CommitBuffer::PartIndex part = 0;
     std::uint64_t part_of = 0;  // the number of the buffer that has the part
     Position needed_from{};
@@ -111,7 +111,7 @@ class FileLaneLog : public LaneLog {
   struct DiskFull {
     std::string message;
   };
-  struct DiskHasRoom {};
+  struct DiskHasSpace {};
   struct ShardClosed {
     LogShard shard;
   };
@@ -120,8 +120,8 @@ class FileLaneLog : public LaneLog {
     LogShard shard;
     Position position;
   };
-  using Outcome = std::variant<Claimed, ClaimRefused, NeededFrom, Counted, Failed,
-                               std::unique_ptr<FilledChunk>, ReadEnd, ShardClosed, DiskFull, DiskHasRoom>;
+  using Outcome = std::variant<Claimed, ClaimRefused, NeededFrom, Committed, Failed,
+                               std::unique_ptr<FilledChunk>, ReadEnd, ShardClosed, DiskFull, DiskHasSpace>;
   using BufferPointer = std::unique_ptr<CommitBuffer>;
 
   Shard& own(LogShard shard);

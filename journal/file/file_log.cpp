@@ -254,7 +254,7 @@ void FileLog::settle(const CommitBuffer::Part& part, Position commit, CommitOutc
     return;
   }
   Owned& owned = at->second;
-  outcome.counted.push_back({part.shard, part.epoch, part.through});
+  outcome.committed.push_back({part.shard, part.epoch, part.through});
   owned.chain.back().end = data_->end();
   owned.chain.back().end_sequence = Sequence(part.through.value + 1);
   if (part.begins_checkpoint) owned.begun[*part.begins_checkpoint] = commit;
@@ -278,7 +278,7 @@ bool FileLog::owns(LogShard shard, Epoch epoch) const {
   return at != owned_.end() && at->second.claim.epoch == epoch;
 }
 
-Sequence FileLog::counted(LogShard shard) const {
+Sequence FileLog::committed(LogShard shard) const {
   return Sequence(owned_.at(shard).chain.back().end_sequence->value - 1);
 }
 
@@ -413,7 +413,7 @@ bool FileLog::scan_for_plan(LogShard shard, std::uint64_t bytes) {
 // first, and ends last in its volume.
 Result<std::optional<ReadPlan>> FileLog::plan(const ReadRequest& request) {
   const auto at = owned_.find(request.shard);
-  SHOAL_ASSERT(at != owned_.end() && request.through <= counted(request.shard));
+  SHOAL_ASSERT(at != owned_.end() && request.through <= committed(request.shard));
   std::vector<Link> chain = at->second.chain;
   chain.back().end_sequence = Sequence(request.through.value + 1);
   std::map<Volume, VolumeIndex*> looked_at;

@@ -43,7 +43,7 @@ enum class CommitState : std::uint8_t {
 struct CommitOutcome {
   CommitState state = CommitState::done;
   std::string message;  // unless done
-  std::vector<Counted> counted;
+  std::vector<Committed> committed;
   std::vector<LogShard> closed;  // of those counted
   std::vector<Failed> failed;
 };
@@ -95,7 +95,7 @@ class FileLog {
 
   bool owns(LogShard shard, Epoch epoch) const;
   // The last record that counts, or that was there before the claim. Requires: owned.
-  Sequence counted(LogShard shard) const;
+  Sequence committed(LogShard shard) const;
   // Where the shard's last checkpoint that counts begins, else its claim: nothing behind it goes. Requires:
   // owned.
   Position needed_from(LogShard shard) const { return owned_.at(shard).needed_from; }

@@ -112,8 +112,8 @@ Result<std::string_view> LogScan::bytes_at(std::uint64_t offset, std::size_t wan
     window_at_ = offset;
     window_used_ = kept;
     if (window_.size() < size) window_.resize(size);
-    const std::span<char> room = std::span(window_).first(size).subspan(kept);
-    SHOAL_TRY(read, segment_->read_at(offset + kept, room));
+    const std::span<char> capacity = std::span(window_).first(size).subspan(kept);
+    SHOAL_TRY(read, segment_->read_at(offset + kept, capacity));
     window_used_ = kept + read;
   }
   const std::size_t at = static_cast<std::size_t>(offset - window_at_);

@@ -35,7 +35,7 @@ LogThread::~LogThread() {
 }
 
 void LogThread::run() {
-  while (wait_for_orders()) {
+  while (wait_for_commands()) {
     while (work()) {
       const std::lock_guard lock(mutex_);
       if (is_stopping_) break;
@@ -45,10 +45,10 @@ void LogThread::run() {
 }
 
 // False: the thread is to end.
-bool LogThread::wait_for_orders() {
+bool LogThread::wait_for_commands() {
   std::unique_lock lock(mutex_);
-  const auto is_wanted = [this] { return is_stopping_ || has_orders(); };
-  if (waits_for_room()) {
+  const auto is_wanted = [this] { return is_stopping_ || has_commands(); };
+  if (waits_for_capacity()) {
     ordered_.wait_for(lock, std::chrono::milliseconds(options_.disk_full_retry_ms), is_wanted);
     return !is_stopping_;
   }

@@ -24,7 +24,7 @@ class LogThread final : public FileLaneLog {
   void ordered() override { ordered_.notify_one(); }
   // [log]
   void run();
-  bool wait_for_orders();
+  bool wait_for_commands();
 
   std::condition_variable ordered_;
   std::thread thread_;

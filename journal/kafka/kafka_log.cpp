@@ -82,21 +82,21 @@ Sequence KafkaLog::append(LogShard shard, const RecordBody& body) {
   return own.append(body);
 }
 
-void KafkaLog::commit() {
+void KafkaLog::submit() {
   for (const LogShard shard : appended_) {
     const auto at = shards_.find(shard);
-    if (at != shards_.end()) at->second.shard->commit();
+    if (at != shards_.end()) at->second.shard->submit();
   }
   appended_.clear();
 }
 
-bool KafkaLog::has_room() const {
+bool KafkaLog::has_capacity() const {
   return !is_away_ && !shared_.is_blocked && shared_.bytes_waiting < options_.append_bytes_max;
 }
 
 void KafkaLog::close(LogShard shard) {
   append(shard, Closed{});
-  commit();
+  submit();
 }
 
 // --- What came of it ------------------------------------------------------------------------------
@@ -149,7 +149,7 @@ void KafkaLog::deliver(KafkaOutcome& outcome, LogListener& listener) {
     forget({type_number(refused->type), refused->shard});
     return listener.claim_refused(*refused);
   }
-  if (const auto* counted = std::get_if<Counted>(&outcome)) return listener.counted(*counted);
+  if (const auto* committed = std::get_if<Committed>(&outcome)) return listener.committed(*committed);
   if (const auto* failed = std::get_if<Failed>(&outcome)) {
     forget(failed->shard);
     return listener.failed(*failed);
@@ -166,7 +166,7 @@ void KafkaLog::deliver(KafkaOutcome& outcome, LogListener& listener) {
     return listener.shard_closed(closed->shard);
   }
   if (const auto* held = std::get_if<KafkaHeld>(&outcome)) return listener.disk_full(held->message);
-  listener.disk_has_room();
+  listener.disk_has_space();
 }
 
 // --- What Kafka says ------------------------------------------------------------------------------

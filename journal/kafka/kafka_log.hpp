@@ -3,8 +3,8 @@
 // (KAFKA.md). It has no thread of its own: Kafka's client writes and reads on its threads, and what came of
 // that is taken in by `poll`. Time has no part in it: what is not written in time Kafka's client gives up.
 //
-// Bounds: append_bytes_max of records wait to count, by has_room; fetches_max partitions are read at a time,
-// each with a bounded queue; chunks_out_max chunks are out.
+// Bounds: append_bytes_max of records wait to count, by has_capacity; fetches_max partitions are read at a
+// time, each with a bounded queue; chunks_out_max chunks are out.
 //
 // All calls: [lane]. Errors of Kafka end epochs, and are said by Failed and ClaimRefused.
 
@@ -32,10 +32,10 @@ class KafkaLog final : public LaneLog, private KafkaEvents {
   void read(LogShard shard, Sequence from) override;
   void give_back(const ReadChunk& chunk) override;
   Sequence append(LogShard shard, const RecordBody& body) override;
-  void commit() override;
-  bool has_room() const override;
+  void submit() override;
+  bool has_capacity() const override;
   std::size_t record_bytes_max() const override { return options_.record_bytes_max; }
-  std::uint64_t kept_bytes(LogShard) const override { return 0; }
+  std::uint64_t retained_bytes(LogShard) const override { return 0; }
   void close(LogShard shard) override;
   bool poll(LogListener& listener) override;
 

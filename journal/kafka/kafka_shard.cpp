@@ -122,13 +122,13 @@ void KafkaShard::own() {
   phase_ = Phase::owned;
   epoch_ = chain_.owner()->epoch;
   next_ = chain_.next();
-  committed_ = counted_ = Sequence(next_.value - 1);
+  submitted_ = committed_ = Sequence(next_.value - 1);
   in_flight_.clear();  // the claim, where it was found before it was acknowledged
   end_fetch();
   shared_.outcomes.emplace_back(Claimed{shard_, epoch_, claim_.decision, next_,
                                         chain_.owner()->earlier_lease_ms, chain_.epochs(), journal_});
   if (chain_.checkpoint() && chain_.checkpoint()->offset > *chain_.first_offset())
-    deletable_ = Deletable{chain_.checkpoint()->offset, counted_};
+    deletable_ = Deletable{chain_.checkpoint()->offset, committed_};
   delete_what_may_go();
   const bool was_in_cluster = claim_.decision.coordinator_epoch > 0;
   if (was_in_cluster) shared_.options.watch(request_.type);
@@ -188,10 +188,10 @@ void KafkaShard::seal(const KafkaHead& head, const KafkaMarks& marks, std::strin
   shared_.bytes_waiting += writer.size();
 }
 
-void KafkaShard::commit() {
+void KafkaShard::submit() {
   if (phase_ != Phase::owned) return;
   if (filling_count_ > 0) finish_message();
-  committed_ = Sequence(next_.value - 1);
+  submitted_ = Sequence(next_.value - 1);
   send();
 }
 
@@ -244,16 +244,16 @@ void KafkaShard::settle() {
 void KafkaShard::count_front() {
   const Message front = std::move(in_flight_.front());
   in_flight_.pop_front();
-  counted_ = Sequence(front.head.first.value + front.head.count - 1);
-  auto* const last = shared_.outcomes.empty() ? nullptr : std::get_if<Counted>(&shared_.outcomes.back());
+  committed_ = Sequence(front.head.first.value + front.head.count - 1);
+  auto* const last = shared_.outcomes.empty() ? nullptr : std::get_if<Committed>(&shared_.outcomes.back());
   if (last != nullptr && last->shard == shard_ && last->epoch == epoch_) {
-    last->through = counted_;
+    last->through = committed_;
   } else {
-    shared_.outcomes.emplace_back(Counted{shard_, epoch_, counted_});
+    shared_.outcomes.emplace_back(Committed{shard_, epoch_, committed_});
   }
   if (front.marks.ends_checkpoint && chain_.checkpoint() &&
       chain_.checkpoint()->begin == *front.marks.ends_checkpoint && !std::exchange(skips_deletion_, false)) {
-    deletable_ = Deletable{chain_.checkpoint()->offset, counted_};
+    deletable_ = Deletable{chain_.checkpoint()->offset, committed_};
   }
   make_reads_ready();
   delete_what_may_go();
@@ -333,15 +333,15 @@ void KafkaShard::fail(LogFailure reason, const std::string& what) {
 
 void KafkaShard::read(Sequence from) {
   if (phase_ != Phase::owned) return;
-  reads_.push_back({from, committed_, false, Offset(0)});
+  reads_.push_back({from, submitted_, false, Offset(0)});
   make_reads_ready();
   fetch_on();
 }
 
 // From the last checkpoint that there is now, when all that is asked for counts and nothing later is known.
 void KafkaShard::make_reads_ready() {
-  for (ReadOrder& order : reads_) {
-    if (order.is_ready || order.through > counted_) continue;
+  for (ReadCommand& order : reads_) {
+    if (order.is_ready || order.through > committed_) continue;
     order.is_ready = true;
     if (!chain_.checkpoint()) continue;
     order.first = std::max(order.first, chain_.checkpoint()->begin);
@@ -350,12 +350,12 @@ void KafkaShard::make_reads_ready() {
 }
 
 void KafkaShard::begin_read() {
-  const ReadOrder& order = reads_.front();
+  const ReadCommand& order = reads_.front();
   reading_.emplace(Reading{KafkaChain(journal_, shard_), order.start, "", 0, 0});
 }
 
 void KafkaShard::take_for_read(Offset offset, const KafkaMessage& message) {
-  const ReadOrder& order = reads_.front();
+  const ReadCommand& order = reads_.front();
   if (offset != reading_->expected) {
     // Only a newer owner deletes what this one still reads.
     const bool is_newer = message.head.epoch > epoch_ && message.head.owner != shared_.options.owner;
@@ -411,7 +411,7 @@ void KafkaShard::hand_over() {
 
 void KafkaShard::delete_what_may_go() {
   if (!deletable_) return;
-  const bool is_held = std::any_of(reads_.begin(), reads_.end(), [this](const ReadOrder& order) {
+  const bool is_held = std::any_of(reads_.begin(), reads_.end(), [this](const ReadCommand& order) {
     return order.through < deletable_->through;
   });
   if (is_held) return;

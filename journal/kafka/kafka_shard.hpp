@@ -62,7 +62,7 @@ struct KafkaHeld {
   std::string message;
 };
 struct KafkaGoesOn {};
-using KafkaOutcome = std::variant<Claimed, ClaimRefused, Counted, Failed, KafkaChunkOut, ReadEnd,
+using KafkaOutcome = std::variant<Claimed, ClaimRefused, Committed, Failed, KafkaChunkOut, ReadEnd,
                                   KafkaShardClosed, KafkaHeld, KafkaGoesOn>;
 
 class KafkaShard;
@@ -96,9 +96,9 @@ class KafkaShard {
 
   // Appends as LaneLog does. What comes after the end of the epoch is left.
   Sequence append(const RecordBody& body);
-  void commit();
+  void submit();
   void read(Sequence from);
-  bool has_appended() const { return next_.value != committed_.value + 1; }
+  bool has_appended() const { return next_.value != submitted_.value + 1; }
 
   // The partition has been seen to end here.
   void ends_at(Offset end);
@@ -125,7 +125,7 @@ class KafkaShard {
     std::optional<Offset> offset;
     std::string bytes;  // until Kafka has taken it
   };
-  struct ReadOrder {
+  struct ReadCommand {
     Sequence first;
     Sequence through;
     bool is_ready = false;  // all of it counts
@@ -196,8 +196,8 @@ class KafkaShard {
 
   Epoch epoch_;
   Sequence next_;
+  Sequence submitted_;
   Sequence committed_;
-  Sequence counted_;
   std::string filling_;
   std::uint32_t filling_count_ = 0;
   KafkaMarks filling_marks_;
@@ -206,7 +206,7 @@ class KafkaShard {
   bool wants_look_ = false;
   Offset seen_end_;
 
-  std::deque<ReadOrder> reads_;
+  std::deque<ReadCommand> reads_;
   std::optional<Reading> reading_;
   bool is_held_ = false;
   std::optional<Deletable> deletable_;

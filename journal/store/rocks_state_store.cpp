@@ -212,7 +212,7 @@ Result<Begun> begin(const StoreOptions& options) {
 }
 
 // Whether the disk takes what the opening of a database may write: all that its logs hold, once more.
-bool has_room(const StoreOptions& options) {
+bool has_capacity(const StoreOptions& options) {
   std::uintmax_t bytes = options.cache_bytes / 8;
   std::error_code failed;
   for (std::filesystem::directory_iterator entry(options.directory, failed), end; !failed && entry != end;
@@ -224,10 +224,10 @@ bool has_room(const StoreOptions& options) {
   const std::string name = options.directory + "/room";
   const int fd = ::open(name.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
   if (fd < 0) return false;
-  const bool has_room = ::posix_fallocate(fd, 0, static_cast<off_t>(bytes)) == 0;
+  const bool has_capacity = ::posix_fallocate(fd, 0, static_cast<off_t>(bytes)) == 0;
   ::close(fd);
   ::unlink(name.c_str());
-  return has_room;
+  return has_capacity;
 }
 
 // Where the disk refuses a write, the database is opened anew: to be read, as long as there is no room, and
@@ -415,8 +415,8 @@ class RocksStateStore final : public StateStore {
   // Readers and writers wait meanwhile.
   void open_anew() {
     const bool may_write = [this] {
-      const std::lock_guard lock(room_mutex_);
-      return has_room(options_);
+      const std::lock_guard lock(capacity_mutex_);
+      return has_capacity(options_);
     }();
     const std::unique_lock lock(mutex_);
     if (opening_.takes_writes()) return;  // another lane was faster
@@ -469,7 +469,7 @@ class RocksStateStore final : public StateStore {
   }
 
   const StoreOptions options_;
-  std::mutex room_mutex_;            // of the file that asks the disk for room
+  std::mutex capacity_mutex_;        // of the file that asks the disk for room
   mutable std::shared_mutex mutex_;  // alone: who opens the database anew
   Opening opening_;
   std::string refused_;             // why it takes no writes

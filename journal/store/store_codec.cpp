@@ -88,7 +88,7 @@ std::string mark_value(LogShard shard, const StoreMark& mark) {
   return value_of(mark_key(shard), [&](auto& sink) {
     sink.put(mark.epoch.value);
     sink.put(mark.owner.value);
-    sink.put(mark.counted.value);
+    sink.put(mark.committed.value);
     sink.put(mark.checkpoint_begin.value);
     sink.put(mark.checkpoint_end.value);
   });
@@ -113,7 +113,7 @@ std::optional<StoreMark> mark_of(LogShard shard, std::string_view value) {
   StoreMark mark;
   mark.epoch = Epoch(fields->number());
   mark.owner = OwnerId(fields->number());
-  mark.counted = Sequence(fields->number());
+  mark.committed = Sequence(fields->number());
   mark.checkpoint_begin = Sequence(fields->number());
   mark.checkpoint_end = Sequence(fields->number());
   if (!fields->ok() || !fields->at_end()) return std::nullopt;

@@ -17,20 +17,22 @@ void StoreQueue::put(Queue& queue, What what) {
 }
 
 void StoreQueue::open(StoreShard of, std::vector<OwnedEpoch> epochs) {
-  put(orders_, Order(Open{of, std::move(epochs)}));
+  put(commands_, Order(Open{of, std::move(epochs)}));
 }
 
-void StoreQueue::write(StoreWrite write) { put(orders_, Order(std::move(write))); }
+void StoreQueue::write(StoreWrite write) { put(commands_, Order(std::move(write))); }
 
 void StoreQueue::read(StoreShard of, std::vector<std::string> entities) {
   put(reads_, Read{of, std::move(entities)});
 }
 
-void StoreQueue::walk(StoreShard of, std::size_t bytes) { put(orders_, Order(Walk{of, bytes})); }
+void StoreQueue::walk(StoreShard of, std::size_t bytes) { put(commands_, Order(Walk{of, bytes})); }
 
-void StoreQueue::close(StoreShard of) { put(orders_, Order(Close{of})); }
+void StoreQueue::close(StoreShard of) { put(commands_, Order(Close{of})); }
 
-void StoreQueue::discard(StoreShard of, std::string why) { put(orders_, Order(Discard{of, std::move(why)})); }
+void StoreQueue::discard(StoreShard of, std::string why) {
+  put(commands_, Order(Discard{of, std::move(why)}));
+}
 
 bool StoreQueue::poll(StoreListener& listener) {
   {
@@ -64,12 +66,12 @@ void StoreQueue::report(Outcome outcome) {
   if (was_empty) wake_();
 }
 
-void StoreQueue::take_orders() {
+void StoreQueue::take_commands() {
   const std::lock_guard lock(mutex_);
   to_read_.swap(reads_);
-  while (!orders_.empty()) {
-    to_do_.push_back(std::move(orders_.front()));
-    orders_.pop_front();
+  while (!commands_.empty()) {
+    to_do_.push_back(std::move(commands_.front()));
+    commands_.pop_front();
   }
 }
 
@@ -83,7 +85,7 @@ bool StoreQueue::work() {
 // Reads first: messages wait for them. What was ordered of a shard before it is opened, closed or discarded
 // is void.
 bool StoreQueue::work_beside_write() {
-  take_orders();
+  take_commands();
   bool has_done = !to_read_.empty();
   while (!to_read_.empty()) {
     do_read(to_read_.front());

@@ -52,7 +52,9 @@ class StoreQueue : public LaneStore {
   // The lane has ordered something. [lane]
   virtual void ordered() {}
   // Whether `work` would find something, but for a write that failed. Requires: `mutex_` is held. [store]
-  bool has_orders() const { return !reads_.empty() || !orders_.empty() || (!to_do_.empty() && !is_stuck_); }
+  bool has_commands() const {
+    return !reads_.empty() || !commands_.empty() || (!to_do_.empty() && !is_stuck_);
+  }
   // A write failed. [store]
   bool is_stuck() const { return is_stuck_; }
 
@@ -92,7 +94,7 @@ class StoreQueue : public LaneStore {
   // [store]
   void report(Outcome outcome);
   bool done(Order& order);
-  void take_orders();
+  void take_commands();
   void do_open(const Open& order);
   bool do_write(const StoreWrite& order);
   void do_walk(const Walk& order);
@@ -106,7 +108,7 @@ class StoreQueue : public LaneStore {
   std::vector<Outcome> delivering_;  // [lane]
 
   // Between both.
-  std::deque<Order> orders_;
+  std::deque<Order> commands_;
   std::deque<Read> reads_;
   std::vector<Outcome> outcomes_;
 

@@ -36,7 +36,7 @@ void StoreThread::run() {
   for (;;) {
     {
       std::unique_lock lock(mutex_);
-      const auto has_news = [this] { return is_stopping_ || has_orders(); };
+      const auto has_news = [this] { return is_stopping_ || has_commands(); };
       if (is_stuck()) {
         ordered_.wait_until(lock, retry, has_news);
       } else {

@@ -1,4 +1,4 @@
-/* Goal: the ABI's layout as a C11 compiler sees it, for layout_test.cpp. Method: layout.inc as a table. */
+/* Target: the ABI's layout as a C11 compiler sees it, for layout_test.cpp. Method: layout.inc as a table. */
 #include "tests/abi/layout.h"
 
 #define ALIGNMENT_OF(type) _Alignof(type)

@@ -1,5 +1,5 @@
-// Goal: no struct, field, enumerator or number of the module ABI moves unseen. Method: layout.inc holds them
-// as literal numbers; what a C11 and a C++20 compiler make of the headers is compared with it, and the
+// Target: no struct, field, enumerator or number of the module ABI moves unseen. Method: layout.inc holds
+// them as literal numbers; what a C11 and a C++20 compiler make of the headers is compared with it, and the
 // headers' text is searched for anything the table lacks.
 #include "tests/abi/layout.h"
 

@@ -1,5 +1,5 @@
-// Goal: a module works in a host whatever compiler and standard library built it. Method: one source built by
-// g++, by g++ with the old std::string and by clang with libc++, and a module in C11, all loaded into this
+// Target: a module works in a host whatever compiler and standard library built it. Method: one source built
+// by g++, by g++ with the old std::string and by clang with libc++, and a module in C11, all loaded into this
 // process.
 #include <gtest/gtest.h>
 #include <stdlib.h>

@@ -16,7 +16,7 @@ namespace shoal::bench {
 
 namespace {
 
-constexpr std::chrono::seconds patience{120};
+constexpr std::chrono::seconds timeout{120};
 
 std::filesystem::path new_directory() {
   std::string name = (std::filesystem::temp_directory_path() / "shoal-bench-XXXXXX").string();
@@ -31,7 +31,7 @@ void log(shoal_log_level, std::string_view module, std::string_view text) {
 
 template <class Value>
 Value wait_for(std::future<Value>& future) {
-  if (future.wait_for(patience) != std::future_status::ready) fail("a lane is stuck");
+  if (future.wait_for(timeout) != std::future_status::ready) fail("a lane is stuck");
   return future.get();
 }
 
@@ -164,20 +164,20 @@ lanes::Message LocalLanes::make(std::string_view type, std::string_view id, std:
   return made;
 }
 
-void LocalLanes::put(std::uint32_t lane, std::unique_ptr<lanes::Parcel>& parcel) {
-  const std::size_t bytes = parcel->bytes();
-  while (!lanes_[lane]->put(parcel)) std::this_thread::yield();
-  parcel = std::make_unique<lanes::Parcel>(bytes);
+void LocalLanes::put(std::uint32_t lane, std::unique_ptr<lanes::MessageBatch>& message_batch) {
+  const std::size_t bytes = message_batch->bytes();
+  while (!lanes_[lane]->put(message_batch)) std::this_thread::yield();
+  message_batch = std::make_unique<lanes::MessageBatch>(bytes);
 }
 
 std::string LocalLanes::ask(lanes::Message message) {
   auto promise = std::make_shared<std::promise<Result<lanes::Reply>>>();
   auto answer = promise->get_future();
   message.on_reply = [promise](Result<lanes::Reply> reply) { promise->set_value(std::move(reply)); };
-  message.deadline = std::chrono::steady_clock::now() + patience;
-  auto parcel = std::make_unique<lanes::Parcel>();
-  add(*parcel, message);
-  put(placements_.at(message.type)->lane_of(message.shard).value, parcel);
+  message.deadline = std::chrono::steady_clock::now() + timeout;
+  auto message_batch = std::make_unique<lanes::MessageBatch>();
+  add(*message_batch, message);
+  put(placements_.at(message.type)->lane_of(message.shard).value, message_batch);
   const auto reply = wait_for(answer);
   if (!reply) fail(reply.error().message);
   if (reply.value().status != SHOAL_STATUS_OK) fail(reply.value().body);
@@ -191,7 +191,7 @@ void LocalLanes::move(std::string_view type, ShardId shard) {
   auto done = std::make_shared<std::promise<bool>>();
   auto closed = done->get_future();
   lanes_[from]->put([=](lanes::Lane& lane) {
-    lane.close_shard(index, shard, patience, [done](const lanes::ClosedShard&) { done->set_value(true); });
+    lane.close_shard(index, shard, timeout, [done](const lanes::ClosedShard&) { done->set_value(true); });
   });
   wait_for(closed);
   placements_.at(index)->set_lane(shard, LaneIndex{to});
@@ -225,18 +225,18 @@ void LocalLanes::release_free_memory() {
 
 Sender::Sender(LocalLanes& lanes) : lanes_(&lanes) {
   for (std::uint32_t lane = 0; lane < lanes.lane_count(); ++lane) {
-    parcels_.push_back(std::make_unique<lanes::Parcel>());
+    message_batches_.push_back(std::make_unique<lanes::MessageBatch>());
   }
 }
 
 void Sender::send(std::uint32_t lane, lanes::Message& message) {
-  add(*parcels_[lane], message);
-  if (parcels_[lane]->bytes() >= parcel_bytes) lanes_->put(lane, parcels_[lane]);
+  add(*message_batches_[lane], message);
+  if (message_batches_[lane]->bytes() >= batch_bytes) lanes_->put(lane, message_batches_[lane]);
 }
 
 void Sender::flush() {
-  for (std::uint32_t lane = 0; lane < parcels_.size(); ++lane) {
-    if (!parcels_[lane]->empty()) lanes_->put(lane, parcels_[lane]);
+  for (std::uint32_t lane = 0; lane < message_batches_.size(); ++lane) {
+    if (!message_batches_[lane]->empty()) lanes_->put(lane, message_batches_[lane]);
   }
 }
 

@@ -63,7 +63,7 @@ class LocalLanes {
                       std::string body) const;
 
   // Waits for room, and leaves a new parcel in place of the one that was put.
-  void put(std::uint32_t lane, std::unique_ptr<lanes::Parcel>& parcel);
+  void put(std::uint32_t lane, std::unique_ptr<lanes::MessageBatch>& message_batch);
   // The reply's body.
   std::string ask(lanes::Message message);
   // Closes a shard, and opens it again on the next lane. Its entities may be asked when it gives back.
@@ -101,9 +101,9 @@ class Sender {
 
  private:
   LocalLanes* lanes_;
-  std::vector<std::unique_ptr<lanes::Parcel>> parcels_;
+  std::vector<std::unique_ptr<lanes::MessageBatch>> message_batches_;
 };
 
-inline constexpr std::size_t parcel_bytes = 64 * 1024;
+inline constexpr std::size_t batch_bytes = 64 * 1024;
 
 }  // namespace shoal::bench

@@ -40,9 +40,9 @@ Sequence LogWriter::append(std::uint32_t shard, const RecordBody& body) {
 }
 
 void LogWriter::commit(std::uint64_t uncounted_max) {
-  log_->commit();
+  log_->submit();
   log_->poll(*this);
-  wait_for([&] { return appended_ - counted_ <= uncounted_max && log_->has_room(); });
+  wait_for([&] { return appended_ - committed_ <= uncounted_max && log_->has_capacity(); });
 }
 
 void LogWriter::close() {
@@ -53,12 +53,12 @@ void LogWriter::close() {
 
 void LogWriter::claimed(const Claimed& outcome) {
   ++claimed_;
-  shards_[outcome.shard.shard.value].counted = outcome.next.value - 1;
+  shards_[outcome.shard.shard.value].committed = outcome.next.value - 1;
 }
 
-void LogWriter::counted(const Counted& outcome) {
+void LogWriter::committed(const Committed& outcome) {
   Shard& shard = shards_[outcome.shard.shard.value];
-  counted_ += outcome.through.value - std::exchange(shard.counted, outcome.through.value);
+  committed_ += outcome.through.value - std::exchange(shard.committed, outcome.through.value);
 }
 
 void LogWriter::claim_refused(const ClaimRefused& outcome) { fail(outcome.message); }

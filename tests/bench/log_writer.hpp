@@ -27,7 +27,7 @@ class LogWriter final : private journal::LogListener {
  private:
   struct Shard {
     journal::LogShard log;
-    std::uint64_t counted = 0;
+    std::uint64_t committed = 0;
   };
 
   template <class Condition>
@@ -35,19 +35,19 @@ class LogWriter final : private journal::LogListener {
 
   void claimed(const journal::Claimed& outcome) override;
   void claim_refused(const journal::ClaimRefused& outcome) override;
-  void counted(const journal::Counted& outcome) override;
+  void committed(const journal::Committed& outcome) override;
   void failed(const journal::Failed& outcome) override;
   void read_chunk(const journal::ReadChunk& chunk) override;
   void read_end(const journal::ReadEnd&) override {}
   void shard_closed(journal::LogShard) override { ++closed_; }
   void disk_full(const std::string& message) override;
-  void disk_has_room() override {}
+  void disk_has_space() override {}
 
   std::atomic<std::uint32_t> wakes_{0};
   std::unique_ptr<journal::PosixStorage> storage_;
   std::vector<Shard> shards_;
   std::uint64_t appended_ = 0;
-  std::uint64_t counted_ = 0;
+  std::uint64_t committed_ = 0;
   std::uint32_t claimed_ = 0;
   std::uint32_t closed_ = 0;
   std::unique_ptr<journal::LaneLog> log_;

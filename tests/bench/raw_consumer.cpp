@@ -14,7 +14,7 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr std::chrono::seconds patience{30};
+constexpr std::chrono::seconds timeout{30};
 
 // One read a cache line, so that what was fetched is really there.
 std::uint64_t touch(const void* data, std::size_t size) {
@@ -44,7 +44,7 @@ int main(int argument_count, char** arguments) {
       sum += touch(message.key, message.key_len) + touch(message.payload, message.len);
     });
     if (count == 0) {
-      if (Clock::now() - last > patience) shoal::bench::fail("raw_consumer: no record comes");
+      if (Clock::now() - last > timeout) shoal::bench::fail("raw_consumer: no record comes");
       wait.sleep(100);
       continue;
     }

@@ -18,13 +18,13 @@ int main(int argument_count, char** arguments) {
   }
   const std::chrono::milliseconds warm(std::stoi(arguments[4]));
   const std::chrono::milliseconds measured(std::stoi(arguments[5]));
-  constexpr std::chrono::seconds patience{30};
+  constexpr std::chrono::seconds timeout{30};
   shoal::bench::Consumer consumer(arguments[1], arguments[2], std::stoi(arguments[3]), RD_KAFKA_OFFSET_END);
   const shoal::bench::RecordWait wait(consumer.queue());
   static shoal::bench::Latencies latencies;
   std::puts("ready");
   std::fflush(stdout);
-  auto begin = Clock::now() + patience;  // of the measured time
+  auto begin = Clock::now() + timeout;  // of the measured time
   bool came = false;
   while (Clock::now() < begin + measured) {
     const bool counts = Clock::now() >= begin;

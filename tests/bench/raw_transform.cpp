@@ -13,7 +13,7 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr std::chrono::seconds patience{60};
+constexpr std::chrono::seconds timeout{60};
 
 struct Acknowledged {
   std::size_t first = 0;
@@ -65,7 +65,7 @@ int main(int argument_count, char** arguments) {
     rd_kafka_poll(producer.get(), taken == wanted ? 100 : 0);
     if (count > 0 || acknowledged.count > before) {
       last = Clock::now();
-    } else if (Clock::now() - last > patience) {
+    } else if (Clock::now() - last > timeout) {
       shoal::bench::fail("raw_transform: nothing goes on");
     } else if (taken < wanted) {
       wait.sleep(1);

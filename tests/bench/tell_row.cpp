@@ -54,7 +54,7 @@ static_assert(sizeof(Header) == 64);
 
 struct Buffer {
   std::size_t used = 0;
-  alignas(8) std::byte bytes[parcel_bytes + 256];
+  alignas(8) std::byte bytes[batch_bytes + 256];
 };
 
 // Linear probing over ids that stay.
@@ -147,7 +147,7 @@ double measure_floor(const std::vector<Target>& targets, std::uint32_t lane_coun
   send_all(targets, message_count, [&](const Target& target) {
     FloorLane& lane = *lanes[target.lane];
     pack(*lane.filling, target.id, body);
-    if (lane.filling->used >= parcel_bytes) lane.hand_over();
+    if (lane.filling->used >= batch_bytes) lane.hand_over();
   });
   for (const auto& lane : lanes) lane->hand_over();
   for (const auto& lane : lanes) lane->thread.join();

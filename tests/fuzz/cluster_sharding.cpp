@@ -14,7 +14,7 @@ void run(std::string_view input) {
   members.set(2, cluster::MemberState::up);
   Sharding host(Uid{1}, {});
   host.follow(members.view(), 0);
-  require(host.offer({{cars, cars_shape(3, Durability::none), "", 1}}).has_value(), "the offer is taken");
+  require(host.offer({{cars, cars_spec(3, Durability::none), "", 1}}).has_value(), "the offer is taken");
   Outputs outputs;
   std::int64_t now_ms = 0;
   host.step({}, outputs);
@@ -31,11 +31,11 @@ void run(std::string_view input) {
     require(taken || !taken.error().message.empty(), "what is refused is refused with a reason");
     outputs.clear();
     host.step({now_ms += 1'500, 0}, outputs);
-    for (const ShardOrder& order : outputs.shards) {
-      if (order.kind == ShardOrder::Kind::close) host.region().closed(order.key, "");
+    for (const ShardCommand& order : outputs.shards) {
+      if (order.kind == ShardCommand::Kind::close) host.region().closed(order.key, "");
     }
   }
-  host.troubles(now_ms);
+  host.issues(now_ms);
 }
 
 }  // namespace shoal::fuzz

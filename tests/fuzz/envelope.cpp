@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "host/lanes/messages/mail.hpp"
+#include "host/lanes/messages/outgoing_messages.hpp"
 #include "shoal/base/bytes.hpp"
 #include "target.hpp"
 
@@ -19,11 +19,11 @@ using lanes::Envelope;
 using lanes::EnvelopeBuffer;
 using lanes::EnvelopeKind;
 using lanes::EnvelopeParts;
-using lanes::Mail;
+using lanes::OutgoingMessages;
 using lanes::Receipt;
 using lanes::ReplyAddress;
 
-constexpr std::size_t ask_room_max = 24;
+constexpr std::size_t ask_capacity_max = 24;
 constexpr std::size_t small_bytes = 4'096;
 
 class Input {
@@ -132,12 +132,12 @@ std::size_t bytes_of(const std::vector<Sent>& all) {
 }
 
 // A mail, and what must be in it.
-struct ModelledMail {
-  Mail mail;
+struct ModelledMessages {
+  OutgoingMessages outgoing;
   std::vector<Sent> sent;
-  std::size_t ask_room = ask_room_max;
+  std::size_t ask_capacity = ask_capacity_max;
 
-  ModelledMail() { mail.set_ask_room(ask_room); }
+  ModelledMessages() { outgoing.set_ask_capacity(ask_capacity); }
 
   std::size_t asks() const {
     std::size_t count = 0;
@@ -150,25 +150,27 @@ struct ModelledMail {
     return bytes;
   }
   void add(Sent one) {
-    bool fits = bytes_of(sent) + one.size() <= lanes::mail_bytes_max;
+    bool fits = bytes_of(sent) + one.size() <= lanes::outgoing_bytes_max;
     if (one.is_ask) {
-      fits = fits && asks() < ask_room && payload_bytes() + one.payload.size() <= lanes::mail_bytes_max;
-      require(mail.add_ask(one.parts(), one.start()) == fits, "an ask is taken where there is room");
+      fits =
+          fits && asks() < ask_capacity && payload_bytes() + one.payload.size() <= lanes::outgoing_bytes_max;
+      require(outgoing.add_ask(one.parts(), one.start()) == fits, "an ask is taken where there is room");
     } else if (one.fields.kind == EnvelopeKind::reply) {
-      mail.add_unbounded(one.parts());
+      outgoing.add_unbounded(one.parts());
       fits = true;
     } else {
-      require(mail.add(one.parts()) == fits, "a message is taken where there is room");
+      require(outgoing.add(one.parts()) == fits, "a message is taken where there is room");
     }
     if (fits) sent.push_back(std::move(one));
-    require(mail.bytes() == bytes_of(sent), "a mail has the bytes of what it took");
-    require(mail.claimed_asks() >= asks() && mail.empty() == sent.empty(), "a mail counts what it took");
+    require(outgoing.bytes() == bytes_of(sent), "a mail has the bytes of what it took");
+    require(outgoing.claimed_asks() >= asks() && outgoing.empty() == sent.empty(),
+            "a mail counts what it took");
   }
   // Gives all to `visit(Envelope&, const Sent&)`.
   template <class Visit>
   void take_all(Visit&& visit) {
     std::size_t next = 0;
-    mail.take_all([&](Envelope& envelope, const AskStart* start) {
+    outgoing.take_all([&](Envelope& envelope, const AskStart* start) {
       require(next < sent.size(), "no more arrives than was sent");
       const Sent& one = sent[next++];
       check(envelope, one);
@@ -178,7 +180,8 @@ struct ModelledMail {
               "an ask keeps its asker");
       visit(envelope, one);
     });
-    require(next == sent.size() && mail.empty() && mail.bytes() == 0, "all that was sent arrives, once");
+    require(next == sent.size() && outgoing.empty() && outgoing.bytes() == 0,
+            "all that was sent arrives, once");
     sent.clear();
   }
 };
@@ -197,14 +200,14 @@ class Lane {
   void step(Input& input) {
     switch (input.byte() % 8) {
       case 0:
-        return mail_.add(read_sent(input, EnvelopeKind::tell, SIZE_MAX - 1));
+        return outgoing_.add(read_sent(input, EnvelopeKind::tell, SIZE_MAX - 1));
       case 1:
-        return mail_.add(read_ask(input, SIZE_MAX - 1));
+        return outgoing_.add(read_ask(input, SIZE_MAX - 1));
       case 2:
-        return mail_.add(read_sent(input, EnvelopeKind::reply, small_bytes));
+        return outgoing_.add(read_sent(input, EnvelopeKind::reply, small_bytes));
       case 3:
-        mark_ = mail_.mail.mark();
-        marked_ = mail_.sent.size();
+        mark_ = outgoing_.outgoing.mark();
+        marked_ = outgoing_.sent.size();
         return;
       case 4:
         return roll_back();
@@ -218,63 +221,64 @@ class Lane {
   }
   void end() {
     pack();
-    read_parcel();
+    read_batch();
   }
 
  private:
   void roll_back() {
     if (!mark_) return;
-    mail_.mail.roll_back(*mark_);
-    mail_.sent.resize(marked_);
-    require(mail_.mail.bytes() == bytes_of(mail_.sent), "what is rolled back is gone");
+    outgoing_.outgoing.roll_back(*mark_);
+    outgoing_.sent.resize(marked_);
+    require(outgoing_.outgoing.bytes() == bytes_of(outgoing_.sent), "what is rolled back is gone");
   }
 
   // Into the parcel, as a post office does.
   void pack() {
     mark_.reset();
-    mail_.take_all([this](Envelope& envelope, const Sent& sent) {
-      parcel_.add(envelope);
+    outgoing_.take_all([this](Envelope& envelope, const Sent& sent) {
+      message_batch_.add(envelope);
       arrived_.push_back(sent);
     });
-    require(parcel_.bytes() == bytes_of(arrived_), "a parcel has the bytes of what was packed");
-    if (parcel_.bytes() > lanes::mail_bytes_max) read_parcel();
+    require(message_batch_.bytes() == bytes_of(arrived_), "a parcel has the bytes of what was packed");
+    if (message_batch_.bytes() > lanes::outgoing_bytes_max) read_batch();
   }
 
-  void read_parcel() {
+  void read_batch() {
     std::size_t at = 0;
     for (const Sent& sent : arrived_) {
-      require(at < parcel_.bytes(), "a parcel has all that was packed");
-      check(parcel_.at(at), sent);
-      at += parcel_.at(at).size();
+      require(at < message_batch_.bytes(), "a parcel has all that was packed");
+      check(message_batch_.at(at), sent);
+      at += message_batch_.at(at).size();
     }
-    require(at == parcel_.bytes(), "a parcel has nothing else");
-    parcel_.clear();
+    require(at == message_batch_.bytes(), "a parcel has nothing else");
+    message_batch_.clear();
     arrived_.clear();
   }
 
   // A turn that ran elsewhere, with a mail and asks of its own.
   void take_turn_over(Input& input) {
     mark_.reset();
-    ModelledMail turn;
-    const std::size_t wanted = input.byte() % (2 * ask_room_max);
-    const std::size_t asks = mail_.asks();
-    turn.ask_room = mail_.mail.lend_asks(wanted);
-    require(turn.ask_room == std::min(wanted, ask_room_max > asks ? ask_room_max - asks : 0),
+    ModelledMessages turn;
+    const std::size_t wanted = input.byte() % (2 * ask_capacity_max);
+    const std::size_t asks = outgoing_.asks();
+    turn.ask_capacity = outgoing_.outgoing.lend_asks(wanted);
+    require(turn.ask_capacity == std::min(wanted, ask_capacity_max > asks ? ask_capacity_max - asks : 0),
             "no more asks are lent than there is room for");
-    require(mail_.mail.claimed_asks() == asks + turn.ask_room, "what is lent is claimed");
-    turn.mail.set_ask_room(turn.ask_room);
+    require(outgoing_.outgoing.claimed_asks() == asks + turn.ask_capacity, "what is lent is claimed");
+    turn.outgoing.set_ask_capacity(turn.ask_capacity);
     for (std::uint8_t count = input.byte() % 8; count > 0; --count) {
       turn.add(input.byte() % 2 == 0 ? read_ask(input, small_bytes)
                                      : read_sent(input, EnvelopeKind::tell, small_bytes));
     }
     const auto late_ns = static_cast<std::int64_t>(input.number(4));
-    mail_.mail.take_over(turn.mail, late_ns);
-    mail_.mail.return_asks(turn.ask_room);
+    outgoing_.outgoing.take_over(turn.outgoing, late_ns);
+    outgoing_.outgoing.return_asks(turn.ask_capacity);
     for (Sent& sent : turn.sent) {
       if (sent.is_ask) sent.fields.deadline_ns += late_ns;
-      mail_.sent.push_back(std::move(sent));
+      outgoing_.sent.push_back(std::move(sent));
     }
-    require(turn.mail.empty() && mail_.mail.claimed_asks() == mail_.asks(), "what was lent is returned");
+    require(turn.outgoing.empty() && outgoing_.outgoing.claimed_asks() == outgoing_.asks(),
+            "what was lent is returned");
   }
 
   // As whoever runs a parcel does.
@@ -282,8 +286,8 @@ class Lane {
     if (arrived_.empty()) return;
     const std::size_t wanted = input.byte() % arrived_.size();
     std::size_t at = 0;
-    for (std::size_t i = 0; i < wanted; ++i) at += parcel_.at(at).size();
-    Envelope& envelope = parcel_.at(at);
+    for (std::size_t i = 0; i < wanted; ++i) at += message_batch_.at(at).size();
+    Envelope& envelope = message_batch_.at(at);
     EnvelopeParts& fields = arrived_[wanted].fields;
     if (input.byte() % 2 == 0) {
       fields.reply_to = {input.byte(), input.byte(), input.byte(), input.byte()};
@@ -297,10 +301,10 @@ class Lane {
     }
   }
 
-  ModelledMail mail_;
-  std::optional<Mail::Mark> mark_;
+  ModelledMessages outgoing_;
+  std::optional<OutgoingMessages::Mark> mark_;
   std::size_t marked_ = 0;
-  EnvelopeBuffer parcel_;
+  EnvelopeBuffer message_batch_;
   std::vector<Sent> arrived_;
 };
 

@@ -151,7 +151,7 @@ class Overload:
             report = self.report()
             ended = sum(report[end] for end in ("answered", "overloaded", "deadline", "failed"))
             lanes = self.host.status()["lanes"]
-            waits = sum(lane[place] for lane in lanes for place in ("inbox_bytes", "mail_bytes"))
+            waits = sum(lane[place] for lane in lanes for place in ("inbox_bytes", "outgoing_bytes"))
             return report if ended == report["asks_sent"] and waits == 0 else None
 
         return self.host.wait(quiet, lambda: f"no message waits: {self.report()}", seconds, every=0.02)

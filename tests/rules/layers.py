@@ -92,6 +92,7 @@ LIBRARIES = (
     ("boost/beast", ("host/management/*",), 3),
     ("boost/asio", ("host/management/*",), 3),
     ("boost/outcome", ("sdk/base/*",), None),
+    ("fmt/", ("sdk/base/*", "cluster/*", "journal/*", "host/*"), None),
     ("nlohmann/", ("sdk/include/shoal/detail/json_decoder.hpp", "host/*"), None),
     ("msgpack", ("sdk/include/shoal/detail/msgpack_codec.hpp", "host/*"), None),
     ("toml++", ("host/config/*",), None),

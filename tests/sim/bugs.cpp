@@ -69,7 +69,7 @@ void spoil(Bug bug, cluster::MembershipConfig& config, const std::string& own_ad
   if (bug == Bug::no_repair) config.gossip.tellings_factor = 0.1;
   if (bug == Bug::oversized_messages) config.gossip.message_bytes_max = 100'000;
   if (bug == Bug::impatient_suspicion) {
-    config.detector.accusers_min = 1;
+    config.detector.observers_min = 1;
     config.detector.suspicion.suspicion_factor = 0.001;
   }
   if (bug == Bug::every_seed_is_first) {
@@ -111,7 +111,7 @@ bool spoil_sent(Bug bug, cluster::Message& message) {
       message.metrics.clear();
       return true;
     case Bug::silent_accusations:
-      for (cluster::Record& record : message.records) record.member.health.accusers = {};
+      for (cluster::Record& record : message.records) record.member.health.observers = {};
       return true;
     case Bug::lost_refutations:
       for (cluster::Record& record : message.records) record.member.health.refutation = 0;

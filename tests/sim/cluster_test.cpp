@@ -1,4 +1,4 @@
-// Goal: whatever the network, the clocks and crashes do, the oracles and each scenario's own end hold.
+// Target: whatever the network, the clocks and crashes do, the oracles and each scenario's own end hold.
 // Method: every scenario of scenarios.cpp, and cases of joining and leaving, over many seeds; a failing seed
 // is printed.
 

@@ -1,5 +1,5 @@
-// Goal: the oracles and scenarios see mistakes. Method: each planted bug, over the seeds that every run uses,
-// must be caught by at least one scenario; what caught it is printed.
+// Target: the oracles and scenarios see mistakes. Method: each planted bug, over the seeds that every run
+// uses, must be caught by at least one scenario; what caught it is printed.
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-// Goal: a seed replays to the bit. Method: every scenario twice with one seed, and once with another.
+// Target: a seed replays to the bit. Method: every scenario twice with one seed, and once with another.
 
 #include <gtest/gtest.h>
 

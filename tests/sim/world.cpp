@@ -236,9 +236,9 @@ bool World::has_fresh_metrics(std::int64_t age_max_ms) const {
 
 void World::handle(const Event& event) {
   Node& node = nodes_[event.node];
-  if (event.parcel) {
-    Delivery delivery = std::move(parcels_[*event.parcel]);
-    free_parcels_.push_back(*event.parcel);
+  if (event.message_batch) {
+    Delivery delivery = std::move(message_batches_[*event.message_batch]);
+    free_batches_.push_back(*event.message_batch);
     if (!node.is_running) return;
     if (now_ms_ < std::max(node.paused_until_ms, node.deaf_until_ms)) {
       node.waiting.push_back(std::move(delivery));
@@ -262,16 +262,16 @@ void World::deliver_waiting(NodeIndex index) {
 
 void World::deliver(NodeIndex index, const Delivery& delivery) {
   Node& node = nodes_[index];
-  if (const auto* about_singleton = std::get_if<cluster::SingletonMessage>(&delivery.parcel)) {
+  if (const auto* about_singleton = std::get_if<cluster::SingletonMessage>(&delivery.message_batch)) {
     return deliver_singleton(index, *about_singleton);
   }
-  if (const auto* for_program = std::get_if<ProgramMessage>(&delivery.parcel)) {
+  if (const auto* for_program = std::get_if<ProgramMessage>(&delivery.message_batch)) {
     if (for_program->to != Uid{node.uid}) return;
     program_->receive(index, for_program->from, *for_program->bytes);
     program_->step(index, {});
     return plan_wake(index);
   }
-  const auto& message = std::get<cluster::Message>(delivery.parcel);
+  const auto& message = std::get<cluster::Message>(delivery.message_batch);
   trace(message.from.value ^ static_cast<std::uint64_t>(message.kind));
   trace(message.content);
   outputs_.clear();
@@ -358,16 +358,16 @@ std::int64_t World::draw_delay_ms(NodeIndex from, NodeIndex to) {
 }
 
 void World::post(NodeIndex to, Delivery delivery, std::int64_t delay_ms) {
-  auto* message = std::get_if<cluster::Message>(&delivery.parcel);
+  auto* message = std::get_if<cluster::Message>(&delivery.message_batch);
   if (message != nullptr && !spoil_heard(config_.bug, *message)) return;
-  if (free_parcels_.empty()) {
-    free_parcels_.push_back(parcels_.size());
-    parcels_.emplace_back();
+  if (free_batches_.empty()) {
+    free_batches_.push_back(message_batches_.size());
+    message_batches_.emplace_back();
   }
-  const std::size_t parcel = free_parcels_.back();
-  free_parcels_.pop_back();
-  parcels_[parcel] = std::move(delivery);
-  events_.push({now_ms_ + delay_ms, ++last_number_, to, parcel});
+  const std::size_t message_batch = free_batches_.back();
+  free_batches_.pop_back();
+  message_batches_[message_batch] = std::move(delivery);
+  events_.push({now_ms_ + delay_ms, ++last_number_, to, message_batch});
 }
 
 void World::plan_wake(NodeIndex index) {

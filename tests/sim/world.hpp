@@ -155,10 +155,10 @@ class World {
     cluster::Uid to;
     std::shared_ptr<const std::string> bytes;
   };
-  using Parcel = std::variant<cluster::Message, cluster::SingletonMessage, ProgramMessage>;
+  using MessageBatch = std::variant<cluster::Message, cluster::SingletonMessage, ProgramMessage>;
   struct Delivery {
     NodeIndex from;
-    Parcel parcel;
+    MessageBatch message_batch;
   };
   struct Node {
     std::string address;
@@ -182,7 +182,7 @@ class World {
     std::int64_t at_ms;
     std::uint64_t number;
     NodeIndex node;
-    std::optional<std::size_t> parcel;  // a message in parcels_; empty: a wake-up
+    std::optional<std::size_t> message_batch;  // a message in message_batches_; empty: a wake-up
     bool operator<(const Event& other) const {
       return at_ms != other.at_ms ? at_ms > other.at_ms : number > other.number;
     }
@@ -219,8 +219,8 @@ class World {
   std::vector<bool> cut_;  // from * nodes + to
   std::map<std::pair<NodeIndex, NodeIndex>, std::int64_t> slow_;
   std::priority_queue<Event> events_;
-  std::vector<Delivery> parcels_;
-  std::vector<std::size_t> free_parcels_;
+  std::vector<Delivery> message_batches_;
+  std::vector<std::size_t> free_batches_;
   cluster::Outputs outputs_;
   cluster::SingletonOutputs singleton_outputs_;
   cluster::SingletonProxyOutputs proxy_outputs_;

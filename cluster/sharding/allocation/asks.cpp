@@ -11,7 +11,7 @@ namespace {
 
 // The host ends a strategy at `plan_timeout_ms`. It has so much longer to start one, and to say what came of
 // it.
-constexpr std::int64_t host_patience_ms = 15'000;
+constexpr std::int64_t host_timeout_ms = 15'000;
 
 }  // namespace
 
@@ -23,7 +23,7 @@ void Asks::ask(const Choice& choice, AllocationView view, Now now, Done done) {
                           : AllocationAnswer::dropped(AllocationFault::settings, threshold.error().message),
                 now);
   }
-  if (known_.strategy_of(known_.roster.self(), choice.strategy) == nullptr) {
+  if (known_.strategy_of(known_.member_list.self(), choice.strategy) == nullptr) {
     return done(
         view,
         AllocationAnswer::dropped(AllocationFault::missing, "the coordinator lacks it: load its module on " +
@@ -31,7 +31,7 @@ void Asks::ask(const Choice& choice, AllocationView view, Now now, Done done) {
         now);
   }
   under_way_.emplace(choice.strategy, UnderWay{{AskId{++last_id_}, choice, std::move(view)},
-                                               now.ms + known_.config.plan_timeout_ms + host_patience_ms,
+                                               now.ms + known_.config.plan_timeout_ms + host_timeout_ms,
                                                std::move(done)});
 }
 

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "cluster/sharding/allocation/knowledge.hpp"
+#include "cluster/sharding/allocation/coordinator_state.hpp"
 #include "cluster/sharding/protocol/outputs.hpp"
 
 namespace shoal::sharding {
@@ -21,7 +21,7 @@ class Asks {
   using Done = std::function<void(const AllocationView& view, AllocationAnswer answer, Now now)>;
 
   // No two attempts give one AskId.
-  Asks(const Knowledge& known, Attempt attempt) : known_(known), last_id_(attempt.value << 32U) {}
+  Asks(const CoordinatorState& known, Attempt attempt) : known_(known), last_id_(attempt.value << 32U) {}
 
   bool is_free(const Choice& choice) const { return !under_way_.contains(choice.strategy); }
   // `done` is called once, here or by `finish`. Requires: `is_free`; the choice is no `with:`.
@@ -41,7 +41,7 @@ class Asks {
     std::optional<AllocationAnswer> answer{};
   };
 
-  const Knowledge& known_;
+  const CoordinatorState& known_;
   std::uint64_t last_id_;
   std::map<std::string, UnderWay> under_way_;  // by strategy
 };

@@ -7,15 +7,15 @@
 
 namespace shoal::sharding {
 
-Candidates::Candidates(const Knowledge& known, TypeNumber type, const WhatIf& what_if)
-    : known_(known), type_(type), shape_(known.table.find(type)->shape) {
+Candidates::Candidates(const CoordinatorState& known, TypeNumber type, const WhatIf& what_if)
+    : known_(known), type_(type), spec_(known.table.find(type)->spec) {
   std::int64_t sound_version = -1;
-  for (const Uid uid : known.roster.active()) {
+  for (const Uid uid : known.member_list.active()) {
     if (!why_barred(uid).empty()) continue;
     const Report& report = *known.report_of(uid);
-    const Member& member = members_.emplace_back(Member{uid, known.roster.find(uid)->profile.get(),
+    const Member& member = members_.emplace_back(Member{uid, known.member_list.find(uid)->profile.get(),
                                                         report.lanes, report.find(type)->state_version,
-                                                        shape_.has_log() && report.has_broken_journal});
+                                                        spec_.has_log() && report.has_broken_journal});
     if (!member.is_broken) sound_version = std::max<std::int64_t>(sound_version, member.state_version);
   }
   std::erase_if(members_, [sound_version](const Member& member) {
@@ -44,11 +44,11 @@ Candidates::Candidates(const Knowledge& known, TypeNumber type, const WhatIf& wh
 // Of the members that may come back.
 std::uint32_t Candidates::newest_unreachable_version() const {
   std::uint32_t newest = 0;
-  for (const auto& [uid, entry] : known_.roster.entries()) {
+  for (const auto& [uid, entry] : known_.member_list.entries()) {
     if (entry.presence != Presence::unreachable || entry.state != cluster::MemberState::up) continue;
     const Report* report = known_.report_of(uid);
     const Offer* offer = report == nullptr ? nullptr : report->find(type_);
-    if (offer == nullptr || offer->shape != shape_) continue;
+    if (offer == nullptr || offer->spec != spec_) continue;
     if (offer->role.empty() || entry.profile->has_role(offer->role))
       newest = std::max(newest, offer->state_version);
   }
@@ -57,7 +57,7 @@ std::uint32_t Candidates::newest_unreachable_version() const {
 
 // Why the member may have no shard of the type, whatever the others are like. Empty: it may.
 std::string Candidates::why_barred(Uid member) const {
-  const Roster::Entry& entry = *known_.roster.find(member);
+  const MemberList::Entry& entry = *known_.member_list.find(member);
   if (entry.presence != Presence::reachable) return "it is unreachable";
   if (entry.state > cluster::MemberState::up) return "it leaves the cluster";
   if (entry.state < cluster::MemberState::up) return "it still joins";
@@ -65,7 +65,7 @@ std::string Candidates::why_barred(Uid member) const {
   if (report == nullptr) return "it has not said yet what it can run";
   const Offer* offer = report->find(type_);
   if (offer == nullptr) return "it lacks the type's module, or its role";
-  if (offer->shape != shape_) return "it has the type with other shards, durability or partitioner";
+  if (offer->spec != spec_) return "it has the type with other shards, durability or partitioner";
   if (!offer->role.empty() && !entry.profile->has_role(offer->role))
     return "it lacks the role " + offer->role;
   return {};
@@ -86,7 +86,7 @@ std::string Candidates::name_of(Uid member) const {
   const std::uint32_t index = index_of(member);
   if (index != no_member && members_[index].supposed > 0)
     return "new-" + std::to_string(members_[index].supposed);
-  return member == Uid{} ? "" : known_.roster.name_of(member);
+  return member == Uid{} ? "" : known_.member_list.name_of(member);
 }
 
 bool Candidates::may_have(Uid member, std::uint32_t state_version) const {
@@ -110,12 +110,12 @@ std::string Candidates::why_nobody(std::uint32_t state_version) const {
   std::string where = "a member";
   for (const auto& [uid, report] : known_.reports) {
     const Offer* offer = report.find(type_);
-    if (offer == nullptr || offer->shape != shape_) continue;
+    if (offer == nullptr || offer->spec != spec_) continue;
     if (!offer->role.empty()) where += " of role " + offer->role;
     break;
   }
   if (members_.empty())
-    return "no member can run type " + shape_.name + ": load a module that has it on " + where;
+    return "no member can run type " + spec_.name + ": load a module that has it on " + where;
   return "its log has state version " + std::to_string(state_version) +
          ", and the member with the newest module is unreachable: restart it, or load its module on " + where;
 }

@@ -15,7 +15,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "cluster/sharding/allocation/knowledge.hpp"
+#include "cluster/sharding/allocation/coordinator_state.hpp"
 
 namespace shoal::sharding {
 
@@ -36,7 +36,7 @@ class Candidates {
     std::uint32_t supposed = 0;  // 1 for the first that joins in a plan; 0: it is real
   };
 
-  Candidates(const Knowledge& known, TypeNumber type, const WhatIf& what_if);
+  Candidates(const CoordinatorState& known, TypeNumber type, const WhatIf& what_if);
 
   // The oldest first.
   const std::vector<Member>& members() const { return members_; }
@@ -63,9 +63,9 @@ class Candidates {
   // The version that a candidate has to read to have a shard whose log has `state_version`.
   std::uint32_t required(std::uint32_t state_version) const { return std::min(state_version, required_max_); }
 
-  const Knowledge& known_;
+  const CoordinatorState& known_;
   TypeNumber type_;
-  const TypeShape& shape_;
+  const TypeSpec& spec_;
   std::vector<Member> members_;
   std::unordered_map<std::uint64_t, std::uint32_t> indexes_;  // by uid
   std::uint64_t digest_ = 0;

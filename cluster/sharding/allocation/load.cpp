@@ -4,8 +4,8 @@
 #include <limits>
 #include <utility>
 
+#include "cluster/sharding/protocol/member_list.hpp"
 #include "cluster/sharding/protocol/region.hpp"
-#include "cluster/sharding/protocol/roster.hpp"
 
 namespace shoal::sharding {
 
@@ -55,8 +55,9 @@ void LoadBoard::take(Uid from, const Loads& loads) {
   }
 }
 
-void LoadBoard::forget_gone(const Roster& roster) {
-  std::erase_if(members_, [&](const auto& each) { return roster.presence(each.first) == Presence::gone; });
+void LoadBoard::forget_gone(const MemberList& member_list) {
+  std::erase_if(members_,
+                [&](const auto& each) { return member_list.presence(each.first) == Presence::gone; });
 }
 
 const LoadBoard::Member* LoadBoard::find(Uid member) const {

@@ -13,7 +13,7 @@
 namespace shoal::sharding {
 
 class Region;
-class Roster;
+class MemberList;
 
 // A host measures so often.
 inline constexpr std::int64_t measure_interval_ms = 5'000;
@@ -68,7 +68,7 @@ class LoadBoard {
   };
 
   void take(Uid from, const Loads& loads);
-  void forget_gone(const Roster& roster);
+  void forget_gone(const MemberList& member_list);
 
   // Null where the member has sent nothing.
   const Member* find(Uid member) const;

@@ -14,7 +14,7 @@ namespace {
 // A review looks at every shard, so reports that come close together share one.
 constexpr std::int64_t review_interval_ms = 5;
 // A new coordinator waits so long for reports: else the first member to report would get all free shards.
-constexpr std::int64_t report_patience_ms = 1'000;
+constexpr std::int64_t report_timeout_ms = 1'000;
 // A checkpoint is written when the log has grown by the size of the last one and this.
 constexpr std::size_t checkpoint_after_bytes = 64 * 1024;
 // Lanes tell decisions apart by their numbers alone. Without a log a predecessor may have used numbers that
@@ -23,10 +23,10 @@ constexpr std::uint64_t numbers_left_out = 10'000;
 
 }  // namespace
 
-Coordinator::Coordinator(const Config& config, const Roster& roster, const Election& election,
+Coordinator::Coordinator(const Config& config, const MemberList& member_list, const Election& election,
                          const HomeTable& last, History& history, Attempt attempt, std::uint64_t epoch_seen)
     : config_(config),
-      roster_(roster),
+      member_list_(member_list),
       election_(election),
       last_(last),
       history_(history),
@@ -55,7 +55,7 @@ Result<void> Coordinator::log_claimed(std::uint64_t log_epoch, const std::vector
   return success();
 }
 
-void Coordinator::log_counted() {
+void Coordinator::log_committed() {
   SHOAL_ASSERT(state_ == State::appending);
   state_ = State::counted;
 }
@@ -67,14 +67,14 @@ void Coordinator::hear_epoch(std::uint64_t epoch) {
 }
 
 void Coordinator::take_report(Uid from, const Report& report, Now now) {
-  if (report.coordinator != roster_.self() || report.epoch != epoch_) return hear_epoch(report.epoch);
-  if (roster_.presence(from) == Presence::gone) return;
+  if (report.coordinator != member_list_.self() || report.epoch != epoch_) return hear_epoch(report.epoch);
+  if (member_list_.presence(from) == Presence::gone) return;
   Report& known = reports_[from];
   if (report.sequence <= known.sequence) return;
   if (report.offers != known.offers) known_.unsettle(now.ms);
   if (known.sequence == 0 || std::tie(report.offers, report.files, report.strategies) !=
                                  std::tie(known.offers, known.files, known.strategies))
-    steering_.look_again();
+    admin_requests_.look_again();
   for (const LocalShard& shard : report.shards) {
     if (shard.phase != Phase::open || known.sequence == 0) continue;
     const LocalShard* before = known.find(shard.key);
@@ -91,10 +91,10 @@ void Coordinator::take_report(Uid from, const Report& report, Now now) {
 }
 
 void Coordinator::take_loads(Uid from, const Loads& loads) {
-  if (roster_.presence(from) == Presence::gone) return;
+  if (member_list_.presence(from) == Presence::gone) return;
   if (known_.loads.find(from) == nullptr) needs_review_ = true;
   known_.loads.take(from, loads);
-  goals_.follow_loads();
+  targets_.follow_loads();
 }
 
 void Coordinator::take_deployment(const Deployment& deployment) {
@@ -105,17 +105,17 @@ void Coordinator::take_deployment(const Deployment& deployment) {
 }
 
 void Coordinator::step(Now now, Outputs& outputs) {
-  follow_roster(now.ms);
+  follow_member_list(now.ms);
   if (asks_.finish(now)) {
     needs_review_ = true;
-    steering_.look_again();
+    admin_requests_.look_again();
   }
   decide(now, outputs);
-  if (table_.version().epoch == epoch_) steering_.serve(now);
+  if (table_.version().epoch == epoch_) admin_requests_.serve(now);
   // A plan that is to be used may have become a change.
   if (now.ms >= review_due_ms()) review(now, outputs);
-  steering_.send(now, outputs);
-  goals_.send(outputs);
+  admin_requests_.send(now, outputs);
+  targets_.send(outputs);
   asks_.send(outputs);
   if (!may_speak()) return;
   if (!wanting_.empty() && state_ != State::gathering)
@@ -127,7 +127,7 @@ void Coordinator::step(Now now, Outputs& outputs) {
 void Coordinator::decide(Now now, Outputs& outputs) {
   if (state_ == State::idle) {
     state_ = config_.has_journal ? State::claiming : State::gathering;
-    if (config_.has_journal) outputs.log.push_back({LogOrder::Kind::claim, attempt_, {}});
+    if (config_.has_journal) outputs.log.push_back({LogCommand::Kind::claim, attempt_, {}});
   }
   if (state_ == State::claimed) {
     Update opening;
@@ -135,7 +135,7 @@ void Coordinator::decide(Now now, Outputs& outputs) {
     opening.version = next_version();
     append(std::move(opening), now, outputs);
   }
-  if (state_ == State::gathering && roster_.may_decide() && has_all_reports() && has_all_deployments())
+  if (state_ == State::gathering && member_list_.may_decide() && has_all_reports() && has_all_deployments())
     rebuild(now, outputs);
   if (state_ == State::counted) publish(now, outputs);
   if (now.ms >= review_due_ms()) review(now, outputs);
@@ -154,27 +154,28 @@ void Coordinator::rebuild(Now now, Outputs& outputs) {
   send_whole(reachable(), outputs);
 }
 
-void Coordinator::follow_roster(std::int64_t now_ms) {
-  if (std::exchange(roster_revision_, roster_.revision()) == roster_.revision()) return;
-  std::erase_if(reports_, [&](const auto& each) { return roster_.presence(each.first) == Presence::gone; });
-  known_.loads.forget_gone(roster_);
+void Coordinator::follow_member_list(std::int64_t now_ms) {
+  if (std::exchange(member_list_revision_, member_list_.revision()) == member_list_.revision()) return;
+  std::erase_if(reports_,
+                [&](const auto& each) { return member_list_.presence(each.first) == Presence::gone; });
+  known_.loads.forget_gone(member_list_);
   known_.unsettle(now_ms);
-  steering_.look_again();
+  admin_requests_.look_again();
   needs_review_ = true;
   greets_ = true;
 }
 
 bool Coordinator::has_all_reports() const {
   const auto is_known = [&](Uid member) {
-    return member == Uid{} || reports_.contains(member) || roster_.presence(member) == Presence::gone;
+    return member == Uid{} || reports_.contains(member) || member_list_.presence(member) == Presence::gone;
   };
-  if (!std::ranges::all_of(roster_.entries(), [&](const auto& each) { return is_known(each.first); })) {
+  if (!std::ranges::all_of(member_list_.entries(), [&](const auto& each) { return is_known(each.first); })) {
     return false;
   }
   // Only a table says which members that this host has never seen may have shards.
   const auto has_table = [](const auto& each) { return each.second.version != Decision{}; };
   if (last_.version() == Decision{} && std::ranges::any_of(reports_, has_table))
-    return roster_.are_strangers_gone();
+    return member_list_.are_strangers_gone();
   for (const auto& [number, type] : last_.types()) {
     for (const Home& home : type.homes) {
       if (!is_known(home.owner.member) || !is_known(home.former.member)) return false;
@@ -200,7 +201,7 @@ bool Coordinator::may_end() const {
     for (std::uint32_t shard = 0; shard < type.homes.size(); ++shard) {
       const Home& home = type.homes[shard];
       const bool is_due =
-          !home.former.exists() && std::ranges::count(roster_.active(), home.owner.member) > 0;
+          !home.former.exists() && std::ranges::count(member_list_.active(), home.owner.member) > 0;
       if (is_due && known_.reported(home.owner.member, {number, ShardId{shard}}) == nullptr) return false;
     }
   }
@@ -208,16 +209,16 @@ bool Coordinator::may_end() const {
 }
 
 std::int64_t Coordinator::review_due_ms() const {
-  if (state_ != State::deciding || !roster_.may_decide() || election_.must_yield()) return never_ms;
+  if (state_ != State::deciding || !member_list_.may_decide() || election_.must_yield()) return never_ms;
   const std::int64_t due_ms =
-      needs_review_ || steering_.has_change()
+      needs_review_ || admin_requests_.has_change()
           ? next_review_ms_
-          : std::max(next_review_ms_, std::min(planner_.wakeup_ms(), steering_.review_due_ms()));
+          : std::max(next_review_ms_, std::min(planner_.wakeup_ms(), admin_requests_.review_due_ms()));
   if (due_ms == never_ms) return never_ms;
   const auto silent = static_cast<std::size_t>(
-      std::ranges::count_if(roster_.active(), [&](Uid member) { return !reports_.contains(member); }));
+      std::ranges::count_if(member_list_.active(), [&](Uid member) { return !reports_.contains(member); }));
   // A host that is cut off may claim the log before it calls anybody unreachable.
-  if (2 * silent > roster_.active().size()) return never_ms;
+  if (2 * silent > member_list_.active().size()) return never_ms;
   return silent == 0 ? due_ms : std::max(due_ms, reports_due_ms_);
 }
 
@@ -228,12 +229,12 @@ void Coordinator::review(Now now, Outputs& outputs) {
   Update update;
   update.base = table_.version();
   update.version = next_version();
-  const std::optional<MoveOrder> by_hand = steering_.review(update, now);
+  const std::optional<MoveCommand> by_hand = admin_requests_.review(update, now);
   if (update.is_empty()) update = planner_.review(update.version, now, by_hand);
   if (!update.is_empty()) return append(std::move(update), now, outputs);
-  steering_.counted(update, now);
+  admin_requests_.counted(update, now);
   if (logged_bytes_ < 2 * checkpoint_bytes_ + checkpoint_after_bytes) return;
-  LogOrder order{LogOrder::Kind::checkpoint, attempt_, {}};
+  LogCommand order{LogCommand::Kind::checkpoint, attempt_, {}};
   logged_bytes_ = 0;
   for (Update& piece : table_.whole()) {
     logged_bytes_ += order.records.emplace_back(encode(std::move(piece))).size();
@@ -247,7 +248,7 @@ void Coordinator::review(Now now, Outputs& outputs) {
 void Coordinator::append(Update update, Now now, Outputs& outputs) {
   pending_ = std::move(update);
   if (!config_.has_journal) return publish(now, outputs);
-  outputs.log.push_back({LogOrder::Kind::append, attempt_, {encode(*pending_)}});
+  outputs.log.push_back({LogCommand::Kind::append, attempt_, {encode(*pending_)}});
   logged_bytes_ += outputs.log.back().records.front().size();
   state_ = State::appending;
   appended_ms_ = now.ms;
@@ -256,13 +257,13 @@ void Coordinator::append(Update update, Now now, Outputs& outputs) {
 void Coordinator::publish(Now now, Outputs& outputs) {
   state_ = State::deciding;
   if (!pending_) return;
-  history_.note(*pending_, table_, roster_, now.wall_ms);
+  history_.note(*pending_, table_, member_list_, now.wall_ms);
   const auto applied = table_.apply(*pending_);
   SHOAL_ASSERT(applied == HomeTable::Applied::changed);
   number_seen_ = std::max(number_seen_, table_.version().number);
-  reports_due_ms_ = std::min(reports_due_ms_, now.ms + report_patience_ms);
-  goals_.follow(*pending_);
-  steering_.counted(*pending_, now);
+  reports_due_ms_ = std::min(reports_due_ms_, now.ms + report_timeout_ms);
+  targets_.follow(*pending_);
+  admin_requests_.counted(*pending_, now);
   needs_review_ = true;
   outputs.sends.push_back({reachable(), std::move(*pending_)});
   pending_.reset();
@@ -288,7 +289,7 @@ void Coordinator::send_heartbeats(std::int64_t now_ms, Outputs& outputs) {
 
 std::vector<Uid> Coordinator::reachable() const {
   std::vector<Uid> members;
-  for (const auto& [uid, entry] : roster_.entries()) {
+  for (const auto& [uid, entry] : member_list_.entries()) {
     if (entry.presence == Presence::reachable) members.push_back(uid);
   }
   return members;
@@ -296,7 +297,7 @@ std::vector<Uid> Coordinator::reachable() const {
 
 std::int64_t Coordinator::wakeup_ms() const {
   const std::int64_t own_ms = may_speak() ? std::min(next_heartbeat_ms_, review_due_ms()) : never_ms;
-  return std::min({own_ms, asks_.wakeup_ms(), steering_.wakeup_ms()});
+  return std::min({own_ms, asks_.wakeup_ms(), admin_requests_.wakeup_ms()});
 }
 
 }  // namespace shoal::sharding

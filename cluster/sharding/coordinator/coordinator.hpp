@@ -21,8 +21,8 @@
 #include <utility>
 #include <vector>
 
+#include "cluster/sharding/coordinator/admin_requests.hpp"
 #include "cluster/sharding/coordinator/election.hpp"
-#include "cluster/sharding/coordinator/steering.hpp"
 #include "cluster/sharding/protocol/outputs.hpp"
 #include "shoal/base/result.hpp"
 
@@ -31,25 +31,25 @@ namespace shoal::sharding {
 class Coordinator {
  public:
   // `last` is this host's own table. All five outlive it. `epoch_seen`: the highest that this host knows of.
-  Coordinator(const Config& config, const Roster& roster, const Election& election, const HomeTable& last,
-              History& history, Attempt attempt, std::uint64_t epoch_seen);
+  Coordinator(const Config& config, const MemberList& member_list, const Election& election,
+              const HomeTable& last, History& history, Attempt attempt, std::uint64_t epoch_seen);
   Coordinator(const Coordinator&) = delete;
   Coordinator& operator=(const Coordinator&) = delete;
 
   // failed: a record cannot be read, or does not follow the one before it.
   Result<void> log_claimed(std::uint64_t log_epoch, const std::vector<std::string>& records);
-  void log_counted();
+  void log_committed();
   void take_report(Uid from, const Report& report, Now now);
   void take_loads(Uid from, const Loads& loads);
   void take_deployment(const Deployment& deployment);
   void answered(AskId ask, AllocationAnswer answer) { asks_.answered(ask, std::move(answer)); }
-  void request(RequestId id, Request request, Now now) { steering_.take(id, std::move(request), now); }
+  void request(RequestId id, Request request, Now now) { admin_requests_.take(id, std::move(request), now); }
   void want_table(Uid member) { wanting_.insert(member); }
   // Another coordinator has spoken.
   void hear_epoch(std::uint64_t epoch);
   void step(Now now, Outputs& outputs);
   // Before it is destroyed: the requests that wait get their replies.
-  void end(Outputs& outputs) { steering_.end(outputs); }
+  void end(Outputs& outputs) { admin_requests_.end(outputs); }
 
   std::int64_t wakeup_ms() const;
   bool is_superseded() const { return is_superseded_; }
@@ -60,7 +60,7 @@ class Coordinator {
  private:
   enum class State : std::uint8_t { idle, claiming, claimed, gathering, deciding, appending, counted };
 
-  void follow_roster(std::int64_t now_ms);
+  void follow_member_list(std::int64_t now_ms);
   bool has_all_reports() const;
   bool has_all_deployments() const;
   void rebuild(Now now, Outputs& outputs);
@@ -76,7 +76,7 @@ class Coordinator {
   Decision next_version() const { return {epoch_, number_seen_ + 1}; }
 
   const Config& config_;
-  const Roster& roster_;
+  const MemberList& member_list_;
   const Election& election_;
   const HomeTable& last_;
   History& history_;
@@ -86,17 +86,17 @@ class Coordinator {
   std::uint64_t epoch_seen_;
   std::uint64_t number_seen_;
   bool is_superseded_ = false;
-  Knowledge known_{config_, roster_};
+  CoordinatorState known_{config_, member_list_};
   HomeTable& table_ = known_.table;
   std::optional<Update> pending_;  // what is appended; empty for a checkpoint
   std::map<Uid, Report>& reports_ = known_.reports;
   Asks asks_{known_, attempt_};
-  Goals goals_{known_, asks_};
-  Planner planner_{known_, goals_};
-  Steering steering_{known_, asks_, goals_, history_};
+  Targets targets_{known_, asks_};
+  Planner planner_{known_, targets_};
+  AdminRequests admin_requests_{known_, asks_, targets_, history_};
   HomeTable::Deployments gathered_;  // the highest of each module, while it gathers
   std::set<Uid> wanting_;
-  std::uint64_t roster_revision_ = 0;
+  std::uint64_t member_list_revision_ = 0;
   std::size_t logged_bytes_ = 0;  // since the last checkpoint began
   std::size_t checkpoint_bytes_ = 0;
   bool needs_review_ = true;

@@ -28,18 +28,19 @@ void Election::lost(std::int64_t now_ms) {
   if (now_ms - backoff_until_ms_ >= backoff_forgotten_ms) backoff_ms_ = 0;
   backoff_ms_ = std::clamp(2 * backoff_ms_, backoff_ms_min, backoff_ms_max);
   backoff_until_ms_ = now_ms + backoff_ms_;
-  if (holder_ == roster_.self()) silent_at_ms_ = now_ms;
+  if (holder_ == member_list_.self()) silent_at_ms_ = now_ms;
 }
 
 bool Election::has_holder(std::int64_t now_ms) const {
-  return now_ms < silent_at_ms_ && roster_.presence(holder_) == Presence::reachable;
+  return now_ms < silent_at_ms_ && member_list_.presence(holder_) == Presence::reachable;
 }
 
 std::int64_t Election::due_ms(std::int64_t now_ms) {
   // Without a log, a successor needs the holder's report. So it does not help against a silent one.
-  const bool may_be_silent = !config_.has_journal && holder_ != roster_.self();
-  const bool is_there = may_be_silent ? roster_.presence(holder_) == Presence::reachable : has_holder(now_ms);
-  const bool is_held = is_there && (!roster_.is_leaving(holder_) || would_successor_wait());
+  const bool may_be_silent = !config_.has_journal && holder_ != member_list_.self();
+  const bool is_there =
+      may_be_silent ? member_list_.presence(holder_) == Presence::reachable : has_holder(now_ms);
+  const bool is_held = is_there && (!member_list_.is_leaving(holder_) || would_successor_wait());
   const std::optional<std::uint32_t> own = is_held ? std::nullopt : rank();
   if (!own) {
     vacant_since_ms_.reset();
@@ -52,31 +53,31 @@ std::int64_t Election::due_ms(std::int64_t now_ms) {
 
 bool Election::has_role(Uid member) const {
   return config_.coordinator_role.empty() ||
-         roster_.find(member)->profile->has_role(config_.coordinator_role);
+         member_list_.find(member)->profile->has_role(config_.coordinator_role);
 }
 
 bool Election::has_candidate() const {
-  return std::ranges::any_of(roster_.heirs(), [&](Uid member) { return has_role(member); });
+  return std::ranges::any_of(member_list_.heirs(), [&](Uid member) { return has_role(member); });
 }
 
 bool Election::would_successor_wait() const {
   const auto is_unreachable = [](const auto& each) { return each.second.presence == Presence::unreachable; };
   return !config_.has_journal &&
-         (table_.version() == Decision{} || std::ranges::any_of(roster_.entries(), is_unreachable));
+         (table_.version() == Decision{} || std::ranges::any_of(member_list_.entries(), is_unreachable));
 }
 
 bool Election::must_yield() const {
-  return !config_.has_journal && roster_.is_leaving(roster_.self()) && !would_successor_wait() &&
-         std::ranges::any_of(roster_.active(), [&](Uid member) { return has_role(member); });
+  return !config_.has_journal && member_list_.is_leaving(member_list_.self()) && !would_successor_wait() &&
+         std::ranges::any_of(member_list_.active(), [&](Uid member) { return has_role(member); });
 }
 
 // How many candidates are older than this host. Empty where it is none. A silent holder is passed over.
 std::optional<std::uint32_t> Election::rank() const {
-  if (!roster_.may_decide()) return std::nullopt;
+  if (!member_list_.may_decide()) return std::nullopt;
   std::uint32_t older = 0;
-  for (const Uid member : roster_.active()) {
+  for (const Uid member : member_list_.active()) {
     if (!has_role(member)) continue;
-    if (member == roster_.self()) return older;
+    if (member == member_list_.self()) return older;
     if (member != holder_) ++older;
   }
   return std::nullopt;

@@ -13,7 +13,7 @@
 
 #include "cluster/sharding/protocol/config.hpp"
 #include "cluster/sharding/protocol/home_table.hpp"
-#include "cluster/sharding/protocol/roster.hpp"
+#include "cluster/sharding/protocol/member_list.hpp"
 
 namespace shoal::sharding {
 
@@ -22,8 +22,8 @@ class Election {
   enum class Heard : std::uint8_t { known, new_epoch, superseded };
 
   // `table` is this host's. All three outlive it.
-  Election(const Config& config, const Roster& roster, const HomeTable& table)
-      : config_(config), roster_(roster), table_(table) {}
+  Election(const Config& config, const MemberList& member_list, const HomeTable& table)
+      : config_(config), member_list_(member_list), table_(table) {}
 
   // A member speaks as the coordinator of an epoch.
   Heard hear(Uid speaker, std::uint64_t epoch, std::int64_t now_ms);
@@ -48,7 +48,7 @@ class Election {
   std::optional<std::uint32_t> rank() const;
 
   const Config& config_;
-  const Roster& roster_;
+  const MemberList& member_list_;
   const HomeTable& table_;
   Uid holder_;
   std::uint64_t epoch_ = 0;

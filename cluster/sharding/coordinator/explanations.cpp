@@ -4,58 +4,60 @@
 #include <map>
 #include <utility>
 
-#include "cluster/sharding/allocation/pace.hpp"
+#include "cluster/sharding/allocation/throttle.hpp"
 
 namespace shoal::sharding {
 
 namespace {
 
 // What keeps the shard from running.
-std::string why_not_open(const Knowledge& known, const Survey& survey, ShardKey key) {
+std::string why_not_open(const CoordinatorState& known, const TypeSnapshot& snapshot, ShardKey key) {
   const Home& home = *known.table.find(key);
-  const Survey::Shard& shard = survey.shards()[key.shard.value];
-  if (!known.roster.may_decide() && shard.cause) return "the coordinator may not decide now";
+  const TypeSnapshot::Shard& shard = snapshot.shards()[key.shard.value];
+  if (!known.member_list.may_decide() && shard.cause) return "the coordinator may not decide now";
   if (shard.needs_home()) {
-    const bool is_near = survey.candidates().any_may_have(shard.state_version);
-    return is_near ? "it is about to get a home" : survey.candidates().why_nobody(shard.state_version);
+    const bool is_near = snapshot.candidates().any_may_have(shard.state_version);
+    return is_near ? "it is about to get a home" : snapshot.candidates().why_nobody(shard.state_version);
   }
-  const std::string owner = known.roster.name_of(home.owner.member);
-  if (home.former.exists()) return known.roster.name_of(home.former.member) + " has yet to close it";
-  if (known.roster.presence(home.owner.member) == Presence::unreachable)
+  const std::string owner = known.member_list.name_of(home.owner.member);
+  if (home.former.exists()) return known.member_list.name_of(home.former.member) + " has yet to close it";
+  if (known.member_list.presence(home.owner.member) == Presence::unreachable)
     return owner + " is unreachable, and may still run it";
   return known.is_open(key, home) ? "" : owner + " has yet to open it";
 }
 
-Strategies::Type list_type(const Knowledge& known, Goals& goals, const Pace& pace, const Survey& survey) {
-  const TypeNumber number = survey.number();
+Strategies::Type list_type(const CoordinatorState& known, Targets& targets, const Throttle& throttle,
+                           const TypeSnapshot& snapshot) {
+  const TypeNumber number = snapshot.number();
   Strategies::Type type;
-  type.name = survey.type().shape.name;
+  type.name = snapshot.type().spec.name;
   type.policy = known.table.policy(number);
   type.pins = static_cast<std::uint32_t>(std::ranges::distance(known.table.pins(number)));
-  const Goal& goal = goals.of(survey);
-  for (std::uint32_t shard = 0; shard < survey.shards().size(); ++shard) {
-    const Home& home = survey.type().homes[shard];
-    const Uid wished = pace.wish(survey, goal, shard).member;
-    if ((wished != Uid{} && wished != home.owner.member) ||
+  const Target& target = targets.of(snapshot);
+  for (std::uint32_t shard = 0; shard < snapshot.shards().size(); ++shard) {
+    const Home& home = snapshot.type().homes[shard];
+    const Uid desired_member = throttle.desired(snapshot, target, shard).member;
+    if ((desired_member != Uid{} && desired_member != home.owner.member) ||
         is_under_way(known, {number, ShardId{shard}}, home))
       ++type.moves_left;
   }
-  type.waits_for = pace.brake(number);
-  type.failure = goals.failure(survey);
+  type.waits_for = throttle.brake(number);
+  type.failure = targets.failure(snapshot);
   type.lacking = known.lacking(type.policy.choice);
   return type;
 }
 
 }  // namespace
 
-Explanation explain(const Knowledge& known, Goals& goals, const History& history, ShardKey key, Now now) {
+Explanation explain(const CoordinatorState& known, Targets& targets, const History& history, ShardKey key,
+                    Now now) {
   const std::uint32_t shard = key.shard.value;
-  const Survey survey(known, key.type, now);
-  const Survey::Shard& found = survey.shards()[shard];
-  const Candidates& candidates = survey.candidates();
+  const TypeSnapshot snapshot(known, key.type, now);
+  const TypeSnapshot::Shard& found = snapshot.shards()[shard];
+  const Candidates& candidates = snapshot.candidates();
   const Home& home = *known.table.find(key);
   Explanation shown;
-  shown.type = survey.type().shape.name;
+  shown.type = snapshot.type().spec.name;
   shown.shard = shard;
   shown.home = candidates.name_of(home.owner.member);
   shown.former = candidates.name_of(home.former.member);
@@ -65,48 +67,49 @@ Explanation explain(const Knowledge& known, Goals& goals, const History& history
   shown.choice = known.table.policy(key.type).choice;
   if (const auto pin = known.table.pins().find(key); pin != known.table.pins().end()) shown.pin = pin->second;
   if (rests(home, candidates, now)) shown.rests_until_ms = home.rests_until_ms;
-  shown.waits_for = why_not_open(known, survey, key);
+  shown.waits_for = why_not_open(known, snapshot, key);
 
-  const Pace pace(known, now);
-  const Goal& goal = goals.of(survey);
-  if (const Wish wish = pace.wish(survey, goal, shard);
-      wish.member != Uid{} && wish.member != home.owner.member) {
-    shown.goal = candidates.name_of(wish.member);
-    shown.goal_reason = wish.reason(goal, shard);
-    if (shown.waits_for.empty()) shown.waits_for = pace.waits_for(survey, goal, shard, wish);
+  const Throttle throttle(known, now);
+  const Target& target = targets.of(snapshot);
+  if (const DesiredMove desired = throttle.desired(snapshot, target, shard);
+      desired.member != Uid{} && desired.member != home.owner.member) {
+    shown.target = candidates.name_of(desired.member);
+    shown.target_reason = desired.reason(target, shard);
+    if (shown.waits_for.empty()) shown.waits_for = throttle.waits_for(snapshot, target, shard, desired);
   }
   if (shown.waits_for.empty() && !shown.pin.empty() && found.hold != Hold::pinned)
     shown.waits_for = shown.pin + " is away or may not have it, so the strategy places it meanwhile";
 
-  const LoadBoard::Shard load = known.loads.of(key.type, survey.type().shape.shards)[shard];
+  const LoadBoard::Shard load = known.loads.of(key.type, snapshot.type().spec.shards)[shard];
   shown.work_us = load.work_us;
   shown.memory_bytes = load.memory_bytes;
   shown.log_bytes = load.log_bytes;
   for (const Uid member : known.living()) {
-    shown.members.push_back({known.roster.name_of(member), candidates.why_not(member, found.state_version)});
+    shown.members.push_back(
+        {known.member_list.name_of(member), candidates.why_not(member, found.state_version)});
   }
   shown.moves = history.of(key);
   return shown;
 }
 
-Strategies list_strategies(const Knowledge& known, Goals& goals, const Files& files, Now now) {
+Strategies list_strategies(const CoordinatorState& known, Targets& targets, const Files& files, Now now) {
   Strategies list;
-  list.coordinator = known.roster.name_of(known.roster.self());
+  list.coordinator = known.member_list.name_of(known.member_list.self());
   list.strategies.push_back({std::string(least_shards_name), "built in", {}});
   std::map<std::pair<std::string, std::string>, std::vector<std::string>> loaded;
   for (const Uid member : known.living()) {
-    list.strategies.front().hosts.push_back(known.roster.name_of(member));
+    list.strategies.front().hosts.push_back(known.member_list.name_of(member));
     const Report* report = known.report_of(member);
     if (report == nullptr) continue;
     for (const auto& [name, version] : report->strategies)
-      loaded[{name, version}].push_back(known.roster.name_of(member));
+      loaded[{name, version}].push_back(known.member_list.name_of(member));
   }
   for (auto& [strategy, hosts] : loaded)
     list.strategies.push_back({strategy.first, strategy.second, std::move(hosts)});
-  const Pace pace(known, now);
+  const Throttle throttle(known, now);
   for (const auto& [number, type] : known.table.types()) {
     Strategies::Type& shown =
-        list.types.emplace_back(list_type(known, goals, pace, Survey(known, number, now)));
+        list.types.emplace_back(list_type(known, targets, throttle, TypeSnapshot(known, number, now)));
     shown.files = files.of(number);
     for (Strategies::Files& each : shown.files) std::ranges::sort(each.hosts);
     std::ranges::sort(shown.files, {}, &Strategies::Files::hosts);

@@ -8,7 +8,8 @@
 namespace shoal::sharding {
 
 // Requires: the table has the shard.
-Explanation explain(const Knowledge& known, Goals& goals, const History& history, ShardKey key, Now now);
-Strategies list_strategies(const Knowledge& known, Goals& goals, const Files& files, Now now);
+Explanation explain(const CoordinatorState& known, Targets& targets, const History& history, ShardKey key,
+                    Now now);
+Strategies list_strategies(const CoordinatorState& known, Targets& targets, const Files& files, Now now);
 
 }  // namespace shoal::sharding

@@ -62,11 +62,11 @@ bool Files::accepts(TypeNumber type, const Choice& choice, Now now) {
     refusals_[type] = usable.error().message;
     return false;
   }
-  const StrategyOffer* offer = known_.strategy_of(known_.roster.self(), choice.strategy);
-  const Survey survey(known_, type, now);
+  const StrategyOffer* offer = known_.strategy_of(known_.member_list.self(), choice.strategy);
+  const TypeSnapshot snapshot(known_, type, now);
   const auto is_new = [](const Home& home) { return home.owner.decision == Decision{}; };
-  if (offer == nullptr || survey.candidates().members().empty() ||
-      std::ranges::all_of(survey.type().homes, is_new))
+  if (offer == nullptr || snapshot.candidates().members().empty() ||
+      std::ranges::all_of(snapshot.type().homes, is_new))
     return true;
   Trial& trial = trials_[type];
   if (trial.choice == choice && trial.version == offer->version) {
@@ -75,7 +75,7 @@ bool Files::accepts(TypeNumber type, const Choice& choice, Now now) {
   }
   if (!asks_.is_free(choice)) return false;
   trial = {choice, offer->version, std::nullopt};
-  asks_.ask(choice, goals_.view(survey), now,
+  asks_.ask(choice, targets_.view(snapshot), now,
             [this, type, choice](const AllocationView&, const AllocationAnswer& answer, Now) {
               if (trials_[type].choice != choice) return;
               trials_[type].refusal =
@@ -90,12 +90,13 @@ std::vector<Strategies::Files> Files::of(TypeNumber type) const {
   std::vector<Strategies::Files> files;
   for (const auto& [member, report] : known_.reports) {
     const auto named = std::ranges::find(report.files, type, &FileChoice::type);
-    if (!known_.roster.is_living(member) || (named == report.files.end() && report.find(type) == nullptr))
+    if (!known_.member_list.is_living(member) ||
+        (named == report.files.end() && report.find(type) == nullptr))
       continue;
     const Choice choice = named == report.files.end() ? Choice{} : named->choice;
     auto same = std::ranges::find(files, choice, &Strategies::Files::choice);
     if (same == files.end()) same = files.insert(same, {choice, {}});
-    same->hosts.push_back(known_.roster.name_of(member));
+    same->hosts.push_back(known_.member_list.name_of(member));
   }
   return files;
 }

@@ -10,14 +10,15 @@
 #include <string>
 #include <vector>
 
-#include "cluster/sharding/allocation/goals.hpp"
+#include "cluster/sharding/allocation/targets.hpp"
 #include "cluster/sharding/protocol/request.hpp"
 
 namespace shoal::sharding {
 
 class Files {
  public:
-  Files(const Knowledge& known, Asks& asks, Goals& goals) : known_(known), asks_(asks), goals_(goals) {}
+  Files(const CoordinatorState& known, Asks& asks, Targets& targets)
+      : known_(known), asks_(asks), targets_(targets) {}
 
   // Members, their files, their strategies or the table's types or policies have changed.
   void look_again() { is_due_ = true; }
@@ -42,9 +43,9 @@ class Files {
   Policy policy_of(TypeNumber type, Now now);
   bool accepts(TypeNumber type, const Choice& choice, Now now);
 
-  const Knowledge& known_;
+  const CoordinatorState& known_;
   Asks& asks_;
-  Goals& goals_;
+  Targets& targets_;
   bool is_due_ = true;
   std::map<TypeNumber, Trial> trials_;
   std::map<TypeNumber, std::uint32_t> agreed_among_;  // so many members, when their files last did

@@ -6,12 +6,12 @@
 
 namespace shoal::sharding {
 
-void History::note(const Update& update, const HomeTable& table, const Roster& roster,
+void History::note(const Update& update, const HomeTable& table, const MemberList& member_list,
                    std::uint64_t wall_ms) {
   if (update.version <= table.version() || (!update.is_whole() && update.base != table.version())) return;
   if (!update.types.empty()) forget_removed(update, table);
   const auto name_of = [&](Uid member) {
-    const Roster::Entry* entry = roster.find(member);
+    const MemberList::Entry* entry = member_list.find(member);
     return entry == nullptr ? std::string() : entry->profile->name;
   };
   for (const auto& [key, home] : update.homes) {
@@ -36,7 +36,7 @@ void History::note(const Update& update, const HomeTable& table, const Roster& r
 void History::forget_removed(const Update& update, const HomeTable& table) {
   std::erase_if(types_, [&](const auto& each) {
     const auto type = std::ranges::find(update.types, each.first, &TypeRecord::number);
-    return type == update.types.end() ? table.find(each.first) == nullptr : type->shape.shards == 0;
+    return type == update.types.end() ? table.find(each.first) == nullptr : type->spec.shards == 0;
   });
 }
 

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "cluster/sharding/protocol/home_table.hpp"
+#include "cluster/sharding/protocol/member_list.hpp"
 #include "cluster/sharding/protocol/request.hpp"
-#include "cluster/sharding/protocol/roster.hpp"
 
 namespace shoal::sharding {
 
@@ -20,7 +20,8 @@ class History {
   static constexpr std::size_t moves_max = 20;
 
   // Before the update is applied to the table.
-  void note(const Update& update, const HomeTable& table, const Roster& roster, std::uint64_t wall_ms);
+  void note(const Update& update, const HomeTable& table, const MemberList& member_list,
+            std::uint64_t wall_ms);
   void note_open(const LocalShard& shard, std::uint64_t wall_ms);
   std::vector<Explanation::Move> of(ShardKey key) const;
 

@@ -30,11 +30,12 @@ std::string text_of(Cause cause, const std::string& former) {
 
 // The state version in a home tells its owner to open the shard even if its module is older. So an owner that
 // is about to be replaced is not told.
-void note_state_version(const Survey& survey, const Survey::Shard& found, const Home& before, Home& home) {
+void note_state_version(const TypeSnapshot& snapshot, const TypeSnapshot::Shard& found, const Home& before,
+                        Home& home) {
   if (found.cause == Cause::ineligible && home.owner == before.owner) {
     home.state_version = before.state_version;
-  } else if (!home.is_overdue && survey.candidates().may_have(home.owner.member, home.state_version) &&
-             !survey.candidates().reads(home.owner.member, home.state_version)) {
+  } else if (!home.is_overdue && snapshot.candidates().may_have(home.owner.member, home.state_version) &&
+             !snapshot.candidates().reads(home.owner.member, home.state_version)) {
     home.text = "its log has state version " + std::to_string(home.state_version) +
                 ", which no member reads, so entities with such a state are parked: start a member with a "
                 "newer module";
@@ -54,11 +55,12 @@ void Planner::begin(Decision base, Decision version, Now now) {
   wakeup_ms_ = never_ms;
 }
 
-Update Planner::review(Decision version, Now now, const std::optional<MoveOrder>& order) {
+Update Planner::review(Decision version, Now now, const std::optional<MoveCommand>& order) {
   const HomeTable& table = known_.table;
   begin(table.version(), version, now);
-  goals_.begin();
-  const auto ready = std::ranges::count_if(roster_.active(), [&](Uid uid) { return reports_.contains(uid); });
+  targets_.begin();
+  const auto ready =
+      std::ranges::count_if(member_list_.active(), [&](Uid uid) { return reports_.contains(uid); });
   has_placed_ = has_placed_ || !table.types().empty() || ready >= config_.members_min;
   if (!has_placed_) return std::move(update_);
   if (now.ms < known_.quiet_at_ms) wakeup_ms_ = known_.quiet_at_ms;
@@ -70,13 +72,13 @@ Update Planner::review(Decision version, Now now, const std::optional<MoveOrder>
     if (is_abandoned(number, type)) {
       update_.types.push_back({number, {}});
     } else {
-      ordered.emplace(std::pair{known_.leaders_of(number).size(), shards_max - type.shape.shards}, number);
+      ordered.emplace(std::pair{known_.leaders_of(number).size(), shards_max - type.spec.shards}, number);
     }
   }
-  Pace pace(known_, now);
+  Throttle throttle(known_, now);
   has_broken_journal_ =
       std::ranges::any_of(reports_, [](const auto& each) { return each.second.has_broken_journal; });
-  for (const auto& [rank, number] : ordered) review_type(Survey(known_, number, now), pace, order);
+  for (const auto& [rank, number] : ordered) review_type(TypeSnapshot(known_, number, now), throttle, order);
   return std::move(update_);
 }
 
@@ -87,7 +89,7 @@ Update Planner::rebuild(const HomeTable& last, Decision version, Now now) {
   for (const auto& [key, host] : last.pins()) update_.pins.push_back({key, host});
   const auto has_shards = [](const auto& each) { return !each.second.shards.empty(); };
   if (std::ranges::none_of(reports_, has_shards)) return std::move(update_);
-  for (const auto& [number, type] : last.types()) update_.types.push_back({number, type.shape});
+  for (const auto& [number, type] : last.types()) update_.types.push_back({number, type.spec});
   admit_types(last);
   std::map<ShardKey, Owner> owners;
   for (const auto& [uid, report] : reports_) {
@@ -99,7 +101,7 @@ Update Planner::rebuild(const HomeTable& last, Decision version, Now now) {
   }
   for (const auto& [key, owner] : owners) {
     const auto type = std::ranges::find(update_.types, key.type, &TypeRecord::number);
-    if (type == update_.types.end() || key.shard.value >= type->shape.shards) continue;
+    if (type == update_.types.end() || key.shard.value >= type->spec.shards) continue;
     const Home* known = last.find(key);
     Home home;
     if (known != nullptr && known->owner == owner) {
@@ -119,14 +121,14 @@ void Planner::admit_types(const HomeTable& table) {
   std::set<TypeNumber> known;
   for (const auto& [number, type] : table.types()) known.insert(number);
   std::size_t shards = table.shard_count();
-  for (const Uid member : roster_.active()) {
+  for (const Uid member : member_list_.active()) {
     const auto report = reports_.find(member);
     if (report == reports_.end()) continue;
     for (const Offer& offer : report->second.offers) {
-      if (known.size() >= types_max || shards + offer.shape.shards > shards_max) continue;
+      if (known.size() >= types_max || shards + offer.spec.shards > shards_max) continue;
       if (!known.insert(offer.number).second) continue;
-      shards += offer.shape.shards;
-      update_.types.push_back({offer.number, offer.shape});
+      shards += offer.spec.shards;
+      update_.types.push_back({offer.number, offer.spec});
     }
   }
 }
@@ -136,24 +138,25 @@ void Planner::admit_types(const HomeTable& table) {
 bool Planner::is_abandoned(TypeNumber number, const HomeTable::Type& type) const {
   const auto is_used = [](const Home& home) { return home.owner.exists() || home.former.exists(); };
   if (std::ranges::any_of(type.homes, is_used)) return false;
-  bool is_kept = type.shape.has_log() && std::ranges::count(config_.durable_types, type.shape.name) > 0;
-  for (const Uid member : roster_.active()) {
+  bool is_kept = type.spec.has_log() && std::ranges::count(config_.durable_types, type.spec.name) > 0;
+  for (const Uid member : member_list_.active()) {
     const auto report = reports_.find(member);
     if (report == reports_.end()) return false;
     const Offer* offer = report->second.find(number);
     if (offer == nullptr) continue;
-    if (offer->shape == type.shape) return false;
+    if (offer->spec == type.spec) return false;
     is_kept = false;
   }
   return !is_kept;
 }
 
-void Planner::review_type(const Survey& survey, Pace& pace, const std::optional<MoveOrder>& order) {
-  const HomeTable::Type& type = survey.type();
-  const Goal& goal = goals_.review(survey, pace.brake(survey.number()), update_, now_);
+void Planner::review_type(const TypeSnapshot& snapshot, Throttle& throttle,
+                          const std::optional<MoveCommand>& order) {
+  const HomeTable::Type& type = snapshot.type();
+  const Target& target = targets_.review(snapshot, throttle.brake(snapshot.number()), update_, now_);
   for (std::uint32_t shard = 0; shard < type.homes.size(); ++shard) {
-    const ShardKey key{survey.number(), ShardId{shard}};
-    const Survey::Shard& found = survey.shards()[shard];
+    const ShardKey key{snapshot.number(), ShardId{shard}};
+    const TypeSnapshot::Shard& found = snapshot.shards()[shard];
     const Home& before = type.homes[shard];
     if (before.former.exists()) {
       overdue_at_ms_.try_emplace(key, now_.ms + config_.handover_timeout_ms);
@@ -161,9 +164,10 @@ void Planner::review_type(const Survey& survey, Pace& pace, const std::optional<
       overdue_at_ms_.erase(key);
     }
     const bool is_ordered = order && order->key == key;
-    const Wish wish = is_ordered ? Wish{order->member, Cause::manual} : pace.wish(survey, goal, shard);
-    const bool moves = !found.cause && wish.member != Uid{} && wish.member != before.owner.member &&
-                       pace.waits_for(survey, goal, shard, wish).empty();
+    const DesiredMove desired =
+        is_ordered ? DesiredMove{order->member, Cause::manual} : throttle.desired(snapshot, target, shard);
+    const bool moves = !found.cause && desired.member != Uid{} && desired.member != before.owner.member &&
+                       throttle.waits_for(snapshot, target, shard, desired).empty();
     const bool is_settled = !found.cause && !before.former.exists() && !before.is_overdue &&
                             !has_broken_journal_ && found.state_version == before.state_version &&
                             before.rests_until_ms <= rest_end_ms();
@@ -173,51 +177,52 @@ void Planner::review_type(const Survey& survey, Pace& pace, const std::optional<
     // A clock that was set back makes no rest longer than `rest_ms`.
     home.rests_until_ms = std::min(home.rests_until_ms, rest_end_ms());
     if (is_ordered) {
-      move(survey, goal, shard, wish, home);
+      move(snapshot, target, shard, desired, home);
     } else if (found.cause) {
-      give_home(survey, goal, shard, wish, home);
+      give_home(snapshot, target, shard, desired, home);
     } else if (moves) {
-      move(survey, goal, shard, wish, home);
-      pace.count(wish);
+      move(snapshot, target, shard, desired, home);
+      throttle.count(desired);
     }
-    follow_former(key, home, type.shape);
-    note_state_version(survey, found, before, home);
-    if (type.shape.has_log()) name_broken_journal(before, home);
+    follow_former(key, home, type.spec);
+    note_state_version(snapshot, found, before, home);
+    if (type.spec.has_log()) name_broken_journal(before, home);
     if (home == before || (update_bytes_ >= update_bytes && !is_ordered)) continue;
-    if (!type.shape.has_log()) wait_for_other_holder(key, home);
+    if (!type.spec.has_log()) wait_for_other_holder(key, home);
     update_.homes.push_back({key, std::move(home)});
     update_bytes_ += update_.homes.back().bytes();
   }
 }
 
 // For a shard that needs a new decision. It gets none while it waits for its strategy.
-void Planner::give_home(const Survey& survey, const Goal& goal, std::uint32_t shard, const Wish& wish,
-                        Home& home) const {
-  const Survey::Shard& found = survey.shards()[shard];
+void Planner::give_home(const TypeSnapshot& snapshot, const Target& target, std::uint32_t shard,
+                        const DesiredMove& desired, Home& home) const {
+  const TypeSnapshot::Shard& found = snapshot.shards()[shard];
   const Cause cause = found.cause.value_or(Cause::first);
   if (cause == Cause::claim_refused) return decide(home, home.owner.member, cause);
-  if (wish.member != Uid{}) return decide(home, wish.member, cause, wish.reason(goal, shard));
-  if (survey.candidates().any_may_have(found.state_version)) return;
+  if (desired.member != Uid{}) return decide(home, desired.member, cause, desired.reason(target, shard));
+  if (snapshot.candidates().any_may_have(found.state_version)) return;
   // An unreachable owner may come back, and one that leaves may yet hand over. Both are better than none.
   const bool keeps = cause == Cause::unreachable || (cause == Cause::leaving && awaits_heir());
   if (home.owner.exists() && !keeps) decide(home, Uid{}, cause);
   if (!home.owner.exists() && !home.is_overdue)
-    home.text = survey.candidates().why_nobody(home.state_version);
+    home.text = snapshot.candidates().why_nobody(home.state_version);
 }
 
 // A rest after a move by hand holds whatever the members are.
-void Planner::move(const Survey& survey, const Goal& goal, std::uint32_t shard, const Wish& wish,
-                   Home& home) const {
-  if (wish.member != home.owner.member) decide(home, wish.member, wish.cause, wish.reason(goal, shard));
-  if (wish.cause != Cause::balance && wish.cause != Cause::manual) return;
+void Planner::move(const TypeSnapshot& snapshot, const Target& target, std::uint32_t shard,
+                   const DesiredMove& desired, Home& home) const {
+  if (desired.member != home.owner.member)
+    decide(home, desired.member, desired.cause, desired.reason(target, shard));
+  if (desired.cause != Cause::balance && desired.cause != Cause::manual) return;
   home.rests_until_ms = rest_end_ms();
-  home.rests_among = wish.cause == Cause::balance ? survey.candidates().digest() : 0;
+  home.rests_among = desired.cause == Cause::balance ? snapshot.candidates().digest() : 0;
 }
 
 // A member still joins, or has not said yet what it can run.
 bool Planner::awaits_heir() const {
-  return std::ranges::any_of(roster_.heirs(), [this](Uid member) {
-    return roster_.find(member)->state != cluster::MemberState::up || !reports_.contains(member);
+  return std::ranges::any_of(member_list_.heirs(), [this](Uid member) {
+    return member_list_.find(member)->state != cluster::MemberState::up || !reports_.contains(member);
   });
 }
 
@@ -225,7 +230,7 @@ bool Planner::awaits_heir() const {
 // as after a rebuild, is found by `wait_for_other_holder`.
 void Planner::decide(Home& home, Uid member, Cause cause, const std::string& reason) const {
   if (!home.is_overdue) {
-    home.text = text_of(cause, roster_.name_of(home.owner.member));
+    home.text = text_of(cause, member_list_.name_of(home.owner.member));
     if (!reason.empty()) home.text.append(home.text.empty() ? "" : "; ").append(reason);
   }
   const bool is_steered = cause == Cause::pinned || cause == Cause::follows;
@@ -241,15 +246,15 @@ void Planner::decide(Home& home, Uid member, Cause cause, const std::string& rea
 
 // Lets the owner open the shard once the former one has closed it, or can do no harm. A member that gets a
 // shard without a log back is waited for like any other, since only its report has the handover.
-void Planner::follow_former(ShardKey key, Home& home, const TypeShape& shape) {
+void Planner::follow_former(ShardKey key, Home& home, const TypeSpec& spec) {
   const Uid member = home.former.member;
   const LocalShard* there = known_.reported(member, key);
   const bool has_stayed =
       there != nullptr && there->phase <= Phase::open && there->decision == home.owner.decision;
-  if (member == home.owner.member && (shape.has_log() || has_stayed)) {
+  if (member == home.owner.member && (spec.has_log() || has_stayed)) {
     home.handover.clear();
   } else if (home.former.exists()) {
-    const Presence presence = roster_.presence(member);
+    const Presence presence = member_list_.presence(member);
     const auto report = reports_.find(member);
     const bool has_closed = report != reports_.end() && report->second.version >= home.owner.decision &&
                             (there == nullptr || there->phase == Phase::closed);
@@ -259,13 +264,14 @@ void Planner::follow_former(ShardKey key, Home& home, const TypeShape& shape) {
     if (has_closed) {
       const bool has_opened = there != nullptr && there->decision >= home.former.decision;
       if (has_opened && home.owner.exists()) home.handover = there->handover;
-    } else if (presence == Presence::reachable && shape.has_log() && is_overdue) {
-      home.text = roster_.name_of(member) + " did not close it in time, so it was taken by force";
-    } else if (presence == Presence::reachable || (presence == Presence::unreachable && !shape.has_log())) {
+    } else if (presence == Presence::reachable && spec.has_log() && is_overdue) {
+      home.text = member_list_.name_of(member) + " did not close it in time, so it was taken by force";
+    } else if (presence == Presence::reachable || (presence == Presence::unreachable && !spec.has_log())) {
       if (!is_overdue) wakeup_ms_ = std::min(wakeup_ms_, overdue_at_ms);
       if (!is_overdue) return;
       home.is_overdue = true;
-      home.text = roster_.name_of(member) + " does not close it: look at that host's log, or stop that host";
+      home.text =
+          member_list_.name_of(member) + " does not close it: look at that host's log, or stop that host";
       return;
     }
     if (!has_closed) home.handover.clear();
@@ -283,10 +289,10 @@ void Planner::name_broken_journal(const Home& before, Home& home) const {
   };
   if (is_broken(home.owner.member)) {
     home.text =
-        roster_.name_of(home.owner.member) +
+        member_list_.name_of(home.owner.member) +
         " cannot write its journal, and no other member can take over: see to its disk, and restart it";
   } else if (home.owner.exists() && is_broken(before.owner.member)) {
-    home.text = roster_.name_of(before.owner.member) + " cannot write its journal";
+    home.text = member_list_.name_of(before.owner.member) + " cannot write its journal";
   }
 }
 

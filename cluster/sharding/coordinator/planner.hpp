@@ -13,12 +13,12 @@
 #include <optional>
 #include <string>
 
-#include "cluster/sharding/allocation/pace.hpp"
+#include "cluster/sharding/allocation/throttle.hpp"
 
 namespace shoal::sharding {
 
 // Somebody moves a shard by hand, to a candidate that may have it.
-struct MoveOrder {
+struct MoveCommand {
   ShardKey key;
   Uid member;
 };
@@ -26,36 +26,37 @@ struct MoveOrder {
 class Planner {
  public:
   // Both outlive it.
-  Planner(const Knowledge& known, Goals& goals) : known_(known), goals_(goals) {}
+  Planner(const CoordinatorState& known, Targets& targets) : known_(known), targets_(targets) {}
 
   // The update to `version`. It is empty where nothing is to be done.
-  Update review(Decision version, Now now, const std::optional<MoveOrder>& order = {});
+  Update review(Decision version, Now now, const std::optional<MoveCommand>& order = {});
   // The whole table that the reports give. `last` is this host's table of an earlier coordinator.
   // Requires: every member that may run a shard has reported.
   Update rebuild(const HomeTable& last, Decision version, Now now);
   // When the last review may have another outcome, if nothing else changes.
-  std::int64_t wakeup_ms() const { return std::min(wakeup_ms_, goals_.wakeup_ms()); }
+  std::int64_t wakeup_ms() const { return std::min(wakeup_ms_, targets_.wakeup_ms()); }
 
  private:
   void begin(Decision base, Decision version, Now now);
   void admit_types(const HomeTable& table);
   bool is_abandoned(TypeNumber number, const HomeTable::Type& type) const;
-  void review_type(const Survey& survey, Pace& pace, const std::optional<MoveOrder>& order);
-  void give_home(const Survey& survey, const Goal& goal, std::uint32_t shard, const Wish& wish,
-                 Home& home) const;
-  void move(const Survey& survey, const Goal& goal, std::uint32_t shard, const Wish& wish, Home& home) const;
+  void review_type(const TypeSnapshot& snapshot, Throttle& throttle, const std::optional<MoveCommand>& order);
+  void give_home(const TypeSnapshot& snapshot, const Target& target, std::uint32_t shard,
+                 const DesiredMove& desired, Home& home) const;
+  void move(const TypeSnapshot& snapshot, const Target& target, std::uint32_t shard,
+            const DesiredMove& desired, Home& home) const;
   bool awaits_heir() const;
   void decide(Home& home, Uid member, Cause cause, const std::string& reason = {}) const;
-  void follow_former(ShardKey key, Home& home, const TypeShape& shape);
+  void follow_former(ShardKey key, Home& home, const TypeSpec& spec);
   void name_broken_journal(const Home& before, Home& home) const;
   void wait_for_other_holder(ShardKey key, Home& home) const;
   std::uint64_t rest_end_ms() const { return now_.wall_ms + static_cast<std::uint64_t>(config_.rest_ms); }
 
-  const Knowledge& known_;
+  const CoordinatorState& known_;
   const Config& config_ = known_.config;
-  const Roster& roster_ = known_.roster;
+  const MemberList& member_list_ = known_.member_list;
   const std::map<Uid, Report>& reports_ = known_.reports;
-  Goals& goals_;
+  Targets& targets_;
   bool has_placed_ = false;
   std::map<ShardKey, std::int64_t> overdue_at_ms_;  // of shards that the table gives a former owner
   std::int64_t wakeup_ms_ = never_ms;

@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "cluster/sharding/allocation/pace.hpp"
+#include "cluster/sharding/allocation/throttle.hpp"
 
 namespace shoal::sharding {
 
@@ -14,11 +14,11 @@ namespace {
 constexpr std::uint64_t numbers_an_epoch = 1'000'000;
 
 // A follower's goal, as an answer to the view.
-AllocationAnswer answer_of(const Goal& goal, const Survey& survey, const AllocationView& view) {
-  AllocationAnswer answer{{}, goal.reasons};
+AllocationAnswer answer_of(const Target& target, const TypeSnapshot& snapshot, const AllocationView& view) {
+  AllocationAnswer answer{{}, target.reasons};
   for (std::uint32_t shard = 0; shard < view.shards.size(); ++shard) {
-    const std::uint32_t home = survey.candidates().index_of(goal.home_of(shard));
-    const Hold hold = survey.shards()[shard].hold;
+    const std::uint32_t home = snapshot.candidates().index_of(target.home_of(shard));
+    const Hold hold = snapshot.shards()[shard].hold;
     const bool stays =
         home == no_member || hold == Hold::pinned || hold == Hold::away || hold == Hold::placed;
     answer.homes.push_back(stays ? view.shards[shard].home : home);
@@ -41,15 +41,16 @@ bool Plans::make(const PlanRequest& request, Now now, const Done& done) {
                                            ": plan " + leader + " with these hosts");
     }
     if (!is_trial && !asks_.is_free(choice)) return false;
-    const Survey survey(known_, type, now, what_if);
-    if (survey.candidates().members().empty())
-      return error(ErrorCode::refused, "there is nothing to plan: " + survey.candidates().why_nobody(0));
-    Kept kept = begin(request, survey, choice, now);
+    const TypeSnapshot snapshot(known_, type, now, what_if);
+    if (snapshot.candidates().members().empty())
+      return error(ErrorCode::refused, "there is nothing to plan: " + snapshot.candidates().why_nobody(0));
+    Kept kept = begin(request, snapshot, choice, now);
     const AllocationView view = kept.plan.view;
     if (is_trial || choice.follows()) {
-      const Goal goal = is_trial ? Goal{} : goals_.with(survey, known_.leader_for(type, choice).value(), {});
-      kept.leader_homes = goal.homes;
-      done(finish(std::move(kept), answer_of(goal, survey, view)));
+      const Target target =
+          is_trial ? Target{} : targets_.with(snapshot, known_.leader_for(type, choice).value(), {});
+      kept.leader_homes = target.homes;
+      done(finish(std::move(kept), answer_of(target, snapshot, view)));
       return true;
     }
     asks_.ask(
@@ -89,19 +90,19 @@ Result<WhatIf> Plans::what_if_of(const PlanRequest& request) const {
   return what_if;
 }
 
-Plans::Kept Plans::begin(const PlanRequest& request, const Survey& survey, Choice choice, Now now) {
+Plans::Kept Plans::begin(const PlanRequest& request, const TypeSnapshot& snapshot, Choice choice, Now now) {
   Kept kept;
-  kept.type = survey.number();
-  kept.members = survey.candidates().uids();
+  kept.type = snapshot.number();
+  kept.members = snapshot.candidates().uids();
   kept.living = known_.living();
   kept.is_used = request.mode == PlanRequest::Mode::use;
-  for (std::size_t shard = 0; shard < survey.shards().size(); ++shard) {
-    kept.owners.push_back(survey.type().homes[shard].owner.member);
-    kept.owner_names.push_back(survey.candidates().name_of(kept.owners.back()));
-    kept.holds.push_back(survey.shards()[shard].hold);
+  for (std::size_t shard = 0; shard < snapshot.shards().size(); ++shard) {
+    kept.owners.push_back(snapshot.type().homes[shard].owner.member);
+    kept.owner_names.push_back(snapshot.candidates().name_of(kept.owners.back()));
+    kept.holds.push_back(snapshot.shards()[shard].hold);
   }
   // Its report would end the plan at once, although the members stay the same.
-  const std::vector<Uid>& active = known_.roster.active();
+  const std::vector<Uid>& active = known_.member_list.active();
   const auto silent = std::ranges::find_if(active, [this](Uid uid) { return !known_.reports.contains(uid); });
   if (request.mode == PlanRequest::Mode::trial) {
     kept.why_only_shown =
@@ -109,17 +110,17 @@ Plans::Kept Plans::begin(const PlanRequest& request, const Survey& survey, Choic
   } else if (request.joining > 0 || !request.leaving.empty()) {
     kept.why_only_shown = "supposes other members: let them join or leave, and plan again";
   } else if (!kept.is_used && silent != active.end()) {
-    kept.why_only_shown =
-        "lacks " + known_.roster.name_of(*silent) + ", which has not said yet what it can run: plan again";
+    kept.why_only_shown = "lacks " + known_.member_list.name_of(*silent) +
+                          ", which has not said yet what it can run: plan again";
   } else {
-    kept.revision = goals_.revision(survey);
+    kept.revision = targets_.revision(snapshot);
   }
   Plan& plan = kept.plan;
   plan.number = known_.table.version().epoch * numbers_an_epoch + ++count_ % numbers_an_epoch;
   plan.choice = std::move(choice);
-  plan.view = goals_.view(survey);
+  plan.view = targets_.view(snapshot);
   plan.may_apply = kept.why_only_shown.empty();
-  add_notes(plan, survey, now);
+  add_notes(plan, snapshot, now);
   if (request.mode == PlanRequest::Mode::trial) return kept;
   if (const std::vector<std::string> lacking = known_.lacking(plan.choice); !lacking.empty()) {
     plan.notes.push_back("strategy " + plan.choice.strategy +
@@ -129,24 +130,24 @@ Plans::Kept Plans::begin(const PlanRequest& request, const Survey& survey, Choic
   return kept;
 }
 
-void Plans::add_notes(Plan& plan, const Survey& survey, Now now) const {
+void Plans::add_notes(Plan& plan, const TypeSnapshot& snapshot, Now now) const {
   for (const auto& [hold, what] : {std::pair{Hold::pinned, "pinned"},
                                    {Hold::away, "at a host that is not up and reachable"},
                                    {Hold::placed, "moved by hand a short time ago"},
                                    {Hold::moving, "not open yet"},
                                    {Hold::resting, "resting after a move for balance"},
                                    {Hold::restricted, "in a state version that not all hosts read"}}) {
-    const auto count = std::ranges::count(survey.shards(), hold, &Survey::Shard::hold);
+    const auto count = std::ranges::count(snapshot.shards(), hold, &TypeSnapshot::Shard::hold);
     if (count == 0) continue;
     plan.notes.push_back(std::to_string(count) + (count == 1 ? " shard is fixed: " : " shards are fixed: ") +
                          what);
   }
-  for (const TypeNumber follower : known_.followers_of(survey.number())) {
-    plan.notes.push_back("the shards of " + known_.table.find(follower)->shape.name +
+  for (const TypeNumber follower : known_.followers_of(snapshot.number())) {
+    plan.notes.push_back("the shards of " + known_.table.find(follower)->spec.name +
                          " move with these, and are part of their work");
   }
-  const Pace pace(known_, now);
-  if (const std::string& brake = pace.brake(survey.number()); !brake.empty())
+  const Throttle throttle(known_, now);
+  if (const std::string& brake = throttle.brake(snapshot.number()); !brake.empty())
     plan.notes.push_back("the moves would wait: " + brake);
 }
 
@@ -159,7 +160,7 @@ Result<Plan> Plans::finish(Kept kept, AllocationAnswer answer) {
                  "strategy " + plan.choice.strategy +
                      (is_input ? " refuses its settings: " : " has failed: ") + answer.failure);
   }
-  kept.goal = goal_of(kept.members, std::move(answer));
+  kept.target = target_of(kept.members, std::move(answer));
   plan.hosts.clear();
   plan.moves.clear();
   std::map<Uid, std::size_t> rows;
@@ -171,8 +172,8 @@ Result<Plan> Plans::finish(Kept kept, AllocationAnswer answer) {
     const Uid from = kept.owners[shard];
     if (from != Uid{} && rows.emplace(from, plan.hosts.size()).second)
       plan.hosts.push_back({kept.owner_names[shard], 0});
-    if (kept.goal.homes[shard] == Uid{}) kept.goal.homes[shard] = from;
-    const Uid to = kept.goal.homes[shard];
+    if (kept.target.homes[shard] == Uid{}) kept.target.homes[shard] = from;
+    const Uid to = kept.target.homes[shard];
     for (const auto& [member, share] : {std::pair{from, &Plan::Host::before}, {to, &Plan::Host::after}}) {
       if (member == Uid{}) continue;
       Plan::Share& sum = plan.hosts[rows[member]].*share;
@@ -180,9 +181,9 @@ Result<Plan> Plans::finish(Kept kept, AllocationAnswer answer) {
       sum.work_us += plan.view.shards[shard].work_us;
     }
     if (to == from) continue;
-    const Wish wish{to, kept.holds[shard] == Hold::pinned ? Cause::pinned : Cause::balance};
+    const DesiredMove desired{to, kept.holds[shard] == Hold::pinned ? Cause::pinned : Cause::balance};
     plan.moves.push_back(
-        {shard, kept.owner_names[shard], plan.hosts[rows[to]].name, wish.reason(kept.goal, shard)});
+        {shard, kept.owner_names[shard], plan.hosts[rows[to]].name, desired.reason(kept.target, shard)});
   }
   std::erase_if(kept_, [&](const Kept& other) { return other.plan.number == plan.number; });
   if (kept_.size() == kept_max) kept_.pop_front();
@@ -216,24 +217,24 @@ Result<Plans::Applicable> Plans::to_apply(std::uint64_t number, Now now) {
   };
   if (!kept->plan.may_apply) return refuse(kept->why_only_shown);
   SHOAL_TRYV(known_.find_type(kept->plan.view.type));
-  const Survey survey(known_, kept->type, now);
-  if (kept->living != known_.living() || kept->members != survey.candidates().uids())
+  const TypeSnapshot snapshot(known_, kept->type, now);
+  if (kept->living != known_.living() || kept->members != snapshot.candidates().uids())
     return refuse("no longer holds, since the members have changed: plan again");
-  if (kept->revision != goals_.revision(survey))
+  if (kept->revision != targets_.revision(snapshot))
     return refuse("no longer holds, since members, pins or settings have changed: plan again");
   SHOAL_TRYV(known_.check(kept->type, kept->plan.choice));
   const Choice& choice = kept->plan.choice;
   if (choice.follows() && !kept->is_used &&
-      kept->leader_homes != goals_.with(survey, known_.leader_for(kept->type, choice).value(), {}).homes)
+      kept->leader_homes != targets_.with(snapshot, known_.leader_for(kept->type, choice).value(), {}).homes)
     return refuse("no longer holds, since shards of the other type have moved: plan again");
   Applicable applicable{kept->type, kept->plan, {}};
-  applicable.goal.homes.resize(kept->owners.size());
-  applicable.goal.reasons = kept->goal.reasons;
+  applicable.target.homes.resize(kept->owners.size());
+  applicable.target.reasons = kept->target.reasons;
   for (const Plan::Move& move : kept->plan.moves) {
-    const Uid owner = survey.type().homes[move.shard].owner.member;
-    const Uid to = applicable.goal.homes[move.shard] = kept->goal.homes[move.shard];
+    const Uid owner = snapshot.type().homes[move.shard].owner.member;
+    const Uid to = applicable.target.homes[move.shard] = kept->target.homes[move.shard];
     if (!kept->is_used && owner != to &&
-        (owner != kept->owners[move.shard] || survey.shards()[move.shard].hold == Hold::placed))
+        (owner != kept->owners[move.shard] || snapshot.shards()[move.shard].hold == Hold::placed))
       return refuse("no longer holds, since shard " + std::to_string(move.shard) + " has moved: plan again");
   }
   return applicable;

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "cluster/sharding/allocation/goals.hpp"
+#include "cluster/sharding/allocation/targets.hpp"
 #include "cluster/sharding/protocol/request.hpp"
 
 namespace shoal::sharding {
@@ -26,10 +26,11 @@ class Plans {
   struct Applicable {
     TypeNumber type;
     Plan plan;
-    Goal goal;  // of the shards that move
+    Target target;  // of the shards that move
   };
 
-  Plans(const Knowledge& known, Asks& asks, Goals& goals) : known_(known), asks_(asks), goals_(goals) {}
+  Plans(const CoordinatorState& known, Asks& asks, Targets& targets)
+      : known_(known), asks_(asks), targets_(targets) {}
 
   // False, and nothing is done, while the strategy is asked something else. Else `done` is called once.
   bool make(const PlanRequest& request, Now now, const Done& done);
@@ -45,7 +46,7 @@ class Plans {
     std::vector<Uid> owners;   // by shard
     std::vector<std::string> owner_names;
     std::vector<Hold> holds;
-    Goal goal;
+    Target target;
     std::vector<Uid> leader_homes;  // of a `with:`
     std::string why_only_shown;
     bool is_used = false;
@@ -55,14 +56,14 @@ class Plans {
 
   Result<Choice> choice_of(TypeNumber type, const PlanRequest& request) const;
   Result<WhatIf> what_if_of(const PlanRequest& request) const;
-  Kept begin(const PlanRequest& request, const Survey& survey, Choice choice, Now now);
-  void add_notes(Plan& plan, const Survey& survey, Now now) const;
+  Kept begin(const PlanRequest& request, const TypeSnapshot& snapshot, Choice choice, Now now);
+  void add_notes(Plan& plan, const TypeSnapshot& snapshot, Now now) const;
   Result<Plan> finish(Kept kept, AllocationAnswer answer);
   Result<const Kept*> find(std::uint64_t number) const;
 
-  const Knowledge& known_;
+  const CoordinatorState& known_;
   Asks& asks_;
-  Goals& goals_;
+  Targets& targets_;
   std::deque<Kept> kept_;
   std::uint64_t count_ = 0;
 };

@@ -40,14 +40,14 @@ struct Decision {
 enum class Durability : std::uint8_t { none, state, events };
 
 // What all homes of a type must have alike.
-struct TypeShape {
+struct TypeSpec {
   std::string name;
   std::uint32_t shards = 0;
   Durability durability = Durability::none;
   std::string partitioner;
 
   bool has_log() const { return durability != Durability::none; }
-  friend bool operator==(const TypeShape&, const TypeShape&) = default;
+  friend bool operator==(const TypeSpec&, const TypeSpec&) = default;
 };
 
 // A member, and the decision that gave it a shard.

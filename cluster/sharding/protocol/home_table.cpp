@@ -68,8 +68,8 @@ HomeTable::Applied HomeTable::assemble(const Update& piece) {
 
 bool HomeTable::is_valid(const Update& update) const {
   std::map<TypeNumber, std::uint32_t> counts;
-  for (const auto& [number, type] : types_) counts[number] = type.shape.shards;
-  for (const TypeRecord& type : update.types) counts[type.number] = type.shape.shards;
+  for (const auto& [number, type] : types_) counts[number] = type.spec.shards;
+  for (const TypeRecord& type : update.types) counts[type.number] = type.spec.shards;
   std::erase_if(counts, [](const auto& count) { return count.second == 0; });
   std::size_t shards = 0;
   for (const auto& [number, count] : counts) shards += count;
@@ -84,7 +84,7 @@ bool HomeTable::is_valid(const Update& update) const {
 void HomeTable::change(const Update& update) {
   for (const TypeRecord& type : update.types) {
     types_.erase(type.number);
-    if (type.shape.shards > 0) types_[type.number] = {type.shape, std::vector<Home>(type.shape.shards)};
+    if (type.spec.shards > 0) types_[type.number] = {type.spec, std::vector<Home>(type.spec.shards)};
   }
   for (const auto& [key, home] : update.homes) types_[key.type].homes[key.shard.value] = home;
   change_policies(policies_, update);
@@ -97,7 +97,7 @@ std::vector<Update> HomeTable::whole() const {
   std::vector<Update> pieces(1);
   std::size_t bytes = 0;
   for (const auto& [number, type] : types_) {
-    pieces.front().types.push_back({number, type.shape});
+    pieces.front().types.push_back({number, type.spec});
     for (std::uint32_t shard = 0; shard < type.homes.size(); ++shard) {
       if (bytes >= update_bytes) {
         pieces.emplace_back();

@@ -19,7 +19,7 @@ namespace shoal::sharding {
 class HomeTable {
  public:
   struct Type {
-    TypeShape shape;
+    TypeSpec spec;
     std::vector<Home> homes;  // by shard
     friend bool operator==(const Type&, const Type&) = default;
   };

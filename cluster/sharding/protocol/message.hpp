@@ -22,7 +22,7 @@ inline constexpr std::size_t pieces_max = 256;
 
 struct TypeRecord {
   TypeNumber number;
-  TypeShape shape;  // without shards: the type is removed
+  TypeSpec spec;  // without shards: the type is removed
   friend bool operator==(const TypeRecord&, const TypeRecord&) = default;
 };
 
@@ -84,7 +84,7 @@ struct TableWanted {
 // A type whose module a member has.
 struct Offer {
   TypeNumber number;
-  TypeShape shape;
+  TypeSpec spec;
   std::string role;                 // that a home must have; empty: any member
   std::uint32_t state_version = 0;  // the newest that the module reads
   friend bool operator==(const Offer&, const Offer&) = default;

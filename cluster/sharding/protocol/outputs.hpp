@@ -18,7 +18,7 @@ struct Send {
 
 // Orders for one shard are carried out in their order. Each `open` ends with one call of `Region::closed`,
 // `lost` or `refused`. A `close` for a shard that has ended is ignored.
-struct ShardOrder {
+struct ShardCommand {
   enum class Kind : std::uint8_t { open, close };
 
   Kind kind = Kind::open;
@@ -33,10 +33,10 @@ struct ShardOrder {
 using Attempt = StrongId<struct AttemptTag, std::uint64_t>;
 
 // One order at a time waits for its answer. `Sharding::log_lost` may be the answer to each.
-struct LogOrder {
+struct LogCommand {
   enum class Kind : std::uint8_t {
     claim,       // and read all records from the last checkpoint on; then `log_claimed`
-    append,      // then `log_counted`
+    append,      // then `log_committed`
     checkpoint,  // the same; once the records count, all earlier ones may go
     release,     // no answer
   };
@@ -73,8 +73,8 @@ struct Replied {
 
 struct Outputs {
   std::vector<Send> sends;
-  std::vector<ShardOrder> shards;
-  std::vector<LogOrder> log;
+  std::vector<ShardCommand> shards;
+  std::vector<LogCommand> log;
   std::vector<StrategyAsk> asks;
   std::vector<StrategyFailure> failures;
   std::vector<Replied> replies;

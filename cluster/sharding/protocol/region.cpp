@@ -76,7 +76,7 @@ const DeploymentVersion* Region::outdated_deployment(TypeNumber type) const {
   const auto followed = followed_.find(type);
   const HomeTable::Type* known = table_.find(type);
   if (followed == followed_.end() || known == nullptr) return nullptr;
-  return table_.is_ahead_of(followed->second, known->shape.name) ? &followed->second : nullptr;
+  return table_.is_ahead_of(followed->second, known->spec.name) ? &followed->second : nullptr;
 }
 
 void Region::stop_opening() {
@@ -140,7 +140,7 @@ void Region::look(ShardKey key, std::int64_t now_ms, Outputs& outputs) {
   const std::uint32_t state_version = std::max(entry->shard.state_version, home->state_version);
   entry->shard = {key, home->owner.decision, Phase::opening, state_version, {}, {}};
   outputs.shards.push_back(
-      {ShardOrder::Kind::open, key, home->owner.decision, std::move(handover), home->state_version});
+      {ShardCommand::Kind::open, key, home->owner.decision, std::move(handover), home->state_version});
 }
 
 // A shard with a log that has a new decision here may have been elsewhere meanwhile. It closes and claims
@@ -150,12 +150,12 @@ void Region::look_at_running(Entry& entry, std::int64_t now_ms, Outputs& outputs
   if (shard.phase == Phase::closing) return;
   const Home* home = table_.find(shard.key);
   if (!closes_all_ && home != nullptr && home->owner.member == self_) {
-    if (!table_.find(shard.key.type)->shape.has_log()) shard.decision = home->owner.decision;
+    if (!table_.find(shard.key.type)->spec.has_log()) shard.decision = home->owner.decision;
     if (shard.decision == home->owner.decision) return;
   }
   shard.phase = Phase::closing;
   entry.since_ms = now_ms;
-  outputs.shards.push_back({ShardOrder::Kind::close, shard.key, {}, {}});
+  outputs.shards.push_back({ShardCommand::Kind::close, shard.key, {}, {}});
 }
 
 std::vector<LocalShard> Region::report() const {

@@ -164,8 +164,8 @@ struct Explanation {
   Choice choice;
   std::string pin;                   // the host; empty: none
   std::uint64_t rests_until_ms = 0;  // the strategy leaves it where it is until then; 0: it does not rest
-  std::string goal;                  // where it is to go; empty: it stays
-  std::string goal_reason;
+  std::string target;                // where it is to go; empty: it stays
+  std::string target_reason;
   std::string waits_for;  // empty: nothing
   std::uint32_t work_us = 0;
   std::uint64_t memory_bytes = 0;

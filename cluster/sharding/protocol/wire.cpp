@@ -103,18 +103,18 @@ void fields(Codec& codec, Field<Codec, ShardKey>& key) {
 }
 
 template <class Codec>
-void fields(Codec& codec, Field<Codec, TypeShape>& shape) {
-  codec.text("name", shape.name, name_bytes_max);
-  codec.number("shards", shape.shards);
-  codec.require(shape.shards <= shards_max, "shards", "are too many");
-  codec.choice("durability", shape.durability, Durability::events);
-  codec.text("partitioner", shape.partitioner, name_bytes_max);
+void fields(Codec& codec, Field<Codec, TypeSpec>& spec) {
+  codec.text("name", spec.name, name_bytes_max);
+  codec.number("shards", spec.shards);
+  codec.require(spec.shards <= shards_max, "shards", "are too many");
+  codec.choice("durability", spec.durability, Durability::events);
+  codec.text("partitioner", spec.partitioner, name_bytes_max);
 }
 
 template <class Codec>
 void fields(Codec& codec, Field<Codec, TypeRecord>& type) {
   codec.number("type", type.number.value);
-  fields(codec, type.shape);
+  fields(codec, type.spec);
 }
 
 template <class Codec>
@@ -200,8 +200,8 @@ void fields(Codec& codec, Field<Codec, Loads>& loads) {
 template <class Codec>
 void fields(Codec& codec, Field<Codec, Offer>& offer) {
   codec.number("type", offer.number.value);
-  fields(codec, offer.shape);
-  codec.require(offer.shape.shards > 0, "shards", "are none");
+  fields(codec, offer.spec);
+  codec.require(offer.spec.shards > 0, "shards", "are none");
   codec.text("role", offer.role, name_bytes_max);
   codec.number("state version", offer.state_version);
 }

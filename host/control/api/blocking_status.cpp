@@ -28,7 +28,7 @@ std::optional<management::BlockingStatus> blocking_status(const lanes::OpenType&
   return status;
 }
 
-std::string blocking_trouble(const lanes::OpenType& type) {
+std::string blocking_issue(const lanes::OpenType& type) {
   const auto status = blocking_status(type);
   if (!status || status->stuck.size() < status->threads) return "";
   const std::string& name = type.name;

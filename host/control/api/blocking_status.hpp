@@ -14,7 +14,7 @@ namespace shoal::control {
 std::optional<management::BlockingStatus> blocking_status(const lanes::OpenType& type);
 
 // Why no turn of the type can begin; empty where one can.
-std::string blocking_trouble(const lanes::OpenType& type);
+std::string blocking_issue(const lanes::OpenType& type);
 
 // The entities whose turns run now, as they are written in paths.
 std::vector<std::string> running_entities(const lanes::OpenType& type);

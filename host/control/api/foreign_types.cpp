@@ -28,20 +28,20 @@ std::vector<cluster::Uid> owners_of(const sharding::HomeTable::Type& type) {
   return {owners.begin(), owners.end()};
 }
 
-Result<lanes::Catalogue::Entry> entry_of(const sharding::TypeShape& shape,
+Result<lanes::Catalogue::Entry> entry_of(const sharding::TypeSpec& spec,
                                          const Result<management::MemberAnswer>& answer) {
   if (!answer) return answer.error();
   if (answer.value().status != 200) return error(ErrorCode::unavailable, answer.value().body);
   SHOAL_TRY(read, management::read_messages(answer.value().body));
-  const kafka::Partitioner* way = kafka::find_partitioner(shape.partitioner);
+  const kafka::Partitioner* way = kafka::find_partitioner(spec.partitioner);
   if (way == nullptr)
-    return error(ErrorCode::refused, "this host does not know partitioner " + shape.partitioner);
+    return error(ErrorCode::refused, "this host does not know partitioner " + spec.partitioner);
   std::vector<modules::MessageType> messages;
   messages.reserve(read.size());
   for (const management::MessageInfo& one : read) messages.push_back({one.name, one.codec, one.flags});
-  return lanes::Catalogue::Entry{std::make_shared<const modules::KnownType>(shape.name, messages),
-                                 std::make_shared<lanes::Placement>(shape.shards, way->partition_of),
-                                 shape.has_log()};
+  return lanes::Catalogue::Entry{std::make_shared<const modules::KnownType>(spec.name, messages),
+                                 std::make_shared<lanes::Placement>(spec.shards, way->partition_of),
+                                 spec.has_log()};
 }
 
 }  // namespace
@@ -84,20 +84,20 @@ void ForeignTypes::look(Clock::time_point now) {
   const auto view = shards_.view();
   if (!view) return;
   for (const auto& [number, type] : view->table->types()) {
-    if (has_module_of(type.shape.name)) continue;
-    Subject subject{type.shape};
+    if (has_module_of(type.spec.name)) continue;
+    Subject subject{type.spec};
     for (const auto& [module, deployment] : view->table->deployments()) {
-      if (deployment.names(type.shape.name)) subject.deployments.push_back(deployment.version);
+      if (deployment.names(type.spec.name)) subject.deployments.push_back(deployment.version);
     }
     std::unique_lock lock(mutex_);
-    Question& question = questions_[type.shape.name];
+    Question& question = questions_[type.spec.name];
     if (question.learnt == subject || now < question.due) continue;
     const std::vector<cluster::Uid> owners = owners_of(type);
     if (owners.empty()) continue;
     const management::MemberName home = name_in(*view, owners[question.count++ % owners.size()]);
     question.due = Clock::time_point::max();
     lock.unlock();
-    shards_.call(home, {messages_call, type.shape.name, std::to_string(view->table->version().number)},
+    shards_.call(home, {messages_call, type.spec.name, std::to_string(view->table->version().number)},
                  question_timeout,
                  [this, subject, home](const auto& answer) { learn(subject, home, answer); });
   }
@@ -105,28 +105,28 @@ void ForeignTypes::look(Clock::time_point now) {
 
 void ForeignTypes::learn(const Subject& subject, const management::MemberName& home,
                          const Result<management::MemberAnswer>& answer) {
-  const sharding::TypeShape& shape = subject.shape;
-  Result<lanes::Catalogue::Entry> entry = entry_of(shape, answer);
+  const sharding::TypeSpec& spec = subject.spec;
+  Result<lanes::Catalogue::Entry> entry = entry_of(spec, answer);
   if (entry) {
     // The lanes keep using the placement of a type that was open here.
-    if (const auto open = types_.find(shape.name)) entry.value().placement = open->placement;
+    if (const auto open = types_.find(spec.name)) entry.value().placement = open->placement;
     lanes_.make_known(entry.value());
     types_.add(entry.value());
-    spdlog::info("type {} runs on other members; {} has told its messages", shape.name, home.text());
+    spdlog::info("type {} runs on other members; {} has told its messages", spec.name, home.text());
   }
   const std::lock_guard lock(mutex_);
-  Question& question = questions_[shape.name];
+  Question& question = questions_[spec.name];
   question.due = Clock::now() + question_pause;
   if (entry) question.learnt = subject;
   question.failure = entry ? "" : " (" + home.text() + ": " + entry.error().message + ")";
 }
 
-std::string ForeignTypes::trouble(const std::string& type) const {
+std::string ForeignTypes::issue(const std::string& type) const {
   std::string text;
   const auto view = shards_.view();
   if (!view) return text;
   for (const auto& [number, of] : view->table->types()) {
-    const std::string& name = of.shape.name;
+    const std::string& name = of.spec.name;
     if ((!type.empty() && name != type) || types_.known(name) || owners_of(of).empty()) continue;
     text.append(text.empty() ? "" : "; ")
         .append("this host asks a home for the messages of type ")

@@ -26,12 +26,12 @@ class ForeignTypes {
   // Asks for what is missing. After a failure another home is asked, a moment later. [control]
   void look(Clock::time_point now);
   // Which types have a home and are not known here yet: all, or the one named. Empty: none. [any-thread]
-  std::string trouble(const std::string& type = {}) const;
+  std::string issue(const std::string& type = {}) const;
 
  private:
   // A type as the table describes it.
   struct Subject {
-    sharding::TypeShape shape;
+    sharding::TypeSpec spec;
     std::vector<sharding::DeploymentVersion> deployments{};  // that name it
     friend bool operator==(const Subject&, const Subject&) = default;
   };

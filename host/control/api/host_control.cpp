@@ -6,7 +6,7 @@
 #include <atomic>
 #include <iterator>
 
-#include "cluster/sharding/coordinator/troubles.hpp"
+#include "cluster/sharding/coordinator/health_issues.hpp"
 #include "host/config/secrets.hpp"
 #include "host/config/type_settings.hpp"
 #include "host/control/api/blocking_status.hpp"
@@ -70,34 +70,33 @@ std::vector<management::Check> HostControl::readiness() {
   std::vector<management::Check> of_sources;
   if (options_.sources != nullptr) of_sources = options_.sources->checks();
   std::vector<management::Check> checks;
-  std::string of_modules = options_.loading->trouble();
-  if (of_modules.empty()) of_modules = foreign_types_.trouble();
+  std::string of_modules = options_.loading->issue();
+  if (of_modules.empty()) of_modules = foreign_types_.issue();
   checks.push_back({"modules", of_modules.empty(), of_modules});
   {
     const std::lock_guard lock(mutex_);
-    const std::string trouble = shutting_down_ ? "the host is shutting down" : lane_trouble();
-    checks.push_back({"lanes", trouble.empty(), trouble});
+    const std::string issue = shutting_down_ ? "the host is shutting down" : lane_issue();
+    checks.push_back({"lanes", issue.empty(), issue});
   }
   if (needs_journal(*options_.config)) {
     // The check `sharding` names shards that are late. Else each move would make its new home unready.
     const std::size_t coming = options_.sharding == nullptr ? 0 : options_.sharding->view()->coming();
-    const std::string trouble = journal_trouble(
+    const std::string issue = journal_issue(
         *options_.lanes,
-        options_.kafka_logs == nullptr ? std::nullopt : std::optional(options_.kafka_logs->trouble()),
-        coming);
-    checks.push_back({"journal", trouble.empty(), trouble});
+        options_.kafka_logs == nullptr ? std::nullopt : std::optional(options_.kafka_logs->issue()), coming);
+    checks.push_back({"journal", issue.empty(), issue});
   }
   if (options_.stores != nullptr) {
-    const std::string trouble = options_.stores->trouble(*options_.lanes);
-    checks.push_back({"state_store", trouble.empty(), trouble});
+    const std::string issue = options_.stores->issue(*options_.lanes);
+    checks.push_back({"state_store", issue.empty(), issue});
   }
   if (options_.config->cluster.is_on()) {
-    const std::string trouble = cluster_trouble();
-    checks.push_back({"cluster", trouble.empty(), trouble});
+    const std::string issue = cluster_issue();
+    checks.push_back({"cluster", issue.empty(), issue});
   }
   if (options_.sharding != nullptr) {
-    const std::string trouble = sharding_trouble();
-    checks.push_back({"sharding", trouble.empty(), trouble});
+    const std::string issue = sharding_issue();
+    checks.push_back({"sharding", issue.empty(), issue});
   }
   std::move(of_sources.begin(), of_sources.end(), std::back_inserter(checks));
   return checks;
@@ -110,7 +109,7 @@ Result<management::ClusterApi*> HostControl::cluster() {
 }
 
 // Empty where this host is a member that others count on.
-std::string HostControl::cluster_trouble() const {
+std::string HostControl::cluster_issue() const {
   if (cluster_ == nullptr) return std::string(joins_later);
   const auto view = cluster_.load()->view();
   if (view->is_up()) return "";
@@ -126,11 +125,11 @@ std::string HostControl::cluster_trouble() const {
 
 // Empty where every shard has a home, and this host has opened its first ones. Shards that come later, or
 // that wait for a lost member, would make all members unready at once.
-std::string HostControl::sharding_trouble() {
+std::string HostControl::sharding_issue() {
   const auto view = options_.sharding->view();
   std::string text;
-  for (const std::string& trouble : view->troubles) {
-    if (!sharding::waits_for_downing(trouble)) text += (text.empty() ? "" : "; ") + trouble;
+  for (const std::string& issue : view->issues) {
+    if (!sharding::waits_for_downing(issue)) text += (text.empty() ? "" : "; ") + issue;
   }
   if (!text.empty()) return text;
   if (!options_.loading->opens_types()) return "this host waits for the table of homes";
@@ -165,7 +164,7 @@ management::Status HostControl::status() {
     one.shards_here = shards_.open_here(*type);
     one.entities = type->sum(&lanes::TypeCounters::entities);
     one.parked = type->sum(&lanes::TypeCounters::parked);
-    one.kept_bytes = type->sum(&lanes::TypeCounters::retained_bytes);
+    one.retained_bytes = type->sum(&lanes::TypeCounters::retained_bytes);
     one.stop_timeouts_total = type->sum(&lanes::TypeCounters::stop_timeouts);
     one.remembered = type->sum(&lanes::TypeCounters::remembered);
     one.remembered_to_start = type->sum(&lanes::TypeCounters::to_start);
@@ -202,7 +201,7 @@ management::Status HostControl::status() {
 }
 
 // Empty where every lane and every type goes on.
-std::string HostControl::lane_trouble() const {
+std::string HostControl::lane_issue() const {
   std::string text = options_.lanes->is_opening() ? "the shards of a type are being made" : "";
   for (std::uint32_t index = 0; index < options_.lanes->count(); ++index) {
     const auto turn = options_.watchdog->state(LaneIndex{index}, lanes::TurnWatchdog::Clock::now());
@@ -211,8 +210,8 @@ std::string HostControl::lane_trouble() const {
     if (!stalled.empty()) text += (text.empty() ? "" : "; ") + stalled;
   }
   for (const auto& type : options_.types->all()) {
-    const std::string trouble = blocking_trouble(*type);
-    if (!trouble.empty()) text += (text.empty() ? "" : "; ") + trouble;
+    const std::string issue = blocking_issue(*type);
+    if (!issue.empty()) text += (text.empty() ? "" : "; ") + issue;
   }
   return text;
 }
@@ -264,7 +263,7 @@ Result<HostControl::TypedMessage> HostControl::make_message(const management::En
   if (refuses_messages_) return error(ErrorCode::unavailable, "the host is shutting down");
   auto entry = options_.types->known(message.type);
   if (!entry) {
-    const std::string learns = foreign_types_.trouble(message.type);
+    const std::string learns = foreign_types_.issue(message.type);
     return learns.empty() ? shards_.why_not_open(message.type)
                           : error(ErrorCode::unavailable, learns + ": try again");
   }

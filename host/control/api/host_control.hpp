@@ -110,9 +110,9 @@ class HostControl : public management::HostApi {
   Result<TypedMessage> make_message(const management::EntityMessage& message) const;
   std::vector<management::SinkStatus> sink_status() const;
   management::LatencyStatus latency() const;
-  std::string lane_trouble() const;
-  std::string cluster_trouble() const;
-  std::string sharding_trouble();
+  std::string lane_issue() const;
+  std::string cluster_issue() const;
+  std::string sharding_issue();
   std::vector<management::LaneStatus> lane_status() const;
   using CountsOfReasons = std::array<std::atomic<std::uint64_t>, lanes::dead_letter_reasons>;
   std::vector<management::ReasonCount> count_reasons(CountsOfReasons lanes::LaneCounters::*counts) const;

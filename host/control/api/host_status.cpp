@@ -70,7 +70,7 @@ std::vector<management::LaneStatus> HostControl::lane_status() const {
     lane.message_dead_letters_total = counters.message_dead_letters.load(std::memory_order_relaxed);
     lane.inbox_bytes = options_.lanes->lane(LaneIndex{index}).inbox_bytes();
     lane.outbox_bytes = counters.waiting.outbox_bytes.load(std::memory_order_relaxed);
-    lane.mail_bytes = counters.waiting.mail_bytes.load(std::memory_order_relaxed);
+    lane.outgoing_bytes = counters.waiting.outgoing_bytes.load(std::memory_order_relaxed);
     lane.asks = counters.waiting.asks.load(std::memory_order_relaxed);
     lane.timers = counters.waiting.timers.load(std::memory_order_relaxed);
     lane.tells = counters.waiting.tells.load(std::memory_order_relaxed);

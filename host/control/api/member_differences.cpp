@@ -12,7 +12,7 @@ namespace {
 constexpr std::chrono::milliseconds status_timeout{3'000};
 // A member ignores the calls of a host until gossip has told it of that host. So the first call is repeated
 // soon: a new host gets no shards until it has tried all.
-constexpr std::chrono::milliseconds first_answer_patience{250};
+constexpr std::chrono::milliseconds first_answer_timeout{250};
 constexpr std::string_view before_sink = "sink ";
 constexpr std::string_view behind_sink = " to topic ";
 
@@ -49,8 +49,8 @@ void MemberDifferences::look(Clock::time_point now) {
   });
   for (const management::MemberName& name : all) {
     Member& member = members_.try_emplace(name.uid, Member{name.name}).first->second;
-    const auto patience = member.is_tried ? status_timeout : first_answer_patience;
-    if (member.lines || (member.asked && now < *member.asked + patience)) continue;
+    const auto timeout = member.is_tried ? status_timeout : first_answer_timeout;
+    if (member.lines || (member.asked && now < *member.asked + timeout)) continue;
     member.asked = now;
     lock.unlock();
     shards_.call(name, {"GET", "/v1/status"}, status_timeout,

@@ -28,7 +28,7 @@ management::ShardHome shown_home(const ShardingView& view, const sharding::HomeT
                                  std::uint32_t shard) {
   const sharding::Home& home = type.homes[shard];
   const auto cause = static_cast<std::size_t>(home.cause);
-  management::ShardHome shown{type.shape.name, shard};
+  management::ShardHome shown{type.spec.name, shard};
   if (home.owner.exists()) shown.home = name_in(view, home.owner.member);
   if (home.former.exists()) shown.former = name_in(view, home.former.member);
   shown.since_ms = home.decided_at_ms;
@@ -43,12 +43,12 @@ auto failures_from_zero(const ShardingView& view) {
   for (const auto& [number, type] : view.table->types()) {
     const std::string& strategy = view.table->policy(number).choice.strategy;
     for (std::size_t fault = 1; fault < std::size(allocation_fault_names); ++fault)
-      failures.try_emplace({type.shape.name, strategy, static_cast<AllocationFault>(fault)}, 0);
+      failures.try_emplace({type.spec.name, strategy, static_cast<AllocationFault>(fault)}, 0);
   }
   return failures;
 }
 
-Result<std::uint32_t> shard_with(const sharding::TypeShape& type, const std::string& id) {
+Result<std::uint32_t> shard_with(const sharding::TypeSpec& type, const std::string& id) {
   const kafka::Partitioner* way = kafka::find_partitioner(type.partitioner);
   if (way != nullptr) return way->partition_of(to_bytes(id), type.shards);
   return error(ErrorCode::unavailable, "this host does not know partitioner " + type.partitioner +
@@ -63,9 +63,9 @@ std::vector<ShardHere> with_phases(const ShardingView& view, const std::string& 
   std::vector<ShardHere> all;
   for (const auto& [key, shard] : view.shards) {
     const sharding::HomeTable::Type* of = view.table->find(key.type);
-    if (of == nullptr || (!type.empty() && of->shape.name != type)) continue;
-    all.push_back({of->shape.name, key.shard.value, phase_names.at(static_cast<std::size_t>(shard.phase)),
-                   shard.since_ms, entities[{of->shape.name, key.shard.value}]});
+    if (of == nullptr || (!type.empty() && of->spec.name != type)) continue;
+    all.push_back({of->spec.name, key.shard.value, phase_names.at(static_cast<std::size_t>(shard.phase)),
+                   shard.since_ms, entities[{of->spec.name, key.shard.value}]});
   }
   return all;
 }
@@ -158,7 +158,7 @@ std::optional<management::ShardingStatus> ShardDirectory::status() const {
   for (const auto& [number, type] : now->table->types()) {
     const sharding::Policy& policy = now->table->policy(number);
     const bool is_paused = policy.paused_until_ms > static_cast<std::uint64_t>(process::unix_ms());
-    status.strategies.push_back({type.shape.name, policy.choice.strategy, is_paused});
+    status.strategies.push_back({type.spec.name, policy.choice.strategy, is_paused});
     for (const sharding::Home& home : type.homes) {
       if (!home.owner.exists()) ++status.shards_homeless;
       if (home.owner.exists() && home.former.exists()) ++status.shards_moving;
@@ -182,9 +182,9 @@ Result<management::ShardTable> ShardDirectory::table(const std::string& type) {
   management::ShardTable shown;
   if (const auto now = view()) {
     if (now->coordinator != cluster::Uid{}) shown.coordinator = name_in(*now, now->coordinator);
-    shown.troubles = now->troubles;
+    shown.issues = now->issues;
     for (const auto& [number, of] : now->table->types()) {
-      if (!type.empty() && of.shape.name != type) continue;
+      if (!type.empty() && of.spec.name != type) continue;
       const std::size_t first = shown.shards.size();
       for (std::uint32_t shard = 0; shard < of.homes.size(); ++shard)
         shown.shards.push_back(shown_home(*now, of, shard));
@@ -256,7 +256,7 @@ Result<std::optional<management::MemberName>> ShardDirectory::other_home(const s
   const sharding::HomeTable::Type* of = now ? sources::find_in_table(*now, type) : nullptr;
   if (of == nullptr) return why_not_in_table(type);
   SHOAL_TRYV(check_runs(type));
-  SHOAL_TRY(number, shard_with(of->shape, id));
+  SHOAL_TRY(number, shard_with(of->spec, id));
   const management::ShardHome home = shown_home(*now, *of, number);
   const std::string shard = "shard " + std::to_string(home.shard) + " of type " + type;
   if (!home.home) return error(ErrorCode::unavailable, shard + " has no home: " + home.reason);
@@ -291,7 +291,7 @@ Result<std::uint32_t> ShardDirectory::shard_of(const std::string& type, const st
   const auto now = view();
   const sharding::HomeTable::Type* of = now ? sources::find_in_table(*now, type) : nullptr;
   if (of == nullptr) return why_not_in_table(type);
-  return shard_with(of->shape, id);
+  return shard_with(of->spec, id);
 }
 
 void ShardDirectory::request(sharding::Request request, management::Callback<sharding::Reply> done) {

@@ -258,7 +258,7 @@ Result<void> ModuleLoading::check_directory(const std::string& path) const {
                    " is in no directory of node.module_directories: add its directory there");
 }
 
-std::string ModuleLoading::trouble() const {
+std::string ModuleLoading::issue() const {
   std::string text = late_module();
   if (text.empty() && !has_loaded()) {
     const std::string path = current();
@@ -274,8 +274,8 @@ std::string ModuleLoading::trouble() const {
 // Empty where the module that is about to begin, if there is one, has not taken long.
 std::string ModuleLoading::late_module() const {
   const auto current = thread_.current();
-  if (!current || Clock::now() - current->since < options_.patience) return "";
-  return "module " + current->path + " has not begun within " + std::to_string(options_.patience.count()) +
+  if (!current || Clock::now() - current->since < options_.timeout) return "";
+  return "module " + current->path + " has not begun within " + std::to_string(options_.timeout.count()) +
          " s: see what its init waits for; modules behind it wait, too";
 }
 

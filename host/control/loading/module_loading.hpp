@@ -33,8 +33,8 @@ class ModuleLoading : public deployment::PeerService {
     deployment::Store* store = nullptr;
     // None: the host runs alone. The peers call no callback after this has been destroyed.
     std::function<deployment::Peers&(deployment::PeerService&)> make_peers = {};
-    std::function<void()> wake;         // lets `look` be called soon [any-thread]
-    std::chrono::seconds patience{30};  // a module that takes longer to begin is named
+    std::function<void()> wake;        // lets `look` be called soon [any-thread]
+    std::chrono::seconds timeout{30};  // a module that takes longer to begin is named
     std::function<Result<TriedModule>(const Trial&)> trial = try_module;
     // Gets all strategies that run, after each change. None: nobody runs them.
     std::function<void(const std::vector<modules::Strategy>&)> on_strategies = {};
@@ -66,7 +66,7 @@ class ModuleLoading : public deployment::PeerService {
   bool awaits_deployed_file() const { return deployer_.is_loading_first_file(); }
   // Empty where all modules of the configuration and the deployments run, and no other one is late.
   // [any-thread]
-  std::string trouble() const;
+  std::string issue() const;
   // [any-thread]
   std::vector<management::ModuleInfo> list() const { return runtime_.list(); }
   std::vector<management::ModuleMetric> metrics() const { return runtime_.metrics(); }

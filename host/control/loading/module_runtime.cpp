@@ -144,7 +144,7 @@ Result<void> ModuleRuntime::check_sources(const Begun& begun) const {
       const auto message = sources::source_message(source, *type);
       if (!message) return error(ErrorCode::bad_config, message.error().message + restart);
     }
-    if (source.offsets == config::OffsetKeeper::module && source.offsets_module == begun.generation->id() &&
+    if (source.offsets == config::OffsetStorage::module && source.offsets_module == begun.generation->id() &&
         begun.generation->offsets() == nullptr) {
       return error(ErrorCode::bad_config, "source '" + source.name + "' has its offsets in module " +
                                               source.offsets_module + ", and the file keeps none" + restart);

@@ -37,14 +37,14 @@ bool TypeRollouts::is_admitted_late(const modules::EntityType& type) const {
 }
 
 // The homes may have a source that this host lacks. A default that it offered would bind them.
-bool TypeRollouts::awaits_shape(const modules::EntityType& type) const {
+bool TypeRollouts::awaits_spec(const modules::EntityType& type) const {
   if (!lacks_role(type)) return false;
-  const sources::AgreedShape shape = sources::agreed_shape(*options_.config, options_.sharding, type.name);
-  return !shape.shard_count || shape.partitioner.empty();
+  const sources::AgreedSpec spec = sources::agreed_spec(*options_.config, options_.sharding, type.name);
+  return !spec.shard_count || spec.partitioner.empty();
 }
 
 std::uint32_t TypeRollouts::shard_count_of(const modules::EntityType& type) const {
-  return sources::agreed_shape(*options_.config, options_.sharding, type.name)
+  return sources::agreed_spec(*options_.config, options_.sharding, type.name)
       .shard_count.value_or(shards_without_source(*options_.config, type.name));
 }
 
@@ -117,14 +117,14 @@ void TypeRollouts::poll() {
 
 void TypeRollouts::open(const std::string& name, Type& type, std::vector<std::string>& issues) {
   const modules::EntityType& loaded = *type.wanted.old_type;
-  if (awaits_shape(loaded)) return issues.push_back(sources::nobody_can_run(*options_.config, name));
+  if (awaits_spec(loaded)) return issues.push_back(sources::nobody_can_run(*options_.config, name));
   if (type.refusal.empty()) {
     const Result<void> admitted = admit_to_journal(loaded);
     if (!admitted) type.refusal = admitted.error().message;
     if (!admitted) spdlog::error("{}", type.refusal);
   }
   if (!type.refusal.empty()) return issues.push_back(type.refusal);
-  const std::string agreed = sources::agreed_shape(*options_.config, options_.sharding, name).partitioner;
+  const std::string agreed = sources::agreed_spec(*options_.config, options_.sharding, name).partitioner;
   const kafka::Partitioner& way =
       agreed.empty() ? kafka::partitioners.front() : kafka::partitioner_of(agreed);
   const auto placement = std::make_shared<lanes::Placement>(shard_count_of(loaded), way.partition_of);

@@ -69,7 +69,7 @@ class TypeRollouts {
   std::uint32_t shard_count_of(const modules::EntityType& type) const;
   bool lacks_role(const modules::EntityType& type) const;
   bool is_admitted_late(const modules::EntityType& type) const;
-  bool awaits_shape(const modules::EntityType& type) const;
+  bool awaits_spec(const modules::EntityType& type) const;
   std::vector<std::uint32_t> shards_here(const lanes::OpenType& type) const;
   void add_open_type(const Type& type, deployment::Progress& progress) const;
 

@@ -34,7 +34,7 @@ class MemoryShedder {
     std::function<std::uint64_t()> used_bytes;  // of the process
     // Calls to the lane, which has functions of these names.
     std::function<void(std::uint32_t lane, std::uint32_t now_tick, lanes::Shedding::Counted)> count;
-    std::function<void(std::uint32_t lane, const lanes::ShedOrder&, lanes::Shedding::Shed)> shed;
+    std::function<void(std::uint32_t lane, const lanes::ShedCommand&, lanes::Shedding::Shed)> shed;
     std::function<std::string(lanes::TypeNumber)> name_of;
     std::function<void(const std::string&)> warn;
     std::function<void(const std::string&)> inform;

@@ -41,15 +41,15 @@ journal::KafkaClientOptions journal_client(const config::Config& config) {
 Result<std::unique_ptr<KafkaShardLogs>> KafkaShardLogs::create(const config::Config& config,
                                                                std::uint64_t owner) {
   journal::KafkaClientOptions client = journal_client(config);
-  journal::KafkaTopicKeeper::Options options;
+  journal::KafkaTopicMonitor::Options options;
   options.client = client;
   options.replication_factor = config.journal.kafka_replication_factor;
-  SHOAL_TRY(keeper, journal::KafkaTopicKeeper::start(std::move(options)));
+  SHOAL_TRY(keeper, journal::KafkaTopicMonitor::start(std::move(options)));
   return std::unique_ptr<KafkaShardLogs>(new KafkaShardLogs(std::move(client), owner, std::move(keeper)));
 }
 
 KafkaShardLogs::KafkaShardLogs(journal::KafkaClientOptions client, std::uint64_t owner,
-                               std::shared_ptr<journal::KafkaTopicKeeper> keeper)
+                               std::shared_ptr<journal::KafkaTopicMonitor> keeper)
     : client_(std::move(client)), owner_(owner), keeper_(std::move(keeper)) {}
 
 KafkaShardLogs::~KafkaShardLogs() { keeper_->stop(); }

@@ -12,7 +12,7 @@
 
 #include "host/config/config.hpp"
 #include "host/lanes/lane.hpp"
-#include "journal/kafka/kafka_topic_keeper.hpp"
+#include "journal/kafka/kafka_topic_monitor.hpp"
 
 namespace shoal::control {
 
@@ -45,18 +45,18 @@ class KafkaShardLogs {
     keeper_->keep({type, shards, 0, std::move(writer), answer});
   }
   // Empty, or which topics are not as they must be. [any-thread]
-  std::string trouble() const { return keeper_->trouble(); }
+  std::string issue() const { return keeper_->issue(); }
   // How many records of other producers were skipped in the topics. [any-thread]
   std::uint64_t foreign_records() const { return foreign_records_->load(std::memory_order_relaxed); }
 
  private:
   KafkaShardLogs(journal::KafkaClientOptions client, std::uint64_t owner,
-                 std::shared_ptr<journal::KafkaTopicKeeper> keeper);
+                 std::shared_ptr<journal::KafkaTopicMonitor> keeper);
   Result<std::unique_ptr<journal::LaneLog>> make_log(std::function<void()> wake);
 
   journal::KafkaClientOptions client_;
   std::uint64_t owner_;
-  std::shared_ptr<journal::KafkaTopicKeeper> keeper_;  // with the lanes, which ask it
+  std::shared_ptr<journal::KafkaTopicMonitor> keeper_;  // with the lanes, which ask it
   std::shared_ptr<std::atomic<std::uint64_t>> foreign_records_ =
       std::make_shared<std::atomic<std::uint64_t>>(0);
 };

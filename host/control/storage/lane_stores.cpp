@@ -83,7 +83,7 @@ management::StateStoreStatus LaneStores::status(const lanes::LaneGroup& lanes) c
   return status;
 }
 
-std::string LaneStores::trouble(const lanes::LaneGroup& lanes) const {
+std::string LaneStores::issue(const lanes::LaneGroup& lanes) const {
   bool is_stuck = false;
   std::uint64_t backlog_bytes = 0;
   for (std::uint32_t index = 0; index < lanes.count(); ++index) {

@@ -34,7 +34,7 @@ class LaneStores {
   // Any thread.
   management::StateStoreStatus status(const lanes::LaneGroup& lanes) const;
   // Empty where it is written.
-  std::string trouble(const lanes::LaneGroup& lanes) const;
+  std::string issue(const lanes::LaneGroup& lanes) const;
 
  private:
   LaneStores(std::filesystem::path directory, journal::OpenedStore opened);

@@ -93,8 +93,8 @@ Result<void> check_journal(const std::filesystem::path& directory, const std::st
   return journal::check_file_writer(*storage, type, writer, answer);
 }
 
-std::string journal_trouble(const lanes::LaneGroup& lanes, const std::optional<std::string>& topics,
-                            std::uint64_t coming) {
+std::string journal_issue(const lanes::LaneGroup& lanes, const std::optional<std::string>& topics,
+                          std::uint64_t coming) {
   std::uint64_t closed = 0;
   bool is_full = false;
   std::uint64_t delay_ms = 0;
@@ -105,7 +105,7 @@ std::string journal_trouble(const lanes::LaneGroup& lanes, const std::optional<s
     delay_ms = std::max(delay_ms, counters.log_delay_ms.load(std::memory_order_relaxed));
   }
   std::string text;
-  const auto add = [&text](const std::string& trouble) { text += (text.empty() ? "" : "; ") + trouble; };
+  const auto add = [&text](const std::string& issue) { text += (text.empty() ? "" : "; ") + issue; };
   if (is_full) add(topics ? "the journal's broker does not answer" : "the journal has no room");
   if (closed > coming) add(std::to_string(closed - coming) + " shards do not have their logs");
   if (topics && !topics->empty()) {

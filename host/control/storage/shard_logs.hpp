@@ -61,7 +61,7 @@ Result<void> check_journal(const std::filesystem::path& directory, const std::st
 // Empty where every durable shard has its log and may write to it, and Kafka takes what it emits. `topics` is
 // what is wrong with the topics of logs in Kafka, none where they are files. So many shards as are `coming`
 // from other members need not have their logs yet. Any thread.
-std::string journal_trouble(const lanes::LaneGroup& lanes, const std::optional<std::string>& topics,
-                            std::uint64_t coming);
+std::string journal_issue(const lanes::LaneGroup& lanes, const std::optional<std::string>& topics,
+                          std::uint64_t coming);
 
 }  // namespace shoal::control

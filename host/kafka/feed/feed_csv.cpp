@@ -237,12 +237,11 @@ std::string Feed::progress_text(Clock::time_point now) const {
                         .elapsed_seconds = std::chrono::duration<double>(now - started_at_).count(),
                         .records_max = options_.limit,
                         .file_fraction = rows_.file_fraction(),
-                        .trouble = {}};
+                        .issue = {}};
   constexpr auto unusual = 2s;
   if (const auto waited = now - settled_at_; waited > unusual) {
-    progress.trouble = "no acknowledgement from " + options_.bootstrap_servers + " for " +
-                       std::to_string(std::chrono::duration_cast<std::chrono::seconds>(waited).count()) +
-                       " s";
+    progress.issue = "no acknowledgement from " + options_.bootstrap_servers + " for " +
+                     std::to_string(std::chrono::duration_cast<std::chrono::seconds>(waited).count()) + " s";
   }
   return feed_progress_text(progress);
 }

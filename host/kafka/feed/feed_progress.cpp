@@ -54,8 +54,8 @@ std::string feed_progress_text(const FeedProgress& progress) {
     text += ", " + std::to_string(static_cast<int>(part * 100)) + " %";
     text += ", " + duration_text(progress.elapsed_seconds * (1 - part) / part) + " left";
   }
-  if (!progress.trouble.empty()) {
-    text += " (" + progress.trouble + ")";
+  if (!progress.issue.empty()) {
+    text += " (" + progress.issue + ")";
   }
   return text;
 }

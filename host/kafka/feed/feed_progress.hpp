@@ -14,7 +14,7 @@ struct FeedProgress {
   double elapsed_seconds = 0;
   std::optional<std::uint64_t> records_max;  // the limit
   std::optional<double> file_fraction;       // 0..1: how much of the file has been read
-  std::string trouble;                       // what the broker's connection says; empty: nothing
+  std::string issue;                         // what the broker's connection says; empty: nothing
 };
 
 // "flights: 12,000 records, 4,000/s, 44 %, 4 s left". Pure. The done part is the greater of the limit's and

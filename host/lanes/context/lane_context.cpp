@@ -19,11 +19,11 @@ LaneContext::LaneContext(LaneOptions given)
     : options(std::move(given)),
       output_names(names_in_logs(options)),
       counters(options.outputs.size()),
-      turn({&options.sinks, &outbox(), &mail(), &catalogue, options.record_bytes_max, options.random_seed,
+      turn({&options.sinks, &outbox(), &outgoing(), &catalogue, options.record_bytes_max, options.random_seed,
             options.host_number, options.hosts.get()}),
       wall_clock_ahead_ns(options.clock.wall_ns() - steady_ns()) {
-  surroundings.turn_watch.set_turn(turn);
-  surroundings.tell_times = options.tell_times;
+  shared_state.turn_watch.set_turn(turn);
+  shared_state.tell_times = options.tell_times;
 }
 
 }  // namespace shoal::lanes

@@ -34,8 +34,8 @@ struct LaneContext {
   MeasuredTurn measured(Shard& shard) const { return {shard.work(), options.clock}; }
   bool is_draining() const { return draining.load(std::memory_order_acquire); }
   // Turns that wait for no log send here; those of durable shards send to `held`.
-  Outbox& outbox() { return surroundings.outputs.records; }
-  Mail& mail() { return surroundings.outputs.mail; }
+  Outbox& outbox() { return shared_state.outputs.records; }
+  OutgoingMessages& outgoing() { return shared_state.outputs.outgoing; }
   void report(const ShardEvent& event) const {
     if (options.on_shard) options.on_shard(event);
   }
@@ -46,7 +46,7 @@ struct LaneContext {
   LaneCounters counters;
   Inbox inbox;
   Catalogue catalogue;
-  ShardSurroundings surroundings;
+  ShardSharedState shared_state;
   Turn turn;
   Origins origins;
   std::int64_t wall_clock_ahead_ns;   // of the steady one, as it was at the last tick
@@ -59,7 +59,7 @@ struct LaneContext {
   HeldOutputs held;
   DurableTurn durable_turn;
 
-  ShardTable shards{surroundings};
+  ShardTable shards{shared_state};
 };
 
 }  // namespace shoal::lanes

@@ -59,7 +59,7 @@ struct LaneOptions {
   std::uint64_t random_seed = 0;
   std::uint64_t host_number = 0;               // random, of this start of the host; its uid in a cluster
   std::chrono::milliseconds tell_hold{1'000};  // messages to a full lane wait this long
-  OnTrouble on_trouble;
+  OnIssue on_issue;
   DeadLetterLog* dead_letters = nullptr;   // for people to look at; null: nobody does
   std::chrono::milliseconds lease{2'000};  // a durable shard answers so long without writing
   std::size_t checkpoint_bytes = checkpoint_bytes_default;

@@ -45,7 +45,7 @@ Shard& ShardTable::add(TypeNumber type, ShardId shard, std::unique_ptr<ShardJour
   std::unique_ptr<Shard>& place = of.shards[shard.value];
   SHOAL_ASSERT(place == nullptr);
   place = std::make_unique<Shard>(Shard::Options{shard, type, of.name, of.plan.placement, of.plan.policy,
-                                                 of.memory.get(), &surroundings_, of.blocking.get(),
+                                                 of.memory.get(), &shared_state_, of.blocking.get(),
                                                  std::move(journal), now_ns});
   if (place->is_durable()) by_log_[place->journal()->log_shard()].shard = place.get();
   return *place;
@@ -53,8 +53,8 @@ Shard& ShardTable::add(TypeNumber type, ShardId shard, std::unique_ptr<ShardJour
 
 void ShardTable::remove(const Shard& shard) {
   LaneType& type = *types_.find(shard.type_number());
-  surroundings_.lists.remove(shard);
-  std::erase_if(surroundings_.ready, [&shard](const EntityRef& ready) {
+  shared_state_.lists.remove(shard);
+  std::erase_if(shared_state_.ready, [&shard](const EntityRef& ready) {
     return ready.type == shard.type_number() && ready.shard == shard.id();
   });
   if (type.blocking != nullptr) type.blocking->forget(shard.id());

@@ -77,8 +77,8 @@ class ShardTable {
   };
   using ByLog = std::unordered_map<journal::LogShard, Durable>;
 
-  // `surroundings` has the lists in which the shards stand.
-  explicit ShardTable(ShardSurroundings& surroundings) : surroundings_(surroundings) {}
+  // `shared_state` has the lists in which the shards stand.
+  explicit ShardTable(ShardSharedState& shared_state) : shared_state_(shared_state) {}
 
   // The reference lives until the next type is added. Requires: it was not added before.
   LaneType& add_type(TypePlan plan);
@@ -123,7 +123,7 @@ class ShardTable {
   Shedding& shedding() { return shedding_; }
 
  private:
-  ShardSurroundings& surroundings_;
+  ShardSharedState& shared_state_;
   modules::NumberMap<TypeNumber, LaneType> types_;
   ByLog by_log_;
   Shedding shedding_;

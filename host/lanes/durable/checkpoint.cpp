@@ -38,12 +38,12 @@ journal::Emit emit_of(const RetainedEmit& retained, std::vector<journal::Header>
 // Each part is half a record at most, or one item.
 template <class Item, class PartOf>
 void append_parts(LogAppender& log, std::span<const Item> all, const PartOf& part_of) {
-  const std::size_t room = log.record_bytes_max() / 2;
+  const std::size_t capacity = log.record_bytes_max() / 2;
   std::size_t first = 0;
   std::size_t bytes = 0;
   for (std::size_t at = 0; at < all.size(); ++at) {
     const std::size_t more = journal::encoded_bytes(part_of(all.subspan(at, 1)));
-    if (bytes + more > room && at > first) {
+    if (bytes + more > capacity && at > first) {
       log.append_repeated(part_of(all.subspan(first, at - first)));
       first = at;
       bytes = 0;

@@ -63,7 +63,7 @@ class Checkpoint {
   void begin();
   bool is_under_way() const { return begin_.has_value(); }
   // No checkpoint is under way, and the last one is committed.
-  bool is_committed() const { return !begin_ && needs_.ownership.counted() >= last_end_; }
+  bool is_committed() const { return !begin_ && needs_.ownership.committed() >= last_end_; }
   std::optional<journal::Sequence> first_record() const { return begin_; }
   // Takes the next step after all entities have been written. False where more steps are needed: for
   // remembered entities, for reminders, for requests, or until the emits from before the begin are

@@ -52,13 +52,13 @@ std::uint64_t HeldOutputs::Batch::drop_lost(const std::function<void(const Reply
   }
   of_records.is_of_lost([](const Part&) { return true; }, begin_records);
 
-  const auto begin_mail = [&kept](Part& part) { part.begin.mail = kept.mail.mark(); };
-  PartWalk of_mail(parts);
+  const auto begin_outgoing = [&kept](Part& part) { part.begin.outgoing = kept.outgoing.mark(); };
+  PartWalk of_outgoing(parts);
   std::size_t at = 0;
-  outputs.mail.take_all([&](Envelope& envelope, const AskStart* start) {
-    const auto is_begun = [at](const Part& part) { return part.begin.mail.envelope_bytes <= at; };
-    if (!of_mail.is_of_lost(is_begun, begin_mail)) {
-      kept.mail.add_copy(envelope, start);
+  outputs.outgoing.take_all([&](Envelope& envelope, const AskStart* start) {
+    const auto is_begun = [at](const Part& part) { return part.begin.outgoing.envelope_bytes <= at; };
+    if (!of_outgoing.is_of_lost(is_begun, begin_outgoing)) {
+      kept.outgoing.add_copy(envelope, start);
     } else if (envelope.kind() == EnvelopeKind::reply ||
                (start == nullptr && envelope.reply_to().somebody())) {  // an ask that was handed on
       reply_lost(envelope.reply_to());
@@ -67,7 +67,7 @@ std::uint64_t HeldOutputs::Batch::drop_lost(const std::function<void(const Reply
     }
     at += envelope.size();
   });
-  of_mail.is_of_lost([](const Part&) { return true; }, begin_mail);
+  of_outgoing.is_of_lost([](const Part&) { return true; }, begin_outgoing);
 
   outputs = std::move(kept);
   std::erase_if(parts, [](const Part& part) { return part.is_lost(); });
@@ -108,8 +108,8 @@ bool HeldOutputs::has_part_of(const ShardJournal& journal) const {
 }
 
 std::size_t HeldOutputs::claimed_asks() const {
-  std::size_t claimed = open_.outputs.mail.claimed_asks();
-  for (const Batch& batch : sealed_) claimed += batch.outputs.mail.claimed_asks();
+  std::size_t claimed = open_.outputs.outgoing.claimed_asks();
+  for (const Batch& batch : sealed_) claimed += batch.outputs.outgoing.claimed_asks();
   return claimed;
 }
 

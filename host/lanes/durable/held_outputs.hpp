@@ -23,8 +23,8 @@ class ShardJournal;
 enum class BatchStage : std::uint8_t {
   run,        // its turns run, and what they send is held
   appended,   // the logs of its shards have records of all that the turns changed
-  committed,  // the lane's log has been given these as one group commit
-  counted,    // they are in the log for good, and shards that changed nothing have their lease
+  submitted,  // the lane's log has been given these as one group commit
+  committed,  // they are in the log for good, and shards that changed nothing have their lease
   released,   // outputs and messages have left, and the records of sources have finished
 };
 constexpr BatchStage next_stage(BatchStage stage) {

@@ -50,7 +50,7 @@ class LogAppender {
   // The newest version of the states and events that a new owner would read; 0: there are none. It falls when
   // a checkpoint without newer states is committed.
   std::uint32_t state_version() const {
-    const bool is_committed = checkpoint_end_ != 0 && ownership_.counted() >= checkpoint_end_;
+    const bool is_committed = checkpoint_end_ != 0 && ownership_.committed() >= checkpoint_end_;
     return is_committed ? state_version_ : std::max(state_version_, earlier_state_version_);
   }
   // The next record begins a checkpoint; the last one has ended it.

@@ -22,7 +22,7 @@ void LogOwnership::claimed(const journal::Claimed& outcome, std::int64_t now_ns)
   phase_ = Phase::recovering;
   was_empty_ = true;
   next_ = outcome.next.value;
-  counted_ = next_ - 1;
+  committed_ = next_ - 1;
   uncommitted_from_ = next_;
   // The former owner may answer for as long as its lease runs, which a `leave` does not change.
   answers_from_ns_ = std::max(answers_from_ns_, now_ns + outcome.earlier_lease_ms * ns_per_ms);
@@ -61,8 +61,8 @@ void LogOwnership::handed_over(const ClockReading& now) {
 }
 
 void LogOwnership::count_through(journal::Sequence through) {
-  counted_ = std::max(counted_, through.value);
-  while (!handed_over_.empty() && handed_over_.front().sequence <= counted_) {
+  committed_ = std::max(committed_, through.value);
+  while (!handed_over_.empty() && handed_over_.front().sequence <= committed_) {
     lease_start_ = handed_over_.front().at;
     handed_over_.pop_front();
   }

@@ -57,7 +57,7 @@ class LogOwnership {
   // The sequences of the next record, of the last that was appended, and of the last that counts.
   std::uint64_t next() const { return next_; }
   std::uint64_t appended() const { return next_ - 1; }
-  std::uint64_t counted() const { return counted_; }
+  std::uint64_t committed() const { return committed_; }
   // A record has been appended.
   void advance() { ++next_; }
   // Records were appended since the last `handed_over`.
@@ -83,7 +83,7 @@ class LogOwnership {
   bool was_empty_ = true;
   std::uint64_t number_;
   std::uint64_t next_ = 1;
-  std::uint64_t counted_ = 0;
+  std::uint64_t committed_ = 0;
   std::uint64_t uncommitted_from_ = 1;
   std::int64_t lease_ns_;
   std::int64_t answers_from_ns_ = 0;

@@ -10,7 +10,7 @@ void LogReads::begin_reload(const journal::LogShard& shard) { of_shards_[shard].
 
 void LogReads::begin_history(const journal::LogShard& shard, journal::EntityRecords::Wanted wanted,
                              Done done) {
-  SHOAL_ASSERT(has_room());
+  SHOAL_ASSERT(has_capacity());
   ++histories_;
   of_shards_[shard].push_back(History{journal::EntityRecords(std::move(wanted)), std::move(done)});
 }

@@ -21,7 +21,7 @@ class LogReads {
   static constexpr std::size_t histories_max = 4;
   using Done = std::function<void(Result<journal::EntityRecords::Found>)>;
 
-  bool has_room() const { return histories_ < histories_max; }
+  bool has_capacity() const { return histories_ < histories_max; }
 
   // In the order in which the log is asked.
   void begin_reload(const journal::LogShard& shard);

@@ -35,8 +35,9 @@ std::uint64_t OpenAsks::session_of(TypeNumber type, ShardId shard) const {
 
 void OpenAsks::collect(Turn& turn) {
   if (!turn.sends()) return;
-  turn.mail().for_each_ask_since(turn.sending_from().mail,
-                                 [&](Envelope& ask, const AskStart& start) { return add(turn, ask, start); });
+  turn.outgoing().for_each_ask_since(turn.sending_from().outgoing, [&](Envelope& ask, const AskStart& start) {
+    return add(turn, ask, start);
+  });
 }
 
 std::uint64_t OpenAsks::add(const Turn& turn, Envelope& ask, const AskStart& start) {

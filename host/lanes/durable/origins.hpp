@@ -33,11 +33,11 @@ class Origins {
   Origins() : origins_(1) {}
 
   const Origin& operator[](std::uint64_t number) const { return origins_[number]; }
-  bool has_room(std::size_t more) const { return used_ + more < origins_max; }
+  bool has_capacity(std::size_t more) const { return used_ + more < origins_max; }
 
   // Requires: there is room for one more.
   std::uint64_t add(const Origin& origin) {
-    SHOAL_ASSERT(has_room(1));
+    SHOAL_ASSERT(has_capacity(1));
     ++used_;
     if (origins_.size() < origins_max) {
       origins_.push_back(origin);

@@ -16,7 +16,7 @@ RecordMark mark_of(const journal::SourcePosition& position) {
 
 bool Positions::knows(std::uint32_t source, Partition partition) const {
   const auto* position = logged_.find(source, partition);
-  return position != nullptr && position->last.offset >= Offset{0} && ownership_.counted() >= begun_;
+  return position != nullptr && position->last.offset >= Offset{0} && ownership_.committed() >= begun_;
 }
 
 void Positions::begin_partition(std::uint32_t source, Partition partition, Offset from) {

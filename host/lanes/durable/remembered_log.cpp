@@ -21,11 +21,11 @@ bool RememberedLog::stopped(std::string_view id) {
 
 template <class Body>
 void RememberedLog::append_ids(const Ids& ids) {
-  const std::size_t room = log_.record_bytes_max() / 2;
+  const std::size_t capacity = log_.record_bytes_max() / 2;
   std::size_t bytes = 0;
   id_views_.clear();
   for (const std::string& id : ids) {
-    if (bytes + id.size() + id_bytes_beside > room && !id_views_.empty()) {
+    if (bytes + id.size() + id_bytes_beside > capacity && !id_views_.empty()) {
       log_.append(Body{id_views_});
       id_views_.clear();
       bytes = 0;

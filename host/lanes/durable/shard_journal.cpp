@@ -203,7 +203,7 @@ void ShardJournal::acknowledge_tells() {
   Outputs& outputs = options_.held->open().outputs;
   options_.held->add_part(*this, ownership(), outputs.mark());
   tells_.take_acknowledgements([&](const EnvelopeParts& parts, HostIndex host) {
-    outputs.mail.add_unbounded(parts).set_route({LaneAddress::nobody_lane, host}, 0);
+    outputs.outgoing.add_unbounded(parts).set_route({LaneAddress::nobody_lane, host}, 0);
   });
 }
 
@@ -215,11 +215,12 @@ void ShardJournal::batch_ended(HeldOutputs::Part& part) {
 }
 
 bool ShardJournal::may_leave(const HeldOutputs::Part& part, const ClockReading& now) const {
-  return counted() >= part.needs && may_speak(now.steady_ns) && (part.appended || ownership_.has_lease(now));
+  return committed() >= part.needs && may_speak(now.steady_ns) &&
+         (part.appended || ownership_.has_lease(now));
 }
 
 bool ShardJournal::renew(HeldOutputs::Part& part, std::int64_t now_ns) {
-  if (counted() < part.needs || !may_speak(now_ns)) return false;
+  if (committed() < part.needs || !may_speak(now_ns)) return false;
   appender_.append(journal::Renew{emits_.note_done()});
   part.needs = appended();
   part.appended = true;

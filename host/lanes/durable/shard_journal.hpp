@@ -89,7 +89,7 @@ class ShardJournal {
   bool is_recovering() const { return phase() == Phase::recovering; }
   bool is_given_up() const { return phase() == Phase::given_up; }
   std::uint64_t ownership() const { return ownership_.number(); }
-  std::uint64_t counted() const { return ownership_.counted(); }
+  std::uint64_t committed() const { return ownership_.committed(); }
   std::uint64_t appended() const { return ownership_.appended(); }
   std::uint32_t state_version() const { return appender_.state_version(); }
   bool may_speak(std::int64_t now_ns) const { return ownership_.may_speak(now_ns); }

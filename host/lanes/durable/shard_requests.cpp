@@ -86,7 +86,8 @@ bool has_unlogged_effects(const Turn& turn) {
   const Envelope* answer = turn.answer();
   if (answer == nullptr ? turn.answered() : answer->is_message()) return true;
   if (turn.changed() && (!turn.changes().timers.empty() || turn.changes().unstash)) return true;
-  const std::size_t sent = turn.sends() ? turn.mail().bytes() - turn.sending_from().mail.envelope_bytes : 0;
+  const std::size_t sent =
+      turn.sends() ? turn.outgoing().bytes() - turn.sending_from().outgoing.envelope_bytes : 0;
   return sent > (answer == nullptr ? 0 : answer->size());
 }
 
@@ -154,7 +155,7 @@ std::optional<DeadLetterReason> ShardRequests::admit(Turn& turn) {
 }
 
 RequestOutcome ShardRequests::replied(shoal_status status, shoal_codec codec, std::string_view body) const {
-  if (body.size() <= kept_bytes_max_) return {RequestState::replied, status, codec, std::string(body)};
+  if (body.size() <= retained_limit_bytes_) return {RequestState::replied, status, codec, std::string(body)};
   return {RequestState::replied, SHOAL_STATUS_REPLY_NOT_KEPT, SHOAL_CODEC_BYTES,
           "the request has run, but its reply was too large to be kept"};
 }
@@ -165,7 +166,7 @@ RequestOutcome ShardRequests::outcome_of(const Turn& turn) const {
     return replied(answer->status(), answer->codec(), to_view(answer->body()));
   if (answer != nullptr) {
     std::string forward = forward_of(turn, *answer);
-    if (forward.size() > kept_bytes_max_) forward.clear();
+    if (forward.size() > retained_limit_bytes_) forward.clear();
     return {.state = RequestState::forwarded, .body = std::move(forward)};
   }
   if (turn.dead_lettered()) return {.state = RequestState::refused, .body = turn.error()};

@@ -26,9 +26,9 @@ inline constexpr std::int64_t logged_ask_retention_ms = std::int64_t{7} * 24 * 6
 
 class ShardRequests {
  public:
-  // `kept_bytes_max`: of a reply that is kept.
-  ShardRequests(RequestWindow::Options options, std::size_t kept_bytes_max)
-      : window_(std::move(options)), kept_bytes_max_(kept_bytes_max) {}
+  // `retained_limit_bytes`: of a reply that is kept.
+  ShardRequests(RequestWindow::Options options, std::size_t retained_limit_bytes)
+      : window_(std::move(options)), retained_limit_bytes_(retained_limit_bytes) {}
 
   RequestWindow& window() { return window_; }
 
@@ -93,7 +93,7 @@ class ShardRequests {
   std::span<const journal::AskAnswer> views();
 
   RequestWindow window_;
-  std::size_t kept_bytes_max_;
+  std::size_t retained_limit_bytes_;
   std::vector<Staged> prepared_;  // of the turn at hand
   std::vector<Staged> staged_;
   std::vector<KeyBytes> keys_;  // of `views_`

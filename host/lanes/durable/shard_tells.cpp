@@ -34,7 +34,7 @@ std::uint32_t ShardTells::collect(Turn& turn) {
                   : turn.abi()->now_ns / ns_per_ms;
   const std::uint8_t distance = windows_.distance();
   std::uint32_t count = 0;
-  turn.mail().for_each_since(turn.sending_from().mail, [&](Envelope& envelope) {
+  turn.outgoing().for_each_since(turn.sending_from().outgoing, [&](Envelope& envelope) {
     if (!envelope.has_tell_mark()) return;
     const Catalogue::Entry& entry = catalogue.at(envelope.type());
     StoredTell tell;

@@ -54,10 +54,10 @@ Recorder::Outcome StateRecorder::record(Turn& turn, std::string_view id, const v
   const modules::EntityType& type = *turn.entity().type;
   const std::uint32_t version = type.behaviour.state_version();
   const std::size_t bytes_max = next_.bytes_max();
-  const std::size_t room = bytes_max / 2;
+  const std::size_t capacity = bytes_max / 2;
   const std::size_t at = bytes_.size();
-  if (const shoal_status status = type.behaviour.save(slot, room, bytes_); status != SHOAL_STATUS_OK) {
-    turn.set_error(why_not_saved(type, id, slot, room));
+  if (const shoal_status status = type.behaviour.save(slot, capacity, bytes_); status != SHOAL_STATUS_OK) {
+    turn.set_error(why_not_saved(type, id, slot, capacity));
     return {.status = status};
   }
   const std::size_t size = bytes_.size() - at;
@@ -72,13 +72,14 @@ Recorder::Outcome StateRecorder::record(Turn& turn, std::string_view id, const v
   const bool emits = turn.emits() > 0;
   const std::size_t effect_bytes =
       recorded.reminder_bytes() + recorded.message_bytes() + (emits ? turn.bytes_emitted() : 0);
-  if (lacks_dead_letter(turn) || effect_bytes > room || (emits && size + effect_bytes > bytes_max / 4 * 3)) {
+  if (lacks_dead_letter(turn) || effect_bytes > capacity ||
+      (emits && size + effect_bytes > bytes_max / 4 * 3)) {
     turn.set_error("what the turn sent and its reminders are more than a record of the log holds");
     bytes_.resize(at);
     return {.status = SHOAL_STATUS_TOO_LARGE};
   }
   // A record has whole turns only. A turn that emits stays in the record after which its emits are named.
-  if (!emits && next_.bytes() + size + effect_bytes > room) append_before(at);
+  if (!emits && next_.bytes() + size + effect_bytes > capacity) append_before(at);
   if (effect_bytes > 0) next_.add_effect_bytes(effect_bytes + effects_bytes_beside);
   next_.add_turn(turn, id);
   next_.accept_turn(turn, id);

@@ -17,15 +17,15 @@ constexpr std::size_t reused_bytes_max = 256 * 1024;
 BlockingPort::BlockingPort(Options options) : options_(std::move(options)) {}
 
 std::unique_ptr<BlockingTurn> BlockingPort::make() {
-  SHOAL_ASSERT(has_room());
+  SHOAL_ASSERT(has_capacity());
   if (free_.empty()) free_.push_back(std::make_unique<BlockingTurn>(options_.turn));
   std::unique_ptr<BlockingTurn> turn = std::move(free_.back());
   free_.pop_back();
   turn->home = options_.returned;
   turn->catalogue = catalogue_;
   turn->turn.set_catalogue(*turn->catalogue);
-  turn->lent_asks = options_.mail->lend_asks(blocking_asks_max);
-  turn->mail.set_ask_room(turn->lent_asks);
+  turn->lent_asks = options_.outgoing->lend_asks(blocking_asks_max);
+  turn->outgoing.set_ask_capacity(turn->lent_asks);
   return turn;
 }
 
@@ -39,7 +39,7 @@ void BlockingPort::give_back(std::unique_ptr<BlockingTurn> turn) {
   SHOAL_ASSERT(out_ > 0);
   --out_;
   count(counters().turns);
-  options_.mail->return_asks(turn->lent_asks);
+  options_.outgoing->return_asks(turn->lent_asks);
   if (turn->effect_bytes > reused_bytes_max) return;
   turn->clear();
   free_.push_back(std::move(turn));

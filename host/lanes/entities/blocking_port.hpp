@@ -21,20 +21,20 @@ class BlockingPort {
     LaneIndex lane;
     ReturnedTurns* returned = nullptr;  // of the lane
     Turn::Options turn;                 // of the lane's own
-    Mail* mail = nullptr;
+    OutgoingMessages* outgoing = nullptr;
   };
 
   explicit BlockingPort(Options options);
 
   // Another turn may go out.
-  bool has_room() const { return out_ < options_.pool->turns_max(); }
+  bool has_capacity() const { return out_ < options_.pool->turns_max(); }
   // Nothing is out, and no entity could have its turn.
   bool idle() const { return out_ == 0 && ready_.empty(); }
 
   // The types that turns may address from now on.
   void set_catalogue(std::shared_ptr<const Catalogue> catalogue) { catalogue_ = std::move(catalogue); }
 
-  // A turn to be filled. Requires: has_room().
+  // A turn to be filled. Requires: has_capacity().
   std::unique_ptr<BlockingTurn> make();
   // Sends it to a thread; it comes back among the lane's returned turns.
   void put(std::unique_ptr<BlockingTurn> turn);

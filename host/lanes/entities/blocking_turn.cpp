@@ -11,9 +11,9 @@ namespace {
 
 constexpr std::size_t description_bytes_max = 1024 * 1024;
 
-Turn::Options with_buffers(Turn::Options options, Outbox& records, Mail& mail) {
+Turn::Options with_buffers(Turn::Options options, Outbox& records, OutgoingMessages& outgoing) {
   options.outbox = &records;
-  options.mail = &mail;
+  options.outgoing = &outgoing;
   return options;
 }
 
@@ -32,7 +32,7 @@ Result<std::string> describe_slot(const modules::EntityType& type, const void* s
   return std::string(text.text());
 }
 
-BlockingTurn::BlockingTurn(Turn::Options options) : turn(with_buffers(options, records, mail)) {}
+BlockingTurn::BlockingTurn(Turn::Options options) : turn(with_buffers(options, records, outgoing)) {}
 
 void BlockingTurn::run(std::int64_t wall_clock_ns, std::int64_t steady_ns, TurnWatch& watch) {
   if (on_described) {
@@ -41,7 +41,7 @@ void BlockingTurn::run(std::int64_t wall_clock_ns, std::int64_t steady_ns, TurnW
   }
   turn.begin_batch(wall_clock_ns, steady_ns);
   run_calls(steady_ns, watch);
-  effect_bytes = records.bytes() + mail.bytes();
+  effect_bytes = records.bytes() + outgoing.bytes();
 }
 
 void BlockingTurn::run_calls(std::int64_t steady_ns, TurnWatch& watch) {

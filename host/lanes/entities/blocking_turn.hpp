@@ -15,8 +15,8 @@
 #include "host/lanes/entities/attachment.hpp"
 #include "host/lanes/entities/leave_rule.hpp"
 #include "host/lanes/entities/state_transfer.hpp"
-#include "host/lanes/messages/mail.hpp"
 #include "host/lanes/messages/outbox.hpp"
+#include "host/lanes/messages/outgoing_messages.hpp"
 #include "host/lanes/telemetry/turn_watch.hpp"
 #include "host/lanes/turns/catalogue.hpp"
 #include "host/lanes/turns/retained.hpp"
@@ -54,7 +54,7 @@ struct BlockingTurn {
   // Records and messages that the turn wants to send; the lane takes them. Their memory is kept from turn
   // to turn. Before `turn`, which holds pointers to both.
   Outbox records{blocking_records_bytes_max};
-  Mail mail;
+  OutgoingMessages outgoing;
   Turn turn;
 
   // Set by the lane. Of these a thread changes none.

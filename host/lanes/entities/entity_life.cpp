@@ -263,7 +263,7 @@ void EntityLife::last_turn(Turn& turn, Entity& entity, shoal_stop_reason reason)
   }
   if (!context_.blocks()) {
     run_last_turn(context_.type_of(entity), ShardEntities::slot(entity), turn, reason,
-                  context_.surroundings->turn_watch);
+                  context_.shared_state->turn_watch);
   }
   if (context_.journal) {
     if (record(turn, entity) != SHOAL_STATUS_OK) {

@@ -12,7 +12,7 @@ void EntityReloads::add(std::string_view id) {
 bool EntityReloads::is_due() const {
   const StoredStates& stored = states_.ledger();
   return !to_reload_.empty() && reloading_.empty() &&
-         (!stored.has_store() || context_.surroundings->is_store_stuck || stored.given_out(puts_));
+         (!stored.has_store() || context_.shared_state->is_store_stuck || stored.given_out(puts_));
 }
 
 // States on their way into the store stay here meanwhile: the events that are read go on from them.

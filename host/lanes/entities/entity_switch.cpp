@@ -15,7 +15,7 @@ class ConstructorTurn {
     turn_.begin_batch(beside.abi()->now_ns, beside.steady_now_ns());
     turn_.begin({.phase = SHOAL_PHASE_CONSTRUCT, .shard = context.id, .entity_id = id});
     if (context.journal) durable_.begin(context.journal->reminders());
-    turn_.send_to(context.surroundings->outputs, context.journal ? &durable_ : nullptr);
+    turn_.send_to(context.shared_state->outputs, context.journal ? &durable_ : nullptr);
   }
 
   Turn& get() { return turn_; }

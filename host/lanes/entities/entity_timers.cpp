@@ -15,7 +15,7 @@ std::int64_t to_ns(std::chrono::milliseconds time) { return std::chrono::nanosec
 
 void EntityTimers::change(const Turn& turn, const Entity& entity, Attachment& attachment,
                           TimerChange& wanted) const {
-  TimerQueue& timers = context_.surroundings->timers;
+  TimerQueue& timers = context_.shared_state->timers;
   const auto same = std::find_if(attachment.timers.begin(), attachment.timers.end(),
                                  [&](const EntityTimer& timer) { return timer.name == wanted.name; });
   if (same != attachment.timers.end()) {
@@ -31,7 +31,7 @@ void EntityTimers::change(const Turn& turn, const Entity& entity, Attachment& at
 
 void EntityTimers::set_receive_timeout(const Turn& turn, const Entity& entity, Attachment& attachment,
                                        std::chrono::milliseconds timeout) const {
-  context_.surroundings->timers.cancel(attachment.receive_timeout_due);
+  context_.shared_state->timers.cancel(attachment.receive_timeout_due);
   attachment.receive_timeout = timeout;
   attachment.last_message_ns = turn.steady_now_ns();
   if (timeout.count() == 0) return;
@@ -60,7 +60,7 @@ bool EntityTimers::set_mode_end(const Entity& entity, Attachment& attachment, st
 }
 
 void EntityTimers::cancel_all(Attachment& attachment) const {
-  TimerQueue& timers = context_.surroundings->timers;
+  TimerQueue& timers = context_.shared_state->timers;
   for (const EntityTimer& timer : attachment.timers) timers.cancel(timer.due);
   attachment.timers.clear();
   timers.cancel(attachment.receive_timeout_due);

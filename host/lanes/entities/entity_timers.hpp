@@ -40,7 +40,7 @@ class EntityTimers {
 
  private:
   std::optional<TimerId> add(const Entity& entity, std::int64_t due_ns) const {
-    return context_.surroundings->timers.add(due_ns, {context_.ref_of(entity), 0});
+    return context_.shared_state->timers.add(due_ns, {context_.ref_of(entity), 0});
   }
 
   const ShardContext& context_;

@@ -13,7 +13,7 @@ constexpr std::size_t write_bytes = 4 * 1024 * 1024;
 
 InactiveStates::InactiveStates(const ShardContext& context)
     : context_(context),
-      stored_(context.surroundings->store == nullptr ? nullptr : &context.surroundings->store_backlog) {}
+      stored_(context.shared_state->store == nullptr ? nullptr : &context.shared_state->store_backlog) {}
 
 journal::StoreShard InactiveStates::store_shard() const {
   return {context_.journal->log_shard(), context_.journal->ownership()};
@@ -24,7 +24,7 @@ void InactiveStates::open_store(const journal::Claimed& outcome) {
   mark_ = {};
   mark_.epoch = outcome.epoch;
   if (!outcome.epochs.empty()) mark_.owner = outcome.epochs.back().owner;
-  context_.surroundings->store->open(store_shard(), outcome.epochs);
+  context_.shared_state->store->open(store_shard(), outcome.epochs);
 }
 
 void InactiveStates::store_opened(const std::optional<journal::StoreMark>& mark) {
@@ -39,12 +39,12 @@ void InactiveStates::store_opened(const std::optional<journal::StoreMark>& mark)
 
 void InactiveStates::close_store() {
   is_store_open_ = false;
-  context_.surroundings->store->close(store_shard());
+  context_.shared_state->store->close(store_shard());
 }
 
 void InactiveStates::discard_store(const std::string& what) {
   is_store_open_ = false;
-  context_.surroundings->store->discard(store_shard(), "it has lost " + what);
+  context_.shared_state->store->discard(store_shard(), "it has lost " + what);
 }
 
 bool InactiveStates::is_in_stored_checkpoint(const journal::Record& record) const {
@@ -79,11 +79,11 @@ void InactiveStates::write() {
 // one.
 bool InactiveStates::write_some() {
   // A state that waits here is replaced by a newer one, so that each entity takes memory once.
-  if (context_.surroundings->is_store_stuck && written_ < writes_) return false;
-  const std::uint64_t counted = context_.journal->counted();
+  if (context_.shared_state->is_store_stuck && written_ < writes_) return false;
+  const std::uint64_t committed = context_.journal->committed();
   journal::StoreWrite next;
-  bool is_due = stored_.next_write(counted, write_bytes, writes_ + 1, next.states);
-  if (appended_checkpoint_ && appended_checkpoint_->end.value <= counted &&
+  bool is_due = stored_.next_write(committed, write_bytes, writes_ + 1, next.states);
+  if (appended_checkpoint_ && appended_checkpoint_->end.value <= committed &&
       stored_.given_out(appended_checkpoint_->puts)) {
     mark_.checkpoint_begin = appended_checkpoint_->begin;
     mark_.checkpoint_end = appended_checkpoint_->end;
@@ -91,11 +91,11 @@ bool InactiveStates::write_some() {
     is_due = true;
   }
   if (!is_due) return false;
-  mark_.counted = journal::Sequence{counted};
+  mark_.committed = journal::Sequence{committed};
   next.of = store_shard();
   next.number = ++writes_;
   next.mark = mark_;
-  context_.surroundings->store->write(std::move(next));
+  context_.shared_state->store->write(std::move(next));
   return true;
 }
 
@@ -109,11 +109,11 @@ void InactiveStates::fetch() {
 }
 
 void InactiveStates::read(std::vector<std::string> ids) const {
-  context_.surroundings->store->read(store_shard(), std::move(ids));
+  context_.shared_state->store->read(store_shard(), std::move(ids));
 }
 
 void InactiveStates::walk(std::size_t bytes) const {
-  context_.surroundings->store->walk(store_shard(), bytes);
+  context_.shared_state->store->walk(store_shard(), bytes);
 }
 
 bool InactiveStates::drop_some() {

@@ -121,7 +121,7 @@ TurnResult OwnTurns::end_mode(Turn& turn, Entity& entity, Attachment& attachment
 // Every timeout is counted, but only some are logged: many entities may be stopped at once.
 void OwnTurns::note_stop_timeout(const Entity& entity) const {
   context_.memory->stop_timed_out();
-  if (!context_.surroundings->stop_timeout_lines.admits()) return;
+  if (!context_.shared_state->stop_timeout_lines.admits()) return;
   const modules::EntityType& type = context_.type_of(entity);
   spdlog::warn(
       "type {}, entity {}, module {} {}: it has not stopped within {} ms of its stop message and is stopped: "

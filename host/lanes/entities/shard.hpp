@@ -63,7 +63,7 @@ class Shard {
   bool takes_records() const { return journal() == nullptr || (journal()->is_open() && !journal()->holds()); }
   // Back-pressure: so many of its tells or asks are outstanding that its records wait.
   bool waits_for_receivers() const {
-    const ShardSurroundings& lane = *context_.surroundings;
+    const ShardSharedState& lane = *context_.shared_state;
     return tells().windows().holds() || (sends_plain_tells_ && lane.is_congested) ||
            (lane.is_ask_window_full && lane.asking_types.contains(type_number())) ||
            (is_durable() && journal()->asks().holds());

@@ -10,14 +10,14 @@ namespace shoal::lanes {
 
 ShardContext::ShardContext(ShardOptions options, Shard* shard)
     : ShardOptions(std::move(options)), shard_(shard) {
-  SHOAL_ASSERT(surroundings != nullptr && memory != nullptr);
-  if (!journal) volatile_ = std::make_unique<VolatileLedgers>(*this, surroundings->tell_times);
+  SHOAL_ASSERT(shared_state != nullptr && memory != nullptr);
+  if (!journal) volatile_ = std::make_unique<VolatileLedgers>(*this, shared_state->tell_times);
   if (journal) journal->set_module_version(generations().old_type().module_version);
 }
 
 void ShardContext::direct_outputs(Turn& turn) const {
   if (journal) return turn.set_tag(journal->begin(turn));
-  turn.send_to(surroundings->outputs, nullptr);
+  turn.send_to(shared_state->outputs, nullptr);
 }
 
 std::string ShardContext::why_elsewhere(std::string_view entity_id) const {

@@ -12,7 +12,7 @@
 #include "host/lanes/entities/attachment.hpp"
 #include "host/lanes/entities/blocking_port.hpp"
 #include "host/lanes/entities/entity_table.hpp"
-#include "host/lanes/entities/shard_surroundings.hpp"
+#include "host/lanes/entities/shard_shared_state.hpp"
 #include "host/lanes/entities/type_policy.hpp"
 #include "host/lanes/turns/catalogue.hpp"
 #include "host/lanes/turns/turn.hpp"
@@ -29,7 +29,7 @@ struct ShardOptions {
   std::shared_ptr<Placement> placement;  // which ids are this shard's
   TypePolicy policy;
   TypeMemory* memory = nullptr;  // has the generations
-  ShardSurroundings* surroundings = nullptr;
+  ShardSharedState* shared_state = nullptr;
   BlockingPort* blocking = nullptr;         // where the turns run, of a type that blocks
   std::unique_ptr<ShardJournal> journal{};  // of a durable type
   std::int64_t now_ns = 0;                  // steady clock
@@ -81,7 +81,7 @@ class ShardContext : public ShardOptions {
   // Requires: it has no log.
   std::size_t& open_asks() const { return volatile_->open_asks; }
   // Tells the lane that something is left to do for the shard.
-  void enlist(ShardList list) const { surroundings->lists[list].push_back(shard_); }
+  void enlist(ShardList list) const { shared_state->lists[list].push_back(shard_); }
 
   // Every call into a behaviour starts here.
   [[gnu::always_inline]] void begin(Turn& turn, const TurnStart& start) const {
@@ -96,7 +96,7 @@ class ShardContext : public ShardOptions {
   void prepare(Turn& turn, const Entity& entity, const Attachment* attachment) const;
   // Other threads see whose turn it is while the result lives.
   [[gnu::always_inline]] WatchedTurn watched(std::string_view entity_id) const {
-    return {surroundings->turn_watch, type_number, entity_id};
+    return {shared_state->turn_watch, type_number, entity_id};
   }
 
   EntityRef ref_of(const Entity& entity) const {
@@ -134,7 +134,7 @@ class ShardContext : public ShardOptions {
   of_turn.ref.block = entity.block();
   of_turn.ref.incarnation = entity.incarnation();
   of_turn.type = &type_of(entity);
-  of_turn.timers_full = surroundings->timers.size() >= entity_timers_max;
+  of_turn.timers_full = shared_state->timers.size() >= entity_timers_max;
   of_turn.retained = {attachment == nullptr ? 0 : attachment->retained_bytes,
                       memory->retained_message_bytes()};
   of_turn.timers = attachment == nullptr ? 0 : attachment->timers.size();

@@ -56,7 +56,7 @@ ShardRollout::Outcome ShardRollout::step(Turn& turn) {
     case Step::checkpoint:
       return write_checkpoint(turn);
     case Step::commit:
-      if (needs_.context.journal->counted() < checkpoint_end_) return Outcome::waits;
+      if (needs_.context.journal->committed() < checkpoint_end_) return Outcome::waits;
       if (reloads_ == 0) reloads_ = needs_.reloads.wanted();
       return needs_.reloads.finished() < reloads_ ? Outcome::waits : rest(now_ns);
     case Step::resting:

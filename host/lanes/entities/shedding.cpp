@@ -12,7 +12,7 @@ void Shedding::count(std::vector<Shard*> shards, std::uint32_t now_tick, Counted
   on_counted_ = std::move(done);
 }
 
-void Shedding::shed(std::vector<Shard*> shards, const ShedOrder& order, Shed done) {
+void Shedding::shed(std::vector<Shard*> shards, const ShedCommand& order, Shed done) {
   *this = {};
   shards_ = std::move(shards);
   order_ = order;
@@ -44,7 +44,7 @@ const IdleSweep* Shedding::at_hand() {
 }
 
 void Shedding::count_step() {
-  for (std::uint32_t i = 0; i < counted_at_once; ++i) {
+  for (std::uint32_t i = 0; i < committed_at_once; ++i) {
     const IdleSweep* idle = at_hand();
     if (idle == nullptr) {
       for (const Shard* shard : shards_) candidates_.reusable_bytes += shard->passivation().reusable_bytes();
@@ -65,7 +65,7 @@ bool Shedding::takes(std::uint32_t idle_ticks) {
 void Shedding::shed_step(Turn& turn, const LaneClock& clock) {
   const std::int64_t until_ns = clock.steady_ns() + step_ns_max;
   std::uint32_t count = 0;
-  for (std::uint32_t i = 0; i < counted_at_once && count < shed_at_once; ++i) {
+  for (std::uint32_t i = 0; i < committed_at_once && count < shed_at_once; ++i) {
     const IdleSweep* idle = at_hand();
     if (idle == nullptr) return std::exchange(on_shed_, {})(shed_);
     const std::uint32_t block = next_block_++;

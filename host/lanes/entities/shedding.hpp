@@ -27,13 +27,13 @@ class Shedding {
   using Shed = std::function<void(const std::map<TypeNumber, std::uint64_t>&)>;  // entities of each type
 
   // A step counts so many entities, or passivates so many unless the time is over before.
-  static constexpr std::uint32_t counted_at_once = 262'144;
+  static constexpr std::uint32_t committed_at_once = 262'144;
   static constexpr std::uint32_t shed_at_once = 4'096;
   static constexpr std::int64_t step_ns_max = 5'000'000;
 
   // Both begin with the next step. `shards` outlive the steps.
   void count(std::vector<Shard*> shards, std::uint32_t now_tick, Counted done);
-  void shed(std::vector<Shard*> shards, const ShedOrder& order, Shed done);
+  void shed(std::vector<Shard*> shards, const ShedCommand& order, Shed done);
 
   // The shard is gone: what is under way goes on without it.
   void forget(const Shard& shard);
@@ -51,7 +51,7 @@ class Shedding {
   std::vector<Shard*> shards_;
   std::size_t next_shard_ = 0;
   std::uint32_t next_block_ = 0;
-  ShedOrder order_;
+  ShedCommand order_;
   ShedCandidates candidates_;
   std::map<TypeNumber, std::uint64_t> shed_;
   Counted on_counted_;  // empty: no count is under way

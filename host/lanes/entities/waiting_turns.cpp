@@ -9,19 +9,19 @@
 namespace shoal::lanes {
 
 // Every message of a type that blocks waits, so a large one has to find room where nothing else waits.
-bool WaitingTurns::has_room(Turn& turn, const Retained& retained, std::size_t entity_bytes) const {
+bool WaitingTurns::has_capacity(Turn& turn, const Retained& retained, std::size_t entity_bytes) const {
   const std::size_t bytes = context_.blocks() && entity_bytes == 0
                                 ? std::min(retained.bytes(), retained_bytes_max)
                                 : retained.bytes();
   const RetainedBytes now{entity_bytes, context_.memory->retained_message_bytes()};
-  if (!retained.is_message() || now.has_room_for(bytes)) return true;
+  if (!retained.is_message() || now.has_capacity_for(bytes)) return true;
   turn.set_error("the messages that wait for the entity, or for all of its type, have no room for one more");
   return false;
 }
 
 TurnResult WaitingTurns::add(Turn& turn, Entity& entity, Retained retained) const {
   Attachment& attachment = *entities_.attachment_of(entity);
-  if (!has_room(turn, retained, attachment.retained_bytes)) return {DeadLetterReason::overloaded};
+  if (!has_capacity(turn, retained, attachment.retained_bytes)) return {DeadLetterReason::overloaded};
   push(attachment, std::move(retained));
   if (context_.blocks() && attachment.waiting.size() == 1) make_ready(entity);
   return {DeadLetterReason::none, true};
@@ -35,7 +35,7 @@ void WaitingTurns::push(Attachment& attachment, Retained retained) const {
 }
 
 TurnResult WaitingTurns::add_first(Turn& turn, std::string_view id, std::uint64_t hash, Retained retained) {
-  if (!has_room(turn, retained, 0)) return {DeadLetterReason::overloaded};
+  if (!has_capacity(turn, retained, 0)) return {DeadLetterReason::overloaded};
   Entity& entity = entities_.insert(id, hash);
   entities_.attach(entity).mode = EntityMode::backing_off;
   return add(turn, entity, std::move(retained));
@@ -102,7 +102,7 @@ void WaitingTurns::drop_own(Attachment& attachment) const {
 }
 
 void WaitingTurns::make_ready(const Entity& entity) const {
-  if (!context_.blocks()) return context_.surroundings->ready.push_back(context_.ref_of(entity));
+  if (!context_.blocks()) return context_.shared_state->ready.push_back(context_.ref_of(entity));
   // An entity whose turn is out becomes ready when that comes back.
   if (!entities_.attachment_of(entity)->in_pool) context_.blocking->add_ready(context_.ref_of(entity));
 }

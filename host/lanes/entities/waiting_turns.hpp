@@ -54,7 +54,7 @@ class WaitingTurns {
   void make_ready(const Entity& entity) const;
 
  private:
-  bool has_room(Turn& turn, const Retained& retained, std::size_t entity_bytes) const;
+  bool has_capacity(Turn& turn, const Retained& retained, std::size_t entity_bytes) const;
   void push(Attachment& attachment, Retained retained) const;
 
   const ShardContext& context_;

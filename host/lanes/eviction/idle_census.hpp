@@ -47,7 +47,7 @@ class IdleCensus {
 
 // The part of one lane: entities go that have been idle for `all_from_ticks`, and `some_max` of those that
 // have been so for `some_from_ticks`.
-struct ShedOrder {
+struct ShedCommand {
   std::uint32_t now_tick = 0;  // idle times count up to here
   std::uint32_t all_from_ticks = UINT32_MAX;
   std::uint32_t some_from_ticks = UINT32_MAX;
@@ -56,8 +56,8 @@ struct ShedOrder {
 
 // The orders to lanes of these censuses, after which `wanted` entities will have gone, or all where there are
 // fewer.
-inline std::vector<ShedOrder> divide_shedding(std::span<const IdleCensus> lanes, std::uint64_t wanted,
-                                              std::uint32_t now_tick) {
+inline std::vector<ShedCommand> divide_shedding(std::span<const IdleCensus> lanes, std::uint64_t wanted,
+                                                std::uint32_t now_tick) {
   std::uint64_t total = 0;
   for (const IdleCensus& lane : lanes) total += lane.total();
   wanted = std::min(wanted, total);
@@ -70,7 +70,7 @@ inline std::vector<ShedOrder> divide_shedding(std::span<const IdleCensus> lanes,
     --number;
     for (const IdleCensus& lane : lanes) in_class += lane.in_class(number);
   }
-  std::vector<ShedOrder> orders(lanes.size(), ShedOrder{now_tick});
+  std::vector<ShedCommand> orders(lanes.size(), ShedCommand{now_tick});
   if (in_class == 0) return orders;
   // The lanes' parts of the class: rounded where they add up, so that they add up to what is wanted.
   const double share = static_cast<double>(wanted - older) / static_cast<double>(in_class);

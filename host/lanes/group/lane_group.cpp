@@ -335,13 +335,13 @@ bool LaneGroup::has_parted() const {
 }
 
 bool LaneGroup::put(const Placement& placement, Message& message) {
-  auto parcel = std::make_unique<Parcel>();
-  add(*parcel, message);
+  auto message_batch = std::make_unique<MessageBatch>();
+  add(*message_batch, message);
   // In a cluster always the same lane routes for a shard, so that the order is kept.
   const LaneIndex first =
       is_in_cluster() ? LaneIndex{message.shard.value % count()} : placement.lane_of(message.shard);
-  if (lane(first).put(parcel)) return true;
-  if (!parcel->callbacks.empty()) message.on_reply = std::move(parcel->callbacks.front());
+  if (lane(first).put(message_batch)) return true;
+  if (!message_batch->callbacks.empty()) message.on_reply = std::move(message_batch->callbacks.front());
   return false;
 }
 

@@ -116,7 +116,7 @@ class LaneGroup {
 
   // Lets each lane read those partitions of the plan whose shards it has, now and later. In a cluster the
   // plan's starts are void: a partition begins where its shard's log or handover says, else its lane reports
-  // `Trouble::Kind::start_wanted`, and waits for `give_start`. [any-thread]
+  // `Issue::Kind::start_wanted`, and waits for `give_start`. [any-thread]
   void open_source(const OpenType& type, const SourcePlan& plan);
   void give_start(const OpenType& type, Partition partition, FoundStart found);
   // Gives an order to the lane of a shard. While the shard closes or is closed, the order waits until it has

@@ -37,7 +37,7 @@ Result<void> RemoteReceiver::receive(std::uint64_t from, std::string_view bytes)
     if (!taken && outcome) outcome = std::move(taken);
   }
   for (std::size_t lane = 0; lane < lanes_.size(); ++lane) {
-    if (parcels_[lane] != nullptr) lanes_[lane]->put_remote(std::move(parcels_[lane]));
+    if (message_batches_[lane] != nullptr) lanes_[lane]->put_remote(std::move(message_batches_[lane]));
   }
   return outcome;
 }
@@ -59,23 +59,23 @@ Result<void> RemoteReceiver::take(const Catalogue& catalogue, const LaneAddress&
   const Result<std::uint32_t> found = lane_for(catalogue, entry);
   if (!found && !is_message) return found.error();
   // A message gets its credit and its dead letter all the same.
-  if (!found) entry.parts.kind = EnvelopeKind::unfit;
+  if (!found) entry.parts.kind = EnvelopeKind::incompatible;
   const std::uint32_t lane = found ? found.value() : 0;
   const Envelope& envelope = pack(lane, from, entry);
   if (!is_message) return success();
-  parcels_[lane]->credit.add(envelope);
-  ++parcels_[lane]->messages;
+  message_batches_[lane]->credit.add(envelope);
+  ++message_batches_[lane]->messages;
   if (!found) return found.error();
   return success();
 }
 
 const Envelope& RemoteReceiver::pack(std::uint32_t lane, const LaneAddress& from, const SectionEntry& entry) {
-  std::unique_ptr<Parcel>& parcel = parcels_[lane];
-  if (parcel == nullptr) {
-    parcel = std::make_unique<Parcel>(2 * section_bytes_ / lanes_.size());
-    parcel->from = from;
+  std::unique_ptr<MessageBatch>& message_batch = message_batches_[lane];
+  if (message_batch == nullptr) {
+    message_batch = std::make_unique<MessageBatch>(2 * section_bytes_ / lanes_.size());
+    message_batch->from = from;
   }
-  Envelope& envelope = parcel->envelopes.add(entry.parts);
+  Envelope& envelope = message_batch->envelopes.add(entry.parts);
   envelope.set_route(from, entry.decision);
   return envelope;
 }
@@ -85,7 +85,7 @@ Result<std::uint32_t> RemoteReceiver::own_lane(std::uint16_t lane) const {
   return std::uint32_t{lane};
 }
 
-// A message that its type does not have here becomes `unfit`, so that its asker is told.
+// A message that its type does not have here becomes `incompatible`, so that its asker is told.
 Result<std::uint32_t> RemoteReceiver::lane_for(const Catalogue& catalogue, SectionEntry& entry) {
   EnvelopeParts& parts = entry.parts;
   if (goes_to_asker(parts.kind)) {
@@ -107,7 +107,7 @@ Result<std::uint32_t> RemoteReceiver::lane_for(const Catalogue& catalogue, Secti
   const bool is_message = parts.kind < EnvelopeKind::reply;
   if (is_message &&
       (!type->takes(parts.message, parts.codec) || (parts.tell != nullptr && !type->is_durable)))
-    parts.kind = EnvelopeKind::unfit;
+    parts.kind = EnvelopeKind::incompatible;
   Placement& placement = *type->placement;
   if (parts.kind == EnvelopeKind::acknowledgement) return placement.lane_of(parts.shard).value;
   // The sender's table may be newer than this host's.

@@ -20,7 +20,7 @@ class RemoteReceiver {
  public:
   // The lanes and `choice` outlive it.
   RemoteReceiver(std::vector<Lane*> lanes, LaneChoice& choice)
-      : lanes_(std::move(lanes)), choice_(choice), parcels_(lanes_.size()) {}
+      : lanes_(std::move(lanes)), choice_(choice), message_batches_(lanes_.size()) {}
 
   // Requires: the lanes were told of it before.
   void make_known(const Catalogue::Entry& type);
@@ -35,7 +35,8 @@ class RemoteReceiver {
 
   std::vector<Lane*> lanes_;
   LaneChoice& choice_;
-  std::vector<std::unique_ptr<Parcel>> parcels_;  // by lane, of the section that is read; null: none
+  std::vector<std::unique_ptr<MessageBatch>>
+      message_batches_;  // by lane, of the section that is read; null: none
   std::size_t section_bytes_ = 0;
 
   std::mutex mutex_;  // of the pointer

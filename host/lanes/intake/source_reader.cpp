@@ -30,10 +30,10 @@ void LanePartition::forget_unfinished(Offset at) {
 }
 
 SourceReader::SourceReader(SourcePlan plan, std::unique_ptr<kafka::PartitionReader> consumer,
-                           OnTrouble on_trouble, const LaneClock& clock)
+                           OnIssue on_issue, const LaneClock& clock)
     : plan_(std::move(plan)),
       consumer_(std::move(consumer)),
-      on_trouble_(std::move(on_trouble)),
+      on_issue_(std::move(on_issue)),
       clock_(clock),
       records_(batch_records_max),
       held_(plan_.is_held) {}
@@ -176,7 +176,7 @@ PartitionPlan SourceReader::leave(LanePartition& partition) {
     plan.needs_start = !end;
     partition.position = end.value_or(no_offset);
     plan.counters->forget_offsets();
-    tell(partition, Trouble::Kind::left, "");
+    tell(partition, Issue::Kind::left, "");
   }
   partition.forget_unfinished(plan.start);
   if (const auto unassigned = unassign(partition); !unassigned)
@@ -191,7 +191,7 @@ Result<void> SourceReader::unassign(const LanePartition& partition) {
 }
 
 void SourceReader::ask_for_start(const LanePartition& partition) const {
-  tell(partition, Trouble::Kind::start_wanted, "");
+  tell(partition, Issue::Kind::start_wanted, "");
 }
 
 void SourceReader::schedule_commit() {
@@ -199,11 +199,11 @@ void SourceReader::schedule_commit() {
 }
 
 void SourceReader::fail(LanePartition& partition, std::string reason) {
-  report(partition, Trouble::Kind::stopped, std::move(reason));
+  report(partition, Issue::Kind::stopped, std::move(reason));
 }
 
-void SourceReader::report(LanePartition& partition, Trouble::Kind kind, std::string reason) {
-  const bool stops = kind == Trouble::Kind::stopped;
+void SourceReader::report(LanePartition& partition, Issue::Kind kind, std::string reason) {
+  const bool stops = kind == Issue::Kind::stopped;
   if (partition.stopped || (partition.failed && !stops)) return;
   partition.failed = true;
   partition.stopped = stops;
@@ -212,9 +212,9 @@ void SourceReader::report(LanePartition& partition, Trouble::Kind kind, std::str
   tell(partition, kind, std::move(reason));
 }
 
-void SourceReader::tell(const LanePartition& partition, Trouble::Kind kind, std::string reason) const {
-  on_trouble_({kind, plan_.source, partition.plan.topic, partition.plan.partition, partition.position,
-               std::move(reason), partition.stay});
+void SourceReader::tell(const LanePartition& partition, Issue::Kind kind, std::string reason) const {
+  on_issue_({kind, plan_.source, partition.plan.topic, partition.plan.partition, partition.position,
+             std::move(reason), partition.stay});
 }
 
 void SourceReader::go_on(const std::string& topic, Partition number, Offset at) {
@@ -382,7 +382,7 @@ void SourceReader::handle(const kafka::ConsumerEvent& event) {
   if (event.kind == Kind::unreachable || event.kind == Kind::failed) {
     spdlog::warn("source {}: {}", plan_.name, event.message);
     if (event.kind == Kind::unreachable) return;
-    for (const auto& partition : partitions_) tell(*partition, Trouble::Kind::fetch_failed, event.message);
+    for (const auto& partition : partitions_) tell(*partition, Issue::Kind::fetch_failed, event.message);
     return;
   }
   LanePartition* partition = find(event.slot);
@@ -395,14 +395,14 @@ void SourceReader::handle(const kafka::ConsumerEvent& event) {
       partition->confirmed = std::max(partition->confirmed, event.offset);
       partition->plan.counters->committed.store(partition->confirmed.value, std::memory_order_relaxed);
       count(partition->plan.counters->commits);
-      if (std::exchange(partition->commit_fails, false)) tell(*partition, Trouble::Kind::committed, "");
+      if (std::exchange(partition->commit_fails, false)) tell(*partition, Issue::Kind::committed, "");
       break;
     case Kind::commit_failed:
       // The offset is still committable: the next commit takes it along.
       partition->asked = no_offset;
       partition->commit_fails = true;
       schedule_commit();
-      tell(*partition, Trouble::Kind::commit_failed, event.message);
+      tell(*partition, Issue::Kind::commit_failed, event.message);
       break;
     case Kind::offset_out_of_range:
       if (partition->proof && partition->proof_step != ProofStep::follower) {
@@ -412,12 +412,12 @@ void SourceReader::handle(const kafka::ConsumerEvent& event) {
         break;
       }
       partition->proof.reset();
-      report(*partition, Trouble::Kind::offset_gone,
+      report(*partition, Issue::Kind::offset_gone,
              "offset " + std::to_string(event.offset.value) + " is not in the topic");
       break;
     case Kind::topic_gone:
       partition->unsure = true;
-      report(*partition, Trouble::Kind::topic_gone, event.message);
+      report(*partition, Issue::Kind::topic_gone, event.message);
       break;
     case Kind::misrouted:
       if (!partition->anew) assign_anew(*partition);
@@ -436,7 +436,7 @@ void SourceReader::handle(const kafka::ConsumerEvent& event) {
       break;
     default:
       spdlog::warn("source {}: {}: {}", plan_.name, name_of(partition->plan), event.message);
-      tell(*partition, Trouble::Kind::fetch_failed, event.message);
+      tell(*partition, Issue::Kind::fetch_failed, event.message);
   }
 }
 

@@ -55,7 +55,7 @@ struct SourcePlan {
 };
 
 // A partition stands still, or something about it fails again and again.
-struct Trouble {
+struct Issue {
   enum class Kind {
     stopped,        // until the operator has acted and the host is restarted
     offset_gone,    // its next offset is not in the topic: `go_on` or nothing follows
@@ -94,7 +94,7 @@ inline constexpr std::string_view damaged_step =
     "(kafka-delete-records.sh) and set lost_records = \"continue\" in the source; then restart the host";
 
 // Called by a lane. [lane]
-using OnTrouble = std::function<void(Trouble)>;
+using OnIssue = std::function<void(Issue)>;
 
 // A partition is held while its records that wait for their entities take so much.
 inline constexpr std::size_t partition_retained_bytes_max = 16 * 1024 * 1024;
@@ -164,7 +164,7 @@ class SourceReader {
     std::span<shoal_record> records;  // valid until `release`
   };
 
-  SourceReader(SourcePlan plan, std::unique_ptr<kafka::PartitionReader> consumer, OnTrouble on_trouble,
+  SourceReader(SourcePlan plan, std::unique_ptr<kafka::PartitionReader> consumer, OnIssue on_issue,
                const LaneClock& clock);
 
   // Takes partitions on, at first or later; the lane gives them their origins. `shard_of` gives the
@@ -240,8 +240,8 @@ class SourceReader {
   std::uint64_t unfinished() const;
 
  private:
-  void report(LanePartition& partition, Trouble::Kind kind, std::string reason);
-  void tell(const LanePartition& partition, Trouble::Kind kind, std::string reason) const;
+  void report(LanePartition& partition, Issue::Kind kind, std::string reason);
+  void tell(const LanePartition& partition, Issue::Kind kind, std::string reason) const;
   void begin_again(LanePartition& partition);
   void pass_over(LanePartition& partition, Offset to);
   TakesNone takes_none(const LanePartition& partition) const;
@@ -262,7 +262,7 @@ class SourceReader {
 
   SourcePlan plan_;
   std::unique_ptr<kafka::PartitionReader> consumer_;
-  OnTrouble on_trouble_;
+  OnIssue on_issue_;
   const LaneClock clock_;
   std::vector<std::unique_ptr<LanePartition>> partitions_;
   std::vector<shoal_record> records_;

@@ -106,11 +106,11 @@ void StoredStates::stamp(std::uint64_t through) {
   unstamped_.clear();
 }
 
-bool StoredStates::next_write(std::uint64_t counted, std::size_t bytes, std::uint64_t number,
+bool StoredStates::next_write(std::uint64_t committed, std::size_t bytes, std::uint64_t number,
                               std::vector<journal::SharedState>& states) {
   std::size_t given = 0;
   for (; next_ != entries_.end() && given < bytes; ++next_) {
-    if (next_->needs == not_appended || next_->needs > counted) break;
+    if (next_->needs == not_appended || next_->needs > committed) break;
     next_->write = number;
     states.push_back(next_->state);
     given += bytes_of(*next_);

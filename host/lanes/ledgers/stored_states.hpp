@@ -86,7 +86,7 @@ class StoredStates {
   void stamp(std::uint64_t through);
   // Puts into `states` those that count and are not on their way, in the order of `put`, for about `bytes`.
   // Gives whether there is any. `number` is the write's.
-  bool next_write(std::uint64_t counted, std::size_t bytes, std::uint64_t number,
+  bool next_write(std::uint64_t committed, std::size_t bytes, std::uint64_t number,
                   std::vector<journal::SharedState>& states);
   void written(std::uint64_t number);
 

@@ -101,12 +101,12 @@ class TellWindows {
 
   // Starts the retransmissions that are due, and continues each with one burst.
   template <class Send>
-  void resend(std::int64_t now_ns, std::uint64_t counted, Send&& send);
+  void resend(std::int64_t now_ns, std::uint64_t committed, Send&& send);
   // Calls `send(Window&, const StoredTell&, number)` for the next tells of the window's retransmission, at
-  // most a window's worth. Only tells in records up to `counted` are sent. A `send` that returns false ends
+  // most a window's worth. Only tells in records up to `committed` are sent. A `send` that returns false ends
   // the burst.
   template <class Send>
-  static void resend_burst(Window& window, std::uint64_t counted, Send&& send);
+  static void resend_burst(Window& window, std::uint64_t committed, Send&& send);
 
   // The windows for which `has_new_home(const Window&)` says so are due at once.
   template <class HasNewHome>
@@ -181,29 +181,29 @@ class TellWindows {
 };
 
 template <class Send>
-void TellWindows::resend(std::int64_t now_ns, std::uint64_t counted, Send&& send) {
+void TellWindows::resend(std::int64_t now_ns, std::uint64_t committed, Send&& send) {
   for (auto& [target, window] : windows_) {
     if (window.queue.empty()) continue;
     if (window.moved_ns == 0) window.moved_ns = now_ns;
     if (now_ns >= window.due_ns) {
       window.resend_from = window.first;
       window.due_ns = now_ns + window.pause_ns;
-      if (window.queue.emit_id(0).sequence.value - 1 < counted)
+      if (window.queue.emit_id(0).sequence.value - 1 < committed)
         window.pause_ns = std::min(2 * window.pause_ns, times_.resend_after_max_ns);
     }
-    resend_burst(window, counted, send);
+    resend_burst(window, committed, send);
   }
 }
 
 template <class Send>
-void TellWindows::resend_burst(Window& window, std::uint64_t counted, Send&& send) {
+void TellWindows::resend_burst(Window& window, std::uint64_t committed, Send&& send) {
   if (!window.resend_from) return;
   std::uint64_t& number = *window.resend_from;
   number = std::max(number, window.first);
   for (std::size_t tells = 0, bytes = 0; number < window.next(); ++number, ++tells) {
     const std::size_t index = number - window.first;
     // A tell that is not committed leaves with its turn. The sequence 0, of no record, is beyond all.
-    if (window.queue.emit_id(index).sequence.value - 1 >= counted) break;
+    if (window.queue.emit_id(index).sequence.value - 1 >= committed) break;
     const StoredTell tell = window.queue.at(index);
     if (tells == tell_window_max || bytes >= tell_window_bytes_max || !send(window, tell, number)) return;
     bytes += tell.id.size() + tell.body.value_or("").size();

@@ -69,7 +69,7 @@ enum class EnvelopeKind : std::uint8_t {
   farewell_echo,    // a farewell, back to its sender
   farewell,         // a marker for all shards, of a host that leaves
   forwarded,        // to an asker: its ask was sent on to the host whose uid is the body
-  unfit,            // a tell or an ask that this host's modules do not have
+  incompatible,     // a tell or an ask that this host's modules do not have
 };
 
 // It goes to the lane that has routed a message, a marker or a farewell.

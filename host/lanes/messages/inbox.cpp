@@ -29,21 +29,21 @@ void Inbox::wake() {
   SHOAL_ASSERT(written == static_cast<ssize_t>(sizeof one) || errno == EAGAIN);
 }
 
-bool Inbox::put(std::unique_ptr<Parcel>& parcel) {
-  const std::size_t bytes = parcel->bytes();
-  const std::size_t waiting = parcel_bytes_.fetch_add(bytes, std::memory_order_acq_rel);
+bool Inbox::put(std::unique_ptr<MessageBatch>& message_batch) {
+  const std::size_t bytes = message_batch->bytes();
+  const std::size_t waiting = batch_bytes_.fetch_add(bytes, std::memory_order_acq_rel);
   if (waiting > 0 && waiting + bytes > inbox_bytes_max) {
-    parcel_bytes_.fetch_sub(bytes, std::memory_order_acq_rel);
+    batch_bytes_.fetch_sub(bytes, std::memory_order_acq_rel);
     return false;
   }
-  parcels_.enqueue(std::move(parcel));
+  message_batches_.enqueue(std::move(message_batch));
   wake();
   return true;
 }
 
-void Inbox::put_always(std::unique_ptr<Parcel> parcel) {
-  bytes_of(*parcel).fetch_add(parcel->bytes(), std::memory_order_acq_rel);
-  parcels_.enqueue(std::move(parcel));
+void Inbox::put_always(std::unique_ptr<MessageBatch> message_batch) {
+  bytes_of(*message_batch).fetch_add(message_batch->bytes(), std::memory_order_acq_rel);
+  message_batches_.enqueue(std::move(message_batch));
   wake();
 }
 
@@ -54,17 +54,18 @@ void Inbox::put(Task task) {
 
 void Inbox::put(std::span<const kafka::DeliveryReport> reports) {
   if (reports.empty()) {
-    room_again_.store(true);
+    capacity_again_.store(true);
   } else {
     reports_.enqueue_bulk(reports.data(), reports.size());
   }
   wake();
 }
 
-std::unique_ptr<Parcel> Inbox::take_parcel() {
-  std::unique_ptr<Parcel> parcel;
-  if (parcels_.try_dequeue(parcel)) bytes_of(*parcel).fetch_sub(parcel->bytes(), std::memory_order_acq_rel);
-  return parcel;
+std::unique_ptr<MessageBatch> Inbox::take_batch() {
+  std::unique_ptr<MessageBatch> message_batch;
+  if (message_batches_.try_dequeue(message_batch))
+    bytes_of(*message_batch).fetch_sub(message_batch->bytes(), std::memory_order_acq_rel);
+  return message_batch;
 }
 
 std::size_t Inbox::take_reports(std::span<kafka::DeliveryReport> reports) {
@@ -72,8 +73,8 @@ std::size_t Inbox::take_reports(std::span<kafka::DeliveryReport> reports) {
 }
 
 bool Inbox::empty(WakeFor wake_for) const {
-  return (wake_for == WakeFor::no_messages || parcels_.size_approx() == 0) && tasks_.empty() &&
-         reports_.size_approx() == 0 && !room_again_.load();
+  return (wake_for == WakeFor::no_messages || message_batches_.size_approx() == 0) && tasks_.empty() &&
+         reports_.size_approx() == 0 && !capacity_again_.load();
 }
 
 void Inbox::sleep(std::chrono::milliseconds timeout, WakeFor wake_for) {
@@ -83,7 +84,7 @@ void Inbox::sleep(std::chrono::milliseconds timeout, WakeFor wake_for) {
     epoll_wait(epoll_fd_, &event, 1, static_cast<int>(timeout.count()));
   }
   sleeping_.store(false);
-  room_again_.exchange(false);  // whatever came before that is seen from here on
+  capacity_again_.exchange(false);  // whatever came before that is seen from here on
 }
 
 }  // namespace shoal::lanes

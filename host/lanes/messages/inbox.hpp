@@ -15,7 +15,7 @@
 #include <span>
 
 #include "host/kafka/record_sender.hpp"
-#include "host/lanes/messages/parcel.hpp"
+#include "host/lanes/messages/message_batch.hpp"
 #include "host/lanes/messages/task_queue.hpp"
 
 namespace shoal::lanes {
@@ -35,24 +35,24 @@ class Inbox {
   Inbox& operator=(const Inbox&) = delete;
 
   // False where it is full: the parcel is left with the caller. [any-thread]
-  bool put(std::unique_ptr<Parcel>& parcel);
+  bool put(std::unique_ptr<MessageBatch>& message_batch);
   // Replies, and parcels of other hosts, whose senders have bounds of their own: never refused. [any-thread]
-  void put_always(std::unique_ptr<Parcel> parcel);
+  void put_always(std::unique_ptr<MessageBatch> message_batch);
   void put(Task task);                                       // [any-thread]
   void put(std::span<const kafka::DeliveryReport> reports);  // [producer's thread]; empty only wakes
 
   // Null where there is none. [lane]
-  std::unique_ptr<Parcel> take_parcel();
+  std::unique_ptr<MessageBatch> take_batch();
   bool take_task(Task& task) { return tasks_.take(task); }
   std::size_t take_reports(std::span<kafka::DeliveryReport> reports);
 
   // No parcel waits. Others may put one in the next moment. [lane]
   bool idle() const {
-    return parcel_bytes_.load(std::memory_order_acquire) + remote_bytes_.load(std::memory_order_acquire) == 0;
+    return batch_bytes_.load(std::memory_order_acquire) + remote_bytes_.load(std::memory_order_acquire) == 0;
   }
   // Of the parcels that wait. [any-thread]
   std::size_t bytes() const {
-    return parcel_bytes_.load(std::memory_order_relaxed) + remote_bytes_.load(std::memory_order_relaxed);
+    return batch_bytes_.load(std::memory_order_relaxed) + remote_bytes_.load(std::memory_order_relaxed);
   }
 
   // Waits until something is put in, Kafka writes `wake_fd`, or the time is over. [lane]
@@ -64,17 +64,17 @@ class Inbox {
 
  private:
   void wake();
-  std::atomic<std::size_t>& bytes_of(const Parcel& parcel) {
-    return parcel.from.somebody() ? remote_bytes_ : parcel_bytes_;
+  std::atomic<std::size_t>& bytes_of(const MessageBatch& message_batch) {
+    return message_batch.from.somebody() ? remote_bytes_ : batch_bytes_;
   }
   bool empty(WakeFor wake_for) const;
 
-  moodycamel::ConcurrentQueue<std::unique_ptr<Parcel>> parcels_;
+  moodycamel::ConcurrentQueue<std::unique_ptr<MessageBatch>> message_batches_;
   TaskQueue tasks_;
   moodycamel::ConcurrentQueue<kafka::DeliveryReport> reports_;
-  std::atomic<std::size_t> parcel_bytes_{0};
+  std::atomic<std::size_t> batch_bytes_{0};
   std::atomic<std::size_t> remote_bytes_{0};  // apart, so that other hosts leave this one's lanes their room
-  std::atomic<bool> room_again_{false};       // an empty report came
+  std::atomic<bool> capacity_again_{false};   // an empty report came
   std::atomic<bool> sleeping_{false};
   std::atomic<bool> awaits_replies_{false};
   int wake_fd_;

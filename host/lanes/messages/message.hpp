@@ -7,7 +7,7 @@
 #include <string>
 
 #include "host/lanes/messages/entity_ref.hpp"
-#include "host/lanes/messages/parcel.hpp"
+#include "host/lanes/messages/message_batch.hpp"
 
 namespace shoal::lanes {
 
@@ -26,6 +26,6 @@ struct Message {
 };
 
 // Packs the message behind what the parcel has; its `on_reply` is moved.
-void add(Parcel& parcel, Message& message);
+void add(MessageBatch& message_batch, Message& message);
 
 }  // namespace shoal::lanes

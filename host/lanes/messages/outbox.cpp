@@ -29,10 +29,10 @@ shoal_bytes Outbox::view(Range range) const {
 }
 
 bool fits(const OutboxRecord& record, std::size_t bytes_max) {
-  std::size_t room = bytes_max;
-  const auto take = [&room](shoal_bytes bytes) {
-    if (bytes.size > room) return false;
-    room -= bytes.size;
+  std::size_t capacity = bytes_max;
+  const auto take = [&capacity](shoal_bytes bytes) {
+    if (bytes.size > capacity) return false;
+    capacity -= bytes.size;
     return true;
   };
   if (!take(record.key) || !take(record.value)) return false;

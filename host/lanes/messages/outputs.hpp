@@ -1,22 +1,22 @@
 #pragma once
 // Outputs: what turns want to send, as data: records for Kafka, messages and replies.
 
-#include "host/lanes/messages/mail.hpp"
 #include "host/lanes/messages/outbox.hpp"
+#include "host/lanes/messages/outgoing_messages.hpp"
 
 namespace shoal::lanes {
 
 struct Outputs {
   Outbox records = Outbox();
-  Mail mail;
+  OutgoingMessages outgoing;
 
   struct Mark {
     Outbox::Mark records;
-    Mail::Mark mail;
+    OutgoingMessages::Mark outgoing;
   };
-  Mark mark() const { return {records.mark(), mail.mark()}; }
-  bool empty() const { return records.empty() && mail.empty(); }
-  std::size_t bytes() const { return records.bytes() + mail.bytes(); }
+  Mark mark() const { return {records.mark(), outgoing.mark()}; }
+  bool empty() const { return records.empty() && outgoing.empty(); }
+  std::size_t bytes() const { return records.bytes() + outgoing.bytes(); }
 };
 
 }  // namespace shoal::lanes

@@ -14,19 +14,20 @@ constexpr std::size_t record_bytes = 1'100'000;
 constexpr std::size_t entry_fields_bytes = 64 * 1024;  // far more than names, id and numbers take
 static_assert(section_bytes + std::max(body_bytes_max, record_bytes) + entry_fields_bytes <=
               HostLink::bytes_max);
-constexpr std::size_t backlog_kept_bytes = 2 * HostQueues::window_bytes;  // of memory, until the next tick
+constexpr std::size_t backlog_retained_bytes =
+    2 * HostQueues::window_bytes;  // of memory, until the next tick
 constexpr std::int64_t link_retry_ns = ns_per_ms;
 // A host that has left still waits for replies, and one that has joined may ask before this lane knows it.
-constexpr std::int64_t stranger_patience_ns = 10'000 * ns_per_ms;
+constexpr std::int64_t stranger_timeout_ns = 10'000 * ns_per_ms;
 
 }  // namespace
 
 void HostQueues::Backlog::pop_until(std::size_t at) {
   first = at;
-  if (bytes() == 0 && envelopes.capacity_bytes() <= backlog_kept_bytes) {
+  if (bytes() == 0 && envelopes.capacity_bytes() <= backlog_retained_bytes) {
     envelopes.clear();
     first = 0;
-  } else if (first > bytes() && (bytes() == 0 || first > backlog_kept_bytes)) {
+  } else if (first > bytes() && (bytes() == 0 || first > backlog_retained_bytes)) {
     EnvelopeBuffer rest;
     move_to(rest);
     *this = {std::move(rest), 0};
@@ -65,7 +66,7 @@ void HostQueues::follow() {
   }
 }
 
-bool HostQueues::has_room(HostIndex host, const Envelope& envelope) {
+bool HostQueues::has_capacity(HostIndex host, const Envelope& envelope) {
   const Queue& queue = queue_of(host);
   return envelope.is_message() ? queue.messages.bytes() + envelope.size() <= queue_bytes_max
                                : queue.answers.bytes() + envelope.size() <= answers_bytes_max;
@@ -173,7 +174,7 @@ bool HostQueues::needs_retry() const {
 }
 
 // What all lanes of this host owe a lane without paying is a quarter of its window at most.
-void HostQueues::owe_room(const LaneAddress& to, std::uint32_t bytes) {
+void HostQueues::owe_capacity(const LaneAddress& to, std::uint32_t bytes) {
   if (bytes == 0) return;
   Queue& queue = queue_of(to.host);
   Owed& owed = queue.owed[to.lane];
@@ -218,7 +219,7 @@ EnvelopeBuffer HostQueues::tick(std::int64_t now_ns) {
     if (options_.members->find(queue->host) != nullptr) continue;
     if (!queue->stranger_since_ns) queue->stranger_since_ns = now_ns;
     // Its messages are taken back when their routes are cut.
-    if (now_ns - *queue->stranger_since_ns < stranger_patience_ns || queue->messages.bytes() > 0) continue;
+    if (now_ns - *queue->stranger_since_ns < stranger_timeout_ns || queue->messages.bytes() > 0) continue;
     queue->answers.move_to(dropped);
     std::erase(busy_, queue.get());
     queue.reset();

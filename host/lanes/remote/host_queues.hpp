@@ -16,7 +16,7 @@
 #include <optional>
 #include <vector>
 
-#include "host/lanes/messages/parcel.hpp"
+#include "host/lanes/messages/message_batch.hpp"
 #include "host/lanes/remote/members.hpp"
 #include "host/lanes/remote/wire.hpp"
 
@@ -41,7 +41,7 @@ class HostQueues {
   // Takes the links of the members.
   void follow();
 
-  bool has_room(HostIndex host, const Envelope& envelope);
+  bool has_capacity(HostIndex host, const Envelope& envelope);
   // Messages and markers keep their order, and so do all others among themselves.
   void add(HostIndex host, const Envelope& envelope);
   // Sends what may leave. Gives the number of messages.
@@ -56,7 +56,7 @@ class HostQueues {
   bool needs_retry() const;
 
   // The lane has taken so many bytes of messages.
-  void owe_room(const LaneAddress& to, std::uint32_t bytes);
+  void owe_capacity(const LaneAddress& to, std::uint32_t bytes);
   // So many more tells have ended. Below 0: so many are left out of those that end next.
   void owe_tells(const LaneAddress& to, std::int64_t tells);
   void credit(HostIndex host, const Credit& credit);

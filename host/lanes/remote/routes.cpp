@@ -8,11 +8,11 @@ namespace shoal::lanes {
 namespace {
 
 // A lane that is never quiet has taken what a lost home sent before, so long after it has heard of that.
-constexpr std::int64_t quiet_patience_ns = 200 * ns_per_ms;
+constexpr std::int64_t quiet_timeout_ns = 200 * ns_per_ms;
 // A former home that was late in closing, and not replaced by force, echoes so long after the table says it.
-constexpr std::int64_t echo_patience_ns = 1'000 * ns_per_ms;
+constexpr std::int64_t echo_timeout_ns = 1'000 * ns_per_ms;
 // A home has given messages back, so a newer table is on its way. The same home is tried again after this.
-constexpr std::int64_t table_patience_ns = 1'000 * ns_per_ms;
+constexpr std::int64_t table_timeout_ns = 1'000 * ns_per_ms;
 
 }  // namespace
 
@@ -147,7 +147,7 @@ void Routes::echoed(const Envelope& echo, std::int64_t now_ns) {
   route.decision += newer_by;
   route.is_used = newer_by != 0;
   found->second.step = Move::Step::waiting;
-  found->second.retry_ns = route.is_used ? 0 : now_ns + table_patience_ns;
+  found->second.retry_ns = route.is_used ? 0 : now_ns + table_timeout_ns;
 }
 
 void Routes::pause(const Target& home) {
@@ -195,7 +195,7 @@ std::vector<Routes::Target> Routes::take_cut(std::int64_t now_ns, bool is_quiet)
     const Route& route = route_of(key);
     const bool is_lost = members_.is_lost(route.host);
     const bool is_gone = is_lost && members_.find(route.host) == nullptr;
-    const bool is_late = is_lost || now_ns - move.marked_ns >= patience_ns_;
+    const bool is_late = is_lost || now_ns - move.marked_ns >= timeout_ns_;
     const std::optional<Route> next = wanted(key);
     const bool is_replaced = next && (next->host != route.host || next->decision != route.decision);
     // A move that a new coordinator has taken back has no echo.
@@ -205,7 +205,7 @@ std::vector<Routes::Target> Routes::take_cut(std::int64_t now_ns, bool is_quiet)
       continue;
     }
     if (!move.hopeless_ns) move.hopeless_ns = now_ns;
-    const std::int64_t wait_ns = !is_lost ? echo_patience_ns : is_quiet ? 0 : quiet_patience_ns;
+    const std::int64_t wait_ns = !is_lost ? echo_timeout_ns : is_quiet ? 0 : quiet_timeout_ns;
     if (now_ns - *move.hopeless_ns < wait_ns) continue;
     move.step = Move::Step::cut;
     cut.push_back({key, route.host, route.decision});

@@ -50,8 +50,8 @@ class Routes {
     EnvelopeBuffer held;
   };
 
-  // `members` outlives it, and follows first. `patience_ns`: for the echo of a former home that is reachable.
-  Routes(const Members& members, std::int64_t patience_ns) : members_(members), patience_ns_(patience_ns) {}
+  // `members` outlives it, and follows first. `timeout_ns`: for the echo of a former home that is reachable.
+  Routes(const Members& members, std::int64_t timeout_ns) : members_(members), timeout_ns_(timeout_ns) {}
 
   void follow(std::shared_ptr<const Homes> homes);
 
@@ -150,7 +150,7 @@ class Routes {
   void choose_pool(const ShardKey& key, Move& move);
 
   const Members& members_;
-  std::int64_t patience_ns_;
+  std::int64_t timeout_ns_;
   std::shared_ptr<const Homes> homes_ = std::make_shared<Homes>();
   modules::NumberMap<TypeNumber, Type> types_;
   std::map<ShardKey, Move> moves_;

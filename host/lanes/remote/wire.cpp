@@ -131,7 +131,7 @@ void SectionWriter::end_entry(const char* end) {
 }
 
 void SectionWriter::add(const Envelope& envelope) {
-  SHOAL_ASSERT(envelope.kind() != EnvelopeKind::unfit);
+  SHOAL_ASSERT(envelope.kind() != EnvelopeKind::incompatible);
   char* const first = begin_entry(envelope.size());
   first[-1] = static_cast<char>(envelope.kind());
   journal::store(first, envelope.type().value);

@@ -7,7 +7,7 @@
 
 #include "host/lanes/messages/envelope.hpp"
 #include "host/lanes/messages/hosts.hpp"
-#include "host/lanes/messages/parcel.hpp"
+#include "host/lanes/messages/message_batch.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::lanes {
@@ -20,7 +20,7 @@ class SectionWriter {
 
   // Begins a section. Deadlines are written as the time that is left at `now_ns`.
   void begin(std::int64_t now_ns);
-  // Requires: it is not `unfit`.
+  // Requires: it is not `incompatible`.
   void add(const Envelope& envelope);
   void add(std::uint16_t to_lane, const Credit& credit);
 

@@ -16,8 +16,9 @@ constexpr std::size_t taken_back_at_once = 256;
 void BlockingRun::open_port(LaneType& type) {
   SHOAL_ASSERT((type.plan.pool != nullptr) == type.memory->generations.old_type().behaviour.may_block());
   if (type.plan.pool == nullptr) return;
-  type.blocking = std::make_unique<BlockingPort>(BlockingPort::Options{
-      std::move(type.plan.pool), ctx_.options.index, &returned_turns_, ctx_.turn.options(), &ctx_.mail()});
+  type.blocking = std::make_unique<BlockingPort>(
+      BlockingPort::Options{std::move(type.plan.pool), ctx_.options.index, &returned_turns_,
+                            ctx_.turn.options(), &ctx_.outgoing()});
   ports_.push_back(type.blocking.get());
 }
 
@@ -31,7 +32,7 @@ bool BlockingRun::is_idle() const { return std::ranges::all_of(ports_, &Blocking
 bool BlockingRun::run() {
   if (is_idle()) return false;
   // Turns that are out wait like messages and records, and none follows them.
-  if (!outflow_.room().for_returned_turn()) return false;
+  if (!outflow_.capacity().for_returned_turn()) return false;
   if (!exchange()) return false;
   outflow_.release();
   return true;
@@ -75,7 +76,7 @@ void BlockingRun::complete(std::unique_ptr<BlockingTurn> done) {
 
 bool BlockingRun::send_turns(BlockingPort& port) {
   bool sent = false;
-  while (port.has_ready() && port.has_room()) {
+  while (port.has_ready() && port.has_capacity()) {
     if (outflow_.must_release()) break;
     send_next(port.take_ready());
     sent = true;

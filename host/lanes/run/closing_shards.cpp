@@ -132,7 +132,7 @@ bool ClosingShards::forget_asks(Closing& closing) {
     if (!has_time()) return false;
     const Shard& shard = *closing.shard;
     for (const Ask& ask : asks.close_of(shard.type_number(), shard.id(), closing.next_ask, asks_at_once)) {
-      ctx_.surroundings.timers.cancel(ask.deadline);
+      ctx_.shared_state.timers.cancel(ask.deadline);
       if (!shard.is_durable()) replies_.abandon(shard, ask);
     }
   }

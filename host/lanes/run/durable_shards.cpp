@@ -65,7 +65,7 @@ void DurableShards::claim(Shard& shard) {
   ShardJournal& journal = *shard.journal();
   std::size_t origins = 1;
   sources_.for_each_partition(shard, [&origins](const SourceReader&, const LanePartition&) { ++origins; });
-  if (!ctx_.origins.has_room(origins)) {
+  if (!ctx_.origins.has_capacity(origins)) {
     spdlog::error(
         "type {} shard {}: its lane has no number left for it, it stays closed: give the host more lanes, or "
         "the type fewer shards",
@@ -81,12 +81,12 @@ bool DurableShards::poll() {
   if (ctx_.log == nullptr) return false;
   const std::int64_t now_ns = ctx_.steady_ns();
   ctx_.begin_turns(now_ns);
-  std::erase_if(ctx_.surroundings.lists[ShardList::to_claim], [this, now_ns](Shard* shard) {
+  std::erase_if(ctx_.shared_state.lists[ShardList::to_claim], [this, now_ns](Shard* shard) {
     const bool is_due = ctx_.shards.durable(*shard).claim_at_ns <= now_ns;
     if (is_due) claim(*shard);
     return is_due;
   });
-  std::erase_if(ctx_.surroundings.lists[ShardList::leaving],
+  std::erase_if(ctx_.shared_state.lists[ShardList::leaving],
                 [now_ns](const Shard* shard) { return shard->journal()->give_back(now_ns); });
   polled_ns_ = now_ns;
   bool came = !unreplayed_.empty();
@@ -226,14 +226,14 @@ void DurableShards::open(Shard& shard) {
   for (const auto& [id, letter] : shard.journal()->emits().kept_letters())
     outflow_.messages().dead_letters().show(entry_of(letter.record));
   show_closed(shard, -1);
-  ctx_.surroundings.lists.add(ShardList::resending, shard);
+  ctx_.shared_state.lists.add(ShardList::resending, shard);
   sources_.align(shard);
   messages_.take_up_waiting(shard);
   report_state_version(shard);
   ctx_.report({ShardEvent::Kind::opened, shard.type_number(), shard.id()});
 }
 
-void DurableShards::counted(const journal::Counted& outcome) {
+void DurableShards::committed(const journal::Committed& outcome) {
   Shard& shard = ctx_.shards.at(outcome.shard);
   shard.journal()->log_ownership().count_through(outcome.through);
   report_state_version(shard);
@@ -307,7 +307,7 @@ void DurableShards::revoke(Shard& shard, After after) {
     ShardTable::Durable& durable = ctx_.shards.durable(shard);
     const std::chrono::milliseconds pause(claim_pauses.pause_ms(++durable.claims_failed, 0));
     durable.claim_at_ns = ctx_.steady_ns() + std::chrono::nanoseconds(pause).count();
-    return ctx_.surroundings.lists.add(ShardList::to_claim, shard);
+    return ctx_.shared_state.lists.add(ShardList::to_claim, shard);
   }
   journal.log_ownership().give_up();
   messages_.take_up_waiting(shard);
@@ -322,7 +322,7 @@ void DurableShards::recreate(Shard& shard) {
   drop_reads(journal.log_shard());
   journal.leave();
   forget(shard);
-  if (!journal.give_back(ctx_.steady_ns())) ctx_.surroundings.lists.add(ShardList::leaving, shard);
+  if (!journal.give_back(ctx_.steady_ns())) ctx_.shared_state.lists.add(ShardList::leaving, shard);
 }
 
 void DurableShards::forget(Shard& shard) {
@@ -355,7 +355,7 @@ void DurableShards::stop_opening() {
 void DurableShards::begin_close(Shard& shard) {
   if (!shard.is_open()) show_closed(shard, -1);
   ctx_.shards.durable(shard).is_closing = true;
-  std::erase(ctx_.surroundings.lists[ShardList::to_claim], &shard);
+  std::erase(ctx_.shared_state.lists[ShardList::to_claim], &shard);
   messages_.take_up_waiting(shard);
 }
 
@@ -392,9 +392,9 @@ void DurableShards::close_logs(const std::function<void()>& wait) {
   if (ctx_.log == nullptr) return;
   const auto until = ctx_.options.clock.now() + last_count_timeout;
   const auto reports_until = ctx_.options.clock.now() + last_reports_timeout;
-  for (Shard* shard : ctx_.surroundings.lists.take(ShardList::leaving))
+  for (Shard* shard : ctx_.shared_state.lists.take(ShardList::leaving))
     shard->journal()->log_ownership().closed();  // and does not say so
-  outflow_.batches().commit();
+  outflow_.batches().submit();
   const auto all_closed = [this] {
     return std::none_of(ctx_.shards.durable().begin(), ctx_.shards.durable().end(), [](const auto& entry) {
       const ShardJournal::Phase phase = entry.second.shard->journal()->phase();
@@ -404,7 +404,7 @@ void DurableShards::close_logs(const std::function<void()>& wait) {
   while (ctx_.options.clock.now() < until && !(ctx_.held.empty() && all_closed())) {
     outflow_.outputs().take_reports();
     bool goes_on = ctx_.log->poll(*this);
-    outflow_.batches().release_counted();
+    outflow_.batches().release_committed();
     if (ctx_.held.empty()) {
       const bool waits = ctx_.options.clock.now() < reports_until;
       for (const auto& [key, durable] : ctx_.shards.durable()) {
@@ -423,7 +423,7 @@ void DurableShards::disk_full(const std::string& message) {
   spdlog::error("lane {}: {}", ctx_.options.index.value, message);
 }
 
-void DurableShards::disk_has_room() {
+void DurableShards::disk_has_space() {
   ctx_.counters.log_full.store(0, std::memory_order_relaxed);
   spdlog::info("lane {}: the journal has room again", ctx_.options.index.value);
 }

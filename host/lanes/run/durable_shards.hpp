@@ -57,13 +57,13 @@ class DurableShards final : private journal::LogListener, private journal::Store
 
   void claimed(const journal::Claimed& outcome) override;
   void claim_refused(const journal::ClaimRefused& outcome) override;
-  void counted(const journal::Counted& outcome) override;
+  void committed(const journal::Committed& outcome) override;
   void failed(const journal::Failed& outcome) override;
   void read_chunk(const journal::ReadChunk& chunk) override;
   void read_end(const journal::ReadEnd& outcome) override;
   void shard_closed(journal::LogShard shard) override;
   void disk_full(const std::string& message) override;
-  void disk_has_room() override;
+  void disk_has_space() override;
 
   void store_opened(const journal::StoreOpened& outcome) override;
   void states_written(const journal::StatesWritten& outcome) override;

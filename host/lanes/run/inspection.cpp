@@ -25,7 +25,7 @@ void describe_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::stri
   ShardJournal* journal = shard->journal();
   if (journal == nullptr) return shard->describe(id, std::move(done));
   if (!journal->is_open()) return done(without_log());
-  if (!outflow.room().in_log || outflow.messages().ask_room() == 0)
+  if (!outflow.capacity().in_log || outflow.messages().ask_capacity() == 0)
     return done(error(ErrorCode::overloaded, "too much waits on the entity's lane: try again later"));
   Result<std::string> state = shard->describe(id);
   if (!state) return done(std::move(state));
@@ -38,7 +38,7 @@ void describe_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::stri
   parts.body = to_bytes(std::string_view(state.value()));
   Outputs& held = ctx.held.open().outputs;
   ctx.held.add_part(*journal, journal->ownership(), held.mark());
-  held.mail.add_unbounded(parts);
+  held.outgoing.add_unbounded(parts);
 }
 
 void read_history(LaneContext& ctx, const Shard* shard, journal::EntityRecords::Wanted wanted,
@@ -52,7 +52,7 @@ void read_history(LaneContext& ctx, const Shard* shard, journal::EntityRecords::
                       std::string(ShardJournal::why_given_up) + "; ask the host that has it"));
   }
   if (!shard->is_open()) return done(without_log());
-  if (!ctx.log_reads.has_room()) {
+  if (!ctx.log_reads.has_capacity()) {
     return done(error(ErrorCode::overloaded, "too many histories are being read already: try again"));
   }
   const journal::Sequence from = wanted.from;

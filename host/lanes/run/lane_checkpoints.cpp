@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "host/lanes/ledgers/log_keepers.hpp"
+#include "host/lanes/ledgers/log_retention.hpp"
 
 namespace shoal::lanes {
 
@@ -14,11 +14,11 @@ constexpr std::size_t lane_bytes_a_tick = 4 * 1024 * 1024;
 
 // The shard for whose sake too much of the log stays is to write one.
 void want_checkpoint(LaneContext& ctx) {
-  LogKeepers keepers(ctx.options.checkpoint_bytes);
+  LogRetention keepers(ctx.options.checkpoint_bytes);
   Shard* next = nullptr;
   for (const auto& [key, durable] : ctx.shards.durable()) {
     Shard* shard = durable.shard;
-    if (shard->is_open() && keepers.add(ctx.log->kept_bytes(key), shard->journal()->checkpoint().bytes()))
+    if (shard->is_open() && keepers.add(ctx.log->retained_bytes(key), shard->journal()->checkpoint().bytes()))
       next = shard;
   }
   if (keepers.wants_checkpoint()) next->journal()->checkpoint().request();
@@ -27,7 +27,7 @@ void want_checkpoint(LaneContext& ctx) {
 }  // namespace
 
 void write_checkpoints(LaneContext& ctx, const StoreBacklog& backlog) {
-  if (ctx.log == nullptr || !ctx.log->has_room() || backlog.is_full()) return;
+  if (ctx.log == nullptr || !ctx.log->has_capacity() || backlog.is_full()) return;
   want_checkpoint(ctx);
   const auto busy =
       std::count_if(ctx.shards.durable().begin(), ctx.shards.durable().end(), [](const auto& entry) {
@@ -50,7 +50,7 @@ void write_checkpoints(LaneContext& ctx, const StoreBacklog& backlog) {
 
 void commit_checkpoints(LaneContext& ctx) {
   const ClockReading now = ctx.options.clock.read_all();  // before the commit: the lease begins no later
-  ctx.log->commit();
+  ctx.log->submit();
   for (const auto& [key, durable] : ctx.shards.durable()) {
     Shard* shard = durable.shard;
     if (shard->is_open()) shard->journal()->log_ownership().handed_over(now);

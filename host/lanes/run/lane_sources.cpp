@@ -11,7 +11,7 @@ namespace shoal::lanes {
 
 Result<void> LaneSources::open(SourcePlan plan) {
   const std::vector<PartitionPlan> partitions = std::move(plan.partitions);
-  if (!ctx_.origins.has_room(partitions.size())) {
+  if (!ctx_.origins.has_capacity(partitions.size())) {
     return error(ErrorCode::overloaded, "this lane has too many partitions: give the host more lanes");
   }
   SHOAL_TRY(reader, reader_of(std::move(plan)));
@@ -42,7 +42,7 @@ Result<SourceReader*> LaneSources::reader_of(SourcePlan plan) {
   if (SourceReader* reader = find(plan.source)) return reader;
   SHOAL_TRY(consumer, ctx_.options.make_reader ? ctx_.options.make_reader(plan) : make_consumer(plan));
   readers_.push_back(std::make_unique<SourceReader>(std::move(plan), std::move(consumer),
-                                                    ctx_.options.on_trouble, ctx_.options.clock));
+                                                    ctx_.options.on_issue, ctx_.options.clock));
   return readers_.back().get();
 }
 

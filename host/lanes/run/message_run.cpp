@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::size_t unopened_bytes_max = 16 * 1024 * 1024;
 constexpr std::size_t paused_bytes_max = 16 * unopened_bytes_max;
-constexpr std::int64_t unplaced_patience_ns = 60'000 * ns_per_ms;
+constexpr std::int64_t unplaced_timeout_ns = 60'000 * ns_per_ms;
 
 // The message gets no turn, now or later.
 bool is_turned_away(DeadLetterReason reason) {
@@ -35,10 +35,10 @@ bool is_turned_away(DeadLetterReason reason) {
 
 }  // namespace
 
-bool MessageRun::run(std::size_t parcels_max) {
+bool MessageRun::run(std::size_t batches_max) {
   std::size_t ran = 0;
-  while (ran < parcels_max && outflow_.room().for_message() && next_parcel()) {
-    run_parcel();
+  while (ran < batches_max && outflow_.capacity().for_message() && next_batch()) {
+    run_batch();
     ++ran;
   }
   return ran > 0;
@@ -46,29 +46,29 @@ bool MessageRun::run(std::size_t parcels_max) {
 
 // The next parcel is the rest of the last one, what has waited for a shard, what this lane has sent to
 // itself, or what came. False where there is none.
-bool MessageRun::next_parcel() {
-  if (parcel_) return true;
-  parcel_at_ = 0;
+bool MessageRun::next_batch() {
+  if (message_batch_) return true;
+  batch_at_ = 0;
   if (next_.empty()) {
-    parcel_ = sender_.post_office().take_local();
-    if (parcel_) return true;
-    parcel_ = ctx_.inbox.take_parcel();
-    if (!parcel_) return false;
-    if (parcel_->from.somebody()) remote_->taken(*parcel_);
+    message_batch_ = sender_.router().take_local();
+    if (message_batch_) return true;
+    message_batch_ = ctx_.inbox.take_batch();
+    if (!message_batch_) return false;
+    if (message_batch_->from.somebody()) remote_->taken(*message_batch_);
     run_tasks_();
-    if (parcel_) return true;
+    if (message_batch_) return true;
   }
-  parcel_ = std::move(next_.front().parcel);
-  parcel_at_ = next_.front().at;
+  message_batch_ = std::move(next_.front().message_batch);
+  batch_at_ = next_.front().at;
   next_.pop_front();
   return true;
 }
 
-void MessageRun::run_parcel() {
+void MessageRun::run_batch() {
   const Outflow::Turns turns(outflow_);
-  EnvelopeBuffer& envelopes = parcel_->envelopes;
+  EnvelopeBuffer& envelopes = message_batch_->envelopes;
   Lookahead lookahead;
-  std::size_t ahead_at = parcel_at_;
+  std::size_t ahead_at = batch_at_;
   // Neighbours in a parcel are mostly of one type.
   TypeNumber number;
   const LaneType* type = nullptr;
@@ -90,24 +90,24 @@ void MessageRun::run_parcel() {
   // An envelope that is alone has nothing to look ahead to.
   const bool is_alone = !envelopes.empty() && envelopes.at(0).size() == envelopes.bytes();
   for (std::size_t i = 0; !is_alone && i < Lookahead::steps_ahead; ++i) lookahead.step(next_heading());
-  while (parcel_at_ < envelopes.bytes() && !outflow_.must_release()) {
+  while (batch_at_ < envelopes.bytes() && !outflow_.must_release()) {
     prefetch_behind(envelopes, ahead_at);
     const Heading heading = is_alone ? next_heading() : lookahead.step(next_heading());
-    Envelope& envelope = envelopes.at(parcel_at_);
-    parcel_at_ += envelope.size();
+    Envelope& envelope = envelopes.at(batch_at_);
+    batch_at_ += envelope.size();
     run_envelope(envelope, heading);
   }
-  if (parcel_at_ < envelopes.bytes()) return;
-  if (remote_ != nullptr) remote_->parcel_ended(*parcel_);
-  sender_.post_office().reuse(std::move(parcel_));
+  if (batch_at_ < envelopes.bytes()) return;
+  if (remote_ != nullptr) remote_->batch_ended(*message_batch_);
+  sender_.router().reuse(std::move(message_batch_));
 }
 
 [[gnu::always_inline]] inline void MessageRun::run_envelope(Envelope& envelope, const Heading& heading) {
   if (!envelope.is_message())
     return envelope.kind() == EnvelopeKind::reply ? replies_.run(envelope) : run_other(envelope);
   if (envelope.reply_to().lane == ReplyAddress::callback_lane) {
-    OnReply on_reply = std::move(parcel_->callbacks[envelope.reply_to().slot]);
-    if (sender_.ask_room() == 0)
+    OnReply on_reply = std::move(message_batch_->callbacks[envelope.reply_to().slot]);
+    if (sender_.ask_capacity() == 0)
       return on_reply(error(ErrorCode::overloaded, "too many asks wait for their replies: try again"));
     envelope.set_reply_to(sender_.open_ask(std::move(on_reply), envelope.deadline_ns()));
   }
@@ -150,12 +150,12 @@ void MessageRun::run_parcel() {
 void MessageRun::run_accepted(Shard& shard, Envelope& message) {
   const ReplyAddress sender = message.take_receipt();
   // It is a plain tell from here on, but its sender waits for no credit.
-  if (remote_ != nullptr && parcel_->has_waited) remote_->kept(message);
+  if (remote_ != nullptr && message_batch_->has_waited) remote_->kept(message);
   const TurnResult result = shard.run(ctx_.turn, message, nullptr);
   count(ctx_.counters.messages);
   settle(message, result);
   if (!is_turned_away(result.reason)) return give_receipt(sender);
-  add_host_reply(ctx_.turn.mail(), sender, status_of(result.reason),
+  add_host_reply(ctx_.turn.outgoing(), sender, status_of(result.reason),
                  text_of(result.reason, ctx_.turn.error()));
 }
 
@@ -183,9 +183,9 @@ void MessageRun::settle(const Envelope& message, const TurnResult& result) {
   // The host's answer for a turn tells what the shard knew: it leaves no sooner than what the turn has
   // sent.
   if (is_awaited && shard.is_durable()) shard.journal()->add_part(ctx_.turn);
-  if (has_failed) return sender_.drop(ctx_.turn.mail(), message, result.reason, ctx_.turn.error());
+  if (has_failed) return sender_.drop(ctx_.turn.outgoing(), message, result.reason, ctx_.turn.error());
   if (is_receipt) return give_receipt(message.reply_to());
-  add_host_reply(ctx_.turn.mail(), message.reply_to(), SHOAL_STATUS_NO_REPLY,
+  add_host_reply(ctx_.turn.outgoing(), message.reply_to(), SHOAL_STATUS_NO_REPLY,
                  std::string("the behaviour gave no reply to message ") +
                      shard.generations().known().message(message.message()).name);
 }
@@ -195,7 +195,7 @@ void MessageRun::give_receipt(const ReplyAddress& sender) const {
   parts.kind = EnvelopeKind::reply;
   parts.reply_to = sender;
   parts.body = to_bytes(std::string_view(""));
-  ctx_.turn.mail().add_unbounded(parts);
+  ctx_.turn.outgoing().add_unbounded(parts);
 }
 
 void MessageRun::run_other(Envelope& envelope) {
@@ -204,17 +204,17 @@ void MessageRun::run_other(Envelope& envelope) {
       return tells_.run_acknowledgement(envelope);
     case EnvelopeKind::marker:
       return run_marker(envelope);
-    case EnvelopeKind::unfit:
-      return run_unfit(envelope);
+    case EnvelopeKind::incompatible:
+      return run_incompatible(envelope);
     default:
       return remote_->hear(envelope);
   }
 }
 
 // A reliable tell stays in its sender's log, and comes again.
-void MessageRun::run_unfit(const Envelope& message) {
+void MessageRun::run_incompatible(const Envelope& message) {
   if (message.has_tell_mark()) {
-    if (std::exchange(has_named_unfit_tells_, true)) return;
+    if (std::exchange(has_named_incompatible_tells_, true)) return;
     const Catalogue::Entry* known = ctx_.catalogue.find(message.type());
     return spdlog::error(
         "type {}: tells of another host wait, since the type is not durable here or lacks their message: "
@@ -223,7 +223,7 @@ void MessageRun::run_unfit(const Envelope& message) {
   }
   const Catalogue::Entry* known = ctx_.catalogue.find(message.type());
   const bool has_message = known != nullptr && known->type->find_message(message.message()) != nullptr;
-  sender_.drop(ctx_.mail(), message,
+  sender_.drop(ctx_.outgoing(), message,
                has_message ? DeadLetterReason::undecodable : DeadLetterReason::unknown_message,
                "the module at its home does not have this message, or has it with another codec: load the "
                "same version on all hosts");
@@ -265,17 +265,17 @@ void MessageRun::run_unopened(const Shard* shard, const Envelope& message) {
 void MessageRun::route(const Envelope& message) {
   const Catalogue::Entry& entry = ctx_.catalogue.at(message.type());
   const modules::MessageType* known = entry.type->find_any_message(message.message());
-  if (known == nullptr) return run_unfit(message);
+  if (known == nullptr) return run_incompatible(message);
   const bool is_ask = message.reply_to().somebody();
   if (is_ask && remote_->is_parting())
-    return sender_.drop(ctx_.mail(), message, DeadLetterReason::no_shard, "the host is shutting down");
-  if (!is_ask || !entry.is_durable) return ctx_.mail().add_copy(message, nullptr).set_codec(known->codec);
+    return sender_.drop(ctx_.outgoing(), message, DeadLetterReason::no_shard, "the host is shutting down");
+  if (!is_ask || !entry.is_durable) return ctx_.outgoing().add_copy(message, nullptr).set_codec(known->codec);
   const AskId unassigned;
   EnvelopeParts parts = message.parts();
   parts.codec = known->codec;
   parts.is_to_durable = true;
   if (may_be_retried(parts)) parts.ask_id = &unassigned;
-  Envelope& ask = ctx_.mail().add_unbounded(parts);
+  Envelope& ask = ctx_.outgoing().add_unbounded(parts);
   if (ask.has_ask_id()) sender_.keep_for_retry(ask);
 }
 
@@ -299,7 +299,7 @@ void MessageRun::wait(const Envelope& envelope) {
 // What has been taken up may wait again. A sender passes over a pause while its route changes, so one that
 // goes on sending gets another.
 void MessageRun::resume_senders() {
-  const bool takes_up = !next_.empty() || (parcel_ != nullptr && parcel_->has_waited);
+  const bool takes_up = !next_.empty() || (message_batch_ != nullptr && message_batch_->has_waited);
   for (auto next = paused_.begin(); next != paused_.end();) {
     const auto at = next++;
     const auto& [key, sender, decision] = at->first;
@@ -315,10 +315,10 @@ void MessageRun::take_up_waiting(const ShardKey& key) {
     shard->journal()->stop_deferring();
   auto waiting = waiting_.extract(key);
   if (waiting.empty()) return;
-  if (parcel_) next_.push_front({std::move(parcel_), parcel_at_});
-  next_.push_front({std::make_unique<Parcel>()});
-  next_.front().parcel->envelopes = std::move(waiting.mapped().envelopes);
-  next_.front().parcel->has_waited = true;
+  if (message_batch_) next_.push_front({std::move(message_batch_), batch_at_});
+  next_.push_front({std::make_unique<MessageBatch>()});
+  next_.front().message_batch->envelopes = std::move(waiting.mapped().envelopes);
+  next_.front().message_batch->has_waited = true;
 }
 
 void MessageRun::take_up_waiting() {
@@ -342,7 +342,7 @@ void MessageRun::tick() {
   for (auto next = waiting_.begin(); next != waiting_.end();) {
     const auto at = next++;
     auto& [key, waiting] = *at;
-    if (now_ns - waiting.since_ns < unplaced_patience_ns || remote_->is_home(key) ||
+    if (now_ns - waiting.since_ns < unplaced_timeout_ns || remote_->is_home(key) ||
         ctx_.shards.find(key.first, key.second) != nullptr)
       continue;
     refuse(waiting, DeadLetterReason::no_shard,

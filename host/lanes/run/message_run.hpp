@@ -20,7 +20,7 @@
 
 namespace shoal::lanes {
 
-inline constexpr std::size_t parcels_at_once = 64;
+inline constexpr std::size_t batches_at_once = 64;
 
 class MessageRun {
  public:
@@ -29,9 +29,9 @@ class MessageRun {
       : ctx_(ctx), outflow_(outflow), tells_(tells), run_tasks_(std::move(run_tasks)) {}
 
   // Runs at most that many parcels. False where there is none, or no room.
-  bool run(std::size_t parcels_max = parcels_at_once);
+  bool run(std::size_t batches_max = batches_at_once);
   // A parcel pauses for want of room.
-  bool is_paused() const { return parcel_ != nullptr || !next_.empty(); }
+  bool is_paused() const { return message_batch_ != nullptr || !next_.empty(); }
 
   // A message that has waited for its entity has had its turn, or waits on.
   void settle(const Retained& message, const TurnResult& result);
@@ -52,7 +52,7 @@ class MessageRun {
  private:
   // A parcel, and the next envelope in it.
   struct Rest {
-    std::unique_ptr<Parcel> parcel;
+    std::unique_ptr<MessageBatch> message_batch;
     std::size_t at = 0;
   };
   struct Waiting {
@@ -60,15 +60,15 @@ class MessageRun {
     std::int64_t since_ns = 0;
   };
 
-  bool next_parcel();
-  void run_parcel();
+  bool next_batch();
+  void run_batch();
   void run_envelope(Envelope& envelope, const Heading& heading);
   void run_message(Envelope& message, const Heading& heading);
   void run_sample(Envelope& message, const Heading& heading);
   void run_turn(Envelope& message, const Heading& heading);
   void settle(const Envelope& message, const TurnResult& result);
   void run_other(Envelope& envelope);
-  void run_unfit(const Envelope& message);
+  void run_incompatible(const Envelope& message);
   void run_marker(const Envelope& marker);
   void run_unopened(const Shard* shard, const Envelope& message);
   void route(const Envelope& message);
@@ -81,17 +81,17 @@ class MessageRun {
   LaneContext& ctx_;
   Outflow& outflow_;
   MessageSender& sender_ = outflow_.messages();
-  RemoteMail* const remote_ = sender_.remote();
+  RemoteRouter* const remote_ = sender_.remote();
   ReliableTells& tells_;
   ReplyRun replies_{ctx_, outflow_};
   std::function<void()> run_tasks_;
-  std::unique_ptr<Parcel> parcel_;  // being run
-  std::size_t parcel_at_ = 0;       // next envelope in it
-  std::deque<Rest> next_;           // what has waited for a shard, and the parcels that it has gone before
+  std::unique_ptr<MessageBatch> message_batch_;  // being run
+  std::size_t batch_at_ = 0;                     // next envelope in it
+  std::deque<Rest> next_;  // what has waited for a shard, and the parcels that it has gone before
   std::map<ShardKey, Waiting> waiting_;  // for shards that are not open
   // The lanes that hold their messages for such a shard. True: it was told so since the last tick.
   std::map<std::tuple<ShardKey, LaneAddress, DecisionStamp>, bool> paused_;
-  bool has_named_unfit_tells_ = false;
+  bool has_named_incompatible_tells_ = false;
 };
 
 }  // namespace shoal::lanes

@@ -18,7 +18,7 @@ bool ReadyRun::run_timers() {
   const std::int64_t now_ns = ctx_.steady_ns();
   std::size_t ran = 0;
   while (ran < timers_at_once) {
-    const auto due = ctx_.surroundings.timers.pop_due(now_ns);
+    const auto due = ctx_.shared_state.timers.pop_due(now_ns);
     if (!due) break;
     if (ran++ == 0) ctx_.begin_turns(now_ns);
     const EntityRef& owner = due->payload.owner;
@@ -38,12 +38,12 @@ bool ReadyRun::run_timers() {
 bool ReadyRun::run_ready() {
   const bool evicts = evict();
   bool ran = false;
-  for (std::size_t i = 0; i < ready_at_once && !ctx_.surroundings.ready.empty(); ++i) {
+  for (std::size_t i = 0; i < ready_at_once && !ctx_.shared_state.ready.empty(); ++i) {
     if (outflow_.must_release()) break;
     if (!ran) ctx_.begin_turns(ctx_.steady_ns());
     ran = true;
-    const EntityRef ready = ctx_.surroundings.ready.front();
-    ctx_.surroundings.ready.pop_front();
+    const EntityRef ready = ctx_.shared_state.ready.front();
+    ctx_.shared_state.ready.pop_front();
     Shard& shard = ctx_.shards.at(ready);
     const MeasuredTurn measured = ctx_.measured(shard);
     outflow_.messages().settle_own(shard, shard.own_turns().run_stop_message(ctx_.turn, ready));
@@ -65,7 +65,7 @@ void ReadyRun::run_retained(Shard& shard, const EntityRef& ready, const Retained
 // The tries are bounded over all shards; the next round does the rest. True where some entities went and more
 // may have to.
 bool ReadyRun::evict() {
-  std::vector<Shard*>& over_limit = ctx_.surroundings.lists[ShardList::over_limit];
+  std::vector<Shard*>& over_limit = ctx_.shared_state.lists[ShardList::over_limit];
   if (over_limit.empty()) return false;
   const Outflow::Turns turns(outflow_);
   std::uint32_t tries = eviction_tries_at_once;

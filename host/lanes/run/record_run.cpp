@@ -26,14 +26,14 @@ bool is_replayed(const LanePartition& partition, Offset offset) {
 // A partition that has more goes on while nobody waits for the lane or for what its turns have sent: its
 // entities are in the cache, and a durable one's state is written once for all of them.
 bool RecordRun::run() {
-  if (!outflow_.room().for_record()) return false;
+  if (!outflow_.capacity().for_record()) return false;
   const bool is_measured = ctx_.options.hosts != nullptr && !sources_.readers().empty();
   const std::int64_t began_ns = is_measured ? ctx_.steady_ns() : 0;
   if (!running_ && !take_batch()) return false;
   SourceReader& reader = *running_->reader;
   LanePartition& partition = *running_->partition;
   const std::int64_t until_ns = ctx_.steady_ns() + of_one_partition_ns;
-  while (run_batch() && outflow_.room().for_record() && nobody_waits() &&
+  while (run_batch() && outflow_.capacity().for_record() && nobody_waits() &&
          ctx_.turn.steady_now_ns() < until_ns) {
     const auto batch = reader.take_from(partition);
     if (!batch) break;
@@ -83,7 +83,7 @@ bool RecordRun::run_batch() {
     if (outflow_.must_release()) {
       note_plain_tells(*partition.shard);
       outflow_.release();
-      if (!outflow_.room().for_record()) return false;
+      if (!outflow_.capacity().for_record()) return false;
     }
     run_record(partition, running_->records[running_->next++], look_ahead());
   }
@@ -139,8 +139,8 @@ void RecordRun::set_source(const LanePartition& partition) {
 
 // No message waits for the lane, and nothing that its turns have sent waits to leave.
 bool RecordRun::nobody_waits() const {
-  return ctx_.inbox.idle() && !outflow_.messages().post_office().has_local() && ctx_.outbox().empty() &&
-         ctx_.mail().empty() && ctx_.held.bytes() == 0;
+  return ctx_.inbox.idle() && !outflow_.messages().router().has_local() && ctx_.outbox().empty() &&
+         ctx_.outgoing().empty() && ctx_.held.bytes() == 0;
 }
 
 // The partition stands still before the record, as if that and those behind it had not been taken.

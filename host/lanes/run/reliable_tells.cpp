@@ -16,7 +16,7 @@ namespace {
 // The last record whose tells may be sent again. None while an earlier owner of the log may still answer.
 std::optional<std::uint64_t> resendable_through(const Shard& shard, std::int64_t now_ns) {
   if (!shard.is_durable()) return UINT64_MAX;
-  return shard.journal()->may_speak(now_ns) ? std::optional(shard.journal()->counted()) : std::nullopt;
+  return shard.journal()->may_speak(now_ns) ? std::optional(shard.journal()->committed()) : std::nullopt;
 }
 
 // The tell waits in the log until there is such a type again. The host's log says so once for each window.
@@ -51,7 +51,7 @@ void ReliableTells::run(Shard& shard, const Envelope& message, Entity* guess) {
 void ReliableTells::settle(Shard& shard, const Envelope& message, const TurnResult& result) {
   if (result.retained) return;
   if (result.reason != DeadLetterReason::none) {
-    outflow_.messages().drop(ctx_.turn.mail(), message, result.reason, ctx_.turn.error());
+    outflow_.messages().drop(ctx_.turn.outgoing(), message, result.reason, ctx_.turn.error());
     // The record of a turn that has refused the tell has the letter already.
     if (!shard.tells().arrivals().is_held(message.tell_mark()))
       shard.journal()->dead_letters().add(ctx_.turn, message, result.reason);
@@ -62,7 +62,7 @@ void ReliableTells::settle(Shard& shard, const Envelope& message, const TurnResu
 
 void ReliableTells::acknowledge_later(Shard& shard) {
   if (shard.journal()->tells().begin_acknowledging())
-    ctx_.surroundings.lists.add(ShardList::acknowledging, shard);
+    ctx_.shared_state.lists.add(ShardList::acknowledging, shard);
 }
 
 void ReliableTells::run_acknowledgement(const Envelope& acknowledgement) {
@@ -141,7 +141,7 @@ bool ReliableTells::send(const Shard& shard, TellWindows::Window& window, const 
           : entry->type->find_any_message(modules::message_number(tell.message));
   if (message == nullptr) return cannot_send(shard, window, tell);
   // Half of the mail's capacity stays free for turns.
-  if (ctx_.mail().bytes() >= mail_bytes_max / 2) return false;
+  if (ctx_.outgoing().bytes() >= outgoing_bytes_max / 2) return false;
   const TellMark mark{window.source,
                       shard.type_number(),
                       shard.id(),
@@ -162,7 +162,7 @@ bool ReliableTells::send(const Shard& shard, TellWindows::Window& window, const 
   parts.request_id = tell.request_id;
   parts.tell = &mark;
   parts.sender_id = tell.sender_id;
-  if (!ctx_.mail().add(parts)) return false;
+  if (!ctx_.outgoing().add(parts)) return false;
   count(ctx_.counters.tells_resent);
   return true;
 }

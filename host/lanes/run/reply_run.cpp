@@ -54,7 +54,7 @@ void ReplyRun::run(const Envelope& reply) {
   asks_.window().adapt(open->share, ctx_.turn.steady_now_ns());
 
   const std::optional<Ask> ask = asks_.close(address);
-  ctx_.surroundings.timers.cancel(ask->deadline);
+  ctx_.shared_state.timers.cancel(ask->deadline);
   if (reply.from_host()) return end_by_host(*ask, reply.status(), to_view(reply.body()));
   if (!ask->on_reply)
     return deliver(*ask, {sizeof(shoal_reply), reply.status(), reply.codec(), 0, reply.body()});
@@ -96,7 +96,7 @@ void ReplyRun::expire(std::uint32_t slot, TimerId deadline) {
   const Ask* found = asks_.find(address);
   if (found == nullptr || found->deadline != deadline) return;
   std::string text = "no reply came before the deadline";
-  const RemoteMail* remote = sender_.remote();
+  const RemoteRouter* remote = sender_.remote();
   if (const std::string why = remote == nullptr ? "" : remote->why_unanswered(*found); !why.empty())
     text += ": " + why;
   asks_.window().adapt(found->share, ctx_.turn.steady_now_ns());
@@ -164,15 +164,16 @@ void ReplyRun::tick() {
 void ReplyRun::recover(Shard& shard) {
   const std::int64_t now_ns = ctx_.turn.steady_now_ns();
   const std::int64_t retained_from_ms = ctx_.turn.abi()->now_ns / ns_per_ms - logged_ask_retention_ms;
-  // Turns keep their share of the table: see MessageSender::share_ask_room.
-  for (std::size_t room = asks_.is_half_full() ? 0 : sender_.ask_room() / 4; room > 0; --room) {
+  // Turns keep their share of the table: see MessageSender::share_ask_capacity.
+  for (std::size_t capacity = asks_.is_half_full() ? 0 : sender_.ask_capacity() / 4; capacity > 0;
+       --capacity) {
     std::optional<OpenAsks::Recovered> ask = shard.journal()->asks().take_recovered(now_ns);
     if (!ask) break;
     const EntityRef asker{shard.type_number(), shard.id()};
     const ReplyAddress address = sender_.open_ask(
         {asker, ask->continuation_id, ask->payload, ask->asker_id, ask->number}, ask->deadline_ns);
     if (!ask->message || ask->asked_ms < retained_from_ms) {
-      add_host_reply(ctx_.mail(), address, SHOAL_STATUS_IN_DOUBT,
+      add_host_reply(ctx_.outgoing(), address, SHOAL_STATUS_IN_DOUBT,
                      "the asker's shard was closed before the reply came: the ask may have run");
       continue;
     }
@@ -195,10 +196,10 @@ bool ReplyRun::resend(const Scheduled& scheduled) {
   const Envelope& message = retry.message.at(0);
   const Catalogue::Entry* target = ctx_.catalogue.find(message.type());
   if (target == nullptr || message.shard().value >= target->placement->shard_count()) return false;
-  if (!outflow_.make_room_for_own_turn()) return false;
+  if (!outflow_.free_capacity_for_own_turn()) return false;
   AskId id = message.ask_id();
   id.is_repeat = retry.may_have_run;
-  Envelope& attempt = ctx_.mail().add_copy(message, nullptr);
+  Envelope& attempt = ctx_.outgoing().add_copy(message, nullptr);
   attempt.set_ask_id(id);
   attempt.set_reply_to(asks_.renew(scheduled.address));
   retry.is_scheduled = false;
@@ -211,7 +212,7 @@ bool ReplyRun::cut_off(const Shard& shard) {
   const Outflow::Turns turns(outflow_);
   const std::vector<Ask> asks = asks_.close_of(shard.type_number(), shard.id(), 0, asks_.slot_count());
   for (const Ask& ask : asks) {
-    ctx_.surroundings.timers.cancel(ask.deadline);
+    ctx_.shared_state.timers.cancel(ask.deadline);
     if (outflow_.must_release()) outflow_.release();
     end_by_host(ask, SHOAL_STATUS_IN_DOUBT,
                 "the asker's shard closes before the reply has come: the ask may have run");

@@ -120,7 +120,7 @@ ShardRollout::Outcome RolloutRun::run_shard(Shard& shard, std::int64_t until_ns,
     return Outcome::rests;
   }
   for (; steps_left > 0; --steps_left) {
-    if (shard.rollout().writes_checkpoint() && (!ctx_.log->has_room() || outflow_.backlog().is_full()))
+    if (shard.rollout().writes_checkpoint() && (!ctx_.log->has_capacity() || outflow_.backlog().is_full()))
       return Outcome::waits;
     if (const Outcome outcome = shard.rollout().step(ctx_.turn); outcome != Outcome::worked) return outcome;
     if (ctx_.steady_ns() >= until_ns) steps_left = 1;

@@ -14,7 +14,7 @@
 #include "host/lanes/ledgers/ask_window.hpp"
 #include "host/lanes/ledgers/timer_queue.hpp"
 #include "host/lanes/messages/envelope.hpp"
-#include "host/lanes/messages/parcel.hpp"
+#include "host/lanes/messages/message_batch.hpp"
 
 namespace shoal::lanes {
 
@@ -59,7 +59,7 @@ class AskTable {
 
   // Where the reply must go. Requires: size() < asks_max.
   ReplyAddress open(Ask&& ask);
-  std::size_t room() const { return copied_bytes_ < ask_copies_bytes_max ? asks_max - size() : 0; }
+  std::size_t capacity() const { return copied_bytes_ < ask_copies_bytes_max ? asks_max - size() : 0; }
   // The lane takes no records, so that their turns are not refused an ask.
   bool is_half_full() const { return size() >= asks_max / 2 || copied_bytes_ >= ask_copies_bytes_max / 2; }
   // Keeps a copy of the message for retries. Requires: its reply address is that of an open ask.

@@ -48,7 +48,7 @@ void AsksAway::send_notice(const ReplyAddress& asker, const AskTarget& target, s
                                .body = to_bytes(std::string_view(body.data(), body.size())),
                                .reply_to = asker});
   notice.set_route({static_cast<std::uint16_t>(ctx_.options.index.value), this_host}, target.decision);
-  ctx_.mail().add_copy(notice, nullptr);
+  ctx_.outgoing().add_copy(notice, nullptr);
 }
 
 void AsksAway::hear(const Envelope& notice, const IsLost& is_lost) {
@@ -84,7 +84,7 @@ void AsksAway::fail_one(const ReplyAddress& address) {
   if (ask == nullptr || ask->target.place == AskTarget::Place::lost) return;
   ask->target.place = AskTarget::Place::lost;
   if (!ask->retry) count(ctx_.counters.remote.in_doubt);
-  add_host_reply(ctx_.mail(), address, SHOAL_STATUS_IN_DOUBT,
+  add_host_reply(ctx_.outgoing(), address, SHOAL_STATUS_IN_DOUBT,
                  "the home of its shard was lost before it replied: the ask may have run");
 }
 

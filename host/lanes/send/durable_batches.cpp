@@ -22,10 +22,10 @@ bool DurableBatches::enter(Batch& batch, BatchStage stage) {
         if (!part.is_lost()) part.journal->batch_ended(part);
       }
       break;
-    case BatchStage::committed:
-      commit(batch);
+    case BatchStage::submitted:
+      submit(batch);
       break;
-    case BatchStage::counted:
+    case BatchStage::committed:
       return counts(batch);
     case BatchStage::released:
       return release(batch);
@@ -33,40 +33,41 @@ bool DurableBatches::enter(Batch& batch, BatchStage stage) {
   return true;
 }
 
-bool DurableBatches::advance(Batch& batch, BatchStage goal) {
-  while (batch.stage != goal && enter(batch, next_stage(batch.stage))) batch.stage = next_stage(batch.stage);
-  return batch.stage == goal;
+bool DurableBatches::advance(Batch& batch, BatchStage target) {
+  while (batch.stage != target && enter(batch, next_stage(batch.stage)))
+    batch.stage = next_stage(batch.stage);
+  return batch.stage == target;
 }
 
-void DurableBatches::commit() {
+void DurableBatches::submit() {
   acknowledge_tells();
   if (!ctx_.held.open().empty()) {
-    advance(ctx_.held.open(), BatchStage::committed);
+    advance(ctx_.held.open(), BatchStage::submitted);
     ctx_.held.seal();
-    messages_.share_ask_room();
+    messages_.share_ask_capacity();
   }
   serve_states();
 }
 
-bool DurableBatches::release_counted() {
-  if (ctx_.held.front() == nullptr && ctx_.surroundings.lists[ShardList::resending].empty() &&
+bool DurableBatches::release_committed() {
+  if (ctx_.held.front() == nullptr && ctx_.shared_state.lists[ShardList::resending].empty() &&
       resent_.empty())
     return true;
   now_ = ctx_.options.clock.read_all();
   if (!resend()) return false;
   while (Batch* batch = ctx_.held.front()) {
     // A batch that has waited for the producer is looked at again: a lease may be over, or a log lost.
-    batch->stage = BatchStage::committed;
-    if (!advance(*batch, BatchStage::released)) return batch->stage != BatchStage::counted;
+    batch->stage = BatchStage::submitted;
+    if (!advance(*batch, BatchStage::released)) return batch->stage != BatchStage::committed;
     ctx_.held.pop();
   }
   return true;
 }
 
-void DurableBatches::commit(Batch& batch) {
+void DurableBatches::submit(Batch& batch) {
   const ClockReading now = ctx_.options.clock.read_all();  // before the commit: the lease begins no later
   batch.committed_ns = now.steady_ns;
-  ctx_.log->commit();
+  ctx_.log->submit();
   for (const HeldOutputs::Part& part : batch.parts) {
     if (!part.is_lost()) part.journal->log_ownership().handed_over(now);
   }
@@ -77,7 +78,7 @@ bool DurableBatches::counts(Batch& batch) const {
   for (HeldOutputs::Part& part : batch.parts) {
     if (part.is_lost() || part.journal->may_leave(part, now_)) continue;
     if (part.journal->renew(part, now_.steady_ns)) {
-      ctx_.log->commit();
+      ctx_.log->submit();
       part.journal->log_ownership().handed_over(now_);
       batch.committed_ns = now_.steady_ns;
     }
@@ -89,14 +90,14 @@ bool DurableBatches::counts(Batch& batch) const {
 bool DurableBatches::release(Batch& batch) {
   if (std::ranges::any_of(batch.parts, &HeldOutputs::Part::is_lost)) {
     const std::uint64_t tells = batch.drop_lost([this](const ReplyAddress& asker) {
-      add_host_reply(ctx_.mail(), asker, SHOAL_STATUS_IN_DOUBT,
+      add_host_reply(ctx_.outgoing(), asker, SHOAL_STATUS_IN_DOUBT,
                      "the shard lost its log before the turn was committed: it may have taken effect");
     });
-    if (RemoteMail* remote = messages_.remote())
+    if (RemoteRouter* remote = messages_.remote())
       remote->count_in_doubt(tells, "had run in, or were sent by, a shard that then lost its log");
   }
   if (!outputs_.send(batch.outputs.records)) return false;
-  messages_.send(batch.outputs.mail);
+  messages_.send(batch.outputs.outgoing);
   for (const HeldOutputs::Records& records : batch.records) finish(records);
   return true;
 }
@@ -111,7 +112,7 @@ void DurableBatches::finish(const HeldOutputs::Records& records) const {
 
 // Acknowledgements of reliable tells leave with the batch that has run the tells.
 void DurableBatches::acknowledge_tells() {
-  for (Shard* shard : ctx_.surroundings.lists.take(ShardList::acknowledging)) {
+  for (Shard* shard : ctx_.shared_state.lists.take(ShardList::acknowledging)) {
     shard->journal()->tells().end_acknowledging();
     if (shard->is_open()) shard->journal()->acknowledge_tells();
   }
@@ -119,7 +120,7 @@ void DurableBatches::acknowledge_tells() {
 
 // States that left memory get the place of their records, and those that are wanted are asked for.
 void DurableBatches::serve_states() {
-  ShardLists& lists = ctx_.surroundings.lists;
+  ShardLists& lists = ctx_.shared_state.lists;
   for (Shard* shard : lists.take(ShardList::to_stamp)) shard->states().stamp();
   for (Shard* shard : lists.take(ShardList::to_fetch)) shard->states().fetch();
   for (Shard* shard : lists.take(ShardList::to_reload)) {
@@ -135,7 +136,7 @@ void DurableBatches::serve_states() {
 bool DurableBatches::resend() {
   do {
     if (!outputs_.send(resent_)) return false;
-    std::erase_if(ctx_.surroundings.lists[ShardList::resending], [this](const Shard* shard) {
+    std::erase_if(ctx_.shared_state.lists[ShardList::resending], [this](const Shard* shard) {
       ShardJournal& journal = *shard->journal();
       return !shard->is_open() || (journal.may_speak(now_.steady_ns) && journal.emits().resend(resent_));
     });
@@ -145,14 +146,14 @@ bool DurableBatches::resend() {
 
 bool DurableBatches::is_full() const {
   return ctx_.held.bytes() >= held_bytes_max || ctx_.held.batches() >= held_batches_max ||
-         !ctx_.log->has_room();
+         !ctx_.log->has_capacity();
 }
 
 std::int64_t DurableBatches::delay_ns(std::int64_t at_ns) const {
   const Batch* batch = ctx_.held.front();
   if (batch == nullptr) return 0;
   const bool waits = std::ranges::any_of(batch->parts, [](const HeldOutputs::Part& part) {
-    return !part.is_lost() && part.journal->counted() < part.needs;
+    return !part.is_lost() && part.journal->committed() < part.needs;
   });
   return waits ? std::max<std::int64_t>(0, at_ns - batch->committed_ns) : 0;
 }

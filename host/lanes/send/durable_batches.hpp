@@ -18,9 +18,9 @@ class DurableBatches {
       : ctx_(ctx), outputs_(outputs), messages_(messages) {}
 
   // Ends the open batch: it is appended and committed.
-  void commit();
+  void submit();
   // Releases the batches that count. False while the producer has no room.
-  bool release_counted();
+  bool release_committed();
 
   // So much waits to count that no more may begin.
   bool is_full() const;
@@ -30,9 +30,9 @@ class DurableBatches {
  private:
   using Batch = HeldOutputs::Batch;
 
-  bool advance(Batch& batch, BatchStage goal);
+  bool advance(Batch& batch, BatchStage target);
   bool enter(Batch& batch, BatchStage stage);
-  void commit(Batch& batch);
+  void submit(Batch& batch);
   bool counts(Batch& batch) const;
   bool release(Batch& batch);
   void finish(const HeldOutputs::Records& records) const;

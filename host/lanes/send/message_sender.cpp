@@ -42,53 +42,53 @@ MessageSender::MessageSender(LaneContext& ctx)
       dead_letters_({ctx.options.index, ctx.options.clock, ctx.options.dead_letters,
                      [this](const Envelope& ask) { return sender_of(ask); }},
                     ctx.counters) {
-  if (ctx.options.hosts != nullptr) remote_ = std::make_unique<RemoteMail>(ctx, asks_, dead_letters_);
+  if (ctx.options.hosts != nullptr) remote_ = std::make_unique<RemoteRouter>(ctx, asks_, dead_letters_);
 }
 
 void MessageSender::connect(std::vector<Inbox*> inboxes) {
   const LaneOptions& options = ctx_.options;
-  post_office_.emplace(PostOffice::Options{options.index.value, std::move(inboxes), &ctx_.catalogue,
-                                           options.tell_hold, options.clock, remote_.get()});
-  share_ask_room();
+  router_.emplace(MessageRouter::Options{options.index.value, std::move(inboxes), &ctx_.catalogue,
+                                         options.tell_hold, options.clock, remote_.get()});
+  share_ask_capacity();
 }
 
-void MessageSender::send(Mail& mail) {
+void MessageSender::send(OutgoingMessages& outgoing) {
   const auto open_it = [this](const AskStart& start, Envelope& ask) {
     ask.set_reply_to(open_ask(start, ask.deadline_ns()));
     if (ask.has_ask_id()) keep_for_retry(ask);
   };
-  post_office_->deliver(mail, open_it);
-  for (EnvelopeBuffer& refused : post_office_->take_refused()) {
+  router_->deliver(outgoing, open_it);
+  for (EnvelopeBuffer& refused : router_->take_refused()) {
     refused.for_each([this](const Envelope& message) {
       if (message.is_message())
         refuse(message, DeadLetterReason::overloaded, "the target's lane has no room");
     });
   }
   if (remote_ != nullptr) {
-    for (RemoteMail::Refusal& refusal : remote_->take_refused())
+    for (RemoteRouter::Refusal& refusal : remote_->take_refused())
       refusal.messages.for_each(
-          [&](const Envelope& message) { drop(ctx_.mail(), message, refusal.reason, refusal.text); });
+          [&](const Envelope& message) { drop(ctx_.outgoing(), message, refusal.reason, refusal.text); });
   }
-  share_ask_room();
+  share_ask_capacity();
 }
 
-std::size_t MessageSender::ask_room() const {
-  const std::size_t room = asks_.room();
+std::size_t MessageSender::ask_capacity() const {
+  const std::size_t capacity = asks_.capacity();
   const std::size_t claimed = unopened_asks();
-  return room > claimed ? room - claimed : 0;
+  return capacity > claimed ? capacity - claimed : 0;
 }
 
 // The types of unopened asks are not known yet, so those alone pause the records of all. The capacity that a
 // blocking turn reserves is not load: the turn may never ask.
 bool MessageSender::admit_records() {
-  const std::size_t unopened = unopened_asks() - ctx_.mail().lent_asks();
-  ctx_.surroundings.is_ask_window_full = asks_.window().is_full(unopened);
+  const std::size_t unopened = unopened_asks() - ctx_.outgoing().lent_asks();
+  ctx_.shared_state.is_ask_window_full = asks_.window().is_full(unopened);
   return !asks_.is_half_full() && unopened < asks_.window().size();
 }
 
 ReplyAddress MessageSender::open_ask(OnReply on_reply, std::int64_t deadline_ns) {
   const ReplyAddress address = open({{}, 0, {}, std::move(on_reply), {}}, deadline_ns);
-  share_ask_room();
+  share_ask_capacity();
   return address;
 }
 
@@ -96,7 +96,7 @@ ReplyAddress MessageSender::open_ask(const AskStart& start, std::int64_t deadlin
   const Shard& shard = ctx_.shards.at(start.asker);
   if (!shard.is_durable()) shard.ask_opened();
 
-  ctx_.surroundings.asking_types.insert(start.asker.type);
+  ctx_.shared_state.asking_types.insert(start.asker.type);
   const std::uint64_t ownership = shard.is_durable() ? shard.journal()->ownership() : 0;
   return open({start.asker,
                start.continuation_id,
@@ -123,18 +123,18 @@ void MessageSender::keep_for_retry(Envelope& ask) {
 
 ReplyAddress MessageSender::open(Ask&& ask, std::int64_t deadline_ns) {
   const ReplyAddress address = asks_.open(std::move(ask));
-  const auto deadline = ctx_.surroundings.timers.add(deadline_ns, TimerPayload{{}, address.slot});
+  const auto deadline = ctx_.shared_state.timers.add(deadline_ns, TimerPayload{{}, address.slot});
   SHOAL_ASSERT(deadline.has_value());  // entities leave the asks their room
   asks_.find(address)->deadline = *deadline;
   return address;
 }
 
-void MessageSender::share_ask_room() {
-  if (ctx_.log == nullptr) return ctx_.mail().set_ask_room(asks_.room());
-  const std::size_t share = ask_room() / 2;
-  Mail& held = ctx_.held.open().outputs.mail;
-  ctx_.mail().set_ask_room(ctx_.mail().claimed_asks() + share);
-  held.set_ask_room(held.claimed_asks() + share);
+void MessageSender::share_ask_capacity() {
+  if (ctx_.log == nullptr) return ctx_.outgoing().set_ask_capacity(asks_.capacity());
+  const std::size_t share = ask_capacity() / 2;
+  OutgoingMessages& held = ctx_.held.open().outputs.outgoing;
+  ctx_.outgoing().set_ask_capacity(ctx_.outgoing().claimed_asks() + share);
+  held.set_ask_capacity(held.claimed_asks() + share);
 }
 
 void MessageSender::refuse(const Envelope& message, DeadLetterReason reason, std::string_view text) {
@@ -149,7 +149,7 @@ void MessageSender::refuse(const Envelope& message, DeadLetterReason reason, std
     const Shard* shard = ctx_.shards.find(message.type(), message.shard());
     return remote_->give_back(message, shard == nullptr ? message.decision() : shard->decision());
   }
-  drop(ctx_.mail(), message, reason, text);
+  drop(ctx_.outgoing(), message, reason, text);
 }
 
 void MessageSender::refuse(const Retained& retained, DeadLetterReason reason, std::string_view text) {
@@ -159,14 +159,14 @@ void MessageSender::refuse(const Retained& retained, DeadLetterReason reason, st
 }
 
 void MessageSender::turn_away(EnvelopeBuffer& envelopes) {
-  Mail unsent;
+  OutgoingMessages unsent;
   envelopes.for_each([&](const Envelope& envelope) {
     if ((envelope.is_message() || envelope.kind() == EnvelopeKind::returned) && !envelope.has_tell_mark())
       drop(unsent, envelope, DeadLetterReason::no_shard, "the host ends");
   });
 }
 
-void MessageSender::drop(Mail& mail, const Envelope& message, DeadLetterReason reason,
+void MessageSender::drop(OutgoingMessages& outgoing, const Envelope& message, DeadLetterReason reason,
                          std::string_view text) {
   DeadLetters::Meant meant;
   if (const Catalogue::Entry* known = ctx_.catalogue.find(message.type())) {
@@ -180,7 +180,7 @@ void MessageSender::drop(Mail& mail, const Envelope& message, DeadLetterReason r
   if (!message.reply_to().somebody()) return;
   // A forwarded ask has had a turn already, so its refusal cannot promise that it has not run.
   const shoal_status status = status_of(reason);
-  add_host_reply(mail, message.reply_to(),
+  add_host_reply(outgoing, message.reply_to(),
                  message.hops() > 0 && is_transient(status) ? shoal_status{SHOAL_STATUS_IN_DOUBT} : status,
                  reason == DeadLetterReason::deadline ? std::string(text) : text_of(reason, text));
 }

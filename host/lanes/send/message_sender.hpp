@@ -13,8 +13,8 @@
 #include "host/lanes/context/lane_context.hpp"
 #include "host/lanes/send/ask_table.hpp"
 #include "host/lanes/send/dead_letters.hpp"
-#include "host/lanes/send/post_office.hpp"
-#include "host/lanes/send/remote_mail.hpp"
+#include "host/lanes/send/message_router.hpp"
+#include "host/lanes/send/remote_router.hpp"
 
 namespace shoal::lanes {
 
@@ -33,28 +33,28 @@ class MessageSender {
 
   // `inboxes`: of all lanes, by number. Requires: called before anything is sent.
   void connect(std::vector<Inbox*> inboxes);
-  PostOffice& post_office() { return *post_office_; }
+  MessageRouter& router() { return *router_; }
   // Null where the host runs alone.
-  RemoteMail* remote() { return remote_.get(); }
+  RemoteRouter* remote() { return remote_.get(); }
   AskTable& asks() { return asks_; }
   DeadLetters& dead_letters() { return dead_letters_; }
 
   // Brings the messages to their lanes. Those for which a lane has had no room are refused.
-  void send(Mail& mail);
+  void send(OutgoingMessages& outgoing);
   // Sends the lane's own mail, with the refusals that this causes, and tries lanes again that were full.
   void send_own() {
-    if (ctx_.mail().empty() && !post_office_->blocked() && (remote_ == nullptr || !remote_->has_work()))
+    if (ctx_.outgoing().empty() && !router_->blocked() && (remote_ == nullptr || !remote_->has_work()))
       return;
-    send(ctx_.mail());
-    if (!ctx_.mail().empty()) send(ctx_.mail());
+    send(ctx_.outgoing());
+    if (!ctx_.outgoing().empty()) send(ctx_.outgoing());
   }
 
   // The number of asks that callers outside the lanes may still make.
-  std::size_t ask_room() const;
+  std::size_t ask_capacity() const;
   // Applies the back-pressure of open asks to the types that make them. False where no type may take records.
   bool admit_records();
 
-  // Opens such an ask, and gives where its reply must go. Requires: ask_room() > 0.
+  // Opens such an ask, and gives where its reply must go. Requires: ask_capacity() > 0.
   ReplyAddress open_ask(OnReply on_reply, std::int64_t deadline_ns);
   // Opens the ask of an entity. Requires: its shard is here, and the table has capacity.
   ReplyAddress open_ask(const AskStart& start, std::int64_t deadline_ns);
@@ -62,7 +62,7 @@ class MessageSender {
   // ask id, and its reply address is of this lane.
   void keep_for_retry(Envelope& ask);
   // Gives each mail that turns fill now its share of the room for asks, whatever the other takes.
-  void share_ask_room();
+  void share_ask_capacity();
 
   // The message gets no turn. A reliable tell comes again, and one whose shard has moved goes back to its
   // sender; any other is a dead letter.
@@ -82,8 +82,9 @@ class MessageSender {
   void taken_up(const Retained& message) {
     if (remote_ != nullptr) remote_->taken_up(message.envelope());
   }
-  // The message is a dead letter. Its asker is told by `mail`: that of the message's turn, if it had one.
-  void drop(Mail& mail, const Envelope& message, DeadLetterReason reason, std::string_view text);
+  // The message is a dead letter. Its asker is told by `outgoing`: that of the message's turn, if it had one.
+  void drop(OutgoingMessages& outgoing, const Envelope& message, DeadLetterReason reason,
+            std::string_view text);
   // A turn that no message caused has ended; where it failed, that is made known.
   void settle_own(const Shard& shard, const TurnResult& result) {
     if (result.reason != DeadLetterReason::none)
@@ -93,14 +94,14 @@ class MessageSender {
  private:
   ReplyAddress open(Ask&& ask, std::int64_t deadline_ns);
 
-  std::size_t unopened_asks() const { return ctx_.mail().claimed_asks() + ctx_.held.claimed_asks(); }
+  std::size_t unopened_asks() const { return ctx_.outgoing().claimed_asks() + ctx_.held.claimed_asks(); }
   std::optional<DeadLetterEntry::Sender> sender_of(const Envelope& message);
 
   LaneContext& ctx_;
   AskTable asks_;
-  std::optional<PostOffice> post_office_;
+  std::optional<MessageRouter> router_;
   DeadLetters dead_letters_;
-  std::unique_ptr<RemoteMail> remote_;
+  std::unique_ptr<RemoteRouter> remote_;
   std::uint64_t last_ask_number_ = 0;  // of the ask ids that this lane has assigned
 };
 

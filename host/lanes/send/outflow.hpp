@@ -1,15 +1,15 @@
 #pragma once
 // Outflow: the ways on which the effects of turns leave a lane: to Kafka, to other lanes, to the log and to
-// the state store. All that runs turns asks `room` before and calls `release` afterwards.
+// the state store. All that runs turns asks `capacity` before and calls `release` afterwards.
 //
 // Owned and used by one lane.
 
 #include <cstddef>
 
+#include "host/lanes/send/capacity.hpp"
 #include "host/lanes/send/durable_batches.hpp"
 #include "host/lanes/send/message_sender.hpp"
 #include "host/lanes/send/output_sender.hpp"
-#include "host/lanes/send/room.hpp"
 #include "host/lanes/send/store_backlog.hpp"
 
 namespace shoal::lanes {
@@ -42,36 +42,36 @@ class Outflow {
 
   // Sends on what the turns have sent.
   void release() {
-    if (ctx_.log != nullptr) batches_.commit();
-    const bool counted_has_left = ctx_.log == nullptr || batches_.release_counted();
+    if (ctx_.log != nullptr) batches_.submit();
+    const bool counted_has_left = ctx_.log == nullptr || batches_.release_committed();
     waits_for_producer_ = !outputs_.send(ctx_.outbox()) || !counted_has_left;
     messages_.send_own();
-    const RemoteMail* remote = messages_.remote();
-    ctx_.surroundings.is_congested =
-        messages_.post_office().blocked() || (remote != nullptr && remote->is_congested());
+    const RemoteRouter* remote = messages_.remote();
+    ctx_.shared_state.is_congested =
+        messages_.router().blocked() || (remote != nullptr && remote->is_congested());
   }
   // So much has been sent that it leaves before the next turn.
   bool must_release() const {
-    return ctx_.outbox().bytes() >= release_bytes || ctx_.mail().bytes() >= release_bytes ||
+    return ctx_.outbox().bytes() >= release_bytes || ctx_.outgoing().bytes() >= release_bytes ||
            (ctx_.log != nullptr && ctx_.held.open().outputs.bytes() >= release_bytes);
   }
 
-  Room room() {
-    const PostOffice& post_office = messages_.post_office();
-    const RemoteMail* remote = messages_.remote();
+  Capacity capacity() {
+    const MessageRouter& router = messages_.router();
+    const RemoteRouter* remote = messages_.remote();
     return {.in_producer = !waits_for_producer_,
             .in_log = ctx_.log == nullptr || !(batches_.is_full() || backlog_.is_full()),
-            .in_other_lanes = !post_office.holds_lane(),
-            .for_waiting_mail = !post_office.full() && (remote == nullptr || !remote->holds_messages()),
-            .for_own_mail = !post_office.local_is_full(),
+            .in_other_lanes = !router.holds_lane(),
+            .for_waiting_messages = !router.full() && (remote == nullptr || !remote->holds_messages()),
+            .for_own_messages = !router.local_is_full(),
             .in_other_hosts = remote == nullptr || !remote->holds_records()};
   }
   // The last release has left outputs, for want of room.
   bool waits_for_producer() const { return waits_for_producer_; }
   // Releases what must leave first. False where no turn of the lane's own may begin.
-  bool make_room_for_own_turn() {
+  bool free_capacity_for_own_turn() {
     if (must_release()) release();
-    return room().for_own_turn();
+    return capacity().for_own_turn();
   }
 
  private:

@@ -9,7 +9,7 @@ namespace shoal::lanes {
 
 std::uint32_t hold_for_messages(LaneContext& ctx, const Shard& shard) {
   Turn& turn = ctx.turn;
-  const auto asks = static_cast<std::uint32_t>(turn.mail().asks_since(turn.sending_from().mail));
+  const auto asks = static_cast<std::uint32_t>(turn.outgoing().asks_since(turn.sending_from().outgoing));
   const std::uint32_t messages = asks + shard.tells().collect(turn);
   if (LanePartition* partition = ctx.origin_of(turn.tag()).partition) partition->awaited_messages += messages;
   return messages;

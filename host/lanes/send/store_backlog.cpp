@@ -9,7 +9,7 @@ namespace shoal::lanes {
 
 void StoreBacklog::write() {
   if (ctx_.store == nullptr) return;
-  if (!ctx_.surroundings.is_store_stuck && ctx_.surroundings.store_backlog < bytes_max_default)
+  if (!ctx_.shared_state.is_store_stuck && ctx_.shared_state.store_backlog < bytes_max_default)
     bytes_max_ = bytes_max_default;
   for (const auto& [key, durable] : ctx_.shards.durable()) durable.shard->write_states();
   release_chunks();
@@ -26,7 +26,7 @@ void StoreBacklog::release_chunks() {
 }
 
 void StoreBacklog::store_stuck(const std::string& message) {
-  ctx_.surroundings.is_store_stuck = true;
+  ctx_.shared_state.is_store_stuck = true;
   bytes_max_ = std::max(unwritten_bytes_max_, bytes_max_default);
   ctx_.counters.store_stuck.store(1, std::memory_order_relaxed);
   spdlog::error("lane {}: entities go on without the state store, which is tried again: {}",
@@ -34,7 +34,7 @@ void StoreBacklog::store_stuck(const std::string& message) {
 }
 
 void StoreBacklog::store_goes_on() {
-  ctx_.surroundings.is_store_stuck = false;
+  ctx_.shared_state.is_store_stuck = false;
   ctx_.counters.store_stuck.store(0, std::memory_order_relaxed);
   spdlog::info("lane {}: the state store is written again", ctx_.options.index.value);
 }

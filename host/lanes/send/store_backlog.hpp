@@ -21,7 +21,7 @@ class StoreBacklog {
   // The bound while the store cannot be written, and until it has caught up.
   void set_unwritten_bytes_max(std::size_t bytes) { unwritten_bytes_max_ = bytes; }
 
-  bool is_full() const { return ctx_.surroundings.store_backlog >= bytes_max_; }
+  bool is_full() const { return ctx_.shared_state.store_backlog >= bytes_max_; }
   // Gives the store the states that count.
   void write();
   // Keeps a chunk of a log until there is room, so that the log reads no further.

@@ -96,11 +96,11 @@ using ShardLoads = std::vector<ShardLoad>;  // of one type, by shard
 
 // The work that waits on one lane, as it was at the lane's last tick.
 struct WaitCounters {
-  std::atomic<std::uint64_t> outbox_bytes{0};  // for room in the producer
-  std::atomic<std::uint64_t> mail_bytes{0};    // messages and replies that have not left, or are for itself
-  std::atomic<std::uint64_t> asks{0};          // for their reply
-  std::atomic<std::uint64_t> timers{0};        // for their time; those of asks among them
-  std::atomic<std::uint64_t> tells{0};         // reliable ones, for their acknowledgement
+  std::atomic<std::uint64_t> outbox_bytes{0};    // for room in the producer
+  std::atomic<std::uint64_t> outgoing_bytes{0};  // messages and replies that have not left, or are for itself
+  std::atomic<std::uint64_t> asks{0};            // for their reply
+  std::atomic<std::uint64_t> timers{0};          // for their time; those of asks among them
+  std::atomic<std::uint64_t> tells{0};           // reliable ones, for their acknowledgement
 };
 
 // The tells and asks of one lane that have to do with other hosts.

@@ -81,8 +81,8 @@ shoal_status MessageEffects::reply(const shoal_turn* abi, const shoal_reply* rep
 
 void MessageEffects::send_reply(Turn& turn, const shoal_reply& reply) {
   turn.begin_sending();
-  turn.answer_at_ = turn.options_.mail->bytes();
-  turn.options_.mail->add_unbounded(parts_of(turn.asker(), reply));
+  turn.answer_at_ = turn.options_.outgoing->bytes();
+  turn.options_.outgoing->add_unbounded(parts_of(turn.asker(), reply));
   turn.answered_ = true;
 }
 
@@ -138,7 +138,7 @@ shoal_status MessageEffects::reply_to(const shoal_turn* abi, const shoal_reply_t
   EnvelopeParts parts = parts_of(content.address, *reply);
   parts.is_deferred = true;
   turn.begin_sending();
-  turn.options_.mail->add_unbounded(parts);
+  turn.options_.outgoing->add_unbounded(parts);
   return SHOAL_STATUS_OK;
 }
 
@@ -180,7 +180,7 @@ shoal_status MessageEffects::send(Turn& turn, const EnvelopeParts& parts) {
   if (is_reliable(turn, parts)) return send_reliably(turn, parts);
   if (turn.abi_.record != nullptr) turn.has_plain_tells_ = true;
   turn.begin_sending();
-  return turn.options_.mail->add(parts) ? SHOAL_STATUS_OK : SHOAL_STATUS_OVERLOADED;
+  return turn.options_.outgoing->add(parts) ? SHOAL_STATUS_OK : SHOAL_STATUS_OVERLOADED;
 }
 
 shoal_status MessageEffects::send_reliably(Turn& turn, EnvelopeParts parts) {
@@ -197,7 +197,7 @@ shoal_status MessageEffects::send_reliably(Turn& turn, EnvelopeParts parts) {
   }
   turn.holds_record_ = turn.durable_ == nullptr;
   turn.begin_sending();
-  return turn.options_.mail->add(parts) ? SHOAL_STATUS_OK : SHOAL_STATUS_OVERLOADED;
+  return turn.options_.outgoing->add(parts) ? SHOAL_STATUS_OK : SHOAL_STATUS_OVERLOADED;
 }
 
 shoal_status MessageEffects::send_ask(Turn& turn, const EnvelopeParts& parts,
@@ -206,7 +206,7 @@ shoal_status MessageEffects::send_ask(Turn& turn, const EnvelopeParts& parts,
   const AskStart start{turn.entity_.ref, continuation.id, to_view(continuation.payload),
                        to_view(turn.abi_.entity_id), is_durable ? 0 : turn.tag_};
   turn.begin_sending();
-  if (!turn.options_.mail->add_ask(parts, start)) return SHOAL_STATUS_OVERLOADED;
+  if (!turn.options_.outgoing->add_ask(parts, start)) return SHOAL_STATUS_OVERLOADED;
   if (start.cause != 0) turn.holds_record_ = true;
   if (!is_durable) return SHOAL_STATUS_OK;
   // The log has the message only if it may be sent again.
@@ -273,8 +273,8 @@ shoal_status MessageEffects::forward_ask(Turn& turn, EnvelopeParts& parts) {
   parts.reply_to = own.reply_to();
   parts.deadline_ns = own.deadline_ns();
   turn.begin_sending();
-  const std::size_t at = turn.options_.mail->bytes();
-  if (!turn.options_.mail->add(parts)) return SHOAL_STATUS_OVERLOADED;
+  const std::size_t at = turn.options_.outgoing->bytes();
+  if (!turn.options_.outgoing->add(parts)) return SHOAL_STATUS_OVERLOADED;
   turn.answer_at_ = at;
   turn.answered_ = true;
   return SHOAL_STATUS_OK;

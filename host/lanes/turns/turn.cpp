@@ -35,7 +35,7 @@ void Turn::take_over(Turn& done) {
   changed_ = std::exchange(done.changed_, false);
   done.changes_.clear();
   begin_sending();
-  if (done.answer_at_) answer_at_ = mark_.mail.envelope_bytes + *done.answer_at_;
+  if (done.answer_at_) answer_at_ = mark_.outgoing.envelope_bytes + *done.answer_at_;
   holds_record_ = done.holds_record_;
   has_plain_tells_ = done.take_plain_tells();
   answered_ = done.answered_;
@@ -46,12 +46,12 @@ void Turn::take_over(Turn& done) {
     const bool taken = options_.outbox->add(records.front());
     SHOAL_ASSERT(taken);  // whoever takes a turn over has left room for it
   }
-  options_.mail->take_over(*done.options_.mail, steady_now_ns_ - done.steady_now_ns_);
+  options_.outgoing->take_over(*done.options_.outgoing, steady_now_ns_ - done.steady_now_ns_);
 }
 
 void Turn::roll_back_to(const Mark& mark) const {
   options_.outbox->roll_back(mark.records);
-  options_.mail->roll_back(mark.mail);
+  options_.outgoing->roll_back(mark.outgoing);
 }
 
 void Turn::roll_back() {
@@ -66,7 +66,7 @@ void Turn::roll_back() {
 }
 
 const Envelope* Turn::answer() const {
-  return answer_at_ ? &options_.mail->envelope_at(*answer_at_) : nullptr;
+  return answer_at_ ? &options_.outgoing->envelope_at(*answer_at_) : nullptr;
 }
 
 std::optional<std::string> Turn::token() const {

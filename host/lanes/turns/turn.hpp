@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "host/lanes/messages/hosts.hpp"
-#include "host/lanes/messages/mail.hpp"
+#include "host/lanes/messages/outgoing_messages.hpp"
 #include "host/lanes/messages/outputs.hpp"
 #include "host/lanes/turns/catalogue.hpp"
 #include "host/lanes/turns/durable_turn.hpp"
@@ -36,7 +36,7 @@ struct RetainedBytes {
   std::size_t of_entity = 0;
   std::size_t of_type = 0;  // its messages on the lane
 
-  bool has_room_for(std::size_t bytes) const {
+  bool has_capacity_for(std::size_t bytes) const {
     return of_entity + bytes <= retained_bytes_max && of_type + bytes <= type_retained_bytes_max;
   }
 };
@@ -68,7 +68,7 @@ class Turn {
   struct Options {
     const SinkNames* sinks = nullptr;
     Outbox* outbox = nullptr;
-    Mail* mail = nullptr;
+    OutgoingMessages* outgoing = nullptr;
     const Catalogue* catalogue = nullptr;
     std::size_t record_bytes_max = 0;  // the largest record a sink takes
     std::uint64_t random_seed = 0;
@@ -104,10 +104,10 @@ class Turn {
   // durable. Both outlive the turn.
   void send_to(Outputs& outputs, DurableTurn* durable) {
     options_.outbox = &outputs.records;
-    options_.mail = &outputs.mail;
+    options_.outgoing = &outputs.outgoing;
     durable_ = durable;
   }
-  Mail& mail() const { return *options_.mail; }
+  OutgoingMessages& outgoing() const { return *options_.outgoing; }
   DurableTurn* durable() const { return durable_; }
   // Null where no tell or ask caused it.
   const Envelope* message() const { return message_; }
@@ -121,7 +121,7 @@ class Turn {
 
   using Mark = Outputs::Mark;
   // The effects of a last turn inside of a turn can be thrown away on their own.
-  Mark mark_now() const { return {options_.outbox->mark(), options_.mail->mark()}; }
+  Mark mark_now() const { return {options_.outbox->mark(), options_.outgoing->mark()}; }
   void roll_back_to(const Mark& mark) const;
   // Throws all of the turn's effects away.
   void roll_back();

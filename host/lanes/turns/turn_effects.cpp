@@ -144,7 +144,7 @@ struct TurnEffects {
     if (!legal(abi, SHOAL_EFFECT_STASH)) return SHOAL_STATUS_WRONG_PHASE;
     Turn& turn = of(abi);
     if (turn.changes_.stash) return SHOAL_STATUS_INVALID_ARGUMENT;
-    if (!turn.entity_.retained.has_room_for(turn.message_bytes())) return SHOAL_STATUS_OVERLOADED;
+    if (!turn.entity_.retained.has_capacity_for(turn.message_bytes())) return SHOAL_STATUS_OVERLOADED;
     turn.change().stash = true;
     return SHOAL_STATUS_OK;
   }

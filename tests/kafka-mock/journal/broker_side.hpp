@@ -47,7 +47,7 @@ class BrokerSide final : public LogListener {
 
   void claimed(const Claimed& outcome) override { claims.push_back(outcome); }
   void claim_refused(const ClaimRefused& outcome) override { refusals.push_back(outcome); }
-  void counted(const Counted& outcome) override { through[outcome.shard] = outcome.through; }
+  void committed(const Committed& outcome) override { through[outcome.shard] = outcome.through; }
   void failed(const Failed& outcome) override { failures.push_back(outcome); }
   void read_chunk(const ReadChunk& chunk) override {
     std::string_view rest = chunk.bytes;
@@ -59,7 +59,7 @@ class BrokerSide final : public LogListener {
   void read_end(const ReadEnd& outcome) override { ends.push_back(outcome); }
   void shard_closed(LogShard shard) override { closed.push_back(shard); }
   void disk_full(const std::string& message) override { full.push_back(message); }
-  void disk_has_room() override { ++room; }
+  void disk_has_space() override { ++capacity; }
 
   template <class Condition>
   void wait_for(Condition condition) {
@@ -91,7 +91,7 @@ class BrokerSide final : public LogListener {
     Sequence wanted;
     for (std::uint64_t i = 0; i < times; ++i) {
       wanted = append(number);
-      log->commit();
+      log->submit();
     }
     wait_for([&] { return through[shard(number)] >= wanted || !failures.empty(); });
   }
@@ -110,7 +110,7 @@ class BrokerSide final : public LogListener {
   std::vector<ReadEnd> ends;
   std::vector<LogShard> closed;
   std::vector<std::string> full;
-  int room = 0;
+  int capacity = 0;
 
  private:
   void wake() {

@@ -1,4 +1,4 @@
-// Goal: what brokers answer to the Kafka log's writes is taken for what it says. Method: the mock cluster,
+// Target: what brokers answer to the Kafka log's writes is taken for what it says. Method: the mock cluster,
 // told to answer with errors, or down.
 #include "journal/kafka/kafka_client.hpp"
 
@@ -35,7 +35,7 @@ class KafkaClientTest : public testing::Test {
 
   static void append_one(BrokerSide& side) {
     side.append(0);
-    side.log->commit();
+    side.log->submit();
     const Sequence before = side.through[side.shard(0)];
     side.wait_for([&] { return side.through[side.shard(0)] != before || !side.failures.empty(); });
   }
@@ -97,17 +97,17 @@ TEST_F(KafkaClientTest, WhileTheBrokerIsAwayTheLogSaysSoAndGoesOn) {
   append_one(side);
   // On a busy machine the log may have waited for the broker already.
   side.full.clear();
-  side.room = 0;
+  side.capacity = 0;
   cluster_.set_down();
   side.append(0);
-  side.log->commit();
+  side.log->submit();
   side.wait_for([&] { return !side.full.empty(); });
   EXPECT_THAT(side.full, ElementsAre(HasSubstr("the journal waits: no broker")));
-  EXPECT_FALSE(side.log->has_room());
+  EXPECT_FALSE(side.log->has_capacity());
   cluster_.set_up();
   side.wait_for([&] { return side.through[side.shard(0)] == Sequence(2); });
   EXPECT_TRUE(side.failures.empty());
-  EXPECT_EQ(side.room, 1);
+  EXPECT_EQ(side.capacity, 1);
 }
 
 TEST_F(KafkaClientTest, WhatIsNotWrittenInTimeIsGivenUp) {
@@ -133,9 +133,9 @@ TEST_F(KafkaClientTest, ATopicWhosePartitionHasNoLeaderYetIsAskedForAgain) {
   BrokerSide(options(), "list", JournalId{1}).claim(0);
   const auto admin = KafkaAdmin::create(options());
   cluster_.fail_requests(kafka::api_list_offsets, RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION, 3);
-  const auto fate = admin.value()->look("list", JournalId{2}, 30s);
-  ASSERT_TRUE(fate) << fate.error().message;
-  EXPECT_EQ(fate.value(), KafkaTopicFate::made_anew);
+  const auto outcome = admin.value()->look("list", JournalId{2}, 30s);
+  ASSERT_TRUE(outcome) << outcome.error().message;
+  EXPECT_EQ(outcome.value(), KafkaTopicState::made_anew);
 }
 
 TEST_F(KafkaClientTest, AKeyThatLibrdkafkaRefusesIsNamedWithoutItsValue) {

@@ -1,4 +1,4 @@
-// Goal: the Kafka log keeps on a real broker what it keeps in the simulator. Method: two hosts' logs on
+// Target: the Kafka log keeps on a real broker what it keeps in the simulator. Method: two hosts' logs on
 // topics of a broker that SHOAL_TEST_BOOTSTRAP names (tests/kafka/with_broker.py starts one).
 #include "journal/kafka/kafka_client.hpp"
 
@@ -11,7 +11,7 @@
 #include <mutex>
 
 #include "journal/kafka/kafka_handles.hpp"
-#include "journal/kafka/kafka_topic_keeper.hpp"
+#include "journal/kafka/kafka_topic_monitor.hpp"
 #include "tests/kafka-mock/journal/broker_side.hpp"
 
 namespace shoal::journal {
@@ -137,7 +137,7 @@ TEST(KafkaBroker, AJournalSaysWhoseItIs) {
   side.claim(0);
   const Sequence begin = side.log->append(side.shard(0), CheckpointBegin{});
   const Sequence end = side.log->append(side.shard(0), CheckpointEnd{begin});
-  side.log->commit();
+  side.log->submit();
   side.wait_for([&] { return side.through[side.shard(0)] == end; });
   const auto until = std::chrono::steady_clock::now() + 30s;
   while (bounds("journal-whose", 0).first == 0 && std::chrono::steady_clock::now() < until) {
@@ -157,7 +157,7 @@ TEST(KafkaBroker, ACheckpointDeletesWhatIsBelowAndACloseIsSeen) {
   one.append_and_wait(3, 20);
   const Sequence begin = one.log->append(one.shard(3), CheckpointBegin{});
   one.log->append(one.shard(3), CheckpointEnd{begin});
-  one.log->commit();
+  one.log->submit();
   one.append(3);
   one.log->close(one.shard(3));
   one.wait_for([&] { return !one.closed.empty(); });
@@ -188,12 +188,12 @@ TEST(KafkaBroker, LargeRecordsAndManyCommitsAtOnce) {
   constexpr std::uint64_t commits = 500;
   for (std::uint64_t i = 0; i < commits; ++i) {
     for (std::uint32_t number = 0; number < shard_count; ++number) one.append(number);
-    one.log->commit();
+    one.log->submit();
   }
   one.append(0, record_bytes_max_default - 100);
   one.append(0, 600'000);
   one.append(0, 600'000);
-  one.log->commit();
+  one.log->submit();
   one.wait_for([&] { return one.through[one.shard(0)] == Sequence(commits + 3) || !one.failures.empty(); });
   EXPECT_TRUE(one.failures.empty()) << one.failures.front().message;
   one.wait_for([&] { return one.through[one.shard(3)] == Sequence(commits); });
@@ -214,7 +214,7 @@ TEST(KafkaBroker, TheKeeperTellsWhatIsWrongAndWakesWhenItIsRight) {
   std::mutex mutex;
   std::condition_variable changed;
   bool is_woken = false;
-  KafkaTopicKeeper::Options options;
+  KafkaTopicMonitor::Options options;
   options.client = client_options();
   options.client.log = [&](KafkaLogLevel level, const std::string& text) {
     const std::lock_guard lock(mutex);
@@ -222,27 +222,27 @@ TEST(KafkaBroker, TheKeeperTellsWhatIsWrongAndWakesWhenItIsRight) {
     changed.notify_one();
   };
   options.try_again_after = 10ms;
-  auto keeper = KafkaTopicKeeper::start(std::move(options));
+  auto keeper = KafkaTopicMonitor::start(std::move(options));
   ASSERT_TRUE(keeper) << keeper.error().message;
   keeper.value()->add_wake([&] {
     const std::lock_guard lock(mutex);
     is_woken = true;
     changed.notify_one();
   });
-  EXPECT_EQ(keeper.value()->trouble(), "");
+  EXPECT_EQ(keeper.value()->issue(), "");
   keeper.value()->keep({"kept", shard_count + 1});
   std::unique_lock lock(mutex);
   ASSERT_TRUE(changed.wait_for(lock, 60s, [&] { return !said.empty(); }));
   EXPECT_THAT(said, Each(HasSubstr("has 4 partitions")));
   lock.unlock();
   EXPECT_FALSE(keeper.value()->journal_of("kept"));
-  EXPECT_THAT(keeper.value()->trouble(), HasSubstr("has 4 partitions"));
+  EXPECT_THAT(keeper.value()->issue(), HasSubstr("has 4 partitions"));
   keeper.value()->keep({"kept", shard_count});
   lock.lock();
   ASSERT_TRUE(changed.wait_for(lock, 60s, [&] { return is_woken; }));
   lock.unlock();
   EXPECT_TRUE(keeper.value()->journal_of("kept"));
-  EXPECT_EQ(keeper.value()->trouble(), "");
+  EXPECT_EQ(keeper.value()->issue(), "");
   const std::lock_guard again(mutex);
   EXPECT_LE(said.size(), 2U) << "what is wrong is said once, and that there is one replica";
 }

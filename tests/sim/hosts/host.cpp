@@ -53,7 +53,7 @@ Replacements::Types types_of(const Plan& plan) {
   return types;
 }
 
-void Surroundings::trace(std::size_t node, const std::string& what) const {
+void SharedState::trace(std::size_t node, const std::string& what) const {
   if (plan.trace != nullptr) *plan.trace << world.now_ms() << " node-" << node << " " << what << "\n";
 }
 
@@ -65,7 +65,7 @@ class Host::Sink final : public kafka::RecordSender {
   kafka::SendResult send(LaneIndex, std::uint64_t tag, kafka::SinkTopic, shoal_bytes key, shoal_bytes value,
                          std::span<const shoal_header> headers, std::int64_t) override {
     const SunkRecord record = sunk_record_of(key, value, headers);
-    Surroundings& around = host_.around_;
+    SharedState& around = host_.around_;
     if (around.plan.trace != nullptr)
       around.trace(host_.node_, std::string(to_view(key)) + " emits " + record.value.substr(0, 2'000));
     around.world.trace(std::hash<std::string>{}(record.value));
@@ -84,7 +84,7 @@ class Host::Sink final : public kafka::RecordSender {
   Host& host_;
 };
 
-Host::Host(Surroundings& around, std::size_t node)
+Host::Host(SharedState& around, std::size_t node)
     : around_(around),
       node_(node),
       uid_(around.world.membership(node).self().uid),
@@ -134,7 +134,7 @@ std::unique_ptr<lanes::Lane> Host::make_lane(std::uint32_t index,
   options.random_seed = around_.chance.below(UINT32_MAX);
   options.host_number = uid_.value;
   options.tell_hold = milliseconds(tell_hold_ms);
-  options.on_trouble = [this](const lanes::Trouble& trouble) { hear(trouble); };
+  options.on_issue = [this](const lanes::Issue& issue) { hear(issue); };
   options.lease = milliseconds(500);
   options.checkpoint_bytes = 20'000;
   options.clock.context = &state;
@@ -156,7 +156,7 @@ std::unique_ptr<lanes::Lane> Host::make_lane(std::uint32_t index,
 }
 
 void Host::make_keeper() {
-  host_sharding::ShardKeeper::Options options;
+  host_sharding::ShardReconciler::Options options;
   options.self = uid_;
   options.config.lanes = static_cast<std::uint32_t>(lanes_.size());
   options.config.has_journal = around_.plan.log != LogKind::none;
@@ -207,14 +207,13 @@ void Host::hear(std::uint32_t lane, const lanes::ShardEvent& event) {
 }
 
 // The group's offset of this moment, as the controller of the sources finds it.
-void Host::hear(const lanes::Trouble& trouble) {
-  if (trouble.kind == lanes::Trouble::Kind::stopped)
-    around_.oracle.breach(trouble.topic + ": " + trouble.reason);
-  if (trouble.kind != lanes::Trouble::Kind::start_wanted) return;
-  const Offset start{around_.topics.committed(trouble.topic, trouble.partition)};
+void Host::hear(const lanes::Issue& issue) {
+  if (issue.kind == lanes::Issue::Kind::stopped) around_.oracle.breach(issue.topic + ": " + issue.reason);
+  if (issue.kind != lanes::Issue::Kind::start_wanted) return;
+  const Offset start{around_.topics.committed(issue.topic, issue.partition)};
   const char* lost_reason = start > Offset{0} ? "records have finished that no log knows of" : "";
-  group_->give_start(*types_[trouble.source.value], trouble.partition,
-                     {trouble.source, trouble.stay, start, lost_reason});
+  group_->give_start(*types_[issue.source.value], issue.partition,
+                     {issue.source, issue.stay, start, lost_reason});
 }
 
 void Host::receive_sharding(Uid from, const std::string& bytes) {

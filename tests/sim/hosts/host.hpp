@@ -1,5 +1,5 @@
 #pragma once
-// Host: one incarnation of a host, without its threads: the production lanes, ShardKeeper and logs, which
+// Host: one incarnation of a host, without its threads: the production lanes, ShardReconciler and logs, which
 // take turns in `step`. Its clock is that of its node in the world.
 
 #include <algorithm>
@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "host/lanes/group/lane_group.hpp"
-#include "host/sharding/shard_keeper.hpp"
+#include "host/sharding/shard_reconciler.hpp"
 #include "tests/sim/hosts/host_logs.hpp"
 #include "tests/sim/hosts/watched_topics.hpp"
 #include "tests/sim/pipelines/pipelines.hpp"
@@ -29,7 +29,7 @@ namespace shoal::sim::hosts {
 Replacements::Types types_of(const Plan& plan);
 
 // What the hosts of a run share. It outlives them.
-struct Surroundings {
+struct SharedState {
   const Plan& plan;
   World& world;
   Chance& chance;
@@ -50,7 +50,7 @@ class Host {
   // The parts that can stand still while the membership goes on.
   enum class Part : std::uint8_t { lanes, first_lane, lane_logs, coordinator_log, keeper, count };
 
-  Host(Surroundings& around, std::size_t node);
+  Host(SharedState& around, std::size_t node);
   // Its entities get no last turns.
   ~Host();
   Host(const Host&) = delete;
@@ -78,7 +78,7 @@ class Host {
   HostLogs& logs() { return logs_; }
 
   Uid uid() const { return uid_; }
-  const host_sharding::ShardKeeper& keeper() const { return *keeper_; }
+  const host_sharding::ShardReconciler& keeper() const { return *keeper_; }
   std::uint64_t sum(const std::function<std::uint64_t(const lanes::LaneCounters&)>& of_lane) const;
   bool has_parted() const { return group_->has_parted(); }
   // What its lanes report of tells that make no progress.
@@ -102,7 +102,7 @@ class Host {
   void make_keeper();
   void open_type(std::uint32_t type);
   void hear(std::uint32_t lane, const lanes::ShardEvent& event);
-  void hear(const lanes::Trouble& trouble);
+  void hear(const lanes::Issue& issue);
   void step_keeper(std::span<const cluster::MemberEvent> events);
   void make_up_work();
   void step_lane(std::uint32_t index);
@@ -112,14 +112,14 @@ class Host {
   std::int64_t stalled_until_ms(Part part) const { return stalled_until_ms_[static_cast<std::size_t>(part)]; }
   std::int64_t stalled_until_ms(std::uint32_t lane) const;
 
-  Surroundings& around_;
+  SharedState& around_;
   const std::size_t node_;
   const Uid uid_;
   HostLogs logs_;
   lanes::ActiveLimits limits_;
   std::vector<LaneState> lanes_;
   std::optional<lanes::LaneGroup> group_;
-  std::optional<host_sharding::ShardKeeper> keeper_;
+  std::optional<host_sharding::ShardReconciler> keeper_;
   std::vector<std::shared_ptr<const lanes::OpenType>> types_;
   std::vector<std::pair<Uid, std::string>> for_keeper_;
   std::vector<cluster::MemberEvent> events_;  // for the keeper

@@ -1,5 +1,5 @@
-// Goal: messages between hosts keep their order and are not lost unseen, whatever becomes of hosts, links and
-// logs. Method: whole hosts in one thread; each scenario over many seeds, each of which can be run again.
+// Target: messages between hosts keep their order and are not lost unseen, whatever becomes of hosts, links
+// and logs. Method: whole hosts in one thread; each scenario over many seeds, each of which can be run again.
 #include <gtest/gtest.h>
 
 #include <cstdlib>

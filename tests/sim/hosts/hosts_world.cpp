@@ -39,7 +39,7 @@ std::string text_of_table(const sharding::HomeTable& table, const std::map<Uid, 
   };
   std::string text = std::to_string(table.version().number);
   for (const auto& [number, type] : table.types()) {
-    text += " " + type.shape.name;
+    text += " " + type.spec.name;
     for (const sharding::Home& home : type.homes)
       text += " " + name(home.owner) + (home.former.exists() ? "<" + name(home.former) : "");
   }
@@ -48,7 +48,7 @@ std::string text_of_table(const sharding::HomeTable& table, const std::map<Uid, 
 
 const sharding::HomeTable::Type* type_in(const sharding::HomeTable& table, std::string_view name) {
   for (const auto& [number, type] : table.types()) {
-    if (type.shape.name == name) return &type;
+    if (type.spec.name == name) return &type;
   }
   return nullptr;
 }
@@ -309,7 +309,7 @@ std::string HostsWorld::disorder_of_shards() {
     if (view->table->version() != hosts_[nodes.front()]->keeper().view()->table->version())
       return "the tables have different versions";
     if (hosts_[node]->is_stalled()) return "a part of " + host + " stands still";
-    if (!view->troubles.empty()) return host + ": " + view->troubles.front();
+    if (!view->issues.empty()) return host + ": " + view->issues.front();
     if (view->count(sharding::Phase::open) != view->shards.size())
       return host + " has a shard that is not open";
     for (std::size_t type = 0; type < plan_.type_count(); ++type) {
@@ -331,7 +331,8 @@ std::string HostsWorld::disorder_of_messages() {
     const std::string name = "node-" + std::to_string(node);
     if (host.sum([](const Counters& lane) { return lane.waiting.tells.load(); }) > 0)
       return name + " has reliable tells that are not acknowledged";
-    if (host.sum([](const Counters& lane) { return lane.waiting.mail_bytes + lane.remote.held_bytes; }) > 0)
+    if (host.sum([](const Counters& lane) { return lane.waiting.outgoing_bytes + lane.remote.held_bytes; }) >
+        0)
       return name + " holds messages";
     if (pipelines_ && host.sum([](const Counters& lane) { return lane.waiting.asks.load(); }) > 0)
       return name + " has open asks";

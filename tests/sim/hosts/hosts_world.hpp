@@ -85,7 +85,7 @@ class HostsWorld final : private Program {
   WatchedTopics topics_{oracle_, chance_};
   std::optional<pipelines::Pipelines> pipelines_;
   std::optional<Replacements> replacements_;
-  Surroundings around_;
+  SharedState around_;
   std::map<Uid, std::size_t> nodes_;                         // of all incarnations
   std::map<Uid, std::map<Uid, std::shared_ptr<Way>>> ways_;  // by receiver and sender
   std::map<std::pair<std::size_t, std::size_t>, std::int64_t> delays_ms_;

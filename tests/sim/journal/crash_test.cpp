@@ -1,4 +1,4 @@
-// Goal: whenever the power fails, all that counted is read by the next owner, and nothing that is void.
+// Target: whenever the power fails, all that counted is read by the next owner, and nothing that is void.
 // Method: an owner on a disk in memory; before every call that changes the disk, a copy of it loses its
 // power: with nothing, everything, or a drawn choice of what was not synced. A new owner recovers from each
 // copy, and another one after the power has failed again.
@@ -24,8 +24,8 @@ std::uint64_t draws_per_call() { return wants_full_counts() ? 40 : 2; }
 
 // What the oracle outside knows of a shard.
 struct Known {
-  Texts appended;             // whatever was tried, by its sequence
-  std::uint64_t counted = 0;  // all up to here has been answered
+  Texts appended;               // whatever was tried, by its sequence
+  std::uint64_t committed = 0;  // all up to here has been answered
 };
 
 class CrashTest : public testing::Test {
@@ -65,14 +65,14 @@ class CrashTest : public testing::Test {
       found[shard] = texts.value();
       // It goes on from there.
       found[shard][owner.append(shard, "after")] = "after";
-      ASSERT_EQ(owner.commit().counted.size(), 1U);
+      ASSERT_EQ(owner.commit().committed.size(), 1U);
     }
   }
 
   void check(const Texts& texts, const Known& known, const char* how) const {
     for (const auto& [sequence, text] : known.appended) {
       const auto found = texts.find(sequence);
-      if (sequence <= known.counted) {
+      if (sequence <= known.committed) {
         ASSERT_NE(found, texts.end()) << how << calls_ << ": lost " << sequence;
       }
     }
@@ -105,8 +105,8 @@ class CrashTest : public testing::Test {
   void commit(Owner& owner) { settle(owner.commit()); }
   void settle(const CommitOutcome& outcome) {
     ASSERT_EQ(outcome.state, CommitState::done) << outcome.message;
-    for (const auto& counted : outcome.counted)
-      known_[counted.shard.shard.value].counted = counted.through.value;
+    for (const auto& committed : outcome.committed)
+      known_[committed.shard.shard.value].committed = committed.through.value;
   }
   void take_over(Owner& owner, std::uint32_t shard) {
     ASSERT_TRUE(std::holds_alternative<journal::Claimed>(owner.claim(shard)));

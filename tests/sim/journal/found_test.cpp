@@ -1,4 +1,4 @@
-// Goal: what the journal's world has found stays mended. Method: the shortest way to it, by hand.
+// Target: what the journal's world has found stays mended. Method: the shortest way to it, by hand.
 #include <gtest/gtest.h>
 
 #include <random>
@@ -37,7 +37,7 @@ class FoundTest : public testing::Test {
   }
   static void append(const Process& process) {
     process->append(0, std::string(400, 'x'));
-    EXPECT_EQ(process->commit().counted.size(), 1U);
+    EXPECT_EQ(process->commit().committed.size(), 1U);
   }
   // The next commit with a checkpoint does not fit into the first segment.
   static void fill_first_segment(const Process& process) {
@@ -55,7 +55,7 @@ TEST_F(FoundTest, AnOwnerOfWhichOnlyTheLastCommitIsLeftIsFollowed) {
   Process first = start(1);
   take_over(first);
   fill_first_segment(first);
-  ASSERT_EQ(first->commit().counted.size(), 1U);
+  ASSERT_EQ(first->commit().committed.size(), 1U);
   ASSERT_EQ(first->log().data().segments(), 1U);
   const std::uint64_t next = first->next(0);
   disk_.kill(1);
@@ -82,10 +82,10 @@ TEST_F(FoundTest, WhatAnOvertakenClaimHasAppendedAgainStays) {
   ASSERT_TRUE(has_run);
   while (second->log().data().segments() < 3) {
     second->append(1, std::string(400, 'x'));
-    ASSERT_EQ(second->commit().counted.size(), 1U);
+    ASSERT_EQ(second->commit().committed.size(), 1U);
   }
   second->end_checkpoint(1, second->begin_empty_checkpoint(1));
-  ASSERT_EQ(second->commit().counted.size(), 1U);
+  ASSERT_EQ(second->commit().committed.size(), 1U);
   EXPECT_EQ(second->log().data().segments(), 3U);
   const Process last = start(4);
   take_over(last);
@@ -108,7 +108,7 @@ TEST_F(FoundTest, AClaimThatWasStoppedBeforeItsFileWasMadeBlocksNobody) {
     Process fourth = start(4);
     take_over(fourth);
     fourth->append_checkpoint(0);
-    EXPECT_EQ(fourth->commit().counted.size(), 1U);
+    EXPECT_EQ(fourth->commit().committed.size(), 1U);
     EXPECT_FALSE(disk_.has("shards/list/0/2"));
     return Fault::none;
   });
@@ -140,7 +140,7 @@ TEST_F(FoundTest, AClaimMadeAnewIsNotTakenForTheDeletedOne) {
     disk_.kill(3);
     take_over(fourth);
     fourth->append_checkpoint(0);
-    EXPECT_EQ(fourth->commit().counted.size(), 1U);
+    EXPECT_EQ(fourth->commit().committed.size(), 1U);
     EXPECT_FALSE(disk_.has("shards/list/0/1"));
     return Fault::none;
   });
@@ -150,7 +150,7 @@ TEST_F(FoundTest, AClaimMadeAnewIsNotTakenForTheDeletedOne) {
   ASSERT_FALSE(disk_.has("shards/list/0/2"));
   first->append(0, "nobody has this answered");
   const auto outcome = first->commit();
-  EXPECT_TRUE(outcome.counted.empty());
+  EXPECT_TRUE(outcome.committed.empty());
   ASSERT_EQ(outcome.failed.size(), 1U);
   EXPECT_EQ(outcome.failed.front().reason, journal::LogFailure::newer_claim);
 }
@@ -185,7 +185,7 @@ TEST_F(FoundTest, AnOwnerThatGoesOnIsNotTakenForDamage) {
     const bool is_next = call.process == 2 && call.call == Call::open && call.path.ends_with(".000001");
     if (!is_next || ++looks != 2) return Fault::none;
     for (int i = 0; i < 40; ++i) first->append(0, std::string(400, 'y'));
-    EXPECT_TRUE(first->commit().counted.empty());
+    EXPECT_TRUE(first->commit().committed.empty());
     EXPECT_GT(first->log().data().segments(), 2U);
     return Fault::none;
   });
@@ -236,7 +236,7 @@ TEST_F(FoundTest, ADiskThatIsFullAtTheBeginOfASegmentIsTriedAgain) {
   EXPECT_FALSE(is_full);
   const auto outcome = owner->commit();
   EXPECT_EQ(outcome.state, CommitState::done) << outcome.message;
-  EXPECT_EQ(outcome.counted.size(), 1U);
+  EXPECT_EQ(outcome.committed.size(), 1U);
 }
 
 }  // namespace

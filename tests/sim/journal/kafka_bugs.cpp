@@ -86,7 +86,7 @@ void SpoiledTopics::written(const KafkaWritten& outcome) {
   KafkaWritten told = outcome;
   if (bug_ == KafkaBug::counts_failures && !told.is_acknowledged)
     told = {told.place, told.ticket, told.bytes, true, at.next, ""};
-  const bool is_unknown = !outcome.offset && bug_ == KafkaBug::takes_unknown_as_counted;
+  const bool is_unknown = !outcome.offset && bug_ == KafkaBug::takes_unknown_as_committed;
   if (told.is_acknowledged && (is_unknown || bug_ == KafkaBug::answers_without_rule)) told.offset = at.next;
   if (told.offset) at.next = offset_after(*told.offset);
   if (bug_ == KafkaBug::deletes_below_void && told.offset && sent.marks.begins_checkpoint &&

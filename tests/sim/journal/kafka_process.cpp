@@ -40,7 +40,7 @@ LogShard list_shard(std::uint32_t shard) { return {type_number(type_name), Shard
 
 }  // namespace
 
-KafkaProcess::KafkaProcess(KafkaSurroundings& world, std::uint32_t number, std::uint64_t owner)
+KafkaProcess::KafkaProcess(KafkaSharedState& world, std::uint32_t number, std::uint64_t owner)
     : world_(world), number_(number), shards_(world.oracles.size()) {
   auto client = std::make_unique<MemoryClient>(world.kafka, world.chance, world.has_early_ends);
   client_ = client.get();
@@ -68,16 +68,16 @@ void KafkaProcess::step(KafkaStep step, std::uint32_t number) {
     if (shard.phase == Phase::none) claim(number, step);
     return;
   }
-  if (shard.phase != Phase::open || !log_->has_room()) return;
+  if (shard.phase != Phase::open || !log_->has_capacity()) return;
   switch (step) {
     case KafkaStep::append:
       return append_text(number);
     case KafkaStep::commit:
-      return log_->commit();
+      return log_->submit();
     case KafkaStep::checkpoint:
       if (!shard.begun) begin_checkpoint(number);
       end_checkpoint(number);
-      return log_->commit();
+      return log_->submit();
     case KafkaStep::begin_checkpoint:
       if (!shard.begun) begin_checkpoint(number);
       return;
@@ -173,11 +173,11 @@ void KafkaProcess::claim_refused(const ClaimRefused& outcome) {
   shards_[outcome.shard.value] = {};
 }
 
-void KafkaProcess::counted(const Counted& outcome) {
+void KafkaProcess::committed(const Committed& outcome) {
   world_.note(outcome.through.value);
   write_trace("counts in shard " + std::to_string(outcome.shard.shard.value) + " through " +
               std::to_string(outcome.through.value));
-  world_.oracles[outcome.shard.shard.value].counted(outcome.epoch.value, outcome.through.value);
+  world_.oracles[outcome.shard.shard.value].committed(outcome.epoch.value, outcome.through.value);
 }
 
 void KafkaProcess::failed(const Failed& outcome) {

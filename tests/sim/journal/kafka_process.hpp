@@ -17,7 +17,7 @@
 namespace shoal::sim {
 
 // What the processes of a world share.
-struct KafkaSurroundings {
+struct KafkaSharedState {
   MemoryKafka& kafka;
   Chance& chance;
   std::vector<LogOracle>& oracles;  // of each shard
@@ -47,7 +47,7 @@ enum class KafkaStep : std::uint8_t {
 
 class KafkaProcess final : private journal::LogListener {
  public:
-  KafkaProcess(KafkaSurroundings& world, std::uint32_t number, std::uint64_t owner);
+  KafkaProcess(KafkaSharedState& world, std::uint32_t number, std::uint64_t owner);
 
   // Of one shard, where it makes sense.
   void step(KafkaStep step, std::uint32_t shard);
@@ -80,13 +80,13 @@ class KafkaProcess final : private journal::LogListener {
 
   void claimed(const journal::Claimed& outcome) override;
   void claim_refused(const journal::ClaimRefused& outcome) override;
-  void counted(const journal::Counted& outcome) override;
+  void committed(const journal::Committed& outcome) override;
   void failed(const journal::Failed& outcome) override;
   void read_chunk(const journal::ReadChunk& chunk) override;
   void read_end(const journal::ReadEnd& outcome) override;
   void shard_closed(journal::LogShard shard) override;
   void disk_full(const std::string&) override {}
-  void disk_has_room() override {}
+  void disk_has_space() override {}
 
   void claim(std::uint32_t shard, KafkaStep how);
   void append_text(std::uint32_t shard);
@@ -95,7 +95,7 @@ class KafkaProcess final : private journal::LogListener {
   journal::Sequence put(Shard& shard, std::uint32_t number, const journal::RecordBody& body);
   void write_trace(const std::string& what) const;
 
-  KafkaSurroundings& world_;
+  KafkaSharedState& world_;
   std::uint32_t number_;
   MemoryClient* client_;
   std::unique_ptr<journal::KafkaLog> log_;

@@ -16,13 +16,13 @@ KafkaWorld::KafkaWorld(const KafkaPlan& plan, Chance& chance)
       chance_(chance),
       kafka_(plan.shards),
       oracles_(plan.shards, LogOracle(breaches_)),
-      surroundings_{kafka_, chance, oracles_, decisions_, plan.bug, plan.has_early_ends, plan.trace} {
+      shared_state_{kafka_, chance, oracles_, decisions_, plan.bug, plan.has_early_ends, plan.trace} {
   while (processes_.size() < plan.processes) start_process();
 }
 
 void KafkaWorld::start_process() {
   const std::uint32_t number = next_process_++;
-  processes_.push_back(std::make_unique<KafkaProcess>(surroundings_, number, number));
+  processes_.push_back(std::make_unique<KafkaProcess>(shared_state_, number, number));
 }
 
 void KafkaWorld::kill(std::size_t index) {
@@ -38,7 +38,7 @@ void KafkaWorld::land(KafkaProcess& process, std::uint32_t shard) {
     landing = faults[chance_.below(faults.size())];
   }
   if (!process.client().land(shard, landing)) return;
-  surroundings_.note(static_cast<std::uint64_t>(landing));
+  shared_state_.note(static_cast<std::uint64_t>(landing));
   if (plan_.trace == nullptr) return;
   *plan_.trace << process.number() << "   a message for shard " << shard
                << " lands: " << static_cast<int>(landing) << ", the end is " << kafka_.end(shard) << "\n";
@@ -52,7 +52,7 @@ void KafkaWorld::land_stray() {
   strays.erase(at);
   if (chance_.once_in(2)) return;  // never
   kafka_.append(stray.partition, stray.message);
-  surroundings_.note(stray.partition);
+  shared_state_.note(stray.partition);
   if (plan_.trace != nullptr) *plan_.trace << "0   a late message lands in shard " << stray.partition << "\n";
 }
 
@@ -71,7 +71,7 @@ void KafkaWorld::step(KafkaProcess& process, std::uint32_t shard) {
 
 void KafkaWorld::act() {
   const std::uint64_t what = chance_.below(100);
-  surroundings_.note(what);
+  shared_state_.note(what);
   if (what < 40) return step(any(), any_shard());
   if (what < 65) return land(any(), any_shard());
   if (what < 95) {
@@ -150,7 +150,7 @@ bool KafkaWorld::opens_copy(KafkaProcess& process, std::uint32_t shard, const Te
 
 // Returns how many were refused. Requires: the only process has recovered all shards.
 std::uint64_t KafkaWorld::claim_copies() {
-  surroundings_.is_copy = true;
+  shared_state_.is_copy = true;
   start_process();
   std::uint64_t refused = 0;
   for (std::uint32_t shard = 0; shard < plan_.shards; ++shard) {
@@ -163,7 +163,7 @@ KafkaRun KafkaWorld::run() {
   for (std::uint64_t i = 0; i < plan_.steps && breaches_.empty(); ++i) act();
   if (breaches_.empty()) finish();
   if (breaches_.empty()) recover();
-  KafkaRun run{{}, surroundings_.hash, 0, surroundings_.owners, 0};
+  KafkaRun run{{}, shared_state_.hash, 0, shared_state_.owners, 0};
   for (std::uint32_t shard = 0; shard < plan_.shards; ++shard) {
     run.known += oracles_[shard].texts_known();
     run.deleted += static_cast<std::uint64_t>(kafka_.low(shard));

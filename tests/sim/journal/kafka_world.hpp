@@ -63,7 +63,7 @@ class KafkaWorld {
   std::vector<std::string> breaches_;
   std::vector<LogOracle> oracles_;
   std::vector<journal::Decision> decisions_;
-  KafkaSurroundings surroundings_;
+  KafkaSharedState shared_state_;
   std::vector<std::unique_ptr<KafkaProcess>> processes_;
   std::uint32_t next_process_ = 1;
 };

@@ -91,12 +91,12 @@ void LogOracle::read(std::uint64_t epoch, const Texts& texts) {
   own.has_read = true;
 }
 
-void LogOracle::counted(std::uint64_t epoch, std::uint64_t through) {
+void LogOracle::committed(std::uint64_t epoch, std::uint64_t through) {
   Ownership& own = ownerships_[epoch];
-  for (auto at = own.tried.upper_bound(own.counted); at != own.tried.end() && at->first <= through; ++at) {
+  for (auto at = own.tried.upper_bound(own.committed); at != own.tried.end() && at->first <= through; ++at) {
     believe(epoch, at->first, at->second);
   }
-  own.counted = std::max(own.counted, through);
+  own.committed = std::max(own.committed, through);
 }
 
 std::uint64_t LogOracle::state() const {
@@ -104,7 +104,7 @@ std::uint64_t LogOracle::state() const {
   for (const auto& [epoch, own] : ownerships_) {
     for (const std::uint64_t number :
          {epoch, std::uint64_t{own.process}, std::uint64_t{own.is_claimed}, std::uint64_t{own.has_read},
-          own.counted, own.decision ? own.decision->coordinator_epoch : 0}) {
+          own.committed, own.decision ? own.decision->coordinator_epoch : 0}) {
       hash.add(number);
     }
     add(hash, own.texts);

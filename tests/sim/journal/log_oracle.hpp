@@ -24,7 +24,7 @@ class LogOracle {
   // Who has it read this.
   void read(std::uint64_t epoch, const Texts& texts);
   // It may answer for all that it tried up to there.
-  void counted(std::uint64_t epoch, std::uint64_t through);
+  void committed(std::uint64_t epoch, std::uint64_t through);
   void breach(const std::string& what) { breaches_.push_back(what); }
 
   // Of the last who claimed, or wrote.
@@ -45,7 +45,7 @@ class LogOracle {
     bool has_read = false;
     Texts texts;  // that it read
     Texts tried;
-    std::uint64_t counted = 0;
+    std::uint64_t committed = 0;
   };
 
   // From now on every owner of a later epoch has it.

@@ -253,11 +253,11 @@ bool LogWorld::Process::settle(const CommitOutcome& outcome) {
     if (world_.is_disk_sound_) oracle(0).breach("a commit fails: " + outcome.message);
     return false;
   }
-  for (const Counted& counted : outcome.counted) {
-    world_.note(counted.through.value);
-    world_.trace(number_, "counts in shard " + std::to_string(counted.shard.shard.value) + " through " +
-                              std::to_string(counted.through.value));
-    oracle(counted.shard.shard.value).counted(counted.epoch.value, counted.through.value);
+  for (const Committed& committed : outcome.committed) {
+    world_.note(committed.through.value);
+    world_.trace(number_, "counts in shard " + std::to_string(committed.shard.shard.value) + " through " +
+                              std::to_string(committed.through.value));
+    oracle(committed.shard.shard.value).committed(committed.epoch.value, committed.through.value);
   }
   for (const LogShard closed : outcome.closed) lost(closed.shard.value);
   for (const Failed& failed : outcome.failed) lost(failed.shard.shard.value);
@@ -267,10 +267,10 @@ bool LogWorld::Process::settle(const CommitOutcome& outcome) {
 // The log has deleted below its checkpoint, as if it counted; what it may answer for is as ever.
 bool LogWorld::Process::settle_blind(const CommitOutcome& outcome) {
   CommitOutcome seen = outcome;
-  std::erase_if(seen.counted, [&](const Counted& counted) {
-    const std::uint32_t number = counted.shard.shard.value;
-    if (!owner_->log().owns(counted.shard, counted.epoch)) return false;  // it is closed
-    if (!owner_->log().look(counted.shard)) return false;
+  std::erase_if(seen.committed, [&](const Committed& committed) {
+    const std::uint32_t number = committed.shard.shard.value;
+    if (!owner_->log().owns(committed.shard, committed.epoch)) return false;  // it is closed
+    if (!owner_->log().look(committed.shard)) return false;
     lost(number);
     return true;
   });

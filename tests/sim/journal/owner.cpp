@@ -83,7 +83,7 @@ std::variant<Claimed, ClaimRefused> Owner::claim(std::uint32_t shard, std::optio
 }
 
 Result<Texts> Owner::read(std::uint32_t shard) {
-  SHOAL_TRY(texts, read_through(shard, log_->counted(log_shard(shard))));
+  SHOAL_TRY(texts, read_through(shard, log_->committed(log_shard(shard))));
   shards_[shard].texts = texts;
   return texts;
 }
@@ -167,7 +167,7 @@ void Owner::write_head(const DataFile::Place& of) {
 }
 
 void Owner::write_ahead(const DataFile::Place& next) {
-  if (buffer_.empty() || buffer_.bytes() > next.room) return;
+  if (buffer_.empty() || buffer_.bytes() > next.capacity) return;
   log_->data().write_ahead(buffer_, next);
   if (commits_ahead_) write_head(next);
 }

@@ -1,5 +1,5 @@
-// Goal: what the journal's world checks would find a log that loses something. Method: every planted bug, in
-// seeds and in short stories gone through in every order, until one of them breaches.
+// Target: what the journal's world checks would find a log that loses something. Method: every planted bug,
+// in seeds and in short stories gone through in every order, until one of them breaches.
 #include <gtest/gtest.h>
 
 #include <iostream>

@@ -166,10 +166,10 @@ void LaneWorld::Host::make_lane() {
   };
   options.random_seed = world_.ids_();
   options.host_number = world_.ids_();
-  options.on_trouble = [this](const lanes::Trouble& trouble) {
-    world_.trace(number_, "trouble with " + trouble.topic + ": " + trouble.reason);
-    if (trouble.reason == lost_log && world_.is_disk_sound_)
-      world_.oracle_.breach(trouble.topic + ": records have finished that no log knows of");
+  options.on_issue = [this](const lanes::Issue& issue) {
+    world_.trace(number_, "trouble with " + issue.topic + ": " + issue.reason);
+    if (issue.reason == lost_log && world_.is_disk_sound_)
+      world_.oracle_.breach(issue.topic + ": records have finished that no log knows of");
   };
   const LanePlan& plan = world_.plan_;
   const bool has_longer = plan.longer_lease_ms > 0 && number_ % 2 == 0;
@@ -331,9 +331,9 @@ bool LaneWorld::Host::ask(std::uint32_t type, const std::string& id, const std::
 
 bool LaneWorld::Host::put(lanes::Message& message, std::int64_t timeout_ms) {
   message.deadline = lanes::Clock::time_point(std::chrono::nanoseconds(steady_ns() + timeout_ms * ms));
-  auto parcel = std::make_unique<lanes::Parcel>();
-  lanes::add(*parcel, message);
-  return lane_->put(parcel);
+  auto message_batch = std::make_unique<lanes::MessageBatch>();
+  lanes::add(*message_batch, message);
+  return lane_->put(message_batch);
 }
 
 }  // namespace shoal::sim

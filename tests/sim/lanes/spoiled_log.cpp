@@ -89,7 +89,7 @@ Sequence SpoiledLog::append(LogShard shard, const RecordBody& body) {
   spoil_counting(shard, body);
   // So the look at the clock comes after it, and is late where the lane stands in between.
   if (options_.bug == LaneBug::leases_after_commit) {
-    log_->commit();
+    log_->submit();
     options_.stand_still();
   }
   const Sequence last = own.last;
@@ -113,12 +113,12 @@ void SpoiledLog::spoil_telling(LogShard shard, const Effects* effects) {
   if (!effects->emits.empty() && !effects->sources.empty()) told_[shard] = own_.at(shard).last;
 }
 
-void SpoiledLog::commit() {
+void SpoiledLog::submit() {
   if (options_.bug == LaneBug::answers_before_counting) {
     for (const auto& [shard, own] : own_) early_[shard] = own.last;
   }
   for (const auto& [shard, through] : std::exchange(told_, {})) early_[shard] = through;
-  if (!is_dead_) log_->commit();
+  if (!is_dead_) log_->submit();
   options_.at_call();
 }
 
@@ -132,7 +132,7 @@ bool SpoiledLog::poll(LogListener& listener) {
   const auto early = std::exchange(early_, {});
   for (const auto& [shard, through] : early) {
     const auto own = own_.find(shard);
-    if (own != own_.end()) listener.counted({shard, own->second.epoch, through});
+    if (own != own_.end()) listener.committed({shard, own->second.epoch, through});
   }
   return log_->poll(*this) || !early.empty();
 }
@@ -171,7 +171,7 @@ void SpoiledLog::claim_refused(const ClaimRefused& outcome) {
   listener_->claim_refused(outcome);
 }
 
-void SpoiledLog::counted(const Counted& outcome) {
+void SpoiledLog::committed(const Committed& outcome) {
   const auto own = own_.find(outcome.shard);
   if (own != own_.end()) {
     auto& turns = own->second.turns;
@@ -180,7 +180,7 @@ void SpoiledLog::counted(const Counted& outcome) {
   trace("counts " + std::to_string(outcome.shard.type.value % 10) + "/" +
         std::to_string(outcome.shard.shard.value) + " " + std::to_string(outcome.epoch.value) + ":" +
         std::to_string(outcome.through.value));
-  listener_->counted(outcome);
+  listener_->committed(outcome);
 }
 
 void SpoiledLog::failed(const Failed& outcome) {

@@ -45,10 +45,10 @@ class SpoiledLog final : public journal::LaneLog, private journal::LogListener {
   void read(journal::LogShard shard, journal::Sequence from) override;
   void give_back(const journal::ReadChunk& chunk) override;
   journal::Sequence append(journal::LogShard shard, const journal::RecordBody& body) override;
-  void commit() override;
-  bool has_room() const override { return log_->has_room(); }
+  void submit() override;
+  bool has_capacity() const override { return log_->has_capacity(); }
   std::size_t record_bytes_max() const override { return log_->record_bytes_max(); }
-  std::uint64_t kept_bytes(journal::LogShard shard) const override { return log_->kept_bytes(shard); }
+  std::uint64_t retained_bytes(journal::LogShard shard) const override { return log_->retained_bytes(shard); }
   void close(journal::LogShard shard) override { log_->close(shard); }
   bool poll(journal::LogListener& listener) override;
 
@@ -62,13 +62,13 @@ class SpoiledLog final : public journal::LaneLog, private journal::LogListener {
 
   void claimed(const journal::Claimed& outcome) override;
   void claim_refused(const journal::ClaimRefused& outcome) override;
-  void counted(const journal::Counted& outcome) override;
+  void committed(const journal::Committed& outcome) override;
   void failed(const journal::Failed& outcome) override;
   void read_chunk(const journal::ReadChunk& chunk) override;
   void read_end(const journal::ReadEnd& outcome) override;
   void shard_closed(journal::LogShard shard) override;
   void disk_full(const std::string& message) override { listener_->disk_full(message); }
-  void disk_has_room() override { listener_->disk_has_room(); }
+  void disk_has_space() override { listener_->disk_has_space(); }
 
   void trace(const std::string& what) const;
   void spoil_counting(journal::LogShard shard, const journal::RecordBody& body);

@@ -25,7 +25,7 @@ constexpr std::size_t host_count = 3;
 constexpr std::size_t step_count = 1'500;
 constexpr std::size_t quiet_rounds = 20;
 // Of a link, and of a sender in an inbox: frames of a former session can fill the inbox.
-constexpr std::size_t room_bytes = 1'000;
+constexpr std::size_t capacity_bytes = 1'000;
 
 // Bytes on their way in one direction.
 struct Pipe {
@@ -65,7 +65,7 @@ struct Host {
 
   Node node;
   Admission admission;
-  ReceivingSessions sessions{{0, room_bytes, room_bytes, room_bytes}, 1'000};
+  ReceivingSessions sessions{{0, capacity_bytes, capacity_bytes, capacity_bytes}, 1'000};
   std::array<std::deque<Received>, channels> inboxes;
   std::array<std::size_t, channels> taken_frames{};  // not yet acknowledged
   std::array<Way, host_count> ways;
@@ -190,7 +190,7 @@ class SessionWorld {
   void send(Way& way, std::size_t to, Channel channel) {
     Batch batch(channel);
     batch.add(std::to_string(messages_.size()));
-    if (way.used_bytes[index_of(channel)] + batch.waiting_bytes() > room_bytes) return;
+    if (way.used_bytes[index_of(channel)] + batch.waiting_bytes() > capacity_bytes) return;
     way.used_bytes[index_of(channel)] += batch.waiting_bytes();
     const Uid uid = one_in(8) ? former_uids_[to] : hosts_[to]->node.uid;
     messages_.push_back({uid, way.session});
@@ -256,9 +256,9 @@ class SessionWorld {
     way.outbox.take_settled(all);
     for (const Settled& settled : all) {
       const Message& message = messages_[serial_of(*settled.batch.begin())];
-      if (settled.fate == Fate::delivered) {
+      if (settled.outcome == Outcome::delivered) {
         require(message.is_taken, "room is back for a message that nobody took");
-      } else if (settled.fate == Fate::replaced) {
+      } else if (settled.outcome == Outcome::replaced) {
         const Uid meant = message.to == Uid{} ? settled.to : message.to;
         require(meant != hosts_[to]->node.uid, "a message for a living incarnation is dropped");
       } else {
@@ -266,7 +266,7 @@ class SessionWorld {
       }
       require(settled.was_sent == (message.carrier != nullptr), "it is reported wrongly whether it was sent");
       const bool broke = message.carrier != nullptr && message.carrier != way.connection;
-      if (bug_ == SessionBug::room_lost_with_a_break && broke) continue;
+      if (bug_ == SessionBug::capacity_lost_with_a_break && broke) continue;
       way.used_bytes[index_of(settled.batch.channel())] -= settled.batch.waiting_bytes();
     }
   }
@@ -309,7 +309,7 @@ class SessionWorld {
     }
     const auto verdict = host.sessions.receive(speaker.session, batch);
     if (verdict == ReceivingSessions::Verdict::accepted) {
-      require(bytes <= room_bytes, "an inbox holds more of one host than its bound");
+      require(bytes <= capacity_bytes, "an inbox holds more of one host than its bound");
       inbox.push_back({speaker.node, std::move(batch)});
     } else if (verdict == ReceivingSessions::Verdict::over_bound) {
       require(has_former || host.taken_frames[index_of(batch.channel())] > 0,

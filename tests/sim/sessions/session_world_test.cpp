@@ -1,4 +1,4 @@
-// Goal: between two living hosts nothing is lost, doubled or reordered, and the oracles see it where it is.
+// Target: between two living hosts nothing is lost, doubled or reordered, and the oracles see it where it is.
 // Method: the session world over many seeds, as it is and with each planted bug; a failing seed is printed.
 #include "tests/sim/sessions/session_world.hpp"
 
@@ -30,7 +30,7 @@ bool is_caught(SessionBug bug) {
 
 TEST(SessionWorldTest, EveryPlantedBugIsCaught) {
   EXPECT_TRUE(is_caught(SessionBug::numbered_anew));
-  EXPECT_TRUE(is_caught(SessionBug::room_lost_with_a_break));
+  EXPECT_TRUE(is_caught(SessionBug::capacity_lost_with_a_break));
   EXPECT_TRUE(is_caught(SessionBug::acknowledged_on_arrival));
   EXPECT_TRUE(is_caught(SessionBug::no_reminder));
   EXPECT_TRUE(is_caught(SessionBug::restart_unseen));

@@ -93,8 +93,8 @@ class DeploymentWorld final : private Companion {
         follow(node, deployment.version, 1 + static_cast<std::int64_t>(random_.below(2'000)));
     }
     // Within one step the table may have moved on after the order.
-    for (const sharding::ShardOrder& order : outputs.shards) {
-      if (order.kind != sharding::ShardOrder::Kind::open) continue;
+    for (const sharding::ShardCommand& order : outputs.shards) {
+      if (order.kind != sharding::ShardCommand::Kind::open) continue;
       const sharding::DeploymentVersion& followed = member.followed.at(order.key.type);
       const auto decided = decided_at_.find({followed.module, table.deployment_number(followed.module)});
       hosts_.expect(followed.number >= table.deployment_number(followed.module) ||

@@ -1,4 +1,5 @@
-// Goal: sharding holds at 200 hosts and 2,000 shards. Method: crashes, a leave, a split and joins in one run.
+// Target: sharding holds at 200 hosts and 2,000 shards. Method: crashes, a leave, a split and joins in one
+// run.
 
 #include <gtest/gtest.h>
 

@@ -18,27 +18,27 @@ std::optional<Uid> moves_from(const Change& change, ShardKey key, const Home& ho
 
 }  // namespace
 
-MoveOracle::Wish MoveOracle::asked(std::size_t node, const sharding::StrategyAsk& ask,
-                                   const HomeTable* table) const {
+MoveOracle::DesiredMove MoveOracle::asked(std::size_t node, const sharding::StrategyAsk& ask,
+                                          const HomeTable* table) const {
   ShardingOracle& oracle = facts_.hosts().oracle();
   const AllocationView& view = ask.view;
   const TypeNumber type = facts_.number_of(view.type);
   const bool is_shown = requests_.awaits_plan(node, type);
   const bool tries_files = (table == nullptr || table->policy(type).files != ask.choice) &&
                            facts_.has_file_said(facts_.hosts().uid(node), type, ask.choice);
-  Wish wish{type, ask.choice, active_members(node), !is_shown && !tries_files, {}};
-  if (is_shown) return wish;
+  DesiredMove desired{type, ask.choice, active_members(node), !is_shown && !tries_files, {}};
+  if (is_shown) return desired;
   for (const AllocationView::Member& member : view.members) {
     const auto is_it = [&](Uid uid) { return facts_.name_of(uid) == member.name; };
-    if (std::ranges::none_of(wish.members, is_it)) {
+    if (std::ranges::none_of(desired.members, is_it)) {
       oracle.breach("a view has " + member.name + ", which leaves or is unreachable");
     }
   }
-  if (table == nullptr) return wish;
+  if (table == nullptr) return desired;
   const auto failure = failures_.find({facts_.hosts().uid(node), type});
-  if (wish.is_for_goal && failure != failures_.end() && failure->second.epoch == table->version().epoch &&
-      failure->second.policy == table->policy(type) && !facts_.may_offers_differ(node) &&
-      facts_.is_within(node, failure->second.since, 60'000)) {
+  if (desired.is_for_target && failure != failures_.end() &&
+      failure->second.epoch == table->version().epoch && failure->second.policy == table->policy(type) &&
+      !facts_.may_offers_differ(node) && facts_.is_within(node, failure->second.since, 60'000)) {
     oracle.breach("the strategy of type " + view.type + " is asked again within a minute of its failure");
   }
   for (const auto& [key, host] : table->pins(type)) {
@@ -47,16 +47,17 @@ MoveOracle::Wish MoveOracle::asked(std::size_t node, const sharding::StrategyAsk
     if (member != view.members.end() && is_free)
       oracle.breach("a view leaves pinned " + text_of(key) + " free");
   }
-  return wish;
+  return desired;
 }
 
 // An answer for the goal replaces all before it, and so does a failure.
-void MoveOracle::answered(std::size_t node, Wish wish) {
-  std::vector<Wish>& wishes = wishes_[{facts_.hosts().uid(node), wish.type}];
-  if (wish.is_for_goal) {
-    std::erase_if(wishes, [&](const Wish& earlier) { return earlier.choice == wish.choice; });
+void MoveOracle::answered(std::size_t node, DesiredMove desired) {
+  std::vector<DesiredMove>& desired_moves = desired_moves_[{facts_.hosts().uid(node), desired.type}];
+  if (desired.is_for_target) {
+    std::erase_if(desired_moves,
+                  [&](const DesiredMove& earlier) { return earlier.choice == desired.choice; });
   }
-  if (!wish.homes.empty()) wishes.push_back(std::move(wish));
+  if (!desired.homes.empty()) desired_moves.push_back(std::move(desired));
 }
 
 void MoveOracle::failed(std::size_t node, const sharding::StrategyFailure& failure) {
@@ -133,16 +134,17 @@ std::string MoveOracle::judge_balance(const Change& change, ShardKey key, const 
   if (rests) return "before its rest is over";
   const std::string to = facts_.name_of(home.owner.member);
   if (std::string promise = requests_.promise_against(change, key, to); !promise.empty()) return promise;
-  return is_wished(change, key, to) ? "" : "though its strategy does not want that";
+  return is_desired(change, key, to) ? "" : "though its strategy does not want that";
 }
 
-bool MoveOracle::is_wished(const Change& change, ShardKey key, const std::string& to) const {
+bool MoveOracle::is_desired(const Change& change, ShardKey key, const std::string& to) const {
   const Choice& choice = change.after.policy(key.type).choice;
   if (choice.is_built_in() || requests_.is_shown(change.node, key, to)) return true;
-  const auto wishes = wishes_.find({facts_.hosts().uid(change.node), key.type});
-  return wishes != wishes_.end() && std::ranges::any_of(wishes->second, [&](const Wish& wish) {
-           return wish.choice == choice && wish.homes[key.shard.value] == to &&
-                  wish.members == active_members(change.node);
+  const auto desired_moves = desired_moves_.find({facts_.hosts().uid(change.node), key.type});
+  return desired_moves != desired_moves_.end() &&
+         std::ranges::any_of(desired_moves->second, [&](const DesiredMove& desired) {
+           return desired.choice == choice && desired.homes[key.shard.value] == to &&
+                  desired.members == active_members(change.node);
          });
 }
 

@@ -87,7 +87,7 @@ void RequestOracle::replied(std::size_t node, const sharding::Replied& replied) 
   const auto* pause = std::get_if<PauseRequest>(&open.request);
   if (pause == nullptr || !open.is_alone) return;
   for (const auto& [number, type] : open.tables.back()->types()) {
-    const bool is_meant = pause->type.empty() || pause->type == type.shape.name;
+    const bool is_meant = pause->type.empty() || pause->type == type.spec.name;
     const bool was_there = open.tables.front()->find(number) != nullptr;
     if (is_meant && was_there) pauses_[number] = {open.since, static_cast<std::int64_t>(pause->for_ms)};
   }
@@ -112,7 +112,7 @@ bool RequestOracle::stands(const Open& open, const sharding::Reply& reply, const
   }
   const auto& pause = std::get<PauseRequest>(open.request);
   return std::ranges::all_of(table.types(), [&](const auto& each) {
-    const bool is_meant = pause.type.empty() || pause.type == each.second.shape.name;
+    const bool is_meant = pause.type.empty() || pause.type == each.second.spec.name;
     return !is_meant || (table.policy(each.first).paused_until_ms == 0) == (pause.for_ms == 0);
   });
 }

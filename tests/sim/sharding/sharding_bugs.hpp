@@ -14,7 +14,7 @@ namespace shoal::sim::shards {
 
 enum class ShardingBug : std::uint8_t {
   none,
-  told_before_it_counts,          // takes an append for counted when it is handed over
+  told_before_commit,             // takes an append for counted when it is handed over
   log_does_not_fence,             // a former coordinator's append counts
   older_table_believed,           // takes the homes of an update that comes late
   minority_takes_over,            // takes its side of a split for the one that goes on

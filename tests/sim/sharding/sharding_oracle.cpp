@@ -45,9 +45,9 @@ void ShardingOracle::look_at(std::span<const cluster::MemberEvent> events) {
   }
 }
 
-void ShardingOracle::opens_beside(const sharding::ShardOrder& order, const sharding::TypeShape& shape,
+void ShardingOracle::opens_beside(const sharding::ShardCommand& order, const sharding::TypeSpec& spec,
                                   Uid other) {
-  if (!shape.has_log()) return breach(text_of(order.key) + " has no log and runs on two hosts");
+  if (!spec.has_log()) return breach(text_of(order.key) + " has no log and runs on two hosts");
   const auto told = told_to_close_ms_.find({order.key, other});
   const bool is_overdue =
       told != told_to_close_ms_.end() &&
@@ -57,7 +57,7 @@ void ShardingOracle::opens_beside(const sharding::ShardOrder& order, const shard
   }
 }
 
-void ShardingOracle::opens(Uid host, const sharding::ShardOrder& order) {
+void ShardingOracle::opens(Uid host, const sharding::ShardCommand& order) {
   // Without a log, a cluster that begins anew counts its decisions anew.
   if (config_.has_journal && owners_.try_emplace({order.key, order.decision}, host).first->second != host) {
     breach("one decision gives " + text_of(order.key) + " to two hosts");

@@ -41,8 +41,8 @@ class ShardingOracle {
   void sent(const sharding::Message& message, const RunningShards& shards);
   void look_at(std::span<const cluster::MemberEvent> events);
   // The host begins to open a shard while `other` has it, and no log has fenced that one.
-  void opens_beside(const sharding::ShardOrder& order, const sharding::TypeShape& shape, Uid other);
-  void opens(Uid host, const sharding::ShardOrder& order);
+  void opens_beside(const sharding::ShardCommand& order, const sharding::TypeSpec& spec, Uid other);
+  void opens(Uid host, const sharding::ShardCommand& order);
   void closed(ShardKey key, std::string handover) { handovers_[key] = std::move(handover); }
   // After a jump, a host's time limits are over early.
   void clock_jumped(std::int64_t ahead_ms) { jumped_ms_ += ahead_ms; }

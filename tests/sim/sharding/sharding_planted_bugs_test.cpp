@@ -1,5 +1,5 @@
-// Goal: the oracle and the scenarios of sharding see mistakes. Method: each planted bug must be caught within
-// the seeds that every run uses; what caught it is printed.
+// Target: the oracle and the scenarios of sharding see mistakes. Method: each planted bug must be caught
+// within the seeds that every run uses; what caught it is printed.
 
 #include <gtest/gtest.h>
 

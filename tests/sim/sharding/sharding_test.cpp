@@ -1,5 +1,6 @@
-// Goal: whatever hosts, the network and the logs do, no shard runs twice without a fence, and every shard is
-// open at one home after quiet. Method: random runs and stories over many seeds; a failing seed is printed.
+// Target: whatever hosts, the network and the logs do, no shard runs twice without a fence, and every shard
+// is open at one home after quiet. Method: random runs and stories over many seeds; a failing seed is
+// printed.
 
 #include <gtest/gtest.h>
 

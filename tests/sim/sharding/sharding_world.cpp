@@ -8,8 +8,8 @@
 
 namespace shoal::sim::shards {
 
-using sharding::LogOrder;
-using sharding::ShardOrder;
+using sharding::LogCommand;
+using sharding::ShardCommand;
 using sharding::TypeNumber;
 
 namespace {
@@ -94,10 +94,10 @@ void ShardingWorld::step(std::size_t node, std::span<const cluster::MemberEvent>
       companion_ == nullptr ? static_cast<std::uint64_t>(world_.now_ms()) : companion_->wall_ms(node);
   timed(counts_.work, [&] { host.sharding->step({now_ms, wall_ms}, outputs); });
   for (sharding::Send& each : outputs.sends) send(node, each);
-  for (const LogOrder& order : outputs.log) obey(node, order);
-  for (const ShardOrder& order : outputs.shards) {
+  for (const LogCommand& order : outputs.log) obey(node, order);
+  for (const ShardCommand& order : outputs.shards) {
     world_.trace(order.key.shard.value ^ order.decision.number << 20);
-    order.kind == ShardOrder::Kind::open ? open(node, order) : close(node, order.key);
+    order.kind == ShardCommand::Kind::open ? open(node, order) : close(node, order.key);
   }
   if (companion_ != nullptr) companion_->carry_out(node, outputs);
   host.wakeup_ms = host.has_input ? now_ms : host.sharding->wakeup_ms();
@@ -155,14 +155,14 @@ void ShardingWorld::decided(std::size_t node, const sharding::Update& update) {
 }
 
 // An order takes effect after some time, and its answer comes after some more.
-void ShardingWorld::obey(std::size_t node, const LogOrder& order) {
+void ShardingWorld::obey(std::size_t node, const LogCommand& order) {
   Host& host = hosts_[node];
-  if (order.kind == LogOrder::Kind::release) {
+  if (order.kind == LogCommand::Kind::release) {
     host.appending.reset();
     return;
   }
   const sharding::Attempt attempt = order.attempt;
-  if (order.kind == LogOrder::Kind::claim) {
+  if (order.kind == LogCommand::Kind::claim) {
     host.attempt = attempt;
     return later(node, host.machine.log_ms, [this, &host, node, attempt] {
       host.log_epoch = ++log_epoch_;
@@ -172,24 +172,24 @@ void ShardingWorld::obey(std::size_t node, const LogOrder& order) {
       });
     });
   }
-  if (order.kind == LogOrder::Kind::append) {
+  if (order.kind == LogCommand::Kind::append) {
     const sharding::Update update = update_of(order.records.front());
     decided(node, update);
     if (!update.homes.empty()) ++counts_.updates;
   }
   host.appending = order;
-  const bool is_early = has(ShardingBug::told_before_it_counts);
-  if (is_early) later(node, 0, [&host, attempt] { host.sharding->log_counted(attempt); });
+  const bool is_early = has(ShardingBug::told_before_commit);
+  if (is_early) later(node, 0, [&host, attempt] { host.sharding->log_committed(attempt); });
   later(node, host.machine.log_ms, [this, &host, node, order, is_early, epoch = host.log_epoch] {
     const bool counts = epoch == host.log_epoch && write(node, order);
     later(node, 2, [&host, attempt = order.attempt, counts, is_early] {
       if (!counts) return host.sharding->log_lost(attempt, "a newer claim stands");
-      if (!is_early) host.sharding->log_counted(attempt);
+      if (!is_early) host.sharding->log_committed(attempt);
     });
   });
 }
 
-bool ShardingWorld::write(std::size_t node, const LogOrder& order) {
+bool ShardingWorld::write(std::size_t node, const LogCommand& order) {
   Host& host = hosts_[node];
   host.appending.reset();
   const bool counts = host.log_epoch == log_epoch_;
@@ -197,7 +197,7 @@ bool ShardingWorld::write(std::size_t node, const LogOrder& order) {
     ++counts_.void_appends;
     return has(ShardingBug::log_does_not_fence);
   }
-  if (order.kind == LogOrder::Kind::checkpoint) {
+  if (order.kind == LogCommand::Kind::checkpoint) {
     ++counts_.checkpoints;
     log_.clear();
   }
@@ -213,17 +213,17 @@ void ShardingWorld::crash(std::size_t node) {
   world_.crash(node);
 }
 
-void ShardingWorld::open(std::size_t node, const ShardOrder& order) {
+void ShardingWorld::open(std::size_t node, const ShardCommand& order) {
   Host& host = hosts_[node];
   const ShardKey key = order.key;
-  const sharding::TypeShape& shape = setup_.types[key.type.value];
+  const sharding::TypeSpec& spec = setup_.types[key.type.value];
   for (std::size_t other = 0; other < hosts_.size(); ++other) {
     const auto there = hosts_[other].shards.find(key);
     if (there == hosts_[other].shards.end() || !world_.is_running(other)) continue;
     if (other == node) return oracle_.breach(text_of(key) + " opens on a host that still has it");
     const Decision claimed = shard_logs_[key].decision;
     const bool is_fenced = there->second.decision < claimed || order.decision < there->second.decision;
-    if (!shape.has_log() || !is_fenced) oracle_.opens_beside(order, shape, uid(other));
+    if (!spec.has_log() || !is_fenced) oracle_.opens_beside(order, spec, uid(other));
   }
   oracle_.opens(uid(node), order);
   ++counts_.opens;
@@ -363,8 +363,8 @@ std::string ShardingWorld::disorder() const {
         own.deployments() != table.deployments()) {
       return "tables of one version differ";
     }
-    const std::vector<std::string> troubles = sharding(node).troubles(world_.clock_ms(node));
-    if (!troubles.empty()) return troubles.front();
+    const std::vector<std::string> issues = sharding(node).issues(world_.clock_ms(node));
+    if (!issues.empty()) return issues.front();
   }
   return "";
 }
@@ -387,7 +387,7 @@ std::string ShardingWorld::disorder_of(TypeNumber number, const sharding::HomeTa
       return text_of(key) + " is not open at its home";
     }
     if (!may_have(node, key)) return text_of(key) + " is at a home that may not have it";
-    if (type.shape.has_log() && shard_logs_.at(key).owner != uid(node)) return text_of(key) + " is fenced";
+    if (type.spec.has_log() && shard_logs_.at(key).owner != uid(node)) return text_of(key) + " is fenced";
     is_restricted = is_restricted || home.state_version > 1;
     ++counts[node];
   }
@@ -395,7 +395,7 @@ std::string ShardingWorld::disorder_of(TypeNumber number, const sharding::HomeTa
     if (companion_ != nullptr || is_restricted || !may_have(to, {number, ShardId{0}})) continue;
     for (const auto& [other, from] : nodes) {
       if ((counts[to] + 1) * hosts_[from].lanes < counts[from] * hosts_[to].lanes) {
-        return "type " + type.shape.name + " is out of balance";
+        return "type " + type.spec.name + " is out of balance";
       }
     }
   }

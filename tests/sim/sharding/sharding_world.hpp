@@ -22,8 +22,8 @@ namespace shoal::sim::shards {
 struct Setup {
   WorldConfig world;
   sharding::Config sharding{.has_journal = true, .coordinator_role = {}};
-  std::vector<sharding::TypeShape> types;  // the first has number 0
-  std::string role;                        // that the homes of all types need
+  std::vector<sharding::TypeSpec> types;  // the first has number 0
+  std::string role;                       // that the homes of all types need
   ShardingBug bug = ShardingBug::none;
 };
 
@@ -51,7 +51,7 @@ class Companion {
   // It hands the update to the log; without a log, it tells it.
   virtual void decided(std::size_t /*node*/, const sharding::Update& /*update*/) {}
   // Its append or checkpoint stands in the log.
-  virtual void written(std::size_t /*node*/, const sharding::LogOrder& /*order*/) {}
+  virtual void written(std::size_t /*node*/, const sharding::LogCommand& /*order*/) {}
 
  protected:
   ~Companion() = default;
@@ -116,7 +116,7 @@ class ShardingWorld final : private Program {
     RunningShards shards;
     sharding::Attempt attempt;  // of its last claim
     std::uint64_t log_epoch = 0;
-    std::optional<sharding::LogOrder> appending;
+    std::optional<sharding::LogCommand> appending;
     std::pair<std::uint64_t, bool> view;  // the hash of its members, and whether its view is acknowledged
     bool has_input = false;
     bool has_released = false;
@@ -139,9 +139,9 @@ class ShardingWorld final : private Program {
   void later_for(std::size_t node, ShardKey key, std::int64_t about_ms, std::function<void()> task);
   void send(std::size_t node, sharding::Send& send);
   void decided(std::size_t node, const sharding::Update& update);
-  void obey(std::size_t node, const sharding::LogOrder& order);
-  bool write(std::size_t node, const sharding::LogOrder& order);
-  void open(std::size_t node, const sharding::ShardOrder& order);
+  void obey(std::size_t node, const sharding::LogCommand& order);
+  bool write(std::size_t node, const sharding::LogCommand& order);
+  void open(std::size_t node, const sharding::ShardCommand& order);
   void claim(std::size_t node, ShardKey key, std::uint32_t known_version);
   void fence(ShardKey key);
   void lose(std::size_t node, ShardKey key);

@@ -34,8 +34,8 @@ std::size_t open_shards(ShardingWorld& hosts, sharding::TypeNumber type, std::ve
   return count;
 }
 
-bool is_troubled(ShardingWorld& hosts, std::size_t node, const std::string& words) {
-  return std::ranges::any_of(hosts.sharding(node).troubles(hosts.world().clock_ms(node)),
+bool has_issue(ShardingWorld& hosts, std::size_t node, const std::string& words) {
+  return std::ranges::any_of(hosts.sharding(node).issues(hosts.world().clock_ms(node)),
                              [&](const std::string& text) { return text.find(words) != std::string::npos; });
 }
 
@@ -67,7 +67,7 @@ Outcome a_host_dies(std::uint64_t seed, ShardingBug bug) {
   hosts.world().run_until(20'000, [&] { return hosts.world().is_seen_gone_by_all(dead); });
   hosts.world().run_for(500);
   hosts.expect(open_shards(hosts, durable, living) == 16, "shards with a log do not wait for a downing");
-  hosts.expect(is_troubled(hosts, 1, "is unreachable"), "the other shards are named");
+  hosts.expect(has_issue(hosts, 1, "is unreachable"), "the other shards are named");
   hosts.world().run_for(35'000);
   hosts.expect(open_shards(hosts, plain, living) == 8, "shards without a log wait for the margin");
   hosts.expect_settled(15'000, "after the margin");
@@ -109,7 +109,7 @@ Outcome one_message_of_a_move_is_lost(std::uint64_t seed, ShardingBug bug) {
   Outcome outcome;
   for (std::uint64_t lost = 0, sent = 1; lost < sent && outcome.breaches.empty(); ++lost) {
     Setup setup = setup_of(3, journal_of(seed), seed, bug);
-    for (sharding::TypeShape& type : setup.types) type.shards = 3;
+    for (sharding::TypeSpec& type : setup.types) type.shards = 3;
     ShardingWorld hosts(setup);
     form(hosts, 3);
     hosts.lose_message(lost);
@@ -224,7 +224,7 @@ Outcome an_isolated_host_returns(std::uint64_t seed, ShardingBug bug) {
   hosts.world().cut_apart({0});
   hosts.world().run_for(14'000);
   hosts.expect(open_shards(hosts, durable, {1, 2}) == 16, "the majority has all shards with a log");
-  hosts.expect(is_troubled(hosts, 0, "would not go on"), "the isolated host says why nothing moves");
+  hosts.expect(has_issue(hosts, 0, "would not go on"), "the isolated host says why nothing moves");
   hosts.world().heal();
   hosts.expect_settled(15'000, "after it has returned");
   hosts.expect(hosts.world().running() == 3, "nobody is downed");
@@ -320,8 +320,8 @@ Outcome an_owner_no_longer_runs_anything(std::uint64_t seed, ShardingBug bug) {
   hosts.expect(open_shards(hosts, durable, {0, 1}) == 16, "shards with a log are taken by force");
   hosts.world().run_for(20'000);
   hosts.expect(open_shards(hosts, plain, {0, 1}) == 8, "shards without a log never are");
-  hosts.expect(is_troubled(hosts, 1, "node-2 does not close it"), "all members name the host");
-  hosts.expect(is_troubled(hosts, 2, "this host does not close it"), "the host names its shards");
+  hosts.expect(has_issue(hosts, 1, "node-2 does not close it"), "all members name the host");
+  hosts.expect(has_issue(hosts, 2, "this host does not close it"), "the host names its shards");
   hosts.machine(2).is_stuck = false;
   hosts.expect_settled(5'000, "after it has closed them");
   return hosts.outcome();
@@ -421,7 +421,7 @@ Outcome roles_limit_homes_and_coordinator(std::uint64_t seed, ShardingBug bug) {
   hosts.world().leave(2);
   hosts.world().run_for(8'000);
   hosts.expect(!hosts.world().is_running(2), "the last one of the role leaves");
-  hosts.expect(is_troubled(hosts, 1, "on a member of role back"), "the others name the role");
+  hosts.expect(has_issue(hosts, 1, "on a member of role back"), "the others name the role");
   return hosts.outcome();
 }
 

@@ -46,8 +46,8 @@ class Facts {
   }
   // Past all types where there is none of that name.
   TypeNumber number_of(const std::string& type) const {
-    const std::vector<sharding::TypeShape>& types = hosts_.setup().types;
-    const auto found = std::ranges::find(types, type, &sharding::TypeShape::name);
+    const std::vector<sharding::TypeSpec>& types = hosts_.setup().types;
+    const auto found = std::ranges::find(types, type, &sharding::TypeSpec::name);
     return TypeNumber{static_cast<std::uint32_t>(found - types.begin())};
   }
   static bool is_active(const cluster::Member* member) {

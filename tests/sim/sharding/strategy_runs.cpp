@@ -206,7 +206,7 @@ class OperatorRun {
   StrategyWorld cluster_;
   ShardingWorld& hosts_ = cluster_.hosts();
   World& world_ = cluster_.world();
-  const std::vector<sharding::TypeShape>& types_ = hosts_.setup().types;
+  const std::vector<sharding::TypeSpec>& types_ = hosts_.setup().types;
   Faults faults_{hosts_, random_};
   bool has_bad_clocks_;
   std::uint32_t last_version_ = 1;

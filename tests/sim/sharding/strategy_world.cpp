@@ -164,13 +164,13 @@ void StrategyWorld::serve(std::size_t node, const sharding::StrategyAsk& ask, co
   asks_.push_back({world().now_ms(), node, ask});
   // A leader's shards have the work of their followers, too.
   if (table != nullptr && !has_followers(*table)) check_work(ask.view);
-  MoveOracle::Wish wish = move_oracle_.asked(node, ask, table);
+  MoveOracle::DesiredMove desired = move_oracle_.asked(node, ask, table);
   const Equipment& equipment = equipment_[node];
   const Conduct conduct = equipment.conduct;
   AllocationAnswer answer = AllocationAnswer::dropped(AllocationFault::missing, "this host lacks it");
   if (equipment.module_version > 0) answer = ask_model(ask.choice, equipment.module_version, ask.view);
   for (const std::uint32_t home : answer.homes) {
-    if (!fails(conduct)) wish.homes.push_back(home == no_member ? "" : ask.view.members[home].name);
+    if (!fails(conduct)) desired.homes.push_back(home == no_member ? "" : ask.view.members[home].name);
   }
   const std::int64_t timeout_ms = facts_.config().plan_timeout_ms;
   auto delay_ms = static_cast<std::int64_t>(
@@ -179,9 +179,9 @@ void StrategyWorld::serve(std::size_t node, const sharding::StrategyAsk& ask, co
   if (conduct == Conduct::late) delay_ms = late_answer_ms;
   if (conduct == Conduct::silent) return;
   hosts_.after(node, delay_ms,
-               [this, node, conduct, id = ask.id, wish = std::move(wish),
+               [this, node, conduct, id = ask.id, desired = std::move(desired),
                 given = spoiled(node, ask, std::move(answer))](Sharding& sharding) {
-                 if (conduct != Conduct::late) move_oracle_.answered(node, wish);
+                 if (conduct != Conduct::late) move_oracle_.answered(node, desired);
                  sharding.answered(id, given);
                });
 }
@@ -226,8 +226,8 @@ void StrategyWorld::decided(std::size_t node, const sharding::Update& update) {
   if (!has_log) count(node, update);
 }
 
-void StrategyWorld::written(std::size_t node, const sharding::LogOrder& order) {
-  if (order.kind == sharding::LogOrder::Kind::append) return count(node, update_of(order.records.front()));
+void StrategyWorld::written(std::size_t node, const sharding::LogCommand& order) {
+  if (order.kind == sharding::LogCommand::Kind::append) return count(node, update_of(order.records.front()));
   const RequestOracle::Table kept = table_of(order.records);
   if (kept->types() != logged_->types() || kept->pins() != logged_->pins() ||
       kept->policies() != logged_->policies()) {

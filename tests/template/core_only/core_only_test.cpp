@@ -1,5 +1,5 @@
-// Goal: the installed core and testkit work by themselves. Method: one turn of a behaviour that answers plain
-// bytes.
+// Target: the installed core and testkit work by themselves. Method: one turn of a behaviour that answers
+// plain bytes.
 #include "shoal/testkit.hpp"
 
 int main() {

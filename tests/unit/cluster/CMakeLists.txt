@@ -9,8 +9,8 @@ shoal_test(unit_cluster LABEL unit
 shoal_test(unit_sharding LABEL unit
            SOURCES sharding/allocation/least_shards_test.cpp sharding/coordinator/election_test.cpp
                    sharding/coordinator/history_test.cpp sharding/coordinator/planner_test.cpp
-                   sharding/coordinator/steering_test.cpp sharding/protocol/home_table_test.cpp
-                   sharding/protocol/region_test.cpp sharding/protocol/roster_test.cpp
+                   sharding/coordinator/admin_requests_test.cpp sharding/protocol/home_table_test.cpp
+                   sharding/protocol/region_test.cpp sharding/protocol/member_list_test.cpp
                    sharding/protocol/wire_test.cpp sharding/sharding_test.cpp
            LINKS shoal_sharding)
 

@@ -1,4 +1,4 @@
-// Goal: two pieces of knowledge of a member become one whatever the order, the grouping and the repetition.
+// Target: two pieces of knowledge of a member become one whatever the order, the grouping and the repetition.
 // Method: random members by seed against the laws of a join semilattice, then the rules of each field by
 // hand.
 
@@ -23,7 +23,7 @@ Member random_member(Random& random) {
   member.health.refutation = static_cast<std::uint32_t>(random.below(3));
   member.health.unreachable_through = static_cast<std::uint32_t>(random.below(4));
   for (std::uint64_t count = random.below(6); count > 0; --count) {
-    member.health.accusers.insert(Uid{1 + random.below(9)});
+    member.health.observers.insert(Uid{1 + random.below(9)});
   }
   return member;
 }
@@ -68,11 +68,11 @@ TEST(MemberTest, StatesOnlyMoveForward) {
 
 TEST(MemberTest, AHigherRefutationVoidsAccusationsAndReachability) {
   Member accused{.profile = profile(), .state = MemberState::up, .up_number = 1, .health = {}};
-  accused.health.accusers.insert(Uid{1});
+  accused.health.observers.insert(Uid{1});
   accused.health.unreachable_through = 1;
   EXPECT_TRUE(accused.health.is_unreachable());
   Member refuted = accused;
-  refuted.health = {.refutation = 1, .unreachable_through = 1, .accusers = {}};
+  refuted.health = {.refutation = 1, .unreachable_through = 1, .observers = {}};
   EXPECT_TRUE(merge(accused, refuted));
   EXPECT_FALSE(accused.health.is_suspect());
   EXPECT_FALSE(accused.health.is_unreachable());
@@ -82,16 +82,16 @@ TEST(MemberTest, AHigherRefutationVoidsAccusationsAndReachability) {
 TEST(MemberTest, ASuspicionAndItsRefutationLeaveTheViewAsItWas) {
   Member member{.profile = profile(), .state = MemberState::up, .up_number = 1, .health = {}};
   const std::uint64_t before = view_hash(member);
-  member.health.accusers.insert(Uid{1});
+  member.health.observers.insert(Uid{1});
   EXPECT_EQ(view_hash(member), before);
-  member.health = {.refutation = 1, .unreachable_through = 0, .accusers = {}};
+  member.health = {.refutation = 1, .unreachable_through = 0, .observers = {}};
   EXPECT_EQ(view_hash(member), before);
 }
 
-TEST(MemberTest, KeepsTheSmallestAccusers) {
-  Accusers accusers;
-  for (const std::uint64_t uid : {9U, 2U, 7U, 2U, 8U, 1U}) accusers.insert(Uid{uid});
-  EXPECT_EQ(std::vector<Uid>(accusers.begin(), accusers.end()),
+TEST(MemberTest, KeepsTheSmallestObservers) {
+  Observers observers;
+  for (const std::uint64_t uid : {9U, 2U, 7U, 2U, 8U, 1U}) observers.insert(Uid{uid});
+  EXPECT_EQ(std::vector<Uid>(observers.begin(), observers.end()),
             (std::vector<Uid>{Uid{1}, Uid{2}, Uid{7}, Uid{8}}));
 }
 

@@ -50,7 +50,7 @@ shoal_test(unit_host LABEL unit
     process/process_status_test.cpp
     process/stop_guard_test.cpp
     sharding/request_queue_test.cpp
-    sharding/shard_keeper_test.cpp
+    sharding/shard_reconciler_test.cpp
     sources/module_offsets_test.cpp
     strategies/strategy_pool_test.cpp
     strategies/strategy_process_test.cpp

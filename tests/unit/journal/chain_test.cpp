@@ -1,5 +1,5 @@
-// Goal: of all claims that were found, those hold that every reader agrees on. Method: small sets of claims,
-// as pauses, crashes and stale decisions leave them.
+// Target: of all claims that were found, those hold that every reader agrees on. Method: small sets of
+// claims, as pauses, crashes and stale decisions leave them.
 #include "journal/chain.hpp"
 
 #include <gmock/gmock.h>

@@ -1,5 +1,5 @@
-// Goal: a mark is believed only where the log says what it says. Method: marks of every kind against a small
-// chain.
+// Target: a mark is believed only where the log says what it says. Method: marks of every kind against a
+// small chain.
 #include "journal/store_mark.hpp"
 
 #include <gtest/gtest.h>
@@ -9,12 +9,12 @@
 namespace shoal::journal {
 namespace {
 
-MarkVerdict judged(std::uint64_t epoch, std::uint64_t owner, std::uint64_t counted) {
+MarkVerdict judged(std::uint64_t epoch, std::uint64_t owner, std::uint64_t committed) {
   // Epoch 3 is void: its claim had a stale decision.
   const std::vector<OwnedEpoch> epochs = {{Epoch(2), OwnerId(20), Sequence(10), Sequence(30)},
                                           {Epoch(4), OwnerId(40), Sequence(30), Sequence(35)},
                                           {Epoch(5), OwnerId(50), Sequence(35), Sequence(37)}};
-  return judge({Epoch(epoch), OwnerId(owner), Sequence(counted), {}, {}}, epochs);
+  return judge({Epoch(epoch), OwnerId(owner), Sequence(committed), {}, {}}, epochs);
 }
 
 TEST(StoreMarkTest, StandsWithinItsEpoch) {

@@ -1,6 +1,8 @@
 #pragma once
 // Result<T>: what a call gives that the world can make fail. What we do wrong ourselves is SHOAL_ASSERT's.
 
+#include <fmt/core.h>
+
 #include <boost/outcome/basic_result.hpp>
 #include <boost/outcome/policy/all_narrow.hpp>
 #include <string>
@@ -33,6 +35,12 @@ using Result =
     BOOST_OUTCOME_V2_NAMESPACE::basic_result<T, Error, BOOST_OUTCOME_V2_NAMESPACE::policy::all_narrow>;
 
 inline Error error(ErrorCode code, std::string message) { return Error{code, std::move(message)}; }
+
+// Formats the message with fmt::format.
+template <class First, class... Rest>
+Error error(ErrorCode code, fmt::format_string<First, Rest...> format, First&& first, Rest&&... rest) {
+  return Error{code, fmt::vformat(format, fmt::make_format_args(first, rest...))};
+}
 
 inline auto success() { return BOOST_OUTCOME_V2_NAMESPACE::success(); }
 

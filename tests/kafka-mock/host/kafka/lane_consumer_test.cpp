@@ -1,6 +1,6 @@
-// Goal: a lane's consumer gives each record of its partitions once, in order, and says what failed and where.
-// Method: one LaneConsumer against librdkafka's mock cluster in this process; faults are injected into the
-// cluster.
+// Target: a lane's consumer gives each record of its partitions once, in order, and says what failed and
+// where. Method: one LaneConsumer against librdkafka's mock cluster in this process; faults are injected into
+// the cluster.
 
 #include "host/kafka/lane_consumer.hpp"
 

@@ -1,5 +1,5 @@
-// Goal: every record that was taken is reported once to its lane, and what cannot be sent is refused or held.
-// Method: one Producer against librdkafka's mock cluster in this process; faults are injected into the
+// Target: every record that was taken is reported once to its lane, and what cannot be sent is refused or
+// held. Method: one Producer against librdkafka's mock cluster in this process; faults are injected into the
 // cluster.
 
 #include "host/kafka/producer.hpp"
@@ -36,7 +36,7 @@ class Reports {
   Producer::OnReports callback() {
     return [this](LaneIndex lane, std::span<const DeliveryReport> reports) {
       const std::lock_guard lock(mutex_);
-      if (reports.empty()) ++rooms_[lane.value];
+      if (reports.empty()) ++capacities_[lane.value];
       for (const DeliveryReport& report : reports) by_lane_[lane.value].push_back(report);
       changed_.notify_all();
     };
@@ -49,22 +49,22 @@ class Reports {
     return by_lane_[lane];
   }
 
-  int rooms(std::uint32_t lane) {
+  int capacities(std::uint32_t lane) {
     const std::lock_guard lock(mutex_);
-    return rooms_[lane];
+    return capacities_[lane];
   }
 
   // Waits until the lane was told to try again more than `before` times.
-  bool wait_for_room(std::uint32_t lane, int before) {
+  bool wait_for_capacity(std::uint32_t lane, int before) {
     std::unique_lock lock(mutex_);
-    return changed_.wait_for(lock, test_deadline, [&] { return rooms_[lane] > before; });
+    return changed_.wait_for(lock, test_deadline, [&] { return capacities_[lane] > before; });
   }
 
  private:
   std::mutex mutex_;
   std::condition_variable changed_;
   std::map<std::uint32_t, std::vector<DeliveryReport>> by_lane_;
-  std::map<std::uint32_t, int> rooms_;
+  std::map<std::uint32_t, int> capacities_;
 };
 
 class ProducerTest : public testing::Test {
@@ -181,9 +181,10 @@ TEST_F(ProducerTest, HoldsWhereItsQueueIsFullAndTellsTheLaneOfRoom) {
   EXPECT_EQ(send(*producer, sink, 1, 7).status, SendStatus::queue_full);
   cluster.set_up();
   for (;;) {
-    const int rooms = reports.rooms(1);
+    const int capacities = reports.capacities(1);
     if (send(*producer, sink, 1, 7).status != SendStatus::queue_full) break;
-    ASSERT_TRUE(reports.wait_for_room(1, rooms)) << "a lane without records in flight must hear of room, too";
+    ASSERT_TRUE(reports.wait_for_capacity(1, capacities))
+        << "a lane without records in flight must hear of room, too";
   }
   ASSERT_EQ(reports.wait(0, sent).size(), sent);
   const auto last = reports.wait(1, 1);

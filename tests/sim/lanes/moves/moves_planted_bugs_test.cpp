@@ -1,4 +1,5 @@
-// Goal: the world of moving shards finds each planted bug. Method: seeds in order, until one shows a breach.
+// Target: the world of moving shards finds each planted bug. Method: seeds in order, until one shows a
+// breach.
 #include <gtest/gtest.h>
 
 #include <iostream>

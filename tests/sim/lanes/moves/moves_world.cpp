@@ -49,7 +49,7 @@ std::string text_of(const std::vector<std::uint64_t>& numbers) {
 
 std::vector<lanes::TimerQueue::Due> timers_of(lanes::Lane& lane) {
   std::vector<lanes::TimerQueue::Due> all;
-  lanes::TimerQueue copy = lane.surroundings().timers;
+  lanes::TimerQueue copy = lane.shared_state().timers;
   while (const auto due = copy.pop_due(INT64_MAX)) {
     if (due->payload.owner.incarnation != 0) all.push_back(*due);
   }
@@ -182,8 +182,8 @@ std::vector<std::unique_ptr<lanes::Lane>> MovesWorld::make_lanes() {
       return std::unique_ptr<kafka::PartitionReader>(std::make_unique<GroupReader>(*this));
     };
     options.random_seed = chance_.below(UINT32_MAX);
-    options.on_trouble = [this](const lanes::Trouble& trouble) {
-      if (trouble.kind == lanes::Trouble::Kind::stopped) breach(trouble.topic + ": " + trouble.reason);
+    options.on_issue = [this](const lanes::Issue& issue) {
+      if (issue.kind == lanes::Issue::Kind::stopped) breach(issue.topic + ": " + issue.reason);
     };
     options.lease = std::chrono::milliseconds(50);
     options.clock = {
@@ -313,12 +313,12 @@ void MovesWorld::plant_remains(const ShardKey& key) {
   if (shard == nullptr) return;
   if (bug_ == MoveBug::forgets_list)
     remains_[key] = [&lane, shard] {
-      lane.surroundings().lists[lanes::ShardList::resending].push_back(shard);
+      lane.shared_state().lists[lanes::ShardList::resending].push_back(shard);
     };
   if (bug_ != MoveBug::keeps_timer) return;
   for (const lanes::TimerQueue::Due& due : timers_of(lane)) {
     if (lane.find_shard(due.payload.owner.type, due.payload.owner.shard) == shard)
-      remains_[key] = [&lane, due] { lane.surroundings().timers.add(due.due_ns, due.payload); };
+      remains_[key] = [&lane, due] { lane.shared_state().timers.add(due.due_ns, due.payload); };
   }
 }
 
@@ -335,7 +335,7 @@ void MovesWorld::check_remains(lanes::Lane& lane) {
   const auto is_of_gone = [&](const lanes::EntityRef& entity) {
     return is_gone(lane.find_shard(entity.type, entity.shard));
   };
-  lanes::ShardSurroundings& around = lane.surroundings();
+  lanes::ShardSharedState& around = lane.shared_state();
   std::size_t listed = std::erase_if(around.ready, is_of_gone);
   for (std::size_t list = 0; list < lanes::shard_list_count; ++list)
     listed += std::erase_if(around.lists[static_cast<lanes::ShardList>(list)], is_gone);

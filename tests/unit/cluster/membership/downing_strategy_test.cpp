@@ -1,4 +1,4 @@
-// Goal: each strategy keeps the side it says, two sides never both go on, and the record says why. Method:
+// Target: each strategy keeps the side it says, two sides never both go on, and the record says why. Method:
 // tables of splits, each decided from both of its sides; then every split of small clusters; then the wait
 // for a stable split by hand-made times.
 
@@ -147,9 +147,9 @@ TEST(DowningStrategyTest, AMemberThatLeavesWithoutHavingBeenUpWinsNoSplit) {
 
 TEST(DowningStrategyTest, MembersThatAccuseEachOtherGoDownAndTheRestIsDecided) {
   Split split = split_of("UUUUuuu");
-  split[4].accusers.insert(Uid{6});
-  split[5].accusers.insert(Uid{5});
-  split[6].accusers.insert(Uid{1});
+  split[4].observers.insert(Uid{6});
+  split[5].observers.insert(Uid{5});
+  split[6].observers.insert(Uid{1});
   const SplitDecision decision = decide(*keep_majority(), split, 0.5);
   EXPECT_EQ(decision.indirectly_connected, (std::vector<Uid>{Uid{5}, Uid{6}}));
   EXPECT_EQ(decision.to_down, (std::vector<Uid>{Uid{5}, Uid{6}, Uid{7}}));

@@ -1,4 +1,4 @@
-// Goal: who does not answer is probed through others, accused and then unreachable, no earlier than the
+// Target: who does not answer is probed through others, accused and then unreachable, no earlier than the
 // formula says and not on one word where two are there; who lives is not. Method: the detector with its time
 // moved by hand.
 
@@ -21,7 +21,7 @@ class FailureDetectorTest : public testing::Test, protected DetectorActions {
   }
   void accuse(Uid subject) override {
     accused.insert(subject);
-    add_accuser(subject, Uid{1});
+    add_observer(subject, Uid{1});
   }
   void declare_unreachable(Uid subject) override {
     declared.insert(subject);
@@ -32,9 +32,9 @@ class FailureDetectorTest : public testing::Test, protected DetectorActions {
   }
   void quarantine(Uid subject) override { quarantined.insert(subject); }
 
-  void add_accuser(Uid subject, Uid accuser) {
+  void add_observer(Uid subject, Uid observer) {
     Record record{*table.find(subject), 0};
-    record.member.health.accusers.insert(accuser);
+    record.member.health.observers.insert(observer);
     table.merge(record, now_ms);
     detector.table_changed(table, subject, now_ms, *this);
   }
@@ -96,7 +96,7 @@ TEST_F(FailureDetectorTest, OneAccuserIsNotEnoughWhereOthersWatch) {
   add_members(5);
   run_for(60'000, {Uid{3}});
   EXPECT_TRUE(declared.empty());
-  add_accuser(Uid{3}, Uid{4});
+  add_observer(Uid{3}, Uid{4});
   run_for(1'000, {Uid{3}});
   EXPECT_EQ(declared, std::set<Uid>{Uid{3}});
 }
@@ -120,7 +120,7 @@ TEST_F(FailureDetectorTest, AClosedConnectionIsProbedAtOnceAndWaitsForTheOtherAc
   EXPECT_TRUE(mediators.empty());
   EXPECT_TRUE(declared.empty());
   EXPECT_EQ(detector.health_factor(), 1);
-  add_accuser(Uid{3}, Uid{4});
+  add_observer(Uid{3}, Uid{4});
   run_for(2, {Uid{3}});
   EXPECT_EQ(declared, std::set<Uid>{Uid{3}});
 }
@@ -131,8 +131,8 @@ TEST_F(FailureDetectorTest, WhoAnswersAfterItsConnectionClosedHasTheUsualTime) {
   detector.connection_lost(table, Uid{3}, now_ms, *this);
   run_for(2'000, {});
   EXPECT_TRUE(accused.empty());
-  add_accuser(Uid{3}, Uid{4});
-  add_accuser(Uid{3}, Uid{5});
+  add_observer(Uid{3}, Uid{4});
+  add_observer(Uid{3}, Uid{5});
   run_for(200, {Uid{3}});
   EXPECT_TRUE(declared.empty());
 }
@@ -178,7 +178,7 @@ TEST_F(FailureDetectorTest, ANodeThatWokeLateForgives) {
 TEST_F(FailureDetectorTest, AMemberThatStaysUnreachableIsQuarantined) {
   add_members(3);
   run_for(20'000, {Uid{2}});
-  add_accuser(Uid{2}, Uid{3});
+  add_observer(Uid{2}, Uid{3});
   run_for(20'000, {Uid{2}});
   EXPECT_EQ(declared, std::set<Uid>{Uid{2}});
   EXPECT_TRUE(quarantined.empty());
@@ -189,7 +189,7 @@ TEST_F(FailureDetectorTest, AMemberThatStaysUnreachableIsQuarantined) {
 TEST_F(FailureDetectorTest, OneThatIsHeardAtTimesIsNotQuarantined) {
   add_members(3);
   run_for(20'000, {Uid{2}});
-  add_accuser(Uid{2}, Uid{3});
+  add_observer(Uid{2}, Uid{3});
   for (int i = 0; i < 40; ++i) {
     run_for(5'000, {Uid{2}});
     detector.heard(Uid{2}, now_ms);

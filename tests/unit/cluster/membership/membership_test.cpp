@@ -1,5 +1,5 @@
-// Goal: a node is let in or refused with a reason that names what to change, gives up when it is told to, and
-// tells a listener what is there. Method: two nodes whose messages are handed over by hand.
+// Target: a node is let in or refused with a reason that names what to change, gives up when it is told to,
+// and tells a listener what is there. Method: two nodes whose messages are handed over by hand.
 
 #include "cluster/membership/membership.hpp"
 
@@ -181,7 +181,7 @@ TEST_F(MembershipTest, AnExitingNodeEndsWhenItsSideLoses) {
   news.from = Uid{2};
   for (const std::uint64_t uid : {2U, 3U, 4U}) {
     auto profile = std::make_shared<const Profile>(Profile{"n", address(uid), Uid{uid}, {}});
-    const Health health{.refutation = 0, .unreachable_through = uid == 2 ? 0U : 1U, .accusers = {}};
+    const Health health{.refutation = 0, .unreachable_through = uid == 2 ? 0U : 1U, .observers = {}};
     news.records.push_back({Member{profile, MemberState::up, uid, health}, 0});
   }
   first->receive(news, address(2), 0, outputs);
@@ -202,7 +202,7 @@ TEST_F(MembershipTest, TheSilenceOfAnExitingMemberIsNoEvent) {
   Message news;
   news.from = Uid{2};
   const auto profile = std::make_shared<const Profile>(Profile{"n", address(2), Uid{2}, {}});
-  const Health silent{.refutation = 0, .unreachable_through = 1, .accusers = {}};
+  const Health silent{.refutation = 0, .unreachable_through = 1, .observers = {}};
   news.records.push_back({Member{profile, MemberState::exiting, 2, silent}, 0});
   first->receive(news, address(2), 0, outputs);
   ASSERT_FALSE(outputs.events.empty());
@@ -248,7 +248,7 @@ TEST_F(MembershipTest, AJoiningMemberIsWeaklyUpWhileAnUnreachableOneStandsInTheW
                                    .up_number = uid == 3 ? 2U : 0U,
                                    .health = {.refutation = 0,
                                               .unreachable_through = uid == 3 ? Health::quarantined : 0,
-                                              .accusers = {}}},
+                                              .observers = {}}},
                             0});
   }
   first->receive(news, address(3), 100, outputs);

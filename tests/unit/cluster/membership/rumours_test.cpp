@@ -1,4 +1,4 @@
-// Goal: news is told as often as the formula says, the least told first, and anew when there is more of it.
+// Target: news is told as often as the formula says, the least told first, and anew when there is more of it.
 // Method: by hand.
 
 #include "cluster/membership/rumours.hpp"
@@ -8,10 +8,10 @@
 namespace shoal::cluster {
 namespace {
 
-std::vector<Uid> tell(Rumours& rumours, std::size_t room) {
+std::vector<Uid> tell(Rumours& rumours, std::size_t capacity) {
   std::vector<Uid> told;
   rumours.tell(3, [&](Uid uid) {
-    if (told.size() == room) return false;
+    if (told.size() == capacity) return false;
     told.push_back(uid);
     return true;
   });

@@ -1,4 +1,4 @@
-// Goal: a message comes off the wire as it went on, the bytes of version 1 stay what they are, and whatever
+// Target: a message comes off the wire as it went on, the bytes of version 1 stay what they are, and whatever
 // else comes is refused by name. Method: messages with a value in every field, cut and changed at every byte.
 #include "cluster/membership/wire.hpp"
 
@@ -18,8 +18,8 @@ Record wire_record(std::uint64_t uid, MemberState state) {
   record.member.up_number = 7;
   record.member.health.refutation = 3;
   record.member.health.unreachable_through = 5;
-  record.member.health.accusers.insert(Uid{11});
-  record.member.health.accusers.insert(Uid{12});
+  record.member.health.observers.insert(Uid{11});
+  record.member.health.observers.insert(Uid{12});
   record.removed_age_ms = 9'000;
   return record;
 }
@@ -112,7 +112,7 @@ TEST(WireTest, TheBytesOfVersionOneStay) {
   told.member.profile = std::make_shared<const Profile>(Profile{"n", "a:1", Uid{9}, {"r"}});
   told.member.state = MemberState::up;
   told.member.up_number = 1;
-  told.member.health.accusers.insert(Uid{8});
+  told.member.health.observers.insert(Uid{8});
   message.records = {told};
   message.metrics = {{.uid = Uid{9},
                       .sequence = 7,

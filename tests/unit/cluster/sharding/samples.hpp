@@ -6,13 +6,13 @@
 #include <string>
 
 #include "cluster/sharding/protocol/home_table.hpp"
-#include "cluster/sharding/protocol/roster.hpp"
+#include "cluster/sharding/protocol/member_list.hpp"
 
 namespace shoal::sharding {
 
 inline constexpr TypeNumber cars{7};
 
-inline TypeShape cars_shape(std::uint32_t shards, Durability durability = Durability::state) {
+inline TypeSpec cars_spec(std::uint32_t shards, Durability durability = Durability::state) {
   return {"cars", shards, durability, "murmur2"};
 }
 

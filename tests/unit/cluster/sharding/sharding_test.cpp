@@ -1,4 +1,4 @@
-// Goal: a host names what is wrong with its input, and goes on. Method: one host, with messages and the
+// Target: a host names what is wrong with its input, and goes on. Method: one host, with messages and the
 // answers of its log by hand. Several hosts are the simulator's.
 
 #include "cluster/sharding/sharding.hpp"
@@ -19,7 +19,7 @@ class ShardingTest : public testing::Test {
     members_.set(1, cluster::MemberState::up);
     members_.set(2, cluster::MemberState::up);
     host_.follow(members_.view(), 0);
-    EXPECT_TRUE(host_.offer({{cars, cars_shape(2), "", 1}}));
+    EXPECT_TRUE(host_.offer({{cars, cars_spec(2), "", 1}}));
   }
 
   // Lets the time run, and every append count.
@@ -28,11 +28,11 @@ class ShardingTest : public testing::Test {
       Outputs outputs;
       host_.step({now_ms_, 0}, outputs);
       opens_.insert(opens_.end(), outputs.shards.begin(), outputs.shards.end());
-      for (const LogOrder& order : outputs.log) {
-        if (order.kind == LogOrder::Kind::claim) host_.log_claimed(order.attempt, ++log_epoch_, log_);
-        if (order.kind != LogOrder::Kind::append) continue;
+      for (const LogCommand& order : outputs.log) {
+        if (order.kind == LogCommand::Kind::claim) host_.log_claimed(order.attempt, ++log_epoch_, log_);
+        if (order.kind != LogCommand::Kind::append) continue;
         log_.push_back(order.records.front());
-        host_.log_counted(order.attempt);
+        host_.log_committed(order.attempt);
       }
       if (outputs.log.empty()) now_ms_ = std::min(host_.wakeup_ms(), end_ms + 1);
     }
@@ -44,7 +44,7 @@ class ShardingTest : public testing::Test {
   std::int64_t now_ms_ = 0;
   std::uint64_t log_epoch_ = 0;
   std::vector<std::string> log_;
-  std::vector<ShardOrder> opens_;
+  std::vector<ShardCommand> opens_;
 };
 
 TEST_F(ShardingTest, AMemberThatNeverReportsDelaysTheFirstHomesByASecond) {
@@ -52,7 +52,7 @@ TEST_F(ShardingTest, AMemberThatNeverReportsDelaysTheFirstHomesByASecond) {
   EXPECT_TRUE(opens_.empty());
   run_until(1'100);
   EXPECT_EQ(opens_.size(), 2U);
-  EXPECT_THAT(host_.troubles(now_ms_), testing::IsEmpty());
+  EXPECT_THAT(host_.issues(now_ms_), testing::IsEmpty());
 }
 
 TEST_F(ShardingTest, AHostSaysSoUntilAViewWithItIsAcknowledged) {
@@ -62,7 +62,7 @@ TEST_F(ShardingTest, AHostSaysSoUntilAViewWithItIsAcknowledged) {
   for (const auto& [is_acknowledged, says_so] : {std::pair(false, true), {true, false}, {false, false}}) {
     view.is_acknowledged = is_acknowledged;
     joiner.follow(view, 0);
-    EXPECT_EQ(testing::Value(joiner.troubles(0), Contains(HasSubstr("seen this host join"))), says_so);
+    EXPECT_EQ(testing::Value(joiner.issues(0), Contains(HasSubstr("seen this host join"))), says_so);
   }
 }
 
@@ -79,7 +79,7 @@ TEST_F(ShardingTest, AHostThatHoldsItsReportsGetsTheTableAndNoShard) {
 TEST_F(ShardingTest, ALogThatCannotBeReadIsNamedAndTriedAgain) {
   log_ = {"rubbish"};
   run_until(100);
-  EXPECT_THAT(host_.troubles(now_ms_), Contains(HasSubstr("coordinator's log: it cannot be read")));
+  EXPECT_THAT(host_.issues(now_ms_), Contains(HasSubstr("coordinator's log: it cannot be read")));
   log_.clear();
   run_until(3'000);
   EXPECT_EQ(opens_.size(), 2U);
@@ -118,10 +118,10 @@ TEST_F(ShardingTest, ADecisionFromTheFarFutureIsDroppedAndNamed) {
 
 TEST_F(ShardingTest, BothShapesOfATypeAreNamed) {
   Update update = next_of(host_.table());
-  update.types = {{cars, cars_shape(3)}};
+  update.types = {{cars, cars_spec(3)}};
   EXPECT_TRUE(host_.receive(Uid{2}, update, 0));
-  EXPECT_THAT(host_.troubles(0), Contains(AllOf(HasSubstr("has type cars with 2 shards"),
-                                                HasSubstr("the cluster has cars with 3 shards"))));
+  EXPECT_THAT(host_.issues(0), Contains(AllOf(HasSubstr("has type cars with 2 shards"),
+                                              HasSubstr("the cluster has cars with 3 shards"))));
 }
 
 TEST_F(ShardingTest, ATableOfAStrangerIsIgnoredAndAnInvalidOneIsNamed) {
@@ -133,16 +133,16 @@ TEST_F(ShardingTest, ATableOfAStrangerIsIgnoredAndAnInvalidOneIsNamed) {
 }
 
 TEST_F(ShardingTest, OffersBeyondTheBoundsAreRefused) {
-  EXPECT_THAT(refusal_of({cars, cars_shape(shards_max + 1), "", 1}), HasSubstr("give it 1 to 16384"));
-  EXPECT_THAT(refusal_of({cars, cars_shape(1), std::string(129, 'r'), 1}), HasSubstr("shorten"));
+  EXPECT_THAT(refusal_of({cars, cars_spec(shards_max + 1), "", 1}), HasSubstr("give it 1 to 16384"));
+  EXPECT_THAT(refusal_of({cars, cars_spec(1), std::string(129, 'r'), 1}), HasSubstr("shorten"));
   EXPECT_THAT(host_.offer(std::vector<Offer>(types_max + 1)).error().message, HasSubstr("256 entity types"));
-  const Offer twice{cars, cars_shape(1), "", 1};
+  const Offer twice{cars, cars_spec(1), "", 1};
   EXPECT_THAT(host_.offer({twice, twice}).error().message, HasSubstr("one number"));
   Sharding without_journal(Uid{1}, {});
-  EXPECT_THAT(without_journal.offer({{cars, cars_shape(1), "", 1}}).error().message, HasSubstr("journal"));
-  EXPECT_TRUE(host_.offer({{cars, cars_shape(2), "", 1}, {TypeNumber{8}, cars_shape(shards_max), "", 1}}));
+  EXPECT_THAT(without_journal.offer({{cars, cars_spec(1), "", 1}}).error().message, HasSubstr("journal"));
+  EXPECT_TRUE(host_.offer({{cars, cars_spec(2), "", 1}, {TypeNumber{8}, cars_spec(shards_max), "", 1}}));
   run_until(2'000);
-  EXPECT_THAT(host_.troubles(now_ms_), Contains(HasSubstr("16384 shards at most")));
+  EXPECT_THAT(host_.issues(now_ms_), Contains(HasSubstr("16384 shards at most")));
 }
 
 }  // namespace

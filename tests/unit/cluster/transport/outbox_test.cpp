@@ -1,4 +1,4 @@
-// Goal: what waits goes in the order of channels, in its own order, and in frames that are no larger than
+// Target: what waits goes in the order of channels, in its own order, and in frames that are no larger than
 // they should be; what the other side claims is checked. Method: batches of known sizes put in and frames
 // taken out.
 #include "cluster/transport/outbox.hpp"
@@ -42,12 +42,12 @@ std::vector<std::string> next_frame(Outbox& outbox) {
   return texts;
 }
 
-std::vector<Fate> fates_of(Outbox& outbox) {
+std::vector<Outcome> outcomes_of(Outbox& outbox) {
   std::vector<Settled> settled;
   outbox.take_settled(settled);
-  std::vector<Fate> fates;
-  for (const Settled& each : settled) fates.push_back(each.fate);
-  return fates;
+  std::vector<Outcome> outcomes;
+  for (const Settled& each : settled) outcomes.push_back(each.outcome);
+  return outcomes;
 }
 
 TEST(OutboxTest, MembershipThenShardingThenUser) {
@@ -86,7 +86,7 @@ TEST(OutboxTest, OnlyMembershipGetsStale) {
   put_text(outbox, Channel::membership, "m");
   put_text(outbox, Channel::user, "u");
   outbox.drop_stale();
-  EXPECT_EQ(fates_of(outbox), std::vector{Fate::stale});
+  EXPECT_EQ(outcomes_of(outbox), std::vector{Outcome::stale});
   EXPECT_EQ(next_frame(outbox), std::vector<std::string>{"u"});
 }
 
@@ -111,7 +111,7 @@ TEST(OutboxTest, NothingIsRepeatedToWhoHasForgottenTheSession) {
   ASSERT_TRUE(outbox.acknowledge(welcome_with(1).progress));
   put_text(outbox, Channel::user, "waits");
   ASSERT_TRUE(outbox.welcome(welcome_with(0)));
-  EXPECT_EQ(fates_of(outbox), std::vector{Fate::forgotten});
+  EXPECT_EQ(outcomes_of(outbox), std::vector{Outcome::forgotten});
   EXPECT_EQ(next_frame(outbox), std::vector<std::string>{"waits"});
 }
 
@@ -123,7 +123,7 @@ TEST(OutboxTest, AnIncarnationThatIsGoneCostsOneConnection) {
   ASSERT_TRUE(outbox.welcome(welcome_with(0)));
   put_text(outbox, Channel::user, "second", cluster::Uid{7});
   EXPECT_FALSE(outbox.is_in_doubt());
-  EXPECT_EQ(fates_of(outbox), (std::vector{Fate::replaced, Fate::replaced}));
+  EXPECT_EQ(outcomes_of(outbox), (std::vector{Outcome::replaced, Outcome::replaced}));
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
-// Goal: reliable channels lose, double and reorder nothing while both nodes live, and say what they give up.
-// Method: real sockets through a relay that cuts and mutes connections, and bare sockets that break the
+// Target: reliable channels lose, double and reorder nothing while both nodes live, and say what they give
+// up. Method: real sockets through a relay that cuts and mutes connections, and bare sockets that break the
 // rules. tests/sim/sessions tries the orders of events.
 #include "cluster/transport/session.hpp"
 
@@ -29,7 +29,7 @@ Options narrow(const std::string& name, std::uint64_t uid) {
   return options;
 }
 
-bool wait_for_room(TestNode& node, const std::string& address) {
+bool wait_for_capacity(TestNode& node, const std::string& address) {
   const auto link = node.transport().link(address);
   return node.wait(
       [&] { return link->waiting_bytes(Channel::sharding) + link->waiting_bytes(Channel::user) == 0; });
@@ -58,7 +58,7 @@ TEST(SessionTest, ConnectionsAreCutUnderLoadInEitherDirection) {
   for (std::size_t count = 100; count <= messages; count += 100) {
     ASSERT_TRUE(a.wait_for_letters(count) && b.wait_for_letters(count));
   }
-  ASSERT_TRUE(wait_for_room(a, to_b.address()) && wait_for_room(b, to_a.address()));
+  ASSERT_TRUE(wait_for_capacity(a, to_b.address()) && wait_for_capacity(b, to_a.address()));
   for (TestNode* node : {&a, &b}) {
     ASSERT_EQ(node->letters_.size(), messages);
     std::array<std::size_t, channels> next{0, 0, 1};
@@ -92,7 +92,7 @@ TEST(SessionTest, WhoTakesNothingHoldsItsSenderAndNobodyElse) {
   EXPECT_EQ(a.send(slow, text).error().code, ErrorCode::overloaded);
 
   slow.is_taking_ = true;
-  ASSERT_TRUE(slow.wait_for_letters(10) && wait_for_room(a, slow.address()));
+  ASSERT_TRUE(slow.wait_for_letters(10) && wait_for_capacity(a, slow.address()));
   EXPECT_EQ(slow.transport().counters().dropped, (std::array<std::uint64_t, drops>{}));
   EXPECT_TRUE(slow.transport().links().empty()) << "acknowledgements need no connection of their own";
 }
@@ -107,7 +107,7 @@ TEST(SessionTest, ALostAcknowledgementLeaksNoRoom) {
   b.is_taking_ = true;
   ASSERT_TRUE(b.wait_for_text("once"));
   relay.cut();
-  ASSERT_TRUE(wait_for_room(a, relay.address()));
+  ASSERT_TRUE(wait_for_capacity(a, relay.address()));
   EXPECT_EQ(b.transport().counters().messages_in[2], 1);
 }
 
@@ -125,7 +125,7 @@ TEST(SessionTest, WhatWasKeptForAFormerIncarnationIsReportedAndNotDelivered) {
   options.self.uid = Uid{3};
   b = std::make_unique<TestNode>(options);
   ASSERT_TRUE(a.transport().send(port.address(), Channel::user, "for the new one", Uid{3}));
-  ASSERT_TRUE(b->wait_for_text("for the new one") && wait_for_room(a, port.address()));
+  ASSERT_TRUE(b->wait_for_text("for the new one") && wait_for_capacity(a, port.address()));
   EXPECT_EQ(b->letters_.size(), 1);
   ASSERT_TRUE(a.wait_for_warning("messages for a former incarnation at " + port.address()));
   ASSERT_TRUE(a.wait([&] { return a.undelivered_.size() == 2; }));
@@ -157,7 +157,7 @@ TEST(SessionTest, AReceiverThatForgetsLosesAndDoublesNothing) {
   ASSERT_TRUE(a.wait_for_warning("connect anew")) << "a reminder finds it out";
   ASSERT_TRUE(a.send(b, "after"));
   b.is_taking_ = true;
-  ASSERT_TRUE(b.wait_for_text("after") && wait_for_room(a, b.address()));
+  ASSERT_TRUE(b.wait_for_text("after") && wait_for_capacity(a, b.address()));
   EXPECT_EQ(b.letters_, (std::vector<Letter>{{"a", Channel::user, "before"}, {"a", Channel::user, "after"}}));
 }
 
@@ -170,7 +170,7 @@ TEST(SessionTest, ASenderThatForgetsBeginsAnotherSession) {
   ASSERT_TRUE(a.wait([&] { return a.undelivered_.size() == 1; }));
   ASSERT_TRUE(a.send(b, "after"));
   b.is_taking_ = true;
-  ASSERT_TRUE(b.wait_for_text("after") && wait_for_room(a, b.address()));
+  ASSERT_TRUE(b.wait_for_text("after") && wait_for_capacity(a, b.address()));
   EXPECT_EQ(b.letters_.size(), 2);
 }
 
@@ -191,7 +191,7 @@ TEST(SessionTest, AConnectionIsNotIdleWhileFramesAreKept) {
   TestNode b(narrow("b", 2));
   const auto link = a.transport().link(b.address());
   for (std::uint64_t round = 1; round <= 3; ++round) {
-    ASSERT_TRUE(a.send(b, "text") && b.wait_for_letters(round) && wait_for_room(a, b.address()));
+    ASSERT_TRUE(a.send(b, "text") && b.wait_for_letters(round) && wait_for_capacity(a, b.address()));
     ASSERT_TRUE(a.wait([&] { return !link->is_connected(); }));
     EXPECT_EQ(a.transport().counters().connections_made, round);
   }

@@ -19,7 +19,7 @@
 
 namespace shoal::transport::test {
 
-inline constexpr std::chrono::seconds patience{20};
+inline constexpr std::chrono::seconds timeout{20};
 
 // Sorted out by what they say.
 struct Letter {
@@ -70,7 +70,7 @@ class TestNode {
   // few milliseconds: what others see of it wakes nobody.
   template <class Condition>
   bool wait(Condition condition) {
-    const auto deadline = std::chrono::steady_clock::now() + patience;
+    const auto deadline = std::chrono::steady_clock::now() + timeout;
     std::unique_lock lock(mutex_);
     for (;;) {
       take();
@@ -94,7 +94,7 @@ class TestNode {
   // Waits until earlier calls of `forget` and `reload_allow_list` are in force. The transport's thread obeys
   // them at the start of a round and drops a message for no address at its end. So the second of two such
   // messages is dropped in a round that began after this call. Both count as stale and as failed connections.
-  bool wait_for_orders() {
+  bool wait_for_commands() {
     const std::string nowhere = "nowhere";
     for (int round = 0; round < 2; ++round) {
       const auto link = transport_->link(nowhere);
@@ -104,7 +104,7 @@ class TestNode {
     }
     return true;
   }
-  bool reload_allow_list() { return transport_->reload_allow_list().has_value() && wait_for_orders(); }
+  bool reload_allow_list() { return transport_->reload_allow_list().has_value() && wait_for_commands(); }
   bool is_warned(const std::string& part) const {
     return std::ranges::any_of(
         warnings_, [&](const std::string& warning) { return warning.find(part) != std::string::npos; });

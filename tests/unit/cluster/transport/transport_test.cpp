@@ -1,5 +1,6 @@
-// Goal: messages reach another node in order, whatever connections go through, and no node holds up another.
-// Method: transports in one process with real sockets on loopback, some stopped, started again or never read.
+// Target: messages reach another node in order, whatever connections go through, and no node holds up
+// another. Method: transports in one process with real sockets on loopback, some stopped, started again or
+// never read.
 #include "cluster/transport/transport.hpp"
 
 #include <gtest/gtest.h>
@@ -251,7 +252,7 @@ TEST(TransportTest, AForgottenNodeIsHeardAfterItsNextHello) {
   ASSERT_TRUE(a.send(b, "before"));
   ASSERT_TRUE(b.wait_for_text("before"));
   b.transport().forget(a.address());
-  ASSERT_TRUE(b.wait_for_orders());
+  ASSERT_TRUE(b.wait_for_commands());
   // It is not told: its next frame finds nobody who listens, and with the answer it connects anew.
   ASSERT_TRUE(a.send_and_wait(b, "after"));
   EXPECT_EQ(b.count("before"), 1);

@@ -1,5 +1,5 @@
-// Goal: the log hears of everything once and of nothing too often. Method: the same and other texts at given
-// times.
+// Target: the log hears of everything once and of nothing too often. Method: the same and other texts at
+// given times.
 #include "cluster/transport/warnings.hpp"
 
 #include <gtest/gtest.h>

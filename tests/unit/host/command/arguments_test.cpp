@@ -1,5 +1,5 @@
-// Goal: arguments with a form of their own are read, everything else is refused with words. Method: examples
-// and edges.
+// Target: arguments with a form of their own are read, everything else is refused with words. Method:
+// examples and edges.
 #include "host/command/arguments.hpp"
 
 #include <gmock/gmock.h>

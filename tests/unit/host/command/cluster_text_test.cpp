@@ -1,4 +1,4 @@
-// Goal: what a host says of its cluster becomes lines for people, whatever is missing in it, and what is
+// Target: what a host says of its cluster becomes lines for people, whatever is missing in it, and what is
 // wrong is named first. Method: documents as a host sends them.
 #include "host/command/cluster_text.hpp"
 
@@ -16,10 +16,10 @@ Json cluster() {
     "name": "test", "self": {"address": "a:1", "status": "Up"}, "converged": true, "leader": "a:1",
     "oldest": "b:1", "members": [
       {"address": "a:1", "name": "first", "status": "Up", "roles": ["x", "y"], "reachable": true,
-       "accusers": [], "load": {"cpu_percent": 12.5, "lanes_percent": 40.0,
+       "observers": [], "load": {"cpu_percent": 12.5, "lanes_percent": 40.0,
        "resident_memory_bytes": 37000000, "shards": 64, "lag": 7}},
       {"address": "b:1", "name": "second", "status": "Up", "roles": [], "reachable": true,
-       "accusers": ["a:1"], "load": null}]})");
+       "observers": ["a:1"], "load": null}]})");
 }
 
 TEST(ClusterText, MembersAreATableWithNotes) {
@@ -31,20 +31,20 @@ TEST(ClusterText, MembersAreATableWithNotes) {
 }
 
 TEST(ClusterText, WhatIsWrongIsNamed) {
-  EXPECT_EQ(cluster_trouble(cluster()), "");
+  EXPECT_EQ(cluster_issue(cluster()), "");
   Json wrong = cluster();
   wrong["converged"] = false;
-  EXPECT_EQ(cluster_trouble(wrong), "the members do not agree yet");
+  EXPECT_EQ(cluster_issue(wrong), "the members do not agree yet");
   wrong["members"][1]["reachable"] = false;
-  EXPECT_EQ(cluster_trouble(wrong), "second (b:1) is unreachable");
+  EXPECT_EQ(cluster_issue(wrong), "second (b:1) is unreachable");
   EXPECT_THAT(members_text(wrong), HasSubstr("oldest, UNREACHABLE for a:1\nsecond (b:1) is unreachable\n"));
   wrong["self"]["status"] = "Leaving";
-  EXPECT_EQ(cluster_trouble(wrong), "this host is Leaving, not Up");
+  EXPECT_EQ(cluster_issue(wrong), "this host is Leaving, not Up");
 }
 
 TEST(ClusterText, AnEventIsALine) {
   EXPECT_EQ(event_text(Json::parse(R"({"time_ms": 1384000000250, "type": "UnreachableMember",
-              "member": {"address": "b:1", "name": "second", "accusers": ["a:1", "c:1"]}})")),
+              "member": {"address": "b:1", "name": "second", "observers": ["a:1", "c:1"]}})")),
             "2013-11-09T12:26:40Z UnreachableMember second (b:1), accused by a:1,c:1");
   EXPECT_EQ(
       event_text(Json::parse(R"({"time_ms": 0, "type": "LeaderChanged", "member": null, "leader": "a:1"})")),
@@ -55,11 +55,11 @@ TEST(ClusterText, AnExplanationSaysWhatADecisionWasMadeFrom) {
   const std::string text = explanation_text(Json::parse(R"({
     "node": "b:1", "watched": true, "phi": 1.5, "quarantined": true, "refutations": 2,
     "member": {"address": "b:1", "name": "second", "uid": "7", "status": "Up", "reachable": false,
-               "accusers": ["a:1"]},
+               "observers": ["a:1"]},
     "events": [{"time_ms": 0, "type": "MemberUp", "member": {"address": "b:1", "name": "second"}}],
     "decisions": [{"time_ms": 0, "strategy": "keep-majority", "unstable": true, "verdict": "down-all",
       "downed": ["a:1", "b:1"], "indirectly_connected": ["b:1"],
-      "members": [{"address": "b:1", "status": "Up", "reachable": false, "accusers": ["a:1"]}]}]})"));
+      "members": [{"address": "b:1", "status": "Up", "reachable": false, "observers": ["a:1"]}]}]})"));
   EXPECT_EQ(text,
             "second (b:1), incarnation 7, is Up and unreachable for good: down it and start it again\n"
             "accused by: a:1; it has answered 2 accusations\n"

@@ -1,4 +1,4 @@
-// Goal: JSON comes out on one line and otherwise as it was. Method: blanks everywhere, texts that look like
+// Target: JSON comes out on one line and otherwise as it was. Method: blanks everywhere, texts that look like
 // structure.
 #include "host/command/json_line.hpp"
 

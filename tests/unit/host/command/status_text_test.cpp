@@ -1,4 +1,4 @@
-// Goal: a host's answers become tables for people, whatever is missing in them. Method: documents as a host
+// Target: a host's answers become tables for people, whatever is missing in them. Method: documents as a host
 // sends them.
 #include "host/command/status_text.hpp"
 

@@ -1,4 +1,4 @@
-// Goal: what the commands of strategies and single shards ask, print and end with. Method: runs the built
+// Target: what the commands of strategies and single shards ask, print and end with. Method: runs the built
 // program against a real management server over a fake coordinator.
 #include <unistd.h>
 
@@ -173,8 +173,8 @@ TEST_F(StrategyCommands, MovesAndPinsSayHowLongTheyHold) {
 }
 
 TEST_F(StrategyCommands, ExplainTakesAnIdOrAShard) {
-  coordinator_.shard.pin = coordinator_.shard.goal = "c";
-  coordinator_.shard.goal_reason = "it is pinned";
+  coordinator_.shard.pin = coordinator_.shard.target = "c";
+  coordinator_.shard.target_reason = "it is pinned";
   coordinator_.shard.waits_for = "a closes it";
   EXPECT_EQ(text_of({"shard", "explain", "aircraft", "N1/2"}), R"(N1%2F2 is in shard 2 of aircraft
 home:      b, since 2023-11-14T22:13:20Z

@@ -1,4 +1,4 @@
-// Goal: columns line up and no cell can steer a terminal. Method: cells of different width, wide letters,
+// Target: columns line up and no cell can steer a terminal. Method: cells of different width, wide letters,
 // controls.
 #include "host/command/text_table.hpp"
 

@@ -1,4 +1,4 @@
-// Goal: the page of `shoal top` shows what changed between two looks as rates, and "-" where nothing can be
+// Target: the page of `shoal top` shows what changed between two looks as rates, and "-" where nothing can be
 // said. Method: pairs of status documents.
 #include "host/command/top_view.hpp"
 

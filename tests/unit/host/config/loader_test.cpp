@@ -1,5 +1,6 @@
-// Goal: what counts is defaults < file < environment < --set, and everything that is wrong is named with its
-// place. Method: loads files written to a directory of the test's own; no environment but the one passed in.
+// Target: what counts is defaults < file < environment < --set, and everything that is wrong is named with
+// its place. Method: loads files written to a directory of the test's own; no environment but the one passed
+// in.
 #include "host/config/loader.hpp"
 
 #include <gmock/gmock.h>

@@ -1,5 +1,5 @@
-// Goal: configs/reference.toml names every key, with its default, its words and its range, and nothing else.
-// Method: loads it as it is and with its examples uncommented, and compares with the schema; the other
+// Target: configs/reference.toml names every key, with its default, its words and its range, and nothing
+// else. Method: loads it as it is and with its examples uncommented, and compares with the schema; the other
 // configs load too.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

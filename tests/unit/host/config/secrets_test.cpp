@@ -1,5 +1,5 @@
-// Goal: no secret is shown, and what is no secret is. Method: keys of librdkafka and of modules, URLs, nested
-// tables.
+// Target: no secret is shown, and what is no secret is. Method: keys of librdkafka and of modules, URLs,
+// nested tables.
 #include "host/config/secrets.hpp"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Goal: sources that contradict themselves or each other are refused with the next step, the others are
+// Target: sources that contradict themselves or each other are refused with the next step, the others are
 // taken. Method: loads texts; each contradiction stands beside the nearest thing that is none.
 #include "host/config/source_consistency.hpp"
 
@@ -42,11 +42,11 @@ std::string bad(const std::string& text) {
 
 TEST(SourceConsistency, EveryKindOfSourceLoads) {
   const Source committed = good("");
-  EXPECT_EQ(committed.offsets, OffsetKeeper::group);
+  EXPECT_EQ(committed.offsets, OffsetStorage::group);
   EXPECT_EQ(committed.start, Start::committed);
   EXPECT_EQ(committed.topic_refresh_interval_ms, 300'000U);
   const Source plain = good("offsets = \"none\"");
-  EXPECT_EQ(plain.offsets, OffsetKeeper::none);
+  EXPECT_EQ(plain.offsets, OffsetStorage::none);
   EXPECT_EQ(plain.start, Start::earliest);
   const Source of_module = good("offsets = \"module:own\"\nstart = \"latest\"");
   EXPECT_EQ(of_module.offsets_module, "own");

@@ -1,4 +1,4 @@
-// Goal: what the texts of [[sources]] mean, and that nothing else is taken. Method: pure functions over
+// Target: what the texts of [[sources]] mean, and that nothing else is taken. Method: pure functions over
 // texts, good ones beside those that miss by little.
 #include "host/config/source_values.hpp"
 
@@ -50,9 +50,9 @@ TEST(SourceValues, StartIsAWordOrATime) {
 }
 
 TEST(SourceValues, OffsetsAreKeptByTheGroupNobodyOrAModule) {
-  EXPECT_EQ(read_offsets("group")->keeper, OffsetKeeper::group);
-  EXPECT_EQ(read_offsets("none")->keeper, OffsetKeeper::none);
-  EXPECT_EQ(read_offsets("module:a-b_1")->keeper, OffsetKeeper::module);
+  EXPECT_EQ(read_offsets("group")->keeper, OffsetStorage::group);
+  EXPECT_EQ(read_offsets("none")->keeper, OffsetStorage::none);
+  EXPECT_EQ(read_offsets("module:a-b_1")->keeper, OffsetStorage::module);
   EXPECT_EQ(read_offsets("module:a-b_1")->module, "a-b_1");
   for (const char* text : {"", "module", "module:", "module:A", "kafka", "None"}) {
     EXPECT_FALSE(read_offsets(text)) << text;

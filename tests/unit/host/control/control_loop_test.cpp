@@ -1,5 +1,5 @@
-// Goal: the control thread runs what others hand in and hears the stop signal. Method: a loop of its own and
-// signals sent to this process.
+// Target: the control thread runs what others hand in and hears the stop signal. Method: a loop of its own
+// and signals sent to this process.
 
 #include "host/control/control_loop.hpp"
 

@@ -1,4 +1,4 @@
-// Goal: all that a host would refuse of its settings and files is found without starting it, at once, with
+// Target: all that a host would refuse of its settings and files is found without starting it, at once, with
 // the key and what to do. Method: configurations with one thing wrong, and one with many; the data directory
 // is that of a host that runs.
 #include "host/control/start_check.hpp"
@@ -117,7 +117,7 @@ TEST_F(StartCheck, ASourceNeedsATypeAndAMessageOfAModule) {
 }
 
 TEST_F(StartCheck, AModuleMustKeepTheOffsetsThatItIsAskedFor) {
-  config_.sources.front().offsets = config::OffsetKeeper::module;
+  config_.sources.front().offsets = config::OffsetStorage::module;
   config_.sources.front().offsets_module = "durable";
   EXPECT_THAT(problems(), HasSubstr("no loaded module 'durable' keeps offsets"));
 }

@@ -1,5 +1,5 @@
-// Goal: commands, reports and crashes change a deployment as README.md says. Method: the pure functions, with
-// the reports of two members that have one shard each.
+// Target: commands, reports and crashes change a deployment as README.md says. Method: the pure functions,
+// with the reports of two members that have one shard each.
 
 #include "host/deployment/transitions.hpp"
 

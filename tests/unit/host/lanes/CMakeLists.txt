@@ -10,7 +10,7 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     lane_journal_test.cpp
     lane_loads_test.cpp
     lost_journal_test.cpp
-    send/room_test.cpp
+    send/capacity_test.cpp
     source_commits_test.cpp
     tell_property_test.cpp
     durable/origins_test.cpp
@@ -54,7 +54,7 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     eviction/idle_sweep_test.cpp
     ledgers/ask_window_test.cpp
     ledgers/failure_budget_test.cpp
-    ledgers/log_keepers_test.cpp
+    ledgers/log_retention_test.cpp
     ledgers/offset_ledger_test.cpp
     ledgers/unlogged_records_test.cpp
     ledgers/refused_emits_test.cpp
@@ -106,11 +106,11 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     lane_refused_test.cpp
     lane_test.cpp
     messages_test.cpp
-    send/post_office_test.cpp
+    send/message_router_test.cpp
     receipt_test.cpp
     remember_test.cpp
     reminder_test.cpp
-    send/remote_mail_test.cpp
+    send/remote_router_test.cpp
     stored_test.cpp
     tell_test.cpp
     waiting_test.cpp

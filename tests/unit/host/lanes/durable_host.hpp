@@ -168,9 +168,9 @@ class Host {
     asked.deadline = Clock::now() + std::chrono::seconds(30);
     auto promise = std::make_shared<std::promise<Result<Reply>>>();
     asked.on_reply = [promise](Result<Reply> reply) { promise->set_value(std::move(reply)); };
-    auto parcel = std::make_unique<Parcel>();
-    lanes::add(*parcel, asked);
-    EXPECT_TRUE(lane_->put(parcel));
+    auto message_batch = std::make_unique<MessageBatch>();
+    lanes::add(*message_batch, asked);
+    EXPECT_TRUE(lane_->put(message_batch));
     return promise->get_future();
   }
   std::string ask(const std::string& id, std::string_view message, std::string body) {

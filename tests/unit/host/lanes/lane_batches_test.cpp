@@ -1,4 +1,4 @@
-// Goal: a partition that has more records goes on while nobody waits, and its entities' states are written
+// Target: a partition that has more records goes on while nobody waits, and its entities' states are written
 // once for all of them. What a durable type refuses comes to the dead-letter topic.
 // Method: a lane that is run by hand, two partitions of two records at a time, and a log that is looked into.
 #include <gmock/gmock.h>
@@ -37,7 +37,7 @@ class LaneBatchesTest : public testing::Test {
     options.producer = &alerts_;
     options.dead_letters = &shown_letters_;
     options.clock = clock_by_hand(now_ns_);
-    options.on_trouble = [this](const Trouble& trouble) { trouble_ = trouble.reason; };
+    options.on_issue = [this](const Issue& issue) { issue_ = issue.reason; };
     options.make_reader = [this](const SourcePlan&) -> Result<std::unique_ptr<kafka::PartitionReader>> {
       return std::unique_ptr<kafka::PartitionReader>(
           std::make_unique<Records>(bodies_, [this](std::int32_t partition) {
@@ -102,7 +102,7 @@ class LaneBatchesTest : public testing::Test {
 
   std::string type_ = "register";
   PartitionOf place_ = partition_of;
-  std::string trouble_;  // the last one
+  std::string issue_;  // the last one
   bool is_durable_ = true;
   Bodies bodies_;
   std::vector<std::int32_t> taken_;  // partitions, in the order in which something was taken of them
@@ -138,9 +138,9 @@ TEST_F(LaneBatchesTest, ItGivesWayToAMessage) {
     look.message = modules::message_number("look");
     look.body = "{}";
     look.deadline = Clock::time_point::max();
-    auto parcel = std::make_unique<Parcel>();
-    lanes::add(*parcel, look);
-    EXPECT_TRUE(lane_->put(parcel));
+    auto message_batch = std::make_unique<MessageBatch>();
+    lanes::add(*message_batch, look);
+    EXPECT_TRUE(lane_->put(message_batch));
   };
   run({{0, six_times_one}, {1, six_times_one}});
   EXPECT_THAT(taken_, ElementsAre(0, 0, 1, 1, 1, 0));
@@ -162,11 +162,11 @@ TEST_F(LaneBatchesTest, ItGivesWayToWhatWaitsForTheLog) {
 
 TEST_F(LaneBatchesTest, NothingIsTakenWhileTheLogHasNoRoom) {
   on_take_ = [this] {
-    EXPECT_EQ(journal_.looks_without_room, 0);
-    if (taken_.size() == 2) journal_.looks_without_room = 50;
+    EXPECT_EQ(journal_.looks_without_capacity, 0);
+    if (taken_.size() == 2) journal_.looks_without_capacity = 50;
   };
   run({{0, six_times_one}, {1, six_times_one}});
-  EXPECT_EQ(journal_.looks_without_room, 0);
+  EXPECT_EQ(journal_.looks_without_capacity, 0);
   EXPECT_THAT(taken_, ElementsAre(0, 0, 1, 1, 1, 0));
 }
 
@@ -187,7 +187,7 @@ TEST_F(LaneBatchesTest, ARecordThatBelongsElsewhereHoldsItsPartition) {
   EXPECT_EQ(held.in + held.done + held.dead_letters, 0U);
   EXPECT_EQ(held.position, 0);
   EXPECT_EQ(held.next_commit, 0);
-  EXPECT_THAT(trouble_, HasSubstr("the key belongs to partition 1 of 4"));
+  EXPECT_THAT(issue_, HasSubstr("the key belongs to partition 1 of 4"));
 }
 
 // Whoever asked for them would come to other shards, and find nobody.
@@ -199,7 +199,7 @@ TEST_F(LaneBatchesTest, AShardWhoseEntitiesBelongElsewhereStaysClosed) {
   open_source();
   for (int round = 0; round < 1'000; ++round) lane_->run_once();
   EXPECT_EQ(lane_->counters().shards_closed, 1U);
-  EXPECT_THAT(trouble_, HasSubstr("entity a0 has its state here, but the key belongs to partition 3 of 4"));
+  EXPECT_THAT(issue_, HasSubstr("entity a0 has its state here, but the key belongs to partition 3 of 4"));
 }
 
 // The states take fewer bytes, and more, than the ones before them.

@@ -187,7 +187,7 @@ LaneOptions LanePartTest::options() {
   made.producer = &producer_;
   made.dead_letters = &dead_letter_log_;
   made.make_reader = [this](const SourcePlan&) { return topic_.make_consumer(); };
-  made.on_trouble = [this](Trouble trouble) { troubles_.push_back(std::move(trouble)); };
+  made.on_issue = [this](Issue issue) { issues_.push_back(std::move(issue)); };
   made.clock.context = this;
   made.clock.wall = made.clock.steady = [](void* self) {
     LanePartTest& test = *static_cast<LanePartTest*>(self);
@@ -249,9 +249,9 @@ void LanePartTest::tell(const std::string& id, const std::string& body, OnReply 
   message.request_id = key;
   message.deadline = ctx_.options.clock.now() + std::chrono::seconds(1);
   message.on_reply = std::move(on_reply);
-  auto parcel = std::make_unique<Parcel>();
-  add(*parcel, message);
-  EXPECT_TRUE(ctx_.inbox.put(parcel));
+  auto message_batch = std::make_unique<MessageBatch>();
+  add(*message_batch, message);
+  EXPECT_TRUE(ctx_.inbox.put(message_batch));
 }
 
 void LanePartTest::ask(const std::string& id, const std::string& body, const std::string& key) {

@@ -73,7 +73,7 @@ class LanePartTest : public testing::Test {
   std::int64_t ns_a_look_ = 0;  // the clock moves so much whenever it is read
   Lines turns_;                 // "ID BODY", or "ID on_timer" and the like
   Lines answers_;
-  std::vector<Trouble> troubles_;
+  std::vector<Issue> issues_;
   FakeProducer producer_;
   FakeTopic topic_;
   DeadLetterLog dead_letter_log_{1};

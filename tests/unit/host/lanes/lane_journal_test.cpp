@@ -1,4 +1,4 @@
-// Goal: a shard that cannot have its log asks for it ever more seldom.
+// Target: a shard that cannot have its log asks for it ever more seldom.
 // Method: a lane that is run by hand, whose clock goes on while it waits, on a log that refuses all claims.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -28,10 +28,10 @@ class RefusingLog final : public journal::LaneLog {
   void read(journal::LogShard, journal::Sequence) override {}
   void give_back(const journal::ReadChunk&) override {}
   journal::Sequence append(journal::LogShard, const journal::RecordBody&) override { return {}; }
-  void commit() override {}
-  bool has_room() const override { return true; }
+  void submit() override {}
+  bool has_capacity() const override { return true; }
   std::size_t record_bytes_max() const override { return journal::record_bytes_max_default; }
-  std::uint64_t kept_bytes(journal::LogShard) const override { return 0; }
+  std::uint64_t retained_bytes(journal::LogShard) const override { return 0; }
   void close(journal::LogShard) override {}
 
  private:

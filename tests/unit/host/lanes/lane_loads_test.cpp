@@ -1,4 +1,4 @@
-// Goal: a lane shows each shard's work, whatever its turns come from, its memory and its bytes of log.
+// Target: a lane shows each shard's work, whatever its turns come from, its memory and its bytes of log.
 // Method: a lane without a thread, by whose clock each turn takes a millisecond.
 #include "host/lanes/lane.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"
@@ -40,8 +40,8 @@ class LaneLoadsTest : public LanePartTest {
   }
   void send(const std::string& id, const std::string& body) {
     tell(id, body);
-    std::unique_ptr<Parcel> parcel = ctx_.inbox.take_parcel();
-    EXPECT_TRUE(lane_->put(parcel));
+    std::unique_ptr<MessageBatch> message_batch = ctx_.inbox.take_batch();
+    EXPECT_TRUE(lane_->put(message_batch));
   }
   const ShardLoad& load(std::size_t shard = 0) const { return (*loads_)[shard]; }
 

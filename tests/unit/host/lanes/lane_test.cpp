@@ -1,5 +1,5 @@
-// Goal: messages from other threads reach their entity on the lane, expired asks do not, and a drain ends the
-// lane in order. Method: a real lane thread without Kafka, and the module "probe".
+// Target: messages from other threads reach their entity on the lane, expired asks do not, and a drain ends
+// the lane in order. Method: a real lane thread without Kafka, and the module "probe".
 
 #include "host/lanes/lane.hpp"
 
@@ -47,9 +47,9 @@ class LaneTest : public testing::Test {
   }
 
   bool put(Message message) {
-    auto parcel = std::make_unique<Parcel>();
-    add(*parcel, message);
-    return lane_->put(parcel);
+    auto message_batch = std::make_unique<MessageBatch>();
+    add(*message_batch, message);
+    return lane_->put(message_batch);
   }
 
   Result<Reply> ask(Message message) {

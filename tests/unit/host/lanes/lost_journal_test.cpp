@@ -1,4 +1,4 @@
-// Goal: a durable shard whose log does not know a partition of which records have finished reads nothing of
+// Target: a durable shard whose log does not know a partition of which records have finished reads nothing of
 // it, at every start, until it is told to; with an empty log its entities answer nothing either. Method: a
 // lane that is run by hand, on a log in memory that is emptied between starts.
 #include <gmock/gmock.h>
@@ -22,14 +22,14 @@ class LostJournalTest : public testing::Test {
 
   // A host that reads partition 0 of a topic as long as anything comes of it.
   void start(const std::string& topic, Offset from, const char* lost_reason) {
-    troubles_.clear();
+    issues_.clear();
     Lane::Options options;
     options.outputs.emplace_back();
     options.clock = clock_by_hand(now_ns_);
     options.make_reader = [this](const SourcePlan&) -> Result<std::unique_ptr<kafka::PartitionReader>> {
       return std::unique_ptr<kafka::PartitionReader>(std::make_unique<Records>(bodies_, [](std::int32_t) {}));
     };
-    options.on_trouble = [this](const Trouble& trouble) { troubles_.push_back(trouble.reason); };
+    options.on_issue = [this](const Issue& issue) { issues_.push_back(issue.reason); };
     lane_ = std::make_unique<Lane>(std::move(options));
     lane_->use_log(std::make_unique<MemoryLog>(journal_, lane_->waker()));
     lane_->connect({lane_.get()});
@@ -63,15 +63,15 @@ class LostJournalTest : public testing::Test {
     look.on_reply = [&answer](Result<Reply> reply) {
       answer = reply ? reply.value().body : reply.error().message;
     };
-    auto parcel = std::make_unique<Parcel>();
-    lanes::add(*parcel, look);
-    EXPECT_TRUE(lane_->put(parcel));
+    auto message_batch = std::make_unique<MessageBatch>();
+    lanes::add(*message_batch, look);
+    EXPECT_TRUE(lane_->put(message_batch));
     for (int round = 0; round < 1'000; ++round) lane_->run_once();
     return answer;
   }
 
   Bodies bodies_{{0, std::vector<std::string>(6, R"({"by":1})")}};
-  std::vector<std::string> troubles_;
+  std::vector<std::string> issues_;
   std::int64_t now_ns_ = 0;
   tests::TestDirectory directory_;
   tests::LogLines log_;
@@ -83,7 +83,7 @@ class LostJournalTest : public testing::Test {
 TEST_F(LostJournalTest, AnEmptyLogHoldsAtEveryStartUntilItIsToldToGoOn) {
   for (int times = 0; times < 3; ++times) {
     start("topic", Offset{4}, reason);
-    EXPECT_THAT(troubles_, ElementsAre(reason));
+    EXPECT_THAT(issues_, ElementsAre(reason));
     EXPECT_THAT(look(), HasSubstr("it was lost"));
     stop();
   }
@@ -91,7 +91,7 @@ TEST_F(LostJournalTest, AnEmptyLogHoldsAtEveryStartUntilItIsToldToGoOn) {
   EXPECT_THAT(look(), HasSubstr("\"sum\":2"));
   stop();
   start("topic", Offset{4}, reason);
-  EXPECT_THAT(troubles_, IsEmpty()) << "the log knows it now";
+  EXPECT_THAT(issues_, IsEmpty()) << "the log knows it now";
   EXPECT_THAT(look(), HasSubstr("\"sum\":2"));
   stop();
 }
@@ -101,7 +101,7 @@ TEST_F(LostJournalTest, APartitionWithoutNewRecordsIsKnownToo) {
   start("topic", Offset{6}, "");
   stop();
   start("topic", Offset{0}, reason);
-  EXPECT_THAT(troubles_, IsEmpty());
+  EXPECT_THAT(issues_, IsEmpty());
   EXPECT_THAT(look(), HasSubstr("\"sum\":0"));
   stop();
 }
@@ -110,7 +110,7 @@ TEST_F(LostJournalTest, ALogThatLacksOnePartitionHoldsThatOneAlone) {
   start("topic", Offset{0}, "");
   stop();
   start("another", Offset{4}, reason);
-  EXPECT_THAT(troubles_, ElementsAre(reason));
+  EXPECT_THAT(issues_, ElementsAre(reason));
   EXPECT_THAT(look(), HasSubstr("\"sum\":6"));
   stop();
 }

@@ -47,7 +47,7 @@ struct MemoryJournal {
   std::atomic<bool> fails_next{false};    // the next commit fails each shard in it; nothing of it is kept
   // What `fails_next` is then told as.
   std::atomic<journal::LogFailure> failure{journal::LogFailure::storage};
-  std::atomic<int> looks_without_room{0};  // so many times there is none
+  std::atomic<int> looks_without_capacity{0};  // so many times there is none
   std::atomic<std::size_t> record_bytes_max{journal::record_bytes_max_default};
   std::function<void()> wake;
 
@@ -170,7 +170,7 @@ class MemoryLog final : public journal::LaneLog {
     appended_.emplace_back(shard, std::move(bytes));
     return header.sequence;
   }
-  void commit() override {
+  void submit() override {
     if (appended_.empty()) return;
     const bool fails = journal_.fails_next.exchange(false);
     const std::lock_guard lock(journal_.mutex);
@@ -183,21 +183,21 @@ class MemoryLog final : public journal::LaneLog {
       }
       if (own.has_failed) continue;  // nothing counts behind a gap
       journal_.logs[shard].records.push_back(std::move(bytes));
-      ++own.committed;
+      ++own.submitted;
       waiting_.push_back(
-          journal::Counted{shard, journal::Epoch{own.epoch}, journal::Sequence{own.committed - 1}});
+          journal::Committed{shard, journal::Epoch{own.epoch}, journal::Sequence{own.submitted - 1}});
     }
     appended_.clear();
     wake_();
   }
-  bool has_room() const override {
-    return journal_.looks_without_room == 0 || journal_.looks_without_room-- == 0;
+  bool has_capacity() const override {
+    return journal_.looks_without_capacity == 0 || journal_.looks_without_capacity-- == 0;
   }
   std::size_t record_bytes_max() const override { return journal_.record_bytes_max; }
-  std::uint64_t kept_bytes(journal::LogShard) const override { return 0; }
+  std::uint64_t retained_bytes(journal::LogShard) const override { return 0; }
   void close(journal::LogShard shard) override {
     append(shard, journal::Closed{});
-    commit();
+    submit();
     const std::lock_guard lock(journal_.mutex);
     journal_.logs[shard].is_closed = true;
     std::move(late_.begin(), late_.end(), std::back_inserter(read_));
@@ -225,10 +225,10 @@ class MemoryLog final : public journal::LaneLog {
   struct Own {
     std::uint64_t epoch;
     std::uint64_t next;
-    std::uint64_t committed;  // the sequence of the next record that is
+    std::uint64_t submitted;  // the sequence of the next record that is
     bool has_failed;
   };
-  using Outcome = std::variant<journal::Claimed, journal::Counted, journal::Failed, journal::ReadChunk,
+  using Outcome = std::variant<journal::Claimed, journal::Committed, journal::Failed, journal::ReadChunk,
                                journal::ReadEnd, journal::LogShard>;
 
   journal::ReadChunk chunk_of(journal::LogShard shard, std::span<const std::string> records) {
@@ -238,7 +238,7 @@ class MemoryLog final : public journal::LaneLog {
   }
 
   static void tell(journal::LogListener& to, const journal::Claimed& one) { to.claimed(one); }
-  static void tell(journal::LogListener& to, const journal::Counted& one) { to.counted(one); }
+  static void tell(journal::LogListener& to, const journal::Committed& one) { to.committed(one); }
   static void tell(journal::LogListener& to, const journal::Failed& one) { to.failed(one); }
   static void tell(journal::LogListener& to, const journal::ReadChunk& one) { to.read_chunk(one); }
   static void tell(journal::LogListener& to, const journal::ReadEnd& one) { to.read_end(one); }

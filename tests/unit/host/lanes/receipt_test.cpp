@@ -1,4 +1,4 @@
-// Goal: a tell with a receipt is a tell to its receiver, and its sender learns once whether the level was
+// Target: a tell with a receipt is a tell to its receiver, and its sender learns once whether the level was
 // reached, or why not. Method: two real lanes and the module "script"; senders outside and inside.
 
 #include <gmock/gmock.h>
@@ -234,7 +234,7 @@ TEST_F(ReceiptOverloadTest, ALaneThatIsFullDelaysThem) {
   }
   const std::string text = "b1 note " + std::string(200, 'x');  // more than the smallest of them
   tell("a0", "sure accepted " + text + ";sure processed " + text);
-  EXPECT_TRUE(comes_true([&] { return lanes_[0]->counters().waiting.mail_bytes > 0; }));
+  EXPECT_TRUE(comes_true([&] { return lanes_[0]->counters().waiting.outgoing_bytes > 0; }));
   open.set_value();
   EXPECT_EQ(notes("a0", "got ,got "), "got ,got ");
   EXPECT_EQ(dead_letters(DeadLetterReason::overloaded), 0U);

@@ -120,9 +120,9 @@ class ScriptLanes : public testing::Test {
 
   bool put(Message message) {
     Lane& lane = lane_of(message);
-    auto parcel = std::make_unique<Parcel>();
-    add(*parcel, message);
-    return lane.put(parcel);
+    auto message_batch = std::make_unique<MessageBatch>();
+    add(*message_batch, message);
+    return lane.put(message_batch);
   }
 
   void tell(std::string_view id, std::string_view script) { EXPECT_TRUE(put(make(id, script))); }

@@ -1,4 +1,4 @@
-// Goal: the group has each partition's offset from the beginning on, gets it again before Kafka forgets it
+// Target: the group has each partition's offset from the beginning on, gets it again before Kafka forgets it
 // and whenever it is asked for, and moves past what ends a log and is no record. What fails again and again
 // is told, and its end. In a cluster a partition begins where its log, its former home or an answer says.
 // Method: a lane that is run by hand, and a reader that keeps what is committed.
@@ -103,7 +103,7 @@ class SourceCommitsTest : public testing::Test {
     options.make_reader = [this](const SourcePlan&) -> Result<std::unique_ptr<kafka::PartitionReader>> {
       return std::unique_ptr<kafka::PartitionReader>(std::make_unique<GroupReader>(group_));
     };
-    options.on_trouble = [this](const Trouble& trouble) { troubles_.push_back(trouble); };
+    options.on_issue = [this](const Issue& issue) { issues_.push_back(issue); };
     lane_ = std::make_unique<Lane>(std::move(options));
     lane_->use_log(std::make_unique<MemoryLog>(journal_, lane_->waker()));
     lane_->connect({lane_.get()});
@@ -157,8 +157,8 @@ class SourceCommitsTest : public testing::Test {
     lane_->open_shard(type_, ShardId{0});
     return handover;
   }
-  void answer(const Trouble& question, Offset start, std::string lost_reason = "") {
-    EXPECT_EQ(question.kind, Trouble::Kind::start_wanted);
+  void answer(const Issue& question, Offset start, std::string lost_reason = "") {
+    EXPECT_EQ(question.kind, Issue::Kind::start_wanted);
     lane_->begin_partition({question.source, question.stay, start, std::move(lost_reason)});
     run(5s);
   }
@@ -174,7 +174,7 @@ class SourceCommitsTest : public testing::Test {
   Group group_;
   TypeNumber type_;
   ShardSources feeds_;
-  std::vector<Trouble> troubles_;
+  std::vector<Issue> issues_;
   std::vector<std::shared_ptr<PartitionCounters>> counters_{std::make_shared<PartitionCounters>(),
                                                             std::make_shared<PartitionCounters>()};
   std::int64_t now_ns_ = 0;
@@ -240,36 +240,36 @@ TEST_F(SourceCommitsTest, CommitsThatFailAreToldUntilOneSucceeds) {
   group_.failure = "a consumer has joined";
   open_source(Durability::none);
   run(5s);
-  ASSERT_FALSE(troubles_.empty());
+  ASSERT_FALSE(issues_.empty());
   EXPECT_GE(group_.commits.size(), 3U) << "they are tried again";
-  for (const Trouble& trouble : troubles_) {
-    EXPECT_EQ(trouble.kind, Trouble::Kind::commit_failed);
-    EXPECT_EQ(trouble.reason, "a consumer has joined");
+  for (const Issue& issue : issues_) {
+    EXPECT_EQ(issue.kind, Issue::Kind::commit_failed);
+    EXPECT_EQ(issue.reason, "a consumer has joined");
   }
   group_.failure.clear();
-  troubles_.clear();
+  issues_.clear();
   run(5s);
-  ASSERT_THAT(troubles_, SizeIs(2));
-  for (const Trouble& trouble : troubles_) EXPECT_EQ(trouble.kind, Trouble::Kind::committed);
-  troubles_.clear();
+  ASSERT_THAT(issues_, SizeIs(2));
+  for (const Issue& issue : issues_) EXPECT_EQ(issue.kind, Issue::Kind::committed);
+  issues_.clear();
   run(2h);
-  EXPECT_THAT(troubles_, IsEmpty());
+  EXPECT_THAT(issues_, IsEmpty());
 }
 
 TEST_F(SourceCommitsTest, APartitionWithoutAStartIsNeitherReadNorCommitted) {
   group_.records = 8;
   follow_shards(Durability::none);
-  ASSERT_THAT(troubles_, SizeIs(1));
-  const Trouble first = troubles_.back();
+  ASSERT_THAT(issues_, SizeIs(1));
+  const Issue first = issues_.back();
   EXPECT_EQ(leave(), "");
-  EXPECT_EQ(troubles_.back().kind, Trouble::Kind::left);
-  EXPECT_EQ(troubles_.back().next, Offset{-1});
+  EXPECT_EQ(issues_.back().kind, Issue::Kind::left);
+  EXPECT_EQ(issues_.back().next, Offset{-1});
   arrive();
   answer(first, Offset{2});
   EXPECT_EQ(counters_[0]->reading, Reading::not_yet) << "the answer is of an earlier stay";
   EXPECT_THAT(group_.commits, IsEmpty());
 
-  answer(troubles_.back(), Offset{6});
+  answer(issues_.back(), Offset{6});
   EXPECT_EQ(counters_[0]->in, 2U);
   EXPECT_EQ(counters_[0]->committed, 8);
 }
@@ -277,18 +277,18 @@ TEST_F(SourceCommitsTest, APartitionWithoutAStartIsNeitherReadNorCommitted) {
 TEST_F(SourceCommitsTest, APartitionGoesOnWhereItsFormerHomeEnded) {
   group_.records = 8;
   follow_shards(Durability::none);
-  answer(troubles_.back(), Offset{0});
+  answer(issues_.back(), Offset{0});
   const std::string handover = leave();
-  EXPECT_EQ(troubles_.back().next, Offset{8});
+  EXPECT_EQ(issues_.back().next, Offset{8});
   EXPECT_EQ(counters_[0]->reading, Reading::elsewhere);
   group_.commits.clear();
   group_.records = 11;
   run(2h);
   EXPECT_THAT(group_.commits, IsEmpty()) << "it was given away";
 
-  troubles_.clear();
+  issues_.clear();
   arrive(handover);
-  EXPECT_THAT(troubles_, IsEmpty());
+  EXPECT_THAT(issues_, IsEmpty());
   EXPECT_EQ(counters_[0]->in, 11U);
   EXPECT_EQ(counters_[0]->committed, 11);
 }
@@ -316,12 +316,12 @@ TEST_F(SourceCommitsTest, InAClusterACommitThatFailsLeavesTimeForTheHandover) {
 TEST_F(SourceCommitsTest, APartitionThatItsLogKnowsAsksNobody) {
   group_.records = 8;
   follow_shards(Durability::state);
-  answer(troubles_.at(0), Offset{3});
+  answer(issues_.at(0), Offset{3});
   leave();
-  troubles_.clear();
+  issues_.clear();
   group_.records = 11;
   arrive();
-  EXPECT_THAT(troubles_, IsEmpty());
+  EXPECT_THAT(issues_, IsEmpty());
   EXPECT_EQ(counters_[0]->in, 8U);
   EXPECT_EQ(counters_[0]->committed, 11);
 }
@@ -329,8 +329,8 @@ TEST_F(SourceCommitsTest, APartitionThatItsLogKnowsAsksNobody) {
 TEST_F(SourceCommitsTest, APartitionThatOnlyTheGroupKnowsIsHeld) {
   group_.records = 8;
   follow_shards(Durability::state);
-  answer(troubles_.at(0), Offset{3}, "the journal was lost");
-  EXPECT_EQ(troubles_.back().reason, "the journal was lost");
+  answer(issues_.at(0), Offset{3}, "the journal was lost");
+  EXPECT_EQ(issues_.back().reason, "the journal was lost");
   EXPECT_EQ(counters_[0]->in, 0U);
   EXPECT_THAT(group_.commits, IsEmpty());
 }
@@ -338,7 +338,7 @@ TEST_F(SourceCommitsTest, APartitionThatOnlyTheGroupKnowsIsHeld) {
 TEST_F(SourceCommitsTest, AShardThatHasLostItsLogCommitsNothing) {
   group_.records = 8;
   follow_shards(Durability::state);
-  answer(troubles_.at(0), Offset{0});
+  answer(issues_.at(0), Offset{0});
   journal_.failure = journal::LogFailure::newer_claim;
   journal_.fails_next = true;
   group_.records = 11;

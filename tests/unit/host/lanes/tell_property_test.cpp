@@ -1,4 +1,4 @@
-// Goal: between two shards every tell takes effect once and in order, whatever the way loses, repeats or
+// Target: between two shards every tell takes effect once and in order, whatever the way loses, repeats or
 // reorders and whenever either side forgets what its log does not hold. Method: random steps with the
 // production windows and arrivals; logs are lists of what they hold.
 
@@ -29,7 +29,7 @@ enum class What : std::uint8_t {
   crash_sender,
   crash_receiver,
   checkpoint_sender,
-  no_room,
+  no_capacity,
 };
 
 struct Event {
@@ -54,7 +54,7 @@ class Pair {
         return deliver(event.which, false, true);
       case What::deliver_and_keep:
         return deliver(event.which, true, true);
-      case What::no_room:
+      case What::no_capacity:
         return deliver(event.which, false, false);
       case What::lose:
         if (!way_.empty()) way_.erase(way_.begin() + place(event.which));
@@ -134,12 +134,12 @@ class Pair {
         {window.queue.emit_id(index), window.sink, std::string(*tell.body), std::string(tell.place)});
   }
 
-  void deliver(std::size_t which, bool stays, bool has_room) {
+  void deliver(std::size_t which, bool stays, bool has_capacity) {
     if (way_.empty()) return;
     const OnTheWay came = way_[which % way_.size()];
     if (!stays) way_.erase(way_.begin() + place(which));
     if (arrivals_.look(came.mark) != TellArrival::next) return;
-    if (!has_room) return arrivals_.refused(came.mark);
+    if (!has_capacity) return arrivals_.refused(came.mark);
     arrivals_.taken(came.mark);
     const Taken taken{came.mark.number, arrivals_.low_of(came.mark).value, came.serial, came.mark.source};
     hold(taken);
@@ -225,7 +225,7 @@ rc::Gen<Event> an_event() {
                                                                     {1, What::crash_sender},
                                                                     {1, What::crash_receiver},
                                                                     {1, What::checkpoint_sender},
-                                                                    {1, What::no_room}}),
+                                                                    {1, What::no_capacity}}),
                                     rc::gen::inRange<std::size_t>(0, 1000)),
                       [](const std::pair<What, std::size_t>& event) {
                         return Event{event.first, event.second};

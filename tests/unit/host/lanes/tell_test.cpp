@@ -1,7 +1,7 @@
-// Goal: a tell from one durable entity to another has its effect once, whatever happens in between, and those
-// of one sender to one receiver come in order. Method: two lanes with logs in memory, whose contents are
-// copied at any instant, as a crash would leave them, for the next host; coins that are sent never get more
-// or less.
+// Target: a tell from one durable entity to another has its effect once, whatever happens in between, and
+// those of one sender to one receiver come in order. Method: two lanes with logs in memory, whose contents
+// are copied at any instant, as a crash would leave them, for the next host; coins that are sent never get
+// more or less.
 
 #include <gtest/gtest.h>
 
@@ -86,10 +86,10 @@ class Bank {
     asked.deadline = Clock::now() + std::chrono::seconds(30);
     auto promise = std::make_shared<std::promise<Result<Reply>>>();
     asked.on_reply = [promise](Result<Reply> reply) { promise->set_value(std::move(reply)); };
-    auto parcel = std::make_unique<Parcel>();
+    auto message_batch = std::make_unique<MessageBatch>();
     Lane& lane = *lanes_[asked.shard.value % bank_lanes];
-    lanes::add(*parcel, asked);
-    EXPECT_TRUE(comes_true([&] { return lane.put(parcel); })) << "its inbox stays full";
+    lanes::add(*message_batch, asked);
+    EXPECT_TRUE(comes_true([&] { return lane.put(message_batch); })) << "its inbox stays full";
     return promise->get_future();
   }
   static std::string text_of(std::future<Result<Reply>>& reply) {

@@ -1,5 +1,5 @@
-// Goal: what waits on a lane is seen and bounded. Method: entities of the module "script" stash behind a gate
-// or owe a reply, on two lanes without Kafka.
+// Target: what waits on a lane is seen and bounded. Method: entities of the module "script" stash behind a
+// gate or owe a reply, on two lanes without Kafka.
 #include <gtest/gtest.h>
 
 #include "script_lanes.hpp"

@@ -1,4 +1,4 @@
-// Goal: answers of any thread reach the reader once, are bounded, and outlive it. Method: tickets used,
+// Target: answers of any thread reach the reader once, are bounded, and outlive it. Method: tickets used,
 // dropped, used twice, from many threads, and after the reader has gone.
 #include "host/management/answer_queue.hpp"
 

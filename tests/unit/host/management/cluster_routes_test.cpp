@@ -1,5 +1,5 @@
-// Goal: scripts for Akka's management port find its documents and operations here, and our own pages say the
-// rest; a host that runs alone says so. Method: the routes against a fake cluster, without a socket.
+// Target: scripts for Akka's management port find its documents and operations here, and our own pages say
+// the rest; a host that runs alone says so. Method: the routes against a fake cluster, without a socket.
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>
@@ -117,7 +117,7 @@ TEST_F(ClusterRoutesTest, OurPagesSayTheRest) {
   EXPECT_EQ(cluster["name"], "test");
   EXPECT_EQ(cluster["members"][1]["name"], "second");
   EXPECT_EQ(cluster["members"][1]["uid"], "18446744073709551615");
-  EXPECT_EQ(cluster["members"][1]["accusers"], Json::array({"10.0.0.1:25520"}));
+  EXPECT_EQ(cluster["members"][1]["observers"], Json::array({"10.0.0.1:25520"}));
   EXPECT_TRUE(cluster["members"][0]["load"].is_null());
   EXPECT_EQ(cluster["members"][1]["load"], Json::parse(R"({"cpu_percent": 12.5, "lanes_percent": 40.0,
       "resident_memory_bytes": 1048576, "shards": 64, "lag": 7})"));

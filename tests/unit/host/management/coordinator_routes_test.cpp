@@ -1,5 +1,5 @@
-// Goal: the routes of strategies ask the coordinator what the request says, wherever it is, and say whether a
-// change that has no answer may count. Method: the routes against a fake coordinator and fake members.
+// Target: the routes of strategies ask the coordinator what the request says, wherever it is, and say whether
+// a change that has no answer may count. Method: the routes against a fake coordinator and fake members.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -159,7 +159,7 @@ TEST_F(CoordinatorRoutes, WhileThereIsNoCoordinatorAllIsRepeated) {
   coordinator_.other = error(ErrorCode::unavailable, "there is none");
   for (const MemberRequest& request : {reads_[0], changes_[0]}) {
     expect_problem(request, 503, "there is none");
-    EXPECT_EQ(handling_.patience, std::chrono::seconds(5));
+    EXPECT_EQ(handling_.retry_period, std::chrono::seconds(5));
   }
 }
 

@@ -1,4 +1,4 @@
-// Goal: a valid Idempotency-Key header gives its key, and any other is refused. Method: values by hand.
+// Target: a valid Idempotency-Key header gives its key, and any other is refused. Method: values by hand.
 #include "host/management/idempotency_key.hpp"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Goal: no JSON text from outside is built before it is bounded, and members keep their text. Method:
+// Target: no JSON text from outside is built before it is bounded, and members keep their text. Method:
 // examples.
 #include "host/management/json_text.hpp"
 

@@ -1,4 +1,4 @@
-// Goal: a call of a member ends once, with its answer or a reason, and nothing that others say is believed
+// Target: a call of a member ends once, with its answer or a reason, and nothing that others say is believed
 // unchecked. Method: the test is the other members, and reads and writes their bytes.
 #include "host/management/member_calls.hpp"
 
@@ -14,7 +14,7 @@ namespace {
 
 class MemberCallsTest : public testing::Test {
  protected:
-  static constexpr std::chrono::seconds patience{60};
+  static constexpr std::chrono::seconds retry_period{60};
   using Outcome = std::future<Result<MemberAnswer>>;
 
   MemberCallsTest() {
@@ -22,8 +22,8 @@ class MemberCallsTest : public testing::Test {
     options.self = self_.uid;
     options.send = [this](const MemberName&, std::string_view bytes) {
       return change([&] {
-        if (has_room_) sent_.push_back(decode_member_message(bytes).value());
-        return has_room_;
+        if (has_capacity_) sent_.push_back(decode_member_message(bytes).value());
+        return has_capacity_;
       });
     };
     options.take = [this](const MemberCalls::Receive& receive) {
@@ -56,7 +56,7 @@ class MemberCallsTest : public testing::Test {
   }
   bool comes_true(const std::function<bool()>& condition) {
     std::unique_lock lock(mutex_);
-    return changed_.wait_for(lock, patience, condition);
+    return changed_.wait_for(lock, retry_period, condition);
   }
   std::vector<MemberMessage> take_sent(std::size_t count) {
     EXPECT_TRUE(comes_true([&] { return sent_.size() >= count; }));
@@ -67,7 +67,7 @@ class MemberCallsTest : public testing::Test {
     calls_->wake();
   }
   Outcome call(const MemberName& member, const std::string& target,
-               std::chrono::milliseconds timeout = patience) {
+               std::chrono::milliseconds timeout = retry_period) {
     const auto promise = std::make_shared<std::promise<Result<MemberAnswer>>>();
     Outcome outcome = promise->get_future();
     calls_->call(member, {"GET", target}, timeout,
@@ -88,7 +88,7 @@ class MemberCallsTest : public testing::Test {
   std::vector<std::pair<MemberName, std::string>> arrived_;
   std::vector<Deliver> kept_;
   std::vector<std::string> unreadable_;
-  bool has_room_ = true;
+  bool has_capacity_ = true;
   bool is_reachable_ = true;
   std::unique_ptr<MemberCalls> calls_;
 };
@@ -106,7 +106,7 @@ TEST_F(MemberCallsTest, AnAnswerIsMadeOfThePiecesOfWhoWasAsked) {
 }
 
 TEST_F(MemberCallsTest, ThisHostAnswersItselfWithoutTheWire) {
-  change([&] { has_room_ = is_reachable_ = false; });
+  change([&] { has_capacity_ = is_reachable_ = false; });
   EXPECT_EQ(call(self_, "3").get().value().body, "xxx");
   EXPECT_EQ(failure_of(call(self_, "keep", std::chrono::milliseconds(1))), ErrorCode::deadline);
 }
@@ -117,7 +117,7 @@ TEST_F(MemberCallsTest, ACallWithoutAnAnswerEndsWithTheReason) {
             ErrorCode::invalid_argument);
   Outcome waiting = call(other_, "/x");
   take_sent(2);
-  change([&] { has_room_ = false; });
+  change([&] { has_capacity_ = false; });
   EXPECT_EQ(failure_of(call(other_, "/x")), ErrorCode::overloaded);
   change([&] { is_reachable_ = false; });
   EXPECT_EQ(failure_of(std::move(waiting)), ErrorCode::unreachable);

@@ -1,4 +1,4 @@
-// Goal: every number of the status is served under the name, type and labels that METRICS.md promises, and
+// Target: every number of the status is served under the name, type and labels that METRICS.md promises, and
 // nothing else. Method: a full status through the page and back through a strict parser.
 #include "host/management/metrics.hpp"
 
@@ -139,7 +139,7 @@ TEST(Metrics, SinksTypesAndLanes) {
   const Labels type = {{"type", "aircraft"}};
   EXPECT_EQ(value_of(page, "shoal_type_entities", type), 12);
   EXPECT_EQ(value_of(page, "shoal_type_parked_entities", type), 3);
-  EXPECT_EQ(value_of(page, "shoal_type_kept_bytes", type), 70);
+  EXPECT_EQ(value_of(page, "shoal_type_retained_bytes", type), 70);
   EXPECT_EQ(value_of(page, "shoal_type_entities_shed_total", type), 6);
   EXPECT_EQ(value_of(page, "shoal_type_stop_timeouts_total", type), 4);
   EXPECT_EQ(value_of(page, "shoal_type_remembered_entities", type), 11);
@@ -160,7 +160,7 @@ TEST(Metrics, SinksTypesAndLanes) {
   EXPECT_EQ(value_of(page, "shoal_lane_message_dead_letters_total", {{"lane", "1"}}), 5);
   EXPECT_EQ(value_of(page, "shoal_lane_inbox_bytes", {{"lane", "1"}}), 513);
   EXPECT_EQ(value_of(page, "shoal_lane_outbox_bytes", {{"lane", "1"}}), 60);
-  EXPECT_EQ(value_of(page, "shoal_lane_mail_bytes", {{"lane", "1"}}), 61);
+  EXPECT_EQ(value_of(page, "shoal_lane_outgoing_bytes", {{"lane", "1"}}), 61);
   EXPECT_EQ(value_of(page, "shoal_lane_asks", {{"lane", "1"}}), 62);
   EXPECT_EQ(value_of(page, "shoal_lane_tells", {{"lane", "1"}}), 64);
   EXPECT_EQ(value_of(page, "shoal_lane_tells_resent_total", {{"lane", "1"}}), 65);

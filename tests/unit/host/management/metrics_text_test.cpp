@@ -1,4 +1,4 @@
-// Goal: whatever is written can be read by a scraper and means the same. Method: text by text, and back
+// Target: whatever is written can be read by a scraper and means the same. Method: text by text, and back
 // through a strict parser.
 #include "host/management/metrics_text.hpp"
 

@@ -1,5 +1,5 @@
-// Goal: the OpenAPI page has every route and method of the server, and no other. Method: both lists compared;
-// what the responses say is held against the page by test_openapi.py.
+// Target: the OpenAPI page has every route and method of the server, and no other. Method: both lists
+// compared; what the responses say is held against the page by test_openapi.py.
 #include "host/management/openapi.hpp"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Goal: any id of 1..1024 bytes survives a URL. Method: every byte there and back, and malformed escapes.
+// Target: any id of 1..1024 bytes survives a URL. Method: every byte there and back, and malformed escapes.
 #include "host/management/percent.hpp"
 
 #include <gtest/gtest.h>

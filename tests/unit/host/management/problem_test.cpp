@@ -1,4 +1,4 @@
-// Goal: 503 never answers a request that may have run, and each outcome of a repeated request has its own
+// Target: 503 never answers a request that may have run, and each outcome of a repeated request has its own
 // status. Method: statuses and errors by hand.
 #include "host/management/problem.hpp"
 

@@ -1,5 +1,5 @@
-// Goal: a web page cannot reach the port, an operator can. Method: Host, Origin, Content-Type and traceparent
-// by example.
+// Target: a web page cannot reach the port, an operator can. Method: Host, Origin, Content-Type and
+// traceparent by example.
 #include "host/management/request_guard.hpp"
 
 #include <gtest/gtest.h>

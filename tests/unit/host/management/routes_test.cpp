@@ -1,5 +1,5 @@
-// Goal: every route calls the host with what the request said and answers what routes.md promises; every bad
-// request is a problem document. Method: the routes against a fake host, without a socket.
+// Target: every route calls the host with what the request said and answers what routes.md promises; every
+// bad request is a problem document. Method: the routes against a fake host, without a socket.
 #include "routes_fixture.hpp"
 
 namespace shoal::management {

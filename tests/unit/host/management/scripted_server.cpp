@@ -106,7 +106,7 @@ class ScriptedCluster : public ClusterApi {
     view.members = {a_member("Up"), a_member("Leaving")};
     view.members[1].address = "N1";
     view.members[1].is_reachable = false;
-    view.members[1].accusers = {view.self.address};
+    view.members[1].observers = {view.self.address};
     view.leader = view.oldest = view.self.address;
     view.oldest_per_role = {{"backend", view.self.address}};
     return std::make_shared<const ClusterView>(view);

@@ -1,5 +1,5 @@
-// Goal: the server speaks HTTP/1.1 as clients do. Method: raw bytes and the project's client over a loopback
-// socket.
+// Target: the server speaks HTTP/1.1 as clients do. Method: raw bytes and the project's client over a
+// loopback socket.
 #include "host/management/server.hpp"
 
 #include <gmock/gmock.h>

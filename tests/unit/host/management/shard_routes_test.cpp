@@ -1,5 +1,5 @@
-// Goal: any host says where the shards are, passes a look at an entity on to its home, and makes one list of
-// those of all members. Method: the routes against fake members that answer as the test says.
+// Target: any host says where the shards are, passes a look at an entity on to its home, and makes one list
+// of those of all members. Method: the routes against fake members that answer as the test says.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -48,7 +48,7 @@ class ShardRoutesTest : public testing::Test {
 TEST_F(ShardRoutesTest, AHostThatRunsAloneIsTheHomeOfItsShards) {
   shards_.table_result = ShardTable{{}, {{"t", 0, MemberName{0, "me", ""}}}, {}};
   shards_.here = {{"t", 0, "open", 0, 12}};
-  EXPECT_EQ(get("/v1/shards/t"), Json::parse(R"({"coordinator": null, "troubles": [], "unanswered": [],
+  EXPECT_EQ(get("/v1/shards/t"), Json::parse(R"({"coordinator": null, "issues": [], "unanswered": [],
     "shards": [{"type": "t", "shard": 0, "home": {"name": "me", "address": null}, "former": null,
                 "phase": "open", "since_ms": null, "entities": 12, "cause": null, "reason": null,
                 "pin": null}]})"));

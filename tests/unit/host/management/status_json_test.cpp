@@ -1,4 +1,4 @@
-// Goal: the status document has the members that scripts rely on, with null for what is unknown. Method: a
+// Target: the status document has the members that scripts rely on, with null for what is unknown. Method: a
 // full and an empty status read back.
 #include "host/management/status_json.hpp"
 
@@ -64,12 +64,12 @@ TEST(StatusJson, HasEveryMember) {
                "failed_total": 1, "in_flight": 1, "in_flight_bytes": 90}],
     "types": [{"name": "aircraft", "module": "aircraft", "generation": 2, "shards": 8, "entities": 12,
                "shards_here": 3,
-               "parked": 3, "kept_bytes": 70, "shed_total": 6, "stop_timeouts_total": 4,
+               "parked": 3, "retained_bytes": 70, "shed_total": 6, "stop_timeouts_total": 4,
                "remembered": 11, "remembered_to_start": 5, "reminders": 17,
                "reminders_run_total": 19, "active_entities_max": 900, "blocking": null},
               {"name": "invoice", "module": "invoices", "generation": 3, "shards": 4, "entities": 2,
                "shards_here": 0,
-               "parked": 0, "kept_bytes": 0, "shed_total": 0, "stop_timeouts_total": 0,
+               "parked": 0, "retained_bytes": 0, "shed_total": 0, "stop_timeouts_total": 0,
                "remembered": 0, "remembered_to_start": 0, "reminders": 0,
                "reminders_run_total": 0, "active_entities_max": null,
                "blocking": {"threads": 16, "running": 2, "turns_total": 700, "waiting": 9,
@@ -77,12 +77,12 @@ TEST(StatusJson, HasEveryMember) {
                             "stuck": [{"type": "invoice", "id": "a%2Fb", "id_bytes": 3, "module": "invoices",
                                        "version": "1.0", "since_ms": 1384000000250, "on_stop": true}]}}],
     "lanes": [{"lane": 0, "records_total": 30, "messages_total": 20, "message_dead_letters_total": 4,
-               "inbox_bytes": 512, "outbox_bytes": 60, "mail_bytes": 61, "asks": 62, "timers": 63,
+               "inbox_bytes": 512, "outbox_bytes": 60, "outgoing_bytes": 61, "asks": 62, "timers": 63,
                "tells": 64, "tells_resent_total": 65, "tells_repeated_total": 66,
                "journal_bytes": 67, "journal_freed_bytes_total": 68, "journal_growing_shards": 69,
                "turn_seconds": 0.0, "stuck": null},
               {"lane": 1, "records_total": 31, "messages_total": 21, "message_dead_letters_total": 5,
-               "inbox_bytes": 0, "outbox_bytes": 0, "mail_bytes": 0, "asks": 0, "timers": 0,
+               "inbox_bytes": 0, "outbox_bytes": 0, "outgoing_bytes": 0, "asks": 0, "timers": 0,
                "tells": 0, "tells_resent_total": 0, "tells_repeated_total": 0,
                "journal_bytes": 0, "journal_freed_bytes_total": 0, "journal_growing_shards": 0,
                "turn_seconds": 7.5,

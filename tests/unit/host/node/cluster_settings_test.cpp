@@ -1,4 +1,4 @@
-// Goal: what members must have alike names each type of the loaded modules, a sourced one by its topics.
+// Target: what members must have alike names each type of the loaded modules, a sourced one by its topics.
 // Method: configurations and lists of modules made by hand.
 #include "host/node/cluster_settings.hpp"
 

@@ -1,4 +1,4 @@
-// Goal: members are found by every form of their name and by no other, and what is known is shown with its
+// Target: members are found by every form of their name and by no other, and what is known is shown with its
 // names. Method: views and tables made by hand.
 #include "host/node/member_view.hpp"
 
@@ -67,8 +67,8 @@ TEST(MemberView, ADecisionNamesWhomItWasAbout) {
   gone.uid = cluster::Uid{12};
   gone.address = "10.0.0.2:7";
   gone.is_reachable = false;
-  gone.accusers.insert(cluster::Uid{11});
-  gone.accusers.insert(cluster::Uid{13});
+  gone.observers.insert(cluster::Uid{11});
+  gone.observers.insert(cluster::Uid{13});
   cluster::SplitMember here;
   here.uid = cluster::Uid{11};
   here.address = "10.0.0.1:7";
@@ -79,7 +79,7 @@ TEST(MemberView, ADecisionNamesWhomItWasAbout) {
   EXPECT_EQ(shown.verdict, "down-unreachable");
   EXPECT_EQ(shown.downed, std::vector<std::string>{"10.0.0.2:7"});
   EXPECT_FALSE(shown.members[1].is_reachable);
-  EXPECT_EQ(shown.members[1].accusers, (std::vector<std::string>{"10.0.0.1:7", "13"}));
+  EXPECT_EQ(shown.members[1].observers, (std::vector<std::string>{"10.0.0.1:7", "13"}));
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
-// Goal: a host uses its journal only if the oldest member with a journal has the same. Method: views made by
-// hand of the roles that hosts are given.
+// Target: a host uses its journal only if the oldest member with a journal has the same. Method: views made
+// by hand of the roles that hosts are given.
 #include "host/node/shared_journal.hpp"
 
 #include <gmock/gmock.h>

@@ -1,5 +1,5 @@
-// Goal: the service manager hears what sd_notify's protocol asks for, at the right time, once. Method: a real
-// socket of this process, and the time as an argument.
+// Target: the service manager hears what sd_notify's protocol asks for, at the right time, once. Method: a
+// real socket of this process, and the time as an argument.
 #include "host/process/service_notifier.hpp"
 
 #include <gmock/gmock.h>

@@ -1,4 +1,4 @@
-// Goal: the next coordinator reads all that has counted and nothing that came late, with the file log and
+// Target: the next coordinator reads all that has counted and nothing that came late, with the file log and
 // with the Kafka log. Method: logs on one directory, or on one topic in memory, that work when the test says.
 #include "host/sharding/coordinator_log.hpp"
 
@@ -25,7 +25,7 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 using LogAnswer = CoordinatorLog::Answer;
-using OrderKind = sharding::LogOrder::Kind;
+using CommandKind = sharding::LogCommand::Kind;
 
 constexpr std::size_t small_record_bytes = 400;
 
@@ -40,8 +40,8 @@ class Claimant {
   explicit Claimant(WorkedLog made)
       : raw(*made.log), work_(std::move(made.work)), log_(std::move(made.log)) {}
 
-  void order(OrderKind kind, std::vector<std::string> records = {}) {
-    if (kind == OrderKind::claim) ++attempt_.value;
+  void order(CommandKind kind, std::vector<std::string> records = {}) {
+    if (kind == CommandKind::claim) ++attempt_.value;
     log_.carry_out({kind, attempt_, std::move(records)});
   }
   // Lets the log do all that it can. At most one answer comes of that.
@@ -55,24 +55,24 @@ class Claimant {
     }
     return last;
   }
-  LogAnswer answer_to(OrderKind kind, std::vector<std::string> records = {}) {
+  LogAnswer answer_to(CommandKind kind, std::vector<std::string> records = {}) {
     order(kind, std::move(records));
     return settle().value_or(LogAnswer{.why = "no answer"});
   }
   std::vector<std::string> claim() {
-    LogAnswer answer = answer_to(OrderKind::claim);
+    LogAnswer answer = answer_to(CommandKind::claim);
     EXPECT_EQ(answer.kind, LogAnswer::Kind::claimed) << answer.why;
     epoch = answer.epoch;
     return std::move(answer.records);
   }
-  void write(OrderKind kind, std::vector<std::string> records) {
+  void write(CommandKind kind, std::vector<std::string> records) {
     const LogAnswer answer = answer_to(kind, std::move(records));
-    EXPECT_EQ(answer.kind, LogAnswer::Kind::counted) << answer.why;
+    EXPECT_EQ(answer.kind, LogAnswer::Kind::committed) << answer.why;
   }
   // What a crash has left of an order.
   void write_raw(const std::vector<journal::RecordBody>& bodies) {
     for (const auto& body : bodies) raw.append({journal::type_number(coordinator_type), ShardId{0}}, body);
-    raw.commit();
+    raw.submit();
     EXPECT_FALSE(settle());
   }
 
@@ -132,17 +132,17 @@ class CoordinatorLogTest : public testing::TestWithParam<std::string> {
 
 TEST_P(CoordinatorLogTest, TheNextOneReadsWhatHasCountedInAHigherEpoch) {
   EXPECT_THAT(first_.claim(), IsEmpty());
-  first_.write(OrderKind::append, {"one"});
-  first_.write(OrderKind::append, {"two"});
+  first_.write(CommandKind::append, {"one"});
+  first_.write(CommandKind::append, {"two"});
   EXPECT_THAT(second_.claim(), ElementsAre("one", "two"));
   EXPECT_GT(second_.epoch, first_.epoch);
 }
 
 TEST_P(CoordinatorLogTest, ACheckpointStandsForAllBeforeIt) {
   first_.claim();
-  first_.write(OrderKind::append, {"one"});
-  first_.write(OrderKind::checkpoint, {"left", "right"});
-  first_.write(OrderKind::append, {"two"});
+  first_.write(CommandKind::append, {"one"});
+  first_.write(CommandKind::checkpoint, {"left", "right"});
+  first_.write(CommandKind::append, {"two"});
   EXPECT_THAT(second_.claim(), ElementsAre("left", "right", "two"));
 }
 
@@ -150,52 +150,52 @@ TEST_P(CoordinatorLogTest, WhatIsLongerThanARecordComesBackWhole) {
   std::string text;
   while (text.size() < 5 * small_record_bytes) text += std::to_string(text.size());
   first_.claim();
-  first_.write(OrderKind::checkpoint, {text, "short"});
-  first_.write(OrderKind::append, {text});
+  first_.write(CommandKind::checkpoint, {text, "short"});
+  first_.write(CommandKind::append, {text});
   EXPECT_THAT(second_.claim(), ElementsAre(text, "short", text));
 }
 
 TEST_P(CoordinatorLogTest, WhatACrashHasCutIsLeftOut) {
   first_.claim();
-  first_.write(OrderKind::append, {"one"});
+  first_.write(CommandKind::append, {"one"});
   const journal::StoredState half{"homes", 1, 2, "half"};
   first_.write_raw({journal::CheckpointBegin{}, journal::Snapshot{{"homes", 1, 1, "left"}, {}},
                     journal::States{{&half, 1}, {}}});
   EXPECT_THAT(second_.claim(), ElementsAre("one"));
-  second_.write(OrderKind::append, {"two"});
+  second_.write(CommandKind::append, {"two"});
   EXPECT_THAT(Claimant(make_log()).claim(), ElementsAre("one", "two"));
 }
 
 TEST_P(CoordinatorLogTest, ALateWriteOfTheOldCoordinatorIsLostAndNobodyReadsIt) {
   first_.claim();
-  first_.write(OrderKind::append, {"one"});
-  first_.order(OrderKind::append, {"late"});
+  first_.write(CommandKind::append, {"one"});
+  first_.order(CommandKind::append, {"late"});
   EXPECT_THAT(second_.claim(), ElementsAre("one"));
   const LogAnswer answer = first_.settle().value_or(LogAnswer{});
   EXPECT_EQ(answer.kind, LogAnswer::Kind::lost);
   EXPECT_THAT(answer.why, HasSubstr("_coordinator"));
-  second_.write(OrderKind::append, {"two"});
-  first_.order(OrderKind::release);
+  second_.write(CommandKind::append, {"two"});
+  first_.order(CommandKind::release);
   EXPECT_THAT(first_.claim(), ElementsAre("one", "two"));
 }
 
 TEST_P(CoordinatorLogTest, AnAttemptThatWasReleasedGetsNoAnswer) {
-  first_.order(OrderKind::claim);
-  first_.order(OrderKind::release);
+  first_.order(CommandKind::claim);
+  first_.order(CommandKind::release);
   EXPECT_FALSE(first_.settle());
   first_.claim();
-  first_.order(OrderKind::append, {"one"});
-  first_.order(OrderKind::release);
+  first_.order(CommandKind::append, {"one"});
+  first_.order(CommandKind::release);
   EXPECT_FALSE(first_.settle());
 }
 
 TEST_P(CoordinatorLogTest, AClaimWaitsForTheEndOfTheAttemptBeforeIt) {
-  first_.order(OrderKind::claim);
-  first_.order(OrderKind::release);
+  first_.order(CommandKind::claim);
+  first_.order(CommandKind::release);
   first_.claim();
   const std::uint64_t epoch = first_.epoch;
-  first_.order(OrderKind::append, {"one"});
-  first_.order(OrderKind::release);
+  first_.order(CommandKind::append, {"one"});
+  first_.order(CommandKind::release);
   EXPECT_THAT(first_.claim(), ElementsAre("one"));
   EXPECT_GT(first_.epoch, epoch);
 }
@@ -203,9 +203,9 @@ TEST_P(CoordinatorLogTest, AClaimWaitsForTheEndOfTheAttemptBeforeIt) {
 TEST_P(CoordinatorLogTest, TheLossOfAnEarlierAttemptDoesNotEndTheNext) {
   first_.claim();
   second_.claim();
-  first_.order(OrderKind::release);
+  first_.order(CommandKind::release);
   first_.claim();
-  first_.write(OrderKind::append, {"one"});
+  first_.write(CommandKind::append, {"one"});
 }
 
 TEST_P(CoordinatorLogTest, AClaimThatIsRefusedIsLostWithTheReason) {
@@ -216,7 +216,7 @@ TEST_P(CoordinatorLogTest, AClaimThatIsRefusedIsLostWithTheReason) {
   } else {
     kafka_.append(0, kafka_.at(0, 0) + "damage");
   }
-  const LogAnswer answer = second_.answer_to(OrderKind::claim);
+  const LogAnswer answer = second_.answer_to(CommandKind::claim);
   EXPECT_EQ(answer.kind, LogAnswer::Kind::lost);
   EXPECT_THAT(answer.why, HasSubstr("_coordinator"));
 }

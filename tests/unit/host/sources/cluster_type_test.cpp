@@ -1,5 +1,5 @@
-// Goal: a host takes the cluster's shard count and partitioner where its own file leaves them open, and says
-// why a type has no homes. Method: tables of homes by hand.
+// Target: a host takes the cluster's shard count and partitioner where its own file leaves them open, and
+// says why a type has no homes. Method: tables of homes by hand.
 #include "host/sources/cluster_type.hpp"
 
 #include <gtest/gtest.h>
@@ -20,9 +20,9 @@ class ClusterTypeTest : public testing::Test {
     view_->table = table;
   }
   std::pair<std::optional<std::uint32_t>, std::string> agreed(const std::string& type) const {
-    const AgreedShape shape = agreed_shape(
+    const AgreedSpec spec = agreed_spec(
         config_, [this] { return view_; }, type);
-    return {shape.shard_count, shape.partitioner};
+    return {spec.shard_count, spec.partitioner};
   }
 
   config::Config config_;

@@ -1,5 +1,5 @@
-// Goal: crashes of one record are counted over a day, and a damaged file harms nobody. Method: files by hand,
-// with the time as an argument.
+// Target: crashes of one record are counted over a day, and a damaged file harms nobody. Method: files by
+// hand, with the time as an argument.
 #include "host/sources/crashed_records.hpp"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,5 @@
-// Goal: a dead-letter topic is created only when records need it. Method: counters by hand, and a fake Kafka.
+// Target: a dead-letter topic is created only when records need it. Method: counters by hand, and a fake
+// Kafka.
 #include "host/sources/lazy_topic.hpp"
 
 #include <gmock/gmock.h>

@@ -1,4 +1,4 @@
-// Goal: an offset that is gone is judged by what the log has, and what is lost is said with its range.
+// Target: an offset that is gone is judged by what the log has, and what is lost is said with its range.
 // Method: positions around both ends of a log.
 #include "host/sources/offset_verdict.hpp"
 
@@ -59,11 +59,11 @@ TEST(OffsetVerdict, BeyondTheEndSaysWhereTheOffsetIsKept) {
   source.start_offsets.push_back({"flights", 0, 61});
   EXPECT_THAT(judge_offset(Offset{61}, kept_log, source, false).reason, HasSubstr("correct start_offsets"));
   source.start_offsets.clear();
-  source.offsets = config::OffsetKeeper::module;
+  source.offsets = config::OffsetStorage::module;
   source.offsets_module = "own";
   EXPECT_THAT(judge_offset(Offset{61}, kept_log, source, false).reason,
               HasSubstr("correct what module own keeps"));
-  source.offsets = config::OffsetKeeper::none;
+  source.offsets = config::OffsetStorage::none;
   EXPECT_THAT(judge_offset(Offset{61}, kept_log, source, false).reason,
               testing::EndsWith("; restart the host"));
 }

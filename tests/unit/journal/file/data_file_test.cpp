@@ -1,4 +1,4 @@
-// Goal: each byte is written once in the long run: segments that nobody reads any more are used again, and
+// Target: each byte is written once in the long run: segments that nobody reads any more are used again, and
 // whoever comes to one meanwhile reads no less than if it had been deleted; what was written beside a sync is
 // not written again. Method: owners on a disk in memory, whose calls of the disk are counted, fail,
 // or let another owner go on first.
@@ -217,11 +217,11 @@ TEST_F(DataFileTest, WhatIsWrittenInTwoCommitsNeedsRoomForBothHeads) {
     buffer.append(part, Sequence(sequence), turn);
   };
   append(1, commit_bytes_limit / 2);
-  const std::size_t room = options.segment_bytes - sector_bytes - 2 * commit_head_bytes;
+  const std::size_t capacity = options.segment_bytes - sector_bytes - 2 * commit_head_bytes;
   const std::size_t around = buffer.bytes() - commit_bytes_limit / 2;
-  append(2, room - buffer.bytes() - around);
-  ASSERT_LE(buffer.bytes(), room);
-  ASSERT_GT(buffer.bytes() + commit_head_bytes, room);
+  append(2, capacity - buffer.bytes() - around);
+  ASSERT_LE(buffer.bytes(), capacity);
+  ASSERT_GT(buffer.bytes() + commit_head_bytes, capacity);
   EXPECT_FALSE(data.value()->fits(buffer));
   ASSERT_TRUE(data.value()->commit(buffer));
   EXPECT_EQ(data.value()->segments(), 2U);

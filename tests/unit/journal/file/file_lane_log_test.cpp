@@ -1,4 +1,4 @@
-// Goal: what happens to one shard, or to the disk for a while, keeps no other one from going on. Method: a
+// Target: what happens to one shard, or to the disk for a while, keeps no other one from going on. Method: a
 // log on a disk in memory, whose thread is the test, step by step; the lane looks only where it was woken.
 #include "journal/file/file_lane_log.hpp"
 
@@ -37,13 +37,13 @@ class Heard final : public LogListener {
     if (hears_claims) lines.push_back(name("claimed", outcome.shard));
   }
   void claim_refused(const ClaimRefused& outcome) override { lines.push_back("refused: " + outcome.message); }
-  void counted(const Counted& outcome) override { lines.push_back(name("counted", outcome.shard)); }
+  void committed(const Committed& outcome) override { lines.push_back(name("counted", outcome.shard)); }
   void failed(const Failed& outcome) override { lines.push_back(name("failed", outcome.shard)); }
   void read_chunk(const ReadChunk& chunk) override { log->give_back(chunk); }
   void read_end(const ReadEnd& outcome) override { lines.push_back(name("read", outcome.shard)); }
   void shard_closed(LogShard shard) override { lines.push_back(name("closed", shard)); }
   void disk_full(const std::string&) override { lines.emplace_back("full"); }
-  void disk_has_room() override { lines.emplace_back("room"); }
+  void disk_has_space() override { lines.emplace_back("room"); }
 
   LaneLog* log = nullptr;
   bool hears_claims = false;
@@ -88,7 +88,7 @@ class FileLaneLogTest : public testing::Test {
     turn.entity = "e";
     turn.events = events;
     log_->append(sim::log_shard(shard), turn);
-    log_->commit();
+    log_->submit();
   }
   // Both sides go on until neither has anything to do. Gives what was heard.
   std::vector<std::string> settle() {
@@ -106,7 +106,7 @@ class FileLaneLogTest : public testing::Test {
     for (const std::uint32_t shard : shards) owner.claim(shard);
     while (owner.log().data().segments() < 12) {
       for (const std::uint32_t shard : shards) owner.append(shard, std::string(1'000, 'x'));
-      owner.commit();
+      owner.submit();
     }
   }
   // Commits in shard 0 until `line` is heard. Gives the most segments that were read for one commit.
@@ -149,7 +149,7 @@ TEST_F(FileLaneLogTest, AShardThatCannotBeReadFailsAlone) {
       before.claim(shard);
       before.append(shard, "x");
     }
-    before.commit();
+    before.submit();
   }
   ASSERT_TRUE(storages_.back()->remove("shards/list/0/1"));
   open(3);
@@ -270,7 +270,7 @@ TEST_F(FileLaneLogTest, AnotherOwnersVolumeIsScannedOnceForAllClaims) {
   for (const std::uint32_t shard : {2U, 3U, 4U}) before.claim(shard);
   while (before.log().data().segments() < 4) {
     for (const std::uint32_t shard : {2U, 3U, 4U}) before.append(shard, std::string(1'000, 'x'));
-    before.commit();
+    before.submit();
   }
   open(1);
   const std::string middle = segment_path(before.log().data().volume(), 1);
@@ -328,7 +328,7 @@ TEST_F(FileLaneLogTest, AClaimTakesTheSegmentThatWasOrderedForTheNextCommit) {
   sim::Owner& before = owner(2);
   before.claim(2);
   for (int i = 0; i < 2; ++i) before.append(2, std::string(3'000, 'x'));
-  before.commit();
+  before.submit();
   ahead_ = std::launch::async;
   open(1);
   const std::size_t files = disk_.files().size();

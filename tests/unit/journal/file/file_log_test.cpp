@@ -1,4 +1,4 @@
-// Goal: what counted is read by the next owner, and what is void is not; disks that are full, broken or
+// Target: what counted is read by the next owner, and what is void is not; disks that are full, broken or
 // damaged are named. Method: owners on a disk in memory, one step at a time.
 #include "journal/file/file_log.hpp"
 
@@ -54,10 +54,10 @@ class FileLogTest : public testing::Test {
     EXPECT_TRUE(texts) << texts.error().message;
     return texts ? texts.value() : Texts();
   }
-  static void counted(const CommitOutcome& outcome, std::uint64_t through) {
+  static void committed(const CommitOutcome& outcome, std::uint64_t through) {
     ASSERT_EQ(outcome.state, CommitState::done) << outcome.message;
-    ASSERT_EQ(outcome.counted.size(), 1U);
-    EXPECT_EQ(outcome.counted.front().through, Sequence(through));
+    ASSERT_EQ(outcome.committed.size(), 1U);
+    EXPECT_EQ(outcome.committed.front().through, Sequence(through));
   }
 
   MemoryDisk disk_;
@@ -80,9 +80,9 @@ TEST_F(FileLogTest, TheNextOwnerReadsWhatCounted) {
   take_over(first);
   first.append(0, "a");
   first.append(0, "b");
-  counted(first.commit(), 2);
+  committed(first.commit(), 2);
   first.append(0, "c");
-  counted(first.commit(), 3);
+  committed(first.commit(), 3);
 
   Owner& second = owner(2);
   const Claimed claim = claimed(second.claim(0));
@@ -130,9 +130,9 @@ TEST_F(FileLogTest, AnOwnerThatWasOvertakenCountsNothingMore) {
   const CommitOutcome outcome = first.commit();
   ASSERT_EQ(outcome.failed.size(), 1U);
   EXPECT_EQ(outcome.failed.front().reason, LogFailure::newer_claim);
-  EXPECT_TRUE(outcome.counted.empty());
+  EXPECT_TRUE(outcome.committed.empty());
   second.append(0, "a");
-  counted(second.commit(), 1);
+  committed(second.commit(), 1);
 
   Owner& third = owner(3);
   EXPECT_EQ(take_over(third), (Texts{{1, "a"}}));
@@ -159,7 +159,7 @@ TEST_F(FileLogTest, OneOwnerKeepsManyShardsApart) {
     for (std::uint32_t shard = 0; shard < 5; ++shard) {
       first.append(shard, std::to_string(shard) + "." + std::to_string(round));
     }
-    ASSERT_EQ(first.commit().counted.size(), 5U);
+    ASSERT_EQ(first.commit().committed.size(), 5U);
   }
   Owner& second = owner(2);
   for (std::uint32_t shard = 0; shard < 5; ++shard) {
@@ -175,7 +175,7 @@ TEST_F(FileLogTest, SegmentsFollowEachOtherAndGoBelowACheckpoint) {
   const std::string text(1000, 'x');
   for (int i = 0; i < 40; ++i) {
     first.append(0, text);
-    ASSERT_EQ(first.commit().counted.size(), 1U);
+    ASSERT_EQ(first.commit().committed.size(), 1U);
   }
   const std::size_t before = first.log().data().segments();
   EXPECT_GE(before, 5U);
@@ -184,10 +184,10 @@ TEST_F(FileLogTest, SegmentsFollowEachOtherAndGoBelowACheckpoint) {
   for (int i = 0; i < 40; ++i) {
     second.append(0, "y");
     if (i % 4 == 0) {
-      ASSERT_EQ(second.commit().counted.size(), 1U);
+      ASSERT_EQ(second.commit().committed.size(), 1U);
     }
   }
-  ASSERT_EQ(second.commit().counted.size(), 1U);
+  ASSERT_EQ(second.commit().committed.size(), 1U);
   EXPECT_EQ(take_over(owner(3)).size(), 80U);
 }
 
@@ -207,7 +207,7 @@ TEST_F(FileLogTest, MoreThanASegmentHoldsIsWrittenInPieces) {
   Owner& first = owner(1);
   take_over(first);
   for (int i = 0; i < 1'000; ++i) first.append(0, "some text that takes room");
-  counted(first.commit(), 1'000);
+  committed(first.commit(), 1'000);
   EXPECT_GE(first.log().data().segments(), 8U);
   EXPECT_EQ(take_over(owner(2)).size(), 1'000U);
 }
@@ -221,17 +221,17 @@ TEST_F(FileLogTest, ACheckpointThatCountsDeletesWhatIsBelow) {
   }
   ASSERT_GE(first.log().data().segments(), 3U);
   first.append_checkpoint(0);
-  ASSERT_EQ(first.commit().counted.size(), 1U);
+  ASSERT_EQ(first.commit().committed.size(), 1U);
   EXPECT_EQ(first.log().data().segments(), 1U);
   first.append(0, "y");
-  ASSERT_EQ(first.commit().counted.size(), 1U);
+  ASSERT_EQ(first.commit().committed.size(), 1U);
 
   Owner& second = owner(2);
   Texts texts = take_over(second);
   ASSERT_EQ(texts.size(), 301U);
   EXPECT_EQ(texts.at(304), "y");
   second.append_checkpoint(0);
-  ASSERT_EQ(second.commit().counted.size(), 1U);
+  ASSERT_EQ(second.commit().committed.size(), 1U);
   EXPECT_TRUE(disk_.has("shards/list/0/2"));
   EXPECT_FALSE(disk_.has("shards/list/0/1"));
 }
@@ -273,7 +273,7 @@ TEST_F(FileLogTest, ADamagedClaimClosesItsOwnShardOnly) {
   }
   ASSERT_GE(second.log().data().segments(), 3U);
   second.append_checkpoint(1);
-  ASSERT_EQ(second.commit().counted.size(), 1U);
+  ASSERT_EQ(second.commit().committed.size(), 1U);
   EXPECT_EQ(second.log().data().segments(), 1U) << "its own segments have no damaged claim";
   EXPECT_TRUE(disk_.has(path)) << "the damaged claim may name it";
 }
@@ -286,7 +286,7 @@ TEST_F(FileLogTest, ADamagedClaimBelowACheckpointGoesWithTheOthers) {
   disk_.bytes("shards/list/0/1")[100] ^= 1;
   second.append(0, "x");
   second.append_checkpoint(0);
-  ASSERT_EQ(second.commit().counted.size(), 1U);
+  ASSERT_EQ(second.commit().committed.size(), 1U);
   EXPECT_FALSE(disk_.has("shards/list/0/1"));
   EXPECT_EQ(take_over(owner(3)), (Texts{{1, "x"}}));
 }
@@ -333,7 +333,7 @@ TEST_F(FileLogTest, ACheckpointWhoseEndWasAppendedAgainIsFound) {
   Owner& second = owner(2);
   take_over(second);
   second.append_checkpoint(0);
-  ASSERT_EQ(second.commit().counted.size(), 1U);
+  ASSERT_EQ(second.commit().committed.size(), 1U);
   EXPECT_FALSE(disk_.has("shards/list/0/1"));
   // All of the checkpoint is in the last commit, which each new owner appends again.
   for (std::uint32_t process = 3; process < 6; ++process) {
@@ -345,18 +345,18 @@ TEST_F(FileLogTest, AnOwnerReadsWhatItAppended) {
   Owner& first = owner(1);
   take_over(first);
   first.append(0, "a");
-  counted(first.commit(), 1);
+  committed(first.commit(), 1);
   EXPECT_EQ(first.read(0).value(), (Texts{{1, "a"}}));
   Owner& second = owner(2);
   take_over(second);
   second.append(0, "b");
   second.append(0, "c");
-  counted(second.commit(), 3);
+  committed(second.commit(), 3);
   EXPECT_EQ(second.read(0).value(), (Texts{{1, "a"}, {2, "b"}, {3, "c"}}));
   second.append_checkpoint(0);
-  counted(second.commit(), 6);
+  committed(second.commit(), 6);
   second.append(0, "d");
-  counted(second.commit(), 7);
+  committed(second.commit(), 7);
   EXPECT_EQ(second.read(0).value(), (Texts{{1, "a"}, {2, "b"}, {3, "c"}, {7, "d"}}));
 }
 
@@ -372,7 +372,7 @@ TEST_F(FileLogTest, AReadEndsWhereItIsToWhateverCountsLater) {
   first.log().hold({{sim::log_shard(0), Sequence(300)}});
   first.append(0, "later");
   first.append_checkpoint(0);
-  counted(first.commit(), 304);
+  committed(first.commit(), 304);
   EXPECT_GE(first.log().data().segments(), segments) << "it is yet to be read";
   const auto texts = first.read_through(0, Sequence(300));
   ASSERT_TRUE(texts) << texts.error().message;
@@ -402,7 +402,7 @@ TEST_F(FileLogTest, AnOwnerReadsOnWhereSegmentsWereDeletedThatItHadNotRead) {
     first.commit();
   }
   first.append(1, "last");
-  ASSERT_EQ(first.commit().counted.size(), 1U);
+  ASSERT_EQ(first.commit().committed.size(), 1U);
   ASSERT_FALSE(disk_.has(segment_path(first.log().data().volume(), 1)));
   const Texts texts = take_over(second, 1);
   EXPECT_EQ(texts.size(), 502U);
@@ -422,7 +422,7 @@ TEST_F(FileLogTest, ACheckpointThatBeginsWhereAnotherEndsDeletesNothingOfIt) {
   }
   first.end_checkpoint(0, begin);
   first.begin_checkpoint(0);
-  ASSERT_EQ(first.commit().counted.size(), 1U);
+  ASSERT_EQ(first.commit().committed.size(), 1U);
   EXPECT_EQ(take_over(owner(2)).size(), 301U);
 }
 
@@ -433,7 +433,7 @@ TEST_F(FileLogTest, AStaleDecisionIsRefusedAndTakesNothing) {
   EXPECT_EQ(refused(second.claim(0, Decision{2, 4})).reason, ClaimRefusal::stale_decision);
   EXPECT_EQ(refused(second.claim(0, Decision{2, 5})).reason, ClaimRefusal::stale_decision);
   first.append(0, "a");
-  counted(first.commit(), 1);
+  committed(first.commit(), 1);
   EXPECT_EQ(claimed(second.claim(0, Decision{3, 1})).epoch, Epoch(2));
 }
 

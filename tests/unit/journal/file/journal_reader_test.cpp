@@ -1,4 +1,4 @@
-// Goal: what a tool sees of a journal is what the next owner would find, and it changes nothing. Method:
+// Target: what a tool sees of a journal is what the next owner would find, and it changes nothing. Method:
 // owners on a disk in memory, looked at before and after they end.
 #include "journal/file/journal_reader.hpp"
 
@@ -45,7 +45,7 @@ class JournalReaderTest : public testing::Test {
   }
   static void append(Owner& owner, std::uint32_t shard, const std::string& text) {
     owner.append(shard, text);
-    EXPECT_EQ(owner.commit().counted.size(), 1U);
+    EXPECT_EQ(owner.commit().committed.size(), 1U);
   }
 
   std::unique_ptr<JournalReader> reader() {
@@ -118,7 +118,7 @@ TEST_F(JournalReaderTest, ReadsWhatTheNextOwnerWouldOverAllEpochs) {
   EXPECT_THAT(sequences(*reader(), 5), IsEmpty());
 
   two.append_checkpoint(0);
-  EXPECT_EQ(two.commit().counted.size(), 1U);
+  EXPECT_EQ(two.commit().committed.size(), 1U);
   EXPECT_THAT(sequences(*reader()), ElementsAre(5, 6, 7)) << "begin, snapshot, end";
   Owner& three = owner(3);
   EXPECT_TRUE(std::holds_alternative<Claimed>(three.claim(0)));

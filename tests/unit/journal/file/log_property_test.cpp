@@ -1,4 +1,4 @@
-// Goal: whatever two processes do to the logs of their shards, and whenever they or the power fail, a
+// Target: whatever two processes do to the logs of their shards, and whenever they or the power fail, a
 // shard holds what was acknowledged, and beyond that at most the beginning of what was on its way. Method:
 // random steps on a disk in memory beside a model of what each shard holds; rapidcheck makes a failing run
 // short. SHOAL_TEST_LONG=1 takes more runs; RC_PARAMS="seed=…" repeats one.
@@ -66,7 +66,7 @@ rc::Gen<Step> a_step() {
 
 // What a shard holds, as far as the outside can know.
 struct ModelShard {
-  Texts counted;
+  Texts committed;
   Texts pending;                    // appended by the last owner and not acknowledged; a beginning may hold
   std::optional<std::size_t> side;  // whose claim was the last to succeed, while it lives
   bool is_contested = false;        // a later claim was tried
@@ -194,7 +194,7 @@ class Simulation {
 
   // All that counted, and of what was on its way a beginning.
   static void check_beginning(const Texts& texts, const ModelShard& shard) {
-    Texts expected = shard.counted;
+    Texts expected = shard.committed;
     for (const auto& [sequence, text] : shard.pending) {
       if (expected.size() < texts.size()) expected.emplace(sequence, text);
     }
@@ -213,10 +213,10 @@ class Simulation {
     if (side.owner->buffer().empty()) return;
     const CommitOutcome outcome = side.owner->commit();
     RC_ASSERT(outcome.state == CommitState::done);
-    for (const Counted& counted : outcome.counted) {
-      ModelShard& shard = model_.at(counted.shard.shard.value);
+    for (const Committed& committed : outcome.committed) {
+      ModelShard& shard = model_.at(committed.shard.shard.value);
       RC_ASSERT(shard.side == index);
-      shard.counted.merge(shard.pending);
+      shard.committed.merge(shard.pending);
       shard.pending.clear();
     }
     for (const Failed& failed : outcome.failed) {
@@ -241,7 +241,7 @@ class Simulation {
     // Who was overtaken without knowing it may find nothing there any more.
     if (!is_owner) return;
     if (!texts) RC_FAIL(texts.error().message);
-    RC_ASSERT(texts.value() == shard.counted);
+    RC_ASSERT(texts.value() == shard.committed);
   }
 
   std::mt19937_64 random_;

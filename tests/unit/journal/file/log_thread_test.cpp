@@ -1,5 +1,5 @@
-// Goal: a lane's view of the log: outcomes in order, chunks bounded, failures said once. Method: a lane that
-// polls when it is woken, on a real directory and on a disk in memory with faults.
+// Target: a lane's view of the log: outcomes in order, chunks bounded, failures said once. Method: a lane
+// that polls when it is woken, on a real directory and on a disk in memory with faults.
 #include "journal/file/log_thread.hpp"
 
 #include <gmock/gmock.h>
@@ -48,7 +48,7 @@ class Lane final : public LogListener {
  public:
   void claimed(const Claimed& outcome) override { claims.push_back(outcome); }
   void claim_refused(const ClaimRefused& outcome) override { refusals.push_back(outcome); }
-  void counted(const Counted& outcome) override { through[outcome.shard] = outcome.through; }
+  void committed(const Committed& outcome) override { through[outcome.shard] = outcome.through; }
   void failed(const Failed& outcome) override { failures.push_back(outcome); }
   void read_chunk(const ReadChunk& chunk) override {
     std::string_view bytes = chunk.bytes;
@@ -67,7 +67,7 @@ class Lane final : public LogListener {
   void read_end(const ReadEnd& outcome) override { ends.push_back(outcome); }
   void shard_closed(LogShard shard) override { closed.push_back(shard); }
   void disk_full(const std::string& message) override { full.push_back(message); }
-  void disk_has_room() override { ++room; }
+  void disk_has_space() override { ++capacity; }
 
   template <class Condition>
   void wait_for(Wake& wake, Condition condition) {
@@ -90,7 +90,7 @@ class Lane final : public LogListener {
   std::vector<ReadEnd> ends;
   std::vector<LogShard> closed;
   std::vector<std::string> full;
-  int room = 0;
+  int capacity = 0;
 };
 
 // A log with its lane.
@@ -126,7 +126,7 @@ struct Side {
     turn.events = events;
     return log->append(shard, turn);
   }
-  void wait_counted(LogShard shard, Sequence sequence) {
+  void wait_committed(LogShard shard, Sequence sequence) {
     lane.wait_for(wake, [&] { return lane.through[shard] >= sequence; });
   }
 
@@ -157,11 +157,11 @@ TEST_F(LogThreadTest, WhatCountedIsReadByTheNext) {
     for (std::uint32_t i = 0; i < 3; ++i) shards[i] = first.claim(i);
     for (std::uint64_t i = 0; i < records; ++i) {
       for (const LogShard shard : shards) EXPECT_EQ(first.append(shard), Sequence(i + 1));
-      if (i % 7 == 0) first.log->commit();
+      if (i % 7 == 0) first.log->submit();
       first.log->poll(first.lane);
     }
-    first.log->commit();
-    for (const LogShard shard : shards) first.wait_counted(shard, Sequence(records));
+    first.log->submit();
+    for (const LogShard shard : shards) first.wait_committed(shard, Sequence(records));
     EXPECT_TRUE(first.lane.failures.empty()) << first.lane.failures.front().message;
   }
   Side second(*storage_, 64 * 1024);
@@ -180,8 +180,8 @@ TEST_F(LogThreadTest, ChunksAreHandedOverAsManyAsMayBeOut) {
     const LogShard shard = first.claim(0);
     Sequence last;
     for (int i = 0; i < 1'000; ++i) last = first.append(shard);
-    first.log->commit();
-    first.wait_counted(shard, last);
+    first.log->submit();
+    first.wait_committed(shard, last);
   }
   Side second(*storage_, 1024 * 1024);
   second.lane.gives_back = false;
@@ -220,8 +220,8 @@ TEST_F(LogThreadTest, AnOvertakenShardFailsAndTheOthersGoOn) {
   second.claim(0);
   first.append(lost);
   first.append(kept);
-  first.log->commit();
-  first.wait_counted(kept, Sequence(1));
+  first.log->submit();
+  first.wait_committed(kept, Sequence(1));
   first.lane.wait_for(first.wake, [&] { return !first.lane.failures.empty(); });
   EXPECT_EQ(first.lane.failures.front().shard, lost);
   EXPECT_EQ(first.lane.failures.front().reason, LogFailure::newer_claim);
@@ -236,14 +236,14 @@ TEST_F(LogThreadTest, AReadHasWhatWasCommittedBeforeItWhileAppendsGoOn) {
     for (int i = 0; i < 50; ++i) {
       for (const LogShard shard : shards) side.append(shard);
       ++appended;
-      if (i % 5 == 4) side.log->commit();
+      if (i % 5 == 4) side.log->submit();
     }
     const std::uint64_t committed = appended;
     // Both at once, and not waited for what they are to have.
     for (const LogShard shard : shards) side.log->read(shard, Sequence(0));
     for (const LogShard shard : shards) side.append(shard);
     ++appended;
-    side.log->commit();
+    side.log->submit();
     side.lane.wait_for(side.wake, [&] { return side.lane.ends.size() == 2 * round; });
     for (const LogShard shard : shards) {
       std::vector<std::uint64_t>& sequences = side.lane.sequences[shard];
@@ -260,7 +260,7 @@ TEST_F(LogThreadTest, ReadsOfOneShardAreDoneOneAfterTheOther) {
   Side side(*storage_, 64 * 1024);
   const LogShard shard = side.claim(0);
   for (int i = 0; i < 3; ++i) side.append(shard);
-  side.log->commit();
+  side.log->submit();
   side.log->read(shard, Sequence(0));
   side.log->read(shard, Sequence(3));
   side.lane.wait_for(side.wake, [&] { return side.lane.ends.size() == 2; });
@@ -272,15 +272,15 @@ TEST_F(LogThreadTest, ACheckpointLeavesWhatAReadBeforeItHandsOver) {
   const LogShard shard = side.claim(0);
   Sequence last;
   for (int i = 0; i < 500; ++i) last = side.append(shard);
-  side.log->commit();
-  side.wait_counted(shard, last);
+  side.log->submit();
+  side.wait_committed(shard, last);
   side.lane.gives_back = false;
   side.log->read(shard, Sequence(0));
   side.lane.wait_for(side.wake, [&] { return side.lane.kept.size() == 4; });
   const Sequence begin = side.log->append(shard, CheckpointBegin{});
   const Sequence end = side.log->append(shard, CheckpointEnd{begin});
-  side.log->commit();
-  side.wait_counted(shard, end);
+  side.log->submit();
+  side.wait_committed(shard, end);
   EXPECT_LT(side.lane.sequences[shard].size(), 500U);
   side.lane.gives_back = true;
   for (const ReadChunk& chunk : side.lane.kept) side.log->give_back(chunk);
@@ -300,22 +300,22 @@ TEST_F(LogThreadTest, AShardKeepsWhatStandsBehindItsLastCheckpoint) {
   const auto write = [&] {
     Sequence last;
     for (int i = 0; i < 200; ++i) last = side.append(busy);
-    side.log->commit();
-    side.wait_counted(busy, last);
+    side.log->submit();
+    side.wait_committed(busy, last);
   };
   write();
-  const std::uint64_t kept = side.log->kept_bytes(busy);
+  const std::uint64_t kept = side.log->retained_bytes(busy);
   EXPECT_GT(kept, 200 * 64U);
-  EXPECT_GE(side.log->kept_bytes(idle), kept) << "whoever wrote it";
+  EXPECT_GE(side.log->retained_bytes(idle), kept) << "whoever wrote it";
   const Sequence begin = side.log->append(idle, CheckpointBegin{});
   const Sequence end = side.log->append(idle, CheckpointEnd{begin});
-  EXPECT_GE(side.log->kept_bytes(idle), kept) << "it does not count yet";
-  side.log->commit();
-  side.wait_counted(idle, end);
-  EXPECT_LT(side.log->kept_bytes(idle), 1'024U);
-  EXPECT_GE(side.log->kept_bytes(busy), kept);
+  EXPECT_GE(side.log->retained_bytes(idle), kept) << "it does not count yet";
+  side.log->submit();
+  side.wait_committed(idle, end);
+  EXPECT_LT(side.log->retained_bytes(idle), 1'024U);
+  EXPECT_GE(side.log->retained_bytes(busy), kept);
   write();
-  EXPECT_GE(side.log->kept_bytes(idle), kept);
+  EXPECT_GE(side.log->retained_bytes(idle), kept);
 }
 
 TEST_F(LogThreadTest, ReadsHaveAllWhileSegmentsAreUsedAgain) {
@@ -325,12 +325,12 @@ TEST_F(LogThreadTest, ReadsHaveAllWhileSegmentsAreUsedAgain) {
   for (std::size_t round = 1; round <= 60; ++round) {
     begin = side.log->append(shard, CheckpointBegin{});
     Sequence last = side.log->append(shard, CheckpointEnd{begin});
-    side.log->commit();
+    side.log->submit();
     for (int i = 0; i < 60; ++i) {
       last = side.append(shard);
-      if (i % 5 == 4) side.log->commit();
+      if (i % 5 == 4) side.log->submit();
     }
-    side.log->commit();
+    side.log->submit();
     side.log->read(shard, Sequence(0));
     side.lane.wait_for(side.wake, [&] { return side.lane.ends.size() == round; });
     std::vector<std::uint64_t>& sequences = side.lane.sequences[shard];
@@ -359,9 +359,9 @@ TEST_F(LogThreadTest, AReadOfALostShardFailsAndTheOthersAreRead) {
   const LogShard lost = first.claim(0);
   const LogShard kept = first.claim(1);
   for (const LogShard shard : {lost, kept}) first.append(shard);
-  first.log->commit();
-  first.wait_counted(kept, Sequence(1));
-  first.wait_counted(lost, Sequence(1));
+  first.log->submit();
+  first.wait_committed(kept, Sequence(1));
+  first.wait_committed(lost, Sequence(1));
   Side second(*storage_, 64 * 1024);
   second.claim(0);
   first.log->read(lost, Sequence(0));
@@ -399,16 +399,16 @@ TEST_F(FaultyDiskTest, AFullDiskHoldsAppendsUntilThereIsRoom) {
   Sequence last;
   for (int i = 0; i < 200; ++i) {
     last = side.append(shard);
-    side.log->commit();
+    side.log->submit();
   }
   side.lane.wait_for(side.wake, [&] { return !side.lane.full.empty(); });
   EXPECT_THAT(side.lane.full.front(), HasSubstr("No space left on device"));
-  EXPECT_FALSE(side.log->has_room());
+  EXPECT_FALSE(side.log->has_capacity());
   EXPECT_LT(side.lane.through[shard], last);
   fault_ = sim::Fault::none;
-  side.lane.wait_for(side.wake, [&] { return side.lane.room == 1; });
-  EXPECT_TRUE(side.log->has_room());
-  side.wait_counted(shard, last);
+  side.lane.wait_for(side.wake, [&] { return side.lane.capacity == 1; });
+  EXPECT_TRUE(side.log->has_capacity());
+  side.wait_committed(shard, last);
   EXPECT_EQ(side.lane.full.size(), 1U);
   EXPECT_TRUE(side.lane.failures.empty());
 }
@@ -419,7 +419,7 @@ TEST_F(FaultyDiskTest, AFailedSyncEndsAllEpochsForGood) {
   side.claim(1);
   fault_ = sim::Fault::input_output;
   side.append(first);
-  side.log->commit();
+  side.log->submit();
   side.lane.wait_for(side.wake, [&] { return side.lane.failures.size() == 2; });
   EXPECT_EQ(side.lane.failures.front().reason, LogFailure::storage);
   EXPECT_THAT(side.lane.failures.front().message, HasSubstr("Input/output error"));
@@ -442,7 +442,7 @@ TEST_F(FaultyDiskTest, ASegmentThatCannotBeSyncedEndsAllEpochs) {
   const LogShard shard = side.claim(0);
   for (int i = 0; i < 10'000 && side.lane.failures.empty(); ++i) {
     const Sequence last = side.append(shard);
-    side.log->commit();
+    side.log->submit();
     side.lane.wait_for(side.wake,
                        [&] { return side.lane.through[shard] >= last || !side.lane.failures.empty(); });
   }

@@ -1,4 +1,5 @@
-// Goal: the disk does what the seam says, and says which file failed. Method: files in a temporary directory.
+// Target: the disk does what the seam says, and says which file failed. Method: files in a temporary
+// directory.
 #include "journal/file/posix_storage.hpp"
 
 #include <gmock/gmock.h>
@@ -110,7 +111,7 @@ TEST_F(PosixStorageTest, ALockIsHeldByOne) {
   EXPECT_TRUE(second->lock().value());
 }
 
-TEST_F(PosixStorageTest, ZerosTakeTheirRoom) {
+TEST_F(PosixStorageTest, ZerosTakeTheirCapacity) {
   auto file = std::move(storage_->create("a")).value();
   ASSERT_TRUE(file->fill_with_zeros(3'000'000));
   std::array<char, 2> bytes{'x', 'x'};

@@ -1,5 +1,5 @@
-// Goal: what the journal writes in one sector comes back as it was, and every other byte is refused. Method:
-// all fields with a value of their own; each bit of each sector flipped in turn.
+// Target: what the journal writes in one sector comes back as it was, and every other byte is refused.
+// Method: all fields with a value of their own; each bit of each sector flipped in turn.
 #include "journal/file/sector.hpp"
 
 #include <gmock/gmock.h>

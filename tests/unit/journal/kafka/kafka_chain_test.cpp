@@ -1,5 +1,5 @@
-// Goal: every reader takes the same messages for void. Method: short logs, as late messages, stale decisions,
-// gaps and deletions leave them.
+// Target: every reader takes the same messages for void. Method: short logs, as late messages, stale
+// decisions, gaps and deletions leave them.
 #include "journal/kafka/kafka_chain.hpp"
 
 #include <gmock/gmock.h>

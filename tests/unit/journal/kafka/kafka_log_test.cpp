@@ -1,5 +1,5 @@
-// Goal: a lane's view of the Kafka log: outcomes in order, chunks bounded, failures said once, nothing begun
-// while no broker answers. Method: two logs on a topic in memory whose messages land as the test says.
+// Target: a lane's view of the Kafka log: outcomes in order, chunks bounded, failures said once, nothing
+// begun while no broker answers. Method: two logs on a topic in memory whose messages land as the test says.
 #include "journal/kafka/kafka_log.hpp"
 
 #include <gmock/gmock.h>
@@ -147,9 +147,9 @@ TEST_F(KafkaLogTest, AnAcknowledgementWithoutAnOffsetCountsOnceItIsRead) {
   one_.settle();
   ASSERT_EQ(one_.claims.size(), 1U);
   one_.append();
-  one_.log->commit();
+  one_.log->submit();
   one_.append();
-  one_.log->commit();
+  one_.log->submit();
   EXPECT_TRUE(one_.client->land(0, Landing::acknowledged_without_offset));
   EXPECT_TRUE(one_.client->land(0, Landing::acknowledged));
   one_.hear();
@@ -169,7 +169,7 @@ TEST_F(KafkaLogTest, ACommitDoesNotWaitBehindClaims) {
 
   side.log->read(side.shard, Sequence(1));  // waits behind the claims
   side.append();
-  side.log->commit();
+  side.log->submit();
   EXPECT_TRUE(side.client->land(0, Landing::acknowledged_without_offset));
   side.hear();
   EXPECT_TRUE(side.client->land(1, Landing::acknowledged));
@@ -182,9 +182,9 @@ TEST_F(KafkaLogTest, AFailureEndsTheEpochAndTheShardMayBeClaimedAgain) {
   one_.claim();
   one_.append_and_commit(1);
   one_.append();
-  one_.log->commit();
+  one_.log->submit();
   one_.append();
-  one_.log->commit();
+  one_.log->submit();
   EXPECT_TRUE(one_.client->land(0, Landing::failed));
   EXPECT_TRUE(one_.client->land(0, Landing::acknowledged));
   one_.append();  // nobody has been told yet
@@ -214,7 +214,7 @@ TEST_F(KafkaLogTest, ChunksAreBoundedAndARecordMayFillAMessage) {
   one_.claim();
   one_.append_and_commit(9);
   for (int i = 0; i < 3; ++i) one_.append(250);  // one commit, three messages
-  one_.log->commit();
+  one_.log->submit();
   one_.settle();
   EXPECT_EQ(kafka_.end(0), 1 + 9 + 3);
   one_.gives_back = false;
@@ -232,10 +232,10 @@ TEST_F(KafkaLogTest, ChunksAreBoundedAndARecordMayFillAMessage) {
 TEST_F(KafkaLogTest, AReadWaitsForWhatWasCommittedBeforeIt) {
   one_.claim();
   one_.append();
-  one_.log->commit();
+  one_.log->submit();
   one_.log->read(one_.shard, Sequence(1));
   one_.append();
-  one_.log->commit();
+  one_.log->submit();
   one_.hear();
   EXPECT_THAT(one_.ends, IsEmpty());
   one_.settle();
@@ -273,26 +273,26 @@ TEST_F(KafkaLogTest, WhileNoBrokerAnswersNothingIsBegun) {
   one_.hear();
   EXPECT_THAT(one_.full, IsEmpty()) << "nothing waits for one";
   one_.append();
-  one_.log->commit();
+  one_.log->submit();
   one_.client->inject(away);
   one_.client->inject(away);
   one_.hear();
   EXPECT_THAT(one_.full, ElementsAre("no broker answers"));
-  EXPECT_FALSE(one_.log->has_room());
+  EXPECT_FALSE(one_.log->has_capacity());
   EXPECT_EQ(one_.through, Sequence(0));
   one_.settle();
-  EXPECT_TRUE(one_.log->has_room());
-  EXPECT_EQ(one_.room, 1);
+  EXPECT_TRUE(one_.log->has_capacity());
+  EXPECT_EQ(one_.capacity, 1);
   EXPECT_EQ(one_.through, Sequence(1));
 
   one_.append();
-  one_.log->commit();
+  one_.log->submit();
   one_.client->inject(away);
   one_.hear();
   EXPECT_TRUE(one_.client->land(0, Landing::failed));
   one_.hear();
   EXPECT_EQ(one_.failures.size(), 1U);
-  EXPECT_TRUE(one_.log->has_room()) << "it may be claimed again";
+  EXPECT_TRUE(one_.log->has_capacity()) << "it may be claimed again";
 }
 
 TEST_F(KafkaLogTest, AFetchThatFailsIsSaidOfWhatItWasFor) {
@@ -373,19 +373,19 @@ TEST_F(KafkaLogTest, RecordsKeepTheirOwnersLeaseApartFromEarlierOnes) {
 TEST_F(KafkaLogTest, ThereIsNoRoomWhileTooMuchWaitsOrKafkaTakesNothing) {
   one_.claim();
   for (int i = 0; i < 7; ++i) {
-    EXPECT_TRUE(one_.log->has_room());
+    EXPECT_TRUE(one_.log->has_capacity());
     one_.append(i < 6 ? 1 : 100);
-    one_.log->commit();
+    one_.log->submit();
   }
-  EXPECT_FALSE(one_.log->has_room()) << "the client has taken six";
+  EXPECT_FALSE(one_.log->has_capacity()) << "the client has taken six";
   one_.settle();
-  EXPECT_TRUE(one_.log->has_room());
+  EXPECT_TRUE(one_.log->has_capacity());
   EXPECT_EQ(one_.through, Sequence(7));
   for (int i = 0; i < 7; ++i) one_.append(300);
-  EXPECT_FALSE(one_.log->has_room());
-  one_.log->commit();
+  EXPECT_FALSE(one_.log->has_capacity());
+  one_.log->submit();
   one_.settle();
-  EXPECT_TRUE(one_.log->has_room());
+  EXPECT_TRUE(one_.log->has_capacity());
 }
 
 TEST_F(KafkaLogTest, ForeignRecordsAreSkippedAndReportedOnce) {

@@ -47,7 +47,7 @@ class KafkaSide final : public LogListener {
 
   void claimed(const Claimed& outcome) override { claims.push_back(outcome); }
   void claim_refused(const ClaimRefused& outcome) override { refusals.push_back(outcome); }
-  void counted(const Counted& outcome) override { through = outcome.through; }
+  void committed(const Committed& outcome) override { through = outcome.through; }
   void failed(const Failed& outcome) override { failures.push_back(outcome); }
   void read_chunk(const ReadChunk& chunk) override {
     std::string_view rest = chunk.bytes;
@@ -58,7 +58,7 @@ class KafkaSide final : public LogListener {
   void read_end(const ReadEnd& outcome) override { ends.push_back(outcome.records); }
   void shard_closed(LogShard which) override { closed.push_back(which); }
   void disk_full(const std::string& message) override { full.push_back(message); }
-  void disk_has_room() override { ++room; }
+  void disk_has_space() override { ++capacity; }
 
   // Until nothing more comes; all lands.
   void settle() {
@@ -84,7 +84,7 @@ class KafkaSide final : public LogListener {
   void append_and_commit(int times) {
     for (int i = 0; i < times; ++i) {
       append(100);
-      log->commit();
+      log->submit();
       settle();
     }
   }
@@ -94,7 +94,7 @@ class KafkaSide final : public LogListener {
   void checkpoint() {
     const Sequence begin = log->append(shard, CheckpointBegin{});
     log->append(shard, CheckpointEnd{begin});
-    log->commit();
+    log->submit();
   }
 
   const LogShard shard{type_number("list"), ShardId(0)};
@@ -113,7 +113,7 @@ class KafkaSide final : public LogListener {
   std::vector<std::uint64_t> ends;
   std::vector<LogShard> closed;
   std::vector<std::string> full;
-  int room = 0;
+  int capacity = 0;
   std::vector<std::string> watched;
   std::vector<std::int64_t> foreign;
   std::shared_ptr<const KafkaEnds> seen_ends;

@@ -1,4 +1,4 @@
-// Goal: what the store gives back is what was written, whole writes only, and whatever is wrong with it is
+// Target: what the store gives back is what was written, whole writes only, and whatever is wrong with it is
 // said and costs no more than the cache. Method: databases in a temporary directory, whose files are deleted,
 // cut and overwritten between two openings, and whose values are overwritten past the store.
 #include "journal/store/rocks_state_store.hpp"
@@ -72,7 +72,7 @@ class RocksStateStoreTest : public testing::Test {
   std::uint64_t through(LogShard shard = stored_shard) {
     const auto mark = store_->mark(shard);
     EXPECT_TRUE(mark) << mark.error().message;
-    return mark && mark.value() ? mark.value()->counted.value : 0;
+    return mark && mark.value() ? mark.value()->committed.value : 0;
   }
   std::vector<std::string> ids(LogShard shard = stored_shard) { return rest_of(*store_->walk(shard)); }
   static std::vector<std::string> rest_of(StoreWalk& walk) {

@@ -1,5 +1,5 @@
-// Goal: members try to become coordinator one after the other, and only when the seat is vacant. Method: one
-// host's election, with the time by hand.
+// Target: members try to become coordinator one after the other, and only when the seat is vacant. Method:
+// one host's election, with the time by hand.
 
 #include "cluster/sharding/coordinator/election.hpp"
 
@@ -11,16 +11,16 @@ namespace shoal::sharding {
 namespace {
 
 struct Voter {
-  explicit Voter(std::uint64_t uid) : roster(Uid{uid}) {
+  explicit Voter(std::uint64_t uid) : member_list(Uid{uid}) {
     for (std::uint64_t each = 1; each <= 5; ++each) members.set(each, cluster::MemberState::up);
-    roster.follow(members.view(), 0);
+    member_list.follow(members.view(), 0);
   }
 
   Members members;
   Config config{.has_journal = true, .coordinator_role = {}};
-  Roster roster;
+  MemberList member_list;
   HomeTable table;
-  Election election{config, roster, table};
+  Election election{config, member_list, table};
 };
 
 TEST(ElectionTest, YoungerMembersWaitLongerAndLonger) {
@@ -43,7 +43,7 @@ TEST(ElectionTest, ASideThatWouldNotGoOnNeverTries) {
   Voter voter(1);
   MembersView view = voter.members.view();
   view.would_go_on = false;
-  voter.roster.follow(view, 0);
+  voter.member_list.follow(view, 0);
   EXPECT_EQ(voter.election.due_ms(0), never_ms);
 }
 

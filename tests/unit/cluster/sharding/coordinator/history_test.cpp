@@ -1,4 +1,4 @@
-// Goal: each shard keeps its last 20 moves, however many others move, and loses them with its type. Method:
+// Target: each shard keeps its last 20 moves, however many others move, and loses them with its type. Method:
 // updates by hand, given to a history and a table as a host does.
 
 #include "cluster/sharding/coordinator/history.hpp"
@@ -15,18 +15,18 @@ class HistoryTest : public testing::Test {
   HistoryTest() {
     Members members;
     for (const std::uint64_t uid : {1U, 2U}) members.set(uid, cluster::MemberState::up);
-    roster_.follow(members.view(), 0);
+    member_list_.follow(members.view(), 0);
     set_shards(shards_max);
   }
 
   void take(const Update& update, std::uint64_t wall_ms = 0) {
-    history_.note(update, table_, roster_, wall_ms);
+    history_.note(update, table_, member_list_, wall_ms);
     ASSERT_EQ(table_.apply(update), HomeTable::Applied::changed);
   }
 
   void set_shards(std::uint32_t shards) {
     Update update = next_of(table_);
-    update.types = {{cars, cars_shape(shards)}};
+    update.types = {{cars, cars_spec(shards)}};
     take(update);
   }
 
@@ -41,7 +41,7 @@ class HistoryTest : public testing::Test {
     take(update);
   }
 
-  Roster roster_{Uid{1}};
+  MemberList member_list_{Uid{1}};
   HomeTable table_;
   History history_;
 };

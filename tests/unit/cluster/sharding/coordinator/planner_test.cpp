@@ -1,4 +1,4 @@
-// Goal: the planner decides by its rules. Method: members and reports by hand, and no log.
+// Target: the planner decides by its rules. Method: members and reports by hand, and no log.
 
 #include "cluster/sharding/coordinator/planner.hpp"
 
@@ -11,14 +11,14 @@ namespace {
 
 class PlannerTest : public testing::Test {
  protected:
-  void join(std::uint64_t uid, const TypeShape& shape) {
+  void join(std::uint64_t uid, const TypeSpec& spec) {
     set_state(uid, cluster::MemberState::up);
-    reports_[Uid{uid}].offers = {{cars, shape, "", 1}};
+    reports_[Uid{uid}].offers = {{cars, spec, "", 1}};
     known_.unsettle(now_ms_);
   }
   void set_state(std::uint64_t uid, cluster::MemberState state) {
     members_.set(uid, state);
-    roster_.follow(members_.view(), now_ms_);
+    member_list_.follow(members_.view(), now_ms_);
   }
   // Until nothing is left to decide.
   void review() {
@@ -48,21 +48,21 @@ class PlannerTest : public testing::Test {
 
   Config config_;
   Members members_;
-  Roster roster_{Uid{1}};
-  Knowledge known_{config_, roster_};
+  MemberList member_list_{Uid{1}};
+  CoordinatorState known_{config_, member_list_};
   std::map<Uid, Report>& reports_ = known_.reports;
   HomeTable& table_ = known_.table;
   Asks asks_{known_, Attempt{1}};
-  Goals goals_{known_, asks_};
-  Planner planner_{known_, goals_};
+  Targets targets_{known_, asks_};
+  Planner planner_{known_, targets_};
   std::int64_t now_ms_ = 0;
 };
 
 TEST_F(PlannerTest, MovesForBalanceWaitForQuietAndForEachOther) {
-  join(1, cars_shape(40));
+  join(1, cars_spec(40));
   review();
   comply(1);
-  join(2, cars_shape(40));
+  join(2, cars_spec(40));
   review();
   EXPECT_EQ(shards_at(2), 0);
   ASSERT_EQ(now_ms_ = planner_.wakeup_ms(), 2'000);
@@ -79,8 +79,8 @@ TEST_F(PlannerTest, MovesForBalanceWaitForQuietAndForEachOther) {
 }
 
 TEST_F(PlannerTest, ShardsOfAHostThatLeavesWaitForNeither) {
-  join(1, cars_shape(40));
-  join(2, cars_shape(40));
+  join(1, cars_spec(40));
+  join(2, cars_spec(40));
   review();
   set_state(2, cluster::MemberState::leaving);
   review();
@@ -88,14 +88,14 @@ TEST_F(PlannerTest, ShardsOfAHostThatLeavesWaitForNeither) {
 }
 
 TEST_F(PlannerTest, AMemberWithABrokenJournalKeepsItsShardsOnlyWhileNoSoundOneCanRunThem) {
-  join(1, cars_shape(4));
+  join(1, cars_spec(4));
   review();
   comply(1);
   const Owner first = home_of(0).owner;
   reports_[Uid{1}].has_broken_journal = true;
-  join(2, cars_shape(4));
+  join(2, cars_spec(4));
   reports_[Uid{2}].has_broken_journal = true;
-  join(3, cars_shape(4));
+  join(3, cars_spec(4));
   reports_[Uid{3}].offers.front().state_version = 0;
   review();
   EXPECT_EQ(home_of(0).owner, first);
@@ -109,7 +109,7 @@ TEST_F(PlannerTest, AMemberWithABrokenJournalKeepsItsShardsOnlyWhileNoSoundOneCa
 
 TEST_F(PlannerTest, ALogThatNobodyReadsGoesToTheNewestModuleUntilAMemberReadsIt) {
   const auto join_reading = [this](std::uint64_t uid, std::uint32_t version) {
-    join(uid, cars_shape(1));
+    join(uid, cars_spec(1));
     reports_[Uid{uid}].offers.front().state_version = version;
     review();
   };
@@ -128,7 +128,7 @@ TEST_F(PlannerTest, ALogThatNobodyReadsGoesToTheNewestModuleUntilAMemberReadsIt)
 }
 
 TEST_F(PlannerTest, OnlyTheOwnerThatHasAShardOpenLowersItsStateVersion) {
-  join(1, cars_shape(1));
+  join(1, cars_spec(1));
   reports_[Uid{1}].offers.front().state_version = 2;
   review();
   comply(1);
@@ -151,14 +151,14 @@ TEST_F(PlannerTest, OnlyTheOwnerThatHasAShardOpenLowersItsStateVersion) {
 }
 
 TEST_F(PlannerTest, ANewerLogWaitsForAnUnreachableMemberThatReadsItUntilThatIsDown) {
-  join(2, cars_shape(1));
+  join(2, cars_spec(1));
   reports_[Uid{2}].offers.front().state_version = 2;
   review();
   comply(2);
   reports_[Uid{2}].shards.front().state_version = 2;
-  join(1, cars_shape(1));
+  join(1, cars_spec(1));
   members_.set_unreachable(2);
-  roster_.follow(members_.view(), now_ms_);
+  member_list_.follow(members_.view(), now_ms_);
   review();
   EXPECT_EQ(home_of(0).owner.member, Uid{2});
   set_state(2, cluster::MemberState::down);
@@ -167,18 +167,18 @@ TEST_F(PlannerTest, ANewerLogWaitsForAnUnreachableMemberThatReadsItUntilThatIsDo
 }
 
 TEST_F(PlannerTest, ABrokenJournalMovesNoShardWithoutALog) {
-  join(1, cars_shape(4, Durability::none));
-  join(2, cars_shape(4, Durability::none));
+  join(1, cars_spec(4, Durability::none));
+  join(2, cars_spec(4, Durability::none));
   reports_[Uid{1}].has_broken_journal = true;
   review();
   EXPECT_EQ(shards_at(1), 2);
 }
 
 TEST_F(PlannerTest, AReportFromBeforeTheDecisionReleasesNothing) {
-  join(2, cars_shape(1, Durability::none));
+  join(2, cars_spec(1, Durability::none));
   review();
   reports_[Uid{2}].version = table_.version();
-  join(1, cars_shape(1, Durability::none));
+  join(1, cars_spec(1, Durability::none));
   set_state(2, cluster::MemberState::leaving);
   review();
   EXPECT_EQ(home_of(0).former.member, Uid{2});
@@ -187,8 +187,8 @@ TEST_F(PlannerTest, AReportFromBeforeTheDecisionReleasesNothing) {
 }
 
 TEST_F(PlannerTest, AnotherShapeGetsNoHomeUntilNobodyHasTheFirst) {
-  join(1, cars_shape(4));
-  join(2, cars_shape(6));
+  join(1, cars_spec(4));
+  join(2, cars_spec(6));
   review();
   EXPECT_EQ(shards_at(1), 4);
   reports_[Uid{1}].offers.clear();
@@ -201,13 +201,13 @@ TEST_F(PlannerTest, AnotherShapeGetsNoHomeUntilNobodyHasTheFirst) {
 
 TEST_F(PlannerTest, ADurableTypeOfTheConfigurationLeavesOnlyForAnotherShape) {
   config_.durable_types = {"cars"};
-  join(1, cars_shape(4));
+  join(1, cars_spec(4));
   review();
   reports_[Uid{1}].offers.clear();
   review();
   comply(1);
   EXPECT_EQ(table_.shard_count(), 4U);
-  join(2, cars_shape(6));
+  join(2, cars_spec(6));
   review();
   EXPECT_EQ(shards_at(2), 6);
   config_.durable_types.clear();
@@ -221,7 +221,7 @@ TEST_F(PlannerTest, ADurableTypeOfTheConfigurationLeavesOnlyForAnotherShape) {
 class PassedOnTest : public PlannerTest {
  protected:
   PassedOnTest() {
-    join(1, cars_shape(1, Durability::none));
+    join(1, cars_spec(1, Durability::none));
     review();
     comply(1);
     pass_on(1);
@@ -229,7 +229,7 @@ class PassedOnTest : public PlannerTest {
     pass_on(2);
   }
   void pass_on(std::uint64_t uid) {
-    join(uid + 1, cars_shape(1, Durability::none));
+    join(uid + 1, cars_spec(1, Durability::none));
     set_state(uid, cluster::MemberState::leaving);
     review();
   }
@@ -273,11 +273,11 @@ class GivenBackTest : public PlannerTest {
  protected:
   GivenBackTest() {
     config_.quiet_ms = 0;
-    join(1, cars_shape(2, Durability::none));
+    join(1, cars_spec(2, Durability::none));
     review();
     comply(1);
     first_ = home_of(1).owner.decision;
-    join(2, cars_shape(2, Durability::none));
+    join(2, cars_spec(2, Durability::none));
     review();
     set_state(2, cluster::MemberState::leaving);
     review();
@@ -307,7 +307,7 @@ TEST_F(GivenBackTest, OneThatHasStayedOpenIsNotWaitedFor) {
 }
 
 TEST_F(GivenBackTest, ItsHandoverGoesOnToAThirdHost) {
-  join(3, cars_shape(2, Durability::none));
+  join(3, cars_spec(2, Durability::none));
   set_state(1, cluster::MemberState::leaving);
   review();
   report(first_, Phase::closed, "of 1");
@@ -316,7 +316,7 @@ TEST_F(GivenBackTest, ItsHandoverGoesOnToAThirdHost) {
 }
 
 TEST_F(PlannerTest, TheLastHostKeepsItsShardsForOneThatJoins) {
-  join(1, cars_shape(4));
+  join(1, cars_spec(4));
   review();
   set_state(2, cluster::MemberState::joining);
   set_state(1, cluster::MemberState::leaving);
@@ -330,7 +330,7 @@ TEST_F(PlannerTest, TheLastHostKeepsItsShardsForOneThatJoins) {
 }
 
 TEST_F(PlannerTest, ALargeChangeIsCutIntoUpdates) {
-  join(1, cars_shape(shards_max));
+  join(1, cars_spec(shards_max));
   table_.apply(planner_.review({1, 1}, {}));
   EXPECT_LT(planner_.review({1, 2}, {}).homes.size(), shards_max / 2);
   review();
@@ -338,10 +338,10 @@ TEST_F(PlannerTest, ALargeChangeIsCutIntoUpdates) {
 }
 
 TEST_F(PlannerTest, AllShardsOfAStuckHostAreTakenAfterOneTimeLimit) {
-  join(2, cars_shape(6'000));
+  join(2, cars_spec(6'000));
   review();
   comply(2);
-  join(1, cars_shape(6'000));
+  join(1, cars_spec(6'000));
   set_state(2, cluster::MemberState::leaving);
   review();
   now_ms_ += config_.handover_timeout_ms;
@@ -350,10 +350,10 @@ TEST_F(PlannerTest, AllShardsOfAStuckHostAreTakenAfterOneTimeLimit) {
 }
 
 TEST_F(PlannerTest, ARebuildWithoutShardsDoesNotWaitForTheMinimumAgain) {
-  join(1, cars_shape(1, Durability::none));
+  join(1, cars_spec(1, Durability::none));
   review();
   config_.members_min = 3;
-  Planner next(known_, goals_);
+  Planner next(known_, targets_);
   table_.apply(next.rebuild(table_, {2, 1}, {}));
   EXPECT_EQ(next.review({2, 2}, {}).types.size(), 1U);
 }
@@ -361,7 +361,7 @@ TEST_F(PlannerTest, ARebuildWithoutShardsDoesNotWaitForTheMinimumAgain) {
 // orleans#11030
 TEST_F(PlannerTest, OfThreeReportedHomesTwoAreStoppedFirst) {
   for (const std::uint64_t uid : {1U, 2U, 3U}) {
-    join(uid, cars_shape(1, Durability::none));
+    join(uid, cars_spec(1, Durability::none));
     reports_[Uid{uid}].shards = {{car_shard(0), {1, uid == 2 ? 9 : uid}, Phase::open, 0, {}, {}}};
   }
   table_.apply(planner_.rebuild(HomeTable{}, {1, 10}, {}));

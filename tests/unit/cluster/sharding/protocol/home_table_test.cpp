@@ -1,4 +1,4 @@
-// Goal: a table takes only the update that follows it, or a newer whole one. Method: updates by hand.
+// Target: a table takes only the update that follows it, or a newer whole one. Method: updates by hand.
 
 #include "cluster/sharding/protocol/home_table.hpp"
 
@@ -15,7 +15,7 @@ using Applied = HomeTable::Applied;
 HomeTable table_of(std::uint32_t shards, const Home& home = home_at(1, {1, 1})) {
   HomeTable table;
   Update update = next_of(table);
-  update.types = {{cars, cars_shape(shards)}};
+  update.types = {{cars, cars_spec(shards)}};
   for (std::uint32_t shard = 0; shard < shards; ++shard) update.homes.push_back({car_shard(shard), home});
   EXPECT_EQ(table.apply(update), Applied::changed);
   return table;
@@ -46,7 +46,7 @@ TEST(HomeTableTest, AnInvalidUpdateChangesNothing) {
   update.homes.back().key = {TypeNumber{8}, ShardId{0}};
   EXPECT_EQ(table.apply(update), Applied::invalid);
   update.homes.pop_back();
-  update.types = {{TypeNumber{8}, cars_shape(shards_max - 1)}};
+  update.types = {{TypeNumber{8}, cars_spec(shards_max - 1)}};
   EXPECT_EQ(table.apply(update), Applied::invalid);
   EXPECT_TRUE(table.types() == table_of(2).types());
   EXPECT_EQ(table.version(), update.base);

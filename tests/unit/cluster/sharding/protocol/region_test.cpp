@@ -1,4 +1,4 @@
-// Goal: a host opens and closes shards until it agrees with the table. Method: updates and answers by hand.
+// Target: a host opens and closes shards until it agrees with the table. Method: updates and answers by hand.
 
 #include "cluster/sharding/protocol/region.hpp"
 
@@ -15,8 +15,8 @@ class RegionTest : public testing::Test {
   // Gives all shards that home, and says the orders that follow.
   std::string decide(std::uint64_t owner, std::uint64_t former = 0) {
     Update update = next_of(table_);
-    if (update.is_whole()) update.types = {{cars, shape_}};
-    for (std::uint32_t shard = 0; shard < shape_.shards; ++shard) {
+    if (update.is_whole()) update.types = {{cars, spec_}};
+    for (std::uint32_t shard = 0; shard < spec_.shards; ++shard) {
       update.homes.push_back({car_shard(shard), home_at(owner, update.version, {Uid{former}, {}})});
     }
     table_.apply(update);
@@ -28,11 +28,12 @@ class RegionTest : public testing::Test {
     Outputs outputs;
     region_.step(now_ms, outputs);
     if (outputs.shards.empty()) return "";
-    const ShardOrder& order = outputs.shards.front();
-    return order.kind == ShardOrder::Kind::close ? "close" : "open " + std::to_string(order.decision.number);
+    const ShardCommand& order = outputs.shards.front();
+    return order.kind == ShardCommand::Kind::close ? "close"
+                                                   : "open " + std::to_string(order.decision.number);
   }
 
-  TypeShape shape_ = cars_shape(1);
+  TypeSpec spec_ = cars_spec(1);
   const ShardKey key_ = car_shard(0);
   HomeTable table_;
   Region region_{Uid{1}, table_};
@@ -59,7 +60,7 @@ TEST_F(RegionTest, AShardWithALogClaimsAgainForANewDecision) {
 }
 
 TEST_F(RegionTest, AShardWithoutALogStaysOpenForANewDecision) {
-  shape_.durability = Durability::none;
+  spec_.durability = Durability::none;
   decide(1);
   EXPECT_EQ(decide(1), "");
   EXPECT_EQ(region_.report().at(0).decision.number, 2U);
@@ -97,7 +98,7 @@ TEST_F(RegionTest, AShardThatWasOpenedIsReportedWhileTheTableNamesThisHost) {
 }
 
 TEST_F(RegionTest, TheLargestReportFitsAMessage) {
-  shape_.shards = shards_max;
+  spec_.shards = shards_max;
   decide(1);
   decide(2, 1);
   for (std::uint32_t shard = 0; shard < shards_max; ++shard) {

@@ -1,4 +1,4 @@
-// Goal: messages of sharding read back as they were written, and bad bytes are refused by name. Method: a
+// Target: messages of sharding read back as they were written, and bad bytes are refused by name. Method: a
 // sample of each kind, cut off, extended and spoiled.
 
 #include "cluster/sharding/protocol/wire.hpp"
@@ -19,7 +19,7 @@ Update sample_update() {
           {2, 3},
           0,
           1,
-          {{cars, cars_shape(4)}},
+          {{cars, cars_spec(4)}},
           {{car_shard(3), home}},
           {{cars, policy}},
           {{car_shard(2), "host"}},
@@ -33,7 +33,7 @@ Report sample_report() {
           Uid{3},
           {2, 4},
           5,
-          {{cars, cars_shape(4), "back", 6}},
+          {{cars, cars_spec(4), "back", 6}},
           {shard},
           true,
           {{cars, {}}},

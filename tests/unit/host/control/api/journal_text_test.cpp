@@ -1,5 +1,5 @@
-// Goal: what a log says of an entity is shown with its time and place, and nothing of other entities. Method:
-// records of each kind, as JSON.
+// Target: what a log says of an entity is shown with its time and place, and nothing of other entities.
+// Method: records of each kind, as JSON.
 #include "host/control/api/journal_text.hpp"
 
 #include <gtest/gtest.h>

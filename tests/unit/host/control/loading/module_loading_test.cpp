@@ -1,4 +1,4 @@
-// Goal: a module that does not begin delays the modules behind it only, and is named; what may refuse a
+// Target: a module that does not begin delays the modules behind it only, and is named; what may refuse a
 // module leaves nothing of it. Method: a host's lanes, and a file whose reading ends when the test says so.
 
 #include "host/control/loading/module_loading.hpp"
@@ -28,7 +28,7 @@ class ModuleLoadingTest : public testing::Test {
     options.store = &store_;
     options.trial = [](const Trial&) { return TriedModule{"corner", "1.0.0"}; };
     options.wake = [this] { ++wakes_; };
-    options.patience = std::chrono::seconds(0);
+    options.timeout = std::chrono::seconds(0);
     options.on_strategies = [this](const auto& loaded) { strategies_ = loaded; };
     loading_.emplace(std::move(options));
     loading_->open_types();
@@ -94,13 +94,13 @@ TEST_F(ModuleLoadingTest, AModuleThatDoesNotBeginIsNamedAndOthersFollowIt) {
                             [&] { has_ended = true; });
   EXPECT_FALSE(loading_->has_loaded());
   ASSERT_TRUE(comes_true([&] { return loading_->current() == slow_; }));
-  EXPECT_THAT(loading_->trouble(), HasSubstr("module " + slow_.string() + " has not begun within 0 s"));
+  EXPECT_THAT(loading_->issue(), HasSubstr("module " + slow_.string() + " has not begun within 0 s"));
   EXPECT_TRUE(loading_->list().empty());
   go_on_.set_value();
   ASSERT_TRUE(comes_true([&] { return has_ended; }));
   EXPECT_TRUE(loading_->has_loaded());
   EXPECT_EQ(loading_->current(), "");
-  EXPECT_THAT(loading_->trouble(), HasSubstr("missing.so"));
+  EXPECT_THAT(loading_->issue(), HasSubstr("missing.so"));
   ASSERT_EQ(loading_->list().size(), 2U);
   EXPECT_EQ(loading_->list().back().id, "good");
   EXPECT_NE(types_.find("configured-second"), nullptr);
@@ -132,7 +132,7 @@ TEST_F(ModuleLoadingTest, AReloadReplacesStrategiesWhoseFileHasChangedAndKeepsTh
     loading_->reload(config_, {}, [&] { has_ended = true; });
     EXPECT_TRUE(loading_->has_loaded());
     EXPECT_TRUE(comes_true([&] { return has_ended; }));
-    EXPECT_EQ(loading_->trouble(), "");
+    EXPECT_EQ(loading_->issue(), "");
     EXPECT_EQ(loading_->list().size(), 1U);
     return strategies_.at(0).version.substr(0, 5);
   };

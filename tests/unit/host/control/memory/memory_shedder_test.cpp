@@ -1,5 +1,5 @@
-// Goal: rounds of shedding begin, choose the longest idle of all lanes, end and are told. Method: lanes that
-// are lists of idle times, memory that is a number, and the time as an argument.
+// Target: rounds of shedding begin, choose the longest idle of all lanes, end and are told. Method: lanes
+// that are lists of idle times, memory that is a number, and the time as an argument.
 #include "host/control/memory/memory_shedder.hpp"
 
 #include <gmock/gmock.h>
@@ -33,7 +33,7 @@ class MemoryShedderTest : public testing::Test {
       candidates.reusable_bytes = reusable_bytes_;
       if (!is_stuck_) done(candidates);
     };
-    options.shed = [this](std::uint32_t lane, const lanes::ShedOrder& order, lanes::Shedding::Shed done) {
+    options.shed = [this](std::uint32_t lane, const lanes::ShedCommand& order, lanes::Shedding::Shed done) {
       std::uint64_t some = order.some_max;
       const auto goes = [&](std::uint32_t ticks) {
         if (ticks >= order.all_from_ticks) return true;

@@ -1,5 +1,5 @@
-// Goal: hosts of one kind share a journal's directory, and keep other kinds out while they run. Method: locks
-// of one process on a temporary directory.
+// Target: hosts of one kind share a journal's directory, and keep other kinds out while they run. Method:
+// locks of one process on a temporary directory.
 #include "host/control/storage/journal_lock.hpp"
 
 #include <gmock/gmock.h>

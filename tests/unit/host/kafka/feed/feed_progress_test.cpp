@@ -1,4 +1,4 @@
-// Goal: the progress line says how far the feed is and when it ends. Method: given moments, the text is
+// Target: the progress line says how far the feed is and when it ends. Method: given moments, the text is
 // compared.
 
 #include "host/kafka/feed/feed_progress.hpp"
@@ -14,7 +14,7 @@ FeedProgress progress(std::uint64_t records, double elapsed_seconds) {
           .elapsed_seconds = elapsed_seconds,
           .records_max = {},
           .file_fraction = {},
-          .trouble = {}};
+          .issue = {}};
 }
 
 TEST(FeedProgress, Thousands) {
@@ -54,9 +54,9 @@ TEST(FeedProgress, LongTimesAreMinutesAndHours) {
   EXPECT_EQ(feed_progress_text(slow), "flights: 10 records, 0/s, 0 %, 28 h left");
 }
 
-TEST(FeedProgress, TroubleIsSaid) {
+TEST(FeedProgress, IssueIsReported) {
   auto stuck = progress(10, 100);
-  stuck.trouble = "no acknowledgement for 3 s";
+  stuck.issue = "no acknowledgement for 3 s";
   EXPECT_EQ(feed_progress_text(stuck), "flights: 10 records, 0/s (no acknowledgement for 3 s)");
 }
 

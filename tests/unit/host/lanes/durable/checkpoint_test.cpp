@@ -1,4 +1,4 @@
-// Goal: a checkpoint comes when it is due, and repeats all that the log before it had. Method: a fake log.
+// Target: a checkpoint comes when it is due, and repeats all that the log before it had. Method: a fake log.
 
 #include "host/lanes/durable/checkpoint.hpp"
 

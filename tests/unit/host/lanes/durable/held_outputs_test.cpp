@@ -1,4 +1,4 @@
-// Goal: what is held is counted from the turn that sent it until its batch has left, also where a batch
+// Target: what is held is counted from the turn that sent it until its batch has left, also where a batch
 // leaves bit by bit or loses something before it leaves; what shards have sent that lose their logs goes, and
 // nothing of the others. Method: batches of messages of known size; shards without a log.
 
@@ -24,11 +24,11 @@ class HeldOutputsTest : public testing::Test {
     const std::string body(body_bytes, 'b');
     EnvelopeParts parts;
     parts.body = to_bytes(body);
-    EXPECT_TRUE(held_.open().outputs.mail.add(parts));
+    EXPECT_TRUE(held_.open().outputs.outgoing.add(parts));
     return Envelope::size_of(parts);
   }
-  void take_mail() {
-    held_.front()->outputs.mail.take_all([](Envelope&, const AskStart*) {});
+  void take_outgoing() {
+    held_.front()->outputs.outgoing.take_all([](Envelope&, const AskStart*) {});
   }
 
   HeldOutputs held_;
@@ -44,7 +44,7 @@ TEST_F(HeldOutputsTest, BatchesAreCountedUntilTheyHaveLeft) {
   EXPECT_EQ(held_.batches(), 2U);
   const std::size_t third = send(10);
   EXPECT_EQ(held_.bytes(), first + second + third);
-  take_mail();
+  take_outgoing();
   held_.pop();
   EXPECT_EQ(held_.bytes(), second + third);
   // What had to be left out of a batch before it left.
@@ -52,7 +52,7 @@ TEST_F(HeldOutputsTest, BatchesAreCountedUntilTheyHaveLeft) {
   held_.pop();
   EXPECT_EQ(held_.bytes(), third);
   held_.seal();
-  take_mail();
+  take_outgoing();
   held_.pop();
   EXPECT_EQ(held_.bytes(), 0U);
   EXPECT_TRUE(held_.empty());
@@ -68,7 +68,7 @@ TEST_F(HeldOutputsTest, ABatchWhoseMemoryIsUsedAgainHasNothingOfTheOneBefore) {
     EXPECT_TRUE(held_.open().empty());
     ASSERT_EQ(held_.front()->records.size(), 1U);
     EXPECT_EQ(held_.front()->records[0].count, 1U);
-    take_mail();
+    take_outgoing();
     held_.pop();
     EXPECT_EQ(held_.bytes(), 0U);
   }
@@ -91,7 +91,7 @@ class LostShardsTest : public testing::Test {
       EnvelopeParts reply;
       reply.kind = EnvelopeKind::reply;
       reply.reply_to.slot = shard;
-      held_.open().outputs.mail.add_unbounded(reply);
+      held_.open().outputs.outgoing.add_unbounded(reply);
     }
     held_.seal();
   }
@@ -109,7 +109,7 @@ class LostShardsTest : public testing::Test {
   }
   std::vector<std::uint32_t> take_replies() {
     std::vector<std::uint32_t> taken;
-    held_.front()->outputs.mail.take_all(
+    held_.front()->outputs.outgoing.take_all(
         [&](const Envelope& reply, const AskStart*) { taken.push_back(reply.reply_to().slot); });
     return taken;
   }

@@ -25,10 +25,10 @@ class FakeLog final : public journal::LaneLog {
   void claim(journal::ClaimRequest) override {}
   void read(journal::LogShard, journal::Sequence) override {}
   void give_back(const journal::ReadChunk&) override {}
-  void commit() override {}
-  bool has_room() const override { return true; }
+  void submit() override {}
+  bool has_capacity() const override { return true; }
   std::size_t record_bytes_max() const override { return 4096; }
-  std::uint64_t kept_bytes(journal::LogShard) const override { return 0; }
+  std::uint64_t retained_bytes(journal::LogShard) const override { return 0; }
   void close(journal::LogShard shard) override { append(shard, journal::Closed{}); }
   bool poll(journal::LogListener&) override { return false; }
   journal::Sequence append(journal::LogShard shard, const journal::RecordBody& body) override {

@@ -1,5 +1,5 @@
-// Goal: of several reads of a shard each gets what is its own, and who waits is always told. Method: reads of
-// two shards, begun, fed, ended and dropped by hand.
+// Target: of several reads of a shard each gets what is its own, and who waits is always told. Method: reads
+// of two shards, begun, fed, ended and dropped by hand.
 #include "host/lanes/durable/log_reads.hpp"
 
 #include <gtest/gtest.h>
@@ -80,17 +80,17 @@ TEST(LogReadsTest, SoManyAreReadAtATime) {
   LogReads reads;
   Reader reader;
   for (std::size_t i = 0; i < LogReads::histories_max; ++i) {
-    ASSERT_TRUE(reads.has_room());
+    ASSERT_TRUE(reads.has_capacity());
     reader.begin(reads, i == 0 ? log_b : log_a);
   }
-  EXPECT_FALSE(reads.has_room());
+  EXPECT_FALSE(reads.has_capacity());
   reads.begin_reload(log_a);
-  EXPECT_FALSE(reads.has_room());
+  EXPECT_FALSE(reads.has_capacity());
   EXPECT_TRUE(reads.end(log_b));
-  EXPECT_TRUE(reads.has_room());
+  EXPECT_TRUE(reads.has_capacity());
   reads.drop(log_a);
   for (std::size_t i = 0; i < LogReads::histories_max; ++i) {
-    ASSERT_TRUE(reads.has_room());
+    ASSERT_TRUE(reads.has_capacity());
     reader.begin(reads, log_b);
   }
 }

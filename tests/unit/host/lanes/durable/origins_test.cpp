@@ -1,4 +1,4 @@
-// Goal: a lane never runs out of numbers for its outputs, however often it loses shards and partitions.
+// Target: a lane never runs out of numbers for its outputs, however often it loses shards and partitions.
 // Method: more of them than there are numbers, one after the other, beside one that stays.
 
 #include "host/lanes/durable/origins.hpp"
@@ -33,13 +33,13 @@ TEST_F(OriginsTest, ANumberIsUsedAgainWhenAllOthersHaveBeen) {
 }
 
 TEST_F(OriginsTest, ThereIsRoomForAsManyAsThereAreNumbers) {
-  EXPECT_TRUE(origins_.has_room(origins_max - 1));
-  EXPECT_FALSE(origins_.has_room(origins_max));
+  EXPECT_TRUE(origins_.has_capacity(origins_max - 1));
+  EXPECT_FALSE(origins_.has_capacity(origins_max));
   for (std::uint64_t i = 1; i < origins_max; ++i) origins_.add({nullptr, nullptr, shard()});
-  EXPECT_FALSE(origins_.has_room(1));
+  EXPECT_FALSE(origins_.has_capacity(1));
   origins_.forget(7);
   origins_.forget(7);
-  EXPECT_TRUE(origins_.has_room(1));
+  EXPECT_TRUE(origins_.has_capacity(1));
   EXPECT_EQ(origins_.add({nullptr, nullptr, shard()}), 7U);
 }
 

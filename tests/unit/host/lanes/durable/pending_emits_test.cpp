@@ -1,4 +1,4 @@
-// Goal: an emit is done only when Kafka has taken it. Method: made-up reports and replayed emits.
+// Target: an emit is done only when Kafka has taken it. Method: made-up reports and replayed emits.
 
 #include "host/lanes/durable/pending_emits.hpp"
 

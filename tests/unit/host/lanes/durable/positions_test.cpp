@@ -1,4 +1,4 @@
-// Goal: each position reaches the log, in runs and in time. Method: made-up records and times.
+// Target: each position reaches the log, in runs and in time. Method: made-up records and times.
 
 #include "host/lanes/durable/positions.hpp"
 

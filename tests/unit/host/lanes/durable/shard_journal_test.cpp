@@ -1,4 +1,4 @@
-// Goal: the journal's parts work together from claim to close. Method: the test plays lane and shard.
+// Target: the journal's parts work together from claim to close. Method: the test plays lane and shard.
 
 #include "host/lanes/durable/shard_journal.hpp"
 

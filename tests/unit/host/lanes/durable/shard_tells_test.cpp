@@ -1,5 +1,5 @@
-// Goal: a shard numbers and logs the reliable tells that it sends, and acknowledges those that its log holds.
-// Method: turns by hand.
+// Target: a shard numbers and logs the reliable tells that it sends, and acknowledges those that its log
+// holds. Method: turns by hand.
 
 #include "host/lanes/durable/shard_tells.hpp"
 
@@ -24,13 +24,13 @@ class ShardTellsTest : public WithFakeLane {
   const Envelope& tell_peer(std::string_view id, const TellMark* mark) {
     start_turn(0);
     emit("v");  // marks where the turn begins to send
-    EXPECT_TRUE(turn_.mail().add({.type = peer_type_,
-                                  .message = modules::message_number("do"),
-                                  .id = id,
-                                  .body = to_bytes("told"),
-                                  .tell = mark}));
+    EXPECT_TRUE(turn_.outgoing().add({.type = peer_type_,
+                                      .message = modules::message_number("do"),
+                                      .id = id,
+                                      .body = to_bytes("told"),
+                                      .tell = mark}));
     tells_.collect(turn_);
-    return turn_.mail().envelope_at(turn_.sending_from().mail.envelope_bytes);
+    return turn_.outgoing().envelope_at(turn_.sending_from().outgoing.envelope_bytes);
   }
 
   const TypeNumber peer_type_ = journal::type_number("peer");

@@ -1,4 +1,4 @@
-// Goal: an entity's end or failure leads to the right mode. Method: turns whose status the test gives.
+// Target: an entity's end or failure leads to the right mode. Method: turns whose status the test gives.
 
 #include "host/lanes/entities/entity_life.hpp"
 
@@ -15,7 +15,7 @@ TEST(EntityLifePart, AStashedMessageGoesToTheNextIncarnation) {
   fake.life.leave(fake.turn, entity, SHOAL_STOP_REASON_STOPPED);
   EXPECT_EQ(fake.calls, Texts{"stop a"});
   EXPECT_FALSE(fake.life.take_waiting(first));
-  EXPECT_TRUE(fake.life.take_waiting(fake.surroundings.ready.at(0)));
+  EXPECT_TRUE(fake.life.take_waiting(fake.shared_state.ready.at(0)));
 }
 
 TEST(EntityLifePart, MessagesWaitWhileAFailedEntityBacksOff) {
@@ -26,7 +26,7 @@ TEST(EntityLifePart, MessagesWaitWhileAFailedEntityBacksOff) {
   fake.life.own_ended(fake.turn, entity, SHOAL_STATUS_FAILED);
   fake.waiting.add(fake.turn, entity, tell_of(""));
   EXPECT_FALSE(fake.life.take_waiting(fake.context.ref_of(entity)));
-  EXPECT_EQ(fake.surroundings.timers.size(), 1U);
+  EXPECT_EQ(fake.shared_state.timers.size(), 1U);
   EXPECT_EQ(fake.memory.entities(), 0U);
 }
 

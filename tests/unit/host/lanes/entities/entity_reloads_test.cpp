@@ -1,5 +1,5 @@
-// Goal: readings follow each other, and the store gets its turn between them. Method: an entity fails during
-// a reading.
+// Target: readings follow each other, and the store gets its turn between them. Method: an entity fails
+// during a reading.
 
 #include "host/lanes/entities/entity_reloads.hpp"
 

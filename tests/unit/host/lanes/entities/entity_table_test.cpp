@@ -1,5 +1,5 @@
-// Goal: entities are found by any id, keep their slot's address, and nothing leaks. Method: hand-made ids of
-// every length, then random runs by seed against a standard map.
+// Target: entities are found by any id, keep their slot's address, and nothing leaks. Method: hand-made ids
+// of every length, then random runs by seed against a standard map.
 
 #include "host/lanes/entities/entity_table.hpp"
 

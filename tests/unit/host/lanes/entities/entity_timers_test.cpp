@@ -1,4 +1,4 @@
-// Goal: timers are replaced, repeated and moved on. Method: one attachment, and a clock that jumps.
+// Target: timers are replaced, repeated and moved on. Method: one attachment, and a clock that jumps.
 
 #include "host/lanes/entities/entity_timers.hpp"
 
@@ -26,7 +26,7 @@ TEST_F(EntityTimersPart, ATimerRepeatsUntilItIsReplacedOrCancelled) {
   EXPECT_FALSE(timers.take_named(turn, entity, attachment, second.id));
   timers.set_mode_end(entity, attachment, 1);
   timers.cancel_all(attachment);
-  EXPECT_EQ(surroundings.timers.size(), 0U);
+  EXPECT_EQ(shared_state.timers.size(), 0U);
 }
 
 TEST_F(EntityTimersPart, AMessageMovesTheReceiveTimeoutOn) {

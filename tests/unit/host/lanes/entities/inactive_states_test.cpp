@@ -1,4 +1,4 @@
-// Goal: the store gets only what counts, and states are freed in slices. Method: a store that notes its
+// Target: the store gets only what counts, and states are freed in slices. Method: a store that notes its
 // writes.
 
 #include "host/lanes/entities/inactive_states.hpp"
@@ -36,7 +36,7 @@ TEST_F(InactiveStatesPart, StatesAreDroppedInSlices) {
   EXPECT_FALSE(states.drop_some());
   EXPECT_FALSE(states.is_store_open());
   EXPECT_TRUE(states.drop_some());
-  EXPECT_EQ(surroundings.store_backlog, 0U);
+  EXPECT_EQ(shared_state.store_backlog, 0U);
 }
 
 }  // namespace

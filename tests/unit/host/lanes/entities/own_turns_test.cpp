@@ -1,4 +1,4 @@
-// Goal: timers and the stop message run when they may. Method: timers are fired by hand.
+// Target: timers and the stop message run when they may. Method: timers are fired by hand.
 
 #include "host/lanes/entities/own_turns.hpp"
 
@@ -13,7 +13,7 @@ TEST(OwnTurnsPart, AStoppingEntityGetsItsMessageOnceAndEndsAtItsTimeout) {
   FakeLife fake(ShardKind::plain, policy);
   OwnTurns own(fake.context, fake.entities, fake.timers, fake.waiting, fake.life);
   fake.life.leave(fake.turn, fake.make("a"), SHOAL_STOP_REASON_PASSIVATED);
-  const EntityRef ref = fake.surroundings.ready.at(0);
+  const EntityRef ref = fake.shared_state.ready.at(0);
   own.run_stop_message(fake.turn, ref);
   own.run_stop_message(fake.turn, ref);
   own.run_timer(fake.turn, fake.next_timer());

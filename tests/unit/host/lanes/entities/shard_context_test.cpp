@@ -1,4 +1,4 @@
-// Goal: a turn sends where its own shard's outputs go. Method: one turn, begun by two contexts.
+// Target: a turn sends where its own shard's outputs go. Method: one turn, begun by two contexts.
 
 #include "host/lanes/entities/shard_context.hpp"
 
@@ -11,9 +11,9 @@ TEST(ShardContextPart, ATurnWaitsForALogOnlyWhileItsShardHasOne) {
   FakeContext durable(ShardKind::durable);
   FakeContext plain;
   durable.context.begin(plain.turn, {});
-  EXPECT_EQ(&plain.turn.mail(), &durable.held.open().outputs.mail);
+  EXPECT_EQ(&plain.turn.outgoing(), &durable.held.open().outputs.outgoing);
   plain.context.begin(plain.turn, {});
-  EXPECT_EQ(&plain.turn.mail(), &plain.surroundings.outputs.mail);
+  EXPECT_EQ(&plain.turn.outgoing(), &plain.shared_state.outputs.outgoing);
   EXPECT_FALSE(plain.turn.durable());
 }
 

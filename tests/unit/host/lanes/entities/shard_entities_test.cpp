@@ -1,4 +1,4 @@
-// Goal: an entity inherits nothing from the one before it. Method: a block is used twice.
+// Target: an entity inherits nothing from the one before it. Method: a block is used twice.
 
 #include "host/lanes/entities/shard_entities.hpp"
 

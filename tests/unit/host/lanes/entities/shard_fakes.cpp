@@ -56,12 +56,12 @@ ShardOptions options_of(FakeContext& fake, ShardKind kind, const TypePolicy& pol
   const auto type = std::make_shared<const modules::EntityType>(nullptr, table, &fake.calls);
   fake.memory.generations.follow({type});
   ShardOptions options{ShardId{0},   TypeNumber{0},     type, std::make_shared<Placement>(2, home_of), policy,
-                       &fake.memory, &fake.surroundings};
+                       &fake.memory, &fake.shared_state};
   if (kind == ShardKind::blocking) {
     const auto pool = std::make_shared<BlockingPool>(BlockingPool::Options{"text", 1, 1});
     pool->join();  // turns stay in its queue
     options.blocking = &fake.port.emplace(
-        BlockingPort::Options{pool, LaneIndex{0}, nullptr, fake.turn.options(), &fake.turn.mail()});
+        BlockingPort::Options{pool, LaneIndex{0}, nullptr, fake.turn.options(), &fake.turn.outgoing()});
     fake.port->set_catalogue(fake.catalogue);
   } else if (kind != ShardKind::plain) {
     ShardJournal::Options durable;
@@ -78,7 +78,7 @@ ShardOptions options_of(FakeContext& fake, ShardKind kind, const TypePolicy& pol
     options.journal->claim();
     options.journal->claimed(claimed, 0);
     if (kind == ShardKind::durable) options.journal->recovered();
-    fake.surroundings.store = &fake.store;
+    fake.shared_state.store = &fake.store;
   }
   return options;
 }
@@ -94,13 +94,14 @@ journal::Sequence NotingLog::append(journal::LogShard, const journal::RecordBody
 FakeContext::FakeContext(ShardKind kind, const TypePolicy& policy)
     : catalogue(std::make_shared<Catalogue>()),
       memory(policy),
-      turn({&sinks, &surroundings.outputs.records, &surroundings.outputs.mail, catalogue.get(), 1'000, 1, 1}),
+      turn({&sinks, &shared_state.outputs.records, &shared_state.outputs.outgoing, catalogue.get(), 1'000, 1,
+            1}),
       context(options_of(*this, kind, policy), nullptr) {}
 
 FakeContext::~FakeContext() = default;
 
 TimerQueue::Due FakeContext::next_timer() {
-  const TimerQueue::Due due = surroundings.timers.pop_due(INT64_MAX).value();
+  const TimerQueue::Due due = shared_state.timers.pop_due(INT64_MAX).value();
   turn.begin_batch(due.due_ns, due.due_ns);
   return due;
 }

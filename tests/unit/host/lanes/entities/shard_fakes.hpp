@@ -23,10 +23,10 @@ struct NotingLog : journal::LaneLog {
   void read(journal::LogShard, journal::Sequence) override {}
   void give_back(const journal::ReadChunk&) override {}
   journal::Sequence append(journal::LogShard, const journal::RecordBody& body) override;
-  void commit() override {}
-  bool has_room() const override { return true; }
+  void submit() override {}
+  bool has_capacity() const override { return true; }
   std::size_t record_bytes_max() const override { return journal::record_bytes_max_default; }
-  std::uint64_t kept_bytes(journal::LogShard) const override { return 0; }
+  std::uint64_t retained_bytes(journal::LogShard) const override { return 0; }
   void close(journal::LogShard) override {}
   bool poll(journal::LogListener&) override { return false; }
 
@@ -62,7 +62,7 @@ struct FakeContext {
   TimerQueue::Due next_timer();
   // All records that were appended count.
   void count_log() const { context.journal->log_ownership().count_through(journal::Sequence{log.last}); }
-  std::size_t listed(ShardList list) { return surroundings.lists[list].size(); }
+  std::size_t listed(ShardList list) { return shared_state.lists[list].size(); }
 
   Texts calls;  // turns of the behaviour, as "FUNCTION ID"
   NotingLog log;
@@ -71,7 +71,7 @@ struct FakeContext {
   HeldOutputs held;
   DurableTurn durable_turn;
   std::shared_ptr<Catalogue> catalogue;
-  ShardSurroundings surroundings;
+  ShardSharedState shared_state;
   TypeMemory memory;
   Turn turn;
   std::optional<BlockingPort> port;

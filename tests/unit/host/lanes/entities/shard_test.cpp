@@ -1,4 +1,4 @@
-// Goal: a record or message runs through its shard as the folder's README says: made on the first message,
+// Target: a record or message runs through its shard as the folder's README says: made on the first message,
 // refused with the right reason, rolled back when it fails; effects this version cannot serve say so. Method:
 // the module "probe", loaded as a host loads it, driven through one shard.
 
@@ -29,9 +29,9 @@ class ShardTest : public testing::Test {
     const auto type = registry_.find_type("probe");
     const auto placement = std::make_shared<Placement>(shard_count, partition_of);
     catalogue_.add({type, placement});
-    mail_.set_ask_room(100);
+    outgoing_.set_ask_capacity(100);
     memory_.generations.follow({type});
-    shard_.emplace(Shard::Options{ShardId{1}, type->number, type, placement, {}, &memory_, &surroundings_});
+    shard_.emplace(Shard::Options{ShardId{1}, type->number, type, placement, {}, &memory_, &shared_state_});
     turn_.begin_batch(1'700'000'000'000'000'000, 1'000'000'000);
   }
   ~ShardTest() override { shard_->stop_all(turn_, SHOAL_STOP_REASON_SHUTDOWN); }
@@ -57,7 +57,7 @@ class ShardTest : public testing::Test {
   // What the last turn replied.
   std::string reply() {
     std::string body = "no reply";
-    mail_.take_all([&](const Envelope& envelope, const AskStart*) {
+    outgoing_.take_all([&](const Envelope& envelope, const AskStart*) {
       if (envelope.kind() == EnvelopeKind::reply) body = to_view(envelope.body());
     });
     return body;
@@ -85,11 +85,11 @@ class ShardTest : public testing::Test {
   modules::Registry registry_{modules::Registry::Options{directory_ / "copies", log_.function(), "0.1.0"}};
   SinkNames sinks_{"other", "out"};
   Catalogue catalogue_;
-  ShardSurroundings surroundings_;
-  Outbox& outbox_ = surroundings_.outputs.records;
-  Mail& mail_ = surroundings_.outputs.mail;
+  ShardSharedState shared_state_;
+  Outbox& outbox_ = shared_state_.outputs.records;
+  OutgoingMessages& outgoing_ = shared_state_.outputs.outgoing;
   TypeMemory memory_{TypePolicy{}};
-  Turn turn_{Turn::Options{&sinks_, &outbox_, &mail_, &catalogue_, 1'000, 1, 1}};
+  Turn turn_{Turn::Options{&sinks_, &outbox_, &outgoing_, &catalogue_, 1'000, 1, 1}};
   std::optional<Shard> shard_;
 };
 

@@ -1,4 +1,4 @@
-// Goal: a lane counts and passivates for want of memory in bounded steps, the chosen ones only, and only of
+// Target: a lane counts and passivates for want of memory in bounded steps, the chosen ones only, and only of
 // types that may. Method: two real lanes and the module "script"; orders given by hand.
 #include "host/lanes/entities/shedding.hpp"
 
@@ -28,7 +28,7 @@ class SheddingTest : public ScriptLanes {
     });
     return promise.get_future().get();
   }
-  std::uint64_t shed(const ShedOrder& order) {
+  std::uint64_t shed(const ShedCommand& order) {
     std::promise<std::uint64_t> promise;
     lanes_[0]->put([&](Lane& lane) {
       lane.shed(order, [&](const std::map<TypeNumber, std::uint64_t>& types) {

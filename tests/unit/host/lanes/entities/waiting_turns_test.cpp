@@ -1,4 +1,4 @@
-// Goal: messages wait in order and within bounds. Method: tells for one entity that runs none.
+// Target: messages wait in order and within bounds. Method: tells for one entity that runs none.
 
 #include "host/lanes/entities/waiting_turns.hpp"
 
@@ -19,7 +19,7 @@ TEST_F(WaitingTurnsPart, UnstashedMessagesComeFirst) {
   EXPECT_FALSE(waiting.has_to_wait(&attachment));
   waiting.add(turn, entity, tell_of("new"));
   waiting.unstash(entity, attachment);
-  EXPECT_EQ(surroundings.ready.size(), 1U);
+  EXPECT_EQ(shared_state.ready.size(), 1U);
   EXPECT_EQ(to_view(waiting.take(attachment).envelope().body()), "old");
   EXPECT_EQ(to_view(waiting.take(attachment).envelope().body()), "new");
   EXPECT_EQ(memory.retained_message_bytes(), 0U);

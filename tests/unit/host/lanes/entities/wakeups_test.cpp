@@ -1,4 +1,4 @@
-// Goal: reminders and remembered entities run without a message. Method: the test answers for the store.
+// Target: reminders and remembered entities run without a message. Method: the test answers for the store.
 
 #include "host/lanes/entities/wakeups.hpp"
 
@@ -24,7 +24,7 @@ TEST(WakeupsPart, AReminderWaitsForTheStateOfItsEntity) {
   EXPECT_EQ(fake.store.asked, Texts{"a"});
   wakeups.states_fetched(fake.turn, answer_of("a", "stored"));
   EXPECT_EQ(fake.object("a"), "stored");
-  fake.life.take_waiting(fake.surroundings.ready.at(0));
+  fake.life.take_waiting(fake.shared_state.ready.at(0));
   wakeups.run_reminder(fake.turn, reminders.due(1'000).value());
   EXPECT_EQ(fake.calls, Texts{"reminder a"});
   EXPECT_EQ(reminders.size(), 0U);

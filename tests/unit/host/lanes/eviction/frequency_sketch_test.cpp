@@ -1,4 +1,4 @@
-// Goal: the sketch never says less than what it was told since it aged, says little more, and forgets by
+// Target: the sketch never says less than what it was told since it aged, says little more, and forgets by
 // halves. Method: random runs by seed against a map of exact counts.
 
 #include "host/lanes/eviction/frequency_sketch.hpp"
@@ -13,7 +13,7 @@
 namespace shoal::lanes {
 namespace {
 
-TEST(FrequencySketchTest, OneWithoutRoomCountsNothing) {
+TEST(FrequencySketchTest, OneWithoutCapacityCountsNothing) {
   FrequencySketch sketch;
   EXPECT_TRUE(sketch.is_empty());
   sketch.increment(7);

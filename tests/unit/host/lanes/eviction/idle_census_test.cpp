@@ -1,4 +1,4 @@
-// Goal: exactly as many entities are chosen as shall go, and none before one that has been idle clearly
+// Target: exactly as many entities are chosen as shall go, and none before one that has been idle clearly
 // longer. Method: the classes' bounds as they are said, and random censuses of several lanes against a sorted
 // list.
 #include "host/lanes/eviction/idle_census.hpp"
@@ -23,7 +23,7 @@ TEST(IdleCensus, ClassesCoverAllTicksAndAreAQuarterWideAtMost) {
 }
 
 // Entities of the lane that an order takes: all of the one kind, and as many of the other as it says.
-std::uint64_t taken(const std::vector<std::uint32_t>& idle_ticks, const ShedOrder& order) {
+std::uint64_t taken(const std::vector<std::uint32_t>& idle_ticks, const ShedCommand& order) {
   std::uint64_t all = 0;
   std::uint64_t some = 0;
   for (const std::uint32_t ticks : idle_ticks) {

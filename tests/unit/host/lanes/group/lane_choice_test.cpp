@@ -1,4 +1,4 @@
-// Goal: a shard gets the lane with the least work, and a decision never changes its lane. Method: work that
+// Target: a shard gets the lane with the least work, and a decision never changes its lane. Method: work that
 // the test makes up.
 #include "host/lanes/group/lane_choice.hpp"
 

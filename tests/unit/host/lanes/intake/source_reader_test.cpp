@@ -1,4 +1,4 @@
-// Goal: a reader commits only what has finished, holds a partition without losing its place, and gives it
+// Target: a reader commits only what has finished, holds a partition without losing its place, and gives it
 // back. Method: fakes, driven by hand.
 #include "host/lanes/intake/source_reader.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"
@@ -29,7 +29,7 @@ class SourceReaderPart : public LanePartTest {
     reader_.tick(ctx_.options.clock.now());
   }
 
-  SourceReader reader_{source_plan(), topic_.make_consumer(), ctx_.options.on_trouble, ctx_.options.clock};
+  SourceReader reader_{source_plan(), topic_.make_consumer(), ctx_.options.on_issue, ctx_.options.clock};
   std::vector<Ticket> tickets_;
 };
 
@@ -50,12 +50,12 @@ TEST_F(SourceReaderPart, ACommitThatFailsIsToldAndMadeAgain) {
   topic_.commits_fail = true;
   tick();
   tick();
-  EXPECT_EQ(troubles_.at(0).kind, Trouble::Kind::commit_failed);
+  EXPECT_EQ(issues_.at(0).kind, Issue::Kind::commit_failed);
   topic_.commits_fail = false;
   tick();
   tick();
   EXPECT_EQ(topic_.committed, 1);
-  EXPECT_EQ(troubles_.back().kind, Trouble::Kind::committed);
+  EXPECT_EQ(issues_.back().kind, Issue::Kind::committed);
 }
 
 TEST_F(SourceReaderPart, NothingIsTakenWhileTheSourceIsHeldOrEntitiesKeepTooMuch) {

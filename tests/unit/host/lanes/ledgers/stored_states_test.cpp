@@ -1,5 +1,5 @@
-// Goal: a state stays in memory until it is in the store, goes there only when it counts, and the newest one
-// of an entity is what is found. Method: by hand, and random steps beside a plain model.
+// Target: a state stays in memory until it is in the store, goes there only when it counts, and the newest
+// one of an entity is what is found. Method: by hand, and random steps beside a plain model.
 
 #include "host/lanes/ledgers/stored_states.hpp"
 
@@ -57,7 +57,7 @@ TEST(StoredStatesBytes, CountEachStateInMemoryOnce) {
   EXPECT_EQ(states.bytes(), of_one);
 }
 
-TEST_F(StoredStatesTest, IsWrittenWhenItCounts) {
+TEST_F(StoredStatesTest, IsWrittenWhenCommitted) {
   put("a", 1);
   EXPECT_EQ(write(100, 1), "") << "its batch has not ended";
   states_.stamp(7);

@@ -1,5 +1,5 @@
-// Goal: a receiver runs the tells of each sender once and in order, and says below which they count. Method:
-// marks by hand; positions stand for the log.
+// Target: a receiver runs the tells of each sender once and in order, and says below which they count.
+// Method: marks by hand; positions stand for the log.
 
 #include "host/lanes/ledgers/tell_arrivals.hpp"
 

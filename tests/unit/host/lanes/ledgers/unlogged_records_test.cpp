@@ -1,5 +1,5 @@
-// Goal: hours of records that left nothing for the log are a few runs, which say of each of them that it has
-// had its turn, and of the last one what it is known by. Method: by hand.
+// Target: hours of records that left nothing for the log are a few runs, which say of each of them that it
+// has had its turn, and of the last one what it is known by. Method: by hand.
 
 #include "host/lanes/ledgers/unlogged_records.hpp"
 

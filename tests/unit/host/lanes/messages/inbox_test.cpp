@@ -1,4 +1,4 @@
-// Goal: nothing put in from other threads is missed by a sleeping lane, and a full inbox refuses. Method:
+// Target: nothing put in from other threads is missed by a sleeping lane, and a full inbox refuses. Method:
 // threads that put while one takes and sleeps; the test ends only when all has arrived.
 
 #include "host/lanes/messages/inbox.hpp"
@@ -14,13 +14,13 @@ namespace {
 
 using namespace std::chrono_literals;
 
-std::unique_ptr<Parcel> parcel_of(std::size_t bytes) {
-  auto parcel = std::make_unique<Parcel>();
+std::unique_ptr<MessageBatch> batch_of(std::size_t bytes) {
+  auto message_batch = std::make_unique<MessageBatch>();
   const std::string body(bytes - sizeof(Envelope), 'x');
   EnvelopeParts parts;
   parts.body = to_bytes(body);
-  parcel->envelopes.add(parts);
-  return parcel;
+  message_batch->envelopes.add(parts);
+  return message_batch;
 }
 
 TEST(InboxTest, TasksOfDifferentThreadsKeepTheirOrder) {
@@ -47,14 +47,14 @@ TEST(InboxTest, EveryPutWakesTheSleeper) {
   constexpr int put_count = 20'000;
   std::thread putting([&] {
     for (int i = 0; i < put_count; ++i) {
-      auto message = parcel_of(72);
+      auto message = batch_of(72);
       while (!inbox.put(message)) std::this_thread::yield();
     }
   });
   const auto deadline = std::chrono::steady_clock::now() + 30s;
   int taken = 0;
   while (taken < put_count) {
-    while (inbox.take_parcel()) ++taken;
+    while (inbox.take_batch()) ++taken;
     // A lost wake-up would sleep this long.
     if (taken < put_count) inbox.sleep(10s, WakeFor::messages);
     ASSERT_LT(std::chrono::steady_clock::now(), deadline);
@@ -65,29 +65,29 @@ TEST(InboxTest, EveryPutWakesTheSleeper) {
 
 TEST(InboxTest, AFullInboxLeavesTheParcelWithTheCaller) {
   Inbox inbox;
-  auto large = parcel_of(inbox_bytes_max - 64);
+  auto large = batch_of(inbox_bytes_max - 64);
   ASSERT_TRUE(inbox.put(large));
-  auto next = parcel_of(72);
+  auto next = batch_of(72);
   EXPECT_FALSE(inbox.put(next));
   ASSERT_NE(next, nullptr);
-  EXPECT_NE(inbox.take_parcel(), nullptr);
+  EXPECT_NE(inbox.take_batch(), nullptr);
   EXPECT_TRUE(inbox.put(next));
   EXPECT_EQ(next, nullptr);
 }
 
 TEST(InboxTest, AParcelLargerThanTheBoundFindsRoomWhereNothingWaits) {
   Inbox inbox;
-  auto larger = parcel_of(inbox_bytes_max + 64);
+  auto larger = batch_of(inbox_bytes_max + 64);
   ASSERT_TRUE(inbox.put(larger));
-  larger = parcel_of(inbox_bytes_max + 64);
+  larger = batch_of(inbox_bytes_max + 64);
   EXPECT_FALSE(inbox.put(larger));
-  EXPECT_NE(inbox.take_parcel(), nullptr);
+  EXPECT_NE(inbox.take_batch(), nullptr);
   EXPECT_TRUE(inbox.put(larger));
 }
 
 TEST(InboxTest, AHeldLaneSleepsOnMessagesButNotOnReports) {
   Inbox inbox;
-  auto message = parcel_of(72);
+  auto message = batch_of(72);
   ASSERT_TRUE(inbox.put(message));
   const auto start = std::chrono::steady_clock::now();
   inbox.sleep(20ms, WakeFor::no_messages);

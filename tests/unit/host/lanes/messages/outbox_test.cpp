@@ -1,4 +1,4 @@
-// Goal: records come out as they went in, a failed turn leaves nothing, and the bound holds. Method:
+// Target: records come out as they went in, a failed turn leaves nothing, and the bound holds. Method:
 // hand-made records.
 
 #include "host/lanes/messages/outbox.hpp"

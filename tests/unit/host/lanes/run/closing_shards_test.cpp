@@ -1,5 +1,5 @@
-// Goal: a shard closes in slices, within the limit for its records, and leaves nothing behind. Method: fakes,
-// driven by hand.
+// Target: a shard closes in slices, within the limit for its records, and leaves nothing behind. Method:
+// fakes, driven by hand.
 #include "host/lanes/run/closing_shards.hpp"
 
 #include <cstdint>
@@ -34,7 +34,7 @@ TEST_F(ClosingShardsPart, RecordsThatDoNotFinishWithinTheLimitAreReadAgain) {
   EXPECT_EQ(topic_.committed, 1);
   messages_.run();
   EXPECT_THAT(answers_.at(0), testing::HasSubstr(why_closing));
-  EXPECT_EQ(ctx_.surroundings.timers.size(), 0U);
+  EXPECT_EQ(ctx_.shared_state.timers.size(), 0U);
   EXPECT_EQ(ctx_.shards.find(type_, ShardId{0}), nullptr);
 }
 

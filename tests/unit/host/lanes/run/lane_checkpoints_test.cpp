@@ -1,4 +1,4 @@
-// Goal: a checkpoint that is due is written when the log has room. Method: fakes, driven by hand.
+// Target: a checkpoint that is due is written when the log has room. Method: fakes, driven by hand.
 #include "host/lanes/run/lane_checkpoints.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"
 
@@ -7,10 +7,10 @@ namespace {
 
 using LaneCheckpointsPart = LanePartTest;
 
-TEST_F(LaneCheckpointsPart, ACheckpointWaitsForRoom) {
+TEST_F(LaneCheckpointsPart, ACheckpointWaitsForCapacity) {
   open_durable();
   shard().journal()->checkpoint().request();
-  journal_.looks_without_room = 1;
+  journal_.looks_without_capacity = 1;
   for (const std::size_t written : {0U, 1U, 1U}) {
     write_checkpoints(ctx_, outflow_.backlog());
     EXPECT_EQ(journal_.checkpoints_of(shard().journal()->log_shard()), written);

@@ -1,4 +1,4 @@
-// Goal: each ask gets one answer: the reply, or why there is none. Method: fakes, driven by hand.
+// Target: each ask gets one answer: the reply, or why there is none. Method: fakes, driven by hand.
 #include "host/lanes/run/message_run.hpp"
 
 #include <array>
@@ -17,7 +17,7 @@ TEST_F(MessageRunPart, TheHostAnswersWhereTheBehaviourDoesNot) {
   ask("a1", "reply");
   messages_.run();
   EXPECT_EQ(answers_, (Lines{"the behaviour gave no reply to message do", "a1"}));
-  EXPECT_EQ(ctx_.surroundings.timers.size(), 0U);
+  EXPECT_EQ(ctx_.shared_state.timers.size(), 0U);
 }
 
 TEST_F(MessageRunPart, AnAskThatIsLateHasNoTurn) {
@@ -68,10 +68,10 @@ TEST_F(MessageRunPart, ATurnAddressesATypeWhoseModuleIsNotHere) {
   outflow_.messages().connect({&ctx_.inbox, &other});
   tell("a0", "1");
   messages_.run();
-  const auto parcel = other.take_parcel();
-  ASSERT_TRUE(parcel);
-  EXPECT_EQ(parcel->envelopes.at(0).type(), journal::type_number("far"));
-  EXPECT_EQ(parcel->envelopes.at(0).message(), modules::message_number("hello"));
+  const auto message_batch = other.take_batch();
+  ASSERT_TRUE(message_batch);
+  EXPECT_EQ(message_batch->envelopes.at(0).type(), journal::type_number("far"));
+  EXPECT_EQ(message_batch->envelopes.at(0).message(), modules::message_number("hello"));
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
-// Goal: a tell between durable shards is sent until it is acknowledged, and runs once. Method: fakes, driven
-// by hand.
+// Target: a tell between durable shards is sent until it is acknowledged, and runs once. Method: fakes,
+// driven by hand.
 #include "host/lanes/run/reliable_tells.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"
 
@@ -13,7 +13,7 @@ TEST_F(ReliableTellsPart, ALostTellComesAgainAndARepeatedOneDoesNotRun) {
   tell("a0", "tell");
   messages_.run();
   hear_log();
-  const auto lost = outflow_.messages().post_office().take_local();
+  const auto lost = outflow_.messages().router().take_local();
   ASSERT_TRUE(lost);
   pass_ms(60'000);
   tells_.send_again();

@@ -1,4 +1,4 @@
-// Goal: the delivery guarantees of asks, requests and tells hold when a shard closes or loses its log.
+// Target: the delivery guarantees of asks, requests and tells hold when a shard closes or loses its log.
 // Method: fakes, driven by hand.
 #include "host/lanes/run/reply_run.hpp"
 

@@ -1,4 +1,4 @@
-// Goal: nothing of a batch leaves before it counts, or after its shard has lost its log. Method: fakes,
+// Target: nothing of a batch leaves before it counts, or after its shard has lost its log. Method: fakes,
 // driven by hand.
 #include "host/lanes/send/durable_batches.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"
@@ -15,17 +15,17 @@ TEST_F(DurableBatchesPart, ABatchGoesThroughItsStages) {
   open_durable();
   feed({"emit"});
   records_.run();
-  EXPECT_TRUE(batches_.release_counted());
-  EXPECT_EQ(ctx_.held.front()->stage, BatchStage::committed);
+  EXPECT_TRUE(batches_.release_committed());
+  EXPECT_EQ(ctx_.held.front()->stage, BatchStage::submitted);
   EXPECT_EQ(batches_.delay_ns(now_ns_ + 7), 7);
   EXPECT_EQ(producer_.values, Lines{});
   producer_.status = kafka::SendStatus::queue_full;
   hear_log();
-  EXPECT_FALSE(batches_.release_counted());
-  EXPECT_EQ(ctx_.held.front()->stage, BatchStage::counted);
+  EXPECT_FALSE(batches_.release_committed());
+  EXPECT_EQ(ctx_.held.front()->stage, BatchStage::committed);
   EXPECT_EQ(counters_->done, 0U);
   producer_.status = kafka::SendStatus::sent;
-  EXPECT_TRUE(batches_.release_counted());
+  EXPECT_TRUE(batches_.release_committed());
   EXPECT_EQ(producer_.values, Lines{"a0"});
   EXPECT_EQ(counters_->done, 1U);
 }
@@ -47,7 +47,7 @@ TEST_F(DurableBatchesPart, TheBatchesThatWaitAreBounded) {
   EXPECT_TRUE(batches_.is_full());
   EXPECT_EQ(turns_.size(), 64U);
   hear_log();
-  EXPECT_TRUE(outflow_.room().for_message());
+  EXPECT_TRUE(outflow_.capacity().for_message());
 }
 
 }  // namespace

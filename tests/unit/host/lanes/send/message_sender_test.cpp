@@ -1,4 +1,4 @@
-// Goal: a refused ask gets its reason, and a refused reliable tell is left to its sender. Method: fakes,
+// Target: a refused ask gets its reason, and a refused reliable tell is left to its sender. Method: fakes,
 // driven by hand.
 #include "host/lanes/send/message_sender.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"
@@ -15,14 +15,14 @@ class MessageSenderPart : public LanePartTest {
 
 TEST_F(MessageSenderPart, ARefusedAskIsAnswered) {
   parts_.reply_to = sender_.open_ask([](const Result<Reply>&) {}, now_ns_ + 5);
-  EXPECT_EQ(sender_.ask_room(), asks_max - 1);
-  EXPECT_EQ(ctx_.surroundings.timers.next_due_ns(), now_ns_ + 5);
+  EXPECT_EQ(sender_.ask_capacity(), asks_max - 1);
+  EXPECT_EQ(ctx_.shared_state.timers.next_due_ns(), now_ns_ + 5);
   sender_.refuse(buffer_.add(parts_), DeadLetterReason::overloaded, "full");
   sender_.send_own();
-  const auto parcel = sender_.post_office().take_local();
-  ASSERT_TRUE(parcel);
-  EXPECT_EQ(parcel->envelopes.at(0).reply_to(), parts_.reply_to);
-  EXPECT_EQ(to_view(parcel->envelopes.at(0).body()), "overloaded: full");
+  const auto message_batch = sender_.router().take_local();
+  ASSERT_TRUE(message_batch);
+  EXPECT_EQ(message_batch->envelopes.at(0).reply_to(), parts_.reply_to);
+  EXPECT_EQ(to_view(message_batch->envelopes.at(0).body()), "overloaded: full");
   EXPECT_EQ(ctx_.counters.message_dead_letters, 1U);
 }
 

@@ -1,4 +1,4 @@
-// Goal: the effects of turns leave when the turns end or much has gathered, and a full producer leaves no
+// Target: the effects of turns leave when the turns end or much has gathered, and a full producer leaves no
 // room for turns. Method: fakes, driven by hand.
 #include "host/lanes/send/outflow.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"
@@ -20,18 +20,18 @@ TEST_F(OutflowPart, OutputsAndMailLeaveWhenTheTurnsEnd) {
     const Outflow::Turns running(outflow_);
     EXPECT_EQ(ctx_.turn.steady_now_ns(), now_ns_);
     gather("value");
-    EXPECT_TRUE(ctx_.mail().add({.type = type_, .id = "a0"}));
+    EXPECT_TRUE(ctx_.outgoing().add({.type = type_, .id = "a0"}));
   }
   EXPECT_EQ(producer_.values, Lines{"value"});
-  EXPECT_TRUE(outflow_.messages().post_office().has_local());
+  EXPECT_TRUE(outflow_.messages().router().has_local());
 }
 
 TEST_F(OutflowPart, OutputsLeaveBeforeAnOwnTurnOnlyWhenMuchHasGathered) {
   gather(std::string(release_bytes - 1, 'x'));
-  EXPECT_TRUE(outflow_.make_room_for_own_turn());
+  EXPECT_TRUE(outflow_.free_capacity_for_own_turn());
   EXPECT_EQ(producer_.values.size(), 0U);
   gather("x");
-  EXPECT_TRUE(outflow_.make_room_for_own_turn());
+  EXPECT_TRUE(outflow_.free_capacity_for_own_turn());
   EXPECT_EQ(producer_.values.size(), 2U);
 }
 
@@ -39,11 +39,11 @@ TEST_F(OutflowPart, AFullProducerLeavesNoRoomUntilItHasTakenTheOutputs) {
   gather("value");
   producer_.status = kafka::SendStatus::queue_full;
   outflow_.release();
-  EXPECT_FALSE(outflow_.room().in_producer);
-  EXPECT_FALSE(outflow_.make_room_for_own_turn());
+  EXPECT_FALSE(outflow_.capacity().in_producer);
+  EXPECT_FALSE(outflow_.free_capacity_for_own_turn());
   producer_.status = kafka::SendStatus::sent;
   outflow_.release();
-  EXPECT_TRUE(outflow_.room().in_producer);
+  EXPECT_TRUE(outflow_.capacity().in_producer);
   EXPECT_EQ(producer_.values, Lines{"value"});
 }
 

@@ -1,4 +1,4 @@
-// Goal: an output that Kafka refuses holds its partition, and a dead letter is sent again. Method: fakes,
+// Target: an output that Kafka refuses holds its partition, and a dead letter is sent again. Method: fakes,
 // driven by hand.
 #include "host/lanes/send/output_sender.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"
@@ -25,7 +25,7 @@ class OutputSenderPart : public LanePartTest {
 
 TEST_F(OutputSenderPart, ARefusedOutputHoldsItsPartitionByName) {
   send_refused(0);
-  EXPECT_THAT(troubles_.at(0).reason, testing::HasSubstr("an output to topic out was not taken: told to"));
+  EXPECT_THAT(issues_.at(0).reason, testing::HasSubstr("an output to topic out was not taken: told to"));
   EXPECT_EQ(partition().ledger.committable(), Offset{0});
 }
 
@@ -38,7 +38,7 @@ TEST_F(OutputSenderPart, ARefusedDeadLetterIsSentAgainAndItsRecordFinishesThen) 
   acknowledge();
   EXPECT_EQ(producer_.values, Lines{"value"});
   EXPECT_EQ(partition().ledger.committable(), Offset{1});
-  EXPECT_TRUE(troubles_.empty());
+  EXPECT_TRUE(issues_.empty());
 }
 
 }  // namespace

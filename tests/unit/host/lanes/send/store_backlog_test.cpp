@@ -1,5 +1,5 @@
-// Goal: the backlog of a state store stops turns, but later where the store cannot be written. Method: fakes,
-// driven by hand.
+// Target: the backlog of a state store stops turns, but later where the store cannot be written. Method:
+// fakes, driven by hand.
 #include "host/lanes/send/store_backlog.hpp"
 #include "tests/unit/host/lanes/entities/shard_fakes.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"
@@ -13,10 +13,10 @@ TEST_F(StoreBacklogPart, TheWiderBoundHoldsUntilTheStoreHasCaughtUp) {
   StoreBacklog& backlog = outflow_.backlog();
   ctx_.store = std::make_unique<shard_fakes::NotingStore>();
   backlog.set_unwritten_bytes_max(2 * StoreBacklog::bytes_max_default);
-  std::size_t& bytes = ctx_.surroundings.store_backlog = StoreBacklog::bytes_max_default;
-  EXPECT_FALSE(outflow_.room().for_record());
+  std::size_t& bytes = ctx_.shared_state.store_backlog = StoreBacklog::bytes_max_default;
+  EXPECT_FALSE(outflow_.capacity().for_record());
   backlog.store_stuck("the disk is full");
-  EXPECT_TRUE(outflow_.room().for_record());
+  EXPECT_TRUE(outflow_.capacity().for_record());
   backlog.store_goes_on();
   backlog.write();
   EXPECT_FALSE(backlog.is_full());

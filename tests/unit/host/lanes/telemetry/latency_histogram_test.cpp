@@ -1,5 +1,5 @@
-// Goal: every duration is in the bucket of the least bound that it does not exceed, and nothing is forgotten.
-// Method: durations at, below and behind each bound.
+// Target: every duration is in the bucket of the least bound that it does not exceed, and nothing is
+// forgotten. Method: durations at, below and behind each bound.
 #include "host/lanes/telemetry/latency_histogram.hpp"
 
 #include <gtest/gtest.h>

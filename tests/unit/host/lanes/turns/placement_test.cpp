@@ -1,5 +1,5 @@
-// Goal: an id that was placed stays at home, however many ways to place ids were open then. Method: ways that
-// agree on some ids.
+// Target: an id that was placed stays at home, however many ways to place ids were open then. Method: ways
+// that agree on some ids.
 #include "host/lanes/turns/placement.hpp"
 
 #include <gtest/gtest.h>

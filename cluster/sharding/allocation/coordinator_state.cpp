@@ -1,0 +1,182 @@
+#include "cluster/sharding/allocation/coordinator_state.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "cluster/sharding/allocation/least_shards.hpp"
+
+namespace shoal::sharding {
+
+namespace {
+
+constexpr std::size_t listed_max = 20;
+
+std::optional<TypeNumber> number_in(const HomeTable& table, std::string_view name) {
+  for (const auto& [number, type] : table.types()) {
+    if (type.spec.name == name) return number;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::string listed(const std::vector<std::string>& names) {
+  std::string text = names.empty() ? "none" : "";
+  for (std::size_t index = 0; index < std::min(names.size(), listed_max); ++index) {
+    text.append(index == 0 ? "" : ", ").append(names[index]);
+  }
+  if (names.size() > listed_max) text += " and " + std::to_string(names.size() - listed_max) + " more";
+  return text;
+}
+
+const Report* CoordinatorState::report_of(Uid member) const {
+  const auto found = reports.find(member);
+  return found == reports.end() ? nullptr : &found->second;
+}
+
+const LocalShard* CoordinatorState::reported(Uid member, ShardKey key) const {
+  const Report* report = report_of(member);
+  return report == nullptr ? nullptr : report->find(key);
+}
+
+bool CoordinatorState::is_open(ShardKey key, const Home& home) const {
+  return is_open_at(home, reported(home.owner.member, key));
+}
+
+std::vector<Uid> CoordinatorState::living() const {
+  std::vector<Uid> members;
+  for (const auto& [uid, entry] : member_list.entries()) {
+    if (!entry.has_ended()) members.push_back(uid);
+  }
+  std::ranges::stable_sort(
+      members, {}, [this](Uid uid) -> const std::string& { return member_list.find(uid)->profile->name; });
+  return members;
+}
+
+Result<TypeNumber> CoordinatorState::find_type(const std::string& name) const {
+  if (const auto number = number_in(table, name)) return *number;
+  std::vector<std::string> names;
+  for (const auto& [number, type] : table.types()) names.push_back(type.spec.name);
+  std::ranges::sort(names);
+  return error(ErrorCode::not_found, "the cluster has no type " + name + "; its types: " + listed(names));
+}
+
+Result<ShardKey> CoordinatorState::find_shard(const std::string& type, std::uint32_t shard) const {
+  SHOAL_TRY(number, find_type(type));
+  const std::uint32_t shards = table.find(number)->spec.shards;
+  if (shard < shards) return ShardKey{number, ShardId{shard}};
+  return error(ErrorCode::not_found, "type " + type + " has no shard " + std::to_string(shard) +
+                                         "; its shards: 0 to " + std::to_string(shards - 1));
+}
+
+Result<Uid> CoordinatorState::find_host(const std::string& host) const {
+  std::vector<std::string> names;
+  std::vector<std::string> addresses;
+  Uid found;
+  for (const Uid member : living()) {
+    const cluster::Profile& profile = *member_list.find(member)->profile;
+    names.push_back(profile.name);
+    if (profile.name != host && profile.address != host) continue;
+    found = member;
+    addresses.push_back(profile.address);
+  }
+  if (addresses.size() == 1) return found;
+  if (addresses.empty())
+    return error(ErrorCode::not_found, "the cluster has no host " + host + "; its hosts: " + listed(names));
+  return error(ErrorCode::invalid_argument,
+               "several hosts have the name " + host + ": give one of the addresses " + listed(addresses));
+}
+
+Result<TypeNumber> CoordinatorState::leader_for(TypeNumber type, const Choice& choice) const {
+  SHOAL_TRY(leader, find_type(choice.strategy.substr(with_prefix.size())));
+  const TypeSpec& own = table.find(type)->spec;
+  const TypeSpec& other = table.find(leader)->spec;
+  const std::string head = "type " + own.name + " cannot be with " + other.name + ": ";
+  if (leader == type || std::ranges::count(leaders_of(leader), type) > 0) {
+    return error(ErrorCode::invalid_argument,
+                 head + "that is a circle; give one type in it a strategy of its own");
+  }
+  if (own.shards != other.shards) {
+    return error(ErrorCode::invalid_argument, head + "it has " + std::to_string(own.shards) +
+                                                  " shards, not " + std::to_string(other.shards) +
+                                                  "; give both as many");
+  }
+  if (own.partitioner != other.partitioner) {
+    return error(ErrorCode::invalid_argument, head + "its partitioner is " + own.partitioner + ", not " +
+                                                  other.partitioner + "; give both the same");
+  }
+  return leader;
+}
+
+std::vector<TypeNumber> CoordinatorState::leaders_of(TypeNumber type) const {
+  std::vector<TypeNumber> leaders;
+  for (const Choice* choice = &table.policy(type).choice; choice->follows();) {
+    const auto leader = number_in(table, std::string_view(choice->strategy).substr(with_prefix.size()));
+    if (!leader || std::ranges::count(leaders, *leader) > 0) break;
+    leaders.push_back(*leader);
+    choice = &table.policy(*leader).choice;
+  }
+  return leaders;
+}
+
+std::vector<TypeNumber> CoordinatorState::followers_of(TypeNumber type) const {
+  std::vector<TypeNumber> followers;
+  for (const auto& [number, policy] : table.policies()) {
+    const HomeTable::Type* other = table.find(number);
+    if (number == type || other == nullptr || other->spec.shards != table.find(type)->spec.shards) continue;
+    if (std::ranges::count(leaders_of(number), type) > 0) followers.push_back(number);
+  }
+  return followers;
+}
+
+const StrategyOffer* CoordinatorState::strategy_of(Uid member, const std::string& name) const {
+  const Report* report = report_of(member);
+  if (report == nullptr) return nullptr;
+  const auto found = std::ranges::find(report->strategies, name, &StrategyOffer::name);
+  return found == report->strategies.end() ? nullptr : &*found;
+}
+
+std::vector<std::string> CoordinatorState::lacking(const Choice& choice) const {
+  std::vector<std::string> hosts;
+  if (choice.is_built_in() || choice.follows()) return hosts;
+  const std::string& role = config.coordinator_role;
+  for (const Uid member : living()) {
+    if (!reports.contains(member) || strategy_of(member, choice.strategy) != nullptr) continue;
+    if (role.empty() || member_list.find(member)->profile->has_role(role))
+      hosts.push_back(member_list.name_of(member));
+  }
+  return hosts;
+}
+
+Result<void> CoordinatorState::check(TypeNumber type, const Choice& choice) const {
+  if (choice.bytes() > choice_bytes_max) {
+    return error(ErrorCode::invalid_argument, "a strategy's name and settings may take " +
+                                                  std::to_string(choice_bytes_max) + " bytes: shorten them");
+  }
+  if (choice.is_built_in()) {
+    SHOAL_TRYV(threshold_of(choice));
+    return success();
+  }
+  if (choice.follows()) {
+    SHOAL_TRYV(leader_for(type, choice));
+    if (choice.settings.empty()) return success();
+    return error(ErrorCode::invalid_argument,
+                 choice.strategy + " has no setting " + choice.settings.front().key + ": it has none");
+  }
+  if (strategy_of(member_list.self(), choice.strategy) != nullptr) return success();
+  std::set<std::string> loaded;
+  for (const auto& [uid, report] : reports) {
+    for (const StrategyOffer& offer : report.strategies) loaded.insert(offer.name);
+  }
+  if (loaded.contains(choice.strategy)) {
+    return error(ErrorCode::refused, "the coordinator " + member_list.name_of(member_list.self()) +
+                                         " lacks strategy " + choice.strategy + ": load its module on " +
+                                         listed(lacking(choice)));
+  }
+  std::vector<std::string> names{std::string(least_shards_name), std::string(with_prefix) + "TYPE"};
+  names.insert(names.end(), loaded.begin(), loaded.end());
+  return error(ErrorCode::not_found, "no host has strategy " + choice.strategy + ": load its module on " +
+                                         listed(lacking(choice)) + ", or use one of " + listed(names));
+}
+
+}  // namespace shoal::sharding

@@ -1,0 +1,81 @@
+#include "cluster/sharding/allocation/throttle.hpp"
+
+namespace shoal::sharding {
+
+namespace {
+
+std::string why_unsettled(const CoordinatorState& known, Now now) {
+  for (const auto& [uid, entry] : known.member_list.entries()) {
+    if (entry.has_ended()) continue;
+    if (entry.presence == Presence::unreachable) return known.member_list.name_of(uid) + " is unreachable";
+    if (entry.state > cluster::MemberState::up) return known.member_list.name_of(uid) + " leaves";
+    if (entry.state < cluster::MemberState::up || !known.reports.contains(uid))
+      return known.member_list.name_of(uid) + " joins";
+  }
+  return now.ms < known.quiet_at_ms ? "the members have just changed" : "";
+}
+
+}  // namespace
+
+std::string DesiredMove::reason(const Target& target, std::uint32_t shard) const {
+  if (cause == Cause::manual) return "";
+  return cause == Cause::pinned ? "it is pinned there" : target.reason_of(shard);
+}
+
+bool is_under_way(const CoordinatorState& known, ShardKey key, const Home& home) {
+  const bool is_throttled =
+      home.cause == Cause::balance || home.cause == Cause::pinned || home.cause == Cause::follows;
+  return is_throttled && !known.is_open(key, home);
+}
+
+Throttle::Throttle(const CoordinatorState& known, Now now)
+    : known_(known), now_(now), unsettled_(why_unsettled(known, now)), free_moves_(known.config.moves_max) {
+  for (const auto& [number, type] : known.table.types()) {
+    for (std::uint32_t shard = 0; shard < type.homes.size() && free_moves_ > 0; ++shard) {
+      if (is_under_way(known, {number, ShardId{shard}}, type.homes[shard])) --free_moves_;
+    }
+  }
+}
+
+DesiredMove Throttle::desired(const TypeSnapshot& snapshot, const Target& target, std::uint32_t shard) const {
+  const TypeSnapshot::Shard& found = snapshot.shards()[shard];
+  const Uid owner = snapshot.type().homes[shard].owner.member;
+  const Uid wanted = target.home_of(shard);
+  if (found.hold == Hold::pinned) return {found.pin, Cause::pinned};
+  if (wanted == owner && !found.needs_home()) return {owner};
+  if (!snapshot.candidates().may_have(wanted, found.state_version)) return {};
+  if (!target.leader) return {wanted};
+  return {wanted, Cause::follows, known_.table.find({*target.leader, ShardId{shard}})->owner.member == owner};
+}
+
+const std::string& Throttle::brake(TypeNumber type) const {
+  static const std::string paused = "moves for balance are paused";
+  return now_.wall_ms < known_.table.policy(type).paused_until_ms ? paused : unsettled_;
+}
+
+const std::string& Throttle::waits_for(const TypeSnapshot& snapshot, const Target& target,
+                                       std::uint32_t shard, const DesiredMove& desired) const {
+  static const std::string nothing;
+  static const std::string away = "its home is not up and reachable";
+  static const std::string placed = "it was moved by hand, and rests";
+  static const std::string quiet = "the members have just changed";
+  static const std::string moving = "it is not open yet";
+  static const std::string resting = "it has moved for balance, and rests";
+  static const std::string stale = "the strategy is to be asked again";
+  static const std::string busy = "sharding.moves_max moves are under way";
+  const Hold hold = snapshot.shards()[shard].hold;
+  if (snapshot.shards()[shard].owner == no_member) return away;
+  if (hold == Hold::placed) return placed;
+  if (desired.is_with_leader) return nothing;
+  if (desired.cause == Cause::pinned) {
+    if (now_.ms < known_.quiet_at_ms) return quiet;
+  } else {
+    if (!brake(snapshot.number()).empty()) return brake(snapshot.number());
+    if (hold == Hold::moving) return moving;
+    if (hold == Hold::resting) return resting;
+    if (!target.is_fresh) return stale;
+  }
+  return free_moves_ > 0 ? nothing : busy;
+}
+
+}  // namespace shoal::sharding

@@ -1,0 +1,137 @@
+#include "cluster/sharding/allocation/type_snapshot.hpp"
+
+#include <algorithm>
+#include <map>
+#include <string_view>
+
+namespace shoal::sharding {
+
+TypeSnapshot::TypeSnapshot(const CoordinatorState& known, TypeNumber number, Now now, const WhatIf& what_if)
+    : known_(known),
+      number_(number),
+      type_(*known.table.find(number)),
+      candidates_(known, number, what_if),
+      shards_(type_.homes.size()) {
+  for (const Candidates::Member& member : candidates_.members()) {
+    const std::vector<LocalShard>& reported = known.report_of(member.profile->uid)->shards;
+    const auto first = std::ranges::lower_bound(reported, ShardKey{number, ShardId{0}}, {}, &LocalShard::key);
+    unread_.emplace_back(first, reported.end());
+  }
+  find_pins();
+  for (std::uint32_t shard = 0; shard < shards_.size(); ++shard) look_at(shard, now, what_if);
+}
+
+// Of two hosts with one name the older has the pins.
+void TypeSnapshot::find_pins() {
+  const auto pins = known_.table.pins(number_);
+  if (pins.begin() == pins.end()) return;
+  std::map<std::string_view, Uid> hosts;
+  for (const Candidates::Member& member : candidates_.members()) {
+    if (member.supposed > 0) continue;
+    hosts.emplace(member.profile->name, member.uid);
+    hosts.emplace(member.profile->address, member.uid);
+  }
+  for (const auto& [key, host] : pins) {
+    const auto found = hosts.find(host);
+    if (found != hosts.end() && key.shard.value < shards_.size())
+      shards_[key.shard.value].pin = found->second;
+  }
+}
+
+// Shards are looked at in the order of the reports, so none is searched.
+const LocalShard* TypeSnapshot::next_reported(std::uint32_t candidate, ShardKey key) {
+  std::span<const LocalShard>& unread = unread_[candidate];
+  while (!unread.empty() && unread.front().key < key) unread = unread.subspan(1);
+  return !unread.empty() && unread.front().key == key ? unread.data() : nullptr;
+}
+
+void TypeSnapshot::look_at(std::uint32_t shard, Now now, const WhatIf& what_if) {
+  const ShardKey key{number_, ShardId{shard}};
+  const Home& home = type_.homes[shard];
+  Shard& found = shards_[shard];
+  found.owner = candidates_.index_of(home.owner.member);
+  const bool is_candidate = found.owner != no_member;
+  const LocalShard* there =
+      is_candidate ? next_reported(found.owner, key) : known_.reported(home.owner.member, key);
+  const LocalShard* last = home.former.exists() ? known_.reported(home.former.member, key) : there;
+  found.state_version = std::max(home.state_version, last == nullptr ? 0 : last->state_version);
+  // Only an owner that has read the log under the current decision can know that the version has fallen.
+  if (is_open_at(home, there)) found.state_version = there->state_version;
+  const bool stays = is_candidate && candidates_.may_have(home.owner.member, found.state_version);
+  if (stays) {
+    if (there != nullptr && there->phase == Phase::refused && there->decision == home.owner.decision)
+      found.cause = Cause::claim_refused;
+  } else {
+    const bool leaves = std::ranges::count(what_if.leaving, home.owner.member) > 0;
+    found.cause = leaves ? Cause::leaving : cause_to_leave(home);
+  }
+  if (found.pin != Uid{} && !candidates_.may_have(found.pin, found.state_version)) found.pin = {};
+  const bool is_resting = stays && rests(home, candidates_, now);
+  if (found.pin != Uid{}) {
+    found.hold = Hold::pinned;
+  } else if (!stays && !found.cause) {
+    found.hold = Hold::away;
+  } else if (is_resting && home.rests_among == 0) {
+    found.hold = Hold::placed;
+  } else if (stays && !is_open_at(home, there)) {
+    found.hold = Hold::moving;
+  } else if (is_resting) {
+    found.hold = Hold::resting;
+  } else if (!candidates_.all_may_have(found.state_version)) {
+    found.hold = Hold::restricted;
+  }
+}
+
+// Of a shard whose owner may not be given it now. Empty where it stays there all the same.
+std::optional<Cause> TypeSnapshot::cause_to_leave(const Home& home) const {
+  const MemberList& member_list = known_.member_list;
+  const Uid member = home.owner.member;
+  if (!home.owner.exists()) return Cause::first;
+  const Presence presence = member_list.presence(member);
+  if (presence == Presence::gone) return Cause::gone;
+  if (presence == Presence::unreachable) {
+    // Nothing but a log can stop an owner that may have opened the shard.
+    return type_.spec.has_log() || home.former.exists() ? std::optional(Cause::unreachable) : std::nullopt;
+  }
+  if (member_list.is_leaving(member)) return Cause::leaving;
+  // This host may not have heard yet that the member is up.
+  if (!known_.reports.contains(member) || member_list.find(member)->state != cluster::MemberState::up)
+    return std::nullopt;
+  return Cause::ineligible;
+}
+
+bool TypeSnapshot::has(Hold hold) const {
+  return std::ranges::find(shards_, hold, &Shard::hold) != shards_.end();
+}
+
+AllocationView TypeSnapshot::view() const {
+  const std::vector<Candidates::Member>& members = candidates_.members();
+  AllocationView view{type_.spec.name, {}, {}};
+  for (const Candidates::Member& member : members) {
+    view.members.push_back({candidates_.name_of(member.uid), member.lanes, member.profile->roles});
+  }
+  std::vector<std::uint64_t> counts(members.size());
+  view.shards.reserve(shards_.size());
+  for (std::size_t index = 0; index < shards_.size(); ++index) {
+    const Shard& shard = shards_[index];
+    const std::uint32_t owner = shard.needs_home() ? no_member : shard.owner;
+    const std::uint32_t home = shard.hold == Hold::pinned ? candidates_.index_of(shard.pin) : owner;
+    view.shards.push_back({home, shard.hold != Hold::none});
+    if (home != no_member) ++counts[home];
+  }
+  for (std::size_t index = 0; index < shards_.size(); ++index) {
+    if (shards_[index].hold != Hold::restricted || !shards_[index].needs_home()) continue;
+    std::uint32_t& home = view.shards[index].home;
+    for (std::uint32_t other = 0; other < members.size(); ++other) {
+      if (!candidates_.may_have(members[other].uid, shards_[index].state_version)) continue;
+      if (home == no_member ||
+          (counts[other] + 1) * members[home].lanes < (counts[home] + 1) * members[other].lanes) {
+        home = other;
+      }
+    }
+    if (home != no_member) ++counts[home];
+  }
+  return view;
+}
+
+}  // namespace shoal::sharding

@@ -1,0 +1,74 @@
+#pragma once
+// TypeSnapshot: the shards of one type at one moment: which need a new home, and which a strategy may not
+// move.
+//
+// It lives for one review or one request.
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "cluster/sharding/allocation/candidates.hpp"
+#include "shoal/allocation_view.hpp"
+
+namespace shoal::sharding {
+
+// Why a shard is fixed in a strategy's view. Of several reasons the first one holds.
+enum class Hold : std::uint8_t {
+  none,
+  pinned,      // at a candidate
+  away,        // it stays at a host that is no candidate
+  placed,      // by hand, a short time ago
+  moving,      // it is not open yet
+  resting,     // after a move for balance
+  restricted,  // only some of the candidates may have it
+};
+
+// It has moved for balance among these candidates, or by hand, less than `rest_ms` ago.
+inline bool rests(const Home& home, const Candidates& candidates, Now now) {
+  return now.wall_ms < home.rests_until_ms &&
+         (home.rests_among == 0 || home.rests_among == candidates.digest());
+}
+
+class TypeSnapshot {
+ public:
+  struct Shard {
+    // A shard whose claim was refused gets a new decision for the same home.
+    bool needs_home() const { return cause && cause != Cause::claim_refused; }
+
+    std::optional<Cause> cause;  // why it needs a new decision now
+    Hold hold = Hold::none;
+    std::uint32_t state_version = 0;
+    std::uint32_t owner = no_member;  // among the candidates
+    Uid pin;                          // the candidate that it is pinned at
+  };
+
+  // Requires: the table has the type.
+  TypeSnapshot(const CoordinatorState& known, TypeNumber number, Now now, const WhatIf& what_if = {});
+
+  TypeNumber number() const { return number_; }
+  const HomeTable::Type& type() const { return type_; }
+  const Candidates& candidates() const { return candidates_; }
+  const std::vector<Shard>& shards() const { return shards_; }
+  bool has(Hold hold) const;
+
+  // With members, homes and what is fixed, but without loads. A shard that needs a home, and that only some
+  // candidates may have, has got one. Requires: there is a candidate.
+  AllocationView view() const;
+
+ private:
+  void find_pins();
+  const LocalShard* next_reported(std::uint32_t candidate, ShardKey key);
+  void look_at(std::uint32_t shard, Now now, const WhatIf& what_if);
+  std::optional<Cause> cause_to_leave(const Home& home) const;
+
+  const CoordinatorState& known_;
+  TypeNumber number_;
+  const HomeTable::Type& type_;
+  Candidates candidates_;
+  std::vector<Shard> shards_;
+  std::vector<std::span<const LocalShard>> unread_;  // of each candidate's report
+};
+
+}  // namespace shoal::sharding

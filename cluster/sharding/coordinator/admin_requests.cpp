@@ -1,0 +1,322 @@
+#include "cluster/sharding/coordinator/admin_requests.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "cluster/sharding/coordinator/explanations.hpp"
+
+namespace shoal::sharding {
+
+namespace {
+
+// Of a request for its plan. So the reply comes before a management port gives up, at 30 s.
+constexpr std::int64_t plan_timeout_ms_max = 15'000;
+
+template <class Value>
+Result<Reply> as_reply(Result<Value> result) {
+  if (!result) return std::move(result).error();
+  return Reply(std::move(result).value());
+}
+
+// The pins of the type as the request wants them, by shard. A pin that stays may name a host that is away.
+Result<std::map<std::uint32_t, std::string>> wanted_pins(const CoordinatorState& known, TypeNumber type,
+                                                         const PinsRequest& request) {
+  std::map<std::uint32_t, std::string> before;
+  for (const auto& [key, host] : known.table.pins(type)) before[key.shard.value] = host;
+  std::map<std::uint32_t, std::string> pins;
+  std::map<std::string, std::string>
+      kept_as;  // a host's name, or its address where another one has that name
+  for (const auto& [shard, host] : request.pins) {
+    const auto old = before.find(shard);
+    const bool stays = host.empty() || (old != before.end() && old->second == host);
+    // A type may have had more shards when the pin was set.
+    if (shard >= known.table.find(type)->spec.shards && (old == before.end() || !stays))
+      return known.find_shard(request.type, shard).error();
+    if (!stays && !kept_as.contains(host)) {
+      SHOAL_TRY(member, known.find_host(host));
+      const cluster::Profile& profile = *known.member_list.find(member)->profile;
+      kept_as[host] = known.find_host(profile.name) ? profile.name : profile.address;
+    }
+    const std::string& name = stays ? host : kept_as[host];
+    if (pins.emplace(shard, name).first->second != name) {
+      return error(ErrorCode::invalid_argument,
+                   "shard " + std::to_string(shard) + " is pinned at two hosts: name it once");
+    }
+  }
+  if (request.mode == PinsRequest::Mode::change) pins.merge(before);
+  std::erase_if(pins, [](const auto& pin) { return pin.second.empty(); });
+  return pins;
+}
+
+// Such a host is not away. It has just joined, or the coordinator is new.
+bool is_pinned_at_silent_host(const CoordinatorState& known, ShardKey key) {
+  const auto pin = known.table.pins().find(key);
+  if (pin == known.table.pins().end()) return false;
+  const Result<Uid> host = known.find_host(pin->second);
+  return host && std::ranges::count(known.member_list.active(), host.value()) > 0 &&
+         !known.reports.contains(host.value());
+}
+
+}  // namespace
+
+void AdminRequests::take(RequestId id, Request request, Now now) {
+  if (pending_.size() >= requests_max) {
+    replies_.push_back(
+        {id, error(ErrorCode::overloaded,
+                   std::to_string(requests_max) + " requests wait for the coordinator: try again")});
+    return;
+  }
+  pending_.emplace(
+      id, Pending{std::move(request), now.ms + request_timeout_ms +
+                                          std::min(known_.config.plan_timeout_ms, plan_timeout_ms_max)});
+}
+
+void AdminRequests::serve(Now now) {
+  for (auto next = pending_.begin(); next != pending_.end();) {
+    const RequestId id = next->first;
+    const Pending& pending = next++->second;
+    if (pending.state != Pending::State::waiting) continue;
+    const Request& request = pending.request;
+    if (const auto* wanted = std::get_if<PlanRequest>(&request)) {
+      plan(id, PlanRequest(*wanted), now);
+    } else if (const auto* trial = std::get_if<TrialRequest>(&request)) {
+      reply(id, as_reply(plans_.complete(*trial)));
+    } else if (const auto* asked = std::get_if<ExplainRequest>(&request)) {
+      const Result<ShardKey> key = known_.find_shard(asked->type, asked->shard);
+      reply(id, key ? Result<Reply>(explain(known_, targets_, history_, key.value(), now)) : key.error());
+    } else if (std::holds_alternative<ListRequest>(request)) {
+      reply(id, Reply(list_strategies(known_, targets_, files_, now)));
+    }
+  }
+}
+
+// A plan that is to be used becomes a request to apply it.
+void AdminRequests::plan(RequestId id, const PlanRequest& request, Now now) {
+  pending_.at(id).state = Pending::State::planning;
+  const bool is_used = request.mode == PlanRequest::Mode::use;
+  const bool has_begun = plans_.make(request, now, [this, id, is_used](Result<Plan> plan) {
+    const auto pending = pending_.find(id);
+    if (!plan || !is_used || pending == pending_.end()) return reply(id, as_reply(std::move(plan)));
+    pending->second.request = ApplyRequest{plan.value().number};
+    pending->second.state = Pending::State::waiting;
+  });
+  if (!has_begun) pending_.at(id).state = Pending::State::waiting;
+}
+
+bool AdminRequests::Pending::waits_for_review() const {
+  return state == State::waiting &&
+         (std::holds_alternative<ApplyRequest>(request) || std::holds_alternative<MoveRequest>(request) ||
+          std::holds_alternative<PinsRequest>(request) || std::holds_alternative<PauseRequest>(request) ||
+          std::holds_alternative<DeployRequest>(request));
+}
+
+bool AdminRequests::has_change() const {
+  return std::ranges::any_of(pending_, [](const auto& each) { return each.second.waits_for_review(); });
+}
+
+std::optional<MoveCommand> AdminRequests::review(Update& update, Now now) {
+  std::optional<MoveCommand> order;
+  review_pauses(update, now);
+  if (!update.is_empty()) return order;
+  if (auto record = files_.review(now)) {
+    update.policies.push_back(std::move(*record));
+    free_capacity(update);
+    return order;
+  }
+  if (std::exchange(has_changed_, false)) return order;
+  const auto next =
+      std::ranges::find_if(pending_, [](const auto& each) { return each.second.waits_for_review(); });
+  if (next == pending_.end()) return order;
+  const Request& request = next->second.request;
+  Result<Then> then = [&] {
+    if (const auto* applied = std::get_if<ApplyRequest>(&request)) return apply(*applied, update, now);
+    if (const auto* moved = std::get_if<MoveRequest>(&request)) return move(*moved, order, now);
+    if (const auto* pinned = std::get_if<PinsRequest>(&request)) return pin(*pinned, update);
+    if (const auto* deployed = std::get_if<DeployRequest>(&request)) return deploy(*deployed, update);
+    return pause(std::get<PauseRequest>(request), update, now);
+  }();
+  if (!then) {
+    reply(next->first, std::move(then).error());
+    return order;
+  }
+  free_capacity(update);
+  next->second.state = Pending::State::writing;
+  writing_.emplace(next->first, std::move(then).value());
+  has_changed_ = true;
+  return order;
+}
+
+void AdminRequests::counted(const Update& update, Now now) {
+  if (!update.types.empty() || !update.policies.empty()) files_.look_again();
+  if (const auto written = std::exchange(writing_, std::nullopt)) reply(written->first, written->second(now));
+}
+
+// A clock that is set back makes a pause no longer than it was asked for.
+void AdminRequests::review_pauses(Update& update, Now now) {
+  pause_ends_ms_ = never_ms;
+  for (const auto& [type, before] : known_.table.policies()) {
+    if (before.paused_until_ms == 0) continue;
+    Policy policy = before;
+    policy.paused_until_ms = std::min(policy.paused_until_ms, now.wall_ms + policy.paused_for_ms);
+    if (policy.paused_until_ms <= now.wall_ms) {
+      policy.paused_until_ms = policy.paused_for_ms = 0;
+    } else {
+      pause_ends_ms_ =
+          std::min(pause_ends_ms_, now.ms + static_cast<std::int64_t>(policy.paused_until_ms - now.wall_ms));
+    }
+    if (policy != before) update.policies.push_back({type, std::move(policy)});
+  }
+}
+
+// Members may change while the log is written. The strategy is then asked again.
+Result<AdminRequests::Then> AdminRequests::apply(const ApplyRequest& request, Update& update, Now now) {
+  SHOAL_TRY(applicable, plans_.to_apply(request.plan, now));
+  Policy policy = known_.table.policy(applicable.type);
+  policy.choice = applicable.plan.choice;
+  // What the files say now is older than this command, also if it has not counted.
+  if (const auto files = files_.of(applicable.type); files.size() == 1 && files_.are_all_known()) {
+    policy.files = files.front().choice;
+    policy.files_differ_among = 0;
+  }
+  policy.set_by = Setter::command;
+  policy.set_at_ms = now.wall_ms;
+  update.policies.push_back({applicable.type, std::move(policy)});
+  applicable.plan.is_applied = true;
+  const std::uint64_t members = Candidates(known_, applicable.type, {}).digest();
+  return Then([this, members, applied = std::move(applicable)](Now then) {
+    const TypeSnapshot snapshot(known_, applied.type, then);
+    if (snapshot.candidates().digest() == members) targets_.adopt(snapshot, applied.target, then);
+    return applied.plan;
+  });
+}
+
+Result<AdminRequests::Then> AdminRequests::move(const MoveRequest& request, std::optional<MoveCommand>& order,
+                                                Now now) {
+  SHOAL_TRY(key, known_.find_shard(request.type, request.shard));
+  SHOAL_TRY(member, known_.find_host(request.host));
+  const TypeSnapshot snapshot(known_, key.type, now);
+  const TypeSnapshot::Shard& shard = snapshot.shards()[request.shard];
+  const Uid owner = known_.table.find(key)->owner.member;
+  const auto refuse = [&](const std::string& why) {
+    return error(ErrorCode::refused, "shard " + std::to_string(request.shard) + " of " + request.type +
+                                         " cannot move to " + request.host + ": " + why);
+  };
+  if (const std::string why = snapshot.candidates().why_not(member, shard.state_version); !why.empty())
+    return refuse(why + "; choose another host");
+  if (shard.hold == Hold::pinned && shard.pin != member)
+    return refuse("it is pinned at " + known_.member_list.name_of(shard.pin) +
+                  "; pin it anew, or unpin it first");
+  if (is_pinned_at_silent_host(known_, key))
+    return refuse("it is pinned at a host that has not said yet what it can run; try again");
+  if (!shard.needs_home() && shard.owner == no_member)
+    return refuse(known_.member_list.name_of(owner) +
+                  " may still run it; wait until that host answers or is removed");
+  order = MoveCommand{key, member};
+  targets_.keep(key, member);
+  return Then([this, key](Now then) { return explain(known_, targets_, history_, key, then); });
+}
+
+Result<AdminRequests::Then> AdminRequests::pin(const PinsRequest& request, Update& update) const {
+  SHOAL_TRY(type, known_.find_type(request.type));
+  SHOAL_TRY(wanted, wanted_pins(known_, type, request));
+  Pins all{request.type, {}};
+  std::vector<PinRecord> records;
+  std::size_t bytes = 0;
+  for (const auto& [shard, host] : wanted) {
+    const PinRecord record{{type, ShardId{shard}}, host};
+    const auto old = known_.table.pins().find(record.key);
+    if (old == known_.table.pins().end() || old->second != host) records.push_back(record);
+    bytes += record.bytes();
+    all.pins.push_back({shard, host});
+  }
+  std::vector<PinRecord> of_former_types;
+  std::size_t former_bytes = 0;
+  for (const auto& [key, host] : known_.table.pins()) {
+    if (key.type == type) {
+      if (!wanted.contains(key.shard.value)) records.push_back({key, {}});
+    } else if (known_.table.find(key.type) == nullptr) {
+      of_former_types.push_back({key, {}});
+      former_bytes += PinRecord{key, host}.bytes();
+    } else {
+      bytes += PinRecord{key, host}.bytes();
+    }
+  }
+  if (bytes > pins_bytes_max) {
+    return error(ErrorCode::invalid_argument, "all pins together may take " + std::to_string(pins_bytes_max) +
+                                                  " bytes: pin fewer shards, or shorten the hosts' names");
+  }
+  if (bytes + former_bytes > pins_bytes_max) std::ranges::move(of_former_types, std::back_inserter(records));
+  // Another coordinator may have changed the pins. Only a write shows that this one still has the log.
+  const bool only_reads = request.mode == PinsRequest::Mode::change && request.pins.empty();
+  if (records.empty() && !only_reads) update.policies.push_back({type, known_.table.policy(type)});
+  update.pins = std::move(records);
+  return Then([all = std::move(all)](Now) { return all; });
+}
+
+Result<AdminRequests::Then> AdminRequests::pause(const PauseRequest& request, Update& update, Now now) {
+  if (request.for_ms > pause_for_ms_max)
+    return error(ErrorCode::invalid_argument, "a pause lasts 7 days at most: give a shorter time");
+  if (!request.type.empty()) SHOAL_TRYV(known_.find_type(request.type));
+  for (const auto& [number, type] : known_.table.types()) {
+    if (!request.type.empty() && type.spec.name != request.type) continue;
+    Policy policy = known_.table.policy(number);
+    policy.paused_for_ms = request.for_ms;
+    policy.paused_until_ms = request.for_ms == 0 ? 0 : now.wall_ms + request.for_ms;
+    update.policies.push_back({number, std::move(policy)});
+  }
+  return Then([this](Now then) { return list_strategies(known_, targets_, files_, then); });
+}
+
+Result<AdminRequests::Then> AdminRequests::deploy(const DeployRequest& request, Update& update) const {
+  const DeploymentVersion& version = request.deployment.version;
+  const std::string subject = "the deployment of module " + version.module;
+  SHOAL_TRYV(request.deployment.check());
+  if (version.number <= request.expected)
+    return error(ErrorCode::invalid_argument, subject + " needs a higher number than the one it replaces");
+  const std::uint64_t current = known_.table.deployment_number(version.module);
+  if (current != request.expected)
+    return error(ErrorCode::already_exists, subject + " has changed meanwhile: check it, and try again");
+  if (current == 0 && known_.table.deployments().size() >= deployments_max) {
+    return error(ErrorCode::refused, "a cluster keeps the deployments of " + std::to_string(deployments_max) +
+                                         " modules at most: name module " + version.module +
+                                         " in the hosts' configuration instead");
+  }
+  update.deployments.push_back(request.deployment);
+  return Then([version](Now) { return Deployed{version}; });
+}
+
+// The policies of types that have left the table go when the room is needed.
+void AdminRequests::free_capacity(Update& update) const {
+  const HomeTable& table = known_.table;
+  const auto is_new = [&](const PolicyRecord& record) { return !table.policies().contains(record.type); };
+  const auto added = static_cast<std::size_t>(std::ranges::count_if(update.policies, is_new));
+  if (table.policies().size() + added <= types_max) return;
+  for (const auto& [type, policy] : table.policies()) {
+    if (table.find(type) == nullptr) update.policies.push_back({type, {}});
+  }
+}
+
+void AdminRequests::reply(RequestId id, Result<Reply> reply) {
+  if (pending_.erase(id) > 0) replies_.push_back({id, std::move(reply)});
+}
+
+void AdminRequests::send(Now now, Outputs& outputs) {
+  for (auto next = pending_.begin(); next != pending_.end();) {
+    const auto& [id, pending] = *next++;
+    if (now.ms < pending.deadline_ms) continue;
+    reply(id, pending.state == Pending::State::writing
+                  ? error(ErrorCode::deadline, "the coordinator's log has not confirmed the change")
+                  : error(ErrorCode::unavailable,
+                          "the coordinator cannot decide now, and has changed nothing: try again"));
+  }
+  std::ranges::move(std::exchange(replies_, {}), std::back_inserter(outputs.replies));
+}
+
+std::int64_t AdminRequests::wakeup_ms() const {
+  std::int64_t wakeup_ms = never_ms;
+  for (const auto& [id, pending] : pending_) wakeup_ms = std::min(wakeup_ms, pending.deadline_ms);
+  return wakeup_ms;
+}
+
+}  // namespace shoal::sharding

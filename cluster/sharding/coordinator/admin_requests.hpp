@@ -1,0 +1,91 @@
+#pragma once
+// AdminRequests: what people decide. It serves the requests of request.hpp, lets the members' files change
+// strategies, and ends pauses. A change is a record of the coordinator's log, and gets its reply when it
+// counts.
+//
+// Bounds: `requests_max` requests wait, each for `request_timeout_ms` and the time for a plan.
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "cluster/sharding/coordinator/files.hpp"
+#include "cluster/sharding/coordinator/history.hpp"
+#include "cluster/sharding/coordinator/planner.hpp"
+#include "cluster/sharding/coordinator/plans.hpp"
+
+namespace shoal::sharding {
+
+class AdminRequests {
+ public:
+  static constexpr std::size_t requests_max = 64;
+
+  // All outlive it.
+  AdminRequests(const CoordinatorState& known, Asks& asks, Targets& targets, const History& history)
+      : known_(known),
+        targets_(targets),
+        history_(history),
+        plans_(known, asks, targets),
+        files_(known, asks, targets) {}
+
+  void take(RequestId id, Request request, Now now);
+  // Members, their files or their strategies have changed, or a strategy has answered.
+  void look_again() { files_.look_again(); }
+
+  // Answers what changes nothing. Requires: the table is this coordinator's.
+  void serve(Now now);
+  // A change waits for a review.
+  bool has_change() const;
+  // Begins a review. It puts policies, pins or a deployment into the update, or gives a move for the planner,
+  // or neither.
+  std::optional<MoveCommand> review(Update& update, Now now);
+  // The update of the last review counts, or was empty.
+  void counted(const Update& update, Now now);
+  // When a review is due to end a pause.
+  std::int64_t review_due_ms() const { return pause_ends_ms_; }
+
+  // Gives the replies. Requests that have waited too long get theirs.
+  void send(Now now, Outputs& outputs);
+  // The coordinator ends: all get theirs.
+  void end(Outputs& outputs) { send({never_ms, 0}, outputs); }
+  std::int64_t wakeup_ms() const;
+
+ private:
+  struct Pending {
+    enum class State : std::uint8_t { waiting, planning, writing };
+
+    bool waits_for_review() const;
+
+    Request request;
+    std::int64_t deadline_ms = 0;
+    State state = State::waiting;
+  };
+  // Gives the reply once the change counts.
+  using Then = std::function<Reply(Now)>;
+
+  void plan(RequestId id, const PlanRequest& request, Now now);
+  void review_pauses(Update& update, Now now);
+  Result<Then> apply(const ApplyRequest& request, Update& update, Now now);
+  Result<Then> move(const MoveRequest& request, std::optional<MoveCommand>& order, Now now);
+  Result<Then> pin(const PinsRequest& request, Update& update) const;
+  Result<Then> pause(const PauseRequest& request, Update& update, Now now);
+  Result<Then> deploy(const DeployRequest& request, Update& update) const;
+  void free_capacity(Update& update) const;
+  void reply(RequestId id, Result<Reply> reply);
+
+  const CoordinatorState& known_;
+  Targets& targets_;
+  const History& history_;
+  Plans plans_;
+  Files files_;
+  std::map<RequestId, Pending> pending_;
+  std::optional<std::pair<RequestId, Then>> writing_;
+  bool has_changed_ = false;  // in the last review; the next one is the planner's
+  std::int64_t pause_ends_ms_ = never_ms;
+  std::vector<Replied> replies_;
+};
+
+}  // namespace shoal::sharding

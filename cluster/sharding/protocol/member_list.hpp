@@ -1,0 +1,109 @@
+#pragma once
+// MemberList: the members as sharding needs them: who answers, and who can no longer run anything.
+//
+// A member is gone when it is exiting, when another incarnation is a member at its address, or
+// `removal_margin_ms` after it was seen down or removed. Until then it is only unreachable: it may be the
+// losing side of a split, which has yet to end. Where an operator has downed it before it was unreachable for
+// `stable_after_ms`, the margin begins only then.
+//
+// Bounds: the living members, and removed ones for the margin.
+
+#include <cstdint>
+#include <limits>
+#include <map>
+#include <memory>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "cluster/membership/member_table.hpp"
+#include "cluster/membership/outputs.hpp"
+#include "cluster/sharding/protocol/config.hpp"
+#include "cluster/sharding/protocol/home.hpp"
+
+namespace shoal::sharding {
+
+// What the membership of this host knows. Requires: all members run with `holds_leave`.
+struct MembersView {
+  const cluster::MemberTable& table;
+  // All since the last view. A member may exit and be removed between two views.
+  std::span<const cluster::MemberEvent> events;
+  // As `Agreement` and `Membership` say them.
+  bool is_acknowledged = false;
+  bool would_go_on = true;
+  std::int64_t stable_after_ms = 0;
+  std::int64_t removal_margin_ms = 0;
+};
+
+enum class Presence : std::uint8_t { reachable, unreachable, gone };
+
+class MemberList {
+ public:
+  struct Entry {
+    bool has_ended() const { return state >= cluster::MemberState::down || presence == Presence::gone; }
+
+    std::shared_ptr<const cluster::Profile> profile;
+    cluster::MemberState state = cluster::MemberState::joining;
+    Presence presence = Presence::reachable;
+    std::int64_t silent_since_ms = 0;  // while it is unreachable
+    std::int64_t gone_ms = never_ms;
+    bool left_during_join = false;
+  };
+
+  explicit MemberList(Uid self) : self_(self) {}
+
+  void follow(const MembersView& view, std::int64_t now_ms);
+  void tick(std::int64_t now_ms);
+  std::int64_t wakeup_ms() const { return wakeup_ms_; }
+  // Grows with each change.
+  std::uint64_t revision() const { return revision_; }
+
+  Uid self() const { return self_; }
+  const std::map<Uid, Entry>& entries() const { return entries_; }
+  const Entry* find(Uid member) const;
+  // A member that this host has never seen was removed before this host joined. So it is gone after the
+  // margin, and at once where this host is the first member: then it was of an earlier run of the cluster.
+  Presence presence(Uid member) const;
+  bool are_strangers_gone() const { return are_strangers_gone_; }
+  bool is_living(Uid member) const;  // neither down nor removed
+  bool is_leaving(Uid member) const;
+  // It began to leave, or was downed, before this host was up in an acknowledged view, so it may not know
+  // this host.
+  bool left_during_join(Uid member) const;
+  // All reachable members that are up or leaving have seen this host join, and it knows which of them leave.
+  bool is_join_known() const { return is_join_known_; }
+  // All reachable members that are up or leaving have seen this host leave, and it knows whom they had let
+  // in.
+  bool is_leave_known() const { return is_leave_known_; }
+  // Those that are up and reachable, the oldest first.
+  const std::vector<Uid>& active() const { return active_; }
+  // Those that are reachable, and join or are up: a host that leaves may give them its shards.
+  const std::vector<Uid>& heirs() const { return heirs_; }
+  // This host knows every member that is up, its side of a split would go on, and no split has just healed.
+  bool may_decide() const { return knows_all_ && would_go_on_ && !is_healing_; }
+  bool would_go_on() const { return would_go_on_; }
+  std::string name_of(Uid member) const;
+
+ private:
+  void take_members(const MembersView& view, std::int64_t now_ms);
+  static void silence(Entry& entry, const MembersView& view, std::int64_t now_ms);
+  void update_presence(std::int64_t now_ms);
+
+  Uid self_;
+  std::map<Uid, Entry> entries_;
+  std::vector<Uid> active_;
+  std::vector<Uid> heirs_;
+  std::uint64_t view_hash_ = 0;
+  bool knows_all_ = false;
+  bool is_join_known_ = false;
+  bool is_leave_known_ = false;
+  bool would_go_on_ = true;
+  bool is_healing_ = false;
+  std::int64_t healed_ms_ = std::numeric_limits<std::int64_t>::min();
+  bool are_strangers_gone_ = false;
+  std::int64_t strangers_gone_ms_ = never_ms;
+  std::int64_t wakeup_ms_ = never_ms;
+  std::uint64_t revision_ = 0;
+};
+
+}  // namespace shoal::sharding

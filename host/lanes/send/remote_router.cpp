@@ -1,0 +1,385 @@
+#include "host/lanes/send/remote_router.hpp"
+
+#include <algorithm>
+#include <map>
+
+namespace shoal::lanes {
+namespace {
+
+constexpr std::size_t waiting_bytes_to_hold_records = 1024 * 1024;
+constexpr std::size_t waiting_bytes_to_hold_messages = HostQueues::queue_bytes_max / 2;
+constexpr const char* why_ending = "the host ends before it has left";
+constexpr std::int64_t moves_interval_ns = 5 * ns_per_ms;
+// The last replies of a member have been taken so long after it was removed.
+constexpr std::int64_t removed_timeout_ns = 200 * ns_per_ms;
+
+}  // namespace
+
+RemoteRouter::RemoteRouter(LaneContext& ctx, AskTable& asks, DeadLetters& dead_letters)
+    : ctx_(ctx),
+      asks_(ctx, asks),
+      ask_table_(asks),
+      dead_letters_(dead_letters),
+      self_{static_cast<std::uint16_t>(ctx.options.index.value), this_host},
+      routes_(members_, std::chrono::nanoseconds(ctx.options.handover_timeout).count()),
+      queues_({ctx.options.hosts.get(), &members_, ctx.options.index, ctx.options.lane_count,
+               [this](HostIndex to, const Envelope& ask) { asks_.note(ask, AskTarget::Place::sent, to); }}) {}
+
+std::set<ShardKey> RemoteRouter::follow(const std::shared_ptr<const Homes>& homes) {
+  const std::set<HostIndex> answered = members_.reachable();
+  const std::set<HostIndex> before = members_.unreachable();
+  members_.follow(homes);
+  routes_.follow(homes);
+  queues_.follow();
+  farewells_.follow(*homes);
+  run_due_ns_ = farewells_due_ns_ = 0;
+  const std::set<HostIndex>& unreachable = members_.unreachable();
+  if (!std::ranges::includes(before, unreachable)) fail_asks_of_vanished();
+  const auto has_ended = [this](HostIndex host) { return members_.has_ended(host); };
+  if (std::ranges::any_of(answered, has_ended) || std::ranges::any_of(before, has_ended))
+    removed_ns_ = ctx_.steady_ns();
+
+  std::set<ShardKey> reached;
+  if (std::ranges::includes(unreachable, before)) return reached;
+  for (const auto& [type, shards] : homes->types) {
+    for (std::uint32_t shard = 0; shard < shards.size(); ++shard) {
+      const std::optional<HostIndex> host = members_.number_of(shards[shard].host);
+      if (host && before.contains(*host) && !unreachable.contains(*host))
+        reached.emplace(type, ShardId{shard});
+    }
+  }
+  return reached;
+}
+
+// --- Sending
+
+// An acknowledgement that finds its queue full is lost: its tells come again. A resume is always queued,
+// since its receiver would wait for ever.
+bool RemoteRouter::takes_answer(const Envelope& envelope) {
+  const HostIndex host = goes_to_asker(envelope.kind()) ? envelope.reply_to().host : envelope.sender().host;
+  if (host == this_host) return false;
+  if (queues_.has_capacity(host, envelope) || envelope.kind() == EnvelopeKind::resume) {
+    queues_.add(host, envelope);
+  } else if (envelope.kind() == EnvelopeKind::reply) {
+    dead_letters_.add_reply(envelope);
+  } else if (envelope.kind() == EnvelopeKind::returned) {
+    refuse(envelope, DeadLetterReason::overloaded,
+           "its shard has moved, and its sender's host takes nothing");
+  }
+  return true;
+}
+
+// A reliable tell does not wait here: it is sent again when its shard has a home.
+void RemoteRouter::hold(const Envelope& message) {
+  if (message.has_tell_mark()) return;
+  const ShardKey key = shard_key_of(message);
+  const std::int64_t now_ns = ctx_.steady_ns();
+  if (message.kind() == EnvelopeKind::ask && routes_.is_beyond_split(key))
+    return refuse(message, DeadLetterReason::no_shard, routes_.why(key));
+  if (!routes_.hold(message, now_ns))
+    return refuse(message, DeadLetterReason::overloaded, "too many messages wait, and " + routes_.why(key));
+  count(ctx_.counters.remote.held);
+  asks_.note(message, AskTarget::Place::waits, this_host);
+  weigh(now_ns);
+}
+
+[[gnu::flatten]] void RemoteRouter::enqueue(HostIndex host, const Envelope& message) {
+  if (!members_.unreachable().empty() && members_.is_lost(host)) [[unlikely]] {
+    if (message.has_tell_mark()) return;
+    if (message.kind() == EnvelopeKind::ask && routes_.is_beyond_split(shard_key_of(message)))
+      return refuse(message, DeadLetterReason::no_shard, routes_.why(shard_key_of(message)));
+  }
+  if (!queues_.has_capacity(host, message)) [[unlikely]] {
+    const std::string why = routes_.why(shard_key_of(message));
+    return refuse(
+        message, DeadLetterReason::overloaded,
+        "too many messages wait, and " + (why.empty() ? "the home of their shard takes none" : why));
+  }
+  queues_.add(host, message);
+  if (message.kind() == EnvelopeKind::ask) asks_.note(message, AskTarget::Place::waits, this_host);
+}
+
+// Sends a marker, or a message that has had its room while it waited.
+void RemoteRouter::send(const Routes::Target& target, Envelope& envelope) {
+  envelope.set_route(self_, target.decision);
+  if (target.host != this_host) return queues_.add(target.host, envelope);
+  // The type may have been known without its module when the message was made.
+  if (envelope.is_message() &&
+      !ctx_.catalogue.at(envelope.type()).takes(envelope.message(), envelope.codec()))
+    envelope.set_kind(EnvelopeKind::incompatible);
+  asks_.note(envelope, AskTarget::Place::here, this_host);
+  local_.add(envelope);
+}
+
+void RemoteRouter::flush() {
+  if (has_ended_tells()) owe_ended_tells();
+  if (!queues_.is_busy()) return;
+  const std::int64_t now_ns = ctx_.steady_ns();
+  count(ctx_.counters.remote.sent, queues_.flush(now_ns));
+  weigh(now_ns);
+}
+
+[[gnu::noinline]] void RemoteRouter::refuse(const Envelope& message, DeadLetterReason reason,
+                                            std::string text) {
+  if (message.has_tell_mark()) return;
+  count(ctx_.counters.remote.refused);
+  if (refused_.empty() || refused_.back().reason != reason || refused_.back().text != text)
+    refused_.push_back({reason, std::move(text), {}});
+  refused_.back().messages.add(message);
+}
+
+// --- Receiving
+
+void RemoteRouter::batch_ended(MessageBatch& message_batch) {
+  if (message_batch.credit.tells > 0) add_ended(message_batch.from, message_batch.credit.tells);
+  if (message_batch.has_waited)
+    message_batch.envelopes.for_each([this](const Envelope& envelope) { taken_up(envelope); });
+}
+
+void RemoteRouter::add_ended(const Envelope& envelope, std::int64_t tells) {
+  if (envelope.is_message() && envelope.is_plain_tell()) add_ended(envelope.sender(), tells);
+}
+
+void RemoteRouter::add_ended(const LaneAddress& sender, std::int64_t tells) {
+  if (sender.host != this_host) ended_tells_[{ctx_.held.newest_number(), sender}] += tells;
+}
+
+// The mail may still have tells that go back, and those leave before their credit.
+void RemoteRouter::owe_ended_tells() {
+  if (!ctx_.outgoing().empty()) return;
+  for (; has_ended_tells(); ended_tells_.erase(ended_tells_.begin()))
+    queues_.owe_tells(ended_tells_.begin()->first.second, ended_tells_.begin()->second);
+}
+
+// A reliable tell comes again by itself.
+void RemoteRouter::give_back(const Envelope& envelope, DecisionStamp decision) {
+  if (envelope.has_tell_mark()) return;
+  if (envelope.is_message() && farewells_.has_departed(envelope.sender())) {
+    ctx_.outgoing().add_copy(envelope, nullptr);
+    return;
+  }
+  if (envelope.is_message() && members_.has_ended(envelope.sender().host))
+    return refuse(envelope, DeadLetterReason::no_shard, "its shard has moved, and its sender's host is gone");
+  Envelope& back = ctx_.outgoing().add_copy(envelope, nullptr);
+  back.set_kind(envelope.is_message() ? EnvelopeKind::returned : EnvelopeKind::echo);
+  back.set_route(envelope.sender(), decision);
+}
+
+void RemoteRouter::echo_staying(const Envelope& marker, DecisionStamp decision) {
+  EnvelopeBuffer made;
+  Envelope& echo = made.add({.kind = EnvelopeKind::echo,
+                             .type = marker.type(),
+                             .shard = marker.shard(),
+                             .message = MessageNumber{decision - marker.decision()}});
+  echo.set_route(marker.sender(), marker.decision());
+  ctx_.outgoing().add_copy(echo, nullptr);
+}
+
+void RemoteRouter::signal(EnvelopeKind kind, const ShardKey& key, const LaneAddress& to,
+                          DecisionStamp decision) {
+  EnvelopeBuffer made;
+  Envelope& envelope = made.add({.kind = kind, .type = key.first, .shard = key.second});
+  envelope.set_route(to, decision);
+  ctx_.outgoing().add_copy(envelope, nullptr);
+}
+
+void RemoteRouter::hear(Envelope& envelope) {
+  const Routes::Target from{shard_key_of(envelope), envelope.sender().host, envelope.decision()};
+  switch (envelope.kind()) {
+    case EnvelopeKind::forwarded:
+      return asks_.hear(envelope, [this](const AskTarget& to) {
+        routes_.use({{to.type, to.shard}, to.host, to.decision});
+        return has_vanished(to.host);
+      });
+    case EnvelopeKind::returned:
+      returned(envelope);
+      break;
+    case EnvelopeKind::echo:
+      routes_.echoed(envelope, ctx_.steady_ns());
+      break;
+    case EnvelopeKind::pause:
+      routes_.pause(from);
+      break;
+    case EnvelopeKind::resume:
+      routes_.resume(from);
+      break;
+    case EnvelopeKind::farewell_echo:
+      farewells_.echoed(from.host, envelope.message().value);
+      break;
+    default:
+      farewells_.hear(envelope.sender(), envelope.decision());
+  }
+  run_due_ns_ = farewells_due_ns_ = 0;
+}
+
+void RemoteRouter::returned(Envelope& message) {
+  message.set_kind(message.reply_to().somebody() ? EnvelopeKind::ask : EnvelopeKind::tell);
+  count(ctx_.counters.remote.returned);
+  add_ended(message, 1);
+  put_back(message.sender().host, message);
+}
+
+void RemoteRouter::put_back(HostIndex from, const Envelope& message) {
+  if (routes_.put_back(from, message, ctx_.steady_ns()))
+    return asks_.note(message, AskTarget::Place::waits, this_host);
+  refuse(message, DeadLetterReason::home_lost,
+         "it came back from a former home after newer messages had gone to the next one");
+}
+
+// --- Moves and time
+
+std::set<ShardKey> RemoteRouter::run(bool is_quiet) {
+  const std::int64_t now_ns = ctx_.steady_ns();
+  if (now_ns < run_due_ns_) return {};
+  run_due_ns_ = now_ns + moves_interval_ns;
+
+  for (const Routes::Target& former : routes_.take_markers(now_ns)) {
+    EnvelopeBuffer marker;
+    send(former,
+         marker.add({.kind = EnvelopeKind::marker, .type = former.key.first, .shard = former.key.second}));
+  }
+  if (const auto lost = routes_.take_cut(now_ns, is_quiet); !lost.empty()) cut(lost);
+  std::set<ShardKey> reached;
+  for (Routes::Opened& opened : routes_.take_opened(now_ns)) {
+    const auto send_on = [&](Envelope& message) { send(opened.target, message); };
+    opened.returned.for_each(send_on);
+    opened.held.for_each(send_on);
+    reached.insert(opened.target.key);
+  }
+  weigh(now_ns);
+  return reached;
+}
+
+// No echo leaves while a shard closes: else some of a sender's messages would go back, and later ones on.
+void RemoteRouter::run_farewells() {
+  const std::int64_t now_ns = ctx_.steady_ns();
+  if (now_ns < farewells_due_ns_) return;
+  farewells_due_ns_ = now_ns + moves_interval_ns;
+
+  bool closes = false;
+  ctx_.shards.for_each([&](const Shard& shard) {
+    closes = closes || routes_.is_outdated({shard.type_number(), shard.id()}, shard.decision());
+  });
+  EnvelopeBuffer made;
+  const auto is_done_with = [&](HostIndex host) { return !closes && !routes_.uses(host); };
+  for (const LaneAddress& departed : farewells_.take_departed(is_done_with)) {
+    routes_.retire(departed.host);
+    queues_.depart(departed.host);
+    Envelope& echo =
+        made.add({.kind = EnvelopeKind::farewell_echo, .message = MessageNumber{ctx_.options.lane_count}});
+    echo.set_route(departed, 0);
+    ctx_.outgoing().add_copy(echo, nullptr);
+  }
+
+  const bool holds_nothing = farewells_.is_leaving() && !routes_.has_moves() && ctx_.outgoing().bytes() == 0;
+  if (holds_nothing) {
+    for (const HostIndex host : farewells_.take_unsaid())
+      send({{}, host, farewells_.version()}, made.add({.kind = EnvelopeKind::farewell}));
+  }
+  const bool is_flushed = holds_nothing && farewells_.is_echoed() && queues_.is_all_taken();
+  is_parting_ = is_parting_ || is_flushed;
+  ctx_.counters.remote.has_parted = is_flushed && ask_table_.external() == 0;
+}
+
+// What has not left for these former homes goes to the next ones. What has left may have run.
+void RemoteRouter::cut(const std::vector<Routes::Target>& targets) {
+  std::map<ShardKey, DecisionStamp> decisions;
+  std::set<HostIndex> hosts;
+  for (const Routes::Target& target : targets) {
+    decisions.emplace(target.key, target.decision);
+    asks_.give_up(target.key.first, target.key.second, target.decision);
+    if (target.host != this_host) hosts.insert(target.host);
+  }
+  for (const HostIndex host : hosts) {
+    queues_.take_back(host, [&](const Envelope& envelope) {
+      if (!decisions.contains(shard_key_of(envelope))) return false;
+      if (envelope.is_message() && !envelope.has_tell_mark()) put_back(host, envelope);
+      return true;
+    });
+    queues_.miss_echo(host);
+    if (members_.is_lost(host)) doubt_tells_to(host);
+  }
+  asks_.fail([&decisions](const AskTarget& to) {
+    const auto found = decisions.find({to.type, to.shard});
+    return found != decisions.end() && !is_older(found->second, to.decision);
+  });
+}
+
+void RemoteRouter::doubt_tells_to(HostIndex host) {
+  count_in_doubt(queues_.take_tells_in_doubt(host),
+                 "were on their way to a host that was lost, or waited there");
+}
+
+void RemoteRouter::count_in_doubt(std::uint64_t tells, std::string_view how) {
+  count(ctx_.counters.remote.in_doubt, tells);
+  if (tells > 0) dead_letters_.add_in_doubt(tells, how);
+}
+
+// It does not answer or is removed, and has not left in good order.
+bool RemoteRouter::has_vanished(HostIndex host) const {
+  return (members_.unreachable().contains(host) || members_.has_ended(host)) &&
+         !farewells_.has_departed(host);
+}
+
+void RemoteRouter::fail_asks_of_vanished() {
+  asks_.fail([this](const AskTarget& to) { return has_vanished(to.host); });
+}
+
+void RemoteRouter::tick() {
+  const std::int64_t now_ns = ctx_.steady_ns();
+  // The lane's table may have been older than that of a lane which has forwarded an ask.
+  asks_.tick([this](const AskTarget& to) { routes_.use({{to.type, to.shard}, to.host, to.decision}); });
+  if (removed_ns_ && now_ns - *removed_ns_ >= removed_timeout_ns) {
+    removed_ns_.reset();
+    fail_asks_of_vanished();
+  }
+  for (const HostIndex host : queues_.hosts_with_tells()) {
+    if (!removed_ns_ && members_.find(host) == nullptr) doubt_tells_to(host);
+  }
+  refuse_all(queues_.tick(now_ns), "its shard has moved, and its sender's host is gone");
+  weigh(now_ns);
+  ctx_.counters.remote.held_bytes = routes_.held_bytes() + queues_.bytes();
+}
+
+std::string RemoteRouter::why_unanswered(const Ask& ask) const {
+  return ask.target.place == AskTarget::Place::here ? "" : routes_.why({ask.target.type, ask.target.shard});
+}
+
+bool RemoteRouter::is_recent(std::optional<std::int64_t> since_ns, std::int64_t now_ns) const {
+  return since_ns && now_ns - *since_ns < std::chrono::nanoseconds(ctx_.options.tell_hold).count();
+}
+
+// Messages go on running while a shard moves, since its echo comes among them. Credits do not.
+void RemoteRouter::weigh(std::int64_t now_ns) {
+  is_congested_ = queues_.waits_since_ns(waiting_bytes_to_hold_records) ||
+                  routes_.held_since_ns(waiting_bytes_to_hold_records);
+  holds_messages_ = is_recent(queues_.waits_since_ns(waiting_bytes_to_hold_messages), now_ns);
+  holds_records_ = is_recent(queues_.waits_since_ns(waiting_bytes_to_hold_records), now_ns) ||
+                   is_recent(routes_.held_since_ns(waiting_bytes_to_hold_records), now_ns);
+}
+
+bool RemoteRouter::is_drained() const {
+  const std::int64_t now_ns = ctx_.steady_ns();
+  return local_.empty() && !is_recent(routes_.marked_ns(), now_ns) &&
+         !is_recent(queues_.waits_since_ns(0), now_ns) && !is_recent(routes_.held_since_ns(0), now_ns);
+}
+
+void RemoteRouter::refuse_all(EnvelopeBuffer envelopes, const std::string& text) {
+  envelopes.for_each([&](const Envelope& envelope) {
+    if (envelope.is_message() || envelope.kind() == EnvelopeKind::returned)
+      refuse(envelope, DeadLetterReason::no_shard, text);
+  });
+}
+
+void RemoteRouter::end() {
+  for (EnvelopeBuffer& waiting : routes_.take_all()) refuse_all(std::move(waiting), why_ending);
+  refuse_all(queues_.take_all(), why_ending);
+  asks_.give_up([this](const AskTarget& to) { return !queues_.has_taken_sent(to.host); });
+  for (const HostIndex host : queues_.hosts_with_tells()) {
+    if (members_.is_lost(host)) doubt_tells_to(host);
+  }
+  owe_ended_tells();
+  queues_.pay_all();
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,228 @@
+#include "host/sharding/shard_reconciler.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "cluster/sharding/protocol/wire.hpp"
+#include "host/sharding/conversion.hpp"
+
+namespace shoal::host_sharding {
+
+namespace {
+
+// Troubles come with time alone, and a link that was refused is asked for again.
+constexpr std::int64_t look_interval_ms = 500;
+constexpr std::int64_t parting_interval_ms = 10;
+
+lanes::ShardHome home_for_lanes(const sharding::Home& home, const sharding::MemberList& member_list) {
+  lanes::ShardHome made{
+      home.owner.member.value, home.owner.decision.number, !home.former.exists(), {}, home.is_overdue};
+  if (!home.owner.exists() || home.is_overdue) {
+    made.why = home.text.empty() ? "no home is decided yet" : home.text;
+  } else if (home.former.member == home.owner.member) {
+    made.why = "it comes back to " + member_list.name_of(home.owner.member) + ", which still closes it";
+  } else if (home.former.exists()) {
+    made.why = "it moves from " + member_list.name_of(home.former.member) + " to " +
+               member_list.name_of(home.owner.member);
+  }
+  return made;
+}
+
+}  // namespace
+
+ShardReconciler::ShardReconciler(Options options)
+    : options_(std::move(options)),
+      sharding_(options_.self, options_.config),
+      types_(options_.role_of),
+      // The other half is for the commit, the last turns and the log, before the shard is taken by force.
+      shards_(*options_.lanes, std::chrono::milliseconds(options_.config.handover_timeout_ms / 2),
+              options_.wake) {
+  if (options_.log) log_.emplace(std::move(options_.log));
+  options_.lanes->on_type_opened(options_.wake);
+}
+
+void ShardReconciler::follow(const sharding::MembersView& members, std::int64_t now_ms) {
+  downed_.follow(members.events);
+  sharding_.follow(members, now_ms);
+  std::map<cluster::Uid, Peer> peers;
+  for (const cluster::Member& member : members.table.members()) {
+    if (member.uid() == options_.self) continue;
+    const bool is_reachable = !member.health.is_unreachable() && member.state != cluster::MemberState::down;
+    const auto known = peers_.find(member.uid());
+    peers[member.uid()] = {member.profile, is_reachable,
+                           known == peers_.end() ? nullptr : known->second.link};
+  }
+  peers_ = std::move(peers);
+  owes_homes_ = true;
+}
+
+Result<void> ShardReconciler::receive(cluster::Uid from, std::string_view bytes, std::int64_t now_ms) {
+  const Result<sharding::Message> message = sharding::decode(bytes);
+  Result<void> taken =
+      message ? sharding_.receive(from, message.value(), now_ms) : Result<void>(message.error());
+  if (!taken) ++refused_messages_;
+  return taken;
+}
+
+Result<void> ShardReconciler::receive_section(cluster::Uid from, std::string_view bytes) {
+  if (!downed_.contains(from)) return options_.lanes->receive(from.value, bytes);
+  ++refused_messages_;
+  return error(ErrorCode::refused, "the cluster has downed that host: end its process, and start it again");
+}
+
+void ShardReconciler::step(sharding::Now now) {
+  if (types_.offer(*options_.lanes, sharding_)) owes_homes_ = true;
+  shards_.answer(sharding_.region(), now.ms);
+  if (shards_.has_broken_journal()) sharding_.journal_broke();
+  if (log_) log_->poll(sharding_);
+  measure(now.ms);
+  strategies_.poll(sharding_);
+  do {
+    outputs_.clear();
+    sharding_.step(now, outputs_);
+    for (const sharding::Send& each : outputs_.sends) send(each);
+    strategies_.carry_out(outputs_);
+    for (sharding::Replied& each : outputs_.replies) replies_.push_back(std::move(each));
+    part(now.ms);
+    tell_homes();
+  } while (carry_out(now.ms));
+  publish(now);
+  next_look_ms_ = now.ms + (sharding_.may_leave() && !has_parted_ ? parting_interval_ms : look_interval_ms);
+}
+
+std::int64_t ShardReconciler::wakeup_ms() const { return std::min(sharding_.wakeup_ms(), next_look_ms_); }
+
+void ShardReconciler::send(const sharding::Send& send) {
+  const std::string bytes = sharding::encode(send.message);
+  for (const cluster::Uid to : send.to) {
+    if (const auto peer = peers_.find(to); peer != peers_.end()) options_.send(*peer->second.profile, bytes);
+  }
+}
+
+// It needs no wakeup of its own, since a look comes every `look_interval_ms`.
+void ShardReconciler::measure(std::int64_t now_ms) {
+  if (measured_ms_ && now_ms - *measured_ms_ < sharding::measure_interval_ms) return;
+  if (measured_ms_) options_.lanes->weigh(now_ms - *measured_ms_);
+  measured_ms_ = now_ms;
+  sharding_.measure({options_.resident_bytes(), options_.memory_bytes_max, shards_.measures()}, now_ms);
+}
+
+// Where shards close where they are, no message has anywhere to go.
+void ShardReconciler::part(std::int64_t now_ms) {
+  if (has_parted_ || !sharding_.may_leave()) return;
+  if (!parts_until_ms_) {
+    parts_until_ms_ = now_ms + options_.config.handover_timeout_ms;
+    owes_homes_ = true;
+  }
+  has_parted_ = sharding_.region().closes_all() || options_.lanes->has_parted();
+  if (has_parted_ || now_ms < *parts_until_ms_) return;
+  spdlog::warn(
+      "sharding: a member has not confirmed the leave or the last messages, this host exits without that");
+  has_parted_ = true;
+}
+
+void ShardReconciler::tell_homes() {
+  for (auto& [uid, peer] : peers_) {
+    if (peer.link) continue;
+    peer.link = options_.link_to(*peer.profile);
+    if (peer.link) owes_homes_ = true;
+  }
+  const sharding::Decision version = sharding_.table().version();
+  if (std::exchange(homes_version_, version) != version) owes_homes_ = true;
+  if (!std::exchange(owes_homes_, false)) return;
+  auto homes = std::make_shared<lanes::Homes>();
+  homes->version = version.number;
+  homes->is_join_known = sharding_.member_list().is_join_known();
+  homes->is_leaving = parts_until_ms_.has_value();
+  homes->is_leave_known = sharding_.member_list().is_leave_known();
+  homes->goes_on = sharding_.member_list().would_go_on();
+  for (const auto& [uid, peer] : peers_) {
+    if (!peer.link) continue;
+    homes->members.push_back({uid.value, peer.profile->name, peer.is_reachable, peer.link,
+                              sharding_.member_list().left_during_join(uid)});
+  }
+  for (const auto& [number, type] : sharding_.table().types()) {
+    if (types_.differs(number, type.spec)) continue;
+    std::vector<lanes::ShardHome>& of_type = homes->types[to_lanes(number)];
+    of_type.reserve(type.homes.size());
+    for (const sharding::Home& home : type.homes)
+      of_type.push_back(home_for_lanes(home, sharding_.member_list()));
+  }
+  options_.lanes->follow(std::move(homes));
+}
+
+// True where an order has its answer already, so that another step is due.
+bool ShardReconciler::carry_out(std::int64_t now_ms) {
+  bool is_answered = false;
+  std::size_t closed = 0;
+  std::size_t opened = 0;
+  for (const sharding::ShardCommand& order : outputs_.shards) {
+    if (order.kind == sharding::ShardCommand::Kind::close) {
+      shards_.close(order.key);
+      ++closed;
+    } else if (open(order)) {
+      ++opened;
+    } else {
+      sharding_.region().lost(order.key, now_ms);
+      is_answered = true;
+    }
+  }
+  if (opened + closed > 0) spdlog::info("sharding: {} shards open here, {} close", opened, closed);
+  for (const sharding::LogCommand& order : outputs_.log) {
+    if (log_) {
+      log_->carry_out(order);
+    } else if (order.kind != sharding::LogCommand::Kind::release) {
+      sharding_.log_lost(order.attempt, "this host has no journal");
+      is_answered = true;
+    }
+  }
+  return (log_ && log_->poll(sharding_)) || is_answered;
+}
+
+// False where the table gives this host a shard of a type that it has not offered in that shape, or has
+// withdrawn.
+bool ShardReconciler::open(const sharding::ShardCommand& order) {
+  const sharding::HomeTable& table = sharding_.table();
+  auto type = types_.find(order.key.type, table.find(order.key.type)->spec);
+  if (!type || !shards_.open(std::move(type), order)) return false;
+  const auto cause = static_cast<std::size_t>(table.find(order.key)->cause);
+  const bool is_new = std::exchange(opened_with_[order.key], order.decision) != order.decision;
+  if (is_new && cause < moves_.size()) ++moves_[cause];
+  return true;
+}
+
+// The view stays as it is where nothing in it has changed. `moves_` changes only with the region.
+void ShardReconciler::publish(sharding::Now now) {
+  std::vector<std::string> issues = sharding_.issues(now.ms);
+  issues.insert(issues.begin(), types_.refusals().begin(), types_.refusals().end());
+  const sharding::HomeTable& table = sharding_.table();
+  const Revisions revisions{table.version(), sharding_.coordinator(), sharding_.member_list().revision(),
+                            sharding_.region().revision(), refused_messages_.load()};
+  if (std::exchange(published_, revisions) == revisions && issues == view_->issues &&
+      strategies_.failures() == view_->strategy_failures)
+    return;
+  auto view = std::make_shared<ShardingView>();
+  view->self = options_.self;
+  view->coordinator = sharding_.coordinator();
+  if (view->coordinator != view_->coordinator)
+    spdlog::info("sharding: {} is the coordinator", sharding_.member_list().name_of(view->coordinator));
+  const bool is_same = table.version() == view_->table->version();
+  view->table = is_same ? view_->table : std::make_shared<const sharding::HomeTable>(table);
+  for (const auto& [uid, entry] : sharding_.member_list().entries()) {
+    view->members.push_back({uid, entry.profile->name, entry.profile->address, entry.state, entry.presence});
+  }
+  for (const auto& [key, entry] : sharding_.region().entries()) {
+    const auto before = view_->shards.find(key);
+    const bool stays = before != view_->shards.end() && before->second.phase == entry.shard.phase;
+    view->shards[key] = stays ? before->second : ShardingView::Shard{entry.shard.phase, now.wall_ms};
+  }
+  view->issues = std::move(issues);
+  view->moves = moves_;
+  view->strategy_failures = strategies_.failures();
+  view->refused_messages = refused_messages_;
+  view_ = std::move(view);
+}
+
+}  // namespace shoal::host_sharding

@@ -1,0 +1,217 @@
+#include "journal/kafka/kafka_topic_monitor.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace shoal::journal {
+
+Result<std::unique_ptr<KafkaTopicMonitor>> KafkaTopicMonitor::start(Options options) {
+  SHOAL_TRY(admin, KafkaAdmin::create(options.client));
+  return std::unique_ptr<KafkaTopicMonitor>(new KafkaTopicMonitor(std::move(options), std::move(admin)));
+}
+
+KafkaTopicMonitor::KafkaTopicMonitor(Options options, std::unique_ptr<KafkaAdmin> admin)
+    : options_(std::move(options)),
+      admin_(std::move(admin)),
+      look_at_(std::chrono::steady_clock::now() + options_.look_again_after),
+      thread_([this] { run(); }) {}
+
+KafkaTopicMonitor::~KafkaTopicMonitor() { stop(); }
+
+void KafkaTopicMonitor::stop() {
+  {
+    const std::lock_guard lock(mutex_);
+    is_stopping_ = true;
+  }
+  changed_.notify_one();
+  if (thread_.joinable()) thread_.join();
+}
+
+void KafkaTopicMonitor::add_wake(std::function<void()> wake) {
+  const std::lock_guard lock(mutex_);
+  wakes_.push_back(std::move(wake));
+}
+
+void KafkaTopicMonitor::keep(KafkaAdmin::TopicRequest request) {
+  request.replication_factor = options_.replication_factor;
+  const std::string type = request.type;
+  {
+    const std::lock_guard lock(mutex_);
+    topics_[type] = {std::move(request), std::nullopt,
+                     "the journal's topic of type " + type + " has not been looked at yet"};
+    to_try_.push_back(type);
+  }
+  changed_.notify_one();
+}
+
+std::string KafkaTopicMonitor::writer_of(const std::string& type) const {
+  const std::lock_guard lock(mutex_);
+  const auto at = topics_.find(type);
+  return at == topics_.end() ? "" : text_of(at->second.request.writer);
+}
+
+std::optional<JournalId> KafkaTopicMonitor::journal_of(const std::string& type) const {
+  const std::lock_guard lock(mutex_);
+  const auto at = topics_.find(type);
+  return at == topics_.end() || !at->second.issue.empty() ? std::nullopt : at->second.journal;
+}
+
+std::string KafkaTopicMonitor::issue() const {
+  const std::lock_guard lock(mutex_);
+  std::string text;
+  for (const auto& [type, topic] : topics_) {
+    if (!topic.issue.empty()) text += (text.empty() ? "" : "; ") + topic.issue;
+  }
+  return text.empty() ? unanswered_ : text;
+}
+
+void KafkaTopicMonitor::watch(const std::string& type) {
+  {
+    const std::lock_guard lock(mutex_);
+    if (std::exchange(topics_.at(type).is_watched, true)) return;
+    ask_ends_at_ = std::chrono::steady_clock::now();
+  }
+  changed_.notify_one();
+}
+
+std::shared_ptr<const KafkaEnds> KafkaTopicMonitor::ends_after(std::uint64_t& revision) const {
+  if (revision == ends_revision_) return nullptr;
+  const std::lock_guard lock(mutex_);
+  revision = ends_revision_;
+  return ends_;
+}
+
+// A broker that does not answer is named by `look`.
+void KafkaTopicMonitor::ask_ends() {
+  std::map<std::string, std::uint32_t> shards;
+  std::unique_lock lock(mutex_);
+  for (const auto& [type, topic] : topics_) {
+    if (topic.is_watched && topic.issue.empty()) shards[type] = topic.request.shards;
+  }
+  lock.unlock();
+  auto ends = shards.empty() ? Result<KafkaEnds>(KafkaEnds{}) : admin_->ends(shards, options_.timeout);
+  lock.lock();
+  ask_ends_at_ = std::chrono::steady_clock::now() + options_.ask_ends_after;
+  if (!ends || (ends_ && *ends_ == ends.value())) return;
+  ends_ = std::make_shared<const KafkaEnds>(std::move(ends).value());
+  ++ends_revision_;
+  lock.unlock();
+  wake_all();
+}
+
+// The next topic to look at: new ones; after a while all that are not right, and now and then all. None: the
+// thread ends. Meanwhile it asks for the ends.
+std::optional<KafkaTopicMonitor::Topic> KafkaTopicMonitor::next_topic() {
+  std::unique_lock lock(mutex_);
+  auto try_at = std::chrono::steady_clock::now() + options_.try_again_after;
+  while (!is_stopping_) {
+    const auto now = std::chrono::steady_clock::now();
+    if (now >= ask_ends_at_) {
+      lock.unlock();
+      ask_ends();
+      lock.lock();
+      continue;
+    }
+    if (!to_try_.empty()) break;
+    if (now < try_at) {
+      changed_.wait_until(lock, std::min(try_at, ask_ends_at_));
+      continue;
+    }
+    try_at = now + options_.try_again_after;
+    const bool looks = now >= look_at_;
+    if (looks) look_at_ = now + options_.look_again_after;
+    for (const auto& [type, topic] : topics_) {
+      if (looks || !topic.issue.empty() || !unanswered_.empty()) to_try_.push_back(type);
+    }
+  }
+  if (is_stopping_) return std::nullopt;
+  const std::string type = to_try_.back();
+  to_try_.pop_back();
+  return topics_[type];
+}
+
+void KafkaTopicMonitor::run() {
+  while (const auto topic = next_topic()) {
+    if (topic->journal) {
+      look(*topic);
+    } else {
+      prepare(*topic);
+    }
+  }
+}
+
+void KafkaTopicMonitor::prepare(const Topic& topic) {
+  const auto outcome = admin_->prepare(topic.request, options_.timeout);
+  if (!outcome) return set_issue(topic, outcome.error().message);
+  for (const std::string& warning : outcome.value().warnings) {
+    options_.client.log(KafkaLogLevel::warning, warning);
+  }
+  {
+    const std::lock_guard lock(mutex_);
+    topics_[topic.request.type].journal = outcome.value().journal;
+  }
+  set_issue(topic, "");
+}
+
+// While nobody can tell, what was known last holds.
+void KafkaTopicMonitor::look(const Topic& topic) {
+  const auto topic_state = admin_->look(topic.request.type, *topic.journal, options_.timeout);
+  {
+    const std::lock_guard lock(mutex_);
+    unanswered_ = topic_state ? "" : topic_state.error().message;
+  }
+  if (!topic_state) return;
+  if (topic_state.value() == KafkaTopicState::kept) return look_at_settings(topic);
+  const std::string what = topic_state.value() == KafkaTopicState::gone ? " is gone" : " was made anew";
+  set_issue(topic, "the journal's topic " + options_.client.topic_prefix + topic.request.type + what +
+                       ", and with it what was in it: stop all hosts of this journal, delete the topic if "
+                       "it is there, and start them again to begin with an empty one");
+}
+
+// Once they are right, it is looked once more: Kafka may have been at it.
+void KafkaTopicMonitor::look_at_settings(const Topic& topic) {
+  const std::string& type = topic.request.type;
+  const std::string name = "the journal's topic " + options_.client.topic_prefix + type;
+  const auto set_back = admin_->set_back(type, options_.timeout);
+  if (!set_back && set_back.error().code != ErrorCode::refused) return;
+  const bool was_wrong = !set_back || !set_back.value().empty();
+  if (set_back && was_wrong) {
+    options_.client.log(KafkaLogLevel::warning,
+                        name + " had " + set_back.value() + ", which would lose records: it was set back");
+  }
+  if (set_back && !topic.issue.empty())
+    options_.client.log(KafkaLogLevel::info, name + " is as it must be again");
+  set_issue(topic, set_back ? "" : set_back.error().message);
+  if (!was_wrong && !topic.may_be_cut) return;
+  const auto cut = admin_->cut_shards(type, topic.request.shards, options_.timeout);
+  if (cut && !cut.value().empty()) {
+    options_.client.log(KafkaLogLevel::warning,
+                        name + " has lost what " + std::to_string(cut.value().size()) +
+                            " shards would recover from: their checkpoints write it anew");
+    for (const ShardId shard : cut.value()) {
+      for (const auto& tell : cuts_) tell({type_number(type), shard});
+    }
+  }
+  const std::lock_guard lock(mutex_);
+  topics_[type].may_be_cut = was_wrong || !cut || !cut.value().empty();
+}
+
+void KafkaTopicMonitor::set_issue(const Topic& topic, const std::string& issue) {
+  {
+    const std::lock_guard lock(mutex_);
+    std::string& known = topics_[topic.request.type].issue;
+    if (known == issue) return;
+    known = issue;
+  }
+  if (!issue.empty()) return options_.client.log(KafkaLogLevel::error, issue);
+  wake_all();
+}
+
+void KafkaTopicMonitor::wake_all() {
+  std::unique_lock lock(mutex_);
+  const std::vector<std::function<void()>> wakes = wakes_;
+  lock.unlock();
+  for (const auto& wake : wakes) wake();
+}
+
+}  // namespace shoal::journal
