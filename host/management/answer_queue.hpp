@@ -11,7 +11,7 @@
 #include <memory>
 #include <optional>
 
-#include "host/management/routes.hpp"
+#include "host/management/exchange.hpp"
 
 namespace shoal::management {
 

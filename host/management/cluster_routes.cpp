@@ -13,6 +13,7 @@
 #include "host/management/request_body.hpp"
 #include "host/management/request_guard.hpp"
 #include "host/management/route_call.hpp"
+#include "host/management/routes.hpp"
 
 namespace shoal::management {
 namespace {

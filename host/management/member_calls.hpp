@@ -19,8 +19,8 @@
 #include <thread>
 #include <vector>
 
+#include "host/management/exchange.hpp"
 #include "host/management/member_wire.hpp"
-#include "host/management/routes.hpp"
 
 namespace shoal::management {
 

@@ -8,6 +8,7 @@
 #include "host/management/problem.hpp"
 #include "host/management/request_body.hpp"
 #include "host/management/route_call.hpp"
+#include "host/management/routes.hpp"
 #include "host/management/status_json.hpp"
 #include "shoal/detail/names.hpp"
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "host/management/routes.hpp"
+#include "host/management/exchange.hpp"
 #include "shoal/abi/base.h"
 #include "shoal/base/result.hpp"
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string_view>
 
-#include "host/management/routes.hpp"
+#include "host/management/exchange.hpp"
 
 namespace shoal::management {
 

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "host/management/routes.hpp"
+#include "host/management/exchange.hpp"
 
 namespace shoal::management {
 

@@ -8,6 +8,7 @@
 #include "host/management/passing_on.hpp"
 #include "host/management/problem.hpp"
 #include "host/management/route_call.hpp"
+#include "host/management/routes.hpp"
 #include "host/management/type_messages.hpp"
 
 namespace shoal::management {
