@@ -5,14 +5,14 @@ find_package(nlohmann_json 3.11 REQUIRED)
 shoal_library(shoal_command_text
   SOURCES
     arguments.cpp
-    cluster_text.cpp
-    json_line.cpp
-    json_table.cpp
-    module_text.cpp
-    shards_text.cpp
-    status_text.cpp
-    strategy_text.cpp
-    text_table.cpp
+    output/cluster_text.cpp
+    output/json_line.cpp
+    output/json_table.cpp
+    output/module_text.cpp
+    output/shards_text.cpp
+    output/status_text.cpp
+    output/strategy_text.cpp
+    output/text_table.cpp
   LINKS shoal_config nlohmann_json::nlohmann_json
 )
 
@@ -41,17 +41,17 @@ shoal_library(shoal_command
     open_journal.cpp
     pages.cpp
     parked_commands.cpp
-    report.cpp
+    output/report.cpp
     shard_commands.cpp
     sharding_command_line.cpp
     source_watcher.cpp
     status_command.cpp
     strategy_commands.cpp
-    terminal.cpp
+    output/terminal.cpp
     top_command.cpp
-    top_view.cpp
+    output/top_view.cpp
     type_commands.cpp
-    watch.cpp
+    output/watch.cpp
   LINKS shoal_app shoal_command_text shoal_config shoal_control shoal_feed shoal_journal shoal_management
         shoal_modules shoal_process shoal_strategies shoal_transport_keys
 )

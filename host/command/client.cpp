@@ -2,8 +2,8 @@
 
 #include <iostream>
 
-#include "host/command/report.hpp"
-#include "host/management/http_client.hpp"
+#include "host/command/output/report.hpp"
+#include "host/management/http/http_client.hpp"
 
 namespace shoal::command {
 namespace {

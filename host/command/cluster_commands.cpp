@@ -3,14 +3,14 @@
 #include <utility>
 
 #include "host/command/client.hpp"
-#include "host/command/cluster_text.hpp"
-#include "host/command/json_table.hpp"
+#include "host/command/output/cluster_text.hpp"
+#include "host/command/output/json_table.hpp"
+#include "host/command/output/report.hpp"
+#include "host/command/output/terminal.hpp"
+#include "host/command/output/watch.hpp"
 #include "host/command/pages.hpp"
 #include "host/command/perform.hpp"
-#include "host/command/report.hpp"
-#include "host/command/terminal.hpp"
-#include "host/command/watch.hpp"
-#include "host/management/percent.hpp"
+#include "host/management/api/percent.hpp"
 #include "host/process/exit_code.hpp"
 
 namespace shoal::command {

@@ -12,7 +12,7 @@
 #include "host/command/module_command_line.hpp"
 #include "host/command/sharding_command_line.hpp"
 #include "host/config/names.hpp"
-#include "host/management/idempotency_key.hpp"
+#include "host/management/http/idempotency_key.hpp"
 #include "host/process/exit_code.hpp"
 #include "host/process/version.hpp"
 #include "shoal/abi/module.h"

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "host/app.hpp"
-#include "host/command/report.hpp"
+#include "host/command/output/report.hpp"
 #include "host/config/explain.hpp"
 #include "host/control/start_check.hpp"
 #include "host/kafka/client_config.hpp"

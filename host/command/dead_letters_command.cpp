@@ -1,6 +1,6 @@
 #include <cstdint>
 
-#include "host/command/json_table.hpp"
+#include "host/command/output/json_table.hpp"
 #include "host/command/pages.hpp"
 #include "host/command/perform.hpp"
 

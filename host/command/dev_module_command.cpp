@@ -10,13 +10,13 @@
 
 #include "host/command/configuration.hpp"
 #include "host/command/dev_processes.hpp"
-#include "host/command/json_table.hpp"
 #include "host/command/module_calls.hpp"
 #include "host/command/module_project.hpp"
-#include "host/command/module_text.hpp"
+#include "host/command/output/json_table.hpp"
+#include "host/command/output/module_text.hpp"
+#include "host/command/output/report.hpp"
+#include "host/command/output/text_table.hpp"
 #include "host/command/perform.hpp"
-#include "host/command/report.hpp"
-#include "host/command/text_table.hpp"
 #include "host/config/type_settings.hpp"
 #include "host/process/data_directory.hpp"
 

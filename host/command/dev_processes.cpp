@@ -7,7 +7,7 @@
 #include <cstddef>
 #include <iostream>
 
-#include "host/command/report.hpp"
+#include "host/command/output/report.hpp"
 
 namespace shoal::command {
 namespace {

@@ -2,13 +2,13 @@
 #include <utility>
 
 #include "host/command/client.hpp"
-#include "host/command/json_line.hpp"
+#include "host/command/output/json_line.hpp"
+#include "host/command/output/report.hpp"
+#include "host/command/output/shards_text.hpp"
+#include "host/command/output/text_table.hpp"
+#include "host/command/output/watch.hpp"
 #include "host/command/perform.hpp"
-#include "host/command/report.hpp"
-#include "host/command/shards_text.hpp"
-#include "host/command/text_table.hpp"
-#include "host/command/watch.hpp"
-#include "host/management/percent.hpp"
+#include "host/management/api/percent.hpp"
 
 namespace shoal::command {
 namespace {

@@ -7,10 +7,10 @@
 
 #include "host/command/client.hpp"
 #include "host/command/open_journal.hpp"
+#include "host/command/output/report.hpp"
 #include "host/command/perform.hpp"
-#include "host/command/report.hpp"
 #include "host/control/api/journal_text.hpp"
-#include "host/management/percent.hpp"
+#include "host/management/api/percent.hpp"
 #include "journal/entity_records.hpp"
 #include "shoal/base/assert.hpp"
 

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "host/command/open_journal.hpp"
+#include "host/command/output/report.hpp"
 #include "host/command/perform.hpp"
-#include "host/command/report.hpp"
 #include "host/control/api/journal_text.hpp"
 #include "host/process/exit_code.hpp"
 #include "journal/file/compaction.hpp"

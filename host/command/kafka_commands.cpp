@@ -1,8 +1,8 @@
 #include <cstdio>
 #include <iostream>
 
+#include "host/command/output/report.hpp"
 #include "host/command/perform.hpp"
-#include "host/command/report.hpp"
 #include "host/kafka/feed/feed_csv.hpp"
 #include "host/kafka/feed/mock_cluster.hpp"
 

@@ -4,8 +4,8 @@
 
 #include "cluster/transport/allow_list.hpp"
 #include "cluster/transport/keys.hpp"
+#include "host/command/output/report.hpp"
 #include "host/command/perform.hpp"
-#include "host/command/report.hpp"
 #include "host/process/exit_code.hpp"
 
 namespace shoal::command {

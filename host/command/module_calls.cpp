@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "host/command/json_table.hpp"
-#include "host/command/module_text.hpp"
-#include "host/management/percent.hpp"
+#include "host/command/output/json_table.hpp"
+#include "host/command/output/module_text.hpp"
+#include "host/management/api/percent.hpp"
 
 namespace shoal::command {
 namespace {

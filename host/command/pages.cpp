@@ -4,8 +4,8 @@
 #include <optional>
 
 #include "host/command/client.hpp"
-#include "host/command/report.hpp"
-#include "host/command/terminal.hpp"
+#include "host/command/output/report.hpp"
+#include "host/command/output/terminal.hpp"
 
 namespace shoal::command {
 namespace {

@@ -12,9 +12,9 @@
 #include <variant>
 #include <vector>
 
-namespace shoal::command {
+#include "host/command/output/watch.hpp"
 
-enum class Format { text, json };
+namespace shoal::command {
 
 // Which host a client command talks to, for how long, and how it shows the answer.
 struct Client {
@@ -31,9 +31,6 @@ struct CoordinatorClient : Client {
 };
 
 using Assignments = std::map<std::string, std::string>;  // KEY=VALUE
-
-// Look again and again, every so often; none: once.
-using Watch = std::optional<std::chrono::milliseconds>;
 
 struct ConfigSource {
   std::optional<std::filesystem::path> file;

@@ -1,10 +1,10 @@
 #include "host/command/arguments.hpp"
 #include "host/command/client.hpp"
+#include "host/command/output/shards_text.hpp"
+#include "host/command/output/strategy_text.hpp"
+#include "host/command/output/watch.hpp"
 #include "host/command/perform.hpp"
-#include "host/command/shards_text.hpp"
-#include "host/command/strategy_text.hpp"
-#include "host/command/watch.hpp"
-#include "host/management/percent.hpp"
+#include "host/management/api/percent.hpp"
 #include "host/process/exit_code.hpp"
 
 namespace shoal::command {

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <system_error>
 
-#include "host/command/report.hpp"
+#include "host/command/output/report.hpp"
 
 namespace shoal::command {
 namespace {

@@ -1,7 +1,7 @@
 #include "host/command/client.hpp"
+#include "host/command/output/status_text.hpp"
+#include "host/command/output/watch.hpp"
 #include "host/command/perform.hpp"
-#include "host/command/status_text.hpp"
-#include "host/command/watch.hpp"
 #include "host/process/exit_code.hpp"
 
 namespace shoal::command {

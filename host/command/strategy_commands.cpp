@@ -6,11 +6,11 @@
 
 #include "host/command/arguments.hpp"
 #include "host/command/client.hpp"
-#include "host/command/json_table.hpp"
+#include "host/command/output/json_table.hpp"
+#include "host/command/output/report.hpp"
+#include "host/command/output/strategy_text.hpp"
+#include "host/command/output/watch.hpp"
 #include "host/command/perform.hpp"
-#include "host/command/report.hpp"
-#include "host/command/strategy_text.hpp"
-#include "host/command/watch.hpp"
 #include "host/strategies/ask_file.hpp"
 #include "shoal/allocation_json.hpp"
 

@@ -2,11 +2,11 @@
 #include <optional>
 
 #include "host/command/client.hpp"
+#include "host/command/output/report.hpp"
+#include "host/command/output/terminal.hpp"
+#include "host/command/output/top_view.hpp"
+#include "host/command/output/watch.hpp"
 #include "host/command/perform.hpp"
-#include "host/command/report.hpp"
-#include "host/command/terminal.hpp"
-#include "host/command/top_view.hpp"
-#include "host/command/watch.hpp"
 
 namespace shoal::command {
 namespace {

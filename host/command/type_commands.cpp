@@ -1,10 +1,10 @@
 #include <iostream>
 
 #include "host/command/client.hpp"
+#include "host/command/output/report.hpp"
+#include "host/command/output/shards_text.hpp"
 #include "host/command/perform.hpp"
-#include "host/command/report.hpp"
-#include "host/command/shards_text.hpp"
-#include "host/management/percent.hpp"
+#include "host/management/api/percent.hpp"
 #include "host/process/exit_code.hpp"
 
 namespace shoal::command {

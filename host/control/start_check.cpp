@@ -15,7 +15,7 @@
 #include "host/kafka/client_config.hpp"
 #include "host/kafka/lane_consumer.hpp"
 #include "host/kafka/producer.hpp"
-#include "host/management/management_port.hpp"
+#include "host/management/http/management_port.hpp"
 #include "host/management/server.hpp"
 #include "host/modules/noexec.hpp"
 #include "host/modules/registry.hpp"

@@ -9,7 +9,7 @@
 #include <optional>
 
 #include "host/deployment/deployer.hpp"
-#include "host/management/callback.hpp"
+#include "host/management/api/callback.hpp"
 
 namespace shoal::deployment {
 

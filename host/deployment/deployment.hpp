@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "host/deployment/peers.hpp"
-#include "host/management/modules_api.hpp"
+#include "host/management/api/modules_api.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::deployment {

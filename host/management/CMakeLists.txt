@@ -22,41 +22,41 @@ set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp PROPERTIES S
 # What needs no socket and no thread.
 shoal_library(shoal_management_routes
   SOURCES
-    body_codec.cpp
-    cluster_json.cpp
-    cluster_routes.cpp
-    coordinator_json.cpp
-    coordinator_requests.cpp
-    dead_letters.cpp
-    history.cpp
-    idempotency_key.cpp
-    json_text.cpp
-    member_wire.cpp
-    metrics.cpp
-    metrics_text.cpp
-    module_routes.cpp
+    api/body_codec.cpp
+    routes/cluster_json.cpp
+    routes/cluster_routes.cpp
+    routes/coordinator_json.cpp
+    routes/coordinator_requests.cpp
+    routes/dead_letters.cpp
+    routes/history.cpp
+    http/idempotency_key.cpp
+    api/json_text.cpp
+    http/member_wire.cpp
+    routes/metrics.cpp
+    routes/metrics_text.cpp
+    routes/module_routes.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp
-    page_query.cpp
-    parked_json.cpp
-    passing_on.cpp
-    percent.cpp
-    problem.cpp
-    request_body.cpp
-    request_guard.cpp
-    route_call.cpp
-    routes.cpp
-    shard_routes.cpp
-    status_json.cpp
-    type_messages.cpp
+    routes/page_query.cpp
+    routes/parked_json.cpp
+    routes/passing_on.cpp
+    api/percent.cpp
+    http/problem.cpp
+    routes/request_body.cpp
+    http/request_guard.cpp
+    http/route_call.cpp
+    routes/routes.cpp
+    routes/shard_routes.cpp
+    routes/status_json.cpp
+    api/type_messages.cpp
 )
 target_link_libraries(shoal_management_routes PRIVATE nlohmann_json::nlohmann_json PkgConfig::libsodium)
 
 shoal_library(shoal_management
   SOURCES
-    answer_queue.cpp
-    http_client.cpp
-    management_port.cpp
-    member_calls.cpp
+    http/answer_queue.cpp
+    http/http_client.cpp
+    http/management_port.cpp
+    http/member_calls.cpp
     server.cpp
   LINKS shoal_management_routes Threads::Threads)
 target_include_directories(shoal_management SYSTEM PRIVATE ${MOODYCAMEL_INCLUDE_DIR})

@@ -22,13 +22,13 @@
 #include <boost/beast/core/tcp_stream.hpp>
 #include <boost/beast/http.hpp>
 
-#include "host/management/answer_queue.hpp"
-#include "host/management/body_codec.hpp"
+#include "host/management/api/body_codec.hpp"
 #include "host/management/event_stream.hpp"
-#include "host/management/idempotency_key.hpp"
-#include "host/management/management_port.hpp"
-#include "host/management/problem.hpp"
-#include "host/management/routes.hpp"
+#include "host/management/http/answer_queue.hpp"
+#include "host/management/http/idempotency_key.hpp"
+#include "host/management/http/management_port.hpp"
+#include "host/management/http/problem.hpp"
+#include "host/management/routes/routes.hpp"
 
 namespace shoal::management {
 namespace {

@@ -7,7 +7,7 @@
 #include <memory>
 #include <string>
 
-#include "host/management/host_api.hpp"
+#include "host/management/api/host_api.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::management {

@@ -12,7 +12,7 @@
 #include <optional>
 #include <vector>
 
-#include "host/management/cluster_api.hpp"
+#include "host/management/api/cluster_api.hpp"
 
 namespace shoal::node {
 

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "host/config/config.hpp"
-#include "host/management/cluster_api.hpp"
+#include "host/management/api/cluster_api.hpp"
 #include "host/node/cluster_node.hpp"
 #include "journal/ids.hpp"
 

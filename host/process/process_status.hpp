@@ -1,7 +1,7 @@
 #pragma once
 // The kernel's numbers of this process, and its limits. Reads /proc; any thread.
 
-#include "host/management/host_api.hpp"
+#include "host/management/api/host_api.hpp"
 
 namespace shoal::process {
 

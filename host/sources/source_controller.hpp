@@ -40,7 +40,7 @@
 #include "host/kafka/topics.hpp"
 #include "host/lanes/group/lane_group.hpp"
 #include "host/lanes/intake/source_reader.hpp"
-#include "host/management/host_api.hpp"
+#include "host/management/api/host_api.hpp"
 #include "host/modules/registry.hpp"
 #include "host/sources/cluster_type.hpp"
 #include "host/sources/crashed_records.hpp"

@@ -3,11 +3,11 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "host/command/json_line.hpp"
-#include "host/command/module_text.hpp"
-#include "host/command/shards_text.hpp"
-#include "host/command/status_text.hpp"
-#include "host/command/strategy_text.hpp"
+#include "host/command/output/json_line.hpp"
+#include "host/command/output/module_text.hpp"
+#include "host/command/output/shards_text.hpp"
+#include "host/command/output/status_text.hpp"
+#include "host/command/output/strategy_text.hpp"
 #include "target.hpp"
 
 namespace shoal::fuzz {

@@ -2,8 +2,8 @@
 // odd: what a module replied.
 #include <string>
 
-#include "host/management/body_codec.hpp"
-#include "host/management/json_text.hpp"
+#include "host/management/api/body_codec.hpp"
+#include "host/management/api/json_text.hpp"
 #include "target.hpp"
 
 namespace shoal::fuzz {

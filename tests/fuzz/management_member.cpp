@@ -3,9 +3,9 @@
 #include <functional>
 #include <string>
 
-#include "host/management/member_wire.hpp"
-#include "host/management/routes.hpp"
-#include "host/management/type_messages.hpp"
+#include "host/management/api/type_messages.hpp"
+#include "host/management/http/member_wire.hpp"
+#include "host/management/routes/routes.hpp"
 #include "target.hpp"
 #include "tests/unit/host/management/fake_coordinator.hpp"
 #include "tests/unit/host/management/fake_host.hpp"

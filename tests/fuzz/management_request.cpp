@@ -3,7 +3,7 @@
 #include <functional>
 #include <string>
 
-#include "host/management/routes.hpp"
+#include "host/management/routes/routes.hpp"
 #include "shoal/abi/entity.h"
 #include "target.hpp"
 #include "tests/unit/host/management/fake_coordinator.hpp"

@@ -60,6 +60,7 @@ INNER_LAYERS = {
     "cluster/sharding": ("coordinator", "allocation", "protocol"),
     "cluster/sharding/coordinator": ("allocation", "protocol"),
     "cluster/sharding/allocation": ("protocol",),
+    "host/command": ("output",),
     "host/control": ("loading", "storage"),
     "host/control/api": ("", "loading", "storage", "memory"),
     "host/kafka/feed": ("",),
@@ -75,6 +76,9 @@ INNER_LAYERS = {
     "host/lanes/turns": ("ledgers", "telemetry", "messages"),
     "host/lanes/ledgers": ("telemetry", "messages"),
     "host/lanes/telemetry": ("messages",),
+    "host/management": ("routes", "http", "api"),
+    "host/management/routes": ("http", "api"),
+    "host/management/http": ("api",),
 }
 # Inside cluster/ and journal/: the folders beside it that a folder may include; none where it is not named.
 # All may include the files that lie directly in cluster/ or journal/, and those include no folder.

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "host/management/percent.hpp"
+#include "host/management/api/percent.hpp"
 
 namespace shoal::control {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "host/lanes/group/type_directory.hpp"
-#include "host/management/host_api.hpp"
+#include "host/management/api/host_api.hpp"
 
 namespace shoal::control {
 

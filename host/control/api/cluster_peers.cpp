@@ -9,7 +9,7 @@
 
 #include "cluster/sharding/protocol/wire.hpp"
 #include "host/deployment/deployment.hpp"
-#include "host/management/problem.hpp"
+#include "host/management/http/problem.hpp"
 #include "host/modules/module_file.hpp"
 #include "host/sharding/request_queue.hpp"
 

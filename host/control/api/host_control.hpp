@@ -25,7 +25,7 @@
 #include "host/lanes/group/lane_group.hpp"
 #include "host/lanes/group/turn_watchdog.hpp"
 #include "host/lanes/group/type_directory.hpp"
-#include "host/management/host_api.hpp"
+#include "host/management/api/host_api.hpp"
 #include "host/node/cluster_node.hpp"
 #include "host/sharding/sharding_thread.hpp"
 #include "host/sources/source_controller.hpp"

@@ -10,8 +10,8 @@
 #include <variant>
 #include <vector>
 
-#include "host/management/body_codec.hpp"
-#include "host/management/percent.hpp"
+#include "host/management/api/body_codec.hpp"
+#include "host/management/api/percent.hpp"
 #include "journal/hex.hpp"
 
 namespace shoal::control {

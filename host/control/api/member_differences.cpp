@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "host/management/json_text.hpp"
+#include "host/management/api/json_text.hpp"
 
 namespace shoal::control {
 

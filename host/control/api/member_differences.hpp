@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "host/config/config.hpp"
-#include "host/management/shards_api.hpp"
+#include "host/management/api/shards_api.hpp"
 
 namespace shoal::control {
 

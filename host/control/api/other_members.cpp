@@ -3,7 +3,7 @@
 #include <charconv>
 #include <utility>
 
-#include "host/management/problem.hpp"
+#include "host/management/http/problem.hpp"
 
 namespace shoal::control {
 

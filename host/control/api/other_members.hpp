@@ -12,7 +12,7 @@
 #include <string>
 #include <string_view>
 
-#include "host/management/member_calls.hpp"
+#include "host/management/http/member_calls.hpp"
 #include "host/node/channel_reader.hpp"
 #include "host/node/cluster_node.hpp"
 #include "host/sharding/sharding_view.hpp"

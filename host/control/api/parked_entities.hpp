@@ -10,7 +10,7 @@
 
 #include "host/lanes/group/lane_group.hpp"
 #include "host/lanes/group/type_directory.hpp"
-#include "host/management/host_api.hpp"
+#include "host/management/api/host_api.hpp"
 
 namespace shoal::control {
 

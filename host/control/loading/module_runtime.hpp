@@ -18,7 +18,7 @@
 #include "host/control/loading/module_trial.hpp"
 #include "host/control/loading/type_rollouts.hpp"
 #include "host/deployment/runtime.hpp"
-#include "host/management/host_api.hpp"
+#include "host/management/api/host_api.hpp"
 
 namespace shoal::control {
 

@@ -19,7 +19,7 @@
 
 #include "host/control/memory/memory_pressure.hpp"
 #include "host/lanes/entities/shedding.hpp"
-#include "host/management/host_api.hpp"
+#include "host/management/api/host_api.hpp"
 
 namespace shoal::control {
 

@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "host/lanes/telemetry/turn_watch.hpp"
-#include "host/management/host_api.hpp"
+#include "host/management/api/host_api.hpp"
 #include "shoal/base/ids.hpp"
 
 namespace shoal::lanes {

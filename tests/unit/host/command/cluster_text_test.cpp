@@ -1,6 +1,6 @@
 // Target: what a host says of its cluster becomes lines for people, whatever is missing in it, and what is
 // wrong is named first. Method: documents as a host sends them.
-#include "host/command/cluster_text.hpp"
+#include "host/command/output/cluster_text.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

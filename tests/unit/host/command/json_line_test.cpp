@@ -1,6 +1,6 @@
 // Target: JSON comes out on one line and otherwise as it was. Method: blanks everywhere, texts that look like
 // structure.
-#include "host/command/json_line.hpp"
+#include "host/command/output/json_line.hpp"
 
 #include <gtest/gtest.h>
 

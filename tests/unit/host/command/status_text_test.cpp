@@ -1,6 +1,6 @@
 // Target: a host's answers become tables for people, whatever is missing in them. Method: documents as a host
 // sends them.
-#include "host/command/status_text.hpp"
+#include "host/command/output/status_text.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

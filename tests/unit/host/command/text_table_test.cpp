@@ -1,6 +1,6 @@
 // Target: columns line up and no cell can steer a terminal. Method: cells of different width, wide letters,
 // controls.
-#include "host/command/text_table.hpp"
+#include "host/command/output/text_table.hpp"
 
 #include <gtest/gtest.h>
 

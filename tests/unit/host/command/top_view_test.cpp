@@ -1,6 +1,6 @@
 // Target: the page of `shoal top` shows what changed between two looks as rates, and "-" where nothing can be
 // said. Method: pairs of status documents.
-#include "host/command/top_view.hpp"
+#include "host/command/output/top_view.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

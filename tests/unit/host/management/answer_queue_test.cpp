@@ -1,6 +1,6 @@
 // Target: answers of any thread reach the reader once, are bounded, and outlive it. Method: tickets used,
 // dropped, used twice, from many threads, and after the reader has gone.
-#include "host/management/answer_queue.hpp"
+#include "host/management/http/answer_queue.hpp"
 
 #include <gtest/gtest.h>
 #include <poll.h>

@@ -1,6 +1,6 @@
 // Target: bodies cross between JSON and the codec of a message, and hostile ones are refused before they cost
 // anything. Method: examples made by hand from the MessagePack specification.
-#include "host/management/body_codec.hpp"
+#include "host/management/api/body_codec.hpp"
 
 #include <gtest/gtest.h>
 

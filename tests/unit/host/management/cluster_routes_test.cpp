@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "fake_host.hpp"
-#include "host/management/routes.hpp"
+#include "host/management/routes/routes.hpp"
 
 namespace shoal::management {
 namespace {

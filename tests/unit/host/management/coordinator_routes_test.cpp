@@ -7,7 +7,7 @@
 
 #include "fake_coordinator.hpp"
 #include "fake_host.hpp"
-#include "host/management/member_calls.hpp"
+#include "host/management/http/member_calls.hpp"
 #include "shoal/allocation_json.hpp"
 
 namespace shoal::management {

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "host/management/coordinator_api.hpp"
+#include "host/management/api/coordinator_api.hpp"
 
 namespace shoal::management {
 

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "host/management/host_api.hpp"
+#include "host/management/api/host_api.hpp"
 
 namespace shoal::management {
 

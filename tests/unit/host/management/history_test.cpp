@@ -1,13 +1,13 @@
 // Target: the route of an entity's history asks the host for what the request said, and shows it. Method: the
 // routes against a fake host, without a socket.
-#include "host/management/history.hpp"
+#include "host/management/routes/history.hpp"
 
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>
 
 #include "fake_host.hpp"
-#include "host/management/routes.hpp"
+#include "host/management/routes/routes.hpp"
 
 namespace shoal::management {
 namespace {

@@ -1,6 +1,6 @@
 // Target: a client command learns what happened: an answer, no host, no time, or nonsense. Method: calls
 // against the server and against sockets that misbehave.
-#include "host/management/http_client.hpp"
+#include "host/management/http/http_client.hpp"
 
 #include <arpa/inet.h>
 #include <gmock/gmock.h>

@@ -1,5 +1,5 @@
 // Target: a valid Idempotency-Key header gives its key, and any other is refused. Method: values by hand.
-#include "host/management/idempotency_key.hpp"
+#include "host/management/http/idempotency_key.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // Target: no JSON text from outside is built before it is bounded, and members keep their text. Method:
 // examples.
-#include "host/management/json_text.hpp"
+#include "host/management/api/json_text.hpp"
 
 #include <gtest/gtest.h>
 

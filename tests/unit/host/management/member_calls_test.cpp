@@ -1,6 +1,6 @@
 // Target: a call of a member ends once, with its answer or a reason, and nothing that others say is believed
 // unchecked. Method: the test is the other members, and reads and writes their bytes.
-#include "host/management/member_calls.hpp"
+#include "host/management/http/member_calls.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // Target: every number of the status is served under the name, type and labels that METRICS.md promises, and
 // nothing else. Method: a full status through the page and back through a strict parser.
-#include "host/management/metrics.hpp"
+#include "host/management/routes/metrics.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // Target: whatever is written can be read by a scraper and means the same. Method: text by text, and back
 // through a strict parser.
-#include "host/management/metrics_text.hpp"
+#include "host/management/routes/metrics_text.hpp"
 
 #include <gtest/gtest.h>
 

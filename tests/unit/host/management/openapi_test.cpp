@@ -1,6 +1,6 @@
 // Target: the OpenAPI page has every route and method of the server, and no other. Method: both lists
 // compared; what the responses say is held against the page by test_openapi.py.
-#include "host/management/openapi.hpp"
+#include "host/management/http/openapi.hpp"
 
 #include <gtest/gtest.h>
 
@@ -8,7 +8,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "host/management/routes.hpp"
+#include "host/management/routes/routes.hpp"
 
 namespace shoal::management {
 namespace {

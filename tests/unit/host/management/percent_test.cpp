@@ -1,5 +1,5 @@
 // Target: any id of 1..1024 bytes survives a URL. Method: every byte there and back, and malformed escapes.
-#include "host/management/percent.hpp"
+#include "host/management/api/percent.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // Target: a web page cannot reach the port, an operator can. Method: Host, Origin, Content-Type and
 // traceparent by example.
-#include "host/management/request_guard.hpp"
+#include "host/management/http/request_guard.hpp"
 
 #include <gtest/gtest.h>
 

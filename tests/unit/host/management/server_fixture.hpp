@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "fake_host.hpp"
-#include "host/management/http_client.hpp"
+#include "host/management/http/http_client.hpp"
 #include "host/management/server.hpp"
 #include "raw_connection.hpp"
 

@@ -6,8 +6,8 @@
 #include <nlohmann/json.hpp>
 
 #include "fake_host.hpp"
-#include "host/management/routes.hpp"
-#include "host/management/type_messages.hpp"
+#include "host/management/api/type_messages.hpp"
+#include "host/management/routes/routes.hpp"
 
 namespace shoal::management {
 namespace {

@@ -1,6 +1,6 @@
 // Target: the status document has the members that scripts rely on, with null for what is unknown. Method: a
 // full and an empty status read back.
-#include "host/management/status_json.hpp"
+#include "host/management/routes/status_json.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,0 +1,56 @@
+#include "host/management/http/idempotency_key.hpp"
+
+#include <algorithm>
+
+namespace shoal::management {
+namespace {
+
+bool needs_escape(char symbol) { return symbol == '"' || symbol == '\\'; }
+
+// Requires: `value` starts with a quote.
+Result<std::string> unquote(std::string_view value) {
+  std::string key;
+  std::size_t at = 1;
+  for (; at < value.size() && value[at] != '"'; ++at) {
+    if (value[at] == '\\' && (++at == value.size() || !needs_escape(value[at]))) break;
+    key += value[at];
+  }
+  if (at + 1 == value.size() && value[at] == '"') return key;
+  return error(ErrorCode::invalid_argument,
+               "the Idempotency-Key is not a valid quoted string: end it with a quote, and use a backslash "
+               "only to escape a quote or a backslash");
+}
+
+}  // namespace
+
+Result<void> check_idempotency_key(std::string_view key) {
+  if (key.empty() || key.size() > idempotency_key_bytes_max) {
+    return error(ErrorCode::invalid_argument, "an idempotency key has 1 to " +
+                                                  std::to_string(idempotency_key_bytes_max) +
+                                                  " bytes, this one has " + std::to_string(key.size()));
+  }
+  if (std::ranges::any_of(key, [](unsigned char symbol) { return symbol < 0x20 || symbol == 0x7f; }))
+    return error(ErrorCode::invalid_argument, "an idempotency key must not contain control characters");
+  return success();
+}
+
+Result<std::string> read_idempotency_key(std::span<const std::string> values) {
+  if (values.empty()) return std::string();
+  if (values.size() > 1)
+    return error(ErrorCode::invalid_argument, "the header Idempotency-Key is repeated: send it once");
+  const std::string& value = values.front();
+  SHOAL_TRY(key, value.starts_with('"') ? unquote(value) : Result<std::string>(value));
+  SHOAL_TRYV(check_idempotency_key(key));
+  return key;
+}
+
+std::string quote_idempotency_key(std::string_view key) {
+  std::string value = "\"";
+  for (const char symbol : key) {
+    if (needs_escape(symbol)) value += '\\';
+    value += symbol;
+  }
+  return value + '"';
+}
+
+}  // namespace shoal::management

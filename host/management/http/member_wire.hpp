@@ -1,0 +1,41 @@
+#pragma once
+// What members say to each other on the channel `management`, as bytes. shards.md has the format. Pure.
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <variant>
+
+#include "cluster/wire_fields.hpp"
+#include "host/management/api/shards_api.hpp"
+
+namespace shoal::management {
+
+// Of a method, a target, a request's body and a piece of an answer.
+inline constexpr std::size_t member_field_bytes_max = cluster::wire_payload_bytes_max;
+
+// The caller numbers its calls.
+struct WireRequest {
+  std::uint64_t call = 0;
+  MemberRequest request;
+  friend bool operator==(const WireRequest&, const WireRequest&) = default;
+};
+
+// The pieces of an answer come in order.
+struct WireAnswer {
+  std::uint64_t call = 0;
+  std::uint16_t status = 200;
+  bool is_last = true;
+  std::string piece;
+  friend bool operator==(const WireAnswer&, const WireAnswer&) = default;
+};
+
+using MemberMessage = std::variant<WireRequest, WireAnswer>;
+
+// Requires: no field is longer than `member_field_bytes_max`.
+std::string encode(const MemberMessage& message);
+// invalid_argument: the text names the field. What a later version has added at the end is left out.
+Result<MemberMessage> decode_member_message(std::string_view bytes);
+
+}  // namespace shoal::management
