@@ -1,4 +1,4 @@
-// Target: no struct, field, enumerator or number of the module ABI moves unseen. Method: layout.inc holds
+// Goal: no struct, field, enumerator or number of the module ABI moves unseen. Method: layout.inc holds
 // them as literal numbers; what a C11 and a C++20 compiler make of the headers is compared with it, and the
 // headers' text is searched for anything the table lacks.
 #include "tests/abi/layout.h"

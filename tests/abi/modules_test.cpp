@@ -1,4 +1,4 @@
-// Target: a module works in a host whatever compiler and standard library built it. Method: one source built
+// Goal: a module works in a host whatever compiler and standard library built it. Method: one source built
 // by g++, by g++ with the old std::string and by clang with libc++, and a module in C11, all loaded into this
 // process.
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Target: run a module's turns in a test as a host would. Method: a table of effects that keeps what it is
+// Goal: run a module's turns in a test as a host would. Method: a table of effects that keeps what it is
 // given.
 #include "tests/abi/turn_driver.hpp"
 

@@ -1,4 +1,4 @@
-// Target: no bytes of another host's section get past its reader that an envelope cannot hold, and what was
+// Goal: no bytes of another host's section get past its reader that an envelope cannot hold, and what was
 // read is written so that it reads back the same. Method: read, pack, write, twice.
 #include <string>
 

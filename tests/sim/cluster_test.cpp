@@ -1,4 +1,4 @@
-// Target: whatever the network, the clocks and crashes do, the oracles and each scenario's own end hold.
+// Goal: whatever the network, the clocks and crashes do, the oracles and each scenario's own end hold.
 // Method: every scenario of scenarios.cpp, and cases of joining and leaving, over many seeds; a failing seed
 // is printed.
 

@@ -1,4 +1,4 @@
-// Target: the oracles and scenarios see mistakes. Method: each planted bug, over the seeds that every run
+// Goal: the oracles and scenarios see mistakes. Method: each planted bug, over the seeds that every run
 // uses, must be caught by at least one scenario; what caught it is printed.
 
 #include <gtest/gtest.h>

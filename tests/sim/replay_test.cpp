@@ -1,4 +1,4 @@
-// Target: a seed replays to the bit. Method: every scenario twice with one seed, and once with another.
+// Goal: a seed replays to the bit. Method: every scenario twice with one seed, and once with another.
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-// Target: what brokers answer to the Kafka log's writes is taken for what it says. Method: the mock cluster,
+// Goal: what brokers answer to the Kafka log's writes is taken for what it says. Method: the mock cluster,
 // told to answer with errors, or down.
 #include "journal/kafka/kafka_client.hpp"
 

@@ -1,4 +1,4 @@
-// Target: the Kafka log keeps on a real broker what it keeps in the simulator. Method: two hosts' logs on
+// Goal: the Kafka log keeps on a real broker what it keeps in the simulator. Method: two hosts' logs on
 // topics of a broker that SHOAL_TEST_BOOTSTRAP names (tests/kafka/with_broker.py starts one).
 #include "journal/kafka/kafka_client.hpp"
 

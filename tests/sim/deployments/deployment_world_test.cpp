@@ -1,4 +1,4 @@
-// Target: deployments keep their promises under commands and faults in any order. Method: the world from many
+// Goal: deployments keep their promises under commands and faults in any order. Method: the world from many
 // seeds; planted bugs prove that its oracles see something.
 
 #include "tests/sim/deployments/deployment_world.hpp"

@@ -1,4 +1,4 @@
-// Target: the world of whole hosts finds each planted bug. Method: the scenario that is made for the bug,
+// Goal: the world of whole hosts finds each planted bug. Method: the scenario that is made for the bug,
 // over the seeds that it has without one.
 #include <gtest/gtest.h>
 

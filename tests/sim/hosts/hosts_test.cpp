@@ -1,4 +1,4 @@
-// Target: messages between hosts keep their order and are not lost unseen, whatever becomes of hosts, links
+// Goal: messages between hosts keep their order and are not lost unseen, whatever becomes of hosts, links
 // and logs. Method: whole hosts in one thread; each scenario over many seeds, each of which can be run again.
 #include <gtest/gtest.h>
 

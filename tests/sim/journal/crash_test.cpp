@@ -1,4 +1,4 @@
-// Target: whenever the power fails, all that counted is read by the next owner, and nothing that is void.
+// Goal: whenever the power fails, all that counted is read by the next owner, and nothing that is void.
 // Method: an owner on a disk in memory; before every call that changes the disk, a copy of it loses its
 // power: with nothing, everything, or a drawn choice of what was not synced. A new owner recovers from each
 // copy, and another one after the power has failed again.

@@ -1,4 +1,4 @@
-// Target: what the journal's world has found stays mended. Method: the shortest way to it, by hand.
+// Goal: what the journal's world has found stays mended. Method: the shortest way to it, by hand.
 #include <gtest/gtest.h>
 
 #include <random>

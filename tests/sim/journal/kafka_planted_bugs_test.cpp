@@ -1,4 +1,4 @@
-// Target: what the Kafka world checks would find a log that loses something. Method: every planted bug, in
+// Goal: what the Kafka world checks would find a log that loses something. Method: every planted bug, in
 // seeds, until one of them breaches.
 #include <gtest/gtest.h>
 

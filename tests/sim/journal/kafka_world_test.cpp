@@ -1,4 +1,4 @@
-// Target: whatever the owners of a shared topic do to each other, and Kafka to their messages, what counts is
+// Goal: whatever the owners of a shared topic do to each other, and Kafka to their messages, what counts is
 // read by every later owner. Method: long runs drawn by seed over the production Kafka log, each of which can
 // be run again (SHOAL_SIM_SEED).
 #include "tests/sim/journal/kafka_world.hpp"

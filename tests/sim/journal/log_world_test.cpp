@@ -1,4 +1,4 @@
-// Target: whatever the owners of a shared file log do to each other, and the power to all of them, what
+// Goal: whatever the owners of a shared file log do to each other, and the power to all of them, what
 // counts is read by every later owner. Method: long runs drawn by seed, each of which can be run again; short
 // ones through every way in which calls of the disk can follow each other, up to a number of switches.
 #include <gtest/gtest.h>

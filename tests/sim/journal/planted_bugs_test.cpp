@@ -1,4 +1,4 @@
-// Target: what the journal's world checks would find a log that loses something. Method: every planted bug,
+// Goal: what the journal's world checks would find a log that loses something. Method: every planted bug,
 // in seeds and in short stories gone through in every order, until one of them breaches.
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-// Target: what the world of lanes checks would find a lane that answers too early, or forgets something.
+// Goal: what the world of lanes checks would find a lane that answers too early, or forgets something.
 // Method: every planted bug, seed after seed until one breaches, which then holds without the bug.
 #include <gtest/gtest.h>
 

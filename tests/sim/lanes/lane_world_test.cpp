@@ -1,4 +1,4 @@
-// Target: whatever becomes of hosts, their disk and their time, what a durable entity has answered for or
+// Goal: whatever becomes of hosts, their disk and their time, what a durable entity has answered for or
 // sent is there ever after, nothing else is ever seen, and every record is taken in once. Method: production
 // lanes and file logs in one thread; long runs drawn by seed, each of which can be run again.
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Target: between two living hosts nothing is lost, doubled or reordered, and the oracles see it where it is.
+// Goal: between two living hosts nothing is lost, doubled or reordered, and the oracles see it where it is.
 // Method: the session world over many seeds, as it is and with each planted bug; a failing seed is printed.
 #include "tests/sim/sessions/session_world.hpp"
 

@@ -1,4 +1,4 @@
-// Target: sharding holds at 200 hosts and 2,000 shards. Method: crashes, a leave, a split and joins in one
+// Goal: sharding holds at 200 hosts and 2,000 shards. Method: crashes, a leave, a split and joins in one
 // run.
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Target: the oracle and the scenarios of sharding see mistakes. Method: each planted bug must be caught
+// Goal: the oracle and the scenarios of sharding see mistakes. Method: each planted bug must be caught
 // within the seeds that every run uses; what caught it is printed.
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Target: whatever hosts, the network and the logs do, no shard runs twice without a fence, and every shard
+// Goal: whatever hosts, the network and the logs do, no shard runs twice without a fence, and every shard
 // is open at one home after quiet. Method: random runs and stories over many seeds; a failing seed is
 // printed.
 

@@ -1,4 +1,4 @@
-// Target: the installed core and testkit work by themselves. Method: one turn of a behaviour that answers
+// Goal: the installed core and testkit work by themselves. Method: one turn of a behaviour that answers
 // plain bytes.
 #include "shoal/testkit.hpp"
 

@@ -1,4 +1,4 @@
-// Target: two pieces of knowledge of a member become one whatever the order, the grouping and the repetition.
+// Goal: two pieces of knowledge of a member become one whatever the order, the grouping and the repetition.
 // Method: random members by seed against the laws of a join semilattice, then the rules of each field by
 // hand.
 

@@ -1,4 +1,4 @@
-// Target: of all claims that were found, those hold that every reader agrees on. Method: small sets of
+// Goal: of all claims that were found, those hold that every reader agrees on. Method: small sets of
 // claims, as pauses, crashes and stale decisions leave them.
 #include "journal/chain.hpp"
 

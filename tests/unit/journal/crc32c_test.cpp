@@ -1,4 +1,4 @@
-// Target: the checksum is CRC32C, the same by instruction and by table, in one piece or in several. Method:
+// Goal: the checksum is CRC32C, the same by instruction and by table, in one piece or in several. Method:
 // known sums, and every length and alignment up to 100 bytes.
 #include "journal/crc32c.hpp"
 

@@ -1,4 +1,4 @@
-// Target: of a shard's records those of one entity are taken, in order, and the bound says where to go on.
+// Goal: of a shard's records those of one entity are taken, in order, and the bound says where to go on.
 // Method: one record of each kind, with the entity in it, with another one, and with its id in other places.
 #include "journal/entity_records.hpp"
 

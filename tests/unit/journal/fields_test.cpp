@@ -1,4 +1,4 @@
-// Target: a number is read as it was written, and in one way only. Method: numbers of all lengths, at the end
+// Goal: a number is read as it was written, and in one way only. Method: numbers of all lengths, at the end
 // of the bytes and with more behind them.
 #include "journal/fields.hpp"
 

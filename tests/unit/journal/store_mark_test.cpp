@@ -1,4 +1,4 @@
-// Target: a mark is believed only where the log says what it says. Method: marks of every kind against a
+// Goal: a mark is believed only where the log says what it says. Method: marks of every kind against a
 // small chain.
 #include "journal/store_mark.hpp"
 

@@ -1,4 +1,4 @@
-// Target: a journal tells another service from a second host of the same one. Method: hosts with the same
+// Goal: a journal tells another service from a second host of the same one. Method: hosts with the same
 // topics, with some in common and with none, and the file log's note on a disk in memory.
 #include "journal/writer.hpp"
 

@@ -1,4 +1,4 @@
-// Target: topics, offsets and commits mean the same on a real broker as on the mock. Method: the whole way of
+// Goal: topics, offsets and commits mean the same on a real broker as on the mock. Method: the whole way of
 // a source, from creating its topic to resuming after a commit; SHOAL_TEST_BOOTSTRAP names a real broker.
 
 #include <gmock/gmock.h>

@@ -1,4 +1,4 @@
-// Target: a lane's consumer gives each record of its partitions once, in order, and says what failed and
+// Goal: a lane's consumer gives each record of its partitions once, in order, and says what failed and
 // where. Method: one LaneConsumer against librdkafka's mock cluster in this process; faults are injected into
 // the cluster.
 

@@ -1,4 +1,4 @@
-// Target: every record that was taken is reported once to its lane, and what cannot be sent is refused or
+// Goal: every record that was taken is reported once to its lane, and what cannot be sent is refused or
 // held. Method: one Producer against librdkafka's mock cluster in this process; faults are injected into the
 // cluster.
 

@@ -1,4 +1,4 @@
-// Target: partitions that are held, taken away and assigned anew at the next offset, and moved between lanes,
+// Goal: partitions that are held, taken away and assigned anew at the next offset, and moved between lanes,
 // lose no record and give none twice. Method: two lanes act at random on eight partitions until every record
 // was taken; the value of each record is its offset. Runs against the mock cluster, or a real broker named by
 // SHOAL_TEST_BOOTSTRAP.

@@ -1,4 +1,4 @@
-// Target: the host learns what topics and offsets there are, and tells "missing" from "unreachable". Method:
+// Goal: the host learns what topics and offsets there are, and tells "missing" from "unreachable". Method:
 // one TopicClient against librdkafka's mock cluster in this process.
 
 #include "host/kafka/topics.hpp"

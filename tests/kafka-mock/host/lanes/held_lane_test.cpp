@@ -1,4 +1,4 @@
-// Target: a lane that sleeps because the producer is full goes on when it has room, with the turns that have
+// Goal: a lane that sleeps because the producer is full goes on when it has room, with the turns that have
 // ended on other threads meanwhile; nothing is lost. Method: two real lanes, the module "script", a producer
 // of few records and a mock broker that goes away.
 

@@ -1,4 +1,4 @@
-// Target: the world of moving shards finds each planted bug. Method: seeds in order, until one shows a
+// Goal: the world of moving shards finds each planted bug. Method: seeds in order, until one shows a
 // breach.
 #include <gtest/gtest.h>
 

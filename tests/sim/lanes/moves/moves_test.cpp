@@ -1,4 +1,4 @@
-// Target: shards change their lanes while all goes on, and no record, answer or timer is lost, doubled or
+// Goal: shards change their lanes while all goes on, and no record, answer or timer is lost, doubled or
 // left behind. Method: the lanes of a host, run by hand; long runs drawn by seed.
 #include <gtest/gtest.h>
 

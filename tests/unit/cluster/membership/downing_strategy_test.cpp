@@ -1,4 +1,4 @@
-// Target: each strategy keeps the side it says, two sides never both go on, and the record says why. Method:
+// Goal: each strategy keeps the side it says, two sides never both go on, and the record says why. Method:
 // tables of splits, each decided from both of its sides; then every split of small clusters; then the wait
 // for a stable split by hand-made times.
 

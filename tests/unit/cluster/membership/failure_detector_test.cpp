@@ -1,4 +1,4 @@
-// Target: who does not answer is probed through others, accused and then unreachable, no earlier than the
+// Goal: who does not answer is probed through others, accused and then unreachable, no earlier than the
 // formula says and not on one word where two are there; who lives is not. Method: the detector with its time
 // moved by hand.
 

@@ -1,4 +1,4 @@
-// Target: only the first seed begins a cluster, and only when all others are outsiders or after the time-out;
+// Goal: only the first seed begins a cluster, and only when all others are outsiders or after the time-out;
 // a node that is not let in asks again, and gives up when it is told to. Method: the joiner with its time
 // moved by hand.
 

@@ -1,4 +1,4 @@
-// Target: a listener gets what is there and then each event once, and what waits for up or removed runs once,
+// Goal: a listener gets what is there and then each event once, and what waits for up or removed runs once,
 // at once where that moment is over. Method: a cluster of one, and members that it is told of.
 
 #include "cluster/membership/member_events.hpp"

@@ -1,4 +1,4 @@
-// Target: tables that hear the same news, in any order, end the same; what follows from a table (leader,
+// Goal: tables that hear the same news, in any order, end the same; what follows from a table (leader,
 // oldest, who must acknowledge, what the leader moves, who watches whom) follows the rules. Method: shuffled
 // news by seed, then tables by hand.
 

@@ -1,4 +1,4 @@
-// Target: a node is let in or refused with a reason that names what to change, gives up when it is told to,
+// Goal: a node is let in or refused with a reason that names what to change, gives up when it is told to,
 // and tells a listener what is there. Method: two nodes whose messages are handed over by hand.
 
 #include "cluster/membership/membership.hpp"

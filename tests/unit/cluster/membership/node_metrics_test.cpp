@@ -1,4 +1,4 @@
-// Target: the newest of each member holds, the freshest is told first and a bounded number of times, and a
+// Goal: the newest of each member holds, the freshest is told first and a bounded number of times, and a
 // member that is gone takes its numbers along. Method: by hand.
 
 #include "cluster/membership/node_metrics.hpp"

@@ -1,4 +1,4 @@
-// Target: news is told as often as the formula says, the least told first, and anew when there is more of it.
+// Goal: news is told as often as the formula says, the least told first, and anew when there is more of it.
 // Method: by hand.
 
 #include "cluster/membership/rumours.hpp"

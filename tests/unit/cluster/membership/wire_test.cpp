@@ -1,4 +1,4 @@
-// Target: a message comes off the wire as it went on, the bytes of version 1 stay what they are, and whatever
+// Goal: a message comes off the wire as it went on, the bytes of version 1 stay what they are, and whatever
 // else comes is refused by name. Method: messages with a value in every field, cut and changed at every byte.
 #include "cluster/membership/wire.hpp"
 

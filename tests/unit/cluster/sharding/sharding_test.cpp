@@ -1,4 +1,4 @@
-// Target: a host names what is wrong with its input, and goes on. Method: one host, with messages and the
+// Goal: a host names what is wrong with its input, and goes on. Method: one host, with messages and the
 // answers of its log by hand. Several hosts are the simulator's.
 
 #include "cluster/sharding/sharding.hpp"

@@ -1,4 +1,4 @@
-// Target: the oldest member runs a singleton after all others said that they do not, the one before it stops
+// Goal: the oldest member runs a singleton after all others said that they do not, the one before it stops
 // first, and who was removed has the margin to stop. Method: managers over tables made by hand, messages
 // handed over.
 

@@ -1,4 +1,4 @@
-// Target: a connection speaks for one node and for itself only, whatever it says, and whoever may not is told
+// Goal: a connection speaks for one node and for itself only, whatever it says, and whoever may not is told
 // why. Method: hellos of named connections with and without an allow list; real connections are in
 // security_test.cpp.
 #include "cluster/transport/admission.hpp"

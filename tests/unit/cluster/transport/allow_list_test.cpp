@@ -1,4 +1,4 @@
-// Target: the list says who may come and whom to expect, changes keep the rest of the file, and a mistake is
+// Goal: the list says who may come and whom to expect, changes keep the rest of the file, and a mistake is
 // named by file and line. Method: texts and files in a folder of the test.
 #include "cluster/transport/allow_list.hpp"
 

@@ -1,4 +1,4 @@
-// Target: no peer can abort a node through ZeroMQ's receive queue, or fill that queue without bound. Method:
+// Goal: no peer can abort a node through ZeroMQ's receive queue, or fill that queue without bound. Method:
 // byte counts by hand, and TCP connections that speak ZMTP by hand.
 #include "cluster/transport/backlog.hpp"
 

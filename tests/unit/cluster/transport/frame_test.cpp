@@ -1,4 +1,4 @@
-// Target: messages come out of a frame as they went in, frames join, and what is no frame is refused by name.
+// Goal: messages come out of a frame as they went in, frames join, and what is no frame is refused by name.
 // Method: batches of messages of every size, and frames that are cut at every byte.
 #include "cluster/transport/frame.hpp"
 

@@ -1,4 +1,4 @@
-// Target: greetings come as they went, the bytes of version 1 stay what they are, and what is none is refused
+// Goal: greetings come as they went, the bytes of version 1 stay what they are, and what is none is refused
 // by name. Method: each kind there and back, cut at every byte, and with each field wrong.
 #include "cluster/transport/hello.hpp"
 

@@ -1,4 +1,4 @@
-// Target: a key pair survives its file, a file that could leak or is damaged is refused by file and line, and
+// Goal: a key pair survives its file, a file that could leak or is damaged is refused by file and line, and
 // no key is ever lost. Method: files in a folder of the test, with each thing wrong in turn.
 #include "cluster/transport/keys.hpp"
 

@@ -1,4 +1,4 @@
-// Target: what waits goes in the order of channels, in its own order, and in frames that are no larger than
+// Goal: what waits goes in the order of channels, in its own order, and in frames that are no larger than
 // they should be; what the other side claims is checked. Method: batches of known sizes put in and frames
 // taken out.
 #include "cluster/transport/outbox.hpp"

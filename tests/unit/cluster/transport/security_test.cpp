@@ -1,4 +1,4 @@
-// Target: nobody is heard but a node with an allowed key that speaks for itself, and whoever tries holds up
+// Goal: nobody is heard but a node with an allowed key that speaks for itself, and whoever tries holds up
 // nobody. Method: a table of attacks on a node over real sockets; after each, and while it lasts, honest
 // messages arrive and nothing else has.
 #include <gtest/gtest.h>

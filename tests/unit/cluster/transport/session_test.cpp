@@ -1,4 +1,4 @@
-// Target: reliable channels lose, double and reorder nothing while both nodes live, and say what they give
+// Goal: reliable channels lose, double and reorder nothing while both nodes live, and say what they give
 // up. Method: real sockets through a relay that cuts and mutes connections, and bare sockets that break the
 // rules. tests/sim/sessions tries the orders of events.
 #include "cluster/transport/session.hpp"

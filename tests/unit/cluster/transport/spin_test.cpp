@@ -1,4 +1,4 @@
-// Target: the transport's thread spins only where that pays. Method: batches and yields at given times.
+// Goal: the transport's thread spins only where that pays. Method: batches and yields at given times.
 #include "cluster/transport/spin.hpp"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Target: whoever answers at an address and is no node of the cluster gets nothing, and the log says what is
+// Goal: whoever answers at an address and is no node of the cluster gets nothing, and the log says what is
 // wrong; what waited keeps its bounds through all of it. Method: bare ZeroMQ listeners that are silent, talk
 // nonsense or lie; a process without descriptors; addresses that are forgotten as they are sent to.
 #include <gtest/gtest.h>

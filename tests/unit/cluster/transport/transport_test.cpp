@@ -1,4 +1,4 @@
-// Target: messages reach another node in order, whatever connections go through, and no node holds up
+// Goal: messages reach another node in order, whatever connections go through, and no node holds up
 // another. Method: transports in one process with real sockets on loopback, some stopped, started again or
 // never read.
 #include "cluster/transport/transport.hpp"

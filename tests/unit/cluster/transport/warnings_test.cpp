@@ -1,4 +1,4 @@
-// Target: the log hears of everything once and of nothing too often. Method: the same and other texts at
+// Goal: the log hears of everything once and of nothing too often. Method: the same and other texts at
 // given times.
 #include "cluster/transport/warnings.hpp"
 

@@ -1,4 +1,4 @@
-// Target: arguments with a form of their own are read, everything else is refused with words. Method:
+// Goal: arguments with a form of their own are read, everything else is refused with words. Method:
 // examples and edges.
 #include "host/command/arguments.hpp"
 

@@ -1,4 +1,4 @@
-// Target: what the client commands send, print and end with. Method: runs the built program against a real
+// Goal: what the client commands send, print and end with. Method: runs the built program against a real
 // management server over a fake host, and against nothing at all.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Target: what a host says of its cluster becomes lines for people, whatever is missing in it, and what is
+// Goal: what a host says of its cluster becomes lines for people, whatever is missing in it, and what is
 // wrong is named first. Method: documents as a host sends them.
 #include "host/command/output/cluster_text.hpp"
 

@@ -1,4 +1,4 @@
-// Target: JSON comes out on one line and otherwise as it was. Method: blanks everywhere, texts that look like
+// Goal: JSON comes out on one line and otherwise as it was. Method: blanks everywhere, texts that look like
 // structure.
 #include "host/command/output/json_line.hpp"
 

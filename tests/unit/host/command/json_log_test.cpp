@@ -1,4 +1,4 @@
-// Target: a host whose log is JSON writes nothing else to stderr. Method: runs the built program with modules
+// Goal: a host whose log is JSON writes nothing else to stderr. Method: runs the built program with modules
 // of hostile names and a cluster's port that is taken, so that it ends by itself.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Target: saving a source is noticed wherever it lies in a project, and what a build or an editor writes is
+// Goal: saving a source is noticed wherever it lies in a project, and what a build or an editor writes is
 // not. Method: files are written in a temporary directory; inotify has queued each event when the write
 // returns.
 #include "host/command/source_watcher.hpp"

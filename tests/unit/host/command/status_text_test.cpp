@@ -1,4 +1,4 @@
-// Target: a host's answers become tables for people, whatever is missing in them. Method: documents as a host
+// Goal: a host's answers become tables for people, whatever is missing in them. Method: documents as a host
 // sends them.
 #include "host/command/output/status_text.hpp"
 

@@ -1,4 +1,4 @@
-// Target: what the commands of strategies and single shards ask, print and end with. Method: runs the built
+// Goal: what the commands of strategies and single shards ask, print and end with. Method: runs the built
 // program against a real management server over a fake coordinator.
 #include <unistd.h>
 

@@ -1,4 +1,4 @@
-// Target: columns line up and no cell can steer a terminal. Method: cells of different width, wide letters,
+// Goal: columns line up and no cell can steer a terminal. Method: cells of different width, wide letters,
 // controls.
 #include "host/command/output/text_table.hpp"
 

@@ -1,4 +1,4 @@
-// Target: the page of `shoal top` shows what changed between two looks as rates, and "-" where nothing can be
+// Goal: the page of `shoal top` shows what changed between two looks as rates, and "-" where nothing can be
 // said. Method: pairs of status documents.
 #include "host/command/output/top_view.hpp"
 

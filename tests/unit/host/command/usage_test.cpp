@@ -1,4 +1,4 @@
-// Target: the command line's own answers: help, version, usage errors (2), configuration errors (78). Method:
+// Goal: the command line's own answers: help, version, usage errors (2), configuration errors (78). Method:
 // runs the built program.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

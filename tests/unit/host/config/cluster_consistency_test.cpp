@@ -1,4 +1,4 @@
-// Target: addresses of [cluster] are read in every form they have, and keys that do not go together are named
+// Goal: addresses of [cluster] are read in every form they have, and keys that do not go together are named
 // with the next step. Method: tables of texts, and configurations with one contradiction each.
 #include "host/config/cluster_consistency.hpp"
 

@@ -1,4 +1,4 @@
-// Target: durations read as people write them, everything else is refused with words. Method: examples and
+// Goal: durations read as people write them, everything else is refused with words. Method: examples and
 // edges.
 #include "host/config/duration.hpp"
 

@@ -1,4 +1,4 @@
-// Target: every key can be explained, however a user names it, and a wrong one is told from the right one.
+// Goal: every key can be explained, however a user names it, and a wrong one is told from the right one.
 // Method: all keys of the table, one of each kind word for word, and keys that are none.
 #include "host/config/explain.hpp"
 

@@ -1,4 +1,4 @@
-// Target: what counts is defaults < file < environment < --set, and everything that is wrong is named with
+// Goal: what counts is defaults < file < environment < --set, and everything that is wrong is named with
 // its place. Method: loads files written to a directory of the test's own; no environment but the one passed
 // in.
 #include "host/config/loader.hpp"

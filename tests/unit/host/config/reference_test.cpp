@@ -1,4 +1,4 @@
-// Target: configs/reference.toml names every key, with its default, its words and its range, and nothing
+// Goal: configs/reference.toml names every key, with its default, its words and its range, and nothing
 // else. Method: loads it as it is and with its examples uncommented, and compares with the schema; the other
 // configs load too.
 #include <gmock/gmock.h>

@@ -1,4 +1,4 @@
-// Target: a configuration read again changes what can change and names all else, once and for all keys of the
+// Goal: a configuration read again changes what can change and names all else, once and for all keys of the
 // schema. Method: pairs of configurations, read as a host reads them.
 #include "host/config/reload.hpp"
 

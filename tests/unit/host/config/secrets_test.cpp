@@ -1,4 +1,4 @@
-// Target: no secret is shown, and what is no secret is. Method: keys of librdkafka and of modules, URLs,
+// Goal: no secret is shown, and what is no secret is. Method: keys of librdkafka and of modules, URLs,
 // nested tables.
 #include "host/config/secrets.hpp"
 

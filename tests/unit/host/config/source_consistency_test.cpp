@@ -1,4 +1,4 @@
-// Target: sources that contradict themselves or each other are refused with the next step, the others are
+// Goal: sources that contradict themselves or each other are refused with the next step, the others are
 // taken. Method: loads texts; each contradiction stands beside the nearest thing that is none.
 #include "host/config/source_consistency.hpp"
 

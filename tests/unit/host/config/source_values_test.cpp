@@ -1,4 +1,4 @@
-// Target: what the texts of [[sources]] mean, and that nothing else is taken. Method: pure functions over
+// Goal: what the texts of [[sources]] mean, and that nothing else is taken. Method: pure functions over
 // texts, good ones beside those that miss by little.
 #include "host/config/source_values.hpp"
 

@@ -1,4 +1,4 @@
-// Target: a strategy or a setting that one file shows to be wrong is refused at load, with the next step.
+// Goal: a strategy or a setting that one file shows to be wrong is refused at load, with the next step.
 // Method: configurations, read as a host reads them.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Target: a typing mistake finds the key that was meant, another word finds none. Method: examples of each
+// Goal: a typing mistake finds the key that was meant, another word finds none. Method: examples of each
 // mistake.
 #include "host/config/suggestion.hpp"
 

@@ -1,4 +1,4 @@
-// Target: TOML goes in and out without a change of value, with the place of each. Method: round trips and
+// Goal: TOML goes in and out without a change of value, with the place of each. Method: round trips and
 // broken texts.
 #include "host/config/toml_text.hpp"
 

@@ -1,4 +1,4 @@
-// Target: the control thread runs what others hand in and hears the stop signal. Method: a loop of its own
+// Goal: the control thread runs what others hand in and hears the stop signal. Method: a loop of its own
 // and signals sent to this process.
 
 #include "host/control/control_loop.hpp"

@@ -1,4 +1,4 @@
-// Target: all that a host would refuse of its settings and files is found without starting it, at once, with
+// Goal: all that a host would refuse of its settings and files is found without starting it, at once, with
 // the key and what to do. Method: configurations with one thing wrong, and one with many; the data directory
 // is that of a host that runs.
 #include "host/control/start_check.hpp"

@@ -1,4 +1,4 @@
-// Target: deployments and reports come back from their bytes, stay within their bounds, and nothing else
+// Goal: deployments and reports come back from their bytes, stay within their bounds, and nothing else
 // decodes. Method: values with every field set, cut and changed.
 
 #include <gmock/gmock.h>

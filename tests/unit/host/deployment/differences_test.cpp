@@ -1,4 +1,4 @@
-// Target: each loss is found and allowed by its own name only. Method: signatures that differ in one thing.
+// Goal: each loss is found and allowed by its own name only. Method: signatures that differ in one thing.
 
 #include "host/deployment/differences.hpp"
 

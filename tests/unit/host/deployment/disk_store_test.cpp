@@ -1,4 +1,4 @@
-// Target: a deployment and a crash outlive the process, and a damaged deployment stops the start. Method:
+// Goal: a deployment and a crash outlive the process, and a damaged deployment stops the start. Method:
 // stores over one directory, one after the other.
 
 #include "host/deployment/disk_store.hpp"

@@ -1,4 +1,4 @@
-// Target: commands, reports and crashes change a deployment as README.md says. Method: the pure functions,
+// Goal: commands, reports and crashes change a deployment as README.md says. Method: the pure functions,
 // with the reports of two members that have one shard each.
 
 #include "host/deployment/transitions.hpp"

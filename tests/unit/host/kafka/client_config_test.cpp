@@ -1,4 +1,4 @@
-// Target: the keys of [kafka.client] that would break alignment or lose records are refused by name, all
+// Goal: the keys of [kafka.client] that would break alignment or lose records are refused by name, all
 // others pass. Method: one key at a time, refused and accepted values, and what the error says.
 
 #include "host/kafka/client_config.hpp"

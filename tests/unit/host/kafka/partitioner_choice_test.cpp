@@ -1,4 +1,4 @@
-// Target: keys tell which partitioner their producers use, also after partitions were added, and that they
+// Goal: keys tell which partitioner their producers use, also after partitions were added, and that they
 // use several. Method: keys in the partitions where each partitioner has them.
 #include "host/kafka/partitioner_choice.hpp"
 

@@ -1,4 +1,4 @@
-// Target: keys go where Java's producer, librdkafka's and Sarama's put them. Method: hash values of Kafka's
+// Goal: keys go where Java's producer, librdkafka's and Sarama's put them. Method: hash values of Kafka's
 // own UtilsTest and of the definitions of CRC-32 and FNV-1a, as numbers.
 
 #include "host/kafka/partitioner.hpp"

@@ -1,4 +1,4 @@
-// Target: turns that may block run on the threads of their type, one at a time for an entity and in order;
+// Goal: turns that may block run on the threads of their type, one at a time for an entity and in order;
 // lanes and other entities go on; what they send leaves when they have ended; the stop of a host waits for
 // them. Method: two real lanes and the type "blocking" of the module "script", whose turns block on a FIFO.
 

@@ -1,4 +1,4 @@
-// Target: a shard closes while its lane works: its entities end with their last turns, who waits for them is
+// Goal: a shard closes while its lane works: its entities end with their last turns, who waits for them is
 // told so, and it opens anew on another lane. Method: two real lanes, and types whose turns run there or
 // block.
 #include <gmock/gmock.h>

@@ -1,4 +1,4 @@
-// Target: a shard's checkpoint holds all that was before it, and comes as often as it should, whatever its
+// Goal: a shard's checkpoint holds all that was before it, and comes as often as it should, whatever its
 // entities do. Method: as in durable_test.cpp.
 
 #include <string>

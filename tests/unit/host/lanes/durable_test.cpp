@@ -1,4 +1,4 @@
-// Target: what a durable entity has answered for is there when its shard is recreated; nothing leaves before
+// Goal: what a durable entity has answered for is there when its shard is recreated; nothing leaves before
 // its record counts. Method: one lane with a log in memory that outlives it; both durabilities by the same
 // tests.
 

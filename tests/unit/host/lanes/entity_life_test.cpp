@@ -1,4 +1,4 @@
-// Target: entities passivate, restart, back off and are parked as their type's policy says, and what comes
+// Goal: entities passivate, restart, back off and are parked as their type's policy says, and what comes
 // for them meanwhile waits or is refused with a reason. Method: two real lanes and the module "script".
 
 #include <gtest/gtest.h>

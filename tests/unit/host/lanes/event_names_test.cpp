@@ -1,4 +1,4 @@
-// Target: an event of a log is read as the one of its name by any version of its module, and where that has
+// Goal: an event of a log is read as the one of its name by any version of its module, and where that has
 // no such event, its entity alone is parked, by name. Method: lanes one after another on one log in memory,
 // each with another version of the module `wallet`. So with its state.
 

@@ -1,4 +1,4 @@
-// Target: a partition that has more records goes on while nobody waits, and its entities' states are written
+// Goal: a partition that has more records goes on while nobody waits, and its entities' states are written
 // once for all of them. What a durable type refuses comes to the dead-letter topic.
 // Method: a lane that is run by hand, two partitions of two records at a time, and a log that is looked into.
 #include <gmock/gmock.h>

@@ -1,4 +1,4 @@
-// Target: a lane's log keeps a bounded part of what is written, also where only one of its shards writes.
+// Goal: a lane's log keeps a bounded part of what is written, also where only one of its shards writes.
 // Method: a lane on a file log with small segments in a real directory, whose segments are counted.
 
 #include <algorithm>

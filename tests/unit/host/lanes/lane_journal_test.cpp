@@ -1,4 +1,4 @@
-// Target: a shard that cannot have its log asks for it ever more seldom.
+// Goal: a shard that cannot have its log asks for it ever more seldom.
 // Method: a lane that is run by hand, whose clock goes on while it waits, on a log that refuses all claims.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

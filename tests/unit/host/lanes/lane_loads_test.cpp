@@ -1,4 +1,4 @@
-// Target: a lane shows each shard's work, whatever its turns come from, its memory and its bytes of log.
+// Goal: a lane shows each shard's work, whatever its turns come from, its memory and its bytes of log.
 // Method: a lane without a thread, by whose clock each turn takes a millisecond.
 #include "host/lanes/lane.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"

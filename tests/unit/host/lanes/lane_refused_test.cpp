@@ -1,4 +1,4 @@
-// Target: what a durable entity emits and Kafka refuses holds up neither its log nor anybody else, and comes
+// Goal: what a durable entity emits and Kafka refuses holds up neither its log nor anybody else, and comes
 // in the end. Method: one lane with a log in memory and a sink that refuses for a while; both durabilities.
 
 #include <gmock/gmock.h>

@@ -1,4 +1,4 @@
-// Target: messages from other threads reach their entity on the lane, expired asks do not, and a drain ends
+// Goal: messages from other threads reach their entity on the lane, expired asks do not, and a drain ends
 // the lane in order. Method: a real lane thread without Kafka, and the module "probe".
 
 #include "host/lanes/lane.hpp"

@@ -1,4 +1,4 @@
-// Target: a durable shard whose log does not know a partition of which records have finished reads nothing of
+// Goal: a durable shard whose log does not know a partition of which records have finished reads nothing of
 // it, at every start, until it is told to; with an empty log its entities answer nothing either. Method: a
 // lane that is run by hand, on a log in memory that is emptied between starts.
 #include <gmock/gmock.h>

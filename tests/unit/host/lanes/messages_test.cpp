@@ -1,4 +1,4 @@
-// Target: messages between entities of one lane and of two keep their order, their asker and their deadline,
+// Goal: messages between entities of one lane and of two keep their order, their asker and their deadline,
 // and whatever is dropped is counted with its reason. Method: two real lanes and the module "script".
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Target: a tell with a receipt is a tell to its receiver, and its sender learns once whether the level was
+// Goal: a tell with a receipt is a tell to its receiver, and its sender learns once whether the level was
 // reached, or why not. Method: two real lanes and the module "script"; senders outside and inside.
 
 #include <gmock/gmock.h>

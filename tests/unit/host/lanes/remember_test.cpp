@@ -1,4 +1,4 @@
-// Target: entities that have begun and not stopped run again on the next start of the host, without a
+// Goal: entities that have begun and not stopped run again on the next start of the host, without a
 // message, within the rate; those that stopped do not. Method: one lane with a log in memory that outlives
 // it, and with or without a store of states; both durabilities by the same tests.
 

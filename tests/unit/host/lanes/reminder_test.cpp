@@ -1,4 +1,4 @@
-// Target: a reminder that a turn has set comes at its time, to an entity that is active or not, on this start
+// Goal: a reminder that a turn has set comes at its time, to an entity that is active or not, on this start
 // of the host or a later one, and once where nothing fails. Method: one lane with a log in memory that
 // outlives it; both durabilities by the same tests.
 

@@ -1,4 +1,4 @@
-// Target: entities switch between two generations without losing anything, stay where they can't, and let a
+// Goal: entities switch between two generations without losing anything, stay where they can't, and let a
 // generation end only when nothing needs it. Method: a running lane with a log and a store in memory, and the
 // type "tally" in each durability and with blocking turns.
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Target: the group has each partition's offset from the beginning on, gets it again before Kafka forgets it
+// Goal: the group has each partition's offset from the beginning on, gets it again before Kafka forgets it
 // and whenever it is asked for, and moves past what ends a log and is no record. What fails again and again
 // is told, and its end. In a cluster a partition begins where its log, its former home or an answer says.
 // Method: a lane that is run by hand, and a reader that keeps what is committed.

@@ -1,4 +1,4 @@
-// Target: an entity that is not active is in the state store and nowhere else, and whatever is wrong with the
+// Goal: an entity that is not active is in the state store and nowhere else, and whatever is wrong with the
 // store, nothing is lost. Method: one lane with a log and a store in memory, both of which outlive it; both
 // durabilities by the same tests.
 

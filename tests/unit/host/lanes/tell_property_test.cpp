@@ -1,4 +1,4 @@
-// Target: between two shards every tell takes effect once and in order, whatever the way loses, repeats or
+// Goal: between two shards every tell takes effect once and in order, whatever the way loses, repeats or
 // reorders and whenever either side forgets what its log does not hold. Method: random steps with the
 // production windows and arrivals; logs are lists of what they hold.
 

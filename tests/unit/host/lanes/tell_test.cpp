@@ -1,4 +1,4 @@
-// Target: a tell from one durable entity to another has its effect once, whatever happens in between, and
+// Goal: a tell from one durable entity to another has its effect once, whatever happens in between, and
 // those of one sender to one receiver come in order. Method: two lanes with logs in memory, whose contents
 // are copied at any instant, as a crash would leave them, for the next host; coins that are sent never get
 // more or less.

@@ -1,4 +1,4 @@
-// Target: what waits on a lane is seen and bounded. Method: entities of the module "script" stash behind a
+// Goal: what waits on a lane is seen and bounded. Method: entities of the module "script" stash behind a
 // gate or owe a reply, on two lanes without Kafka.
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-// Target: answers of any thread reach the reader once, are bounded, and outlive it. Method: tickets used,
+// Goal: answers of any thread reach the reader once, are bounded, and outlive it. Method: tickets used,
 // dropped, used twice, from many threads, and after the reader has gone.
 #include "host/management/http/answer_queue.hpp"
 

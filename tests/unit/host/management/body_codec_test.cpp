@@ -1,4 +1,4 @@
-// Target: bodies cross between JSON and the codec of a message, and hostile ones are refused before they cost
+// Goal: bodies cross between JSON and the codec of a message, and hostile ones are refused before they cost
 // anything. Method: examples made by hand from the MessagePack specification.
 #include "host/management/api/body_codec.hpp"
 

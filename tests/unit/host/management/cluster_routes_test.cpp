@@ -1,4 +1,4 @@
-// Target: scripts for Akka's management port find its documents and operations here, and our own pages say
+// Goal: scripts for Akka's management port find its documents and operations here, and our own pages say
 // the rest; a host that runs alone says so. Method: the routes against a fake cluster, without a socket.
 #include <gtest/gtest.h>
 

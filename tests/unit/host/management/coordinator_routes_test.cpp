@@ -1,4 +1,4 @@
-// Target: the routes of strategies ask the coordinator what the request says, wherever it is, and say whether
+// Goal: the routes of strategies ask the coordinator what the request says, wherever it is, and say whether
 // a change that has no answer may count. Method: the routes against a fake coordinator and fake members.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Target: events reach a client while they happen, a stream ends with its client and with the server, and so
+// Goal: events reach a client while they happen, a stream ends with its client and with the server, and so
 // many are served at once and no more. Method: a server on a socket with a fake cluster.
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-// Target: a client command learns what happened: an answer, no host, no time, or nonsense. Method: calls
+// Goal: a client command learns what happened: an answer, no host, no time, or nonsense. Method: calls
 // against the server and against sockets that misbehave.
 #include "host/management/http/http_client.hpp"
 

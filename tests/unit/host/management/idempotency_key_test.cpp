@@ -1,4 +1,4 @@
-// Target: a valid Idempotency-Key header gives its key, and any other is refused. Method: values by hand.
+// Goal: a valid Idempotency-Key header gives its key, and any other is refused. Method: values by hand.
 #include "host/management/http/idempotency_key.hpp"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Target: no JSON text from outside is built before it is bounded, and members keep their text. Method:
+// Goal: no JSON text from outside is built before it is bounded, and members keep their text. Method:
 // examples.
 #include "host/management/api/json_text.hpp"
 

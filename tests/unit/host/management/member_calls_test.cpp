@@ -1,4 +1,4 @@
-// Target: a call of a member ends once, with its answer or a reason, and nothing that others say is believed
+// Goal: a call of a member ends once, with its answer or a reason, and nothing that others say is believed
 // unchecked. Method: the test is the other members, and reads and writes their bytes.
 #include "host/management/http/member_calls.hpp"
 

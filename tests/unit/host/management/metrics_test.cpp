@@ -1,4 +1,4 @@
-// Target: every number of the status is served under the name, type and labels that METRICS.md promises, and
+// Goal: every number of the status is served under the name, type and labels that METRICS.md promises, and
 // nothing else. Method: a full status through the page and back through a strict parser.
 #include "host/management/routes/metrics.hpp"
 

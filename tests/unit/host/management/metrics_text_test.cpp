@@ -1,4 +1,4 @@
-// Target: whatever is written can be read by a scraper and means the same. Method: text by text, and back
+// Goal: whatever is written can be read by a scraper and means the same. Method: text by text, and back
 // through a strict parser.
 #include "host/management/routes/metrics_text.hpp"
 

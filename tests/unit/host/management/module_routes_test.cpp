@@ -1,4 +1,4 @@
-// Target: the routes of modules pass their arguments on, and refuse bad ones. Method: a fake host.
+// Goal: the routes of modules pass their arguments on, and refuse bad ones. Method: a fake host.
 #include "routes_fixture.hpp"
 
 namespace shoal::management {

@@ -1,4 +1,4 @@
-// Target: the OpenAPI page has every route and method of the server, and no other. Method: both lists
+// Goal: the OpenAPI page has every route and method of the server, and no other. Method: both lists
 // compared; what the responses say is held against the page by test_openapi.py.
 #include "host/management/http/openapi.hpp"
 

@@ -1,4 +1,4 @@
-// Target: any id of 1..1024 bytes survives a URL. Method: every byte there and back, and malformed escapes.
+// Goal: any id of 1..1024 bytes survives a URL. Method: every byte there and back, and malformed escapes.
 #include "host/management/api/percent.hpp"
 
 #include <gtest/gtest.h>

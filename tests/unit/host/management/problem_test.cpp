@@ -1,4 +1,4 @@
-// Target: 503 never answers a request that may have run, and each outcome of a repeated request has its own
+// Goal: 503 never answers a request that may have run, and each outcome of a repeated request has its own
 // status. Method: statuses and errors by hand.
 #include "host/management/http/problem.hpp"
 

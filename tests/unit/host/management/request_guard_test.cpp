@@ -1,4 +1,4 @@
-// Target: a web page cannot reach the port, an operator can. Method: Host, Origin, Content-Type and
+// Goal: a web page cannot reach the port, an operator can. Method: Host, Origin, Content-Type and
 // traceparent by example.
 #include "host/management/http/request_guard.hpp"
 

@@ -1,4 +1,4 @@
-// Target: no client can take more than its bounds, and none can keep others out. Method: oversize, slow,
+// Goal: no client can take more than its bounds, and none can keep others out. Method: oversize, slow,
 // broken and many connections over a loopback socket, with short time-outs where time is the bound.
 #include <gmock/gmock.h>
 

@@ -1,4 +1,4 @@
-// Target: the server ends in its time whatever is open, and answers that come later hurt nobody. Method: stop
+// Goal: the server ends in its time whatever is open, and answers that come later hurt nobody. Method: stop
 // in each state of a connection.
 #include <gmock/gmock.h>
 

@@ -1,4 +1,4 @@
-// Target: the server speaks HTTP/1.1 as clients do. Method: raw bytes and the project's client over a
+// Goal: the server speaks HTTP/1.1 as clients do. Method: raw bytes and the project's client over a
 // loopback socket.
 #include "host/management/server.hpp"
 

@@ -1,4 +1,4 @@
-// Target: any host says where the shards are, passes a look at an entity on to its home, and makes one list
+// Goal: any host says where the shards are, passes a look at an entity on to its home, and makes one list
 // of those of all members. Method: the routes against fake members that answer as the test says.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Target: the status document has the members that scripts rely on, with null for what is unknown. Method: a
+// Goal: the status document has the members that scripts rely on, with null for what is unknown. Method: a
 // full and an empty status read back.
 #include "host/management/routes/status_json.hpp"
 

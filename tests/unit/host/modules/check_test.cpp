@@ -1,4 +1,4 @@
-// Target: the report of `module check` says what a host would say to a module, and what would pin it. Method:
+// Goal: the report of `module check` says what a host would say to a module, and what would pin it. Method:
 // check real shared libraries, each with one thing wrong, in this process.
 
 #include "host/modules/check.hpp"

@@ -1,4 +1,4 @@
-// Target: a module reads from its table what the operator wrote, by dotted path. Method: call through the ABI
+// Goal: a module reads from its table what the operator wrote, by dotted path. Method: call through the ABI
 // struct.
 
 #include "host/modules/config_view.hpp"

@@ -1,4 +1,4 @@
-// Target: only a whole shared library of this machine passes, and any bytes at all are judged without harm.
+// Goal: only a whole shared library of this machine passes, and any bytes at all are judged without harm.
 // Method: real fixtures, cut at every length, with single header fields changed, and with seeded random
 // damage.
 

@@ -1,4 +1,4 @@
-// Target: an event of a log is found by the number of its name and its version, wherever it stands. Method:
+// Goal: an event of a log is found by the number of its name and its version, wherever it stands. Method:
 // tables made by hand, in every order.
 
 #include "host/modules/event_table.hpp"

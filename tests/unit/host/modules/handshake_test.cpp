@@ -1,4 +1,4 @@
-// Target: every table a module may get wrong is refused with its reason. Method: valid tables in memory with
+// Goal: every table a module may get wrong is refused with its reason. Method: valid tables in memory with
 // one field changed at a time.
 
 #include "host/modules/handshake.hpp"

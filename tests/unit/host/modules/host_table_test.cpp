@@ -1,4 +1,4 @@
-// Target: what the host offers a module keeps its bounds and its thread tags. Method: call through the ABI
+// Goal: what the host offers a module keeps its bounds and its thread tags. Method: call through the ABI
 // struct, also from several threads at once.
 
 #include "host/modules/host_table.hpp"

@@ -1,4 +1,4 @@
-// Target: each message is found by its name and by its number, and no other. Method: so many that their
+// Goal: each message is found by its name and by its number, and no other. Method: so many that their
 // numbers meet in the cells of the map.
 #include "host/modules/known_type.hpp"
 #include <gtest/gtest.h>

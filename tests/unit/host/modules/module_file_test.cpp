@@ -1,4 +1,4 @@
-// Target: a module's copy has its content, whatever was in the directory before, and no file that may be
+// Goal: a module's copy has its content, whatever was in the directory before, and no file that may be
 // mapped is written to. Method: real files; inode numbers tell a new file from an overwritten one.
 
 #include "host/modules/module_file.hpp"

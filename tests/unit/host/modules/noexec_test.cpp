@@ -1,4 +1,4 @@
-// Target: a directory on a mount with the option noexec is named with its mount and the key that moves it.
+// Goal: a directory on a mount with the option noexec is named with its mount and the key that moves it.
 // Method: tables of mounts as the kernel writes them.
 #include "host/modules/noexec.hpp"
 

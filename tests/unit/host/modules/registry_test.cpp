@@ -1,4 +1,4 @@
-// Target: loaded modules give their types, stay what they were when their file changes, and are refused when
+// Goal: loaded modules give their types, stay what they were when their file changes, and are refused when
 // they are loaded again; their end releases what was made. Method: real shared libraries in one registry.
 
 #include "host/modules/registry.hpp"

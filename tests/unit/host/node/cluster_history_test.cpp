@@ -1,4 +1,4 @@
-// Target: the view and the events are read together, a slow reader learns how much it missed, and the state
+// Goal: the view and the events are read together, a slow reader learns how much it missed, and the state
 // comes as events. Method: views and events are published by hand.
 #include "host/node/cluster_history.hpp"
 

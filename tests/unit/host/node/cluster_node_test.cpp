@@ -1,4 +1,4 @@
-// Target: hosts become members through their seeds or when they are told to, see who goes and why, and refuse
+// Goal: hosts become members through their seeds or when they are told to, see who goes and why, and refuse
 // who does not fit or speaks for another. Method: several nodes in one process, with their threads and
 // sockets on loopback.
 #include "host/node/cluster_node.hpp"

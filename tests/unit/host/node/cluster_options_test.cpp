@@ -1,4 +1,4 @@
-// Target: every key of [cluster] reaches the membership, and a bad key file is an error of the configuration.
+// Goal: every key of [cluster] reaches the membership, and a bad key file is an error of the configuration.
 // Method: configurations with one thing changed.
 #include "host/node/cluster_options.hpp"
 

@@ -1,4 +1,4 @@
-// Target: what members must have alike names each type of the loaded modules, a sourced one by its topics.
+// Goal: what members must have alike names each type of the loaded modules, a sourced one by its topics.
 // Method: configurations and lists of modules made by hand.
 #include "host/node/cluster_settings.hpp"
 

@@ -1,4 +1,4 @@
-// Target: members are found by every form of their name and by no other, and what is known is shown with its
+// Goal: members are found by every form of their name and by no other, and what is known is shown with its
 // names. Method: views and tables made by hand.
 #include "host/node/member_view.hpp"
 

@@ -1,4 +1,4 @@
-// Target: what a host says of its load is the share of the time between two looks, and never more than all of
+// Goal: what a host says of its load is the share of the time between two looks, and never more than all of
 // it. Method: samples made by hand.
 #include "host/node/node_load.hpp"
 

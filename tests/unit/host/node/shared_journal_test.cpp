@@ -1,4 +1,4 @@
-// Target: a host uses its journal only if the oldest member with a journal has the same. Method: views made
+// Goal: a host uses its journal only if the oldest member with a journal has the same. Method: views made
 // by hand of the roles that hosts are given.
 #include "host/node/shared_journal.hpp"
 

@@ -1,4 +1,4 @@
-// Target: one host a data directory. Method: two locks on one directory, one after the other and at the same
+// Goal: one host a data directory. Method: two locks on one directory, one after the other and at the same
 // time.
 
 #include "host/process/data_directory.hpp"

@@ -1,4 +1,4 @@
-// Target: a log line is one line, its JSON is JSON, and neither shows a secret. Method: hostile texts.
+// Goal: a log line is one line, its JSON is JSON, and neither shows a secret. Method: hostile texts.
 #include "host/process/log_line.hpp"
 
 #include <gmock/gmock.h>

@@ -1,4 +1,4 @@
-// Target: nobody who logs waits for what is behind the descriptor; every line is written or counted, and the
+// Goal: nobody who logs waits for what is behind the descriptor; every line is written or counted, and the
 // count stands where the lines are missing. Method: pipes that are read late, /dev/full, a closed pipe.
 #include "host/process/log_writer.hpp"
 

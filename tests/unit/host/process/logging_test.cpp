@@ -1,4 +1,4 @@
-// Target: with log.format "json" every line on stderr is a JSON object, whoever writes it and from wherever.
+// Goal: with log.format "json" every line on stderr is a JSON object, whoever writes it and from wherever.
 // Method: captures stderr of this process.
 #include "host/process/logging.hpp"
 

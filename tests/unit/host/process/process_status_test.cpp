@@ -1,4 +1,4 @@
-// Target: the numbers of the process are the kernel's. Method: changes them and reads again.
+// Goal: the numbers of the process are the kernel's. Method: changes them and reads again.
 #include "host/process/process_status.hpp"
 
 #include <fcntl.h>

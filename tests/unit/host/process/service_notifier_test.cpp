@@ -1,4 +1,4 @@
-// Target: the service manager hears what sd_notify's protocol asks for, at the right time, once. Method: a
+// Goal: the service manager hears what sd_notify's protocol asks for, at the right time, once. Method: a
 // real socket of this process, and the time as an argument.
 #include "host/process/service_notifier.hpp"
 

@@ -1,4 +1,4 @@
-// Target: a step that takes too long is named once, and one that ends in time is not. Method: a guard whose
+// Goal: a step that takes too long is named once, and one that ends in time is not. Method: a guard whose
 // time is over soon, or never, or begins with a signal; the test waits for what it says.
 #include "host/process/stop_guard.hpp"
 

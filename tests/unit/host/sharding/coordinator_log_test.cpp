@@ -1,4 +1,4 @@
-// Target: the next coordinator reads all that has counted and nothing that came late, with the file log and
+// Goal: the next coordinator reads all that has counted and nothing that came late, with the file log and
 // with the Kafka log. Method: logs on one directory, or on one topic in memory, that work when the test says.
 #include "host/sharding/coordinator_log.hpp"
 

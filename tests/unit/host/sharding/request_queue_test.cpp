@@ -1,4 +1,4 @@
-// Target: each request for the coordinator is answered once, also where there is no room or the host stops.
+// Goal: each request for the coordinator is answered once, also where there is no room or the host stops.
 // Method: the queue, driven by hand.
 #include "host/sharding/request_queue.hpp"
 

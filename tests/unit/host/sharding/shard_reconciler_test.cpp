@@ -1,4 +1,4 @@
-// Target: a host opens and closes what the table says, reports why a shard has ended, and outlives what a
+// Goal: a host opens and closes what the table says, reports why a shard has ended, and outlives what a
 // coordinator must not send. Method: a lane with its thread; the test is member 1, the coordinator.
 #include "host/sharding/shard_reconciler.hpp"
 

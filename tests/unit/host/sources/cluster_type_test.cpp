@@ -1,4 +1,4 @@
-// Target: a host takes the cluster's shard count and partitioner where its own file leaves them open, and
+// Goal: a host takes the cluster's shard count and partitioner where its own file leaves them open, and
 // says why a type has no homes. Method: tables of homes by hand.
 #include "host/sources/cluster_type.hpp"
 

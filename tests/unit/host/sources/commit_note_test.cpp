@@ -1,4 +1,4 @@
-// Target: a host reads what another one wrote beside its commits, and nothing else. Method: texts there and
+// Goal: a host reads what another one wrote beside its commits, and nothing else. Method: texts there and
 // back.
 #include "host/sources/commit_note.hpp"
 

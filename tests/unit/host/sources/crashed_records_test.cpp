@@ -1,4 +1,4 @@
-// Target: crashes of one record are counted over a day, and a damaged file harms nobody. Method: files by
+// Goal: crashes of one record are counted over a day, and a damaged file harms nobody. Method: files by
 // hand, with the time as an argument.
 #include "host/sources/crashed_records.hpp"
 

@@ -1,4 +1,4 @@
-// Target: a second host and a person who sets offsets are told from this host, from one that has stopped in
+// Goal: a second host and a person who sets offsets are told from this host, from one that has stopped in
 // order, and from one that is long gone. Method: what a group may have, at given times.
 #include "host/sources/group_watch.hpp"
 

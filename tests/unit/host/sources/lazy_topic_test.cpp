@@ -1,4 +1,4 @@
-// Target: a dead-letter topic is created only when records need it. Method: counters by hand, and a fake
+// Goal: a dead-letter topic is created only when records need it. Method: counters by hand, and a fake
 // Kafka.
 #include "host/sources/lazy_topic.hpp"
 

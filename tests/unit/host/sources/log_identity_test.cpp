@@ -1,4 +1,4 @@
-// Target: a log made anew is told from one that grew or expired. Method: the answers a broker would give.
+// Goal: a log made anew is told from one that grew or expired. Method: the answers a broker would give.
 #include "host/sources/log_identity.hpp"
 
 #include <gtest/gtest.h>

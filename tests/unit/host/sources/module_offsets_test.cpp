@@ -1,4 +1,4 @@
-// Target: modules are asked where sources begin and told where they end, without the asker ever waiting; what
+// Goal: modules are asked where sources begin and told where they end, without the asker ever waiting; what
 // goes wrong is said by name. Method: real modules; one waits in the call until a FIFO is written.
 #include "host/sources/module_offsets.hpp"
 

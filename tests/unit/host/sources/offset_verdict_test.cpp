@@ -1,4 +1,4 @@
-// Target: an offset that is gone is judged by what the log has, and what is lost is said with its range.
+// Goal: an offset that is gone is judged by what the log has, and what is lost is said with its range.
 // Method: positions around both ends of a log.
 #include "host/sources/offset_verdict.hpp"
 

@@ -1,4 +1,4 @@
-// Target: each dead letter of a type is routed to the topic that the configuration implies. Method:
+// Goal: each dead letter of a type is routed to the topic that the configuration implies. Method:
 // configurations by hand.
 #include "host/sources/output_topics.hpp"
 

@@ -1,4 +1,4 @@
-// Target: only what waits and stands still is stuck. Method: looks at given times.
+// Goal: only what waits and stands still is stuck. Method: looks at given times.
 #include "host/sources/progress_watch.hpp"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Target: what fails again and again is tried after pauses that grow to a bound, each a little shorter by
+// Goal: what fails again and again is tried after pauses that grow to a bound, each a little shorter by
 // chance, and a new run begins with the shortest. Method: a clock moved by hand, and chance at both of its
 // ends.
 

@@ -1,4 +1,4 @@
-// Target: each ask gets its own answer from the version that is loaded, and nothing waits for a strategy that
+// Goal: each ask gets its own answer from the version that is loaded, and nothing waits for a strategy that
 // hangs. Method: real processes; the test is the thread of sharding.
 
 #include "host/strategies/strategy_pool.hpp"

@@ -1,4 +1,4 @@
-// Target: whatever a strategy does, the host gets an answer or a reason, and no process is left. Method: real
+// Goal: whatever a strategy does, the host gets an answer or a reason, and no process is left. Method: real
 // processes, with modules that misbehave.
 
 #include "host/strategies/strategy_process.hpp"

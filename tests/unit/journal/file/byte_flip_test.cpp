@@ -1,4 +1,4 @@
-// Target: no byte that went wrong on the disk makes another history: what is recovered is all that was
+// Goal: no byte that went wrong on the disk makes another history: what is recovered is all that was
 // acknowledged, or an error says what is damaged. Only of a host that was killed before it could say that its
 // last commit is synced, that commit may be taken for one that was cut off. Method: directories of several
 // shapes, written by owners on a disk in memory; for every byte of every file a copy in which that byte is

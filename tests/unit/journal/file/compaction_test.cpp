@@ -1,4 +1,4 @@
-// Target: a compaction frees what no shard needs, nothing else, and a journal holds what it held wherever it
+// Goal: a compaction frees what no shard needs, nothing else, and a journal holds what it held wherever it
 // is stopped. Method: owners on a disk in memory, which end; before every call of the compaction that changes
 // the disk, a copy of it loses its power, and a new owner recovers from it.
 #include "journal/file/compaction.hpp"

@@ -1,4 +1,4 @@
-// Target: each byte is written once in the long run: segments that nobody reads any more are used again, and
+// Goal: each byte is written once in the long run: segments that nobody reads any more are used again, and
 // whoever comes to one meanwhile reads no less than if it had been deleted; what was written beside a sync is
 // not written again. Method: owners on a disk in memory, whose calls of the disk are counted, fail,
 // or let another owner go on first.

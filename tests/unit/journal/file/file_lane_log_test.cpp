@@ -1,4 +1,4 @@
-// Target: what happens to one shard, or to the disk for a while, keeps no other one from going on. Method: a
+// Goal: what happens to one shard, or to the disk for a while, keeps no other one from going on. Method: a
 // log on a disk in memory, whose thread is the test, step by step; the lane looks only where it was woken.
 #include "journal/file/file_lane_log.hpp"
 

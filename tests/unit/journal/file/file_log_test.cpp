@@ -1,4 +1,4 @@
-// Target: what counted is read by the next owner, and what is void is not; disks that are full, broken or
+// Goal: what counted is read by the next owner, and what is void is not; disks that are full, broken or
 // damaged are named. Method: owners on a disk in memory, one step at a time.
 #include "journal/file/file_log.hpp"
 

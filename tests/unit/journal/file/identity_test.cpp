@@ -1,4 +1,4 @@
-// Target: what a journal is for good, it says to all who ask. Method: several that ask of a disk in memory.
+// Goal: what a journal is for good, it says to all who ask. Method: several that ask of a disk in memory.
 #include "journal/file/identity.hpp"
 
 #include <gmock/gmock.h>

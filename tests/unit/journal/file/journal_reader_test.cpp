@@ -1,4 +1,4 @@
-// Target: what a tool sees of a journal is what the next owner would find, and it changes nothing. Method:
+// Goal: what a tool sees of a journal is what the next owner would find, and it changes nothing. Method:
 // owners on a disk in memory, looked at before and after they end.
 #include "journal/file/journal_reader.hpp"
 

@@ -1,4 +1,4 @@
-// Target: whatever two processes do to the logs of their shards, and whenever they or the power fail, a
+// Goal: whatever two processes do to the logs of their shards, and whenever they or the power fail, a
 // shard holds what was acknowledged, and beyond that at most the beginning of what was on its way. Method:
 // random steps on a disk in memory beside a model of what each shard holds; rapidcheck makes a failing run
 // short. SHOAL_TEST_LONG=1 takes more runs; RC_PARAMS="seed=…" repeats one.

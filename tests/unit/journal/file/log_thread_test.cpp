@@ -1,4 +1,4 @@
-// Target: a lane's view of the log: outcomes in order, chunks bounded, failures said once. Method: a lane
+// Goal: a lane's view of the log: outcomes in order, chunks bounded, failures said once. Method: a lane
 // that polls when it is woken, on a real directory and on a disk in memory with faults.
 #include "journal/file/log_thread.hpp"
 

@@ -1,4 +1,4 @@
-// Target: the disk does what the seam says, and says which file failed. Method: files in a temporary
+// Goal: the disk does what the seam says, and says which file failed. Method: files in a temporary
 // directory.
 #include "journal/file/posix_storage.hpp"
 

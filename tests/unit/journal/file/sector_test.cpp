@@ -1,4 +1,4 @@
-// Target: what the journal writes in one sector comes back as it was, and every other byte is refused.
+// Goal: what the journal writes in one sector comes back as it was, and every other byte is refused.
 // Method: all fields with a value of their own; each bit of each sector flipped in turn.
 #include "journal/file/sector.hpp"
 

@@ -1,4 +1,4 @@
-// Target: a topic that would lose records is refused, with what to do. Method: each setting in turn.
+// Goal: a topic that would lose records is refused, with what to do. Method: each setting in turn.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

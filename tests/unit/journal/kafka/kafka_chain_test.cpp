@@ -1,4 +1,4 @@
-// Target: every reader takes the same messages for void. Method: short logs, as late messages, stale
+// Goal: every reader takes the same messages for void. Method: short logs, as late messages, stale
 // decisions, gaps and deletions leave them.
 #include "journal/kafka/kafka_chain.hpp"
 

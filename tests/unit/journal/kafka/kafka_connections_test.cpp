@@ -1,4 +1,4 @@
-// Target: who has no answer from Kafka learns why, and what to do. Method: errors in the words of
+// Goal: who has no answer from Kafka learns why, and what to do. Method: errors in the words of
 // librdkafka 2.0.2, at times of the test's own.
 #include "journal/kafka/kafka_connections.hpp"
 

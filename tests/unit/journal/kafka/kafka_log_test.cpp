@@ -1,4 +1,4 @@
-// Target: a lane's view of the Kafka log: outcomes in order, chunks bounded, failures said once, nothing
+// Goal: a lane's view of the Kafka log: outcomes in order, chunks bounded, failures said once, nothing
 // begun while no broker answers. Method: two logs on a topic in memory whose messages land as the test says.
 #include "journal/kafka/kafka_log.hpp"
 

@@ -1,4 +1,4 @@
-// Target: a message says what it was told, and nothing else is taken for one. Method: every kind there and
+// Goal: a message says what it was told, and nothing else is taken for one. Method: every kind there and
 // back; every byte flipped; every length.
 #include "journal/kafka/kafka_message.hpp"
 

@@ -1,4 +1,4 @@
-// Target: nothing counts of which it is not clear that no newer claim stands before it. Method: every
+// Goal: nothing counts of which it is not clear that no newer claim stands before it. Method: every
 // combination of what the owner may know.
 #include "journal/kafka/offset_rule.hpp"
 

@@ -1,4 +1,4 @@
-// Target: what the store gives back is what was written, whole writes only, and whatever is wrong with it is
+// Goal: what the store gives back is what was written, whole writes only, and whatever is wrong with it is
 // said and costs no more than the cache. Method: databases in a temporary directory, whose files are deleted,
 // cut and overwritten between two openings, and whose values are overwritten past the store.
 #include "journal/store/rocks_state_store.hpp"

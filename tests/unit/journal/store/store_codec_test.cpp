@@ -1,4 +1,4 @@
-// Target: values of the state store are what was put in, or damaged; keys have the order of what they name.
+// Goal: values of the state store are what was put in, or damaged; keys have the order of what they name.
 // Method: every byte of small values flipped, every length cut; keys compared.
 #include "journal/store/store_codec.hpp"
 

@@ -1,4 +1,4 @@
-// Target: a shard that no lane has goes from the store, and no other does. Method: a database in a temporary
+// Goal: a shard that no lane has goes from the store, and no other does. Method: a database in a temporary
 // directory behind a lane's queue; the test works the queue, and sweeps.
 #include "journal/store/store_sweeper.hpp"
 

@@ -1,4 +1,4 @@
-// Target: a CSV file arrives in a topic whole, keyed and on time, and what goes wrong is said. Method: the
+// Goal: a CSV file arrives in a topic whole, keyed and on time, and what goes wrong is said. Method: the
 // feed runs against the mock cluster; what is stored is read back with plain librdkafka.
 
 #include "host/kafka/feed/feed_csv.hpp"

@@ -1,4 +1,4 @@
-// Target: the mock cluster as a process of its own, for the tests beside it. Arguments: a bootstrap file (may
+// Goal: the mock cluster as a process of its own, for the tests beside it. Arguments: a bootstrap file (may
 // be empty), then NAME PARTITIONS for each topic.
 
 #include <cstdlib>

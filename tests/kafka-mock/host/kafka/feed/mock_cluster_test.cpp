@@ -1,4 +1,4 @@
-// Target: the mock cluster starts, says where it is, and ends cleanly. Method: it runs as a process and is
+// Goal: the mock cluster starts, says where it is, and ends cleanly. Method: it runs as a process and is
 // looked at from outside.
 
 #include "host/kafka/feed/mock_cluster.hpp"

@@ -1,4 +1,4 @@
-// Target: each lane gets as many shards, with the fewest moves. Method: written views, and laws over random
+// Goal: each lane gets as many shards, with the fewest moves. Method: written views, and laws over random
 // ones.
 
 #include "cluster/sharding/allocation/least_shards.hpp"

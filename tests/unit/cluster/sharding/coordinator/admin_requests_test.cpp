@@ -1,4 +1,4 @@
-// Target: strategies, pins and people decide as the README says, and bad requests are refused with what there
+// Goal: strategies, pins and people decide as the README says, and bad requests are refused with what there
 // is. Method: three hosts whose messages, logs and shards take no time, and a strategy that the test plays.
 
 #include <gmock/gmock.h>

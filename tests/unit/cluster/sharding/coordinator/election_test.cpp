@@ -1,4 +1,4 @@
-// Target: members try to become coordinator one after the other, and only when the seat is vacant. Method:
+// Goal: members try to become coordinator one after the other, and only when the seat is vacant. Method:
 // one host's election, with the time by hand.
 
 #include "cluster/sharding/coordinator/election.hpp"

@@ -1,4 +1,4 @@
-// Target: each shard keeps its last 20 moves, however many others move, and loses them with its type. Method:
+// Goal: each shard keeps its last 20 moves, however many others move, and loses them with its type. Method:
 // updates by hand, given to a history and a table as a host does.
 
 #include "cluster/sharding/coordinator/history.hpp"

@@ -1,4 +1,4 @@
-// Target: the planner decides by its rules. Method: members and reports by hand, and no log.
+// Goal: the planner decides by its rules. Method: members and reports by hand, and no log.
 
 #include "cluster/sharding/coordinator/planner.hpp"
 

@@ -1,4 +1,4 @@
-// Target: a table takes only the update that follows it, or a newer whole one. Method: updates by hand.
+// Goal: a table takes only the update that follows it, or a newer whole one. Method: updates by hand.
 
 #include "cluster/sharding/protocol/home_table.hpp"
 

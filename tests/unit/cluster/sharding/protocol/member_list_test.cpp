@@ -1,4 +1,4 @@
-// Target: a member counts as gone only when it can run nothing any more. Method: tables of members by hand.
+// Goal: a member counts as gone only when it can run nothing any more. Method: tables of members by hand.
 
 #include "cluster/sharding/protocol/member_list.hpp"
 

@@ -1,4 +1,4 @@
-// Target: a host opens and closes shards until it agrees with the table. Method: updates and answers by hand.
+// Goal: a host opens and closes shards until it agrees with the table. Method: updates and answers by hand.
 
 #include "cluster/sharding/protocol/region.hpp"
 

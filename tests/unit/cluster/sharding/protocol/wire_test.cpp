@@ -1,4 +1,4 @@
-// Target: messages of sharding read back as they were written, and bad bytes are refused by name. Method: a
+// Goal: messages of sharding read back as they were written, and bad bytes are refused by name. Method: a
 // sample of each kind, cut off, extended and spoiled.
 
 #include "cluster/sharding/protocol/wire.hpp"

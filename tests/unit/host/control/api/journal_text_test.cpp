@@ -1,4 +1,4 @@
-// Target: what a log says of an entity is shown with its time and place, and nothing of other entities.
+// Goal: what a log says of an entity is shown with its time and place, and nothing of other entities.
 // Method: records of each kind, as JSON.
 #include "host/control/api/journal_text.hpp"
 

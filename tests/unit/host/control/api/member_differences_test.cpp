@@ -1,4 +1,4 @@
-// Target: the status names each source and sink that a member lacks, for as long as it is a member; who gives
+// Goal: the status names each source and sink that a member lacks, for as long as it is a member; who gives
 // no status is asked again. Method: members that answer at once with given documents.
 #include "host/control/api/member_differences.hpp"
 

@@ -1,4 +1,4 @@
-// Target: a module that does not begin delays the modules behind it only, and is named; what may refuse a
+// Goal: a module that does not begin delays the modules behind it only, and is named; what may refuse a
 // module leaves nothing of it. Method: a host's lanes, and a file whose reading ends when the test says so.
 
 #include "host/control/loading/module_loading.hpp"

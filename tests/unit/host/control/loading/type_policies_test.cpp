@@ -1,4 +1,4 @@
-// Target: a durability that a type cannot have is refused, with what is wrong. Method: fixtures' types, and a
+// Goal: a durability that a type cannot have is refused, with what is wrong. Method: fixtures' types, and a
 // name with the same CRC32C.
 
 #include "host/control/loading/type_policies.hpp"

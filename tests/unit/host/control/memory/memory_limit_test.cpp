@@ -1,4 +1,4 @@
-// Target: the limit is the least of the process's control groups, version 1 and 2, or the machine's memory.
+// Goal: the limit is the least of the process's control groups, version 1 and 2, or the machine's memory.
 // Method: folders that look like /proc and /sys.
 #include "host/control/memory/memory_limit.hpp"
 

@@ -1,4 +1,4 @@
-// Target: entities leave from one share of the memory on until less than another, and no more than it takes.
+// Goal: entities leave from one share of the memory on until less than another, and no more than it takes.
 // Method: looks at figures given by hand.
 #include "host/control/memory/memory_pressure.hpp"
 

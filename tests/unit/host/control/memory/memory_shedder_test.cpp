@@ -1,4 +1,4 @@
-// Target: rounds of shedding begin, choose the longest idle of all lanes, end and are told. Method: lanes
+// Goal: rounds of shedding begin, choose the longest idle of all lanes, end and are told. Method: lanes
 // that are lists of idle times, memory that is a number, and the time as an argument.
 #include "host/control/memory/memory_shedder.hpp"
 

@@ -1,4 +1,4 @@
-// Target: hosts of one kind share a journal's directory, and keep other kinds out while they run. Method:
+// Goal: hosts of one kind share a journal's directory, and keep other kinds out while they run. Method:
 // locks of one process on a temporary directory.
 #include "host/control/storage/journal_lock.hpp"
 

@@ -1,4 +1,4 @@
-// Target: a member's store deletes by itself what an earlier run has left in it. Method: a store with one
+// Goal: a member's store deletes by itself what an earlier run has left in it. Method: a store with one
 // state, opened again by LaneStores, which sweeps every millisecond; the host's log says when it has.
 #include "host/control/storage/lane_stores.hpp"
 

@@ -1,4 +1,4 @@
-// Target: a row becomes the JSON object that its rules promise. Method: numbers' grammar by cases, objects
+// Goal: a row becomes the JSON object that its rules promise. Method: numbers' grammar by cases, objects
 // compared as text and parsed back.
 
 #include "host/kafka/feed/csv_json.hpp"

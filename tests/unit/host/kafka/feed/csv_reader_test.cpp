@@ -1,4 +1,4 @@
-// Target: rows come out by RFC 4180 however the reads cut the bytes, and a broken file is an error with its
+// Goal: rows come out by RFC 4180 however the reads cut the bytes, and a broken file is an error with its
 // line. Method: each text is read in pieces of every small size and at once; all must agree.
 
 #include "host/kafka/feed/csv_reader.hpp"

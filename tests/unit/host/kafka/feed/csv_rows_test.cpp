@@ -1,4 +1,4 @@
-// Target: a file, plain or gzip, comes out as keyed records; damage is named. Method: real files, the year's
+// Goal: a file, plain or gzip, comes out as keyed records; damage is named. Method: real files, the year's
 // flights among them, counted against what is known of them.
 
 #include "host/kafka/feed/csv_rows.hpp"

@@ -1,4 +1,4 @@
-// Target: the progress line says how far the feed is and when it ends. Method: given moments, the text is
+// Goal: the progress line says how far the feed is and when it ends. Method: given moments, the text is
 // compared.
 
 #include "host/kafka/feed/feed_progress.hpp"

@@ -1,4 +1,4 @@
-// Target: a shard that is removed stands in no list. Method: fakes, driven by hand.
+// Goal: a shard that is removed stands in no list. Method: fakes, driven by hand.
 #include "host/lanes/context/shard_table.hpp"
 
 #include <cstdint>

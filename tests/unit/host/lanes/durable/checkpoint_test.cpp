@@ -1,4 +1,4 @@
-// Target: a checkpoint comes when it is due, and repeats all that the log before it had. Method: a fake log.
+// Goal: a checkpoint comes when it is due, and repeats all that the log before it had. Method: a fake log.
 
 #include "host/lanes/durable/checkpoint.hpp"
 

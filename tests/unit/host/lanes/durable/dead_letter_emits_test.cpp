@@ -1,4 +1,4 @@
-// Target: a dead letter is in the log no later than its record's position. Method: turns by hand, a fake log.
+// Goal: a dead letter is in the log no later than its record's position. Method: turns by hand, a fake log.
 
 #include "host/lanes/durable/dead_letter_emits.hpp"
 

@@ -1,4 +1,4 @@
-// Target: each turn with events is one record, whole or not at all. Method: turns by hand, a fake log.
+// Goal: each turn with events is one record, whole or not at all. Method: turns by hand, a fake log.
 
 #include "host/lanes/durable/event_recorder.hpp"
 

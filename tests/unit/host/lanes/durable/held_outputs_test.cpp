@@ -1,4 +1,4 @@
-// Target: what is held is counted from the turn that sent it until its batch has left, also where a batch
+// Goal: what is held is counted from the turn that sent it until its batch has left, also where a batch
 // leaves bit by bit or loses something before it leaves; what shards have sent that lose their logs goes, and
 // nothing of the others. Method: batches of messages of known size; shards without a log.
 

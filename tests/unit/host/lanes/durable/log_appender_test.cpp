@@ -1,4 +1,4 @@
-// Target: records are numbered, and repeated bytes are counted apart from new ones. Method: a fake log.
+// Goal: records are numbered, and repeated bytes are counted apart from new ones. Method: a fake log.
 
 #include "host/lanes/durable/log_appender.hpp"
 

@@ -1,4 +1,4 @@
-// Target: a shard answers only within its own lease and after that of the former owner. Method: made-up
+// Goal: a shard answers only within its own lease and after that of the former owner. Method: made-up
 // times.
 
 #include "host/lanes/durable/log_ownership.hpp"

@@ -1,4 +1,4 @@
-// Target: of several reads of a shard each gets what is its own, and who waits is always told. Method: reads
+// Goal: of several reads of a shard each gets what is its own, and who waits is always told. Method: reads
 // of two shards, begun, fed, ended and dropped by hand.
 #include "host/lanes/durable/log_reads.hpp"
 

@@ -1,4 +1,4 @@
-// Target: a record has all effects of its turns, or none. Method: a turn by hand, and a fake log.
+// Goal: a record has all effects of its turns, or none. Method: a turn by hand, and a fake log.
 
 #include "host/lanes/durable/next_record.hpp"
 

@@ -1,4 +1,4 @@
-// Target: a lane never runs out of numbers for its outputs, however often it loses shards and partitions.
+// Goal: a lane never runs out of numbers for its outputs, however often it loses shards and partitions.
 // Method: more of them than there are numbers, one after the other, beside one that stays.
 
 #include "host/lanes/durable/origins.hpp"

@@ -1,4 +1,4 @@
-// Target: an emit is done only when Kafka has taken it. Method: made-up reports and replayed emits.
+// Goal: an emit is done only when Kafka has taken it. Method: made-up reports and replayed emits.
 
 #include "host/lanes/durable/pending_emits.hpp"
 

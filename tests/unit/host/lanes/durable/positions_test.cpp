@@ -1,4 +1,4 @@
-// Target: each position reaches the log, in runs and in time. Method: made-up records and times.
+// Goal: each position reaches the log, in runs and in time. Method: made-up records and times.
 
 #include "host/lanes/durable/positions.hpp"
 

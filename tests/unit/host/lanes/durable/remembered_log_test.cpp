@@ -1,4 +1,4 @@
-// Target: the log has the starts and stops that its other records do not imply. Method: a fake log, replayed.
+// Goal: the log has the starts and stops that its other records do not imply. Method: a fake log, replayed.
 
 #include "host/lanes/durable/remembered_log.hpp"
 

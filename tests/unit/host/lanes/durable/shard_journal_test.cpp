@@ -1,4 +1,4 @@
-// Target: the journal's parts work together from claim to close. Method: the test plays lane and shard.
+// Goal: the journal's parts work together from claim to close. Method: the test plays lane and shard.
 
 #include "host/lanes/durable/shard_journal.hpp"
 

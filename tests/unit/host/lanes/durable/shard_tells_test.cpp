@@ -1,4 +1,4 @@
-// Target: a shard numbers and logs the reliable tells that it sends, and acknowledges those that its log
+// Goal: a shard numbers and logs the reliable tells that it sends, and acknowledges those that its log
 // holds. Method: turns by hand.
 
 #include "host/lanes/durable/shard_tells.hpp"

@@ -1,4 +1,4 @@
-// Target: a record has the last changed state of each entity, of whole turns. Method: turns by hand, a fake
+// Goal: a record has the last changed state of each entity, of whole turns. Method: turns by hand, a fake
 // log.
 
 #include "host/lanes/durable/state_recorder.hpp"

@@ -1,4 +1,4 @@
-// Target: a limit counts the entities that could leave. Method: a first limit for a table with entities in
+// Goal: a limit counts the entities that could leave. Method: a first limit for a table with entities in
 // three modes.
 
 #include "host/lanes/entities/entity_activity.hpp"

@@ -1,4 +1,4 @@
-// Target: a checkpoint ends only when it has every entity. Method: the test answers the store's walk.
+// Goal: a checkpoint ends only when it has every entity. Method: the test answers the store's walk.
 
 #include "host/lanes/entities/entity_checkpoint.hpp"
 

@@ -1,4 +1,4 @@
-// Target: an entity's end or failure leads to the right mode. Method: turns whose status the test gives.
+// Goal: an entity's end or failure leads to the right mode. Method: turns whose status the test gives.
 
 #include "host/lanes/entities/entity_life.hpp"
 

@@ -1,4 +1,4 @@
-// Target: readings follow each other, and the store gets its turn between them. Method: an entity fails
+// Goal: readings follow each other, and the store gets its turn between them. Method: an entity fails
 // during a reading.
 
 #include "host/lanes/entities/entity_reloads.hpp"

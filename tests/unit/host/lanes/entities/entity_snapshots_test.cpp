@@ -1,4 +1,4 @@
-// Target: a state becomes bytes and comes back, or its trouble is noted. Method: entities whose state is a
+// Goal: a state becomes bytes and comes back, or its trouble is noted. Method: entities whose state is a
 // string.
 
 #include "host/lanes/entities/entity_snapshots.hpp"

@@ -1,4 +1,4 @@
-// Target: entities are found by any id, keep their slot's address, and nothing leaks. Method: hand-made ids
+// Goal: entities are found by any id, keep their slot's address, and nothing leaks. Method: hand-made ids
 // of every length, then random runs by seed against a standard map.
 
 #include "host/lanes/entities/entity_table.hpp"

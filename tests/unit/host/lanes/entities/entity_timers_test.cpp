@@ -1,4 +1,4 @@
-// Target: timers are replaced, repeated and moved on. Method: one attachment, and a clock that jumps.
+// Goal: timers are replaced, repeated and moved on. Method: one attachment, and a clock that jumps.
 
 #include "host/lanes/entities/entity_timers.hpp"
 

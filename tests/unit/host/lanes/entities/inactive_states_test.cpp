@@ -1,4 +1,4 @@
-// Target: the store gets only what counts, and states are freed in slices. Method: a store that notes its
+// Goal: the store gets only what counts, and states are freed in slices. Method: a store that notes its
 // writes.
 
 #include "host/lanes/entities/inactive_states.hpp"

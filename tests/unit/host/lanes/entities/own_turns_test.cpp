@@ -1,4 +1,4 @@
-// Target: timers and the stop message run when they may. Method: timers are fired by hand.
+// Goal: timers and the stop message run when they may. Method: timers are fired by hand.
 
 #include "host/lanes/entities/own_turns.hpp"
 

@@ -1,4 +1,4 @@
-// Target: entities leave when idle or too many, unless messages wait. Method: two entities, and a clock that
+// Goal: entities leave when idle or too many, unless messages wait. Method: two entities, and a clock that
 // jumps.
 
 #include "host/lanes/entities/passivation.hpp"

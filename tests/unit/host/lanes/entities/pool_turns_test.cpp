@@ -1,4 +1,4 @@
-// Target: an entity has one turn out, and goes on when that is back. Method: the test gives the turn back in
+// Goal: an entity has one turn out, and goes on when that is back. Method: the test gives the turn back in
 // place of a thread.
 
 #include "host/lanes/entities/pool_turns.hpp"

@@ -1,4 +1,4 @@
-// Target: events and stored states make an entity what it was. Method: records of one event each, written by
+// Goal: events and stored states make an entity what it was. Method: records of one event each, written by
 // hand.
 
 #include "host/lanes/entities/recovery.hpp"

@@ -1,4 +1,4 @@
-// Target: a turn sends where its own shard's outputs go. Method: one turn, begun by two contexts.
+// Goal: a turn sends where its own shard's outputs go. Method: one turn, begun by two contexts.
 
 #include "host/lanes/entities/shard_context.hpp"
 

@@ -1,4 +1,4 @@
-// Target: an entity inherits nothing from the one before it. Method: a block is used twice.
+// Goal: an entity inherits nothing from the one before it. Method: a block is used twice.
 
 #include "host/lanes/entities/shard_entities.hpp"
 

@@ -1,4 +1,4 @@
-// Target: a closing shard ends its entities in slices. Method: a slice that allows one entity.
+// Goal: a closing shard ends its entities in slices. Method: a slice that allows one entity.
 
 #include "host/lanes/entities/shard_stop.hpp"
 

@@ -1,4 +1,4 @@
-// Target: a record or message runs through its shard as the folder's README says: made on the first message,
+// Goal: a record or message runs through its shard as the folder's README says: made on the first message,
 // refused with the right reason, rolled back when it fails; effects this version cannot serve say so. Method:
 // the module "probe", loaded as a host loads it, driven through one shard.
 

@@ -1,4 +1,4 @@
-// Target: a lane counts and passivates for want of memory in bounded steps, the chosen ones only, and only of
+// Goal: a lane counts and passivates for want of memory in bounded steps, the chosen ones only, and only of
 // types that may. Method: two real lanes and the module "script"; orders given by hand.
 #include "host/lanes/entities/shedding.hpp"
 

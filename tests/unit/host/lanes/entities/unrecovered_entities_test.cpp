@@ -1,4 +1,4 @@
-// Target: parking and keeping the whole log are two things, and both end with the log. Method: each in turn.
+// Goal: parking and keeping the whole log are two things, and both end with the log. Method: each in turn.
 
 #include "host/lanes/entities/unrecovered_entities.hpp"
 

@@ -1,4 +1,4 @@
-// Target: messages wait in order and within bounds. Method: tells for one entity that runs none.
+// Goal: messages wait in order and within bounds. Method: tells for one entity that runs none.
 
 #include "host/lanes/entities/waiting_turns.hpp"
 

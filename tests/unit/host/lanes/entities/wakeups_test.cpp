@@ -1,4 +1,4 @@
-// Target: reminders and remembered entities run without a message. Method: the test answers for the store.
+// Goal: reminders and remembered entities run without a message. Method: the test answers for the store.
 
 #include "host/lanes/entities/wakeups.hpp"
 

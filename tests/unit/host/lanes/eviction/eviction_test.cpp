@@ -1,4 +1,4 @@
-// Target: each policy names the victim its rule says, whatever is added, touched and removed, within its
+// Goal: each policy names the victim its rule says, whatever is added, touched and removed, within its
 // memory. Method: hand-made cases, random runs by seed against models of plain vectors, and a trace of many
 // rare ids among a few frequent ones that tells the policies apart.
 

@@ -1,4 +1,4 @@
-// Target: the sketch never says less than what it was told since it aged, says little more, and forgets by
+// Goal: the sketch never says less than what it was told since it aged, says little more, and forgets by
 // halves. Method: random runs by seed against a map of exact counts.
 
 #include "host/lanes/eviction/frequency_sketch.hpp"

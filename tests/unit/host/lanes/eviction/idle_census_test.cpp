@@ -1,4 +1,4 @@
-// Target: exactly as many entities are chosen as shall go, and none before one that has been idle clearly
+// Goal: exactly as many entities are chosen as shall go, and none before one that has been idle clearly
 // longer. Method: the classes' bounds as they are said, and random censuses of several lanes against a sorted
 // list.
 #include "host/lanes/eviction/idle_census.hpp"

@@ -1,4 +1,4 @@
-// Target: every idle entity is found between one time-out and one and a half after its last message, none too
+// Goal: every idle entity is found between one time-out and one and a half after its last message, none too
 // early, at a bounded cost a call. Method: hand-made cases of pace, bound and wrapping, then random runs by
 // seed against a model that knows the last message of every block in wide numbers.
 

@@ -1,4 +1,4 @@
-// Target: a shard gets the lane with the least work, and a decision never changes its lane. Method: work that
+// Goal: a shard gets the lane with the least work, and a decision never changes its lane. Method: work that
 // the test makes up.
 #include "host/lanes/group/lane_choice.hpp"
 

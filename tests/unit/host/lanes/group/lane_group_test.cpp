@@ -1,4 +1,4 @@
-// Target: a host is not ready while a lane has yet to make the shards of a type; lanes have as many shards as
+// Goal: a host is not ready while a lane has yet to make the shards of a type; lanes have as many shards as
 // can be, of each type and of all. Method: lanes that are started after their types were opened.
 #include "host/lanes/group/lane_group.hpp"
 

@@ -1,4 +1,4 @@
-// Target: the turn that does not end is named, once and then every minute, and no other turn is. Method:
+// Goal: the turn that does not end is named, once and then every minute, and no other turn is. Method:
 // turns entered and left by hand, and the time as an argument.
 #include "host/lanes/group/turn_watchdog.hpp"
 

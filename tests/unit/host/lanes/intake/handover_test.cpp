@@ -1,4 +1,4 @@
-// Target: the next home finds each partition's end in the handover, by its keeper; the bytes are bounded, and
+// Goal: the next home finds each partition's end in the handover, by its keeper; the bytes are bounded, and
 // others than ours name nothing. Method: plans by hand.
 #include "host/lanes/intake/handover.hpp"
 

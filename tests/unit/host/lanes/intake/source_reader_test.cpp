@@ -1,4 +1,4 @@
-// Target: a reader commits only what has finished, holds a partition without losing its place, and gives it
+// Goal: a reader commits only what has finished, holds a partition without losing its place, and gives it
 // back. Method: fakes, driven by hand.
 #include "host/lanes/intake/source_reader.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"

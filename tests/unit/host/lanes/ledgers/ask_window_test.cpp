@@ -1,4 +1,4 @@
-// Target: a sender that obeys the window keeps its receiver busy, and none of its asks times out in the
+// Goal: a sender that obeys the window keeps its receiver busy, and none of its asks times out in the
 // queue. Method: a receiver that serves its queue at a fixed rate, in steps of a millisecond.
 #include "host/lanes/ledgers/ask_window.hpp"
 

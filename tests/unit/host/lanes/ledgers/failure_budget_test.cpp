@@ -1,4 +1,4 @@
-// Target: an entity that fails is stopped, restarted later and later, or parked exactly as its type's policy
+// Goal: an entity that fails is stopped, restarted later and later, or parked exactly as its type's policy
 // says, and bounds hold. Method: hand-made cases of each rule and bound, then random runs by seed against a
 // model that keeps every failure for ever.
 

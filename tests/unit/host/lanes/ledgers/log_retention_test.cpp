@@ -1,4 +1,4 @@
-// Target: a lane's log keeps a bounded part of what is written, for checkpoints that are a bounded part of
+// Goal: a lane's log keeps a bounded part of what is written, for checkpoints that are a bounded part of
 // it. Method: the rule by hand, and a log of numbers whose shards follow it.
 #include "host/lanes/ledgers/log_retention.hpp"
 

@@ -1,4 +1,4 @@
-// Target: only the contiguous prefix of finished records is ever committable, whatever order acknowledgements
+// Goal: only the contiguous prefix of finished records is ever committable, whatever order acknowledgements
 // come in. Method: hand-made cases, then random runs by seed against a model that keeps every record in a
 // map.
 

@@ -1,4 +1,4 @@
-// Target: what Kafka refuses is sent again with growing pauses, each sometimes alone, until all is taken.
+// Goal: what Kafka refuses is sent again with growing pauses, each sometimes alone, until all is taken.
 // Method: the pure object, with a broker that refuses batches for the sake of one record, and a clock by
 // hand.
 

@@ -1,4 +1,4 @@
-// Target: who is remembered is known, listed and started once, the most recent first, whatever was added,
+// Goal: who is remembered is known, listed and started once, the most recent first, whatever was added,
 // moved and taken away in between. Method: hand-made cases, then random steps beside a list; rapidcheck makes
 // a failing run short. RC_PARAMS="seed=…" repeats one.
 

@@ -1,4 +1,4 @@
-// Target: reminders come in the order of their times, whatever was set, replaced and taken away before, and
+// Goal: reminders come in the order of their times, whatever was set, replaced and taken away before, and
 // are counted right. Method: hand-made cases, then random changes by seed against a model that looks at all.
 
 #include "host/lanes/ledgers/reminders.hpp"

@@ -1,4 +1,4 @@
-// Target: an outcome is kept for its whole retention and no longer, and the budget follows the entries.
+// Goal: an outcome is kept for its whole retention and no longer, and the budget follows the entries.
 // Method: times by hand.
 
 #include "host/lanes/ledgers/request_window.hpp"

@@ -1,4 +1,4 @@
-// Target: a log's records are known again by their offsets, and its last one by more than that, in whatever
+// Goal: a log's records are known again by their offsets, and its last one by more than that, in whatever
 // order and however often they are appended. Method: by hand.
 
 #include "host/lanes/ledgers/source_positions.hpp"

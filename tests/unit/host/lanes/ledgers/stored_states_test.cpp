@@ -1,4 +1,4 @@
-// Target: a state stays in memory until it is in the store, goes there only when it counts, and the newest
+// Goal: a state stays in memory until it is in the store, goes there only when it counts, and the newest
 // one of an entity is what is found. Method: by hand, and random steps beside a plain model.
 
 #include "host/lanes/ledgers/stored_states.hpp"

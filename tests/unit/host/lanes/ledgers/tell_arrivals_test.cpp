@@ -1,4 +1,4 @@
-// Target: a receiver runs the tells of each sender once and in order, and says below which they count.
+// Goal: a receiver runs the tells of each sender once and in order, and says below which they count.
 // Method: marks by hand; positions stand for the log.
 
 #include "host/lanes/ledgers/tell_arrivals.hpp"

@@ -1,4 +1,4 @@
-// Target: a queue of tells gives back what was put in, oldest first, whatever has gone before. Method: by
+// Goal: a queue of tells gives back what was put in, oldest first, whatever has gone before. Method: by
 // hand, and many at once against a deque of copies.
 
 #include "host/lanes/ledgers/tell_queue.hpp"

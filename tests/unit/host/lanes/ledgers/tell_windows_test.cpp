@@ -1,4 +1,4 @@
-// Target: windows number tells without gaps, send again what is due and counts, stay within their bounds and
+// Goal: windows number tells without gaps, send again what is due and counts, stay within their bounds and
 // are the same again after the log was read. Method: times by hand.
 
 #include "host/lanes/ledgers/tell_windows.hpp"

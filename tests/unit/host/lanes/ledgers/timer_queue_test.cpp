@@ -1,4 +1,4 @@
-// Target: timers fire once, in order of their due time and then of their making, and a cancelled one never
+// Goal: timers fire once, in order of their due time and then of their making, and a cancelled one never
 // does. Method: hand-made cases, then random runs by seed against a model that sorts a vector.
 
 #include "host/lanes/ledgers/timer_queue.hpp"

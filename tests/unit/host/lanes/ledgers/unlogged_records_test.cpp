@@ -1,4 +1,4 @@
-// Target: hours of records that left nothing for the log are a few runs, which say of each of them that it
+// Goal: hours of records that left nothing for the log are a few runs, which say of each of them that it
 // has had its turn, and of the last one what it is known by. Method: by hand.
 
 #include "host/lanes/ledgers/unlogged_records.hpp"

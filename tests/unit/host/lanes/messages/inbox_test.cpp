@@ -1,4 +1,4 @@
-// Target: nothing put in from other threads is missed by a sleeping lane, and a full inbox refuses. Method:
+// Goal: nothing put in from other threads is missed by a sleeping lane, and a full inbox refuses. Method:
 // threads that put while one takes and sleeps; the test ends only when all has arrived.
 
 #include "host/lanes/messages/inbox.hpp"

@@ -1,4 +1,4 @@
-// Target: records come out as they went in, a failed turn leaves nothing, and the bound holds. Method:
+// Goal: records come out as they went in, a failed turn leaves nothing, and the bound holds. Method:
 // hand-made records.
 
 #include "host/lanes/messages/outbox.hpp"

@@ -1,4 +1,4 @@
-// Target: a section carries every field of every kind, and a reader takes nothing that breaks a rule. Method:
+// Goal: a section carries every field of every kind, and a reader takes nothing that breaks a rule. Method:
 // two hosts' numbers, one writer and one reader; bytes changed by hand.
 #include "host/lanes/remote/wire.hpp"
 

@@ -1,4 +1,4 @@
-// Target: turns of a type that blocks leave the lane, as many as their pool takes. Method: fakes, driven by
+// Goal: turns of a type that blocks leave the lane, as many as their pool takes. Method: fakes, driven by
 // hand.
 #include "host/lanes/run/blocking_run.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"

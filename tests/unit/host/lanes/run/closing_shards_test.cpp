@@ -1,4 +1,4 @@
-// Target: a shard closes in slices, within the limit for its records, and leaves nothing behind. Method:
+// Goal: a shard closes in slices, within the limit for its records, and leaves nothing behind. Method:
 // fakes, driven by hand.
 #include "host/lanes/run/closing_shards.hpp"
 

@@ -1,4 +1,4 @@
-// Target: a tick runs the reminders that are due, and passivates entities that are idle. Method: fakes,
+// Goal: a tick runs the reminders that are due, and passivates entities that are idle. Method: fakes,
 // driven by hand.
 #include "host/lanes/run/due_turns.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"

@@ -1,4 +1,4 @@
-// Target: a shard whose log is revoked claims it again, unless another host has it. Method: fakes, driven by
+// Goal: a shard whose log is revoked claims it again, unless another host has it. Method: fakes, driven by
 // hand.
 #include "host/lanes/run/durable_shards.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"

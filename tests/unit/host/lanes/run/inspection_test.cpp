@@ -1,4 +1,4 @@
-// Target: a state is shown once it counts, and a closed shard is named. Method: fakes, driven by hand.
+// Goal: a state is shown once it counts, and a closed shard is named. Method: fakes, driven by hand.
 #include "host/lanes/run/inspection.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"
 

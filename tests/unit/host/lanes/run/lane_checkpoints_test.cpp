@@ -1,4 +1,4 @@
-// Target: a checkpoint that is due is written when the log has room. Method: fakes, driven by hand.
+// Goal: a checkpoint that is due is written when the log has room. Method: fakes, driven by hand.
 #include "host/lanes/run/lane_checkpoints.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"
 

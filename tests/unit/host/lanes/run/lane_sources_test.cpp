@@ -1,4 +1,4 @@
-// Target: partitions go and come back without losing their place, and follow the log of their shard. Method:
+// Goal: partitions go and come back without losing their place, and follow the log of their shard. Method:
 // fakes, driven by hand.
 #include "host/lanes/run/lane_sources.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"

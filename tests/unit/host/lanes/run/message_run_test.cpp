@@ -1,4 +1,4 @@
-// Target: each ask gets one answer: the reply, or why there is none. Method: fakes, driven by hand.
+// Goal: each ask gets one answer: the reply, or why there is none. Method: fakes, driven by hand.
 #include "host/lanes/run/message_run.hpp"
 
 #include <array>

@@ -1,4 +1,4 @@
-// Target: timers, deadlines and what has waited for an entity run when their wait is over. Method: fakes,
+// Goal: timers, deadlines and what has waited for an entity run when their wait is over. Method: fakes,
 // driven by hand.
 #include "host/lanes/run/ready_run.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"

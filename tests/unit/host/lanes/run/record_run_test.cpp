@@ -1,4 +1,4 @@
-// Target: a record finishes when its turn has ended and Kafka has what it emitted, and none begins without
+// Goal: a record finishes when its turn has ended and Kafka has what it emitted, and none begins without
 // room. Method: fakes, driven by hand.
 #include "host/lanes/run/record_run.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"

@@ -1,4 +1,4 @@
-// Target: a tell between durable shards is sent until it is acknowledged, and runs once. Method: fakes,
+// Goal: a tell between durable shards is sent until it is acknowledged, and runs once. Method: fakes,
 // driven by hand.
 #include "host/lanes/run/reliable_tells.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"

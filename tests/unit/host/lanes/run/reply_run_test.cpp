@@ -1,4 +1,4 @@
-// Target: the delivery guarantees of asks, requests and tells hold when a shard closes or loses its log.
+// Goal: the delivery guarantees of asks, requests and tells hold when a shard closes or loses its log.
 // Method: fakes, driven by hand.
 #include "host/lanes/run/reply_run.hpp"
 

@@ -1,4 +1,4 @@
-// Target: whatever is full, only that work is held which would add to it. Method: each kind of room is
+// Goal: whatever is full, only that work is held which would add to it. Method: each kind of room is
 // missing once.
 
 #include "host/lanes/send/capacity.hpp"

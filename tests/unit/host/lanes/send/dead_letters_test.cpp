@@ -1,4 +1,4 @@
-// Target: every record, message and turn that comes to nothing is counted with its reason, and can be looked
+// Goal: every record, message and turn that comes to nothing is counted with its reason, and can be looked
 // up; however many they are, only the newest are kept. Method: dead letters of each kind, without a lane.
 
 #include "host/lanes/send/dead_letters.hpp"

@@ -1,4 +1,4 @@
-// Target: nothing of a batch leaves before it counts, or after its shard has lost its log. Method: fakes,
+// Goal: nothing of a batch leaves before it counts, or after its shard has lost its log. Method: fakes,
 // driven by hand.
 #include "host/lanes/send/durable_batches.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"

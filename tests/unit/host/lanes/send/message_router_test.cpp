@@ -1,4 +1,4 @@
-// Target: what waits in a post office is bounded, whatever is sent through it: for one lane, for many, and
+// Goal: what waits in a post office is bounded, whatever is sent through it: for one lane, for many, and
 // for the lane itself; beyond the bound a message is refused at once and a reply never is; and a batch wakes
 // a lane once. Method: mail delivered to inboxes that nobody empties, with a clock moved by hand; a sleeper
 // whose wake-ups are counted.

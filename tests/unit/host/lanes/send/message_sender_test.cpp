@@ -1,4 +1,4 @@
-// Target: a refused ask gets its reason, and a refused reliable tell is left to its sender. Method: fakes,
+// Goal: a refused ask gets its reason, and a refused reliable tell is left to its sender. Method: fakes,
 // driven by hand.
 #include "host/lanes/send/message_sender.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"

@@ -1,4 +1,4 @@
-// Target: the effects of turns leave when the turns end or much has gathered, and a full producer leaves no
+// Goal: the effects of turns leave when the turns end or much has gathered, and a full producer leaves no
 // room for turns. Method: fakes, driven by hand.
 #include "host/lanes/send/outflow.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"

@@ -1,4 +1,4 @@
-// Target: an output that Kafka refuses holds its partition, and a dead letter is sent again. Method: fakes,
+// Goal: an output that Kafka refuses holds its partition, and a dead letter is sent again. Method: fakes,
 // driven by hand.
 #include "host/lanes/send/output_sender.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"

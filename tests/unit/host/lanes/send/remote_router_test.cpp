@@ -1,4 +1,4 @@
-// Target: messages reach any home, keep their order over a move, and have a clear end where a home is lost.
+// Goal: messages reach any home, keep their order over a move, and have a clear end where a home is lost.
 // Method: the running lanes of three hosts in one process, whose links call each other; the test is the
 // coordinator. tests/sim has the same under faults by seed.
 #include <gmock/gmock.h>

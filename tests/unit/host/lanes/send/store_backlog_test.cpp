@@ -1,4 +1,4 @@
-// Target: the backlog of a state store stops turns, but later where the store cannot be written. Method:
+// Goal: the backlog of a state store stops turns, but later where the store cannot be written. Method:
 // fakes, driven by hand.
 #include "host/lanes/send/store_backlog.hpp"
 #include "tests/unit/host/lanes/entities/shard_fakes.hpp"

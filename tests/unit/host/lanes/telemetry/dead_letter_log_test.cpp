@@ -1,4 +1,4 @@
-// Target: the last dead letters of all lanes are read in their order, and who reads on misses none without
+// Goal: the last dead letters of all lanes are read in their order, and who reads on misses none without
 // learning it. Method: entries by hand, and lanes on threads of their own against a reader.
 #include "host/lanes/telemetry/dead_letter_log.hpp"
 

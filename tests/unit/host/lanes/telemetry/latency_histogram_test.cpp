@@ -1,4 +1,4 @@
-// Target: every duration is in the bucket of the least bound that it does not exceed, and nothing is
+// Goal: every duration is in the bucket of the least bound that it does not exceed, and nothing is
 // forgotten. Method: durations at, below and behind each bound.
 #include "host/lanes/telemetry/latency_histogram.hpp"
 

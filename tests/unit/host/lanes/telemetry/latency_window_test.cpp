@@ -1,4 +1,4 @@
-// Target: quantiles are right within a bucket's width, and old durations are forgotten. Method: known
+// Goal: quantiles are right within a bucket's width, and old durations are forgotten. Method: known
 // durations.
 
 #include "host/lanes/telemetry/latency_window.hpp"

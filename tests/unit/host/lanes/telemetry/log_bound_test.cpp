@@ -1,4 +1,4 @@
-// Target: between two ticks a few lines are written, and the rest is told as one number, each exactly once.
+// Goal: between two ticks a few lines are written, and the rest is told as one number, each exactly once.
 // Method: more lines than the bound, and fewer, and none.
 
 #include "host/lanes/telemetry/log_bound.hpp"

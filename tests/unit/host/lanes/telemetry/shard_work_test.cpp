@@ -1,4 +1,4 @@
-// Target: samples add up to the time that turns have taken, at few looks at the clock. Method: a clock that
+// Goal: samples add up to the time that turns have taken, at few looks at the clock. Method: a clock that
 // turns and looks move.
 #include "host/lanes/telemetry/shard_work.hpp"
 

@@ -1,4 +1,4 @@
-// Target: a look shows one whole turn or none. Method: ids of every size by hand, and a writer on one thread
+// Goal: a look shows one whole turn or none. Method: ids of every size by hand, and a writer on one thread
 // against a reader on another that checks each look against what the writer makes of the turn's number.
 #include "host/lanes/telemetry/turn_watch.hpp"
 

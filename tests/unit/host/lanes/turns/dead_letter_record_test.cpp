@@ -1,4 +1,4 @@
-// Target: a dead letter says where its record was and what was wrong, also where that was a dead letter
+// Goal: a dead letter says where its record was and what was wrong, also where that was a dead letter
 // itself, and does not grow from one to the next. Method: records with headers, made into letters.
 
 #include "host/lanes/turns/dead_letter_record.hpp"

@@ -1,4 +1,4 @@
-// Target: the bounds of reminders are of what there is after the turn: what it replaces or takes away makes
+// Goal: the bounds of reminders are of what there is after the turn: what it replaces or takes away makes
 // room. Method: reminders up to a bound, then turns that change some of them.
 
 #include "host/lanes/turns/durable_turn.hpp"

@@ -1,4 +1,4 @@
-// Target: an id that was placed stays at home, however many ways to place ids were open then. Method: ways
+// Goal: an id that was placed stays at home, however many ways to place ids were open then. Method: ways
 // that agree on some ids.
 #include "host/lanes/turns/placement.hpp"
 
