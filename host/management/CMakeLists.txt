@@ -30,6 +30,8 @@ shoal_library(shoal_management_routes
     routes/dead_letters.cpp
     routes/history.cpp
     http/idempotency_key.cpp
+    api/fields.cpp
+    api/json_codec.cpp
     api/json_text.cpp
     http/member_wire.cpp
     routes/metrics.cpp

@@ -9,7 +9,7 @@ namespace {
 constexpr std::string_view space = " \t\r\n";
 
 // Counts brackets outside strings. Exact for valid JSON; invalid text is refused by the parser anyway.
-bool is_too_deep(std::string_view text) {
+bool is_too_deep(std::string_view text, std::size_t depth_max) {
   std::size_t depth = 0;
   bool in_string = false;
   for (std::size_t index = 0; index < text.size(); ++index) {
@@ -20,7 +20,7 @@ bool is_too_deep(std::string_view text) {
     } else if (symbol == '"') {
       in_string = true;
     } else if (symbol == '{' || symbol == '[') {
-      if (++depth > json_depth_max) return true;
+      if (++depth > depth_max) return true;
     } else if ((symbol == '}' || symbol == ']') && depth > 0) {
       --depth;
     }
@@ -83,12 +83,10 @@ class ValidText {
 
 }  // namespace
 
-Result<void> check_json(std::string_view text) {
-  if (is_too_deep(text)) {
-    return error(ErrorCode::invalid_argument,
-                 "the JSON is nested deeper than " + std::to_string(json_depth_max) + " levels");
-  }
-  // The parser takes a NUL for the end, whatever follows.
+Result<void> check_json(std::string_view text, std::size_t depth_max) {
+  if (is_too_deep(text, depth_max))
+    return error(ErrorCode::invalid_argument, "the JSON is nested deeper than {} levels", depth_max);
+  // The parser treats a NUL as the end of the input, whatever follows.
   if (text.find('\0') != std::string_view::npos || !nlohmann::json::accept(text)) {
     return error(ErrorCode::invalid_argument, "the text is not one JSON value in UTF-8");
   }
@@ -97,23 +95,48 @@ Result<void> check_json(std::string_view text) {
 
 Result<std::vector<JsonMember>> json_members(std::string_view text) {
   SHOAL_TRYV(check_json(text));
-  ValidText cursor(text);
-  if (cursor.symbol() != '{') return error(ErrorCode::invalid_argument, "the JSON value is not an object");
+  const std::string_view json = trim_json(text);
+  if (!json.starts_with('{')) return error(ErrorCode::invalid_argument, "the JSON value is not an object");
+  return split_object(json);
+}
+
+std::string_view trim_json(std::string_view json) {
+  json.remove_prefix(json.find_first_not_of(space));
+  return json.substr(0, json.find_last_not_of(space) + 1);
+}
+
+Result<std::vector<JsonMember>> split_object(std::string_view json) {
+  ValidText cursor(json);
   cursor.skip_symbol();
   std::vector<JsonMember> members;
   std::set<std::string> names;
   while (cursor.symbol() != '}') {
     if (cursor.symbol() == ',') cursor.skip_symbol();
     JsonMember member;
-    member.name = nlohmann::json::parse(cursor.take_value()).get<std::string>();
+    member.name = json_string(cursor.take_value());
     cursor.skip_symbol();
     member.value = cursor.take_value();
-    if (!names.insert(member.name).second) {
-      return error(ErrorCode::invalid_argument, "the member \"" + member.name + "\" comes twice");
-    }
+    if (!names.insert(member.name).second)
+      return error(ErrorCode::invalid_argument, "the field \"{}\" appears twice", member.name);
     members.push_back(std::move(member));
   }
   return members;
+}
+
+std::vector<std::string_view> split_array(std::string_view json) {
+  ValidText cursor(json);
+  cursor.skip_symbol();
+  std::vector<std::string_view> elements;
+  while (cursor.symbol() != ']') {
+    if (cursor.symbol() == ',') cursor.skip_symbol();
+    elements.push_back(cursor.take_value());
+  }
+  return elements;
+}
+
+std::string json_string(std::string_view json) {
+  if (json.find('\\') == std::string_view::npos) return std::string(json.substr(1, json.size() - 2));
+  return nlohmann::json::parse(json).get<std::string>();
 }
 
 }  // namespace shoal::management

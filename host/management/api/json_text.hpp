@@ -1,5 +1,5 @@
 #pragma once
-// JSON text from outside: checked before anything is built from it. Pure; any thread.
+// Validates untrusted JSON text and splits it without building a document. Pure; any thread.
 
 #include <cstddef>
 #include <string>
@@ -12,18 +12,27 @@ namespace shoal::management {
 
 inline constexpr std::size_t json_depth_max = 32;  // nested arrays and objects
 
-// Ok where `text` is exactly one JSON value in UTF-8 and no deeper than `json_depth_max`; else
-// invalid_argument.
-Result<void> check_json(std::string_view text);
+// Returns invalid_argument unless `text` is exactly one JSON value in UTF-8, nested at most `depth_max` deep.
+Result<void> check_json(std::string_view text, std::size_t depth_max = json_depth_max);
 
-// A member of an object; `value` is its text as written, a view into the object's text.
+// A member of an object. `value` is a view into the object's text.
 struct JsonMember {
   std::string name;
   std::string_view value;
 };
 
-// The members of the object `text` in their order, checked as above. invalid_argument also where it is no
-// object or a name comes twice.
+// Validates `text` and returns its members in order. Returns invalid_argument also if it is not an object or
+// has a duplicate name.
 Result<std::vector<JsonMember>> json_members(std::string_view text);
+
+// The following functions require valid JSON of the matching type.
+
+// The value without the whitespace around it.
+std::string_view trim_json(std::string_view json);
+// Returns invalid_argument for a duplicate name.
+Result<std::vector<JsonMember>> split_object(std::string_view json);
+std::vector<std::string_view> split_array(std::string_view json);
+// The decoded contents of a string.
+std::string json_string(std::string_view json);
 
 }  // namespace shoal::management

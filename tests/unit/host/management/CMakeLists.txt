@@ -7,6 +7,7 @@ shoal_test(test_unit_host_management LABEL unit
     coordinator_routes_test.cpp
     history_test.cpp
     idempotency_key_test.cpp
+    json_codec_test.cpp
     json_text_test.cpp
     metrics_test.cpp
     metrics_text_test.cpp

@@ -120,7 +120,7 @@ TEST_F(CoordinatorRoutes, WhatCannotBeReadReachesNobody) {
           {{"{}", "name an entity type"},
            {R"({"type": "t", "mode": "x"})", "show, use or trial"},
            {R"({"type": "t", "settings": []})", "is an object"},
-           {R"({"type": "t", "settings": {"a": 1, "a": 2}})", "comes twice"},
+           {R"({"type": "t", "settings": {"a": 1, "a": 2}})", "appears twice"},
            {R"({"type": "t", "join": 4294967296})", "from 0 to 4294967295"},
            {R"({"type": "t", "leave": [1]})", "a list of hosts"}});
   refuses("POST", "/v1/plans/1/answer", {{"{}", "missing"}, {R"({"homes": [-1]})", "homes[0]"}});

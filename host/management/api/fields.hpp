@@ -1,0 +1,217 @@
+#pragma once
+// Describes the fields of a struct once: JSON name, meaning and constraints. The JSON writer and reader
+// (json_codec.hpp), the parsing of requests and the OpenAPI schemas all follow from the description.
+//
+//   inline void describe(Fields& fields, ParkedEntity& entity) {
+//     fields.name("ParkedEntity", "An entity that rejects messages after repeated failures.");
+//     fields.add("id", entity.id, "The entity's id.").percent_encoded();
+//     fields.add("failures", entity.failures, "The number of failures.");
+//   }
+//
+// `describe` is declared in this namespace, also for a struct of another one. It must not modify the struct,
+// and adds the same fields whatever their values. A field is a bool, an integer, an enum, a double, a
+// std::string, a described struct, or a std::optional, std::vector or std::map<std::string, T> of these.
+//
+// Values are type-erased, so the code that walks them is compiled once. Pure; any thread.
+
+#include <cstdint>
+#include <iterator>
+#include <limits>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+namespace shoal::management {
+
+class Fields;
+struct ValueType;
+struct Element;
+
+// A reference to a value of any supported type.
+struct Value {
+  enum class Kind : std::uint8_t { boolean, integer, real, string, optional, list, map, object };
+
+  Kind kind() const;
+  bool& boolean() const { return *static_cast<bool*>(address); }
+  double& real() const { return *static_cast<double*>(address); }
+  std::string& string() const { return *static_cast<std::string*>(address); }
+  // An integer or an enum. A negative number is returned in two's complement.
+  std::uint64_t integer() const;
+  // The contents of an optional, a list or a map.
+  std::vector<Element> elements() const;
+  // Adds a default element to an optional, a list or a map, and returns it. Only a map uses `key`.
+  Value add_element(std::string_view key = {}) const;
+  // The description of an object.
+  Fields fields() const;
+
+  void* address = nullptr;
+  const ValueType* type = nullptr;
+};
+
+struct Element {
+  std::string_view key;  // empty except in a map
+  Value value;
+};
+
+// The operations on one C++ type. Only those of its kind are set.
+struct ValueType {
+  Value::Kind kind = Value::Kind::object;
+  std::int64_t min = 0;
+  std::uint64_t max = 0;
+  std::uint64_t (*get)(void*) = nullptr;
+  void (*set)(void*, std::uint64_t) = nullptr;
+  void (*list)(void*, std::vector<Element>&) = nullptr;
+  Value (*add)(void*, std::string_view) = nullptr;
+  void (*describe)(void*, Fields&) = nullptr;
+};
+
+// The result may be used to modify `value` only if that object is not const.
+template <class T>
+Value value_of(const T& value);
+
+// One field of a struct. If the field is a container, the constraints apply to its elements.
+struct Field {
+  enum class Encoding : std::uint8_t { plain, percent, json, decimal };
+
+  // The field may be absent: the reader keeps its default, and the writer omits an empty string or optional.
+  Field& optional();
+  // An empty string, 0, or an enumerator without a name is written as null.
+  Field& null_if_empty();
+  // Bounds an integer, or the length of a string in bytes.
+  Field& range(std::uint64_t least, std::uint64_t most);
+  // The values that a string may have, or the names of an enum's enumerators in their order.
+  template <class Names = std::initializer_list<std::string_view>>
+  Field& one_of(const Names& all) {
+    names.assign(std::begin(all), std::end(all));
+    return *this;
+  }
+  // The string holds arbitrary bytes, such as an entity's id.
+  Field& percent_encoded();
+  // The string holds JSON text, which is copied verbatim. `json_schema` describes it; the default allows any.
+  Field& json(std::string_view json_schema = "{}");
+  // The integer is written as a string, because a double cannot hold 64 bits.
+  Field& decimal_string();
+  // The field is a path parameter that identifies a `noun`, by number or by a name like that of a type. A
+  // malformed value is reported as not found.
+  Field& identifies(std::string_view noun);
+
+  std::string_view name;
+  std::string_view description;
+  Value value;
+  bool is_optional = false;
+  bool is_null_if_empty = false;
+  std::optional<std::pair<std::uint64_t, std::uint64_t>> bounds{};
+  std::vector<std::string_view> names{};
+  Encoding encoding = Encoding::plain;
+  std::string_view schema{};
+  std::string_view resource{};
+  std::shared_ptr<void> storage{};  // owns a computed value
+};
+
+// The description of one object. It refers to the object, and to strings that must outlive it.
+class Fields {
+ public:
+  // Names the object's schema in the OpenAPI document. The schema of an object without a name is inlined.
+  void name(std::string_view new_name, std::string_view description);
+
+  // The result is valid until the next field is added.
+  template <class T>
+  Field& add(std::string_view field_name, T& member, std::string_view description = {}) {
+    return add_value(field_name, value_of(member), description);
+  }
+  // Adds a field that is derived from others. The reader discards its value.
+  template <class T>
+  Field& add_computed(std::string_view field_name, T value, std::string_view description = {}) {
+    auto storage = std::make_shared<T>(std::move(value));
+    Field& field = add(field_name, *storage, description);
+    field.storage = std::move(storage);
+    return field;
+  }
+
+  std::string_view schema_name;
+  std::string_view schema_description;
+  std::vector<Field> all;
+
+ private:
+  Field& add_value(std::string_view field_name, Value value, std::string_view description);
+};
+
+// Adapts a container. Specialize it for a type whose JSON form differs from its C++ form.
+template <class T>
+struct Container {};
+
+template <class T>
+struct Container<std::optional<T>> {
+  static constexpr Value::Kind kind = Value::Kind::optional;
+  static void list(std::optional<T>& from, std::vector<Element>& to) {
+    if (from) to.push_back({{}, value_of(*from)});
+  }
+  static Value add(std::optional<T>& to, std::string_view) { return value_of(to.emplace(T{})); }
+};
+
+template <class T>
+struct Container<std::vector<T>> {
+  static constexpr Value::Kind kind = Value::Kind::list;
+  static void list(std::vector<T>& from, std::vector<Element>& to) {
+    for (T& element : from) to.push_back({{}, value_of(element)});
+  }
+  static Value add(std::vector<T>& to, std::string_view) { return value_of(to.emplace_back()); }
+};
+
+template <class T>
+struct Container<std::map<std::string, T>> {
+  static constexpr Value::Kind kind = Value::Kind::map;
+  static void list(std::map<std::string, T>& from, std::vector<Element>& to) {
+    for (auto& [key, element] : from) to.push_back({key, value_of(element)});
+  }
+  static Value add(std::map<std::string, T>& to, std::string_view key) {
+    return value_of(to[std::string(key)]);
+  }
+};
+
+template <class T>
+constexpr ValueType make_value_type() {
+  ValueType type;
+  if constexpr (std::is_same_v<T, bool>) {
+    type.kind = Value::Kind::boolean;
+  } else if constexpr (std::is_same_v<T, double>) {
+    type.kind = Value::Kind::real;
+  } else if constexpr (std::is_same_v<T, std::string>) {
+    type.kind = Value::Kind::string;
+  } else if constexpr (std::is_integral_v<T> || std::is_enum_v<T>) {
+    using Number =
+        typename std::conditional_t<std::is_enum_v<T>, std::underlying_type<T>, std::type_identity<T>>::type;
+    type.kind = Value::Kind::integer;
+    type.min = std::numeric_limits<Number>::min();
+    type.max = std::numeric_limits<Number>::max();
+    type.get = [](void* from) { return static_cast<std::uint64_t>(*static_cast<T*>(from)); };
+    type.set = [](void* to, std::uint64_t number) { *static_cast<T*>(to) = static_cast<T>(number); };
+  } else if constexpr (requires { Container<T>::kind; }) {
+    type.kind = Container<T>::kind;
+    type.list = [](void* from, std::vector<Element>& to) { Container<T>::list(*static_cast<T*>(from), to); };
+    type.add = [](void* to, std::string_view key) { return Container<T>::add(*static_cast<T*>(to), key); };
+  } else {
+    type.describe = [](void* object, Fields& fields) { describe(fields, *static_cast<T*>(object)); };
+  }
+  return type;
+}
+
+template <class T>
+Value value_of(const T& value) {
+  static constexpr ValueType type = make_value_type<T>();
+  return {const_cast<T*>(&value), &type};
+}
+
+// The name of an enumerator. Empty if only a later version knows it.
+template <class Names, class Enum>
+std::string name_of(const Names& names, Enum value) {
+  const auto index = static_cast<std::size_t>(value);
+  return index < std::size(names) ? std::string(names[index]) : std::string();
+}
+
+}  // namespace shoal::management

@@ -1,0 +1,41 @@
+#pragma once
+// Writes and reads described values (fields.hpp) as JSON. Pure; any thread.
+
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "host/management/api/fields.hpp"
+#include "shoal/base/result.hpp"
+
+namespace shoal::management {
+
+// Compact JSON with the fields in the order of their description. Invalid UTF-8 is replaced with U+FFFD.
+std::string write_json(Value value);
+// An object with only these fields.
+std::string write_json(std::span<const Field> fields);
+// The value of one field.
+std::string write_json(const Field& field);
+// Whether the writer omits the field.
+bool is_omitted(const Field& field);
+
+// Reads a request body. An unknown or missing field, an empty string and a violated constraint are
+// invalid_argument.
+Result<void> read_request(std::string_view json, std::span<const Field> fields);
+// Reads a path or query parameter, already percent-decoded, by the same rules. A list gains one element.
+Result<void> read_parameter(std::string_view text, const Field& field);
+// The error for a required field that a request lacks.
+Error missing_field(const Field& field);
+
+// Reads a reply, which may come from another version: an unknown field is ignored, a missing one keeps its
+// default, and an unknown enumerator has no name. A value of the wrong type is invalid_argument.
+Result<void> read_reply(std::string_view json, Value into);
+
+template <class T>
+Result<T> read_reply(std::string_view json) {
+  T reply{};
+  SHOAL_TRYV(read_reply(json, value_of(reply)));
+  return reply;
+}
+
+}  // namespace shoal::management
