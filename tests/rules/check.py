@@ -8,11 +8,12 @@ import folders
 import headers
 import layers
 import sizes
+import terms
 import words
 from tree import Tree
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-RULES = {"layers": layers.check, "sizes": sizes.check, "words": words.check, "folders": folders.check}
+RULES = {rule.__name__: rule.check for rule in (layers, sizes, words, terms, folders)}
 
 
 def main():

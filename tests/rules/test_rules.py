@@ -13,6 +13,7 @@ import folders
 import headers
 import layers
 import sizes
+import terms
 import words
 from tree import Tree
 
@@ -38,7 +39,7 @@ for pattern in words.PURE_FILES:
 
 
 def check(tree):
-    checks = (layers.check, sizes.check, words.check, folders.check)
+    checks = (layers.check, sizes.check, words.check, terms.check, folders.check)
     return [violation for one in checks for violation in one(tree)]
 
 
@@ -57,6 +58,12 @@ class PlantedViolations(unittest.TestCase):
 
     def test_clean_tree_has_none(self):
         self.assertEqual([], [str(violation) for violation in check(Tree(CLEAN))])
+
+    def test_replaced_terms(self):
+        for text in ("bool has_room();\n", "struct TypeShape;\n", "int on_counted_;\n", "void look();\n"):
+            self.expect("term", "host/lanes/lane.cpp", text)
+        self.expect("term", "host/lanes/post_office.cpp", "\n")
+        self.assertEqual(set(), found({"host/lanes/lane.cpp": "int headroom, look_up;  // room\n"}))
 
     def test_layers_between_folders(self):
         self.expect("layers", "cluster/gossip.cpp", '#include "journal/file/file_log.hpp"\n')
