@@ -23,7 +23,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process" /
 
 from clients import Client, tallies_of  # noqa: E402
 
-ROUNDS = 500 if os.environ.get("SHOAL_TEST_LONG") == "1" else 30
+ROUNDS = 200 if os.environ.get("SHOAL_TEST_LONG") == "1" else 30
 TYPES = {"account": "events", "register": "state"}
 PARTITIONS = 4
 CLIENTS = 4

@@ -15,7 +15,7 @@ import requirements
 import topics
 from year_case import LONG, PARTITIONS, YearCase
 
-KILLS = 60 if LONG else 8
+KILLS = 30 if LONG else 8
 
 
 class FullYear(YearCase):

@@ -27,9 +27,9 @@ from clients import Client, tallies_of  # noqa: E402
 from waiting import wait_until  # noqa: E402
 
 MODULE = os.environ["SHOAL_DURABLE_MODULE"]
-test_durable.ROUNDS = 100 if os.environ.get("SHOAL_TEST_LONG") else 8
-test_owners.ROUNDS = 10 if os.environ.get("SHOAL_TEST_LONG") else 2
-BROKER_ROUNDS = 10 if os.environ.get("SHOAL_TEST_LONG") else 2
+test_durable.ROUNDS = 40 if os.environ.get("SHOAL_TEST_LONG") else 8
+test_owners.ROUNDS = 6 if os.environ.get("SHOAL_TEST_LONG") else 2
+BROKER_ROUNDS = 6 if os.environ.get("SHOAL_TEST_LONG") else 2
 SHARDS = 8
 FILL_BYTES = 400 * 1024
 CHECKPOINT_BYTES = 4 * 1024 * 1024

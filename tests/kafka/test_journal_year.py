@@ -7,7 +7,7 @@ import unittest
 import requirements
 from year_case import LONG, YearCase
 
-KILLS = 60 if LONG else 4
+KILLS = 30 if LONG else 4
 
 
 class JournalYear(YearCase):

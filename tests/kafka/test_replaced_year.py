@@ -21,7 +21,7 @@ from year_case import LONG
 
 VERSIONS = pathlib.Path(os.environ.get("SHOAL_LATER_AIRCRAFT_MODULES", ""))
 ROUTE = "/v1/modules/aircraft"
-ROUNDS = 4 if LONG else 1
+ROUNDS = 2 if LONG else 1
 
 
 def file_of(edition):

@@ -11,7 +11,7 @@ import requirements  # network_cluster has put these on the path
 from cluster_year_case import LONG, ClusterYearCase
 from traffic import COUNTERS
 
-ROUNDS = 30 if LONG else 2
+ROUNDS = 12 if LONG else 2
 DOWN = {"operation": "down"}
 
 

@@ -11,19 +11,17 @@
 
 #include "tests/sanitized.hpp"
 #include "tests/sim/scenarios.hpp"
+#include "tests/sim/seeds.hpp"
 
 namespace shoal::sim {
 namespace {
 
-std::uint64_t seeds() {
-  if (is_sanitized) return 2;
-  return wants_full_counts() ? 400 : 20;
-}
+std::uint64_t seeds() { return seed_count({.regular = 20, .sanitized = 2}); }
 
 class ScenarioTest : public testing::TestWithParam<Scenario> {};
 
 TEST_P(ScenarioTest, HoldsForEverySeed) {
-  for (std::uint64_t seed = 1; seed <= seeds(); ++seed) {
+  for (const std::uint64_t seed : seed_batch(seeds())) {
     for (const std::string& breach : GetParam().run(seed, Bug::none).breaches) {
       ADD_FAILURE() << GetParam().name << ", seed " << seed << ", " << breach;
     }
@@ -130,7 +128,7 @@ TEST(SeedsTest, TheFirstSeedBeginsNoSecondClusterWhileItWaitsToBeLetIn) {
 }
 
 TEST(LeaveTest, AMemberThatHoldsItsLeaveStaysUntilItHasEndedItsWork) {
-  for (std::uint64_t seed = 1; seed <= seeds(); ++seed) {
+  for (const std::uint64_t seed : seed_batch(seeds())) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     WorldConfig config;
     config.seed = seed;

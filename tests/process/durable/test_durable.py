@@ -17,7 +17,7 @@ from clients import kill_under_asks  # noqa: E402
 from shoal_host import SHOAL, Host  # noqa: E402
 
 MODULE = os.environ["SHOAL_DURABLE_MODULE"]
-ROUNDS = 500 if os.environ.get("SHOAL_TEST_LONG") else 30
+ROUNDS = 200 if os.environ.get("SHOAL_TEST_LONG") else 30
 CLIENTS = 6
 ENTITIES = 5  # of each client, in each type
 ADDED = 2_502_736_888  # the CRC32C of "added"

@@ -6,7 +6,8 @@
 #include <gmock/gmock.h>
 
 #include <cstdint>
-#include <cstdlib>
+
+#include "tests/sim/seeds.hpp"
 
 namespace shoal::sim::deployments {
 namespace {
@@ -21,9 +22,9 @@ std::string first_violation(Bug bug) {
 }
 
 TEST(DeploymentWorld, KeepsItsPromises) {
-  const std::uint64_t seeds = std::getenv("SHOAL_TEST_LONG") == nullptr ? 40 : 1'000;
+  const std::uint64_t seeds = seed_count({.regular = 40, .sanitized = 40});
   Outcome total;
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+  for (const std::uint64_t seed : seed_batch(seeds)) {
     const Outcome outcome = run_world(seed);
     ASSERT_EQ(outcome.violation, "") << "seed " << seed;
     total.ended_replacements += outcome.ended_replacements;

@@ -7,6 +7,7 @@
 
 #include "tests/sanitized.hpp"
 #include "tests/sim/hosts/scenarios.hpp"
+#include "tests/sim/seeds.hpp"
 
 namespace shoal::sim::hosts {
 
@@ -23,9 +24,9 @@ TEST_P(HostsTest, Holds) {
     ASSERT_TRUE(traced.breaches.empty()) << traced.breaches.front();
     return;
   }
-  const std::uint64_t seeds = is_sanitized ? 2 : scenario.seeds * (wants_full_counts() ? 50 : 1);
+  const std::uint64_t seeds = seed_count({.regular = scenario.seeds, .sanitized = 2});
   Outcome all;
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+  for (const std::uint64_t seed : seed_batch(seeds)) {
     const Outcome one = run(scenario, seed, HostsBug::none);
     EXPECT_TRUE(one.breaches.empty()) << "seed " << seed << ": " << one.breaches.front();
     all.messages += one.messages;

@@ -8,6 +8,7 @@
 #include <iostream>
 
 #include "tests/sim/journal/log_scenarios.hpp"
+#include "tests/sim/seeds.hpp"
 
 namespace shoal::sim {
 namespace {
@@ -19,7 +20,7 @@ TEST(KafkaWorld, HoldsOverManySeeds) {
     return;
   }
   KafkaRun all;
-  for (std::uint64_t seed = 1; seed <= seeds_of_a_run(); ++seed) {
+  for (const std::uint64_t seed : seed_batch(seeds_of_a_run())) {
     const KafkaRun run = run_kafka_seed(seed, KafkaBug::none);
     ASSERT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
     all.known += run.known;

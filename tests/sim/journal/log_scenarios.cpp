@@ -4,13 +4,11 @@
 #include <cstdlib>
 
 #include "tests/sanitized.hpp"
+#include "tests/sim/seeds.hpp"
 
 namespace shoal::sim {
 
-std::uint64_t seeds_of_a_run() {
-  if (is_sanitized) return wants_full_counts() ? 2'000 : 40;
-  return wants_full_counts() ? 100'000 : 2'000;
-}
+std::uint64_t seeds_of_a_run() { return seed_count({.regular = 2'000, .sanitized = 40}); }
 
 std::uint64_t seeds_to_replay() { return is_sanitized ? 2 : 50; }
 std::uint64_t fewest_interleavings() { return is_sanitized ? 20 : 100; }

@@ -13,7 +13,6 @@ namespace shoal::sim {
 
 inline constexpr std::uint64_t seeds_of_a_bug = 300;
 
-// 2,000; 100,000 with SHOAL_TEST_LONG=1.
 std::uint64_t seeds_of_a_run();
 // 50; 2 under a sanitizer.
 std::uint64_t seeds_to_replay();

@@ -7,6 +7,7 @@
 #include <iostream>
 
 #include "tests/sim/journal/log_scenarios.hpp"
+#include "tests/sim/seeds.hpp"
 
 namespace shoal::sim {
 namespace {
@@ -19,7 +20,7 @@ TEST(LogWorld, HoldsOverManySeeds) {
   }
   std::uint64_t known = 0;
   std::uint64_t owners = 0;
-  for (std::uint64_t seed = 1; seed <= seeds_of_a_run(); ++seed) {
+  for (const std::uint64_t seed : seed_batch(seeds_of_a_run())) {
     const LogRun run = run_seed(seed, LogBug::none);
     ASSERT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
     known += run.known;

@@ -8,6 +8,7 @@
 #include "shoal/base/assert.hpp"
 #include "tests/modules/fixtures/test_modules.hpp"
 #include "tests/sanitized.hpp"
+#include "tests/sim/seeds.hpp"
 
 namespace shoal::sim {
 
@@ -53,10 +54,7 @@ struct DiaryModule {
 
 }  // namespace
 
-std::uint64_t lane_seeds_of_a_run() {
-  if (is_sanitized) return wants_full_counts() ? 500 : 20;
-  return wants_full_counts() ? 100'000 : 1'000;
-}
+std::uint64_t lane_seeds_of_a_run() { return seed_count({.regular = 1'000, .sanitized = 20}); }
 
 std::uint64_t lane_seeds_to_replay() { return is_sanitized ? 3 : 30; }
 

@@ -6,6 +6,7 @@
 #include <iostream>
 
 #include "tests/sim/lanes/lane_scenarios.hpp"
+#include "tests/sim/seeds.hpp"
 
 namespace shoal::sim {
 namespace {
@@ -17,7 +18,7 @@ TEST(LaneWorld, HoldsOverManySeeds) {
     return;
   }
   LaneRun all;
-  for (std::uint64_t seed = 1; seed <= lane_seeds_of_a_run(); ++seed) {
+  for (const std::uint64_t seed : seed_batch(lane_seeds_of_a_run())) {
     const LaneRun run = run_lanes(seed, LaneBug::none);
     ASSERT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
     all.answers += run.answers;
@@ -39,7 +40,7 @@ TEST(LaneWorld, HoldsWhileShardsCloseAndOpen) {
     ASSERT_TRUE(run.breaches.empty()) << run.breaches.front();
     return;
   }
-  for (std::uint64_t seed = 1; seed <= lane_seeds_of_a_run() / 2; ++seed) {
+  for (const std::uint64_t seed : seed_batch(lane_seeds_of_a_run() / 2)) {
     const LaneRun run = run_lanes_that_close(seed);
     ASSERT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
   }
@@ -53,7 +54,7 @@ TEST(LaneWorld, KeepsTheGuaranteesOfPipelines) {
   }
   const std::uint64_t seeds = lane_seeds_of_a_run() / 5;
   std::uint64_t answers = 0;
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+  for (const std::uint64_t seed : seed_batch(seeds)) {
     const LaneRun run = run_lane_pipelines(seed, LaneBug::none);
     EXPECT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
     answers += run.answers;
@@ -68,7 +69,7 @@ TEST(LaneWorld, KeepsTheGuaranteesUnderBackPressure) {
     return;
   }
   bool was_blocked = false;
-  for (std::uint64_t seed = 1; seed <= 1 + lane_seeds_of_a_run() / 200; ++seed) {
+  for (const std::uint64_t seed : seed_batch(1 + lane_seeds_of_a_run() / 200)) {
     const LaneRun run = run_lane_floods(seed);
     EXPECT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
     was_blocked = was_blocked || run.was_blocked;
@@ -84,7 +85,7 @@ TEST(LaneWorld, HoldsWhileTheModuleIsReplaced) {
   }
   const std::uint64_t seeds = lane_seeds_of_a_run() / 2;
   std::uint64_t replacements = 0;
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+  for (const std::uint64_t seed : seed_batch(seeds)) {
     const LaneRun run = run_lane_replacements(seed, LaneBug::none, tests::BuildBug::none);
     EXPECT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
     replacements += run.replacements;

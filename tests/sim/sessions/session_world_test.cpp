@@ -6,14 +6,14 @@
 
 #include <iostream>
 
-#include "tests/sanitized.hpp"
+#include "tests/sim/seeds.hpp"
 
 namespace shoal::sim {
 namespace {
 
 TEST(SessionWorldTest, HoldsForEverySeed) {
-  const std::uint64_t seeds = is_sanitized ? 10 : wants_full_counts() ? 20'000 : 200;
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+  const std::uint64_t seeds = seed_count({.regular = 200, .sanitized = 10});
+  for (const std::uint64_t seed : seed_batch(seeds)) {
     ASSERT_EQ(run_session_world(seed, SessionBug::none), "") << "seed " << seed;
   }
 }

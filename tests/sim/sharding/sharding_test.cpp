@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/sanitized.hpp"
+#include "tests/sim/seeds.hpp"
 #include "tests/sim/sharding/sharding_scenarios.hpp"
 
 namespace shoal::sim::shards {
@@ -15,8 +15,8 @@ void expect_seed_to_hold(const ShardingScenario& scenario, std::uint64_t seed) {
   EXPECT_TRUE(outcome.breaches.empty()) << "seed " << seed << ": " << outcome.breaches.front();
 }
 
-void expect_to_hold(const ShardingScenario& scenario, std::uint64_t seeds) {
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed) expect_seed_to_hold(scenario, seed);
+void expect_to_hold(const ShardingScenario& scenario, SeedCounts counts) {
+  for (const std::uint64_t seed : seed_batch(seed_count(counts))) expect_seed_to_hold(scenario, seed);
 }
 
 void expect_to_replay(const ShardingScenario& scenario) {
@@ -28,9 +28,7 @@ const auto name_of_scenario = [](const auto& each) { return std::string(each.par
 
 class RandomRunTest : public testing::TestWithParam<ShardingScenario> {};
 
-TEST_P(RandomRunTest, HoldsForEverySeed) {
-  expect_to_hold(GetParam(), is_sanitized ? 2 : wants_full_counts() ? 10'000 : 100);
-}
+TEST_P(RandomRunTest, HoldsForEverySeed) { expect_to_hold(GetParam(), {.regular = 100, .sanitized = 2}); }
 
 // One type's moves let least-shards move shards of another, but only a minute later.
 // 2722, 3364, 8315: a new coordinator took an old handover from a member that left.
@@ -45,7 +43,7 @@ INSTANTIATE_TEST_SUITE_P(All, RandomRunTest, testing::ValuesIn(random_runs()), n
 class StrategyRunTest : public RandomRunTest {};
 
 TEST_P(StrategyRunTest, HoldsForEverySeed) {
-  expect_to_hold(GetParam(), is_sanitized ? 2 : wants_full_counts() ? 3'000 : strategy_run_seeds);
+  expect_to_hold(GetParam(), {.regular = strategy_run_seeds, .sanitized = 2});
 }
 
 // 488: a plan was applied that lacked a member whose report the new coordinator did not have yet.
@@ -61,14 +59,14 @@ INSTANTIATE_TEST_SUITE_P(All, StrategyRunTest, testing::ValuesIn(strategy_runs()
 class DeploymentRunTest : public RandomRunTest {};
 
 TEST_P(DeploymentRunTest, HoldsForEverySeed) {
-  expect_to_hold(GetParam(), is_sanitized ? 2 : wants_full_counts() ? 3'000 : deployment_run_seeds);
+  expect_to_hold(GetParam(), {.regular = deployment_run_seeds, .sanitized = 2});
 }
 
 INSTANTIATE_TEST_SUITE_P(All, DeploymentRunTest, testing::ValuesIn(deployment_runs()), name_of_scenario);
 
 class StoryTest : public testing::TestWithParam<ShardingScenario> {};
 
-TEST_P(StoryTest, EndsWell) { expect_to_hold(GetParam(), is_sanitized ? 1 : wants_full_counts() ? 500 : 6); }
+TEST_P(StoryTest, EndsWell) { expect_to_hold(GetParam(), {.regular = 6, .sanitized = 1}); }
 
 INSTANTIATE_TEST_SUITE_P(All, StoryTest, testing::ValuesIn(stories()), name_of_scenario);
 INSTANTIATE_TEST_SUITE_P(Strategies, StoryTest, testing::ValuesIn(strategy_stories()), name_of_scenario);

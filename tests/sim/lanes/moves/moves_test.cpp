@@ -4,16 +4,16 @@
 
 #include <iostream>
 
-#include "tests/sanitized.hpp"
 #include "tests/sim/lanes/moves/moves_world.hpp"
+#include "tests/sim/seeds.hpp"
 
 namespace shoal::sim::moves {
 namespace {
 
 TEST(MovesWorld, HoldsOverManySeeds) {
-  const std::uint64_t seeds = wants_full_counts() ? 20'000 : is_sanitized ? 10 : 300;
+  const std::uint64_t seeds = seed_count({.regular = 300, .sanitized = 10});
   MovesRun all;
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+  for (const std::uint64_t seed : seed_batch(seeds)) {
     const MovesRun run = run_moves(seed, MoveBug::none);
     ASSERT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
     all.records += run.records;

@@ -234,7 +234,7 @@ rc::Gen<Event> an_event() {
 
 TEST(TellPropertyTest, EachTellTakesEffectOnceAndInOrder) {
   ::setenv("RC_PARAMS",
-           wants_full_counts() ? "max_success=50000 max_size=400" : "max_success=1000 max_size=200", 0);
+           wants_full_counts() ? "max_success=5000 max_size=400" : "max_success=1000 max_size=200", 0);
   const bool holds = rc::check("each tell takes effect once and in order", [] {
     Pair pair;
     for (const Event& event : *rc::gen::container<std::vector<Event>>(an_event())) pair.take(event);

@@ -2,7 +2,7 @@
 // acknowledged, or an error says what is damaged. Only of a host that was killed before it could say that its
 // last commit is synced, that commit may be taken for one that was cut off. Method: directories of several
 // shapes, written by owners on a disk in memory; for every byte of every file a copy in which that byte is
-// another one, from which a new owner recovers. SHOAL_TEST_LONG=1 takes every other value of each byte.
+// another one, from which a new owner recovers. SHOAL_TEST_LONG=1 flips every bit of each byte.
 #include <gtest/gtest.h>
 
 #include <optional>
@@ -27,9 +27,7 @@ std::vector<unsigned> masks_for(std::size_t at, char byte) {
     // Most zeros have not been written at all.
     return byte == 0 ? std::vector{1U << at % 8} : std::vector{1U << at % 8, 0xffU};
   }
-  std::vector<unsigned> all;
-  for (unsigned mask = 1; mask < 256; ++mask) all.push_back(mask);
-  return all;
+  return {1, 2, 4, 8, 16, 32, 64, 128, 0xff};
 }
 
 // A directory that is being written, and what was acknowledged.

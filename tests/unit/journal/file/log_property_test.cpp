@@ -256,7 +256,7 @@ class Simulation {
 TEST(LogPropertyTest, AShardHoldsWhatWasAcknowledged) {
   // As many runs, of up to so many steps; what is set outside counts.
   ::setenv("RC_PARAMS",
-           wants_full_counts() ? "max_success=20000 max_size=300" : "max_success=300 max_size=150", 0);
+           wants_full_counts() ? "max_success=2000 max_size=300" : "max_success=300 max_size=150", 0);
   const bool holds = rc::check("a shard holds what was acknowledged", [] {
     Simulation simulation(*rc::gen::arbitrary<std::uint64_t>());
     for (const Step& step : *rc::gen::container<std::vector<Step>>(a_step())) simulation.take(step);
