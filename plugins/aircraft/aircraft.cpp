@@ -1,5 +1,5 @@
-// Follows each aircraft of 2013 by its tail number: how much it flew, where it is, how late it was. Very late
-// arrivals go to the sink `alerts`.
+// Tracks each aircraft in the 2013 flights data by its tail number: distance flown, location and delays. Very
+// late arrivals are emitted to the sink `alerts`.
 
 #include <algorithm>
 #include <cstdint>
@@ -12,7 +12,7 @@
 
 namespace {
 
-// The fields it needs of the flights data; null stands for a flight that did not depart or arrive.
+// The columns that this module uses. A null value means that the flight did not depart or did not arrive.
 struct Flight {
   std::optional<double> dep_time;
   std::optional<double> arr_delay;

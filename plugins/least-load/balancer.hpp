@@ -1,8 +1,10 @@
 #pragma once
-// Balancer: moves shards in a Draft until no member is far from the mean, or nothing more is worth a move.
+// Balancer moves shards in a Draft until every member's load is near the mean, or no further move is
+// worthwhile.
 //
-// It ends: each step leaves all members that it touches below the load that one of them had before. It keeps
-// its own answer: it stops after a pass that has moved nothing, and a pass depends on the homes alone.
+// It terminates, because after each step all members involved are below the previous load of one of them. Its
+// result is stable, because it stops only after a pass without moves, and a pass depends only on the
+// assignment.
 
 #include <algorithm>
 #include <cmath>
@@ -21,7 +23,7 @@ namespace shoal::least_load {
 
 class Balancer {
  public:
-  // Requires: both outlive the object.
+  // Requires: both arguments outlive this object.
   Balancer(Draft& draft, const Settings& settings) : draft_(draft), settings_(settings) {}
 
   void balance() {
@@ -34,31 +36,30 @@ class Balancer {
   using Member = Draft::Member;
   using Piece = Draft::Piece;
 
-  // A move must still be right if the shard has so many times its weight. Else two members with a few heavy
-  // shards would hand one back and forth whenever the measurements waver.
+  // A move must still be an improvement if the shard's weight is multiplied by this factor. Otherwise, noise
+  // in the measurements would make heavy shards oscillate between two members.
   static constexpr double caution = 1.5;
 
-  // Parts of the mean.
+  // Tolerances, as fractions of the mean.
   struct Band {
     double above;
     double below;
   };
 
-  // Brings the members outside of the band to the mean: first the busiest, last the emptiest. True where a
-  // shard has moved.
+  // Rebalances the members whose load is outside the band, busiest first. Returns true if a shard moved.
   bool pass(Band band) {
     mean_ = draft_.mean_load();
     const std::size_t moves_before = draft_.moves().size();
     for (Member* member : draft_.members_by([](const Member& one) { return -one.load(); })) {
       if (member->load() > mean_ * (1 + band.above) || member->load() < mean_ * (1 - band.below))
-        mend(*member);
+        rebalance(*member);
     }
     return draft_.moves().size() > moves_before;
   }
 
-  // Takes the moves back where together they change the member's load by less than the least gain, which
-  // is a part of the load of the busiest giver.
-  void mend(Member& member) {
+  // Moves the member's load towards the mean. Undoes the moves if their total effect is less than
+  // `least_gain` times the load of the busiest source member.
+  void rebalance(Member& member) {
     const std::size_t moves_before = draft_.moves().size();
     const double before = member.load();
     const std::size_t reason = draft_.add_reason(distance_from_mean(member));
@@ -66,7 +67,7 @@ class Balancer {
       fill(member, reason);
     } else {
       do relieve(member, reason);
-      while (member.load() > mean_ * (1 + settings_.end) && make_room(member, reason));
+      while (member.load() > mean_ * (1 + settings_.end) && exchange_heavy_shard(member, reason));
     }
     double busiest = std::max(before, mean_);
     for (const Draft::Move& move : draft_.moves().subspan(moves_before)) {
@@ -77,10 +78,10 @@ class Balancer {
 
   void relieve(Member& from, std::size_t reason) {
     while (from.load() > mean_) {
-      Member* to = &roomiest(mean_);
+      Member* to = &most_spare_capacity(mean_);
       std::optional<Piece> piece = piece_for(from, *to);
       if (!piece) {
-        to = &roomiest(from.load());
+        to = &most_spare_capacity(from.load());
         piece = piece_for(from, *to);
       }
       if (!piece) return;
@@ -88,7 +89,7 @@ class Balancer {
     }
   }
 
-  // Each shard comes from the busiest member that has one to give.
+  // Takes each shard from the busiest member that has a suitable one.
   void fill(Member& to, std::size_t reason) {
     while (to.load() < mean_) {
       std::optional<Draft::Move> best;
@@ -101,9 +102,9 @@ class Balancer {
     }
   }
 
-  // For a shard that is too heavy for every other member as it is: it goes to one that can give light shards
-  // away in return. False, and nothing has moved, where that does not help.
-  bool make_room(Member& from, std::size_t reason) {
+  // Handles a shard that is too heavy for any other member, by moving it to a member that can shed light
+  // shards in exchange. If that does not help, undoes the moves and returns false.
+  bool exchange_heavy_shard(Member& from, std::size_t reason) {
     const std::span<const Piece> pieces = worth_moving(from);
     if (pieces.empty()) return false;
     const Piece piece = heaviest_of(pieces, 0);
@@ -116,7 +117,7 @@ class Balancer {
     const std::size_t moves_before = draft_.moves().size();
     const double before = from.load();
     draft_.move({piece, &from, &to, reason});
-    relieve(to, draft_.add_reason("it makes room for shard " + std::to_string(piece.shard.number())));
+    relieve(to, draft_.add_reason("it frees capacity for shard " + std::to_string(piece.shard.number())));
     const std::span<const Draft::Move> moves = draft_.moves().subspan(moves_before);
     const bool helps = std::all_of(moves.begin(), moves.end(), [&](const Draft::Move& move) {
       return move.to->load_with((caution - 1) * move.piece.weight) <= before;
@@ -125,14 +126,15 @@ class Balancer {
     return helps;
   }
 
-  // The member that can take the most weight before it has that load.
-  Member& roomiest(double load) const {
+  // The member that can accept the most weight before it reaches `load`.
+  Member& most_spare_capacity(double load) const {
     return draft_.member_with_least(
         [&](const Member& member) { return member.weight - load * member.lanes; });
   }
 
-  // The heaviest piece that takes neither member far beyond the mean, so that few moves do; else the
-  // lightest. None where the receiver would not stay well below the load that the giver has now.
+  // Picks the heaviest piece that takes neither member far past the mean, which minimizes the number of
+  // moves, or else the lightest. Returns std::nullopt unless the target would stay well below the source's
+  // current load.
   std::optional<Piece> piece_for(const Member& from, const Member& to) const {
     const double weight_max = (from.load() * to.lanes - to.weight) / caution;
     const std::span<const Piece> pieces = worth_moving(from);
@@ -143,14 +145,14 @@ class Balancer {
     return heaviest_of(pieces, wanted);
   }
 
-  // The heaviest piece within the weight, else the lightest. Of equal ones it is the last.
+  // The heaviest piece up to `weight_max`, or else the lightest. Ties go to the last one.
   static Piece heaviest_of(std::span<const Piece> pieces, double weight_max) {
     weight_max = std::max(weight_max, pieces.front().weight);
     return *std::prev(std::partition_point(pieces.begin(), pieces.end(),
                                            [&](const Piece& piece) { return piece.weight <= weight_max; }));
   }
 
-  // A member's pieces without the lightest, which together weigh less than the least gain.
+  // The member's pieces, excluding the lightest ones that together weigh less than the minimum gain.
   std::span<const Piece> worth_moving(const Member& member) const {
     double left = settings_.least_gain * member.weight;
     std::size_t light = 0;
@@ -168,7 +170,7 @@ class Balancer {
 
   Draft& draft_;
   const Settings& settings_;
-  double mean_ = 0;  // of this pass
+  double mean_ = 0;  // the mean load in the current pass
 };
 
 }  // namespace shoal::least_load

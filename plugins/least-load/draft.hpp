@@ -1,8 +1,8 @@
 #pragma once
-// Draft: the work of each member, and a list of moves that can be taken back. `commit` hands the moves to the
-// allocation. A shard's weight is its work in microseconds a second, and at least `idle_work_us`. A member's
-// load is its weight for each lane. Weights are whole numbers below 2^53, so sums are exact and a move that
-// is taken back leaves no trace.
+// Draft tracks each member's work and a list of tentative moves, which `commit` applies to the allocation. A
+// shard's weight is its work in microseconds per second, but at least `idle_work_us`. A member's load is its
+// total weight per lane. Weights are integers below 2^53, so sums are exact and undoing a move restores the
+// previous values.
 
 #include <algorithm>
 #include <cstddef>
@@ -23,7 +23,7 @@ class Draft {
   struct Piece {
     double weight;
     Allocation::Shard shard;
-    // The lightest first. Of equal ones, the one with the shortest log is the last, and so moves first.
+    // Orders by weight. Among equal weights, the piece with the shortest log sorts last, and so moves first.
     friend bool operator<(const Piece& one, const Piece& other) {
       return std::tuple(one.weight, other.shard.log_bytes(), one.shard.number()) <
              std::tuple(other.weight, one.shard.log_bytes(), other.shard.number());
@@ -33,24 +33,24 @@ class Draft {
   struct Member {
     double load() const { return weight / lanes; }
     double load_with(double more) const { return (weight + more) / lanes; }
-    // Its weight if it gave away all but its heaviest piece.
+    // The member's weight if it gave away all but its heaviest piece.
     double core_weight() const { return fixed_weight + (pieces.empty() ? 0 : pieces.back().weight); }
 
     const Allocation::Member* in_view;
     double lanes;
     double weight;
-    double fixed_weight;          // of other types, and of fixed shards
-    std::vector<Piece> pieces{};  // in order
+    double fixed_weight;          // from other types and fixed shards
+    std::vector<Piece> pieces{};  // sorted
   };
 
   struct Move {
     Piece piece;
-    Member* from;  // null: it had no home
+    Member* from;  // null if the shard was unassigned
     Member* to;
     std::size_t reason;
   };
 
-  // Requires: `allocation` outlives the object.
+  // Requires: `allocation` outlives this object.
   Draft(Allocation& allocation, std::uint32_t idle_work_us)
       : allocation_(allocation), idle_work_us_(idle_work_us) {
     constexpr std::uint64_t weight_max = std::uint64_t{1} << 40;  // a million busy lanes
@@ -74,7 +74,7 @@ class Draft {
 
   std::span<Member> members() { return members_; }
 
-  // The member with the least `key(const Member&)`; of equal ones, the oldest.
+  // The member with the smallest `key(const Member&)`. Ties go to the oldest.
   template <class Key>
   Member& member_with_least(Key key) {
     Member* best = &members_.front();
@@ -88,7 +88,7 @@ class Draft {
     return *best;
   }
 
-  // All members, in that order.
+  // All members, sorted by `key`.
   template <class Key>
   std::vector<Member*> members_by(Key key) {
     std::vector<Member*> sorted;
@@ -99,13 +99,13 @@ class Draft {
     return sorted;
   }
 
-  // In order.
+  // The unassigned shards, lightest first.
   std::vector<Piece> homeless() const { return pieces_of(allocation_.homeless()); }
   std::span<const Move> moves() const { return moves_; }
 
-  // The load that each member would have if work were shared evenly. A member whose core alone is more than
-  // that cannot come down to it. It is left out with its core, so that it does not hide how the others
-  // differ.
+  // The load that each member would have if work were spread evenly. A member whose core weight alone exceeds
+  // that load can never reach it. Such members and their core weights are excluded, so that they do not mask
+  // an imbalance among the others.
   double mean_load() {
     double weight = 0;
     double lanes = 0;
@@ -122,7 +122,7 @@ class Draft {
     return weight / lanes;
   }
 
-  // Gives the number by which moves name the reason.
+  // Returns the index by which moves refer to the reason.
   std::size_t add_reason(std::string reason) {
     reasons_.push_back(std::move(reason));
     return reasons_.size() - 1;
@@ -133,7 +133,7 @@ class Draft {
     moves_.push_back(move);
   }
 
-  // Takes back all but the first `count` moves.
+  // Undoes all but the first `count` moves.
   void keep_moves(std::size_t count) {
     for (; moves_.size() > count; moves_.pop_back()) {
       carry(moves_.back().piece, moves_.back().to, moves_.back().from);

@@ -1,5 +1,5 @@
 #pragma once
-// LeastLoad: the strategy that gives every lane as much work. README.md has its rules.
+// LeastLoad is the strategy that balances work evenly across all lanes. README.md describes its rules.
 
 #include <algorithm>
 #include <cstddef>
@@ -30,7 +30,7 @@ class LeastLoad {
   }
 
  private:
-  // The heaviest first, so that the light ones fill the gaps.
+  // Places the heaviest shards first, so that the light ones fill the gaps.
   static void place_by_work(Draft& draft) {
     const std::size_t reason = draft.add_reason("it had no home, and this member had the least work");
     const std::vector<Draft::Piece> homeless = draft.homeless();
@@ -40,8 +40,8 @@ class LeastLoad {
     }
   }
 
-  // The work of a new type is still to come. By weight, all its shards would go to the member that happens to
-  // have a little less other work.
+  // A new type has no measured work yet. Placing by weight would put all its shards on whichever member has
+  // slightly less other work.
   static void place_by_count(Draft& draft) {
     const std::size_t reason = draft.add_reason("it had no home, and this member had the fewest shards");
     const auto shards_then_load = [](const Draft::Member& member) {

@@ -1,5 +1,5 @@
 #pragma once
-// The settings of `least-load`. README.md says what each one does.
+// The settings of `least-load`. README.md describes each one.
 
 #include <cstdint>
 #include <string>
@@ -9,7 +9,7 @@
 
 namespace shoal::least_load {
 
-// Parts of 1, but for `idle_work_us`.
+// All values except `idle_work_us` are fractions, not percentages.
 struct Settings {
   // Throws ConfigError.
   explicit Settings(const Config& config)
@@ -19,7 +19,7 @@ struct Settings {
         least_gain(number(config, "least_gain_percent", 2, {1, 50}) / 100),
         idle_work_us(static_cast<std::uint32_t>(number(config, "idle_work_us", 100, {1, 1'000'000}))) {
     if (end <= begin_above && end <= begin_below) return;
-    throw ConfigError("'end_percent' must not be more than 'begin_percent' and 'begin_below_percent'");
+    throw ConfigError("'end_percent' must not exceed 'begin_percent' and 'begin_below_percent'");
   }
 
   double begin_above;

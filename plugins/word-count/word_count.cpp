@@ -1,4 +1,5 @@
-// Counts words in two stages: a `line` splits each record into words, and tells each `word` to count itself.
+// Counts words in two stages: a `line` entity splits each record into words, and sends an `add` to the `word`
+// entity of each.
 
 #include <algorithm>
 #include <cstdint>
@@ -17,7 +18,7 @@ struct Add {
 
 struct Get {};
 
-// Bytes beyond ASCII count as letters, so that UTF-8 sequences stay whole.
+// Non-ASCII bytes are treated as letters, so that UTF-8 sequences are not split.
 bool is_letter(char symbol) {
   return static_cast<unsigned char>(symbol) >= 0x80 || (symbol >= 'a' && symbol <= 'z') ||
          (symbol >= 'A' && symbol <= 'Z') || (symbol >= '0' && symbol <= '9');

@@ -1,25 +1,25 @@
 # shoal_add_module(NAME SOURCES file… LINKS target…)
 #
-# Builds NAME.so, a module a host can load, replace and unmap. Beside it stands the target NAME_linked: the
-# same objects for a test program, which drives them through shoal::testkit without loading anything.
+# Builds NAME.so, a module a host can load, replace and unmap. It also defines the target NAME_linked, with
+# the same object files, for a test program that uses shoal::testkit.
 #
-#   NAME.so goes to CMAKE_LIBRARY_OUTPUT_DIRECTORY, or to CMAKE_BINARY_DIR where that is not set.
+#   NAME.so goes to CMAKE_LIBRARY_OUTPUT_DIRECTORY, or to CMAKE_BINARY_DIR if that is not set.
 #   LINKS: shoal::sdk is always linked; name shoal::json, shoal::msgpack and libraries of your own.
 #   target_compile_definitions(NAME …), target_link_libraries, target_sources and the like work as usual.
 #
-# To keep rebuilds short, the codecs in LINKS are compiled once a project, and the SDK's headers are
+# To keep rebuilds short, the codecs in LINKS are compiled once per project, and the SDK's headers are
 # precompiled. -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON turns the latter off, which suits builds with ccache.
 #
-# The flags belong together; without one of them a module either never unmaps or meets another one's symbols:
+# All of these flags are needed, or a module could not be unmapped, or its symbols could clash with another's:
 #   hidden visibility and the version script   only shoal_module_entry is exported
-#   -fno-gnu-unique (g++; clang has no such symbols)   no STB_GNU_UNIQUE symbol, which pins a library for ever
-#   -z defs   an undefined symbol is an error of the build, not of the host that loads the module
+#   -fno-gnu-unique (g++; clang has no such symbols)   no STB_GNU_UNIQUE symbol, which prevents unloading
+#   -z defs   an undefined symbol fails the build, instead of failing when a host loads the module
 #   no RUNPATH unless the author sets INSTALL_RPATH: a module is copied by the host before it is loaded
 function(shoal_add_module name)
   cmake_parse_arguments(PARSE_ARGV 1 ARG "" "" "SOURCES;LINKS")
   if(NOT ARG_SOURCES OR ARG_UNPARSED_ARGUMENTS)
     message(FATAL_ERROR "shoal_add_module(NAME SOURCES file… LINKS target…): "
-                        "no SOURCES, or unknown words: ${ARG_UNPARSED_ARGUMENTS}")
+                        "SOURCES is missing, or there are unknown arguments: ${ARG_UNPARSED_ARGUMENTS}")
   endif()
 
   set(codecs "")
@@ -143,7 +143,7 @@ function(_shoal_finish_module name codecs flags)
     target_compile_definitions(${name}_linked PRIVATE ${codecs})
   endif()
 
-  # clang leaves a sanitizer's symbols undefined in a shared library: the program brings them.
+  # clang leaves a sanitizer's symbols undefined in a shared library: the executable provides them.
   if(NOT "${flags} ${options}" MATCHES "^[A-Za-z]*Clang .*-fsanitize=")
     target_link_options(${name} PRIVATE -Wl,-z,defs)
   endif()

@@ -1,14 +1,14 @@
 cmake_minimum_required(VERSION 3.22)
 project(counter VERSION 1.0.0 LANGUAGES CXX)
 
-# Where the SDK is comes from the command line: -DCMAKE_PREFIX_PATH=<shoal>/build/sdk
+# Pass the location of the SDK on the command line: -DCMAKE_PREFIX_PATH=<shoal>/build/sdk
 find_package(shoal CONFIG REQUIRED COMPONENTS sdk json testkit)
 
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE RelWithDebInfo)
 endif()
 
-# build/counter.so, the module; and counter_linked, the same objects for a test program.
+# Builds the module build/counter.so, and counter_linked, which has the same object files for a test program.
 shoal_add_module(counter SOURCES counter.cpp LINKS shoal::json)
 
 enable_testing()

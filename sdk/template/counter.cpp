@@ -1,4 +1,4 @@
-// The entity type `counter`: adds up what it is told, and says the sum to whoever asks.
+// The entity type `counter` adds up the amounts that it receives, and replies with the sum.
 
 #include <cstdint>
 
@@ -7,7 +7,7 @@
 
 namespace {
 
-// The messages. In JSON: {"amount": 2}, and {} or nothing at all.
+// The messages. In JSON, `add` is {"amount": 2}, and `get` is {} or an empty body.
 struct Add {
   std::int64_t amount = 0;
   SHOAL_FIELDS(Add, amount)
@@ -15,8 +15,7 @@ struct Add {
 
 struct Get {};
 
-// An object is one counter. SHOAL_FIELDS names what is saved, shown to people, and here also what `get`
-// replies.
+// Each counter is one object. SHOAL_FIELDS lists the members that are saved, displayed, and sent in a reply.
 struct Counter {
   std::int64_t count = 0;
   SHOAL_FIELDS(Counter, count)

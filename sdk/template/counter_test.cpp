@@ -1,5 +1,5 @@
-// Goal: counters add up, each for itself, and keep their sum when the module is replaced.
-// Method: the testkit runs the behaviour's turns in this thread, through the same tables a host uses.
+// Goal: each counter has its own sum, and keeps it when the module is replaced. Method: the testkit runs the
+// behaviour on this thread, through the same ABI that a host uses.
 
 #include <cstdio>
 #include <cstdlib>
@@ -26,13 +26,13 @@ void expect_count(shoal::testkit::Kit& kit, const std::string& id, const std::st
 int main() {
   shoal::testkit::Kit kit("counter");
 
-  expect(kit.tell("lamp", "add", R"({"amount": 2})").ok(), "add is taken");
-  expect(kit.tell("lamp", "add", R"({"amount": -5})").ok(), "add takes negative amounts");
+  expect(kit.tell("lamp", "add", R"({"amount": 2})").ok(), "add succeeds");
+  expect(kit.tell("lamp", "add", R"({"amount": -5})").ok(), "add accepts negative amounts");
   expect_count(kit, "lamp", R"({"count":-3})");
   expect_count(kit, "door", R"({"count":0})");
 
   const shoal::testkit::Turn refused = kit.tell("lamp", "add", R"({"amount": "two"})");
-  expect(refused.status == shoal::Status::undecodable, "text is no amount");
+  expect(refused.status == shoal::Status::undecodable, "a string is rejected as an amount");
   expect_count(kit, "lamp", R"({"count":-3})");
 
   expect(kit.reload("lamp") == shoal::Status::ok, "a counter is saved and loaded");

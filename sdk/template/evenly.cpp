@@ -1,4 +1,4 @@
-// An allocation strategy: each host gets as many shards for each of its lanes, with few moves.
+// An allocation strategy that gives each host the same number of shards per lane, with few moves.
 
 #include <algorithm>
 #include <utility>
@@ -6,7 +6,7 @@
 #include "shoal/allocation.hpp"
 
 struct Evenly {
-  // Shards of this type for each lane, then of all types, if the member had `more` of them.
+  // The member's shards per lane if it had `more` shards: first for this type, then for all types.
   static auto load(const shoal::Allocation::Member& member, double more = 0) {
     return std::pair((member.shards() + more) / member.lanes(),
                      (static_cast<double>(member.all_shards()) + more) / member.lanes());

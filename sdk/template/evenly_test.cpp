@@ -1,5 +1,5 @@
-// Goal: the strategy shares shards by lanes, moves few, and keeps the laws of all strategies.
-// Method: the testkit asks it in this thread, with a written view and with random ones.
+// Goal: the strategy distributes shards in proportion to lanes, moves few of them, and obeys the strategy
+// laws. Method: the testkit calls it on this thread, with one handwritten view and many random ones.
 
 #include <cstdint>
 #include <cstdio>
@@ -23,7 +23,7 @@ int main() {
   using namespace shoal::testkit;
   const StrategyKit kit("evenly");
 
-  // A host with two lanes joins one that has all six shards. `saved_view(FILE)` reads the view of a cluster.
+  // A host with two lanes joins one that has all six shards. To test a real cluster, use `saved_view(FILE)`.
   const shoal::AllocationView view{.type = "counter",
                                    .members = {{.name = "old"}, {.name = "new", .lanes = 2}},
                                    .shards = std::vector(6, shoal::AllocationView::Shard{.home = 0})};

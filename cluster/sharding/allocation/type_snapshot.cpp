@@ -106,7 +106,7 @@ bool TypeSnapshot::has(Hold hold) const {
 
 AllocationView TypeSnapshot::view() const {
   const std::vector<Candidates::Member>& members = candidates_.members();
-  AllocationView view{type_.spec.name, {}, {}};
+  AllocationView view{type_.spec.name, {}, {}, type_.spec.partitioner};
   for (const Candidates::Member& member : members) {
     view.members.push_back({candidates_.name_of(member.uid), member.lanes, member.profile->roles});
   }

@@ -29,7 +29,9 @@ Result<void> check_durable(lanes::Durability wanted, const modules::EntityType& 
   }
   if (!type.behaviour.keeps_state()) {
     return error(ErrorCode::bad_config,
-                 key + " must be \"none\": the type cannot save and load its state (in C++: SHOAL_FIELDS)");
+                 key +
+                     " must be \"none\": the type cannot save and load its state (in C++, it needs "
+                     "SHOAL_FIELDS, and .state(shoal::json) if its messages are raw)");
   }
   if (wanted == lanes::Durability::events && type.behaviour.event_count() == 0) {
     return error(ErrorCode::bad_config,

@@ -1,15 +1,16 @@
 #pragma once
-// Allocation strategies in C++: all that a module of strategies needs. sdk/strategies.md is the guide.
+// The header for modules that contain allocation strategies. See sdk/strategies.md for a guide.
 //
 //   struct Mine {
-//     explicit Mine(const shoal::Config& settings);    // only where it has settings
+//     explicit Mine(const shoal::Config& settings);    // optional
 //     void plan(shoal::Allocation& allocation) const;
 //   };
 //   SHOAL_MODULE("mine", "1.0.0", shoal::strategy<Mine>("mine"))
 //
-// The constructor reads its settings with `get`. A setting that it has not asked for is refused, and the
-// error names those it has asked for. A constructor that never calls `get` judges the table itself, as
-// `Config::as` does. An exception of the constructor refuses the settings; one of `plan` drops the answer.
+// The constructor reads its settings with `Config::get`. Any setting that it does not read is rejected as
+// unknown, with an error that lists the known ones. A constructor that never calls `get` must validate the
+// table itself, for example with `Config::as`. If the constructor throws, the settings are rejected. If
+// `plan` throws, its result is discarded.
 
 #include <type_traits>
 
@@ -19,14 +20,14 @@
 
 namespace shoal {
 
-// Declares a strategy of a module. Its name is `[a-z][a-z0-9_-]{0,63}`.
+// Declares a strategy for SHOAL_MODULE. The name must match `[a-z][a-z0-9_-]{0,63}`.
 template <class T>
 consteval StrategyType<T> strategy(const char* name) {
   static_assert(
       requires(const T& made, Allocation& allocation) { made.plan(allocation); },
-      "a strategy has `void plan(shoal::Allocation&) const`: it keeps nothing from one plan to the next");
+      "a strategy needs `void plan(shoal::Allocation&) const`: it must not keep state between calls");
   static_assert(std::is_constructible_v<T, const Config&> || std::is_default_constructible_v<T>,
-                "a strategy is made by T() or by T(const shoal::Config&)");
+                "a strategy must be constructible as T() or as T(const shoal::Config&)");
   detail::check_type_name(name);
   return {name};
 }

@@ -1,9 +1,11 @@
 #pragma once
-// An AllocationView and an AllocationAnswer as JSON text, and back. `shoal strategy plan --save` writes a
-// view so, the testkit reads it, and a host talks so to the process of a strategy. The standard library only.
+// Converts AllocationView and AllocationAnswer to and from JSON. This is the format that `shoal strategy plan
+// --save` writes, that the testkit reads, and that a host exchanges with a strategy's process. It depends
+// only on the standard library.
 //
 //   {
 //     "type": "aircraft",
+//     "partitioner": "crc32",
 //     "members": [
 //       {"number": 0, "name": "host-1", "lanes": 4, "roles": ["big"], "other_shards": 12}
 //     ],
@@ -16,9 +18,10 @@
 //   {"homes": [0,0], "reasons": [{"shard": 1, "reason": "it had no home"}]}
 //   {"fault": "failed", "failure": "it has failed: no zone is left"}
 //
-// A view has a line for each member and shard; an answer is one line. A field that is absent has its default,
-// and an unknown one is passed over. `number` is for people; where it is there, it must be right. Text that
-// is not UTF-8 is written with U+FFFD. Reading throws DecodeError, which names the field.
+// A view is written with one line per member and per shard, and an answer on a single line. Missing fields
+// take their default values, and unknown fields are ignored. `number` is optional and only aids reading, but
+// it must match the element's index. Invalid UTF-8 is written as U+FFFD. The parsing functions throw a
+// DecodeError that names the field.
 
 #include <algorithm>
 #include <charconv>
@@ -36,16 +39,16 @@
 
 namespace shoal {
 
-// Bounds of what is read. A cluster stays below them.
+// Limits on parsed input. No cluster reaches them.
 inline constexpr std::size_t allocation_json_bytes_max = 16 * 1024 * 1024;
 inline constexpr std::size_t allocation_shards_max = 65'536;
 inline constexpr std::size_t allocation_members_max = 4'096;
-inline constexpr std::size_t allocation_roles_max = 256;  // of one member
+inline constexpr std::size_t allocation_roles_max = 256;  // per member
 inline constexpr std::size_t allocation_failure_bytes_max = 2'048;
 
 namespace detail::allocation_json {
 
-// Each `put` writes `before` as it is, then the value.
+// Each `put` appends `before` verbatim, followed by the value.
 inline void put(Buffer& out, std::string_view before, std::uint64_t number) {
   char digits[20];
   out.append(before);
@@ -100,7 +103,7 @@ void put_rows(Buffer& out, std::string_view before, const Rows& rows) {
 
 inline JsonCursor bounded(std::string_view text) {
   JsonCursor in(text);
-  if (text.size() > allocation_json_bytes_max) in.fail("the text has more than 16 MiB");
+  if (text.size() > allocation_json_bytes_max) in.fail("the text is larger than 16 MiB");
   return in;
 }
 
@@ -122,7 +125,7 @@ inline void read_field(JsonCursor& in, std::string_view key, AllocationView::Mem
     member.roles.clear();
     in.array(allocation_roles_max, [&](std::size_t) { member.roles.push_back(in.string()); });
   } else {
-    in.pass_over();
+    in.skip();
   }
 }
 
@@ -135,7 +138,7 @@ inline void read_field(JsonCursor& in, std::string_view key, AllocationView::Sha
   } else if (key == "fixed") {
     shard.is_fixed = in.boolean();
   } else {
-    in.pass_over();
+    in.skip();
   }
 }
 
@@ -148,7 +151,7 @@ void read_rows(JsonCursor& in, std::size_t count_max, Rows& rows) {
       if (key != "number") return read_field(in, key, row);
       std::size_t number = 0;
       in.natural(number);
-      if (number != index) in.fail("expected " + std::to_string(index) + ": numbers count from 0, in order");
+      if (number != index) in.fail("expected " + std::to_string(index) + ": the number must equal the index");
     });
   });
 }
@@ -158,29 +161,30 @@ inline void read_reason(JsonCursor& in, AllocationAnswer& answer) {
   std::string reason;
   in.object([&](std::string_view key) {
     if (key == "shard") return in.natural(shard);
-    if (key != "reason") return in.pass_over();
+    if (key != "reason") return in.skip();
     reason = printable(in.string(), allocation_reason_bytes_max);
   });
-  if (shard == no_member) in.fail("the reason names no shard");
+  if (shard == no_member) in.fail("the reason has no field 'shard'");
   answer.reasons.insert_or_assign(answer.reasons.end(), shard, std::move(reason));
 }
 
 inline AllocationFault read_fault(JsonCursor& in) {
   const auto* const name =
       std::find(std::begin(allocation_fault_names), std::end(allocation_fault_names), in.string());
-  if (name == std::end(allocation_fault_names)) in.fail("there is no such fault");
+  if (name == std::end(allocation_fault_names)) in.fail("unknown fault");
   return static_cast<AllocationFault>(name - std::begin(allocation_fault_names));
 }
 
 }  // namespace detail::allocation_json
 
-// Names the field of the view that breaks a promise of abi/allocation.h. Empty where none does.
-inline std::string broken_promise(const AllocationView& view) {
-  if (view.members.empty()) return "field 'members': a view has at least one member";
-  if (view.shards.empty()) return "field 'shards': a view has at least one shard";
+// Checks the view against the guarantees of abi/allocation.h. Returns a description of the first violation,
+// or an empty string if the view is valid.
+inline std::string first_violation(const AllocationView& view) {
+  if (view.members.empty()) return "field 'members': a view needs at least one member";
+  if (view.shards.empty()) return "field 'shards': a view needs at least one shard";
   for (std::size_t member = 0; member < view.members.size(); ++member) {
     if (view.members[member].lanes > 0) continue;
-    return "field 'members[" + std::to_string(member) + "].lanes': a member has at least one lane";
+    return "field 'members[" + std::to_string(member) + "].lanes': a member needs at least one lane";
   }
   for (std::size_t shard = 0; shard < view.shards.size(); ++shard) {
     const std::uint32_t home = view.shards[shard].home;
@@ -195,13 +199,14 @@ inline std::string view_to_json(const AllocationView& view) {
   using namespace detail::allocation_json;
   Buffer out;
   put(out, "{\n  \"type\": ", view.type);
+  if (view.partitioner != AllocationView{}.partitioner) put(out, ",\n  \"partitioner\": ", view.partitioner);
   put_rows(out, ",\n  \"members\": [", view.members);
   put_rows(out, ",\n  \"shards\": [", view.shards);
   out.append("\n}\n");
   return std::string(out.view());
 }
 
-// The view keeps the promises of the ABI.
+// Parses and validates a view. Throws DecodeError.
 inline AllocationView view_from_json(std::string_view text) {
   using namespace detail::allocation_json;
   detail::JsonCursor in = bounded(text);
@@ -209,11 +214,11 @@ inline AllocationView view_from_json(std::string_view text) {
   in.object([&](std::string_view key) {
     if (key == "members") return read_rows(in, allocation_members_max, view.members);
     if (key == "shards") return read_rows(in, allocation_shards_max, view.shards);
-    if (key != "type") return in.pass_over();
-    view.type = in.string();
+    if (key != "type" && key != "partitioner") return in.skip();
+    (key == "type" ? view.type : view.partitioner) = in.string();
   });
   in.end();
-  if (const std::string broken = broken_promise(view); !broken.empty()) throw DecodeError(broken);
+  if (const std::string broken = first_violation(view); !broken.empty()) throw DecodeError(broken);
   return view;
 }
 
@@ -241,7 +246,8 @@ inline std::string answer_to_json(const AllocationAnswer& answer) {
   return std::string(out.view());
 }
 
-// Its texts are bounded and printable. Whether it fits a view is for `checked` to say.
+// Parses an answer, truncating its strings and removing control characters from them. Throws DecodeError. Use
+// `checked` to validate the result against a view.
 inline AllocationAnswer answer_from_json(std::string_view text) {
   using namespace detail::allocation_json;
   detail::JsonCursor in = bounded(text);
@@ -258,7 +264,7 @@ inline AllocationAnswer answer_from_json(std::string_view text) {
     } else if (key == "failure") {
       answer.failure = detail::printable(in.string(), allocation_failure_bytes_max);
     } else {
-      in.pass_over();
+      in.skip();
     }
   });
   in.end();

@@ -1,11 +1,14 @@
 #pragma once
-// Allocation: the members and shards that a strategy's `plan` gets. `move` changes a home and keeps each
-// member's numbers up to date, in constant time. Everything here is valid during that call. [strategy]
+// Allocation is the argument of a strategy's `plan`: the cluster's members and the shards of one entity type.
+// A shard's home is the member that it is assigned to. `move` reassigns a shard and updates the members'
+// totals in constant time. All objects and views are valid only during the call to `plan`. [strategy]
 //
-// Work is time on a lane, in microseconds a second, as a mean of five minutes: 1,000,000 is one busy lane.
+// Work is lane (worker thread) time in microseconds per second, averaged over five minutes: 1,000,000 is one
+// fully busy lane.
 
 #include <cstddef>
 #include <cstdint>
+#include <stdexcept>
 #include <string_view>
 #include <vector>
 
@@ -16,16 +19,17 @@ namespace shoal {
 
 class Allocation {
  public:
-  // Cheap to copy. A copy sees later moves.
+  // A handle that is cheap to copy. Copies reflect later moves.
   class Shard {
    public:
     std::uint32_t number() const { return number_; }
-    // It is pinned, is moving, or may not move yet. It counts for its home, and `move` passes over it.
+    // True if the shard is pinned, is being moved, or may not move yet. It is included in its home's totals,
+    // and `move` ignores it.
     bool is_fixed() const { return (abi_->flags & SHOAL_SHARD_FIXED) != 0; }
-    // Of its turns, and of reading its partitions; the type's mean where it is not known.
+    // The time spent on its turns and on reading its partitions, or the type's average if that is unknown.
     std::uint32_t work_us() const { return abi_->work_us; }
     std::uint64_t memory_bytes() const { return abi_->memory_bytes; }
-    // What a new home has to read.
+    // The number of bytes that a new home must read to recover the shard.
     std::uint64_t log_bytes() const { return abi_->log_bytes; }
 
    private:
@@ -35,11 +39,12 @@ class Allocation {
     std::uint32_t number_;
   };
 
-  // A member that may have shards of this type. Hold it by reference: a copy sees no later move.
+  // A member that is eligible for shards of this type. Hold it by reference: a copy does not reflect later
+  // moves.
   class Member {
    public:
     std::uint32_t index() const { return index_; }
-    // node.name: the same after a restart.
+    // The member's `node.name`, which is stable across restarts.
     std::string_view name() const { return detail::to_view(abi_->name); }
     std::uint32_t lanes() const { return abi_->lanes; }
     std::vector<std::string_view> roles() const {
@@ -54,18 +59,18 @@ class Allocation {
       return false;
     }
 
-    // Of this type, with the fixed shards.
+    // Totals over its shards of this type, including fixed ones.
     std::uint32_t shards() const { return shards_; }
     std::uint64_t work_us() const { return work_us_; }
     std::uint64_t memory_bytes() const { return memory_bytes_; }
-    // Of all types.
+    // Totals over its shards of all types.
     std::uint64_t all_shards() const { return std::uint64_t{shards_} + abi_->other_shards; }
     std::uint64_t all_work_us() const { return work_us_ + abi_->other_work_us; }
     std::uint64_t all_memory_bytes() const { return memory_bytes_ + abi_->other_memory_bytes; }
-    // Its limit; 0: not known.
+    // The member's memory limit, or 0 if it is unknown.
     std::uint64_t memory_bytes_max() const { return abi_->memory_bytes_max; }
 
-    // Its shards that are not fixed. A move changes the list and its order: loop over a copy to move them.
+    // Its shards that are not fixed. `move` modifies and reorders this list, so iterate over a copy.
     const std::vector<Shard>& movable() const { return movable_; }
 
    private:
@@ -79,7 +84,7 @@ class Allocation {
     std::vector<Shard> movable_;
   };
 
-  // Requires: `abi` keeps the promises of abi/allocation.h, and outlives the object.
+  // Requires: `abi` is valid according to abi/allocation.h and outlives this object.
   explicit Allocation(shoal_allocation& abi) : abi_(abi), places_(abi.shard_count) {
     members_.reserve(abi.member_count);
     shards_.reserve(abi.shard_count);
@@ -93,12 +98,22 @@ class Allocation {
   Allocation& operator=(const Allocation&) = delete;
 
   std::string_view type() const { return detail::to_view(abi_.type); }
-  // At least one; the oldest first.
+  // Never empty. Sorted by age, oldest first.
   const std::vector<Member>& members() const { return members_; }
-  // At least one; by number.
+  // Never empty. Indexed by shard number.
   const std::vector<Shard>& shards() const { return shards_; }
 
-  // The shards that need a home, by number. `plan` gives each of them one.
+  // The shard that contains the entity with this id, according to the type's partitioner. Throws
+  // std::runtime_error if the host is too old to know that partitioner or this function.
+  Shard shard_of(std::string_view entity_id) const {
+    std::uint32_t number = 0;
+    if (abi_.size < offsetof(shoal_allocation, shard_of) + sizeof(abi_.shard_of) ||
+        abi_.shard_of(abi_.state, detail::to_abi(entity_id), &number) != SHOAL_STATUS_OK) {
+      throw std::runtime_error("shard_of: this host does not support the call or the type's partitioner");
+    }
+    return shards_[number];
+  }
+  // The unassigned shards, in order of their numbers. `plan` must assign all of them.
   std::vector<Shard> homeless() const {
     std::vector<Shard> found;
     for (const Shard& shard : shards_) {
@@ -107,13 +122,13 @@ class Allocation {
     return found;
   }
 
-  // Null where the shard needs a home, or is fixed at a host that is not in the view.
+  // Null if the shard is unassigned, or is fixed on a host that is not among `members()`.
   const Member* home(Shard shard) const {
     return shard.abi_->home < members_.size() ? &members_[shard.abi_->home] : nullptr;
   }
 
-  // Says that the shard should be on that member. People see the reason in plans and explanations; 200 bytes
-  // are kept. Nothing happens to a shard that is fixed or is there already.
+  // Assigns the shard to `to`. Operators see the first 200 bytes of `reason` in plans and explanations. Does
+  // nothing if the shard is fixed or is already on that member.
   void move(Shard shard, const Member& to, std::string_view reason) {
     if (shard.is_fixed() || shard.abi_->home == to.index_) return;
     if (home(shard) != nullptr) leave(shard);
@@ -122,11 +137,12 @@ class Allocation {
     abi_.explain(abi_.state, shard.number_, detail::to_abi(reason));
   }
 
-  // The host's own table. The numbers of the members miss a home that is written there.
+  // The underlying ABI struct. Homes that are written to it directly are not reflected in the members'
+  // totals.
   shoal_allocation& abi() { return abi_; }
 
  private:
-  // The rows of a newer host are longer than this header knows.
+  // Uses the row's `size` as the stride, because a newer host may pass larger rows.
   template <class Row>
   static Row* row(Row* first, std::uint32_t index) {
     return reinterpret_cast<Row*>(reinterpret_cast<std::uintptr_t>(first) + std::size_t{index} * first->size);
@@ -156,7 +172,7 @@ class Allocation {
   shoal_allocation& abi_;
   std::vector<Member> members_;
   std::vector<Shard> shards_;
-  std::vector<std::size_t> places_;  // by shard: where it stands in its home's `movable`
+  std::vector<std::size_t> places_;  // for each shard, its position in its home's `movable_`
 };
 
 }  // namespace shoal

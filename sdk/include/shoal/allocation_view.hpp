@@ -1,6 +1,7 @@
 #pragma once
-// AllocationView, AllocationAnswer: what an allocation strategy is asked, and what it says, as plain values.
-// The coordinator and the testkit check answers with the same two functions. abi/allocation.h has the units.
+// AllocationView and AllocationAnswer are the input and the output of an allocation strategy, as plain
+// values. The coordinator and the testkit both validate answers with the two functions below. See
+// abi/allocation.h for the units.
 
 #include <cstddef>
 #include <cstdint>
@@ -15,7 +16,7 @@ namespace shoal {
 
 inline constexpr std::uint32_t no_member = SHOAL_NO_MEMBER;
 inline constexpr std::size_t allocation_reason_bytes_max = 200;
-// A strategy that still changes its answer when it is asked so often goes in circles.
+// A strategy whose answer still changes after this many rounds does not converge.
 inline constexpr int allocation_rounds_max = 32;
 
 struct AllocationView {
@@ -30,7 +31,7 @@ struct AllocationView {
     friend bool operator==(const Member&, const Member&) = default;
   };
   struct Shard {
-    std::uint32_t home = no_member;  // the index of a member
+    std::uint32_t home = no_member;  // an index into `members`
     bool is_fixed = false;
     std::uint32_t work_us = 0;
     std::uint64_t memory_bytes = 0;
@@ -39,26 +40,27 @@ struct AllocationView {
   };
 
   std::string type;
-  std::vector<Member> members;  // at least one; the oldest first
-  std::vector<Shard> shards;    // by number
+  std::vector<Member> members;          // never empty; oldest first
+  std::vector<Shard> shards;            // indexed by shard number
+  std::string partitioner = "murmur2";  // maps entity ids to shards: murmur2, crc32 or fnv1a
   friend bool operator==(const AllocationView&, const AllocationView&) = default;
 };
 
-// Why an answer is dropped.
+// The reason why an answer is discarded.
 enum class AllocationFault : std::uint8_t {
   none,
-  failed,          // the strategy has thrown, or has returned a failure
-  settings,        // it has refused its settings
-  died,            // its process has ended
-  memory,          // it has taken too much
-  timeout,         // it has not answered in time
-  unknown_member,  // it has named a member that is not in the view
-  homeless,        // it has left a shard without a home
-  circles,         // it changes its own answer again and again
-  missing,         // the host has no strategy of that name
+  failed,          // the strategy threw an exception or returned an error
+  settings,        // it rejected its settings
+  died,            // its process exited
+  memory,          // it exceeded its memory limit
+  timeout,         // it did not answer in time
+  unknown_member,  // it assigned a shard to a member that is not in the view
+  homeless,        // it left a shard unassigned
+  circles,         // its answer does not converge
+  missing,         // the host has no strategy with that name
 };
 
-// By AllocationFault.
+// Indexed by AllocationFault.
 inline constexpr const char* allocation_fault_names[] = {"none",    "failed",  "settings",       "died",
                                                          "memory",  "timeout", "unknown_member", "homeless",
                                                          "circles", "missing"};
@@ -69,15 +71,15 @@ struct AllocationAnswer {
   }
   bool ok() const { return fault == AllocationFault::none; }
 
-  std::vector<std::uint32_t> homes{};              // by shard
-  std::map<std::uint32_t, std::string> reasons{};  // by shard, of some
+  std::vector<std::uint32_t> homes{};              // a member index for each shard
+  std::map<std::uint32_t, std::string> reasons{};  // keyed by shard; not every shard has one
   AllocationFault fault = AllocationFault::none;
-  std::string failure{};  // for people; it calls the strategy "it"
+  std::string failure{};  // a description for operators, which refers to the strategy as "it"
   friend bool operator==(const AllocationAnswer&, const AllocationAnswer&) = default;
 };
 
-// The answer with the fixed shards where they were, and with reasons only for shards that get another home.
-// It is dropped unless every other shard has a member of the view.
+// Validates and normalizes an answer: fixed shards keep their homes, and only shards that change their home
+// keep a reason. Returns a fault unless every other shard is assigned to a member of the view.
 inline AllocationAnswer checked(const AllocationView& view, AllocationAnswer answer) {
   if (!answer.ok()) return AllocationAnswer::dropped(answer.fault, std::move(answer.failure));
   answer.homes.resize(view.shards.size(), no_member);
@@ -87,10 +89,10 @@ inline AllocationAnswer checked(const AllocationView& view, AllocationAnswer ans
       home = view.shards[shard].home;
     } else if (home == no_member) {
       return AllocationAnswer::dropped(AllocationFault::homeless,
-                                       "it has left shard " + std::to_string(shard) + " without a home");
+                                       "it left shard " + std::to_string(shard) + " without a home");
     } else if (home >= view.members.size()) {
       return AllocationAnswer::dropped(AllocationFault::unknown_member,
-                                       "it has given shard " + std::to_string(shard) + " to member " +
+                                       "it assigned shard " + std::to_string(shard) + " to member " +
                                            std::to_string(home) + ", but the last one is " +
                                            std::to_string(view.members.size() - 1));
     }
@@ -101,7 +103,8 @@ inline AllocationAnswer checked(const AllocationView& view, AllocationAnswer ans
   return answer;
 }
 
-// Asks `AllocationAnswer ask(const AllocationView&)` again with its own answer, until that stays the same.
+// Calls `AllocationAnswer ask(const AllocationView&)` repeatedly, applying each answer to the view, until it
+// reaches a fixed point. Returns a fault after `allocation_rounds_max` rounds.
 template <class Ask>
 AllocationAnswer settled(const AllocationView& first, Ask&& ask) {
   AllocationView view = first;
@@ -117,9 +120,9 @@ AllocationAnswer settled(const AllocationView& first, Ask&& ask) {
     if (!has_changed) return checked(first, std::move(answer));
     reasons = std::move(answer.reasons);
   }
-  return AllocationAnswer::dropped(AllocationFault::circles,
-                                   "it goes in circles: it has changed its own answer " +
-                                       std::to_string(allocation_rounds_max) + " times");
+  return AllocationAnswer::dropped(
+      AllocationFault::circles,
+      "it does not converge: its answer changed " + std::to_string(allocation_rounds_max) + " times");
 }
 
 }  // namespace shoal

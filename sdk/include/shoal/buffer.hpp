@@ -1,7 +1,6 @@
 #pragma once
-// Buffer: the bytes an encoder writes. It holds 1 KiB in itself, so that an encoded value of usual size
-// allocates nothing, and moves to the heap beyond that. `clear` keeps the memory for the next value. Not
-// thread-safe.
+// Buffer collects an encoder's output. The first 1 KiB is stored inline, so typical values are encoded
+// without allocating; larger ones move to the heap. `clear` retains the capacity. Not thread-safe.
 
 #include <cstddef>
 #include <cstring>
@@ -26,14 +25,14 @@ class Buffer {
 
   void append(char character) { *grow(1) = character; }
 
-  // The name msgpack-c calls its output by.
+  // The output interface that msgpack-c requires.
   void write(const char* data, std::size_t size) { append(std::string_view{data, size}); }
 
   void clear() { size_ = 0; }
 
   std::size_t size() const { return size_; }
 
-  // Valid until the buffer is changed. Never null.
+  // Valid until the buffer is modified. The data pointer is never null.
   std::string_view view() const { return {data_, size_}; }
 
  private:
@@ -53,7 +52,7 @@ class Buffer {
     capacity_ = capacity;
   }
 
-  char inline_[inline_bytes];  // left uninitialised on purpose: clearing it would cost more than most values
+  char inline_[inline_bytes];  // not initialized: zeroing it would cost more than encoding most values
   char* data_ = inline_;
   std::size_t size_ = 0;
   std::size_t capacity_ = inline_bytes;

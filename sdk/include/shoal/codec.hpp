@@ -1,11 +1,12 @@
 #pragma once
-// Codec: how values become bytes and bytes become values. `shoal/json.hpp` gives shoal::json,
-// `shoal/msgpack.hpp` gives shoal::msgpack; shoal::raw here takes bodies as they are.
+// A Codec serializes and deserializes values. `shoal/json.hpp` provides shoal::json, and `shoal/msgpack.hpp`
+// provides shoal::msgpack. shoal::raw, defined here, passes bytes through unchanged.
 //
 //   std::string text = shoal::encode(shoal::json, flight);
 //   Flight copy = shoal::decode<Flight>(shoal::json, text);
 //
-// Decoders are bounded: at most 32 levels of arrays and objects, no size believed beyond the bytes at hand.
+// The functions are thread-safe. Decoders accept at most 32 levels of nesting, and reject declared sizes that
+// exceed the remaining input.
 
 #include <string>
 #include <string_view>
@@ -13,45 +14,49 @@
 
 #include "shoal/abi/base.h"
 #include "shoal/buffer.hpp"
-#include "shoal/detail/value_reader.hpp"
+#include "shoal/detail/value_slots.hpp"
 #include "shoal/detail/value_writer.hpp"
 #include "shoal/errors.hpp"
 
 namespace shoal {
 
-// The decoder's answer to a field that its struct does not have. `refuse` is for settings: its errors name
-// keys as they stand in the input, which those of `skip` never do.
+// How a decoder treats a field that the struct does not have. `refuse` is meant for settings: its errors
+// quote keys from the input, whereas errors with `skip` never contain any input.
 enum class UnknownFields { skip, refuse };
 
-// A codec is two functions over the shape of a value, so it is compiled once and not once a type. Instances
-// have static storage.
+// A codec consists of two functions over type-erased values, so it is compiled once rather than once per
+// type. Instances must have static storage duration.
 struct Codec {
   shoal_codec id;
   const char* name;
-  // Appends the value; throws EncodeError.
+  // Appends the encoded value to `out`. Throws EncodeError.
   void (*encode)(const detail::ValueView& value, Buffer& out);
-  // Fills the value from exactly all of `bytes`; throws DecodeError. After an error the value is half filled.
+  // Decodes `bytes`, which must contain exactly one value. Throws DecodeError, which may leave the value
+  // partially assigned.
   void (*decode)(std::string_view bytes, const detail::ValueSlot& value, const detail::ReadOptions& options);
 };
 
-// Bytes taken as they are: the body of a message whose codec is shoal::raw, and a way to send what is
-// encoded.
+// A borrowed view of uninterpreted bytes. Use it to receive a message whose codec is shoal::raw, or to send
+// data that is already encoded.
 struct Raw {
   std::string_view data;
 };
 
-// The codec of bodies that are no values: messages of it are `Raw`, or a struct of yours with one
-// std::string_view.
-inline constexpr Codec raw{
-    SHOAL_CODEC_BYTES, "raw",
-    [](const detail::ValueView&, Buffer&) {
-      throw EncodeError("the codec `raw` encodes no struct: send shoal::Raw, or name another codec");
-    },
-    [](std::string_view, const detail::ValueSlot&, const detail::ReadOptions&) {
-      throw DecodeError("the codec `raw` decodes no struct: take shoal::Raw, or name another codec");
-    }};
+// The pass-through codec. Its message type is `Raw`, or your own struct with a single std::string_view
+// member.
+inline constexpr Codec raw{SHOAL_CODEC_BYTES, "raw",
+                           [](const detail::ValueView&, Buffer&) {
+                             throw EncodeError(
+                                 "the codec `raw` cannot encode a struct: add .sends(shoal::json) to the "
+                                 "entity type, or send a shoal::Raw");
+                           },
+                           [](std::string_view, const detail::ValueSlot&, const detail::ReadOptions&) {
+                             throw DecodeError(
+                                 "the codec `raw` cannot decode a struct: declare the message with another "
+                                 "codec, or receive a shoal::Raw");
+                           }};
 
-// Appends `value` to `out`. A Raw is appended as it is.
+// Appends the encoded `value` to `out`, or the bytes themselves if it is a Raw. Throws EncodeError.
 template <class T>
 void encode_into(const Codec& codec, const T& value, Buffer& out) {
   if constexpr (std::is_same_v<T, Raw>) {

@@ -1,9 +1,9 @@
 #pragma once
-// ConfiguredStrategy: a strategy of a module with its settings, asked through the ABI. The testkit and the
-// process of a strategy both ask with it. The standard library only.
+// ConfiguredStrategy calls a module's strategy, with given settings, through the ABI. Both the testkit and a
+// host's strategy process use it. It depends only on the standard library.
 //
-// The strategy gets copies of the view. Only the homes and the reasons are read back, so it does no harm by
-// writing to other fields. Nothing here stops a strategy that crashes or hangs. [strategy]
+// The strategy receives a copy of the view, and only homes and reasons are read back, so writes to other
+// fields are harmless. This class does not protect against a strategy that crashes or hangs. [strategy]
 
 #include <cstddef>
 #include <cstdint>
@@ -16,14 +16,15 @@
 #include "shoal/abi/allocation.h"
 #include "shoal/allocation_view.hpp"
 #include "shoal/detail/abi_bytes.hpp"
+#include "shoal/detail/partitioners.hpp"
 #include "shoal/detail/printable.hpp"
 
 namespace shoal {
 
 class ConfiguredStrategy {
  public:
-  // `instance` is what `init` of the module has made. Requires: the module outlives the object, and the table
-  // has a `plan`.
+  // `instance` is the result of the module's `init`.
+  // Requires: the module outlives this object, and `table.plan` is not null.
   ConfiguredStrategy(const shoal_strategy& table, void* instance, const shoal_config& settings)
       : table_(table) {
     if (table.configure == nullptr) {
@@ -34,7 +35,7 @@ class ConfiguredStrategy {
     ErrorText error;
     const shoal_status status = table.configure(instance, &settings, &error.writer, &strategy_);
     if (status == SHOAL_STATUS_OK) return;
-    refusal_ = error.dropped(status, AllocationFault::settings, "it has refused its settings");
+    refusal_ = error.dropped(status, AllocationFault::settings, "it rejected its settings");
   }
   ConfiguredStrategy(const ConfiguredStrategy&) = delete;
   ConfiguredStrategy& operator=(const ConfiguredStrategy&) = delete;
@@ -42,10 +43,11 @@ class ConfiguredStrategy {
     if (refusal_.ok() && table_.configure != nullptr && table_.release != nullptr) table_.release(strategy_);
   }
 
-  // Not `ok()` where the strategy has not taken its settings. Each `ask` then gives this answer.
+  // Not `ok()` if the strategy rejected its settings. Every `ask` then returns this answer.
   const AllocationAnswer& refusal() const { return refusal_; }
 
-  // Asks once; `checked` and `settled` do the rest. Requires: the view keeps the promises of the ABI.
+  // Calls the strategy once and returns its unvalidated answer; see `checked` and `settled`.
+  // Requires: the view is valid according to abi/allocation.h.
   AllocationAnswer ask(const AllocationView& view) const {
     if (!refusal_.ok()) return refusal_;
     MemberTable members(view);
@@ -56,7 +58,8 @@ class ConfiguredStrategy {
                         shard.home, shard.work_us, shard.memory_bytes, shard.log_bytes});
     }
     std::string type = view.type;
-    Reasons reasons{.shard_count = shards.size()};
+    Callbacks callbacks{.shard_count = static_cast<std::uint32_t>(shards.size()),
+                        .partitioner = view.partitioner};
     shoal_allocation allocation{sizeof(shoal_allocation),
                                 static_cast<std::uint32_t>(members.rows.size()),
                                 members.rows.data(),
@@ -64,21 +67,23 @@ class ConfiguredStrategy {
                                 static_cast<std::uint32_t>(shards.size()),
                                 0,
                                 detail::to_abi(type),
-                                &reasons,
-                                &Reasons::explain};
+                                &callbacks,
+                                &Callbacks::explain,
+                                &Callbacks::shard_of};
     ErrorText error;
     shoal_status status = table_.plan(strategy_, &allocation, &error.writer);
-    if (reasons.lacks_memory) status = SHOAL_STATUS_OUT_OF_MEMORY;
+    if (callbacks.lacks_memory) status = SHOAL_STATUS_OUT_OF_MEMORY;
     if (status != SHOAL_STATUS_OK) return error.dropped(status, AllocationFault::failed, "it has failed");
 
-    AllocationAnswer answer{.reasons = std::move(reasons.by_shard)};
+    AllocationAnswer answer{.reasons = std::move(callbacks.reasons)};
     answer.homes.reserve(shards.size());
     for (const shoal_shard& shard : shards) answer.homes.push_back(shard.home);
     return answer;
   }
 
  private:
-  // Takes the start of a module's error without allocating: memory may be what it lacks. Not to be copied.
+  // Captures the beginning of a module's error message without allocating, since the error may be that memory
+  // ran out. Must not be copied.
   struct ErrorText {
     static shoal_status write(void* state, shoal_bytes chunk) noexcept {
       ErrorText& error = *static_cast<ErrorText*>(state);
@@ -90,7 +95,7 @@ class ConfiguredStrategy {
 
     AllocationAnswer dropped(shoal_status status, AllocationFault fault, const std::string& what) const {
       if (status == SHOAL_STATUS_OUT_OF_MEMORY) {
-        return AllocationAnswer::dropped(AllocationFault::memory, "it has run out of memory");
+        return AllocationAnswer::dropped(AllocationFault::memory, "it ran out of memory");
       }
       const std::string why = detail::printable({text, size}, size);
       return AllocationAnswer::dropped(
@@ -102,23 +107,32 @@ class ConfiguredStrategy {
     shoal_writer writer{sizeof(shoal_writer), 0, this, &write};
   };
 
-  struct Reasons {
+  struct Callbacks {
+    static shoal_status shard_of(void* state, shoal_bytes entity_id, std::uint32_t* shard) noexcept {
+      const Callbacks& callbacks = *static_cast<const Callbacks*>(state);
+      const auto found =
+          detail::shard_of(detail::to_view(entity_id), callbacks.shard_count, callbacks.partitioner);
+      if (!found) return SHOAL_STATUS_UNSUPPORTED;
+      *shard = *found;
+      return SHOAL_STATUS_OK;
+    }
     static void explain(void* state, std::uint32_t shard, shoal_bytes reason) noexcept {
-      Reasons& reasons = *static_cast<Reasons*>(state);
-      if (shard >= reasons.shard_count) return;
+      Callbacks& callbacks = *static_cast<Callbacks*>(state);
+      if (shard >= callbacks.shard_count) return;
       try {
-        reasons.by_shard[shard] = detail::printable(detail::to_view(reason), allocation_reason_bytes_max);
+        callbacks.reasons[shard] = detail::printable(detail::to_view(reason), allocation_reason_bytes_max);
       } catch (const std::bad_alloc&) {
-        reasons.lacks_memory = true;
+        callbacks.lacks_memory = true;
       }
     }
 
-    std::size_t shard_count = 0;
-    decltype(AllocationAnswer::reasons) by_shard{};
+    std::uint32_t shard_count = 0;
+    std::string_view partitioner;
+    decltype(AllocationAnswer::reasons) reasons{};
     bool lacks_memory = false;
   };
 
-  // The rows point into the other two. Not to be copied.
+  // `rows` points into the other two members, so this must not be copied.
   struct MemberTable {
     explicit MemberTable(const AllocationView& view) : members(view.members), roles(members.size()) {
       for (const AllocationView::Member& member : members) {

@@ -1,15 +1,17 @@
 #pragma once
-// Context: one turn of one entity, and everything the turn may do. Valid during the call it is handed to, on
-// the thread it is handed to; never keep it.
+// Context is a handler's interface to the host during one turn, that is, while one entity handles one
+// message. It is valid only during the call that receives it, and only on that thread. Never store it.
 //
-// Effects are data: they leave the host after the turn has ended well and are thrown away when it fails. An
-// effect the host refuses (an unknown sink, a call it cannot serve yet, a call that is not legal in this
-// phase) throws EffectError. Not caught, it fails the turn: its record becomes a dead letter with the reason,
-// and the entity is again what it was before, if it is durable; else it starts anew.
+// Effects (replies, tells, emits, timers and so on) are buffered. The host releases them after the turn
+// succeeds, and discards them if it fails. An effect that the host rejects throws EffectError, for example
+// for an unknown sink or a call that is not allowed in the current phase. An uncaught exception fails the
+// turn, and its record becomes a dead letter. A durable entity then returns to its previous state; any other
+// entity restarts empty.
 //
-// Values are structs with SHOAL_FIELDS. `reply` encodes them as the message came; everything else uses the
-// codec of the type's first message, unless the options name one. shoal::Raw is sent as it is,
-// shoal::Tombstone as a null value.
+// Values are structs with SHOAL_FIELDS. `reply` encodes them with the codec of the incoming message. Other
+// calls use the type's default codec, unless their options specify one. The default is set by
+// `.sends(codec)`, and is otherwise the codec of the type's first message. shoal::Raw is sent unchanged, and
+// shoal::Tombstone is sent as a null value.
 
 #include <chrono>
 #include <cstdint>
@@ -32,29 +34,30 @@ namespace shoal {
 
 class Context {
  public:
-  // The SDK makes contexts. Requires: both outlive the object.
+  // Only the SDK constructs contexts.
+  // Requires: both arguments outlive this object.
   Context(const shoal_turn& turn, const detail::TypeInfo& type)
       : turn_(turn), type_(type), random_(turn.random), reply_codec_(type.codec) {}
   Context(const Context&) = delete;
   Context& operator=(const Context&) = delete;
 
-  // The entity's id. Where a record caused the turn, it is the record's key.
+  // The entity's id. In the turn of a Kafka record, this is the record's key.
   std::string_view id() const { return detail::to_view(turn_.entity_id); }
   std::uint32_t shard() const { return turn_.shard; }
 
-  // The same for the whole turn.
+  // The wall-clock time, which is constant during a turn.
   std::chrono::sys_time<std::chrono::nanoseconds> now() const {
     return std::chrono::sys_time<std::chrono::nanoseconds>{std::chrono::nanoseconds{turn_.now_ns}};
   }
   Random& random() { return random_; }
 
-  // The record that caused this turn, if one did.
+  // The Kafka record that triggered this turn, if any.
   std::optional<Record> record() const {
     if (turn_.record == nullptr) return std::nullopt;
     return Record(*turn_.record);
   }
 
-  // The W3C traceparent that came with the message or record.
+  // The W3C `traceparent` of the incoming message or record, if any.
   std::optional<std::string_view> traceparent() const {
     shoal_bytes value{};
     if (turn_.effects->traceparent(&turn_, &value) != SHOAL_STATUS_OK) return std::nullopt;
@@ -63,36 +66,39 @@ class Context {
 
   const Host& host() const { return *type_.host; }
 
-  // The object that the behaviour's `configure` returned. The same object for all entities of the type, on
-  // all lanes.
+  // The object returned by the behaviour's `configure`, shared by all entities of the type on all threads.
+  // Throws std::logic_error if `Settings` is not its type.
   template <class Settings>
   const Settings& settings() const {
     return type_.settings.as<const Settings>(
-        "settings<T>(): the behaviour's configure() returns another type");
+        "settings<T>(): T is not the return type of the behaviour's configure()");
   }
 
-  // The module's shoal::shared<T>(). One object for all lanes: it must take care of its own threads.
+  // The module's shoal::shared<T>() object. All threads use the same object, so it must be thread-safe.
+  // Throws std::logic_error if the module does not declare it.
   template <class Shared>
   Shared& shared() const {
-    return type_.shared.as<Shared>("shared<T>(): the module names no shoal::shared<T>()");
+    return type_.shared.as<Shared>("shared<T>(): SHOAL_MODULE does not declare shoal::shared<T>()");
   }
 
-  // Whether somebody waits for `reply`.
+  // True if the sender is waiting for a `reply`.
   bool expects_reply() const { return turn_.expects_reply != 0; }
 
-  // Answers the ask of this turn, at most once. Where nobody waits (a tell, a record) nothing is sent.
+  // Replies to this turn's ask, at most once. Does nothing for a tell or a record. If the incoming message is
+  // raw, a struct is encoded with the type's default codec.
   template <class T>
   void reply(const T& value) {
     if (!expects_reply()) return;
-    send_reply(ok_reply(value, *reply_codec_));
+    constexpr bool needs_codec = !std::is_same_v<T, Raw> && !std::is_same_v<T, Tombstone>;
+    send_reply(ok_reply(value, needs_codec && reply_codec_ == &raw ? *type_.codec : *reply_codec_));
   }
 
-  // Answers the ask of this turn: there is no answer, and why. The turn itself ends well.
+  // Replies to this turn's ask with an error. The turn itself still succeeds.
   void reply_error(std::string_view reason, Status status = Status::failed) {
     if (expects_reply()) send_reply(error_reply(reason, status));
   }
 
-  // Names who waits, for an answer in a later turn by `reply_to`.
+  // Returns a token that identifies this turn's ask, so that a later turn can answer it with `reply_to`.
   ReplyToken reply_token() const {
     shoal_reply_token token{};
     require(turn_.effects->reply_token(&turn_, &token), "reply_token");
@@ -108,7 +114,7 @@ class Context {
     send_reply_to(token, error_reply(reason, status));
   }
 
-  // Sends a record to a sink of the host's configuration.
+  // Produces a record to a sink that is defined in the host's configuration. std::nullopt is a null key.
   template <class T>
   void emit(std::string_view sink, std::optional<std::string_view> key, const T& value,
             const EmitOptions& options = {}) {
@@ -123,18 +129,19 @@ class Context {
     require(turn_.effects->emit(&turn_, &abi), "emit to sink", sink);
   }
 
-  // Sends a message and waits for nothing. A tell to a durable type is reliable: from a durable entity it
-  // takes effect exactly once and in order, and from the turn of a record at least once. It has at most 512
-  // KiB. Any other tell arrives at most once.
+  // Sends a message without waiting for a reply. A tell to a durable type is reliable and limited to 512 KiB:
+  // it takes effect exactly once and in order if the sender is durable, and at least once if it is sent from
+  // the turn of a record. Any other tell is delivered at most once.
   template <class T>
   void tell(const Address& to, std::string_view message, const T& value, const TellOptions& options = {}) {
     const shoal_message abi = encoded_message(to, message, value, options);
     require(turn_.effects->tell(&turn_, &abi), "tell", message);
   }
 
-  // The same with a receipt, which is a later turn, `on_reply`, with what `then` names: ok when the level is
-  // reached, else why not; with the level `none` nothing comes. The receiver sees a tell. EffectError with
-  // Status::unsupported: the host cannot reach the level.
+  // Like `tell`, but requests a receipt. The receipt arrives in a later turn, as a call to `on_reply` with
+  // the continuation `then`. It is ok if the message reached the requested level, and contains the error
+  // otherwise. Level `none` requests no receipt. The receiver sees an ordinary tell. Throws EffectError with
+  // Status::unsupported if the host cannot provide the level.
   template <class T, class Payload = NoPayload>
   void tell(const Address& to, std::string_view message, const T& value, const TellOptions& options,
             const ReceiptOptions& receipt, const Then<Payload>& then = {}) {
@@ -151,9 +158,9 @@ class Context {
     }
   }
 
-  // Sends a message; its reply is a later turn, `on_reply`, with what `then` names. Other messages may come
-  // between. Every ask ends in exactly one `on_reply`, which starts the entity if it is not active. The ask
-  // of a durable entity survives a crash or a move.
+  // Sends a request. The reply arrives in a later turn, as a call to `on_reply` with the continuation `then`;
+  // other messages may be handled in between. Every ask results in exactly one `on_reply`, which activates
+  // the entity if necessary. A durable entity's ask survives a crash or a shard move.
   template <class T, class Payload = NoPayload>
   void ask(const Address& to, std::string_view message, const T& value, const AskOptions& options = {},
            const Then<Payload>& then = {}) {
@@ -165,27 +172,27 @@ class Context {
     require(turn_.effects->ask(&turn_, &abi, &continuation), "ask", message);
   }
 
-  // Hands the message of this turn on as it is, with its reply address.
+  // Forwards this turn's message unchanged. The receiver replies to the original sender.
   void forward(const Address& to) {
     const shoal_message abi = message_to(to, message_name_, *reply_codec_, message_body_, TellOptions{});
     require(turn_.effects->forward(&turn_, &abi), "forward", message_name_);
   }
 
-  // Hands another message on in place of this turn's, with its reply address.
+  // Forwards a different message in place of this turn's. The receiver replies to the original sender.
   template <class T>
   void forward(const Address& to, std::string_view message, const T& value, const TellOptions& options = {}) {
     const shoal_message abi = encoded_message(to, message, value, options);
     require(turn_.effects->forward(&turn_, &abi), "forward", message);
   }
 
-  // Refuses the message of this turn: its record becomes a dead letter with this reason. The turn is no
-  // failure: state and effects stay.
+  // Rejects this turn's message: its record becomes a dead letter with the given reason. The turn does not
+  // fail, so its state changes and effects are kept.
   void dead_letter(std::string_view reason) {
     require(turn_.effects->dead_letter(&turn_, detail::to_abi(reason)), "dead_letter");
   }
 
-  // Runs `on_timer` later. The name is 1..255 bytes; the same name replaces the timer. Timers live with the
-  // entity in memory; what must survive that is a reminder.
+  // Schedules a call to `on_timer`. The name is 1 to 255 bytes long, and replaces any timer with the same
+  // name. A timer is lost when the entity leaves memory; use a reminder if it must survive that.
   template <class Payload = NoPayload>
   void set_timer(std::string_view name, const TimerSchedule& schedule, const Then<Payload>& then = {}) {
     require_hook(type_.hooks.on_timer, "set_timer", "on_timer");
@@ -206,7 +213,7 @@ class Context {
     require(turn_.effects->cancel_timer(&turn_, detail::to_abi(name)), "cancel_timer", name);
   }
 
-  // Runs `on_receive_timeout` when the entity has had no message for so long.
+  // Calls `on_receive_timeout` when the entity has received no message for `timeout`, which must be positive.
   void set_receive_timeout(Milliseconds timeout) {
     require_hook(type_.hooks.on_receive_timeout, "set_receive_timeout", "on_receive_timeout");
     if (timeout <= Milliseconds::zero()) throw EffectError(Status::invalid_argument, "set_receive_timeout");
@@ -217,28 +224,30 @@ class Context {
     require(turn_.effects->set_receive_timeout(&turn_, 0), "cancel_receive_timeout");
   }
 
-  // Keeps the message of this turn for later; `unstash` runs all that was kept, oldest first, after this
-  // turn.
+  // `stash` sets this turn's message aside. `unstash` redelivers all stashed messages after this turn, oldest
+  // first.
   void stash() { require(turn_.effects->stash(&turn_), "stash"); }
   void unstash() { require(turn_.effects->unstash(&turn_), "unstash"); }
 
-  // Records an event of the type and runs `apply` on it before it returns.
+  // Appends an event to the entity's log, and calls `apply` with it before returning. The event must be
+  // declared with `.event<Event>(...)`, and `types.NAME.durability` must be "events".
   template <class Event>
   void persist(const Event& event) {
     for (std::uint32_t index = 0; index < type_.events.size(); ++index) {
       const detail::EventEntry& entry = type_.events[index];
       if (entry.tag != &detail::type_tag<Event>) continue;
       const shoal_status status = turn_.effects->persist(&turn_, index, body(event, *entry.codec));
-      require(status, "persist", entry.name);
+      require_durability(status, "persist", entry.name, R"("events")");
       return;
     }
-    throw EffectError(Status::not_found, "persist: the module names no event of this struct");
+    throw EffectError(Status::not_found, "persist",
+                      "the struct is not an event of this type: declare it with .event<Event>(name, codec)");
   }
 
-  // Runs `on_reminder` at a time, also when the entity has left memory or its host has started again
-  // meanwhile: at least once, since a crash may undo its turn. The same name replaces the reminder. Of
-  // durable types only. It stays when the entity stops. One that is set in the constructor is set again each
-  // time the entity comes back to memory, also for its own reminder: then it repeats.
+  // Schedules a call to `on_reminder`, for durable types only. A reminder survives passivation, `stop` and
+  // host restarts. It fires at least once, because a crash may undo its turn. It replaces any reminder with
+  // the same name. A reminder that the constructor sets is set again on every activation, including one
+  // caused by that reminder, so it repeats.
   template <class Payload = NoPayload>
   void set_reminder(std::string_view name, const ReminderSchedule& schedule, const Then<Payload>& then = {}) {
     require_hook(type_.hooks.on_reminder, "set_reminder", "on_reminder");
@@ -249,16 +258,18 @@ class Context {
     abi.due_ms = schedule.due.time_since_epoch().count();
     abi.interval_ms = in_uint64(schedule.interval, "set_reminder: the interval");
     abi.continuation = continuation_of(then, payload);
-    require(turn_.effects->set_reminder(&turn_, &abi), "set_reminder", name);
+    require_durability(turn_.effects->set_reminder(&turn_, &abi), "set_reminder", name,
+                       R"("state" or "events")");
   }
   void cancel_reminder(std::string_view name) {
-    require(turn_.effects->cancel_reminder(&turn_, detail::to_abi(name)), "cancel_reminder", name);
+    require_durability(turn_.effects->cancel_reminder(&turn_, detail::to_abi(name)), "cancel_reminder", name,
+                       R"("state" or "events")");
   }
 
-  // The entity leaves memory after this turn; the next message brings it back.
+  // Removes the entity from memory after this turn. The next message activates it again.
   void passivate() { require(turn_.effects->passivate(&turn_), "passivate"); }
 
-  // The entity ends after this turn; the next message makes a new incarnation.
+  // Stops the entity after this turn. The next message creates a new incarnation.
   void stop() { require(turn_.effects->stop(&turn_), "stop"); }
 
  private:
@@ -303,7 +314,8 @@ class Context {
     return abi;
   }
 
-  // Valid until the next value is encoded: the body is in the buffer, and behind it an id that `value` names.
+  // The result is valid until the next value is encoded, because the body and any id taken from `value` are
+  // stored in `buffer_`.
   template <class T, class Options>
   shoal_message encoded_message(Address to, std::string_view message, const T& value,
                                 const Options& options) {
@@ -347,8 +359,8 @@ class Context {
 
   static void require_hook(bool present, std::string_view effect, std::string_view hook) {
     if (!present) {
-      throw EffectError(Status::invalid_argument,
-                        std::string(effect) + ": the behaviour has no function " + std::string(hook));
+      throw EffectError(Status::invalid_argument, effect,
+                        "the behaviour has no function " + std::string(hook));
     }
   }
 
@@ -359,16 +371,25 @@ class Context {
     throw EffectError(Status{status}, text);
   }
 
+  // For effects that a host supports only if the type has one of the durabilities in `values`.
+  void require_durability(shoal_status status, std::string_view effect, std::string_view about,
+                          std::string_view values) const {
+    if (status != SHOAL_STATUS_UNSUPPORTED) return require(status, effect, about);
+    throw EffectError(Status::unsupported, std::string(effect) + " '" + std::string(about) + "'",
+                      "set types." + std::string(type_.name) + ".durability = " + std::string(values) +
+                          " in the host's configuration");
+  }
+
   const shoal_turn& turn_;
   const detail::TypeInfo& type_;
   Random random_;
-  const Codec* reply_codec_;       // of the message of this turn
-  std::string_view message_name_;  // of the message of this turn
+  const Codec* reply_codec_;       // the codec of this turn's message
+  std::string_view message_name_;  // the name of this turn's message
   shoal_bytes message_body_{nullptr, 0};
   Buffer buffer_;
 };
 
-// Sets what `reply` and `forward` take from the message of a turn. For the SDK.
+// Internal: gives a Context the incoming message, which `reply` and `forward` need.
 struct MessageOfTurn {
   static void set(Context& ctx, const detail::MessageEntry& message, shoal_bytes body) {
     ctx.reply_codec_ = message.codec;

@@ -1,35 +1,36 @@
 #pragma once
-// shoal::entity: says which messages, events and codecs an entity type has. Everything is checked while the
-// module is compiled.
+// shoal::entity declares an entity type: its messages, events and codecs. The declaration is checked at
+// compile time.
 //
 //   shoal::entity<Aircraft>("aircraft").on<Flight>("flight", shoal::json).on<Summary>("summary", shoal::json)
 //
-// A behaviour is a class without a base. One object is one entity; its members are the entity's state. It has
+// The type is implemented by a behaviour, a class that needs no base class. Each entity is one object of it,
+// and its data members are the entity's state. A behaviour has:
 //
 //   Behaviour();                                  or Behaviour(shoal::Context& ctx)
 //   void on(shoal::Context&, const Message&);     one overload for each message
-//   SHOAL_FIELDS(Behaviour, …)                    what is saved, loaded and described
+//   SHOAL_FIELDS(Behaviour, …)                    the members that are saved, loaded and shown
 //
-// and where it wants them
+// The following hooks are optional and must be public. A hook with the wrong signature is a compile error.
 //
 //   static Settings configure(const shoal::Config&);
-//       Once a module is loaded. Turns read what it returns by ctx.settings<Settings>().
+//       Called once when the module is loaded. Handlers read the result with ctx.settings<Settings>().
 //   static shoal::Admission admit(const shoal::Record&);     or admit(const shoal::Record&, const Settings&)
-//       Sees each record before its key is taken for the entity's id.
+//       Filters each Kafka record before it is routed to the entity of its key. Called on several threads.
 //   void on(shoal::Context&, shoal::Tombstone);
-//       A record without a value. Without this function such a record is a dead letter.
+//       Handles a record with a null value. Without this overload, such a record becomes a dead letter.
 //   void on_reply(shoal::Context&, const shoal::Reply&);
 //   void on_timer(shoal::Context&, const shoal::Timer&);
 //   void on_receive_timeout(shoal::Context&);
 //   void on_reminder(shoal::Context&, const shoal::Reminder&);
 //   void on_stop(shoal::Context&, shoal::StopReason);
-//       The last turn.
+//       The entity's last turn before it leaves memory.
 //   void apply(const Event&);
-//       One overload for each event of ctx.persist; also while the entity is recovered.
+//       One overload for each event. Called by ctx.persist, and again when the log is replayed.
 //   void migrate(const OlderState&);
-//       One overload for each older struct of the state.
+//       One overload for each older version of the state.
 //   void revert(OlderState&) const;
-//       The reverse of `migrate`, for a rollback. Optional: from the newest older struct back, without a gap.
+//       The inverse of `migrate`, used by rollbacks. Define it for the newest older versions, without gaps.
 
 #include <array>
 #include <concepts>
@@ -43,6 +44,7 @@
 #include "shoal/abi/entity.h"
 #include "shoal/codec.hpp"
 #include "shoal/context.hpp"
+#include "shoal/detail/declared_names.hpp"
 #include "shoal/detail/names.hpp"
 #include "shoal/detail/type_info.hpp"
 #include "shoal/event_number.hpp"
@@ -71,13 +73,14 @@ concept Applies = requires(Behaviour& behaviour, const Event& event) { behaviour
 template <class Behaviour, class State>
 concept Migrates = requires(Behaviour& behaviour, const State& state) { behaviour.migrate(state); };
 
-// Only a parameter that binds no temporary can take the result.
+// Rejects parameters that bind to a temporary, since those cannot return the result.
 template <class Behaviour, class State>
 concept Reverts = requires(const Behaviour& behaviour, State& state) {
                     { behaviour.revert(state) } -> std::same_as<void>;
                   } && (!requires(const Behaviour& behaviour) { behaviour.revert(std::declval<State>()); });
 
-// A function that is meant as `revert`, whatever its signature. Ignoring it would surface at a rollback.
+// Matches any function that is meant to be `revert`, so that a wrong signature fails the build rather than a
+// rollback.
 template <class Behaviour, class State>
 concept DeclaresRevert = requires(Behaviour& behaviour, State& state) { behaviour.revert(state); } ||
                          requires(Behaviour& behaviour, State& state) { behaviour.revert(&state); } ||
@@ -85,7 +88,7 @@ concept DeclaresRevert = requires(Behaviour& behaviour, State& state) { behaviou
                            { behaviour.revert() } -> std::same_as<State>;
                          };
 
-// The number of older structs, newest first, before the first one without `revert`.
+// Counts the older structs, newest first, up to the first one that has no `revert`.
 template <class Behaviour, class... Older>
 consteval std::uint32_t revertible_count(Types<Older...>) {
   std::uint32_t count = 0;
@@ -104,7 +107,7 @@ concept Admits = requires(const Record& record) {
                    { Behaviour::admit(record) } -> std::same_as<Admission>;
                  };
 
-// The same with what `configure` made.
+// `admit` with the settings that `configure` returned.
 template <class Behaviour>
 concept AdmitsBySettings = requires(const Record& record, const Config& config) {
                              {
@@ -133,7 +136,44 @@ template <class Behaviour>
 concept OnStop =
     requires(Behaviour& behaviour, Context& ctx, StopReason reason) { behaviour.on_stop(ctx, reason); };
 
-// An aggregate is never made from a Context, even where its first member could be.
+// An overload for tombstones that cannot be called as a hook, as opposed to a template for any message.
+template <class Behaviour>
+concept DeclaresTombstoneHandler = requires(Behaviour& behaviour) { behaviour.on(Tombstone{}); } ||
+                                   (
+                                       requires(Behaviour & behaviour, Context& ctx, Tombstone& tombstone) {
+                                         behaviour.on(ctx, tombstone);
+                                       } && !requires(Behaviour & behaviour, Context& ctx,
+                                                      HookNames& other) { behaviour.on(ctx, other); });
+
+template <class Behaviour>
+consteval void check_hooks() {
+  static_assert(Configures<Behaviour> || !DeclaresConfigure<Behaviour>,
+                "configure has the wrong signature: declare it public, as static Settings configure(const "
+                "shoal::Config&)");
+  static_assert(Admits<Behaviour> || AdmitsBySettings<Behaviour> || !DeclaresAdmit<Behaviour>,
+                "admit has the wrong signature: declare it public, as static shoal::Admission admit(const "
+                "shoal::Record&), optionally with a second parameter const Settings&");
+  static_assert(
+      HandlesTombstones<Behaviour> || !DeclaresTombstoneHandler<Behaviour>,
+      "on has the wrong signature: declare it public, as void on(shoal::Context&, shoal::Tombstone)");
+  static_assert(OnReply<Behaviour> || !DeclaresOnReply<Behaviour>,
+                "on_reply has the wrong signature: declare it public, as void on_reply(shoal::Context&, "
+                "const shoal::Reply&)");
+  static_assert(OnTimer<Behaviour> || !DeclaresOnTimer<Behaviour>,
+                "on_timer has the wrong signature: declare it public, as void on_timer(shoal::Context&, "
+                "const shoal::Timer&)");
+  static_assert(OnReceiveTimeout<Behaviour> || !DeclaresOnReceiveTimeout<Behaviour>,
+                "on_receive_timeout has the wrong signature: declare it public, as void "
+                "on_receive_timeout(shoal::Context&)");
+  static_assert(OnReminder<Behaviour> || !DeclaresOnReminder<Behaviour>,
+                "on_reminder has the wrong signature: declare it public, as void "
+                "on_reminder(shoal::Context&, const shoal::Reminder&)");
+  static_assert(OnStop<Behaviour> || !DeclaresOnStop<Behaviour>,
+                "on_stop has the wrong signature: declare it public, as void on_stop(shoal::Context&, "
+                "shoal::StopReason)");
+}
+
+// An aggregate is never constructed from a Context, even if its first member could be.
 template <class Behaviour>
 concept ConstructedInTurn = std::constructible_from<Behaviour, Context&> && (!std::is_aggregate_v<Behaviour>);
 
@@ -145,13 +185,13 @@ consteval std::array<Entry, size + 1> appended(const std::array<Entry, size>& en
   return longer;
 }
 
-// Declares an event, newest struct first. `OlderStructs` are what older versions of the module recorded.
+// The versions of one event, newest first. `OlderStructs` were written by older versions of the module.
 template <class Struct, class... OlderStructs>
 struct EventStructs {};
 
 }  // namespace detail
 
-// The description of an entity type. Made by shoal::entity.
+// The declaration of an entity type. shoal::entity creates it.
 template <class BehaviourType, class MessageTypes = detail::Types<>, class EventTypes = detail::Types<>,
           class OlderStateTypes = detail::Types<>>
 struct Entity {
@@ -163,13 +203,13 @@ struct Entity {
   const char* name = nullptr;
   std::array<detail::MessageEntry, Messages::size> messages{};
   std::array<detail::EventEntry, Events::size> events{};
-  // Not null pointers for "none": sanitizers make "is this address null" no question for a constant
-  // expression.
-  std::optional<const Codec*> send_codec;   // none: of the first message
-  std::optional<const Codec*> state_codec;  // none: the one of all messages
+  // These are optionals rather than null pointers, because comparing an address with null is not a constant
+  // expression in sanitizer builds.
+  std::optional<const Codec*> send_codec;   // default: the codec of the first message
+  std::optional<const Codec*> state_codec;  // default: the codec that all messages share
   shoal_execution execution = SHOAL_EXECUTION_LANE;
 
-  // A message: its struct, its name for records, tells and asks, and the codec of its body.
+  // Declares a message: its struct, the name that sources, tells and asks use, and the codec of its body.
   template <class Message>
   consteval auto on(const char* message_name, const Codec& codec) const {
     static_assert(detail::Handles<Behaviour, Message>,
@@ -182,8 +222,8 @@ struct Entity {
     return with_rest(longer);
   }
 
-  // An event for ctx.persist and `apply`. Structs of older versions follow, the newest of them first; what
-  // they recorded is applied by their own `apply`, or by way of `Event(const OlderEvent&)`.
+  // Declares an event for ctx.persist and `apply`. `OlderEvents` are the structs of its older versions,
+  // newest first. Each needs its own `apply` overload, or a constructor `Event(const OlderEvent&)`.
   template <class Event, class... OlderEvents>
   consteval auto event(const char* event_name, const Codec& codec) const {
     static_assert(detail::Applies<Behaviour, Event>,
@@ -200,10 +240,10 @@ struct Entity {
     return with_rest(longer);
   }
 
-  // The codec of saved state. Structs of older versions follow, the newest of them first; each needs a
-  // `migrate` and may have a `revert`. Without this call the state is saved as version 1, by the one codec of
-  // all that the type receives and sends; where that has several, the module does not compile. `shoal::raw`:
-  // nothing is saved.
+  // Sets the codec of the saved state; `shoal::raw` saves nothing. `Older` are the structs of older state
+  // versions, newest first. Each needs a `migrate` overload and may have a `revert` overload. Without this
+  // call, the state is saved as version 1 with the codec that the type uses for all messages. A type that
+  // uses several codecs does not compile without it.
   template <class... Older>
   consteval auto state(const Codec& codec) const {
     static_assert(Described<Behaviour>, "the behaviour has no SHOAL_FIELDS, so there is no state to save");
@@ -223,14 +263,14 @@ struct Entity {
     return result;
   }
 
-  // The codec of what the type sends, where it is not the one of its first message.
+  // Sets the default codec of outgoing values, which is otherwise the codec of the first message.
   consteval Entity sends(const Codec& codec) const {
     Entity changed = *this;
     changed.send_codec = &codec;
     return changed;
   }
 
-  // Turns may block: they run on a pool of the host, never on a lane.
+  // Declares that handlers may block. The host runs them on a thread pool instead of a lane.
   consteval Entity blocking() const {
     Entity changed = *this;
     changed.execution = SHOAL_EXECUTION_BLOCKING;
@@ -248,12 +288,13 @@ struct Entity {
   }
 };
 
-// An entity type of that name, `[a-z][a-z0-9_-]{0,63}`, whose entities are objects of `Behaviour`.
+// Declares an entity type that `Behaviour` implements. The name must match `[a-z][a-z0-9_-]{0,63}`.
 template <class Behaviour>
 consteval auto entity(const char* name) {
   static_assert(std::default_initializable<Behaviour> || detail::ConstructedInTurn<Behaviour>,
-                "a behaviour is made by Behaviour() or Behaviour(shoal::Context&)");
-  static_assert(alignof(Behaviour) <= 4096, "an entity's object is aligned to at most 4096 bytes");
+                "a behaviour must be constructible as Behaviour() or Behaviour(shoal::Context&)");
+  static_assert(alignof(Behaviour) <= 4096, "a behaviour's alignment must not exceed 4096 bytes");
+  detail::check_hooks<Behaviour>();
   detail::check_type_name(name);
   Entity<Behaviour> entity{};
   entity.name = name;

@@ -1,6 +1,6 @@
 #pragma once
-// The results of calls, and the exceptions of the SDK. No exception leaves a module: at its edge each becomes
-// a status, and its text the reason of the failed turn.
+// Status codes and the SDK's exceptions. No exception escapes a module: the SDK converts it to a status at
+// the module boundary, and reports its message as the reason for the failure.
 
 #include <stdexcept>
 #include <string>
@@ -10,7 +10,7 @@
 
 namespace shoal {
 
-// The ABI's statuses.
+// The status codes of the ABI. abi/base.h describes each one.
 enum class Status : shoal_status {
   ok = SHOAL_STATUS_OK,
   failed = SHOAL_STATUS_FAILED,
@@ -40,11 +40,11 @@ constexpr std::string_view to_string(Status status) {
     case Status::failed:
       return "failed";
     case Status::unsupported:
-      return "this host cannot serve the call yet";
+      return "not supported by this host or its configuration";
     case Status::invalid_argument:
-      return "an argument is out of its range";
+      return "an argument is out of range";
     case Status::wrong_phase:
-      return "the call is not legal in this phase of the entity's life";
+      return "the call is not allowed in this phase of the entity's life cycle";
     case Status::too_large:
       return "too large";
     case Status::not_found:
@@ -52,7 +52,7 @@ constexpr std::string_view to_string(Status status) {
     case Status::undecodable:
       return "undecodable";
     case Status::dead_letter:
-      return "refused as a dead letter";
+      return "rejected as a dead letter";
     case Status::overloaded:
       return "overloaded";
     case Status::deadline:
@@ -77,13 +77,16 @@ constexpr std::string_view to_string(Status status) {
   return "unknown status";
 }
 
-// An effect was refused by the host. Not caught, it fails the turn; caught, the turn goes on without the
-// effect.
+// The host rejected an effect. If the exception is not caught, the turn fails. If it is caught, the turn
+// continues without the effect.
 class EffectError : public std::runtime_error {
  public:
-  // `effect` is the effect and what it was about, for example: emit to sink 'alerts'.
-  EffectError(Status status, std::string_view effect)
-      : std::runtime_error(std::string(effect) + ": " + std::string(to_string(status))), status_(status) {}
+  // `effect` describes the call, for example "emit to sink 'alerts'". `advice` replaces the generic
+  // description of the status.
+  EffectError(Status status, std::string_view effect, std::string_view advice = {})
+      : std::runtime_error(std::string(effect) + ": " +
+                           std::string(advice.empty() ? to_string(status) : advice)),
+        status_(status) {}
 
   Status status() const { return status_; }
 
@@ -91,19 +94,19 @@ class EffectError : public std::runtime_error {
   Status status_;
 };
 
-// Bytes are not what their codec and type expect. The text names the field and the position.
+// The input does not match the codec or the target type. The message names the field and the byte offset.
 class DecodeError : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
 };
 
-// A value cannot be written by its codec. The text names the field.
+// The codec cannot represent a value. The message names the field.
 class EncodeError : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
 };
 
-// A configuration value is not what the module expects. The text names the key.
+// A configuration value is invalid. The message names the key.
 class ConfigError : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;

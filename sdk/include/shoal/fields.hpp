@@ -1,37 +1,46 @@
 #pragma once
-// SHOAL_FIELDS: names the fields of a plain struct, so that codecs can read and write it.
+// SHOAL_FIELDS lists the members of a struct that codecs read and write.
 //
 //   struct Flight {
 //     std::string dest;
 //     std::int64_t distance = 0;
 //     std::optional<std::int64_t> arr_delay;
-//     SHOAL_FIELDS(Flight, dest, distance, arr_delay)
+//     SHOAL_FIELDS(Flight, dest, distance, (arr_delay, "arrival-delay"))
 //   };
 //
-// It stands inside the struct (private fields are fine there) or beside it, in the same namespace; the struct
-// stays an aggregate. At most 64 fields; a struct with no member at all needs no SHOAL_FIELDS. A field is
-//   bool, an integer, float, double, std::string, a struct with SHOAL_FIELDS, or
-//   std::optional<T>, std::vector<T>, std::map<std::string, T> of these.
-// Fields of std::string_view can be written but not read.
+// A field is encoded under its member's name; `(member, "name")` chooses another name. Put the macro inside
+// the struct, where it can list private members, or after it in the same namespace. The struct remains an
+// aggregate. It can have up to 64 fields, and an empty struct needs no macro. The supported field types are:
+// - bool, integers, float, double, std::string, enums, and structs with SHOAL_FIELDS;
+// - std::optional, std::vector (except of bool) and std::set of a supported type;
+// - std::map of a supported type, with std::string, integer or enum keys, which are encoded as strings;
+// - std::string_view, for encoding only.
 //
-// A field that is absent when a struct is read is an error, unless it is a std::optional (which becomes
-// empty) or is named in SHOAL_DEFAULTED (which keeps the value it was constructed with):
+// An enum is encoded as a number, or by name if SHOAL_ENUM follows it at namespace scope:
 //
-//   struct Settings {
-//     std::int64_t alert_minutes = 180;
-//     SHOAL_FIELDS(Settings, alert_minutes)
-//     SHOAL_DEFAULTED(Settings, alert_minutes)
-//   };
+//   enum class Phase { boarding, in_flight };
+//   SHOAL_ENUM(Phase, boarding, (in_flight, "in-flight"))
 //
-// A field of a saved state or of an event that the struct does not have is never dropped silently
-// (durability.md). SHOAL_REMOVED names former fields, which are dropped when they are read:
+// Three more macros can accompany SHOAL_FIELDS:
 //
 //   struct Account {
 //     std::int64_t balance = 0;
-//     SHOAL_FIELDS(Account, balance)
-//     SHOAL_REMOVED(Account, nickname)
+//     std::int64_t limit = 100;
+//     std::string cached_statement;
+//     SHOAL_FIELDS(Account, balance, limit)
+//     SHOAL_DEFAULTED(Account, limit)
+//     SHOAL_TRANSIENT(Account, cached_statement)
+//     SHOAL_REMOVED(Account, nickname, "fax-number")
 //   };
+//
+// - SHOAL_DEFAULTED lists members that may be missing from the input, and then keep their initial values. Any
+//   other missing field is an error, unless it is a std::optional.
+// - SHOAL_TRANSIENT lists members that are deliberately not saved. If a member of a state or an event is in
+//   neither list, the testkit fails and a host logs a warning (sdk/turns.md has the limits of this check).
+// - SHOAL_REMOVED lists former fields, which are dropped when a saved state or an event is read. Other
+//   unknown fields in stored data are never dropped silently (sdk/durability.md).
 
+#include <array>
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
@@ -44,7 +53,7 @@
 
 namespace shoal {
 
-// A field of a struct: its name and where it is.
+// A field's encoded name and its pointer to member.
 template <class Struct, class Member>
 struct Field {
   using member_type = Member;
@@ -53,9 +62,16 @@ struct Field {
   Member Struct::*pointer;
 };
 
-// Picks the description of a type by argument-dependent lookup.
+// A tag that selects a type's description by argument-dependent lookup.
 template <class Struct>
 struct FieldsOf {};
+
+// An enumerator's encoded name and its value.
+template <class Enum>
+struct Enumerator {
+  std::string_view name;
+  Enum value;
+};
 
 namespace detail {
 
@@ -77,17 +93,33 @@ concept RemovedInside = requires { T::shoal_removed(FieldsOf<T>{}); };
 template <class T>
 concept RemovedBeside = requires { shoal_removed(FieldsOf<T>{}); };
 
-// A struct without any member, such as a question that has no parameters.
+template <class T>
+concept TransientInside = requires { T::shoal_transient(FieldsOf<T>{}); };
+template <class T>
+concept TransientBeside = requires { shoal_transient(FieldsOf<T>{}); };
+
+// Holds the type of a transient member, which may be a reference, an array or a bit-field.
+template <class Member>
+struct Transient {
+  using member_type = Member;
+};
+
+// SHOAL_REMOVED takes identifiers and string literals, and stringizes both.
+constexpr std::string_view unquoted(std::string_view name) {
+  return name.starts_with('"') ? name.substr(1, name.size() - 2) : name;
+}
+
+// A struct without data members, such as a query without parameters.
 template <class T>
 concept Empty = std::is_class_v<T> && std::is_empty_v<T> && std::is_aggregate_v<T>;
 
 }  // namespace detail
 
-// A struct whose fields are named, or that has none.
+// A struct that has SHOAL_FIELDS or is empty.
 template <class T>
 concept Described = detail::FieldsInside<T> || detail::FieldsBeside<T> || detail::Empty<T>;
 
-// The fields of a described struct, as a std::tuple of Field.
+// Returns the struct's fields as a std::tuple of Field.
 template <Described T>
 constexpr auto fields() {
   if constexpr (detail::FieldsInside<T>) {
@@ -102,7 +134,17 @@ constexpr auto fields() {
 template <Described T>
 inline constexpr std::size_t field_count = std::tuple_size_v<decltype(fields<T>())>;
 
-// Calls visit(name, value) for each field, in the order they are named.
+// An enum that has SHOAL_ENUM.
+template <class T>
+concept NamedEnum = std::is_enum_v<T> && requires { shoal_enumerators(FieldsOf<T>{}); };
+
+// Returns the enumerators that SHOAL_ENUM lists, as a std::array of Enumerator.
+template <NamedEnum T>
+constexpr auto enumerators() {
+  return shoal_enumerators(FieldsOf<T>{});
+}
+
+// Calls visit(name, value) for each field, in the order of SHOAL_FIELDS.
 template <class T, class Visit>
   requires Described<std::remove_const_t<T>>
 constexpr void for_each_field(T& object, Visit&& visit) {
@@ -144,6 +186,31 @@ constexpr bool is_removed([[maybe_unused]] std::string_view name) {
 }
 
 template <class T>
+constexpr auto transient_members() {
+  if constexpr (TransientInside<T>) {
+    return T::shoal_transient(FieldsOf<T>{});
+  } else if constexpr (TransientBeside<T>) {
+    return shoal_transient(FieldsOf<T>{});
+  } else {
+    return std::tuple<>{};
+  }
+}
+
+template <class T>
+constexpr bool has_duplicate_name() {
+  const auto has_duplicate = [](const auto&... field) {
+    const std::string_view names[] = {field.name..., {}};
+    for (std::size_t i = 0; i < sizeof...(field); ++i) {
+      for (std::size_t j = 0; j < i; ++j) {
+        if (names[i] == names[j]) return true;
+      }
+    }
+    return false;
+  };
+  return std::apply(has_duplicate, fields<T>());
+}
+
+template <class T>
 constexpr bool has_removed_field() {
   return std::apply([](const auto&... field) { return (is_removed<T>(field.name) || ...); }, fields<T>());
 }
@@ -151,8 +218,8 @@ constexpr bool has_removed_field() {
 }  // namespace detail
 }  // namespace shoal
 
-// `static` is a member function inside a struct and a function of this file beside it: one macro for both
-// places.
+// `static` declares a member function inside a struct and a file-local function outside it, so the same macro
+// works in both places.
 #define SHOAL_FIELDS(Struct, ...)                                                        \
   [[maybe_unused]] static constexpr auto shoal_fields(::shoal::FieldsOf<Struct>) {       \
     return ::std::tuple{SHOAL_DETAIL_FOR_EACH(SHOAL_DETAIL_FIELD, Struct, __VA_ARGS__)}; \
@@ -161,9 +228,26 @@ constexpr bool has_removed_field() {
   [[maybe_unused]] static constexpr auto shoal_defaulted(::shoal::FieldsOf<Struct>) {    \
     return ::std::tuple{SHOAL_DETAIL_FOR_EACH(SHOAL_DETAIL_FIELD, Struct, __VA_ARGS__)}; \
   }
-#define SHOAL_REMOVED(Struct, ...)                                                      \
-  [[maybe_unused]] static constexpr auto shoal_removed(::shoal::FieldsOf<Struct>) {     \
-    return ::std::tuple{SHOAL_DETAIL_FOR_EACH(SHOAL_DETAIL_NAME, Struct, __VA_ARGS__)}; \
+#define SHOAL_REMOVED(Struct, ...)                                                         \
+  [[maybe_unused]] static constexpr auto shoal_removed(::shoal::FieldsOf<Struct>) {        \
+    return ::std::tuple{SHOAL_DETAIL_FOR_EACH(SHOAL_DETAIL_REMOVED, Struct, __VA_ARGS__)}; \
   }
-#define SHOAL_DETAIL_NAME(Struct, member) ::std::string_view(#member)
-#define SHOAL_DETAIL_FIELD(Struct, member) ::shoal::detail::make_field(#member, &Struct::member)
+#define SHOAL_TRANSIENT(Struct, ...)                                                         \
+  [[maybe_unused]] static constexpr auto shoal_transient(::shoal::FieldsOf<Struct>) {        \
+    return ::std::tuple{SHOAL_DETAIL_FOR_EACH(SHOAL_DETAIL_TRANSIENT, Struct, __VA_ARGS__)}; \
+  }
+
+// The namespace makes the macro a compile error inside a class, where lookup would not find the function.
+#define SHOAL_ENUM(Enum, ...)                                                               \
+  namespace shoal_enum_belongs_at_namespace_scope {}                                        \
+  [[maybe_unused]] constexpr auto shoal_enumerators(::shoal::FieldsOf<Enum>) {              \
+    return ::std::array{SHOAL_DETAIL_FOR_EACH(SHOAL_DETAIL_ENUMERATOR, Enum, __VA_ARGS__)}; \
+  }
+
+#define SHOAL_DETAIL_FIELD(Struct, item) \
+  ::shoal::detail::make_field(SHOAL_DETAIL_NAME_OF(item), &Struct::SHOAL_DETAIL_MEMBER_OF(item))
+#define SHOAL_DETAIL_ENUMERATOR(Enum, item) \
+  ::shoal::Enumerator<Enum> { SHOAL_DETAIL_NAME_OF(item), Enum::SHOAL_DETAIL_MEMBER_OF(item) }
+#define SHOAL_DETAIL_REMOVED(Struct, name) ::shoal::detail::unquoted(#name)
+#define SHOAL_DETAIL_TRANSIENT(Struct, member) \
+  ::shoal::detail::Transient<decltype(Struct::member)> {}

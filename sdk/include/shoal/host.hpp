@@ -1,18 +1,22 @@
 #pragma once
-// Host: what a module may ask of the process that loaded it. Config: its own table of the host's
-// configuration file.
+// Host gives a module access to the log, metrics and memory of the process that loaded it. Config gives it
+// access to its section of the host's configuration file.
 
+#include <charconv>
 #include <concepts>
 #include <cstdint>
+#include <cstdlib>
 #include <new>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "shoal/abi/module.h"
 #include "shoal/codec.hpp"
 #include "shoal/detail/abi_bytes.hpp"
+#include "shoal/detail/json_cursor.hpp"
 #include "shoal/errors.hpp"
 
 namespace shoal {
@@ -24,7 +28,7 @@ enum class LogLevel : shoal_log_level {
   error = SHOAL_LOG_ERROR,
 };
 
-// A number that only grows. [any-thread] Copy it freely; it lives as long as the module.
+// A metric that only increases. It can be copied, and is valid while the module is loaded. [any-thread]
 class Counter {
  public:
   Counter() = default;
@@ -39,7 +43,7 @@ class Counter {
   std::uint32_t number_ = 0;
 };
 
-// A number that goes up and down. [any-thread] Copy it freely; it lives as long as the module.
+// A metric that can rise and fall. It can be copied, and is valid while the module is loaded. [any-thread]
 class Gauge {
  public:
   Gauge() = default;
@@ -54,21 +58,21 @@ class Gauge {
   std::uint32_t number_ = 0;
 };
 
-// The host of this module. Valid as long as the module is loaded.
+// The host that loaded this module. Valid while the module is loaded.
 class Host {
  public:
-  // Requires: `abi` outlives the object.
+  // Requires: `abi` outlives this object.
   explicit Host(const shoal_host* abi) : abi_(abi) {}
 
   std::string_view version() const { return abi_->version; }
 
-  // Writes a line to the host's log; at most 4,096 bytes are kept. [any-thread]
+  // Writes a line to the host's log, truncated to 4,096 bytes. [any-thread]
   void log(LogLevel level, std::string_view text) const {
     abi_->log(abi_->state, static_cast<shoal_log_level>(level), detail::to_abi(text));
   }
 
-  // A metric by its name, `[a-z][a-z0-9_]{0,63}`; at most 64 a module. Legal while the module is set up (the
-  // constructor of shared state and `configure`); throws EffectError. [control]
+  // Registers a metric. The name must match `[a-z][a-z0-9_]{0,63}`, and a module can have up to 64 metrics.
+  // Allowed only in `configure` and in the constructor of the shared object. Throws EffectError. [control]
   Counter counter(std::string_view name, std::string_view help) const {
     return Counter(abi_, metric(SHOAL_METRIC_COUNTER, name, help));
   }
@@ -76,7 +80,7 @@ class Host {
     return Gauge(abi_, metric(SHOAL_METRIC_GAUGE, name, help));
   }
 
-  // The host's memory, counted to this module. [any-thread]
+  // The host's allocator, which accounts its allocations to this module. [any-thread]
   const shoal_allocator& allocator() const { return abi_->allocator; }
 
  private:
@@ -93,7 +97,7 @@ class Host {
   const shoal_host* abi_;
 };
 
-// The host's memory for containers of the standard library.
+// Adapts the host's allocator for standard containers.
 template <class T>
 class HostAllocator {
  public:
@@ -124,10 +128,11 @@ class HostAllocator {
   const shoal_allocator* abi_;
 };
 
-// The `config` table of the module or of the type. Valid during the call it is handed to.
+// The `config` table of a module or an entity type, or a strategy's settings. Valid only during the call that
+// receives it.
 class Config {
  public:
-  // Requires: both outlive the object.
+  // Requires: both arguments outlive this object.
   Config(const shoal_config& abi, const Host& host) : abi_(abi), host_(host) {}
 
   const Host& host() const { return host_; }
@@ -135,15 +140,16 @@ class Config {
   // The whole table as one JSON object.
   std::string_view json() const { return detail::to_view(abi_.json); }
 
-  // The whole table as a struct with SHOAL_FIELDS. A key the struct does not have is an error, so that a
-  // typing error is found; DecodeError. The codec is shoal::json of shoal/json.hpp.
+  // Decodes the whole table into a struct with SHOAL_FIELDS. Pass shoal::json (shoal/json.hpp) as the codec.
+  // Throws DecodeError, also for unknown keys, so that typos are detected.
   template <class T>
   T as(const Codec& codec) const {
     return decode<T>(codec, json(), UnknownFields::refuse);
   }
 
-  // Gives a value by its dotted path, as std::string, bool, an integer or double; std::nullopt where there is
-  // none; ConfigError where it is another type or out of range.
+  // Returns the value at a dotted path such as "alerts.minutes", or std::nullopt if there is none. T is
+  // std::string, bool, an integer, double, or a std::vector of any of these. Throws ConfigError if the value
+  // has another type or is out of range.
   template <class T>
   std::optional<T> get(std::string_view path) const {
     shoal_value value{};
@@ -161,17 +167,49 @@ class Config {
       if (value.kind == SHOAL_VALUE_BOOLEAN) return value.integer != 0;
       throw ConfigError(named(path) + "must be true or false");
     } else if constexpr (std::integral<T>) {
-      if (value.kind != SHOAL_VALUE_INTEGER) throw ConfigError(named(path) + "must be a whole number");
+      if (value.kind != SHOAL_VALUE_INTEGER) throw ConfigError(named(path) + "must be an integer");
       if (!std::in_range<T>(value.integer)) throw ConfigError(named(path) + "is out of range");
       return static_cast<T>(value.integer);
     } else if constexpr (std::same_as<T, double>) {
       if (value.kind == SHOAL_VALUE_INTEGER || value.kind == SHOAL_VALUE_FLOAT) return value.real;
       throw ConfigError(named(path) + "must be a number");
+    } else if constexpr (detail::List<T> || std::same_as<T, std::vector<bool>>) {
+      const std::string_view text = detail::to_view(value.string);
+      if (value.kind != SHOAL_VALUE_OTHER || !text.starts_with('['))
+        throw ConfigError(named(path) + "must be an array");
+      T elements;
+      detail::JsonCursor in(text);
+      in.array(text.size(), [&](std::size_t index) {
+        std::string storage;
+        elements.push_back(convert<typename T::value_type>(
+            std::string(path) + '[' + std::to_string(index) + ']', parse_element(in.value(), storage)));
+      });
+      return elements;
     } else {
-      static_assert(std::same_as<T, std::string>, "config values are std::string, bool, integers and double");
+      static_assert(std::same_as<T, std::string>,
+                    "Config::get supports std::string, bool, integers, double, and std::vector of these");
       if (value.kind == SHOAL_VALUE_STRING) return std::string(detail::to_view(value.string));
       throw ConfigError(named(path) + "must be a string");
     }
+  }
+
+  // Classifies an array element as the host classifies other values. The result may point into `storage`.
+  static shoal_value parse_element(std::string_view text, std::string& storage) {
+    shoal_value value{sizeof(shoal_value), SHOAL_VALUE_OTHER, detail::to_abi(text), 0, 0};
+    if (text.starts_with('"')) {
+      storage = detail::JsonCursor(text).string();
+      value.kind = SHOAL_VALUE_STRING;
+      value.string = detail::to_abi(storage);
+    } else if (text == "true" || text == "false") {
+      value.kind = SHOAL_VALUE_BOOLEAN;
+      value.integer = text == "true" ? 1 : 0;
+    } else if (detail::JsonGrammar::number(text).data() != nullptr) {
+      const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value.integer);
+      const bool is_integer = error == std::errc{} && end == text.data() + text.size();
+      value.kind = is_integer ? SHOAL_VALUE_INTEGER : SHOAL_VALUE_FLOAT;
+      value.real = std::strtod(std::string(text).c_str(), nullptr);  // libc++ has no from_chars for double
+    }
+    return value;
   }
 
   static std::string named(std::string_view path) { return "config key '" + std::string(path) + "' "; }

@@ -1,11 +1,12 @@
 #pragma once
-// shoal::json: JSON text (RFC 8259) straight into structs with SHOAL_FIELDS and back, without a tree in
-// between. Needs nlohmann_json; the CMake target is shoal::json.
+// shoal::json converts between JSON (RFC 8259) and structs with SHOAL_FIELDS, without building a document
+// tree. It requires nlohmann_json; link the CMake target shoal::json.
 //
-// Reading: fields that a struct does not have are skipped, whatever JSON they hold; numbers are checked
-// against the field's range; 1400.0 is taken for a whole number; text must be UTF-8; a field twice, a missing
-// field and what follows the value are errors. Writing: an empty std::optional is null; whole numbers have no
-// fraction (1400, never 1400.0); text that is not UTF-8 and numbers that are not finite are errors.
+// Decoding skips unknown fields, checks numbers against the range of the field, and accepts 1400.0 as an
+// integer. It rejects invalid UTF-8, duplicate or missing fields, and trailing data.
+//
+// Encoding writes an empty std::optional as null, and integral numbers without a fraction (1400, never
+// 1400.0). It rejects invalid UTF-8, NaN and infinity.
 
 #include <string_view>
 
@@ -13,7 +14,7 @@
 #include "shoal/detail/json_writer.hpp"
 #include "shoal/detail/standard_library.hpp"
 
-// shoal_add_module compiles the decoder once a project.
+// shoal_add_module compiles the decoder once per project.
 #ifndef SHOAL_COMPILED_CODEC_JSON
 #include "shoal/detail/json_decoder.hpp"
 #endif

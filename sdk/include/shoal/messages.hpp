@@ -1,6 +1,5 @@
 #pragma once
-// The data that turns send and receive beside the message itself: addresses, options, replies, timers,
-// reminders, and what comes back with them.
+// The types that accompany messages: addresses, options, replies, timers, reminders and continuations.
 
 #include <chrono>
 #include <concepts>
@@ -22,17 +21,17 @@ namespace shoal {
 
 using Milliseconds = std::chrono::milliseconds;
 
-// An entity of the cluster: its type's name and its id of 1..1024 bytes. Borrowed. Without an id it is the
-// entity that the message names, see `NamesEntity`.
+// The address of an entity: its type name and its id of 1 to 1,024 bytes. Both are borrowed. If the id is
+// omitted, the message supplies it (see `NamesEntity`).
 struct Address {
   std::string_view type;
   std::string_view id = left_out;
 
   bool has_id() const { return id.data() != left_out; }
-  static constexpr char left_out[] = "";  // its address tells that from an id that is empty by mistake
+  static constexpr char left_out[] = "";  // its address distinguishes an omitted id from an empty one
 };
 
-// A message that says itself which entity it is for. `entity_id` depends on the message alone. Where it is
+// A message that supplies the id of its target entity. `entity_id` must depend only on the message. If it is
 // empty, sending throws EffectError with Status::invalid_argument.
 template <class Message>
 concept NamesEntity = requires(const Message& message) {
@@ -45,27 +44,27 @@ enum class StopReason : shoal_stop_reason {
   shutdown = SHOAL_STOP_REASON_SHUTDOWN,
 };
 
-// A message to an entity that is not in memory starts it, unless it says otherwise.
+// Whether a message activates its target if that is not in memory.
 enum class Activation { start, only_if_active };
 
 struct EmitOptions {
   std::span<const Header> headers = {};
-  std::optional<Timestamp> timestamp = {};  // none: the time it is sent
-  const Codec* codec = nullptr;             // none: the codec of the type
+  std::optional<Timestamp> timestamp = {};  // default: the time of sending
+  const Codec* codec = nullptr;             // default: the type's codec
 };
 
 struct TellOptions {
-  std::string_view request_id = {};  // at most 64 bytes: the receiver runs one id once
+  std::string_view request_id = {};  // at most 64 bytes; the receiver deduplicates by it
   Activation activation = Activation::start;
-  const Codec* codec = nullptr;  // none: the codec of the type
+  const Codec* codec = nullptr;  // default: the type's codec
 };
 
-// The moment at which the sender of a tell is told of it.
+// The point at which a tell is acknowledged to its sender.
 enum class Receipt : std::uint32_t {
   none = 0,
-  accepted = SHOAL_MESSAGE_RECEIPT_ACCEPTED,    // its owner has taken it: it has its turn, at once or later
-  processed = SHOAL_MESSAGE_RECEIPT_PROCESSED,  // its turn has ended well
-  persisted = SHOAL_MESSAGE_RECEIPT_PERSISTED,  // what its turn changed outlives the host
+  accepted = SHOAL_MESSAGE_RECEIPT_ACCEPTED,    // the receiver's host has queued the message
+  processed = SHOAL_MESSAGE_RECEIPT_PROCESSED,  // its turn has succeeded
+  persisted = SHOAL_MESSAGE_RECEIPT_PERSISTED,  // its turn's changes are committed to the journal
 };
 
 constexpr std::string_view to_string(Receipt level) {
@@ -84,34 +83,34 @@ constexpr std::string_view to_string(Receipt level) {
 
 struct ReceiptOptions {
   Receipt level = Receipt::processed;
-  Milliseconds timeout = std::chrono::seconds{5};  // 1 ms .. 24 h
+  Milliseconds timeout = std::chrono::seconds{5};  // from 1 ms to 24 h
 };
 
 struct AskOptions {
-  Milliseconds timeout = std::chrono::seconds{5};  // 1 ms .. 24 h
-  std::string_view request_id = {};                // at most 64 bytes: the receiver runs one id once
+  Milliseconds timeout = std::chrono::seconds{5};  // from 1 ms to 24 h
+  std::string_view request_id = {};                // at most 64 bytes; the receiver deduplicates by it
   Activation activation = Activation::start;
-  const Codec* codec = nullptr;  // none: the codec of the type
+  const Codec* codec = nullptr;  // default: the type's codec
 };
 
-// When a timer runs.
+// When a timer fires.
 struct TimerSchedule {
-  Milliseconds delay;          // until the first time
-  Milliseconds interval = {};  // 0: once
+  Milliseconds delay;          // until it first fires
+  Milliseconds interval = {};  // 0 fires once
 };
 
-// When a reminder runs.
+// When a reminder fires, in wall-clock time.
 struct ReminderSchedule {
   Timestamp due;
-  Milliseconds interval = {};  // 0: once
+  Milliseconds interval = {};  // 0 fires once
 };
 
-// A continuation that is a number only.
+// Marks a continuation that has only an id.
 struct NoPayload {};
 
-// The data that comes back with a reply, a timer or a reminder: a number and, where it helps, a struct with
-// SHOAL_FIELDS of at most 64 KiB encoded. It is data and not a callback, so it survives a restart and another
-// version of the module.
+// A continuation: data that is handed back with a reply, a timer or a reminder. It consists of an id and an
+// optional struct with SHOAL_FIELDS, at most 64 KiB when encoded. Because it is data rather than a callback,
+// it survives restarts and module replacements.
 template <class Payload = NoPayload>
 struct Then {
   std::uint32_t id = 0;
@@ -120,20 +119,20 @@ struct Then {
 
 inline Then<> then(std::uint32_t id) { return {id, nullptr}; }
 
-// Requires: `payload` lives until the call it is passed to returns.
+// Requires: `payload` outlives the call that receives the result.
 template <class Payload>
 Then<Payload> then(std::uint32_t id, const Payload& payload) {
   return {id, &payload};
 }
 
-// The data that was given to `then`, back again. Valid during the turn.
+// The data that was passed to `then`. Valid only during the turn.
 class Continuation {
  public:
   Continuation(const shoal_continuation& abi, const detail::TypeInfo& type) : abi_(abi), type_(type) {}
 
   std::uint32_t id() const { return abi_.id; }
 
-  // The payload; DecodeError where it is another type.
+  // Decodes the payload. Throws DecodeError if it does not match `Payload`.
   template <class Payload>
   Payload as() const {
     return decode<Payload>(detail::codec_of_type(type_), detail::to_view(abi_.payload));
@@ -144,7 +143,7 @@ class Continuation {
   const detail::TypeInfo& type_;
 };
 
-// The answer to an ask, or why there is none. Valid during the turn.
+// The outcome of an ask: a reply or an error. Valid only during the turn.
 class Reply {
  public:
   Reply(const shoal_reply& abi, const shoal_continuation& continuation, const detail::TypeInfo& type)
@@ -153,12 +152,13 @@ class Reply {
   bool ok() const { return abi_.status == SHOAL_STATUS_OK; }
   Status status() const { return Status{abi_.status}; }
 
-  // Why there is no answer, for people. Empty where there is one.
+  // The error message, or an empty string if the ask succeeded.
   std::string_view error() const { return ok() ? std::string_view{} : body(); }
 
   std::string_view body() const { return detail::to_view(abi_.body); }
 
-  // The answer; throws where there is none (std::runtime_error) or it is another type (DecodeError).
+  // Decodes the reply. Throws std::runtime_error if the ask failed, and DecodeError if the body does not
+  // match `Answer`.
   template <class Answer>
   Answer as() const {
     if (!ok())
@@ -174,7 +174,7 @@ class Reply {
   const detail::TypeInfo& type_;
 };
 
-// A timer or a reminder that is due. Valid during the turn.
+// A timer or reminder that has fired. Valid only during the turn.
 class Timer {
  public:
   Timer(shoal_bytes name, const shoal_continuation& continuation, const detail::TypeInfo& type)
@@ -192,8 +192,8 @@ class Reminder : public Timer {
   using Timer::Timer;
 };
 
-// Names who waits for a reply. It may be a field of a state and be used in a later turn. Its text is
-// hexadecimal, so that every codec can carry it.
+// Identifies an ask that is waiting for its reply. It can be stored in a field of the state and used in a
+// later turn. It is encoded as hexadecimal text, which every codec supports.
 class ReplyToken {
  public:
   ReplyToken() = default;
@@ -218,7 +218,7 @@ class ReplyToken {
   shoal_reply_token to_abi() const {
     shoal_reply_token abi{};
     if (text_.size() % 2 != 0 || text_.size() > std::size_t{2} * SHOAL_REPLY_TOKEN_BYTES_MAX) {
-      throw std::invalid_argument("a reply token that is none");
+      throw std::invalid_argument("the reply token is malformed");
     }
     for (std::size_t i = 0; i < text_.size(); i += 2) {
       abi.bytes[abi.token_size++] = static_cast<std::uint8_t>(digit(text_[i]) * 16 + digit(text_[i + 1]));
@@ -229,15 +229,15 @@ class ReplyToken {
   static unsigned digit(char character) {
     if (character >= '0' && character <= '9') return static_cast<unsigned>(character - '0');
     if (character >= 'a' && character <= 'f') return static_cast<unsigned>(character - 'a' + 10);
-    throw std::invalid_argument("a reply token that is none");
+    throw std::invalid_argument("the reply token is malformed");
   }
 
   std::string text_;
 };
 
-// 64 random bits after another (SplitMix64: Steele, Lea, Flood 2014) from the seed of the turn, so that a
-// turn that runs again draws the same. Good for jitter and sampling, not for secrets. Meets
-// UniformRandomBitGenerator.
+// A UniformRandomBitGenerator that produces 64-bit values from the turn's seed (SplitMix64: Steele, Lea and
+// Flood, 2014). The same seed gives the same sequence. It is suitable for jitter and sampling, but not for
+// cryptography.
 class Random {
  public:
   using result_type = std::uint64_t;

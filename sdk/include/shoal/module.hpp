@@ -1,11 +1,13 @@
 #pragma once
-// SHOAL_MODULE: what a shared library shows to the host that loads it. Once a library, at namespace scope:
+// SHOAL_MODULE defines the entry point through which a host loads a shared library. Use it once per library,
+// at namespace scope:
 //
 //   SHOAL_MODULE("aircraft", "1.0.0",
 //                shoal::entity<Aircraft>("aircraft").on<Flight>("flight", shoal::json))
 //
-// The first word is the module's id, `[a-z][a-z0-9_-]{0,63}`, the second its version, free text of at most 64
-// bytes. Then come its entity types, and at most one shoal::shared; or its strategies (shoal/allocation.hpp).
+// The first argument is the module's id, which must match `[a-z][a-z0-9_-]{0,63}`. The second is its version,
+// any text of up to 64 bytes. The remaining arguments are either an optional shoal::shared followed by entity
+// types, or strategies (shoal/allocation.hpp).
 
 #include <array>
 #include <cstddef>
@@ -26,20 +28,33 @@
 
 namespace shoal {
 
+namespace detail {
+template <class T>
+concept Quiesces = requires(T& object) { object.quiesce(); };
+}  // namespace detail
+
 template <class T>
 struct SharedState {};
 
-// Declares an object that the whole module shares: made by T(const shoal::Config&) from the module's own
-// `config` table before anything else, told to end its background work by T::quiesce() where it has that,
-// destroyed last. Turns reach it by ctx.shared<T>(), from all lanes at once.
+// Declares an object that the whole module shares. It is constructed first, as T(const shoal::Config&) with
+// the module's `config` table, and destroyed last. If it has `void quiesce()`, the host calls that before
+// unloading to stop its background work. Handlers access it through ctx.shared<T>() from all threads
+// concurrently.
 template <class T>
 consteval SharedState<T> shared() {
   static_assert(std::is_constructible_v<T, const Config&>,
-                "a module's shared state is made by T(const shoal::Config&)");
+                "a module's shared object must be constructible as T(const shoal::Config&)");
+  static_assert(detail::Quiesces<T> || !detail::DeclaresQuiesce<T>,
+                "quiesce has the wrong signature: declare it public, as void quiesce()");
+  static_assert(StoresOffsets<T> || !detail::DeclaresStartOffsets<T>,
+                "start_offsets or released has the wrong signature: declare them public, as void "
+                "start_offsets(std::string_view source, std::string_view topic, "
+                "std::span<shoal::PartitionOffset>) and void released(std::string_view source, "
+                "std::string_view topic, std::span<const shoal::PartitionOffset>)");
   return {};
 }
 
-// Made by shoal::strategy of shoal/allocation.hpp.
+// Created by shoal::strategy in shoal/allocation.hpp.
 template <class T>
 struct StrategyType {
   const char* name;
@@ -52,7 +67,7 @@ inline constexpr bool is_strategy = false;
 template <class T>
 inline constexpr bool is_strategy<StrategyType<T>> = true;
 
-// `Parts` are entity types, or strategies.
+// `Parts` are either entity types or strategies.
 template <class SharedType, class... Parts>
 struct ModuleDefinition {
   using Shared = SharedType;
@@ -75,13 +90,13 @@ consteval void check_distinct_parts(const Parts&... parts) {
 
 template <class Shared, class... Parts>
 consteval auto checked_definition(const char* id, const char* version, const Parts&... parts) {
-  static_assert(sizeof...(Parts) > 0, "a module has at least one shoal::entity or shoal::strategy");
+  static_assert(sizeof...(Parts) > 0, "a module needs at least one shoal::entity or shoal::strategy");
   static_assert((is_strategy<Parts> && ...) || !(is_strategy<Parts> || ...),
                 "a module has entity types or strategies, not both: put the strategies into a second module");
   static_assert(std::is_void_v<Shared> || !(is_strategy<Parts> || ...),
-                "shoal::shared is for entity types: a strategy has its settings and nothing else");
+                "shoal::shared is for entity types: a strategy can only use its settings");
   check_type_name(id);
-  if (std::string_view(version).size() > 64) throw "a module's version takes at most 64 bytes";
+  if (std::string_view(version).size() > 64) throw "a module's version must not exceed 64 bytes";
   check_distinct_parts(parts...);
   return ModuleDefinition<Shared, Parts...>{id, version, {parts...}};
 }
@@ -109,11 +124,11 @@ struct EntityFactory {
   static constexpr shoal_entity_factory table{sizeof(shoal_entity_factory), types.size(), types.data()};
 };
 
-// In detail/strategy_functions.hpp, which modules of entity types do not read.
+// Defined in detail/strategy_functions.hpp, which only strategy modules include.
 template <const auto& definition>
 struct StrategyFactory;
 
-// The functions and tables of a module, all of them constants. `definition` has static storage.
+// The module's ABI functions and constant tables. `definition` must have static storage duration.
 template <const auto& definition>
 struct ModuleFunctions {
   using Definition = std::remove_cvref_t<decltype(definition)>;
@@ -140,7 +155,7 @@ struct ModuleFunctions {
   static shoal_status quiesce(void* instance) noexcept {
     return guarded(&of(instance).host, [&] {
       if constexpr (!std::is_void_v<Shared>) {
-        if constexpr (requires(Shared & shared) { shared.quiesce(); }) of(instance).object->quiesce();
+        if constexpr (Quiesces<Shared>) of(instance).object->quiesce();
       }
     });
   }
@@ -150,7 +165,7 @@ struct ModuleFunctions {
   static const void* get_factory(void*, const char* id) noexcept {
     const std::string_view wanted(id);
     if (wanted == Factory::id) return &Factory::table;
-    if constexpr (KeepsOffsets<Shared>) {
+    if constexpr (StoresOffsets<Shared>) {
       if (wanted == SHOAL_OFFSETS_FACTORY_ID) return &OffsetsFunctions<Shared>::factory;
     }
     return nullptr;

@@ -1,17 +1,17 @@
 #pragma once
-// shoal::msgpack: MessagePack straight into structs with SHOAL_FIELDS and back, without a tree in between.
-// Needs msgpack-c for C++; the CMake target is shoal::msgpack.
+// shoal::msgpack converts between MessagePack and structs with SHOAL_FIELDS, without building a document
+// tree. It requires msgpack-c for C++; link the CMake target shoal::msgpack.
 //
-// A struct is a map with string keys. Reading follows the same rules as shoal::json; a std::string takes str
-// and bin, whatever bytes they hold. A size that is declared is believed only where so many bytes are left,
-// before anything is made for it; nothing may follow the value.
+// A struct is a map, and all map keys are strings. Decoding follows the rules of shoal::json, except that a
+// std::string accepts both str and bin with any content. Declared sizes are checked against the remaining
+// input before anything is allocated, and trailing data is rejected.
 
 #include <string_view>
 
 #include "shoal/codec.hpp"
 #include "shoal/detail/standard_library.hpp"
 
-// shoal_add_module compiles both functions once a project.
+// shoal_add_module compiles both functions once per project.
 #ifdef SHOAL_COMPILED_CODEC_MSGPACK
 namespace shoal::detail {
 

@@ -1,5 +1,5 @@
 #pragma once
-// Offsets that a module keeps: where sources with offsets = "module:ID" begin, and where they have ended.
+// Lets a module store Kafka offsets itself, for sources that are configured with offsets = "module:ID".
 //
 //   struct Store {
 //     explicit Store(const shoal::Config& config);
@@ -10,9 +10,10 @@
 //   };
 //   SHOAL_MODULE("own", "1.0.0", shoal::shared<Store>(), shoal::entity<…>…)
 //
-// A shared object with both functions is asked and told; what they throw is a failure with its text. The host
-// calls them one at a time from a thread that is for them only, so they may wait for a database. Turns reach
-// the same object by ctx.shared<Store>(), also meanwhile. shoal/abi/offsets.h says when each is called.
+// The module's shared object must have both functions. `start_offsets` sets the offsets at which to start
+// reading, and `released` receives those at which reading ended. An exception fails the call. The host calls
+// them one at a time on a dedicated thread, so they may block on a database. Handlers may use the same object
+// concurrently, through ctx.shared<Store>(). shoal/abi/offsets.h describes when each function is called.
 
 #include <concepts>
 #include <cstdint>
@@ -31,11 +32,11 @@ class PartitionOffset {
       : partition_(partition), offset_(offset) {}
 
   std::int32_t partition() const { return partition_; }
-  // Of the record to be read next; std::nullopt where none is known, and the source's `start` counts.
+  // The offset of the next record to read. If it is std::nullopt, the source's `start` setting applies.
   std::optional<std::int64_t> offset() const { return offset_; }
 
   void set(std::int64_t offset) {
-    if (offset < 0) throw std::invalid_argument("an offset is 0 or more");
+    if (offset < 0) throw std::invalid_argument("an offset must not be negative");
     offset_ = offset;
   }
 
@@ -45,10 +46,10 @@ class PartitionOffset {
 };
 
 template <class T>
-concept KeepsOffsets = requires(T& keeper, std::string_view text, std::span<PartitionOffset> starts,
-                                std::span<const PartitionOffset> ends) {
-                         { keeper.start_offsets(text, text, starts) } -> std::same_as<void>;
-                         { keeper.released(text, text, ends) } -> std::same_as<void>;
-                       };
+concept StoresOffsets = requires(T& store, std::string_view text, std::span<PartitionOffset> starts,
+                                 std::span<const PartitionOffset> ends) {
+                          { store.start_offsets(text, text, starts) } -> std::same_as<void>;
+                          { store.released(text, text, ends) } -> std::same_as<void>;
+                        };
 
 }  // namespace shoal

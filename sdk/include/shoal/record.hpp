@@ -1,5 +1,6 @@
 #pragma once
-// Record: the record of a Kafka source that a turn runs for. Borrowed: valid during the call it is handed to.
+// Record is a view of the Kafka record that triggered a turn. It and everything that it returns are valid
+// only during the call that receives it.
 
 #include <chrono>
 #include <cstdint>
@@ -13,10 +14,10 @@
 
 namespace shoal {
 
-// Milliseconds since 1970-01-01 UTC, as Kafka has them.
+// Milliseconds since the Unix epoch, as in Kafka.
 using Timestamp = std::chrono::sys_time<std::chrono::milliseconds>;
 
-// A header of a record. Borrowed. Laid out as the ABI's, so that an array of them needs no copy.
+// A borrowed record header. It has the layout of the ABI's struct, so arrays are passed without copying.
 class Header {
  public:
   Header() = default;
@@ -35,15 +36,15 @@ static_assert(sizeof(Header) == sizeof(shoal_header));
 
 class Record {
  public:
-  // Requires: `abi` outlives the object.
+  // Requires: `abi` outlives this object.
   explicit Record(const shoal_record& abi) : abi_(&abi) {}
 
   std::string_view topic() const { return detail::to_view(abi_->topic); }
   std::int32_t partition() const { return abi_->partition; }
   std::int64_t offset() const { return abi_->offset; }
-  // The consumer group that keeps the source's offsets; std::nullopt where none does.
+  // The consumer group to which the source commits its offsets, or std::nullopt if it has none.
   std::optional<std::string_view> group() const {
-    if (abi_->size < sizeof(shoal_record)) return std::nullopt;  // of a host that has no such field yet
+    if (abi_->size < sizeof(shoal_record)) return std::nullopt;  // an older host
     return detail::to_optional_view(abi_->group);
   }
   std::optional<std::string_view> key() const { return detail::to_optional_view(abi_->key); }
@@ -54,14 +55,14 @@ class Record {
     return Timestamp{std::chrono::milliseconds{abi_->timestamp_ms}};
   }
 
-  // Header number `index`, from 0; std::nullopt past the last one.
+  // The header at the zero-based `index`, or std::nullopt if the index is out of range.
   std::optional<Header> header(std::uint32_t index) const {
     Header header;
     if (abi_->header(abi_, index, &header.abi_) != SHOAL_STATUS_OK) return std::nullopt;
     return header;
   }
 
-  // The value of the last header of that name, which is the one Kafka's own tools take.
+  // The value of the last header with this name, like `lastHeader` in Kafka's Java client.
   std::optional<std::string_view> header(std::string_view name) const {
     std::optional<std::string_view> value;
     for (std::uint32_t index = 0;; ++index) {
@@ -75,12 +76,12 @@ class Record {
   const shoal_record* abi_;
 };
 
-// The answer of `admit` to a record.
+// The result of the `admit` hook.
 class Admission {
  public:
   static Admission accept() { return Admission(true, {}); }
 
-  // The record becomes a dead letter with this reason.
+  // Rejects the record, which becomes a dead letter with this reason.
   static Admission dead_letter(std::string reason) { return Admission(false, std::move(reason)); }
 
   bool accepted() const { return accepted_; }
@@ -93,7 +94,7 @@ class Admission {
   std::string reason_;
 };
 
-// A record without a value: what `on(ctx, shoal::Tombstone)` takes, and what `emit` sends as a null value.
+// A null record value. `on(ctx, shoal::Tombstone)` receives one, and `emit` can send one.
 struct Tombstone {};
 
 }  // namespace shoal

@@ -1,6 +1,6 @@
 #pragma once
-// Everything a module needs but its codecs: add shoal/json.hpp or shoal/msgpack.hpp. The standard library
-// only.
+// Includes everything that a module needs except codecs: add shoal/json.hpp or shoal/msgpack.hpp. It depends
+// only on the standard library.
 
 #include "shoal/codec.hpp"
 #include "shoal/context.hpp"

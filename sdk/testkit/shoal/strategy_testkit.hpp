@@ -1,6 +1,7 @@
 #pragma once
-// The testkit for allocation strategies. It asks a strategy of a module that is linked into the test program,
-// through the same ABI a host uses. The standard library only; any test framework.
+// The testkit for allocation strategies. It calls a strategy of a module that is linked into the test
+// program, through the same ABI that a host uses. It depends only on the standard library, and works with any
+// test framework.
 //
 //   const shoal::testkit::StrategyKit kit("evenly");
 //   const shoal::AllocationAnswer answer = kit.plan(shoal::testkit::saved_view("monday.json"));

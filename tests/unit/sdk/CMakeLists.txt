@@ -1,7 +1,7 @@
 # Each module under test is a program of its own: a program has one shoal_module_entry.
 shoal_test(sdk_codec_test LABEL unit
-           SOURCES decode_errors_test.cpp fields_test.cpp json_test.cpp json_limits_test.cpp
-                   msgpack_test.cpp allocations.cpp
+           SOURCES decode_errors_test.cpp field_types_test.cpp fields_test.cpp json_test.cpp
+                   json_limits_test.cpp msgpack_test.cpp allocations.cpp
            LINKS shoal::sdk shoal::json shoal::msgpack)
 shoal_test(sdk_context_test LABEL unit
            SOURCES context_test.cpp context_refusals_test.cpp context_module.cpp allocations.cpp
@@ -12,6 +12,7 @@ shoal_test(sdk_state_test LABEL unit SOURCES state_test.cpp LINKS shoal::testkit
 shoal_test(sdk_preserved_fields_test LABEL unit SOURCES preserved_fields_test.cpp
            LINKS shoal::testkit shoal::json shoal::msgpack)
 shoal_test(sdk_module_test LABEL unit SOURCES module_test.cpp LINKS shoal::testkit shoal::json)
+shoal_test(sdk_pipeline_test LABEL unit SOURCES pipeline_test.cpp LINKS shoal::testkit shoal::json)
 shoal_test(sdk_offsets_test LABEL unit SOURCES offsets_test.cpp LINKS shoal::sdk shoal::json)
 shoal_test(sdk_testkit_test LABEL unit SOURCES testkit_test.cpp hand_made_module.cpp LINKS shoal::testkit)
 target_compile_definitions(sdk_testkit_test PRIVATE SHOAL_ABI_PAGE="${PROJECT_SOURCE_DIR}/sdk/ABI.md")
@@ -29,7 +30,7 @@ add_dependencies(sdk_allocation_test test_module_evenly test_module_misbehaving 
 
 # Each is a script in which the compiler looks at sources.
 foreach(script revert_mistakes_are_named state_codec_is_named strategy_mistakes_are_named
-               core_headers_stand_alone)
+               hook_and_field_mistakes_are_named core_headers_stand_alone)
   add_test(NAME sdk_${script}
            COMMAND ${CMAKE_COMMAND} -DCOMPILER=${CMAKE_CXX_COMPILER} -DSDK=${PROJECT_SOURCE_DIR}/sdk
                    -P ${CMAKE_CURRENT_SOURCE_DIR}/${script}.cmake)

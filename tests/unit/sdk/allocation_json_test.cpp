@@ -75,14 +75,14 @@ TEST(AllocationJson, ReadsEscapes) {
 TEST(AllocationJson, ErrorsOfViewsNameTheField) {
   const std::pair<std::string, std::string> cases[] = {
       {"", "expected an object (at byte 0 of 0)"},
-      {R"({"shards": [{}]})", "field 'members': a view has at least one member"},
-      {R"({"members": [{}]})", "field 'shards': a view has at least one shard"},
-      {R"({"members": [{}, {"lanes": 0}], "shards": [{}]})", "field 'members[1].lanes': a member has"},
+      {R"({"shards": [{}]})", "field 'members': a view needs at least one member"},
+      {R"({"members": [{}]})", "field 'shards': a view needs at least one shard"},
+      {R"({"members": [{}, {"lanes": 0}], "shards": [{}]})", "field 'members[1].lanes': a member needs"},
       {R"({"members": [{}], "shards": [{"home": 1}]})", "field 'shards[0].home': there is no member 1"},
       {R"({"shards": [{}, {"work_us": 4294967296}]})",
-       "field 'shards[1].work_us': expected a whole number from 0 to 4294967295"},
-      {R"({"shards": [{"home": -1}]})", "field 'shards[0].home': expected a whole number"},
-      {R"({"shards": [{"log_bytes": 1.5}]})", "field 'shards[0].log_bytes': expected a whole number"},
+       "field 'shards[1].work_us': expected an integer from 0 to 4294967295"},
+      {R"({"shards": [{"home": -1}]})", "field 'shards[0].home': expected an integer"},
+      {R"({"shards": [{"log_bytes": 1.5}]})", "field 'shards[0].log_bytes': expected an integer"},
       {R"({"shards": [{"fixed": 1}]})", "field 'shards[0].fixed': expected true or false"},
       {R"({"shards": [{"number": 1}]})", "field 'shards[0].number': expected 0"},
       {R"({"members": [{"roles": ["a", 1]}]})", "field 'members[0].roles[1]': expected a string"},
@@ -96,7 +96,7 @@ TEST(AllocationJson, ErrorsOfViewsNameTheField) {
       {"{\"members\": [" + repeated("{},", allocation_members_max), "there are more than 4096"},
       {"{\"shards\": [" + repeated("{},", allocation_shards_max), "there are more than 65536"},
       {R"({"members": [{"roles": [)" + repeated("\"\",", allocation_roles_max), "there are more than 256"},
-      {std::string(allocation_json_bytes_max + 1, ' '), "the text has more than 16 MiB"}};
+      {std::string(allocation_json_bytes_max + 1, ' '), "the text is larger than 16 MiB"}};
   for (const auto& [text, error] : cases) EXPECT_THAT(error_of(view_from_json, text), HasSubstr(error));
 }
 
@@ -123,9 +123,9 @@ TEST(AllocationJson, TextsOfAnswersAreMadeHarmless) {
 
 TEST(AllocationJson, ErrorsOfAnswersNameTheField) {
   const std::pair<std::string, std::string> cases[] = {
-      {R"({"homes": [0, "a"]})", "field 'homes[1]': expected a whole number"},
-      {R"({"reasons": [{"reason": "a"}]})", "field 'reasons[0]': the reason names no shard"},
-      {R"({"fault": "tired"})", "field 'fault': there is no such fault"},
+      {R"({"homes": [0, "a"]})", "field 'homes[1]': expected an integer"},
+      {R"({"reasons": [{"reason": "a"}]})", "field 'reasons[0]': the reason has no field 'shard'"},
+      {R"({"fault": "tired"})", "field 'fault': unknown fault"},
       {"{\"homes\": [" + repeated("0,", allocation_shards_max), "field 'homes': there are more than 65536"}};
   for (const auto& [text, error] : cases) EXPECT_THAT(error_of(answer_from_json, text), HasSubstr(error));
 }

@@ -67,6 +67,25 @@ TEST(Allocation, ShowsTheView) {
   EXPECT_EQ(answer.fault, AllocationFault::homeless);
 }
 
+TEST(Allocation, FindsTheShardOfAnIdWithTheTypesPartitioner) {
+  std::uint32_t shard = 0;
+  Scripted::script = [&](Allocation& allocation) { shard = allocation.shard_of("123456789").number(); };
+  AllocationView view{"t", {{"a"}}, std::vector<AllocationView::Shard>(1000, {.home = 0}), "crc32"};
+  EXPECT_TRUE(StrategyKit::of<Scripted>()(view_from_json(view_to_json(view))).ok());
+  EXPECT_EQ(shard, 0xcbf43926U % 1000);
+
+  view.partitioner = "newer";
+  EXPECT_THAT(StrategyKit::of<Scripted>()(view).failure, HasSubstr("shard_of"));
+}
+
+TEST(Allocation, DoesNotCallShardOfOnAnOlderHost) {
+  const AllocationAnswer answer = scripted([](Allocation& allocation) {
+    allocation.abi().size = offsetof(shoal_allocation, shard_of);
+    allocation.shard_of("a");
+  });
+  EXPECT_THAT(answer.failure, HasSubstr("shard_of"));
+}
+
 TEST(Allocation, MovesKeepTheNumbersAndPassOverFixedShards) {
   const AllocationAnswer answer = scripted([](Allocation& allocation) {
     const Allocation::Member& a = allocation.members().at(0);
@@ -104,7 +123,8 @@ TEST(Allocation, ReadsTheLongerRowsOfANewerHost) {
                        0,
                        {},
                        nullptr,
-                       [](void*, std::uint32_t, shoal_bytes) {}};
+                       [](void*, std::uint32_t, shoal_bytes) {},
+                       nullptr};
   Allocation allocation(abi);
   allocation.move(allocation.shards()[1], allocation.members()[1], "");
   EXPECT_EQ(allocation.members()[1].lanes(), 7);
@@ -116,7 +136,7 @@ TEST(Allocation, ExceptionsDropTheAnswer) {
   EXPECT_EQ(scripted([](Allocation&) { throw std::runtime_error("no zone\nis left"); }),
             AllocationAnswer::dropped(AllocationFault::failed, "it has failed: no zone is left"));
   EXPECT_EQ(scripted([](Allocation&) { throw std::bad_alloc(); }).fault, AllocationFault::memory);
-  EXPECT_THAT(scripted([](Allocation&) { throw 7; }).failure, HasSubstr("no std::exception"));
+  EXPECT_THAT(scripted([](Allocation&) { throw 7; }).failure, HasSubstr("not derive from std::exception"));
   EXPECT_EQ(scripted([](Allocation&) { throw std::runtime_error(std::string(9'000, 'x')); }).failure,
             "it has failed: " + std::string(1'024, 'x'));
 }
@@ -150,7 +170,7 @@ TEST(StrategySettings, UnknownOnesAreRefusedWithTheKnownOnes) {
   EXPECT_EQ(StrategyKit::of<Zoned>({{"spar", 1}}).plan(two_members()),
             AllocationAnswer::dropped(
                 AllocationFault::settings,
-                "it has refused its settings: there is no setting 'spar'; it has spare, zone.role"));
+                "it rejected its settings: there is no setting 'spar'; it has spare, zone.role"));
   EXPECT_THAT(StrategyKit::of<Zoned>({{"zone.rol", "eu"}}).refusal(), HasSubstr("no setting 'zone.rol'"));
   EXPECT_THAT(StrategyKit::of<Zoned>({{"zone", "eu"}}).refusal(), HasSubstr("no setting 'zone'"));
   EXPECT_THAT(StrategyKit::of<Scripted>({{"spare", 1}}).refusal(), HasSubstr("'spare'; it has none"));

@@ -22,7 +22,7 @@ TEST_F(Refusals, AnExceptionFailsTheTurnAndDropsTheEntity) {
 }
 
 TEST_F(Refusals, AnythingThrownIsCaught) {
-  EXPECT_EQ(tell("fail oddly").error, "an exception that is no std::exception");
+  EXPECT_EQ(tell("fail oddly").error, "an exception that does not derive from std::exception");
   const Turn turn = tell("fail for memory");
   EXPECT_EQ(turn.status, Status::out_of_memory);
   EXPECT_EQ(turn.error, "out of memory");
@@ -32,8 +32,7 @@ TEST_F(Refusals, AnUndecodableMessageSaysWhatAndWhere) {
   tell("seen");
   const Turn turn = kit_.tell("one", "do", R"({"what":5})");
   EXPECT_EQ(turn.status, Status::undecodable);
-  EXPECT_EQ(turn.error,
-            "message 'do': field 'what': expected a string, found a whole number (at byte 10 of 10)");
+  EXPECT_EQ(turn.error, "message 'do': field 'what': expected a string, found an integer (at byte 10 of 10)");
   EXPECT_EQ(seen(), R"(["seen","seen"])") << "the entity stays";
   EXPECT_EQ(kit_.tell("one", "do").error, "message 'do': no body: field 'what': the field is missing");
   EXPECT_EQ(kit_.record("do", {.key = "one", .value = ""}).status, Status::undecodable)
@@ -53,7 +52,7 @@ TEST_F(Refusals, ARefusedEffectCanBeCaught) {
 TEST_F(Refusals, AFailedTurnHasNoEffects) { EXPECT_TRUE(tell("emit", "then fail").emits.empty()); }
 
 TEST_F(Refusals, ASecondReplyFailsTheTurn) {
-  EXPECT_EQ(ask("answer", "twice").error, "reply: an argument is out of its range");
+  EXPECT_EQ(ask("answer", "twice").error, "reply: an argument is out of range");
 }
 
 TEST_F(Refusals, AReplyTokenIsForAsks) { EXPECT_EQ(tell("answer", "later").error, "reply_token: not found"); }
@@ -63,19 +62,19 @@ TEST_F(Refusals, ArgumentsOutOfRangeFailTheTurn) {
            {"time", "nameless"}, {"time", "past"}, {"send", "nobody"}, {"send", "too long"}}) {
     const Turn turn = tell(what, word);
     EXPECT_EQ(turn.status, Status::failed) << word;
-    EXPECT_NE(turn.error.find("out of its range"), std::string::npos) << word << ": " << turn.error;
+    EXPECT_NE(turn.error.find("out of range"), std::string::npos) << word << ": " << turn.error;
   }
 }
 
 TEST_F(Refusals, AnEventTheModuleDoesNotNameFailsTheTurn) {
-  EXPECT_NE(tell("end", "unknown event").error.find("names no event"), std::string::npos);
+  EXPECT_NE(tell("end", "unknown event").error.find(".event<Event>"), std::string::npos);
 }
 
 TEST_F(Refusals, ACallOfTheWrongPhaseFailsTheTurn) {
   tell("time", "wrong phase");
   const auto turns = kit_.advance(1s);
   ASSERT_EQ(turns.size(), 1U);
-  EXPECT_EQ(turns[0].error, "dead_letter: the call is not legal in this phase of the entity's life");
+  EXPECT_EQ(turns[0].error, "dead_letter: the call is not allowed in this phase of the entity's life cycle");
   EXPECT_FALSE(kit_.active("one"));
 }
 
@@ -101,7 +100,7 @@ TEST_F(Refusals, ABadConfigurationFailsTheSetUpWithItsReason) {
   };
   EXPECT_NE(reason({.config = {{"limit", -1}}}).find("limit is below zero"), std::string::npos);
   EXPECT_NE(reason({.config = {{"limti", 1}}}).find("there is no field 'limti'"), std::string::npos);
-  EXPECT_NE(reason({.config = {{"limit", "x"}}}).find("expected a whole number"), std::string::npos);
+  EXPECT_NE(reason({.config = {{"limit", "x"}}}).find("expected an integer"), std::string::npos);
   EXPECT_NE(reason({.module_config = {{"greeting", 5}}}).find("config key 'greeting' must be a string"),
             std::string::npos);
 }

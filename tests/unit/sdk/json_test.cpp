@@ -150,7 +150,7 @@ TEST(Json, TakesWholeNumbersInAnySpelling) {
 
 TEST(Json, RefusesNumbersOutOfTheFieldsRange) {
   EXPECT_EQ(error_of<Small>(R"({"number":128})"),
-            "field 'number': the whole number is out of the field's range (at byte 14 of 14)");
+            "field 'number': the integer is out of the field's range (at byte 14 of 14)");
   EXPECT_NE(error_of<Small>(R"({"number":-129})"), "no error");
   EXPECT_EQ(from<Small>(R"({"number":-128})").number, -128);
   EXPECT_NE(error_of<Natural>(R"({"number":-1})"), "no error");
@@ -233,15 +233,14 @@ TEST(Json, TellsAMissingFieldFromAnOptionalOrADefaultedOne) {
 
 TEST(Json, NamesFieldAndPositionOfAWrongType) {
   EXPECT_EQ(error_of<Whole>(R"({"number":"x"})"),
-            "field 'number': expected a whole number, found a string (at byte 13 of 14)");
+            "field 'number': expected an integer, found a string (at byte 13 of 14)");
   EXPECT_EQ(error_of<Text>(R"({"text":null})"),
             "field 'text': expected a string, found null (at byte 12 of 13)");
   EXPECT_EQ(error_of<Whole>("[]"), "expected an object, found an array (at byte 1 of 2)");
   const std::string error = error_of<Trip>(R"({"legs":[{"dest":"a"},{"dest":5}]})");
-  EXPECT_EQ(error.substr(0, error.find(" (")),
-            "field 'legs[1].dest': expected a string, found a whole number");
+  EXPECT_EQ(error.substr(0, error.find(" (")), "field 'legs[1].dest': expected a string, found an integer");
   const std::string seat = error_of<Trip>(R"({"seats":{"a":[],"b c":[true]}})");
-  EXPECT_EQ(seat.substr(0, seat.find(" (")), "field 'seats[1][0]': expected a whole number, found a boolean")
+  EXPECT_EQ(seat.substr(0, seat.find(" (")), "field 'seats[1][0]': expected an integer, found a boolean")
       << "a key of a map is data, of which no error shows anything";
 }
 
@@ -255,8 +254,8 @@ TEST(Json, ReadsNullIntoAnOptionalAndReplacesWhatWasThere) {
 }
 
 TEST(Json, RefusesAFieldOrAKeyThatComesTwice) {
-  EXPECT_NE(error_of<Whole>(R"({"number":1,"number":2})").find("twice"), std::string::npos);
-  EXPECT_NE((error_of<std::map<std::string, int>>(R"({"a":1,"a":2})").find("twice")), std::string::npos);
+  EXPECT_NE(error_of<Whole>(R"({"number":1,"number":2})").find("duplicate"), std::string::npos);
+  EXPECT_NE((error_of<std::map<std::string, int>>(R"({"a":1,"a":2})").find("duplicate")), std::string::npos);
 }
 
 TEST(Json, ReadsAndWritesValuesThatAreNoObjects) {

@@ -125,17 +125,17 @@ TEST(Msgpack, NamesFieldAndPosition) {
   EXPECT_EQ(error_of<Leg>("\x80"s), "field 'dest': the field is missing (at byte 0 of 1)");
   EXPECT_EQ(error_of<Leg>("\x81\xA4"
                           "dest\x05"s),
-            "field 'dest': expected a string, found a whole number (at byte 6 of 7)");
+            "field 'dest': expected a string, found an integer (at byte 6 of 7)");
   EXPECT_EQ(error_of<Leg>("\x81\xA4"
                           "dest\xD4\x01\x02"s),
             "field 'dest': expected a string, found an extension (at byte 8 of 9)");
-  EXPECT_NE(error_of<Leg>("\x81\x01\x02"s).find("a key that is no string"), std::string::npos);
-  EXPECT_NE(error_of<Leg>("\x81\x90\x02"s).find("a key that is no string"), std::string::npos);
+  EXPECT_NE(error_of<Leg>("\x81\x01\x02"s).find("a map key is not a string"), std::string::npos);
+  EXPECT_NE(error_of<Leg>("\x81\x90\x02"s).find("a map key is not a string"), std::string::npos);
   EXPECT_NE(error_of<Leg>("\xC1"s).find("not MessagePack"), std::string::npos);
   EXPECT_NE(error_of<Leg>("\x82\xA4"
                           "dest\xA0\xA4"
                           "dest\xA0"s)
-                .find("twice"),
+                .find("duplicate"),
             std::string::npos);
 }
 
@@ -146,7 +146,7 @@ TEST(Msgpack, RefusesEveryPrefixAndWhatFollows) {
     EXPECT_THROW(shoal::decode<Trip>(shoal::msgpack, std::string_view(prefix.data(), size)),
                  shoal::DecodeError);
   }
-  EXPECT_EQ(error_of<int>("\x01\x02"s), "bytes follow the value (at byte 1 of 2)");
+  EXPECT_EQ(error_of<int>("\x01\x02"s), "trailing bytes after the value (at byte 1 of 2)");
 }
 
 TEST(Msgpack, SurvivesEveryChangedByte) {
@@ -196,9 +196,10 @@ TEST(Msgpack, AllocatesNothingForSizesThatAreNotThere) {
 }
 
 TEST(Msgpack, SaysThatMoreIsDeclaredThanIsLeft) {
-  EXPECT_NE(error_of<std::vector<int>>("\xDD\xFF\xFF\xFF\xFF"s).find("more is declared than bytes are left"),
-            std::string::npos);
-  EXPECT_NE(error_of<std::string>("\xDB\xFF\xFF\xFF\xFF"s).find("the bytes end within the value"),
+  EXPECT_NE(
+      error_of<std::vector<int>>("\xDD\xFF\xFF\xFF\xFF"s).find("a declared size exceeds the remaining input"),
+      std::string::npos);
+  EXPECT_NE(error_of<std::string>("\xDB\xFF\xFF\xFF\xFF"s).find("unexpected end of input"),
             std::string::npos);
 }
 

@@ -43,9 +43,9 @@ struct Store {
   std::vector<std::string> calls;
 };
 
-static_assert(shoal::KeepsOffsets<Store>);
-static_assert(!shoal::KeepsOffsets<Plain>);
-static_assert(!shoal::KeepsOffsets<void>);
+static_assert(shoal::StoresOffsets<Store>);
+static_assert(!shoal::StoresOffsets<Plain>);
+static_assert(!shoal::StoresOffsets<void>);
 
 // As a later host's elements may be.
 struct Wider {

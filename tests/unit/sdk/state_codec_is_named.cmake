@@ -25,7 +25,7 @@ function(compile result errors)
 endfunction()
 
 compile(refused errors -DFIRST=shoal::raw -DSTATE=)
-if(refused EQUAL 0 OR NOT errors MATCHES "name the one of its saved state, .state\\(codec\\)")
+if(refused EQUAL 0 OR NOT errors MATCHES "choose one for its saved state with .state\\(codec\\)")
   message(FATAL_ERROR "a state without a codec of its own is not refused by name: ${errors}")
 endif()
 foreach(options "-DFIRST=shoal::raw;-DSTATE=.state(text)" "-DFIRST=text;-DSTATE=")

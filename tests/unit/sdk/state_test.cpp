@@ -52,6 +52,7 @@ struct Ledger {
   std::int64_t sum = 0;
   std::string last_reason;
   int not_saved = 0;
+  SHOAL_TRANSIENT(Ledger, not_saved)
   SHOAL_FIELDS(Ledger, sum, last_reason)
 
   void on(shoal::Context& ctx, const Change& change) {
@@ -141,8 +142,8 @@ TEST_F(State, ThatCannotBeRevertedGivesTheReason) {
 
 TEST_F(State, ThatLacksANewFieldSaysWhatToWrite) {
   EXPECT_EQ(kit_.load("a", 3, "\x81\xA3sum\x01"), Status::undecodable);
-  EXPECT_NE(kit_.log().back().text.find("field 'last_reason': the field is missing (name a new field in "
-                                        "SHOAL_DEFAULTED"),
+  EXPECT_NE(kit_.log().back().text.find(
+                "field 'last_reason': the field is missing (list a new field in SHOAL_DEFAULTED"),
             std::string::npos);
 }
 
@@ -218,7 +219,7 @@ TEST(StateOfSneaky, NoEffectIsLegalWhileAnEventIsApplied) {
   const auto turn = kit.tell("a", "change", change(1));
   EXPECT_EQ(turn.status, Status::failed);
   EXPECT_TRUE(turn.emits.empty());
-  EXPECT_NE(kit.log().back().text.find("not legal in this phase"), std::string::npos);
+  EXPECT_NE(kit.log().back().text.find("not allowed in this phase"), std::string::npos);
 }
 
 }  // namespace

@@ -100,7 +100,7 @@ TEST(StrategyLaws, ThoseThatBreakThemAreFound) {
   EXPECT_THAT(broken("throws"), HasSubstr("its answer is dropped: it has failed: this strategy always"));
   EXPECT_THAT(broken("homeless"), HasSubstr("without a home; on the view of seed 1:\n{\n  \"type\""));
   EXPECT_THAT(broken("unknown-member"), HasSubstr("but the last one is"));
-  EXPECT_THAT(broken("circles"), HasSubstr("asked with its own answer, it moves shard"));
+  EXPECT_THAT(broken("circles"), HasSubstr("after its answer is applied, it moves shard"));
   EXPECT_EQ(StrategyKit("circles", {}, loaded("misbehaving")).plan(new_cluster()).fault,
             AllocationFault::circles);
 
@@ -108,11 +108,11 @@ TEST(StrategyLaws, ThoseThatBreakThemAreFound) {
   const auto by_calls = [&](const AllocationView&) {
     return AllocationAnswer{std::vector(900, calls++ / 2)};
   };
-  EXPECT_EQ(broken_law(by_calls, new_cluster()), "it gives two answers for the same view");
+  EXPECT_EQ(broken_law(by_calls, new_cluster()), "it gives different answers for the same view");
   const auto only_new = [](const AllocationView& view) {
     return AllocationAnswer{std::vector(900, view == new_cluster() ? 0 : no_member)};
   };
-  EXPECT_THAT(broken_law(only_new, new_cluster()), HasSubstr("with its own answer, its answer is dropped"));
+  EXPECT_THAT(broken_law(only_new, new_cluster()), HasSubstr("its next answer is dropped"));
 }
 
 TEST(StrategyKit, ReadsSavedViews) {
@@ -121,7 +121,8 @@ TEST(StrategyKit, ReadsSavedViews) {
   std::ofstream(path) << view_to_json(random_view(7));
   EXPECT_EQ(saved_view(path), random_view(7));
   std::ofstream(path) << R"({"members": 3})";
-  EXPECT_THAT([&] { saved_view(path); }, ThrowsMessage<Misuse>(HasSubstr("is no view: field 'members'")));
+  EXPECT_THAT([&] { saved_view(path); },
+              ThrowsMessage<Misuse>(HasSubstr("is not a valid view: field 'members'")));
   std::remove(path.c_str());
 }
 
@@ -131,7 +132,7 @@ TEST(StrategyKit, NamesWhatATestDoesWrong) {
   EXPECT_THAT([] { StrategyKit("hash", {}, loaded("probe")); },
               ThrowsMessage<Misuse>(HasSubstr("no factory shoal.allocation/1")));
   const StrategyKit kit("ranges", {}, loaded("placing"));
-  EXPECT_THAT([&] { kit({}); }, ThrowsMessage<Misuse>(HasSubstr("a view has at least one member")));
+  EXPECT_THAT([&] { kit({}); }, ThrowsMessage<Misuse>(HasSubstr("a view needs at least one member")));
   EXPECT_THAT([] { after(new_cluster(), AllocationAnswer::dropped(AllocationFault::failed, "why")); },
               ThrowsMessage<Misuse>(HasSubstr("the answer was dropped: why")));
 }

@@ -25,7 +25,7 @@ SHOAL_MODULE("both", "1", shoal::entity<Entity>("entity").on<shoal::Raw>("any", 
 ]])
 execute_process(COMMAND ${COMPILER} -std=c++20 -fsyntax-only -I ${SDK}/include ${source}
                 ERROR_VARIABLE errors)
-foreach(expected "entity types or strategies, not both" "it keeps nothing from one plan to the next"
+foreach(expected "entity types or strategies, not both" "it must not keep state between calls"
                  "strategies of the module have the same name" "shoal::shared is for entity types")
   if(NOT errors MATCHES "${expected}")
     message(FATAL_ERROR "the compiler has not said '${expected}': ${errors}")

@@ -74,10 +74,9 @@ TEST_F(Testkit, RefusesEventsThatAJournalCannotTellApart) {
   events[1].name = "green_hangar_account_filled";
   made_.type.events = events.data();
   made_.type.event_count = 2;
-  EXPECT_EQ(
-      refusal(),
-      "entity type 'thing': events 'free_carrier_name_given' and 'green_hangar_account_filled' have names of "
-      "the same CRC32C, by which journals and other hosts name them");
+  EXPECT_EQ(refusal(),
+            "entity type 'thing': events 'free_carrier_name_given' and 'green_hangar_account_filled' have "
+            "names with the same CRC32C, which identifies them in journals and between hosts");
   events[1].name = "happened";
   EXPECT_EQ(refusal(), "none");
 }

@@ -1,6 +1,6 @@
 #pragma once
-// SHOAL_ASSERT: a condition that only a bug of ours can break. On in every build; ends the process with the
-// place.
+// SHOAL_ASSERT checks an invariant that only a bug in Shoal can violate. It is enabled in all builds, and
+// aborts the process after printing the source location.
 
 #include <cstdio>
 #include <cstdlib>

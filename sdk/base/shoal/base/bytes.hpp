@@ -1,5 +1,5 @@
 #pragma once
-// Borrowed bytes between the ABI's shoal_bytes and std::string_view.
+// Conversions between the ABI's shoal_bytes and std::string_view. Neither owns its data.
 
 #include <cstdint>
 #include <string_view>
@@ -8,7 +8,8 @@
 
 namespace shoal {
 
-// Requires: `text` outlives the result. Never null: an empty view gives empty bytes.
+// The result is never null, even for an empty view.
+// Requires: `text` outlives the result.
 inline shoal_bytes to_bytes(std::string_view text) {
   return {reinterpret_cast<const std::uint8_t*>(text.data() == nullptr ? "" : text.data()), text.size()};
 }

@@ -1,5 +1,5 @@
 #pragma once
-// Descriptor: an open file, pipe or socket that is closed with the object. A negative number is none.
+// Descriptor owns a file descriptor and closes it on destruction. A negative number means that it owns none.
 
 #include <unistd.h>
 

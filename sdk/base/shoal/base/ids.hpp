@@ -1,5 +1,5 @@
 #pragma once
-// Strong ids: two numbers that mean different things have different types.
+// Strongly typed ids, which prevent numbers with different meanings from being mixed up.
 
 #include <compare>
 #include <cstddef>

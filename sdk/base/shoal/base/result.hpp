@@ -15,7 +15,7 @@ enum class ErrorCode {
   invalid_argument,  // the caller's input is wrong
   bad_config,        // a configuration value is wrong
   not_found,         // the named thing does not exist
-  already_exists,    // the name is taken
+  already_exists,    // the type already has a message or event with this name
   unavailable,       // not now: try again later
   overloaded,        // a bound is reached
   deadline,          // the time ran out

@@ -1,8 +1,10 @@
-/* Shoal module ABI: allocation strategies, which say on which member each shard of a type should be.
+/* Shoal module ABI, extension "shoal.allocation/1": strategies that assign the shards of an entity type to
+ * cluster members.
  *
- * A strategy is one pure function: the same view gives the same answer. It is asked again with its own
- * answer until that stays the same. The answer is a goal; the coordinator moves the shards. A module has
- * entity types or strategies, not both. A strategy runs in a process of its own, on one thread. [strategy] */
+ * A strategy is a pure function: the same view must yield the same answer. The host calls it repeatedly,
+ * applying each answer, until the answer is stable. The result is a target assignment, towards which the
+ * coordinator moves shards. A module contains either entity types or strategies. Each strategy runs in a
+ * separate process, on one thread. [strategy] */
 #ifndef SHOAL_ABI_ALLOCATION_H
 #define SHOAL_ABI_ALLOCATION_H
 
@@ -16,60 +18,65 @@ extern "C" {
 
 #define SHOAL_NO_MEMBER UINT32_MAX
 
-/* Work is time on a lane, in microseconds a second, as a mean of five minutes: 1,000,000 is one busy lane. */
+/* Work is lane (worker thread) time in microseconds per second, averaged over five minutes: 1,000,000 is
+ * one fully busy lane. */
 
-/* A member that may have shards of this type. Its numbers leave out the shards of this type. */
+/* A member that is eligible for shards of this type. The `other_` totals exclude this type's shards. */
 typedef struct shoal_member {
-  uint32_t size;    /* sizeof(shoal_member), the stride of a table of them */
+  uint32_t size;    /* sizeof(shoal_member), which is also the array stride */
   uint32_t lanes;   /* at least 1 */
-  shoal_bytes name; /* node.name: the same after a restart */
+  shoal_bytes name; /* node.name, which is stable across restarts */
   const shoal_bytes* roles;
   uint32_t role_count;
   uint32_t other_shards;
   uint64_t other_work_us;
   uint64_t other_memory_bytes;
-  uint64_t memory_bytes_max; /* its limit; 0: not known */
+  uint64_t memory_bytes_max; /* the memory limit, or 0 if unknown */
 } shoal_member;
 
-enum { SHOAL_SHARD_FIXED = 1U }; /* a change of its home is passed over */
+enum { SHOAL_SHARD_FIXED = 1U }; /* changes to the shard's home are ignored */
 
 typedef struct shoal_shard {
-  uint32_t size;  /* sizeof(shoal_shard), the stride of a table of them */
+  uint32_t size;  /* sizeof(shoal_shard), which is also the array stride */
   uint32_t flags; /* SHOAL_SHARD_... */
-  /* The index of a member. In: where it is; SHOAL_NO_MEMBER where it needs a home, or is fixed at a host that
-   * is not in the view. Out: where it should be. */
+  /* An index into `members`. On input, the current home: SHOAL_NO_MEMBER if the shard is unassigned, or is
+   * fixed on a host that is not in the view. On output, the desired home. */
   uint32_t home;
-  uint32_t work_us; /* of its turns, and of reading its partitions; the type's mean where it is not known */
+  uint32_t work_us; /* for turns and reading partitions; the type's average if unknown */
   uint64_t memory_bytes;
-  uint64_t log_bytes; /* that a new home has to read */
+  uint64_t log_bytes; /* what a new home must read to recover the shard */
 } shoal_shard;
 
-/* Valid for the call it is passed to. */
+/* The argument of `plan`. Valid only during that call. */
 typedef struct shoal_allocation {
   uint32_t size;               /* sizeof(shoal_allocation) */
   uint32_t member_count;       /* at least 1 */
-  const shoal_member* members; /* the oldest first */
-  shoal_shard* shards;         /* by number */
+  const shoal_member* members; /* oldest first */
+  shoal_shard* shards;         /* indexed by shard number */
   uint32_t shard_count;        /* at least 1 */
   uint32_t reserved;
   shoal_bytes type;
   void* state;
-  /* Says why a shard has got another home. UTF-8; 200 bytes are kept. The last call for a shard counts. */
+  /* Records why a shard was reassigned. The reason is UTF-8, truncated to 200 bytes. The last call for a
+   * shard wins. */
   void (*explain)(void* state, uint32_t shard, shoal_bytes reason);
+  /* Sets `*shard` to the shard of an entity id. Returns UNSUPPORTED if the host does not know the type's
+   * partitioner. The struct of an older host ends before this field: check `size`. */
+  shoal_status (*shard_of)(void* state, shoal_bytes entity_id, uint32_t* shard);
 } shoal_allocation;
 
-/* A status other than OK is a failure, with its reason in `error`. */
+/* Any status other than OK is a failure, whose reason is written to `error`. */
 typedef struct shoal_strategy {
-  uint32_t size; /* sizeof(shoal_strategy), the stride of a table of them */
+  uint32_t size; /* sizeof(shoal_strategy), which is also the array stride */
   uint32_t reserved;
   const char* name; /* `[a-z][a-z0-9_-]{0,63}` */
-  /* Reads a type's `strategy_config`, and makes what `plan` gets. It refuses a setting that it does not
-   * have, and names those that it has. NULL: the strategy has no settings, and `plan` gets NULL. */
+  /* Reads a type's `strategy_config` and creates the object that `plan` receives. It should reject unknown
+   * settings and list the known ones. If NULL, the strategy has no settings and `plan` receives NULL. */
   shoal_status (*configure)(void* instance, const shoal_config* config, const shoal_writer* error,
                             void** strategy);
-  /* Frees what `configure` made. May be NULL. */
+  /* Frees the object that `configure` created. May be NULL. */
   void (*release)(void* strategy);
-  /* Sets `home` of the shards. Each that is not fixed has one afterwards. */
+  /* Sets the shards' `home` fields. Every shard that is not fixed must have a home afterwards. */
   shoal_status (*plan)(void* strategy, shoal_allocation* allocation, const shoal_writer* error);
 } shoal_strategy;
 

@@ -1,7 +1,9 @@
-/* Shoal module ABI, extension "shoal.entity/1": entity types and their turns.
+/* Shoal module ABI, extension "shoal.entity/1": entity types and their turns. A turn is one entity's
+ * handling of one message.
  *
- * All functions of a type run on the lane that owns the shard, one at a time for one entity, unless said
- * otherwise. A `shoal_turn` and everything it points to is valid only during the call it is passed to. */
+ * Unless stated otherwise, a type's functions run on the lane (worker thread) that owns the entity's
+ * shard, one at a time per entity. A `shoal_turn` and everything that it points to are valid only during
+ * the call that it is passed to. */
 #ifndef SHOAL_ABI_ENTITY_H
 #define SHOAL_ABI_ENTITY_H
 
@@ -16,7 +18,7 @@ extern "C" {
 #define SHOAL_ENTITY_ID_BYTES_MAX 1024u
 #define SHOAL_REPLY_TOKEN_BYTES_MAX 64u
 
-/* Where in an entity's life a call happens. `sdk/ABI.md` has the table of effects legal in each phase. */
+/* The life-cycle phase of a call. abi/phases.h defines which effects each phase allows. */
 typedef uint32_t shoal_phase;
 enum {
   SHOAL_PHASE_CONSTRUCT = 1,
@@ -26,7 +28,7 @@ enum {
   SHOAL_PHASE_RECEIVE_TIMEOUT = 5,
   SHOAL_PHASE_REMINDER = 6,
   SHOAL_PHASE_STOP = 7,
-  SHOAL_PHASE_APPLY = 8 /* inside `persist` and while recovering: no effect is legal */
+  SHOAL_PHASE_APPLY = 8 /* inside `persist` and during recovery; allows no effects */
 };
 
 typedef struct shoal_header {
@@ -34,40 +36,41 @@ typedef struct shoal_header {
   shoal_bytes value; /* may be null */
 } shoal_header;
 
-/* A record of a Kafka source. Borrowed. */
+/* A borrowed Kafka record. */
 typedef struct shoal_record {
   uint32_t size; /* sizeof(shoal_record) */
   int32_t partition;
   shoal_bytes topic;
   int64_t offset;
-  int64_t timestamp_ms; /* since 1970-01-01 UTC; -1 where the record has none */
+  int64_t timestamp_ms; /* since the Unix epoch; -1 if the record has no timestamp */
   shoal_bytes key;      /* may be null */
   shoal_bytes value;    /* may be null */
-  void* state;          /* the host's */
-  /* Header number `index`; NOT_FOUND past the last one. */
+  void* state;          /* private to the host */
+  /* Gets the header at the zero-based `index`. Returns NOT_FOUND if the index is out of range. */
   shoal_status (*header)(const struct shoal_record* record, uint32_t index, shoal_header* header);
-  shoal_bytes group; /* the consumer group that keeps the source's offsets; null where none does */
+  shoal_bytes group; /* the consumer group that the source commits to; may be null */
 } shoal_record;
 
-/* An id the module chose and bytes it wrote, given back unchanged: asks, timers and reminders are data. */
+/* An id and a payload that the module chooses. The host passes them back unchanged with the reply, timer
+ * or reminder. */
 typedef struct shoal_continuation {
   uint32_t id;
   uint32_t reserved;
   shoal_bytes payload; /* at most 64 KiB */
 } shoal_continuation;
 
-/* Names who waits for a reply; may be stored and used in a later turn. */
+/* Identifies a pending ask. It may be stored and used in a later turn. */
 typedef struct shoal_reply_token {
-  uint32_t token_size; /* bytes used of `bytes` */
+  uint32_t token_size; /* the number of bytes used in `bytes` */
   uint8_t bytes[SHOAL_REPLY_TOKEN_BYTES_MAX];
 } shoal_reply_token;
 
 typedef struct shoal_reply {
   uint32_t size;       /* sizeof(shoal_reply) */
-  shoal_status status; /* OK, or why there is no answer */
+  shoal_status status; /* OK, or the reason why the ask failed */
   shoal_codec codec;
   uint32_t reserved;
-  shoal_bytes body; /* of status OK: the answer; otherwise UTF-8 text */
+  shoal_bytes body; /* the reply if the status is OK; otherwise a UTF-8 error message */
 } shoal_reply;
 
 typedef struct shoal_emit {
@@ -77,18 +80,19 @@ typedef struct shoal_emit {
   shoal_bytes key;   /* may be null */
   shoal_bytes value; /* may be null */
   const shoal_header* headers;
-  int64_t timestamp_ms; /* -1: the time it is sent */
+  int64_t timestamp_ms; /* since the Unix epoch; -1 for the time of sending */
 } shoal_emit;
 
-/* shoal_message.flags. A receipt goes with `ask` only: the message is then a tell, whose receiver sees no ask
- * and cannot reply. What comes to `on_reply` is the host's receipt: OK with an empty body when the level is
- * reached, else why not. A host that cannot reach a level says UNSUPPORTED. */
+/* Values for shoal_message.flags. Receipt flags are valid only with `ask`. The receiver then sees a tell
+ * and cannot reply. Instead, the host calls `on_reply` with a receipt: OK with an empty body once the
+ * requested level is reached, or else an error. `ask` returns UNSUPPORTED if the host cannot provide the
+ * level. */
 enum {
-  SHOAL_MESSAGE_ONLY_IF_ACTIVE = 1u,    /* does not start an entity */
-  SHOAL_MESSAGE_RECEIPT_ACCEPTED = 2u,  /* the owner has taken it: it has its turn, at once or later */
-  SHOAL_MESSAGE_RECEIPT_PROCESSED = 4u, /* its turn has ended well */
-  SHOAL_MESSAGE_RECEIPT_PERSISTED = 6u, /* what its turn changed outlives the host */
-  SHOAL_MESSAGE_RECEIPT = 6u            /* the bits of the level; 0: none */
+  SHOAL_MESSAGE_ONLY_IF_ACTIVE = 1u,    /* does not activate the entity */
+  SHOAL_MESSAGE_RECEIPT_ACCEPTED = 2u,  /* the receiver's host has queued the message */
+  SHOAL_MESSAGE_RECEIPT_PROCESSED = 4u, /* its turn has succeeded */
+  SHOAL_MESSAGE_RECEIPT_PERSISTED = 6u, /* its turn's changes are committed to the journal */
+  SHOAL_MESSAGE_RECEIPT = 6u            /* the mask for the level; 0 means no receipt */
 };
 
 /* A message to an entity. */
@@ -101,72 +105,75 @@ typedef struct shoal_message {
   shoal_codec codec;
   uint32_t timeout_ms;    /* asks: 1..86,400,000; tells: 0 */
   shoal_bytes body;       /* may be null */
-  shoal_bytes request_id; /* may be null; at most 64 bytes: the receiver runs one id once */
+  shoal_bytes request_id; /* may be null; at most 64 bytes; the receiver deduplicates by it */
 } shoal_message;
 
 typedef struct shoal_timer {
   uint32_t size; /* sizeof(shoal_timer) */
   uint32_t reserved;
-  shoal_bytes name;     /* 1..255 bytes; the same name replaces the timer */
-  uint64_t delay_ms;    /* until the first time */
-  uint64_t interval_ms; /* 0: once */
+  shoal_bytes name;     /* 1..255 bytes; replaces any timer with this name */
+  uint64_t delay_ms;    /* until it first fires */
+  uint64_t interval_ms; /* 0 fires once */
   shoal_continuation continuation;
 } shoal_timer;
 
 typedef struct shoal_reminder {
   uint32_t size; /* sizeof(shoal_reminder) */
   uint32_t reserved;
-  shoal_bytes name;     /* 1..255 bytes; the same name replaces the reminder */
-  int64_t due_ms;       /* since 1970-01-01 UTC */
-  uint64_t interval_ms; /* 0: once */
+  shoal_bytes name;     /* 1..255 bytes; replaces any reminder with this name */
+  int64_t due_ms;       /* since the Unix epoch */
+  uint64_t interval_ms; /* 0 fires once */
   shoal_continuation continuation;
 } shoal_reminder;
 
 struct shoal_turn;
 
-/* Effects of a turn. Every call copies what it takes. Effects are data: they leave the host after the turn
- * has ended well, and are thrown away when it fails. [lane] */
+/* The effects that a turn can request. Every call copies its arguments. The host buffers effects, releases
+ * them after the turn succeeds, and discards them if it fails. [lane] */
 typedef struct shoal_effects {
   uint32_t size; /* sizeof(shoal_effects) */
   uint32_t reserved;
-  /* Says why this turn fails; kept with the dead letter (first 1,024 bytes). Legal in every phase. */
+  /* Sets the reason why this turn fails. The dead letter keeps its first 1,024 bytes. Allowed in every
+   * phase. */
   void (*set_error)(const struct shoal_turn* turn, shoal_bytes text);
-  /* The W3C traceparent that came with the message or record; NOT_FOUND where there is none. */
+  /* Gets the W3C traceparent of the message or record. Returns NOT_FOUND if it has none. */
   shoal_status (*traceparent)(const struct shoal_turn* turn, shoal_bytes* value);
-  /* Answers the ask of this turn. A second reply is INVALID_ARGUMENT; a turn that is no ask: NOT_FOUND. */
+  /* Replies to this turn's ask. Returns INVALID_ARGUMENT for a second reply, and NOT_FOUND if the message
+   * is not an ask. */
   shoal_status (*reply)(const struct shoal_turn* turn, const shoal_reply* reply);
   shoal_status (*reply_token)(const struct shoal_turn* turn, shoal_reply_token* token);
   shoal_status (*reply_to)(const struct shoal_turn* turn, const shoal_reply_token* token,
                            const shoal_reply* reply);
-  /* Sends a record to a sink. NOT_FOUND for an unknown sink; TOO_LARGE where the sink could never take it. */
+  /* Produces a record to a sink. Returns NOT_FOUND for an unknown sink, and TOO_LARGE if the record
+   * exceeds the sink's size limit. */
   shoal_status (*emit)(const struct shoal_turn* turn, const shoal_emit* emit);
-  /* Sends a message and waits for nothing. A tell to a durable type is reliable, unless it is only for an
-   * active entity: from a durable entity it takes effect exactly once and in order, and from the turn of a
-   * record at least once. It has at most 512 KiB (TOO_LARGE). Any other tell arrives at most once. */
+  /* Sends a message without waiting for a reply. A tell to a durable type is reliable, unless it has the
+   * flag ONLY_IF_ACTIVE: it takes effect exactly once and in order if the sender is durable, and at least
+   * once if it is sent from the turn of a record. A reliable tell is limited to 512 KiB (TOO_LARGE). Any
+   * other tell is delivered at most once. */
   shoal_status (*tell)(const struct shoal_turn* turn, const shoal_message* message);
-  /* Every ask ends in exactly one `on_reply`, which starts the entity if it is not active. The ask of a
-   * durable entity is part of its turn's log record, and survives a crash or a move. */
+  /* Sends a request. Every ask results in exactly one `on_reply`, which activates the entity if necessary.
+   * A durable entity's ask is part of its turn's log record, and survives a crash or a shard move. */
   shoal_status (*ask)(const struct shoal_turn* turn, const shoal_message* message,
                       const shoal_continuation* continuation);
-  /* Hands the message of this turn on to another entity, with its reply address. It keeps its request id
-   * unless `message` has one. */
+  /* Forwards this turn's message to another entity, which replies to the original sender. The request id
+   * is kept unless `message` has its own. */
   shoal_status (*forward)(const struct shoal_turn* turn, const shoal_message* message);
-  /* The message of this turn is refused; its record becomes a dead letter with this reason. The turn is no
-   * failure. */
+  /* Rejects this turn's message: its record becomes a dead letter with this reason. The turn does not
+   * fail. */
   shoal_status (*dead_letter)(const struct shoal_turn* turn, shoal_bytes reason);
   shoal_status (*set_timer)(const struct shoal_turn* turn, const shoal_timer* timer);
   shoal_status (*cancel_timer)(const struct shoal_turn* turn, shoal_bytes name);
-  shoal_status (*set_receive_timeout)(const struct shoal_turn* turn,
-                                      uint64_t timeout_ms); /* 0 takes it away */
-  shoal_status (*stash)(const struct shoal_turn* turn);     /* keeps the message of this turn for later */
-  shoal_status (*unstash)(const struct shoal_turn* turn);   /* runs all that was stashed, oldest first */
-  /* Records an event and runs `apply` on it before it returns. */
+  shoal_status (*set_receive_timeout)(const struct shoal_turn* turn, uint64_t timeout_ms); /* 0 cancels it */
+  shoal_status (*stash)(const struct shoal_turn* turn);   /* sets this turn's message aside */
+  shoal_status (*unstash)(const struct shoal_turn* turn); /* redelivers all stashed messages, oldest first */
+  /* Appends an event to the entity's log, and calls `apply` with it before returning. */
   shoal_status (*persist)(const struct shoal_turn* turn, uint32_t event_index, shoal_bytes event);
   shoal_status (*set_reminder)(const struct shoal_turn* turn, const shoal_reminder* reminder);
   shoal_status (*cancel_reminder)(const struct shoal_turn* turn, shoal_bytes name);
-  /* The entity leaves memory after this turn; the next message brings it back. */
+  /* Removes the entity from memory after this turn. The next message activates it again. */
   shoal_status (*passivate)(const struct shoal_turn* turn);
-  /* The entity ends after this turn; the next message makes a new incarnation. */
+  /* Stops the entity after this turn. The next message creates a new incarnation. */
   shoal_status (*stop)(const struct shoal_turn* turn);
 } shoal_effects;
 
@@ -175,18 +182,18 @@ typedef struct shoal_turn {
   uint32_t size; /* sizeof(shoal_turn) */
   shoal_phase phase;
   const shoal_effects* effects;
-  void* state;                /* the host's */
+  void* state;                /* private to the host */
   shoal_bytes entity_id;      /* 1..1024 bytes */
-  int64_t now_ns;             /* wall clock since 1970-01-01 UTC, the same for the whole turn */
-  uint64_t random;            /* 64 random bits, the same for the whole turn: seed a generator with it */
-  const shoal_record* record; /* the record that caused this turn, or NULL */
+  int64_t now_ns;             /* wall-clock time since the Unix epoch; constant during the turn */
+  uint64_t random;            /* a random seed; constant during the turn */
+  const shoal_record* record; /* the Kafka record that triggered this turn, or NULL */
   uint32_t shard;
-  uint32_t expects_reply; /* 1 in the turn of an ask */
+  uint32_t expects_reply; /* 1 if the message is an ask */
 } shoal_turn;
 
 enum {
   SHOAL_MESSAGE_TYPE_ACCEPTS_NULL = 1u
-}; /* shoal_message_type.flags: a record with a null value is legal */
+}; /* shoal_message_type.flags: accepts records with a null value */
 
 typedef struct shoal_message_type {
   uint32_t size; /* sizeof(shoal_message_type): also the stride of the table */
@@ -210,39 +217,41 @@ enum { SHOAL_EXECUTION_LANE = 0, SHOAL_EXECUTION_BLOCKING = 1 };
 typedef uint32_t shoal_stop_reason;
 enum { SHOAL_STOP_REASON_STOPPED = 1, SHOAL_STOP_REASON_PASSIVATED = 2, SHOAL_STOP_REASON_SHUTDOWN = 3 };
 
-/* One entity type. `type` is what `configure` gave, `slot` the entity's memory, owned by the host. Optional
- * functions may be NULL. A function that throws must catch in the module and return FAILED. */
+/* An entity type. In its functions, `type` is the result of `configure`, and `slot` is the entity's
+ * memory, which the host owns. Optional functions may be NULL. No exception may escape a function: catch
+ * it and return FAILED. */
 typedef struct shoal_entity_type {
   uint32_t size; /* sizeof(shoal_entity_type): also the stride of the table */
   shoal_execution execution;
   const char* name;        /* `[a-z][a-z0-9_-]{0,63}` */
   uint64_t slot_size;      /* bytes, 1..1 MiB */
   uint64_t slot_alignment; /* power of two, 1..4096 */
-  uint32_t state_version;  /* of what `save` writes; 0 where there is no `save` */
+  uint32_t state_version;  /* the version that `save` writes; 0 without `save` */
   uint32_t message_count;  /* 1..4096 */
   const shoal_message_type* messages;
-  const shoal_event_type* events; /* NULL with count 0 */
+  const shoal_event_type* events; /* NULL if event_count is 0 */
   uint32_t event_count;
   uint32_t reserved;
 
-  /* Reads the type's configuration, once a generation, before any other call. Optional: then `type` is the
-   * module's instance. [control] */
+  /* Reads the type's configuration. Called once per loaded module, before the type's other functions.
+   * Optional: without it, `type` is the module's instance. [control] */
   shoal_status (*configure)(void* instance, const shoal_config* config, const shoal_writer* error,
                             void** type);
-  /* Frees what `configure` made. Optional. [control] */
+  /* Frees the object that `configure` created. Optional. [control] */
   void (*release)(void* type);
 
-  /* Sees each record before its entity id is taken; the key may be null. OK, or DEAD_LETTER with the reason
-   * written. Optional: then every record is let through. */
+  /* Filters each record before it is routed to an entity; the key may be null. Returns OK, or writes a
+   * reason and returns DEAD_LETTER. Optional: without it, all records are accepted. */
   shoal_status (*admit)(void* type, const shoal_record* record, const shoal_writer* reason);
-  /* Makes an entity in `slot`. On failure nothing is left in it. */
+  /* Constructs an entity in `slot`. After a failure the slot must hold nothing, since `destroy` is not
+   * called. */
   shoal_status (*construct)(void* type, void* slot, const shoal_turn* turn);
   void (*destroy)(void* type, void* slot);
-  /* Runs one message. Any status but OK throws the turn's effects away; any but UNDECODABLE also the
-   * entity. */
+  /* Handles one message. Any status other than OK discards the turn's effects. Unless it is UNDECODABLE,
+   * the host also destroys the entity. */
   shoal_status (*receive)(void* type, void* slot, const shoal_turn* turn, uint32_t message_index,
                           shoal_bytes body);
-  /* The reply to an ask, or why there is none. Optional. */
+  /* Handles the outcome of an ask: a reply or an error. Optional. */
   shoal_status (*on_reply)(void* type, void* slot, const shoal_turn* turn, const shoal_reply* reply,
                            const shoal_continuation* continuation);
   shoal_status (*on_timer)(void* type, void* slot, const shoal_turn* turn, shoal_bytes name,
@@ -252,24 +261,25 @@ typedef struct shoal_entity_type {
                               const shoal_continuation* continuation); /* optional */
   /* The last turn before `destroy`. Optional. */
   shoal_status (*on_stop)(void* type, void* slot, const shoal_turn* turn, shoal_stop_reason reason);
-  /* Changes the state by one event of the given version. Optional without events. */
+  /* Applies one event of the given version to the state. Required if the type has events. */
   shoal_status (*apply)(void* type, void* slot, uint32_t event_index, uint32_t version, shoal_bytes event);
-  /* Writes the state as of `state_version`. Optional. */
+  /* Writes the state in version `state_version`. Optional. */
   shoal_status (*save)(void* type, const void* slot, const shoal_writer* writer);
   /* Reads a state of the given version into a constructed slot. Optional. */
   shoal_status (*load)(void* type, void* slot, uint32_t state_version, const shoal_reader* reader);
-  /* Writes the state for people, as one JSON value. Optional. */
+  /* Writes the state as one JSON value, for display. Optional. */
   shoal_status (*describe)(void* type, const void* slot, const shoal_writer* writer);
 
-  /* The table of a module that was built earlier may end here: see `size`. */
-  uint32_t state_version_min; /* the oldest version that `save_as` writes; 0 where there is no `save_as` */
+  /* In modules built with older headers, the struct may end here: check `size`. */
+  uint32_t state_version_min; /* the oldest version that `save_as` writes; 0 without `save_as` */
   uint32_t reserved_2;
-  /* Writes the state as an older version, from `state_version_min` to `state_version` - 1, so that an earlier
-   * build of the module can load it. Optional: without it a higher `state_version` can't be rolled back. */
+  /* Writes the state in an older version, from `state_version_min` to `state_version` - 1, so that an
+   * earlier build of the module can load it. Optional: without it, an increase of `state_version` cannot
+   * be rolled back. */
   shoal_status (*save_as)(void* type, const void* slot, uint32_t state_version, const shoal_writer* writer);
 } shoal_entity_type;
 
-/* What `get_factory("shoal.entity/1")` gives. */
+/* The result of `get_factory("shoal.entity/1")`. */
 typedef struct shoal_entity_factory {
   uint32_t size; /* sizeof(shoal_entity_factory) */
   uint32_t type_count;

@@ -1,7 +1,7 @@
-/* Shoal module ABI: the handshake of a shared library and the table of the host.
+/* Shoal module ABI: a module's entry point, and the services that the host provides to it.
  *
- * A module exports one function, `shoal_module_entry`, and nothing else. The host reads `magic`, `size` and
- * `abi` before it touches anything behind them. */
+ * A module exports exactly one symbol, `shoal_module_entry`. The host checks `magic`, `size` and `abi`
+ * before it reads any other field. */
 #ifndef SHOAL_ABI_MODULE_H
 #define SHOAL_ABI_MODULE_H
 
@@ -13,8 +13,8 @@ extern "C" {
 
 #define SHOAL_MODULE_MAGIC UINT64_C(0x454c444f4d4c4853) /* "SHLMODLE", little endian */
 
-/* The ABI's number. While the ABI is a draft the high bit is set and the low bits count drafts; a host
- * refuses every other number. Once frozen it is a plain revision. */
+/* The ABI version. While the ABI is a draft, the high bit is set, the low bits number the drafts, and a
+ * host rejects any other version. Once the ABI is frozen, this is a plain revision number. */
 #define SHOAL_ABI_DRAFT_BIT UINT32_C(0x80000000)
 #define SHOAL_ABI (SHOAL_ABI_DRAFT_BIT | UINT32_C(1))
 
@@ -26,21 +26,22 @@ enum { SHOAL_LOG_DEBUG = 1, SHOAL_LOG_INFO = 2, SHOAL_LOG_WARNING = 3, SHOAL_LOG
 typedef uint32_t shoal_metric_kind;
 enum { SHOAL_METRIC_COUNTER = 1, SHOAL_METRIC_GAUGE = 2 };
 
-/* What the host offers a loaded generation. Valid from `init` until `deinit` returns. */
+/* The host's services for a loaded module. Valid from `init` until `deinit` returns. */
 typedef struct shoal_host {
   uint32_t size; /* sizeof(shoal_host) */
   uint32_t abi;  /* SHOAL_ABI of the host */
   void* state;
-  const char* version; /* of the host, e.g. "0.1.0" */
+  const char* version; /* the host's version, such as "0.1.0" */
   shoal_allocator allocator;
-  /* Writes a line of UTF-8 to the host's log under the module's name. At most 4,096 bytes are kept.
+  /* Writes a line of UTF-8, truncated to 4,096 bytes, to the host's log under the module's name.
    * [any-thread] */
   void (*log)(void* state, shoal_log_level level, shoal_bytes text);
-  /* Names a metric, `[a-z][a-z0-9_]{0,63}`, and gives its number; the same name gives the same number. At
-   * most 64 a module (TOO_LARGE). Legal in `init` and `configure`. [control] */
+  /* Registers a metric and returns its number in `*metric`. The name must match `[a-z][a-z0-9_]{0,63}`,
+   * and the same name yields the same number. Returns TOO_LARGE beyond 64 metrics per module. Allowed only
+   * in `init` and `configure`. [control] */
   shoal_status (*register_metric)(void* state, shoal_metric_kind kind, shoal_bytes name, shoal_bytes help,
                                   uint32_t* metric);
-  /* Adds to a counter, or sets a gauge. INVALID_ARGUMENT for an unknown number. [any-thread] */
+  /* Adds to a counter or sets a gauge. Returns INVALID_ARGUMENT for an unknown metric. [any-thread] */
   shoal_status (*update_metric)(void* state, uint32_t metric, int64_t value);
 } shoal_host;
 
@@ -50,17 +51,18 @@ typedef struct shoal_module {
   uint32_t abi;           /* SHOAL_ABI the module was built with */
   const char* id;         /* `[a-z][a-z0-9_-]{0,63}` */
   const char* version;    /* free text, at most 64 bytes */
-  const char* built_with; /* compiler and standard library, for reports */
-  /* Called once before anything else. [control] On failure the reason is written to `error` and `deinit`
-   * is not called. `*instance` is handed to every later call. */
+  const char* built_with; /* the compiler and standard library, for diagnostics */
+  /* Called once, before any other function. `*instance` is passed to all later calls. On failure, it
+   * writes the reason to `error`, and `deinit` is not called. [control] */
   shoal_status (*init)(const shoal_host* host, const shoal_config* config, const shoal_writer* error,
                        void** instance);
-  /* No entity of this generation runs any more; background work of the module must end before it returns. */
+  /* Called once no entity uses this copy of the module. It must stop the module's background work before
+   * it returns. */
   shoal_status (*quiesce)(void* instance);
-  /* Frees what `init` made. Nothing is called afterwards. */
+  /* Frees the object that `init` created. This is the last call. */
   void (*deinit)(void* instance);
-  /* The table of an extension by its id with revision ("shoal.entity/1"), or NULL. Lives as long as the
-   * module. */
+  /* Returns the table of the extension with this id, such as "shoal.entity/1", or NULL. The table must be
+   * static. */
   const void* (*get_factory)(void* instance, const char* id);
 } shoal_module;
 
@@ -70,7 +72,7 @@ typedef struct shoal_module {
 #define SHOAL_EXPORT
 #endif
 
-/* The one exported function. The table is static and outlives every call. */
+/* The module's only exported function. It returns a static table. */
 SHOAL_EXPORT const shoal_module* shoal_module_entry(void);
 
 #ifdef __cplusplus

@@ -1,5 +1,5 @@
-/* Shoal module ABI: a module that keeps the offsets of sources, in a database of its own say, and so decides
- * where they begin. A source asks for it with offsets = "module:ID"; Kafka then gets no offsets of it. */
+/* Shoal module ABI, extension "shoal.offsets/1": a module that stores Kafka offsets itself, for example in
+ * its own database. A source selects it with offsets = "module:ID", and then commits no offsets to Kafka. */
 #ifndef SHOAL_ABI_OFFSETS_H
 #define SHOAL_ABI_OFFSETS_H
 
@@ -15,27 +15,29 @@ extern "C" {
 
 /* One partition of a topic. */
 typedef struct shoal_partition_offset {
-  uint32_t size; /* sizeof(shoal_partition_offset), the stride of a table of them */
+  uint32_t size; /* sizeof(shoal_partition_offset), which is also the array stride */
   int32_t partition;
-  int64_t offset; /* of the record to be read next, from 0 on; or SHOAL_OFFSET_UNKNOWN */
+  int64_t offset; /* the offset of the next record to read, or SHOAL_OFFSET_UNKNOWN */
 } shoal_partition_offset;
 
-/* Both calls come from one thread of the host that is for them only: they may wait, and the source waits with
- * them. Turns run meanwhile. A status other than OK is a failure, with its reason in `error`. [offsets] */
+/* The host calls both functions on a dedicated thread. They may block, which delays the source but not
+ * running turns. Any status other than OK is a failure, whose reason is written to `error`. [offsets] */
 typedef struct shoal_offsets_factory {
   uint32_t size; /* sizeof(shoal_offsets_factory) */
   uint32_t reserved;
-  /* Where a source begins in these partitions of a topic: sets `offset` of each, which is
-   * SHOAL_OFFSET_UNKNOWN at first; left so, the source's `start` counts. Called before any record of them is
-   * read; in a cluster for those whose shards come to this host, unless their logs or their former homes say
-   * it. After a failure it is called again, twice a second at most. */
+  /* Sets the `offset` at which the source starts reading each partition. If it is left at
+   * SHOAL_OFFSET_UNKNOWN, the source's `start` setting applies. Called before any record of these
+   * partitions is read. In a cluster, it is called for the partitions of shards that move to this host,
+   * unless the shard's log or its previous host supplies the offset. A failed call is retried at most
+   * twice per second. */
   shoal_status (*start_offsets)(void* instance, shoal_bytes source, shoal_bytes topic,
                                 shoal_partition_offset* partitions, uint32_t partition_count,
                                 const shoal_writer* error);
-  /* The host reads these partitions no more: all records before each `offset` have finished, none after it is
-   * certain to have. Called once at the end of an orderly stop, while no turn runs; in a cluster also for
-   * partitions whose shards go elsewhere, so all members need one store. A host that is killed does not call
-   * it: what has to be exact is kept by the turns themselves. */
+  /* Reports that the host has stopped reading these partitions. All records before each `offset` have been
+   * processed; later ones may or may not have been. Called once at the end of a graceful shutdown, while
+   * no turn runs. In a cluster, it is also called for the partitions of shards that move away, so all
+   * members must share one store. A killed host does not call it, so for exactly-once processing the turns
+   * must store the offsets with their data. */
   shoal_status (*released)(void* instance, shoal_bytes source, shoal_bytes topic,
                            const shoal_partition_offset* partitions, uint32_t partition_count,
                            const shoal_writer* error);

@@ -1,7 +1,7 @@
-/* Shoal module ABI: which effect is legal in which phase.
+/* Shoal module ABI: the effects that each life-cycle phase allows.
  *
- * The one table that hosts and the testkit check against: an effect called in a phase without its bit gives
- * SHOAL_STATUS_WRONG_PHASE. `set_error` and `traceparent` are legal in every phase. */
+ * Both hosts and the testkit enforce this table. An effect that is called in any other phase returns
+ * SHOAL_STATUS_WRONG_PHASE. `set_error` and `traceparent` are allowed in every phase. */
 #ifndef SHOAL_ABI_PHASES_H
 #define SHOAL_ABI_PHASES_H
 
@@ -36,13 +36,13 @@ enum {
 
 #define SHOAL_PHASE_BIT(phase) (UINT32_C(1) << (phase))
 
-/* The phases in which a message, a reply, a timer or a reminder runs: a turn proper. */
+/* The phases of ordinary turns, which handle a message, a reply, a timer or a reminder. */
 #define SHOAL_PHASES_TURN                                                              \
   (SHOAL_PHASE_BIT(SHOAL_PHASE_RECEIVE) | SHOAL_PHASE_BIT(SHOAL_PHASE_REPLY) |         \
    SHOAL_PHASE_BIT(SHOAL_PHASE_TIMER) | SHOAL_PHASE_BIT(SHOAL_PHASE_RECEIVE_TIMEOUT) | \
    SHOAL_PHASE_BIT(SHOAL_PHASE_REMINDER))
 
-/* The phases `effect` is legal in, as bits; 0 for an unknown effect. */
+/* Returns a bit mask of the phases that allow `effect`, or 0 for an unknown effect. */
 static inline uint32_t shoal_effect_phases(shoal_effect effect) {
   switch (effect) {
     case SHOAL_EFFECT_REPLY:
@@ -50,7 +50,7 @@ static inline uint32_t shoal_effect_phases(shoal_effect effect) {
     case SHOAL_EFFECT_FORWARD:
     case SHOAL_EFFECT_DEAD_LETTER:
     case SHOAL_EFFECT_STASH:
-      return SHOAL_PHASE_BIT(SHOAL_PHASE_RECEIVE); /* they speak of the turn's message */
+      return SHOAL_PHASE_BIT(SHOAL_PHASE_RECEIVE); /* these refer to the turn's message */
     case SHOAL_EFFECT_REPLY_TO:
     case SHOAL_EFFECT_EMIT:
     case SHOAL_EFFECT_TELL:

@@ -1,6 +1,6 @@
 #pragma once
-// Views between C++ and the ABI's borrowed bytes. A std::nullopt is the ABI's null, an empty view is empty
-// bytes.
+// Conversions between string views and the ABI's borrowed bytes. std::nullopt maps to null, and an empty view
+// to non-null bytes of size 0.
 
 #include <cstdint>
 #include <optional>

@@ -1,6 +1,6 @@
 #pragma once
-// AskedSettings: a table of settings that notes which of them are asked for, so that the others can be
-// refused. Not movable: the ABI points into it.
+// AskedSettings wraps a settings table and records which keys are read, so that all other keys can be
+// rejected as unknown. It is not movable, because the ABI struct points to it.
 
 #include <algorithm>
 #include <new>
@@ -17,7 +17,7 @@ namespace shoal::detail {
 
 class AskedSettings {
  public:
-  // Requires: `table` outlives the object.
+  // Requires: `table` outlives this object.
   explicit AskedSettings(const shoal_config& table)
       : table_(table), abi_{sizeof(shoal_config), 0, this, table.json, &get} {}
   AskedSettings(const AskedSettings&) = delete;
@@ -26,7 +26,7 @@ class AskedSettings {
   const shoal_config& abi() const { return abi_; }
   bool was_asked() const { return !asked_.empty(); }
 
-  // Throws ConfigError for the first setting that nobody has asked for.
+  // Throws ConfigError for the first setting that was never read.
   void refuse_others() const {
     JsonCursor in(to_view(table_.json));
     refuse_others(in, "");
@@ -50,7 +50,7 @@ class AskedSettings {
   void refuse_others(JsonCursor& in, const std::string& prefix) const {
     in.object([&](std::string_view key) {
       const std::string path = prefix + std::string(key);
-      if (has(path)) return in.pass_over();
+      if (has(path)) return in.skip();
       const auto is_inside = [&](const std::string& asked) { return asked.starts_with(path + '.'); };
       if (in.is_at_object() && std::any_of(asked_.begin(), asked_.end(), is_inside)) {
         return refuse_others(in, path + '.');

@@ -1,5 +1,6 @@
 #pragma once
-// The edge of a module: no exception passes it. Each becomes a status, and its text goes to whoever called.
+// The module boundary, which no exception may cross. Each exception becomes a status, and its message is
+// passed to the caller.
 
 #include <exception>
 #include <new>
@@ -11,7 +12,7 @@
 
 namespace shoal::detail {
 
-// Where the text of an error goes.
+// The destinations of error messages.
 inline void report(const shoal_turn* turn, std::string_view text) {
   turn->effects->set_error(turn, to_abi(text));
 }
@@ -20,7 +21,7 @@ inline void report(const shoal_writer* writer, std::string_view text) {
 }
 inline void report(const Host* host, std::string_view text) { host->log(LogLevel::error, text); }
 
-// Requires: called while an exception is handled.
+// Requires: an exception is being handled.
 template <class Receiver>
 shoal_status report_exception(const Receiver* receiver,
                               shoal_status otherwise = SHOAL_STATUS_FAILED) noexcept {
@@ -33,12 +34,12 @@ shoal_status report_exception(const Receiver* receiver,
     report(receiver, exception.what());
     return otherwise;
   } catch (...) {
-    report(receiver, "an exception that is no std::exception");
+    report(receiver, "an exception that does not derive from std::exception");
     return otherwise;
   }
 }
 
-// Runs `body`; what it throws is reported to `receiver`.
+// Runs `body`, and reports any exception to `receiver`.
 template <class Receiver, class Body>
 shoal_status guarded(const Receiver* receiver, Body&& body) noexcept {
   try {

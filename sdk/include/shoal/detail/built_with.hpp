@@ -1,5 +1,5 @@
 #pragma once
-// Which compiler and standard library a module was built with, for reports.
+// Identifies the compiler and standard library that built a module, for diagnostics.
 
 #include <version>
 

@@ -1,5 +1,5 @@
 #pragma once
-// Values through the ABI's chunked writers and readers.
+// Transfers values through the ABI's chunked writers and readers.
 
 #include <algorithm>
 #include <stdexcept>
@@ -24,7 +24,8 @@ inline shoal_status write_chunks(const shoal_writer& writer, std::string_view by
   return SHOAL_STATUS_OK;
 }
 
-// All bytes of a reader: its own chunk where there is only one, else collected in `storage`.
+// Returns all of the reader's bytes. A single chunk is returned directly; several are concatenated in
+// `storage`.
 inline std::string_view read_chunks(const shoal_reader& reader, std::string& storage) {
   const auto next = [&] {
     shoal_bytes chunk{};

@@ -1,7 +1,7 @@
 #pragma once
-// The functions of one entity type as the ABI calls them: each makes a Context, calls the behaviour, and lets
-// no exception out. `definition` is the module's description (shoal/module.hpp), `index` the type's place in
-// it.
+// The ABI functions of one entity type. Each creates a Context, calls the behaviour, and catches all
+// exceptions. `definition` is the module's definition (shoal/module.hpp), and `index` is the type's position
+// in it.
 
 #include <array>
 #include <cstddef>
@@ -18,49 +18,22 @@
 #include "shoal/context.hpp"
 #include "shoal/detail/boundary.hpp"
 #include "shoal/detail/chunks.hpp"
+#include "shoal/detail/entity_storage.hpp"
 #include "shoal/detail/json_writer.hpp"
 #include "shoal/detail/module_instance.hpp"
 #include "shoal/detail/preserved_fields.hpp"
 #include "shoal/detail/printable.hpp"
+#include "shoal/detail/unlisted_members.hpp"
 #include "shoal/entity.hpp"
 
 namespace shoal::detail {
 
-// Braces make an aggregate with every compiler; what is_constructible says of one differs.
+// Uses braces, because compilers disagree on whether is_constructible covers aggregate initialization.
 template <class Message>
 concept MadeOfText = requires(std::string_view text) { Message{text}; };
 
-template <class Behaviour>
-struct SettingsOf {
-  using type = std::tuple<>;
-};
-template <class Behaviour>
-  requires(Configures<Behaviour> &&
-           !std::is_void_v<decltype(Behaviour::configure(std::declval<const Config&>()))>)
-struct SettingsOf<Behaviour> {
-  using type = decltype(Behaviour::configure(std::declval<const Config&>()));
-};
-
-// The object that `configure` makes and `release` frees.
-template <class Behaviour>
-struct TypeInstance : TypeInfo {
-  using Settings = typename SettingsOf<Behaviour>::type;
-  std::optional<Settings> made_settings;
-};
-
-// What the host's slot holds.
-template <class Behaviour, bool has_state>
-struct EntitySlot {
-  Behaviour behaviour;
-};
-template <class Behaviour>
-struct EntitySlot<Behaviour, true> {
-  Behaviour behaviour;
-  std::unique_ptr<PreservedFields> preserved{};  // null where the loaded state had no unknown field
-};
-
-// Reads an event, or a state for `migrate`. Neither is written back, so an unknown field would be lost with
-// the next checkpoint: it is an error.
+// Decodes an event, or a state for `migrate`. Unknown fields are errors, because neither is written back, so
+// the next checkpoint would lose them.
 template <class T>
 T decode_stored(const Codec& codec, std::string_view bytes) {
   T value{};
@@ -72,7 +45,23 @@ T decode_stored(const Codec& codec, std::string_view bytes) {
   return value;
 }
 
-// Whether all that the type receives and sends has the codec `codec`.
+// A host only warns, because it must go on loading modules that leave members out on purpose.
+inline void report_unlisted_member(const Host& host, std::string_view type, std::string_view name) {
+  if (name.empty()) return;
+  const std::string text =
+      "type '" + std::string(type) + "': " + std::string(name) +
+      " has a member that is not saved: add it to SHOAL_FIELDS, or to SHOAL_TRANSIENT if "
+      "that is intended";
+  if (host.version() == testkit_version) throw std::logic_error(text);
+  host.log(LogLevel::warning, text);
+}
+
+template <class Current, class... Older>
+constexpr std::string_view event_with_unlisted_member(EventStructs<Current, Older...>) {
+  return struct_with_unlisted_member<Current>();
+}
+
+// True if all of the type's messages use `codec`.
 template <class Entity>
 consteval bool has_one_codec(const Entity& entity, const Codec& codec) {
   for (const MessageEntry& message : entity.messages) {
@@ -92,21 +81,23 @@ struct EntityFunctions {
   static constexpr const Codec* send_codec =
       entity.send_codec ? *entity.send_codec : entity.messages.front().codec;
   static constexpr const Codec* state_codec = entity.state_codec ? *entity.state_codec : send_codec;
-  // A saved state has to be read by later versions, whose messages may stand in another order.
+  // The state's codec must not depend on the order of the messages, which a later version may change.
   static_assert(!Described<Behaviour> || entity.state_codec || has_one_codec(entity, *send_codec),
-                "this type receives or sends in several codecs: name the one of its saved state, "
-                ".state(codec); shoal::raw saves none");
+                "this type uses several codecs: choose one for its saved state with .state(codec), or "
+                ".state(shoal::raw) to save nothing");
   static constexpr bool has_state = Described<Behaviour> && state_codec->id != SHOAL_CODEC_BYTES;
   static constexpr std::uint32_t state_version = has_state ? 1 + Entity::OlderStates::size : 0;
   static constexpr std::uint32_t state_version_min =
       has_state ? state_version - revertible_count<Behaviour>(typename Entity::OlderStates{}) : 0;
 
   using Slot = EntitySlot<Behaviour, has_state>;
-  static_assert(sizeof(Slot) <= 1024 * 1024,
-                "an entity's object takes at most 1 MiB, less a pointer where it has a state");
+  static_assert(
+      sizeof(Slot) <= 1024 * 1024,
+      "a behaviour's size must not exceed 1 MiB, including one pointer that the SDK adds if it saves state");
 
   static const TypeInfo& info(void* type) { return *static_cast<const Instance*>(type); }
-  // Every call that may change the behaviour gets it here, and so sees what the previous one has reset.
+  // All mutating calls go through here, which discards the unknown fields of structs that the previous call
+  // reset.
   static Behaviour& behaviour(void* slot) {
     Slot& held = *static_cast<Slot*>(slot);
     if constexpr (has_state) {
@@ -117,11 +108,22 @@ struct EntityFunctions {
   }
   static const Behaviour& behaviour(const void* slot) { return static_cast<const Slot*>(slot)->behaviour; }
 
+  template <class... Events>
+  static constexpr std::string_view first_unlisted(Types<Events...>) {
+    std::string_view found;
+    if constexpr (has_state) found = struct_with_unlisted_member<Behaviour>();
+    ((found = found.empty() ? event_with_unlisted_member(Events{}) : found), ...);
+    return found;
+  }
+
   static shoal_status configure(void* module, const shoal_config* config, const shoal_writer* error,
                                 void** type) noexcept {
     return guarded(error, [&] {
       auto& owner = *static_cast<ModuleInfo*>(module);
+      constexpr std::string_view unlisted = first_unlisted(typename Entity::Events{});
+      report_unlisted_member(owner.host, entity.name, unlisted);
       auto instance = std::make_unique<Instance>();
+      instance->name = entity.name;
       instance->codec = send_codec;
       instance->messages = entity.messages;
       instance->events = entity.events;
@@ -185,7 +187,7 @@ struct EntityFunctions {
       return Message{to_view(body)};
     } else {
       Message message{};
-      // A question without parameters may come without a body; a record may not.
+      // A tell or an ask without required fields may omit its body. A record may not.
       if (Described<Message> && body.size == 0 && turn.record == nullptr) {
         read_no_body(ValueSlot::of(message));
       } else {
@@ -287,7 +289,7 @@ struct EntityFunctions {
     }
   }
 
-  // Runs the one `body` of `version`, of structs that stand newest first.
+  // Calls `body` with the struct of the given version. `Structs` are ordered newest first.
   template <class... Structs, class Body>
   static void with_version(std::uint32_t version, Types<Structs...>, Body&& body) {
     std::uint32_t candidate = sizeof...(Structs);
@@ -348,9 +350,9 @@ struct EntityFunctions {
     if (source.preserved != nullptr) {
       const std::string path = first_preserved(source.behaviour, *source.preserved);
       if (!path.empty()) {
-        throw EncodeError(
-            "field '" + printable(path, path.size()) +
-            "': the struct has no such field, so `revert` would lose it (SHOAL_REMOVED drops it)");
+        throw EncodeError("field '" + printable(path, path.size()) +
+                          "': the struct has no such field, so `revert` would lose it (list it in "
+                          "SHOAL_REMOVED to drop it)");
       }
     }
     with_version(version, structs, [&]<class State>() {
@@ -399,7 +401,7 @@ struct EntityFunctions {
     });
   }
 
-  // These calls have no turn to leave an error in: the log gets it.
+  // These calls have no turn to report an error to, so they log it.
   template <class Body>
   static shoal_status state_call(void* type, const char* what, Body&& body) noexcept {
     const Host* host = info(type).host;
@@ -440,7 +442,7 @@ struct EntityFunctions {
 
   static constexpr shoal_entity_type table() {
     static_assert(Entity::Messages::size > 0,
-                  "an entity type has at least one message: .on<Message>(name, codec)");
+                  "an entity type needs at least one message: .on<Message>(name, codec)");
     shoal_entity_type type{};
     type.size = sizeof(type);
     type.execution = entity.execution;

@@ -1,7 +1,6 @@
 #pragma once
-// SHOAL_DETAIL_FOR_EACH(macro, context, a, b, …): macro(context, a), macro(context, b), … with commas
-// between, for up to 64 arguments. The preprocessor does not recurse, so each level below rescans its text
-// four times.
+// SHOAL_DETAIL_FOR_EACH(macro, context, a, b, …) expands to macro(context, a), macro(context, b), … for up to
+// 64 arguments. The preprocessor cannot recurse, so the nested EXPAND macros force repeated rescans.
 
 #define SHOAL_DETAIL_PARENTHESES ()
 
@@ -21,3 +20,12 @@
   macro(context, first)                                        \
       __VA_OPT__(, SHOAL_DETAIL_FOR_EACH_AGAIN SHOAL_DETAIL_PARENTHESES(macro, context, __VA_ARGS__))
 #define SHOAL_DETAIL_FOR_EACH_AGAIN() SHOAL_DETAIL_FOR_EACH_STEP
+
+// An item is either `member` or `(member, "name")`. A function-like macro in front of the item expands only
+// for the second form, which shifts the argument that SHOAL_DETAIL_SECOND selects.
+#define SHOAL_DETAIL_MEMBER_OF(item) SHOAL_DETAIL_SECOND(SHOAL_DETAIL_GIVEN_MEMBER item, item, ~)
+#define SHOAL_DETAIL_NAME_OF(item) SHOAL_DETAIL_SECOND(SHOAL_DETAIL_GIVEN_NAME item, #item, ~)
+#define SHOAL_DETAIL_GIVEN_MEMBER(member, name) ~, member
+#define SHOAL_DETAIL_GIVEN_NAME(member, name) ~, name
+#define SHOAL_DETAIL_SECOND(...) SHOAL_DETAIL_SECOND_OF(__VA_ARGS__)
+#define SHOAL_DETAIL_SECOND_OF(first, second, ...) second

@@ -1,6 +1,6 @@
 #pragma once
-// JsonCursor: reads a JSON text value by value, for a caller that knows what comes next. It needs the
-// standard library only. Each function throws DecodeError, which names the field and the position.
+// JsonCursor is a pull parser for callers that know the structure of the JSON text. It depends only on the
+// standard library. Its functions throw a DecodeError that names the field and the byte offset.
 
 #include <charconv>
 #include <cstddef>
@@ -17,10 +17,10 @@ namespace shoal::detail {
 
 class JsonCursor {
  public:
-  // Requires: `text` outlives it.
+  // Requires: `text` outlives this object.
   explicit JsonCursor(std::string_view text) : text_(text), rest_(text) {}
 
-  // Calls `field(std::string_view key)`, which reads the value or passes over it.
+  // Calls `field(std::string_view key)` for each member. The callback must read or skip the value.
   template <class Field>
   void object(Field&& field) {
     if (!take("{")) fail("expected an object");
@@ -35,7 +35,7 @@ class JsonCursor {
     if (!take("}")) fail("expected ',' or '}'");
   }
 
-  // Calls `element(std::size_t index)`, which reads the value.
+  // Calls `element(std::size_t index)` for each element. The callback must read the value.
   template <class Element>
   void array(std::size_t count_max, Element&& element) {
     if (!take("[")) fail("expected an array");
@@ -55,7 +55,7 @@ class JsonCursor {
     const std::string_view digits = token(JsonGrammar::number(JsonGrammar::space(rest_)));
     const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), value);
     if (error == std::errc{} && end == digits.data() + digits.size()) return;
-    fail("expected a whole number from 0 to " + std::to_string(std::numeric_limits<Natural>::max()));
+    fail("expected an integer from 0 to " + std::to_string(std::numeric_limits<Natural>::max()));
   }
 
   bool boolean() {
@@ -78,20 +78,24 @@ class JsonCursor {
     }
   }
 
-  // Takes the null that comes next, if one does.
+  // Consumes the next value if it is null.
   bool null() { return take("null"); }
   bool is_at_object() const { return JsonGrammar::space(rest_).starts_with('{'); }
 
-  void pass_over() {
-    if (token(JsonGrammar::value(rest_, 32)).empty()) fail("expected a JSON value of at most 32 levels");
+  // Consumes any value, and returns its JSON text.
+  std::string_view value() {
+    const std::string_view text = token(JsonGrammar::value(rest_, 32));
+    if (text.empty()) fail("expected a JSON value of at most 32 levels");
+    return text;
   }
+  void skip() { value(); }
 
   void end() {
     rest_ = JsonGrammar::space(rest_);
     if (!rest_.empty()) fail("expected the end of the text");
   }
 
-  // The cursor is of no use afterwards.
+  // The cursor is unusable afterwards.
   [[noreturn]] void fail(const std::string& reason) const {
     std::string path;
     for (const Step& step : path_) {
@@ -116,11 +120,12 @@ class JsonCursor {
     return true;
   }
 
-  // Takes what JsonGrammar has passed over. Empty where that has failed.
-  std::string_view token(std::string_view behind) {
-    if (behind.data() == nullptr) return "";
-    const std::string_view token = JsonGrammar::space(rest_.substr(0, rest_.size() - behind.size()));
-    rest_ = behind;
+  // Consumes and returns the text before `remainder`, a result of JsonGrammar. Returns an empty view if
+  // JsonGrammar failed.
+  std::string_view token(std::string_view remainder) {
+    if (remainder.data() == nullptr) return "";
+    const std::string_view token = JsonGrammar::space(rest_.substr(0, rest_.size() - remainder.size()));
+    rest_ = remainder;
     return token;
   }
 
@@ -131,7 +136,7 @@ class JsonCursor {
     return unit;
   }
 
-  // Takes the escape that `text` starts with. Half of a surrogate pair becomes U+FFFD.
+  // Consumes the escape sequence at the start of `text`. An unpaired surrogate becomes U+FFFD.
   static std::uint32_t unescape(std::string_view& text) {
     if (text[1] != 'u') {
       const char plain = "\"\\/\b\f\n\r\t"[std::string_view("\"\\/bfnrt").find(text[1])];

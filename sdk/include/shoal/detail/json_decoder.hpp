@@ -1,5 +1,5 @@
 #pragma once
-// The decoder of shoal::json, on top of nlohmann's parser.
+// The decoder of shoal::json, built on nlohmann's SAX parser.
 
 #include <cstddef>
 #include <cstdint>
@@ -13,7 +13,7 @@
 
 namespace shoal::detail {
 
-// Hands the events of nlohmann's parser to a ValueReader. The names are the parser's.
+// Passes the parser's events to a ValueReader. The parser dictates the function names.
 class JsonEvents {
  public:
   JsonEvents(ValueReader& reader, JsonText& text) : reader_(reader), text_(text) {}
@@ -30,19 +30,19 @@ class JsonEvents {
     return reader_.value({.kind = EventKind::real, .real = value});
   }
   bool string(const std::string& value) { return reader_.value({.kind = EventKind::text, .text = value}); }
-  bool binary(const nlohmann::json::binary_t&) { return false; }  // JSON text has none
+  bool binary(const nlohmann::json::binary_t&) { return false; }  // never occurs in JSON
   bool start_object(std::size_t) { return reader_.value({.kind = EventKind::object}); }
   bool key(const std::string& name) {
     if (!reader_.key(name)) return false;
     if (reader_.wants_value()) return true;
-    const std::string_view value = text_.pass_over_value(depth_max - reader_.depth());
+    const std::string_view value = text_.skip_value(depth_max - reader_.depth());
     return !reader_.preserves_value() || reader_.preserve(value);
   }
   bool end_object() { return reader_.end(); }
   bool start_array(std::size_t) { return reader_.value({.kind = EventKind::array}); }
   bool end_array() { return reader_.end(); }
 
-  // Only the kind of fault: the parser quotes what it read.
+  // Keeps only the kind of error, because the parser's message quotes the input.
   bool parse_error(std::size_t, const std::string&, const nlohmann::json::exception& exception) {
     std::string_view text = exception.what();
     text = text.substr(0, text.find("; last read: "));
@@ -69,7 +69,7 @@ void decode_json(std::string_view text, const ValueSlot& value, const ReadOption
   JsonText input(text);
   JsonEvents events(reader, input);
   const bool parsed = nlohmann::json::sax_parse(input.begin(), JsonText::end(), &events);
-  // The parser takes a NUL for the end, whatever follows.
+  // The parser treats a NUL as the end of the input, even if more follows.
   const bool whole = parsed && text[input.offset() - 1] != '\0';
   if (whole) return;
   throw DecodeError((parsed ? "not JSON: a NUL character" : events.error()) + " (at byte " +

@@ -1,7 +1,7 @@
 #pragma once
-// JsonText: the text that a JSON parser reads, character by character. A value that nobody wants is taken out
-// of it: such a value has to be JSON by the grammar of RFC 8259 and no more, so that neither half of a
-// surrogate pair nor a number beyond any double is in the way there.
+// JsonText feeds characters to the JSON parser, and can hide the values of unknown fields from it. A hidden
+// value only has to match the grammar of RFC 8259, so an unpaired surrogate or a number that overflows a
+// double is not an error there.
 
 #include <cstddef>
 #include <cstdint>
@@ -13,8 +13,8 @@
 
 namespace shoal::detail {
 
-// Passes over JSON by its grammar alone. Each function gives what is left of `text` behind what it passes
-// over, or a view without data where that is not there.
+// Skips JSON tokens, checking only their syntax. Each function returns the rest of `text` after the token, or
+// a view with a null data pointer if the token is malformed.
 struct JsonGrammar {
   static constexpr std::string_view none{};
 
@@ -51,9 +51,9 @@ struct JsonGrammar {
     return digits(text);
   }
 
-  // `levels`: of arrays and objects, at most 32.
+  // `levels` is the maximum nesting depth, at most 32.
   static std::string_view value(std::string_view text, unsigned levels) {
-    std::uint32_t objects = 0;  // a bit a level: it is an object
+    std::uint32_t objects = 0;  // one bit per level, set for an object
     unsigned depth = 0;
     do {
       text = space(text);
@@ -112,8 +112,8 @@ struct JsonGrammar {
 
 class JsonText {
  public:
-  // The parser keeps one of them, the last that was made: the text finds its place there, so that a character
-  // costs nothing more than in a plain string.
+  // The parser uses only the most recently created copy. JsonText reads its position from that copy, so
+  // advancing costs no more than with a plain pointer.
   class Iterator {
    public:
     using iterator_category = std::input_iterator_tag;
@@ -122,7 +122,7 @@ class JsonText {
     using pointer = const char*;
     using reference = const char&;
 
-    Iterator() = default;  // the end
+    Iterator() = default;  // the end iterator
     Iterator(JsonText& text, std::string_view rest)
         : at_(rest.data()), end_(rest.data() + rest.size()), text_(&text) {
       text.reader_ = this;
@@ -141,20 +141,20 @@ class JsonText {
       return *this;
     }
     void operator++(int) { ++at_; }
-    // Requires: the other one is the end, which is all that a parser compares with.
+    // Requires: the right operand is the end iterator. The parser makes no other comparison.
     friend bool operator==(const Iterator& one, const Iterator&) { return one.has_ended(); }
 
    private:
     friend class JsonText;
 
-    bool has_ended() const { return at_ == end_ && !text_->go_on(); }
+    bool has_ended() const { return at_ == end_ && !text_->resume(); }
 
     const char* at_ = nullptr;
     const char* end_ = nullptr;
     JsonText* text_ = nullptr;
   };
 
-  // Requires: `text` outlives it.
+  // Requires: `text` outlives this object.
   explicit JsonText(std::string_view text) : text_(text) {}
   JsonText(const JsonText&) = delete;
   JsonText& operator=(const JsonText&) = delete;
@@ -162,32 +162,32 @@ class JsonText {
   Iterator begin() { return {*this, text_}; }
   static Iterator end() { return {}; }
 
-  // So many characters have been read.
+  // The number of characters consumed so far.
   std::size_t offset() const {
-    if (behind_ != nullptr) return static_cast<std::size_t>(behind_ - text_.data());
+    if (resume_at_ != nullptr) return static_cast<std::size_t>(resume_at_ - text_.data());
     return reader_ == nullptr ? offset_ : static_cast<std::size_t>(reader_->at_ - text_.data());
   }
 
-  // Instead of the value that follows, the parser reads null. What is no JSON, or nests deeper than `levels`,
-  // is left for the parser to refuse. Returns the value's text, which is empty in that case. Requires: the
-  // parser has read a key up to its last quote.
-  std::string_view pass_over_value(unsigned levels) {
+  // Makes the parser read null instead of the next value, and returns the text of that value. If the value is
+  // malformed or nested deeper than `levels`, returns an empty view and lets the parser reject it.
+  // Requires: the parser has just read the closing quote of a key.
+  std::string_view skip_value(unsigned levels) {
     constexpr std::string_view instead = ":null";
     if (reader_ == nullptr) return {};
     const std::string_view value = JsonGrammar::sign(JsonGrammar::space(text_.substr(offset())), ':');
     const std::string_view rest = JsonGrammar::value(value, levels);
     if (rest.data() == nullptr) return {};
-    behind_ = rest.data();
+    resume_at_ = rest.data();
     reader_->at_ = instead.data();
     reader_->end_ = instead.data() + instead.size();
     return JsonGrammar::space(value.substr(0, value.size() - rest.size()));
   }
 
  private:
-  // Goes on behind the value that was passed over. False at the end of the text.
-  [[gnu::noinline, gnu::cold]] bool go_on() {
-    if (behind_ == nullptr) return false;
-    reader_->at_ = std::exchange(behind_, nullptr);
+  // Continues after the skipped value. Returns false at the end of the text.
+  [[gnu::noinline, gnu::cold]] bool resume() {
+    if (resume_at_ == nullptr) return false;
+    reader_->at_ = std::exchange(resume_at_, nullptr);
     reader_->end_ = text_.data() + text_.size();
     return reader_->at_ != reader_->end_;
   }
@@ -198,8 +198,8 @@ class JsonText {
 
   std::string_view text_;
   Iterator* reader_ = nullptr;
-  const char* behind_ = nullptr;  // while the parser reads what stands for a value
-  std::size_t offset_ = 0;        // when the parser had ended
+  const char* resume_at_ = nullptr;  // the end of the skipped value, while the parser reads its substitute
+  std::size_t offset_ = 0;           // the final offset, once the parser has finished
 };
 
 }  // namespace shoal::detail

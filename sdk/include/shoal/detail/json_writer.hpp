@@ -1,5 +1,5 @@
 #pragma once
-// Writes a value as JSON text. It needs the standard library only, so that `describe` works in every module.
+// Writes a value as JSON. It depends only on the standard library, so `describe` works in every module.
 
 #include <charconv>
 #include <cmath>
@@ -14,10 +14,10 @@
 
 namespace shoal::detail {
 
-// The writer's answer to text that is not UTF-8, and to numbers that JSON does not have.
+// How the writer treats invalid UTF-8, NaN and infinity.
 enum class Unwritable {
-  refuse,   // EncodeError, for what programs read
-  replace,  // U+FFFD and null, for what people read
+  refuse,   // throws EncodeError; for output that programs read
+  replace,  // writes U+FFFD or null; for output that people read
 };
 
 class JsonWriter final : public ValueWriter {
@@ -54,7 +54,7 @@ class JsonWriter final : public ValueWriter {
   }
 
  private:
-  // The longest shortest form of a double is 24 characters.
+  // The shortest round-trip form of a double has at most 24 characters.
   static constexpr std::size_t number_bytes_max = 32;
 
   void separate() {
@@ -85,14 +85,14 @@ class JsonWriter final : public ValueWriter {
     put({digits, static_cast<std::size_t>(result.ptr - digits)});
   }
 
-  // Whole numbers print as whole numbers: 1400, not 1400.0 and not 1.4e+03. Fractions, and what passes 64
-  // bits, print with the fewest digits that read back as the same number.
+  // Integral values are written as integers: 1400, not 1400.0 or 1.4e+03. Fractions and values beyond 64 bits
+  // use the shortest form that round-trips.
   template <class Number>
   void fraction(Number value) {
     constexpr Number integer_end = 9223372036854775808.0F;  // 2^63
     if (!std::isfinite(value)) {
       if (unwritable_ == Unwritable::refuse)
-        throw EncodeError(named("JSON has no number that is not finite"));
+        throw EncodeError(named("JSON cannot represent NaN or infinity"));
       null();
     } else if (std::fabs(value) < integer_end && std::trunc(value) == value) {
       number(static_cast<std::int64_t>(value));
@@ -160,7 +160,7 @@ class JsonWriter final : public ValueWriter {
 
   Buffer& out_;
   Unwritable unwritable_;
-  std::string_view field_;  // the last one, for errors
+  std::string_view field_;  // the most recent field name, for error messages
   bool comma_due_ = false;
 };
 

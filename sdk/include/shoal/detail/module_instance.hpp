@@ -1,5 +1,5 @@
 #pragma once
-// ModuleInstance: the object that `init` of a module makes and `deinit` frees.
+// ModuleInstance is the object that a module's `init` creates and its `deinit` destroys.
 
 #include <memory>
 
@@ -15,7 +15,7 @@ struct ModuleInfo {
   Tagged shared;
 };
 
-// `Shared` is the struct of shoal::shared, or void.
+// `Shared` is the type passed to shoal::shared, or void.
 template <class Shared>
 struct ModuleInstance : ModuleInfo {
   using ModuleInfo::ModuleInfo;

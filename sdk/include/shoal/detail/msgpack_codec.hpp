@@ -1,5 +1,5 @@
 #pragma once
-// The encoder and the decoder of shoal::msgpack, on top of msgpack-c.
+// The encoder and decoder of shoal::msgpack, built on msgpack-c.
 
 #include <cstddef>
 #include <cstdint>
@@ -15,7 +15,7 @@
 
 namespace shoal::detail {
 
-// Hands the events of msgpack-c's parser to a ValueReader. The names are the parser's.
+// Passes the parser's events to a ValueReader. The parser dictates the function names.
 class MsgpackEvents : public ::msgpack::null_visitor {
  public:
   MsgpackEvents(ValueReader& reader, std::string_view bytes)
@@ -26,7 +26,7 @@ class MsgpackEvents : public ::msgpack::null_visitor {
   bool visit_positive_integer(std::uint64_t value) {
     return event({.kind = EventKind::natural, .natural = value});
   }
-  // The parser reports int8..int64 here whatever their sign.
+  // The parser reports all signed integer formats here, even for positive values.
   bool visit_negative_integer(std::int64_t value) {
     return event({.kind = EventKind::integer, .integer = value});
   }
@@ -59,24 +59,22 @@ class MsgpackEvents : public ::msgpack::null_visitor {
     return true;
   }
 
-  void parse_error(std::size_t, std::size_t) {
-    syntax_error_ = "not MessagePack: a byte that starts no value";
-  }
-  void insufficient_bytes(std::size_t, std::size_t) { syntax_error_ = "the bytes end within the value"; }
+  void parse_error(std::size_t, std::size_t) { syntax_error_ = "not MessagePack: invalid type byte"; }
+  void insufficient_bytes(std::size_t, std::size_t) { syntax_error_ = "unexpected end of input"; }
 
   std::string error() const { return reader_.failed() ? reader_.error() : std::string(syntax_error_); }
 
  private:
-  // Each element is at least one byte, the bytes of a string come on top, and nothing is shared: what is
-  // declared in all never passes the size of the input.
+  // Every element occupies at least one byte, plus its content if it is a string. So the sum of all declared
+  // sizes cannot exceed the size of valid input.
   bool claim(std::uint64_t bytes) {
-    if (bytes > unclaimed_bytes_) return reader_.fail("more is declared than bytes are left");
+    if (bytes > unclaimed_bytes_) return reader_.fail("a declared size exceeds the remaining input");
     unclaimed_bytes_ -= static_cast<std::size_t>(bytes);
     return true;
   }
 
-  // The parser reports no positions, but a name that is not empty points into the input, and its value
-  // follows it.
+  // The parser does not report positions, but a non-empty name points into the input, and its value follows
+  // it.
   bool key(std::string_view name) {
     if (!reader_.key(name)) return false;
     if (!reader_.preserves_value()) return true;
@@ -89,7 +87,7 @@ class MsgpackEvents : public ::msgpack::null_visitor {
   }
 
   bool event(const Event& found) {
-    if (in_key_) return reader_.fail("a key that is no string");
+    if (in_key_) return reader_.fail("a map key is not a string");
     return reader_.value(found);
   }
 
@@ -107,7 +105,7 @@ void decode_msgpack(std::string_view bytes, const ValueSlot& value, const ReadOp
   std::size_t offset = 0;
   const bool parsed = ::msgpack::parse(bytes.data(), bytes.size(), offset, events);
   if (parsed && offset == bytes.size()) return;
-  const std::string reason = parsed ? "bytes follow the value" : events.error();
+  const std::string reason = parsed ? "trailing bytes after the value" : events.error();
   throw DecodeError(reason + " (at byte " + std::to_string(offset) + " of " + std::to_string(bytes.size()) +
                     ")");
 }
@@ -137,8 +135,7 @@ class MsgpackWriter final : public ValueWriter {
   }
 
   static std::uint32_t length(std::size_t size) {
-    if (size > UINT32_MAX)
-      throw EncodeError("MessagePack counts no more than 4,294,967,295 elements or bytes");
+    if (size > UINT32_MAX) throw EncodeError("MessagePack supports at most 4,294,967,295 elements or bytes");
     return static_cast<std::uint32_t>(size);
   }
 

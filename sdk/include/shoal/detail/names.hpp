@@ -1,6 +1,6 @@
 #pragma once
-// The ABI's rules for names. The `check_` functions run while a module is compiled: a throw in them is a
-// compile error with its text.
+// The ABI's naming rules. The `check_` functions run at compile time, where a throw becomes a compile error
+// that shows its text.
 
 #include <cstddef>
 #include <cstdint>
@@ -14,7 +14,7 @@ constexpr bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
 inline constexpr std::size_t name_bytes_max = 64;
 
-// A letter, then letters, digits and `marks`.
+// A letter followed by letters, digits and characters from `marks`.
 constexpr bool is_name(std::string_view name, bool (*is_its_letter)(char), std::string_view marks) {
   if (name.empty() || name.size() > name_bytes_max || !is_its_letter(name[0])) return false;
   for (const char c : name) {
@@ -23,9 +23,9 @@ constexpr bool is_name(std::string_view name, bool (*is_its_letter)(char), std::
   return true;
 }
 
-// Also of modules and strategies.
+// Also applies to modules and strategies.
 constexpr bool is_type_name(std::string_view name) { return is_name(name, is_lower, "_-"); }
-// Also of events.
+// Also applies to events.
 constexpr bool is_message_name(std::string_view name) { return is_name(name, is_letter, "_.-"); }
 constexpr bool is_metric_name(std::string_view name) { return is_name(name, is_lower, "_"); }
 
@@ -40,11 +40,11 @@ consteval void check_message_name(std::string_view name) {
 template <class Entries>
 consteval void check_distinct(const Entries& entries, std::string_view name) {
   for (const auto& entry : entries) {
-    if (std::string_view(entry.name) == name) throw "the name is taken";
+    if (std::string_view(entry.name) == name) throw "the type already has a message or event with this name";
   }
 }
 
-// A journal names events by these numbers.
+// The journal identifies events by these numbers.
 template <class Entries>
 consteval void check_distinct_numbers(const Entries& entries, std::uint32_t number) {
   for (const auto& entry : entries) {

@@ -1,5 +1,5 @@
 #pragma once
-// The functions of shoal.offsets/1 for a module's shared object.
+// Implements the ABI extension shoal.offsets/1 on top of a module's shared object.
 
 #include <cstdint>
 #include <vector>
@@ -12,7 +12,7 @@
 
 namespace shoal::detail {
 
-// Element `index` of a table whose elements may be larger than this header's.
+// Uses the element's `size` as the stride, because a newer host may pass larger elements.
 template <class Byte, class Element>
 Element& partition_at(Element* table, std::uint32_t index) {
   return *reinterpret_cast<Element*>(reinterpret_cast<Byte*>(table) + std::uint64_t{index} * table->size);
@@ -28,10 +28,10 @@ inline std::vector<PartitionOffset> copy_of(const shoal_partition_offset* table,
   return partitions;
 }
 
-template <KeepsOffsets Keeper>
+template <StoresOffsets Store>
 struct OffsetsFunctions {
-  static Keeper& of(void* instance) {
-    return *static_cast<ModuleInstance<Keeper>&>(*static_cast<ModuleInfo*>(instance)).object;
+  static Store& of(void* instance) {
+    return *static_cast<ModuleInstance<Store>&>(*static_cast<ModuleInfo*>(instance)).object;
   }
 
   static shoal_status start_offsets(void* instance, shoal_bytes source, shoal_bytes topic,

@@ -1,11 +1,12 @@
 #pragma once
-// PreservedFields: the fields of a saved state that its struct does not have, which a newer module has
-// written. They are written back byte for byte, after the fields that the struct has.
+// PreservedFields holds the fields of a saved state that the struct does not have, because a newer module
+// wrote them. Saving writes them back byte for byte, after the known fields.
 //
-// They are stored beside the entity's object and are identified by their path, so the module's structs stay
-// plain aggregates. Elements of lists and maps have no stable path, and so have no preserved fields.
+// They are stored next to the entity's object and identified by their paths, so the module's structs remain
+// plain aggregates. Elements of lists and maps have no stable path, so their unknown fields cannot be
+// preserved.
 //
-// Bounds: the state from which they were read.
+// Their size is bounded by that of the state from which they were read.
 
 #include <algorithm>
 #include <string>
@@ -21,17 +22,17 @@ namespace shoal::detail {
 struct PreservedFields {
   struct Value {
     std::string name;
-    std::string bytes;  // in the codec of the state
+    std::string bytes;  // encoded with the state's codec
   };
 
   bool empty() const { return values.empty() && nested.empty(); }
 
-  std::string_view field;  // the field of the enclosing struct that holds this one; has static storage
+  std::string_view field;  // this struct's field name in its parent; has static storage duration
   std::vector<Value> values;
   std::vector<PreservedFields> nested;
 };
 
-// Null where the struct in `field` has no unknown fields.
+// Returns null if the struct in `field` has no unknown fields.
 template <class Preserved>
 Preserved* find_nested(Preserved& preserved, std::string_view field) {
   for (auto& nested : preserved.nested) {
@@ -40,7 +41,8 @@ Preserved* find_nested(Preserved& preserved, std::string_view field) {
   return nullptr;
 }
 
-// Discards the unknown fields of optional structs that were reset: they do not belong to the next value.
+// Discards the unknown fields of optional structs that were reset, so that they do not attach to the next
+// value.
 template <class T>
 void discard_orphans(const T& value, PreservedFields& preserved) {
   if constexpr (Optional<T>) {
@@ -54,7 +56,7 @@ void discard_orphans(const T& value, PreservedFields& preserved) {
   }
 }
 
-// The path of one preserved field that a save would write, such as `route.toll`. Empty where there is none.
+// Returns the path of one preserved field that a save would write, such as `route.toll`, or an empty string.
 template <class T>
 std::string first_preserved(const T& value, const PreservedFields& preserved) {
   std::string path;
@@ -72,7 +74,7 @@ std::string first_preserved(const T& value, const PreservedFields& preserved) {
   return path;
 }
 
-// Like write_value, and adds the preserved fields to their structs.
+// Like write_value, but adds the preserved fields to their structs.
 template <class T>
 void write_preserving(const T& value, const PreservedFields* preserved, ValueWriter& writer, unsigned depth) {
   if constexpr (Optional<T>) {
@@ -95,10 +97,10 @@ void write_preserving(const T& value, const PreservedFields* preserved, ValueWri
   write_value(value, writer, depth);
 }
 
-// A state with its preserved fields, as a codec writes it. It borrows both.
+// Presents a state and its preserved fields to a codec as one value. It borrows both.
 template <class T>
 struct PreservingView {
-  // Valid as long as this object is.
+  // Valid for the lifetime of this object.
   ValueView view() const {
     return {this, [](const void* self, ValueWriter& writer) {
               const auto& both = *static_cast<const PreservingView*>(self);

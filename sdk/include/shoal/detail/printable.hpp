@@ -1,5 +1,5 @@
 #pragma once
-// Makes a text from outside fit for a log, a terminal and JSON.
+// Sanitizes untrusted text for logs, terminals and JSON.
 
 #include <cstddef>
 #include <string>
@@ -9,15 +9,14 @@
 
 namespace shoal::detail {
 
-// Whether one whole UTF-8 sequence is U+0000..U+001F or U+007F..U+009F, Unicode's control characters.
-// Terminals obey them.
+// True if the UTF-8 sequence is a control character (U+0000..U+001F or U+007F..U+009F), which a terminal
+// would interpret.
 inline bool is_control(std::string_view sequence) {
   if (sequence.size() == 1) return sequence[0] < 0x20 || sequence[0] == 0x7F;
   return sequence[0] == '\xC2' && static_cast<unsigned char>(sequence[1]) < 0xA0;
 }
 
-// `text` with `replacement(bytes)` in the place of each control character, and of each byte that is not
-// UTF-8.
+// Replaces each control character and each invalid UTF-8 byte with `replacement(bytes)`.
 template <class Replacement>
 std::string replace_unprintable(std::string_view text, Replacement replacement) {
   std::string shown;
@@ -35,8 +34,8 @@ std::string replace_unprintable(std::string_view text, Replacement replacement) 
   return shown;
 }
 
-// The whole characters among the first `bytes_max` bytes. Line ends and tabs become spaces. Other control
-// characters, and bytes that are not UTF-8, are left out.
+// Truncates `text` to at most `bytes_max` bytes of complete characters. Newlines and tabs become spaces.
+// Other control characters and invalid UTF-8 are removed.
 inline std::string printable(std::string_view text, std::size_t bytes_max) {
   return replace_unprintable(text.substr(0, bytes_max), [](std::string_view bytes) {
     return bytes == "\n" || bytes == "\t" ? " " : "";

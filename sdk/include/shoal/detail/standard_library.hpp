@@ -1,9 +1,10 @@
 #pragma once
-// StandardLibrary: a type whose mangled name differs between incompatible standard libraries and their modes.
+// StandardLibrary is a type whose mangled name differs between incompatible standard libraries and library
+// modes.
 //
-// A codec's functions are templates over it. They are defined in every source that uses them, or compiled
-// once a project by shoal_add_module. A module that disagrees with that object file about the layout of
-// std::string then fails to link, rather than corrupting memory.
+// A codec's functions take it as a template argument. They are either defined in every source that uses them,
+// or compiled once per project by shoal_add_module. If a module and that object file disagree about the
+// layout of std::string, the link fails instead of memory being corrupted.
 
 #include <string>
 #include <vector>

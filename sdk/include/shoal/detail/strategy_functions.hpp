@@ -1,5 +1,5 @@
 #pragma once
-// The ABI's functions and tables for the strategies of a module, all of them constants.
+// The ABI functions and constant tables for a module's strategies.
 
 #include <array>
 #include <memory>

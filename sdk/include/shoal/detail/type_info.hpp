@@ -1,5 +1,5 @@
 #pragma once
-// TypeInfo: a Context's knowledge of its entity type: constants of the module, and what `configure` made.
+// TypeInfo describes an entity type to a Context: the module's constants and the result of `configure`.
 
 #include <cstddef>
 #include <cstdint>
@@ -12,7 +12,7 @@
 
 namespace shoal::detail {
 
-// There is one object a type: its address tells types apart without RTTI.
+// The address of this variable identifies T without RTTI.
 template <class T>
 inline constexpr char type_tag = 0;
 
@@ -25,11 +25,11 @@ struct EventEntry {
   const char* name = nullptr;
   std::uint32_t version = 0;
   const Codec* codec = nullptr;
-  const void* tag = nullptr;  // of the struct of the current version
-  std::uint32_t number = 0;   // event_number of the name
+  const void* tag = nullptr;  // the type_tag of the current version's struct
+  std::uint32_t number = 0;   // event_number(name)
 };
 
-// Which of the optional functions a behaviour has.
+// Which optional hooks the behaviour has.
 struct Hooks {
   bool on_reply = false;
   bool on_timer = false;
@@ -37,7 +37,7 @@ struct Hooks {
   bool on_reminder = false;
 };
 
-// An object of the module's own that turns may ask for by its type.
+// A type-erased pointer to one of the module's objects, checked on access.
 struct Tagged {
   const void* tag = nullptr;
   void* object = nullptr;
@@ -50,22 +50,24 @@ struct Tagged {
 };
 
 struct TypeInfo {
-  const Codec* codec = nullptr;  // of what the type sends
+  const char* name = "";
+  const Codec* codec = nullptr;  // the default for outgoing values
   std::span<const MessageEntry> messages;
   std::span<const EventEntry> events;
   Hooks hooks;
   const Host* host = nullptr;
-  Tagged shared;    // of the module
-  Tagged settings;  // what `configure` gave
+  Tagged shared;    // the module's shared object
+  Tagged settings;  // the result of `configure`
 };
 
 inline const Codec& codec_of_type(const TypeInfo& type) { return *type.codec; }
 
-// Requires: a message of the type uses that codec, otherwise DecodeError.
+// Throws DecodeError unless the type receives or sends with that codec.
 inline const Codec& codec_by_id(const TypeInfo& type, shoal_codec id) {
   for (const MessageEntry& message : type.messages) {
     if (message.codec->id == id) return *message.codec;
   }
+  if (type.codec->id == id) return *type.codec;
   throw DecodeError("no message of this type uses codec " + std::to_string(id) +
                     ": decode the body with shoal::decode<T>(codec, body)");
 }

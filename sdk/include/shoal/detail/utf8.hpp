@@ -1,15 +1,16 @@
 #pragma once
-// UTF-8 as RFC 3629 has it: no overlong form, no surrogate, nothing above U+10FFFF.
+// UTF-8 validation according to RFC 3629, which excludes overlong forms, surrogates and code points above
+// U+10FFFF.
 
 #include <cstddef>
 #include <string_view>
 
 namespace shoal::detail {
 
-// False for the second to fourth byte of a sequence.
+// False for continuation bytes.
 inline bool begins_code_point(char byte) { return (static_cast<unsigned char>(byte) & 0xC0U) != 0x80U; }
 
-// The bytes of the sequence that `text` starts with, 1..4; 0 where it does not start with one.
+// Returns the length (1 to 4 bytes) of the sequence at the start of `text`, or 0 if it is invalid.
 inline std::size_t utf8_sequence_bytes(std::string_view text) {
   if (text.empty()) return 0;
   const auto byte = [&](std::size_t index) { return static_cast<unsigned char>(text[index]); };
@@ -27,7 +28,7 @@ inline std::size_t utf8_sequence_bytes(std::string_view text) {
   return length;
 }
 
-// The longest beginning of at most `bytes_max` bytes that does not end within a sequence.
+// Returns the longest prefix of at most `bytes_max` bytes that does not split a sequence.
 inline std::string_view utf8_prefix(std::string_view text, std::size_t bytes_max) {
   if (text.size() <= bytes_max) return text;
   std::size_t size = bytes_max;

@@ -1,7 +1,9 @@
 #pragma once
-// Walks a value and tells a codec what it finds. The walk is compiled once a type, the codec once.
+// Traverses a value and reports its content to a codec. The traversal is compiled once per type, and each
+// codec only once.
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 #include "shoal/detail/value_kinds.hpp"
@@ -9,7 +11,7 @@
 
 namespace shoal::detail {
 
-// ValueWriter: the interface with which a codec writes values. Each call may throw EncodeError.
+// The interface that a codec's encoder implements. Any call may throw EncodeError.
 class ValueWriter {
  public:
   virtual void null() = 0;
@@ -19,22 +21,22 @@ class ValueWriter {
   virtual void real(double value) = 0;
   virtual void real(float value) = 0;
   virtual void text(std::string_view value) = 0;
-  // A whole value that is in this writer's codec already.
+  // Writes a complete value that is already encoded with this codec.
   virtual void encoded(std::string_view bytes) = 0;
   virtual void begin_array(std::size_t count) = 0;
   virtual void end_array() = 0;
   virtual void begin_object(std::size_t count) = 0;
   virtual void key(std::string_view name) = 0;
   virtual void end_object() = 0;
-  // The key of a dictionary, which is data: no error names it.
+  // Writes a map key. Map keys are user data, so they never appear in error messages.
   virtual void entry(std::string_view name) { key(name); }
 
  protected:
   ~ValueWriter() = default;
 };
 
-// Requires: `depth` is the number of arrays and objects around the value. What is deeper than decoders read
-// is refused.
+// `depth` is the number of enclosing arrays and objects. Throws EncodeError for nesting that decoders would
+// reject.
 template <class T>
 void write_value(const T& value, ValueWriter& writer, unsigned depth = 0);
 
@@ -43,8 +45,29 @@ inline unsigned enter(unsigned depth) {
   return depth + 1;
 }
 
+template <NamedEnum T>
+std::string_view name_of(T value) {
+  static constexpr auto known = enumerators<T>();
+  for (const Enumerator<T>& enumerator : known) {
+    if (enumerator.value == value) return enumerator.name;
+  }
+  throw EncodeError("an enum has a value that its SHOAL_ENUM does not list");
+}
+
+template <class Key>
+void write_key(const Key& key, ValueWriter& writer) {
+  if constexpr (Text<Key>) {
+    writer.entry(key);
+  } else if constexpr (NamedEnum<Key>) {
+    writer.entry(detail::name_of(key));
+  } else {
+    writer.entry(std::to_string(static_cast<typename NumberOf<Key>::type>(key)));
+  }
+}
+
 template <class T>
 void write_object(const T& object, ValueWriter& writer, unsigned depth) {
+  [[maybe_unused]] const ValidFields<T> valid;
   writer.begin_object(field_count<T>);
   for_each_field(object, [&](std::string_view name, const auto& field) {
     writer.key(name);
@@ -63,6 +86,10 @@ void write_value(const T& value, ValueWriter& writer, unsigned depth) {
     writer.natural(value);
   } else if constexpr (Real<T>) {
     writer.real(value);
+  } else if constexpr (NamedEnum<T>) {
+    writer.text(detail::name_of(value));
+  } else if constexpr (Enum<T>) {
+    write_value(static_cast<typename NumberOf<T>::type>(value), writer, depth);
   } else if constexpr (Text<T>) {
     writer.text(value);
   } else if constexpr (Optional<T>) {
@@ -71,7 +98,7 @@ void write_value(const T& value, ValueWriter& writer, unsigned depth) {
     } else {
       writer.null();
     }
-  } else if constexpr (List<T>) {
+  } else if constexpr (List<T> || Set<T>) {
     const unsigned inside = enter(depth);
     writer.begin_array(value.size());
     for (const auto& element : value) write_value(element, writer, inside);
@@ -80,18 +107,18 @@ void write_value(const T& value, ValueWriter& writer, unsigned depth) {
     const unsigned inside = enter(depth);
     writer.begin_object(value.size());
     for (const auto& [name, element] : value) {
-      writer.entry(name);
+      detail::write_key(name, writer);
       write_value(element, writer, inside);
     }
     writer.end_object();
   } else if constexpr (Described<T>) {
     write_object(value, writer, enter(depth));
   } else {
-    static_assert(always_false<T>, "no codec can write this type: see the list of types in shoal/fields.hpp");
+    [[maybe_unused]] const UnsupportedFieldType<T> unsupported;
   }
 }
 
-// A value whose type is known by how it is written only. Borrowed.
+// A type-erased, borrowed reference to a value that can be encoded.
 struct ValueView {
   const void* value;
   void (*write)(const void* value, ValueWriter& writer);

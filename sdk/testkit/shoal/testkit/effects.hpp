@@ -1,5 +1,5 @@
 #pragma once
-// The effects of a turn, as plain data to look at.
+// The effects of a turn, as plain data for assertions.
 
 #include <cstdint>
 #include <optional>
@@ -25,7 +25,7 @@ struct Emit {
   std::optional<std::string> key;
   std::optional<std::string> value;
   std::vector<HeaderData> headers;
-  std::optional<Timestamp> timestamp;  // none: the time it is sent
+  std::optional<Timestamp> timestamp;  // std::nullopt means the time of sending
 };
 
 struct ContinuationData {
@@ -33,7 +33,7 @@ struct ContinuationData {
   std::string payload;
 };
 
-// A tell, or a message handed on by `forward`.
+// A tell or a forwarded message.
 struct Message {
   std::string type;
   std::string id;
@@ -44,11 +44,11 @@ struct Message {
   Activation activation = Activation::start;
 };
 
-// An ask of the entity under test, or a tell whose receipt it waits for: answer it by Kit::answer (a receipt
-// with no body) or Kit::refuse, or let its time run out by Kit::advance.
+// An ask sent by an entity under test, or a tell that requests a receipt. Complete it with Kit::answer (with
+// an empty body for a receipt) or Kit::refuse, or let it time out with Kit::advance.
 struct Ask : Message {
   std::uint64_t number = 0;
-  std::string asker;  // entity id
+  std::string asker;  // the id of the asking entity
   Milliseconds timeout{};
   ContinuationData continuation;
   Receipt receipt = Receipt::none;
@@ -57,16 +57,16 @@ struct Ask : Message {
 struct ReplyData {
   Status status = Status::ok;
   shoal_codec codec = SHOAL_CODEC_BYTES;
-  std::string body;  // of another status than ok: the reason
+  std::string body;  // the error message, unless the status is ok
 
-  // Requires: status ok.
+  // Requires: the status is ok.
   template <class T>
   T as(const Codec& as_codec) const {
     return decode<T>(as_codec, body);
   }
 };
 
-// A reply by token, in a later turn than its ask.
+// A reply that is not for the turn's own ask: one sent with a reply token, or a receipt in a Pipeline.
 struct LateReply {
   std::uint64_t ask_number = 0;
   ReplyData reply;
@@ -78,15 +78,15 @@ struct Event {
   std::string bytes;
 };
 
-// A call into the behaviour and what came of it. The effects of a turn that did not end with ok are gone, as
-// in a host.
+// One call into the behaviour and its result. As in a host, a failed turn has no effects.
 struct Turn {
   shoal_phase phase = SHOAL_PHASE_RECEIVE;
   std::string entity_id;
-  Status status = Status::ok;               // dead_letter: refused before or within the turn
-  std::string error;                        // why it failed or was refused
-  std::optional<ReplyData> reply;           // to the ask of this turn
-  std::optional<std::uint64_t> ask_number;  // of the ask of this turn, for Kit::reply_to
+  // dead_letter if the message was rejected before or during the turn
+  Status status = Status::ok;
+  std::string error;                        // the reason for a failure or rejection
+  std::optional<ReplyData> reply;           // the reply to this turn's ask
+  std::optional<std::uint64_t> ask_number;  // identifies this turn's ask, for Kit::reply_to
   std::vector<LateReply> late_replies;
   std::vector<Emit> emits;
   std::vector<Message> tells;
@@ -95,8 +95,9 @@ struct Turn {
   std::vector<Event> events;
   bool stashed = false;
   bool unstashed = false;
-  std::optional<StopReason> stopped;  // the entity left memory after this turn
-  std::vector<Turn> caused;           // turns right after this one: unstashed messages, the last turn
+  bool took_reply_token = false;
+  std::optional<StopReason> stopped;  // set if the entity left memory after this turn
+  std::vector<Turn> caused;           // the turns that followed immediately: unstashed messages, or `on_stop`
 
   bool ok() const { return status == Status::ok; }
 };

@@ -1,5 +1,6 @@
 #pragma once
-// The host's table as a module under test sees it: log lines, metrics and memory are kept to be looked at.
+// FakeHost implements the host interface for a module under test. It records log lines, metrics and memory
+// use for assertions.
 
 #include <cstdint>
 #include <map>
@@ -12,6 +13,7 @@
 #include "shoal/abi/module.h"
 #include "shoal/detail/abi_bytes.hpp"
 #include "shoal/detail/names.hpp"
+#include "shoal/detail/unlisted_members.hpp"
 #include "shoal/host.hpp"
 #include "shoal/testkit/misuse.hpp"
 
@@ -22,14 +24,14 @@ struct LogLine {
   std::string text;
 };
 
-// Not movable: the ABI points into it. Its functions are [any-thread], as the ABI says.
+// Not movable, because the ABI struct points to it. The ABI functions are thread-safe.
 class FakeHost {
  public:
   FakeHost() {
     abi_.size = sizeof(abi_);
     abi_.abi = SHOAL_ABI;
     abi_.state = this;
-    abi_.version = "testkit";
+    abi_.version = detail::testkit_version;
     abi_.allocator = {sizeof(shoal_allocator), 0, this, &allocate, &release};
     abi_.log = &log;
     abi_.register_metric = &register_metric;
@@ -45,7 +47,7 @@ class FakeHost {
     return lines_;
   }
 
-  // Misuse for a name the module has not registered.
+  // Throws Misuse if the module has not registered the metric.
   std::int64_t metric(std::string_view name) const {
     const std::scoped_lock lock(mutex_);
     for (const Metric& metric : metrics_) {
@@ -54,13 +56,13 @@ class FakeHost {
     throw Misuse("the module has registered no metric '" + std::string(name) + "'");
   }
 
-  // Bytes of the host's memory the module holds.
+  // The number of bytes that the module holds from the host's allocator.
   std::uint64_t allocated_bytes() const {
     const std::scoped_lock lock(mutex_);
     return allocated_bytes_;
   }
 
-  // Metrics are registered while the module is set up only.
+  // Ends the setup phase, after which no more metrics can be registered.
   void end_setup() { setting_up_ = false; }
 
  private:

@@ -1,5 +1,5 @@
 #pragma once
-// Incarnation: one entity in memory, as a host keeps it: the slot, its timers, its stash.
+// An Incarnation is an active entity: its memory, its timers and its stash.
 
 #include <cstdint>
 #include <deque>
@@ -13,14 +13,15 @@
 
 namespace shoal::testkit {
 
-// A message on its way to an entity: from a record, a tell or an ask.
+// A record, tell or ask that is to be delivered to an entity.
 struct Delivery {
   std::uint32_t message_index = 0;
   std::optional<std::string> body;
   std::optional<std::uint64_t> ask_number;
+  std::optional<std::uint64_t> receipt_number;  // of the Ask that waits for this tell to be processed
   std::optional<std::string> traceparent;
   bool from_record = false;
-  // Of a record.
+  // The remaining members apply to records only.
   std::string topic;
   std::int32_t partition = 0;
   std::int64_t offset = 0;
@@ -30,8 +31,8 @@ struct Delivery {
   std::vector<HeaderData> headers;
 };
 
-// The memory is as large and as aligned as the type says, to the byte: a sanitizer sees what a host's slots
-// would hide.
+// An entity's memory. It has exactly the declared size and alignment, so a sanitizer detects overruns that a
+// host's pooled slots would hide.
 class Slot {
  public:
   explicit Slot(const shoal_entity_type& type)
@@ -55,7 +56,7 @@ struct Incarnation {
 
   Slot slot;
   std::map<std::string, Alarm> timers;
-  std::uint64_t receive_timeout_ms = 0;  // 0: none
+  std::uint64_t receive_timeout_ms = 0;  // 0 disables it
   std::int64_t last_message_ms = 0;
   std::deque<Delivery> stash;
 };

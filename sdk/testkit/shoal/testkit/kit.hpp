@@ -1,10 +1,10 @@
 #pragma once
-// Kit: a host of one entity type for tests. It keeps any number of its entities, runs their turns one at a
-// time in the calling thread, and has a clock that moves only by `advance`.
+// Kit hosts the entities of one type in a test. It runs their turns one at a time on the calling thread, and
+// its clock moves only when the test calls `advance`. Not thread-safe.
 //
-// It serves every call of the ABI. What a turn sends is shown and goes nowhere: answer asks by `answer`.
-// Recorded events are applied to the next incarnation of their entity, reminders outlive it, timers and
-// stashed messages do not.
+// It implements every call of the ABI. Outgoing messages are recorded but not delivered, so the test
+// completes asks with `answer`; Pipeline delivers them. Persisted events are replayed into an entity's next
+// incarnation. Reminders outlive an incarnation, but timers and stashed messages do not.
 
 #include <chrono>
 #include <cstdint>
@@ -31,68 +31,85 @@
 namespace shoal::testkit {
 
 struct KitOptions {
-  Table config = {};                                   // of the type
-  Table module_config = {};                            // of the module
-  std::optional<std::vector<std::string>> sinks = {};  // none: every sink exists
+  Table config = {};                                   // the type's `config` table
+  Table module_config = {};                            // the module's `config` table
+  std::optional<std::vector<std::string>> sinks = {};  // by default, every sink exists
   Timestamp now{std::chrono::seconds{1'700'000'000}};  // 2023-11-14T22:13:20Z
-  std::uint64_t seed = 1;                              // of the turns' random bits
-  const shoal_module* module = nullptr;                // none: the one linked into this program
+  std::uint64_t seed = 1;                              // seeds ctx.random()
+  const shoal_module* module = nullptr;                // default: the module linked into this program
 };
 
-// A record of a source. The entity id is its key.
+// A Kafka record. Its key is the entity id.
 struct RecordInput {
   std::optional<std::string> key = {};
   std::optional<std::string> value = {};
   std::vector<HeaderData> headers = {};
   std::string topic = "topic";
   std::int32_t partition = 0;
-  std::optional<std::int64_t> offset = {};  // none: one after the last
-  std::optional<Timestamp> timestamp = {};  // none: now
-  std::optional<std::string> group = {};    // none: no group keeps the offsets
+  std::optional<std::int64_t> offset = {};  // default: the previous offset plus one
+  std::optional<Timestamp> timestamp = {};  // default: the kit's current time
+  std::optional<std::string> group = {};    // the consumer group, if any
 };
 
 using Body = std::optional<std::string_view>;
 
+// The state that all kits of a Pipeline share. A standalone Kit has its own.
+struct SharedHost {
+  SharedHost(const shoal_module* entry, Table module_config)
+      : config(std::move(module_config)),
+        module(entry != nullptr ? entry : shoal_module_entry(), host, config) {}
+
+  FakeHost host;
+  TableView config;
+  ModuleUnderTest module;
+  std::uint64_t last_ask_number = 0;
+  std::map<std::uint64_t, std::optional<ReplyData>> replies;  // by ask number; empty while the ask is pending
+};
+
 class Kit {
  public:
-  // Sets the module up and takes its entity type of that name. Misuse where either breaks a rule.
+  // Initializes the module and configures the named entity type. Throws Misuse if that fails, if the module
+  // violates the ABI, or if a member of the type's state is missing from SHOAL_FIELDS.
   explicit Kit(std::string_view type, KitOptions options = {});
   Kit(const Kit&) = delete;
   Kit& operator=(const Kit&) = delete;
 
-  // Takes everything down. Ends the program where the module has not given back the host's memory.
+  // Shuts the module down. Aborts the program if the module leaked memory from the host's allocator.
   ~Kit();
 
-  // A message by its name, as a record, a tell or an ask. The entity is made where it is not in memory.
+  // Delivers the named message as a record, a tell or an ask, activating the entity if necessary.
   Turn record(std::string_view message, RecordInput input);
   Turn tell(std::string_view id, std::string_view message, Body body = {});
   Turn ask(std::string_view id, std::string_view message, Body body = {});
 
-  // The answer to an ask of Kit::ask, also one that a later turn gave.
+  // The reply to an earlier Kit::ask, even if a later turn sent it; std::nullopt while it is pending.
   std::optional<ReplyData> reply_to(const Turn& ask) const;
 
-  // Answers an ask of an entity under test: its turn of `on_reply`.
+  // Completes an ask that an entity under test sent, and returns its `on_reply` turn.
   Turn answer(const Ask& ask, std::string_view body, const Codec& codec);
   Turn refuse(const Ask& ask, Status status, std::string_view reason);
 
-  // Lets time pass. Everything that falls due runs at its time: timers, receive timeouts, reminders, and the
-  // deadlines of asks. The turns in their order.
+  // Advances the clock. Timers, receive timeouts, reminders and ask timeouts fire at their due times. Returns
+  // the resulting turns in order.
   std::vector<Turn> advance(Milliseconds duration);
   Timestamp now() const { return Timestamp{Milliseconds{now_ns_ / 1'000'000}}; }
 
-  // Ends an entity as its host would; the turn of `on_stop`.
+  // Stops an entity as a host would, and returns its `on_stop` turn.
   Turn stop(std::string_view id, StopReason reason);
 
   bool active(std::string_view id) const { return entities_.contains(std::string(id)); }
   std::size_t active_count() const { return entities_.size(); }
 
-  // The state as the module saves it, of its current version. Requires: the entity is in memory.
+  // Returns the encoded state in the current version.
+  // Requires: the entity is active.
   std::string save(std::string_view id);
-  // The same in an older version, as a rollback asks for it. Misuse, with the reason, where that fails.
+  // Returns the encoded state in an older version, as for a rollback. Throws Misuse if that fails.
   std::string save_as(std::string_view id, std::uint32_t state_version);
-  // Makes an entity of a saved state, in place of one in memory. Not ok: there is none then.
+  // Creates an entity from an encoded state, replacing any active one. After a failure, no entity is active
+  // under that id.
   Status load(std::string_view id, std::uint32_t state_version, std::string_view state);
-  // Does what a swap of the module does, with chunks of one byte: save, make anew, load.
+  // Simulates a module replacement: saves the entity, constructs it again, and loads the state in one-byte
+  // chunks.
   Status reload(std::string_view id);
   std::uint32_t state_version() const { return type_->state_version; }
   // The oldest version that the type can write.
@@ -100,22 +117,25 @@ class Kit {
     return type_->save_as != nullptr ? type_->state_version_min : type_->state_version;
   }
 
-  // The state for people, as JSON text. Requires: the entity is in memory.
+  // Returns the state as JSON, as `shoal entity show` displays it.
+  // Requires: the entity is active.
   std::string describe(std::string_view id);
 
-  // All events recorded for an entity since it was last stopped.
+  // All events that the entity has persisted since it was last stopped.
   const std::vector<Event>& events(std::string_view id) const;
-  // Appends an event as an older version of the module recorded it.
+  // Appends an event to the entity's log, for example one from an older version of the module.
   void append_event(std::string_view id, Event event) {
     events_[std::string(id)].push_back(std::move(event));
   }
 
-  std::vector<LogLine> log() const { return host_.lines(); }
-  std::int64_t metric(std::string_view name) const { return host_.metric(name); }
+  std::vector<LogLine> log() const { return shared_->host.lines(); }
+  std::int64_t metric(std::string_view name) const { return shared_->host.metric(name); }
 
   const shoal_entity_type& type() const { return *type_; }
 
  private:
+  friend class Pipeline;
+
   enum class DueKind { timer, receive_timeout, reminder, deadline };
   struct Due {
     std::int64_t at_ms;
@@ -124,8 +144,10 @@ class Kit {
     std::string name;
     std::uint64_t ask_number = 0;
   };
-  // A call of the type, with the turn it is handed.
+  // Calls one of the type's ABI functions.
   using Call = std::function<shoal_status(void* slot, TurnRecorder& recorder)>;
+
+  Kit(std::shared_ptr<SharedHost> shared, std::string_view type, const KitOptions& options);
 
   std::uint32_t message_index(std::string_view message) const;
   std::uint64_t next_random();
@@ -135,13 +157,14 @@ class Kit {
   Status load_in_chunks(std::string_view id, std::uint32_t state_version, std::string_view state,
                         std::size_t chunk_bytes);
 
-  Turn deliver(const std::string& id, Delivery delivery);
+  Turn deliver(const std::string& id, const Delivery& delivery);
+  Turn receive(const std::string& id, const Delivery& delivery);
   std::optional<Turn> refusal_of(const RecordInput& input, const Delivery& delivery);
   Turn run(Incarnation& entity, TurnStart start, const Call& call, const Delivery* delivery);
   std::optional<Turn> activate(const std::string& id, const Delivery* delivery);
   std::optional<Turn> construct(const std::string& id, const Delivery* delivery);
   void recover(const std::string& id, Incarnation& entity);
-  TurnSurroundings surroundings(Incarnation* entity);
+  TurnEnvironment environment_of(Incarnation* entity);
   Turn finish(TurnRecorder& recorder, Incarnation& entity, const Delivery* delivery);
   void commit(TurnRecorder& recorder, Incarnation& entity, const Delivery* delivery);
   void commit_replies(TurnRecorder& recorder);
@@ -150,29 +173,26 @@ class Kit {
   Turn last_turn(const std::string& id, StopReason reason);
   TurnStart start_of(shoal_phase phase, const std::string& id);
   Turn resume(const Ask& ask, const ReplyData& reply);
+  Turn run_reply(const Ask& ask, const ReplyData& reply);
   std::optional<Due> next_due() const;
   Turn fire(const Due& due);
 
-  FakeHost host_;
-  TableView module_config_;
+  std::shared_ptr<SharedHost> shared_;
   TableView type_config_;
   std::optional<std::vector<std::string>> sinks_;
-  ModuleUnderTest module_;
   const shoal_entity_type* type_;
   void* type_instance_ = nullptr;
   std::int64_t now_ns_;
   std::uint64_t random_state_;
   std::int64_t next_offset_ = 0;
-  std::uint64_t last_ask_number_ = 0;
-  std::map<std::uint64_t, std::optional<ReplyData>> asked_;       // by Kit::ask; empty while open
-  std::map<std::uint64_t, std::pair<Ask, std::int64_t>> asking_;  // by entities, and their deadlines
+  std::map<std::uint64_t, std::pair<Ask, std::int64_t>> asking_;  // pending outgoing asks and their deadlines
   std::map<std::string, std::unique_ptr<Incarnation>> entities_;
   std::map<std::string, std::vector<Event>> events_;
-  std::map<std::pair<std::string, std::string>, Alarm> reminders_;  // by entity id and name
-  std::string misuse_;                                              // the first rule the module broke
-  // Kept to the end, so that an effect after its turn is found and not a crash.
+  std::map<std::pair<std::string, std::string>, Alarm> reminders_;  // keyed by entity id and name
+  std::string misuse_;                                              // the first ABI violation
+  // Retained until the end, so that using a Context after its turn is reported instead of crashing.
   std::deque<std::unique_ptr<TurnRecorder>> recorders_;
-  std::deque<TurnSurroundings> surroundings_;
+  std::deque<TurnEnvironment> environments_;
 };
 
 }  // namespace shoal::testkit

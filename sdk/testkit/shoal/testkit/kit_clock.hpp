@@ -1,5 +1,5 @@
 #pragma once
-// How time passes in the Kit: what falls due, in order, and the answers to asks. Included by kit.hpp.
+// The Kit's clock: fires timers, reminders and timeouts in order, and completes asks. Included by kit.hpp.
 
 #include <cstdint>
 
@@ -29,11 +29,11 @@ inline std::optional<Kit::Due> Kit::next_due() const {
 
 inline std::vector<Turn> Kit::advance(Milliseconds duration) {
   constexpr std::size_t turns_max = 10'000;
-  require(duration >= Milliseconds::zero(), "time does not go back");
+  require(duration >= Milliseconds::zero(), "advance: the duration is negative");
   const std::int64_t until_ns = now_ns_ + duration.count() * 1'000'000;
   std::vector<Turn> turns;
   for (auto due = next_due(); due && due->at_ms <= until_ns / 1'000'000; due = next_due()) {
-    require(turns.size() < turns_max, "timers of entity '" + due->entity_id + "' fire without an end");
+    require(turns.size() < turns_max, "timers of entity '" + due->entity_id + "' keep firing without end");
     now_ns_ = std::max(now_ns_, due->at_ms * 1'000'000);
     turns.push_back(fire(*due));
   }
@@ -41,7 +41,7 @@ inline std::vector<Turn> Kit::advance(Milliseconds duration) {
   return turns;
 }
 
-// The alarm of a due timer or reminder, taken off its table or moved on to its next time.
+// Returns a due timer or reminder, and removes it or schedules its next occurrence.
 template <class Alarms, class Key>
 Alarm take_alarm(Alarms& alarms, const Key& key) {
   const auto found = alarms.find(key);
@@ -70,7 +70,7 @@ inline Turn Kit::fire(const Due& due) {
     alarm = take_alarm(reminders_, std::pair(id, due.name));
     if (auto failed = activate(id, nullptr)) return *failed;
   } else {
-    entities_.at(id)->last_message_ms = now_ms();  // it fires again after as long a silence
+    entities_.at(id)->last_message_ms = now_ms();  // it fires again after the same idle period
   }
   const Call call = [&](void* slot, TurnRecorder& recorder) {
     const shoal_continuation continuation{alarm.continuation.id, 0,
@@ -89,9 +89,14 @@ inline Turn Kit::fire(const Due& due) {
 }
 
 inline Turn Kit::resume(const Ask& ask, const ReplyData& reply) {
-  require(
-      asking_.erase(ask.number) == 1,
-      "ask '" + ask.message + "' waits no longer: it was answered, ran out of time, or its entity is gone");
+  require(asking_.erase(ask.number) == 1,
+          "ask '" + ask.message +
+              "' is no longer pending: it was answered, it timed out, or its entity left memory");
+  return run_reply(ask, reply);
+}
+
+inline Turn Kit::run_reply(const Ask& ask, const ReplyData& reply) {
+  if (auto failed = activate(ask.asker, nullptr)) return *failed;
   Incarnation& entity = in_memory(ask.asker);
   entity.last_message_ms = now_ms();
   const Call call = [&](void* slot, TurnRecorder& recorder) {
@@ -110,7 +115,7 @@ inline Turn Kit::answer(const Ask& ask, std::string_view body, const Codec& code
 }
 
 inline Turn Kit::refuse(const Ask& ask, Status status, std::string_view reason) {
-  require(status != Status::ok, "refuse: the status must say why there is no answer");
+  require(status != Status::ok, "refuse: the status must be an error");
   return resume(ask, {status, SHOAL_CODEC_BYTES, std::string(reason)});
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// State in and out of an entity: save, load, describe, events. Included by kit.hpp.
+// The Kit's access to entity state: save, load, describe and events. Included by kit.hpp.
 
 #include <algorithm>
 #include <cstdint>
@@ -8,7 +8,7 @@
 
 namespace shoal::testkit {
 
-// Gives bytes in chunks of a fixed size, each in memory of its own that ends with the next call.
+// Provides bytes in fixed-size chunks. Each chunk is a separate allocation that the next call frees.
 class ChunkedReader {
  public:
   ChunkedReader(std::string_view bytes, std::size_t chunk_bytes)
@@ -104,7 +104,7 @@ inline Turn Kit::stop(std::string_view id, StopReason reason) {
 }
 
 inline std::string Kit::last_line() const {
-  const auto lines = host_.lines();
+  const auto lines = shared_->host.lines();
   return lines.empty() ? "the module logged no reason" : lines.back().text;
 }
 

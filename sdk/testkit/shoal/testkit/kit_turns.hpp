@@ -1,5 +1,5 @@
 #pragma once
-// How the Kit runs turns: the walk of a message through its entity. Included by kit.hpp.
+// How the Kit delivers a message and applies the effects of its turn. Included by kit.hpp.
 
 #include <algorithm>
 #include <cstdint>
@@ -10,22 +10,25 @@
 namespace shoal::testkit {
 
 inline Kit::Kit(std::string_view type, KitOptions options)
-    : module_config_(std::move(options.module_config)),
-      type_config_(std::move(options.config)),
-      sinks_(std::move(options.sinks)),
-      module_(options.module != nullptr ? options.module : shoal_module_entry(), host_, module_config_),
-      type_(&module_.type(type)),
-      type_instance_(module_.instance()),
+    : Kit(std::make_shared<SharedHost>(options.module, std::move(options.module_config)), type, options) {
+  shared_->host.end_setup();
+}
+
+inline Kit::Kit(std::shared_ptr<SharedHost> shared, std::string_view type, const KitOptions& options)
+    : shared_(std::move(shared)),
+      type_config_(options.config),
+      sinks_(options.sinks),
+      type_(&shared_->module.type(type)),
+      type_instance_(shared_->module.instance()),
       now_ns_(options.now.time_since_epoch().count() * 1'000'000),
       random_state_(options.seed) {
   if (type_->configure != nullptr) {
     StringWriter error(4096);
     const shoal_status status =
-        type_->configure(module_.instance(), &type_config_.abi(), error.abi(), &type_instance_);
+        type_->configure(shared_->module.instance(), &type_config_.abi(), error.abi(), &type_instance_);
     require(status == SHOAL_STATUS_OK,
             "configure of type '" + std::string(type) + "' failed: " + error.text());
   }
-  host_.end_setup();
 }
 
 inline Kit::~Kit() {
@@ -53,28 +56,28 @@ inline TurnStart Kit::start_of(shoal_phase phase, const std::string& id) {
   return {phase, id, now_ns_, next_random(), std::nullopt, std::nullopt};
 }
 
-inline TurnSurroundings Kit::surroundings(Incarnation* entity) {
-  TurnSurroundings around;
-  around.type = type_;
-  around.has_sink = [this](std::string_view sink) {
+inline TurnEnvironment Kit::environment_of(Incarnation* entity) {
+  TurnEnvironment environment;
+  environment.type = type_;
+  environment.has_sink = [this](std::string_view sink) {
     return !sinks_ || std::find(sinks_->begin(), sinks_->end(), sink) != sinks_->end();
   };
-  around.is_open_ask = [this](std::uint64_t number) {
-    const auto found = asked_.find(number);
-    return found != asked_.end() && !found->second;
+  environment.is_open_ask = [this](std::uint64_t number) {
+    const auto found = shared_->replies.find(number);
+    return found != shared_->replies.end() && !found->second;
   };
-  around.misused = [this](const std::string& rule) {
+  environment.misused = [this](const std::string& rule) {
     if (misuse_.empty()) misuse_ = rule;
   };
-  around.next_ask_number = [this] { return ++last_ask_number_; };
-  around.apply = [this, entity](std::uint32_t event_index, std::string_view event) {
+  environment.next_ask_number = [this] { return ++shared_->last_ask_number; };
+  environment.apply = [this, entity](std::uint32_t event_index, std::string_view event) {
     return type_->apply(type_instance_, entity->slot.memory(), event_index,
                         type_->events[event_index].version, detail::to_abi(event));
   };
-  return around;
+  return environment;
 }
 
-// The ABI's record of a delivery. Lives as long as the turn it is lent to.
+// Presents a delivery as an ABI record. Valid for the duration of the turn.
 struct RecordView {
   RecordView(const Delivery& delivery, TurnRecorder& recorder) : delivery_(&delivery) {
     abi = {sizeof(shoal_record),
@@ -106,12 +109,12 @@ struct RecordView {
 };
 
 inline Turn Kit::run(Incarnation& entity, TurnStart start, const Call& call, const Delivery* delivery) {
-  surroundings_.push_back(surroundings(&entity));
+  environments_.push_back(environment_of(&entity));
   if (delivery != nullptr) {
     start.ask_number = delivery->ask_number;
     start.traceparent = delivery->traceparent;
   }
-  recorders_.push_back(std::make_unique<TurnRecorder>(std::move(start), surroundings_.back()));
+  recorders_.push_back(std::make_unique<TurnRecorder>(std::move(start), environments_.back()));
   TurnRecorder& recorder = *recorders_.back();
   std::optional<RecordView> record;
   if (delivery != nullptr && delivery->from_record) {
@@ -137,46 +140,46 @@ inline Turn Kit::finish(TurnRecorder& recorder, Incarnation& entity, const Deliv
   failed.ask_number = turn.ask_number;
   if (turn.ask_number && turn.phase != SHOAL_PHASE_CONSTRUCT) {
     failed.reply = ReplyData{turn.status, SHOAL_CODEC_BYTES, turn.error};
-    asked_[*turn.ask_number] = failed.reply;
+    shared_->replies[*turn.ask_number] = failed.reply;
   }
   return failed;
 }
 
 inline void Kit::commit(TurnRecorder& recorder, Incarnation& entity, const Delivery* delivery) {
   Turn& turn = recorder.turn;
-  Wishes& wishes = recorder.wishes;
-  for (auto& [name, alarm] : wishes.timers) {
+  PendingEffects& pending_effects = recorder.pending_effects;
+  for (auto& [name, alarm] : pending_effects.timers) {
     entity.timers.erase(name);
     if (alarm) entity.timers.emplace(name, std::move(*alarm));
   }
-  for (auto& [name, alarm] : wishes.reminders) {
+  for (auto& [name, alarm] : pending_effects.reminders) {
     reminders_.erase({turn.entity_id, name});
     if (alarm) reminders_.emplace(std::pair(turn.entity_id, name), std::move(*alarm));
   }
-  if (wishes.receive_timeout_ms) {
-    entity.receive_timeout_ms = *wishes.receive_timeout_ms;
+  if (pending_effects.receive_timeout_ms) {
+    entity.receive_timeout_ms = *pending_effects.receive_timeout_ms;
     entity.last_message_ms = now_ms();
   }
   for (const Ask& ask : turn.asks) {
     asking_.emplace(ask.number, std::pair(ask, now_ms() + ask.timeout.count()));
   }
   for (const Event& event : turn.events) events_[turn.entity_id].push_back(event);
-  turn.unstashed = wishes.unstash;
-  if (wishes.stash && delivery != nullptr) {
+  turn.unstashed = pending_effects.unstash;
+  if (pending_effects.stash && delivery != nullptr) {
     entity.stash.push_back(*delivery);
     turn.stashed = true;
   }
-  if (wishes.dead_letter) {
+  if (pending_effects.dead_letter) {
     turn.status = Status::dead_letter;
-    turn.error = *wishes.dead_letter;
+    turn.error = *pending_effects.dead_letter;
   }
   commit_replies(recorder);
 }
 
 inline void Kit::commit_replies(TurnRecorder& recorder) {
   Turn& turn = recorder.turn;
-  for (PendingReply& pending : recorder.wishes.replies) {
-    asked_[pending.ask_number] = pending.reply;
+  for (PendingReply& pending : recorder.pending_effects.replies) {
+    shared_->replies[pending.ask_number] = pending.reply;
     if (pending.ask_number == turn.ask_number) {
       turn.reply = std::move(pending.reply);
     } else {
@@ -185,7 +188,7 @@ inline void Kit::commit_replies(TurnRecorder& recorder) {
   }
 }
 
-// Makes an entity. The turn, where that failed.
+// Constructs an entity. Returns the turn only if it failed.
 inline std::optional<Turn> Kit::construct(const std::string& id, const Delivery* delivery) {
   auto entity = std::make_unique<Incarnation>(*type_);
   entity->last_message_ms = now_ms();
@@ -200,7 +203,7 @@ inline std::optional<Turn> Kit::construct(const std::string& id, const Delivery*
   return std::nullopt;
 }
 
-// Brings an entity back that is not in memory: made anew, then its events. The turn, where that failed.
+// Constructs the entity and replays its events, unless it is active. Returns the turn only if it failed.
 inline std::optional<Turn> Kit::activate(const std::string& id, const Delivery* delivery) {
   if (entities_.contains(id)) return std::nullopt;
   if (auto failed = construct(id, delivery)) return failed;
@@ -215,7 +218,7 @@ inline void Kit::recover(const std::string& id, Incarnation& entity) {
     std::uint32_t index = 0;
     while (index < type_->event_count && type_->events[index].name != event.name) ++index;
     require(index < type_->event_count,
-            "an event '" + event.name + "' is recorded that the type does not have");
+            "an event '" + event.name + "' is in the log, but the type does not declare it");
     if (event.version > type_->events[index].version) {
       discard(id);
       throw Misuse("an event '" + event.name + "' of version " + std::to_string(event.version) +
@@ -237,11 +240,19 @@ inline void Kit::discard(const std::string& id) {
   std::erase_if(asking_, [&](const auto& asking) { return asking.second.first.asker == id; });
 }
 
-inline Turn Kit::deliver(const std::string& id, Delivery delivery) {
+inline Turn Kit::deliver(const std::string& id, const Delivery& delivery) {
+  Turn turn = receive(id, delivery);
+  if (delivery.receipt_number && !turn.stashed) {
+    turn.late_replies.push_back({*delivery.receipt_number, {turn.status, SHOAL_CODEC_BYTES, turn.error}});
+  }
+  return turn;
+}
+
+inline Turn Kit::receive(const std::string& id, const Delivery& delivery) {
   if (auto failed = activate(id, &delivery)) {
     if (delivery.ask_number) {
       failed->reply = ReplyData{failed->status, SHOAL_CODEC_BYTES, failed->error};
-      asked_[*delivery.ask_number] = failed->reply;
+      shared_->replies[*delivery.ask_number] = failed->reply;
     }
     return *failed;
   }
@@ -259,8 +270,8 @@ inline Turn Kit::deliver(const std::string& id, Delivery delivery) {
   return turn;
 }
 
-// Does what follows a turn at once: a failed entity goes, a stopping one has its last turn, unstashed
-// messages run.
+// Handles the immediate consequences of a turn: discards a failed entity, calls `on_stop`, or redelivers
+// unstashed messages.
 inline void Kit::after(Turn& turn) {
   const std::string id = turn.entity_id;
   if (!turn.ok() && turn.status != Status::dead_letter) {
@@ -272,8 +283,8 @@ inline void Kit::after(Turn& turn) {
     return;
   }
   if (!turn.unstashed) return;
-  std::deque<Delivery> stashed = std::exchange(entities_.at(id)->stash, {});
-  for (Delivery& delivery : stashed) turn.caused.push_back(deliver(id, std::move(delivery)));
+  const std::deque<Delivery> stashed = std::exchange(entities_.at(id)->stash, {});
+  for (const Delivery& delivery : stashed) turn.caused.push_back(deliver(id, delivery));
 }
 
 inline Turn Kit::last_turn(const std::string& id, StopReason reason) {
@@ -295,30 +306,30 @@ inline Turn Kit::last_turn(const std::string& id, StopReason reason) {
 }
 
 inline Turn Kit::tell(std::string_view id, std::string_view message, Body body) {
-  require(!id.empty() && id.size() <= SHOAL_ENTITY_ID_BYTES_MAX, "an entity id is 1..1024 bytes");
+  require(!id.empty() && id.size() <= SHOAL_ENTITY_ID_BYTES_MAX, "an entity id must be 1 to 1024 bytes long");
   Delivery delivery;
   delivery.message_index = message_index(message);
   delivery.body = body;
-  return deliver(std::string(id), std::move(delivery));
+  return deliver(std::string(id), delivery);
 }
 
 inline Turn Kit::ask(std::string_view id, std::string_view message, Body body) {
-  require(!id.empty() && id.size() <= SHOAL_ENTITY_ID_BYTES_MAX, "an entity id is 1..1024 bytes");
+  require(!id.empty() && id.size() <= SHOAL_ENTITY_ID_BYTES_MAX, "an entity id must be 1 to 1024 bytes long");
   Delivery delivery;
   delivery.message_index = message_index(message);
   delivery.body = body;
-  delivery.ask_number = ++last_ask_number_;
-  asked_[last_ask_number_] = std::nullopt;
-  return deliver(std::string(id), std::move(delivery));
+  delivery.ask_number = ++shared_->last_ask_number;
+  shared_->replies[shared_->last_ask_number] = std::nullopt;
+  return deliver(std::string(id), delivery);
 }
 
-// Why a record reaches no entity, if it does not: the module's `admit`, then the rules of the host.
+// Applies the module's `admit` hook and then the host's own rules. Returns a turn if the record is rejected.
 inline std::optional<Turn> Kit::refusal_of(const RecordInput& input, const Delivery& delivery) {
   Turn refused;
   refused.entity_id = input.key.value_or("");
   refused.status = Status::dead_letter;
   if (type_->admit != nullptr) {
-    TurnSurroundings none;
+    TurnEnvironment none;
     TurnRecorder lender({}, none);
     const RecordView record(delivery, lender);
     StringWriter reason(1024);
@@ -358,12 +369,12 @@ inline Turn Kit::record(std::string_view message, RecordInput input) {
   delivery.timestamp_ms = input.timestamp.value_or(now()).time_since_epoch().count();
   delivery.headers = input.headers;
   if (auto refused = refusal_of(input, delivery)) return *refused;
-  return deliver(*input.key, std::move(delivery));
+  return deliver(*input.key, delivery);
 }
 
 inline std::optional<ReplyData> Kit::reply_to(const Turn& ask) const {
-  require(ask.ask_number.has_value(), "reply_to: the turn is not of an ask");
-  return asked_.at(*ask.ask_number);
+  require(ask.ask_number.has_value(), "reply_to: the turn did not handle an ask");
+  return shared_->replies.at(*ask.ask_number);
 }
 
 }  // namespace shoal::testkit

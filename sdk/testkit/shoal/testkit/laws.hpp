@@ -1,11 +1,11 @@
 #pragma once
-// The laws that each allocation strategy should keep:
+// Property tests for the laws that every allocation strategy should obey:
 //
-//   1. Each shard that is not fixed gets a member of the view.
-//   2. The same view gets the same answer.
-//   3. Asked with its own answer, it changes nothing.
+//   1. Completeness: every shard that is not fixed is assigned to a member of the view.
+//   2. Determinism: the same view yields the same answer.
+//   3. Stability: when its answer is applied to the view, the strategy makes no further moves.
 //
-// `ask` is a StrategyKit, or any `AllocationAnswer ask(const AllocationView&)`.
+// `ask` is a StrategyKit, or any callable with the signature `AllocationAnswer(const AllocationView&)`.
 
 #include <cstddef>
 #include <cstdint>
@@ -17,18 +17,18 @@
 
 namespace shoal::testkit {
 
-// Says which law the strategy breaks on this view. Empty where it keeps all.
+// Describes the law that the strategy breaks on this view. Returns an empty string if it obeys all of them.
 template <class Ask>
 std::string broken_law(const Ask& ask, const AllocationView& view) {
   const AllocationAnswer first = checked(view, ask(view));
   if (!first.ok()) return "its answer is dropped: " + first.failure;
   const AllocationView later = after(view, first);
   const AllocationAnswer second = checked(later, ask(later));
-  if (checked(view, ask(view)) != first) return "it gives two answers for the same view";
-  if (!second.ok()) return "asked with its own answer, its answer is dropped: " + second.failure;
+  if (checked(view, ask(view)) != first) return "it gives different answers for the same view";
+  if (!second.ok()) return "after its answer is applied, its next answer is dropped: " + second.failure;
   for (std::size_t shard = 0; shard < view.shards.size(); ++shard) {
     if (second.homes[shard] == first.homes[shard]) continue;
-    return "asked with its own answer, it moves shard " + std::to_string(shard) + " from " +
+    return "after its answer is applied, it moves shard " + std::to_string(shard) + " from " +
            view.members[first.homes[shard]].name + " to " + view.members[second.homes[shard]].name;
   }
   return {};
@@ -40,7 +40,7 @@ struct RandomViews {
   ViewBounds bounds{};
 };
 
-// The first broken law, with the seed of its view and that view as JSON. Empty where it keeps all.
+// Describes the first broken law, with the view's seed and JSON. Returns an empty string if no law is broken.
 template <class Ask>
 std::string broken_law_on_random_views(const Ask& ask, const RandomViews& views = {}) {
   for (std::uint64_t index = 0; index < views.count; ++index) {

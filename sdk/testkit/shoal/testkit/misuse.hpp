@@ -1,5 +1,6 @@
 #pragma once
-// Misuse: the module or the test broke a rule of the ABI or of the testkit. The text says which.
+// Misuse is thrown when the module or the test violates a rule of the ABI or the testkit. Its message names
+// the rule.
 
 #include <stdexcept>
 #include <string>

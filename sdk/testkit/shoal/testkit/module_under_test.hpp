@@ -1,6 +1,6 @@
 #pragma once
-// The module linked into the test program: its handshake and tables are checked as a host checks them, then
-// it is set up. Taken down by the destructor, in the reverse order.
+// Validates a module's entry point and tables as a host does, and initializes the module. The destructor
+// shuts it down.
 
 #include <bit>
 #include <cstdint>
@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <map>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -21,7 +22,7 @@
 
 namespace shoal::testkit {
 
-// Collects what a module writes. The bound is the receiver's.
+// Collects a module's output, up to a size limit.
 class StringWriter {
  public:
   explicit StringWriter(std::size_t bytes_max)
@@ -63,13 +64,14 @@ inline void message_name(std::string_view name, const std::string& what) {
           what + " '" + std::string(name) + "' is not [A-Za-z][A-Za-z0-9_.-]{0,63}");
 }
 
-// Names of one kind, each of which has a number of its own.
+// Detects CRC32C collisions among names of one kind.
 class Numbered {
  public:
   void add(std::string_view name, const std::string& what) {
     const std::string_view same = by_number_.emplace(event_number(name), name).first->second;
-    require(same == name, what + " '" + std::string(same) + "' and '" + std::string(name) +
-                              "' have names of the same CRC32C, by which journals and other hosts name them");
+    require(same == name,
+            what + " '" + std::string(same) + "' and '" + std::string(name) +
+                "' have names with the same CRC32C, which identifies them in journals and between hosts");
   }
 
  private:
@@ -83,7 +85,7 @@ inline void entity_type(const shoal_entity_type& type) {
   require(type.execution <= SHOAL_EXECUTION_BLOCKING, name + "unknown execution");
   require(type.slot_size >= 1 && type.slot_size <= 1024 * 1024, name + "slot_size is not 1 byte..1 MiB");
   require(std::has_single_bit(type.slot_alignment) && type.slot_alignment <= 4096,
-          name + "slot_alignment is no power of two up to 4096");
+          name + "slot_alignment is not a power of two up to 4096");
   require(type.message_count >= 1 && type.message_count <= 4096, name + "message_count is not 1..4096");
   require(type.messages != nullptr, name + "messages is NULL");
   std::set<std::string_view> messages;
@@ -93,8 +95,8 @@ inline void entity_type(const shoal_entity_type& type) {
     require(message.size == sizeof(shoal_message_type),
             name + "a message's size is not sizeof(shoal_message_type)");
     message_name(text(message.name, name + "a message's name"), name + "a message's name");
-    require(message.codec <= SHOAL_CODEC_MSGPACK, name + "a message of an unknown codec");
-    require(messages.insert(message.name).second, name + "message '" + message.name + "' is there twice");
+    require(message.codec <= SHOAL_CODEC_MSGPACK, name + "a message has an unknown codec");
+    require(messages.insert(message.name).second, name + "message '" + message.name + "' is declared twice");
     numbered_messages.add(message.name, name + "messages");
   }
   require((type.event_count == 0) == (type.events == nullptr), name + "events and event_count disagree");
@@ -105,12 +107,13 @@ inline void entity_type(const shoal_entity_type& type) {
     const shoal_event_type& event = type.events[i];
     require(event.size == sizeof(shoal_event_type), name + "an event's size is not sizeof(shoal_event_type)");
     require(events.insert(text(event.name, name + "an event's name")).second,
-            name + "event '" + event.name + "' is there twice");
+            name + "event '" + event.name + "' is declared twice");
     numbered_events.add(event.name, name + "events");
   }
   require(type.construct != nullptr && type.destroy != nullptr && type.receive != nullptr,
           name + "construct, destroy or receive is NULL");
-  require((type.save == nullptr) == (type.load == nullptr), name + "save and load belong together");
+  require((type.save == nullptr) == (type.load == nullptr),
+          name + "save and load must both be set or both be NULL");
   require((type.save == nullptr) == (type.state_version == 0), name + "save and state_version disagree");
   require((type.save_as == nullptr) == (type.state_version_min == 0),
           name + "save_as and state_version_min disagree");
@@ -119,7 +122,7 @@ inline void entity_type(const shoal_entity_type& type) {
 }
 
 inline void handshake(const shoal_module* module) {
-  require(module != nullptr, "shoal_module_entry() gave NULL");
+  require(module != nullptr, "shoal_module_entry() returned NULL");
   require(module->magic == SHOAL_MODULE_MAGIC, "the module's magic is wrong");
   require(module->abi == SHOAL_ABI, "the module was built with another draft or revision of the ABI");
   require(module->size == sizeof(shoal_module), "the module's size is not sizeof(shoal_module)");
@@ -134,7 +137,8 @@ inline void handshake(const shoal_module* module) {
 
 }  // namespace rules
 
-// Not movable. Requires: the tables outlive the object.
+// Not movable.
+// Requires: the arguments outlive this object.
 class ModuleUnderTest {
  public:
   ModuleUnderTest(const shoal_module* module, FakeHost& host, const TableView& config)
@@ -147,19 +151,20 @@ class ModuleUnderTest {
   }
   ModuleUnderTest(const ModuleUnderTest&) = delete;
   ModuleUnderTest& operator=(const ModuleUnderTest&) = delete;
-  // Ends the program where the module keeps the host's memory: a destructor has no other way to say so.
+  // Aborts the program if the module leaked memory from the host's allocator, since a destructor cannot
+  // throw.
   ~ModuleUnderTest() {
     module_->quiesce(instance_);
     module_->deinit(instance_);
     if (host_.allocated_bytes() == 0) return;
-    std::fprintf(stderr, "module '%s' did not give back %llu bytes of the host's memory\n", module_->id,
+    std::fprintf(stderr, "module '%s' leaked %llu bytes of the host's memory\n", module_->id,
                  static_cast<unsigned long long>(host_.allocated_bytes()));
     std::abort();
   }
 
   void* instance() const { return instance_; }
 
-  // Misuse where the module has none of that id.
+  // Throws Misuse if the module has no factory with that id.
   template <class Factory>
   const Factory& factory(const std::string& id) const {
     const auto* found = static_cast<const Factory*>(module_->get_factory(instance_, id.c_str()));
@@ -168,18 +173,22 @@ class ModuleUnderTest {
     return *found;
   }
 
-  // Misuse where there is no such type, naming those there are.
-  const shoal_entity_type& type(std::string_view name) const {
+  // Validates and returns all entity types.
+  std::span<const shoal_entity_type> types() const {
     const auto& entities = factory<shoal_entity_factory>(SHOAL_ENTITY_FACTORY_ID);
+    const std::span<const shoal_entity_type> all(entities.types, entities.type_count);
+    for (const shoal_entity_type& one : all) rules::entity_type(one);
+    return all;
+  }
+
+  // Throws Misuse, listing the module's types, if none has that name.
+  const shoal_entity_type& type(std::string_view name) const {
     std::string names;
-    const shoal_entity_type* result = nullptr;
-    for (std::uint32_t i = 0; i < entities.type_count; ++i) {
-      rules::entity_type(entities.types[i]);
-      if (entities.types[i].name == name) result = &entities.types[i];
-      names += std::string(i == 0 ? "" : ", ") + entities.types[i].name;
+    for (const shoal_entity_type& one : types()) {
+      if (one.name == name) return one;
+      names += std::string(names.empty() ? "" : ", ") + one.name;
     }
-    require(result != nullptr, "the module has no entity type '" + std::string(name) + "'; it has: " + names);
-    return *result;
+    throw Misuse("the module has no entity type '" + std::string(name) + "'; it has: " + names);
   }
 
  private:

@@ -1,6 +1,6 @@
 #pragma once
-// StrategyKit: one strategy of a module, with its settings. It runs in the calling thread, so a debugger and
-// the sanitizers see it; nothing limits its time or memory. Not movable.
+// StrategyKit runs one strategy of a module with given settings. The strategy runs on the calling thread,
+// where debuggers and sanitizers can observe it, and without time or memory limits. Not movable.
 
 #include <cstdint>
 #include <string>
@@ -20,7 +20,7 @@ namespace shoal::testkit {
 
 class StrategyKit {
  public:
-  // Misuse where the module has no such strategy, or where its tables break a rule of the ABI.
+  // Throws Misuse if the module has no such strategy or violates the ABI.
   explicit StrategyKit(std::string_view name, Table settings = {},
                        const shoal_module* module = shoal_module_entry())
       : module_(module, host_, TableView({})),
@@ -28,23 +28,24 @@ class StrategyKit {
     host_.end_setup();
   }
 
-  // A strategy's class, without SHOAL_MODULE. So a program can have several.
+  // Tests a strategy class without SHOAL_MODULE, so one program can test several.
   template <class T>
   static StrategyKit of(Table settings = {}) {
     return StrategyKit("strategy", std::move(settings), &detail::ModuleFunctions<module_of<T>>::table);
   }
 
-  // Why the strategy has refused its settings; empty where it has taken them.
+  // The reason why the strategy rejected its settings, or an empty string if it accepted them.
   const std::string& refusal() const { return strategy_.refusal().failure; }
 
-  // Asks once. The answer is checked as a coordinator checks it. Misuse for a view that no host would give.
+  // Calls the strategy once, and validates the answer as the coordinator does. Throws Misuse for an invalid
+  // view.
   AllocationAnswer operator()(const AllocationView& view) const {
-    const std::string broken = broken_promise(view);
-    require(broken.empty(), "the view is none that a host gives: " + broken);
+    const std::string broken = first_violation(view);
+    require(broken.empty(), "the view is invalid: " + broken);
     return checked(view, strategy_.ask(view));
   }
 
-  // Asks as a coordinator does: again with the answer, until that stays the same.
+  // Calls the strategy repeatedly until its answer is stable, as the coordinator does.
   AllocationAnswer plan(const AllocationView& view) const { return settled(view, *this); }
 
   const FakeHost& host() const { return host_; }

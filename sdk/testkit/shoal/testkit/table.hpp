@@ -1,5 +1,5 @@
 #pragma once
-// A `config` table for a module under test: dotted paths and their values.
+// A `config` table for a module under test, which maps dotted paths to values.
 
 #include <cstdint>
 #include <map>
@@ -15,12 +15,12 @@
 
 namespace shoal::testkit {
 
-// A value that is no plain one, such as an array, as JSON text.
+// A non-scalar value, such as an array, written as JSON.
 struct Json {
   std::string text;
 };
 
-// A value of a table.
+// One value of a table.
 class TableValue {
  public:
   TableValue(const char* text) : value_(std::string(text)) {}
@@ -70,10 +70,11 @@ class TableValue {
   std::variant<std::string, bool, std::int64_t, double, Json> value_;
 };
 
-// {"alerts.minutes", 180} is what [types.aircraft.config.alerts] minutes = 180 is in a host's file.
+// The entry {"alerts.minutes", 180} corresponds to `minutes = 180` under [types.NAME.config.alerts] in a
+// host's configuration file.
 using Table = std::map<std::string, TableValue>;
 
-// The ABI's view of a table. Must outlive its use; not movable, since the ABI points into it.
+// Presents a table through the ABI. Not movable, because the ABI struct points to it.
 class TableView {
  public:
   explicit TableView(Table table) : table_(std::move(table)) {
@@ -90,8 +91,8 @@ class TableView {
  private:
   using Iterator = Table::const_iterator;
 
-  // Writes the entries of [begin, end), which share the first `prefix` characters of their paths. Paths are
-  // sorted, so those of one inner table stand together.
+  // Writes the entries in [begin, end), whose paths share their first `prefix` characters. The paths are
+  // sorted, so the entries of a nested table are adjacent.
   static void write_object(Buffer& out, Iterator begin, Iterator end, std::size_t prefix) {
     out.append('{');
     for (Iterator at = begin; at != end;) {

@@ -1,5 +1,5 @@
 #pragma once
-// The functions behind shoal_effects in the testkit. Included by turn_recorder.hpp.
+// The testkit's implementation of shoal_effects. Included by turn_recorder.hpp.
 
 #include <cstdint>
 
@@ -18,11 +18,13 @@ struct TurnEffects {
 
   static TurnRecorder& of(const shoal_turn* turn) { return *static_cast<TurnRecorder*>(turn->state); }
 
-  // OK where the effect may go on. An effect of a turn that is over is a bug that a host would crash on.
+  // Returns OK if the effect is allowed now. An effect after the end of its turn is a bug that would crash a
+  // host.
   static shoal_status start(const shoal_turn* turn, shoal_effect effect) {
     TurnRecorder& recorder = of(turn);
     if (recorder.ended_) {
-      recorder.around_.misused("an effect was called after its turn had ended: a context was kept");
+      recorder.environment_.misused(
+          "an effect was called after its turn had ended: a Context must not be stored");
       return SHOAL_STATUS_WRONG_PHASE;
     }
     const bool legal = (shoal_effect_phases(effect) & SHOAL_PHASE_BIT(turn->phase)) != 0;
@@ -32,7 +34,7 @@ struct TurnEffects {
   template <class Struct>
   static bool sized(const shoal_turn* turn, const Struct* argument, const char* what) {
     if (argument != nullptr && argument->size == sizeof(Struct)) return true;
-    of(turn).around_.misused(std::string(what) + " is NULL, or its size is not sizeof(" + what + ")");
+    of(turn).environment_.misused(std::string(what) + " is NULL, or its size is not sizeof(" + what + ")");
     return false;
   }
 
@@ -48,7 +50,8 @@ struct TurnEffects {
 
   static void set_error(const shoal_turn* turn, shoal_bytes text) {
     if (of(turn).ended_)
-      of(turn).around_.misused("set_error was called after its turn had ended: a context was kept");
+      of(turn).environment_.misused(
+          "set_error was called after its turn had ended: a Context must not be stored");
     of(turn).turn.error = detail::to_view(text).substr(0, error_bytes_max);
   }
 
@@ -74,14 +77,15 @@ struct TurnEffects {
   }
 
   static bool answered(const TurnRecorder& recorder, std::uint64_t ask_number) {
-    for (const PendingReply& pending : recorder.wishes.replies) {
+    for (const PendingReply& pending : recorder.pending_effects.replies) {
       if (pending.ask_number == ask_number) return true;
     }
     return recorder.forwarded_ && recorder.turn.ask_number == ask_number;
   }
 
   static void answer(TurnRecorder& recorder, std::uint64_t ask_number, const shoal_reply& reply) {
-    recorder.wishes.replies.push_back({ask_number, {Status{reply.status}, reply.codec, copy(reply.body)}});
+    recorder.pending_effects.replies.push_back(
+        {ask_number, {Status{reply.status}, reply.codec, copy(reply.body)}});
   }
 
   static shoal_status reply(const shoal_turn* turn, const shoal_reply* reply) {
@@ -101,6 +105,7 @@ struct TurnEffects {
     const std::string text = "ask " + std::to_string(*of(turn).turn.ask_number);
     token->token_size = static_cast<std::uint32_t>(text.size());
     std::copy(text.begin(), text.end(), token->bytes);
+    of(turn).turn.took_reply_token = true;
     return SHOAL_STATUS_OK;
   }
 
@@ -114,7 +119,7 @@ struct TurnEffects {
     if (!text.starts_with("ask ")) return SHOAL_STATUS_INVALID_ARGUMENT;
     const std::uint64_t ask_number = std::strtoull(text.c_str() + 4, nullptr, 10);
     TurnRecorder& recorder = of(turn);
-    if (!recorder.around_.is_open_ask(ask_number) || answered(recorder, ask_number)) {
+    if (!recorder.environment_.is_open_ask(ask_number) || answered(recorder, ask_number)) {
       return SHOAL_STATUS_INVALID_ARGUMENT;
     }
     answer(recorder, ask_number, *reply);
@@ -125,7 +130,7 @@ struct TurnEffects {
     if (const auto status = start(turn, SHOAL_EFFECT_EMIT); status != SHOAL_STATUS_OK) return status;
     TurnRecorder& recorder = of(turn);
     if (!sized(turn, emit, "shoal_emit")) return SHOAL_STATUS_INVALID_ARGUMENT;
-    if (!recorder.around_.has_sink(detail::to_view(emit->sink))) return SHOAL_STATUS_NOT_FOUND;
+    if (!recorder.environment_.has_sink(detail::to_view(emit->sink))) return SHOAL_STATUS_NOT_FOUND;
     if (emit->header_count > headers_max || emit->key.size + emit->value.size > body_bytes_max) {
       return SHOAL_STATUS_TOO_LARGE;
     }
@@ -139,7 +144,7 @@ struct TurnEffects {
     return SHOAL_STATUS_OK;
   }
 
-  // `flags` are those that the effect takes.
+  // `flags` are the flags that the effect allows.
   static shoal_status checked(const shoal_turn* turn, const shoal_message* message,
                               std::uint32_t flags = SHOAL_MESSAGE_ONLY_IF_ACTIVE) {
     if (!sized(turn, message, "shoal_message")) return SHOAL_STATUS_INVALID_ARGUMENT;
@@ -187,12 +192,12 @@ struct TurnEffects {
     if (message->timeout_ms < 1 || message->timeout_ms > ask_timeout_ms_max)
       return SHOAL_STATUS_INVALID_ARGUMENT;
     TurnRecorder& recorder = of(turn);
-    if (continuation == nullptr || recorder.around_.type->on_reply == nullptr)
+    if (continuation == nullptr || recorder.environment_.type->on_reply == nullptr)
       return SHOAL_STATUS_INVALID_ARGUMENT;
     if (continuation->payload.size > payload_bytes_max) return SHOAL_STATUS_TOO_LARGE;
-    recorder.turn.asks.push_back({copy(*message), recorder.around_.next_ask_number(), recorder.turn.entity_id,
-                                  Milliseconds{message->timeout_ms}, copy(*continuation),
-                                  Receipt{message->flags & SHOAL_MESSAGE_RECEIPT}});
+    recorder.turn.asks.push_back({copy(*message), recorder.environment_.next_ask_number(),
+                                  recorder.turn.entity_id, Milliseconds{message->timeout_ms},
+                                  copy(*continuation), Receipt{message->flags & SHOAL_MESSAGE_RECEIPT}});
     return SHOAL_STATUS_OK;
   }
 
@@ -211,7 +216,7 @@ struct TurnEffects {
 
   static shoal_status dead_letter(const shoal_turn* turn, shoal_bytes reason) {
     if (const auto status = start(turn, SHOAL_EFFECT_DEAD_LETTER); status != SHOAL_STATUS_OK) return status;
-    of(turn).wishes.dead_letter = detail::to_view(reason).substr(0, error_bytes_max);
+    of(turn).pending_effects.dead_letter = detail::to_view(reason).substr(0, error_bytes_max);
     return SHOAL_STATUS_OK;
   }
 
@@ -219,57 +224,56 @@ struct TurnEffects {
     if (const auto status = start(turn, SHOAL_EFFECT_SET_TIMER); status != SHOAL_STATUS_OK) return status;
     TurnRecorder& recorder = of(turn);
     if (!sized(turn, timer, "shoal_timer")) return SHOAL_STATUS_INVALID_ARGUMENT;
-    constexpr std::uint64_t delay_ms_max = std::uint64_t{1}
-                                           << 48;  // far beyond any use, and no sum overflows
+    constexpr std::uint64_t delay_ms_max = std::uint64_t{1} << 48;  // prevents overflow
     if (!named(timer->name) || timer->delay_ms > delay_ms_max || timer->interval_ms > delay_ms_max ||
-        recorder.around_.type->on_timer == nullptr) {
+        recorder.environment_.type->on_timer == nullptr) {
       return SHOAL_STATUS_INVALID_ARGUMENT;
     }
     if (timer->continuation.payload.size > payload_bytes_max) return SHOAL_STATUS_TOO_LARGE;
     const Alarm alarm{turn->now_ns / 1'000'000 + static_cast<std::int64_t>(timer->delay_ms),
                       static_cast<std::int64_t>(timer->interval_ms), copy(timer->continuation)};
-    recorder.wishes.timers.emplace_back(copy(timer->name), alarm);
+    recorder.pending_effects.timers.emplace_back(copy(timer->name), alarm);
     return SHOAL_STATUS_OK;
   }
 
   static shoal_status cancel_timer(const shoal_turn* turn, shoal_bytes name) {
     if (const auto status = start(turn, SHOAL_EFFECT_CANCEL_TIMER); status != SHOAL_STATUS_OK) return status;
     if (!named(name)) return SHOAL_STATUS_INVALID_ARGUMENT;
-    of(turn).wishes.timers.emplace_back(copy(name), std::nullopt);
+    of(turn).pending_effects.timers.emplace_back(copy(name), std::nullopt);
     return SHOAL_STATUS_OK;
   }
 
   static shoal_status set_receive_timeout(const shoal_turn* turn, std::uint64_t timeout_ms) {
     if (const auto status = start(turn, SHOAL_EFFECT_SET_RECEIVE_TIMEOUT); status != SHOAL_STATUS_OK)
       return status;
-    if (timeout_ms != 0 && of(turn).around_.type->on_receive_timeout == nullptr)
+    if (timeout_ms != 0 && of(turn).environment_.type->on_receive_timeout == nullptr)
       return SHOAL_STATUS_INVALID_ARGUMENT;
-    of(turn).wishes.receive_timeout_ms = timeout_ms;
+    of(turn).pending_effects.receive_timeout_ms = timeout_ms;
     return SHOAL_STATUS_OK;
   }
 
   static shoal_status stash(const shoal_turn* turn) {
     if (const auto status = start(turn, SHOAL_EFFECT_STASH); status != SHOAL_STATUS_OK) return status;
-    if (std::exchange(of(turn).wishes.stash, true)) return SHOAL_STATUS_INVALID_ARGUMENT;
+    if (std::exchange(of(turn).pending_effects.stash, true)) return SHOAL_STATUS_INVALID_ARGUMENT;
     return SHOAL_STATUS_OK;
   }
 
   static shoal_status unstash(const shoal_turn* turn) {
     if (const auto status = start(turn, SHOAL_EFFECT_UNSTASH); status != SHOAL_STATUS_OK) return status;
-    of(turn).wishes.unstash = true;
+    of(turn).pending_effects.unstash = true;
     return SHOAL_STATUS_OK;
   }
 
   static shoal_status persist(const shoal_turn* turn, std::uint32_t event_index, shoal_bytes event) {
     if (const auto status = start(turn, SHOAL_EFFECT_PERSIST); status != SHOAL_STATUS_OK) return status;
     TurnRecorder& recorder = of(turn);
-    const shoal_entity_type& type = *recorder.around_.type;
+    const shoal_entity_type& type = *recorder.environment_.type;
     if (event_index >= type.event_count) return SHOAL_STATUS_INVALID_ARGUMENT;
     if (event.size > body_bytes_max) return SHOAL_STATUS_TOO_LARGE;
     recorder.turn.events.push_back(
         {type.events[event_index].name, type.events[event_index].version, copy(event)});
     const shoal_phase phase = std::exchange(recorder.abi_.phase, shoal_phase{SHOAL_PHASE_APPLY});
-    const shoal_status status = recorder.around_.apply(event_index, detail::to_view(event));
+    const shoal_status status = recorder.environment_.apply(event_index, detail::to_view(event));
     recorder.abi_.phase = phase;
     return status;
   }
@@ -280,13 +284,13 @@ struct TurnEffects {
     if (!sized(turn, reminder, "shoal_reminder")) return SHOAL_STATUS_INVALID_ARGUMENT;
     constexpr std::uint64_t interval_ms_max = std::uint64_t{1} << 48;
     if (!named(reminder->name) || reminder->due_ms < 0 || reminder->interval_ms > interval_ms_max ||
-        recorder.around_.type->on_reminder == nullptr) {
+        recorder.environment_.type->on_reminder == nullptr) {
       return SHOAL_STATUS_INVALID_ARGUMENT;
     }
     if (reminder->continuation.payload.size > payload_bytes_max) return SHOAL_STATUS_TOO_LARGE;
     const Alarm alarm{reminder->due_ms, static_cast<std::int64_t>(reminder->interval_ms),
                       copy(reminder->continuation)};
-    recorder.wishes.reminders.emplace_back(copy(reminder->name), alarm);
+    recorder.pending_effects.reminders.emplace_back(copy(reminder->name), alarm);
     return SHOAL_STATUS_OK;
   }
 
@@ -294,7 +298,7 @@ struct TurnEffects {
     if (const auto status = start(turn, SHOAL_EFFECT_CANCEL_REMINDER); status != SHOAL_STATUS_OK)
       return status;
     if (!named(name)) return SHOAL_STATUS_INVALID_ARGUMENT;
-    of(turn).wishes.reminders.emplace_back(copy(name), std::nullopt);
+    of(turn).pending_effects.reminders.emplace_back(copy(name), std::nullopt);
     return SHOAL_STATUS_OK;
   }
 
@@ -337,8 +341,8 @@ struct TurnEffects {
   }
 };
 
-inline TurnRecorder::TurnRecorder(TurnStart start, const TurnSurroundings& around)
-    : around_(around), traceparent_(std::move(start.traceparent)) {
+inline TurnRecorder::TurnRecorder(TurnStart start, const TurnEnvironment& environment)
+    : environment_(environment), traceparent_(std::move(start.traceparent)) {
   turn.phase = start.phase;
   turn.entity_id = start.entity_id;
   turn.ask_number = start.ask_number;

@@ -1,9 +1,9 @@
 #pragma once
-// TurnRecorder: the shoal_turn a behaviour sees in one call, and what it asked for. It checks every argument
-// and the table of phases; nothing takes effect here, the Kit does that after the turn has ended well.
+// TurnRecorder provides the shoal_turn for one call into a behaviour, and records the effects that it
+// requests. It validates all arguments and phases. The Kit applies the effects after the turn succeeds.
 //
-// What a call borrows is freed when the turn ends, so that a sanitizer finds whoever kept it; an effect after
-// the end is Misuse.
+// Borrowed bytes are freed when the turn ends, so a sanitizer detects dangling views. An effect after the end
+// of the turn is reported as Misuse.
 
 #include <cstdint>
 #include <functional>
@@ -24,9 +24,9 @@
 
 namespace shoal::testkit {
 
-// A timer or a reminder to be set; std::nullopt in its place takes the name away.
+// A scheduled timer or reminder.
 struct Alarm {
-  std::int64_t due_ms = 0;  // since 1970-01-01 UTC
+  std::int64_t due_ms = 0;  // since the Unix epoch
   std::int64_t interval_ms = 0;
   ContinuationData continuation;
 };
@@ -36,8 +36,8 @@ struct PendingReply {
   ReplyData reply;
 };
 
-// Changes to the entity's standing that wait for the end of the turn.
-struct Wishes {
+// Effects that are applied when the turn ends. std::nullopt in place of an Alarm cancels it.
+struct PendingEffects {
   std::vector<std::pair<std::string, std::optional<Alarm>>> timers;
   std::vector<std::pair<std::string, std::optional<Alarm>>> reminders;
   std::optional<std::uint64_t> receive_timeout_ms;
@@ -47,7 +47,7 @@ struct Wishes {
   std::optional<std::string> dead_letter;
 };
 
-// The beginning of a call.
+// The inputs of a turn.
 struct TurnStart {
   shoal_phase phase = SHOAL_PHASE_RECEIVE;
   std::string entity_id;
@@ -57,39 +57,37 @@ struct TurnStart {
   std::optional<std::uint64_t> ask_number;
 };
 
-// The Kit's answers to a turn's questions.
-struct TurnSurroundings {
+// The callbacks through which a turn reaches its Kit.
+struct TurnEnvironment {
   std::function<bool(std::string_view sink)> has_sink;
   std::function<bool(std::uint64_t ask_number)> is_open_ask;
   std::function<shoal_status(std::uint32_t event_index, std::string_view event)> apply;
   std::function<std::uint64_t()> next_ask_number;
-  std::function<void(const std::string& rule)>
-      misused;  // the module broke a rule, perhaps after the turn's end
+  std::function<void(const std::string& rule)> misused;  // reports an ABI violation, possibly after the turn
   const shoal_entity_type* type = nullptr;
 };
 
 class TurnRecorder {
  public:
-  TurnRecorder(TurnStart start, const TurnSurroundings& around);
+  TurnRecorder(TurnStart start, const TurnEnvironment& environment);
   TurnRecorder(const TurnRecorder&) = delete;
   TurnRecorder& operator=(const TurnRecorder&) = delete;
 
   const shoal_turn* abi() const { return &abi_; }
 
-  // Requires: `record` lives until the turn ends.
+  // Requires: `record` is valid until the turn ends.
   void set_record(const shoal_record* record) { abi_.record = record; }
 
-  // Borrowed bytes that end with the turn. Null stays null.
+  // Returns a copy of the bytes that is freed when the turn ends. std::nullopt becomes null.
   shoal_bytes lend(std::optional<std::string_view> bytes) {
     if (!bytes) return {nullptr, 0};
-    auto copy =
-        std::make_unique<std::uint8_t[]>(bytes->size() + 1);  // never an empty array: that is not null
+    auto copy = std::make_unique<std::uint8_t[]>(bytes->size() + 1);  // one more, so empty bytes are not null
     std::copy(bytes->begin(), bytes->end(), copy.get());
     loans_.push_back(std::move(copy));
     return {loans_.back().get(), bytes->size()};
   }
 
-  // Ends the turn. Misuse where the status is none.
+  // Ends the turn. Throws Misuse for an unknown status.
   void end(shoal_status status) {
     ended_ = true;
     loans_.clear();
@@ -100,12 +98,12 @@ class TurnRecorder {
   }
 
   Turn turn;
-  Wishes wishes;
+  PendingEffects pending_effects;
 
  private:
   friend struct TurnEffects;
 
-  const TurnSurroundings& around_;
+  const TurnEnvironment& environment_;
   shoal_turn abi_{};
   std::optional<std::string> traceparent_;
   std::vector<std::unique_ptr<std::uint8_t[]>> loans_;

@@ -1,6 +1,6 @@
 #pragma once
-// Views for tests of strategies: saved ones and random ones, and what an answer makes of them. A written one
-// is a plain AllocationView.
+// Input for strategy tests: saved and random views, and functions that inspect the effect of an answer. To
+// write a view by hand, construct an AllocationView.
 
 #include <cstddef>
 #include <cstdint>
@@ -15,7 +15,7 @@
 
 namespace shoal::testkit {
 
-// Reads the file of `shoal strategy plan --save`. Misuse where it cannot be read, or is no view.
+// Reads a file written by `shoal strategy plan --save`. Throws Misuse if it is unreadable or invalid.
 inline AllocationView saved_view(const std::string& path) {
   const std::ifstream file(path, std::ios::binary);
   require(file.is_open(), "the view '" + path + "' cannot be opened");
@@ -24,20 +24,20 @@ inline AllocationView saved_view(const std::string& path) {
   try {
     return view_from_json(text.str());
   } catch (const DecodeError& error) {
-    throw Misuse("'" + path + "' is no view: " + error.what());
+    throw Misuse("'" + path + "' is not a valid view: " + error.what());
   }
 }
 
-// The view after all moves of the answer. Misuse for an answer that was dropped.
+// Returns the view with the answer's moves applied. Throws Misuse if the answer has a fault.
 inline AllocationView after(AllocationView view, const AllocationAnswer& answer) {
   require(answer.ok(), "the answer was dropped: " + answer.failure);
-  require(answer.homes.size() == view.shards.size(), "the answer is that of another view");
+  require(answer.homes.size() == view.shards.size(), "the answer belongs to a different view");
   for (std::size_t shard = 0; shard < view.shards.size(); ++shard)
     view.shards[shard].home = answer.homes[shard];
   return view;
 }
 
-// How many shards the answer takes from one member to another. Those that had no home do not count.
+// Counts the shards that the answer moves between members, excluding previously unassigned ones.
 inline std::size_t move_count(const AllocationView& view, const AllocationAnswer& answer) {
   const AllocationView later = after(view, answer);
   std::size_t count = 0;
@@ -48,7 +48,7 @@ inline std::size_t move_count(const AllocationView& view, const AllocationAnswer
   return count;
 }
 
-// By member.
+// Returns the number of shards on each member.
 inline std::vector<std::uint32_t> shard_counts(const AllocationView& view) {
   std::vector<std::uint32_t> counts(view.members.size());
   for (const AllocationView::Shard& shard : view.shards) {
@@ -57,12 +57,13 @@ inline std::vector<std::uint32_t> shard_counts(const AllocationView& view) {
   return counts;
 }
 
-// Numbers from a seed, the same with every compiler and standard library: SplitMix64.
+// A seeded random number generator (SplitMix64) that gives the same results with every standard library.
 class Dice {
  public:
   explicit Dice(std::uint64_t seed) : state_(seed) {}
 
-  // From 0 to `count` - 1. Requires: `count` > 0.
+  // Returns a number from 0 to `count` - 1.
+  // Requires: `count` > 0.
   std::uint32_t below(std::uint32_t count) {
     std::uint64_t bits = state_ += 0x9e3779b97f4a7c15;
     bits = (bits ^ bits >> 30) * 0xbf58476d1ce4e5b9;
@@ -70,7 +71,7 @@ class Dice {
     return static_cast<std::uint32_t>((bits ^ bits >> 31) % count);
   }
   bool chance(std::uint32_t percent) { return below(100) < percent; }
-  // One of the three.
+  // Returns one of the three values.
   std::uint32_t pick(const std::uint32_t (&values)[3]) { return values[below(3)]; }
 
  private:
@@ -82,10 +83,11 @@ struct ViewBounds {
   std::uint32_t shards_max = 128;
 };
 
-// The same seed gives the same view. Small views are the most frequent. Among them are new clusters, members
-// that have just come or gone, unequal lanes, other types, fixed shards, and idle, even and very uneven work.
+// Generates a view deterministically from the seed, favouring small views. The views cover new clusters,
+// members that just joined or left, unequal lane counts, other types, fixed shards, and idle, uniform and
+// skewed workloads.
 inline AllocationView random_view(std::uint64_t seed, ViewBounds bounds = {}) {
-  require(bounds.members_max > 0 && bounds.shards_max > 0, "a view has at least one member and one shard");
+  require(bounds.members_max > 0 && bounds.shards_max > 0, "a view needs at least one member and one shard");
   Dice dice(seed);
   AllocationView view{"random", {}, {}};
   const std::uint32_t member_count = 1 + dice.below(bounds.members_max);
@@ -108,7 +110,7 @@ inline AllocationView random_view(std::uint64_t seed, ViewBounds bounds = {}) {
   const std::uint32_t homeless_percent = dice.pick({0, 20, 100});
   const std::uint32_t fixed_percent = dice.pick({0, 0, 30});
   const std::uint32_t work_us_max = dice.pick({0, 2'000, 1'000'000});
-  const std::uint32_t rank_max = dice.pick({1, 10, 1'000});  // work falls with the rank, as by Zipf's law
+  const std::uint32_t rank_max = dice.pick({1, 10, 1'000});  // work follows Zipf's law
   for (AllocationView::Shard& shard : view.shards) {
     if (!dice.chance(homeless_percent)) shard.home = dice.below(members_with_shards);
     shard.is_fixed = dice.chance(fixed_percent);

@@ -96,7 +96,7 @@ TEST_F(ParkTest, WhatWasStashedBecomesADeadLetterToo) {
 TEST_F(ParkTest, DeadLettersAreShownWithWhoWasMeantByWhomAndWhy) {
   tell("a0", "fail told so");
   tell("b0", "ask 30000 a0 note lost");
-  EXPECT_EQ(notes("b0", "not refused as a dead letter"), "not refused as a dead letter");
+  EXPECT_EQ(notes("b0", "not rejected as a dead letter"), "not rejected as a dead letter");
   const auto page = dead_letter_log_.read(0, 100);
   ASSERT_EQ(page.entries.size(), 2U);
   const DeadLetterEntry& failed = page.entries[0];

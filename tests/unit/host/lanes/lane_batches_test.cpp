@@ -233,7 +233,7 @@ TEST_F(LaneBatchesTest, OfASchemaRegistrysFramingJsonIsRead) {
   ASSERT_EQ(shown.entries.size(), 2U);
   EXPECT_THAT(shown.entries[0].detail, HasSubstr("Avro or Protobuf: write JSON to the topic, or"));
   EXPECT_EQ(shown.entries[1].detail,
-            "message 'add': field 'by': expected a whole number, found a string (at byte 16 of 17)");
+            "message 'add': field 'by': expected an integer, found a string (at byte 16 of 17)");
 }
 
 TEST_F(LaneBatchesTest, ARecordThatCrashesTheProcessHasNoTurn) {

@@ -191,7 +191,7 @@ TEST_F(ReceiptTest, AStopTellsThoseWhoStillWait) {
 
 TEST_F(ReceiptTest, WhatOutlivesTheHostCannotBeSaid) {
   EXPECT_EQ(answer("a0", "sure persisted c1 note there"),
-            "turn_failed: tell with receipt persisted 'do': this host cannot serve the call yet");
+            "turn_failed: tell with receipt persisted 'do': not supported by this host or its configuration");
   EXPECT_EQ(answer("c1", "read"), "");
 }
 
@@ -249,7 +249,7 @@ TEST_F(ReceiptParkTest, AParkedEntityHasProcessedNothing) {
   tell("a0", "sure processed b1 gate lost;sure accepted b1 gate lost");
   EXPECT_EQ(notes("a0", "got "), "got ") << "both wait, one is accepted";
   EXPECT_EQ(receipt("b1", "fail once", Receipt::processed), "turn_failed: once");
-  EXPECT_EQ(notes("a0", "got ,not refused as a dead letter"), "got ,not refused as a dead letter");
+  EXPECT_EQ(notes("a0", "got ,not rejected as a dead letter"), "got ,not rejected as a dead letter");
   EXPECT_EQ(dead_letters(DeadLetterReason::parked), 2U) << "what was accepted is lost, and is shown";
   for (const Receipt level : receipt_levels) {
     EXPECT_EQ(receipt("b1", "note 1", level), "parked: the entity is parked after: once");

@@ -68,7 +68,7 @@ TEST_F(StrategyProcessTest, EachFailureHasItsFaultAndItsReason) {
   expect({"throws", failed, "this strategy always throws", true});
   expect({"unknown-member", unknown_member, "to member 2", true});
   expect({"homeless", homeless, "without a home", true});
-  expect({"circles", circles, "it goes in circles", true});
+  expect({"circles", circles, "it does not converge", true});
   expect({"crashes", died, "its process has ended by SIGSEGV", false});
   expect({"exits", died, "its process has ended with exit code 3", false});
   expect({"hangs", timeout, "it has not answered within 50 ms", false});

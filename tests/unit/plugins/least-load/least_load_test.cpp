@@ -140,7 +140,7 @@ TEST_F(LeastLoad, RefusesBadSettingsByName) {
                         "least_gain_percent, idle_work_us"));
   EXPECT_THAT(refusal({{"idle_work_us", 0}}), HasSubstr("'idle_work_us' must be from 1 to 1000000"));
   EXPECT_THAT(refusal({{"end_percent", "few"}}), HasSubstr("'end_percent' must be a number"));
-  EXPECT_THAT(refusal({{"begin_percent", 5}}), HasSubstr("'end_percent' must not be more than"));
+  EXPECT_THAT(refusal({{"begin_percent", 5}}), HasSubstr("'end_percent' must not exceed"));
 }
 
 TEST_F(LeastLoad, SharesZipfsLoadWithFewMoves) {
@@ -166,7 +166,7 @@ TEST_F(LeastLoad, MakesRoomForAShardThatFitsNowhere) {
   const AllocationAnswer answer = kit_.plan(view);
   EXPECT_NE(answer.homes[0], answer.homes[1]);
   EXPECT_LE(busiest_against_mean(after(view, answer)), 1.1);
-  EXPECT_THAT(answer.reasons, testing::Contains(testing::Pair(testing::_, "it makes room for shard 1")));
+  EXPECT_THAT(answer.reasons, testing::Contains(testing::Pair(testing::_, "it frees capacity for shard 1")));
 }
 
 TEST_F(LeastLoad, GivesMoreLanesMoreWork) {

@@ -42,4 +42,13 @@ TEST(WordCount, AWordEmitsItsTotal) {
   EXPECT_EQ(kit.ask("be", "get").reply.value().body, R"({"count":3})");
 }
 
+TEST(WordCount, BothStagesRunAsAPipeline) {
+  shoal::testkit::Pipeline pipeline;
+  const auto trace = pipeline.record("line", "text", {.key = "hamlet", .value = "to be or not to be"});
+  EXPECT_TRUE(trace.ok());
+  EXPECT_EQ(trace.emits.size(), 6U);
+  EXPECT_EQ(trace.steps.size(), 7U);
+  EXPECT_EQ(pipeline.ask("word", "be", "get").reply.value().body, R"({"count":2})");
+}
+
 }  // namespace

@@ -1,0 +1,280 @@
+#pragma once
+// Pipeline hosts all entity types of a module in a test, and delivers the tells, asks, forwards and replies
+// between them. Each call runs turns on the calling thread, in the order in which their messages were sent,
+// until no message is left. Not thread-safe.
+//
+//   shoal::testkit::Pipeline pipeline;
+//   auto trace = pipeline.record("line", "text", {.key = "hamlet", .value = "to be or not to be"});
+//   EXPECT_EQ(trace.emits.size(), 6U);
+//   EXPECT_EQ(pipeline.ask("word", "be", "get").reply->body, R"({"count":2})");
+//
+// It does not simulate durability, and does not deduplicate request ids.
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "shoal/testkit/kit.hpp"
+
+namespace shoal::testkit {
+
+// See KitOptions for the other members.
+struct PipelineOptions {
+  std::map<std::string, Table> configs = {};  // each type's `config` table, by type name
+  Table module_config = {};
+  std::optional<std::vector<std::string>> sinks = {};
+  Timestamp now = KitOptions{}.now;
+  std::uint64_t seed = 1;
+  const shoal_module* module = nullptr;
+};
+
+// Everything that one call of a Pipeline caused.
+struct Trace {
+  struct Step {
+    std::string type;
+    Turn turn;
+  };
+
+  // True if no turn failed or rejected its message.
+  bool ok() const {
+    return std::all_of(steps.begin(), steps.end(), [](const Step& step) { return step.turn.ok(); });
+  }
+
+  std::vector<Step> steps;         // all turns, in order
+  std::vector<Emit> emits;         // of all turns, in order
+  std::optional<ReplyData> reply;  // for Pipeline::ask, unless it is still pending
+  // Messages to types that the module does not have. Complete the asks with Pipeline::answer or `refuse`.
+  std::vector<Message> external_tells;
+  std::vector<Ask> external_asks;
+};
+
+class Pipeline {
+ public:
+  // Initializes the module once, and configures all of its types. Throws Misuse like Kit's constructor.
+  explicit Pipeline(const PipelineOptions& options = {})
+      : shared_(std::make_shared<SharedHost>(options.module, options.module_config)) {
+    for (const auto& [type, config] : options.configs) shared_->module.type(type);
+    for (const shoal_entity_type& type : shared_->module.types()) {
+      KitOptions own{.sinks = options.sinks, .now = options.now, .seed = options.seed + kits_.size()};
+      if (options.configs.contains(type.name)) own.config = options.configs.at(type.name);
+      kits_.emplace(type.name, std::unique_ptr<Kit>(new Kit(shared_, type.name, own)));
+    }
+    require(!kits_.empty(), "the module has no entity types");
+    shared_->host.end_setup();
+  }
+  Pipeline(const Pipeline&) = delete;
+  Pipeline& operator=(const Pipeline&) = delete;
+
+  // Gives access to a type's state, events, log and metrics. Messages from turns that the test runs directly
+  // on this kit are not delivered. Throws Misuse for an unknown type.
+  Kit& kit(std::string_view type) { return *kits_.at(shared_->module.type(type).name); }
+
+  // These deliver one message, and then all messages that it causes. They throw Misuse for an unknown message
+  // name, and after 100,000 turns.
+  Trace record(std::string_view type, std::string_view message, RecordInput input) {
+    Kit& target = kit(type);
+    return run(target, target.record(message, std::move(input)));
+  }
+  Trace tell(std::string_view type, std::string_view id, std::string_view message, Body body = {}) {
+    Kit& target = kit(type);
+    return run(target, target.tell(id, message, body));
+  }
+  Trace ask(std::string_view type, std::string_view id, std::string_view message, Body body = {}) {
+    Kit& target = kit(type);
+    Trace trace = run(target, target.ask(id, message, body));
+    trace.reply = reply_to(trace);
+    return trace;
+  }
+  // The reply to an earlier Pipeline::ask, even if a later call caused it; std::nullopt while it is pending.
+  std::optional<ReplyData> reply_to(const Trace& ask) const {
+    require(!ask.steps.empty(), "reply_to: the trace is empty");
+    return kits_.at(ask.steps.front().type)->reply_to(ask.steps.front().turn);
+  }
+
+  // Completes an ask from Trace::external_asks.
+  Trace answer(const Ask& ask, std::string_view body, const Codec& codec) {
+    return complete_external(ask, {Status::ok, codec.id, std::string(body)});
+  }
+  Trace refuse(const Ask& ask, Status status, std::string_view reason) {
+    require(status != Status::ok, "refuse: the status must be an error");
+    return complete_external(ask, {status, SHOAL_CODEC_BYTES, std::string(reason)});
+  }
+
+  // Advances the clock of all types. Timers, reminders and timeouts fire in order, and the messages of each
+  // are delivered before the next one fires.
+  Trace advance(Milliseconds duration) {
+    require(duration >= Milliseconds::zero(), "advance: the duration is negative");
+    const std::int64_t until_ms = now().time_since_epoch().count() + duration.count();
+    Trace trace;
+    while (fire_next(until_ms, trace)) drain(trace);
+    set_time(until_ms);
+    return trace;
+  }
+  Timestamp now() const { return kits_.begin()->second->now(); }
+
+ private:
+  static constexpr std::size_t turns_max = 100'000;
+
+  // An entity's ask. The pipeline takes it over from the Kit, so that it outlives its entity as in a host.
+  struct PendingAsk {
+    Kit* asker;
+    Ask ask;
+    std::int64_t deadline_ms;
+  };
+  struct Outgoing {
+    Message message;
+    std::optional<std::uint64_t> ask_number;
+    Receipt receipt = Receipt::none;
+  };
+
+  Trace run(Kit& source, Turn first) {
+    Trace trace;
+    collect(source, std::move(first), trace);
+    drain(trace);
+    return trace;
+  }
+
+  Trace complete_external(const Ask& ask, ReplyData reply) {
+    require(is_open(ask.number), "ask '" + ask.message + "' is no longer pending");
+    complete(ask.number, std::move(reply));
+    Trace trace;
+    drain(trace);
+    return trace;
+  }
+
+  bool is_open(std::uint64_t ask_number) const {
+    const auto found = shared_->replies.find(ask_number);
+    return found != shared_->replies.end() && !found->second;
+  }
+
+  void complete(std::uint64_t ask_number, ReplyData reply) {
+    if (is_open(ask_number)) shared_->replies[ask_number] = reply;
+    queue_.emplace_back(LateReply{ask_number, std::move(reply)});
+  }
+
+  // Adds a turn and the turns that it caused to the trace, and queues what they sent.
+  void collect(Kit& source, Turn turn, Trace& trace) {
+    require(trace.steps.size() < turns_max, "the module's entities send messages without end");
+    trace.emits.insert(trace.emits.end(), turn.emits.begin(), turn.emits.end());
+    for (const Message& tell : turn.tells) queue_.emplace_back(Outgoing{tell, std::nullopt});
+    for (const Ask& ask : turn.asks) {
+      source.asking_.erase(ask.number);
+      pending_.emplace(ask.number, PendingAsk{&source, ask, source.now_ms() + ask.timeout.count()});
+      shared_->replies[ask.number] = std::nullopt;
+      queue_.emplace_back(Outgoing{static_cast<const Message&>(ask), ask.number, ask.receipt});
+    }
+    for (const Message& forward : turn.forwards) queue_.emplace_back(Outgoing{forward, turn.ask_number});
+    for (const LateReply& late : turn.late_replies) complete(late.ask_number, late.reply);
+    if (turn.ask_number) collect_reply(*turn.ask_number, turn);
+    std::vector<Turn> caused = std::exchange(turn.caused, {});
+    trace.steps.push_back({source.type().name, std::move(turn)});
+    for (Turn& next : caused) collect(source, std::move(next), trace);
+  }
+
+  void collect_reply(std::uint64_t ask_number, const Turn& turn) {
+    if (turn.reply) return complete(ask_number, *turn.reply);
+    if (!turn.ok()) return complete(ask_number, {turn.status, SHOAL_CODEC_BYTES, turn.error});
+    if (turn.stashed || turn.took_reply_token || !turn.forwards.empty()) return;
+    complete(ask_number, {Status::no_reply, SHOAL_CODEC_BYTES, "the handler did not reply"});
+  }
+
+  void drain(Trace& trace) {
+    while (!queue_.empty()) {
+      const std::variant<Outgoing, LateReply> next = std::move(queue_.front());
+      queue_.pop_front();
+      if (const auto* outgoing = std::get_if<Outgoing>(&next)) {
+        deliver(*outgoing, trace);
+      } else {
+        deliver(std::get<LateReply>(next), trace);
+      }
+    }
+  }
+
+  // Asks of the test itself, and asks that have timed out, have no entity waiting.
+  void deliver(const LateReply& reply, Trace& trace) {
+    const auto node = pending_.extract(reply.ask_number);
+    if (node.empty()) return;
+    Kit& asker = *node.mapped().asker;
+    collect(asker, asker.run_reply(node.mapped().ask, reply.reply), trace);
+  }
+
+  void deliver(const Outgoing& outgoing, Trace& trace) {
+    const Message& message = outgoing.message;
+    const auto found = kits_.find(message.type);
+    if (found == kits_.end()) return add_external(outgoing, trace);
+    Kit& target = *found->second;
+    Delivery delivery;
+    delivery.message_index = target.message_index(message.message);
+    delivery.body = message.body;
+    if (message.activation == Activation::only_if_active && !target.active(message.id)) {
+      if (outgoing.ask_number) {
+        complete(*outgoing.ask_number, {Status::not_active, SHOAL_CODEC_BYTES, "the entity is not active"});
+      }
+      return;
+    }
+    if (outgoing.receipt == Receipt::none) {
+      delivery.ask_number = outgoing.ask_number;
+    } else if (outgoing.receipt != Receipt::accepted) {
+      delivery.receipt_number = outgoing.ask_number;
+    } else if (outgoing.ask_number) {
+      complete(*outgoing.ask_number, {});
+    }
+    collect(target, target.deliver(message.id, delivery), trace);
+  }
+
+  void add_external(const Outgoing& outgoing, Trace& trace) const {
+    if (!outgoing.ask_number) return trace.external_tells.push_back(outgoing.message);
+    const auto pending = pending_.find(*outgoing.ask_number);
+    Ask ask = pending != pending_.end() ? pending->second.ask : Ask{};
+    static_cast<Message&>(ask) = outgoing.message;
+    ask.number = *outgoing.ask_number;
+    trace.external_asks.push_back(std::move(ask));
+  }
+
+  // Fires the earliest timer, reminder or timeout that is due by `until_ms`. Returns false if there is none.
+  bool fire_next(std::int64_t until_ms, Trace& trace) {
+    Kit* owner = nullptr;
+    Kit::Due first{until_ms + 1, Kit::DueKind::deadline, {}, {}};
+    for (const auto& [type, one] : kits_) {
+      std::optional<Kit::Due> due = one->next_due();
+      if (!due || due->at_ms >= first.at_ms) continue;
+      first = std::move(*due);
+      owner = one.get();
+    }
+    for (const auto& [number, pending] : pending_) {
+      if (pending.deadline_ms >= first.at_ms) continue;
+      first = {pending.deadline_ms, Kit::DueKind::deadline, {}, {}, number};
+      owner = nullptr;
+    }
+    if (first.at_ms > until_ms) return false;
+    set_time(first.at_ms);
+    if (owner != nullptr) {
+      collect(*owner, owner->fire(first), trace);
+    } else {
+      // As in a host, the receiver may still reply. That reply is dropped.
+      queue_.emplace_back(
+          LateReply{first.ask_number, {Status::deadline, SHOAL_CODEC_BYTES, "the deadline passed"}});
+    }
+    return true;
+  }
+
+  void set_time(std::int64_t time_ms) {
+    for (const auto& [type, one] : kits_) one->now_ns_ = std::max(one->now_ns_, time_ms * 1'000'000);
+  }
+
+  std::shared_ptr<SharedHost> shared_;
+  std::map<std::string, std::unique_ptr<Kit>> kits_;
+  std::map<std::uint64_t, PendingAsk> pending_;  // by ask number
+  std::deque<std::variant<Outgoing, LateReply>> queue_;
+};
+
+}  // namespace shoal::testkit
