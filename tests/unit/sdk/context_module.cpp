@@ -76,7 +76,7 @@ struct Probe {
     if (message.what == "fail oddly") throw 5;
     if (message.what == "fail for memory") throw std::bad_alloc();
     if (message.what == "say who") ctx.reply(Note{std::string(ctx.id())});
-    if (message.what == "look around") look_around(ctx);
+    if (message.what == "look around") read_context(ctx);
     if (message.what == "answer") answer(ctx, message.word);
     if (message.what == "emit") emit(ctx, message.word);
     if (message.what == "send") send(ctx, message.word);
@@ -108,7 +108,7 @@ struct Probe {
   }
 
  private:
-  static void look_around(shoal::Context& ctx) {
+  static void read_context(shoal::Context& ctx) {
     std::string text = ctx.shared<Shared>().greeting + " " + std::to_string(ctx.settings<Settings>().limit);
     if (const auto record = ctx.record()) {
       text += " " + std::string(record->topic()) + "/" + std::to_string(record->partition()) + "/" +

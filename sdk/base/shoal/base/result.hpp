@@ -1,5 +1,5 @@
 #pragma once
-// Result<T>: what a call gives that the world can make fail. What we do wrong ourselves is SHOAL_ASSERT's.
+// Result<T> is the return type of calls that can fail for external reasons. Bugs use SHOAL_ASSERT instead.
 
 #include <fmt/core.h>
 
@@ -11,20 +11,19 @@
 namespace shoal {
 
 enum class ErrorCode {
-  failed,            // anything without a code of its own
-  invalid_argument,  // the caller's input is wrong
-  bad_config,        // a configuration value is wrong
+  failed,            // any error without a more specific code
+  invalid_argument,  // the caller's input is invalid
+  bad_config,        // a configuration value is invalid
   not_found,         // the named thing does not exist
-  already_exists,    // the type already has a message or event with this name
-  unavailable,       // not now: try again later
-  overloaded,        // a bound is reached
-  deadline,          // the time ran out
-  refused,           // the other side said no
-  unreachable,       // the other side could not be reached
+  already_exists,    // the name is already in use
+  unavailable,       // a temporary failure; retry later
+  overloaded,        // a limit has been reached
+  deadline,          // the call timed out
+  refused,           // the peer rejected the request
+  unreachable,       // the peer could not be reached
 };
 
-// The message names the thing and the operator's next step. On a hot path it stays empty, so that nothing is
-// allocated.
+// The message names what failed and the operator's next step. Hot paths leave it empty to avoid allocating.
 struct Error {
   ErrorCode code = ErrorCode::failed;
   std::string message;
@@ -36,7 +35,8 @@ using Result =
 
 inline Error error(ErrorCode code, std::string message) { return Error{code, std::move(message)}; }
 
-// Formats the message with fmt::format.
+// SHOAL_TRY(name, expression) declares `name` with the value, or returns the error. SHOAL_TRYV(expression) is
+// for results without a value. Outcome's own macros differ between the supported Boost versions.
 template <class First, class... Rest>
 Error error(ErrorCode code, fmt::format_string<First, Rest...> format, First&& first, Rest&&... rest) {
   return Error{code, fmt::vformat(format, fmt::make_format_args(first, rest...))};
