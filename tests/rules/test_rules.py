@@ -35,7 +35,7 @@ CLEAN = {
 # The pure files that the checker expects, and the README of each folder they are in.
 for pattern in words.PURE_FILES:
     CLEAN.setdefault(re.sub(r"(?<=/)\*", "planted.cpp", pattern).replace("*", "cpp"), "\n")
-    CLEAN.setdefault(pattern.rsplit("/", 1)[0] + "/README.md", "# A folder\n")
+    CLEAN.setdefault("/".join(pattern.split("/")[:-1][:2]) + "/README.md", "# A folder\n")
 
 
 def check(tree):
