@@ -13,6 +13,7 @@
 #include <string_view>
 
 #include "host/management/http/member_calls.hpp"
+#include "host/management/routes/routes.hpp"
 #include "host/node/channel_reader.hpp"
 #include "host/node/cluster_node.hpp"
 #include "host/sharding/sharding_view.hpp"

@@ -106,7 +106,7 @@ class FileLaneLogTest : public testing::Test {
     for (const std::uint32_t shard : shards) owner.claim(shard);
     while (owner.log().data().segments() < 12) {
       for (const std::uint32_t shard : shards) owner.append(shard, std::string(1'000, 'x'));
-      owner.submit();
+      owner.commit();
     }
   }
   // Commits in shard 0 until `line` is heard. Gives the most segments that were read for one commit.
@@ -149,7 +149,7 @@ TEST_F(FileLaneLogTest, AShardThatCannotBeReadFailsAlone) {
       before.claim(shard);
       before.append(shard, "x");
     }
-    before.submit();
+    before.commit();
   }
   ASSERT_TRUE(storages_.back()->remove("shards/list/0/1"));
   open(3);
@@ -270,7 +270,7 @@ TEST_F(FileLaneLogTest, AnotherOwnersVolumeIsScannedOnceForAllClaims) {
   for (const std::uint32_t shard : {2U, 3U, 4U}) before.claim(shard);
   while (before.log().data().segments() < 4) {
     for (const std::uint32_t shard : {2U, 3U, 4U}) before.append(shard, std::string(1'000, 'x'));
-    before.submit();
+    before.commit();
   }
   open(1);
   const std::string middle = segment_path(before.log().data().volume(), 1);
@@ -328,7 +328,7 @@ TEST_F(FileLaneLogTest, AClaimTakesTheSegmentThatWasOrderedForTheNextCommit) {
   sim::Owner& before = owner(2);
   before.claim(2);
   for (int i = 0; i < 2; ++i) before.append(2, std::string(3'000, 'x'));
-  before.submit();
+  before.commit();
   ahead_ = std::launch::async;
   open(1);
   const std::size_t files = disk_.files().size();
