@@ -81,12 +81,12 @@ struct NewerRoute {
   SHOAL_FIELDS(NewerRoute, from, to, toll)
 };
 struct NewerTrip {
-  std::map<std::string, NewerPlace> wishes;
+  std::map<std::string, NewerPlace> stopovers;
   std::int64_t count = 0;
   NewerRoute route;
   std::string guide;
   std::uint64_t points = 0;
-  SHOAL_FIELDS(NewerTrip, wishes, count, route, guide, points)
+  SHOAL_FIELDS(NewerTrip, stopovers, count, route, guide, points)
 };
 
 class PreservedFields : public testing::Test {
@@ -100,7 +100,7 @@ class PreservedFields : public testing::Test {
 };
 
 void expect_round_trip(const char* type, const shoal::Codec& codec) {
-  NewerTrip newer{.wishes = {{"next", {"Oslo", {}}}},
+  NewerTrip newer{.stopovers = {{"next", {"Oslo", {}}}},
                   .count = 1,
                   .route = {{"Bonn", {50.7, std::nullopt}}, NewerPlace{"Rome", {41.9}}, 0.1F},
                   .guide = "",

@@ -6,10 +6,12 @@
 #include <gtest/gtest.h>
 
 #include <cstdlib>
+#include <string>
 #include <string_view>
 #include <utility>
 
 #include "shoal/base/bytes.hpp"
+#include "shoal/detail/partitioners.hpp"
 
 namespace shoal::kafka {
 namespace {
@@ -27,6 +29,18 @@ constexpr Vector vectors[] = {
     {"lkjh234lh9fiuh90y23oiuhsafujhadof229phr9h19h89h8", -58897971},
     {"abc", 479470107},
 };
+
+TEST(Partitioner, AgreesWithTheSdk) {
+  std::string key;
+  for (int length = 0; length < 300; ++length, key += static_cast<char>(length * 37)) {
+    for (const Partitioner& one : partitioners) {
+      for (const std::uint32_t count : {1u, 7u, 64u, 1000u}) {
+        EXPECT_EQ(shoal::detail::shard_of(key, count, one.name), one.partition_of(to_bytes(key), count))
+            << one.name << " " << length;
+      }
+    }
+  }
+}
 
 TEST(Partitioner, AgreesWithJavaForEveryPartitionCount) {
   for (const Vector& vector : vectors) {

@@ -180,6 +180,15 @@ TEST(EventNamesTest, AStateOfANewerVersionSurvivesTheCheckpointOfAnOlderModule) 
   EXPECT_EQ(PurseHost(journal, 2).look("a"), seen(5, ""));
 }
 
+TEST(EventNamesTest, AMissingFieldParksWithItsNameAndTheMacro) {
+  MemoryJournal journal;
+  PurseHost(journal, 1).hold(5);
+  const std::string answer = PurseHost(journal, 3).look("a");
+  EXPECT_TRUE(answer.starts_with("parked: ")) << answer;
+  for (const char* part : {"field 'pockets'", "SHOAL_DEFAULTED"})
+    EXPECT_NE(answer.find(part), std::string::npos) << answer;
+}
+
 // A checkpoint of its host would lack what that could not read.
 TEST(EventNamesTest, AStateOfANewerVersionLosesNoEventsToAnOlderModule) {
   MemoryJournal journal;

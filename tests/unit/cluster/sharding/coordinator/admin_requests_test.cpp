@@ -195,6 +195,7 @@ TEST_F(AdminRequestsTest, WhatIsUnknownIsRefusedWithWhatThereIs) {
   run(100);
   EXPECT_THAT(refusal_of(plan("with:few")), HasSubstr("it has 6 shards, not 2"));
   EXPECT_THAT(refusal_of(plan("with:other")), HasSubstr("murmur2, not crc32"));
+  EXPECT_EQ(get<Plan>(PlanRequest{"other"}).view.partitioner, "crc32");
   EXPECT_THAT(refusal_of(plan("first")), HasSubstr("lacks strategy first: load its module on host-1"));
 }
 

@@ -44,6 +44,7 @@ TEST_F(TypePoliciesTest, WhoBlocksIsNotDurable) {
 
 TEST_F(TypePoliciesTest, WhoCannotSaveItsStateIsNotDurable) {
   EXPECT_THAT(refusal("other", "other", "state"), HasSubstr("cannot save and load its state"));
+  EXPECT_THAT(refusal("other", "other", "state"), HasSubstr(".state(shoal::json)"));
 }
 
 TEST_F(TypePoliciesTest, WhoHasNoEventsHasAState) {
