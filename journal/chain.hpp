@@ -50,12 +50,12 @@ Result<std::vector<Link>> valid_chain(std::span<const FoundClaim> found);
 // after that: claims are deleted from the oldest up, so that one of the two looks finds out. Its own is the
 // very file that it made: who was stopped in the middle of a claim may make one of the same name, far too
 // late.
-struct LookAfterSync {
-  bool next_claim_stands = false;
-  bool own_claim_stands = false;
+struct FenceCheck {
+  bool next_claim_exists = false;
+  bool own_claim_exists = false;
 };
 
 // Rule R of the file log: whether what was synced before the look counts.
-inline bool counts(const LookAfterSync& look) { return !look.next_claim_stands && look.own_claim_stands; }
+inline bool is_committed(const FenceCheck& fence) { return !fence.next_claim_exists && fence.own_claim_exists; }
 
 }  // namespace shoal::journal

@@ -22,7 +22,7 @@ struct RecordSums {
   // one. None where a length cannot be one.
   RecordSums(std::string_view& records, std::size_t bytes_max, std::uint32_t seed) {
     Crc32cPieces lengths;
-    Crc32cPieces rests;
+    Crc32cPieces tails;
     const char* const begin = records.data();
     for (; count < crc32c_lanes && !records.empty(); ++count) {
       const std::size_t length = length_at(records);
@@ -30,14 +30,14 @@ struct RecordSums {
       if (count > 0 && static_cast<std::size_t>(records.data() - begin) + length > bytes_max) break;
       at[count] = records.data();
       lengths[count] = records.substr(0, record_sum_at);
-      rests[count] = records.substr(summed_from, length - summed_from);
+      tails[count] = records.substr(summed_from, length - summed_from);
       records.remove_prefix(length);
     }
     const auto taken = static_cast<std::size_t>(records.data() - begin);
     const std::string_view soon = records.substr(std::min(records.size(), lookahead_bytes)).substr(0, taken);
     for (std::size_t line = 0; line < soon.size(); line += cache_line_bytes)
       __builtin_prefetch(soon.data() + line);
-    sums = crc32c(rests, crc32c(lengths, {seed, seed, seed}));
+    sums = crc32c(tails, crc32c(lengths, {seed, seed, seed}));
   }
 
   std::size_t count = 0;

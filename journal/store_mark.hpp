@@ -14,7 +14,7 @@
 
 namespace shoal::journal {
 
-// Nothing that stands in the store is newer than the record `counted`, which counted in that epoch of that
+// Nothing that stands in the store is newer than the record `committed`, which counted in that epoch of that
 // owner. And the store has what a checkpoint says: whatever the log says of entities before its begin, and
 // all snapshots up to its end, or something newer. Without a checkpoint begin and end are 0.
 struct StoreMark {

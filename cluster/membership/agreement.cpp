@@ -18,11 +18,11 @@ void Agreement::acknowledge(const MemberTable& table, Uid self) {
   acknowledged_.set(*rank);
 }
 
-bool Agreement::hear(std::uint64_t view, const Bits& acknowledged) {
+bool Agreement::on_acknowledged(std::uint64_t view, const Bits& acknowledged) {
   return view == hash_ && acknowledged_.add(acknowledged);
 }
 
-bool Agreement::hear_agreed(std::uint64_t view) {
+bool Agreement::on_agreed(std::uint64_t view) {
   if (view != hash_ || is_acknowledged()) return false;
   is_known_agreed_ = true;
   return true;

@@ -20,9 +20,9 @@ class Agreement {
   void acknowledge(const MemberTable& table, Uid self);
 
   // Takes in what another node says of its view. True where this node learned something.
-  bool hear(std::uint64_t view, const Bits& acknowledged);
+  bool on_acknowledged(std::uint64_t view, const Bits& acknowledged);
   // Another node knows that its view is agreed on; where it is ours, so is ours.
-  bool hear_agreed(std::uint64_t view);
+  bool on_agreed(std::uint64_t view);
 
   const View& view() const { return view_; }
   const Bits& acknowledged() const { return acknowledged_; }

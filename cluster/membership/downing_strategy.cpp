@@ -13,7 +13,7 @@ namespace {
 template <class Counts>
 std::size_t count(const Split& split, Counts counts) {
   return static_cast<std::size_t>(std::count_if(split.begin(), split.end(), [&](const SplitMember& member) {
-    return member.is_counted() && counts(member);
+    return member.is_voter() && counts(member);
   }));
 }
 
@@ -29,7 +29,7 @@ class KeepMajority final : public DowningStrategy {
     const std::size_t there = count(split, is_unreachable);
     if (here != there) return here > there ? Verdict::down_unreachable : Verdict::down_reachable;
     const auto lowest = std::find_if(split.begin(), split.end(),
-                                     [](const SplitMember& member) { return member.is_counted(); });
+                                     [](const SplitMember& member) { return member.is_voter(); });
     if (lowest == split.end()) return Verdict::down_all;
     return lowest->is_reachable ? Verdict::down_unreachable : Verdict::down_reachable;
   }
@@ -60,7 +60,7 @@ class KeepOldest final : public DowningStrategy {
   Verdict verdict(const Split& split) const override {
     const SplitMember* oldest = nullptr;
     for (const SplitMember& member : split) {
-      if (member.is_counted() && (oldest == nullptr || age_of(member) < age_of(*oldest))) oldest = &member;
+      if (member.is_voter() && (oldest == nullptr || age_of(member) < age_of(*oldest))) oldest = &member;
     }
     if (oldest == nullptr) return Verdict::down_all;
     const std::size_t here = count(split, is_reachable);
@@ -140,11 +140,11 @@ std::vector<Uid> indirectly_connected(const Split& split) {
   std::vector<Uid> found;
   for (const SplitMember& member : split) {
     if (member.is_reachable) continue;
-    const bool accuses_back = std::any_of(split.begin(), split.end(), [&](const SplitMember& other) {
+    const bool suspects_back = std::any_of(split.begin(), split.end(), [&](const SplitMember& other) {
       return !other.is_reachable && member.observers.contains(other.uid) &&
              other.observers.contains(member.uid);
     });
-    if (member.has_acknowledged || accuses_back) found.push_back(member.uid);
+    if (member.has_acknowledged || suspects_back) found.push_back(member.uid);
   }
   return found;
 }
@@ -156,12 +156,12 @@ SplitDecision decide(const DowningStrategy& strategy, const Split& split, double
   Split rest;
   std::copy_if(split.begin(), split.end(), std::back_inserter(rest),
                [&](const SplitMember& member) { return !contains(indirect, member.uid); });
-  const std::size_t counted = count(split, [](const SplitMember&) { return true; });
-  const std::size_t indirect_counted =
+  const std::size_t voters = count(split, [](const SplitMember&) { return true; });
+  const std::size_t indirect_voters =
       count(split, [&](const SplitMember& member) { return contains(indirect, member.uid); });
   const bool is_clean = std::all_of(rest.begin(), rest.end(), is_reachable);
-  if (indirect_counted > 0 &&
-      static_cast<double>(indirect_counted) >= down_all_ratio * static_cast<double>(counted)) {
+  if (indirect_voters > 0 &&
+      static_cast<double>(indirect_voters) >= down_all_ratio * static_cast<double>(voters)) {
     decision.verdict = Verdict::down_all;
   } else if (!is_clean) {
     decision.verdict = safe_verdict(strategy, rest);

@@ -36,7 +36,7 @@ struct SplitMember {
   bool has_acknowledged = false;  // the view that calls it unreachable: so it is connected after all
   Observers observers = {};
 
-  bool is_counted() const { return has_role && (state == MemberState::up || state == MemberState::leaving); }
+  bool is_voter() const { return has_role && (state == MemberState::up || state == MemberState::leaving); }
 };
 using Split = std::vector<SplitMember>;
 

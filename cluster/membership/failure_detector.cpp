@@ -73,10 +73,10 @@ void FailureDetector::connection_lost(const MemberTable& table, Uid uid, std::in
   wakeup_ms_ = std::min(wakeup_ms_, made.deadline_ms);
 }
 
-void FailureDetector::heard(Uid from, std::int64_t now_ms) {
+void FailureDetector::on_contact(Uid from, std::int64_t now_ms) {
   const auto contact = contacts_.find(from);
   if (contact == contacts_.end()) return;
-  contact->second.heard_ms = std::max(contact->second.heard_ms, now_ms);
+  contact->second.last_contact_ms = std::max(contact->second.last_contact_ms, now_ms);
   contact->second.is_lost = false;
   contact->second.unanswered = 0;
 }
@@ -87,7 +87,7 @@ void FailureDetector::answered(Uid subject, std::uint32_t sequence, std::int64_t
   });
   if (probe == probes_.end()) return;
   Contact& contact = contacts_[subject];
-  contact.heard_ms = now_ms;
+  contact.last_contact_ms = now_ms;
   contact.is_lost = false;
   contact.unanswered = 0;
   contact.phi.arrived(now_ms);
@@ -168,7 +168,7 @@ void FailureDetector::probe(Uid subject, std::int64_t now_ms, DetectorActions& a
 void FailureDetector::follow_probes(const MemberTable& table, std::int64_t now_ms, DetectorActions& actions) {
   std::vector<Probe> failed;
   for (Probe& probe : probes_) {
-    if (contacts_[probe.subject].heard_ms >= probe.sent_ms) {
+    if (contacts_[probe.subject].last_contact_ms >= probe.sent_ms) {
       probe.deadline_ms = 0;  // anything that came from it is life
       note_outcome(true);
     } else if (now_ms >= probe.deadline_ms) {
@@ -205,7 +205,7 @@ void FailureDetector::fail(const Probe& probe, const MemberTable& table, Detecto
   const Member* member = table.find(probe.subject);
   if (member == nullptr || member->health.is_unreachable() || member->health.observers.contains(self_))
     return;
-  actions.accuse(probe.subject);
+  actions.suspect(probe.subject);
 }
 
 void FailureDetector::follow_suspicions(const MemberTable& table, std::int64_t now_ms,

@@ -58,7 +58,7 @@ class DetectorActions {
  public:
   virtual void ping(Uid to, std::uint32_t sequence) = 0;
   virtual void ping_through(Uid mediator, Uid subject, std::uint32_t sequence) = 0;
-  virtual void accuse(Uid subject) = 0;
+  virtual void suspect(Uid subject) = 0;
   virtual void declare_unreachable(Uid subject) = 0;
   virtual void quarantine(Uid subject) = 0;
 
@@ -81,12 +81,12 @@ class FailureDetector {
   // The connection to a member closed, by its end or because nothing came through it.
   void connection_lost(const MemberTable& table, Uid uid, std::int64_t now_ms, DetectorActions& actions);
   // Anything came from a member then: it lives. The time may be one that is over.
-  void heard(Uid from, std::int64_t now_ms);
+  void on_contact(Uid from, std::int64_t now_ms);
   void answered(Uid subject, std::uint32_t sequence, std::int64_t now_ms);
   // A mediator says that it got no answer either, so it is not we who are cut off.
   void not_answered(std::uint32_t sequence);
   // This node was accused by others, and has refuted that.
-  void was_accused() { local_health_.worsen(1); }
+  void on_suspected() { local_health_.worsen(1); }
 
   double phi(Uid subject, std::int64_t now_ms) const;
   bool watches(Uid subject) const;
@@ -108,7 +108,7 @@ class FailureDetector {
     std::int64_t since_ms;
   };
   struct Contact {
-    std::int64_t heard_ms = -1;
+    std::int64_t last_contact_ms = -1;
     bool is_lost = false;          // its connection closed, and nothing was heard since
     std::uint32_t unanswered = 0;  // probes in a row
     Phi phi;

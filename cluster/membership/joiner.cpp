@@ -40,7 +40,7 @@ void Joiner::tick(std::int64_t now_ms, JoinActions& actions) {
   ask_all(actions);
 }
 
-void Joiner::heard(const std::string& address, Uid uid, std::int64_t now_ms, JoinActions& actions) {
+void Joiner::on_contact(const std::string& address, Uid uid, std::int64_t now_ms, JoinActions& actions) {
   if (state_ != State::requesting || address != member_address_ || uid == member_uid_) return;
   state_ = State::asking;
   asking_since_ms_ = now_ms;  // the rest of its cluster may still be there

@@ -60,7 +60,7 @@ class Joiner {
   void start(std::int64_t now_ms, JoinActions& actions);
   void tick(std::int64_t now_ms, JoinActions& actions);
   // A node speaks. Where it has the address of the member that is asked, that member is gone.
-  void heard(const std::string& address, Uid uid, std::int64_t now_ms, JoinActions& actions);
+  void on_contact(const std::string& address, Uid uid, std::int64_t now_ms, JoinActions& actions);
   // A seed says that it is a member.
   void found_member(const std::string& address, Uid uid, std::int64_t now_ms, JoinActions& actions);
   // A node answers the question of `round`: it is an outsider.

@@ -143,7 +143,7 @@ bool Membership::apply(const Record& told, Spread spread) {
   // Nobody speaks to a member that is down, and it may have no working link to those who would answer it.
   const bool goes_down =
       change.was && *change.was < MemberState::exiting && told.member.state >= MemberState::down;
-  if (goes_down && detector_.watches(uid)) send_farewell(told);
+  if (goes_down && detector_.watches(uid)) send_leave_notice(told);
   detector_.table_changed(table_, uid, now_ms_, *this);
   if (told.member.state == MemberState::removed) metrics_.forget(uid);
   if (uid == self_->uid) refute();
@@ -175,7 +175,7 @@ void Membership::refute() {
   Record refuted{*self, 0};
   refuted.member.health.refutation = std::max(health.refutation + 1, health.unreachable_through);
   refuted.member.health.observers = {};
-  detector_.was_accused();
+  detector_.on_suspected();
   apply(refuted, Spread::told);
 }
 
@@ -244,16 +244,16 @@ bool Membership::lead() {
     const bool is_removed = move.state == MemberState::removed;
     const Record record{std::move(move), 0};
     // It may be waiting to hear this, and nobody gossips to one that is gone.
-    if (is_removed) send_farewell(record);
+    if (is_removed) send_leave_notice(record);
     apply(record, spread);
   }
   return !moves.empty();
 }
 
-void Membership::send_farewell(const Record& record) {
-  Message farewell = message_of(MessageKind::gossip);
-  farewell.records.push_back(record);
-  send(record.member.uid(), std::move(farewell));
+void Membership::send_leave_notice(const Record& record) {
+  Message leave_notice = message_of(MessageKind::gossip);
+  leave_notice.records.push_back(record);
+  send(record.member.uid(), std::move(leave_notice));
 }
 
 void Membership::follow_downing() {
@@ -293,7 +293,7 @@ void Membership::stop(StopReason reason, std::string text) {
   outputs_->stop = Stop{reason, std::move(text)};
 }
 
-void Membership::accuse(Uid subject) {
+void Membership::suspect(Uid subject) {
   Record record{*table_.find(subject), 0};
   record.member.health.observers.insert(self_->uid);
   apply(record, Spread::told);

@@ -79,7 +79,7 @@ class Membership final : private DetectorActions, private JoinActions {
   // Sets this node's numbers of itself; uid and sequence are filled in. No effect where it is no member.
   void publish(NodeMetrics metrics, Outputs& outputs);
   // Any traffic of a member counts as life.
-  void heard_from(Uid member, std::int64_t now_ms) { detector_.heard(member, now_ms); }
+  void on_traffic(Uid member, std::int64_t now_ms) { detector_.on_contact(member, now_ms); }
 
   std::int64_t wakeup_ms() const;
   const Profile& self() const { return *self_; }
@@ -111,7 +111,7 @@ class Membership final : private DetectorActions, private JoinActions {
   // The orders of the detector and the joiner.
   void ping(Uid to, std::uint32_t sequence) override;
   void ping_through(Uid mediator, Uid subject, std::uint32_t sequence) override;
-  void accuse(Uid subject) override;
+  void suspect(Uid subject) override;
   void declare_unreachable(Uid subject) override;
   void quarantine(Uid subject) override;
   void ask_seed(const std::string& address, std::uint32_t round) override;
@@ -129,14 +129,14 @@ class Membership final : private DetectorActions, private JoinActions {
 
   // membership_gossip.cpp
   void answer(const Message& message);
-  void hear_view(const Message& message);
+  void on_view(const Message& message);
   void apply_all(const Message& message);
   void gossip();
   std::optional<Uid> draw_listener(const std::vector<Uid>& besides);
   Message message_of(MessageKind kind) const;
   void send(Uid to, Message message);
   void fill(Message& message);
-  void hear_metrics(const Message& message);
+  void on_metrics(const Message& message);
 
   // membership_sync.cpp
   void offer_sync(const Message& message);
@@ -154,7 +154,7 @@ class Membership final : private DetectorActions, private JoinActions {
   void settle();
   bool begin_exit(const Member& self);
   bool lead();
-  void send_farewell(const Record& record);
+  void send_leave_notice(const Record& record);
   void follow_downing();
   void follow_leave();
   void stop(StopReason reason, std::string text);

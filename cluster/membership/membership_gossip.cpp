@@ -23,18 +23,18 @@ void Membership::receive(const Message& message, const std::string& from_address
   if (!is_member()) return;
   if (table_.is_removed(message.from)) {
     // It does not know that it is gone.
-    Message farewell = message_of(MessageKind::gossip);
-    farewell.to = message.from;
-    farewell.records.push_back(*table_.record_of(message.from, now_ms));
-    outputs.sends.push_back({from_address, std::move(farewell)});
+    Message leave_notice = message_of(MessageKind::gossip);
+    leave_notice.to = message.from;
+    leave_notice.records.push_back(*table_.record_of(message.from, now_ms));
+    outputs.sends.push_back({from_address, std::move(leave_notice)});
     return;
   }
-  detector_.heard(message.from, now_ms);
+  detector_.on_contact(message.from, now_ms);
   apply_all(message);
   settle();
   if (!is_member()) return;
-  hear_view(message);
-  hear_metrics(message);
+  on_view(message);
+  on_metrics(message);
   answer(message);
   offer_sync(message);
   settle();
@@ -103,9 +103,9 @@ void Membership::answer(const Message& message) {
   }
 }
 
-void Membership::hear_view(const Message& message) {
-  const bool learned = message.is_view_agreed ? agreement_.hear_agreed(message.view)
-                                              : agreement_.hear(message.view, message.acknowledged);
+void Membership::on_view(const Message& message) {
+  const bool learned = message.is_view_agreed ? agreement_.on_agreed(message.view)
+                                              : agreement_.on_acknowledged(message.view, message.acknowledged);
   if (learned) {
     view_tellings_ = tellings_of(config_.gossip.tellings_factor, table_.members().size());
   }
@@ -169,10 +169,10 @@ void Membership::fill(Message& message) {
   if (!message.is_view_agreed && agreed_view_hash_ == table_.view()) {
     message.acknowledged = agreement_.acknowledged();
   }
-  const Member* accused = table_.find(message.to);
-  const bool is_accused = accused != nullptr && config_.detector.lifeguard == Lifeguard::on &&
-                          (accused->health.is_suspect() || accused->health.is_unreachable());
-  if (is_accused) message.records.push_back({*accused, 0});
+  const Member* suspected = table_.find(message.to);
+  const bool is_suspected = suspected != nullptr && config_.detector.lifeguard == Lifeguard::on &&
+                          (suspected->health.is_suspect() || suspected->health.is_unreachable());
+  if (is_suspected) message.records.push_back({*suspected, 0});
   std::size_t bytes = wire_bytes(message);
   const std::uint32_t tellings = tellings_of(config_.gossip.tellings_factor, table_.members().size());
   rumours_.tell(tellings, [&](Uid uid) {
@@ -197,7 +197,7 @@ void Membership::publish(NodeMetrics metrics, Outputs& outputs) {
   outputs.metrics.push_back(metrics);
 }
 
-void Membership::hear_metrics(const Message& message) {
+void Membership::on_metrics(const Message& message) {
   for (const NodeMetrics& each : message.metrics) {
     const bool is_of_another = each.uid != self_->uid && table_.find(each.uid) != nullptr;
     if (is_of_another && metrics_.merge(each)) outputs_->metrics.push_back(each);

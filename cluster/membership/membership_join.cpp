@@ -39,7 +39,7 @@ void Membership::give_up() {
 }
 
 void Membership::receive_joining(const Message& message, const std::string& from_address) {
-  joiner_.heard(from_address, message.from, now_ms_, *this);
+  joiner_.on_contact(from_address, message.from, now_ms_, *this);
   switch (message.kind) {
     case MessageKind::seed_query:
       answer_seed_query(message, from_address);

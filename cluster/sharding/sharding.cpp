@@ -14,11 +14,11 @@ namespace {
 // A report names all shards of the host, so changes that come close together share one.
 constexpr std::int64_t report_interval_ms = 5;
 // The whole table may be on its way already.
-constexpr std::int64_t desired_move_interval_ms = 100;
+constexpr std::int64_t table_request_interval_ms = 100;
 
 // Epochs and numbers count up from the highest that was heard. One message must not use them up.
 constexpr std::uint64_t jump_max = std::uint64_t{1} << 32;
-constexpr std::uint64_t first_heard_max = std::uint64_t{1} << 60;
+constexpr std::uint64_t first_received_max = std::uint64_t{1} << 60;
 
 // The highest epoch or number that a message names as seen.
 std::uint64_t highest_of(const Message& message) {
@@ -120,7 +120,7 @@ Result<void> Sharding::receive(Uid from, const Message& message, std::int64_t no
   if (!member_list_.is_living(from)) return success();
   const std::uint64_t known = std::max(election_.epoch(), table_.version().number);
   if (from != member_list_.self() &&
-      highest_of(message) > (known == 0 ? first_heard_max : known + jump_max)) {
+      highest_of(message) > (known == 0 ? first_received_max : known + jump_max)) {
     return error(ErrorCode::invalid_argument,
                  member_list_.name_of(from) + " has sent a decision from the far future: restart that host");
   }
@@ -136,19 +136,19 @@ Result<void> Sharding::receive(Uid from, const Message& message, std::int64_t no
 }
 
 // False where a later coordinator is known.
-bool Sharding::hear_coordinator(Uid from, std::uint64_t epoch, std::int64_t now_ms) {
-  const Election::Heard heard = election_.hear(from, epoch, now_ms);
-  if (coordinator_ && from != member_list_.self()) coordinator_->hear_epoch(epoch);
-  if (heard == Election::Heard::superseded) superseded_ = from;
-  if (heard == Election::Heard::new_epoch) {
+bool Sharding::on_coordinator(Uid from, std::uint64_t epoch, std::int64_t now_ms) {
+  const Election::Announcement announcement = election_.on_announcement(from, epoch, now_ms);
+  if (coordinator_ && from != member_list_.self()) coordinator_->on_epoch(epoch);
+  if (announcement == Election::Announcement::superseded) superseded_ = from;
+  if (announcement == Election::Announcement::new_epoch) {
     owes_report_ = owes_loads_ = true;
-    next_desired_move_ms_ = now_ms;
+    next_table_request_ms_ = now_ms;
   }
-  return heard != Election::Heard::superseded;
+  return announcement != Election::Announcement::superseded;
 }
 
 Result<void> Sharding::take_update(Uid from, const Update& update, std::int64_t now_ms) {
-  if (!hear_coordinator(from, update.version.epoch, now_ms)) return success();
+  if (!on_coordinator(from, update.version.epoch, now_ms)) return success();
   // A coordinator has noted its own changes already.
   if (from != member_list_.self() || update.is_whole())
     history_.note(update, table_, member_list_, at(now_ms).wall_ms);
@@ -165,7 +165,7 @@ Result<void> Sharding::take_update(Uid from, const Update& update, std::int64_t 
 }
 
 void Sharding::take_heartbeat(Uid from, const Heartbeat& heartbeat, std::int64_t now_ms) {
-  if (!hear_coordinator(from, heartbeat.version.epoch, now_ms)) return;
+  if (!on_coordinator(from, heartbeat.version.epoch, now_ms)) return;
   if (heartbeat.version.number > 0 && heartbeat.version > table_.version()) wants_table_ = true;
   if (heartbeat.report_sequence != report_sequence_) owes_report_ = true;
   // They are sent again with each heartbeat, since any of them may have been lost.
@@ -252,9 +252,9 @@ void Sharding::step_member(std::int64_t now_ms, Outputs& outputs) {
   }
   if (loads_ && listens && std::exchange(owes_loads_, false)) outputs.sends.push_back({{holder}, *loads_});
   if (std::exchange(owes_deployments_, false) && listens) send_deployments(holder, outputs);
-  if (wants_table_ && now_ms >= next_desired_move_ms_) {
+  if (wants_table_ && now_ms >= next_table_request_ms_) {
     wants_table_ = false;
-    next_desired_move_ms_ = now_ms + desired_move_interval_ms;
+    next_table_request_ms_ = now_ms + table_request_interval_ms;
     if (listens) outputs.sends.push_back({{holder}, TableWanted{}});
   }
 }
@@ -297,7 +297,7 @@ bool Sharding::deliver_own(std::vector<Send>& sends, std::size_t first, std::int
 std::int64_t Sharding::wakeup_ms() const {
   return std::min({member_list_.wakeup_ms(), region_.wakeup_ms(),
                    coordinator_ ? coordinator_->wakeup_ms() : election_due_ms_, report_due_ms(),
-                   wants_table_ ? next_desired_move_ms_ : never_ms});
+                   wants_table_ ? next_table_request_ms_ : never_ms});
 }
 
 // While the table names this host, the next owners have yet to get its handovers.

@@ -81,7 +81,7 @@ class Sharding {
   std::vector<std::string> issues(std::int64_t now_ms) const;
 
  private:
-  bool hear_coordinator(Uid from, std::uint64_t epoch, std::int64_t now_ms);
+  bool on_coordinator(Uid from, std::uint64_t epoch, std::int64_t now_ms);
   Result<void> take_update(Uid from, const Update& update, std::int64_t now_ms);
   void take_heartbeat(Uid from, const Heartbeat& heartbeat, std::int64_t now_ms);
   Now at(std::int64_t now_ms) const { return {now_ms, wall_offset_ms_ + static_cast<std::uint64_t>(now_ms)}; }
@@ -127,7 +127,7 @@ class Sharding {
   std::int64_t next_report_ms_ = 0;
   Uid superseded_;  // a coordinator that has to hear of its successor
   bool wants_table_ = false;
-  std::int64_t next_desired_move_ms_ = 0;
+  std::int64_t next_table_request_ms_ = 0;
 };
 
 }  // namespace shoal::sharding

@@ -11,7 +11,7 @@ SingletonManager::SingletonManager(SingletonConfig config, Uid self)
 
 void SingletonManager::follow(const MemberTable& table, ViewIs view, std::int64_t now_ms,
                               SingletonOutputs& outputs) {
-  if (table.content() != content_seen_ || table.removed_count() != removed_seen_) look(table, now_ms);
+  if (table.content() != content_seen_ || table.removed_count() != removed_seen_) update_members(table, now_ms);
   const Member* self = table.find(self_);
   knows_all_ = knows_all_ || (view == ViewIs::agreed && self != nullptr && self->state == MemberState::up);
   if (state_ == State::asking && !is_oldest_) state_ = State::idle;
@@ -35,7 +35,7 @@ void SingletonManager::follow(const MemberTable& table, ViewIs view, std::int64_
   }
 }
 
-void SingletonManager::look(const MemberTable& table, std::int64_t now_ms) {
+void SingletonManager::update_members(const MemberTable& table, std::int64_t now_ms) {
   content_seen_ = table.content();
   removed_seen_ = table.removed_count();
   const std::map<Uid, Other> before = std::exchange(others_, {});
@@ -58,11 +58,11 @@ void SingletonManager::look(const MemberTable& table, std::int64_t now_ms) {
     if (others_.contains(uid)) continue;
     gone_ms_[uid] = words_.contains(uid) ? now_ms : now_ms + config_.removal_margin_ms;
   }
-  look_at_removed(table, now_ms);
+  update_removed(table, now_ms);
 }
 
 // Members that were removed before this node heard of them may still run it, too.
-void SingletonManager::look_at_removed(const MemberTable& table, std::int64_t now_ms) {
+void SingletonManager::update_removed(const MemberTable& table, std::int64_t now_ms) {
   for (const Record& removed : table.removed(now_ms)) {
     if (!config_.role.empty() && !removed.member.profile->has_role(config_.role)) continue;
     gone_ms_.try_emplace(removed.member.uid(), now_ms - removed.removed_age_ms + config_.removal_margin_ms);
@@ -97,7 +97,7 @@ void SingletonManager::ask(SingletonOutputs& outputs) {
 void SingletonManager::receive(const SingletonMessage& message, SingletonOutputs& outputs) {
   switch (message.kind) {
     case SingletonMessageKind::hand_over:
-      return hear_hand_over(message, outputs);
+      return on_hand_over(message, outputs);
     case SingletonMessageKind::done:
       if (state_ != State::asking || message.attempt != attempt_) return;
       words_.insert(message.from);
@@ -122,7 +122,7 @@ void SingletonManager::receive(const SingletonMessage& message, SingletonOutputs
 
 // A member that this node does not know as up is not answered: a later look at the members would pass it
 // over.
-void SingletonManager::hear_hand_over(const SingletonMessage& message, SingletonOutputs& outputs) {
+void SingletonManager::on_hand_over(const SingletonMessage& message, SingletonOutputs& outputs) {
   const auto asker = others_.find(message.from);
   if (asker == others_.end() || asker->second.state != MemberState::up) return;
   if (state_ == State::asking && is_younger(asker->second)) return;

@@ -81,11 +81,11 @@ class SingletonManager {
     MemberState state;
   };
 
-  void look(const MemberTable& table, std::int64_t now_ms);
-  void look_at_removed(const MemberTable& table, std::int64_t now_ms);
+  void update_members(const MemberTable& table, std::int64_t now_ms);
+  void update_removed(const MemberTable& table, std::int64_t now_ms);
   std::int64_t last_gone_ms() const;  // until when a removed one may run it
   bool is_younger(const Other& other) const;
-  void hear_hand_over(const SingletonMessage& message, SingletonOutputs& outputs);
+  void on_hand_over(const SingletonMessage& message, SingletonOutputs& outputs);
   void ask(SingletonOutputs& outputs);
   void send(SingletonMessageKind kind, Uid to, std::uint32_t attempt, SingletonOutputs& outputs) const;
 

@@ -23,20 +23,20 @@ Drop drop_of(Outcome outcome) {
 
 }  // namespace
 
-void settle(Link& link, Settled settled, PeerSharedState& around) {
+void settle(Link& link, Settled settled, PeerSharedState& shared) {
   link.release(settled.batch);
-  if (settled.outcome == Outcome::delivered) return around.tally.out(settled.batch);
-  around.tally.drop(drop_of(settled.outcome), settled.batch.count());
-  if (!is_reliable(settled.batch.channel()) || !around.undelivered) return;
-  around.undelivered({link.address(), settled.to, std::move(settled.batch), settled.was_sent});
+  if (settled.outcome == Outcome::delivered) return shared.tally.out(settled.batch);
+  shared.tally.drop(drop_of(settled.outcome), settled.batch.count());
+  if (!is_reliable(settled.batch.channel()) || !shared.undelivered) return;
+  shared.undelivered({link.address(), settled.to, std::move(settled.batch), settled.was_sent});
 }
 
 std::string endpoint_of(const std::string& address) {
   return address.starts_with("ipc://") ? address : "tcp://" + address;
 }
 
-Peer::Peer(std::shared_ptr<Link> link, PeerSharedState& around, std::uint64_t token, SessionId session)
-    : link_(std::move(link)), around_(around), token_(token), session_(session) {}
+Peer::Peer(std::shared_ptr<Link> link, PeerSharedState& shared, std::uint64_t token, SessionId session)
+    : link_(std::move(link)), shared_(shared), token_(token), session_(session) {}
 
 Peer::~Peer() {
   disconnect();
@@ -49,7 +49,7 @@ bool Peer::serve(std::int64_t now_ms) {
   if (connection_) send_heartbeat(now_ms);
   const bool has_more = connection_ && exchange(now_ms);
   if (settle_all()) {
-    around_.warnings.tell("messages for a former incarnation at " + link_->address() +
+    shared_.warnings.tell("messages for a former incarnation at " + link_->address() +
                               " are dropped: another process answers there",
                           now_ms);
   }
@@ -61,7 +61,7 @@ bool Peer::settle_all() {
   outbox_.take_settled(settled_);
   const bool has_replaced =
       std::ranges::find(settled_, Outcome::replaced, &Settled::outcome) != settled_.end();
-  for (Settled& settled : settled_) settle(*link_, std::move(settled), around_);
+  for (Settled& settled : settled_) settle(*link_, std::move(settled), shared_);
   return has_replaced;
 }
 
@@ -70,7 +70,7 @@ bool Peer::exchange(std::int64_t now_ms) {
   remind(now_ms);
   for (std::size_t sent = 0; sent < frames_at_once; ++sent) {
     const Socket::Ready ready = connection_->socket.ready();
-    if (ready.in) hear(now_ms);
+    if (ready.in) receive_greetings(now_ms);
     const bool has_events = connection_ && std::exchange(connection_->has_events, false);
     if (has_events) watch(now_ms);
     if (!connection_ || !connection_->welcomed) break;
@@ -79,7 +79,7 @@ bool Peer::exchange(std::int64_t now_ms) {
       return true;
     }
     if (!outbox_.has_frame()) {
-      const bool is_idle = now_ms - connection_->used_ms >= around_.options.limits.idle_close_ms;
+      const bool is_idle = now_ms - connection_->used_ms >= shared_.options.limits.idle_close_ms;
       if (is_idle && outbox_.empty()) disconnect();
       return false;
     }
@@ -102,7 +102,7 @@ std::int64_t Peer::wakeup_ms() const {
   if (outbox_.keeps_frames()) return std::min(heartbeat_ms, connection_->remind_ms);
   // The socket says when there is room.
   if (!outbox_.empty()) return heartbeat_ms;
-  return std::min(heartbeat_ms, connection_->used_ms + around_.options.limits.idle_close_ms);
+  return std::min(heartbeat_ms, connection_->used_ms + shared_.options.limits.idle_close_ms);
 }
 
 void Peer::open(std::int64_t now_ms) {
@@ -111,13 +111,13 @@ void Peer::open(std::int64_t now_ms) {
 }
 
 Result<void> Peer::connect(std::int64_t now_ms) {
-  const Options& options = around_.options;
+  const Options& options = shared_.options;
   const KeyPair* own = nullptr;
   std::optional<PublicKey> other;
   if (options.security) {
     own = &options.security->own;
     const auto keys =
-        around_.allow_list.keys_for(link_->address(), around_.directory.name_at(link_->address()));
+        shared_.allow_list.keys_for(link_->address(), shared_.directory.name_at(link_->address()));
     if (keys.empty()) {
       return error(ErrorCode::not_found, "the allow list " + options.security->allow_list.string() +
                                              " has no key for " + link_->address() +
@@ -126,11 +126,11 @@ Result<void> Peer::connect(std::int64_t now_ms) {
     // While a node changes its key, it has one of several.
     other = keys[failures_ % keys.size()];
   }
-  SHOAL_TRY(socket, around_.zeromq.connector(around_.bounds, own, other ? &*other : nullptr));
+  SHOAL_TRY(socket, shared_.zeromq.connector(shared_.bounds, own, other ? &*other : nullptr));
   SHOAL_TRY(monitor, socket.monitor());
   SHOAL_TRYV(socket.connect(endpoint_of(link_->address())));
-  around_.poller.add(socket.fd(), token_);
-  around_.poller.add(monitor.fd(), token_ | Poller::monitor_bit);
+  shared_.poller.add(socket.fd(), token_);
+  shared_.poller.add(monitor.fd(), token_ | Poller::monitor_bit);
   const std::int64_t timeout_ms = options.limits.connect_ms + options.limits.handshake_ms;
   connection_.emplace(
       Connection{std::move(monitor), std::move(socket), other, {}, now_ms + timeout_ms, now_ms});
@@ -140,7 +140,7 @@ Result<void> Peer::connect(std::int64_t now_ms) {
 }
 
 // Reads all that the other side has sent.
-void Peer::hear(std::int64_t now_ms) {
+void Peer::receive_greetings(std::int64_t now_ms) {
   std::size_t bytes = 0;
   while (connection_ && connection_->socket.receive(parts_, 1)) {
     connection_->unanswered_heartbeats = 0;
@@ -150,7 +150,7 @@ void Peer::hear(std::int64_t now_ms) {
     } else if (parts_.parts.size() == 1) {
       take_greeting(parts_.parts[0], now_ms);
     } else {
-      around_.tally.drop(Drop::malformed, 1);
+      shared_.tally.drop(Drop::malformed, 1);
     }
   }
 }
@@ -162,10 +162,10 @@ void Peer::watch(std::int64_t now_ms) {
   while (connection_->monitor.receive(parts_, 2)) {
     const ConnectionEvent event = connection_event(parts_);
     has_ended = true;
-    if (event == ConnectionEvent::refused && around_.options.security) {
+    if (event == ConnectionEvent::refused && shared_.options.security) {
       warning = link_->address() + " does not let this node's key in: on its allow list, " +
-                how_to_allow(around_.options.security->own.public_key, around_.options.self.name,
-                             around_.options.self.address);
+                how_to_allow(shared_.options.security->own.public_key, shared_.options.self.name,
+                             shared_.options.self.address);
     } else if (event != ConnectionEvent::ended && warning.empty()) {
       warning = link_->address() +
                 " ends the handshake: see that a host of this cluster runs there, and that "
@@ -173,7 +173,7 @@ void Peer::watch(std::int64_t now_ms) {
     }
   }
   // It may have said why before it closed.
-  if (has_ended) hear(now_ms);
+  if (has_ended) receive_greetings(now_ms);
   if (!has_ended || !connection_) return;
   if (connection_->welcomed) {
     end(now_ms);
@@ -185,7 +185,7 @@ void Peer::watch(std::int64_t now_ms) {
 void Peer::take_greeting(std::string_view frame, std::int64_t now_ms) {
   const auto greeting = decode_greeting(frame);
   if (!greeting) {
-    around_.tally.drop(Drop::malformed, 1);
+    shared_.tally.drop(Drop::malformed, 1);
     fail(now_ms, link_->address() + " sent " + greeting.error().message);
   } else if (const auto* welcomed = std::get_if<Welcome>(&greeting.value())) {
     welcome(*welcomed, now_ms);
@@ -200,7 +200,7 @@ void Peer::welcome(const Welcome& welcome, std::int64_t now_ms) {
   const Node& node = welcome.from;
   if (connection_->welcomed) return;
   if (connection_->key) {
-    const AllowedNode* allowed = around_.allow_list.find(*connection_->key);
+    const AllowedNode* allowed = shared_.allow_list.find(*connection_->key);
     if (allowed == nullptr || allowed->name != node.name) {
       fail(now_ms, link_->address() + " says that it is '" + node.name +
                        "', which its key is not: correct its "
@@ -210,17 +210,17 @@ void Peer::welcome(const Welcome& welcome, std::int64_t now_ms) {
   }
   if (!outbox_.welcome(welcome)) return refuse_progress(now_ms);
   connection_->welcomed = node;
-  connection_->remind_ms = now_ms + around_.options.limits.remind_ms;
-  connection_->heartbeat_ms = now_ms + around_.options.limits.heartbeat_ms;
+  connection_->remind_ms = now_ms + shared_.options.limits.remind_ms;
+  connection_->heartbeat_ms = now_ms + shared_.options.limits.heartbeat_ms;
   connection_->used_ms = now_ms;
   failures_ = 0;
   link_->set_connected(true);
-  around_.tally.event(Tally::Event::connection_made);
-  around_.changes.push_back({Change::Kind::connected, link_->address(), node});
+  shared_.tally.event(Tally::Event::connection_made);
+  shared_.changes.push_back({Change::Kind::connected, link_->address(), node});
 }
 
 void Peer::refuse_progress(std::int64_t now_ms) {
-  around_.tally.drop(Drop::misnumbered, 1);
+  shared_.tally.drop(Drop::misnumbered, 1);
   fail(now_ms, link_->address() + " acknowledges a frame that was never sent: run hosts of one release line");
 }
 
@@ -231,7 +231,7 @@ void Peer::remind(std::int64_t now_ms) {
     if (now_ms < connection_->remind_ms) return;
     send_greeting(Reminder{});
   }
-  connection_->remind_ms = now_ms + around_.options.limits.remind_ms;
+  connection_->remind_ms = now_ms + shared_.options.limits.remind_ms;
 }
 
 // A heartbeat is a reminder. Heartbeats are counted instead of timed, so that a pause of this node ends no
@@ -240,7 +240,7 @@ void Peer::send_heartbeat(std::int64_t now_ms) {
   if (!connection_->welcomed || now_ms < connection_->heartbeat_ms) return;
   if (connection_->unanswered_heartbeats == unanswered_heartbeats_max) return end(now_ms);
   ++connection_->unanswered_heartbeats;
-  connection_->heartbeat_ms = now_ms + around_.options.limits.heartbeat_ms;
+  connection_->heartbeat_ms = now_ms + shared_.options.limits.heartbeat_ms;
   send_greeting(Reminder{});
 }
 
@@ -252,27 +252,27 @@ void Peer::send_greeting(const Greeting& greeting) {
 
 void Peer::fail(std::int64_t now_ms, const std::string& warning) {
   close(now_ms);
-  if (!warning.empty()) around_.warnings.tell(warning, now_ms);
-  const Limits& limits = around_.options.limits;
+  if (!warning.empty()) shared_.warnings.tell(warning, now_ms);
+  const Limits& limits = shared_.options.limits;
   const std::int64_t pause_ms = limits.reconnect_ms << std::min(failures_, 10U);
   retry_ms_ = now_ms + std::min(pause_ms, limits.reconnect_ms_max);
   ++failures_;
-  around_.tally.event(Tally::Event::connection_failed);
+  shared_.tally.event(Tally::Event::connection_failed);
   outbox_.drop_stale();
 }
 
 void Peer::end(std::int64_t now_ms) {
-  around_.changes.push_back({Change::Kind::disconnected, link_->address(), *connection_->welcomed});
-  around_.tally.event(Tally::Event::connection_lost);
+  shared_.changes.push_back({Change::Kind::disconnected, link_->address(), *connection_->welcomed});
+  shared_.tally.event(Tally::Event::connection_lost);
   disconnect();
-  retry_ms_ = now_ms + around_.options.limits.reconnect_ms;
+  retry_ms_ = now_ms + shared_.options.limits.reconnect_ms;
 }
 
 void Peer::disconnect() {
   link_->set_connected(false);
   if (!connection_) return;
-  around_.poller.remove(connection_->socket.fd());
-  around_.poller.remove(connection_->monitor.fd());
+  shared_.poller.remove(connection_->socket.fd());
+  shared_.poller.remove(connection_->monitor.fd());
   connection_.reset();
 }
 
@@ -285,7 +285,7 @@ void Peer::close(std::int64_t now_ms) {
 }
 
 bool Peer::is_revoked() const {
-  return connection_ && connection_->key && around_.allow_list.find(*connection_->key) == nullptr;
+  return connection_ && connection_->key && shared_.allow_list.find(*connection_->key) == nullptr;
 }
 
 void Peer::set_linger(std::int64_t linger_ms) {

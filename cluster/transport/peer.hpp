@@ -46,13 +46,13 @@ struct PeerSharedState {
 };
 
 // Gives the batch's room back to its link, counts it, and reports it where it is undelivered.
-void settle(Link& link, Settled settled, PeerSharedState& around);
+void settle(Link& link, Settled settled, PeerSharedState& shared);
 
 class Peer {
  public:
   static constexpr std::size_t frames_at_once = 32;
 
-  Peer(std::shared_ptr<Link> link, PeerSharedState& around, std::uint64_t token, SessionId session);
+  Peer(std::shared_ptr<Link> link, PeerSharedState& shared, std::uint64_t token, SessionId session);
   ~Peer();  // drops what waits and what is kept
   Peer(const Peer&) = delete;
   Peer& operator=(const Peer&) = delete;
@@ -91,7 +91,7 @@ class Peer {
   bool exchange(std::int64_t now_ms);
   void open(std::int64_t now_ms);
   Result<void> connect(std::int64_t now_ms);
-  void hear(std::int64_t now_ms);
+  void receive_greetings(std::int64_t now_ms);
   void watch(std::int64_t now_ms);
   void take_greeting(std::string_view frame, std::int64_t now_ms);
   void welcome(const Welcome& welcome, std::int64_t now_ms);
@@ -105,7 +105,7 @@ class Peer {
   bool settle_all();
 
   const std::shared_ptr<Link> link_;
-  PeerSharedState& around_;
+  PeerSharedState& shared_;
   const std::uint64_t token_;
   const SessionId session_;
   Outbox outbox_;

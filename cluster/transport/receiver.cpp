@@ -190,9 +190,9 @@ void Receiver::take_messages(std::string frame, std::int64_t now_ms) {
     tally_.drop(Drop::stranger, batch.value().count());
     return turn_away();
   }
-  if (now_ms - speaker->noted_ms >= Heard::interval_ms) {
+  if (now_ms - speaker->noted_ms >= LifeSigns::interval_ms) {
     speaker->noted_ms = now_ms;
-    heard_.note(speaker->node->uid, now_ms);
+    life_signs_.note(speaker->node->uid, now_ms);
   }
   if (!accept(*speaker, batch.value(), now_ms)) return;
   const Channel channel = batch.value().channel();

@@ -16,7 +16,7 @@
 #include "cluster/transport/allow_list.hpp"
 #include "cluster/transport/backlog.hpp"
 #include "cluster/transport/counters.hpp"
-#include "cluster/transport/heard.hpp"
+#include "cluster/transport/life_signs.hpp"
 #include "cluster/transport/inbox.hpp"
 #include "cluster/transport/options.hpp"
 #include "cluster/transport/poller.hpp"
@@ -51,7 +51,7 @@ class Receiver {
 
   Inbox& inbox(Channel channel) { return inboxes_[index_of(channel)]; }
   // The senders of messages that were let in. [any-thread]
-  Heard& heard() { return heard_; }
+  LifeSigns& life_signs() { return life_signs_; }
   // Channels that something was put into since this was asked. [transport]
   std::array<bool, channels> take_arrived() { return std::exchange(arrived_, {}); }
   const std::string& bound_address() const { return bound_address_; }
@@ -90,7 +90,7 @@ class Receiver {
   std::vector<ReceivingSessions::Session> due_;  // reused
   std::int64_t next_acknowledgement_ms_ = 0;
   bool has_events_ = true;
-  Heard heard_;
+  LifeSigns life_signs_;
   std::array<Inbox, channels> inboxes_;
   std::array<bool, channels> arrived_{};
   Parts parts_;    // reused

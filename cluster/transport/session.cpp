@@ -10,19 +10,19 @@ namespace shoal::transport {
 void SendingSession::keep(Batch batch) {
   SHOAL_ASSERT(!has_repeat() && (batch.number() == next_number() || batch.number() == last_));
   last_ = batch.number();
-  kept_.push_back(std::move(batch));
+  unacknowledged_.push_back(std::move(batch));
   ++repeat_index_;
 }
 
 void SendingSession::next_repeat(std::vector<std::string_view>& pieces) const {
-  const Batch& first = kept_[repeat_index_];
+  const Batch& first = unacknowledged_[repeat_index_];
   pieces.assign(1, first.frame());
-  for (std::size_t i = repeat_index_ + 1; i < kept_.size() && kept_[i].number() == first.number(); ++i) {
-    pieces.push_back(kept_[i].body());
+  for (std::size_t i = repeat_index_ + 1; i < unacknowledged_.size() && unacknowledged_[i].number() == first.number(); ++i) {
+    pieces.push_back(unacknowledged_[i].body());
   }
 }
 
-void SendingSession::repeated() { skip_through(kept_[repeat_index_].number()); }
+void SendingSession::repeated() { skip_through(unacknowledged_[repeat_index_].number()); }
 
 bool SendingSession::is_possible(cluster::Uid from, Progress progress) const {
   return from != to_ || progress.received <= last_;
@@ -52,15 +52,15 @@ void SendingSession::drop_all(Outcome outcome, std::vector<Settled>& settled) {
 
 // Requires: no repeat of those frames is due.
 void SendingSession::settle_through(FrameNumber number, Outcome outcome, std::vector<Settled>& settled) {
-  while (!kept_.empty() && kept_.front().number() <= number) {
-    settled.push_back({.batch = std::move(kept_.front()), .outcome = outcome, .to = to_, .was_sent = true});
-    kept_.pop_front();
+  while (!unacknowledged_.empty() && unacknowledged_.front().number() <= number) {
+    settled.push_back({.batch = std::move(unacknowledged_.front()), .outcome = outcome, .to = to_, .was_sent = true});
+    unacknowledged_.pop_front();
     --repeat_index_;
   }
 }
 
 void SendingSession::skip_through(FrameNumber number) {
-  while (has_repeat() && kept_[repeat_index_].number() <= number) ++repeat_index_;
+  while (has_repeat() && unacknowledged_[repeat_index_].number() <= number) ++repeat_index_;
 }
 
 ReceivingSessions::Session ReceivingSessions::open(std::string_view node, const Hello& hello,

@@ -45,7 +45,7 @@ class SendingSession {
   // further part of the same frame, the last one.
   void keep(Batch batch);
 
-  bool has_repeat() const { return repeat_index_ < kept_.size(); }
+  bool has_repeat() const { return repeat_index_ < unacknowledged_.size(); }
   // The pieces of the oldest frame that this connection has yet to carry. Requires: has_repeat.
   void next_repeat(std::vector<std::string_view>& pieces) const;
   void repeated();
@@ -59,7 +59,7 @@ class SendingSession {
   void acknowledge(Progress progress, std::vector<Settled>& settled);
   void drop_all(Outcome outcome, std::vector<Settled>& settled);
 
-  bool empty() const { return kept_.empty(); }
+  bool empty() const { return unacknowledged_.empty(); }
   bool is_all_received() const { return received_ == last_; }
 
  private:
@@ -67,7 +67,7 @@ class SendingSession {
   void skip_through(FrameNumber number);
 
   cluster::Uid to_;
-  std::deque<Batch> kept_;  // the batches of one frame have the same number
+  std::deque<Batch> unacknowledged_;  // the batches of one frame have the same number
   std::size_t repeat_index_ = 0;
   FrameNumber last_;
   FrameNumber received_;

@@ -14,15 +14,15 @@ class Spin {
  public:
   static constexpr std::int64_t close_us = 1'000;  // two batches that are further apart cause no spin
   static constexpr std::int64_t long_yield_us = 1'000;
-  static constexpr std::int64_t rest_us_min = 5'000;
-  static constexpr std::int64_t rest_us_max = 1'000'000;
+  static constexpr std::int64_t backoff_us_min = 5'000;
+  static constexpr std::int64_t backoff_us_max = 1'000'000;
 
   // `spin_us`: how long it goes on after a batch; 0: never.
   explicit Spin(std::int64_t spin_us) : spin_us_(spin_us) {}
 
   // A batch was sent or has come.
   void carried(std::int64_t now_us) {
-    if (now_us < close_until_us_ && now_us >= rest_until_us_) until_us_ = now_us + spin_us_;
+    if (now_us < close_until_us_ && now_us >= backoff_until_us_) until_us_ = now_us + spin_us_;
     close_until_us_ = now_us + close_us;
   }
 
@@ -30,10 +30,10 @@ class Spin {
   // that yields waits for the other's time slice. So the spin rests, twice as long while that repeats.
   void yielded(std::int64_t from_us, std::int64_t now_us) {
     if (now_us - from_us < long_yield_us) return;
-    const bool repeats = from_us - rest_until_us_ < rest_us_min;
-    rest_us_ = repeats ? std::min(2 * rest_us_, rest_us_max) : rest_us_min;
+    const bool repeats = from_us - backoff_until_us_ < backoff_us_min;
+    backoff_us_ = repeats ? std::min(2 * backoff_us_, backoff_us_max) : backoff_us_min;
     until_us_ = now_us;
-    rest_until_us_ = now_us + rest_us_;
+    backoff_until_us_ = now_us + backoff_us_;
   }
 
   bool goes_on(std::int64_t now_us) const { return now_us < until_us_; }
@@ -42,8 +42,8 @@ class Spin {
   std::int64_t spin_us_;
   std::int64_t until_us_ = 0;
   std::int64_t close_until_us_ = 0;
-  std::int64_t rest_us_ = rest_us_min;
-  std::int64_t rest_until_us_ = 0;
+  std::int64_t backoff_us_ = backoff_us_min;
+  std::int64_t backoff_until_us_ = 0;
 };
 
 }  // namespace shoal::transport

@@ -113,7 +113,7 @@ void Transport::forget(const std::string& address) { loop_->forget(address); }
 
 void Transport::take(Channel channel, std::vector<Received>& received) { loop_->take(channel, received); }
 
-void Transport::take_heard(std::vector<LifeSign>& signs) { loop_->take_heard(signs); }
+void Transport::take_life_signs(std::vector<LifeSign>& signs) { loop_->take_life_signs(signs); }
 
 void Transport::take_changes(std::vector<Change>& changes) { loop_->take_changes(changes); }
 

@@ -20,7 +20,7 @@
 
 #include "cluster/transport/changes.hpp"
 #include "cluster/transport/counters.hpp"
-#include "cluster/transport/heard.hpp"
+#include "cluster/transport/life_signs.hpp"
 #include "cluster/transport/link.hpp"
 #include "cluster/transport/options.hpp"
 #include "cluster/transport/received.hpp"
@@ -81,7 +81,7 @@ class Transport {
   void take(Channel channel, std::vector<Received>& received);
   // The senders of all that has come since, on any channel, taken or not; wakes nobody. Whoever takes changes
   // takes them before, so that no sign is older than a change that it did not see. [one thread]
-  void take_heard(std::vector<LifeSign>& signs);
+  void take_life_signs(std::vector<LifeSign>& signs);
   // Connections made and lost since, in order. [one thread]
   void take_changes(std::vector<Change>& changes);
 

@@ -13,7 +13,7 @@ namespace shoal::transport {
 
 namespace {
 
-constexpr std::int64_t rest_max_ms = 60'000;
+constexpr std::int64_t sleep_max_ms = 60'000;
 constexpr std::size_t items_at_once = 4'096;
 // Tokens of the poller; a peer's is the address of its link. Their monitors add `Poller::monitor_bit`.
 constexpr std::uint64_t wake_event = 0;
@@ -66,7 +66,7 @@ Result<void> TransportLoop::bind() {
   const SocketBounds bounds = bounds_of(options_.limits);
   SHOAL_TRY(receiver, Receiver::bind(options_, bounds, *zeromq_, allow_list_, *tally_, warnings_));
   receiver_ = std::move(receiver);
-  around_ = std::make_unique<PeerSharedState>(PeerSharedState{options_, bounds, *zeromq_, poller_, directory_,
+  shared_ = std::make_unique<PeerSharedState>(PeerSharedState{options_, bounds, *zeromq_, poller_, directory_,
                                                               allow_list_, *tally_, warnings_, new_changes_,
                                                               hooks_.undelivered});
   poller_.add(send_queue_->wake_fd(), wake_event);
@@ -87,10 +87,10 @@ void TransportLoop::take(Channel channel, std::vector<Received>& received) {
   if (is_acknowledgement_due && running_loop != this) send_queue_->wake();
 }
 
-void TransportLoop::tell(Order order) {
+void TransportLoop::tell(Command command) {
   {
     const std::lock_guard lock(commands_mutex_);
-    commands_.push_back(std::move(order));
+    commands_.push_back(std::move(command));
   }
   send_queue_->wake();
 }
@@ -154,7 +154,7 @@ void TransportLoop::run() {
 }
 
 void TransportLoop::wait(std::int64_t now_ms, std::vector<std::uint64_t>& tokens) {
-  const std::int64_t rest = rest_ms(now_ms);
+  const std::int64_t rest = sleep_ms(now_ms);
   std::int64_t at_us = now_us();
   if (std::exchange(has_carried_, false)) spin_.carried(at_us);
   while (rest > 0 && spin_.goes_on(at_us)) {
@@ -184,12 +184,12 @@ void TransportLoop::notice(std::uint64_t token) {
 }
 
 void TransportLoop::obey() {
-  std::vector<Order> orders;
+  std::vector<Command> commands;
   {
     const std::lock_guard lock(commands_mutex_);
-    orders.swap(commands_);
+    commands.swap(commands_);
   }
-  for (Order& order : orders) order();
+  for (Command& command : commands) command();
 }
 
 // Null for a link that takes nothing more, unless it has a connection to end.
@@ -197,7 +197,7 @@ Peer* TransportLoop::peer_of(const std::shared_ptr<Link>& link) {
   const auto found = peers_.find(link.get());
   if (found != peers_.end()) return found->second.get();
   if (link->is_closed()) return nullptr;
-  auto peer = std::make_unique<Peer>(link, *around_, token_of(link.get()), SessionId{++session_count_});
+  auto peer = std::make_unique<Peer>(link, *shared_, token_of(link.get()), SessionId{++session_count_});
   return peers_.emplace(link.get(), std::move(peer)).first->second.get();
 }
 
@@ -211,7 +211,7 @@ bool TransportLoop::hand_out() {
       has_carried_ = has_carried_ || channel == Channel::user;
       Peer* peer = peer_of(item.link);
       if (peer == nullptr) {
-        settle(*item.link, {std::move(item.batch), Outcome::forgotten, item.to}, *around_);
+        settle(*item.link, {std::move(item.batch), Outcome::forgotten, item.to}, *shared_);
         continue;
       }
       peer->put(std::move(item.batch), item.to);
@@ -250,9 +250,9 @@ void TransportLoop::report() {
   if (must_wake && hooks_.changed) hooks_.changed();
 }
 
-std::int64_t TransportLoop::rest_ms(std::int64_t now_ms) const {
+std::int64_t TransportLoop::sleep_ms(std::int64_t now_ms) const {
   if (receiver_is_busy_ || !busy_.empty()) return 0;
-  return std::min({stop_ms_, next_wakeup_ms_, receiver_->wakeup_ms(), now_ms + rest_max_ms}) - now_ms;
+  return std::min({stop_ms_, next_wakeup_ms_, receiver_->wakeup_ms(), now_ms + sleep_max_ms}) - now_ms;
 }
 
 bool TransportLoop::has_ended(std::int64_t now_ms) const {

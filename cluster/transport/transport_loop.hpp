@@ -38,7 +38,7 @@ class TransportLoop {
   void introduce(const std::string& address, const std::string& name) { directory_.introduce(address, name); }
   void forget(const std::string& address);
   void take(Channel channel, std::vector<Received>& received);
-  void take_heard(std::vector<LifeSign>& signs) { receiver_->heard().take(signs); }
+  void take_life_signs(std::vector<LifeSign>& signs) { receiver_->life_signs().take(signs); }
   void take_changes(std::vector<Change>& changes) { changes_.take(changes); }
   void allow(AllowList allow_list);
   Counters counters() const { return tally_->read(); }
@@ -46,11 +46,11 @@ class TransportLoop {
   void stop(std::int64_t linger_ms);
 
  private:
-  using Order = std::function<void()>;
+  using Command = std::function<void()>;
 
   TransportLoop(Options options, Hooks hooks, AllowList allow_list);
   Result<void> bind();
-  void tell(Order order);
+  void tell(Command command);
 
   void run();
   void wait(std::int64_t now_ms, std::vector<std::uint64_t>& tokens);
@@ -59,7 +59,7 @@ class TransportLoop {
   bool hand_out();
   void serve(std::int64_t now_ms);
   void report();
-  std::int64_t rest_ms(std::int64_t now_ms) const;
+  std::int64_t sleep_ms(std::int64_t now_ms) const;
   bool has_ended(std::int64_t now_ms) const;
   Peer* peer_of(const std::shared_ptr<Link>& link);
   void revoke();
@@ -73,7 +73,7 @@ class TransportLoop {
   Changes changes_;
 
   std::mutex commands_mutex_;
-  std::vector<Order> commands_;
+  std::vector<Command> commands_;
 
   // The thread's.
   Warnings warnings_;
@@ -83,7 +83,7 @@ class TransportLoop {
   std::unique_ptr<ZeroMq> zeromq_;
   std::unique_ptr<Receiver> receiver_;
   std::vector<Change> new_changes_;
-  std::unique_ptr<PeerSharedState> around_;
+  std::unique_ptr<PeerSharedState> shared_;
   std::unordered_map<const Link*, std::unique_ptr<Peer>> peers_;
   std::unordered_set<Peer*> busy_;  // to be served in this round
   std::uint64_t session_count_ = 0;

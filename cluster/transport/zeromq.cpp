@@ -58,7 +58,7 @@ zmq::const_buffer buffer_of(const Key& key) {
   return zmq::buffer(key.bytes.data(), key.bytes.size());
 }
 
-Error no_capacity(const zmq::error_t& failed) {
+Error no_socket(const zmq::error_t& failed) {
   return error(ErrorCode::unavailable, std::string("no socket can be made (") + failed.what() +
                                            "): raise the limit of open files, as with ulimit -n");
 }
@@ -199,7 +199,7 @@ Result<Socket> Socket::monitor() {
     made->socket_.connect(endpoint);
     return Socket(std::move(made));
   } catch (const zmq::error_t& failed) {
-    return no_capacity(failed);
+    return no_socket(failed);
   }
 }
 
@@ -247,7 +247,7 @@ Result<Socket> ZeroMq::connector(const SocketBounds& bounds, const KeyPair* own,
   try {
     made = std::make_unique<Socket::Implementation>(context_->context, zmq::socket_type::dealer);
   } catch (const zmq::error_t& failed) {
-    return no_capacity(failed);
+    return no_socket(failed);
   }
   zmq::socket_t& socket = made->socket_;
   set_bounds(socket, bounds);

@@ -285,9 +285,9 @@ void ClusterNode::take_signs_and_changes() {
   changes_.clear();
   signs_.clear();
   transport_->take_changes(changes_);
-  transport_->take_heard(signs_);
+  transport_->take_life_signs(signs_);
   for (const transport::LifeSign& sign : signs_) {
-    if (membership_) membership_->heard_from(sign.uid, sign.at_ms);
+    if (membership_) membership_->on_traffic(sign.uid, sign.at_ms);
   }
   for (const transport::Change& change : changes_) {
     if (change.kind != transport::Change::Kind::disconnected || !membership_) continue;

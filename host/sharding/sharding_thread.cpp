@@ -53,7 +53,7 @@ sharding::Config sharding_config(const config::Config& config) {
   made.handover_timeout_ms = config.sharding.handover_timeout_ms;
   made.plan_interval_ms = config.sharding.plan_interval_ms;
   made.plan_timeout_ms = config.sharding.plan_timeout_ms;
-  made.rest_ms = config.sharding.rest_ms;
+  made.cooldown_ms = config.sharding.rest_ms;
   for (const config::EntityType& type : config.types) {
     if (type.durability != "none") made.durable_types.push_back(type.name);
   }

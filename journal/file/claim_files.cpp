@@ -110,13 +110,13 @@ Result<void> ClaimFiles::seal_again(const std::string& directory, const Claim& c
   return seal(*file, claim);
 }
 
-Result<LookAfterSync> ClaimFiles::look(File& own, const std::string& next_path) {
-  LookAfterSync look;
+Result<FenceCheck> ClaimFiles::check_fence(File& own, const std::string& next_path) {
+  FenceCheck fence;
   SHOAL_TRY(next, storage_.exists(next_path));
-  look.next_claim_stands = next;
+  fence.next_claim_exists = next;
   SHOAL_TRY(stands, own.stands());
-  look.own_claim_stands = stands;
-  return look;
+  fence.own_claim_exists = stands;
+  return fence;
 }
 
 Result<std::set<Volume>> ClaimFiles::remove_before(const std::string& directory, Epoch epoch) {

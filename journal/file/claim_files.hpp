@@ -41,7 +41,7 @@ class ClaimFiles {
   Result<void> seal_again(const std::string& directory, const Claim& claim);
 
   // `own`: the file of the claim, as it was made: in the place of a deleted one somebody may make another.
-  Result<LookAfterSync> look(File& own, const std::string& next_path);
+  Result<FenceCheck> check_fence(File& own, const std::string& next_path);
 
   // Deletes the claims before `epoch`, the oldest first, and says which volumes they named, as far as
   // they can be read.

@@ -8,11 +8,11 @@
 
 namespace shoal::journal {
 
-static_assert(CommitBuffer::capacity_before == sector_bytes + commit_head_bytes);
+static_assert(CommitBuffer::headroom == sector_bytes + commit_head_bytes);
 
-CommitBuffer::CommitBuffer() : bytes_(capacity_before), used_(capacity_before), written_(capacity_before) {}
+CommitBuffer::CommitBuffer() : bytes_(headroom), used_(headroom), written_(headroom) {}
 
-std::size_t CommitBuffer::bytes() const { return used_ - capacity_before; }
+std::size_t CommitBuffer::bytes() const { return used_ - headroom; }
 
 CommitBuffer::PartIndex CommitBuffer::add_part(LogShard shard, Epoch epoch) {
   parts_.push_back({shard, epoch, Sequence(0), std::nullopt, std::nullopt, false});
@@ -54,8 +54,8 @@ void CommitBuffer::append_again(PartIndex index, std::string_view record) {
 }
 
 void CommitBuffer::clear() {
-  used_ = capacity_before;
-  written_ = capacity_before;
+  used_ = headroom;
+  written_ = headroom;
   position_.reset();
   beside_sync_.reset();
   records_ = 0;
@@ -64,7 +64,7 @@ void CommitBuffer::clear() {
 
 CommitBuffer::Piece CommitBuffer::next_piece(std::size_t bytes_max) {
   Piece piece;
-  if (written_ == capacity_before && bytes() <= bytes_max) {
+  if (written_ == headroom && bytes() <= bytes_max) {
     piece.bytes = bytes();
     piece.records = records_;
   }
@@ -78,7 +78,7 @@ CommitBuffer::Piece CommitBuffer::next_piece(std::size_t bytes_max) {
   SHOAL_ASSERT(piece.records > 0);
   piece.is_last = written_ + piece.bytes == used_;
   piece.beside_sync = beside_sync_;
-  piece.with_capacity = std::span(bytes_).subspan(written_ - capacity_before, capacity_before + piece.bytes);
+  piece.with_headroom = std::span(bytes_).subspan(written_ - headroom, headroom + piece.bytes);
   return piece;
 }
 

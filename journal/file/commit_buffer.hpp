@@ -46,9 +46,9 @@ class CommitBuffer {
 
   // A piece is written at once: records behind room for what stands before them on the disk. The room of a
   // later piece lies over records that were written.
-  static constexpr std::size_t capacity_before = 536;  // a segment's head and a commit's
+  static constexpr std::size_t headroom = 536;  // a segment's head and a commit's
   struct Piece {
-    std::span<char> with_capacity;
+    std::span<char> with_headroom;
     std::size_t bytes = 0;
     std::uint32_t records = 0;
     bool is_last = false;

@@ -111,19 +111,19 @@ Result<std::unique_ptr<DataFile>> DataFile::create(Storage& storage, const Journ
   }
 }
 
-DataFile::SegmentCommand DataFile::order_segment() {
-  SegmentCommand order{index_ + 1, std::nullopt};
+DataFile::SegmentCommand DataFile::request_segment() {
+  SegmentCommand command{index_ + 1, std::nullopt};
   if (!spares_.empty()) {
-    order.spare = spares_.back();
+    command.spare = spares_.back();
     spares_.pop_back();
   }
-  return order;
+  return command;
 }
 
-Result<std::unique_ptr<File>> DataFile::make_segment(const SegmentCommand& order) const {
-  const std::string path = segment_path(volume_, order.index);
-  if (!order.spare) return make_of_zeros(path);
-  return make_of_spare(spare_path(volume_, *order.spare), path);
+Result<std::unique_ptr<File>> DataFile::make_segment(const SegmentCommand& command) const {
+  const std::string path = segment_path(volume_, command.index);
+  if (!command.spare) return make_of_zeros(path);
+  return make_of_spare(spare_path(volume_, *command.spare), path);
 }
 
 Result<std::unique_ptr<File>> DataFile::make_of_zeros(const std::string& path) const {
@@ -191,20 +191,20 @@ void DataFile::write_ahead(CommitBuffer& next, const Place& place) const {
   const CommitBuffer::Piece piece = next.next_piece(place.capacity);
   const std::uint64_t at = place.head.value + commit_head_bytes - place.segment_index * segment_bytes_;
   const std::uint32_t seed = sum_seed(journal_, volume_, place.segment_index);
-  const std::span<char> records = piece.with_capacity.subspan(CommitBuffer::capacity_before);
+  const std::span<char> records = piece.with_headroom.subspan(CommitBuffer::headroom);
   if (write_records(*place.segment, at, records, 0, seed)) next.written_beside(place.write);
 }
 
 Result<Position> DataFile::write(const CommitBuffer::Piece& piece, const BesideSync& beside_sync) {
   const bool fits_here = piece.bytes <= capacity();
   if (!fits_here && next_ == nullptr) {
-    SHOAL_TRY(segment, make_segment(order_segment()));
+    SHOAL_TRY(segment, make_segment(request_segment()));
     next_ = std::move(segment);
   }
   const std::uint64_t index = fits_here ? index_ : index_ + 1;
   const Position head(fits_here ? end_.value : index * segment_bytes_ + sector_bytes);
   const std::uint32_t seed = sum_seed(journal_, volume_, index);
-  std::span<char> bytes = piece.with_capacity;
+  std::span<char> bytes = piece.with_headroom;
   encode_commit_head({head, static_cast<std::uint32_t>(piece.bytes), piece.records}, seed,
                      bytes.data() + sector_bytes);
   if (fits_here) {

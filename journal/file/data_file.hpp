@@ -90,9 +90,9 @@ class DataFile {
     std::uint64_t index = 0;
     std::optional<std::uint64_t> spare;  // none: of zeros
   };
-  SegmentCommand order_segment();
+  SegmentCommand request_segment();
   // From any thread. After an error the next order makes the segment anew. overloaded: the disk is full.
-  Result<std::unique_ptr<File>> make_segment(const SegmentCommand& order) const;
+  Result<std::unique_ptr<File>> make_segment(const SegmentCommand& command) const;
   // Whether it takes no other segment: what is longer than one commit may.
   bool fits(const CommitBuffer& buffer) const {
     return buffer.bytes() <= capacity() && buffer.bytes() <= commit_bytes_max();

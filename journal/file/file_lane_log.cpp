@@ -30,9 +30,9 @@ void FileLaneLog::claim(ClaimRequest request) {
   SHOAL_ASSERT(!shards_.contains(shard));
   {
     const std::lock_guard lock(mutex_);
-    claims_ordered_.push_back(std::move(request));
+    queued_claims_.push_back(std::move(request));
   }
-  ordered();
+  on_command();
 }
 
 void FileLaneLog::read(LogShard shard, Sequence from) {
@@ -40,9 +40,9 @@ void FileLaneLog::read(LogShard shard, Sequence from) {
   SHOAL_ASSERT(at != shards_.end());
   {
     const std::lock_guard lock(mutex_);
-    reads_ordered_.push_back({shard, at->second.epoch, from, at->second.submitted});
+    queued_reads_.push_back({shard, at->second.epoch, from, at->second.submitted});
   }
-  ordered();
+  on_command();
 }
 
 void FileLaneLog::give_back(const ReadChunk& chunk) {
@@ -51,7 +51,7 @@ void FileLaneLog::give_back(const ReadChunk& chunk) {
     const std::lock_guard lock(mutex_);
     --chunks_out_;
   }
-  ordered();
+  on_command();
 }
 
 FileLaneLog::Shard& FileLaneLog::own(LogShard shard) {
@@ -106,7 +106,7 @@ void FileLaneLog::hand_over() {
   }
   ++filling_number_;
   is_commit_wanted_ = false;
-  ordered();
+  on_command();
 }
 
 // Takes the last buffer back until the lane's next commit, if the log is busy with another one and this one
@@ -204,17 +204,17 @@ void FileLaneLog::report(Outcome outcome) {
 }
 
 bool FileLaneLog::has_commands() const {
-  return !claims_ordered_.empty() || !reads_ordered_.empty() || (!waiting_.empty() && writing_ == nullptr) ||
+  return !queued_claims_.empty() || !queued_reads_.empty() || (!waiting_.empty() && writing_ == nullptr) ||
          (reading_ != nullptr && chunks_out_ < options_.chunks_out_max);
 }
 
 // Takes over the reads that were ordered, and the next commit. Requires: `mutex_` is held.
 void FileLaneLog::take_reads_and_commit() {
-  for (const FileLog::ReadRequest& request : reads_ordered_) {
+  for (const FileLog::ReadRequest& request : queued_reads_) {
     reads_.push_back(request);
     unread_.erase(request.shard);
   }
-  reads_ordered_.clear();
+  queued_reads_.clear();
   if (writing_ == nullptr && !waiting_.empty()) {
     writing_ = std::move(waiting_.front());
     waiting_.pop_front();
@@ -224,7 +224,7 @@ void FileLaneLog::take_reads_and_commit() {
 bool FileLaneLog::work() {
   {
     const std::lock_guard lock(mutex_);
-    if (claims_.empty()) claims_.swap(claims_ordered_);
+    if (claims_.empty()) claims_.swap(queued_claims_);
     take_reads_and_commit();
   }
   const bool has_claimed = !claims_.empty();
@@ -342,7 +342,7 @@ void FileLaneLog::prepare_segment(const CommitBuffer& buffer) {
       take_segment();
   } else if (data.wants_segment() && data.is_half_full() && data.fits(buffer)) {
     next_segment_ = std::async(options_.ahead,
-                               [&data, order = data.order_segment()] { return data.make_segment(order); });
+                               [&data, command = data.request_segment()] { return data.make_segment(command); });
   }
 }
 
@@ -376,7 +376,7 @@ bool FileLaneLog::start_reading() {
     if (log_->committed(request.shard) < request.through) return false;
     const auto is_same = [&](const auto& other) { return other.shard == request.shard; };
     if (std::any_of(requests.begin(), requests.end(), is_same)) return false;
-    if (std::optional<Failed> failed = log_->look(request.shard)) {
+    if (std::optional<Failed> failed = log_->check_fence(request.shard)) {
       report(std::move(*failed));
       return true;
     }
@@ -396,7 +396,7 @@ bool FileLaneLog::start_reading() {
 
 // The next owner may have deleted what was to be read, and nothing is damaged.
 void FileLaneLog::fail_read(const FileLog::ReadRequest& request, const Error& why) {
-  if (std::optional<Failed> failed = log_->look(request.shard)) return report(std::move(*failed));
+  if (std::optional<Failed> failed = log_->check_fence(request.shard)) return report(std::move(*failed));
   log_->abandon(request.shard);
   const LogFailure reason = why.code == ErrorCode::refused ? LogFailure::damaged : LogFailure::storage;
   report(Failed{request.shard, request.epoch, reason, why.message});
@@ -408,7 +408,7 @@ void FileLaneLog::fail_reading(const Error& why) {
   reading_->for_each([&](const FileLog::ReadRequest& request, std::uint64_t) {
     if (!log_->owns(request.shard, request.epoch)) {
       reason = LogFailure::storage;
-    } else if (std::optional<Failed> failed = log_->look(request.shard)) {
+    } else if (std::optional<Failed> failed = log_->check_fence(request.shard)) {
       reason = LogFailure::storage;
       report(std::move(*failed));
     }
@@ -453,7 +453,7 @@ bool FileLaneLog::read_on() {
       return true;
     }
     const std::lock_guard lock(mutex_);
-    if (!waiting_.empty() || !claims_.empty() || !claims_ordered_.empty() || is_stopping_) return true;
+    if (!waiting_.empty() || !claims_.empty() || !queued_claims_.empty() || is_stopping_) return true;
   }
 }
 

@@ -87,7 +87,7 @@ class FileLaneLog : public LaneLog {
   FileLaneLog(FileLaneLogOptions options, std::unique_ptr<FileLog> log);
 
   // The lane has ordered something. [lane]
-  virtual void ordered() {}
+  virtual void on_command() {}
   // Whether `work` would find something. Requires: `mutex_` is held. [log]
   bool has_commands() const;
   bool waits_for_capacity() const { return writing_ != nullptr; }           // on the disk [log]
@@ -160,8 +160,8 @@ class FileLaneLog : public LaneLog {
   std::unordered_map<std::uint32_t, std::unique_ptr<FilledChunk>> chunks_;  // with the lane
 
   // Between both.
-  std::deque<ClaimRequest> claims_ordered_;
-  std::vector<FileLog::ReadRequest> reads_ordered_;
+  std::deque<ClaimRequest> queued_claims_;
+  std::vector<FileLog::ReadRequest> queued_reads_;
   std::deque<BufferPointer> waiting_;
   std::vector<BufferPointer> spare_;
   std::size_t bytes_handed_over_ = 0;  // and not settled

@@ -147,8 +147,8 @@ Result<ClaimOutcome> FileLog::seal(const ClaimRequest& request, LogShard shard, 
               request.type,   directory,
               std::move(own), ClaimFiles::path(directory, Epoch(epoch.value + 1)),
               claim.start,    {}};
-  SHOAL_TRY(look, claims_.look(*owned.file, owned.next_path));
-  if (!counts(look)) return overtaken(storage_, request, {Epoch(epoch.value + 1), std::nullopt});
+  SHOAL_TRY(fence, claims_.check_fence(*owned.file, owned.next_path));
+  if (!is_committed(fence)) return overtaken(storage_, request, {Epoch(epoch.value + 1), std::nullopt});
   owned.chain.push_back({claim, again_end, next});
   Claimed claimed{
       shard, epoch, claim.decision, next, claim.earlier_lease_ms, owned_epochs(owned.chain, next), journal_};
@@ -227,19 +227,19 @@ CommitOutcome FileLog::commit(CommitBuffer& buffer, const DataFile::BesideSync& 
   return outcome;
 }
 
-std::optional<Failed> FileLog::look(LogShard shard) {
+std::optional<Failed> FileLog::check_fence(LogShard shard) {
   const auto at = owned_.find(shard);
   const Owned& owned = at->second;
-  const auto look = claims_.look(*owned.file, owned.next_path);
-  if (look && counts(look.value())) return std::nullopt;
+  const auto fence = claims_.check_fence(*owned.file, owned.next_path);
+  if (fence && is_committed(fence.value())) return std::nullopt;
   Failed failed{shard, owned.claim.epoch, LogFailure::storage, ""};
-  if (look) {
+  if (fence) {
     failed.reason = LogFailure::newer_claim;
     failed.message = "shard " + std::to_string(shard.shard.value) + " of " + owned.type + ": " +
                      new_owner(storage_, owned.type, owned.claim.decision) + " has it since epoch " +
                      std::to_string(failed.epoch.value + 1);
   } else {
-    failed.message = look.error().message;
+    failed.message = fence.error().message;
   }
   owned_.erase(at);
   return failed;
@@ -249,7 +249,7 @@ std::optional<Failed> FileLog::look(LogShard shard) {
 void FileLog::settle(const CommitBuffer::Part& part, Position commit, CommitOutcome& outcome) {
   const auto at = owned_.find(part.shard);
   if (at == owned_.end() || at->second.claim.epoch != part.epoch) return;  // its end has been said
-  if (std::optional<Failed> failed = look(part.shard)) {
+  if (std::optional<Failed> failed = check_fence(part.shard)) {
     outcome.failed.push_back(std::move(*failed));
     return;
   }
@@ -416,10 +416,10 @@ Result<std::optional<ReadPlan>> FileLog::plan(const ReadRequest& request) {
   SHOAL_ASSERT(at != owned_.end() && request.through <= committed(request.shard));
   std::vector<Link> chain = at->second.chain;
   chain.back().end_sequence = Sequence(request.through.value + 1);
-  std::map<Volume, VolumeIndex*> looked_at;
+  std::map<Volume, VolumeIndex*> refreshed;
   return plan_read(request.shard, at->second.type, chain, request.from,
                    [&](const Link& link) -> Result<const EpochSummary*> {
-                     VolumeIndex*& index = looked_at[link.claim.volume];
+                     VolumeIndex*& index = refreshed[link.claim.volume];
                      if (index == nullptr) {
                        index = &index_of(link.claim.volume);
                        if (!index->reaches(*link.end)) SHOAL_TRYV(index->refresh());

@@ -100,7 +100,7 @@ class FileLog {
   // owned.
   Position needed_from(LogShard shard) const { return owned_.at(shard).needed_from; }
   // Looks whether the ownership still holds, and ends it if not. Requires: owned.
-  std::optional<Failed> look(LogShard shard);
+  std::optional<Failed> check_fence(LogShard shard);
   // Ends this ownership: nothing of it counts from now on. None: it is not owned.
   std::optional<Epoch> abandon(LogShard shard);
   std::vector<std::pair<LogShard, Epoch>> abandon_all();

@@ -64,7 +64,7 @@ Result<std::optional<std::uint32_t>> read_shard_count(Storage& storage, const st
   return std::optional(standing.value());
 }
 
-Result<std::uint32_t> keep_shard_count(Storage& storage, const std::string& type, std::uint32_t count,
+Result<std::uint32_t> register_shard_count(Storage& storage, const std::string& type, std::uint32_t count,
                                        const std::function<std::uint64_t()>& random) {
   SHOAL_TRY(journal, read_identity(storage));
   SHOAL_ASSERT(journal.has_value());

@@ -25,7 +25,7 @@ Result<std::optional<std::uint32_t>> read_shard_count(Storage& storage, const st
 // How many shards the type has in this journal: as many as the first who asked wanted. With another number
 // its entities would be looked for in other shards. Requires: there is a journal. refused: the file is
 // damaged.
-Result<std::uint32_t> keep_shard_count(Storage& storage, const std::string& type, std::uint32_t count,
+Result<std::uint32_t> register_shard_count(Storage& storage, const std::string& type, std::uint32_t count,
                                        const std::function<std::uint64_t()>& random);
 
 }  // namespace shoal::journal

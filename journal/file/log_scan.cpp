@@ -47,7 +47,7 @@ Result<std::optional<SegmentHead>> read_head(Storage& storage, const JournalId& 
 }
 
 // None: no head of this journal stands there. That it cannot be read is an error, which says nothing of it.
-Result<std::optional<SegmentHead>> look_for_head(File& segment, const JournalId& journal) {
+Result<std::optional<SegmentHead>> find_head(File& segment, const JournalId& journal) {
   Sector sector{};
   SHOAL_TRY(read, segment.read_at(0, sector));
   auto head = decode_segment_head({sector.data(), read}, journal);
@@ -104,17 +104,17 @@ Result<std::string_view> LogScan::bytes_at(std::uint64_t offset, std::size_t wan
     const std::uint64_t rest = segment_bytes_ - offset;
     const std::uint64_t size = std::min<std::uint64_t>(rest, std::max(wanted, window_bytes));
     // The part that has been read stays.
-    std::uint64_t kept = 0;
+    std::uint64_t retained = 0;
     if (window_at_ <= offset && offset < window_at_ + window_used_) {
-      kept = window_at_ + window_used_ - offset;
-      std::memmove(window_.data(), window_.data() + (offset - window_at_), kept);
+      retained = window_at_ + window_used_ - offset;
+      std::memmove(window_.data(), window_.data() + (offset - window_at_), retained);
     }
     window_at_ = offset;
-    window_used_ = kept;
+    window_used_ = retained;
     if (window_.size() < size) window_.resize(size);
-    const std::span<char> capacity = std::span(window_).first(size).subspan(kept);
-    SHOAL_TRY(read, segment_->read_at(offset + kept, capacity));
-    window_used_ = kept + read;
+    const std::span<char> capacity = std::span(window_).first(size).subspan(retained);
+    SHOAL_TRY(read, segment_->read_at(offset + retained, capacity));
+    window_used_ = retained + read;
   }
   const std::size_t at = static_cast<std::size_t>(offset - window_at_);
   return std::string_view(window_.data() + at, std::min(wanted, window_used_ - at));
@@ -138,7 +138,7 @@ Result<std::optional<Position>> LogScan::next_segment() {
   auto segment = storage_.open(segment_path(volume_, next), Access::read);
   if (!segment && segment.error().code == ErrorCode::not_found) return std::optional<Position>();
   if (!segment) return std::move(segment).error();
-  SHOAL_TRY(head, look_for_head(*segment.value(), journal_));
+  SHOAL_TRY(head, find_head(*segment.value(), journal_));
   if (!head || head->previous_end != position_ || head->volume != volume_ || head->index != next)
     return std::optional<Position>();
   return std::optional<Position>(Position(next * segment_bytes_ + sector_bytes));
@@ -177,7 +177,7 @@ Result<bool> LogScan::segment_stands(std::uint64_t index) {
   auto segment = storage_.open(segment_path(volume_, index), Access::read);
   if (!segment && segment.error().code == ErrorCode::not_found) return false;
   if (!segment) return std::move(segment).error();
-  SHOAL_TRY(head, look_for_head(*segment.value(), journal_));
+  SHOAL_TRY(head, find_head(*segment.value(), journal_));
   return head && head->volume == volume_ && head->index == index;
 }
 
@@ -205,7 +205,7 @@ Error LogScan::gone() const {
 }
 
 Result<std::optional<ScannedCommit>> LogScan::next(std::optional<Position> end) {
-  return advance(end, AtBreak::look_for_damage);
+  return advance(end, AtBreak::check_for_damage);
 }
 
 Result<std::optional<ScannedCommit>> LogScan::next_whole() { return advance(std::nullopt, AtBreak::stop); }

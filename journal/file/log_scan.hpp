@@ -57,7 +57,7 @@ class LogScan {
   LogScan(Storage& storage, const JournalId& journal, Volume volume)
       : storage_(storage), journal_(journal), volume_(volume) {}
 
-  enum class AtBreak : std::uint8_t { stop, look_for_damage };
+  enum class AtBreak : std::uint8_t { stop, check_for_damage };
 
   Result<std::optional<ScannedCommit>> advance(std::optional<Position> end, AtBreak at_break);
   std::uint64_t index() const { return position_.value / segment_bytes_; }

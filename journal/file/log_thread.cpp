@@ -30,7 +30,7 @@ LogThread::~LogThread() {
     const std::lock_guard lock(mutex_);
     is_stopping_ = true;
   }
-  ordered_.notify_one();
+  command_queued_.notify_one();
   thread_.join();
 }
 
@@ -49,15 +49,15 @@ bool LogThread::wait_for_commands() {
   std::unique_lock lock(mutex_);
   const auto is_wanted = [this] { return is_stopping_ || has_commands(); };
   if (waits_for_capacity()) {
-    ordered_.wait_for(lock, std::chrono::milliseconds(options_.disk_full_retry_ms), is_wanted);
+    command_queued_.wait_for(lock, std::chrono::milliseconds(options_.disk_full_retry_ms), is_wanted);
     return !is_stopping_;
   }
-  if (wants_mark() && !ordered_.wait_for(lock, idle_after, is_wanted)) {
+  if (wants_mark() && !command_queued_.wait_for(lock, idle_after, is_wanted)) {
     lock.unlock();
     idle();
     lock.lock();
   }
-  ordered_.wait(lock, is_wanted);
+  command_queued_.wait(lock, is_wanted);
   return !is_stopping_;
 }
 

@@ -21,12 +21,12 @@ class LogThread final : public FileLaneLog {
  private:
   LogThread(LogThreadOptions options, std::unique_ptr<FileLog> log);
 
-  void ordered() override { ordered_.notify_one(); }
+  void on_command() override { command_queued_.notify_one(); }
   // [log]
   void run();
   bool wait_for_commands();
 
-  std::condition_variable ordered_;
+  std::condition_variable command_queued_;
   std::thread thread_;
 };
 

@@ -24,7 +24,7 @@ Result<void> check_file_writer(Storage& storage, const std::string& type, const 
   return check_writer(type, read_writer(storage, type), own, "in journal.directory", "journal.directory");
 }
 
-Result<void> keep_writer(Storage& storage, const std::string& type, const Writer& own, OtherTopics answer,
+Result<void> register_writer(Storage& storage, const std::string& type, const Writer& own, OtherTopics answer,
                          const std::function<std::uint64_t()>& random) {
   SHOAL_TRYV(check_file_writer(storage, type, own, answer));
   const std::string path = path_of(type);

@@ -385,7 +385,7 @@ Result<KafkaJournalTopic> KafkaAdmin::prepare(const TopicRequest& request, milli
   return KafkaJournalTopic{first->head.journal, warnings_of(topic, settings.all, found.replicas)};
 }
 
-Result<KafkaTopicState> KafkaAdmin::look(const std::string& type, const JournalId& journal,
+Result<KafkaTopicState> KafkaAdmin::check(const std::string& type, const JournalId& journal,
                                          milliseconds timeout) {
   const AdminDeadline deadline(timeout);
   const std::string topic = state_->options.topic_prefix + type;
@@ -393,13 +393,13 @@ Result<KafkaTopicState> KafkaAdmin::look(const std::string& type, const JournalI
   if (found.partitions == 0) return KafkaTopicState::gone;
   SHOAL_TRY(begins, state_->ends_of(topic, 0, 1, RD_KAFKA_OFFSET_BEGINNING, deadline));
   SHOAL_TRY(ends, state_->ends_of(topic, 0, 1, RD_KAFKA_OFFSET_END, deadline));
-  if (begins.front() > 0 && begins == ends) return KafkaTopicState::kept;  // emptied: a new one begins at 0
+  if (begins.front() > 0 && begins == ends) return KafkaTopicState::intact;  // emptied: a new one begins at 0
   SHOAL_TRY(first, state_->first_message(topic, 0, deadline));
   // A journal begins with its identity. Else a host that knew the former topic has written into
   // this one.
-  const bool is_kept = first && first->head.journal == journal &&
+  const bool is_intact = first && first->head.journal == journal &&
                        (first->is_cut || first->head.kind == KafkaMessageKind::identity);
-  return is_kept ? KafkaTopicState::kept : KafkaTopicState::made_anew;
+  return is_intact ? KafkaTopicState::intact : KafkaTopicState::recreated;
 }
 
 Result<std::string> KafkaAdmin::set_back(const std::string& type, milliseconds timeout) {

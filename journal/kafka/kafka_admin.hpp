@@ -39,8 +39,8 @@ struct KafkaJournalTopic {
   std::vector<std::string> warnings;
 };
 
-// Of a topic that was right. made_anew: there is one of its name, which is another journal, or none yet.
-enum class KafkaTopicState : std::uint8_t { kept, gone, made_anew };
+// Of a topic that was right. recreated: there is one of its name, which is another journal, or none yet.
+enum class KafkaTopicState : std::uint8_t { intact, gone, recreated };
 
 class KafkaAdmin {
  public:
@@ -60,7 +60,7 @@ class KafkaAdmin {
   // unreachable, refused (a wrong topic, a copy, another service's, or no permission), failed.
   Result<KafkaJournalTopic> prepare(const TopicRequest& request, std::chrono::milliseconds timeout);
   // The fate of a topic that was prepared; it is never made again. Errors as above: nobody can tell.
-  Result<KafkaTopicState> look(const std::string& type, const JournalId& journal,
+  Result<KafkaTopicState> check(const std::string& type, const JournalId& journal,
                                std::chrono::milliseconds timeout);
   // Sets back what has been changed of journal_topic_settings, and leaves all else as it is. Which settings
   // it was, as "retention.ms=60000"; empty: none. refused: it may not; the message says what to do. Errors as

@@ -68,7 +68,7 @@ struct KafkaClient::State {
   void report(const rd_kafka_message_t& message, KafkaEvents& events);
   void take_error(rd_kafka_event_t* event);
   void give_up_producer(const char* why);
-  void look_at_clock(KafkaEvents& events);
+  void check_clock(KafkaEvents& events);
   bool serve_answers() const;
   bool serve_fetch(KafkaPlace place, KafkaEvents& events);
   bool is_in_gap(const Place& place, const rd_kafka_message_t& message) const;
@@ -215,7 +215,7 @@ void KafkaClient::State::give_up_producer(const char* why) {
 }
 
 // Once a second, when librdkafka tells its statistics.
-void KafkaClient::State::look_at_clock(KafkaEvents& events) {
+void KafkaClient::State::check_clock(KafkaEvents& events) {
   connections.take_all(consumer_errors.get());
   if (under_way == 0 || std::chrono::steady_clock::now() - waits_since < away_after) return;
   const std::string failure = connections.failure();
@@ -234,7 +234,7 @@ bool KafkaClient::State::serve_producer(KafkaEvents& events) {
     came = true;
     const rd_kafka_event_type_t type = rd_kafka_event_type(event.get());
     if (type == RD_KAFKA_EVENT_ERROR) take_error(event.get());
-    if (type == RD_KAFKA_EVENT_STATS) look_at_clock(events);
+    if (type == RD_KAFKA_EVENT_STATS) check_clock(events);
     if (type != RD_KAFKA_EVENT_DR) continue;
     while (const rd_kafka_message_t* message = rd_kafka_event_message_next(event.get())) {
       report(*message, events);

@@ -43,8 +43,8 @@ void KafkaConnections::listen(rd_kafka_conf_t* conf) {
 
 void KafkaConnections::failed(rd_kafka_resp_err_t code, std::string_view text, Clock::time_point now) {
   // The news that all brokers are down says less than what came before it.
-  const bool counts = is_without_answer(code) || code == RD_KAFKA_RESP_ERR__BAD_MSG;
-  if (!counts || code == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN) return;
+  const bool is_relevant = is_without_answer(code) || code == RD_KAFKA_RESP_ERR__BAD_MSG;
+  if (!is_relevant || code == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN) return;
   const std::string broker(address_of(text.substr(0, text.find(": "))));
   const std::lock_guard lock(mutex_);
   std::erase_if(failures_, [&](const Failure& failure) { return failure.broker == broker; });
@@ -84,7 +84,7 @@ std::string KafkaConnections::failure(Clock::time_point now) const {
   const std::lock_guard lock(mutex_);
   const Failure* shown = nullptr;
   for (const Failure& failure : failures_) {
-    if (now - failure.at > counts_for) continue;
+    if (now - failure.at > failure_lifetime) continue;
     if (shown == nullptr || is_bootstrap(shown->text) || !is_bootstrap(failure.text)) shown = &failure;
   }
   if (shown == nullptr) return "";

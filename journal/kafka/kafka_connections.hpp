@@ -23,7 +23,7 @@ class KafkaConnections {
  public:
   using Clock = std::chrono::steady_clock;
   static constexpr std::size_t brokers_max = 16;
-  static constexpr std::chrono::seconds counts_for{40};
+  static constexpr std::chrono::seconds failure_lifetime{40};
 
   // The addresses that the configuration names.
   explicit KafkaConnections(std::string bootstrap_servers) : bootstrap_(std::move(bootstrap_servers)) {}

@@ -49,7 +49,7 @@ Result<Sequence> begin_of(std::string_view end) {
 }
 
 // Each is as long as it says, of this epoch, and follows the one before it.
-Result<void> look_through(KafkaMessage& message) {
+Result<void> scan_records(KafkaMessage& message) {
   std::string_view rest = message.records;
   Sequence expected = message.head.first;
   std::uint32_t count = 0;
@@ -152,7 +152,7 @@ Result<KafkaMessage> decode_kafka_message(std::string_view bytes) {
   message.records.remove_suffix(writer_bytes);
   const bool has_records = head.kind == KafkaMessageKind::records;
   if (has_records != (head.count > 0)) return not_ours("has records that its kind does not have");
-  SHOAL_TRYV(look_through(message));
+  SHOAL_TRYV(scan_records(message));
   return message;
 }
 

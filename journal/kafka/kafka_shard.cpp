@@ -107,7 +107,7 @@ void KafkaShard::claim_written(const KafkaWritten& outcome) {
   claim_offset_ = outcome.offset;
   if (outcome.offset) return miss_claim();
   // It is there, somewhere: what is fetched anew ends behind it.
-  is_last_look_ = true;
+  is_last_check_ = true;
   end_fetch();
   fetch_on();
 }
@@ -229,19 +229,19 @@ void KafkaShard::written(const KafkaWritten& outcome) {
 
 // In order, as far as it is clear what counts.
 void KafkaShard::settle() {
-  while (!in_flight_.empty() && in_flight_.front().is_acknowledged && !wants_look_) {
+  while (!in_flight_.empty() && in_flight_.front().is_acknowledged && !wants_read_back_) {
     const Message& front = in_flight_.front();
-    if (judge(Offset(chain_.next_offset()->value - 1), front.offset) == OffsetVerdict::look) {
-      wants_look_ = true;
+    if (judge(Offset(chain_.next_offset()->value - 1), front.offset) == OffsetVerdict::read_back) {
+      wants_read_back_ = true;
       return fetch_on();
     }
     const auto taken = chain_.take(*front.offset, front.head, front.marks);
     SHOAL_ASSERT(taken.has_value() && taken.value() == KafkaTaken::records_hold);
-    count_front();
+    commit_front();
   }
 }
 
-void KafkaShard::count_front() {
+void KafkaShard::commit_front() {
   const Message front = std::move(in_flight_.front());
   in_flight_.pop_front();
   committed_ = Sequence(front.head.first.value + front.head.count - 1);
@@ -273,35 +273,35 @@ std::optional<KafkaTaken> KafkaShard::take_as_owner(Offset offset, const KafkaMe
   return taken.value();
 }
 
-void KafkaShard::take_for_look(Offset offset, const KafkaMessage& message) {
+void KafkaShard::take_for_read_back(Offset offset, const KafkaMessage& message) {
   const auto taken = take_as_owner(offset, message);
   if (!taken) return;
   const KafkaHead& wanted = in_flight_.front().head;
-  look_on(taken == KafkaTaken::records_hold && message.head.first == wanted.first &&
+  continue_read_back(taken == KafkaTaken::records_hold && message.head.first == wanted.first &&
               message.head.attempt == wanted.attempt,
           false);
 }
 
-void KafkaShard::look_on(bool is_found, bool is_at_end) {
-  Looked looked;
-  looked.is_overtaken = chain_.owner()->epoch != epoch_;
-  looked.is_found = is_found;
-  looked.is_at_end = is_at_end;
-  looked.next = *chain_.next_offset();
-  looked.acknowledged = in_flight_.front().offset;
-  switch (judge(looked)) {
-    case LookVerdict::read_on:
+void KafkaShard::continue_read_back(bool is_found, bool is_at_end) {
+  ReadBack found;
+  found.is_overtaken = chain_.owner()->epoch != epoch_;
+  found.is_found = is_found;
+  found.is_at_end = is_at_end;
+  found.next = *chain_.next_offset();
+  found.acknowledged = in_flight_.front().offset;
+  switch (judge(found)) {
+    case ReadBackVerdict::read_on:
       return;
-    case LookVerdict::overtaken:
+    case ReadBackVerdict::overtaken:
       return fail_overtaken(*chain_.owner());
-    case LookVerdict::lost:
+    case ReadBackVerdict::lost:
       return fail(LogFailure::storage, "what it appended was acknowledged, and is not in its topic");
-    case LookVerdict::counts:
+    case ReadBackVerdict::committed:
       break;
   }
-  wants_look_ = false;
+  wants_read_back_ = false;
   end_fetch();
-  count_front();
+  commit_front();
   settle();
   fetch_on();
 }
@@ -340,22 +340,22 @@ void KafkaShard::read(Sequence from) {
 
 // From the last checkpoint that there is now, when all that is asked for counts and nothing later is known.
 void KafkaShard::make_reads_ready() {
-  for (ReadCommand& order : reads_) {
-    if (order.is_ready || order.through > committed_) continue;
-    order.is_ready = true;
+  for (ReadCommand& command : reads_) {
+    if (command.is_ready || command.through > committed_) continue;
+    command.is_ready = true;
     if (!chain_.checkpoint()) continue;
-    order.first = std::max(order.first, chain_.checkpoint()->begin);
-    order.start = chain_.checkpoint()->offset;
+    command.first = std::max(command.first, chain_.checkpoint()->begin);
+    command.start = chain_.checkpoint()->offset;
   }
 }
 
 void KafkaShard::begin_read() {
-  const ReadCommand& order = reads_.front();
-  reading_.emplace(Reading{KafkaChain(journal_, shard_), order.start, "", 0, 0});
+  const ReadCommand& command = reads_.front();
+  reading_.emplace(Reading{KafkaChain(journal_, shard_), command.start, "", 0, 0});
 }
 
 void KafkaShard::take_for_read(Offset offset, const KafkaMessage& message) {
-  const ReadCommand& order = reads_.front();
+  const ReadCommand& command = reads_.front();
   if (offset != reading_->expected) {
     // Only a newer owner deletes what this one still reads.
     const bool is_newer = message.head.epoch > epoch_ && message.head.owner != shared_.options.owner;
@@ -371,7 +371,7 @@ void KafkaShard::take_for_read(Offset offset, const KafkaMessage& message) {
     std::string_view rest = message.records;
     while (const std::optional<std::string_view> record = take_record(rest)) {
       const Sequence sequence = header_of(*record)->sequence;
-      if (sequence < order.first || sequence > order.through) continue;
+      if (sequence < command.first || sequence > command.through) continue;
       reading_->bytes += *record;
       ++reading_->records;
       ++reading_->records_total;
@@ -411,8 +411,8 @@ void KafkaShard::hand_over() {
 
 void KafkaShard::delete_what_may_go() {
   if (!deletable_) return;
-  const bool is_held = std::any_of(reads_.begin(), reads_.end(), [this](const ReadCommand& order) {
-    return order.through < deletable_->through;
+  const bool is_held = std::any_of(reads_.begin(), reads_.end(), [this](const ReadCommand& command) {
+    return command.through < deletable_->through;
   });
   if (is_held) return;
   if (deletable_->before.value > 0) shared_.topics.delete_before(place_, deletable_->before);
@@ -424,14 +424,14 @@ void KafkaShard::delete_what_may_go() {
 KafkaShard::Fetching KafkaShard::wanted() const {
   if (phase_ == Phase::scanning || phase_ == Phase::claiming) return Fetching::claim;
   if (phase_ != Phase::owned) return Fetching::nothing;
-  if (wants_look_) return Fetching::look;
+  if (wants_read_back_) return Fetching::read_back;
   if (!reads_.empty() && reads_.front().is_ready) return Fetching::read;
   return in_flight_.empty() && seen_end_ > *chain_.next_offset() ? Fetching::peek : Fetching::nothing;
 }
 
 void KafkaShard::fetch_on() {
   // A look does not keep the place of a read that waits: it goes to the front below.
-  if (wants_look_ && std::exchange(is_queued_, false)) std::erase(shared_.to_fetch, this);
+  if (wants_read_back_ && std::exchange(is_queued_, false)) std::erase(shared_.to_fetch, this);
   if (fetching_ != Fetching::nothing || is_queued_) return;
   // Nothing to be read needs no fetch.
   while (wanted() == Fetching::read && reads_.front().first > reads_.front().through) {
@@ -443,7 +443,7 @@ void KafkaShard::fetch_on() {
   if (shared_.fetches < shared_.options.fetches_max) return start_fetch();
   is_queued_ = true;
   // Records that others wait for come first.
-  const auto place = wants_look_ ? shared_.to_fetch.begin() : shared_.to_fetch.end();
+  const auto place = wants_read_back_ ? shared_.to_fetch.begin() : shared_.to_fetch.end();
   shared_.to_fetch.insert(place, this);
 }
 
@@ -475,7 +475,7 @@ void KafkaShard::fetched(Offset offset, std::string_view bytes) {
   }
   if (message.value().head.kind == KafkaMessageKind::foreign) report_foreign(offset);
   if (fetching_ == Fetching::claim) return take_for_claim(offset, message.value());
-  if (fetching_ == Fetching::look) return take_for_look(offset, message.value());
+  if (fetching_ == Fetching::read_back) return take_for_read_back(offset, message.value());
   if (fetching_ == Fetching::peek) return take_for_peek(offset, message.value());
   take_for_read(offset, message.value());
 }
@@ -491,10 +491,10 @@ void KafkaShard::fetched_all() {
       return;
     case Fetching::claim:
       if (phase_ == Phase::scanning) return send_claim();
-      if (is_last_look_) refuse(ClaimRefusal::storage, claim_is_missing);
+      if (is_last_check_) refuse(ClaimRefusal::storage, claim_is_missing);
       return;
-    case Fetching::look:
-      return look_on(false, true);
+    case Fetching::read_back:
+      return continue_read_back(false, true);
     case Fetching::peek:
       end_fetch();
       return ends_at(*chain_.next_offset());

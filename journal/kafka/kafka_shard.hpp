@@ -115,7 +115,7 @@ class KafkaShard {
 
  private:
   enum class Phase : std::uint8_t { scanning, claiming, owned, over };
-  enum class Fetching : std::uint8_t { nothing, claim, look, read, peek };
+  enum class Fetching : std::uint8_t { nothing, claim, read_back, read, peek };
 
   struct Message {
     KafkaTicket ticket;
@@ -157,10 +157,10 @@ class KafkaShard {
   void finish_message();
   void seal(const KafkaHead& head, const KafkaMarks& marks, std::string& bytes);
   void settle();
-  void count_front();
+  void commit_front();
   std::optional<KafkaTaken> take_as_owner(Offset offset, const KafkaMessage& message);
-  void take_for_look(Offset offset, const KafkaMessage& message);
-  void look_on(bool is_found, bool is_at_end);
+  void take_for_read_back(Offset offset, const KafkaMessage& message);
+  void continue_read_back(bool is_found, bool is_at_end);
   void take_for_peek(Offset offset, const KafkaMessage& message);
   void fail(LogFailure reason, const std::string& what);
   void fail_overtaken(const Claim& newer);
@@ -192,7 +192,7 @@ class KafkaShard {
   KafkaHead claim_;
   KafkaTicket claim_ticket_;
   std::optional<Offset> claim_offset_;
-  bool is_last_look_ = false;  // at what came of the claim
+  bool is_last_check_ = false;  // at what came of the claim
 
   Epoch epoch_;
   Sequence next_;
@@ -203,7 +203,7 @@ class KafkaShard {
   KafkaMarks filling_marks_;
   std::deque<Message> ready_;      // to be handed to Kafka
   std::deque<Message> in_flight_;  // with Kafka
-  bool wants_look_ = false;
+  bool wants_read_back_ = false;
   Offset seen_end_;
 
   std::deque<ReadCommand> reads_;

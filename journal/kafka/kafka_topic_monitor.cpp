@@ -13,7 +13,7 @@ Result<std::unique_ptr<KafkaTopicMonitor>> KafkaTopicMonitor::start(Options opti
 KafkaTopicMonitor::KafkaTopicMonitor(Options options, std::unique_ptr<KafkaAdmin> admin)
     : options_(std::move(options)),
       admin_(std::move(admin)),
-      look_at_(std::chrono::steady_clock::now() + options_.look_again_after),
+      check_at_(std::chrono::steady_clock::now() + options_.check_interval),
       thread_([this] { run(); }) {}
 
 KafkaTopicMonitor::~KafkaTopicMonitor() { stop(); }
@@ -32,7 +32,7 @@ void KafkaTopicMonitor::add_wake(std::function<void()> wake) {
   wakes_.push_back(std::move(wake));
 }
 
-void KafkaTopicMonitor::keep(KafkaAdmin::TopicRequest request) {
+void KafkaTopicMonitor::add_topic(KafkaAdmin::TopicRequest request) {
   request.replication_factor = options_.replication_factor;
   const std::string type = request.type;
   {
@@ -81,7 +81,7 @@ std::shared_ptr<const KafkaEnds> KafkaTopicMonitor::ends_after(std::uint64_t& re
   return ends_;
 }
 
-// A broker that does not answer is named by `look`.
+// A broker that does not answer is named by `check`.
 void KafkaTopicMonitor::ask_ends() {
   std::map<std::string, std::uint32_t> shards;
   std::unique_lock lock(mutex_);
@@ -118,10 +118,10 @@ std::optional<KafkaTopicMonitor::Topic> KafkaTopicMonitor::next_topic() {
       continue;
     }
     try_at = now + options_.try_again_after;
-    const bool looks = now >= look_at_;
-    if (looks) look_at_ = now + options_.look_again_after;
+    const bool is_check_due = now >= check_at_;
+    if (is_check_due) check_at_ = now + options_.check_interval;
     for (const auto& [type, topic] : topics_) {
-      if (looks || !topic.issue.empty() || !unanswered_.empty()) to_try_.push_back(type);
+      if (is_check_due || !topic.issue.empty() || !unanswered_.empty()) to_try_.push_back(type);
     }
   }
   if (is_stopping_) return std::nullopt;
@@ -133,7 +133,7 @@ std::optional<KafkaTopicMonitor::Topic> KafkaTopicMonitor::next_topic() {
 void KafkaTopicMonitor::run() {
   while (const auto topic = next_topic()) {
     if (topic->journal) {
-      look(*topic);
+      check(*topic);
     } else {
       prepare(*topic);
     }
@@ -154,14 +154,14 @@ void KafkaTopicMonitor::prepare(const Topic& topic) {
 }
 
 // While nobody can tell, what was known last holds.
-void KafkaTopicMonitor::look(const Topic& topic) {
-  const auto topic_state = admin_->look(topic.request.type, *topic.journal, options_.timeout);
+void KafkaTopicMonitor::check(const Topic& topic) {
+  const auto topic_state = admin_->check(topic.request.type, *topic.journal, options_.timeout);
   {
     const std::lock_guard lock(mutex_);
     unanswered_ = topic_state ? "" : topic_state.error().message;
   }
   if (!topic_state) return;
-  if (topic_state.value() == KafkaTopicState::kept) return look_at_settings(topic);
+  if (topic_state.value() == KafkaTopicState::intact) return check_settings(topic);
   const std::string what = topic_state.value() == KafkaTopicState::gone ? " is gone" : " was made anew";
   set_issue(topic, "the journal's topic " + options_.client.topic_prefix + topic.request.type + what +
                        ", and with it what was in it: stop all hosts of this journal, delete the topic if "
@@ -169,7 +169,7 @@ void KafkaTopicMonitor::look(const Topic& topic) {
 }
 
 // Once they are right, it is looked once more: Kafka may have been at it.
-void KafkaTopicMonitor::look_at_settings(const Topic& topic) {
+void KafkaTopicMonitor::check_settings(const Topic& topic) {
   const std::string& type = topic.request.type;
   const std::string name = "the journal's topic " + options_.client.topic_prefix + type;
   const auto set_back = admin_->set_back(type, options_.timeout);

@@ -35,7 +35,7 @@ class KafkaTopicMonitor {
     std::uint32_t replication_factor = 0;
     std::chrono::milliseconds timeout{5'000};  // of one topic
     std::chrono::milliseconds try_again_after{2'000};
-    std::chrono::milliseconds look_again_after{10'000};  // at topics that were right
+    std::chrono::milliseconds check_interval{10'000};  // at topics that were right
     std::chrono::milliseconds ask_ends_after{100};
   };
 
@@ -54,7 +54,7 @@ class KafkaTopicMonitor {
   // anew. [keeper] Requires: no topic is kept yet.
   void on_cut(std::function<void(const LogShard&)> cut) { cuts_.push_back(std::move(cut)); }
   // The replication factor is that of the options. [any-thread]
-  void keep(KafkaAdmin::TopicRequest request);
+  void add_topic(KafkaAdmin::TopicRequest request);
   // Which journal the type's topic is; none: it is not as it must be, yet. [any-thread]
   std::optional<JournalId> journal_of(const std::string& type) const;
   // The writer, as text. [any-thread]
@@ -81,8 +81,8 @@ class KafkaTopicMonitor {
   void ask_ends();
   void wake_all();
   void prepare(const Topic& topic);
-  void look(const Topic& topic);
-  void look_at_settings(const Topic& topic);
+  void check(const Topic& topic);
+  void check_settings(const Topic& topic);
   void set_issue(const Topic& topic, const std::string& issue);
 
   const Options options_;
@@ -94,7 +94,7 @@ class KafkaTopicMonitor {
   std::map<std::string, Topic> topics_;
   std::vector<std::string> to_try_;
   std::string unanswered_;  // why nobody could tell, the last time; empty: somebody could
-  std::chrono::steady_clock::time_point look_at_;
+  std::chrono::steady_clock::time_point check_at_;
   std::chrono::steady_clock::time_point ask_ends_at_ = std::chrono::steady_clock::time_point::max();
   std::shared_ptr<const KafkaEnds> ends_;
   std::atomic<std::uint64_t> ends_revision_{0};

@@ -12,16 +12,16 @@
 
 namespace shoal::journal {
 
-enum class OffsetVerdict : std::uint8_t { counts, look };
+enum class OffsetVerdict : std::uint8_t { committed, read_back };
 
 // `previous`: of the owner's last message that counts, or of its claim.
 constexpr OffsetVerdict judge(Offset previous, std::optional<Offset> acknowledged) {
-  return acknowledged && acknowledged->value == previous.value + 1 ? OffsetVerdict::counts
-                                                                   : OffsetVerdict::look;
+  return acknowledged && acknowledged->value == previous.value + 1 ? OffsetVerdict::committed
+                                                                   : OffsetVerdict::read_back;
 }
 
 // The owner's look at what follows its last message that counts.
-struct Looked {
+struct ReadBack {
   bool is_overtaken = false;  // a newer claim holds
   bool is_found = false;      // the message is there, and holds
   bool is_at_end = false;     // all has been read that was there after the acknowledgement
@@ -29,19 +29,19 @@ struct Looked {
   std::optional<Offset> acknowledged;
 };
 
-enum class LookVerdict : std::uint8_t {
+enum class ReadBackVerdict : std::uint8_t {
   read_on,
-  counts,
+  committed,
   overtaken,
   lost,  // it is not where it was said to be: the epoch ends
 };
 
-constexpr LookVerdict judge(const Looked& looked) {
-  if (looked.is_overtaken) return LookVerdict::overtaken;
-  if (looked.is_found) return LookVerdict::counts;
+constexpr ReadBackVerdict judge(const ReadBack& found) {
+  if (found.is_overtaken) return ReadBackVerdict::overtaken;
+  if (found.is_found) return ReadBackVerdict::committed;
   // A new leader may show an end that is before what has been acknowledged, but not for long.
-  const bool is_to_come = looked.acknowledged && *looked.acknowledged >= looked.next;
-  return looked.is_at_end && !is_to_come ? LookVerdict::lost : LookVerdict::read_on;
+  const bool is_to_come = found.acknowledged && *found.acknowledged >= found.next;
+  return found.is_at_end && !is_to_come ? ReadBackVerdict::lost : ReadBackVerdict::read_on;
 }
 
 }  // namespace shoal::journal

@@ -110,7 +110,7 @@ struct Found {
 };
 
 // Whether a database that could be opened is such a store.
-Found look_at(rocksdb::DB& database) {
+Found inspect(rocksdb::DB& database) {
   std::string value;
   const rocksdb::Status status = database.Get({}, slice(version_key()), &value);
   if (!status.ok() && !status.IsNotFound()) return {StoreBeginning::damaged, status.ToString()};
@@ -119,7 +119,7 @@ Found look_at(rocksdb::DB& database) {
 }
 
 // A database without the file that says what it consists of: what lies there beside it is not believed.
-Found look_at(const std::filesystem::path& directory) {
+Found inspect(const std::filesystem::path& directory) {
   std::error_code unseen;
   if (std::filesystem::exists(directory / "CURRENT", unseen)) return {};
   const bool is_empty = std::filesystem::is_empty(directory, unseen) || unseen;
@@ -162,7 +162,7 @@ Opening open_to_read(const StoreOptions& options) {
   opening.status = rocksdb::DB::OpenForReadOnly(database_options(options, opening.env.get()),
                                                 options.directory, &database);
   opening.database.reset(database);
-  if (database != nullptr && look_at(*database).beginning != StoreBeginning::as_left)
+  if (database != nullptr && inspect(*database).beginning != StoreBeginning::as_left)
     opening.database.reset();
   if (opening.database != nullptr) delete_remains(options, opening);
   return opening;
@@ -184,11 +184,11 @@ Begun read_only(const StoreOptions& options, Opening refused, Found found) {
 // Opens the database as it was left, or makes it anew.
 Result<Begun> begin(const StoreOptions& options) {
   const std::string name = "the state store in " + options.directory;
-  Found found = look_at(std::filesystem::path(options.directory));
+  Found found = inspect(std::filesystem::path(options.directory));
   if (found.beginning == StoreBeginning::as_left) {
     Opening opening = open_to_write(options);
     if (opening.disk->has_stopped()) return read_only(options, std::move(opening), {});
-    found = opening.status.ok() ? look_at(*opening.database)
+    found = opening.status.ok() ? inspect(*opening.database)
                                 : Found{StoreBeginning::damaged, opening.status.ToString()};
     if (found.beginning == StoreBeginning::as_left) return Begun{std::move(opening), {}, {}};
   }
@@ -255,7 +255,7 @@ class RocksStateStore final : public StateStore {
   }
 
   Result<void> write(LogShard shard, std::span<const StoredState> states, const StoreMark& mark) override {
-    if (!takes_writes()) open_anew();
+    if (!takes_writes()) reopen();
     const std::shared_lock lock(mutex_);
     SHOAL_TRYV(check(shard));
     if (!opening_.takes_writes()) return cannot_write();
@@ -329,7 +329,7 @@ class RocksStateStore final : public StateStore {
     Walk& operator=(const Walk&) = delete;
 
     Result<std::optional<ReadState>> next() override {
-      SHOAL_TRY(state, store_.reading([this](rocksdb::DB* database) { return look(database); }));
+      SHOAL_TRY(state, store_.reading([this](rocksdb::DB* database) { return advance(database); }));
       is_at_last_ = true;
       if (state) from_ = state_key(shard_, state->entity) + '\0';
       return state;
@@ -338,7 +338,7 @@ class RocksStateStore final : public StateStore {
     void release() { at_.reset(); }
 
    private:
-    Result<std::optional<ReadState>> look(rocksdb::DB* database) {
+    Result<std::optional<ReadState>> advance(rocksdb::DB* database) {
       SHOAL_TRYV(store_.check(shard_));
       if (database == nullptr || store_.is_hidden(shard_)) return std::optional<ReadState>();
       if (at_ == nullptr) {
@@ -378,7 +378,7 @@ class RocksStateStore final : public StateStore {
         auto found = read(opening_.database.get());
         if (!opening_.disk->has_stopped()) return found;
       }
-      open_anew();
+      reopen();
     }
   }
 
@@ -413,7 +413,7 @@ class RocksStateStore final : public StateStore {
   }
 
   // Readers and writers wait meanwhile.
-  void open_anew() {
+  void reopen() {
     const bool may_write = [this] {
       const std::lock_guard lock(capacity_mutex_);
       return has_capacity(options_);

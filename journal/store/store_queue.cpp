@@ -13,25 +13,25 @@ void StoreQueue::put(Queue& queue, What what) {
     const std::lock_guard lock(mutex_);
     queue.push_back(std::move(what));
   }
-  ordered();
+  on_command();
 }
 
 void StoreQueue::open(StoreShard of, std::vector<OwnedEpoch> epochs) {
-  put(commands_, Order(Open{of, std::move(epochs)}));
+  put(commands_, Command(Open{of, std::move(epochs)}));
 }
 
-void StoreQueue::write(StoreWrite write) { put(commands_, Order(std::move(write))); }
+void StoreQueue::write(StoreWrite write) { put(commands_, Command(std::move(write))); }
 
 void StoreQueue::read(StoreShard of, std::vector<std::string> entities) {
   put(reads_, Read{of, std::move(entities)});
 }
 
-void StoreQueue::walk(StoreShard of, std::size_t bytes) { put(commands_, Order(Walk{of, bytes})); }
+void StoreQueue::walk(StoreShard of, std::size_t bytes) { put(commands_, Command(Walk{of, bytes})); }
 
-void StoreQueue::close(StoreShard of) { put(commands_, Order(Close{of})); }
+void StoreQueue::close(StoreShard of) { put(commands_, Command(Close{of})); }
 
 void StoreQueue::discard(StoreShard of, std::string why) {
-  put(commands_, Order(Discard{of, std::move(why)}));
+  put(commands_, Command(Discard{of, std::move(why)}));
 }
 
 bool StoreQueue::poll(StoreListener& listener) {
@@ -97,38 +97,38 @@ bool StoreQueue::work_beside_write() {
       ++at;
       continue;
     }
-    const auto shard_of = [](const Order& order) {
-      return std::visit([](const auto& one) { return one.of.shard; }, order);
+    const auto shard_of = [](const Command& command) {
+      return std::visit([](const auto& one) { return one.of.shard; }, command);
     };
-    Order order = std::move(*at);
-    const auto is_void = [&](const Order& earlier) { return shard_of(earlier) == shard_of(order); };
+    Command command = std::move(*at);
+    const auto is_void = [&](const Command& earlier) { return shard_of(earlier) == shard_of(command); };
     at = to_do_.erase(std::remove_if(to_do_.begin(), at, is_void), std::next(at));
-    done(order);
+    done(command);
     has_done = true;
   }
   return has_done;
 }
 
 // False: it has to be tried again.
-bool StoreQueue::done(Order& order) {
-  if (const auto* open = std::get_if<Open>(&order)) {
+bool StoreQueue::done(Command& command) {
+  if (const auto* open = std::get_if<Open>(&command)) {
     do_open(*open);
-  } else if (const auto* walk = std::get_if<Walk>(&order)) {
+  } else if (const auto* walk = std::get_if<Walk>(&command)) {
     do_walk(*walk);
-  } else if (const auto* close = std::get_if<Close>(&order)) {
+  } else if (const auto* close = std::get_if<Close>(&command)) {
     walks_.erase(close->of.shard);
     if (sweeper_ != nullptr) sweeper_->closed(close->of.shard);
     report(StoreClosed{close->of});
-  } else if (const auto* discard = std::get_if<Discard>(&order)) {
+  } else if (const auto* discard = std::get_if<Discard>(&command)) {
     if (!has_failed(discard->of)) fail(discard->of, error(ErrorCode::refused, discard->why));
   } else {
-    return do_write(std::get<StoreWrite>(order));
+    return do_write(std::get<StoreWrite>(command));
   }
   return true;
 }
 
-void StoreQueue::do_open(const Open& order) {
-  const LogShard shard = order.of.shard;
+void StoreQueue::do_open(const Open& command) {
+  const LogShard shard = command.of.shard;
   failed_.erase(shard);
   walks_.erase(shard);
   if (sweeper_ != nullptr) sweeper_->opened(shard);
@@ -138,24 +138,24 @@ void StoreQueue::do_open(const Open& order) {
   if (!mark) {
     why = mark.error().message;
   } else if (mark.value()) {
-    const MarkVerdict verdict = judge(*mark.value(), order.epochs);
-    if (verdict == MarkVerdict::stands) return report(StoreOpened{order.of, mark.value(), {}});
+    const MarkVerdict verdict = judge(*mark.value(), command.epochs);
+    if (verdict == MarkVerdict::stands) return report(StoreOpened{command.of, mark.value(), {}});
     why = text_of(verdict);
     was_outdated = verdict == MarkVerdict::unknown_epoch;
   }
   const auto dropped = store_.drop(shard);
-  if (!dropped) return fail(order.of, dropped.error());
-  report(StoreOpened{order.of, std::nullopt, std::move(why), was_outdated});
+  if (!dropped) return fail(command.of, dropped.error());
+  report(StoreOpened{command.of, std::nullopt, std::move(why), was_outdated});
 }
 
-bool StoreQueue::do_write(const StoreWrite& order) {
-  if (has_failed(order.of)) return true;
+bool StoreQueue::do_write(const StoreWrite& command) {
+  if (has_failed(command.of)) return true;
   std::vector<StoredState> states;
-  states.reserve(order.states.size());
-  for (const SharedState& state : order.states) states.push_back(state->view());
-  const auto written = store_.write(order.of.shard, states, order.mark);
+  states.reserve(command.states.size());
+  for (const SharedState& state : command.states) states.push_back(state->view());
+  const auto written = store_.write(command.of.shard, states, command.mark);
   if (!written && written.error().code == ErrorCode::refused) {
-    fail(order.of, written.error());
+    fail(command.of, written.error());
     return true;
   }
   if (!written) {
@@ -163,18 +163,18 @@ bool StoreQueue::do_write(const StoreWrite& order) {
     return false;
   }
   if (std::exchange(is_stuck_, false)) report(GoesOn{});
-  report(StatesWritten{order.of, order.number});
+  report(StatesWritten{command.of, command.number});
   return true;
 }
 
-void StoreQueue::do_walk(const Walk& order) {
-  if (has_failed(order.of)) return;
-  std::unique_ptr<StoreWalk>& walk = walks_[order.of.shard];
-  if (walk == nullptr) walk = store_.walk(order.of.shard);
-  StatesWalked walked{order.of, {}, false};
-  for (std::size_t bytes = 0; bytes < order.bytes && !walked.is_end;) {
+void StoreQueue::do_walk(const Walk& command) {
+  if (has_failed(command.of)) return;
+  std::unique_ptr<StoreWalk>& walk = walks_[command.of.shard];
+  if (walk == nullptr) walk = store_.walk(command.of.shard);
+  StatesWalked walked{command.of, {}, false};
+  for (std::size_t bytes = 0; bytes < command.bytes && !walked.is_end;) {
     auto next = walk->next();
-    if (!next) return fail(order.of, next.error());
+    if (!next) return fail(command.of, next.error());
     if (next.value()) {
       bytes += next.value()->bytes.size();
       walked.states.push_back(std::move(*next.value()));
@@ -182,20 +182,20 @@ void StoreQueue::do_walk(const Walk& order) {
       walked.is_end = true;
     }
   }
-  if (walked.is_end) walks_.erase(order.of.shard);
+  if (walked.is_end) walks_.erase(command.of.shard);
   report(std::move(walked));
 }
 
-void StoreQueue::do_read(const Read& order) {
-  if (has_failed(order.of)) return;
-  const std::vector<std::string_view> entities(order.entities.begin(), order.entities.end());
-  auto read = store_.read(order.of.shard, entities);
-  if (!read) return fail(order.of, read.error());
-  StatesRead states{order.of, {}};
+void StoreQueue::do_read(const Read& command) {
+  if (has_failed(command.of)) return;
+  const std::vector<std::string_view> entities(command.entities.begin(), command.entities.end());
+  auto read = store_.read(command.of.shard, entities);
+  if (!read) return fail(command.of, read.error());
+  StatesRead states{command.of, {}};
   states.states.reserve(entities.size());
-  for (std::size_t i = 0; i < order.entities.size(); ++i) {
+  for (std::size_t i = 0; i < command.entities.size(); ++i) {
     auto& state = read.value()[i];
-    states.states.emplace_back(order.entities[i],
+    states.states.emplace_back(command.entities[i],
                                state ? std::make_shared<const ReadState>(std::move(*state)) : nullptr);
   }
   report(std::move(states));

@@ -50,7 +50,7 @@ class StoreQueue : public LaneStore {
 
  protected:
   // The lane has ordered something. [lane]
-  virtual void ordered() {}
+  virtual void on_command() {}
   // Whether `work` would find something, but for a write that failed. Requires: `mutex_` is held. [store]
   bool has_commands() const {
     return !reads_.empty() || !commands_.empty() || (!to_do_.empty() && !is_stuck_);
@@ -84,7 +84,7 @@ class StoreQueue : public LaneStore {
     std::string message;
   };
   struct GoesOn {};
-  using Order = std::variant<Open, StoreWrite, Walk, Close, Discard>;
+  using Command = std::variant<Open, StoreWrite, Walk, Close, Discard>;
   using Outcome = std::variant<StoreOpened, StatesWritten, StatesRead, StatesWalked, StoreClosed, StoreFailed,
                                Stuck, GoesOn>;
 
@@ -93,12 +93,12 @@ class StoreQueue : public LaneStore {
 
   // [store]
   void report(Outcome outcome);
-  bool done(Order& order);
+  bool done(Command& command);
   void take_commands();
-  void do_open(const Open& order);
-  bool do_write(const StoreWrite& order);
-  void do_walk(const Walk& order);
-  void do_read(const Read& order);
+  void do_open(const Open& command);
+  bool do_write(const StoreWrite& command);
+  void do_walk(const Walk& command);
+  void do_read(const Read& command);
   void fail(const StoreShard& of, const Error& why);
   bool has_failed(const StoreShard& of) const;
 
@@ -108,12 +108,12 @@ class StoreQueue : public LaneStore {
   std::vector<Outcome> delivering_;  // [lane]
 
   // Between both.
-  std::deque<Order> commands_;
+  std::deque<Command> commands_;
   std::deque<Read> reads_;
   std::vector<Outcome> outcomes_;
 
   // [store]
-  std::deque<Order> to_do_;
+  std::deque<Command> to_do_;
   std::deque<Read> to_read_;
   bool is_stuck_ = false;  // the last write failed
   std::unordered_map<LogShard, std::unique_ptr<StoreWalk>> walks_;

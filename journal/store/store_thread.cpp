@@ -24,7 +24,7 @@ StoreThread::~StoreThread() {
     const std::lock_guard lock(mutex_);
     is_stopping_ = true;
   }
-  ordered_.notify_one();
+  command_queued_.notify_one();
   thread_.join();
 }
 
@@ -38,9 +38,9 @@ void StoreThread::run() {
       std::unique_lock lock(mutex_);
       const auto has_news = [this] { return is_stopping_ || has_commands(); };
       if (is_stuck()) {
-        ordered_.wait_until(lock, retry, has_news);
+        command_queued_.wait_until(lock, retry, has_news);
       } else {
-        ordered_.wait(lock, has_news);
+        command_queued_.wait(lock, has_news);
       }
       if (is_stopping_) return;
     }

@@ -24,11 +24,11 @@ class StoreThread final : public StoreQueue {
   ~StoreThread() override;
 
  private:
-  void ordered() override { ordered_.notify_one(); }
+  void on_command() override { command_queued_.notify_one(); }
   void run();
 
   const std::int64_t retry_ms_;
-  std::condition_variable ordered_;
+  std::condition_variable command_queued_;
   bool is_stopping_ = false;
   std::thread thread_;
 };

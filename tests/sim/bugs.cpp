@@ -45,7 +45,7 @@ const char* name_of(Bug bug) {
                                 "forged_acknowledgements",
                                 "claimed_agreement",
                                 "silent_acknowledgements",
-                                "silent_accusations",
+                                "silent_suspicions",
                                 "lost_refutations",
                                 "lost_removals",
                                 "forged_answers",
@@ -110,7 +110,7 @@ bool spoil_sent(Bug bug, cluster::Message& message) {
     case Bug::silent_metrics:
       message.metrics.clear();
       return true;
-    case Bug::silent_accusations:
+    case Bug::silent_suspicions:
       for (cluster::Record& record : message.records) record.member.health.observers = {};
       return true;
     case Bug::lost_refutations:
@@ -123,7 +123,7 @@ bool spoil_sent(Bug bug, cluster::Message& message) {
   }
 }
 
-bool spoil_heard(Bug bug, cluster::Message& message) {
+bool spoil_received(Bug bug, cluster::Message& message) {
   if (bug == Bug::lost_removals) {
     std::erase_if(message.records, [](const cluster::Record& record) {
       return record.member.state == cluster::MemberState::removed;

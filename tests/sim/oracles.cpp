@@ -22,8 +22,8 @@ void Oracles::add(const std::string& breach, std::int64_t now_ms) {
   if (breaches_.size() < breaches_max) breaches_.push_back("at " + std::to_string(now_ms) + " ms: " + breach);
 }
 
-void Oracles::look(const cluster::Membership& node, const cluster::Outputs& outputs, std::int64_t now_ms) {
-  look_at_events(node, outputs, now_ms);
+void Oracles::check(const cluster::Membership& node, const cluster::Outputs& outputs, std::int64_t now_ms) {
+  check_events(node, outputs, now_ms);
   for (const cluster::Send& send : outputs.sends) {
     if (!is_within_budget(send.message)) add(node.self().name + " sent a message over the budget", now_ms);
     // A leader may hear of a view, see it agreed on and move on in one step.
@@ -35,11 +35,11 @@ void Oracles::look(const cluster::Membership& node, const cluster::Outputs& outp
     known = metrics.sequence;
   }
   if (!node.is_member()) return;
-  if (last_view_[node.self().uid] != node.table().view()) look_at_view(node, now_ms);
-  if (node.is_converged()) look_at_agreement(node, now_ms);
+  if (last_view_[node.self().uid] != node.table().view()) check_view(node, now_ms);
+  if (node.is_converged()) check_agreement(node, now_ms);
 }
 
-void Oracles::look_at_events(const cluster::Membership& node, const cluster::Outputs& outputs,
+void Oracles::check_events(const cluster::Membership& node, const cluster::Outputs& outputs,
                              std::int64_t now_ms) {
   for (const cluster::MemberEvent& event : outputs.events) {
     if (event.kind != cluster::MemberEvent::Kind::state) continue;
@@ -55,7 +55,7 @@ void Oracles::look_at_events(const cluster::Membership& node, const cluster::Out
   }
 }
 
-void Oracles::look_at_view(const cluster::Membership& node, std::int64_t now_ms) {
+void Oracles::check_view(const cluster::Membership& node, std::int64_t now_ms) {
   const Uid self = node.self().uid;
   last_view_[self] = node.table().view();
   views_held_[self].insert(node.table().view());
@@ -72,7 +72,7 @@ void Oracles::look_at_view(const cluster::Membership& node, std::int64_t now_ms)
   }
 }
 
-void Oracles::look_at_agreement(const cluster::Membership& node, std::int64_t now_ms) {
+void Oracles::check_agreement(const cluster::Membership& node, std::int64_t now_ms) {
   const std::uint64_t view = node.table().view();
   if (!agreements_.insert({node.self().uid, view}).second) return;
   const auto& members = node.table().members();

@@ -17,7 +17,7 @@ namespace shoal::sim {
 class Oracles {
  public:
   // After a step of one node: its events, what it sends, its view.
-  void look(const cluster::Membership& node, const cluster::Outputs& outputs, std::int64_t now_ms);
+  void check(const cluster::Membership& node, const cluster::Outputs& outputs, std::int64_t now_ms);
   void add(const std::string& breach, std::int64_t now_ms);
 
   const std::vector<std::string>& breaches() const { return breaches_; }
@@ -25,9 +25,9 @@ class Oracles {
  private:
   using Uid = cluster::Uid;
 
-  void look_at_events(const cluster::Membership& node, const cluster::Outputs& outputs, std::int64_t now_ms);
-  void look_at_view(const cluster::Membership& node, std::int64_t now_ms);
-  void look_at_agreement(const cluster::Membership& node, std::int64_t now_ms);
+  void check_events(const cluster::Membership& node, const cluster::Outputs& outputs, std::int64_t now_ms);
+  void check_view(const cluster::Membership& node, std::int64_t now_ms);
+  void check_agreement(const cluster::Membership& node, std::int64_t now_ms);
 
   // What a node knew of a member: its state only moves forward, and a removed one stays removed.
   std::map<std::pair<Uid, Uid>, cluster::MemberState> known_states_;

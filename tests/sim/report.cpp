@@ -276,12 +276,12 @@ Figures load(Length length) {
     }
     return worst;
   };
-  auto counted = std::async(std::launch::async, worst_of, Day::drifting_least_shards);
+  auto least_shards = std::async(std::launch::async, worst_of, Day::drifting_least_shards);
   auto steady = std::async(std::launch::async, worst_of, Day::steady);
   const shards::DayFigures drifting = worst_of(Day::drifting);
   const std::string note = "the worst of " + std::to_string(days);
   return {{"load_balance", drifting.balance, "x the mean", note},
-          {"load_balance_least_shards", counted.get().balance, "x the mean", note},
+          {"load_balance_least_shards", least_shards.get().balance, "x the mean", note},
           {"load_moves", drifting.moves, "% an hour", note},
           {"load_moves_steady", steady.get().moves, "% an hour", note}};
 }

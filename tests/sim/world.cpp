@@ -299,7 +299,7 @@ void World::publish_metrics(Node& node) {
 
 void World::finish_step(NodeIndex index) {
   Node& node = nodes_[index];
-  if (config_.oracle == Oracle::every_step) oracles_.look(*node.membership, outputs_, now_ms_);
+  if (config_.oracle == Oracle::every_step) oracles_.check(*node.membership, outputs_, now_ms_);
   for (const cluster::MemberEvent& event : outputs_.events) {
     if (event.kind != cluster::MemberEvent::Kind::unreachable) continue;
     const auto subject = by_uid_.find(event.profile->uid);
@@ -359,7 +359,7 @@ std::int64_t World::draw_delay_ms(NodeIndex from, NodeIndex to) {
 
 void World::post(NodeIndex to, Delivery delivery, std::int64_t delay_ms) {
   auto* message = std::get_if<cluster::Message>(&delivery.message_batch);
-  if (message != nullptr && !spoil_heard(config_.bug, *message)) return;
+  if (message != nullptr && !spoil_received(config_.bug, *message)) return;
   if (free_batches_.empty()) {
     free_batches_.push_back(message_batches_.size());
     message_batches_.emplace_back();

@@ -203,7 +203,7 @@ class World {
   void deliver_singleton(NodeIndex node, const cluster::SingletonMessage& message);
   void follow_singleton(NodeIndex node);
   void finish_singleton(NodeIndex node);
-  void look_at_singleton(NodeIndex node);
+  void check_singleton(NodeIndex node);
   std::int64_t singleton_wakeup_ms(const Node& node) const;
   void post(NodeIndex to, Delivery delivery, std::int64_t delay_ms);
   void publish_metrics(Node& node);

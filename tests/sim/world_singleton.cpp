@@ -78,7 +78,7 @@ void World::finish_singleton(NodeIndex index) {
     node.singleton_stops_ms = now_ms_ + 1 + static_cast<std::int64_t>(random_.below(500));
   }
   singleton_delivered_ += singleton_outputs_.deliveries.size();
-  if (node.runs_singleton) look_at_singleton(index);
+  if (node.runs_singleton) check_singleton(index);
   std::vector<SingletonMessage> sends = std::exchange(singleton_outputs_.sends, {});
   for (SingletonMessage& send : std::exchange(proxy_outputs_.sends, {})) sends.push_back(std::move(send));
   singleton_outputs_.clear();
@@ -92,7 +92,7 @@ void World::finish_singleton(NodeIndex index) {
 }
 
 // One that is paused does nothing; it is looked at again when it goes on.
-void World::look_at_singleton(NodeIndex index) {
+void World::check_singleton(NodeIndex index) {
   for (const NodeIndex other : singleton_at()) {
     if (other == index || now_ms_ < nodes_[other].paused_until_ms) continue;
     oracles_.add("the singleton runs on nodes " + std::to_string(index) + " and " + std::to_string(other),

@@ -87,12 +87,12 @@ Result<Uid> CoordinatorState::find_host(const std::string& host) const {
                "several hosts have the name " + host + ": give one of the addresses " + listed(addresses));
 }
 
-Result<TypeNumber> CoordinatorState::leader_for(TypeNumber type, const Choice& choice) const {
-  SHOAL_TRY(leader, find_type(choice.strategy.substr(with_prefix.size())));
+Result<TypeNumber> CoordinatorState::anchor_for(TypeNumber type, const Choice& choice) const {
+  SHOAL_TRY(anchor, find_type(choice.strategy.substr(with_prefix.size())));
   const TypeSpec& own = table.find(type)->spec;
-  const TypeSpec& other = table.find(leader)->spec;
+  const TypeSpec& other = table.find(anchor)->spec;
   const std::string head = "type " + own.name + " cannot be with " + other.name + ": ";
-  if (leader == type || std::ranges::count(leaders_of(leader), type) > 0) {
+  if (anchor == type || std::ranges::count(anchors_of(anchor), type) > 0) {
     return error(ErrorCode::invalid_argument,
                  head + "that is a circle; give one type in it a strategy of its own");
   }
@@ -105,28 +105,28 @@ Result<TypeNumber> CoordinatorState::leader_for(TypeNumber type, const Choice& c
     return error(ErrorCode::invalid_argument, head + "its partitioner is " + own.partitioner + ", not " +
                                                   other.partitioner + "; give both the same");
   }
-  return leader;
+  return anchor;
 }
 
-std::vector<TypeNumber> CoordinatorState::leaders_of(TypeNumber type) const {
-  std::vector<TypeNumber> leaders;
+std::vector<TypeNumber> CoordinatorState::anchors_of(TypeNumber type) const {
+  std::vector<TypeNumber> anchors;
   for (const Choice* choice = &table.policy(type).choice; choice->follows();) {
-    const auto leader = number_in(table, std::string_view(choice->strategy).substr(with_prefix.size()));
-    if (!leader || std::ranges::count(leaders, *leader) > 0) break;
-    leaders.push_back(*leader);
-    choice = &table.policy(*leader).choice;
+    const auto anchor = number_in(table, std::string_view(choice->strategy).substr(with_prefix.size()));
+    if (!anchor || std::ranges::count(anchors, *anchor) > 0) break;
+    anchors.push_back(*anchor);
+    choice = &table.policy(*anchor).choice;
   }
-  return leaders;
+  return anchors;
 }
 
-std::vector<TypeNumber> CoordinatorState::followers_of(TypeNumber type) const {
-  std::vector<TypeNumber> followers;
+std::vector<TypeNumber> CoordinatorState::colocated_with(TypeNumber type) const {
+  std::vector<TypeNumber> colocated_types;
   for (const auto& [number, policy] : table.policies()) {
     const HomeTable::Type* other = table.find(number);
     if (number == type || other == nullptr || other->spec.shards != table.find(type)->spec.shards) continue;
-    if (std::ranges::count(leaders_of(number), type) > 0) followers.push_back(number);
+    if (std::ranges::count(anchors_of(number), type) > 0) colocated_types.push_back(number);
   }
-  return followers;
+  return colocated_types;
 }
 
 const StrategyOffer* CoordinatorState::strategy_of(Uid member, const std::string& name) const {
@@ -158,7 +158,7 @@ Result<void> CoordinatorState::check(TypeNumber type, const Choice& choice) cons
     return success();
   }
   if (choice.follows()) {
-    SHOAL_TRYV(leader_for(type, choice));
+    SHOAL_TRYV(anchor_for(type, choice));
     if (choice.settings.empty()) return success();
     return error(ErrorCode::invalid_argument,
                  choice.strategy + " has no setting " + choice.settings.front().key + ": it has none");

@@ -32,10 +32,10 @@ struct CoordinatorState {
   Result<Uid> find_host(const std::string& host) const;
 
   // The type that `with:` names. An error: it is unknown, has another shape, or follows this one.
-  Result<TypeNumber> leader_for(TypeNumber type, const Choice& choice) const;
+  Result<TypeNumber> anchor_for(TypeNumber type, const Choice& choice) const;
   // The type that it follows, the one that this follows, and so on.
-  std::vector<TypeNumber> leaders_of(TypeNumber type) const;
-  std::vector<TypeNumber> followers_of(TypeNumber type) const;
+  std::vector<TypeNumber> anchors_of(TypeNumber type) const;
+  std::vector<TypeNumber> colocated_with(TypeNumber type) const;
 
   // Null where the member has no such module's strategy.
   const StrategyOffer* strategy_of(Uid member, const std::string& name) const;

@@ -9,7 +9,7 @@ namespace shoal::sharding {
 
 namespace {
 
-struct Counted {
+struct HostLoad {
   std::uint64_t lanes = 1;
   std::uint64_t other_shards = 0;
   std::uint64_t shards = 0;
@@ -17,12 +17,12 @@ struct Counted {
 };
 
 // Shards a lane of this type, then of all types, with `more` of them. Scaled to be compared with `other`.
-auto weight(const Counted& host, std::uint64_t more, const Counted& other) {
+auto weight(const HostLoad& host, std::uint64_t more, const HostLoad& other) {
   return std::pair{(host.shards + more) * other.lanes,
                    (host.shards + host.other_shards + more) * other.lanes};
 }
 
-std::uint32_t lightest(const std::vector<Counted>& hosts) {
+std::uint32_t lightest(const std::vector<HostLoad>& hosts) {
   std::uint32_t found = 0;
   for (std::uint32_t index = 1; index < hosts.size(); ++index) {
     if (weight(hosts[index], 1, hosts[found]) < weight(hosts[found], 1, hosts[index])) found = index;
@@ -31,7 +31,7 @@ std::uint32_t lightest(const std::vector<Counted>& hosts) {
 }
 
 // Of those that have a shard to give.
-std::uint32_t heaviest(const std::vector<Counted>& hosts) {
+std::uint32_t heaviest(const std::vector<HostLoad>& hosts) {
   std::uint32_t found = no_member;
   for (std::uint32_t index = 0; index < hosts.size(); ++index) {
     if (hosts[index].movable.empty()) continue;
@@ -45,7 +45,7 @@ std::uint32_t heaviest(const std::vector<Counted>& hosts) {
 
 AllocationAnswer least_shards(const AllocationView& view, std::uint32_t threshold) {
   SHOAL_ASSERT(!view.members.empty() && threshold > 0);
-  std::vector<Counted> hosts;
+  std::vector<HostLoad> hosts;
   hosts.reserve(view.members.size());
   for (const auto& member : view.members) hosts.push_back({member.lanes, member.other_shards, 0, {}});
   AllocationAnswer answer;

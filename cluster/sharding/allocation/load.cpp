@@ -22,16 +22,16 @@ Loads LoadMeter::measure(const Measures& measures, const Region& region, std::in
     const auto here = region.entries().find(shard.key);
     if (here == region.entries().end() || here->second.shard.phase != Phase::open) continue;
     const Decision decision = here->second.shard.decision;
-    auto& [known, kept] = shards_[shard.key] = std::move(before[shard.key]);
-    if (std::exchange(known, decision) != decision || (!kept.empty() && shard.work_ns < kept.back().work_ns))
-      kept.clear();
-    if (kept.empty() || now_ms - kept.back().at_ms >= reading_interval_ms)
-      kept.push_back({now_ms, shard.work_ns});
-    while (kept.size() > 1 && now_ms - kept[1].at_ms >= work_window_ms) kept.erase(kept.begin());
-    const auto measured_ms = static_cast<std::uint64_t>(now_ms - kept.front().at_ms);
+    auto& [known, readings] = shards_[shard.key] = std::move(before[shard.key]);
+    if (std::exchange(known, decision) != decision || (!readings.empty() && shard.work_ns < readings.back().work_ns))
+      readings.clear();
+    if (readings.empty() || now_ms - readings.back().at_ms >= reading_interval_ms)
+      readings.push_back({now_ms, shard.work_ns});
+    while (readings.size() > 1 && now_ms - readings[1].at_ms >= work_window_ms) readings.erase(readings.begin());
+    const auto measured_ms = static_cast<std::uint64_t>(now_ms - readings.front().at_ms);
     if (measured_ms == 0) continue;
     const std::uint64_t work_us = std::min<std::uint64_t>(
-        (shard.work_ns - kept.front().work_ns) / measured_ms, std::numeric_limits<std::uint32_t>::max());
+        (shard.work_ns - readings.front().work_ns) / measured_ms, std::numeric_limits<std::uint32_t>::max());
     loads.shards.push_back({shard.key, decision, static_cast<std::uint32_t>(work_us),
                             static_cast<std::uint32_t>(std::min<std::uint64_t>(measured_ms, work_window_ms)),
                             shard.memory_bytes, shard.log_bytes});

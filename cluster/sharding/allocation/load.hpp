@@ -46,7 +46,7 @@ class LoadMeter {
   };
   struct Readings {
     Decision decision;
-    std::vector<Reading> kept;  // the oldest first
+    std::vector<Reading> readings;  // the oldest first
   };
 
   std::map<ShardKey, Readings> shards_;

@@ -71,7 +71,7 @@ const Target& Targets::review(const TypeSnapshot& snapshot, const std::string& b
                               Now now) {
   Entry& entry = current(snapshot);
   if (entry.choice.follows()) {
-    review_follower(entry, snapshot, decided, now);
+    review_colocated(entry, snapshot, decided, now);
     return entry.target;
   }
   Target& target = entry.target;
@@ -95,7 +95,7 @@ const Target& Targets::review(const TypeSnapshot& snapshot, const std::string& b
   if (!timeout) return target;
   const bool has_failed = now.ms < entry.retry_ms;
   if (has_failed || !waits_until(entry.homeless_since_ms + *timeout, now)) {
-    place_rest(entry, snapshot,
+    place_remaining(entry, snapshot,
                "strategy " + entry.choice.strategy + (has_failed ? " has failed" : " was late"));
     target.is_fresh = false;
   }
@@ -103,25 +103,25 @@ const Target& Targets::review(const TypeSnapshot& snapshot, const std::string& b
 }
 
 // A follower's shards wait as long as its leader's do.
-void Targets::review_follower(Entry& entry, const TypeSnapshot& snapshot, const Update& decided, Now now) {
-  const Result<TypeNumber> leader = known_.leader_for(snapshot.number(), entry.choice);
-  entry.target = leader ? with(snapshot, leader.value(), decided) : Target{};
+void Targets::review_colocated(Entry& entry, const TypeSnapshot& snapshot, const Update& decided, Now now) {
+  const Result<TypeNumber> anchor = known_.anchor_for(snapshot.number(), entry.choice);
+  entry.target = anchor ? with(snapshot, anchor.value(), decided) : Target{};
   shares_.erase(snapshot.number());
-  if (leader) {
+  if (anchor) {
     entry.failure.reset();
   } else if (!entry.failure) {
     fail(entry, snapshot.type().spec.name,
-         AllocationAnswer::dropped(AllocationFault::settings, leader.error().message), now);
+         AllocationAnswer::dropped(AllocationFault::settings, anchor.error().message), now);
   }
   for (const auto& [shard, reason] : entry.target.reasons) {
-    const std::uint64_t until_ms = snapshot.type().homes[shard].rests_until_ms;
+    const std::uint64_t until_ms = snapshot.type().homes[shard].cooldown_until_ms;
     if (until_ms > now.wall_ms)
-      waits_until(now.ms + std::min(static_cast<std::int64_t>(until_ms - now.wall_ms), known_.config.rest_ms),
+      waits_until(now.ms + std::min(static_cast<std::int64_t>(until_ms - now.wall_ms), known_.config.cooldown_ms),
                   now);
   }
-  entry.homeless_since_ms = leader ? entries_[leader.value()].homeless_since_ms : never_ms;
+  entry.homeless_since_ms = anchor ? entries_[anchor.value()].homeless_since_ms : never_ms;
   if (entry.homeless_since_ms == never_ms && timeout_ms(snapshot, entry.target, known_.config))
-    place_rest(entry, snapshot, "it cannot be " + entry.choice.strategy + " now");
+    place_remaining(entry, snapshot, "it cannot be " + entry.choice.strategy + " now");
 }
 
 // The entry, without a goal that was made for other members, another strategy or another version of it.
@@ -204,7 +204,7 @@ void Targets::fail(Entry& entry, const std::string& type, const AllocationAnswer
   failures_.push_back({type, entry.choice.strategy, answer.fault, answer.failure});
 }
 
-void Targets::place_rest(Entry& entry, const TypeSnapshot& snapshot, const std::string& why) {
+void Targets::place_remaining(Entry& entry, const TypeSnapshot& snapshot, const std::string& why) {
   Target& target = entry.target;
   AllocationView asked = view(snapshot);
   std::vector<std::uint32_t> unplaced;
@@ -259,7 +259,7 @@ void Targets::keep(ShardKey key, Uid member) {
 AllocationView Targets::view(const TypeSnapshot& snapshot) {
   AllocationView view = snapshot.view();
   const std::vector<Candidates::Member>& members = snapshot.candidates().members();
-  std::vector<TypeNumber> together = known_.followers_of(snapshot.number());
+  std::vector<TypeNumber> together = known_.colocated_with(snapshot.number());
   together.push_back(snapshot.number());
   std::vector<std::uint64_t> own_bytes(members.size());
   for (const auto& [number, type] : known_.table.types()) {
@@ -308,19 +308,19 @@ const Targets::Shares& Targets::shares_of(TypeNumber number) {
   return found->second;
 }
 
-Target Targets::with(const TypeSnapshot& snapshot, TypeNumber leader, const Update& decided) const {
+Target Targets::with(const TypeSnapshot& snapshot, TypeNumber anchor, const Update& decided) const {
   Target target;
-  target.leader = leader;
+  target.anchor = anchor;
   target.is_fresh = true;
-  for (const Home& home : known_.table.find(leader)->homes) target.homes.push_back(home.owner.member);
+  for (const Home& home : known_.table.find(anchor)->homes) target.homes.push_back(home.owner.member);
   for (const auto& [key, home] : decided.homes) {
-    if (key.type == leader) target.homes[key.shard.value] = home.owner.member;
+    if (key.type == anchor) target.homes[key.shard.value] = home.owner.member;
   }
   for (std::uint32_t shard = 0; shard < target.homes.size(); ++shard) {
     if (!snapshot.candidates().may_have(target.homes[shard], snapshot.shards()[shard].state_version)) {
       target.homes[shard] = {};
     } else if (target.homes[shard] != snapshot.type().homes[shard].owner.member) {
-      target.reasons[shard] = "it follows the shard of " + known_.table.find(leader)->spec.name;
+      target.reasons[shard] = "it follows the shard of " + known_.table.find(anchor)->spec.name;
     }
   }
   return target;

@@ -23,7 +23,7 @@ struct Target {
 
   std::vector<Uid> homes;                        // by shard; may be empty
   std::map<std::uint32_t, std::string> reasons;  // by shard, of some
-  std::optional<TypeNumber> leader;              // that it follows
+  std::optional<TypeNumber> anchor;              // that it follows
   bool is_fresh = false;                         // shards that have a home may move towards it, too
   bool is_applied = false;  // somebody has seen and applied it; it stays fresh until it is reached
 };
@@ -50,7 +50,7 @@ class Targets {
   // What a strategy gets. The shards of other types count where they are to go. Requires: a candidate.
   AllocationView view(const TypeSnapshot& snapshot);
   // Where the shards of the leader are once `decided` counts, as far as those members may have them.
-  Target with(const TypeSnapshot& snapshot, TypeNumber leader, const Update& decided) const;
+  Target with(const TypeSnapshot& snapshot, TypeNumber anchor, const Update& decided) const;
 
   const Target& of(const TypeSnapshot& snapshot) { return current(snapshot).target; }
   // Differs whenever the type's candidates, strategy, settings or pins have changed.
@@ -84,12 +84,12 @@ class Targets {
 
   Entry& current(const TypeSnapshot& snapshot);
   void drop(Entry& entry);
-  void review_follower(Entry& entry, const TypeSnapshot& snapshot, const Update& decided, Now now);
+  void review_colocated(Entry& entry, const TypeSnapshot& snapshot, const Update& decided, Now now);
   bool is_due(Entry& entry, const TypeSnapshot& snapshot, Now now);
   void ask(Entry& entry, const TypeSnapshot& snapshot, Now now);
   void ask_built_in_again();
   void fail(Entry& entry, const std::string& type, const AllocationAnswer& answer, Now now);
-  void place_rest(Entry& entry, const TypeSnapshot& snapshot, const std::string& why);
+  void place_remaining(Entry& entry, const TypeSnapshot& snapshot, const std::string& why);
   const Shares& shares_of(TypeNumber number);
   bool waits_until(std::int64_t at_ms, Now now);
 

@@ -44,8 +44,8 @@ DesiredMove Throttle::desired(const TypeSnapshot& snapshot, const Target& target
   if (found.hold == Hold::pinned) return {found.pin, Cause::pinned};
   if (wanted == owner && !found.needs_home()) return {owner};
   if (!snapshot.candidates().may_have(wanted, found.state_version)) return {};
-  if (!target.leader) return {wanted};
-  return {wanted, Cause::follows, known_.table.find({*target.leader, ShardId{shard}})->owner.member == owner};
+  if (!target.anchor) return {wanted};
+  return {wanted, Cause::follows, known_.table.find({*target.anchor, ShardId{shard}})->owner.member == owner};
 }
 
 const std::string& Throttle::brake(TypeNumber type) const {
@@ -60,19 +60,19 @@ const std::string& Throttle::waits_for(const TypeSnapshot& snapshot, const Targe
   static const std::string placed = "it was moved by hand, and rests";
   static const std::string quiet = "the members have just changed";
   static const std::string moving = "it is not open yet";
-  static const std::string resting = "it has moved for balance, and rests";
+  static const std::string cooling_down = "it has moved for balance, and rests";
   static const std::string stale = "the strategy is to be asked again";
   static const std::string busy = "sharding.moves_max moves are under way";
   const Hold hold = snapshot.shards()[shard].hold;
   if (snapshot.shards()[shard].owner == no_member) return away;
   if (hold == Hold::placed) return placed;
-  if (desired.is_with_leader) return nothing;
+  if (desired.is_with_anchor) return nothing;
   if (desired.cause == Cause::pinned) {
     if (now_.ms < known_.quiet_at_ms) return quiet;
   } else {
     if (!brake(snapshot.number()).empty()) return brake(snapshot.number());
     if (hold == Hold::moving) return moving;
-    if (hold == Hold::resting) return resting;
+    if (hold == Hold::cooling_down) return cooling_down;
     if (!target.is_fresh) return stale;
   }
   return free_moves_ > 0 ? nothing : busy;

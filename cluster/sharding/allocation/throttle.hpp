@@ -18,7 +18,7 @@ struct DesiredMove {
 
   Uid member;  // 0: neither says anything
   Cause cause = Cause::balance;
-  bool is_with_leader = false;  // its leader's shard leaves the same host in this review
+  bool is_with_anchor = false;  // its leader's shard leaves the same host in this review
 };
 
 class Throttle {
@@ -32,7 +32,7 @@ class Throttle {
   const std::string& waits_for(const TypeSnapshot& snapshot, const Target& target, std::uint32_t shard,
                                const DesiredMove& desired) const;
   // One more move is under way.
-  void count(const DesiredMove& desired) { free_moves_ -= desired.is_with_leader ? 0 : 1; }
+  void count(const DesiredMove& desired) { free_moves_ -= desired.is_with_anchor ? 0 : 1; }
 
  private:
   const CoordinatorState& known_;

@@ -18,7 +18,7 @@ TypeSnapshot::TypeSnapshot(const CoordinatorState& known, TypeNumber number, Now
     unread_.emplace_back(first, reported.end());
   }
   find_pins();
-  for (std::uint32_t shard = 0; shard < shards_.size(); ++shard) look_at(shard, now, what_if);
+  for (std::uint32_t shard = 0; shard < shards_.size(); ++shard) inspect(shard, now, what_if);
 }
 
 // Of two hosts with one name the older has the pins.
@@ -45,7 +45,7 @@ const LocalShard* TypeSnapshot::next_reported(std::uint32_t candidate, ShardKey 
   return !unread.empty() && unread.front().key == key ? unread.data() : nullptr;
 }
 
-void TypeSnapshot::look_at(std::uint32_t shard, Now now, const WhatIf& what_if) {
+void TypeSnapshot::inspect(std::uint32_t shard, Now now, const WhatIf& what_if) {
   const ShardKey key{number_, ShardId{shard}};
   const Home& home = type_.homes[shard];
   Shard& found = shards_[shard];
@@ -66,17 +66,17 @@ void TypeSnapshot::look_at(std::uint32_t shard, Now now, const WhatIf& what_if) 
     found.cause = leaves ? Cause::leaving : cause_to_leave(home);
   }
   if (found.pin != Uid{} && !candidates_.may_have(found.pin, found.state_version)) found.pin = {};
-  const bool is_resting = stays && rests(home, candidates_, now);
+  const bool is_cooling_down = stays && is_in_cooldown(home, candidates_, now);
   if (found.pin != Uid{}) {
     found.hold = Hold::pinned;
   } else if (!stays && !found.cause) {
     found.hold = Hold::away;
-  } else if (is_resting && home.rests_among == 0) {
+  } else if (is_cooling_down && home.cooldown_members == 0) {
     found.hold = Hold::placed;
   } else if (stays && !is_open_at(home, there)) {
     found.hold = Hold::moving;
-  } else if (is_resting) {
-    found.hold = Hold::resting;
+  } else if (is_cooling_down) {
+    found.hold = Hold::cooling_down;
   } else if (!candidates_.all_may_have(found.state_version)) {
     found.hold = Hold::restricted;
   }

@@ -21,14 +21,14 @@ enum class Hold : std::uint8_t {
   away,        // it stays at a host that is no candidate
   placed,      // by hand, a short time ago
   moving,      // it is not open yet
-  resting,     // after a move for balance
+  cooling_down,     // after a move for balance
   restricted,  // only some of the candidates may have it
 };
 
-// It has moved for balance among these candidates, or by hand, less than `rest_ms` ago.
-inline bool rests(const Home& home, const Candidates& candidates, Now now) {
-  return now.wall_ms < home.rests_until_ms &&
-         (home.rests_among == 0 || home.rests_among == candidates.digest());
+// It has moved for balance among these candidates, or by hand, less than `cooldown_ms` ago.
+inline bool is_in_cooldown(const Home& home, const Candidates& candidates, Now now) {
+  return now.wall_ms < home.cooldown_until_ms &&
+         (home.cooldown_members == 0 || home.cooldown_members == candidates.digest());
 }
 
 class TypeSnapshot {
@@ -60,7 +60,7 @@ class TypeSnapshot {
  private:
   void find_pins();
   const LocalShard* next_reported(std::uint32_t candidate, ShardKey key);
-  void look_at(std::uint32_t shard, Now now, const WhatIf& what_if);
+  void inspect(std::uint32_t shard, Now now, const WhatIf& what_if);
   std::optional<Cause> cause_to_leave(const Home& home) const;
 
   const CoordinatorState& known_;

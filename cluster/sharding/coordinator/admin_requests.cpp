@@ -26,19 +26,19 @@ Result<std::map<std::uint32_t, std::string>> wanted_pins(const CoordinatorState&
   for (const auto& [key, host] : known.table.pins(type)) before[key.shard.value] = host;
   std::map<std::uint32_t, std::string> pins;
   std::map<std::string, std::string>
-      kept_as;  // a host's name, or its address where another one has that name
+      stored_as;  // a host's name, or its address where another one has that name
   for (const auto& [shard, host] : request.pins) {
     const auto old = before.find(shard);
     const bool stays = host.empty() || (old != before.end() && old->second == host);
     // A type may have had more shards when the pin was set.
     if (shard >= known.table.find(type)->spec.shards && (old == before.end() || !stays))
       return known.find_shard(request.type, shard).error();
-    if (!stays && !kept_as.contains(host)) {
+    if (!stays && !stored_as.contains(host)) {
       SHOAL_TRY(member, known.find_host(host));
       const cluster::Profile& profile = *known.member_list.find(member)->profile;
-      kept_as[host] = known.find_host(profile.name) ? profile.name : profile.address;
+      stored_as[host] = known.find_host(profile.name) ? profile.name : profile.address;
     }
-    const std::string& name = stays ? host : kept_as[host];
+    const std::string& name = stays ? host : stored_as[host];
     if (pins.emplace(shard, name).first->second != name) {
       return error(ErrorCode::invalid_argument,
                    "shard " + std::to_string(shard) + " is pinned at two hosts: name it once");
@@ -116,39 +116,39 @@ bool AdminRequests::has_change() const {
 }
 
 std::optional<MoveCommand> AdminRequests::review(Update& update, Now now) {
-  std::optional<MoveCommand> order;
+  std::optional<MoveCommand> command;
   review_pauses(update, now);
-  if (!update.is_empty()) return order;
+  if (!update.is_empty()) return command;
   if (auto record = files_.review(now)) {
     update.policies.push_back(std::move(*record));
     free_capacity(update);
-    return order;
+    return command;
   }
-  if (std::exchange(has_changed_, false)) return order;
+  if (std::exchange(has_changed_, false)) return command;
   const auto next =
       std::ranges::find_if(pending_, [](const auto& each) { return each.second.waits_for_review(); });
-  if (next == pending_.end()) return order;
+  if (next == pending_.end()) return command;
   const Request& request = next->second.request;
   Result<Then> then = [&] {
     if (const auto* applied = std::get_if<ApplyRequest>(&request)) return apply(*applied, update, now);
-    if (const auto* moved = std::get_if<MoveRequest>(&request)) return move(*moved, order, now);
+    if (const auto* moved = std::get_if<MoveRequest>(&request)) return move(*moved, command, now);
     if (const auto* pinned = std::get_if<PinsRequest>(&request)) return pin(*pinned, update);
     if (const auto* deployed = std::get_if<DeployRequest>(&request)) return deploy(*deployed, update);
     return pause(std::get<PauseRequest>(request), update, now);
   }();
   if (!then) {
     reply(next->first, std::move(then).error());
-    return order;
+    return command;
   }
   free_capacity(update);
   next->second.state = Pending::State::writing;
   writing_.emplace(next->first, std::move(then).value());
   has_changed_ = true;
-  return order;
+  return command;
 }
 
-void AdminRequests::counted(const Update& update, Now now) {
-  if (!update.types.empty() || !update.policies.empty()) files_.look_again();
+void AdminRequests::committed(const Update& update, Now now) {
+  if (!update.types.empty() || !update.policies.empty()) files_.request_review();
   if (const auto written = std::exchange(writing_, std::nullopt)) reply(written->first, written->second(now));
 }
 
@@ -191,7 +191,7 @@ Result<AdminRequests::Then> AdminRequests::apply(const ApplyRequest& request, Up
   });
 }
 
-Result<AdminRequests::Then> AdminRequests::move(const MoveRequest& request, std::optional<MoveCommand>& order,
+Result<AdminRequests::Then> AdminRequests::move(const MoveRequest& request, std::optional<MoveCommand>& command,
                                                 Now now) {
   SHOAL_TRY(key, known_.find_shard(request.type, request.shard));
   SHOAL_TRY(member, known_.find_host(request.host));
@@ -212,7 +212,7 @@ Result<AdminRequests::Then> AdminRequests::move(const MoveRequest& request, std:
   if (!shard.needs_home() && shard.owner == no_member)
     return refuse(known_.member_list.name_of(owner) +
                   " may still run it; wait until that host answers or is removed");
-  order = MoveCommand{key, member};
+  command = MoveCommand{key, member};
   targets_.keep(key, member);
   return Then([this, key](Now then) { return explain(known_, targets_, history_, key, then); });
 }

@@ -33,7 +33,7 @@ class AdminRequests {
 
   void take(RequestId id, Request request, Now now);
   // Members, their files or their strategies have changed, or a strategy has answered.
-  void look_again() { files_.look_again(); }
+  void request_review() { files_.request_review(); }
 
   // Answers what changes nothing. Requires: the table is this coordinator's.
   void serve(Now now);
@@ -43,7 +43,7 @@ class AdminRequests {
   // or neither.
   std::optional<MoveCommand> review(Update& update, Now now);
   // The update of the last review counts, or was empty.
-  void counted(const Update& update, Now now);
+  void committed(const Update& update, Now now);
   // When a review is due to end a pause.
   std::int64_t review_due_ms() const { return pause_ends_ms_; }
 
@@ -69,7 +69,7 @@ class AdminRequests {
   void plan(RequestId id, const PlanRequest& request, Now now);
   void review_pauses(Update& update, Now now);
   Result<Then> apply(const ApplyRequest& request, Update& update, Now now);
-  Result<Then> move(const MoveRequest& request, std::optional<MoveCommand>& order, Now now);
+  Result<Then> move(const MoveRequest& request, std::optional<MoveCommand>& command, Now now);
   Result<Then> pin(const PinsRequest& request, Update& update) const;
   Result<Then> pause(const PauseRequest& request, Update& update, Now now);
   Result<Then> deploy(const DeployRequest& request, Update& update) const;

@@ -57,24 +57,24 @@ Result<void> Coordinator::log_claimed(std::uint64_t log_epoch, const std::vector
 
 void Coordinator::log_committed() {
   SHOAL_ASSERT(state_ == State::appending);
-  state_ = State::counted;
+  state_ = State::committed;
 }
 
-void Coordinator::hear_epoch(std::uint64_t epoch) {
+void Coordinator::on_epoch(std::uint64_t epoch) {
   epoch_seen_ = std::max(epoch_seen_, epoch);
   // A claim under way goes on: it may have fenced the other one already.
   if (epoch >= epoch_ && state_ > State::claiming) is_superseded_ = true;
 }
 
 void Coordinator::take_report(Uid from, const Report& report, Now now) {
-  if (report.coordinator != member_list_.self() || report.epoch != epoch_) return hear_epoch(report.epoch);
+  if (report.coordinator != member_list_.self() || report.epoch != epoch_) return on_epoch(report.epoch);
   if (member_list_.presence(from) == Presence::gone) return;
   Report& known = reports_[from];
   if (report.sequence <= known.sequence) return;
   if (report.offers != known.offers) known_.unsettle(now.ms);
   if (known.sequence == 0 || std::tie(report.offers, report.files, report.strategies) !=
                                  std::tie(known.offers, known.files, known.strategies))
-    admin_requests_.look_again();
+    admin_requests_.request_review();
   for (const LocalShard& shard : report.shards) {
     if (shard.phase != Phase::open || known.sequence == 0) continue;
     const LocalShard* before = known.find(shard.key);
@@ -86,7 +86,7 @@ void Coordinator::take_report(Uid from, const Report& report, Now now) {
   number_seen_ = std::max(number_seen_, report.version.number);
   for (const LocalShard& shard : report.shards) {
     number_seen_ = std::max({number_seen_, shard.decision.number, shard.standing.number});
-    if (shard.standing.epoch > epoch_) hear_epoch(shard.standing.epoch);
+    if (shard.standing.epoch > epoch_) on_epoch(shard.standing.epoch);
   }
 }
 
@@ -108,7 +108,7 @@ void Coordinator::step(Now now, Outputs& outputs) {
   follow_member_list(now.ms);
   if (asks_.finish(now)) {
     needs_review_ = true;
-    admin_requests_.look_again();
+    admin_requests_.request_review();
   }
   decide(now, outputs);
   if (table_.version().epoch == epoch_) admin_requests_.serve(now);
@@ -137,7 +137,7 @@ void Coordinator::decide(Now now, Outputs& outputs) {
   }
   if (state_ == State::gathering && member_list_.may_decide() && has_all_reports() && has_all_deployments())
     rebuild(now, outputs);
-  if (state_ == State::counted) publish(now, outputs);
+  if (state_ == State::committed) publish(now, outputs);
   if (now.ms >= review_due_ms()) review(now, outputs);
 }
 
@@ -160,7 +160,7 @@ void Coordinator::follow_member_list(std::int64_t now_ms) {
                 [&](const auto& each) { return member_list_.presence(each.first) == Presence::gone; });
   known_.loads.forget_gone(member_list_);
   known_.unsettle(now_ms);
-  admin_requests_.look_again();
+  admin_requests_.request_review();
   needs_review_ = true;
   greets_ = true;
 }
@@ -232,15 +232,15 @@ void Coordinator::review(Now now, Outputs& outputs) {
   const std::optional<MoveCommand> by_hand = admin_requests_.review(update, now);
   if (update.is_empty()) update = planner_.review(update.version, now, by_hand);
   if (!update.is_empty()) return append(std::move(update), now, outputs);
-  admin_requests_.counted(update, now);
+  admin_requests_.committed(update, now);
   if (logged_bytes_ < 2 * checkpoint_bytes_ + checkpoint_after_bytes) return;
-  LogCommand order{LogCommand::Kind::checkpoint, attempt_, {}};
+  LogCommand command{LogCommand::Kind::checkpoint, attempt_, {}};
   logged_bytes_ = 0;
   for (Update& piece : table_.whole()) {
-    logged_bytes_ += order.records.emplace_back(encode(std::move(piece))).size();
+    logged_bytes_ += command.records.emplace_back(encode(std::move(piece))).size();
   }
   checkpoint_bytes_ = logged_bytes_;
-  outputs.log.push_back(std::move(order));
+  outputs.log.push_back(std::move(command));
   state_ = State::appending;
   appended_ms_ = now.ms;
 }
@@ -263,7 +263,7 @@ void Coordinator::publish(Now now, Outputs& outputs) {
   number_seen_ = std::max(number_seen_, table_.version().number);
   reports_due_ms_ = std::min(reports_due_ms_, now.ms + report_timeout_ms);
   targets_.follow(*pending_);
-  admin_requests_.counted(*pending_, now);
+  admin_requests_.committed(*pending_, now);
   needs_review_ = true;
   outputs.sends.push_back({reachable(), std::move(*pending_)});
   pending_.reset();

@@ -46,7 +46,7 @@ class Coordinator {
   void request(RequestId id, Request request, Now now) { admin_requests_.take(id, std::move(request), now); }
   void want_table(Uid member) { wanting_.insert(member); }
   // Another coordinator has spoken.
-  void hear_epoch(std::uint64_t epoch);
+  void on_epoch(std::uint64_t epoch);
   void step(Now now, Outputs& outputs);
   // Before it is destroyed: the requests that wait get their replies.
   void end(Outputs& outputs) { admin_requests_.end(outputs); }
@@ -58,7 +58,7 @@ class Coordinator {
   std::uint64_t epoch_seen() const { return epoch_seen_; }
 
  private:
-  enum class State : std::uint8_t { idle, claiming, claimed, gathering, deciding, appending, counted };
+  enum class State : std::uint8_t { idle, claiming, claimed, gathering, deciding, appending, committed };
 
   void follow_member_list(std::int64_t now_ms);
   bool has_all_reports() const;

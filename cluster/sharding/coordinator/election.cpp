@@ -14,14 +14,14 @@ constexpr std::int64_t backoff_forgotten_ms = 30'000;
 
 }  // namespace
 
-Election::Heard Election::hear(Uid speaker, std::uint64_t epoch, std::int64_t now_ms) {
-  if (epoch < epoch_ || (epoch == epoch_ && speaker != holder_)) return Heard::superseded;
-  const Heard heard = epoch == epoch_ ? Heard::known : Heard::new_epoch;
-  if (heard == Heard::new_epoch) vacant_since_ms_.reset();
+Election::Announcement Election::on_announcement(Uid speaker, std::uint64_t epoch, std::int64_t now_ms) {
+  if (epoch < epoch_ || (epoch == epoch_ && speaker != holder_)) return Announcement::superseded;
+  const Announcement announcement = epoch == epoch_ ? Announcement::known : Announcement::new_epoch;
+  if (announcement == Announcement::new_epoch) vacant_since_ms_.reset();
   holder_ = speaker;
   epoch_ = epoch;
   silent_at_ms_ = now_ms + config_.silence_ms;
-  return heard;
+  return announcement;
 }
 
 void Election::lost(std::int64_t now_ms) {

@@ -19,14 +19,14 @@ namespace shoal::sharding {
 
 class Election {
  public:
-  enum class Heard : std::uint8_t { known, new_epoch, superseded };
+  enum class Announcement : std::uint8_t { known, new_epoch, superseded };
 
   // `table` is this host's. All three outlive it.
   Election(const Config& config, const MemberList& member_list, const HomeTable& table)
       : config_(config), member_list_(member_list), table_(table) {}
 
   // A member speaks as the coordinator of an epoch.
-  Heard hear(Uid speaker, std::uint64_t epoch, std::int64_t now_ms);
+  Announcement on_announcement(Uid speaker, std::uint64_t epoch, std::int64_t now_ms);
   // This host has been coordinator, or has tried to, and is not any more.
   void lost(std::int64_t now_ms);
   // When this host is to try, or to ask again. Requires: it is not coordinator.

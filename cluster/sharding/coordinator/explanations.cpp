@@ -66,7 +66,7 @@ Explanation explain(const CoordinatorState& known, Targets& targets, const Histo
   shown.reason = home.text;
   shown.choice = known.table.policy(key.type).choice;
   if (const auto pin = known.table.pins().find(key); pin != known.table.pins().end()) shown.pin = pin->second;
-  if (rests(home, candidates, now)) shown.rests_until_ms = home.rests_until_ms;
+  if (is_in_cooldown(home, candidates, now)) shown.cooldown_until_ms = home.cooldown_until_ms;
   shown.waits_for = why_not_open(known, snapshot, key);
 
   const Throttle throttle(known, now);

@@ -21,7 +21,7 @@ class Files {
       : known_(known), asks_(asks), targets_(targets) {}
 
   // Members, their files, their strategies or the table's types or policies have changed.
-  void look_again() { is_due_ = true; }
+  void request_review() { is_due_ = true; }
   // The next policy that the files change. One at a time, since `with:` depends on the others.
   std::optional<PolicyRecord> review(Now now);
 

@@ -55,7 +55,7 @@ void Planner::begin(Decision base, Decision version, Now now) {
   wakeup_ms_ = never_ms;
 }
 
-Update Planner::review(Decision version, Now now, const std::optional<MoveCommand>& order) {
+Update Planner::review(Decision version, Now now, const std::optional<MoveCommand>& command) {
   const HomeTable& table = known_.table;
   begin(table.version(), version, now);
   targets_.begin();
@@ -67,18 +67,18 @@ Update Planner::review(Decision version, Now now, const std::optional<MoveComman
   admit_types(table);
   // Leaders go first, then the types with more shards. Else a small type would move to a new host only
   // because the others have yet to.
-  std::multimap<std::pair<std::size_t, std::size_t>, TypeNumber> ordered;
+  std::multimap<std::pair<std::size_t, std::size_t>, TypeNumber> sorted;
   for (const auto& [number, type] : table.types()) {
     if (is_abandoned(number, type)) {
       update_.types.push_back({number, {}});
     } else {
-      ordered.emplace(std::pair{known_.leaders_of(number).size(), shards_max - type.spec.shards}, number);
+      sorted.emplace(std::pair{known_.anchors_of(number).size(), shards_max - type.spec.shards}, number);
     }
   }
   Throttle throttle(known_, now);
   has_broken_journal_ =
       std::ranges::any_of(reports_, [](const auto& each) { return each.second.has_broken_journal; });
-  for (const auto& [rank, number] : ordered) review_type(TypeSnapshot(known_, number, now), throttle, order);
+  for (const auto& [rank, number] : sorted) review_type(TypeSnapshot(known_, number, now), throttle, command);
   return std::move(update_);
 }
 
@@ -138,20 +138,20 @@ void Planner::admit_types(const HomeTable& table) {
 bool Planner::is_abandoned(TypeNumber number, const HomeTable::Type& type) const {
   const auto is_used = [](const Home& home) { return home.owner.exists() || home.former.exists(); };
   if (std::ranges::any_of(type.homes, is_used)) return false;
-  bool is_kept = type.spec.has_log() && std::ranges::count(config_.durable_types, type.spec.name) > 0;
+  bool is_retained = type.spec.has_log() && std::ranges::count(config_.durable_types, type.spec.name) > 0;
   for (const Uid member : member_list_.active()) {
     const auto report = reports_.find(member);
     if (report == reports_.end()) return false;
     const Offer* offer = report->second.find(number);
     if (offer == nullptr) continue;
     if (offer->spec == type.spec) return false;
-    is_kept = false;
+    is_retained = false;
   }
-  return !is_kept;
+  return !is_retained;
 }
 
 void Planner::review_type(const TypeSnapshot& snapshot, Throttle& throttle,
-                          const std::optional<MoveCommand>& order) {
+                          const std::optional<MoveCommand>& command) {
   const HomeTable::Type& type = snapshot.type();
   const Target& target = targets_.review(snapshot, throttle.brake(snapshot.number()), update_, now_);
   for (std::uint32_t shard = 0; shard < type.homes.size(); ++shard) {
@@ -163,20 +163,20 @@ void Planner::review_type(const TypeSnapshot& snapshot, Throttle& throttle,
     } else {
       overdue_at_ms_.erase(key);
     }
-    const bool is_ordered = order && order->key == key;
+    const bool is_commanded = command && command->key == key;
     const DesiredMove desired =
-        is_ordered ? DesiredMove{order->member, Cause::manual} : throttle.desired(snapshot, target, shard);
+        is_commanded ? DesiredMove{command->member, Cause::manual} : throttle.desired(snapshot, target, shard);
     const bool moves = !found.cause && desired.member != Uid{} && desired.member != before.owner.member &&
                        throttle.waits_for(snapshot, target, shard, desired).empty();
     const bool is_settled = !found.cause && !before.former.exists() && !before.is_overdue &&
                             !has_broken_journal_ && found.state_version == before.state_version &&
-                            before.rests_until_ms <= rest_end_ms();
-    if (is_settled && !moves && !is_ordered) continue;
+                            before.cooldown_until_ms <= cooldown_end_ms();
+    if (is_settled && !moves && !is_commanded) continue;
     Home home = before;
     home.state_version = found.state_version;
-    // A clock that was set back makes no rest longer than `rest_ms`.
-    home.rests_until_ms = std::min(home.rests_until_ms, rest_end_ms());
-    if (is_ordered) {
+    // A clock that was set back makes no rest longer than `cooldown_ms`.
+    home.cooldown_until_ms = std::min(home.cooldown_until_ms, cooldown_end_ms());
+    if (is_commanded) {
       move(snapshot, target, shard, desired, home);
     } else if (found.cause) {
       give_home(snapshot, target, shard, desired, home);
@@ -187,7 +187,7 @@ void Planner::review_type(const TypeSnapshot& snapshot, Throttle& throttle,
     follow_former(key, home, type.spec);
     note_state_version(snapshot, found, before, home);
     if (type.spec.has_log()) name_broken_journal(before, home);
-    if (home == before || (update_bytes_ >= update_bytes && !is_ordered)) continue;
+    if (home == before || (update_bytes_ >= update_bytes && !is_commanded)) continue;
     if (!type.spec.has_log()) wait_for_other_holder(key, home);
     update_.homes.push_back({key, std::move(home)});
     update_bytes_ += update_.homes.back().bytes();
@@ -215,8 +215,8 @@ void Planner::move(const TypeSnapshot& snapshot, const Target& target, std::uint
   if (desired.member != home.owner.member)
     decide(home, desired.member, desired.cause, desired.reason(target, shard));
   if (desired.cause != Cause::balance && desired.cause != Cause::manual) return;
-  home.rests_until_ms = rest_end_ms();
-  home.rests_among = desired.cause == Cause::balance ? snapshot.candidates().digest() : 0;
+  home.cooldown_until_ms = cooldown_end_ms();
+  home.cooldown_members = desired.cause == Cause::balance ? snapshot.candidates().digest() : 0;
 }
 
 // A member still joins, or has not said yet what it can run.
@@ -234,8 +234,8 @@ void Planner::decide(Home& home, Uid member, Cause cause, const std::string& rea
     if (!reason.empty()) home.text.append(home.text.empty() ? "" : "; ").append(reason);
   }
   const bool is_steered = cause == Cause::pinned || cause == Cause::follows;
-  if (member != home.owner.member && (!is_steered || home.rests_among == 0))
-    home.rests_until_ms = home.rests_among = 0;
+  if (member != home.owner.member && (!is_steered || home.cooldown_members == 0))
+    home.cooldown_until_ms = home.cooldown_members = 0;
   if (!home.former.exists() && home.owner.exists()) home.former = home.owner;
   home.owner = {member, update_.version};
   home.cause = cause;

@@ -36,27 +36,27 @@ bool Plans::make(const PlanRequest& request, Now now, const Done& done) {
     const bool is_trial = request.mode == PlanRequest::Mode::trial;
     if (!is_trial) SHOAL_TRYV(known_.check(type, choice));
     if (!is_trial && choice.follows() && (request.joining > 0 || !request.leaving.empty())) {
-      const std::string leader = choice.strategy.substr(with_prefix.size());
-      return error(ErrorCode::refused, "the shards of " + request.type + " go with those of " + leader +
-                                           ": plan " + leader + " with these hosts");
+      const std::string anchor = choice.strategy.substr(with_prefix.size());
+      return error(ErrorCode::refused, "the shards of " + request.type + " go with those of " + anchor +
+                                           ": plan " + anchor + " with these hosts");
     }
     if (!is_trial && !asks_.is_free(choice)) return false;
     const TypeSnapshot snapshot(known_, type, now, what_if);
     if (snapshot.candidates().members().empty())
       return error(ErrorCode::refused, "there is nothing to plan: " + snapshot.candidates().why_nobody(0));
-    Kept kept = begin(request, snapshot, choice, now);
-    const AllocationView view = kept.plan.view;
+    StoredPlan stored = begin(request, snapshot, choice, now);
+    const AllocationView view = stored.plan.view;
     if (is_trial || choice.follows()) {
       const Target target =
-          is_trial ? Target{} : targets_.with(snapshot, known_.leader_for(type, choice).value(), {});
-      kept.leader_homes = target.homes;
-      done(finish(std::move(kept), answer_of(target, snapshot, view)));
+          is_trial ? Target{} : targets_.with(snapshot, known_.anchor_for(type, choice).value(), {});
+      stored.anchor_homes = target.homes;
+      done(finish(std::move(stored), answer_of(target, snapshot, view)));
       return true;
     }
     asks_.ask(
         choice, view, now,
-        [this, kept = std::move(kept), done](const AllocationView&, AllocationAnswer answer, Now) mutable {
-          done(finish(std::move(kept), std::move(answer)));
+        [this, stored = std::move(stored), done](const AllocationView&, AllocationAnswer answer, Now) mutable {
+          done(finish(std::move(stored), std::move(answer)));
         });
     return true;
   }();
@@ -90,44 +90,44 @@ Result<WhatIf> Plans::what_if_of(const PlanRequest& request) const {
   return what_if;
 }
 
-Plans::Kept Plans::begin(const PlanRequest& request, const TypeSnapshot& snapshot, Choice choice, Now now) {
-  Kept kept;
-  kept.type = snapshot.number();
-  kept.members = snapshot.candidates().uids();
-  kept.living = known_.living();
-  kept.is_used = request.mode == PlanRequest::Mode::use;
+Plans::StoredPlan Plans::begin(const PlanRequest& request, const TypeSnapshot& snapshot, Choice choice, Now now) {
+  StoredPlan stored;
+  stored.type = snapshot.number();
+  stored.members = snapshot.candidates().uids();
+  stored.living = known_.living();
+  stored.is_used = request.mode == PlanRequest::Mode::use;
   for (std::size_t shard = 0; shard < snapshot.shards().size(); ++shard) {
-    kept.owners.push_back(snapshot.type().homes[shard].owner.member);
-    kept.owner_names.push_back(snapshot.candidates().name_of(kept.owners.back()));
-    kept.holds.push_back(snapshot.shards()[shard].hold);
+    stored.owners.push_back(snapshot.type().homes[shard].owner.member);
+    stored.owner_names.push_back(snapshot.candidates().name_of(stored.owners.back()));
+    stored.holds.push_back(snapshot.shards()[shard].hold);
   }
   // Its report would end the plan at once, although the members stay the same.
   const std::vector<Uid>& active = known_.member_list.active();
   const auto silent = std::ranges::find_if(active, [this](Uid uid) { return !known_.reports.contains(uid); });
   if (request.mode == PlanRequest::Mode::trial) {
-    kept.why_only_shown =
+    stored.why_only_shown =
         "was made with a file: load that module on the hosts, and plan with the strategy's name";
   } else if (request.joining > 0 || !request.leaving.empty()) {
-    kept.why_only_shown = "supposes other members: let them join or leave, and plan again";
-  } else if (!kept.is_used && silent != active.end()) {
-    kept.why_only_shown = "lacks " + known_.member_list.name_of(*silent) +
+    stored.why_only_shown = "supposes other members: let them join or leave, and plan again";
+  } else if (!stored.is_used && silent != active.end()) {
+    stored.why_only_shown = "lacks " + known_.member_list.name_of(*silent) +
                           ", which has not said yet what it can run: plan again";
   } else {
-    kept.revision = targets_.revision(snapshot);
+    stored.revision = targets_.revision(snapshot);
   }
-  Plan& plan = kept.plan;
+  Plan& plan = stored.plan;
   plan.number = known_.table.version().epoch * numbers_an_epoch + ++count_ % numbers_an_epoch;
   plan.choice = std::move(choice);
   plan.view = targets_.view(snapshot);
-  plan.may_apply = kept.why_only_shown.empty();
+  plan.may_apply = stored.why_only_shown.empty();
   add_notes(plan, snapshot, now);
-  if (request.mode == PlanRequest::Mode::trial) return kept;
+  if (request.mode == PlanRequest::Mode::trial) return stored;
   if (const std::vector<std::string> lacking = known_.lacking(plan.choice); !lacking.empty()) {
     plan.notes.push_back("strategy " + plan.choice.strategy +
                          " is missing on hosts that may become coordinator: load its module on " +
                          listed(lacking));
   }
-  return kept;
+  return stored;
 }
 
 void Plans::add_notes(Plan& plan, const TypeSnapshot& snapshot, Now now) const {
@@ -135,15 +135,15 @@ void Plans::add_notes(Plan& plan, const TypeSnapshot& snapshot, Now now) const {
                                    {Hold::away, "at a host that is not up and reachable"},
                                    {Hold::placed, "moved by hand a short time ago"},
                                    {Hold::moving, "not open yet"},
-                                   {Hold::resting, "resting after a move for balance"},
+                                   {Hold::cooling_down, "resting after a move for balance"},
                                    {Hold::restricted, "in a state version that not all hosts read"}}) {
     const auto count = std::ranges::count(snapshot.shards(), hold, &TypeSnapshot::Shard::hold);
     if (count == 0) continue;
     plan.notes.push_back(std::to_string(count) + (count == 1 ? " shard is fixed: " : " shards are fixed: ") +
                          what);
   }
-  for (const TypeNumber follower : known_.followers_of(snapshot.number())) {
-    plan.notes.push_back("the shards of " + known_.table.find(follower)->spec.name +
+  for (const TypeNumber colocated : known_.colocated_with(snapshot.number())) {
+    plan.notes.push_back("the shards of " + known_.table.find(colocated)->spec.name +
                          " move with these, and are part of their work");
   }
   const Throttle throttle(known_, now);
@@ -152,28 +152,28 @@ void Plans::add_notes(Plan& plan, const TypeSnapshot& snapshot, Now now) const {
 }
 
 // Sums the answer up, and keeps the plan.
-Result<Plan> Plans::finish(Kept kept, AllocationAnswer answer) {
-  Plan& plan = kept.plan;
+Result<Plan> Plans::finish(StoredPlan stored, AllocationAnswer answer) {
+  Plan& plan = stored.plan;
   if (!answer.ok()) {
     const bool is_input = answer.fault == AllocationFault::settings;
     return error(is_input ? ErrorCode::invalid_argument : ErrorCode::refused,
                  "strategy " + plan.choice.strategy +
                      (is_input ? " refuses its settings: " : " has failed: ") + answer.failure);
   }
-  kept.target = target_of(kept.members, std::move(answer));
+  stored.target = target_of(stored.members, std::move(answer));
   plan.hosts.clear();
   plan.moves.clear();
   std::map<Uid, std::size_t> rows;
   for (const AllocationView::Member& member : plan.view.members) {
-    rows[kept.members[plan.hosts.size()]] = plan.hosts.size();
+    rows[stored.members[plan.hosts.size()]] = plan.hosts.size();
     plan.hosts.push_back({member.name, member.lanes, member.other_work_us});
   }
-  for (std::uint32_t shard = 0; shard < kept.owners.size(); ++shard) {
-    const Uid from = kept.owners[shard];
+  for (std::uint32_t shard = 0; shard < stored.owners.size(); ++shard) {
+    const Uid from = stored.owners[shard];
     if (from != Uid{} && rows.emplace(from, plan.hosts.size()).second)
-      plan.hosts.push_back({kept.owner_names[shard], 0});
-    if (kept.target.homes[shard] == Uid{}) kept.target.homes[shard] = from;
-    const Uid to = kept.target.homes[shard];
+      plan.hosts.push_back({stored.owner_names[shard], 0});
+    if (stored.target.homes[shard] == Uid{}) stored.target.homes[shard] = from;
+    const Uid to = stored.target.homes[shard];
     for (const auto& [member, share] : {std::pair{from, &Plan::Host::before}, {to, &Plan::Host::after}}) {
       if (member == Uid{}) continue;
       Plan::Share& sum = plan.hosts[rows[member]].*share;
@@ -181,60 +181,60 @@ Result<Plan> Plans::finish(Kept kept, AllocationAnswer answer) {
       sum.work_us += plan.view.shards[shard].work_us;
     }
     if (to == from) continue;
-    const DesiredMove desired{to, kept.holds[shard] == Hold::pinned ? Cause::pinned : Cause::balance};
+    const DesiredMove desired{to, stored.holds[shard] == Hold::pinned ? Cause::pinned : Cause::balance};
     plan.moves.push_back(
-        {shard, kept.owner_names[shard], plan.hosts[rows[to]].name, desired.reason(kept.target, shard)});
+        {shard, stored.owner_names[shard], plan.hosts[rows[to]].name, desired.reason(stored.target, shard)});
   }
-  std::erase_if(kept_, [&](const Kept& other) { return other.plan.number == plan.number; });
-  if (kept_.size() == kept_max) kept_.pop_front();
-  return kept_.emplace_back(std::move(kept)).plan;
+  std::erase_if(stored_, [&](const StoredPlan& other) { return other.plan.number == plan.number; });
+  if (stored_.size() == stored_max) stored_.pop_front();
+  return stored_.emplace_back(std::move(stored)).plan;
 }
 
-Result<const Plans::Kept*> Plans::find(std::uint64_t number) const {
-  const auto found = std::ranges::find(kept_, number, [](const Kept& kept) { return kept.plan.number; });
-  if (found != kept_.end()) return &*found;
+Result<const Plans::StoredPlan*> Plans::find(std::uint64_t number) const {
+  const auto found = std::ranges::find(stored_, number, [](const StoredPlan& stored) { return stored.plan.number; });
+  if (found != stored_.end()) return &*found;
   std::vector<std::string> numbers;
-  for (const Kept& kept : kept_) numbers.push_back(std::to_string(kept.plan.number));
+  for (const StoredPlan& stored : stored_) numbers.push_back(std::to_string(stored.plan.number));
   return error(ErrorCode::not_found, "the coordinator does not have plan " + std::to_string(number) +
                                          ": plan again; its plans: " + listed(numbers));
 }
 
 Result<Plan> Plans::complete(const TrialRequest& request) {
-  SHOAL_TRY(kept, find(request.plan));
-  if (kept->plan.may_apply) {
+  SHOAL_TRY(stored, find(request.plan));
+  if (stored->plan.may_apply) {
     return error(ErrorCode::refused, "plan " + std::to_string(request.plan) +
                                          " has its strategy's answer: ask for a trial first");
   }
-  return finish(*kept, checked(kept->plan.view, request.answer));
+  return finish(*stored, checked(stored->plan.view, request.answer));
 }
 
 // A shard that the plan leaves alone stays where it is now, also if it has moved since. A plan that is used
 // at once holds although the former strategy has moved shards meanwhile: else that one could not be stopped.
 Result<Plans::Applicable> Plans::to_apply(std::uint64_t number, Now now) {
-  SHOAL_TRY(kept, find(number));
+  SHOAL_TRY(stored, find(number));
   const auto refuse = [&](const std::string& why) {
     return error(ErrorCode::refused, "plan " + std::to_string(number) + " " + why);
   };
-  if (!kept->plan.may_apply) return refuse(kept->why_only_shown);
-  SHOAL_TRYV(known_.find_type(kept->plan.view.type));
-  const TypeSnapshot snapshot(known_, kept->type, now);
-  if (kept->living != known_.living() || kept->members != snapshot.candidates().uids())
+  if (!stored->plan.may_apply) return refuse(stored->why_only_shown);
+  SHOAL_TRYV(known_.find_type(stored->plan.view.type));
+  const TypeSnapshot snapshot(known_, stored->type, now);
+  if (stored->living != known_.living() || stored->members != snapshot.candidates().uids())
     return refuse("no longer holds, since the members have changed: plan again");
-  if (kept->revision != targets_.revision(snapshot))
+  if (stored->revision != targets_.revision(snapshot))
     return refuse("no longer holds, since members, pins or settings have changed: plan again");
-  SHOAL_TRYV(known_.check(kept->type, kept->plan.choice));
-  const Choice& choice = kept->plan.choice;
-  if (choice.follows() && !kept->is_used &&
-      kept->leader_homes != targets_.with(snapshot, known_.leader_for(kept->type, choice).value(), {}).homes)
+  SHOAL_TRYV(known_.check(stored->type, stored->plan.choice));
+  const Choice& choice = stored->plan.choice;
+  if (choice.follows() && !stored->is_used &&
+      stored->anchor_homes != targets_.with(snapshot, known_.anchor_for(stored->type, choice).value(), {}).homes)
     return refuse("no longer holds, since shards of the other type have moved: plan again");
-  Applicable applicable{kept->type, kept->plan, {}};
-  applicable.target.homes.resize(kept->owners.size());
-  applicable.target.reasons = kept->target.reasons;
-  for (const Plan::Move& move : kept->plan.moves) {
+  Applicable applicable{stored->type, stored->plan, {}};
+  applicable.target.homes.resize(stored->owners.size());
+  applicable.target.reasons = stored->target.reasons;
+  for (const Plan::Move& move : stored->plan.moves) {
     const Uid owner = snapshot.type().homes[move.shard].owner.member;
-    const Uid to = applicable.target.homes[move.shard] = kept->target.homes[move.shard];
-    if (!kept->is_used && owner != to &&
-        (owner != kept->owners[move.shard] || snapshot.shards()[move.shard].hold == Hold::placed))
+    const Uid to = applicable.target.homes[move.shard] = stored->target.homes[move.shard];
+    if (!stored->is_used && owner != to &&
+        (owner != stored->owners[move.shard] || snapshot.shards()[move.shard].hold == Hold::placed))
       return refuse("no longer holds, since shard " + std::to_string(move.shard) + " has moved: plan again");
   }
   return applicable;

@@ -2,7 +2,7 @@
 // Plans: what a strategy would do with the shards of a type, shown before anything moves. A plan has a
 // number, and is kept so that exactly its moves can be applied.
 //
-// Bounds: the last `kept_max` plans.
+// Bounds: the last `stored_max` plans.
 
 #include <cstddef>
 #include <cstdint>
@@ -18,7 +18,7 @@ namespace shoal::sharding {
 
 class Plans {
  public:
-  static constexpr std::size_t kept_max = 16;
+  static constexpr std::size_t stored_max = 16;
   static constexpr std::uint32_t joining_max = 1'000;
 
   using Done = std::function<void(Result<Plan>)>;
@@ -39,7 +39,7 @@ class Plans {
   Result<Applicable> to_apply(std::uint64_t number, Now now);
 
  private:
-  struct Kept {
+  struct StoredPlan {
     Plan plan;
     TypeNumber type;
     std::vector<Uid> members;  // of the view
@@ -47,7 +47,7 @@ class Plans {
     std::vector<std::string> owner_names;
     std::vector<Hold> holds;
     Target target;
-    std::vector<Uid> leader_homes;  // of a `with:`
+    std::vector<Uid> anchor_homes;  // of a `with:`
     std::string why_only_shown;
     bool is_used = false;
     std::uint64_t revision = 0;  // of the goals
@@ -56,15 +56,15 @@ class Plans {
 
   Result<Choice> choice_of(TypeNumber type, const PlanRequest& request) const;
   Result<WhatIf> what_if_of(const PlanRequest& request) const;
-  Kept begin(const PlanRequest& request, const TypeSnapshot& snapshot, Choice choice, Now now);
+  StoredPlan begin(const PlanRequest& request, const TypeSnapshot& snapshot, Choice choice, Now now);
   void add_notes(Plan& plan, const TypeSnapshot& snapshot, Now now) const;
-  Result<Plan> finish(Kept kept, AllocationAnswer answer);
-  Result<const Kept*> find(std::uint64_t number) const;
+  Result<Plan> finish(StoredPlan stored, AllocationAnswer answer);
+  Result<const StoredPlan*> find(std::uint64_t number) const;
 
   const CoordinatorState& known_;
   Asks& asks_;
   Targets& targets_;
-  std::deque<Kept> kept_;
+  std::deque<StoredPlan> stored_;
   std::uint64_t count_ = 0;
 };
 

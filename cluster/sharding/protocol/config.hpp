@@ -25,7 +25,7 @@ struct Config {
   std::int64_t handover_timeout_ms = 10'000;  // for a former owner to close a shard
   std::int64_t plan_interval_ms = 60'000;     // between two asks of a strategy, while nothing else changes
   std::int64_t plan_timeout_ms = 1'000;       // for a strategy to answer
-  std::int64_t rest_ms =
+  std::int64_t cooldown_ms =
       600'000;  // between two moves of a shard for balance, while the members stay the same
   std::int64_t heartbeat_interval_ms = 1'000;
   std::int64_t silence_ms = 5'000;  // without a heartbeat, until another member becomes coordinator

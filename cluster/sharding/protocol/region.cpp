@@ -107,14 +107,14 @@ void Region::step(std::int64_t now_ms, Outputs& outputs) {
   }
   if (due_.empty()) return;
   ++revision_;
-  for (const ShardKey key : due_) look(key, now_ms, outputs);
+  for (const ShardKey key : due_) reconcile(key, now_ms, outputs);
   due_.clear();
 }
 
-void Region::look(ShardKey key, std::int64_t now_ms, Outputs& outputs) {
+void Region::reconcile(ShardKey key, std::int64_t now_ms, Outputs& outputs) {
   const auto found = entries_.find(key);
   Entry* entry = found == entries_.end() ? nullptr : &found->second;
-  if (entry != nullptr && is_running(entry->shard.phase)) return look_at_running(*entry, now_ms, outputs);
+  if (entry != nullptr && is_running(entry->shard.phase)) return reconcile_running(*entry, now_ms, outputs);
   const Home* home = table_.find(key);
   if (!opens_ || home == nullptr || home->owner.member != self_ || home->former.exists()) {
     if (entry == nullptr) return;
@@ -145,7 +145,7 @@ void Region::look(ShardKey key, std::int64_t now_ms, Outputs& outputs) {
 
 // A shard with a log that has a new decision here may have been elsewhere meanwhile. It closes and claims
 // anew.
-void Region::look_at_running(Entry& entry, std::int64_t now_ms, Outputs& outputs) {
+void Region::reconcile_running(Entry& entry, std::int64_t now_ms, Outputs& outputs) {
   LocalShard& shard = entry.shard;
   if (shard.phase == Phase::closing) return;
   const Home* home = table_.find(shard.key);

@@ -73,8 +73,8 @@ class Region {
   Entry& running(ShardKey key);
   Entry& end(ShardKey key, Phase phase);
   void mark_all();
-  void look(ShardKey key, std::int64_t now_ms, Outputs& outputs);
-  void look_at_running(Entry& entry, std::int64_t now_ms, Outputs& outputs);
+  void reconcile(ShardKey key, std::int64_t now_ms, Outputs& outputs);
+  void reconcile_running(Entry& entry, std::int64_t now_ms, Outputs& outputs);
 
   Uid self_;
   const HomeTable& table_;

@@ -131,8 +131,8 @@ void fields(Codec& codec, Field<Codec, HomeRecord>& record) {
   codec.number("time", home.decided_at_ms);
   codec.text("text", home.text, text_bytes_max);
   codec.text("handover", home.handover, handover_bytes_max);
-  codec.number("rest", home.rests_until_ms);
-  codec.number("rest's members", home.rests_among);
+  codec.number("rest", home.cooldown_until_ms);
+  codec.number("rest's members", home.cooldown_members);
 }
 
 template <class Codec>

@@ -42,7 +42,7 @@ class KafkaShardLogs {
   // Makes or checks its topic, until it is right; until then its shards have no logs. [any-thread]
   void open_type(const std::string& type, std::uint32_t shards, journal::Writer writer,
                  journal::OtherTopics answer) {
-    keeper_->keep({type, shards, 0, std::move(writer), answer});
+    keeper_->add_topic({type, shards, 0, std::move(writer), answer});
   }
   // Empty, or which topics are not as they must be. [any-thread]
   std::string issue() const { return keeper_->issue(); }

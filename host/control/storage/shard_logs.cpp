@@ -62,17 +62,17 @@ Result<void> ShardLogs::give(lanes::Lane& lane) {
 Result<std::unique_ptr<journal::LaneLog>> ShardLogs::coordinator_log(std::function<void()> wake) {
   SHOAL_TRY(log, start_log(coordinator_segment_bytes, std::move(wake)));
   SHOAL_TRYV(
-      journal::keep_shard_count(*storage_, host_sharding::coordinator_type, 1, process::random_number));
+      journal::register_shard_count(*storage_, host_sharding::coordinator_type, 1, process::random_number));
   return log;
 }
 
 Result<void> ShardLogs::open_type(const std::string& type, std::uint32_t shards, journal::Writer writer,
                                   journal::OtherTopics answer) const {
-  SHOAL_TRY(standing, journal::keep_shard_count(*storage_, type, shards, process::random_number));
+  SHOAL_TRY(standing, journal::register_shard_count(*storage_, type, shards, process::random_number));
   // Hosts that share a directory may have the name of their machine in common.
   writer.host += " (process " + std::to_string(::getpid()) + ")";
   if (standing == shards)
-    return journal::keep_writer(*storage_, type, writer, answer, process::random_number);
+    return journal::register_writer(*storage_, type, writer, answer, process::random_number);
   return other_count(directory_, type, standing, shards);
 }
 

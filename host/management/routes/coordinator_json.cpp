@@ -101,7 +101,7 @@ Json document_of(const sharding::Explanation& shard) {
           {"strategy", shard.choice.strategy},
           {"settings", settings_json(shard.choice)},
           {"pin", text_or_null(shard.pin)},
-          {"rests_until_ms", time_or_null(shard.rests_until_ms)},
+          {"rests_until_ms", time_or_null(shard.cooldown_until_ms)},
           {"target", text_or_null(shard.target)},
           {"target_reason", text_or_null(shard.target_reason)},
           {"waits_for", text_or_null(shard.waits_for)},

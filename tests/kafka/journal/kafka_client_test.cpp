@@ -123,13 +123,13 @@ TEST(KafkaBroker, WhatCountedIsReadByTheNextAndTheFormerOwnerAnswersNothing) {
 // What stands before its last checkpoint is gone, its identity too.
 TEST(KafkaBroker, AJournalSaysWhoseItIs) {
   const auto admin = KafkaAdmin::create(client_options());
-  const Writer orders{"a", {"orders", "returns"}};
+  const Writer commands{"a", {"orders", "returns"}};
   const Writer payments{"b", {"payments"}};
   const auto ask = [&](const Writer& writer, OtherTopics answer = OtherTopics::refuse) {
     const auto topic = admin.value()->prepare({"whose", 1, 0, writer, answer}, 30s);
     return topic ? "" : topic.error().message;
   };
-  EXPECT_EQ(ask(orders), "");
+  EXPECT_EQ(ask(commands), "");
   EXPECT_EQ(ask({"c", {"returns"}}), "") << "another host of this service";
   EXPECT_THAT(ask(payments), HasSubstr("host a, which feeds the type from topics orders, returns; host b"));
   EXPECT_EQ(ask(payments, OtherTopics::accept), "");
@@ -143,7 +143,7 @@ TEST(KafkaBroker, AJournalSaysWhoseItIs) {
   while (bounds("journal-whose", 0).first == 0 && std::chrono::steady_clock::now() < until) {
   }
   EXPECT_EQ(ask(payments), "");
-  EXPECT_THAT(ask(orders), HasSubstr("host b, which feeds the type from topic payments"));
+  EXPECT_THAT(ask(commands), HasSubstr("host b, which feeds the type from topic payments"));
 }
 
 TEST(KafkaBroker, ACheckpointDeletesWhatIsBelowAndACloseIsSeen) {
@@ -222,27 +222,27 @@ TEST(KafkaBroker, TheKeeperTellsWhatIsWrongAndWakesWhenItIsRight) {
     changed.notify_one();
   };
   options.try_again_after = 10ms;
-  auto keeper = KafkaTopicMonitor::start(std::move(options));
-  ASSERT_TRUE(keeper) << keeper.error().message;
-  keeper.value()->add_wake([&] {
+  auto monitor = KafkaTopicMonitor::start(std::move(options));
+  ASSERT_TRUE(monitor) << monitor.error().message;
+  monitor.value()->add_wake([&] {
     const std::lock_guard lock(mutex);
     is_woken = true;
     changed.notify_one();
   });
-  EXPECT_EQ(keeper.value()->issue(), "");
-  keeper.value()->keep({"kept", shard_count + 1});
+  EXPECT_EQ(monitor.value()->issue(), "");
+  monitor.value()->add_topic({"kept", shard_count + 1});
   std::unique_lock lock(mutex);
   ASSERT_TRUE(changed.wait_for(lock, 60s, [&] { return !said.empty(); }));
   EXPECT_THAT(said, Each(HasSubstr("has 4 partitions")));
   lock.unlock();
-  EXPECT_FALSE(keeper.value()->journal_of("kept"));
-  EXPECT_THAT(keeper.value()->issue(), HasSubstr("has 4 partitions"));
-  keeper.value()->keep({"kept", shard_count});
+  EXPECT_FALSE(monitor.value()->journal_of("kept"));
+  EXPECT_THAT(monitor.value()->issue(), HasSubstr("has 4 partitions"));
+  monitor.value()->add_topic({"kept", shard_count});
   lock.lock();
   ASSERT_TRUE(changed.wait_for(lock, 60s, [&] { return is_woken; }));
   lock.unlock();
-  EXPECT_TRUE(keeper.value()->journal_of("kept"));
-  EXPECT_EQ(keeper.value()->issue(), "");
+  EXPECT_TRUE(monitor.value()->journal_of("kept"));
+  EXPECT_EQ(monitor.value()->issue(), "");
   const std::lock_guard again(mutex);
   EXPECT_LE(said.size(), 2U) << "what is wrong is said once, and that there is one replica";
 }

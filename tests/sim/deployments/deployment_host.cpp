@@ -102,12 +102,12 @@ void Host::run(const Plan& plan) {
   const bool continues =
       plan.old_file && (plan.old_file == plan_.old_file || plan.old_file == plan_.new_file);
   plan_ = plan;
-  std::set<std::string> kept;
+  std::set<std::string> retained;
   for (const auto& file : {plan.old_file, plan.new_file}) {
     SHOAL_ASSERT(!file || is_loaded(*file));
-    if (file) kept.insert(file->sha256);
+    if (file) retained.insert(file->sha256);
   }
-  loaded_ = std::move(kept);
+  loaded_ = std::move(retained);
   for (Shard& shard : cluster_.shards) {
     if (shard.home != this) continue;
     shard.is_finished = false;

@@ -95,7 +95,7 @@ class CrashTest : public testing::Test {
       recover(again, 2, "again ", found);
     };
     once(MemoryDisk::Unsynced::is_lost, "lost ");
-    once(MemoryDisk::Unsynced::is_kept, "kept ");
+    once(MemoryDisk::Unsynced::is_retained, "kept ");
     for (std::uint64_t i = 0; i < draws_per_call(); ++i) once(MemoryDisk::Unsynced::is_drawn, "drawn ");
   }
 
@@ -108,7 +108,7 @@ class CrashTest : public testing::Test {
     for (const auto& committed : outcome.committed)
       known_[committed.shard.shard.value].committed = committed.through.value;
   }
-  void take_over(Owner& owner, std::uint32_t shard) {
+  void claim_and_read(Owner& owner, std::uint32_t shard) {
     ASSERT_TRUE(std::holds_alternative<journal::Claimed>(owner.claim(shard)));
     ASSERT_TRUE(owner.read(shard));
   }
@@ -125,7 +125,7 @@ TEST_F(CrashTest, EveryPrefixRecovers) {
     const auto storage = disk_.process(process);
     Owner owner(*storage, segment_bytes, [this] { return random_(); });
     ASSERT_TRUE(owner.open());
-    for (std::uint32_t shard = 0; shard < shards; ++shard) take_over(owner, shard);
+    for (std::uint32_t shard = 0; shard < shards; ++shard) claim_and_read(owner, shard);
     for (int i = 0; i < 14; ++i) {
       append(owner, 0, std::string(static_cast<std::size_t>(i % 5 * 100), 'a') + std::to_string(i));
       if (i % 3 == 0) append(owner, 1, "b" + std::to_string(i));
@@ -146,7 +146,7 @@ TEST_F(CrashTest, EveryPrefixRecoversWhereRecordsAreWrittenAhead) {
   const auto storage = disk_.process(1);
   Owner owner(*storage, segment_bytes, [this] { return random_(); });
   ASSERT_TRUE(owner.open());
-  for (std::uint32_t shard = 0; shard < shards; ++shard) take_over(owner, shard);
+  for (std::uint32_t shard = 0; shard < shards; ++shard) claim_and_read(owner, shard);
   append(owner, 0, "first");
   for (int i = 0; i < 40; ++i) {
     owner.set_aside();
@@ -166,7 +166,7 @@ TEST_F(CrashTest, EveryPrefixRecoversWhereSegmentsAreUsedAgain) {
   Owner owner(
       *storage, 3 * 1024, [this] { return random_(); }, 2);
   ASSERT_TRUE(owner.open());
-  for (std::uint32_t shard = 0; shard < shards; ++shard) take_over(owner, shard);
+  for (std::uint32_t shard = 0; shard < shards; ++shard) claim_and_read(owner, shard);
   for (int i = 0; i < 100; ++i) {
     append(owner, 0, std::to_string(i));
     if (i % 2 == 0) append(owner, 1, "b");

@@ -27,7 +27,7 @@ class FoundTest : public testing::Test {
     EXPECT_TRUE(process->open());
     return process;
   }
-  static Claimed take_over(const Process& process) {
+  static Claimed claim_and_read(const Process& process) {
     const auto outcome = process->claim(0);
     const auto* refused = std::get_if<ClaimRefused>(&outcome);
     EXPECT_EQ(refused, nullptr) << refused->message;
@@ -53,29 +53,29 @@ class FoundTest : public testing::Test {
 // What it deletes below its checkpoint had all that was known to be synced.
 TEST_F(FoundTest, AnOwnerOfWhichOnlyTheLastCommitIsLeftIsFollowed) {
   Process first = start(1);
-  take_over(first);
+  claim_and_read(first);
   fill_first_segment(first);
   ASSERT_EQ(first->commit().committed.size(), 1U);
   ASSERT_EQ(first->log().data().segments(), 1U);
   const std::uint64_t next = first->next(0);
   disk_.kill(1);
   const Process second = start(2);
-  EXPECT_EQ(take_over(second).next.value, next);
+  EXPECT_EQ(claim_and_read(second).next.value, next);
   EXPECT_EQ(second->texts(0), first->texts(0));
 }
 
 // It holds nothing for its owner, and is read by all who come later.
 TEST_F(FoundTest, WhatAnOvertakenClaimHasAppendedAgainStays) {
   const Process first = start(1);
-  take_over(first);
+  claim_and_read(first);
   append(first);
   const Process second = start(2);
   ASSERT_TRUE(std::holds_alternative<Claimed>(second->claim(1)));
   const Process third = start(3);
   bool has_run = false;
   disk_.set_hook([&](const DiskCall& call) {
-    const bool is_look = call.process == 2 && call.call == Call::exists && call.path == "shards/list/0/3";
-    if (is_look && !std::exchange(has_run, true)) take_over(third);
+    const bool is_check = call.process == 2 && call.call == Call::exists && call.path == "shards/list/0/3";
+    if (is_check && !std::exchange(has_run, true)) claim_and_read(third);
     return Fault::none;
   });
   EXPECT_TRUE(std::holds_alternative<ClaimRefused>(second->claim(0)));
@@ -88,14 +88,14 @@ TEST_F(FoundTest, WhatAnOvertakenClaimHasAppendedAgainStays) {
   ASSERT_EQ(second->commit().committed.size(), 1U);
   EXPECT_EQ(second->log().data().segments(), 3U);
   const Process last = start(4);
-  take_over(last);
+  claim_and_read(last);
   EXPECT_EQ(last->texts(0), first->texts(0));
 }
 
 // It goes on when the epoch that it wanted has come and gone.
 TEST_F(FoundTest, AClaimThatWasStoppedBeforeItsFileWasMadeBlocksNobody) {
   Process first = start(1);
-  take_over(first);
+  claim_and_read(first);
   append(first);
   Process stopped = start(2);
   Process third = start(3);
@@ -103,10 +103,10 @@ TEST_F(FoundTest, AClaimThatWasStoppedBeforeItsFileWasMadeBlocksNobody) {
   disk_.set_hook([&](const DiskCall& call) {
     if (call.process != 2 || call.call != Call::create || has_run) return Fault::none;
     has_run = true;
-    take_over(third);
+    claim_and_read(third);
     disk_.kill(3);
     Process fourth = start(4);
-    take_over(fourth);
+    claim_and_read(fourth);
     fourth->append_checkpoint(0);
     EXPECT_EQ(fourth->commit().committed.size(), 1U);
     EXPECT_FALSE(disk_.has("shards/list/0/2"));
@@ -119,15 +119,15 @@ TEST_F(FoundTest, AClaimThatWasStoppedBeforeItsFileWasMadeBlocksNobody) {
   EXPECT_EQ(refused->reason, journal::ClaimRefusal::newer_claim);
   EXPECT_TRUE(disk_.has("shards/list/0/2"));
   const Process last = start(5);
-  take_over(last);
+  claim_and_read(last);
   EXPECT_EQ(last->texts(0), first->texts(0));
 }
 
 // Not even by an owner that was stopped while two others came after it, of which the second deleted its
 // claim.
-TEST_F(FoundTest, AClaimMadeAnewIsNotTakenForTheDeletedOne) {
+TEST_F(FoundTest, AClaimRecreatedIsNotTakenForTheDeletedOne) {
   const Process first = start(1);
-  take_over(first);
+  claim_and_read(first);
   append(first);
   const Process late = start(2);
   Process third = start(3);
@@ -136,9 +136,9 @@ TEST_F(FoundTest, AClaimMadeAnewIsNotTakenForTheDeletedOne) {
   disk_.set_hook([&](const DiskCall& call) {
     if (call.process != 2 || call.path != "shards/list/0/1" || std::exchange(has_run, true))
       return Fault::none;
-    take_over(third);
+    claim_and_read(third);
     disk_.kill(3);
-    take_over(fourth);
+    claim_and_read(fourth);
     fourth->append_checkpoint(0);
     EXPECT_EQ(fourth->commit().committed.size(), 1U);
     EXPECT_FALSE(disk_.has("shards/list/0/1"));
@@ -158,7 +158,7 @@ TEST_F(FoundTest, AClaimMadeAnewIsNotTakenForTheDeletedOne) {
 // However far it came: what it knows of the volume is not what it was in the middle of finding out.
 TEST_F(FoundTest, AClaimThatCouldNotReadOnMayBeTriedAgain) {
   const Process first = start(1);
-  take_over(first);
+  claim_and_read(first);
   while (first->log().data().segments() < 2) append(first);
   int opens_left = 0;
   disk_.set_hook([&](const DiskCall& call) {
@@ -171,33 +171,33 @@ TEST_F(FoundTest, AClaimThatCouldNotReadOnMayBeTriedAgain) {
     EXPECT_TRUE(std::holds_alternative<ClaimRefused>(second->claim(0)));
     EXPECT_LT(opens_left, 0);
   }
-  take_over(second);
+  claim_and_read(second);
   EXPECT_EQ(second->texts(0), first->texts(0));
 }
 
 // It writes two segments in one commit between two looks of the one that reads on.
 TEST_F(FoundTest, AnOwnerThatGoesOnIsNotTakenForDamage) {
   const Process first = start(1);
-  take_over(first);
+  claim_and_read(first);
   append(first);
-  int looks = 0;
+  int checks = 0;
   disk_.set_hook([&](const DiskCall& call) {
     const bool is_next = call.process == 2 && call.call == Call::open && call.path.ends_with(".000001");
-    if (!is_next || ++looks != 2) return Fault::none;
+    if (!is_next || ++checks != 2) return Fault::none;
     for (int i = 0; i < 40; ++i) first->append(0, std::string(400, 'y'));
     EXPECT_TRUE(first->commit().committed.empty());
     EXPECT_GT(first->log().data().segments(), 2U);
     return Fault::none;
   });
   const Process second = start(2);
-  take_over(second);
-  EXPECT_GT(looks, 2);
+  claim_and_read(second);
+  EXPECT_GT(checks, 2);
 }
 
 // That a head cannot be read does not mean that none is there.
 TEST_F(FoundTest, WhateverReadFailsNothingIsLost) {
   const Process first = start(1);
-  take_over(first);
+  claim_and_read(first);
   while (first->log().data().segments() < 2) append(first);
   std::uint32_t process = 1;
   int reads_left = 0;
@@ -224,7 +224,7 @@ TEST_F(FoundTest, WhateverReadFailsNothingIsLost) {
 
 TEST_F(FoundTest, ADiskThatIsFullAtTheBeginOfASegmentIsTriedAgain) {
   const Process owner = start(1);
-  take_over(owner);
+  claim_and_read(owner);
   fill_first_segment(owner);
   bool is_full = true;
   disk_.set_hook([&](const DiskCall& call) {

@@ -84,7 +84,7 @@ void SpoiledTopics::written(const KafkaWritten& outcome) {
   if (bug_ == KafkaBug::acknowledges_early) return;
   Spoiled& at = places_[outcome.place];
   KafkaWritten told = outcome;
-  if (bug_ == KafkaBug::counts_failures && !told.is_acknowledged)
+  if (bug_ == KafkaBug::commits_failures && !told.is_acknowledged)
     told = {told.place, told.ticket, told.bytes, true, at.next, ""};
   const bool is_unknown = !outcome.offset && bug_ == KafkaBug::takes_unknown_as_committed;
   if (told.is_acknowledged && (is_unknown || bug_ == KafkaBug::answers_without_rule)) told.offset = at.next;
@@ -139,7 +139,7 @@ const char* name_of(KafkaBug bug) {
                                 "reads_before_claiming",
                                 "deletes_below_void",
                                 "acknowledges_early",
-                                "counts_failures",
+                                "commits_failures",
                                 "fails_at_foreign_records",
                                 "voids_copied_records"};
   return names[static_cast<std::size_t>(bug)];

@@ -24,7 +24,7 @@ class MemoryKafka {
 
   std::int64_t append(std::uint32_t partition, std::string message);
   void delete_before(std::uint32_t partition, std::int64_t offset);
-  void make_anew(std::uint32_t partition) { partitions_[partition] = {}; }
+  void recreate(std::uint32_t partition) { partitions_[partition] = {}; }
   // Replaces the partition by a copy of its messages that begins at the offset `start`.
   void mirror(std::uint32_t partition, std::int64_t start);
   std::int64_t low(std::uint32_t partition) const { return partitions_[partition].low; }

@@ -46,7 +46,7 @@ class SpoiledDisk final : public LogDisk {
 
   std::optional<bool> believed(const std::string& path) const;
   Result<bool> reuse_oldest(const std::string& path);
-  Result<void> look_ahead();
+  Result<void> check_early();
   Result<void> remember_data();
 
   std::unique_ptr<Storage> disk_;
@@ -87,7 +87,7 @@ class SpoiledFile final : public File {
     return file_->read_at(at, to);
   }
   Result<void> write_at(std::uint64_t at, std::string_view bytes) override {
-    if (disk_.bug_ == LogBug::looks_before_writing && is_segment(path_)) SHOAL_TRYV(disk_.look_ahead());
+    if (disk_.bug_ == LogBug::checks_before_writing && is_segment(path_)) SHOAL_TRYV(disk_.check_early());
     if (path_ == disk_.claiming_) disk_.remembered_.clear();
     return file_->write_at(at, bytes);
   }
@@ -108,7 +108,7 @@ class SpoiledFile final : public File {
   std::unique_ptr<File> file_;
 };
 
-Result<void> SpoiledDisk::look_ahead() {
+Result<void> SpoiledDisk::check_early() {
   for (const std::string& own : own_claims_) {
     for (const std::string& path : {next_of(own), own}) {
       SHOAL_TRY(stands, disk_->exists(path));
@@ -205,7 +205,7 @@ std::optional<bool> SpoiledDisk::believed(const std::string& path) const {
 const char* name_of(LogBug bug) {
   constexpr std::array names = {"none",
                                 "answers_without_rule",
-                                "looks_before_writing",
+                                "checks_before_writing",
                                 "reads_before_claiming",
                                 "two_claims_in_one_epoch",
                                 "takes_stale_decisions",

@@ -191,7 +191,7 @@ bool LogWorld::Process::read(std::uint32_t number) {
 }
 
 bool LogWorld::Process::read_failed(std::uint32_t number, const Error& why) {
-  const bool is_lost = owner_->log().look(log_shard(number)).has_value();
+  const bool is_lost = owner_->log().check_fence(log_shard(number)).has_value();
   if (!is_lost && why.code == ErrorCode::refused) {
     oracle(number).breach("what counts cannot be read in epoch " + std::to_string(shards_[number].epoch) +
                           ": " + why.message);
@@ -270,7 +270,7 @@ bool LogWorld::Process::settle_blind(const CommitOutcome& outcome) {
   std::erase_if(seen.committed, [&](const Committed& committed) {
     const std::uint32_t number = committed.shard.shard.value;
     if (!owner_->log().owns(committed.shard, committed.epoch)) return false;  // it is closed
-    if (!owner_->log().look(committed.shard)) return false;
+    if (!owner_->log().check_fence(committed.shard)) return false;
     lost(number);
     return true;
   });

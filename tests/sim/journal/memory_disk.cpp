@@ -284,22 +284,22 @@ void MemoryDisk::kill(std::uint32_t process) {
 }
 
 MemoryDisk MemoryDisk::after_power_failure(Unsynced unsynced, const Draw& draw) const {
-  const auto is_kept = [&] {
-    return unsynced == Unsynced::is_kept || (unsynced == Unsynced::is_drawn && draw(2) == 0);
+  const auto is_retained = [&] {
+    return unsynced == Unsynced::is_retained || (unsynced == Unsynced::is_drawn && draw(2) == 0);
   };
   const std::lock_guard lock(*mutex_);
   MemoryDisk left;
   left.directories_ = synced_directories_;
   for (const std::string& name : directories_) {
-    if (left.directories_.contains(directory_of(name)) && is_kept()) left.directories_.insert(name);
+    if (left.directories_.contains(directory_of(name)) && is_retained()) left.directories_.insert(name);
   }
   Names names = synced_names_;
   for (const auto& [name, inode] : synced_names_) {
     const auto now = names_.find(name);
-    if ((now == names_.end() || now->second != inode) && is_kept()) names.erase(name);
+    if ((now == names_.end() || now->second != inode) && is_retained()) names.erase(name);
   }
   for (const auto& [name, inode] : names_) {
-    if (!names.contains(name) && is_kept()) names.emplace(name, inode);
+    if (!names.contains(name) && is_retained()) names.emplace(name, inode);
   }
   std::map<const Inode*, std::shared_ptr<Inode>> copies;
   for (const auto& [name, inode] : names) {
@@ -309,7 +309,7 @@ MemoryDisk MemoryDisk::after_power_failure(Unsynced unsynced, const Draw& draw) 
       copy = std::make_shared<Inode>();
       copy->bytes = inode->synced;
       for (const std::uint64_t sector : inode->dirty) {
-        if (is_kept()) copy_sector(inode->bytes, copy->bytes, sector);
+        if (is_retained()) copy_sector(inode->bytes, copy->bytes, sector);
       }
       copy->synced = copy->bytes;
     }

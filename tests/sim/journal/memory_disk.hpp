@@ -70,7 +70,7 @@ class MemoryDisk {
   void kill(std::uint32_t process);
 
   // What is there after a power failure at this moment.
-  enum class Unsynced : std::uint8_t { is_lost, is_kept, is_drawn };
+  enum class Unsynced : std::uint8_t { is_lost, is_retained, is_drawn };
   MemoryDisk after_power_failure(Unsynced unsynced, const Draw& draw) const;
 
   // What the process has been told by all its calls, and by whoever else says so: it is what came of that.

@@ -39,7 +39,7 @@ TEST_P(BugInInterleavingsTest, IsCaught) {
 
 // The others take a crash, or more than two owners do in a short story.
 INSTANTIATE_TEST_SUITE_P(Planted, BugInInterleavingsTest,
-                         testing::Values(LogBug::answers_without_rule, LogBug::looks_before_writing,
+                         testing::Values(LogBug::answers_without_rule, LogBug::checks_before_writing,
                                          LogBug::reads_before_claiming, LogBug::two_claims_in_one_epoch,
                                          LogBug::second_batch_first),
                          name_of_param);

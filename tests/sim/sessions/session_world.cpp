@@ -120,7 +120,7 @@ class SessionWorld {
       const Connection& connection = connections_[index];
       const bool is_current = hosts_[connection.from]->ways[connection.to].connection == &connection;
       if (!connection.forth.frames.empty() && one_in(is_current ? 4 : 40)) listen(index);
-      if (!connection.back.frames.empty() && one_in(is_current ? 4 : 40)) hear(connections_[index]);
+      if (!connection.back.frames.empty() && one_in(is_current ? 4 : 40)) receive_reply(connections_[index]);
     }
     if (way.connection != nullptr) harm(way);
     if (one_in(400)) start(from);
@@ -157,7 +157,7 @@ class SessionWorld {
     }
     for (std::size_t index = 0; index < connections_.size(); ++index) {
       while (!connections_[index].forth.frames.empty()) listen(index);
-      while (!connections_[index].back.frames.empty()) hear(connections_[index]);
+      while (!connections_[index].back.frames.empty()) receive_reply(connections_[index]);
     }
   }
 
@@ -218,7 +218,7 @@ class SessionWorld {
     for (const std::string_view piece : pieces) frame += piece;
     Batch batch = Batch::decode(std::move(frame)).value();
     const FrameNumber count{++connection.frame_count[index_of(batch.channel())]};
-    if (bug_ == SessionBug::numbered_anew) batch.set_number(count);
+    if (bug_ == SessionBug::renumbered) batch.set_number(count);
     for (const std::string_view text : batch) {
       Message& message = messages_[serial_of(text)];
       if (message.carrier == nullptr) message.carrier = &connection;
@@ -232,11 +232,11 @@ class SessionWorld {
     if (bug_ != SessionBug::no_reminder) way.connection->forth.put(encode(Reminder{}));
   }
 
-  void hear(Connection& connection) {
+  void receive_reply(Connection& connection) {
     Greeting greeting = decode_greeting(connection.back.take()).value();
     Way& way = hosts_[connection.from]->ways[connection.to];
     const auto* acknowledgement = std::get_if<Acknowledgement>(&greeting);
-    const bool is_misheard = bug_ == SessionBug::former_connection_heard && acknowledgement != nullptr;
+    const bool is_misheard = bug_ == SessionBug::former_connection_accepted && acknowledgement != nullptr;
     if (way.connection != &connection && !is_misheard) return;
     if (auto* welcome = std::get_if<Welcome>(&greeting)) {
       if (way.first_answer == Uid{}) way.first_answer = welcome->from.uid;

@@ -29,13 +29,13 @@ bool is_caught(SessionBug bug) {
 }
 
 TEST(SessionWorldTest, EveryPlantedBugIsCaught) {
-  EXPECT_TRUE(is_caught(SessionBug::numbered_anew));
+  EXPECT_TRUE(is_caught(SessionBug::renumbered));
   EXPECT_TRUE(is_caught(SessionBug::capacity_lost_with_a_break));
   EXPECT_TRUE(is_caught(SessionBug::acknowledged_on_arrival));
   EXPECT_TRUE(is_caught(SessionBug::no_reminder));
   EXPECT_TRUE(is_caught(SessionBug::restart_unseen));
   EXPECT_TRUE(is_caught(SessionBug::addressee_ignored));
-  EXPECT_TRUE(is_caught(SessionBug::former_connection_heard));
+  EXPECT_TRUE(is_caught(SessionBug::former_connection_accepted));
   EXPECT_TRUE(is_caught(SessionBug::session_forgotten));
 }
 

@@ -93,9 +93,9 @@ class DeploymentWorld final : private Companion {
         follow(node, deployment.version, 1 + static_cast<std::int64_t>(random_.below(2'000)));
     }
     // Within one step the table may have moved on after the order.
-    for (const sharding::ShardCommand& order : outputs.shards) {
-      if (order.kind != sharding::ShardCommand::Kind::open) continue;
-      const sharding::DeploymentVersion& followed = member.followed.at(order.key.type);
+    for (const sharding::ShardCommand& command : outputs.shards) {
+      if (command.kind != sharding::ShardCommand::Kind::open) continue;
+      const sharding::DeploymentVersion& followed = member.followed.at(command.key.type);
       const auto decided = decided_at_.find({followed.module, table.deployment_number(followed.module)});
       hosts_.expect(followed.number >= table.deployment_number(followed.module) ||
                         (decided != decided_at_.end() && decided->second == table.version()),
@@ -128,7 +128,7 @@ class DeploymentWorld final : private Companion {
 template <Journal journal>
 Outcome run_deployments(std::uint64_t seed, ShardingBug bug) {
   cluster::Random random(seed);
-  DeploymentWorld deployments(patient(setup_of(3 + random.below(4), journal, seed, bug)), random);
+  DeploymentWorld deployments(with_long_timeouts(setup_of(3 + random.below(4), journal, seed, bug)), random);
   ShardingWorld& hosts = deployments.hosts();
   Faults faults(hosts, random);
   const auto operate = [&](std::int64_t pause_ms_max) {

@@ -4,13 +4,13 @@
 
 namespace shoal::sim::shards {
 
-Setup patient(Setup setup) {
+Setup with_long_timeouts(Setup setup) {
   setup.world.membership.join.seed_timeout_ms = 30'000;
   return setup;
 }
 
 Faults::Faults(ShardingWorld& hosts, cluster::Random& random) : hosts_(hosts), random_(random) {
-  for (std::size_t node = 0; node < nodes_; ++node) mend(node);
+  for (std::size_t node = 0; node < nodes_; ++node) repair(node);
 }
 
 std::int64_t Faults::draw(std::int64_t bound) {
@@ -32,7 +32,7 @@ void Faults::strike() {
   strike(random_.below(3) == 0 && world_.running() > 0 ? hosts_.coordinator() : random_.below(nodes_));
 }
 
-void Faults::mend(std::size_t node) {
+void Faults::repair(std::size_t node) {
   hosts_.machine(node) = {.lanes = static_cast<std::uint32_t>(1 + draw(4))};
 }
 
@@ -47,7 +47,7 @@ void Faults::start_ended() {
 void Faults::heal() {
   world_.heal();
   for (std::size_t node = 0; node < nodes_; ++node) {
-    mend(node);
+    repair(node);
     hosts_.offer(node, sharding::types_max);
   }
   const auto has_settled = [&] {

@@ -11,7 +11,7 @@
 namespace shoal::sim::shards {
 
 // The first seed must not begin a second cluster because a member is paused, or its answers are lost.
-Setup patient(Setup setup);
+Setup with_long_timeouts(Setup setup);
 
 class Faults {
  public:
@@ -26,7 +26,7 @@ class Faults {
   void start_ended();
 
  private:
-  void mend(std::size_t node);
+  void repair(std::size_t node);
   std::string states();
   void strike(std::size_t node);
   void down_one();

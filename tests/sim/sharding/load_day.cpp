@@ -20,7 +20,7 @@ constexpr std::uint32_t day_keys = 1'000'000;
 constexpr double all_work_us = 10'000'000;
 constexpr int day_minutes = 24 * 60;
 constexpr int minutes_of_ranks = 4 * 60;
-constexpr int looks_a_minute = 12;
+constexpr int checks_a_minute = 12;
 
 Setup setup_of_day(std::uint64_t seed) {
   Setup setup;
@@ -67,8 +67,8 @@ class LoadDay final : private Companion {
       work_us_[shard] = static_cast<std::uint32_t>(all_work_us * shares_[shard] * noise);
     }
     std::vector<double> work(day_hosts);
-    for (int look = 0; look < looks_a_minute; ++look) {
-      hosts_.world().run_for(60'000 / looks_a_minute);
+    for (int check = 0; check < checks_a_minute; ++check) {
+      hosts_.world().run_for(60'000 / checks_a_minute);
       for (std::size_t node = 0; node < day_hosts; ++node) {
         for (const auto& [key, shard] : hosts_.shards(node)) work[node] += work_us_[key.shard.value];
       }

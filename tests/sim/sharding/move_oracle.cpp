@@ -87,7 +87,7 @@ std::string MoveOracle::judge(const Change& change) {
   if (has_balanced && under_way > facts_.config().moves_max) {
     return std::to_string(under_way) + " shards move for balance at a time";
   }
-  return judge_followers(change);
+  return judge_colocated(change);
 }
 
 // The cause that a record names must be true.
@@ -126,12 +126,12 @@ std::string MoveOracle::judge_balance(const Change& change, ShardKey key, const 
       return "while " + member.profile->name + " joins, leaves or is unreachable";
     }
   }
-  const auto rest = rests_.find(key);
+  const auto cooldown = cooldowns_.find(key);
 
-  const bool rests = rest != rests_.end() && !facts_.may_offers_differ(change.node) &&
-                     rest->second.member_events == facts_.now(change.node).member_events &&
-                     facts_.is_within(change.node, rest->second, facts_.config().rest_ms);
-  if (rests) return "before its rest is over";
+  const bool is_in_cooldown = cooldown != cooldowns_.end() && !facts_.may_offers_differ(change.node) &&
+                     cooldown->second.member_events == facts_.now(change.node).member_events &&
+                     facts_.is_within(change.node, cooldown->second, facts_.config().cooldown_ms);
+  if (is_in_cooldown) return "before its rest is over";
   const std::string to = facts_.name_of(home.owner.member);
   if (std::string promise = requests_.promise_against(change, key, to); !promise.empty()) return promise;
   return is_desired(change, key, to) ? "" : "though its strategy does not want that";
@@ -149,40 +149,40 @@ bool MoveOracle::is_desired(const Change& change, ShardKey key, const std::strin
 }
 
 // A shard that was with its leader goes with it, unless a person has put it there.
-std::string MoveOracle::judge_followers(const Change& change) const {
+std::string MoveOracle::judge_colocated(const Change& change) const {
   for (const auto& [number, type] : change.before.types()) {
-    const std::optional<TypeNumber> leader = leader_of(change.before, number);
-    if (!leader || leader != leader_of(change.after, number)) continue;
+    const std::optional<TypeNumber> anchor = leader_of(change.before, number);
+    if (!anchor || anchor != leader_of(change.after, number)) continue;
     for (const auto& [key, home] : change.update.homes) {
-      if (key.type != *leader || home.cause != Cause::balance) continue;
-      const ShardKey follower{number, key.shard};
+      if (key.type != *anchor || home.cause != Cause::balance) continue;
+      const ShardKey colocated{number, key.shard};
 
-      const Home* now = change.after.find(follower);
+      const Home* now = change.after.find(colocated);
       const ShardingOracle& oracle = facts_.hosts().oracle();
       const Home& was = type.homes[key.shard.value];
-      const bool is_held = change.after.pins().contains(follower) ||
-                           (was.rests_among == 0 && was.rests_until_ms > facts_.wall_ms(change.node));
+      const bool is_held = change.after.pins().contains(colocated) ||
+                           (was.cooldown_members == 0 && was.cooldown_until_ms > facts_.wall_ms(change.node));
       const bool may_go = !is_held && !oracle.has_withdrawn_types(home.owner.member) &&
                           !oracle.has_withdrawn_types(was.owner.member);
       if (moves_from(change, key, home) == was.owner.member && may_go && now != nullptr &&
           now->owner.member != home.owner.member) {
-        return text_of(follower) + " is left behind by its leader";
+        return text_of(colocated) + " is left behind by its leader";
       }
     }
   }
   return "";
 }
 
-void MoveOracle::counts(const Change& change, const Moment& decided) {
+void MoveOracle::on_committed(const Change& change, const Moment& decided) {
   for (const auto& [key, home] : change.update.homes) {
     if (!moves_from(change, key, home)) continue;
-    rests_.erase(key);
-    if (home.cause == Cause::balance || home.cause == Cause::manual) rests_[key] = decided;
+    cooldowns_.erase(key);
+    if (home.cause == Cause::balance || home.cause == Cause::manual) cooldowns_[key] = decided;
     if (home.cause == Cause::balance) under_way_[key] = home.owner;
   }
 }
 
-void MoveOracle::look_at_shards(std::size_t node) {
+void MoveOracle::check_shards(std::size_t node) {
   const RunningShards& shards = facts_.hosts().shards(node);
   std::erase_if(under_way_, [&](const auto& each) {
     const auto there = shards.find(each.first);

@@ -35,8 +35,8 @@ class MoveOracle {
   void module_loaded() { failures_.clear(); }
   // A sentence if the update breaks a rule.
   std::string judge(const Change& change);
-  void counts(const Change& change, const Moment& decided);
-  void look_at_shards(std::size_t node);
+  void on_committed(const Change& change, const Moment& decided);
+  void check_shards(std::size_t node);
 
  private:
   struct Failure {
@@ -47,7 +47,7 @@ class MoveOracle {
 
   std::string judge(const Change& change, ShardKey key, const sharding::Home& home) const;
   std::string judge_balance(const Change& change, ShardKey key, const sharding::Home& home) const;
-  std::string judge_followers(const Change& change) const;
+  std::string judge_colocated(const Change& change) const;
   bool is_desired(const Change& change, ShardKey key, const std::string& to) const;
   bool may_have_all(std::size_t node, const std::string& host) const;
   std::vector<Uid> active_members(std::size_t node) const;
@@ -57,7 +57,7 @@ class MoveOracle {
   const RequestOracle& requests_;
   std::map<std::pair<Uid, TypeNumber>, std::vector<DesiredMove>> desired_moves_;
   std::map<std::pair<Uid, TypeNumber>, Failure> failures_;  // the last
-  std::map<ShardKey, Moment> rests_;
+  std::map<ShardKey, Moment> cooldowns_;
   std::map<ShardKey, sharding::Owner> under_way_;  // for balance, and not open yet
 };
 

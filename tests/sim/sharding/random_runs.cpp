@@ -10,7 +10,7 @@ namespace {
 template <Journal journal>
 Outcome run_episodes(std::uint64_t seed, ShardingBug bug) {
   cluster::Random random(seed);
-  ShardingWorld hosts(patient(setup_of(3 + random.below(5), journal, seed, bug)));
+  ShardingWorld hosts(with_long_timeouts(setup_of(3 + random.below(5), journal, seed, bug)));
   World& world = hosts.world();
   Faults faults(hosts, random);
   for (int episode = 0; episode < 4 && hosts.outcome().breaches.empty(); ++episode) {

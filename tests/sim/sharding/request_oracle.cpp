@@ -58,7 +58,7 @@ void RequestOracle::requested(std::size_t node, sharding::RequestId id, const sh
   if (!only_reads(request)) applied_.clear();
 }
 
-void RequestOracle::counts(std::size_t node, const Table& table) {
+void RequestOracle::on_committed(std::size_t node, const Table& table) {
   for (auto& [id, open] : open_) {
     if (facts_.config().has_journal || open.node == node) open.tables.push_back(table);
   }

@@ -24,7 +24,7 @@ class RequestOracle {
   void requested(std::size_t node, sharding::RequestId id, const sharding::Request& request, Table table);
   void replied(std::size_t node, const sharding::Replied& replied);
   // A table of this host has begun to count.
-  void counts(std::size_t node, const Table& table);
+  void on_committed(std::size_t node, const Table& table);
   // A sentence if a pin, a strategy or a pause changes without a reason.
   std::string judge(const Change& change);
   // A host has loaded a module. A new version of a strategy ends the plans that were applied.

@@ -14,7 +14,7 @@ const char* name_of(ShardingBug bug) {
       "told_before_it_counts",
       "log_does_not_fence",
       "older_table_believed",
-      "minority_takes_over",
+      "minority_coordinates",
       "former_owner_ignored",
       "open_before_it_is_read",
       "closed_before_it_has",
@@ -27,16 +27,16 @@ const char* name_of(ShardingBug bug) {
       "reports_not_repeated",
       "reports_without_shards",
       "state_version_overstated",
-      "first_handover_kept",
+      "first_handover_retained",
       "old_view_carried_out",
       "pin_overwritten",
-      "leaving_host_counted",
-      "moving_load_counted_twice",
+      "leaving_host_included",
+      "moving_load_added_twice",
       "fallback_evens_out",
       "one_file_decides",
       "pause_without_end",
-      "rest_forgotten",
-      "follower_left_behind",
+      "cooldown_forgotten",
+      "colocated_left_behind",
       "killed_answer_taken",
       "deployments_not_read",
       "deployments_not_awaited",
@@ -57,7 +57,7 @@ sharding::MembersView Spoiler::view_of(const cluster::Membership& membership,
       if (member.state != cluster::MemberState::down) spoiled_members_.merge({member, 0}, 0);
     }
   }
-  const bool sees_no_leave = bug_ == ShardingBug::leaving_host_counted;
+  const bool sees_no_leave = bug_ == ShardingBug::leaving_host_included;
   if (sees_no_leave) {
     spoiled_members_ = cluster::MemberTable(0);
     for (cluster::Member member : membership.table().members()) {
@@ -68,7 +68,7 @@ sharding::MembersView Spoiler::view_of(const cluster::Membership& membership,
   return {is_deaf || sees_no_leave ? spoiled_members_ : membership.table(),
           events,
           membership.agreement().is_acknowledged(),
-          bug_ == ShardingBug::minority_takes_over || membership.would_go_on(),
+          bug_ == ShardingBug::minority_coordinates || membership.would_go_on(),
           membership.stable_after_ms(),
           bug_ == ShardingBug::margin_left_out ? 0 : membership.removal_margin_ms()};
 }
@@ -86,7 +86,7 @@ bool Spoiler::spoil_sent(sharding::Message& message) {
   return bug_ != ShardingBug::gap_not_mended || !std::holds_alternative<sharding::TableWanted>(message);
 }
 
-void Spoiler::spoil_heard(sharding::Message& message, const sharding::HomeTable& table) {
+void Spoiler::spoil_received(sharding::Message& message, const sharding::HomeTable& table) {
   spoil_for_strategies(message, table);
   auto* heartbeat = std::get_if<sharding::Heartbeat>(&message);
   if (heartbeat != nullptr && bug_ == ShardingBug::reports_not_repeated) {
@@ -112,7 +112,7 @@ void Spoiler::spoil_for_strategies(sharding::Message& message, const sharding::H
     report->files = own_files_;
   }
   auto* loads = std::get_if<sharding::Loads>(&message);
-  if (loads != nullptr && bug_ == ShardingBug::moving_load_counted_twice) {
+  if (loads != nullptr && bug_ == ShardingBug::moving_load_added_twice) {
     for (sharding::ShardLoad& shard : loads->shards) {
       const sharding::Home* home = table.find(shard.key);
       const bool has_moved = home != nullptr && home->cause != sharding::Cause::first;
@@ -120,7 +120,7 @@ void Spoiler::spoil_for_strategies(sharding::Message& message, const sharding::H
     }
   }
   auto* update = std::get_if<sharding::Update>(&message);
-  if (update != nullptr && bug_ == ShardingBug::follower_left_behind && !update->is_whole()) {
+  if (update != nullptr && bug_ == ShardingBug::colocated_left_behind && !update->is_whole()) {
     std::erase_if(update->homes, [](const sharding::HomeRecord& record) {
       return record.home.cause == sharding::Cause::follows;
     });
@@ -128,7 +128,7 @@ void Spoiler::spoil_for_strategies(sharding::Message& message, const sharding::H
 }
 
 std::vector<std::string> Spoiler::spoil_read(std::vector<std::string> records) const {
-  if (bug_ != ShardingBug::pin_overwritten && bug_ != ShardingBug::rest_forgotten &&
+  if (bug_ != ShardingBug::pin_overwritten && bug_ != ShardingBug::cooldown_forgotten &&
       bug_ != ShardingBug::deployments_not_read)
     return records;
   for (std::string& record : records) {
@@ -138,7 +138,7 @@ std::vector<std::string> Spoiler::spoil_read(std::vector<std::string> records) c
     } else if (bug_ == ShardingBug::deployments_not_read) {
       update.deployments.clear();
     } else {
-      for (sharding::HomeRecord& each : update.homes) each.home.rests_until_ms = 0;
+      for (sharding::HomeRecord& each : update.homes) each.home.cooldown_until_ms = 0;
     }
     record = sharding::encode(std::move(update));
   }

@@ -23,7 +23,7 @@ void ShardingOracle::decided(std::size_t node, const sharding::Update& update) {
 
 void ShardingOracle::sent(const sharding::Message& message, const RunningShards& shards) {
   const auto* update = std::get_if<sharding::Update>(&message);
-  if (update != nullptr && config_.has_journal && !counted_.contains(update->version)) {
+  if (update != nullptr && config_.has_journal && !committed_.contains(update->version)) {
     breach("a decision is told that does not count");
   }
   const auto* report = std::get_if<sharding::Report>(&message);
@@ -36,7 +36,7 @@ void ShardingOracle::sent(const sharding::Message& message, const RunningShards&
   }
 }
 
-void ShardingOracle::look_at(std::span<const cluster::MemberEvent> events) {
+void ShardingOracle::inspect(std::span<const cluster::MemberEvent> events) {
   member_events_ += events.size();
   for (const cluster::MemberEvent& event : events) {
     if (event.kind == cluster::MemberEvent::Kind::unreachable || event.state == cluster::MemberState::down) {
@@ -45,26 +45,26 @@ void ShardingOracle::look_at(std::span<const cluster::MemberEvent> events) {
   }
 }
 
-void ShardingOracle::opens_beside(const sharding::ShardCommand& order, const sharding::TypeSpec& spec,
+void ShardingOracle::opens_beside(const sharding::ShardCommand& command, const sharding::TypeSpec& spec,
                                   Uid other) {
-  if (!spec.has_log()) return breach(text_of(order.key) + " has no log and runs on two hosts");
-  const auto told = told_to_close_ms_.find({order.key, other});
+  if (!spec.has_log()) return breach(text_of(command.key) + " has no log and runs on two hosts");
+  const auto told = told_to_close_ms_.find({command.key, other});
   const bool is_overdue =
       told != told_to_close_ms_.end() &&
       world_.now_ms() - told->second + jumped_ms_ - forgotten_jumps_ms_ >= config_.handover_timeout_ms;
   if (!is_overdue && !suspected_.contains(other)) {
-    breach(text_of(order.key) + " is taken from a host that answers and has had no time to close it");
+    breach(text_of(command.key) + " is taken from a host that answers and has had no time to close it");
   }
 }
 
-void ShardingOracle::opens(Uid host, const sharding::ShardCommand& order) {
+void ShardingOracle::opens(Uid host, const sharding::ShardCommand& command) {
   // Without a log, a cluster that begins anew counts its decisions anew.
-  if (config_.has_journal && owners_.try_emplace({order.key, order.decision}, host).first->second != host) {
-    breach("one decision gives " + text_of(order.key) + " to two hosts");
+  if (config_.has_journal && owners_.try_emplace({command.key, command.decision}, host).first->second != host) {
+    breach("one decision gives " + text_of(command.key) + " to two hosts");
   }
-  const auto last = handovers_.find(order.key);
-  if (!order.handover.empty() && (last == handovers_.end() || last->second != order.handover)) {
-    breach(text_of(order.key) + " opens with a handover that is not the last");
+  const auto last = handovers_.find(command.key);
+  if (!command.handover.empty() && (last == handovers_.end() || last->second != command.handover)) {
+    breach(text_of(command.key) + " opens with a handover that is not the last");
   }
   if (last != handovers_.end()) handovers_.erase(last);
 }

@@ -37,12 +37,12 @@ class ShardingOracle {
   // The coordinator hands it to its log; without a log, it tells it.
   void decided(std::size_t node, const sharding::Update& update);
   // It stands in the log, and no newer claim stands before it.
-  void counts(const sharding::Update& update) { counted_.insert(update.version); }
+  void on_committed(const sharding::Update& update) { committed_.insert(update.version); }
   void sent(const sharding::Message& message, const RunningShards& shards);
-  void look_at(std::span<const cluster::MemberEvent> events);
+  void inspect(std::span<const cluster::MemberEvent> events);
   // The host begins to open a shard while `other` has it, and no log has fenced that one.
-  void opens_beside(const sharding::ShardCommand& order, const sharding::TypeSpec& spec, Uid other);
-  void opens(Uid host, const sharding::ShardCommand& order);
+  void opens_beside(const sharding::ShardCommand& command, const sharding::TypeSpec& spec, Uid other);
+  void opens(Uid host, const sharding::ShardCommand& command);
   void closed(ShardKey key, std::string handover) { handovers_[key] = std::move(handover); }
   // After a jump, a host's time limits are over early.
   void clock_jumped(std::int64_t ahead_ms) { jumped_ms_ += ahead_ms; }
@@ -58,7 +58,7 @@ class ShardingOracle {
  private:
   World& world_;
   const sharding::Config& config_;
-  std::set<Decision> counted_;
+  std::set<Decision> committed_;
   std::map<std::pair<ShardKey, Decision>, Uid> owners_;
   std::map<std::pair<ShardKey, Uid>, std::int64_t> told_to_close_ms_;
   std::map<ShardKey, std::string> handovers_;  // of the last closing, until the shard opens again

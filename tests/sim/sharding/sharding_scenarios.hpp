@@ -56,7 +56,7 @@ inline Setup strategy_setup_of(std::size_t nodes, Journal journal, std::uint64_t
       setup.types.front(), {"leader", 16, durability, "crc32"}, {"follower", 16, durability, "crc32"}};
   setup.sharding.moves_max = 3;
   setup.sharding.plan_interval_ms = 10'000;
-  setup.sharding.rest_ms = 30'000;
+  setup.sharding.cooldown_ms = 30'000;
   return setup;
 }
 

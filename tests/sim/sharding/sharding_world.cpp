@@ -68,7 +68,7 @@ void ShardingWorld::receive(std::size_t node, Uid from, const std::string& bytes
   timed(counts_.work, [&] {
     auto message = sharding::decode(bytes);
     SHOAL_ASSERT(message.has_value());
-    host.spoiler.spoil_heard(message.value(), host.sharding->table());
+    host.spoiler.spoil_received(message.value(), host.sharding->table());
     const Result<void> taken = host.sharding->receive(from, message.value(), world_.clock_ms(node));
     if (!taken) oracle_.breach(taken.error().message);
   });
@@ -80,7 +80,7 @@ void ShardingWorld::step(std::size_t node, std::span<const cluster::MemberEvent>
   const std::int64_t now_ms = world_.clock_ms(node);
   const std::pair view{membership.table().content(), membership.agreement().is_acknowledged()};
   if (std::exchange(host.view, view) != view || !events.empty()) {
-    oracle_.look_at(events);
+    oracle_.inspect(events);
     timed(counts_.work, [&] { host.sharding->follow(host.spoiler.view_of(membership, events), now_ms); });
     host.has_input = true;
   }
@@ -94,10 +94,10 @@ void ShardingWorld::step(std::size_t node, std::span<const cluster::MemberEvent>
       companion_ == nullptr ? static_cast<std::uint64_t>(world_.now_ms()) : companion_->wall_ms(node);
   timed(counts_.work, [&] { host.sharding->step({now_ms, wall_ms}, outputs); });
   for (sharding::Send& each : outputs.sends) send(node, each);
-  for (const LogCommand& order : outputs.log) obey(node, order);
-  for (const ShardCommand& order : outputs.shards) {
-    world_.trace(order.key.shard.value ^ order.decision.number << 20);
-    order.kind == ShardCommand::Kind::open ? open(node, order) : close(node, order.key);
+  for (const LogCommand& command : outputs.log) obey(node, command);
+  for (const ShardCommand& command : outputs.shards) {
+    world_.trace(command.key.shard.value ^ command.decision.number << 20);
+    command.kind == ShardCommand::Kind::open ? open(node, command) : close(node, command.key);
   }
   if (companion_ != nullptr) companion_->carry_out(node, outputs);
   host.wakeup_ms = host.has_input ? now_ms : host.sharding->wakeup_ms();
@@ -155,14 +155,14 @@ void ShardingWorld::decided(std::size_t node, const sharding::Update& update) {
 }
 
 // An order takes effect after some time, and its answer comes after some more.
-void ShardingWorld::obey(std::size_t node, const LogCommand& order) {
+void ShardingWorld::obey(std::size_t node, const LogCommand& command) {
   Host& host = hosts_[node];
-  if (order.kind == LogCommand::Kind::release) {
+  if (command.kind == LogCommand::Kind::release) {
     host.appending.reset();
     return;
   }
-  const sharding::Attempt attempt = order.attempt;
-  if (order.kind == LogCommand::Kind::claim) {
+  const sharding::Attempt attempt = command.attempt;
+  if (command.kind == LogCommand::Kind::claim) {
     host.attempt = attempt;
     return later(node, host.machine.log_ms, [this, &host, node, attempt] {
       host.log_epoch = ++log_epoch_;
@@ -172,24 +172,24 @@ void ShardingWorld::obey(std::size_t node, const LogCommand& order) {
       });
     });
   }
-  if (order.kind == LogCommand::Kind::append) {
-    const sharding::Update update = update_of(order.records.front());
+  if (command.kind == LogCommand::Kind::append) {
+    const sharding::Update update = update_of(command.records.front());
     decided(node, update);
     if (!update.homes.empty()) ++counts_.updates;
   }
-  host.appending = order;
+  host.appending = command;
   const bool is_early = has(ShardingBug::told_before_commit);
   if (is_early) later(node, 0, [&host, attempt] { host.sharding->log_committed(attempt); });
-  later(node, host.machine.log_ms, [this, &host, node, order, is_early, epoch = host.log_epoch] {
-    const bool counts = epoch == host.log_epoch && write(node, order);
-    later(node, 2, [&host, attempt = order.attempt, counts, is_early] {
+  later(node, host.machine.log_ms, [this, &host, node, command, is_early, epoch = host.log_epoch] {
+    const bool counts = epoch == host.log_epoch && write(node, command);
+    later(node, 2, [&host, attempt = command.attempt, counts, is_early] {
       if (!counts) return host.sharding->log_lost(attempt, "a newer claim stands");
       if (!is_early) host.sharding->log_committed(attempt);
     });
   });
 }
 
-bool ShardingWorld::write(std::size_t node, const LogCommand& order) {
+bool ShardingWorld::write(std::size_t node, const LogCommand& command) {
   Host& host = hosts_[node];
   host.appending.reset();
   const bool counts = host.log_epoch == log_epoch_;
@@ -197,43 +197,43 @@ bool ShardingWorld::write(std::size_t node, const LogCommand& order) {
     ++counts_.void_appends;
     return has(ShardingBug::log_does_not_fence);
   }
-  if (order.kind == LogCommand::Kind::checkpoint) {
+  if (command.kind == LogCommand::Kind::checkpoint) {
     ++counts_.checkpoints;
     log_.clear();
   }
-  log_.insert(log_.end(), order.records.begin(), order.records.end());
-  oracle_.counts(update_of(order.records.front()));
-  if (companion_ != nullptr) companion_->written(node, order);
+  log_.insert(log_.end(), command.records.begin(), command.records.end());
+  oracle_.on_committed(update_of(command.records.front()));
+  if (companion_ != nullptr) companion_->written(node, command);
   return true;
 }
 
 void ShardingWorld::crash(std::size_t node) {
-  const auto order = hosts_[node].appending;
-  if (order && world_.is_running(node) && random_.below(2) == 0) write(node, *order);
+  const auto command = hosts_[node].appending;
+  if (command && world_.is_running(node) && random_.below(2) == 0) write(node, *command);
   world_.crash(node);
 }
 
-void ShardingWorld::open(std::size_t node, const ShardCommand& order) {
+void ShardingWorld::open(std::size_t node, const ShardCommand& command) {
   Host& host = hosts_[node];
-  const ShardKey key = order.key;
+  const ShardKey key = command.key;
   const sharding::TypeSpec& spec = setup_.types[key.type.value];
   for (std::size_t other = 0; other < hosts_.size(); ++other) {
     const auto there = hosts_[other].shards.find(key);
     if (there == hosts_[other].shards.end() || !world_.is_running(other)) continue;
     if (other == node) return oracle_.breach(text_of(key) + " opens on a host that still has it");
     const Decision claimed = shard_logs_[key].decision;
-    const bool is_fenced = there->second.decision < claimed || order.decision < there->second.decision;
-    if (!spec.has_log() || !is_fenced) oracle_.opens_beside(order, spec, uid(other));
+    const bool is_fenced = there->second.decision < claimed || command.decision < there->second.decision;
+    if (!spec.has_log() || !is_fenced) oracle_.opens_beside(command, spec, uid(other));
   }
-  oracle_.opens(uid(node), order);
+  oracle_.opens(uid(node), command);
   ++counts_.opens;
-  if (!order.handover.empty()) ++counts_.handovers;
-  host.shards[key] = {.decision = order.decision, .opening = ++openings_, .handover = order.handover};
+  if (!command.handover.empty()) ++counts_.handovers;
+  host.shards[key] = {.decision = command.decision, .opening = ++openings_, .handover = command.handover};
   if (has(ShardingBug::open_before_it_is_read)) {
     later_for(node, key, 0, [&host, key] { host.sharding->region().opened(key); });
   }
   later_for(node, key, host.machine.log_ms,
-            [this, node, key, known = order.state_version] { claim(node, key, known); });
+            [this, node, key, known = command.state_version] { claim(node, key, known); });
 }
 
 void ShardingWorld::claim(std::size_t node, ShardKey key, std::uint32_t known_version) {
@@ -309,7 +309,7 @@ void ShardingWorld::finish_closing(std::size_t node, ShardKey key) {
   if (!setup_.types[key.type.value].has_log()) handover = "after " + std::to_string(shard.opening);
   if (!handover.empty()) oracle_.closed(key, handover);
   host.sharding->region().closed(
-      key, has(ShardingBug::first_handover_kept) && !shard.handover.empty() ? shard.handover : handover);
+      key, has(ShardingBug::first_handover_retained) && !shard.handover.empty() ? shard.handover : handover);
 }
 
 std::size_t ShardingWorld::coordinator() const {

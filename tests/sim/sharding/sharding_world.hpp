@@ -139,9 +139,9 @@ class ShardingWorld final : private Program {
   void later_for(std::size_t node, ShardKey key, std::int64_t about_ms, std::function<void()> task);
   void send(std::size_t node, sharding::Send& send);
   void decided(std::size_t node, const sharding::Update& update);
-  void obey(std::size_t node, const sharding::LogCommand& order);
-  bool write(std::size_t node, const sharding::LogCommand& order);
-  void open(std::size_t node, const sharding::ShardCommand& order);
+  void obey(std::size_t node, const sharding::LogCommand& command);
+  bool write(std::size_t node, const sharding::LogCommand& command);
+  void open(std::size_t node, const sharding::ShardCommand& command);
   void claim(std::size_t node, ShardKey key, std::uint32_t known_version);
   void fence(ShardKey key);
   void lose(std::size_t node, ShardKey key);

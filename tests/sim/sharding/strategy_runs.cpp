@@ -16,7 +16,7 @@ using sharding::PinsRequest;
 using sharding::PlanRequest;
 
 Setup drawn_setup(cluster::Random& random, Journal journal, std::uint64_t seed, ShardingBug bug) {
-  Setup setup = patient(strategy_setup_of(3 + random.below(3), journal, seed, bug));
+  Setup setup = with_long_timeouts(strategy_setup_of(3 + random.below(3), journal, seed, bug));
   setup.sharding.moves_max = 1 + static_cast<std::uint32_t>(random.below(8));
   if (random.below(2) == 0) setup.types[2].durability = sharding::Durability::none;
   if (random.below(3) == 0) setup.types.push_back({"third", 16, setup.types[1].durability, "crc32"});
@@ -48,7 +48,7 @@ class OperatorRun {
       cluster_.equip(node, {last_version_, Conduct::well, cluster_.equipment(node).files});
     }
     hosts_.expect_settled(120'000, "at the end");
-    mend_settings();
+    repair_settings();
     cluster_.expect_planned(sharding::work_window_ms + 120'000, "at the end");
     return cluster_.outcome();
   }
@@ -189,7 +189,7 @@ class OperatorRun {
 
   // Files count untried where the type has no homes, or the strategy fails for another reason. A type that
   // was away may close a circle of `with:`.
-  void mend_settings() {
+  void repair_settings() {
     world_.run_for(15'000);
     const Result<sharding::Reply> list = cluster_.await(sharding::ListRequest{});
     if (!list) return;

@@ -14,8 +14,8 @@ namespace {
 
 using sharding::Cause;
 
-constexpr TypeNumber leader{1};
-constexpr TypeNumber follower{2};
+constexpr TypeNumber anchor{1};
+constexpr TypeNumber colocated{2};
 
 // No shard rests after the first placement.
 Setup of_three(Setup setup) {
@@ -62,9 +62,9 @@ class Stage {
     const sharding::Home* home = cluster.table().find({type, ShardId{shard}});
     return home == nullptr ? "" : cluster.facts().name_of(home->owner.member);
   }
-  std::string strategy() const { return cluster.table().policy(leader).choice.strategy; }
+  std::string strategy() const { return cluster.table().policy(anchor).choice.strategy; }
   void set_file(std::size_t node, const std::string& strategy) {
-    cluster.equip(node, {.files = {{leader, {strategy}}}});
+    cluster.equip(node, {.files = {{anchor, {strategy}}}});
   }
   // Its log hangs at an append that changes no home. The members stay the same.
   void depose_coordinator() {
@@ -107,7 +107,7 @@ Outcome a_dead_hosts_shards_wait_50_ms_at_most(std::uint64_t seed, ShardingBug b
   stage.cluster.set_conduct(seed % 3 == 0 ? Conduct::slow : bad_conduct_by(seed));
   if (seed % 2 == 0) stage.cluster.request(0, sharding::PlanRequest{.type = "plain", .strategy = "hashed"});
   stage.world.run_for(50 + 15);  // for the coordinator's next look, and its log
-  for (const TypeNumber type : {leader, follower}) {
+  for (const TypeNumber type : {anchor, colocated}) {
     const auto is_dead = [&](const sharding::Home& home) { return home.owner.member == dead; };
     stage.hosts.expect(std::ranges::none_of(stage.cluster.table().find(type)->homes, is_dead), "new homes");
   }
@@ -132,7 +132,7 @@ Outcome a_failed_strategy_moves_nothing_and_is_asked_less_often(std::uint64_t se
   stage.hosts.expect(asks[first + 2].at_ms - asks[first + 1].at_ms >= 90'000, "then less often");
   stage.hosts.expect(stage.cluster.failures().size() == 3, "each failure is told");
   stage.hosts.expect(stage.listed().failure.has_value(), "the list says why");
-  const auto is_leader = [](const auto& each) { return each.first.type == leader; };
+  const auto is_leader = [](const auto& each) { return each.first.type == anchor; };
   stage.hosts.expect(std::ranges::none_of(stage.hosts.shards(3), is_leader), "the new host gets no shard");
   stage.cluster.equip(0, {.module_version = 2, .files = {}});
   return stage.end(15'000);
@@ -149,28 +149,28 @@ Outcome a_strategy_is_killed_and_asked_again(std::uint64_t seed, ShardingBug bug
   return stage.cluster.outcome();
 }
 
-Outcome pins_and_rests_outlive_the_coordinator(std::uint64_t seed, ShardingBug bug) {
+Outcome pins_and_cooldowns_outlive_the_coordinator(std::uint64_t seed, ShardingBug bug) {
   Stage stage(Journal::shared, seed, bug);
   stage.use("hashed");
   stage.cluster.expect_planned(20'000, "at first");
   const auto elsewhere = [&](std::uint32_t shard) {
-    return stage.home_of(leader, shard) == "node-1" ? "node-2" : "node-1";
+    return stage.home_of(anchor, shard) == "node-1" ? "node-2" : "node-1";
   };
   stage.pin({{3, elsewhere(3)}, {4, "node-0"}});
-  const std::string wanted = stage.home_of(leader, 5);
+  const std::string wanted = stage.home_of(anchor, 5);
   const auto moved = stage.grant<sharding::Explanation>(sharding::MoveRequest{"leader", 5, elsewhere(5)});
-  stage.hosts.expect(moved.rests_until_ms > stage.cluster.facts().wall_ms(0),
+  stage.hosts.expect(moved.cooldown_until_ms > stage.cluster.facts().wall_ms(0),
                      "a move says how long it holds");
   stage.depose_coordinator();
   stage.world.run_for(10'000);
-  stage.hosts.expect(stage.home_of(leader, 5) != wanted, "the shard rests");
+  stage.hosts.expect(stage.home_of(anchor, 5) != wanted, "the shard rests");
   stage.cluster.expect_planned(40'000, "after the rest");
   stage.world.leave(0);
   stage.cluster.expect_planned(20'000, "while a pin's host is away");
   stage.world.start(0);
   // least-shards is asked before the module, and may want its odd shard elsewhere once that has rested.
   stage.cluster.expect_planned(50'000, "when it is back");
-  stage.hosts.expect(stage.home_of(leader, 4) == "node-0", "the shard is at its pin again");
+  stage.hosts.expect(stage.home_of(anchor, 4) == "node-0", "the shard is at its pin again");
   return stage.cluster.outcome();
 }
 
@@ -194,11 +194,11 @@ Outcome a_deposed_coordinator_acknowledges_nothing(std::uint64_t seed, ShardingB
 }
 
 // elastic docs#4659
-Outcome a_pause_and_a_rest_end_though_the_clock_is_set_back(std::uint64_t seed, ShardingBug bug) {
+Outcome pause_and_cooldown_end_though_the_clock_is_set_back(std::uint64_t seed, ShardingBug bug) {
   Stage stage(journal_by(seed), seed, bug);
   stage.use("hashed");
   stage.cluster.expect_planned(20'000, "at first");
-  const std::string other = stage.home_of(leader, 5) == "node-1" ? "node-2" : "node-1";
+  const std::string other = stage.home_of(anchor, 5) == "node-1" ? "node-2" : "node-1";
   stage.grant<sharding::Explanation>(sharding::MoveRequest{"leader", 5, other});
   stage.grant<sharding::Strategies>(sharding::PauseRequest{"", 20'000});
   stage.world.run_for(5'000);
@@ -233,7 +233,7 @@ Outcome apply_moves_what_was_shown(std::uint64_t seed, ShardingBug bug) {
   for (std::size_t node = 0; node < 4; ++node) stage.hosts.machine(node).close_ms = 4'000;
   const std::uint64_t before = stage.cluster.moves(Cause::balance);
   stage.grant<sharding::Plan>(sharding::ApplyRequest{plan.number});
-  const auto is_made = [&](const auto& move) { return stage.home_of(leader, move.shard) == move.to; };
+  const auto is_made = [&](const auto& move) { return stage.home_of(anchor, move.shard) == move.to; };
   // Right after the last one the strategy is asked again.
   for (int waited_ms = 0; waited_ms < 60'000 && !std::ranges::all_of(plan.moves, is_made); ++waited_ms)
     stage.world.run_for(1);
@@ -279,7 +279,7 @@ Outcome a_later_coordinator_lacks_the_module(std::uint64_t seed, ShardingBug bug
 }
 
 // akka-core#31967, and akka-core#27367 for the host that leaves slowly
-Outcome followers_go_with_their_leaders(std::uint64_t seed, ShardingBug bug) {
+Outcome colocated_types_move_with_their_anchors(std::uint64_t seed, ShardingBug bug) {
   Stage stage(journal_by(seed), seed, bug);
   stage.use("with:leader", "follower");
   stage.expect_refusal(sharding::PlanRequest{.type = "leader", .strategy = "with:follower"}, "circle");
@@ -302,15 +302,15 @@ const std::vector<ShardingScenario>& strategy_stories() {
       {"a_failed_strategy_moves_nothing_and_is_asked_less_often",
        a_failed_strategy_moves_nothing_and_is_asked_less_often},
       {"a_strategy_is_killed_and_asked_again", a_strategy_is_killed_and_asked_again},
-      {"pins_and_rests_outlive_the_coordinator", pins_and_rests_outlive_the_coordinator},
+      {"pins_and_cooldowns_outlive_the_coordinator", pins_and_cooldowns_outlive_the_coordinator},
       {"a_deposed_coordinator_acknowledges_nothing", a_deposed_coordinator_acknowledges_nothing},
-      {"a_pause_and_a_rest_end_though_the_clock_is_set_back",
-       a_pause_and_a_rest_end_though_the_clock_is_set_back},
+      {"pause_and_cooldown_end_though_the_clock_is_set_back",
+       pause_and_cooldown_end_though_the_clock_is_set_back},
       {"a_pause_holds_through_a_join_and_a_failover", a_pause_holds_through_a_join_and_a_failover},
       {"apply_moves_what_was_shown", apply_moves_what_was_shown},
       {"files_count_when_all_agree", files_count_when_all_agree},
       {"a_later_coordinator_lacks_the_module", a_later_coordinator_lacks_the_module},
-      {"followers_go_with_their_leaders", followers_go_with_their_leaders},
+      {"colocated_types_move_with_their_anchors", colocated_types_move_with_their_anchors},
   };
   return all;
 }

@@ -23,7 +23,7 @@ RequestOracle::Table changed(const HomeTable& table, const sharding::Update& upd
   return next->apply(update) == HomeTable::Applied::changed ? next : nullptr;
 }
 
-bool has_followers(const HomeTable& table) {
+bool has_colocated(const HomeTable& table) {
   return std::ranges::any_of(table.policies(), [](const auto& each) { return each.second.choice.follows(); });
 }
 
@@ -134,7 +134,7 @@ Result<Reply> StrategyWorld::await(sharding::Request request) {
 }
 
 void StrategyWorld::carry_out(std::size_t node, sharding::Outputs& outputs) {
-  move_oracle_.look_at_shards(node);
+  move_oracle_.check_shards(node);
   // A coordinator without a log tells its first table whole, and one that is alone tells nothing.
   const Sharding& sharding = hosts_.sharding(node);
   RequestOracle::Table& table = coordinations_[node].table;
@@ -142,7 +142,7 @@ void StrategyWorld::carry_out(std::size_t node, sharding::Outputs& outputs) {
       sharding.table().version() != table->version()) {
     facts_.forget(node);
     table = std::make_shared<const HomeTable>(sharding.table());
-    request_oracle_.counts(node, table);
+    request_oracle_.on_committed(node, table);
   }
   // An ask may be older than an update of the same step, or than one that the log has yet to confirm.
   const HomeTable& own = sharding.table();
@@ -163,7 +163,7 @@ void StrategyWorld::carry_out(std::size_t node, sharding::Outputs& outputs) {
 void StrategyWorld::serve(std::size_t node, const sharding::StrategyAsk& ask, const HomeTable* table) {
   asks_.push_back({world().now_ms(), node, ask});
   // A leader's shards have the work of their followers, too.
-  if (table != nullptr && !has_followers(*table)) check_work(ask.view);
+  if (table != nullptr && !has_colocated(*table)) check_work(ask.view);
   MoveOracle::DesiredMove desired = move_oracle_.asked(node, ask, table);
   const Equipment& equipment = equipment_[node];
   const Conduct conduct = equipment.conduct;
@@ -214,7 +214,7 @@ void StrategyWorld::claimed(std::size_t node, const std::vector<std::string>& re
 // An update that the log refuses has done no harm, so its breach waits until it counts.
 void StrategyWorld::decided(std::size_t node, const sharding::Update& update) {
   Coordination& coordination = coordinations_[node];
-  move_oracle_.look_at_shards(node);
+  move_oracle_.check_shards(node);
   const bool has_log = facts_.config().has_journal;
   if (!has_log && update.base != coordination.table->version()) return;
   const RequestOracle::Table after = changed(*coordination.table, update);
@@ -226,11 +226,11 @@ void StrategyWorld::decided(std::size_t node, const sharding::Update& update) {
   if (!has_log) count(node, update);
 }
 
-void StrategyWorld::written(std::size_t node, const sharding::LogCommand& order) {
-  if (order.kind == sharding::LogCommand::Kind::append) return count(node, update_of(order.records.front()));
-  const RequestOracle::Table kept = table_of(order.records);
-  if (kept->types() != logged_->types() || kept->pins() != logged_->pins() ||
-      kept->policies() != logged_->policies()) {
+void StrategyWorld::written(std::size_t node, const sharding::LogCommand& command) {
+  if (command.kind == sharding::LogCommand::Kind::append) return count(node, update_of(command.records.front()));
+  const RequestOracle::Table retained = table_of(command.records);
+  if (retained->types() != logged_->types() || retained->pins() != logged_->pins() ||
+      retained->policies() != logged_->policies()) {
     hosts_.oracle().breach("a checkpoint changes the table");
   }
 }
@@ -241,7 +241,7 @@ void StrategyWorld::count(std::size_t node, const sharding::Update& update) {
   const RequestOracle::Table after = changed(*coordination.table, update);
   if (after == nullptr) return;
   move_oracle_.counts({node, update, *coordination.table, *after}, coordination.decided);
-  request_oracle_.counts(node, after);
+  request_oracle_.on_committed(node, after);
   for (const auto& [key, home] : update.homes) {
     const sharding::Home* before = coordination.table->find(key);
     if (before != nullptr && before->owner.member != home.owner.member) ++moves_[home.cause];

@@ -73,7 +73,7 @@ class StrategyWorld final : private Companion {
   void carry_out(std::size_t node, sharding::Outputs& outputs) override;
   void claimed(std::size_t node, const std::vector<std::string>& records) override;
   void decided(std::size_t node, const sharding::Update& update) override;
-  void written(std::size_t node, const sharding::LogCommand& order) override;
+  void written(std::size_t node, const sharding::LogCommand& command) override;
 
   void count(std::size_t node, const sharding::Update& update);
   void load(std::size_t node);

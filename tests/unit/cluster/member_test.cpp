@@ -67,16 +67,16 @@ TEST(MemberTest, StatesOnlyMoveForward) {
 }
 
 TEST(MemberTest, AHigherRefutationVoidsAccusationsAndReachability) {
-  Member accused{.profile = profile(), .state = MemberState::up, .up_number = 1, .health = {}};
-  accused.health.observers.insert(Uid{1});
-  accused.health.unreachable_through = 1;
-  EXPECT_TRUE(accused.health.is_unreachable());
-  Member refuted = accused;
+  Member suspected{.profile = profile(), .state = MemberState::up, .up_number = 1, .health = {}};
+  suspected.health.observers.insert(Uid{1});
+  suspected.health.unreachable_through = 1;
+  EXPECT_TRUE(suspected.health.is_unreachable());
+  Member refuted = suspected;
   refuted.health = {.refutation = 1, .unreachable_through = 1, .observers = {}};
-  EXPECT_TRUE(merge(accused, refuted));
-  EXPECT_FALSE(accused.health.is_suspect());
-  EXPECT_FALSE(accused.health.is_unreachable());
-  EXPECT_NE(view_hash(accused), 0U);
+  EXPECT_TRUE(merge(suspected, refuted));
+  EXPECT_FALSE(suspected.health.is_suspect());
+  EXPECT_FALSE(suspected.health.is_unreachable());
+  EXPECT_NE(view_hash(suspected), 0U);
 }
 
 TEST(MemberTest, ASuspicionAndItsRefutationLeaveTheViewAsItWas) {

@@ -93,10 +93,10 @@ TEST(ChainTest, ContradictionsAreNamed) {
 }
 
 TEST(ChainTest, AnAppendCountsWhereTheOwnClaimStandsAndTheNextDoesNot) {
-  EXPECT_TRUE(counts({false, true}));
-  EXPECT_FALSE(counts({true, true}));
-  EXPECT_FALSE(counts({false, false}));
-  EXPECT_FALSE(counts({true, false}));
+  EXPECT_TRUE(is_committed({false, true}));
+  EXPECT_FALSE(is_committed({true, true}));
+  EXPECT_FALSE(is_committed({false, false}));
+  EXPECT_FALSE(is_committed({true, false}));
 }
 
 }  // namespace

@@ -54,7 +54,7 @@ TEST(WriterTest, TheFileLogKeepsWhoOpenedTheTypeLast) {
   ASSERT_TRUE(storage->make_directory(shards_directory));
   ASSERT_TRUE(storage->make_directory(std::string(shards_directory) + "/tally"));
   auto keep = [&, number = std::uint64_t{0}](const Writer& writer, OtherTopics answer) mutable {
-    return keep_writer(*storage, "tally", writer, answer, [&number] { return ++number; }).has_value();
+    return register_writer(*storage, "tally", writer, answer, [&number] { return ++number; }).has_value();
   };
   EXPECT_EQ(read_writer(*storage, "tally").host, "");
   EXPECT_TRUE(keep(orders, OtherTopics::refuse));

@@ -19,8 +19,8 @@ class FailureDetectorTest : public testing::Test, protected DetectorActions {
     asked_about = subject;
     asked_sequence = sequence;
   }
-  void accuse(Uid subject) override {
-    accused.insert(subject);
+  void suspect(Uid subject) override {
+    suspected.insert(subject);
     add_observer(subject, Uid{1});
   }
   void declare_unreachable(Uid subject) override {
@@ -68,7 +68,7 @@ class FailureDetectorTest : public testing::Test, protected DetectorActions {
   std::set<Uid> mediators;
   Uid asked_about;
   std::uint32_t asked_sequence = 0;
-  std::set<Uid> accused;
+  std::set<Uid> suspected;
   std::set<Uid> declared;
   std::set<Uid> quarantined;
 };
@@ -76,7 +76,7 @@ class FailureDetectorTest : public testing::Test, protected DetectorActions {
 TEST_F(FailureDetectorTest, WhoAnswersIsLeftAlone) {
   add_members(5);
   run_for(60'000, {});
-  EXPECT_TRUE(accused.empty());
+  EXPECT_TRUE(suspected.empty());
   EXPECT_TRUE(mediators.empty());
   EXPECT_EQ(detector.health_factor(), 1);
   EXPECT_LT(detector.phi(Uid{2}, now_ms), 8);
@@ -89,7 +89,7 @@ TEST_F(FailureDetectorTest, ASilentOneIsAskedForThroughOthersThenAccused) {
   EXPECT_EQ(asked_about, Uid{3});
   EXPECT_LE(mediators.size(), 3U);
   EXPECT_FALSE(mediators.contains(Uid{3}));
-  EXPECT_EQ(accused, std::set<Uid>{Uid{3}});
+  EXPECT_EQ(suspected, std::set<Uid>{Uid{3}});
 }
 
 TEST_F(FailureDetectorTest, OneAccuserIsNotEnoughWhereOthersWatch) {
@@ -114,9 +114,9 @@ TEST_F(FailureDetectorTest, AClosedConnectionIsProbedAtOnceAndWaitsForTheOtherAc
   ASSERT_FALSE(pings.empty());
   EXPECT_EQ(pings.back().first, Uid{3});
   run_for(240, {Uid{3}});
-  EXPECT_TRUE(accused.empty());
+  EXPECT_TRUE(suspected.empty());
   run_for(20, {Uid{3}});
-  EXPECT_EQ(accused, std::set<Uid>{Uid{3}});
+  EXPECT_EQ(suspected, std::set<Uid>{Uid{3}});
   EXPECT_TRUE(mediators.empty());
   EXPECT_TRUE(declared.empty());
   EXPECT_EQ(detector.health_factor(), 1);
@@ -130,7 +130,7 @@ TEST_F(FailureDetectorTest, WhoAnswersAfterItsConnectionClosedHasTheUsualTime) {
   run_for(2'000, {});
   detector.connection_lost(table, Uid{3}, now_ms, *this);
   run_for(2'000, {});
-  EXPECT_TRUE(accused.empty());
+  EXPECT_TRUE(suspected.empty());
   add_observer(Uid{3}, Uid{4});
   add_observer(Uid{3}, Uid{5});
   run_for(200, {Uid{3}});
@@ -148,19 +148,19 @@ TEST_F(FailureDetectorTest, OnlyWatchersProbeWhoseConnectionClosed) {
 TEST_F(FailureDetectorTest, AnyTrafficIsLife) {
   add_members(2);
   for (int i = 0; i < 100; ++i) {
-    detector.heard(Uid{2}, now_ms);
+    detector.on_contact(Uid{2}, now_ms);
     run_for(200, {Uid{2}});
   }
-  EXPECT_TRUE(accused.empty());
+  EXPECT_TRUE(suspected.empty());
 }
 
 TEST_F(FailureDetectorTest, ASignThatComesLateTakesNothingBack) {
   add_members(2);
   while (detector.probes_under_way() == 0) run_for(1, {Uid{2}});
-  detector.heard(Uid{2}, now_ms);
-  detector.heard(Uid{2}, now_ms - 2'000);
+  detector.on_contact(Uid{2}, now_ms);
+  detector.on_contact(Uid{2}, now_ms - 2'000);
   run_for(1'000, {Uid{2}});  // the probe's deadline is over, the next one's is not
-  EXPECT_TRUE(accused.empty());
+  EXPECT_TRUE(suspected.empty());
 }
 
 TEST_F(FailureDetectorTest, ANodeThatWokeLateForgives) {
@@ -171,7 +171,7 @@ TEST_F(FailureDetectorTest, ANodeThatWokeLateForgives) {
   }
   now_ms += 60'000;
   EXPECT_TRUE(detector.tick(table, now_ms, *this));
-  EXPECT_TRUE(accused.empty());
+  EXPECT_TRUE(suspected.empty());
   EXPECT_EQ(detector.health_factor(), 2);
 }
 
@@ -192,7 +192,7 @@ TEST_F(FailureDetectorTest, OneThatIsHeardAtTimesIsNotQuarantined) {
   add_observer(Uid{2}, Uid{3});
   for (int i = 0; i < 40; ++i) {
     run_for(5'000, {Uid{2}});
-    detector.heard(Uid{2}, now_ms);
+    detector.on_contact(Uid{2}, now_ms);
   }
   EXPECT_EQ(declared, std::set<Uid>{Uid{2}});
   EXPECT_TRUE(quarantined.empty());

@@ -124,10 +124,10 @@ TEST_F(JoinerTest, AnotherIncarnationEndsTheWaitForAMemberAndVoidsItsWelcome) {
   Joiner joiner({.seeds = {"a", "b"}}, "a");
   joiner.start(0, *this);
   joiner.found_member("b", Uid{1}, 0, *this);
-  joiner.heard("b", Uid{1}, 6'000, *this);
-  joiner.heard("c", Uid{3}, 6'000, *this);
+  joiner.on_contact("b", Uid{1}, 6'000, *this);
+  joiner.on_contact("c", Uid{3}, 6'000, *this);
   EXPECT_TRUE(joiner.awaits_welcome_of(Uid{1}));
-  joiner.heard("b", Uid{2}, 6'000, *this);
+  joiner.on_contact("b", Uid{2}, 6'000, *this);
   EXPECT_EQ(asked, std::vector<std::string>(2, "b"));
   run(joiner, 6'000, 10'900);
   EXPECT_FALSE(has_formed) << "the time-out begins anew";

@@ -64,21 +64,21 @@ TEST_F(MemberEventsTest, AListenerGetsWhatIsThereAsItAsks) {
 TEST_F(MemberEventsTest, CallbacksMayRegisterAndCancel) {
   start();
   std::vector<std::uint64_t> late;
-  std::uint64_t heard = 0;
+  std::uint64_t received = 0;
   MemberEvents::Id id;
   id = events.listen_after_snapshot(
       *membership, [](const MembersSnapshot&) {},
       [&](const MemberEvent&) {
-        ++heard;
+        ++received;
         events.cancel(id);
         events.listen_after_snapshot(
             *membership, [](const MembersSnapshot&) {}, into(late));
       });
   tell_of(2);
-  EXPECT_EQ(heard, 1U);
+  EXPECT_EQ(received, 1U);
   EXPECT_TRUE(late.empty());
   tell_of(3);
-  EXPECT_EQ(heard, 1U);
+  EXPECT_EQ(received, 1U);
   EXPECT_FALSE(late.empty());
 }
 
@@ -92,14 +92,14 @@ TEST_F(MemberEventsTest, MetricsAreHeardOnceEachTheLastOnesFirst) {
   };
   say(1);
   say(2);
-  std::vector<std::uint32_t> heard;
-  const auto into_heard = [&](const NodeMetrics& metrics) { heard.push_back(metrics.shards); };
-  const MemberEvents::Id id = events.listen_to_metrics(*membership, into_heard);
-  EXPECT_EQ(heard, std::vector<std::uint32_t>{2});
+  std::vector<std::uint32_t> received;
+  const auto into_received = [&](const NodeMetrics& metrics) { received.push_back(metrics.shards); };
+  const MemberEvents::Id id = events.listen_to_metrics(*membership, into_received);
+  EXPECT_EQ(received, std::vector<std::uint32_t>{2});
   say(3);
   events.cancel(id);
   say(4);
-  EXPECT_EQ(heard, (std::vector<std::uint32_t>{2, 3}));
+  EXPECT_EQ(received, (std::vector<std::uint32_t>{2, 3}));
 }
 
 TEST_F(MemberEventsTest, UpAndRemovedRunOnceAndAtOnceWhereTheyAreOver) {

@@ -104,22 +104,22 @@ TEST(AgreementTest, NeedsEveryReachableMemberThatIsUp) {
   EXPECT_FALSE(agreement.is_agreed());
   Bits second(table.members().size());
   second.set(*table.rank_of(Uid{2}));
-  EXPECT_FALSE(agreement.hear(table.view() + 1, second)) << "of another view";
-  EXPECT_TRUE(agreement.hear(table.view(), second));
+  EXPECT_FALSE(agreement.on_acknowledged(table.view() + 1, second)) << "of another view";
+  EXPECT_TRUE(agreement.on_acknowledged(table.view(), second));
   EXPECT_TRUE(agreement.is_agreed());
 }
 
 TEST(AgreementTest, AnUnreachableMemberStandsInTheWayUntilItIsDown) {
-  const auto agreed_by_the_rest = [](MemberState state) {
+  const auto agreed_by_the_others = [](MemberState state) {
     const MemberTable table = table_of({record(1, MemberState::up, 1), unreachable(record(2, state, 2))});
     Agreement agreement;
     agreement.begin(table, 0);
     agreement.acknowledge(table, Uid{1});
     return agreement.is_agreed();
   };
-  EXPECT_FALSE(agreed_by_the_rest(MemberState::up));
-  EXPECT_FALSE(agreed_by_the_rest(MemberState::joining));
-  EXPECT_TRUE(agreed_by_the_rest(MemberState::down));
+  EXPECT_FALSE(agreed_by_the_others(MemberState::up));
+  EXPECT_FALSE(agreed_by_the_others(MemberState::joining));
+  EXPECT_TRUE(agreed_by_the_others(MemberState::down));
 }
 
 TEST(LeaderActionsTest, MovesEachStateOneStepInTheOrderOfAddresses) {

@@ -117,8 +117,8 @@ TEST_F(MembershipTest, AViewIsAgreedOnAlthoughItsFirstAcknowledgementsWereLost) 
     if (now_ms < 5'000) {
       for (Send& send : outputs.sends) send.message.acknowledged = {};
       std::erase_if(outputs.sends, [](const Send& send) { return send.message.kind == MessageKind::ping; });
-      first->heard_from(Uid{2}, now_ms);
-      second->heard_from(Uid{1}, now_ms);
+      first->on_traffic(Uid{2}, now_ms);
+      second->on_traffic(Uid{1}, now_ms);
     }
     exchange(*first, *second, now_ms);
   }
@@ -188,7 +188,7 @@ TEST_F(MembershipTest, AnExitingNodeEndsWhenItsSideLoses) {
   for (std::int64_t now_ms = 100; now_ms <= 20'000; now_ms += 100) {
     ASSERT_FALSE(first->is_over()) << now_ms;
     if (now_ms == 19'000) first->leave(Uid{1}, now_ms, outputs);
-    first->heard_from(Uid{2}, now_ms);
+    first->on_traffic(Uid{2}, now_ms);
     first->tick(now_ms, outputs);
   }
   ASSERT_TRUE(outputs.stop.has_value());

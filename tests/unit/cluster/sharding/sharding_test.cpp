@@ -28,11 +28,11 @@ class ShardingTest : public testing::Test {
       Outputs outputs;
       host_.step({now_ms_, 0}, outputs);
       opens_.insert(opens_.end(), outputs.shards.begin(), outputs.shards.end());
-      for (const LogCommand& order : outputs.log) {
-        if (order.kind == LogCommand::Kind::claim) host_.log_claimed(order.attempt, ++log_epoch_, log_);
-        if (order.kind != LogCommand::Kind::append) continue;
-        log_.push_back(order.records.front());
-        host_.log_committed(order.attempt);
+      for (const LogCommand& command : outputs.log) {
+        if (command.kind == LogCommand::Kind::claim) host_.log_claimed(command.attempt, ++log_epoch_, log_);
+        if (command.kind != LogCommand::Kind::append) continue;
+        log_.push_back(command.records.front());
+        host_.log_committed(command.attempt);
       }
       if (outputs.log.empty()) now_ms_ = std::min(host_.wakeup_ms(), end_ms + 1);
     }

@@ -33,25 +33,25 @@ TEST(SpinTest, RestsWhenAnotherThreadHasKeptTheCore) {
   EXPECT_TRUE(spin.goes_on(10'050));
   spin.yielded(11'000, 14'000);
   EXPECT_FALSE(spin.goes_on(14'000));
-  EXPECT_FALSE(spins_after_two(spin, 14'000 + Spin::rest_us_min - 100));
-  EXPECT_TRUE(spins_after_two(spin, 14'000 + Spin::rest_us_min));
+  EXPECT_FALSE(spins_after_two(spin, 14'000 + Spin::backoff_us_min - 100));
+  EXPECT_TRUE(spins_after_two(spin, 14'000 + Spin::backoff_us_min));
 }
 
 TEST(SpinTest, RestsLongerWhileTheCoreIsNeverFree) {
   Spin spin(100);
   std::int64_t now_us = 1'000'000;
-  const auto rest_after_long_yield = [&] {
+  const auto backoff_after_long_yield = [&] {
     spin.yielded(now_us, now_us + 3'000);
     now_us += 3'000;
     const std::int64_t from_us = now_us;
     while (!spins_after_two(spin, now_us)) now_us += 500;
     return now_us - from_us;
   };
-  for (std::int64_t rest_us = Spin::rest_us_min; rest_us < Spin::rest_us_max; rest_us *= 2)
-    EXPECT_EQ(rest_after_long_yield(), rest_us);
-  EXPECT_EQ(rest_after_long_yield(), Spin::rest_us_max);
-  now_us += Spin::rest_us_min;
-  EXPECT_EQ(rest_after_long_yield(), Spin::rest_us_min);
+  for (std::int64_t backoff_us = Spin::backoff_us_min; backoff_us < Spin::backoff_us_max; backoff_us *= 2)
+    EXPECT_EQ(backoff_after_long_yield(), backoff_us);
+  EXPECT_EQ(backoff_after_long_yield(), Spin::backoff_us_max);
+  now_us += Spin::backoff_us_min;
+  EXPECT_EQ(backoff_after_long_yield(), Spin::backoff_us_min);
 }
 
 }  // namespace

@@ -63,11 +63,11 @@ TEST(TransportTest, WhoSendsAnythingIsHeard) {
     TestNode b(node_options("b", 2));
     b.is_taking_ = false;  // what nobody takes counts, too
     std::vector<LifeSign> signs;
-    b.transport().take_heard(signs);
+    b.transport().take_life_signs(signs);
     EXPECT_TRUE(signs.empty());
     ASSERT_TRUE(a.send(b, "hello", channel));
     ASSERT_TRUE(b.wait([&] {
-      b.transport().take_heard(signs);
+      b.transport().take_life_signs(signs);
       return !signs.empty();
     }));
     EXPECT_EQ(signs[0].uid, cluster::Uid{77});
@@ -76,12 +76,12 @@ TEST(TransportTest, WhoSendsAnythingIsHeard) {
 }
 
 TEST(TransportTest, WhoSendsMuchIsNotedOnceAnInterval) {
-  Heard heard;
-  heard.note(cluster::Uid{1}, 100);
-  heard.note(cluster::Uid{2}, 150);
-  heard.note(cluster::Uid{1}, 200);
+  LifeSigns life_signs;
+  life_signs.note(cluster::Uid{1}, 100);
+  life_signs.note(cluster::Uid{2}, 150);
+  life_signs.note(cluster::Uid{1}, 200);
   std::vector<LifeSign> signs;
-  heard.take(signs);
+  life_signs.take(signs);
   ASSERT_EQ(signs.size(), 2U);
   for (const LifeSign& sign : signs) EXPECT_EQ(sign.at_ms, sign.uid == cluster::Uid{1} ? 200 : 150);
   const auto begin = std::chrono::steady_clock::now();
@@ -91,10 +91,10 @@ TEST(TransportTest, WhoSendsMuchIsNotedOnceAnInterval) {
   signs.clear();
   for (std::size_t i = 1; i <= messages; ++i) {
     ASSERT_TRUE(a.send_and_wait(b, std::to_string(i)));
-    b.transport().take_heard(signs);
+    b.transport().take_life_signs(signs);
   }
   const auto took = std::chrono::steady_clock::now() - begin;
-  const auto intervals = took / std::chrono::milliseconds(Heard::interval_ms);
+  const auto intervals = took / std::chrono::milliseconds(LifeSigns::interval_ms);
   EXPECT_GE(signs.size(), 1U);
   EXPECT_LE(signs.size(), static_cast<std::size_t>(intervals) + 2);
 }

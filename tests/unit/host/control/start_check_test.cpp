@@ -128,7 +128,7 @@ TEST_F(StartCheck, ADurableTypeHasAsManyShardsAsItsJournal) {
   const auto random = [number = std::uint64_t{0}]() mutable { return ++number; };
   ASSERT_TRUE(storage->make_directory(journal::shards_directory));
   ASSERT_TRUE(journal::make_identity(*storage, random));
-  ASSERT_TRUE(journal::keep_shard_count(*storage, "register", 4, random));
+  ASSERT_TRUE(journal::register_shard_count(*storage, "register", 4, random));
   config_.types.back().shards = 8;
   EXPECT_THAT(problems(), AllOf(HasSubstr("type register has 4 shards in the journal"),
                                 HasSubstr("set types.register.shards = 4")));
@@ -141,9 +141,9 @@ TEST_F(StartCheck, AJournalOfAnotherServiceIsRefused) {
   const auto random = [number = std::uint64_t{0}]() mutable { return ++number; };
   ASSERT_TRUE(storage->make_directory(journal::shards_directory));
   ASSERT_TRUE(journal::make_identity(*storage, random));
-  ASSERT_TRUE(journal::keep_shard_count(*storage, "register", 4, random));
+  ASSERT_TRUE(journal::register_shard_count(*storage, "register", 4, random));
   const journal::Writer earlier{"host-2", {"payments"}};
-  ASSERT_TRUE(journal::keep_writer(*storage, "register", earlier, journal::OtherTopics::refuse, random));
+  ASSERT_TRUE(journal::register_writer(*storage, "register", earlier, journal::OtherTopics::refuse, random));
   EXPECT_THAT(problems(), AllOf(HasSubstr("is of host host-2, which feeds the type from topic payments"),
                                 HasSubstr("types.register.renamed_topics")));
   config_.sources.front().dead_letter_topic = "letters";

@@ -36,7 +36,7 @@ class FakeCoordinator : public CoordinatorApi {
     shard.cause = Cause::balance;
     shard.reason = "a had more";
     shard.choice = mine;
-    shard.rests_until_ms = then_ms + 600'000;
+    shard.cooldown_until_ms = then_ms + 600'000;
     shard.work_us = costly.work_us;
     shard.memory_bytes = costly.memory_bytes;
     shard.members = {{"a", ""}, {"c", "it lacks the role"}};

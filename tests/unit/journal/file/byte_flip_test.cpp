@@ -41,7 +41,7 @@ class Writing {
     EXPECT_TRUE(opened) << opened.error().message;
     return *owners_.back();
   }
-  void take_over(Owner& owner, std::uint32_t shard) {
+  void claim_and_read(Owner& owner, std::uint32_t shard) {
     EXPECT_TRUE(std::holds_alternative<Claimed>(owner.claim(shard)));
     const auto texts = owner.read(shard);
     ASSERT_TRUE(texts) << texts.error().message;
@@ -66,7 +66,7 @@ class Writing {
   }
 
   MemoryDisk copy() const {
-    return disk_.after_power_failure(MemoryDisk::Unsynced::is_kept, [](std::uint64_t) { return 0; });
+    return disk_.after_power_failure(MemoryDisk::Unsynced::is_retained, [](std::uint64_t) { return 0; });
   }
   std::string& bytes(const std::string& path) { return disk_.bytes(path); }
   const std::map<std::uint32_t, Texts>& acknowledged() const { return acknowledged_; }
@@ -82,7 +82,7 @@ class Writing {
 
 void write_one_shard(Writing& writing) {
   Owner& owner = writing.new_owner();
-  writing.take_over(owner, 0);
+  writing.claim_and_read(owner, 0);
   for (const char* text : {"a", "bc", "def"}) {
     writing.append(owner, 0, text);
     writing.append(owner, 0, "and more");
@@ -93,7 +93,7 @@ void write_one_shard(Writing& writing) {
 
 void write_several_shards(Writing& writing) {
   Owner& owner = writing.new_owner();
-  for (std::uint32_t shard = 0; shard < 3; ++shard) writing.take_over(owner, shard);
+  for (std::uint32_t shard = 0; shard < 3; ++shard) writing.claim_and_read(owner, shard);
   for (std::uint32_t round = 0; round < 3; ++round) {
     for (std::uint32_t shard = 0; shard < 3; ++shard) {
       if (shard != round) writing.append(owner, shard, std::to_string(10 * round + shard));
@@ -109,7 +109,7 @@ void write_several_epochs(Writing& writing) {
   Owner* before = nullptr;
   for (const char* text : {"first", "second", "third"}) {
     Owner& owner = writing.new_owner();
-    writing.take_over(owner, 0);
+    writing.claim_and_read(owner, 0);
     if (before != nullptr) {
       before->append(0, "void");
       EXPECT_EQ(before->commit().failed.size(), 1U);
@@ -127,11 +127,11 @@ void write_several_epochs(Writing& writing) {
 
 void write_checkpoint(Writing& writing) {
   Owner& owner = writing.new_owner();
-  writing.take_over(owner, 0);
+  writing.claim_and_read(owner, 0);
   writing.append(owner, 0, "before");
   Writing::commit(owner);
   Owner& next = writing.new_owner();
-  writing.take_over(next, 0);
+  writing.claim_and_read(next, 0);
   const Sequence begin = next.begin_checkpoint(0);
   writing.append(next, 0, "within");
   Writing::commit(next);
@@ -145,7 +145,7 @@ void write_checkpoint(Writing& writing) {
 // Some segments have one commit, others several.
 void write_several_segments(Writing& writing) {
   Owner& owner = writing.new_owner();
-  writing.take_over(owner, 0);
+  writing.claim_and_read(owner, 0);
   for (const std::size_t size : {1'300U, 1'300U, 1'300U, 400U, 400U, 1'300U, 10U}) {
     writing.append(owner, 0, std::string(size, 'x'));
     Writing::commit(owner);
@@ -157,7 +157,7 @@ void write_several_segments(Writing& writing) {
 // Behind what was written last stands what was written before.
 void write_used_again(Writing& writing) {
   Owner& owner = writing.new_owner();
-  writing.take_over(owner, 0);
+  writing.claim_and_read(owner, 0);
   for (int round = 0; round < 5; ++round) {
     for (const std::size_t size : {20U, 300U}) {
       writing.append(owner, 0, std::string(size / 5, 'x'));
@@ -173,7 +173,7 @@ void write_used_again(Writing& writing) {
 
 void write_until_killed(Writing& writing) {
   Owner& owner = writing.new_owner();
-  writing.take_over(owner, 0);
+  writing.claim_and_read(owner, 0);
   for (const char* text : {"a", "bc"}) {
     writing.append(owner, 0, text);
     Writing::commit(owner);
@@ -183,12 +183,12 @@ void write_until_killed(Writing& writing) {
   Writing::commit(owner);
 }
 
-struct Shape {
+struct Layout {
   const char* name;
   void (*write)(Writing&);
 };
 
-class ByteFlipTest : public testing::TestWithParam<Shape> {
+class ByteFlipTest : public testing::TestWithParam<Layout> {
  protected:
   // Why not; empty where all that was acknowledged is there, and nothing else.
   std::string recover(MemoryDisk& disk, const Writing& writing) {
@@ -241,11 +241,11 @@ TEST_P(ByteFlipTest, IsSeenOrChangesNothing) {
 
 INSTANTIATE_TEST_SUITE_P(
     Shapes, ByteFlipTest,
-    testing::Values(Shape{"OneShard", write_one_shard}, Shape{"SeveralShards", write_several_shards},
-                    Shape{"SeveralEpochs", write_several_epochs}, Shape{"Checkpoint", write_checkpoint},
-                    Shape{"SeveralSegments", write_several_segments}, Shape{"UsedAgain", write_used_again},
-                    Shape{"Killed", write_until_killed}),
-    [](const auto& shape) { return std::string(shape.param.name); });
+    testing::Values(Layout{"OneShard", write_one_shard}, Layout{"SeveralShards", write_several_shards},
+                    Layout{"SeveralEpochs", write_several_epochs}, Layout{"Checkpoint", write_checkpoint},
+                    Layout{"SeveralSegments", write_several_segments}, Layout{"UsedAgain", write_used_again},
+                    Layout{"Killed", write_until_killed}),
+    [](const auto& layout) { return std::string(layout.param.name); });
 
 }  // namespace
 }  // namespace shoal::journal

@@ -85,7 +85,7 @@ class CompactionTest : public testing::Test {
 
   // A new owner on a copy of the disk has all that is known.
   void recovers(const MemoryDisk& disk, const std::string& where) {
-    MemoryDisk copy = disk.after_power_failure(MemoryDisk::Unsynced::is_kept, draw_);
+    MemoryDisk copy = disk.after_power_failure(MemoryDisk::Unsynced::is_retained, draw_);
     recovers_on(copy, where);
   }
   void recovers_on(MemoryDisk& disk, const std::string& where) {
@@ -106,7 +106,7 @@ class CompactionTest : public testing::Test {
   void fail_the_power() {
     for (int i = 0; i < 4; ++i) {
       const auto unsynced = i == 0   ? MemoryDisk::Unsynced::is_lost
-                            : i == 1 ? MemoryDisk::Unsynced::is_kept
+                            : i == 1 ? MemoryDisk::Unsynced::is_retained
                                      : MemoryDisk::Unsynced::is_drawn;
       MemoryDisk left = disk_.after_power_failure(unsynced, draw_);
       recovers(left, "call " + std::to_string(calls_));
@@ -263,7 +263,7 @@ TEST_F(CompactionTest, ACheckpointThatMayNotBeSyncedFreesNothing) {
   Owner& one = start(1);
   for (std::uint32_t i = 0; i < 80; ++i) append(one, 0);
   checkpoint(one, 0);
-  MemoryDisk killed = disk_.after_power_failure(MemoryDisk::Unsynced::is_kept, draw_);
+  MemoryDisk killed = disk_.after_power_failure(MemoryDisk::Unsynced::is_retained, draw_);
   end(one);
   auto planned = plan(killed);
   ASSERT_TRUE(planned);

@@ -36,7 +36,7 @@ class DataFileTest : public testing::Test {
     EXPECT_TRUE(opened) << opened.error().message;
     return *owners_.back();
   }
-  static void take_over(Owner& owner) {
+  static void claim_and_read(Owner& owner) {
     const auto outcome = owner.claim(0);
     const auto* refused = std::get_if<ClaimRefused>(&outcome);
     ASSERT_EQ(refused, nullptr) << refused->message;
@@ -67,7 +67,7 @@ class DataFileTest : public testing::Test {
     commit(owner);
   }
   void own_both(Owner& owner) {
-    take_over(owner);
+    claim_and_read(owner);
     ASSERT_TRUE(std::holds_alternative<Claimed>(owner.claim(1)));
     owner.append(0, "kept");
     commit(owner);
@@ -106,14 +106,14 @@ TEST_F(DataFileTest, WhatNobodyReadsIsUsedAgain) {
   EXPECT_GE(calls[Call::rename], 20);
   EXPECT_EQ(calls[Call::fill], 0) << "every byte is written once";
   Owner& second = owner(2);
-  take_over(second);
+  claim_and_read(second);
   EXPECT_EQ(second.texts(0), first.texts(0));
 }
 
 // A disk that has no room for a while, or another commit, and nobody knows what became of what was written.
 TEST_F(DataFileTest, WhatWasWrittenBesideTheLastSyncTakesOnlyItsHead) {
   Owner& first = owner(1);
-  take_over(first);
+  claim_and_read(first);
   int writes = 0;
   int full = 0;
   disk_.set_hook([&](const DiskCall& call) {
@@ -145,14 +145,14 @@ TEST_F(DataFileTest, WhatWasWrittenBesideTheLastSyncTakesOnlyItsHead) {
             }),
             1);
   Owner& second = owner(2);
-  take_over(second);
+  claim_and_read(second);
   EXPECT_EQ(second.texts(0), first.texts(0));
 }
 
 // The claim appends again what its predecessor may not have synced, and gets half of it onto the disk.
 TEST_F(DataFileTest, AClaimThatFindsNoRoomSpoilsNothingThatWasWrittenAhead) {
   Owner& first = owner(1);
-  take_over(first);
+  claim_and_read(first);
   Owner& other = owner(2);
   ASSERT_TRUE(std::holds_alternative<Claimed>(other.claim(1)));
   other.append(1, std::string(3'000, 'z'));
@@ -169,7 +169,7 @@ TEST_F(DataFileTest, AClaimThatFindsNoRoomSpoilsNothingThatWasWrittenAhead) {
   disk_.set_hook(nullptr);
   commit(first);
   Owner& second = owner(3);
-  take_over(second);
+  claim_and_read(second);
   EXPECT_EQ(second.texts(0), first.texts(0));
 }
 
@@ -195,7 +195,7 @@ TEST_F(DataFileTest, SparesGoWithTheirWriter) {
   disk_.kill(1);
   Owner& third = owner(3);
   EXPECT_EQ(segments_of(first).size(), segments);
-  take_over(third);
+  claim_and_read(third);
   EXPECT_EQ(third.texts(0), first.texts(0));
 }
 
@@ -218,8 +218,8 @@ TEST_F(DataFileTest, WhatIsWrittenInTwoCommitsNeedsRoomForBothHeads) {
   };
   append(1, commit_bytes_limit / 2);
   const std::size_t capacity = options.segment_bytes - sector_bytes - 2 * commit_head_bytes;
-  const std::size_t around = buffer.bytes() - commit_bytes_limit / 2;
-  append(2, capacity - buffer.bytes() - around);
+  const std::size_t shared = buffer.bytes() - commit_bytes_limit / 2;
+  append(2, capacity - buffer.bytes() - shared);
   ASSERT_LE(buffer.bytes(), capacity);
   ASSERT_GT(buffer.bytes() + commit_head_bytes, capacity);
   EXPECT_FALSE(data.value()->fits(buffer));
@@ -256,7 +256,7 @@ TEST_F(DataFileTest, WhereASpareCannotBeUsedTheNextTryMakesASegmentOfAnother) {
     disk_.kill(1);
     disk_ = disk_.after_power_failure(MemoryDisk::Unsynced::is_lost, [](std::uint64_t) { return 0; });
     Owner& second = owner(2);
-    take_over(second);
+    claim_and_read(second);
     EXPECT_EQ(second.texts(0), texts);
     disk_ = MemoryDisk();
   }
@@ -282,7 +282,7 @@ TEST_F(DataFileTest, ADiskThatFailsWhileASpareIsTakenEndsTheLog) {
     EXPECT_EQ(outcome.state, CommitState::broken);
     disk_.set_hook(nullptr);
     Owner& second = owner(2);
-    take_over(second);
+    claim_and_read(second);
     EXPECT_EQ(second.texts(0), first.texts(0));
     disk_ = MemoryDisk();
   }
@@ -315,7 +315,7 @@ TEST_F(DataFileTest, AReaderOfASegmentThatIsUsedAgainBeginsAnew) {
     if (no != nullptr) {
       EXPECT_NE(no->reason, ClaimRefusal::damaged) << stop << ": " << no->message;
       ++refused;
-      take_over(second);
+      claim_and_read(second);
     } else {
       const auto read = second.read(0);
       ASSERT_TRUE(read) << stop << ": " << read.error().message;
@@ -358,7 +358,7 @@ TEST_F(DataFileTest, AReaderThatIsCutOffAgainAndAgainReadsToTheEnd) {
     return Fault::none;
   });
   Owner& second = owner(2);
-  take_over(second);
+  claim_and_read(second);
   EXPECT_EQ(second.texts(0), first.texts(0));
   EXPECT_GT(next, 3U);
 }

@@ -31,10 +31,10 @@ std::string name(const char* what, LogShard shard) {
 }
 
 // What it hears, in words.
-class Heard final : public LogListener {
+class Recorder final : public LogListener {
  public:
   void claimed(const Claimed& outcome) override {
-    if (hears_claims) lines.push_back(name("claimed", outcome.shard));
+    if (records_claims) lines.push_back(name("claimed", outcome.shard));
   }
   void claim_refused(const ClaimRefused& outcome) override { lines.push_back("refused: " + outcome.message); }
   void committed(const Committed& outcome) override { lines.push_back(name("counted", outcome.shard)); }
@@ -46,7 +46,7 @@ class Heard final : public LogListener {
   void disk_has_space() override { lines.emplace_back("room"); }
 
   LaneLog* log = nullptr;
-  bool hears_claims = false;
+  bool records_claims = false;
   std::vector<std::string> lines;
 };
 
@@ -75,7 +75,7 @@ class FileLaneLogTest : public testing::Test {
     auto opened = FileLaneLog::open(*storages_.back(), std::move(options));
     EXPECT_TRUE(opened) << opened.error().message;
     log_ = std::move(opened).value();
-    heard_.log = log_.get();
+    recorder_.log = log_.get();
     claim({0, 1});
     return settle();
   }
@@ -96,10 +96,10 @@ class FileLaneLogTest : public testing::Test {
       goes_on = log_->work();
       if (!goes_on) log_->idle();
       if (!std::exchange(is_woken_, false)) continue;
-      log_->poll(heard_);
+      log_->poll(recorder_);
       goes_on = true;
     }
-    return std::exchange(heard_.lines, {});
+    return std::exchange(recorder_.lines, {});
   }
   // Fills twelve segments with records of the shards.
   static void fill(sim::Owner& owner, std::initializer_list<std::uint32_t> shards) {
@@ -117,16 +117,16 @@ class FileLaneLogTest : public testing::Test {
       return Fault::none;
     });
     std::size_t most = 0;
-    for (int commits = 0; commits < 1'000 && std::ranges::count(heard_.lines, line) == 0; ++commits) {
-      heard_.lines.clear();
+    for (int commits = 0; commits < 1'000 && std::ranges::count(recorder_.lines, line) == 0; ++commits) {
+      recorder_.lines.clear();
       segments.clear();
       append(0);
       log_->work();
-      log_->poll(heard_);
-      EXPECT_THAT(heard_.lines, testing::Contains("counted 0"));
+      log_->poll(recorder_);
+      EXPECT_THAT(recorder_.lines, testing::Contains("counted 0"));
       most = std::max(most, segments.size());
     }
-    EXPECT_THAT(heard_.lines, testing::Contains(line));
+    EXPECT_THAT(recorder_.lines, testing::Contains(line));
     disk_.set_hook(nullptr);
     return most;
   }
@@ -135,7 +135,7 @@ class FileLaneLogTest : public testing::Test {
   std::mt19937_64 random_{3};
   std::vector<std::unique_ptr<Storage>> storages_;
   std::vector<std::unique_ptr<sim::Owner>> owners_;
-  Heard heard_;
+  Recorder recorder_;
   bool is_woken_ = false;
   std::size_t gather_bytes_ = 1024;
   std::launch ahead_ = std::launch::deferred;
@@ -212,7 +212,7 @@ TEST_F(FileLaneLogTest, WhatIsCommittedWhileTheLogWritesIsSyncedTogether) {
 
 TEST_F(FileLaneLogTest, ACommitWaitsForOneClaimAtMost) {
   open(1);
-  heard_.hears_claims = true;
+  recorder_.records_claims = true;
   disk_.set_hook([this](const DiskCall& call) {
     if (call.call == Call::create && call.path.starts_with("shards/")) append(0);  // during each claim
     return Fault::none;
@@ -225,7 +225,7 @@ TEST_F(FileLaneLogTest, ACommitWaitsForOneClaimAtMost) {
 TEST_F(FileLaneLogTest, AClaimWaitsForOneCommitAtMost) {
   gather_bytes_ = 1;
   open(1);
-  heard_.hears_claims = true;
+  recorder_.records_claims = true;
   for (int i = 0; i < 3; ++i) append(0);
   claim({2, 3});
   EXPECT_THAT(settle(), ElementsAre("claimed 2", "counted 0", "claimed 3", "counted 0", "counted 0"));
@@ -233,7 +233,7 @@ TEST_F(FileLaneLogTest, AClaimWaitsForOneCommitAtMost) {
 
 TEST_F(FileLaneLogTest, ClaimsGoOnWhileACommitWaitsForRoom) {
   open(1);
-  heard_.hears_claims = true;
+  recorder_.records_claims = true;
   disk_.set_hook([](const DiskCall& call) {
     return call.call == Call::write && call.path.starts_with("data/") ? Fault::disk_full : Fault::none;
   });
@@ -253,8 +253,8 @@ TEST_F(FileLaneLogTest, ShardsWhoseClaimsLetCommitsPassAreStillReadInOneGo) {
   const auto claim_and_commit = [this] {
     append(0);
     log_->work();
-    log_->poll(heard_);
-    return std::exchange(heard_.lines, {});
+    log_->poll(recorder_);
+    return std::exchange(recorder_.lines, {});
   };
   claim_and_commit();
   log_->read(sim::log_shard(2), Sequence(0));
@@ -290,7 +290,7 @@ TEST_F(FileLaneLogTest, AnotherOwnersVolumeIsScannedOnceForAllClaims) {
 TEST_F(FileLaneLogTest, CommitsGoOnWhileTheVolumeOfAPredecessorIsScanned) {
   fill(owner(2), {2});
   open(1);
-  heard_.hears_claims = true;
+  recorder_.records_claims = true;
   claim({2});
   EXPECT_LE(segments_a_commit_until("claimed 2"), 4U);
 }

@@ -48,7 +48,7 @@ class FileLogTest : public testing::Test {
     return refused == nullptr ? ClaimRefused{} : *refused;
   }
   // Claims and reads.
-  static Texts take_over(Owner& owner, std::uint32_t shard = 0) {
+  static Texts claim_and_read(Owner& owner, std::uint32_t shard = 0) {
     claimed(owner.claim(shard));
     const auto texts = owner.read(shard);
     EXPECT_TRUE(texts) << texts.error().message;
@@ -77,7 +77,7 @@ TEST_F(FileLogTest, AnEmptyShardIsClaimedAndHoldsNothing) {
 
 TEST_F(FileLogTest, TheNextOwnerReadsWhatCounted) {
   Owner& first = owner(1);
-  take_over(first);
+  claim_and_read(first);
   first.append(0, "a");
   first.append(0, "b");
   committed(first.commit(), 2);
@@ -123,9 +123,9 @@ TEST_F(FileLogTest, AClaimKeepsItsOwnersLeaseApartFromEarlierOnes) {
 
 TEST_F(FileLogTest, AnOwnerThatWasOvertakenCountsNothingMore) {
   Owner& first = owner(1);
-  take_over(first);
+  claim_and_read(first);
   Owner& second = owner(2);
-  EXPECT_EQ(take_over(second), Texts());
+  EXPECT_EQ(claim_and_read(second), Texts());
   first.append(0, "void");
   const CommitOutcome outcome = first.commit();
   ASSERT_EQ(outcome.failed.size(), 1U);
@@ -135,7 +135,7 @@ TEST_F(FileLogTest, AnOwnerThatWasOvertakenCountsNothingMore) {
   committed(second.commit(), 1);
 
   Owner& third = owner(3);
-  EXPECT_EQ(take_over(third), (Texts{{1, "a"}}));
+  EXPECT_EQ(claim_and_read(third), (Texts{{1, "a"}}));
 }
 
 TEST_F(FileLogTest, TheLastWriterIsNamedAsTheNewOwnerOnlyWithoutACoordinator) {
@@ -143,18 +143,18 @@ TEST_F(FileLogTest, TheLastWriterIsNamedAsTheNewOwnerOnlyWithoutACoordinator) {
   claimed(first.claim(0));
   claimed(first.claim(1, Decision{1, 1}));
   ASSERT_TRUE(
-      keep_writer(*storages_[0], sim::type_name, {"last", {}}, OtherTopics::accept, std::ref(random_)));
+      register_writer(*storages_[0], sim::type_name, {"last", {}}, OtherTopics::accept, std::ref(random_)));
   Owner& second = owner(2);
   claimed(second.claim(0));
   claimed(second.claim(1, Decision{1, 2}));
-  EXPECT_THAT(first.log().look(sim::log_shard(0)).value_or(Failed{}).message, HasSubstr("host last has it"));
-  EXPECT_THAT(first.log().look(sim::log_shard(1)).value_or(Failed{}).message,
+  EXPECT_THAT(first.log().check_fence(sim::log_shard(0)).value_or(Failed{}).message, HasSubstr("host last has it"));
+  EXPECT_THAT(first.log().check_fence(sim::log_shard(1)).value_or(Failed{}).message,
               HasSubstr("another host has it"));
 }
 
 TEST_F(FileLogTest, OneOwnerKeepsManyShardsApart) {
   Owner& first = owner(1);
-  for (std::uint32_t shard = 0; shard < 5; ++shard) take_over(first, shard);
+  for (std::uint32_t shard = 0; shard < 5; ++shard) claim_and_read(first, shard);
   for (int round = 0; round < 20; ++round) {
     for (std::uint32_t shard = 0; shard < 5; ++shard) {
       first.append(shard, std::to_string(shard) + "." + std::to_string(round));
@@ -163,7 +163,7 @@ TEST_F(FileLogTest, OneOwnerKeepsManyShardsApart) {
   }
   Owner& second = owner(2);
   for (std::uint32_t shard = 0; shard < 5; ++shard) {
-    const Texts texts = take_over(second, shard);
+    const Texts texts = claim_and_read(second, shard);
     ASSERT_EQ(texts.size(), 20U);
     EXPECT_EQ(texts.at(20), std::to_string(shard) + ".19");
   }
@@ -171,7 +171,7 @@ TEST_F(FileLogTest, OneOwnerKeepsManyShardsApart) {
 
 TEST_F(FileLogTest, SegmentsFollowEachOtherAndGoBelowACheckpoint) {
   Owner& first = owner(1);
-  take_over(first);
+  claim_and_read(first);
   const std::string text(1000, 'x');
   for (int i = 0; i < 40; ++i) {
     first.append(0, text);
@@ -180,7 +180,7 @@ TEST_F(FileLogTest, SegmentsFollowEachOtherAndGoBelowACheckpoint) {
   const std::size_t before = first.log().data().segments();
   EXPECT_GE(before, 5U);
   Owner& second = owner(2);
-  EXPECT_EQ(take_over(second).size(), 40U);
+  EXPECT_EQ(claim_and_read(second).size(), 40U);
   for (int i = 0; i < 40; ++i) {
     second.append(0, "y");
     if (i % 4 == 0) {
@@ -188,33 +188,33 @@ TEST_F(FileLogTest, SegmentsFollowEachOtherAndGoBelowACheckpoint) {
     }
   }
   ASSERT_EQ(second.commit().committed.size(), 1U);
-  EXPECT_EQ(take_over(owner(3)).size(), 80U);
+  EXPECT_EQ(claim_and_read(owner(3)).size(), 80U);
 }
 
 TEST_F(FileLogTest, AMarkIsNoEndWhereTheNextSegmentGoesOn) {
   Owner& first = owner(1);
-  take_over(first);
+  claim_and_read(first);
   first.append(0, "a");
   first.commit();
   ASSERT_TRUE(first.log().idle());
   first.append(0, std::string(small_segment_bytes - 640, 'b'));
   first.commit();
   ASSERT_EQ(first.log().data().segments(), 2U);
-  EXPECT_EQ(take_over(owner(2)).size(), 2U);
+  EXPECT_EQ(claim_and_read(owner(2)).size(), 2U);
 }
 
 TEST_F(FileLogTest, MoreThanASegmentHoldsIsWrittenInPieces) {
   Owner& first = owner(1);
-  take_over(first);
+  claim_and_read(first);
   for (int i = 0; i < 1'000; ++i) first.append(0, "some text that takes room");
   committed(first.commit(), 1'000);
   EXPECT_GE(first.log().data().segments(), 8U);
-  EXPECT_EQ(take_over(owner(2)).size(), 1'000U);
+  EXPECT_EQ(claim_and_read(owner(2)).size(), 1'000U);
 }
 
 TEST_F(FileLogTest, ACheckpointThatCountsDeletesWhatIsBelow) {
   Owner& first = owner(1);
-  take_over(first);
+  claim_and_read(first);
   for (int i = 0; i < 300; ++i) {
     first.append(0, "x");
     first.commit();
@@ -227,7 +227,7 @@ TEST_F(FileLogTest, ACheckpointThatCountsDeletesWhatIsBelow) {
   ASSERT_EQ(first.commit().committed.size(), 1U);
 
   Owner& second = owner(2);
-  Texts texts = take_over(second);
+  Texts texts = claim_and_read(second);
   ASSERT_EQ(texts.size(), 301U);
   EXPECT_EQ(texts.at(304), "y");
   second.append_checkpoint(0);
@@ -239,25 +239,25 @@ TEST_F(FileLogTest, ACheckpointThatCountsDeletesWhatIsBelow) {
 TEST_F(FileLogTest, AVolumeGoesWhenNoClaimNamesItAndItsWriterIsGone) {
   Owner& first = owner(1);
   const std::string path = segment_path(first.log().data().volume(), 0);
-  take_over(first);
+  claim_and_read(first);
   first.append(0, "x");
   first.commit();
   Owner& second = owner(2);
-  take_over(second);
+  claim_and_read(second);
   second.append_checkpoint(0);
   second.commit();
   EXPECT_TRUE(disk_.has(path)) << "its writer lives";
   disk_.kill(1);
   Owner& third = owner(3);
   EXPECT_FALSE(disk_.has(path));
-  EXPECT_EQ(take_over(third), (Texts{{1, "x"}}));
+  EXPECT_EQ(claim_and_read(third), (Texts{{1, "x"}}));
 }
 
 TEST_F(FileLogTest, ADamagedClaimClosesItsOwnShardOnly) {
   Owner& first = owner(1);
   const std::string path = segment_path(first.log().data().volume(), 0);
-  take_over(first, 0);
-  take_over(first, 1);
+  claim_and_read(first, 0);
+  claim_and_read(first, 1);
   first.append(1, "x");
   first.commit();
   disk_.bytes("shards/list/0/1")[100] ^= 1;
@@ -266,7 +266,7 @@ TEST_F(FileLogTest, ADamagedClaimClosesItsOwnShardOnly) {
   EXPECT_THAT(second.undeleted(), HasSubstr("shards/list/0/1"));
   EXPECT_EQ(refused(second.claim(0)).reason, ClaimRefusal::damaged);
   EXPECT_THAT(refused(second.claim(0)).message, HasSubstr("shards/list/0/1"));
-  EXPECT_EQ(take_over(second, 1), (Texts{{1, "x"}}));
+  EXPECT_EQ(claim_and_read(second, 1), (Texts{{1, "x"}}));
   for (int i = 0; i < 300; ++i) {
     second.append(1, "y");
     second.commit();
@@ -280,20 +280,20 @@ TEST_F(FileLogTest, ADamagedClaimClosesItsOwnShardOnly) {
 
 TEST_F(FileLogTest, ADamagedClaimBelowACheckpointGoesWithTheOthers) {
   Owner& first = owner(1);
-  take_over(first);
+  claim_and_read(first);
   Owner& second = owner(2);
-  take_over(second);
+  claim_and_read(second);
   disk_.bytes("shards/list/0/1")[100] ^= 1;
   second.append(0, "x");
   second.append_checkpoint(0);
   ASSERT_EQ(second.commit().committed.size(), 1U);
   EXPECT_FALSE(disk_.has("shards/list/0/1"));
-  EXPECT_EQ(take_over(owner(3)), (Texts{{1, "x"}}));
+  EXPECT_EQ(claim_and_read(owner(3)), (Texts{{1, "x"}}));
 }
 
 TEST_F(FileLogTest, AClaimThatCannotReadItsPredecessorIsGoneOnWith) {
   Owner& first = owner(1);
-  take_over(first);
+  claim_and_read(first);
   for (int i = 0; i < 3; ++i) {
     first.append(0, "x");
     first.commit();
@@ -313,7 +313,7 @@ TEST_F(FileLogTest, AClaimThatCannotReadItsPredecessorIsGoneOnWith) {
 
 TEST_F(FileLogTest, AllClaimsAreReadOnceHoweverManyVolumesAreLeft) {
   for (std::uint32_t process = 1; process < 6; ++process) {
-    take_over(owner(process));
+    claim_and_read(owner(process));
     disk_.kill(process);
   }
   std::size_t listed = 0;
@@ -327,28 +327,28 @@ TEST_F(FileLogTest, AllClaimsAreReadOnceHoweverManyVolumesAreLeft) {
 
 TEST_F(FileLogTest, ACheckpointWhoseEndWasAppendedAgainIsFound) {
   Owner& first = owner(1);
-  take_over(first);
+  claim_and_read(first);
   first.append(0, "x");
   first.commit();
   Owner& second = owner(2);
-  take_over(second);
+  claim_and_read(second);
   second.append_checkpoint(0);
   ASSERT_EQ(second.commit().committed.size(), 1U);
   EXPECT_FALSE(disk_.has("shards/list/0/1"));
   // All of the checkpoint is in the last commit, which each new owner appends again.
   for (std::uint32_t process = 3; process < 6; ++process) {
-    EXPECT_EQ(take_over(owner(process)), (Texts{{1, "x"}}));
+    EXPECT_EQ(claim_and_read(owner(process)), (Texts{{1, "x"}}));
   }
 }
 
 TEST_F(FileLogTest, AnOwnerReadsWhatItAppended) {
   Owner& first = owner(1);
-  take_over(first);
+  claim_and_read(first);
   first.append(0, "a");
   committed(first.commit(), 1);
   EXPECT_EQ(first.read(0).value(), (Texts{{1, "a"}}));
   Owner& second = owner(2);
-  take_over(second);
+  claim_and_read(second);
   second.append(0, "b");
   second.append(0, "c");
   committed(second.commit(), 3);
@@ -362,7 +362,7 @@ TEST_F(FileLogTest, AnOwnerReadsWhatItAppended) {
 
 TEST_F(FileLogTest, AReadEndsWhereItIsToWhateverCountsLater) {
   Owner& first = owner(1);
-  take_over(first);
+  claim_and_read(first);
   for (int i = 0; i < 300; ++i) {
     first.append(0, "x");
     first.commit();
@@ -385,13 +385,13 @@ TEST_F(FileLogTest, AReadEndsWhereItIsToWhateverCountsLater) {
 
 TEST_F(FileLogTest, AnOwnerReadsOnWhereSegmentsWereDeletedThatItHadNotRead) {
   Owner& first = owner(1);
-  take_over(first, 0);
-  take_over(first, 1);
+  claim_and_read(first, 0);
+  claim_and_read(first, 1);
   first.append(0, "a");
   first.append(1, "b");
   first.commit();
   Owner& second = owner(2);
-  take_over(second, 0);
+  claim_and_read(second, 0);
   second.append_checkpoint(0);
   second.commit();
   first.append(0, "void");
@@ -404,14 +404,14 @@ TEST_F(FileLogTest, AnOwnerReadsOnWhereSegmentsWereDeletedThatItHadNotRead) {
   first.append(1, "last");
   ASSERT_EQ(first.commit().committed.size(), 1U);
   ASSERT_FALSE(disk_.has(segment_path(first.log().data().volume(), 1)));
-  const Texts texts = take_over(second, 1);
+  const Texts texts = claim_and_read(second, 1);
   EXPECT_EQ(texts.size(), 502U);
   EXPECT_EQ(texts.rbegin()->second, "last");
 }
 
 TEST_F(FileLogTest, ACheckpointThatBeginsWhereAnotherEndsDeletesNothingOfIt) {
   Owner& first = owner(1);
-  take_over(first);
+  claim_and_read(first);
   first.append(0, "a");
   first.commit();
   const Sequence begin = first.begin_checkpoint(0);
@@ -423,7 +423,7 @@ TEST_F(FileLogTest, ACheckpointThatBeginsWhereAnotherEndsDeletesNothingOfIt) {
   first.end_checkpoint(0, begin);
   first.begin_checkpoint(0);
   ASSERT_EQ(first.commit().committed.size(), 1U);
-  EXPECT_EQ(take_over(owner(2)).size(), 301U);
+  EXPECT_EQ(claim_and_read(owner(2)).size(), 301U);
 }
 
 TEST_F(FileLogTest, AStaleDecisionIsRefusedAndTakesNothing) {

@@ -21,7 +21,7 @@ class IdentityTest : public testing::Test {
     EXPECT_TRUE(make_identity(*storage_, draw_));
   }
   Result<std::uint32_t> keep(const std::string& type, std::uint32_t count) {
-    return keep_shard_count(*storage_, type, count, draw_);
+    return register_shard_count(*storage_, type, count, draw_);
   }
 
   std::mt19937_64 random_{5};

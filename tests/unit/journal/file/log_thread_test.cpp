@@ -61,7 +61,7 @@ class Lane final : public LogListener {
     if (gives_back) {
       log->give_back(chunk);
     } else {
-      kept.push_back(chunk);
+      retained.push_back(chunk);
     }
   }
   void read_end(const ReadEnd& outcome) override { ends.push_back(outcome); }
@@ -86,7 +86,7 @@ class Lane final : public LogListener {
   std::map<LogShard, Sequence> through;
   std::vector<Failed> failures;
   std::map<LogShard, std::vector<std::uint64_t>> sequences;
-  std::vector<ReadChunk> kept;
+  std::vector<ReadChunk> retained;
   std::vector<ReadEnd> ends;
   std::vector<LogShard> closed;
   std::vector<std::string> full;
@@ -189,10 +189,10 @@ TEST_F(LogThreadTest, ChunksAreHandedOverAsManyAsMayBeOut) {
   std::size_t given_back = 0;
   while (second.lane.ends.empty()) {
     second.lane.wait_for(
-        second.wake, [&] { return second.lane.kept.size() == given_back + 4 || !second.lane.ends.empty(); });
-    ASSERT_LE(second.lane.kept.size(), given_back + 4);
-    for (; given_back < second.lane.kept.size(); ++given_back)
-      second.log->give_back(second.lane.kept[given_back]);
+        second.wake, [&] { return second.lane.retained.size() == given_back + 4 || !second.lane.ends.empty(); });
+    ASSERT_LE(second.lane.retained.size(), given_back + 4);
+    for (; given_back < second.lane.retained.size(); ++given_back)
+      second.log->give_back(second.lane.retained[given_back]);
   }
   EXPECT_GT(given_back, 8U);
   EXPECT_EQ(second.lane.ends.front().records, 1'000U);
@@ -215,13 +215,13 @@ TEST_F(LogThreadTest, AShardThatIsClosedSaysSoToTheNext) {
 TEST_F(LogThreadTest, AnOvertakenShardFailsAndTheOthersGoOn) {
   Side first(*storage_, 64 * 1024);
   const LogShard lost = first.claim(0);
-  const LogShard kept = first.claim(1);
+  const LogShard retained = first.claim(1);
   Side second(*storage_, 64 * 1024);
   second.claim(0);
   first.append(lost);
-  first.append(kept);
+  first.append(retained);
   first.log->submit();
-  first.wait_committed(kept, Sequence(1));
+  first.wait_committed(retained, Sequence(1));
   first.lane.wait_for(first.wake, [&] { return !first.lane.failures.empty(); });
   EXPECT_EQ(first.lane.failures.front().shard, lost);
   EXPECT_EQ(first.lane.failures.front().reason, LogFailure::newer_claim);
@@ -276,14 +276,14 @@ TEST_F(LogThreadTest, ACheckpointLeavesWhatAReadBeforeItHandsOver) {
   side.wait_committed(shard, last);
   side.lane.gives_back = false;
   side.log->read(shard, Sequence(0));
-  side.lane.wait_for(side.wake, [&] { return side.lane.kept.size() == 4; });
+  side.lane.wait_for(side.wake, [&] { return side.lane.retained.size() == 4; });
   const Sequence begin = side.log->append(shard, CheckpointBegin{});
   const Sequence end = side.log->append(shard, CheckpointEnd{begin});
   side.log->submit();
   side.wait_committed(shard, end);
   EXPECT_LT(side.lane.sequences[shard].size(), 500U);
   side.lane.gives_back = true;
-  for (const ReadChunk& chunk : side.lane.kept) side.log->give_back(chunk);
+  for (const ReadChunk& chunk : side.lane.retained) side.log->give_back(chunk);
   side.lane.wait_for(side.wake, [&] { return side.lane.ends.size() == 1 || !side.lane.failures.empty(); });
   ASSERT_TRUE(side.lane.failures.empty()) << side.lane.failures.front().message;
   EXPECT_EQ(side.lane.sequences[shard].size(), 500U);
@@ -304,18 +304,18 @@ TEST_F(LogThreadTest, AShardKeepsWhatStandsBehindItsLastCheckpoint) {
     side.wait_committed(busy, last);
   };
   write();
-  const std::uint64_t kept = side.log->retained_bytes(busy);
-  EXPECT_GT(kept, 200 * 64U);
-  EXPECT_GE(side.log->retained_bytes(idle), kept) << "whoever wrote it";
+  const std::uint64_t retained = side.log->retained_bytes(busy);
+  EXPECT_GT(retained, 200 * 64U);
+  EXPECT_GE(side.log->retained_bytes(idle), retained) << "whoever wrote it";
   const Sequence begin = side.log->append(idle, CheckpointBegin{});
   const Sequence end = side.log->append(idle, CheckpointEnd{begin});
-  EXPECT_GE(side.log->retained_bytes(idle), kept) << "it does not count yet";
+  EXPECT_GE(side.log->retained_bytes(idle), retained) << "it does not count yet";
   side.log->submit();
   side.wait_committed(idle, end);
   EXPECT_LT(side.log->retained_bytes(idle), 1'024U);
-  EXPECT_GE(side.log->retained_bytes(busy), kept);
+  EXPECT_GE(side.log->retained_bytes(busy), retained);
   write();
-  EXPECT_GE(side.log->retained_bytes(idle), kept);
+  EXPECT_GE(side.log->retained_bytes(idle), retained);
 }
 
 TEST_F(LogThreadTest, ReadsHaveAllWhileSegmentsAreUsedAgain) {
@@ -357,19 +357,19 @@ TEST_F(LogThreadTest, ReadsHaveAllWhileSegmentsAreUsedAgain) {
 TEST_F(LogThreadTest, AReadOfALostShardFailsAndTheOthersAreRead) {
   Side first(*storage_, 64 * 1024);
   const LogShard lost = first.claim(0);
-  const LogShard kept = first.claim(1);
-  for (const LogShard shard : {lost, kept}) first.append(shard);
+  const LogShard retained = first.claim(1);
+  for (const LogShard shard : {lost, retained}) first.append(shard);
   first.log->submit();
-  first.wait_committed(kept, Sequence(1));
+  first.wait_committed(retained, Sequence(1));
   first.wait_committed(lost, Sequence(1));
   Side second(*storage_, 64 * 1024);
   second.claim(0);
   first.log->read(lost, Sequence(0));
-  first.log->read(kept, Sequence(0));
+  first.log->read(retained, Sequence(0));
   first.lane.wait_for(first.wake, [&] { return !first.lane.failures.empty() && !first.lane.ends.empty(); });
   EXPECT_EQ(first.lane.failures.front().shard, lost);
   EXPECT_EQ(first.lane.failures.front().reason, LogFailure::newer_claim);
-  EXPECT_EQ(first.lane.ends.front().shard, kept);
+  EXPECT_EQ(first.lane.ends.front().shard, retained);
   EXPECT_EQ(first.lane.ends.front().records, 1U);
   EXPECT_EQ(first.lane.sequences.count(lost), 0U);
 }

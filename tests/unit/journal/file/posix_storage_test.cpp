@@ -111,7 +111,7 @@ TEST_F(PosixStorageTest, ALockIsHeldByOne) {
   EXPECT_TRUE(second->lock().value());
 }
 
-TEST_F(PosixStorageTest, ZerosTakeTheirCapacity) {
+TEST_F(PosixStorageTest, ZerosAllocateTheirSpace) {
   auto file = std::move(storage_->create("a")).value();
   ASSERT_TRUE(file->fill_with_zeros(3'000'000));
   std::array<char, 2> bytes{'x', 'x'};

@@ -65,8 +65,8 @@ TEST_F(KafkaLogTest, AnIdleOwnerFindsANewerClaimByTheEndOfItsPartition) {
   two_.claim();
   EXPECT_THAT(two_.watched, ElementsAre("list"));
   one_.see_end(kafka_.end(0));
-  one_.hear();
-  one_.hear();
+  one_.poll();
+  one_.poll();
   ASSERT_EQ(one_.failures.size(), 1U);
   EXPECT_EQ(one_.failures.front().reason, LogFailure::newer_claim);
 }
@@ -90,8 +90,8 @@ TEST_F(KafkaLogTest, AZombiesRecordsAtTheEndCostTheOwnerNothing) {
   two_.log->poll(two_);
   two_.append_and_commit(1);  // while it peeks
   two_.see_end(kafka_.end(0) + 1);
-  two_.hear();
-  two_.hear();
+  two_.poll();
+  two_.poll();
   two_.append_and_commit(1);
   EXPECT_THAT(two_.failures, IsEmpty());
   EXPECT_EQ(two_.through, Sequence(2));
@@ -128,8 +128,8 @@ TEST_F(KafkaLogTest, AStaleDecisionIsRefusedBeforeAnythingIsWritten) {
 TEST_F(KafkaLogTest, OfTwoClaimsAtOnceTheFirstOffsetWins) {
   one_.log->claim({"list", ShardId(0), std::nullopt});
   two_.log->claim({"list", ShardId(0), std::nullopt});
-  one_.hear();
-  two_.hear();
+  one_.poll();
+  two_.poll();
   EXPECT_TRUE(two_.client->land(0, Landing::acknowledged));
   EXPECT_TRUE(one_.client->land(0, Landing::acknowledged));
   one_.settle();
@@ -142,7 +142,7 @@ TEST_F(KafkaLogTest, OfTwoClaimsAtOnceTheFirstOffsetWins) {
 
 TEST_F(KafkaLogTest, AnAcknowledgementWithoutAnOffsetCountsOnceItIsRead) {
   one_.log->claim({"list", ShardId(0), std::nullopt});
-  one_.hear();
+  one_.poll();
   EXPECT_TRUE(one_.client->land(0, Landing::acknowledged_without_offset));
   one_.settle();
   ASSERT_EQ(one_.claims.size(), 1U);
@@ -152,7 +152,7 @@ TEST_F(KafkaLogTest, AnAcknowledgementWithoutAnOffsetCountsOnceItIsRead) {
   one_.log->submit();
   EXPECT_TRUE(one_.client->land(0, Landing::acknowledged_without_offset));
   EXPECT_TRUE(one_.client->land(0, Landing::acknowledged));
-  one_.hear();
+  one_.poll();
   EXPECT_EQ(one_.through, Sequence(2));
 }
 
@@ -171,9 +171,9 @@ TEST_F(KafkaLogTest, ACommitDoesNotWaitBehindClaims) {
   side.append();
   side.log->submit();
   EXPECT_TRUE(side.client->land(0, Landing::acknowledged_without_offset));
-  side.hear();
+  side.poll();
   EXPECT_TRUE(side.client->land(1, Landing::acknowledged));
-  side.hear();
+  side.poll();
   EXPECT_EQ(side.through, Sequence(2)) << "its look gets the first fetch that is free";
   EXPECT_THAT(side.ends, ElementsAre(1));
 }
@@ -188,7 +188,7 @@ TEST_F(KafkaLogTest, AFailureEndsTheEpochAndTheShardMayBeClaimedAgain) {
   EXPECT_TRUE(one_.client->land(0, Landing::failed));
   EXPECT_TRUE(one_.client->land(0, Landing::acknowledged));
   one_.append();  // nobody has been told yet
-  one_.hear();
+  one_.poll();
   ASSERT_EQ(one_.failures.size(), 1U);
   EXPECT_EQ(one_.failures.front().reason, LogFailure::storage);
   EXPECT_THAT(one_.failures.front().message, HasSubstr("was not written: planned"));
@@ -202,9 +202,9 @@ TEST_F(KafkaLogTest, AFailureEndsTheEpochAndTheShardMayBeClaimedAgain) {
 
 TEST_F(KafkaLogTest, AClaimThatIsNotWrittenIsRefused) {
   one_.log->claim({"list", ShardId(0), std::nullopt});
-  one_.hear();
+  one_.poll();
   EXPECT_TRUE(one_.client->land(0, Landing::failed));
-  one_.hear();
+  one_.poll();
   ASSERT_EQ(one_.refusals.size(), 1U);
   EXPECT_EQ(one_.refusals.front().reason, ClaimRefusal::storage);
   EXPECT_EQ(one_.refusals.front().standing, std::nullopt);
@@ -220,10 +220,10 @@ TEST_F(KafkaLogTest, ChunksAreBoundedAndARecordMayFillAMessage) {
   one_.gives_back = false;
   one_.log->read(one_.shard, Sequence(1));
   one_.settle();
-  EXPECT_EQ(one_.kept.size(), 2U);
+  EXPECT_EQ(one_.retained.size(), 2U);
   EXPECT_THAT(one_.ends, IsEmpty());
   one_.gives_back = true;
-  for (const ReadChunk& chunk : one_.kept) one_.log->give_back(chunk);
+  for (const ReadChunk& chunk : one_.retained) one_.log->give_back(chunk);
   one_.settle();
   EXPECT_THAT(one_.sequences, ElementsAre(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12));
   EXPECT_THAT(one_.ends, ElementsAre(12));
@@ -236,7 +236,7 @@ TEST_F(KafkaLogTest, AReadWaitsForWhatWasCommittedBeforeIt) {
   one_.log->read(one_.shard, Sequence(1));
   one_.append();
   one_.log->submit();
-  one_.hear();
+  one_.poll();
   EXPECT_THAT(one_.ends, IsEmpty());
   one_.settle();
   EXPECT_THAT(one_.sequences, ElementsAre(1));
@@ -248,13 +248,13 @@ TEST_F(KafkaLogTest, ACheckpointThatCountsDeletesOnceNoReadNeedsWhatIsBelow) {
   one_.append_and_commit(6);
   one_.gives_back = false;
   one_.log->read(one_.shard, Sequence(1));
-  one_.hear();
+  one_.poll();
   one_.checkpoint();
   one_.settle();
   EXPECT_EQ(one_.through, Sequence(8));
   EXPECT_EQ(kafka_.low(0), 0) << "a read needs it";
   one_.gives_back = true;
-  for (const ReadChunk& chunk : one_.kept) one_.log->give_back(chunk);
+  for (const ReadChunk& chunk : one_.retained) one_.log->give_back(chunk);
   one_.settle();
   EXPECT_THAT(one_.sequences, ElementsAre(1, 2, 3, 4, 5, 6));
   EXPECT_EQ(kafka_.low(0), 7);
@@ -270,13 +270,13 @@ TEST_F(KafkaLogTest, WhileNoBrokerAnswersNothingIsBegun) {
   one_.claim();
   const auto away = [](KafkaEvents& events) { events.broker_away("no broker answers"); };
   one_.client->inject(away);
-  one_.hear();
+  one_.poll();
   EXPECT_THAT(one_.full, IsEmpty()) << "nothing waits for one";
   one_.append();
   one_.log->submit();
   one_.client->inject(away);
   one_.client->inject(away);
-  one_.hear();
+  one_.poll();
   EXPECT_THAT(one_.full, ElementsAre("no broker answers"));
   EXPECT_FALSE(one_.log->has_capacity());
   EXPECT_EQ(one_.through, Sequence(0));
@@ -288,9 +288,9 @@ TEST_F(KafkaLogTest, WhileNoBrokerAnswersNothingIsBegun) {
   one_.append();
   one_.log->submit();
   one_.client->inject(away);
-  one_.hear();
+  one_.poll();
   EXPECT_TRUE(one_.client->land(0, Landing::failed));
-  one_.hear();
+  one_.poll();
   EXPECT_EQ(one_.failures.size(), 1U);
   EXPECT_TRUE(one_.log->has_capacity()) << "it may be claimed again";
 }
@@ -316,15 +316,15 @@ TEST_F(KafkaLogTest, ATopicThatHasLostWhatWasReadIsRefused) {
   one_.append_and_commit(3);
   one_.log->close(one_.shard);
   one_.settle();
-  kafka_.make_anew(0);
+  kafka_.recreate(0);
   one_.claim();
   ASSERT_EQ(one_.refusals.size(), 1U);
   EXPECT_EQ(one_.refusals.front().reason, ClaimRefusal::damaged);
   EXPECT_THAT(one_.refusals.front().message,
               HasSubstr("its claim is at offset 0 of its topic, which was read up to 5 here"));
-  KafkaSide started_anew{kafka_, 3};
-  started_anew.claim();
-  EXPECT_EQ(started_anew.claims.size(), 1U);
+  KafkaSide restarted{kafka_, 3};
+  restarted.claim();
+  EXPECT_EQ(restarted.claims.size(), 1U);
 }
 
 TEST_F(KafkaLogTest, ACloseIsSaidToTheNext) {
@@ -409,7 +409,7 @@ TEST_F(KafkaLogTest, ForeignRecordsAreSkippedAndReportedOnce) {
 TEST_F(KafkaLogTest, AForeignRecordInARecreatedTopicEndsTheEpoch) {
   one_.claim();
   one_.append_and_commit(2);
-  kafka_.make_anew(0);
+  kafka_.recreate(0);
   kafka_.append(0, "something else");
   one_.append_and_commit(1);
   ASSERT_EQ(one_.failures.size(), 1U);

@@ -53,7 +53,7 @@ class KafkaSide final : public LogListener {
     std::string_view rest = chunk.bytes;
     while (const auto record = take_record(rest)) sequences.push_back(header_of(*record)->sequence.value);
     if (gives_back) return log->give_back(chunk);
-    kept.push_back(chunk);
+    retained.push_back(chunk);
   }
   void read_end(const ReadEnd& outcome) override { ends.push_back(outcome.records); }
   void shard_closed(LogShard which) override { closed.push_back(which); }
@@ -65,7 +65,7 @@ class KafkaSide final : public LogListener {
     while (log->poll(*this) || client->land(0, sim::Landing::acknowledged)) {
     }
   }
-  void hear() {
+  void poll() {
     while (log->poll(*this)) {
     }
   }
@@ -109,7 +109,7 @@ class KafkaSide final : public LogListener {
   Sequence through;
   std::vector<Failed> failures;
   std::vector<std::uint64_t> sequences;
-  std::vector<ReadChunk> kept;
+  std::vector<ReadChunk> retained;
   std::vector<std::uint64_t> ends;
   std::vector<LogShard> closed;
   std::vector<std::string> full;

@@ -9,10 +9,10 @@ namespace {
 
 TEST(OffsetRuleTest, OnlyTheOffsetThatFollowsCountsUnseen) {
   for (std::int64_t previous = 0; previous < 20; ++previous) {
-    EXPECT_EQ(judge(Offset(previous), std::nullopt), OffsetVerdict::look);
+    EXPECT_EQ(judge(Offset(previous), std::nullopt), OffsetVerdict::read_back);
     for (std::int64_t offset = -1; offset < 25; ++offset) {
       EXPECT_EQ(judge(Offset(previous), Offset(offset)),
-                offset == previous + 1 ? OffsetVerdict::counts : OffsetVerdict::look)
+                offset == previous + 1 ? OffsetVerdict::committed : OffsetVerdict::read_back)
           << previous << " " << offset;
     }
   }
@@ -23,18 +23,18 @@ TEST(OffsetRuleTest, WhatALookHasSeenDecides) {
     for (const bool is_found : {false, true}) {
       for (const bool is_at_end : {false, true}) {
         for (const int acknowledged : {-1, 4, 5, 6}) {
-          Looked looked;
-          looked.is_overtaken = is_overtaken;
-          looked.is_found = is_found;
-          looked.is_at_end = is_at_end;
-          looked.next = Offset(5);
-          if (acknowledged >= 0) looked.acknowledged = Offset(acknowledged);
+          ReadBack found;
+          found.is_overtaken = is_overtaken;
+          found.is_found = is_found;
+          found.is_at_end = is_at_end;
+          found.next = Offset(5);
+          if (acknowledged >= 0) found.acknowledged = Offset(acknowledged);
           const bool is_to_come = acknowledged >= 5;
-          const LookVerdict expected = is_overtaken               ? LookVerdict::overtaken
-                                       : is_found                 ? LookVerdict::counts
-                                       : is_at_end && !is_to_come ? LookVerdict::lost
-                                                                  : LookVerdict::read_on;
-          EXPECT_EQ(judge(looked), expected);
+          const ReadBackVerdict expected = is_overtaken               ? ReadBackVerdict::overtaken
+                                       : is_found                 ? ReadBackVerdict::committed
+                                       : is_at_end && !is_to_come ? ReadBackVerdict::lost
+                                                                  : ReadBackVerdict::read_on;
+          EXPECT_EQ(judge(found), expected);
         }
       }
     }

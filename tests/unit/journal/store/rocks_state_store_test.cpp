@@ -74,8 +74,8 @@ class RocksStateStoreTest : public testing::Test {
     EXPECT_TRUE(mark) << mark.error().message;
     return mark && mark.value() ? mark.value()->committed.value : 0;
   }
-  std::vector<std::string> ids(LogShard shard = stored_shard) { return rest_of(*store_->walk(shard)); }
-  static std::vector<std::string> rest_of(StoreWalk& walk) {
+  std::vector<std::string> ids(LogShard shard = stored_shard) { return remaining_ids(*store_->walk(shard)); }
+  static std::vector<std::string> remaining_ids(StoreWalk& walk) {
     std::vector<std::string> ids;
     for (;;) {
       auto next = walk.next();
@@ -116,7 +116,7 @@ class RocksStateStoreTest : public testing::Test {
     file.seekp(static_cast<std::streamoff>(at));
     file.put(byte);
   }
-  void expect_anew(const std::string& why) {
+  void expect_recreated(const std::string& why) {
     EXPECT_EQ(open(), StoreBeginning::damaged);
     EXPECT_THAT(message_, HasSubstr(directory_.string()));
     EXPECT_THAT(message_, HasSubstr(why));
@@ -256,7 +256,7 @@ TEST_F(RocksStateStoreTest, WhereTheFlippedByteHidesWhoseItIsItIsMadeAnew) {
   open();
   write({state("a", 1, "x")}, 5);
   flip(settle(), 20);
-  expect_anew("orruption");
+  expect_recreated("orruption");
 }
 
 TEST_F(RocksStateStoreTest, ADeletedDirectoryIsMadeAnew) {
@@ -274,10 +274,10 @@ TEST_F(RocksStateStoreTest, WithoutOneOfItsFilesTheDatabaseIsMadeAnew) {
   write({state("a", 1, "x")}, 5);
   store_.reset();
   std::filesystem::remove(directory_ / "CURRENT");
-  expect_anew("a part of its files is gone");
+  expect_recreated("a part of its files is gone");
   write({state("a", 6, "x")}, 51);
   std::filesystem::remove(settle());
-  expect_anew("made anew");
+  expect_recreated("made anew");
 }
 
 TEST_F(RocksStateStoreTest, ADatabaseWithAWrongFileIsMadeAnew) {
@@ -285,10 +285,10 @@ TEST_F(RocksStateStoreTest, ADatabaseWithAWrongFileIsMadeAnew) {
   write({state("a", 1, "x")}, 5);
   store_.reset();
   std::ofstream(directory_ / "CURRENT") << "nonsense";
-  expect_anew("made anew");
+  expect_recreated("made anew");
   write({state("a", 6, "x")}, 51);
   std::filesystem::resize_file(settle(), 10);
-  expect_anew("made anew");
+  expect_recreated("made anew");
 }
 
 TEST_F(RocksStateStoreTest, ADatabaseThatDoesNotSayWhoseItIsIsMadeAnew) {
@@ -299,7 +299,7 @@ TEST_F(RocksStateStoreTest, ADatabaseThatDoesNotSayWhoseItIsIsMadeAnew) {
   ASSERT_TRUE(rocksdb::DB::Open({}, directory_.string(), &database).ok());
   EXPECT_TRUE(database->Put({}, version_key(), "?").ok());
   delete database;
-  expect_anew("no version");
+  expect_recreated("no version");
 }
 
 TEST_F(RocksStateStoreTest, OneThatIsOpenElsewhereIsLeftAlone) {
@@ -398,7 +398,7 @@ TEST_F(RocksStateStoreTest, AfterAWriteThatFailedItIsReadAndWrittenAsSoonAsThatI
   }
   write({states[0]}, 6);
   write({state("b", 1, "x")}, 7, other);
-  EXPECT_THAT(rest_of(*walk), ElementsAre("c"));
+  EXPECT_THAT(remaining_ids(*walk), ElementsAre("c"));
   walk.reset();
   EXPECT_EQ(open(), StoreBeginning::as_left);
   EXPECT_EQ(through(), 6U);

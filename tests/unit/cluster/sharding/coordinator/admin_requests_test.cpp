@@ -63,15 +63,15 @@ class AdminRequestsTest : public testing::Test {
         EXPECT_TRUE(hosts_.at(to).receive(uid, decode(encode(send.message)).value(), now_ms_));
       }
     }
-    for (const LogCommand& order : outputs.log) {
-      if (order.kind == LogCommand::Kind::claim) each.log_claimed(order.attempt, ++log_epoch_, log_);
-      if (order.kind != LogCommand::Kind::append || log_hangs_) continue;
-      log_.push_back(order.records.front());
-      each.log_committed(order.attempt);
+    for (const LogCommand& command : outputs.log) {
+      if (command.kind == LogCommand::Kind::claim) each.log_claimed(command.attempt, ++log_epoch_, log_);
+      if (command.kind != LogCommand::Kind::append || log_hangs_) continue;
+      log_.push_back(command.records.front());
+      each.log_committed(command.attempt);
     }
-    for (const ShardCommand& order : outputs.shards) {
-      order.kind == ShardCommand::Kind::open ? each.region().opened(order.key)
-                                             : each.region().closed(order.key, "");
+    for (const ShardCommand& command : outputs.shards) {
+      command.kind == ShardCommand::Kind::open ? each.region().opened(command.key)
+                                             : each.region().closed(command.key, "");
     }
     for (const StrategyAsk& ask : outputs.asks) {
       asked_at_ms_.push_back(now_ms_);
@@ -143,7 +143,7 @@ TEST_F(AdminRequestsTest, APlanMovesNothingAndItsApplicationMovesWhatItShowed) {
   EXPECT_EQ(homes_of(cars), "111111");
   const Explanation shown = get<Explanation>(ExplainRequest{"cars", 1});
   EXPECT_EQ(shown.reason, "the first is best");
-  EXPECT_EQ(shown.rests_until_ms, shown.since_ms + 600'000);
+  EXPECT_EQ(shown.cooldown_until_ms, shown.since_ms + 600'000);
   ASSERT_EQ(shown.moves.size(), 2U);
   EXPECT_GT(shown.moves[1].closed_at_ms, shown.moves[1].decided_at_ms);
   EXPECT_GE(shown.moves[1].opened_at_ms, shown.moves[1].closed_at_ms);
@@ -231,14 +231,14 @@ TEST_F(AdminRequestsTest, TheShardsOfADeadHostWait50msForAStrategy) {
 TEST_F(AdminRequestsTest, TheNextCoordinatorKeepsStrategyPinsAndRestsAndNamesWhoLacksTheModule) {
   host(2).offer_strategies({});
   get<Pins>(PinsRequest{.type = "cars", .pins = {{0, "host-3"}}});
-  const std::uint64_t until_ms = get<Explanation>(MoveRequest{"cars", 1, "host-3"}).rests_until_ms;
+  const std::uint64_t until_ms = get<Explanation>(MoveRequest{"cars", 1, "host-3"}).cooldown_until_ms;
   EXPECT_THAT(refusal_of(MoveRequest{"cars", 0, "host-2"}), HasSubstr("unpin it first"));
   EXPECT_THAT(use("cars", "first").notes.back(), HasSubstr("load its module on host-2"));
   EXPECT_EQ(homes_of(cars), "331111");
   kill(1);
   run(8'000);
   EXPECT_EQ(homes_of(cars).substr(0, 2), "33");
-  EXPECT_EQ(get<Explanation>(ExplainRequest{"cars", 1}).rests_until_ms, until_ms);
+  EXPECT_EQ(get<Explanation>(ExplainRequest{"cars", 1}).cooldown_until_ms, until_ms);
   EXPECT_EQ(get<Explanation>(ExplainRequest{"cars", 1}).moves.size(), 2U);
   EXPECT_EQ(listed_cars().failure.value().fault, AllocationFault::missing);
   EXPECT_THAT(listed_cars().lacking, ElementsAre("host-2"));

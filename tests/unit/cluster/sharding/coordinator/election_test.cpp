@@ -32,10 +32,10 @@ TEST(ElectionTest, YoungerMembersWaitLongerAndLonger) {
 
 TEST(ElectionTest, AYoungerHolderStaysUntilItFallsSilent) {
   Voter voter(1);
-  EXPECT_EQ(voter.election.hear(Uid{4}, 3, 1'000), Election::Heard::new_epoch);
-  EXPECT_EQ(voter.election.hear(Uid{4}, 3, 2'000), Election::Heard::known);
-  EXPECT_EQ(voter.election.hear(Uid{2}, 3, 3'000), Election::Heard::superseded);
-  EXPECT_EQ(voter.election.hear(Uid{4}, 2, 3'000), Election::Heard::superseded);
+  EXPECT_EQ(voter.election.on_announcement(Uid{4}, 3, 1'000), Election::Announcement::new_epoch);
+  EXPECT_EQ(voter.election.on_announcement(Uid{4}, 3, 2'000), Election::Announcement::known);
+  EXPECT_EQ(voter.election.on_announcement(Uid{2}, 3, 3'000), Election::Announcement::superseded);
+  EXPECT_EQ(voter.election.on_announcement(Uid{4}, 2, 3'000), Election::Announcement::superseded);
   EXPECT_EQ(voter.election.due_ms(3'000), 7'000);
 }
 

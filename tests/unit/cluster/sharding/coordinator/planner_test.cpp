@@ -224,11 +224,11 @@ class PassedOnTest : public PlannerTest {
     join(1, cars_spec(1, Durability::none));
     review();
     comply(1);
-    pass_on(1);
+    forward(1);
     close(1, "of 1");
-    pass_on(2);
+    forward(2);
   }
-  void pass_on(std::uint64_t uid) {
+  void forward(std::uint64_t uid) {
     join(uid + 1, cars_spec(1, Durability::none));
     set_state(uid, cluster::MemberState::leaving);
     review();

@@ -21,16 +21,16 @@ class RegionTest : public testing::Test {
     }
     table_.apply(update);
     region_.follow(update);
-    return orders();
+    return commands();
   }
 
-  std::string orders(std::int64_t now_ms = 0) {
+  std::string commands(std::int64_t now_ms = 0) {
     Outputs outputs;
     region_.step(now_ms, outputs);
     if (outputs.shards.empty()) return "";
-    const ShardCommand& order = outputs.shards.front();
-    return order.kind == ShardCommand::Kind::close ? "close"
-                                                   : "open " + std::to_string(order.decision.number);
+    const ShardCommand& command = outputs.shards.front();
+    return command.kind == ShardCommand::Kind::close ? "close"
+                                                   : "open " + std::to_string(command.decision.number);
   }
 
   TypeSpec spec_ = cars_spec(1);
@@ -51,7 +51,7 @@ TEST_F(RegionTest, ANewerDecisionReplacesOneUnderWay) {
   EXPECT_EQ(region_.report().at(0).phase, Phase::closing);
   EXPECT_EQ(decide(1), "");
   region_.closed(key_, "");
-  EXPECT_EQ(orders(), "open 3");
+  EXPECT_EQ(commands(), "open 3");
 }
 
 TEST_F(RegionTest, AShardWithALogClaimsAgainForANewDecision) {
@@ -71,16 +71,16 @@ TEST_F(RegionTest, ALostShardOpensAgainAfterPausesThatGrow) {
   std::int64_t now_ms = 0;
   for (const std::int64_t pause_ms : {50, 100, 200}) {
     region_.lost(key_, now_ms);
-    EXPECT_EQ(orders(now_ms), "");
+    EXPECT_EQ(commands(now_ms), "");
     ASSERT_EQ(region_.wakeup_ms(), now_ms += pause_ms);
-    EXPECT_EQ(orders(now_ms), "open 1");
+    EXPECT_EQ(commands(now_ms), "open 1");
   }
 }
 
 TEST_F(RegionTest, ARefusedShardWaitsForANewerDecision) {
   decide(1);
   region_.refused(key_, {1, 1});
-  EXPECT_EQ(orders(1'000'000), "");
+  EXPECT_EQ(commands(1'000'000), "");
   EXPECT_EQ(region_.report().at(0).standing, (Decision{1, 1}));
   EXPECT_EQ(decide(1), "open 2");
 }
@@ -88,9 +88,9 @@ TEST_F(RegionTest, ARefusedShardWaitsForANewerDecision) {
 TEST_F(RegionTest, AShardThatWasOpenedIsReportedWhileTheTableNamesThisHost) {
   decide(1);
   region_.close_all();
-  EXPECT_EQ(orders(), "close");
+  EXPECT_EQ(commands(), "close");
   region_.closed(key_, "ends");
-  orders();
+  commands();
   decide(2, 1);
   EXPECT_EQ(region_.report().at(0).handover, "ends");
   decide(2);

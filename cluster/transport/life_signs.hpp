@@ -1,5 +1,5 @@
 #pragma once
-// Heard: who has sent something lately, on whatever channel, for the thread that judges who lives.
+// LifeSigns: who has sent something lately, on whatever channel, for the thread that judges who lives.
 //
 // A node that sends much is noted once an interval, so that a frame costs a comparison. Bounded by nodes: of
 // each the last time waits.
@@ -18,7 +18,7 @@ struct LifeSign {
   std::int64_t at_ms = 0;  // steady
 };
 
-class Heard {
+class LifeSigns {
  public:
   static constexpr std::int64_t interval_ms = 100;
 
