@@ -75,7 +75,7 @@ class WireReader {
   template <std::unsigned_integral Number>
   Number number(const char* field) {
     if (rest_.size() < sizeof(Number)) {
-      fail(field, "is cut off");
+      fail(field, "is truncated");
       return 0;
     }
     Number number = 0;
@@ -90,14 +90,14 @@ class WireReader {
   std::size_t count(const char* field, std::size_t element_bytes_min) {
     const std::size_t count = number<std::uint16_t>(field);
     if (count * element_bytes_min <= rest_.size()) return count;
-    fail(field, "is cut off");
+    fail(field, "is truncated");
     return 0;
   }
 
   std::string text(const char* field) {
     const std::size_t size = number<std::uint16_t>(field);
     require(size <= wire_text_bytes_max, field, "is too long");
-    require(size <= rest_.size(), field, "is cut off");
+    require(size <= rest_.size(), field, "is truncated");
     if (!ok()) return "";
     std::string text(rest_.substr(0, size));
     rest_.remove_prefix(size);
@@ -105,14 +105,14 @@ class WireReader {
   }
 
   void skip(std::size_t bytes, const char* field) {
-    require(bytes <= rest_.size(), field, "is cut off");
+    require(bytes <= rest_.size(), field, "is truncated");
     if (ok()) rest_.remove_prefix(bytes);
   }
 
   std::string payload(const char* field) {
     const std::size_t size = number<std::uint32_t>(field);
     require(size <= wire_payload_bytes_max, field, "is too long");
-    require(size <= rest_.size(), field, "is cut off");
+    require(size <= rest_.size(), field, "is truncated");
     if (!ok()) return "";
     std::string payload(rest_.substr(0, size));
     rest_.remove_prefix(size);

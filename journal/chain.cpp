@@ -16,14 +16,14 @@ const FoundClaim* find(std::span<const FoundClaim> found, Epoch epoch) {
 }
 
 Error contradiction(const Claim& claim, const std::string& what) {
-  return error(ErrorCode::refused, "the claim of epoch " + std::to_string(claim.epoch.value) + " " + what);
+  return error(ErrorCode::refused, "the claim of epoch {} {}", claim.epoch.value, what);
 }
 
 // Where the predecessor is gone, it was deleted below a checkpoint, and the claim was seen to hold before.
 Result<bool> follows(std::span<const FoundClaim> found, const Claim& claim) {
   if (!claim.predecessor) return true;
   if (claim.predecessor->epoch >= claim.epoch) {
-    return contradiction(claim, "follows one that is not older");
+    return contradiction(claim, "has a predecessor that is not older");
   }
   const FoundClaim* predecessor = find(found, claim.predecessor->epoch);
   if (predecessor == nullptr) return true;
@@ -61,7 +61,7 @@ Result<std::vector<Link>> valid_chain(std::span<const FoundClaim> found) {
     const FoundClaim* at = find(found, successor.predecessor->epoch);
     if (at == nullptr) break;
     SHOAL_TRY(holds, follows(found, *at->claim));
-    if (!holds) return contradiction(successor, "follows one that is void");
+    if (!holds) return contradiction(successor, "has an invalid predecessor");
     chain.push_back({*at->claim, successor.predecessor->end, successor.first});
   }
   std::reverse(chain.begin(), chain.end());

@@ -56,6 +56,8 @@ struct FenceCheck {
 };
 
 // Rule R of the file log: whether what was synced before the look counts.
-inline bool is_committed(const FenceCheck& fence) { return !fence.next_claim_exists && fence.own_claim_exists; }
+inline bool is_committed(const FenceCheck& fence) {
+  return !fence.next_claim_exists && fence.own_claim_exists;
+}
 
 }  // namespace shoal::journal

@@ -479,9 +479,8 @@ Result<const Record*> RecordDecoder::decode(std::string_view record) {
   if (!header) return unknown_kind();
   record_.header = *header;
   if (!read_body(record.substr(record_header_bytes), header->kind, record_.body)) {
-    return error(ErrorCode::refused, "the fields of record " + std::to_string(header->sequence.value) +
-                                         " of epoch " + std::to_string(header->epoch.value) +
-                                         " are not what its kind has");
+    return error(ErrorCode::refused, "the fields of record {} of epoch {} do not match its kind",
+                 header->sequence.value, header->epoch.value);
   }
   return &record_;
 }

@@ -23,13 +23,13 @@ MarkVerdict judge(const StoreMark& mark, std::span<const OwnedEpoch> epochs) {
 std::string_view text_of(MarkVerdict verdict) {
   switch (verdict) {
     case MarkVerdict::stands:
-      return "the log says the same";
+      return "it matches the log";
     case MarkVerdict::unknown_epoch:
-      return "it is of an epoch that the log does not have or that is void";
+      return "its epoch is missing from the log or invalid";
     case MarkVerdict::other_owner:
-      return "it is of an epoch that has another owner in this log: the journal was brought back from a copy";
+      return "its epoch has another owner in this log: the journal was restored from a backup";
     case MarkVerdict::past_its_end:
-      return "it is past the end of what the log has of its epoch";
+      return "it is past the end of its epoch in the log";
   }
   return "";
 }

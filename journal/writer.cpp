@@ -43,11 +43,10 @@ Result<void> check_writer(const std::string& type, const Writer& earlier, const 
   const auto is_own = [&own](const std::string& topic) { return std::ranges::count(own.topics, topic) > 0; };
   if (std::ranges::any_of(earlier.topics, is_own)) return success();
   return error(ErrorCode::refused,
-               "type " + type + ": its journal, " + place + ", is of host " + earlier.host +
-                   ", which feeds the type from " + list_of(earlier.topics) + "; host " + own.host +
-                   " feeds it from " + list_of(own.topics) +
-                   ": where these are two services, give one of them another " + key +
-                   "; where the topics were renamed, set types." + type + ".renamed_topics = \"accept\"");
+               "type {0}: its journal, {1}, belongs to host {2}, which feeds the type from {3}, but host {4} "
+               "feeds it from {5}: if these are two services, give one of them another {6}; if the topics "
+               "were renamed, set types.{0}.renamed_topics = \"accept\"",
+               type, place, earlier.host, list_of(earlier.topics), own.host, list_of(own.topics), key);
 }
 
 }  // namespace shoal::journal

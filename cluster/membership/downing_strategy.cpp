@@ -28,8 +28,8 @@ class KeepMajority final : public DowningStrategy {
     const std::size_t here = count(split, is_reachable);
     const std::size_t there = count(split, is_unreachable);
     if (here != there) return here > there ? Verdict::down_unreachable : Verdict::down_reachable;
-    const auto lowest = std::find_if(split.begin(), split.end(),
-                                     [](const SplitMember& member) { return member.is_voter(); });
+    const auto lowest =
+        std::find_if(split.begin(), split.end(), [](const SplitMember& member) { return member.is_voter(); });
     if (lowest == split.end()) return Verdict::down_all;
     return lowest->is_reachable ? Verdict::down_unreachable : Verdict::down_reachable;
   }

@@ -104,8 +104,9 @@ void Membership::answer(const Message& message) {
 }
 
 void Membership::on_view(const Message& message) {
-  const bool learned = message.is_view_agreed ? agreement_.on_agreed(message.view)
-                                              : agreement_.on_acknowledged(message.view, message.acknowledged);
+  const bool learned = message.is_view_agreed
+                           ? agreement_.on_agreed(message.view)
+                           : agreement_.on_acknowledged(message.view, message.acknowledged);
   if (learned) {
     view_tellings_ = tellings_of(config_.gossip.tellings_factor, table_.members().size());
   }
@@ -171,7 +172,7 @@ void Membership::fill(Message& message) {
   }
   const Member* suspected = table_.find(message.to);
   const bool is_suspected = suspected != nullptr && config_.detector.lifeguard == Lifeguard::on &&
-                          (suspected->health.is_suspect() || suspected->health.is_unreachable());
+                            (suspected->health.is_suspect() || suspected->health.is_unreachable());
   if (is_suspected) message.records.push_back({*suspected, 0});
   std::size_t bytes = wire_bytes(message);
   const std::uint32_t tellings = tellings_of(config_.gossip.tellings_factor, table_.members().size());

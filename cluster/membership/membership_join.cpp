@@ -1,6 +1,8 @@
 // How a node becomes a member, on both sides: what the joiner wants done, and what a member answers.
 
 #include <algorithm>
+
+#include <fmt/core.h>
 #include <utility>
 
 #include "cluster/membership/membership.hpp"
@@ -35,7 +37,7 @@ void Membership::invite(const std::string& address) {
 
 void Membership::give_up() {
   stop(StopReason::join_timed_out,
-       "no seed node let this node in: check that one of cluster.seeds runs and can be reached");
+       "no seed node admitted this node: check that one of cluster.seeds is running and reachable");
 }
 
 void Membership::receive_joining(const Message& message, const std::string& from_address) {
@@ -81,8 +83,7 @@ void Membership::admit(const Message& message, const std::string& from_address) 
   Message answer = message_of(MessageKind::welcome);
   answer.to = uid;
   std::string reason = difference_of(message.settings);
-  if (table_.is_removed(uid))
-    reason = "this incarnation was removed from the cluster: start the process again";
+  if (table_.is_removed(uid)) reason = "this incarnation was removed from the cluster: restart the process";
   if (!reason.empty()) {
     answer.kind = MessageKind::refusal;
     answer.reason = std::move(reason);
@@ -128,8 +129,9 @@ std::string Membership::difference_of(const Settings& theirs) const {
                                     [&](const auto& setting) { return setting.first == here.first; });
     if (there == theirs.end() || there->second == here.second) continue;
     const auto advice = config_.advice.find(here.first);
-    return here.first + " is '" + there->second + "' on the joining node and '" + here.second +
-           "' in the cluster: " + (advice == config_.advice.end() ? "make them alike" : advice->second);
+    return fmt::format("{} is '{}' on the joining node and '{}' in the cluster: {}", here.first,
+                       there->second, here.second,
+                       advice == config_.advice.end() ? "use the same value on all hosts" : advice->second);
   }
   return {};
 }

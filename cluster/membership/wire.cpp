@@ -87,13 +87,13 @@ void put_message(Sink& sink, const Message& message) {
 }
 
 Observers read_observers(WireReader& reader) {
-  const std::size_t count = reader.number<std::uint8_t>("number of accusers");
-  reader.require(count <= Observers::observers_max, "number of accusers", "is above 4");
+  const std::size_t count = reader.number<std::uint8_t>("number of observers");
+  reader.require(count <= Observers::observers_max, "number of observers", "is above 4");
   Observers observers;
   std::uint64_t last = 0;
   for (std::size_t i = 0; i < count && reader.ok(); ++i) {
     const auto uid = reader.number<std::uint64_t>("observer");
-    reader.require(uid > last, "observer", "is not above the one before");
+    reader.require(uid > last, "observer", "is out of order");
     last = uid;
     if (reader.ok()) observers.insert(Uid{uid});
   }
@@ -110,7 +110,7 @@ Record read_record(WireReader& reader) {
   record.member.health.unreachable_through = reader.number<std::uint32_t>("unreachable_through");
   record.removed_age_ms = reader.number<std::uint32_t>("age") * milliseconds_per_second;
   const auto state = reader.number<std::uint8_t>("state");
-  reader.require(state <= static_cast<std::uint8_t>(MemberState::removed), "state", "is none");
+  reader.require(state <= static_cast<std::uint8_t>(MemberState::removed), "state", "is invalid");
   if (reader.ok()) record.member.state = MemberState{state};
   record.member.health.observers = read_observers(reader);
   profile.name = reader.text("name");
@@ -179,17 +179,18 @@ void encode(const Message& message, std::string& bytes) {
 
 Result<Message> decode(std::string_view bytes) {
   if (bytes.size() > wire_message_bytes_max) {
-    return error(ErrorCode::invalid_argument, "a message of the cluster is longer than 256 KiB");
+    return error(ErrorCode::invalid_argument, "a membership message exceeds 256 KiB");
   }
   WireReader reader(bytes);
   if (const auto version = reader.number<std::uint8_t>("version"); reader.ok() && version != wire_version) {
-    return error(ErrorCode::invalid_argument, "the sender speaks version " + std::to_string(version) +
-                                                  " of the cluster's protocol, this host version 1: run "
-                                                  "hosts of one release line");
+    return error(ErrorCode::invalid_argument,
+                 "the sender uses version {} of the membership protocol, but this host uses version 1: run "
+                 "compatible Shoal versions on all hosts",
+                 version);
   }
   Message message;
   const auto kind = reader.number<std::uint8_t>("kind");
-  reader.require(kind <= static_cast<std::uint8_t>(MessageKind::refusal), "kind", "is none");
+  reader.require(kind <= static_cast<std::uint8_t>(MessageKind::refusal), "kind", "is invalid");
   if (reader.ok()) message.kind = MessageKind{kind};
   const auto flags = reader.number<std::uint8_t>("flags");
   reader.require((flags & ~known_flags) == 0, "flags", "are unknown");
@@ -203,8 +204,9 @@ Result<Message> decode(std::string_view bytes) {
   message.subject = Uid{reader.number<std::uint64_t>("subject")};
   message.wanted = reader.number<std::uint64_t>("wanted buckets");
   read_lists(reader, message);
-  reader.require(reader.at_end(), "message", "is longer than it says");
-  if (!reader.ok()) return error(ErrorCode::invalid_argument, "a message of the cluster: " + reader.error());
+  reader.require(reader.at_end(), "message", "has trailing bytes");
+  if (!reader.ok())
+    return error(ErrorCode::invalid_argument, "an invalid membership message: {}", reader.error());
   return message;
 }
 

@@ -47,27 +47,27 @@ Sharding::~Sharding() = default;
 
 Result<void> Sharding::offer(std::vector<Offer> offers) {
   if (offers.size() > types_max) {
-    return error(ErrorCode::invalid_argument,
-                 "a cluster has " + std::to_string(types_max) + " entity types at most: load fewer modules");
+    return error(ErrorCode::invalid_argument, "a cluster is limited to {} entity types: load fewer modules",
+                 types_max);
   }
   for (const Offer& offer : offers) {
     const TypeSpec& spec = offer.spec;
     const Offer& first = *std::ranges::find(offers, offer.number, &Offer::number);
     if (&first != &offer) {
-      return error(ErrorCode::invalid_argument,
-                   "types " + first.spec.name + " and " + spec.name + " have one number: rename one");
+      return error(ErrorCode::invalid_argument, "the names of types {} and {} have the same hash: rename one",
+                   first.spec.name, spec.name);
     }
     if (spec.shards == 0 || spec.shards > shards_max) {
-      return error(ErrorCode::invalid_argument, "type " + spec.name + " has " + std::to_string(spec.shards) +
-                                                    " shards: give it 1 to " + std::to_string(shards_max));
+      return error(ErrorCode::invalid_argument, "type {} has {} shards: configure 1 to {}", spec.name,
+                   spec.shards, shards_max);
     }
     if (std::max({spec.name.size(), spec.partitioner.size(), offer.role.size()}) > name_bytes_max) {
-      return error(ErrorCode::invalid_argument, "type " + spec.name + ": shorten its name and its role to " +
-                                                    std::to_string(name_bytes_max) + " bytes");
+      return error(ErrorCode::invalid_argument, "type {}: shorten its name and its role to {} bytes",
+                   spec.name, name_bytes_max);
     }
     if (spec.has_log() && !config_.has_journal) {
       return error(ErrorCode::invalid_argument,
-                   "type " + spec.name + " is durable: give the cluster a journal that its members share");
+                   "type {} is durable: configure a journal that all members share", spec.name);
     }
   }
   offers_ = std::move(offers);
@@ -80,15 +80,15 @@ Result<void> Sharding::set_file_choices(std::vector<FileChoice> files) {
   for (const FileChoice& file : files) {
     bytes += file.choice.bytes();
     if (file.choice.bytes() <= choice_bytes_max) continue;
-    return error(ErrorCode::invalid_argument, "the settings of strategy " + file.choice.strategy +
-                                                  " may take " + std::to_string(choice_bytes_max) +
-                                                  " bytes: shorten them");
+    return error(ErrorCode::invalid_argument,
+                 "the settings of strategy {} are limited to {} bytes: shorten them", file.choice.strategy,
+                 choice_bytes_max);
   }
   if (files.size() > types_max || bytes > file_choices_bytes_max) {
-    return error(ErrorCode::invalid_argument, "a file may name " + std::to_string(types_max) +
-                                                  " types, whose strategies and settings take " +
-                                                  std::to_string(file_choices_bytes_max) +
-                                                  " bytes: shorten them");
+    return error(
+        ErrorCode::invalid_argument,
+        "a configuration file is limited to {} types and {} bytes of strategies and settings: shorten them",
+        types_max, file_choices_bytes_max);
   }
   owes_report_ = owes_report_ || files != files_;
   files_ = std::move(files);
@@ -122,7 +122,8 @@ Result<void> Sharding::receive(Uid from, const Message& message, std::int64_t no
   if (from != member_list_.self() &&
       highest_of(message) > (known == 0 ? first_received_max : known + jump_max)) {
     return error(ErrorCode::invalid_argument,
-                 member_list_.name_of(from) + " has sent a decision from the far future: restart that host");
+                 "{} sent a decision with an implausibly high number: restart that host",
+                 member_list_.name_of(from));
   }
   if (const auto* update = std::get_if<Update>(&message)) return take_update(from, *update, now_ms);
   if (const auto* heartbeat = std::get_if<Heartbeat>(&message)) take_heartbeat(from, *heartbeat, now_ms);
@@ -154,9 +155,10 @@ Result<void> Sharding::take_update(Uid from, const Update& update, std::int64_t 
     history_.note(update, table_, member_list_, at(now_ms).wall_ms);
   const HomeTable::Applied applied = table_.apply(update);
   if (applied == HomeTable::Applied::invalid) {
-    return error(ErrorCode::invalid_argument, member_list_.name_of(from) +
-                                                  " has sent a table of homes with a " +
-                                                  "shard that is none: run hosts of one release line");
+    return error(
+        ErrorCode::invalid_argument,
+        "{} sent a table of homes with an invalid shard number: run compatible Shoal versions on all hosts",
+        member_list_.name_of(from));
   }
   if (applied == HomeTable::Applied::changed) region_.follow(update);
   if (applied == HomeTable::Applied::changed && update.is_whole()) wants_table_ = false;
@@ -220,9 +222,8 @@ void Sharding::step_coordinator(Now now, Outputs& outputs) {
     if (coordinator_) {
       coordinator_->request(id, std::move(request), now);
     } else {
-      outputs.replies.push_back(
-          {id, error(ErrorCode::unavailable,
-                     member_list_.name_of(member_list_.self()) + " is not the coordinator now: try again")});
+      outputs.replies.push_back({id, error(ErrorCode::unavailable, "{} is not the coordinator now: try again",
+                                           member_list_.name_of(member_list_.self()))});
     }
   }
   if (!coordinator_) {

@@ -11,7 +11,8 @@ SingletonManager::SingletonManager(SingletonConfig config, Uid self)
 
 void SingletonManager::follow(const MemberTable& table, ViewIs view, std::int64_t now_ms,
                               SingletonOutputs& outputs) {
-  if (table.content() != content_seen_ || table.removed_count() != removed_seen_) update_members(table, now_ms);
+  if (table.content() != content_seen_ || table.removed_count() != removed_seen_)
+    update_members(table, now_ms);
   const Member* self = table.find(self_);
   knows_all_ = knows_all_ || (view == ViewIs::agreed && self != nullptr && self->state == MemberState::up);
   if (state_ == State::asking && !is_oldest_) state_ = State::idle;

@@ -19,20 +19,21 @@ void encode(const SingletonMessage& message, std::string& bytes) {
 Result<SingletonMessage> decode_singleton(std::string_view bytes) {
   WireReader reader(bytes);
   const auto version = reader.number<std::uint8_t>("version");
-  reader.require(version == singleton_wire_version, "version", "is not 1: run hosts of one release line");
-  reader.require(reader.number<std::uint8_t>("subject") == about_singleton, "subject", "is no singleton");
+  reader.require(version == singleton_wire_version, "version",
+                 "is not 1: run compatible Shoal versions on all hosts");
+  reader.require(reader.number<std::uint8_t>("subject") == about_singleton, "subject", "is not a singleton");
   SingletonMessage message;
   const auto kind = reader.number<std::uint8_t>("kind");
-  reader.require(kind <= static_cast<std::uint8_t>(SingletonMessageKind::deliver), "kind", "is none");
+  reader.require(kind <= static_cast<std::uint8_t>(SingletonMessageKind::deliver), "kind", "is invalid");
   if (reader.ok()) message.kind = SingletonMessageKind{kind};
   message.from = Uid{reader.number<std::uint64_t>("sender")};
   message.to = Uid{reader.number<std::uint64_t>("receiver")};
   message.attempt = reader.number<std::uint32_t>("attempt");
   message.singleton = reader.text("name");
   message.payload = reader.payload("payload");
-  reader.require(reader.at_end(), "message", "is longer than it says");
+  reader.require(reader.at_end(), "message", "has trailing bytes");
   if (!reader.ok()) {
-    return error(ErrorCode::invalid_argument, "a message about a singleton: " + reader.error());
+    return error(ErrorCode::invalid_argument, "an invalid singleton message: {}", reader.error());
   }
   return message;
 }

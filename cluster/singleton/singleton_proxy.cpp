@@ -1,5 +1,7 @@
 #include "cluster/singleton/singleton_proxy.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -18,10 +20,10 @@ void SingletonProxy::tell(std::string payload, SingletonProxyOutputs& outputs) {
   buffer_.push_back(std::move(payload));
   if (buffer_.size() <= config_.buffer_messages_max) return;
   ++dropped_;
-  outputs.drops.push_back({std::move(buffer_.front()), "where singleton '" + config_.name +
-                                                           "' runs is not known yet, and " +
-                                                           std::to_string(config_.buffer_messages_max) +
-                                                           " messages wait for it already"});
+  outputs.drops.push_back(
+      {std::move(buffer_.front()),
+       fmt::format("the location of singleton '{}' is not known yet, and its buffer of {} messages is full",
+                   config_.name, config_.buffer_messages_max)});
   buffer_.pop_front();
 }
 

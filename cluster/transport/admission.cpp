@@ -7,8 +7,6 @@ namespace shoal::transport {
 
 namespace {
 
-Error refusal(std::string reason) { return error(ErrorCode::refused, std::move(reason)); }
-
 std::string in_quotes(std::string_view text) { return "'" + std::string(text) + "'"; }
 
 }  // namespace
@@ -21,20 +19,23 @@ Admission::Admission(Node self, std::string cluster_name, const AllowList* allow
 
 Result<void> Admission::hello(const Caller& caller, const Hello& hello) {
   if (hello.cluster_name != cluster_name_) {
-    return refusal("it is of cluster " + in_quotes(hello.cluster_name) + ", this one of " +
-                   in_quotes(cluster_name_) + ": give both the same cluster name, or other seeds");
+    return error(ErrorCode::refused,
+                 "it belongs to cluster {}, but this node belongs to {}: use the same cluster name on both, "
+                 "or different seeds",
+                 in_quotes(hello.cluster_name), in_quotes(cluster_name_));
   }
   SHOAL_TRYV(check_claim(caller, hello.from));
   Admitted* admitted = find(hello.from);
   if (admitted == nullptr) {
     if (admitted_.size() >= nodes_max_) {
-      return refusal("this node knows " + std::to_string(nodes_max_) + " nodes already");
+      return error(ErrorCode::refused, "this node has reached its limit of {} peers", nodes_max_);
     }
     admitted = admitted_.emplace_back(std::make_unique<Admitted>()).get();
   } else {
     if (std::ranges::find(admitted->replaced, hello.from.uid) != admitted->replaced.end()) {
-      return refusal("a later incarnation of " + in_quotes(hello.from.name) + " at " + hello.from.address +
-                     " has taken its place: stop this one, or restart it");
+      return error(ErrorCode::refused,
+                   "a later incarnation of {} at {} has replaced it: stop or restart this process",
+                   in_quotes(hello.from.name), hello.from.address);
     }
     if (admitted->speaker.node->uid != hello.from.uid) {
       admitted->replaced[admitted->replaced_next++ % replaced_max] = admitted->speaker.node->uid;
@@ -49,16 +50,20 @@ Result<void> Admission::hello(const Caller& caller, const Hello& hello) {
 
 Result<void> Admission::check_claim(const Caller& caller, const Node& claimed) const {
   if (claimed.uid == self_.uid) {
-    return refusal(self_.address + " is this node itself: give it other seeds, or its own by this address");
+    return error(ErrorCode::refused,
+                 "{} is this node itself: configure other seeds, or list this node under that address",
+                 self_.address);
   }
   if (claimed.address == self_.address) {
-    return refusal("it says that it is at " + self_.address + ", which is this node's address: give " +
-                   in_quotes(claimed.name) + " an address of its own");
+    return error(ErrorCode::refused,
+                 "it advertises {}, which is this node's address: give {} an address of its own",
+                 self_.address, in_quotes(claimed.name));
   }
   // A connection speaks for one node as long as it lasts.
   if (const auto known = by_connection_.find(caller.connection);
       known != by_connection_.end() && *known->second->speaker.node != claimed) {
-    return refusal("its connection speaks for " + in_quotes(known->second->speaker.node->name) + " already");
+    return error(ErrorCode::refused, "its connection already belongs to {}",
+                 in_quotes(known->second->speaker.node->name));
   }
   return allow_list_ == nullptr ? success() : check_key(caller, claimed);
 }
@@ -66,14 +71,15 @@ Result<void> Admission::check_claim(const Caller& caller, const Node& claimed) c
 Result<void> Admission::check_key(const Caller& caller, const Node& claimed) const {
   const auto key = key_from_hex(caller.key);
   const AllowedNode* allowed = key ? allow_list_->find(*key) : nullptr;
-  if (allowed == nullptr) return refusal("its key is not on the allow list");
+  if (allowed == nullptr) return error(ErrorCode::refused, "its key is not on the allow list");
   if (allowed->name != claimed.name) {
-    return refusal("its key is that of " + in_quotes(allowed->name) + ", and it speaks for " +
-                   in_quotes(claimed.name) + ": correct its name or the allow list");
+    return error(ErrorCode::refused,
+                 "its key belongs to {}, but it identifies itself as {}: correct its name or the allow list",
+                 in_quotes(allowed->name), in_quotes(claimed.name));
   }
   if (!allowed->address.empty() && allowed->address != claimed.address) {
-    return refusal("the allow list has " + in_quotes(claimed.name) + " at " + allowed->address +
-                   ", and it says that it is at " + claimed.address + ": correct one of them");
+    return error(ErrorCode::refused, "the allow list has {} at {}, but it advertises {}: correct one of them",
+                 in_quotes(claimed.name), allowed->address, claimed.address);
   }
   std::string_view owner = allow_list_->owner_of(claimed.address);
   if (owner.empty()) {
@@ -82,8 +88,9 @@ Result<void> Admission::check_key(const Caller& caller, const Node& claimed) con
     if (there != admitted_.end()) owner = (*there)->speaker.node->name;
   }
   if (owner.empty() || owner == claimed.name) return success();
-  return refusal(claimed.address + " is the address of " + in_quotes(owner) + ", and " +
-                 in_quotes(claimed.name) + " says that it is there: correct its address or the allow list");
+  return error(ErrorCode::refused,
+               "{} is the address of {}, but {} advertises it: correct its address or the allow list",
+               claimed.address, in_quotes(owner), in_quotes(claimed.name));
 }
 
 const std::string& Admission::known_by(const Node& node) const {

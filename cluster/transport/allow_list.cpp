@@ -1,5 +1,7 @@
 #include "cluster/transport/allow_list.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -61,13 +63,14 @@ Result<AllowList> AllowList::parse(std::string_view text, const std::filesystem:
 }
 
 Result<void> AllowList::add(AllowedNode node) {
-  if (!is_word(node.name)) return bad("a node's name is empty or has blanks");
-  if (!node.address.empty() && !is_word(node.address)) return bad("an address has blanks");
+  if (!is_word(node.name)) return bad("a node's name is empty or contains whitespace");
+  if (!node.address.empty() && !is_word(node.address)) return bad("an address contains whitespace");
   if (find(node.key) != nullptr) {
-    return bad("the key is that of '" + find(node.key)->name + "' already: each node has a key of its own");
+    return bad(
+        fmt::format("the key already belongs to '{}': each node needs its own key", find(node.key)->name));
   }
   if (const std::string_view owner = owner_of(node.address); !owner.empty() && owner != node.name) {
-    return bad(node.address + " is the address of '" + std::string(owner) + "' already");
+    return bad(fmt::format("{} is already the address of '{}'", node.address, owner));
   }
   nodes_.push_back(std::move(node));
   return success();
@@ -114,7 +117,7 @@ Result<void> revoke(const std::filesystem::path& path, const PublicKey& key) {
   SHOAL_TRY(file, read_file(path));
   const std::size_t number = line_with(file.text, key);
   if (number == 0) {
-    return error(ErrorCode::not_found, path.string() + " has no line for key " + to_hex(key));
+    return error(ErrorCode::not_found, "{} has no line for key {}", path.string(), to_hex(key));
   }
   return replace_file(path, without_line(file.text, number), readable_by_all);
 }

@@ -33,18 +33,18 @@ Batch::Batch(Channel channel) : bytes_(frame_header_bytes, '\0') {
 Result<Batch> Batch::decode(std::string frame) {
   cluster::WireReader reader(frame);
   const auto kind = reader.number<std::uint8_t>("kind");
-  reader.require(kind == static_cast<std::uint8_t>(FrameKind::messages), "kind", "is not that of messages");
+  reader.require(kind == static_cast<std::uint8_t>(FrameKind::messages), "kind", "is not a message frame");
   const auto channel = reader.number<std::uint8_t>("channel");
-  reader.require(channel < channels, "channel", "is none");
+  reader.require(channel < channels, "channel", "is invalid");
   const auto number = reader.number<std::uint64_t>("number");
   reader.require(number == 0 || is_reliable(Channel{channel}), "number",
-                 "is not 0 on the channel membership");
+                 "is not 0 on the membership channel");
   std::size_t count = 0;
   do {
     reader.skip(reader.number<std::uint32_t>("length of a message"), "message");
     ++count;
   } while (reader.ok() && !reader.at_end());
-  if (!reader.ok()) return error(ErrorCode::invalid_argument, "a frame of messages: " + reader.error());
+  if (!reader.ok()) return error(ErrorCode::invalid_argument, "an invalid message frame: {}", reader.error());
   return Batch(std::move(frame), count);
 }
 

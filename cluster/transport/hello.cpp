@@ -95,16 +95,17 @@ bool is_greeting(std::string_view frame) {
 Result<Greeting> decode_greeting(std::string_view frame) {
   cluster::WireReader reader(frame);
   const auto kind = reader.number<std::uint8_t>("kind");
-  reader.require(is_greeting_kind(kind), "kind", "is not that of a greeting");
+  reader.require(is_greeting_kind(kind), "kind", "is not a greeting");
   const auto version = reader.number<std::uint8_t>("version");
   if (reader.ok() && version != transport_version) {
-    return error(ErrorCode::invalid_argument, "a greeting of version " + std::to_string(version) +
-                                                  " of the transport, where this host speaks version 1: run "
-                                                  "hosts of one release line");
+    return error(ErrorCode::invalid_argument,
+                 "a greeting with transport version {}, but this host uses version 1: run compatible Shoal "
+                 "versions on all hosts",
+                 version);
   }
   Greeting greeting = read_fields(FrameKind{kind}, reader);
-  reader.require(reader.at_end(), "greeting", "is longer than it says");
-  if (!reader.ok()) return error(ErrorCode::invalid_argument, "a greeting: " + reader.error());
+  reader.require(reader.at_end(), "greeting", "has trailing bytes");
+  if (!reader.ok()) return error(ErrorCode::invalid_argument, "an invalid greeting: {}", reader.error());
   return greeting;
 }
 

@@ -16,8 +16,8 @@ namespace {
 
 Error system_error(const std::filesystem::path& path, const char* what) {
   const int code = errno;
-  return error(code == ENOENT ? ErrorCode::not_found : ErrorCode::failed,
-               path.string() + " cannot be " + what + ": " + std::strerror(code));
+  return error(code == ENOENT ? ErrorCode::not_found : ErrorCode::failed, "{} cannot be {}: {}",
+               path.string(), what, std::strerror(code));
 }
 
 bool write_all(int fd, std::string_view text) {
@@ -65,7 +65,7 @@ Result<FileText> read_file(const std::filesystem::path& path) {
     if (size == 0) return read;
     read.text.append(part.data(), static_cast<std::size_t>(size));
     if (read.text.size() > key_file_bytes_max) {
-      return error(ErrorCode::bad_config, path.string() + " is longer than 1 MiB: it is no file of keys");
+      return error(ErrorCode::bad_config, "{} is larger than 1 MiB: it is not a key file", path.string());
     }
   }
 }
@@ -78,7 +78,7 @@ Result<void> create_file(const std::filesystem::path& path, std::string_view tex
   ::unlink(name.c_str());
   if (linked) return sync_directory(path);
   if (code == EEXIST) {
-    return error(ErrorCode::already_exists, path.string() + " exists: it is left as it is");
+    return error(ErrorCode::already_exists, "{} exists already and was left unchanged", path.string());
   }
   errno = code;
   return system_error(path, "written");
@@ -113,8 +113,7 @@ std::vector<FileLine> lines_of(std::string_view text) {
 }
 
 Error line_error(const std::filesystem::path& path, std::size_t line, std::string_view problem) {
-  return error(ErrorCode::bad_config,
-               path.string() + ":" + std::to_string(line) + ": " + std::string(problem));
+  return error(ErrorCode::bad_config, "{}:{}: {}", path.string(), line, problem);
 }
 
 }  // namespace shoal::transport

@@ -67,7 +67,7 @@ Result<void> replace_key_pair(const std::filesystem::path& path, const KeyPair& 
   ::unlink(old.c_str());
   if (::link(path.c_str(), old.c_str()) != 0) {
     return error(errno == ENOENT ? ErrorCode::not_found : ErrorCode::failed,
-                 path.string() + " cannot be kept as " + old.string() + ": " + std::strerror(errno));
+                 "{} cannot be backed up as {}: {}", path.string(), old.string(), std::strerror(errno));
   }
   return replace_file(path, text_of(pair), owner_only);
 }
@@ -75,9 +75,10 @@ Result<void> replace_key_pair(const std::filesystem::path& path, const KeyPair& 
 Result<KeyPair> read_key_pair(const std::filesystem::path& path) {
   SHOAL_TRY(file, read_file(path));
   if ((file.mode & others_mode) != 0) {
-    return error(ErrorCode::bad_config, path.string() +
-                                            " holds a secret key and others may read it: chmod 600 " +
-                                            path.string() + ", and make a new key if they could have");
+    return error(ErrorCode::bad_config,
+                 "{0} holds a secret key but is readable by others: chmod 600 {0}, and generate a new key if "
+                 "it may have leaked",
+                 path.string());
   }
   KeyPair pair;
   bool has_public = false;
@@ -91,19 +92,21 @@ Result<KeyPair> read_key_pair(const std::filesystem::path& path) {
       has_secret = read_hex(line.words[1], pair.secret_key.bytes);
       if (has_secret) continue;
     }
-    return line_error(path, line.number, "neither 'public' nor 'secret' with 64 hexadecimal digits");
+    return line_error(path, line.number, "expected 'public' or 'secret', followed by 64 hexadecimal digits");
   }
   if (!has_public || !has_secret) {
-    return error(ErrorCode::bad_config, path.string() + " lacks the " + (has_public ? "secret" : "public") +
-                                            " key: take it from a copy, or make a new pair");
+    return error(ErrorCode::bad_config,
+                 "{} lacks the {} key: restore it from a backup, or generate a new pair", path.string(),
+                 has_public ? "secret" : "public");
   }
   Bytes expected{};
   SHOAL_ASSERT(::sodium_init() >= 0);
   ::crypto_scalarmult_base(expected.data(), pair.secret_key.bytes.data());
   if (expected != pair.public_key.bytes) {
-    return error(ErrorCode::bad_config, path.string() +
-                                            ": the public key is not that of the secret key: take "
-                                            "both from one copy, or make a new pair");
+    return error(ErrorCode::bad_config,
+                 "{}: the public key does not match the secret key: restore both from the same backup, or "
+                 "generate a new pair",
+                 path.string());
   }
   return pair;
 }

@@ -1,5 +1,7 @@
 #include "cluster/transport/peer.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <array>
 #include <utility>
@@ -13,7 +15,7 @@ constexpr unsigned unanswered_heartbeats_max = 2;
 constexpr std::size_t greetings_bytes_max = 4 * 1024 * 1024;
 
 std::string how_to_allow(const PublicKey& key, const std::string& name, const std::string& address) {
-  return "shoal key allow " + to_hex(key) + " " + name + " " + address;
+  return fmt::format("shoal key allow {} {} {}", to_hex(key), name, address);
 }
 
 Drop drop_of(Outcome outcome) {
@@ -49,9 +51,10 @@ bool Peer::serve(std::int64_t now_ms) {
   if (connection_) send_heartbeat(now_ms);
   const bool has_more = connection_ && exchange(now_ms);
   if (settle_all()) {
-    shared_.warnings.tell("messages for a former incarnation at " + link_->address() +
-                              " are dropped: another process answers there",
-                          now_ms);
+    shared_.warnings.tell(
+        fmt::format("dropping messages for a former incarnation at {}: another process now uses that address",
+                    link_->address()),
+        now_ms);
   }
   return has_more;
 }
@@ -90,7 +93,8 @@ bool Peer::exchange(std::int64_t now_ms) {
     if (!ready.in && !ready.out) return false;
   }
   if (connection_ && !connection_->welcomed && now_ms >= connection_->deadline_ms) {
-    fail(now_ms, link_->address() + " does not answer: see that a host of this cluster runs there");
+    fail(now_ms, fmt::format("{} does not respond: check that a host of this cluster is running there",
+                             link_->address()));
   }
   return connection_ && connection_->welcomed;
 }
@@ -119,9 +123,9 @@ Result<void> Peer::connect(std::int64_t now_ms) {
     const auto keys =
         shared_.allow_list.keys_for(link_->address(), shared_.directory.name_at(link_->address()));
     if (keys.empty()) {
-      return error(ErrorCode::not_found, "the allow list " + options.security->allow_list.string() +
-                                             " has no key for " + link_->address() +
-                                             ": shoal key allow KEY NAME " + link_->address());
+      return error(ErrorCode::not_found,
+                   "the allow list {0} has no key for {1}: shoal key allow KEY NAME {1}",
+                   options.security->allow_list.string(), link_->address());
     }
     // While a node changes its key, it has one of several.
     other = keys[failures_ % keys.size()];
@@ -146,7 +150,9 @@ void Peer::receive_greetings(std::int64_t now_ms) {
     connection_->unanswered_heartbeats = 0;
     bytes += parts_.queued_bytes;
     if (bytes > greetings_bytes_max) {
-      fail(now_ms, link_->address() + " floods this node with greetings: run hosts of one release line");
+      fail(now_ms,
+           fmt::format("{} floods this node with greetings: run compatible Shoal versions on all hosts",
+                       link_->address()));
     } else if (parts_.parts.size() == 1) {
       take_greeting(parts_.parts[0], now_ms);
     } else {
@@ -163,13 +169,14 @@ void Peer::watch(std::int64_t now_ms) {
     const ConnectionEvent event = connection_event(parts_);
     has_ended = true;
     if (event == ConnectionEvent::refused && shared_.options.security) {
-      warning = link_->address() + " does not let this node's key in: on its allow list, " +
-                how_to_allow(shared_.options.security->own.public_key, shared_.options.self.name,
-                             shared_.options.self.address);
+      warning = fmt::format("{} rejects this node's key: on that host, run {}", link_->address(),
+                            how_to_allow(shared_.options.security->own.public_key, shared_.options.self.name,
+                                         shared_.options.self.address));
     } else if (event != ConnectionEvent::ended && warning.empty()) {
-      warning = link_->address() +
-                " ends the handshake: see that a host of this cluster runs there, and that "
-                "its key is the one on the allow list (or that neither has keys)";
+      warning = fmt::format(
+          "the handshake with {} failed: check that a host of this cluster is running there, and that its "
+          "key matches the allow list (or that neither host uses keys)",
+          link_->address());
     }
   }
   // It may have said why before it closed.
@@ -186,13 +193,13 @@ void Peer::take_greeting(std::string_view frame, std::int64_t now_ms) {
   const auto greeting = decode_greeting(frame);
   if (!greeting) {
     shared_.tally.drop(Drop::malformed, 1);
-    fail(now_ms, link_->address() + " sent " + greeting.error().message);
+    fail(now_ms, fmt::format("{} sent {}", link_->address(), greeting.error().message));
   } else if (const auto* welcomed = std::get_if<Welcome>(&greeting.value())) {
     welcome(*welcomed, now_ms);
   } else if (const auto* acknowledgement = std::get_if<Acknowledgement>(&greeting.value())) {
     if (!connection_->welcomed || !outbox_.acknowledge(acknowledgement->progress)) refuse_progress(now_ms);
   } else if (const auto* refusal = std::get_if<Refusal>(&greeting.value())) {
-    fail(now_ms, link_->address() + " refuses this node: " + refusal->reason);
+    fail(now_ms, fmt::format("{} refuses this node: {}", link_->address(), refusal->reason));
   }
 }
 
@@ -202,9 +209,9 @@ void Peer::welcome(const Welcome& welcome, std::int64_t now_ms) {
   if (connection_->key) {
     const AllowedNode* allowed = shared_.allow_list.find(*connection_->key);
     if (allowed == nullptr || allowed->name != node.name) {
-      fail(now_ms, link_->address() + " says that it is '" + node.name +
-                       "', which its key is not: correct its "
-                       "name or the allow list");
+      fail(now_ms, fmt::format("{} identifies itself as '{}', which does not match its key: correct its name "
+                               "or the allow list",
+                               link_->address(), node.name));
       return;
     }
   }
@@ -221,7 +228,9 @@ void Peer::welcome(const Welcome& welcome, std::int64_t now_ms) {
 
 void Peer::refuse_progress(std::int64_t now_ms) {
   shared_.tally.drop(Drop::misnumbered, 1);
-  fail(now_ms, link_->address() + " acknowledges a frame that was never sent: run hosts of one release line");
+  fail(now_ms,
+       fmt::format("{} acknowledges a frame that was never sent: run compatible Shoal versions on all hosts",
+                   link_->address()));
 }
 
 // The answer makes up for a lost acknowledgement, or says that the connection no longer counts.

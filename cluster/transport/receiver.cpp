@@ -1,5 +1,7 @@
 #include "cluster/transport/receiver.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -22,7 +24,7 @@ std::string address_of(const std::string& endpoint) {
   return address;
 }
 
-std::string in_words(const Node& node) { return "'" + node.name + "' at " + node.address; }
+std::string in_words(const Node& node) { return fmt::format("'{}' at {}", node.name, node.address); }
 
 }  // namespace
 
@@ -88,7 +90,8 @@ bool Receiver::serve(std::int64_t now_ms) {
 void Receiver::bound_backlog(std::int64_t now_ms) {
   if (backlog_.add(parts_.descriptor, parts_.queued_bytes) == Backlog::Verdict::tolerated) return;
   listener_.close_connection(parts_.descriptor);
-  warnings_.tell("a connection ignores flow control and is closed: run hosts of one release line", now_ms);
+  warnings_.tell(
+      "a connection ignores flow control and is closed: run compatible Shoal versions on all hosts", now_ms);
 }
 
 void Receiver::watch(std::int64_t now_ms) {
@@ -124,18 +127,18 @@ void Receiver::answer_questions(std::int64_t now_ms) {
     }
     tally_.event(Tally::Event::key_refused);
     answer(*authenticator_, question, "");
-    warnings_.tell("a node from " + question.from +
-                       " with a key that is not on the allow list is refused; to "
-                       "let it in: shoal key allow " +
-                       to_hex(question.key) + " NAME",
-                   now_ms);
+    warnings_.tell(
+        fmt::format(
+            "refused a node from {} whose key is not on the allow list; to admit it: shoal key allow {} NAME",
+            question.from, to_hex(question.key)),
+        now_ms);
   }
 }
 
 void Receiver::take_frame(std::int64_t now_ms) {
   if (parts_.parts.size() != listener_parts) {
     tally_.drop(Drop::malformed, 1);
-    warnings_.tell("a node sent a frame of several parts: run hosts of one release line", now_ms);
+    warnings_.tell("a node sent a multipart frame: run compatible Shoal versions on all hosts", now_ms);
     return;
   }
   caller_.connection.swap(parts_.parts[0]);
@@ -162,12 +165,12 @@ void Receiver::take_greeting(std::string_view frame, std::int64_t now_ms) {
     tally_.drop(Drop::malformed, 1);
     admitted = greeting.error();
   } else {
-    admitted = error(ErrorCode::refused, "who connects begins with a hello");
+    admitted = error(ErrorCode::refused, "a connection must begin with a hello");
   }
   if (admitted) return welcome(*hello);
   tally_.event(Tally::Event::hello_refused);
   const std::string who = hello != nullptr ? in_words(hello->from) : "a node";
-  warnings_.tell(who + " is refused: " + admitted.error().message, now_ms);
+  warnings_.tell(fmt::format("{} is refused: {}", who, admitted.error().message), now_ms);
   reply(caller_.connection, Refusal{admitted.error().message});
 }
 
@@ -182,8 +185,8 @@ void Receiver::take_messages(std::string frame, std::int64_t now_ms) {
   auto batch = Batch::decode(std::move(frame));
   if (!batch) {
     tally_.drop(Drop::malformed, 1);
-    const std::string who = speaker != nullptr ? in_words(*speaker->node) : "a stranger";
-    warnings_.tell(who + " sent " + batch.error().message, now_ms);
+    const std::string who = speaker != nullptr ? in_words(*speaker->node) : "an unknown node";
+    warnings_.tell(fmt::format("{} sent {}", who, batch.error().message), now_ms);
     return;
   }
   if (speaker == nullptr) {
@@ -206,7 +209,7 @@ bool Receiver::accept(const Speaker& speaker, const Batch& batch, std::int64_t n
   const Channel channel = batch.channel();
   if (batch.frame().size() > frame_bytes_max_) {
     tally_.drop(Drop::too_long, batch.count());
-    dismiss(speaker, "a frame of more than " + std::to_string(frame_bytes_max_) + " bytes", now_ms);
+    dismiss(speaker, fmt::format("a frame of more than {} bytes", frame_bytes_max_), now_ms);
     return false;
   }
   if (!is_reliable(channel)) {
@@ -220,15 +223,18 @@ bool Receiver::accept(const Speaker& speaker, const Batch& batch, std::int64_t n
       return true;
     case ReceivingSessions::Verdict::duplicate:
       tally_.drop(Drop::duplicate, batch.count());
-      warnings_.tell(in_words(*speaker.node) + " sent a frame twice: run hosts of one release line", now_ms);
+      warnings_.tell(fmt::format("{} sent a frame twice: run compatible Shoal versions on all hosts",
+                                 in_words(*speaker.node)),
+                     now_ms);
       break;
     case ReceivingSessions::Verdict::from_future:
       tally_.drop(Drop::misnumbered, batch.count());
-      dismiss(speaker, "a frame with a number from the future", now_ms);
+      dismiss(speaker, "a frame out of sequence", now_ms);
       break;
     case ReceivingSessions::Verdict::over_bound:
       tally_.drop(Drop::inbox_full, batch.count());
-      dismiss(speaker, std::string("more than may wait on the channel ") + name_of(channel), now_ms);
+      dismiss(speaker, fmt::format("more than the receive limit of the {} channel", name_of(channel)),
+              now_ms);
       break;
   }
   return false;
@@ -236,13 +242,15 @@ bool Receiver::accept(const Speaker& speaker, const Batch& batch, std::int64_t n
 
 // The sender still keeps what was dropped, and its next connection goes on behind the last good frame.
 void Receiver::dismiss(const Speaker& speaker, const std::string& what, std::int64_t now_ms) {
-  warnings_.tell(in_words(*speaker.node) + " sent " + what + ": run hosts of one release line", now_ms);
+  warnings_.tell(
+      fmt::format("{} sent {}: run compatible Shoal versions on all hosts", in_words(*speaker.node), what),
+      now_ms);
   reply(caller_.connection, Refusal{"it sent " + what});
   admission_.dismiss(caller_);
 }
 
 void Receiver::turn_away() {
-  reply(caller_.connection, Refusal{"this connection does not count here any more: connect anew"});
+  reply(caller_.connection, Refusal{"this connection is no longer valid: reconnect"});
 }
 
 void Receiver::reply(std::string_view connection, const Greeting& greeting) {

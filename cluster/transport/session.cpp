@@ -17,7 +17,8 @@ void SendingSession::keep(Batch batch) {
 void SendingSession::next_repeat(std::vector<std::string_view>& pieces) const {
   const Batch& first = unacknowledged_[repeat_index_];
   pieces.assign(1, first.frame());
-  for (std::size_t i = repeat_index_ + 1; i < unacknowledged_.size() && unacknowledged_[i].number() == first.number(); ++i) {
+  for (std::size_t i = repeat_index_ + 1;
+       i < unacknowledged_.size() && unacknowledged_[i].number() == first.number(); ++i) {
     pieces.push_back(unacknowledged_[i].body());
   }
 }
@@ -53,7 +54,8 @@ void SendingSession::drop_all(Outcome outcome, std::vector<Settled>& settled) {
 // Requires: no repeat of those frames is due.
 void SendingSession::settle_through(FrameNumber number, Outcome outcome, std::vector<Settled>& settled) {
   while (!unacknowledged_.empty() && unacknowledged_.front().number() <= number) {
-    settled.push_back({.batch = std::move(unacknowledged_.front()), .outcome = outcome, .to = to_, .was_sent = true});
+    settled.push_back(
+        {.batch = std::move(unacknowledged_.front()), .outcome = outcome, .to = to_, .was_sent = true});
     unacknowledged_.pop_front();
     --repeat_index_;
   }

@@ -27,25 +27,27 @@ Result<void> check_names(const Options& options) {
       options.self.address.size() <= name_bytes_max) {
     return success();
   }
-  return error(ErrorCode::bad_config, "the cluster's and the node's name have 1 to " +
-                                          std::to_string(name_bytes_max) + " bytes, its address no more");
+  return error(ErrorCode::bad_config,
+               "the cluster name and the node name must have 1 to {0} bytes, and the address at most {0}",
+               name_bytes_max);
 }
 
 Result<AllowList> read_allow_list(const Options& options) {
   const Security& security = *options.security;
   auto read = AllowList::read(security.allow_list);
-  if (!read) return error(ErrorCode::bad_config, "the allow list " + read.error().message);
+  if (!read) return error(ErrorCode::bad_config, "the allow list {}", read.error().message);
   AllowList list = std::move(read).value();
   const AllowedNode* self = list.find(security.own.public_key);
-  const std::string own = to_hex(security.own.public_key) + " " + options.self.name;
+
   if (self == nullptr) {
-    return error(ErrorCode::bad_config, "the allow list " + security.allow_list.string() +
-                                            " lacks this node's own key: shoal key allow " + own);
+    return error(ErrorCode::bad_config, "the allow list {} lacks this node's own key: shoal key allow {} {}",
+                 security.allow_list.string(), to_hex(security.own.public_key), options.self.name);
   }
   if (self->name != options.self.name) {
-    return error(ErrorCode::bad_config, "the allow list " + security.allow_list.string() +
-                                            " has this node's key as that of '" + self->name +
-                                            "', and it is '" + options.self.name + "': correct one of them");
+    return error(
+        ErrorCode::bad_config,
+        "the allow list {} assigns this node's key to '{}', but this node is '{}': correct one of them",
+        security.allow_list.string(), self->name, options.self.name);
   }
   return list;
 }
@@ -54,14 +56,15 @@ Result<AllowList> read_allow_list(const Options& options) {
 Result<AllowList> check_options(const Options& options) {
   if (!options.security && !is_local(options.bind)) {
     return error(ErrorCode::bad_config,
-                 options.bind +
-                     " can be reached from other machines and needs keys: make one for each node with "
-                     "shoal key generate, allow each with shoal key allow, or bind 127.0.0.1");
+                 "{} can be reached from other machines and needs keys: create one for each node with shoal "
+                 "key generate and allow each with shoal key allow, or bind 127.0.0.1",
+                 options.bind);
   }
   if (options.self.address.empty() && !is_local(options.bind)) {
-    return error(ErrorCode::bad_config, options.bind +
-                                            " says nothing of how others reach this node: give it the "
-                                            "address HOST:PORT that they use");
+    return error(
+        ErrorCode::bad_config,
+        "{} does not tell other nodes how to reach this one: configure the address HOST:PORT that they use",
+        options.bind);
   }
   SHOAL_TRYV(check_names(options));
   return options.security ? read_allow_list(options) : AllowList();
@@ -76,7 +79,7 @@ Result<void> Transport::check(const Options& options) {
   Socket listener = zeromq.listener({}, nullptr);
   const auto bound = listener.bind(options.bind.substr(0, options.bind.rfind(':')) + ":0");
   if (bound) return success();
-  return error(ErrorCode::bad_config, bound.error().message + ": name an address that this machine has");
+  return error(ErrorCode::bad_config, "{}: use an address of this machine", bound.error().message);
 }
 
 Result<std::unique_ptr<Transport>> Transport::start(Options options, Hooks hooks) {
@@ -141,10 +144,8 @@ void Transport::stop(std::int64_t linger_ms) { loop_->stop(linger_ms); }
 
 Result<void> check_speaker(const Received& received, cluster::Uid claimed) {
   if (received.from->uid == claimed) return success();
-  return error(ErrorCode::refused, "'" + received.from->name + "' at " + received.from->address + " (uid " +
-                                       std::to_string(received.from->uid.value) +
-                                       ") sent a message in the name of uid " +
-                                       std::to_string(claimed.value));
+  return error(ErrorCode::refused, "'{}' at {} (uid {}) sent a message in the name of uid {}",
+               received.from->name, received.from->address, received.from->uid.value, claimed.value);
 }
 
 }  // namespace shoal::transport

@@ -59,8 +59,9 @@ zmq::const_buffer buffer_of(const Key& key) {
 }
 
 Error no_socket(const zmq::error_t& failed) {
-  return error(ErrorCode::unavailable, std::string("no socket can be made (") + failed.what() +
-                                           "): raise the limit of open files, as with ulimit -n");
+  return error(ErrorCode::unavailable,
+               "cannot create a socket ({}): raise the limit of open files, for example with ulimit -n",
+               failed.what());
 }
 
 // Whether the descriptor is a socket with the endpoint's port or path as its local address.
@@ -107,7 +108,7 @@ Result<std::string> Socket::bind(const std::string& endpoint) {
     implementation_->socket_.bind(endpoint);
     return implementation_->socket_.get(zmq::sockopt::last_endpoint);
   } catch (const zmq::error_t& failed) {
-    return error(ErrorCode::unavailable, endpoint + " cannot be bound: " + failed.what());
+    return error(ErrorCode::unavailable, "{} cannot be bound: {}", endpoint, failed.what());
   }
 }
 
@@ -116,7 +117,7 @@ Result<void> Socket::connect(const std::string& endpoint) {
     implementation_->socket_.connect(endpoint);
     return success();
   } catch (const zmq::error_t& failed) {
-    return error(ErrorCode::invalid_argument, endpoint + " is no address: " + failed.what());
+    return error(ErrorCode::invalid_argument, "{} is not a valid address: {}", endpoint, failed.what());
   }
 }
 
@@ -291,7 +292,7 @@ bool receive_question(Socket& authenticator, KeyQuestion& question) {
 void answer(Socket& authenticator, const KeyQuestion& question, std::string_view user) {
   const bool allowed = !user.empty();
   const std::array<std::string_view, 6> parts = {
-      zap_version, question.request, allowed ? "200" : "400", allowed ? "" : "no key of ours", user, ""};
+      zap_version, question.request, allowed ? "200" : "400", allowed ? "" : "unknown key", user, ""};
   for (std::size_t i = 0; i < parts.size(); ++i) {
     const bool last = i + 1 == parts.size();
     authenticator.send(std::span(&parts[i], 1), last ? Socket::More::no : Socket::More::yes);

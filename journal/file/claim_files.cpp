@@ -34,8 +34,8 @@ Result<void> ClaimFiles::check_number(const std::string& type) {
   for (const std::string& other : types) {
     if (other == type || type_number(other) != type_number(type)) continue;
     return error(ErrorCode::refused,
-                 "the type names " + type + " and " + other +
-                     " have the same number in the journal: give one of them another name");
+                 "the type names {} and {} have the same hash in the journal: rename one of them", type,
+                 other);
   }
   return success();
 }
@@ -74,10 +74,10 @@ Result<std::optional<FoundClaim>> ClaimFiles::read(const std::string& directory,
   std::array<char, sector_bytes + 1> bytes;
   SHOAL_TRY(read, file.value()->read_at(0, bytes));
   auto claim = decode_claim({bytes.data(), read}, journal_);
-  if (!claim) return error(claim.error().code, path + ": " + claim.error().message);
+  if (!claim) return error(claim.error().code, "{}: {}", path, claim.error().message);
   if (claim.value() && claim.value()->epoch != epoch) {
-    return error(ErrorCode::refused,
-                 path + ": it is the claim of epoch " + std::to_string(claim.value()->epoch.value));
+    return error(ErrorCode::refused, "{}: it contains the claim of epoch {}", path,
+                 claim.value()->epoch.value);
   }
   return std::optional<FoundClaim>({epoch, claim.value()});
 }

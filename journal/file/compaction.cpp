@@ -16,8 +16,7 @@ class Nowhere final : public RecordSink {
 };
 
 Error of_shard(const ShardName& name, const Error& why) {
-  return error(why.code,
-               "shard " + std::to_string(name.shard.value) + " of " + name.type + ": " + why.message);
+  return error(why.code, "shard {} of {}: {}", name.shard.value, name.type, why.message);
 }
 
 }  // namespace
@@ -41,7 +40,8 @@ Result<void> Compaction::lock_all() {
     if (!lock) return std::move(lock).error();
     SHOAL_TRY(locked, lock.value()->lock());
     if (!locked) {
-      return error(ErrorCode::unavailable, lock_path(volume) + ": a host uses the journal: stop it first");
+      return error(ErrorCode::unavailable, "{}: a host is using the journal: stop it first",
+                   lock_path(volume));
     }
     locks_.push_back(std::move(lock).value());
   }

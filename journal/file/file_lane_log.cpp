@@ -341,8 +341,8 @@ void FileLaneLog::prepare_segment(const CommitBuffer& buffer) {
     if (!data.fits(buffer) || next_segment_.wait_for(std::chrono::seconds(0)) == std::future_status::ready)
       take_segment();
   } else if (data.wants_segment() && data.is_half_full() && data.fits(buffer)) {
-    next_segment_ = std::async(options_.ahead,
-                               [&data, command = data.request_segment()] { return data.make_segment(command); });
+    next_segment_ = std::async(
+        options_.ahead, [&data, command = data.request_segment()] { return data.make_segment(command); });
   }
 }
 

@@ -1,5 +1,7 @@
 #include "journal/file/file_log.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 
 #include "journal/file/identity.hpp"
@@ -45,12 +47,13 @@ ClaimOutcome FileLog::claim(const ClaimRequest& request) {
 namespace {
 
 ClaimOutcome stale(const ClaimRequest& request, const Claim& standing) {
-  return ClaimRefused{request.type, request.shard, ClaimRefusal::stale_decision,
-                      "shard " + std::to_string(request.shard.value) + " of " + request.type + ": decision " +
-                          std::to_string(request.decision->number) + " of coordinator epoch " +
-                          std::to_string(request.decision->coordinator_epoch) +
-                          " is older than the one of epoch " + std::to_string(standing.epoch.value),
-                      standing.decision};
+  return ClaimRefused{
+      request.type, request.shard, ClaimRefusal::stale_decision,
+      fmt::format(
+          "shard {} of {}: decision {} of coordinator epoch {} is older than the decision of epoch {}",
+          request.shard.value, request.type, request.decision->number, request.decision->coordinator_epoch,
+          standing.epoch.value),
+      standing.decision};
 }
 
 // The host that has opened the type last has taken its shards. Where a coordinator decides, any member may
@@ -61,10 +64,11 @@ std::string new_owner(Storage& storage, const std::string& type, const Decision&
 }
 
 ClaimOutcome overtaken(Storage& storage, const ClaimRequest& request, const FoundClaim& newer) {
-  ClaimRefused refused{request.type, request.shard, ClaimRefusal::newer_claim,
-                       "shard " + std::to_string(request.shard.value) + " of " + request.type + ": " +
-                           new_owner(storage, request.type, request.decision.value_or(Decision{})) +
-                           " claims it, from epoch " + std::to_string(newer.epoch.value) + " on"};
+  ClaimRefused refused{
+      request.type, request.shard, ClaimRefusal::newer_claim,
+      fmt::format("shard {} of {}: {} has claimed it in epoch {}", request.shard.value, request.type,
+                  new_owner(storage, request.type, request.decision.value_or(Decision{})),
+                  newer.epoch.value)};
   if (newer.claim) refused.standing = newer.claim->decision;
   return refused;
 }
@@ -197,8 +201,9 @@ Result<void> FileLog::append_again(LogShard shard, Epoch epoch, std::string_view
   const CommitBuffer::PartIndex part = buffer.add_part(shard, epoch);
   while (const std::optional<std::string_view> record = take_record(records)) {
     if (record->size() > data_->commit_bytes_max()) {
-      return error(ErrorCode::failed, "a record of " + std::to_string(record->size()) +
-                                          " bytes does not fit into a segment: make the segments larger");
+      return error(ErrorCode::failed,
+                   "a record of {} bytes does not fit into a segment: increase the segment size",
+                   record->size());
     }
     buffer.append_again(part, *record);
   }
@@ -235,9 +240,9 @@ std::optional<Failed> FileLog::check_fence(LogShard shard) {
   Failed failed{shard, owned.claim.epoch, LogFailure::storage, ""};
   if (fence) {
     failed.reason = LogFailure::newer_claim;
-    failed.message = "shard " + std::to_string(shard.shard.value) + " of " + owned.type + ": " +
-                     new_owner(storage_, owned.type, owned.claim.decision) + " has it since epoch " +
-                     std::to_string(failed.epoch.value + 1);
+    failed.message =
+        fmt::format("shard {} of {}: {} has owned it since epoch {}", shard.shard.value, owned.type,
+                    new_owner(storage_, owned.type, owned.claim.decision), failed.epoch.value + 1);
   } else {
     failed.message = fence.error().message;
   }
@@ -307,7 +312,8 @@ Result<void> FileLog::idle() {
 // After any but want of room nobody knows what the disk has.
 void FileLog::note_failure(const Error& failure) {
   if (failure.code == ErrorCode::overloaded) return;
-  broken_ = failure.message + ": this log writes nothing more; see to the disk and restart the host";
+  broken_ = fmt::format("{}: this log accepts no more writes; check the disk and restart the host",
+                        failure.message);
 }
 
 // --- Deleting -------------------------------------------------------------------------------------

@@ -37,7 +37,7 @@ Result<std::optional<JournalId>> read_identity(Storage& storage) {
   std::array<char, sector_bytes + 1> bytes;
   SHOAL_TRY(read, file.value()->read_at(0, bytes));
   auto journal = decode_identity({bytes.data(), read});
-  if (!journal) return error(journal.error().code, "the file `journal`: " + journal.error().message);
+  if (!journal) return error(journal.error().code, "the file `journal`: {}", journal.error().message);
   return std::optional<JournalId>(journal.value());
 }
 
@@ -60,12 +60,12 @@ Result<std::optional<std::uint32_t>> read_shard_count(Storage& storage, const st
   std::array<char, sector_bytes + 1> bytes;
   SHOAL_TRY(read, file.value()->read_at(0, bytes));
   auto standing = decode_shard_count({bytes.data(), read}, *journal);
-  if (!standing) return error(standing.error().code, path + ": " + standing.error().message);
+  if (!standing) return error(standing.error().code, "{}: {}", path, standing.error().message);
   return std::optional(standing.value());
 }
 
 Result<std::uint32_t> register_shard_count(Storage& storage, const std::string& type, std::uint32_t count,
-                                       const std::function<std::uint64_t()>& random) {
+                                           const std::function<std::uint64_t()>& random) {
   SHOAL_TRY(journal, read_identity(storage));
   SHOAL_ASSERT(journal.has_value());
   const std::string directory = directory_of(type);

@@ -26,6 +26,6 @@ Result<std::optional<std::uint32_t>> read_shard_count(Storage& storage, const st
 // its entities would be looked for in other shards. Requires: there is a journal. refused: the file is
 // damaged.
 Result<std::uint32_t> register_shard_count(Storage& storage, const std::string& type, std::uint32_t count,
-                                       const std::function<std::uint64_t()>& random);
+                                           const std::function<std::uint64_t()>& random);
 
 }  // namespace shoal::journal

@@ -13,9 +13,9 @@ namespace shoal::journal {
 Result<std::unique_ptr<JournalReader>> JournalReader::open(Storage& storage) {
   SHOAL_TRY(identity, read_identity(storage));
   if (!identity) {
-    return error(
-        ErrorCode::not_found,
-        "there is no journal: it is the directory that journal.directory names, with a file `journal`");
+    return error(ErrorCode::not_found,
+                 "there is no journal: specify the directory of journal.directory, which contains a file "
+                 "named `journal`");
   }
   return std::unique_ptr<JournalReader>(new JournalReader(storage, *identity));
 }

@@ -56,9 +56,8 @@ Result<void> LogRead::take(const ScannedCommit& commit, RecordSink& sink) {
     if (header->sequence < reading.plan.first || header->sequence >= reading.plan.next) continue;
     const Sequence expected = reading.expected.value == 0 ? reading.plan.first : reading.expected;
     if (header->sequence != expected) {
-      return error(ErrorCode::refused, "record " + std::to_string(expected.value) + " of shard " +
-                                           std::to_string(header->shard.shard.value) +
-                                           " is missing in the journal: restore a backup of it");
+      return error(ErrorCode::refused, "record {} of shard {} is missing from the journal: restore a backup",
+                   expected.value, header->shard.shard.value);
     }
     reading.expected = Sequence(expected.value + 1);
     sink.record(header->shard, *bytes);
@@ -84,9 +83,8 @@ Result<bool> LogRead::step(RecordSink& sink) {
     const Sequence reached = reading.expected.value == 0 ? reading.plan.first : reading.expected;
     if (reached >= reading.plan.next) continue;
     return error(ErrorCode::refused,
-                 "record " + std::to_string(reached.value) + " of shard " +
-                     std::to_string(reading.plan.shard.shard.value) +
-                     " is missing at the end of what the journal holds: restore a backup");
+                 "record {} of shard {} is missing at the end of the journal: restore a backup",
+                 reached.value, reading.plan.shard.shard.value);
   }
   return false;
 }

@@ -42,8 +42,9 @@ Result<std::optional<SegmentHead>> read_head(Storage& storage, const JournalId& 
   }
   SHOAL_TRY(stands, storage.exists(path));
   if (!stands) return std::optional<SegmentHead>();
-  if (!head) return error(head.error().code, path + ": " + head.error().message);
-  return error(ErrorCode::refused, path + ": it is another segment: put back the directory as it was");
+  if (!head) return error(head.error().code, "{}: {}", path, head.error().message);
+  return error(ErrorCode::refused, "{}: it contains a different segment: restore the original directory",
+               path);
 }
 
 // None: no head of this journal stands there. That it cannot be read is an error, which says nothing of it.
@@ -70,9 +71,8 @@ Result<LogScan> LogScan::begin(Storage& storage, const JournalId& journal, Volum
     const auto found = volumes.find(volume);
     if (found == volumes.end() || found->second.empty()) {
       return error(ErrorCode::refused,
-                   segment_path(volume, 0) +
-                       " is not there, nor is any segment after it: put back the directory "
-                       "as it was, or restore a backup");
+                   "{} and all later segments are missing: restore the original directory or a backup",
+                   segment_path(volume, 0));
     }
     const std::uint64_t first = first_of(found->second);
     SHOAL_TRY(head, read_head(storage, journal, volume, first));
@@ -195,13 +195,13 @@ Result<bool> LogScan::later_head_stands() {
 
 Error LogScan::damaged() const {
   return error(ErrorCode::refused,
-               path() + " is damaged at byte " + std::to_string(offset()) +
-                   ", where something that was synced cannot be read: restore a backup of "
-                   "the journal");
+               "{} is damaged at byte {}, where synced data cannot be read: restore a backup of the journal",
+               path(), offset());
 }
 
 Error LogScan::gone() const {
-  return error(ErrorCode::not_found, path() + " went before it was read: its owner needs it no more");
+  return error(ErrorCode::not_found, "{} was deleted before it was read: its owner no longer needs it",
+               path());
 }
 
 Result<std::optional<ScannedCommit>> LogScan::next(std::optional<Position> end) {

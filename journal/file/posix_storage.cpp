@@ -38,8 +38,8 @@ Error failure(const char* what, const std::string& path) {
   const int number = errno;
   // The process has raised its own limit as far as it may.
   const char* const advice =
-      number == EMFILE ? "; raise the hard limit of open files, as ulimit -Hn or LimitNOFILE= has it" : "";
-  return error(code_of(number), path + ": " + what + ": " + std::strerror(number) + advice);
+      number == EMFILE ? "; raise the hard limit of open files (ulimit -Hn or LimitNOFILE=)" : "";
+  return error(code_of(number), "{}: {}: {}{}", path, what, std::strerror(number), advice);
 }
 
 class PosixFile final : public File {
@@ -76,7 +76,7 @@ class PosixFile final : public File {
   Result<void> fill_with_zeros(std::uint64_t bytes) override {
     static const std::string zeros(1024 * 1024, '\0');
     errno = ::posix_fallocate(fd_.number(), 0, static_cast<off_t>(bytes));
-    if (errno != 0 && errno != EOPNOTSUPP && errno != EINVAL) return failure("has no room to grow", path_);
+    if (errno != 0 && errno != EOPNOTSUPP && errno != EINVAL) return failure("cannot be extended", path_);
     for (std::uint64_t at = 0; at < bytes; at += zeros.size()) {
       const std::uint64_t size = std::min<std::uint64_t>(zeros.size(), bytes - at);
       SHOAL_TRYV(write_at(at, std::string_view(zeros).substr(0, size)));
@@ -99,11 +99,11 @@ class PosixFile final : public File {
   Result<bool> stands() override {
     struct stat own {};
     struct stat named {};
-    if (::fstat(fd_.number(), &own) != 0) return failure("cannot be looked at", path_);
+    if (::fstat(fd_.number(), &own) != 0) return failure("cannot be inspected", path_);
     if (::fstatat(root_, name_.c_str(), &named, AT_SYMLINK_NOFOLLOW) == 0)
       return own.st_ino == named.st_ino && own.st_dev == named.st_dev;
     if (errno == ENOENT) return false;
-    return failure("cannot be looked at", path_);
+    return failure("cannot be inspected", path_);
   }
 
  private:
@@ -138,11 +138,11 @@ Result<void> check_file_system(const std::string& directory) {
   const Descriptor fd(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (fd.number() < 0) return failure("cannot be opened", directory);
   struct statfs about {};
-  if (::fstatfs(fd.number(), &about) != 0) return failure("cannot be looked at", directory);
+  if (::fstatfs(fd.number(), &about) != 0) return failure("cannot be inspected", directory);
   const auto magic = static_cast<std::uint32_t>(about.f_type);
   if (const char* name = network_file_system(magic)) {
-    return error(ErrorCode::refused, directory + " is on a network file system (" + name +
-                                         "): choose a directory on a local disk");
+    return error(ErrorCode::refused,
+                 "{} is on a network file system ({}): choose a directory on a local disk", directory, name);
   }
   return success();
 }
@@ -150,7 +150,7 @@ Result<void> check_file_system(const std::string& directory) {
 Result<std::unique_ptr<PosixStorage>> PosixStorage::open(const std::string& directory) {
   std::error_code failed;
   std::filesystem::create_directories(directory, failed);
-  if (failed) return error(ErrorCode::failed, directory + ": cannot be made: " + failed.message());
+  if (failed) return error(ErrorCode::failed, "{}: cannot be created: {}", directory, failed.message());
   SHOAL_TRYV(check_file_system(directory));
   const int fd = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
   if (fd < 0) return failure("cannot be opened", directory);
@@ -165,7 +165,7 @@ Error PosixStorage::failed(const char* what, const std::string& path) const {
 
 Result<std::unique_ptr<File>> PosixStorage::open_with(const std::string& path, int flags) {
   Descriptor fd(::openat(fd_, path.c_str(), flags | O_CLOEXEC, 0644));
-  if (fd.number() < 0) return failed((flags & O_CREAT) != 0 ? "cannot be made" : "cannot be opened", path);
+  if (fd.number() < 0) return failed((flags & O_CREAT) != 0 ? "cannot be created" : "cannot be opened", path);
   return std::unique_ptr<File>(
       std::make_unique<PosixFile>(fd_, std::move(fd), path, directory_ + "/" + path));
 }
@@ -181,7 +181,7 @@ Result<std::unique_ptr<File>> PosixStorage::open(const std::string& path, Access
 Result<bool> PosixStorage::exists(const std::string& path) {
   if (::faccessat(fd_, path.c_str(), F_OK, 0) == 0) return true;
   if (errno == ENOENT) return false;
-  return failed("cannot be looked for", path);
+  return failed("cannot be looked up", path);
 }
 
 Result<std::vector<std::string>> PosixStorage::list(const std::string& path) {
@@ -209,7 +209,7 @@ Result<std::vector<std::string>> PosixStorage::list(const std::string& path) {
 
 Result<void> PosixStorage::make_directory(const std::string& path) {
   if (::mkdirat(fd_, path.c_str(), 0755) == 0 || errno == EEXIST) return success();
-  return failed("cannot be made", path);
+  return failed("cannot be created", path);
 }
 
 Result<void> PosixStorage::sync_directory(const std::string& path) {
@@ -231,7 +231,7 @@ Result<void> PosixStorage::rename(const std::string& from, const std::string& to
 
 Result<void> PosixStorage::link(const std::string& from, const std::string& to) {
   if (::linkat(fd_, from.c_str(), fd_, to.c_str(), 0) == 0) return success();
-  return failed("cannot be made", to);
+  return failed("cannot be created", to);
 }
 
 }  // namespace shoal::journal

@@ -61,9 +61,9 @@ Result<std::optional<ReadPlan>> plan_read(LogShard shard, std::string_view type,
     begins = checkpoint->commit;
   } else if (chain.front().claim.predecessor) {
     return error(ErrorCode::refused,
-                 "shard " + std::to_string(shard.shard.value) + " of " + std::string(type) +
-                     ": the claim of epoch " + std::to_string(chain.front().claim.predecessor->epoch.value) +
-                     " is missing, and there is no checkpoint after it: restore a backup of the journal");
+                 "shard {} of {}: the claim of epoch {} is missing, and there is no checkpoint after it: "
+                 "restore a backup of the journal",
+                 shard.shard.value, type, chain.front().claim.predecessor->epoch.value);
   }
   for (std::size_t i = first; i < chain.size(); ++i) {
     const Position begin = i == first ? begins : chain[i].claim.start;

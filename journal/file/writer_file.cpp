@@ -25,7 +25,7 @@ Result<void> check_file_writer(Storage& storage, const std::string& type, const 
 }
 
 Result<void> register_writer(Storage& storage, const std::string& type, const Writer& own, OtherTopics answer,
-                         const std::function<std::uint64_t()>& random) {
+                             const std::function<std::uint64_t()>& random) {
   SHOAL_TRYV(check_file_writer(storage, type, own, answer));
   const std::string path = path_of(type);
   const std::string draft = path + "." + std::to_string(random());

@@ -18,7 +18,7 @@ Result<void> check_file_writer(Storage& storage, const std::string& type, const 
 // Checks who has written the type's journal, and notes that `own` does from now on.
 // Requires: the type has its directory there.
 Result<void> register_writer(Storage& storage, const std::string& type, const Writer& own, OtherTopics answer,
-                         const std::function<std::uint64_t()>& random);
+                             const std::function<std::uint64_t()>& random);
 // The writer that has opened the type last. Nobody where none is known.
 Writer read_writer(Storage& storage, const std::string& type);
 

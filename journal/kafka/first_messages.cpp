@@ -31,9 +31,10 @@ Result<rd_kafka_resp_err_t> FirstMessages::read(int timeout_ms) {
   std::optional<Offset>& start = open->second;
   if (!start) start = Offset(record->offset);
   if (is_end && start->value > 0) {
-    return error(ErrorCode::refused, "the journal's topic " + topic_ +
-                                         " has been emptied by something else: delete it to start afresh, or "
-                                         "restore it");
+    return error(ErrorCode::refused,
+                 "the journal topic {} was emptied externally: restore it, or delete it to start with an "
+                 "empty journal",
+                 topic_);
   }
   if (!is_end) SHOAL_TRYV(take(*record, *start));
   if (is_end || found_.contains(record->partition)) {
@@ -46,9 +47,8 @@ Result<rd_kafka_resp_err_t> FirstMessages::read(int timeout_ms) {
 Result<void> FirstMessages::take(const rd_kafka_message_t& record, Offset start) {
   const auto decoded = decode_kafka_message({static_cast<const char*>(record.payload), record.len});
   if (!decoded) {
-    return error(ErrorCode::refused, "the journal's topic " + topic_ + " partition " +
-                                         std::to_string(record.partition) + " offset " +
-                                         std::to_string(record.offset) + ": " + decoded.error().message);
+    return error(ErrorCode::refused, "the journal topic {} partition {} offset {}: {}", topic_,
+                 record.partition, record.offset, decoded.error().message);
   }
   const KafkaMessage& message = decoded.value();
   if (message.head.kind == KafkaMessageKind::foreign) return success();

@@ -1,5 +1,7 @@
 #include "journal/kafka/kafka_admin.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <array>
 #include <cstring>
@@ -55,8 +57,7 @@ ErrorCode admin_code(rd_kafka_resp_err_t code) {
 
 Error admin_error(rd_kafka_resp_err_t code, const std::string& what, const char* detail = nullptr) {
   const std::string text = detail != nullptr && *detail != '\0' ? detail : rd_kafka_err2str(code);
-  return error(admin_code(code),
-               "the journal's " + what + ": " + text + " (" + rd_kafka_err2name(code) + ")");
+  return error(admin_code(code), "the journal {}: {} ({})", what, text, rd_kafka_err2name(code));
 }
 
 JournalId random_journal() {
@@ -132,7 +133,7 @@ Error KafkaAdmin::State::failure(rd_kafka_resp_err_t code, const std::string& wh
   if (!is_without_answer(code)) return admin_error(code, what, detail);
   connections.take_all(reports.get());
   connections.take_all(errors.get());
-  return error(ErrorCode::unreachable, "the journal's " + what + ": " + connections.no_answer());
+  return error(ErrorCode::unreachable, "the journal {}: {}", what, connections.no_answer());
 }
 
 // Nothing is ever put into this queue.
@@ -182,7 +183,7 @@ Result<void> KafkaAdmin::State::make(const std::string& topic, const TopicReques
   const int replicas = request.replication_factor == 0 ? -1 : static_cast<int>(request.replication_factor);
   const KafkaNewTopicHandle made(rd_kafka_NewTopic_new(topic.c_str(), static_cast<int>(request.shards),
                                                        replicas, text.data(), text.size()));
-  if (!made) return error(ErrorCode::refused, "the journal's topic " + topic + ": " + text.data());
+  if (!made) return error(ErrorCode::refused, "the journal topic {}: {}", topic, text.data());
   for (const auto& [name, value] : journal_topic_settings()) {
     rd_kafka_NewTopic_set_config(made.get(), name.c_str(), value.c_str());
   }
@@ -197,7 +198,8 @@ Result<void> KafkaAdmin::State::make(const std::string& topic, const TopicReques
   for (std::size_t i = 0; i < count; ++i) {
     const auto code = rd_kafka_topic_result_error(topics[i]);
     if (code == RD_KAFKA_RESP_ERR_NO_ERROR || code == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS) continue;
-    return failure(code, "topic " + topic + " cannot be made", rd_kafka_topic_result_error_string(topics[i]));
+    return failure(code, fmt::format("topic {} cannot be created", topic),
+                   rd_kafka_topic_result_error_string(topics[i]));
   }
   return success();
 }
@@ -208,7 +210,7 @@ Result<KafkaAdmin::State::Described> KafkaAdmin::State::settings(const std::stri
   rd_kafka_ConfigResource_t* all[] = {resource.get()};
   const KafkaQueueHandle answers(rd_kafka_queue_new(producer.get()));
   rd_kafka_DescribeConfigs(producer.get(), all, 1, nullptr, answers.get());
-  SHOAL_TRY(event, answer(answers.get(), "settings of topic " + topic, deadline));
+  SHOAL_TRY(event, answer(answers.get(), fmt::format("topic {} (settings)", topic), deadline));
   std::size_t count = 0;
   const auto* result = rd_kafka_event_DescribeConfigs_result(event.get());
   const auto* resources = rd_kafka_DescribeConfigs_result_resources(result, &count);
@@ -216,7 +218,8 @@ Result<KafkaAdmin::State::Described> KafkaAdmin::State::settings(const std::stri
   for (std::size_t i = 0; i < count; ++i) {
     const auto code = rd_kafka_ConfigResource_error(resources[i]);
     if (code != RD_KAFKA_RESP_ERR_NO_ERROR) {
-      return failure(code, "settings of topic " + topic, rd_kafka_ConfigResource_error_string(resources[i]));
+      return failure(code, fmt::format("topic {} (settings)", topic),
+                     rd_kafka_ConfigResource_error_string(resources[i]));
     }
     std::size_t entries = 0;
     const auto* configs = rd_kafka_ConfigResource_configs(resources[i], &entries);
@@ -241,14 +244,15 @@ Result<void> KafkaAdmin::State::set(const std::string& topic, const KafkaTopicSe
   rd_kafka_ConfigResource_t* resources[] = {resource.get()};
   const KafkaQueueHandle answers(rd_kafka_queue_new(producer.get()));
   rd_kafka_AlterConfigs(producer.get(), resources, 1, nullptr, answers.get());
-  SHOAL_TRY(event, answer(answers.get(), "settings of topic " + topic, deadline));
+  SHOAL_TRY(event, answer(answers.get(), fmt::format("topic {} (settings)", topic), deadline));
   std::size_t count = 0;
   const auto* result = rd_kafka_event_AlterConfigs_result(event.get());
   const auto* altered = rd_kafka_AlterConfigs_result_resources(result, &count);
   for (std::size_t i = 0; i < count; ++i) {
     const auto code = rd_kafka_ConfigResource_error(altered[i]);
     if (code == RD_KAFKA_RESP_ERR_NO_ERROR) continue;
-    return failure(code, "settings of topic " + topic, rd_kafka_ConfigResource_error_string(altered[i]));
+    return failure(code, fmt::format("topic {} (settings)", topic),
+                   rd_kafka_ConfigResource_error_string(altered[i]));
   }
   return success();
 }
@@ -313,9 +317,8 @@ Result<void> KafkaAdmin::State::check_offsets(const std::string& topic, std::uin
     SHOAL_TRY(found, first_messages(topic, std::exchange(group, {}), AdminDeadline(timeout)));
     for (const auto& [partition, first] : found) {
       if (fits_offset(first.head, first.offset)) continue;
-      return error(ErrorCode::refused, "the journal's topic " + topic + " partition " +
-                                           std::to_string(partition) + ": " +
-                                           misplaced_records(first.offset, first.head.epoch).message);
+      return error(ErrorCode::refused, "the journal topic {} partition {}: {}", topic, partition,
+                   misplaced_records(first.offset, first.head.epoch).message);
     }
   }
   return success();
@@ -360,11 +363,10 @@ Result<KafkaJournalTopic> KafkaAdmin::prepare(const TopicRequest& request, milli
     }
   }
   if (found.partitions != request.shards) {
-    return error(ErrorCode::refused, "the journal's topic " + topic + " has " +
-                                         std::to_string(found.partitions) + " partitions, and type " +
-                                         request.type + " has " + std::to_string(request.shards) +
-                                         " shards: set types." + request.type +
-                                         ".shards, or name another journal.kafka_topic_prefix");
+    return error(ErrorCode::refused,
+                 "the journal topic {0} has {1} partitions, but type {2} has {3} shards: set "
+                 "types.{2}.shards, or use another journal.kafka_topic_prefix",
+                 topic, found.partitions, request.type, request.shards);
   }
   SHOAL_TRY(settings, state_->settings(topic, deadline));
   SHOAL_TRYV(check_topic_settings(topic, settings.all));
@@ -377,7 +379,7 @@ Result<KafkaJournalTopic> KafkaAdmin::prepare(const TopicRequest& request, milli
     first = written;
   }
   if (!first)
-    return error(ErrorCode::failed, "the journal's topic " + topic + " does not keep what is written");
+    return error(ErrorCode::failed, "the journal topic {} does not retain what is written to it", topic);
   if (request.other_topics == OtherTopics::refuse) {
     SHOAL_TRYV(check_writer(request.type, first->writer, request.writer, "topic " + topic,
                             "journal.kafka_topic_prefix"));
@@ -386,7 +388,7 @@ Result<KafkaJournalTopic> KafkaAdmin::prepare(const TopicRequest& request, milli
 }
 
 Result<KafkaTopicState> KafkaAdmin::check(const std::string& type, const JournalId& journal,
-                                         milliseconds timeout) {
+                                          milliseconds timeout) {
   const AdminDeadline deadline(timeout);
   const std::string topic = state_->options.topic_prefix + type;
   SHOAL_TRY(found, state_->find(topic, deadline));
@@ -398,7 +400,7 @@ Result<KafkaTopicState> KafkaAdmin::check(const std::string& type, const Journal
   // A journal begins with its identity. Else a host that knew the former topic has written into
   // this one.
   const bool is_intact = first && first->head.journal == journal &&
-                       (first->is_cut || first->head.kind == KafkaMessageKind::identity);
+                         (first->is_cut || first->head.kind == KafkaMessageKind::identity);
   return is_intact ? KafkaTopicState::intact : KafkaTopicState::recreated;
 }
 
@@ -416,8 +418,8 @@ Result<std::string> KafkaAdmin::set_back(const std::string& type, milliseconds t
   const auto set = state_->set(topic, settings.own, deadline);
   if (set) return changed;
   if (set.error().code == ErrorCode::unreachable) return set.error();
-  return error(ErrorCode::refused, check_topic_settings(topic, settings.all).error().message +
-                                       "; the host could not: " + set.error().message);
+  return error(ErrorCode::refused, "{}; the host could not change it: {}",
+               check_topic_settings(topic, settings.all).error().message, set.error().message);
 }
 
 Result<std::vector<ShardId>> KafkaAdmin::cut_shards(const std::string& type, std::uint32_t shards,

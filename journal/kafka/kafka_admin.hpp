@@ -61,7 +61,7 @@ class KafkaAdmin {
   Result<KafkaJournalTopic> prepare(const TopicRequest& request, std::chrono::milliseconds timeout);
   // The fate of a topic that was prepared; it is never made again. Errors as above: nobody can tell.
   Result<KafkaTopicState> check(const std::string& type, const JournalId& journal,
-                               std::chrono::milliseconds timeout);
+                                std::chrono::milliseconds timeout);
   // Sets back what has been changed of journal_topic_settings, and leaves all else as it is. Which settings
   // it was, as "retention.ms=60000"; empty: none. refused: it may not; the message says what to do. Errors as
   // above.

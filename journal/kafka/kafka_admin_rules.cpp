@@ -2,6 +2,8 @@
 
 #include "journal/kafka/kafka_admin.hpp"
 
+#include <fmt/core.h>
+
 #include <charconv>
 #include <optional>
 
@@ -47,26 +49,27 @@ Result<void> check_topic_settings(const std::string& topic, const KafkaTopicSett
   const KafkaTopicSettings wrong = to_set_back(settings);
   if (wrong.empty()) return success();
   const auto& [name, wanted] = *wrong.begin();
-  return error(
-      ErrorCode::refused,
-      "the journal's topic " + topic + " has " + name + "=" + setting_of(settings, name) +
-          (name == message_bytes ? ", which is too little for a record" : ", which would lose records") +
-          ": set it to " + wanted + " (kafka-configs.sh --alter --topic " + topic + " --add-config " + name +
-          "=" + wanted + ")");
+  return error(ErrorCode::refused,
+               "the journal topic {0} has {1}={2}, which {3}: set it to {4} (kafka-configs.sh --alter "
+               "--topic {0} --add-config {1}={4})",
+               topic, name, setting_of(settings, name),
+               name == message_bytes ? "is too small for a record" : "would lose records", wanted);
 }
 
 std::vector<std::string> warnings_of(const std::string& topic, const KafkaTopicSettings& settings,
                                      std::uint32_t replicas) {
   if (replicas < 2) {
-    return {"the journal's topic " + topic +
-            " has one replica: with its broker all that durable entities have answered for is gone"};
+    return {
+        fmt::format("the journal topic {} has one replica: losing its broker loses the committed state of "
+                    "durable entities",
+                    topic)};
   }
   const std::string in_sync = setting_of(settings, "min.insync.replicas");
   if (number_in(in_sync).value_or(0) >= 2) return {};
-  return {"the journal's topic " + topic + " has min.insync.replicas=" + in_sync + " of " +
-          std::to_string(replicas) +
-          " replicas: what one broker alone has acknowledged can be lost with it; "
-          "set it to 2"};
+  return {
+      fmt::format("the journal topic {} has min.insync.replicas={} of {} replicas: a write that only one "
+                  "broker has acknowledged can be lost; set it to 2",
+                  topic, in_sync, replicas)};
 }
 
 }  // namespace shoal::journal

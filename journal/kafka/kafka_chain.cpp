@@ -18,27 +18,25 @@ Claim claim_of(const KafkaHead& head, Epoch epoch, std::uint32_t earlier_lease_m
 }
 
 Error at_offset(Offset offset, const std::string& what) {
-  return error(ErrorCode::refused, "the message at offset " + std::to_string(offset.value) + " " + what);
+  return error(ErrorCode::refused, "the message at offset {} {}", offset.value, what);
 }
 
 }  // namespace
 
 Error misplaced_records(Offset offset, Epoch epoch) {
-  const std::string evidence = "the records at offset " + std::to_string(offset.value) +
-                               " belong to a claim at offset " + std::to_string(epoch.value - 1);
-  return error(
-      ErrorCode::refused,
-      "the log is a copy with other offsets, or was recreated while a host wrote to it: " + evidence +
-          ", which is not there; use the original topic, and move a journal only in a way that "
-          "preserves offsets, such as partition reassignment");
+  return error(ErrorCode::refused,
+               "the log is a copy with other offsets, or was recreated while a host wrote to it: the records "
+               "at offset {} belong to a claim at offset {}, which is not there; use the original topic, and "
+               "move a journal only in a way that preserves offsets, such as partition reassignment",
+               offset.value, epoch.value - 1);
 }
 
 Result<KafkaTaken> KafkaChain::take(Offset offset, const KafkaHead& head, const KafkaMarks& marks) {
   const bool is_foreign = head.kind == KafkaMessageKind::foreign;
   if (!is_foreign && head.kind != KafkaMessageKind::identity && head.journal != journal_) {
-    return at_offset(offset, "is of another journal: name that one's topics, or empty these");
+    return at_offset(offset, "belongs to another journal: configure that journal's topics, or empty these");
   }
-  if (!is_foreign && head.shard != shard_) return at_offset(offset, "is of another type or shard");
+  if (!is_foreign && head.shard != shard_) return at_offset(offset, "belongs to another type or shard");
   if (!fits_offset(head, offset)) return misplaced_records(offset, head.epoch);
   if (next_offset_ != offset) SHOAL_TRYV(begin(offset, head, marks));
   next_offset_ = offset_after(offset);
@@ -69,8 +67,8 @@ Result<void> KafkaChain::begin(Offset offset, const KafkaHead& head, const Kafka
   if (offset.value == 0) return success();
   if (head.kind != KafkaMessageKind::records || !marks.begins_checkpoint) {
     return at_offset(offset,
-                     "is the first that is left, and no checkpoint begins in it: something else than the "
-                     "journal has deleted what was before; restore the topic");
+                     "is the first one left, but no checkpoint begins in it: earlier messages were deleted "
+                     "externally; restore the topic");
   }
   owner_ = claim_of(head, head.epoch, head.earlier_lease_ms);
   next_ = head.first;

@@ -1,5 +1,7 @@
 #include "journal/kafka/kafka_client.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <array>
 #include <atomic>
@@ -75,7 +77,7 @@ struct KafkaClient::State {
   void hand_on(KafkaPlace place, const rd_kafka_message_t& message, KafkaEvents& events);
   void warn(const std::string& text) const { options.log(KafkaLogLevel::warning, text); }
   std::string named(const Place& place) const {
-    return "topic " + place.topic + " partition " + std::to_string(place.partition);
+    return fmt::format("topic {} partition {}", place.topic, place.partition);
   }
   void wake_on(rd_kafka_queue_t* queue) {
     rd_kafka_queue_cb_event_enable(
@@ -210,7 +212,7 @@ void KafkaClient::State::take_error(rd_kafka_event_t* event) {
 // All that it has comes back as failed; then another one takes its place.
 void KafkaClient::State::give_up_producer(const char* why) {
   if (std::exchange(is_producer_dead, true)) return;
-  warn(std::string("the journal's producer ends, another one takes its place: ") + why);
+  warn(fmt::format("replacing the journal's producer after a fatal error: {}", why));
   rd_kafka_purge(producer.get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
 }
 
@@ -219,8 +221,8 @@ void KafkaClient::State::check_clock(KafkaEvents& events) {
   connections.take_all(consumer_errors.get());
   if (under_way == 0 || std::chrono::steady_clock::now() - waits_since < away_after) return;
   const std::string failure = connections.failure();
-  events.broker_away("the journal waits: no broker at " + options.bootstrap_servers +
-                     " acknowledges what is written to its topics" + (failure.empty() ? "" : ": " + failure));
+  events.broker_away(fmt::format("the journal is blocked: no broker at {} acknowledges its writes{}{}",
+                                 options.bootstrap_servers, failure.empty() ? "" : ": ", failure));
 }
 
 bool KafkaClient::State::serve_producer(KafkaEvents& events) {
@@ -264,8 +266,9 @@ bool KafkaClient::State::serve_answers() const {
   const KafkaEventHandle event(rd_kafka_queue_poll(answers.get(), 0));
   if (!event) return false;
   if (rd_kafka_event_error(event.get()) != RD_KAFKA_RESP_ERR_NO_ERROR) {
-    warn(std::string("the journal could not delete what is below a checkpoint, the next one tries again: ") +
-         rd_kafka_event_error_string(event.get()));
+    warn(fmt::format(
+        "the journal could not delete the records before a checkpoint, and retries at the next one: {}",
+        rd_kafka_event_error_string(event.get())));
     return true;
   }
   const rd_kafka_DeleteRecords_result_t* result = rd_kafka_event_DeleteRecords_result(event.get());
@@ -275,9 +278,10 @@ bool KafkaClient::State::serve_answers() const {
     const rd_kafka_topic_partition_t& one = list->elems[i];
     // Another owner has deleted more.
     if (one.err == RD_KAFKA_RESP_ERR_NO_ERROR || one.err == RD_KAFKA_RESP_ERR_OFFSET_OUT_OF_RANGE) continue;
-    warn(std::string("topic ") + one.topic + " partition " + std::to_string(one.partition) +
-         ": what is below a checkpoint could not be deleted, the next one tries again: " +
-         rd_kafka_err2str(one.err));
+    warn(
+        fmt::format("topic {} partition {}: the journal could not delete the records before a checkpoint, "
+                    "and retries at the next one: {}",
+                    one.topic, one.partition, rd_kafka_err2str(one.err)));
   }
   return true;
 }

@@ -93,17 +93,19 @@ std::string KafkaConnections::failure(Clock::time_point now) const {
     return text + "check the security keys in [kafka.client]";
   if (shown->code == RD_KAFKA_RESP_ERR__BAD_MSG)
     return text + "check that this is the address of a Kafka broker, and receive.message.max.bytes";
-  if (is_bootstrap(shown->text)) return text + "check kafka.bootstrap_servers and that the brokers run";
+  if (is_bootstrap(shown->text))
+    return text + "check kafka.bootstrap_servers and that the brokers are running";
   return text +
-         "the brokers give this address to their clients: make it reachable from here, or correct the "
+         "the brokers advertise this address: make it reachable from here, or correct the "
          "broker's advertised.listeners";
 }
 
 std::string KafkaConnections::no_answer(Clock::time_point now) const {
   if (std::string known = failure(now); !known.empty()) return known;
   const std::lock_guard lock(mutex_);
-  return has_answered_ ? "no broker answers in time, though they have answered before; check that they run"
-                       : "no broker answers in time; check kafka.bootstrap_servers and that the brokers run";
+  return has_answered_
+             ? "no broker answers in time, although they did before; check that they are running"
+             : "no broker answers in time; check kafka.bootstrap_servers and that the brokers are running";
 }
 
 }  // namespace shoal::journal

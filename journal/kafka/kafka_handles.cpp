@@ -1,5 +1,7 @@
 #include "journal/kafka/kafka_handles.hpp"
 
+#include <fmt/core.h>
+
 #include <array>
 #include <initializer_list>
 
@@ -16,7 +18,7 @@ void log_of_kafka(const rd_kafka_t* client, int level, const char* facility, con
                                  : level <= syslog_warning ? KafkaLogLevel::warning
                                  : level <= syslog_info    ? KafkaLogLevel::info
                                                            : KafkaLogLevel::debug;
-  options->log(severity, std::string("journal: kafka ") + facility + ": " + text);
+  options->log(severity, fmt::format("journal: kafka {}: {}", facility, text));
 }
 
 using Keys = std::initializer_list<std::pair<const char*, std::string>>;
@@ -27,7 +29,7 @@ Result<void> set(rd_kafka_conf_t* conf, const std::string& key, const std::strin
     return success();
   // librdkafka's words may hold the value, which may be a secret.
   return error(ErrorCode::bad_config,
-               "journal: librdkafka refuses its key \"" + key + "\" or the value: correct [kafka.client]");
+               "journal: librdkafka rejects the key \"{}\" or its value: correct [kafka.client]", key);
 }
 
 Result<KafkaHandle> make(rd_kafka_type_t type, const KafkaClientOptions& options, const Keys& defaults,
@@ -44,8 +46,8 @@ Result<KafkaHandle> make(rd_kafka_type_t type, const KafkaClientOptions& options
   std::array<char, 512> text{};
   KafkaHandle client(rd_kafka_new(type, conf.get(), text.data(), text.size()));
   if (!client) {
-    return error(ErrorCode::bad_config, "journal: librdkafka refuses the configuration: " +
-                                            std::string(text.data()) + "; correct [kafka.client]");
+    return error(ErrorCode::bad_config,
+                 "journal: librdkafka rejects the configuration: {}; correct [kafka.client]", text.data());
   }
   static_cast<void>(conf.release());  // the client owns it from here
   return client;

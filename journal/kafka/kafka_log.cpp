@@ -1,5 +1,7 @@
 #include "journal/kafka/kafka_log.hpp"
 
+#include <fmt/core.h>
+
 #include <utility>
 
 #include "shoal/base/assert.hpp"
@@ -39,10 +41,10 @@ void KafkaLog::start(ClaimRequest request, const JournalId& journal) {
   const TypeNumber number = type_number(request.type);
   const auto known = types_.emplace(number, request.type).first;
   if (known->second != request.type) {
-    shared_.outcomes.emplace_back(
-        ClaimRefused{request.type, request.shard, ClaimRefusal::damaged,
-                     "the type names " + request.type + " and " + known->second +
-                         " have the same number in the journal: give one of them another name"});
+    shared_.outcomes.emplace_back(ClaimRefused{
+        request.type, request.shard, ClaimRefusal::damaged,
+        fmt::format("the type names {} and {} have the same hash in the journal: rename one of them",
+                    request.type, known->second)});
     return;
   }
   const LogShard shard{number, request.shard};

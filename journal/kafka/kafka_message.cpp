@@ -30,7 +30,7 @@ constexpr std::size_t kafka_lease_at = 92;
 constexpr std::size_t kafka_earlier_lease_at = 96;
 constexpr std::size_t kafka_writer_bytes_at = 100;
 
-Error not_ours(const char* what) { return error(ErrorCode::refused, std::string("a message ") + what); }
+Error not_ours(const char* what) { return error(ErrorCode::refused, "a message {}", what); }
 
 bool has_right_checksum(std::string_view bytes) {
   return load<std::uint32_t>(bytes.data() + kafka_sum_at) == crc32c(bytes.substr(kafka_summed_from));
@@ -44,7 +44,7 @@ bool has_magic(std::string_view bytes) {
 Result<Sequence> begin_of(std::string_view end) {
   FieldReader reader(end.substr(record_header_bytes));
   const Sequence begin(reader.number());
-  if (!reader.ok() || !reader.at_end()) return not_ours("has a checkpoint's end that names no begin");
+  if (!reader.ok() || !reader.at_end()) return not_ours("has a malformed checkpoint_end record");
   return begin;
 }
 
@@ -55,14 +55,14 @@ Result<void> scan_records(KafkaMessage& message) {
   std::uint32_t count = 0;
   while (!rest.empty()) {
     const std::size_t length = length_at(rest);
-    if (length == 0 || length > rest.size()) return not_ours("has a record that is cut short");
+    if (length == 0 || length > rest.size()) return not_ours("has a truncated record");
     const std::string_view record = rest.substr(0, length);
     rest.remove_prefix(length);
     const std::optional<RecordHeader> header = header_of(record);
     if (!header) return unknown_kind();
     if (header->epoch != message.head.epoch || header->shard != message.head.shard ||
         header->sequence != expected) {
-      return not_ours("has a record that is not of its epoch, shard and sequence");
+      return not_ours("has a record with the wrong epoch, shard or sequence");
     }
     if (header->kind == RecordKind::checkpoint_begin) message.marks.begins_checkpoint = expected;
     if (header->kind == RecordKind::checkpoint_end) {
@@ -73,7 +73,7 @@ Result<void> scan_records(KafkaMessage& message) {
     expected = Sequence(expected.value + 1);
     ++count;
   }
-  if (count != message.head.count) return not_ours("has not as many records as it says");
+  if (count != message.head.count) return not_ours("has the wrong record count");
   return success();
 }
 
@@ -123,15 +123,15 @@ Result<KafkaMessage> decode_kafka_message(std::string_view bytes) {
     return message;
   }
   // The version is read before the head's size is checked: the head of another version may be shorter.
-  if (bytes.size() < kafka_kind_at) return not_ours("is cut short");
-  if (!has_right_checksum(bytes)) return not_ours("is damaged: its checksum is another one");
+  if (bytes.size() < kafka_kind_at) return not_ours("is truncated");
+  if (!has_right_checksum(bytes)) return not_ours("is damaged: its checksum does not match");
   if (load<std::uint32_t>(from + kafka_version_at) != kafka_version) {
-    return not_ours("is of another version of the journal: run the version that wrote it");
+    return not_ours("has another version of the journal format: run the version that wrote it");
   }
-  if (bytes.size() < kafka_head_bytes) return not_ours("is cut short");
+  if (bytes.size() < kafka_head_bytes) return not_ours("is truncated");
   KafkaHead& head = message.head;
   const auto kind = load<std::uint32_t>(from + kafka_kind_at);
-  if (kind < 1 || kind > 3) return not_ours("is of a kind that this version does not know");
+  if (kind < 1 || kind > 3) return not_ours("has a kind that this version does not know");
   head.kind = static_cast<KafkaMessageKind>(kind);
   std::memcpy(head.journal.data(), from + kafka_journal_at, head.journal.size());
   head.shard = {TypeNumber(load<std::uint32_t>(from + kafka_type_at)),
@@ -147,11 +147,11 @@ Result<KafkaMessage> decode_kafka_message(std::string_view bytes) {
   head.earlier_lease_ms = load<std::uint32_t>(from + kafka_earlier_lease_at);
   message.records = bytes.substr(kafka_head_bytes);
   const auto writer_bytes = load<std::uint32_t>(from + kafka_writer_bytes_at);
-  if (writer_bytes > message.records.size()) return not_ours("is cut short");
+  if (writer_bytes > message.records.size()) return not_ours("is truncated");
   message.writer = message.records.substr(message.records.size() - writer_bytes);
   message.records.remove_suffix(writer_bytes);
   const bool has_records = head.kind == KafkaMessageKind::records;
-  if (has_records != (head.count > 0)) return not_ours("has records that its kind does not have");
+  if (has_records != (head.count > 0)) return not_ours("has a record count that does not match its kind");
   SHOAL_TRYV(scan_records(message));
   return message;
 }

@@ -1,5 +1,7 @@
 #include "journal/kafka/kafka_shard.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -10,7 +12,7 @@
 namespace shoal::journal {
 namespace {
 
-constexpr const char* claim_is_missing = "its claim was acknowledged, and is not in its topic";
+constexpr const char* claim_is_missing = "its claim was acknowledged but is missing from its topic";
 constexpr std::size_t spare_max = 16;
 
 }  // namespace
@@ -31,7 +33,7 @@ KafkaShard::KafkaShard(KafkaShared& shared, ClaimRequest request, KafkaPlace pla
 KafkaShard::~KafkaShard() { end(); }
 
 std::string KafkaShard::named(const std::string& what) const {
-  return "shard " + std::to_string(shard_.shard.value) + " of " + request_.type + ": " + what;
+  return fmt::format("shard {} of {}: {}", shard_.shard.value, request_.type, what);
 }
 
 // All that was there has been read: the claim may be made, and what it says is known.
@@ -61,8 +63,8 @@ void KafkaShard::refuse_void() {
   const Claim& owner = *chain_.owner();
   const bool is_stale = request_.decision && *request_.decision < owner.decision;
   refuse(is_stale ? ClaimRefusal::stale_decision : ClaimRefusal::newer_claim,
-         is_stale ? "a newer decision stands in epoch " + std::to_string(owner.epoch.value)
-                  : owner_named() + " claims it, from epoch " + std::to_string(owner.epoch.value) + " on",
+         is_stale ? fmt::format("epoch {} was claimed with a newer decision", owner.epoch.value)
+                  : fmt::format("{} has claimed it in epoch {}", owner_named(), owner.epoch.value),
          owner.decision);
 }
 
@@ -86,23 +88,22 @@ void KafkaShard::take_for_claim(Offset offset, const KafkaMessage& message) {
   if (taken.value() == KafkaTaken::claim_void) return refuse_void();
   if (!chain_.is_whole()) {
     return refuse(ClaimRefusal::damaged,
-                  "its topic begins with a checkpoint that has no end: something else than the journal has "
-                  "deleted what was before; restore the topic");
+                  "its topic begins with an incomplete checkpoint: earlier messages were deleted externally; "
+                  "restore the topic");
   }
   if (const Offset known_end = shared_.known_ends[shard_]; offset < known_end) {
-    return refuse(
-        ClaimRefusal::damaged,
-        "its claim is at offset " + std::to_string(offset.value) + " of its topic, which was read up to " +
-            std::to_string(known_end.value) +
-            " here: the topic was made anew, or has lost what it had acknowledged; stop all hosts of "
-            "this journal and start them again to go on with what is there");
+    return refuse(ClaimRefusal::damaged,
+                  fmt::format("its claim is at offset {} of its topic, which this host has already read up "
+                              "to {}: the topic was recreated or has lost acknowledged writes; stop all "
+                              "hosts of this journal, then restart them to continue with the remaining data",
+                              offset.value, known_end.value));
   }
   own();
 }
 
 void KafkaShard::claim_written(const KafkaWritten& outcome) {
   if (!outcome.is_acknowledged) {
-    return refuse(ClaimRefusal::storage, "its claim was not written: " + std::string(outcome.reason));
+    return refuse(ClaimRefusal::storage, fmt::format("its claim was not written: {}", outcome.reason));
   }
   claim_offset_ = outcome.offset;
   if (outcome.offset) return miss_claim();
@@ -219,7 +220,7 @@ void KafkaShard::written(const KafkaWritten& outcome) {
     return claim_written(outcome);
   }
   if (!outcome.is_acknowledged) {
-    return fail(LogFailure::storage, "what it appended was not written: " + std::string(outcome.reason));
+    return fail(LogFailure::storage, fmt::format("an append was not written: {}", outcome.reason));
   }
   at->is_acknowledged = true;
   at->offset = outcome.offset;
@@ -266,7 +267,8 @@ void KafkaShard::commit_front() {
 std::optional<KafkaTaken> KafkaShard::take_as_owner(Offset offset, const KafkaMessage& message) {
   const auto taken = chain_.take(offset, message.head, message.marks);
   if (!taken || !chain_.owner()) {
-    fail(LogFailure::damaged, taken ? "its topic begins again without its claim" : taken.error().message);
+    fail(LogFailure::damaged,
+         taken ? "its topic was reset and no longer contains its claim" : taken.error().message);
     return std::nullopt;
   }
   note_owner(message, taken.value());
@@ -278,8 +280,8 @@ void KafkaShard::take_for_read_back(Offset offset, const KafkaMessage& message) 
   if (!taken) return;
   const KafkaHead& wanted = in_flight_.front().head;
   continue_read_back(taken == KafkaTaken::records_hold && message.head.first == wanted.first &&
-              message.head.attempt == wanted.attempt,
-          false);
+                         message.head.attempt == wanted.attempt,
+                     false);
 }
 
 void KafkaShard::continue_read_back(bool is_found, bool is_at_end) {
@@ -295,7 +297,7 @@ void KafkaShard::continue_read_back(bool is_found, bool is_at_end) {
     case ReadBackVerdict::overtaken:
       return fail_overtaken(*chain_.owner());
     case ReadBackVerdict::lost:
-      return fail(LogFailure::storage, "what it appended was acknowledged, and is not in its topic");
+      return fail(LogFailure::storage, "an append was acknowledged but is missing from its topic");
     case ReadBackVerdict::committed:
       break;
   }
@@ -319,9 +321,8 @@ void KafkaShard::take_for_peek(Offset offset, const KafkaMessage& message) {
 void KafkaShard::fail_overtaken(const Claim& newer) {
   const bool is_own = newer.owner == shared_.options.owner;
   fail(is_own ? LogFailure::storage : LogFailure::newer_claim,
-       (is_own ? "an earlier claim of this host came late, in epoch "
-               : owner_named() + " has it since epoch ") +
-           std::to_string(newer.epoch.value));
+       is_own ? fmt::format("an earlier claim of this host arrived late, in epoch {}", newer.epoch.value)
+              : fmt::format("{} has owned it since epoch {}", owner_named(), newer.epoch.value));
 }
 
 void KafkaShard::fail(LogFailure reason, const std::string& what) {
@@ -361,8 +362,8 @@ void KafkaShard::take_for_read(Offset offset, const KafkaMessage& message) {
     const bool is_newer = message.head.epoch > epoch_ && message.head.owner != shared_.options.owner;
     if (is_newer) note_owner(message, KafkaTaken::records_hold);
     return fail(is_newer ? LogFailure::newer_claim : LogFailure::damaged,
-                (is_newer ? owner_named() + " has it: " : "") + "the message at offset " +
-                    std::to_string(reading_->expected.value) + " is not there any more");
+                fmt::format("{}the message at offset {} has been deleted",
+                            is_newer ? owner_named() + " owns it: " : "", reading_->expected.value));
   }
   reading_->expected = offset_after(offset);
   const auto taken = reading_->chain.take(offset, message.head, message.marks);
@@ -470,8 +471,7 @@ void KafkaShard::fetched(Offset offset, std::string_view bytes) {
   if (fetching_ == Fetching::nothing) return;
   const auto message = decode_kafka_message(bytes);
   if (!message) {
-    return fetch_failed("offset " + std::to_string(offset.value) +
-                        " of its topic: " + message.error().message);
+    return fetch_failed(fmt::format("offset {} of its topic: {}", offset.value, message.error().message));
   }
   if (message.value().head.kind == KafkaMessageKind::foreign) report_foreign(offset);
   if (fetching_ == Fetching::claim) return take_for_claim(offset, message.value());
@@ -500,7 +500,7 @@ void KafkaShard::fetched_all() {
       return ends_at(*chain_.next_offset());
     case Fetching::read:
       return fail(LogFailure::damaged,
-                  "record " + std::to_string(reading_->chain.next().value) + " is missing in its topic");
+                  fmt::format("record {} is missing from its topic", reading_->chain.next().value));
   }
 }
 

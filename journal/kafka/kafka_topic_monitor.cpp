@@ -1,5 +1,7 @@
 #include "journal/kafka/kafka_topic_monitor.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -38,7 +40,7 @@ void KafkaTopicMonitor::add_topic(KafkaAdmin::TopicRequest request) {
   {
     const std::lock_guard lock(mutex_);
     topics_[type] = {std::move(request), std::nullopt,
-                     "the journal's topic of type " + type + " has not been looked at yet"};
+                     fmt::format("the journal topic of type {} has not been checked yet", type)};
     to_try_.push_back(type);
   }
   changed_.notify_one();
@@ -162,32 +164,36 @@ void KafkaTopicMonitor::check(const Topic& topic) {
   }
   if (!topic_state) return;
   if (topic_state.value() == KafkaTopicState::intact) return check_settings(topic);
-  const std::string what = topic_state.value() == KafkaTopicState::gone ? " is gone" : " was made anew";
-  set_issue(topic, "the journal's topic " + options_.client.topic_prefix + topic.request.type + what +
-                       ", and with it what was in it: stop all hosts of this journal, delete the topic if "
-                       "it is there, and start them again to begin with an empty one");
+  set_issue(topic,
+            fmt::format("the journal topic {}{} was {}, and its contents are lost: stop all hosts of this "
+                        "journal, delete the topic if it exists, and restart them with an empty journal",
+                        options_.client.topic_prefix, topic.request.type,
+                        topic_state.value() == KafkaTopicState::gone ? "deleted" : "recreated"));
 }
 
 // Once they are right, it is looked once more: Kafka may have been at it.
 void KafkaTopicMonitor::check_settings(const Topic& topic) {
   const std::string& type = topic.request.type;
-  const std::string name = "the journal's topic " + options_.client.topic_prefix + type;
+  const std::string name = options_.client.topic_prefix + type;
   const auto set_back = admin_->set_back(type, options_.timeout);
   if (!set_back && set_back.error().code != ErrorCode::refused) return;
   const bool was_wrong = !set_back || !set_back.value().empty();
   if (set_back && was_wrong) {
-    options_.client.log(KafkaLogLevel::warning,
-                        name + " had " + set_back.value() + ", which would lose records: it was set back");
+    options_.client.log(
+        KafkaLogLevel::warning,
+        fmt::format("the journal topic {} had {}, which would lose records: the setting was restored", name,
+                    set_back.value()));
   }
   if (set_back && !topic.issue.empty())
-    options_.client.log(KafkaLogLevel::info, name + " is as it must be again");
+    options_.client.log(KafkaLogLevel::info, fmt::format("the journal topic {} is healthy again", name));
   set_issue(topic, set_back ? "" : set_back.error().message);
   if (!was_wrong && !topic.may_be_cut) return;
   const auto cut = admin_->cut_shards(type, topic.request.shards, options_.timeout);
   if (cut && !cut.value().empty()) {
     options_.client.log(KafkaLogLevel::warning,
-                        name + " has lost what " + std::to_string(cut.value().size()) +
-                            " shards would recover from: their checkpoints write it anew");
+                        fmt::format("the journal topic {} has lost records that {} shards need for recovery: "
+                                    "new checkpoints rewrite their state",
+                                    name, cut.value().size()));
     for (const ShardId shard : cut.value()) {
       for (const auto& tell : cuts_) tell({type_number(type), shard});
     }

@@ -1,6 +1,7 @@
 #include "journal/store/rocks_state_store.hpp"
 
 #include <fcntl.h>
+#include <fmt/core.h>
 #include <rocksdb/cache.h>
 #include <rocksdb/db.h>
 #include <rocksdb/filter_policy.h>
@@ -32,24 +33,22 @@ rocksdb::Slice slice(std::string_view bytes) { return {bytes.data(), bytes.size(
 std::string_view view(const rocksdb::Slice& bytes) { return {bytes.data(), bytes.size()}; }
 
 std::string name_of(LogShard shard) {
-  return "type number " + std::to_string(shard.type.value) + " shard " + std::to_string(shard.shard.value);
+  return fmt::format("type number {} shard {}", shard.type.value, shard.shard.value);
 }
 
 // A block of the database that does not have its checksum is as damaged as a value that does not.
 Error failed_to(std::string_view what, LogShard shard, const rocksdb::Status& status) {
   const ErrorCode code = status.IsCorruption() ? ErrorCode::refused : ErrorCode::failed;
-  return error(
-      code, "the state store cannot " + std::string(what) + " " + name_of(shard) + ": " + status.ToString());
+  return error(code, "the state store cannot {} {}: {}", what, name_of(shard), status.ToString());
 }
 
 Error damaged(std::string_view what, LogShard shard) {
-  return error(ErrorCode::refused,
-               "the state store's " + std::string(what) + " of " + name_of(shard) + " is damaged");
+  return error(ErrorCode::refused, "the state store's {} of {} is damaged", what, name_of(shard));
 }
 
 Result<ReadState> state_from(LogShard shard, std::string_view key, std::string_view value) {
   const auto state = state_of(key, value);
-  if (!state) return damaged("state of an entity", shard);
+  if (!state) return damaged("entity state", shard);
   return ReadState{std::string(state->entity), state->revision, state->version, std::string(state->bytes)};
 }
 
@@ -114,7 +113,7 @@ Found inspect(rocksdb::DB& database) {
   std::string value;
   const rocksdb::Status status = database.Get({}, slice(version_key()), &value);
   if (!status.ok() && !status.IsNotFound()) return {StoreBeginning::damaged, status.ToString()};
-  if (!status.ok() || !is_version(value)) return {StoreBeginning::damaged, "it is of no version known here"};
+  if (!status.ok() || !is_version(value)) return {StoreBeginning::damaged, "its format version is unknown"};
   return {};
 }
 
@@ -123,8 +122,8 @@ Found inspect(const std::filesystem::path& directory) {
   std::error_code unseen;
   if (std::filesystem::exists(directory / "CURRENT", unseen)) return {};
   const bool is_empty = std::filesystem::is_empty(directory, unseen) || unseen;
-  if (is_empty) return {StoreBeginning::made, "there was none"};
-  return {StoreBeginning::damaged, "a part of its files is gone"};
+  if (is_empty) return {StoreBeginning::made, "it did not exist"};
+  return {StoreBeginning::damaged, "some of its files are missing"};
 }
 
 Opening open_to_write(const StoreOptions& options) {
@@ -183,7 +182,6 @@ Begun read_only(const StoreOptions& options, Opening refused, Found found) {
 
 // Opens the database as it was left, or makes it anew.
 Result<Begun> begin(const StoreOptions& options) {
-  const std::string name = "the state store in " + options.directory;
   Found found = inspect(std::filesystem::path(options.directory));
   if (found.beginning == StoreBeginning::as_left) {
     Opening opening = open_to_write(options);
@@ -197,16 +195,18 @@ Result<Begun> begin(const StoreOptions& options) {
   destroying.status = rocksdb::DestroyDB(options.directory, database_options(options, destroying.env.get()));
   if (destroying.disk->has_stopped()) return read_only(options, std::move(destroying), std::move(found));
   if (!destroying.status.ok()) {
-    return error(ErrorCode::already_exists, name + " cannot be made anew: " + destroying.status.ToString() +
-                                                ": end the process that has it open");
+    return error(ErrorCode::already_exists,
+                 "the state store in {} cannot be recreated: {}: stop the process that has it open",
+                 options.directory, destroying.status.ToString());
   }
   Opening opening = open_to_write(options);
   if (opening.status.ok())
     opening.status = opening.database->Put({}, slice(version_key()), slice(version_value()));
   if (opening.disk->has_stopped()) return read_only(options, std::move(opening), std::move(found));
   if (!opening.status.ok()) {
-    return error(ErrorCode::failed, name + " cannot be made: " + opening.status.ToString() +
-                                        ": see to the directory and its disk");
+    return error(ErrorCode::failed,
+                 "the state store in {} cannot be created: {}: check the directory and its disk",
+                 options.directory, opening.status.ToString());
   }
   return Begun{std::move(opening), std::move(found), {}};
 }
@@ -291,7 +291,7 @@ class RocksStateStore final : public StateStore {
       rocksdb::Status status = forget(shard, batch);
       if (status.ok()) status = opening_.database->Write({}, &batch);
       if (!opening_.disk->has_stopped()) {
-        if (!status.ok()) return failed_to("forget", shard, status);
+        if (!status.ok()) return failed_to("drop", shard, status);
         know(shard, Known::as_stored);
         return success();
       }
@@ -352,7 +352,7 @@ class RocksStateStore final : public StateStore {
       }
       is_at_last_ = false;
       if (!at_->Valid()) {
-        if (!at_->status().ok()) return failed_to("walk over", shard_, at_->status());
+        if (!at_->status().ok()) return failed_to("scan", shard_, at_->status());
         return std::optional<ReadState>();
       }
       SHOAL_TRY(state, state_from(shard_, view(at_->key()), view(at_->value())));
@@ -443,8 +443,7 @@ class RocksStateStore final : public StateStore {
 
   Error cannot_write() const {
     const std::string why = opening_.disk->has_stopped() ? opening_.disk->why() : refused_;
-    return error(ErrorCode::failed,
-                 "the state store in " + options_.directory + " cannot be written: " + why);
+    return error(ErrorCode::failed, "the state store in {} cannot be written: {}", options_.directory, why);
   }
 
   void know(LogShard shard, Known known) {
@@ -459,7 +458,7 @@ class RocksStateStore final : public StateStore {
   bool is_hidden(LogShard shard) const { return is(shard, Known::hidden); }
   Result<void> check(LogShard shard) const {
     if (!is(shard, Known::lost)) return success();
-    return error(ErrorCode::refused, "the state store was made anew while it had " + name_of(shard));
+    return error(ErrorCode::refused, "the state store was recreated while it held {}", name_of(shard));
   }
 
   std::uint64_t number(const std::string& property) const {
@@ -483,16 +482,20 @@ class RocksStateStore final : public StateStore {
 Result<OpenedStore> open_rocks_state_store(const StoreOptions& options) {
   std::error_code made;
   std::filesystem::create_directories(options.directory, made);
-  const std::string name = "the state store in " + options.directory;
+
   if (made && made != std::errc::no_space_on_device) {
     return error(ErrorCode::failed,
-                 name + " cannot be made: " + made.message() + ": see to the directory and its disk");
+                 "the state store in {} cannot be created: {}: check the directory and its disk",
+                 options.directory, made.message());
   }
   SHOAL_TRY(begun, begin(options));
   const Found found = begun.found;
   std::vector<LogShard> shards = begun.opening.shards();
   return OpenedStore{std::make_unique<RocksStateStore>(options, std::move(begun)), found.beginning,
-                     found.why.empty() ? "" : name + " is made anew: " + found.why, std::move(shards)};
+                     found.why.empty()
+                         ? ""
+                         : fmt::format("creating a new state store in {}: {}", options.directory, found.why),
+                     std::move(shards)};
 }
 
 }  // namespace shoal::journal

@@ -16,7 +16,7 @@ enum class Bug : std::uint8_t {
   forged_acknowledgements,  // says that everybody has acknowledged
   claimed_agreement,        // says that its view is agreed on, whatever it is
   silent_acknowledgements,  // never says what it has acknowledged
-  silent_suspicions,       // keeps to itself whom it accuses
+  silent_suspicions,        // keeps to itself whom it accuses
   lost_refutations,         // its refutations are never told
   lost_removals,            // never hears that a member was removed
   forged_answers,           // says that a member answered without asking it
@@ -37,7 +37,7 @@ enum class Bug : std::uint8_t {
 
 inline constexpr std::array all_bugs = {
     Bug::forged_acknowledgements, Bug::claimed_agreement,   Bug::silent_acknowledgements,
-    Bug::silent_suspicions,      Bug::lost_refutations,    Bug::lost_removals,
+    Bug::silent_suspicions,       Bug::lost_refutations,    Bug::lost_removals,
     Bug::forged_answers,          Bug::no_repair,           Bug::oversized_messages,
     Bug::impatient_suspicion,     Bug::every_seed_is_first, Bug::reused_uid,
     Bug::both_sides_go_on,        Bug::tie_keeps_both,      Bug::quorum_below_half,

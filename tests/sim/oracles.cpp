@@ -40,7 +40,7 @@ void Oracles::check(const cluster::Membership& node, const cluster::Outputs& out
 }
 
 void Oracles::check_events(const cluster::Membership& node, const cluster::Outputs& outputs,
-                             std::int64_t now_ms) {
+                           std::int64_t now_ms) {
   for (const cluster::MemberEvent& event : outputs.events) {
     if (event.kind != cluster::MemberEvent::Kind::state) continue;
     const auto [known, is_first] =

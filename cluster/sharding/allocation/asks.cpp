@@ -1,5 +1,7 @@
 #include "cluster/sharding/allocation/asks.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -26,8 +28,9 @@ void Asks::ask(const Choice& choice, AllocationView view, Now now, Done done) {
   if (known_.strategy_of(known_.member_list.self(), choice.strategy) == nullptr) {
     return done(
         view,
-        AllocationAnswer::dropped(AllocationFault::missing, "the coordinator lacks it: load its module on " +
-                                                                listed(known_.lacking(choice))),
+        AllocationAnswer::dropped(AllocationFault::missing,
+                                  fmt::format("it is not loaded on the coordinator: load its module on {}",
+                                              listed(known_.lacking(choice)))),
         now);
   }
   under_way_.emplace(choice.strategy, UnderWay{{AskId{++last_id_}, choice, std::move(view)},
@@ -51,7 +54,7 @@ bool Asks::finish(Now now) {
     AllocationAnswer answer = checked(
         ended.ask.view,
         std::move(ended.answer)
-            .value_or(AllocationAnswer::dropped(AllocationFault::timeout, "its process has not answered")));
+            .value_or(AllocationAnswer::dropped(AllocationFault::timeout, "its process did not respond")));
     for (auto& [shard, reason] : answer.reasons)
       reason.resize(std::min(reason.size(), allocation_reason_bytes_max));
     ended.done(ended.ask.view, std::move(answer), now);

@@ -1,5 +1,7 @@
 #include "cluster/sharding/allocation/candidates.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 
 #include "cluster/random.hpp"
@@ -59,15 +61,15 @@ std::uint32_t Candidates::newest_unreachable_version() const {
 std::string Candidates::why_barred(Uid member) const {
   const MemberList::Entry& entry = *known_.member_list.find(member);
   if (entry.presence != Presence::reachable) return "it is unreachable";
-  if (entry.state > cluster::MemberState::up) return "it leaves the cluster";
-  if (entry.state < cluster::MemberState::up) return "it still joins";
+  if (entry.state > cluster::MemberState::up) return "it is leaving the cluster";
+  if (entry.state < cluster::MemberState::up) return "it is still joining";
   const Report* report = known_.report_of(member);
-  if (report == nullptr) return "it has not said yet what it can run";
+  if (report == nullptr) return "it has not reported its entity types yet";
   const Offer* offer = report->find(type_);
-  if (offer == nullptr) return "it lacks the type's module, or its role";
-  if (offer->spec != spec_) return "it has the type with other shards, durability or partitioner";
+  if (offer == nullptr) return "it lacks the type's module or role";
+  if (offer->spec != spec_) return "it has the type with a different shard count, durability or partitioner";
   if (!offer->role.empty() && !entry.profile->has_role(offer->role))
-    return "it lacks the role " + offer->role;
+    return fmt::format("it lacks the role {}", offer->role);
   return {};
 }
 
@@ -101,7 +103,7 @@ bool Candidates::reads(Uid member, std::uint32_t state_version) const {
 std::string Candidates::why_not(Uid member, std::uint32_t state_version) const {
   if (may_have(member, state_version)) return {};
   if (index_of(member) != no_member)
-    return "its module does not read state version " + std::to_string(state_version);
+    return fmt::format("its module cannot read state version {}", state_version);
   std::string why = why_barred(member);
   return why.empty() ? "it cannot write its journal" : why;
 }
@@ -111,13 +113,15 @@ std::string Candidates::why_nobody(std::uint32_t state_version) const {
   for (const auto& [uid, report] : known_.reports) {
     const Offer* offer = report.find(type_);
     if (offer == nullptr || offer->spec != spec_) continue;
-    if (!offer->role.empty()) where += " of role " + offer->role;
+    if (!offer->role.empty()) where += " with role " + offer->role;
     break;
   }
   if (members_.empty())
-    return "no member can run type " + spec_.name + ": load a module that has it on " + where;
-  return "its log has state version " + std::to_string(state_version) +
-         ", and the member with the newest module is unreachable: restart it, or load its module on " + where;
+    return fmt::format("no member can run type {}: load a module that provides it on {}", spec_.name, where);
+  return fmt::format(
+      "its log has state version {}, and the member with the newest module is unreachable: restart it, or "
+      "load its module on {}",
+      state_version, where);
 }
 
 }  // namespace shoal::sharding

@@ -1,5 +1,7 @@
 #include "cluster/sharding/allocation/coordinator_state.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <set>
 
@@ -25,7 +27,7 @@ std::string listed(const std::vector<std::string>& names) {
   for (std::size_t index = 0; index < std::min(names.size(), listed_max); ++index) {
     text.append(index == 0 ? "" : ", ").append(names[index]);
   }
-  if (names.size() > listed_max) text += " and " + std::to_string(names.size() - listed_max) + " more";
+  if (names.size() > listed_max) text += fmt::format(" and {} more", names.size() - listed_max);
   return text;
 }
 
@@ -58,15 +60,14 @@ Result<TypeNumber> CoordinatorState::find_type(const std::string& name) const {
   std::vector<std::string> names;
   for (const auto& [number, type] : table.types()) names.push_back(type.spec.name);
   std::ranges::sort(names);
-  return error(ErrorCode::not_found, "the cluster has no type " + name + "; its types: " + listed(names));
+  return error(ErrorCode::not_found, "the cluster has no type {}; its types: {}", name, listed(names));
 }
 
 Result<ShardKey> CoordinatorState::find_shard(const std::string& type, std::uint32_t shard) const {
   SHOAL_TRY(number, find_type(type));
   const std::uint32_t shards = table.find(number)->spec.shards;
   if (shard < shards) return ShardKey{number, ShardId{shard}};
-  return error(ErrorCode::not_found, "type " + type + " has no shard " + std::to_string(shard) +
-                                         "; its shards: 0 to " + std::to_string(shards - 1));
+  return error(ErrorCode::not_found, "type {} has no shard {}; its shards: 0 to {}", type, shard, shards - 1);
 }
 
 Result<Uid> CoordinatorState::find_host(const std::string& host) const {
@@ -82,28 +83,33 @@ Result<Uid> CoordinatorState::find_host(const std::string& host) const {
   }
   if (addresses.size() == 1) return found;
   if (addresses.empty())
-    return error(ErrorCode::not_found, "the cluster has no host " + host + "; its hosts: " + listed(names));
-  return error(ErrorCode::invalid_argument,
-               "several hosts have the name " + host + ": give one of the addresses " + listed(addresses));
+    return error(ErrorCode::not_found, "the cluster has no host {}; its hosts: {}", host, listed(names));
+  return error(ErrorCode::invalid_argument, "several hosts have the name {}: specify one of the addresses {}",
+               host, listed(addresses));
 }
 
 Result<TypeNumber> CoordinatorState::anchor_for(TypeNumber type, const Choice& choice) const {
   SHOAL_TRY(anchor, find_type(choice.strategy.substr(with_prefix.size())));
   const TypeSpec& own = table.find(type)->spec;
   const TypeSpec& other = table.find(anchor)->spec;
-  const std::string head = "type " + own.name + " cannot be with " + other.name + ": ";
+
   if (anchor == type || std::ranges::count(anchors_of(anchor), type) > 0) {
     return error(ErrorCode::invalid_argument,
-                 head + "that is a circle; give one type in it a strategy of its own");
+                 "type {} cannot be co-located with {}: that would form a cycle; give one type in the cycle "
+                 "its own strategy",
+                 own.name, other.name);
   }
   if (own.shards != other.shards) {
-    return error(ErrorCode::invalid_argument, head + "it has " + std::to_string(own.shards) +
-                                                  " shards, not " + std::to_string(other.shards) +
-                                                  "; give both as many");
+    return error(
+        ErrorCode::invalid_argument,
+        "type {} cannot be co-located with {}: it has {} shards, not {}; give both the same shard count",
+        own.name, other.name, own.shards, other.shards);
   }
   if (own.partitioner != other.partitioner) {
-    return error(ErrorCode::invalid_argument, head + "its partitioner is " + own.partitioner + ", not " +
-                                                  other.partitioner + "; give both the same");
+    return error(
+        ErrorCode::invalid_argument,
+        "type {} cannot be co-located with {}: its partitioner is {}, not {}; give both the same partitioner",
+        own.name, other.name, own.partitioner, other.partitioner);
   }
   return anchor;
 }
@@ -150,8 +156,8 @@ std::vector<std::string> CoordinatorState::lacking(const Choice& choice) const {
 
 Result<void> CoordinatorState::check(TypeNumber type, const Choice& choice) const {
   if (choice.bytes() > choice_bytes_max) {
-    return error(ErrorCode::invalid_argument, "a strategy's name and settings may take " +
-                                                  std::to_string(choice_bytes_max) + " bytes: shorten them");
+    return error(ErrorCode::invalid_argument,
+                 "a strategy's name and settings are limited to {} bytes: shorten them", choice_bytes_max);
   }
   if (choice.is_built_in()) {
     SHOAL_TRYV(threshold_of(choice));
@@ -160,8 +166,8 @@ Result<void> CoordinatorState::check(TypeNumber type, const Choice& choice) cons
   if (choice.follows()) {
     SHOAL_TRYV(anchor_for(type, choice));
     if (choice.settings.empty()) return success();
-    return error(ErrorCode::invalid_argument,
-                 choice.strategy + " has no setting " + choice.settings.front().key + ": it has none");
+    return error(ErrorCode::invalid_argument, "{} has no setting {}: it takes no settings", choice.strategy,
+                 choice.settings.front().key);
   }
   if (strategy_of(member_list.self(), choice.strategy) != nullptr) return success();
   std::set<std::string> loaded;
@@ -169,14 +175,13 @@ Result<void> CoordinatorState::check(TypeNumber type, const Choice& choice) cons
     for (const StrategyOffer& offer : report.strategies) loaded.insert(offer.name);
   }
   if (loaded.contains(choice.strategy)) {
-    return error(ErrorCode::refused, "the coordinator " + member_list.name_of(member_list.self()) +
-                                         " lacks strategy " + choice.strategy + ": load its module on " +
-                                         listed(lacking(choice)));
+    return error(ErrorCode::refused, "the coordinator {} lacks strategy {}: load its module on {}",
+                 member_list.name_of(member_list.self()), choice.strategy, listed(lacking(choice)));
   }
   std::vector<std::string> names{std::string(least_shards_name), std::string(with_prefix) + "TYPE"};
   names.insert(names.end(), loaded.begin(), loaded.end());
-  return error(ErrorCode::not_found, "no host has strategy " + choice.strategy + ": load its module on " +
-                                         listed(lacking(choice)) + ", or use one of " + listed(names));
+  return error(ErrorCode::not_found, "no host has strategy {}: load its module on {}, or use one of {}",
+               choice.strategy, listed(lacking(choice)), listed(names));
 }
 
 }  // namespace shoal::sharding

@@ -1,5 +1,7 @@
 #include "cluster/sharding/allocation/least_shards.hpp"
 
+#include <fmt/core.h>
+
 #include <charconv>
 #include <utility>
 
@@ -70,9 +72,8 @@ AllocationAnswer least_shards(const AllocationView& view, std::uint32_t threshol
     hosts[from].movable.pop_back();
     --hosts[from].shards;
     give(shard, to);
-    answer.reasons[shard] =
-        view.members[from].name +
-        (taking.first < giving.first ? " had more shards a lane" : " had more shards of all types a lane");
+    answer.reasons[shard] = fmt::format("{} had more shards{} per lane", view.members[from].name,
+                                        taking.first < giving.first ? "" : " of all types");
   }
   return answer;
 }
@@ -81,12 +82,13 @@ Result<std::uint32_t> threshold_of(const Choice& choice) {
   std::uint32_t threshold = 1;
   for (const auto& [key, value] : choice.settings) {
     if (key != "threshold") {
-      return error(ErrorCode::invalid_argument, "least-shards has no setting " + key + ": it has threshold");
+      return error(ErrorCode::invalid_argument,
+                   "least-shards has no setting {}: its only setting is threshold", key);
     }
     const auto read = std::from_chars(value.data(), value.data() + value.size(), threshold);
     if (read.ec != std::errc{} || read.ptr != value.data() + value.size() || threshold == 0) {
       return error(ErrorCode::invalid_argument,
-                   "the threshold of least-shards is " + value + ": give a whole number from 1 on");
+                   "the threshold of least-shards is {}: it must be a positive integer", value);
     }
   }
   return threshold;

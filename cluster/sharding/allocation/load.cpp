@@ -23,11 +23,13 @@ Loads LoadMeter::measure(const Measures& measures, const Region& region, std::in
     if (here == region.entries().end() || here->second.shard.phase != Phase::open) continue;
     const Decision decision = here->second.shard.decision;
     auto& [known, readings] = shards_[shard.key] = std::move(before[shard.key]);
-    if (std::exchange(known, decision) != decision || (!readings.empty() && shard.work_ns < readings.back().work_ns))
+    if (std::exchange(known, decision) != decision ||
+        (!readings.empty() && shard.work_ns < readings.back().work_ns))
       readings.clear();
     if (readings.empty() || now_ms - readings.back().at_ms >= reading_interval_ms)
       readings.push_back({now_ms, shard.work_ns});
-    while (readings.size() > 1 && now_ms - readings[1].at_ms >= work_window_ms) readings.erase(readings.begin());
+    while (readings.size() > 1 && now_ms - readings[1].at_ms >= work_window_ms)
+      readings.erase(readings.begin());
     const auto measured_ms = static_cast<std::uint64_t>(now_ms - readings.front().at_ms);
     if (measured_ms == 0) continue;
     const std::uint64_t work_us = std::min<std::uint64_t>(

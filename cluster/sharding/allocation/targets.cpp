@@ -1,5 +1,7 @@
 #include "cluster/sharding/allocation/targets.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -95,8 +97,9 @@ const Target& Targets::review(const TypeSnapshot& snapshot, const std::string& b
   if (!timeout) return target;
   const bool has_failed = now.ms < entry.retry_ms;
   if (has_failed || !waits_until(entry.homeless_since_ms + *timeout, now)) {
-    place_remaining(entry, snapshot,
-               "strategy " + entry.choice.strategy + (has_failed ? " has failed" : " was late"));
+    place_remaining(
+        entry, snapshot,
+        fmt::format("strategy {} {}", entry.choice.strategy, has_failed ? "failed" : "timed out"));
     target.is_fresh = false;
   }
   return target;
@@ -116,12 +119,13 @@ void Targets::review_colocated(Entry& entry, const TypeSnapshot& snapshot, const
   for (const auto& [shard, reason] : entry.target.reasons) {
     const std::uint64_t until_ms = snapshot.type().homes[shard].cooldown_until_ms;
     if (until_ms > now.wall_ms)
-      waits_until(now.ms + std::min(static_cast<std::int64_t>(until_ms - now.wall_ms), known_.config.cooldown_ms),
-                  now);
+      waits_until(
+          now.ms + std::min(static_cast<std::int64_t>(until_ms - now.wall_ms), known_.config.cooldown_ms),
+          now);
   }
   entry.homeless_since_ms = anchor ? entries_[anchor.value()].homeless_since_ms : never_ms;
   if (entry.homeless_since_ms == never_ms && timeout_ms(snapshot, entry.target, known_.config))
-    place_remaining(entry, snapshot, "it cannot be " + entry.choice.strategy + " now");
+    place_remaining(entry, snapshot, fmt::format("strategy {} cannot be applied now", entry.choice.strategy));
 }
 
 // The entry, without a goal that was made for other members, another strategy or another version of it.
@@ -222,7 +226,7 @@ void Targets::place_remaining(Entry& entry, const TypeSnapshot& snapshot, const 
   target.homes.resize(asked.shards.size());
   for (const std::uint32_t shard : unplaced) {
     target.homes[shard] = snapshot.candidates().members()[answer.homes[shard]].uid;
-    target.reasons[shard] = "least-shards has placed it, since " + why;
+    target.reasons[shard] = fmt::format("least-shards placed it because {}", why);
   }
   entry.homeless_since_ms = never_ms;
   shares_.erase(snapshot.number());
@@ -320,7 +324,8 @@ Target Targets::with(const TypeSnapshot& snapshot, TypeNumber anchor, const Upda
     if (!snapshot.candidates().may_have(target.homes[shard], snapshot.shards()[shard].state_version)) {
       target.homes[shard] = {};
     } else if (target.homes[shard] != snapshot.type().homes[shard].owner.member) {
-      target.reasons[shard] = "it follows the shard of " + known_.table.find(anchor)->spec.name;
+      target.reasons[shard] =
+          fmt::format("it is co-located with the shard of {}", known_.table.find(anchor)->spec.name);
     }
   }
   return target;

@@ -1,5 +1,7 @@
 #include "cluster/sharding/allocation/throttle.hpp"
 
+#include <fmt/core.h>
+
 namespace shoal::sharding {
 
 namespace {
@@ -7,12 +9,14 @@ namespace {
 std::string why_unsettled(const CoordinatorState& known, Now now) {
   for (const auto& [uid, entry] : known.member_list.entries()) {
     if (entry.has_ended()) continue;
-    if (entry.presence == Presence::unreachable) return known.member_list.name_of(uid) + " is unreachable";
-    if (entry.state > cluster::MemberState::up) return known.member_list.name_of(uid) + " leaves";
+    if (entry.presence == Presence::unreachable)
+      return fmt::format("{} is unreachable", known.member_list.name_of(uid));
+    if (entry.state > cluster::MemberState::up)
+      return fmt::format("{} is leaving", known.member_list.name_of(uid));
     if (entry.state < cluster::MemberState::up || !known.reports.contains(uid))
-      return known.member_list.name_of(uid) + " joins";
+      return fmt::format("{} is joining", known.member_list.name_of(uid));
   }
-  return now.ms < known.quiet_at_ms ? "the members have just changed" : "";
+  return now.ms < known.quiet_at_ms ? "the membership has just changed" : "";
 }
 
 }  // namespace
@@ -49,7 +53,7 @@ DesiredMove Throttle::desired(const TypeSnapshot& snapshot, const Target& target
 }
 
 const std::string& Throttle::brake(TypeNumber type) const {
-  static const std::string paused = "moves for balance are paused";
+  static const std::string paused = "rebalancing is paused";
   return now_.wall_ms < known_.table.policy(type).paused_until_ms ? paused : unsettled_;
 }
 
@@ -57,12 +61,12 @@ const std::string& Throttle::waits_for(const TypeSnapshot& snapshot, const Targe
                                        std::uint32_t shard, const DesiredMove& desired) const {
   static const std::string nothing;
   static const std::string away = "its home is not up and reachable";
-  static const std::string placed = "it was moved by hand, and rests";
-  static const std::string quiet = "the members have just changed";
+  static const std::string placed = "it is in its cooldown after a manual move";
+  static const std::string quiet = "the membership has just changed";
   static const std::string moving = "it is not open yet";
-  static const std::string cooling_down = "it has moved for balance, and rests";
-  static const std::string stale = "the strategy is to be asked again";
-  static const std::string busy = "sharding.moves_max moves are under way";
+  static const std::string cooling_down = "it is in its cooldown after a rebalance";
+  static const std::string stale = "the strategy has to run again";
+  static const std::string busy = "sharding.moves_max moves are in progress";
   const Hold hold = snapshot.shards()[shard].hold;
   if (snapshot.shards()[shard].owner == no_member) return away;
   if (hold == Hold::placed) return placed;

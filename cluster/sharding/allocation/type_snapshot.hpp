@@ -17,12 +17,12 @@ namespace shoal::sharding {
 // Why a shard is fixed in a strategy's view. Of several reasons the first one holds.
 enum class Hold : std::uint8_t {
   none,
-  pinned,      // at a candidate
-  away,        // it stays at a host that is no candidate
-  placed,      // by hand, a short time ago
-  moving,      // it is not open yet
-  cooling_down,     // after a move for balance
-  restricted,  // only some of the candidates may have it
+  pinned,        // at a candidate
+  away,          // it stays at a host that is no candidate
+  placed,        // by hand, a short time ago
+  moving,        // it is not open yet
+  cooling_down,  // after a move for balance
+  restricted,    // only some of the candidates may have it
 };
 
 // It has moved for balance among these candidates, or by hand, less than `cooldown_ms` ago.

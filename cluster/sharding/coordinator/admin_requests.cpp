@@ -1,5 +1,7 @@
 #include "cluster/sharding/coordinator/admin_requests.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -40,8 +42,7 @@ Result<std::map<std::uint32_t, std::string>> wanted_pins(const CoordinatorState&
     }
     const std::string& name = stays ? host : stored_as[host];
     if (pins.emplace(shard, name).first->second != name) {
-      return error(ErrorCode::invalid_argument,
-                   "shard " + std::to_string(shard) + " is pinned at two hosts: name it once");
+      return error(ErrorCode::invalid_argument, "shard {} is pinned to two hosts: list it only once", shard);
     }
   }
   if (request.mode == PinsRequest::Mode::change) pins.merge(before);
@@ -63,8 +64,8 @@ bool is_pinned_at_silent_host(const CoordinatorState& known, ShardKey key) {
 void AdminRequests::take(RequestId id, Request request, Now now) {
   if (pending_.size() >= requests_max) {
     replies_.push_back(
-        {id, error(ErrorCode::overloaded,
-                   std::to_string(requests_max) + " requests wait for the coordinator: try again")});
+        {id, error(ErrorCode::overloaded, "{} requests are already waiting for the coordinator: try again",
+                   requests_max)});
     return;
   }
   pending_.emplace(
@@ -191,27 +192,27 @@ Result<AdminRequests::Then> AdminRequests::apply(const ApplyRequest& request, Up
   });
 }
 
-Result<AdminRequests::Then> AdminRequests::move(const MoveRequest& request, std::optional<MoveCommand>& command,
-                                                Now now) {
+Result<AdminRequests::Then> AdminRequests::move(const MoveRequest& request,
+                                                std::optional<MoveCommand>& command, Now now) {
   SHOAL_TRY(key, known_.find_shard(request.type, request.shard));
   SHOAL_TRY(member, known_.find_host(request.host));
   const TypeSnapshot snapshot(known_, key.type, now);
   const TypeSnapshot::Shard& shard = snapshot.shards()[request.shard];
   const Uid owner = known_.table.find(key)->owner.member;
   const auto refuse = [&](const std::string& why) {
-    return error(ErrorCode::refused, "shard " + std::to_string(request.shard) + " of " + request.type +
-                                         " cannot move to " + request.host + ": " + why);
+    return error(ErrorCode::refused, "shard {} of {} cannot move to {}: {}", request.shard, request.type,
+                 request.host, why);
   };
   if (const std::string why = snapshot.candidates().why_not(member, shard.state_version); !why.empty())
     return refuse(why + "; choose another host");
   if (shard.hold == Hold::pinned && shard.pin != member)
-    return refuse("it is pinned at " + known_.member_list.name_of(shard.pin) +
-                  "; pin it anew, or unpin it first");
+    return refuse(fmt::format("it is pinned to {}; change or remove the pin first",
+                              known_.member_list.name_of(shard.pin)));
   if (is_pinned_at_silent_host(known_, key))
-    return refuse("it is pinned at a host that has not said yet what it can run; try again");
+    return refuse("it is pinned to a host that has not reported its entity types yet; try again");
   if (!shard.needs_home() && shard.owner == no_member)
-    return refuse(known_.member_list.name_of(owner) +
-                  " may still run it; wait until that host answers or is removed");
+    return refuse(fmt::format("{} may still be running it; wait until that host responds or is removed",
+                              known_.member_list.name_of(owner)));
   command = MoveCommand{key, member};
   targets_.keep(key, member);
   return Then([this, key](Now then) { return explain(known_, targets_, history_, key, then); });
@@ -243,8 +244,9 @@ Result<AdminRequests::Then> AdminRequests::pin(const PinsRequest& request, Updat
     }
   }
   if (bytes > pins_bytes_max) {
-    return error(ErrorCode::invalid_argument, "all pins together may take " + std::to_string(pins_bytes_max) +
-                                                  " bytes: pin fewer shards, or shorten the hosts' names");
+    return error(ErrorCode::invalid_argument,
+                 "pins are limited to {} bytes in total: pin fewer shards, or shorten the host names",
+                 pins_bytes_max);
   }
   if (bytes + former_bytes > pins_bytes_max) std::ranges::move(of_former_types, std::back_inserter(records));
   // Another coordinator may have changed the pins. Only a write shows that this one still has the log.
@@ -256,7 +258,7 @@ Result<AdminRequests::Then> AdminRequests::pin(const PinsRequest& request, Updat
 
 Result<AdminRequests::Then> AdminRequests::pause(const PauseRequest& request, Update& update, Now now) {
   if (request.for_ms > pause_for_ms_max)
-    return error(ErrorCode::invalid_argument, "a pause lasts 7 days at most: give a shorter time");
+    return error(ErrorCode::invalid_argument, "a pause is limited to 7 days: specify a shorter duration");
   if (!request.type.empty()) SHOAL_TRYV(known_.find_type(request.type));
   for (const auto& [number, type] : known_.table.types()) {
     if (!request.type.empty() && type.spec.name != request.type) continue;
@@ -270,17 +272,22 @@ Result<AdminRequests::Then> AdminRequests::pause(const PauseRequest& request, Up
 
 Result<AdminRequests::Then> AdminRequests::deploy(const DeployRequest& request, Update& update) const {
   const DeploymentVersion& version = request.deployment.version;
-  const std::string subject = "the deployment of module " + version.module;
+
   SHOAL_TRYV(request.deployment.check());
   if (version.number <= request.expected)
-    return error(ErrorCode::invalid_argument, subject + " needs a higher number than the one it replaces");
+    return error(ErrorCode::invalid_argument,
+                 "the deployment of module {} needs a higher number than the one it replaces",
+                 version.module);
   const std::uint64_t current = known_.table.deployment_number(version.module);
   if (current != request.expected)
-    return error(ErrorCode::already_exists, subject + " has changed meanwhile: check it, and try again");
+    return error(ErrorCode::already_exists,
+                 "the deployment of module {} was changed concurrently: check it, and try again",
+                 version.module);
   if (current == 0 && known_.table.deployments().size() >= deployments_max) {
-    return error(ErrorCode::refused, "a cluster keeps the deployments of " + std::to_string(deployments_max) +
-                                         " modules at most: name module " + version.module +
-                                         " in the hosts' configuration instead");
+    return error(ErrorCode::refused,
+                 "a cluster stores deployments for at most {} modules: add module {} to the hosts' "
+                 "configuration instead",
+                 deployments_max, version.module);
   }
   update.deployments.push_back(request.deployment);
   return Then([version](Now) { return Deployed{version}; });
@@ -306,9 +313,10 @@ void AdminRequests::send(Now now, Outputs& outputs) {
     const auto& [id, pending] = *next++;
     if (now.ms < pending.deadline_ms) continue;
     reply(id, pending.state == Pending::State::writing
-                  ? error(ErrorCode::deadline, "the coordinator's log has not confirmed the change")
+                  ? error(ErrorCode::deadline,
+                          "the coordinator's log has not committed the change yet; it may still take effect")
                   : error(ErrorCode::unavailable,
-                          "the coordinator cannot decide now, and has changed nothing: try again"));
+                          "the coordinator cannot make decisions now, and nothing was changed: try again"));
   }
   std::ranges::move(std::exchange(replies_, {}), std::back_inserter(outputs.replies));
 }

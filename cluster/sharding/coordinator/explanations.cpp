@@ -1,5 +1,7 @@
 #include "cluster/sharding/coordinator/explanations.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <map>
 #include <utility>
@@ -14,16 +16,18 @@ namespace {
 std::string why_not_open(const CoordinatorState& known, const TypeSnapshot& snapshot, ShardKey key) {
   const Home& home = *known.table.find(key);
   const TypeSnapshot::Shard& shard = snapshot.shards()[key.shard.value];
-  if (!known.member_list.may_decide() && shard.cause) return "the coordinator may not decide now";
+  if (!known.member_list.may_decide() && shard.cause) return "the coordinator cannot make decisions now";
   if (shard.needs_home()) {
     const bool is_near = snapshot.candidates().any_may_have(shard.state_version);
-    return is_near ? "it is about to get a home" : snapshot.candidates().why_nobody(shard.state_version);
+    return is_near ? "it is about to be assigned a home"
+                   : snapshot.candidates().why_nobody(shard.state_version);
   }
   const std::string owner = known.member_list.name_of(home.owner.member);
-  if (home.former.exists()) return known.member_list.name_of(home.former.member) + " has yet to close it";
+  if (home.former.exists())
+    return fmt::format("{} has yet to close it", known.member_list.name_of(home.former.member));
   if (known.member_list.presence(home.owner.member) == Presence::unreachable)
-    return owner + " is unreachable, and may still run it";
-  return known.is_open(key, home) ? "" : owner + " has yet to open it";
+    return fmt::format("{} is unreachable and may still be running it", owner);
+  return known.is_open(key, home) ? "" : fmt::format("{} has yet to open it", owner);
 }
 
 Strategies::Type list_type(const CoordinatorState& known, Targets& targets, const Throttle& throttle,
@@ -78,7 +82,8 @@ Explanation explain(const CoordinatorState& known, Targets& targets, const Histo
     if (shown.waits_for.empty()) shown.waits_for = throttle.waits_for(snapshot, target, shard, desired);
   }
   if (shown.waits_for.empty() && !shown.pin.empty() && found.hold != Hold::pinned)
-    shown.waits_for = shown.pin + " is away or may not have it, so the strategy places it meanwhile";
+    shown.waits_for =
+        fmt::format("{} is unavailable or not eligible, so the strategy places the shard for now", shown.pin);
 
   const LoadBoard::Shard load = known.loads.of(key.type, snapshot.type().spec.shards)[shard];
   shown.work_us = load.work_us;

@@ -1,5 +1,7 @@
 #include "cluster/sharding/coordinator/files.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -41,9 +43,10 @@ Policy Files::policy_of(TypeNumber type, Now now) {
   const Choice& choice = files.front().choice;
   if (members < policy.files_differ_among) {
     if (choice == policy.files) return policy;
-    refusals_[type] = "the files differed among " + std::to_string(policy.files_differ_among) +
-                      " members, and only " + std::to_string(members) +
-                      " are here: start the others with the same file, or run shoal strategy use";
+    refusals_[type] = fmt::format(
+        "the configuration files differed among {} members, and only {} are present: start the others with "
+        "the same configuration, or run shoal strategy use",
+        policy.files_differ_among, members);
     return policy;
   }
   policy.files_differ_among = 0;
@@ -80,7 +83,7 @@ bool Files::accepts(TypeNumber type, const Choice& choice, Now now) {
               if (trials_[type].choice != choice) return;
               trials_[type].refusal =
                   answer.fault == AllocationFault::settings
-                      ? "strategy " + choice.strategy + " refuses its settings: " + answer.failure
+                      ? fmt::format("strategy {} rejects its settings: {}", choice.strategy, answer.failure)
                       : "";
             });
   return false;

@@ -1,5 +1,7 @@
 #include "cluster/sharding/coordinator/planner.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -12,17 +14,17 @@ namespace {
 std::string text_of(Cause cause, const std::string& former) {
   switch (cause) {
     case Cause::leaving:
-      return former + " leaves";
+      return fmt::format("{} is leaving", former);
     case Cause::unreachable:
-      return former + " is unreachable";
+      return fmt::format("{} is unreachable", former);
     case Cause::gone:
-      return former + " has ended";
+      return fmt::format("{} has terminated", former);
     case Cause::ineligible:
-      return former + " may no longer run it";
+      return fmt::format("{} is no longer eligible to run it", former);
     case Cause::claim_refused:
       return "another process had claimed its log";
     case Cause::manual:
-      return "it was moved by hand";
+      return "it was moved manually";
     default:
       return "";
   }
@@ -36,9 +38,10 @@ void note_state_version(const TypeSnapshot& snapshot, const TypeSnapshot::Shard&
     home.state_version = before.state_version;
   } else if (!home.is_overdue && snapshot.candidates().may_have(home.owner.member, home.state_version) &&
              !snapshot.candidates().reads(home.owner.member, home.state_version)) {
-    home.text = "its log has state version " + std::to_string(home.state_version) +
-                ", which no member reads, so entities with such a state are parked: start a member with a "
-                "newer module";
+    home.text = fmt::format(
+        "its log has state version {}, which no member can read, so entities with that version are parked: "
+        "start a member with a newer module",
+        home.state_version);
   } else if (home.state_version < before.state_version && home.owner == before.owner) {
     home.text.clear();
   }
@@ -164,8 +167,8 @@ void Planner::review_type(const TypeSnapshot& snapshot, Throttle& throttle,
       overdue_at_ms_.erase(key);
     }
     const bool is_commanded = command && command->key == key;
-    const DesiredMove desired =
-        is_commanded ? DesiredMove{command->member, Cause::manual} : throttle.desired(snapshot, target, shard);
+    const DesiredMove desired = is_commanded ? DesiredMove{command->member, Cause::manual}
+                                             : throttle.desired(snapshot, target, shard);
     const bool moves = !found.cause && desired.member != Uid{} && desired.member != before.owner.member &&
                        throttle.waits_for(snapshot, target, shard, desired).empty();
     const bool is_settled = !found.cause && !before.former.exists() && !before.is_overdue &&
@@ -265,13 +268,14 @@ void Planner::follow_former(ShardKey key, Home& home, const TypeSpec& spec) {
       const bool has_opened = there != nullptr && there->decision >= home.former.decision;
       if (has_opened && home.owner.exists()) home.handover = there->handover;
     } else if (presence == Presence::reachable && spec.has_log() && is_overdue) {
-      home.text = member_list_.name_of(member) + " did not close it in time, so it was taken by force";
+      home.text =
+          fmt::format("{} did not close it in time, so it was taken by force", member_list_.name_of(member));
     } else if (presence == Presence::reachable || (presence == Presence::unreachable && !spec.has_log())) {
       if (!is_overdue) wakeup_ms_ = std::min(wakeup_ms_, overdue_at_ms);
       if (!is_overdue) return;
       home.is_overdue = true;
-      home.text =
-          member_list_.name_of(member) + " does not close it: look at that host's log, or stop that host";
+      home.text = fmt::format("{} has not closed it: check that host's log, or stop that host",
+                              member_list_.name_of(member));
       return;
     }
     if (!has_closed) home.handover.clear();
@@ -288,11 +292,11 @@ void Planner::name_broken_journal(const Home& before, Home& home) const {
     return report != reports_.end() && report->second.has_broken_journal;
   };
   if (is_broken(home.owner.member)) {
-    home.text =
-        member_list_.name_of(home.owner.member) +
-        " cannot write its journal, and no other member can take over: see to its disk, and restart it";
+    home.text = fmt::format(
+        "{} cannot write its journal, and no other member can take over: check its disk, and restart it",
+        member_list_.name_of(home.owner.member));
   } else if (home.owner.exists() && is_broken(before.owner.member)) {
-    home.text = member_list_.name_of(before.owner.member) + " cannot write its journal";
+    home.text = fmt::format("{} cannot write its journal", member_list_.name_of(before.owner.member));
   }
 }
 

@@ -40,7 +40,8 @@ class Planner {
   void begin(Decision base, Decision version, Now now);
   void admit_types(const HomeTable& table);
   bool is_abandoned(TypeNumber number, const HomeTable::Type& type) const;
-  void review_type(const TypeSnapshot& snapshot, Throttle& throttle, const std::optional<MoveCommand>& command);
+  void review_type(const TypeSnapshot& snapshot, Throttle& throttle,
+                   const std::optional<MoveCommand>& command);
   void give_home(const TypeSnapshot& snapshot, const Target& target, std::uint32_t shard,
                  const DesiredMove& desired, Home& home) const;
   void move(const TypeSnapshot& snapshot, const Target& target, std::uint32_t shard,
@@ -50,7 +51,9 @@ class Planner {
   void follow_former(ShardKey key, Home& home, const TypeSpec& spec);
   void name_broken_journal(const Home& before, Home& home) const;
   void wait_for_other_holder(ShardKey key, Home& home) const;
-  std::uint64_t cooldown_end_ms() const { return now_.wall_ms + static_cast<std::uint64_t>(config_.cooldown_ms); }
+  std::uint64_t cooldown_end_ms() const {
+    return now_.wall_ms + static_cast<std::uint64_t>(config_.cooldown_ms);
+  }
 
   const CoordinatorState& known_;
   const Config& config_ = known_.config;

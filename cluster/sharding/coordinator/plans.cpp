@@ -1,5 +1,7 @@
 #include "cluster/sharding/coordinator/plans.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <map>
 #include <utility>
@@ -37,13 +39,14 @@ bool Plans::make(const PlanRequest& request, Now now, const Done& done) {
     if (!is_trial) SHOAL_TRYV(known_.check(type, choice));
     if (!is_trial && choice.follows() && (request.joining > 0 || !request.leaving.empty())) {
       const std::string anchor = choice.strategy.substr(with_prefix.size());
-      return error(ErrorCode::refused, "the shards of " + request.type + " go with those of " + anchor +
-                                           ": plan " + anchor + " with these hosts");
+      return error(ErrorCode::refused,
+                   "the shards of {0} are co-located with those of {1}: plan {1} with these hosts",
+                   request.type, anchor);
     }
     if (!is_trial && !asks_.is_free(choice)) return false;
     const TypeSnapshot snapshot(known_, type, now, what_if);
     if (snapshot.candidates().members().empty())
-      return error(ErrorCode::refused, "there is nothing to plan: " + snapshot.candidates().why_nobody(0));
+      return error(ErrorCode::refused, "there is nothing to plan: {}", snapshot.candidates().why_nobody(0));
     StoredPlan stored = begin(request, snapshot, choice, now);
     const AllocationView view = stored.plan.view;
     if (is_trial || choice.follows()) {
@@ -53,11 +56,11 @@ bool Plans::make(const PlanRequest& request, Now now, const Done& done) {
       done(finish(std::move(stored), answer_of(target, snapshot, view)));
       return true;
     }
-    asks_.ask(
-        choice, view, now,
-        [this, stored = std::move(stored), done](const AllocationView&, AllocationAnswer answer, Now) mutable {
-          done(finish(std::move(stored), std::move(answer)));
-        });
+    asks_.ask(choice, view, now,
+              [this, stored = std::move(stored), done](const AllocationView&, AllocationAnswer answer,
+                                                       Now) mutable {
+                done(finish(std::move(stored), std::move(answer)));
+              });
     return true;
   }();
   if (!begun) done(begun.error());
@@ -79,8 +82,8 @@ Result<Choice> Plans::choice_of(TypeNumber type, const PlanRequest& request) con
 
 Result<WhatIf> Plans::what_if_of(const PlanRequest& request) const {
   if (request.joining > joining_max) {
-    return error(ErrorCode::invalid_argument,
-                 "a plan lets " + std::to_string(joining_max) + " hosts join at most: give fewer");
+    return error(ErrorCode::invalid_argument, "a plan can simulate at most {} joining hosts: specify fewer",
+                 joining_max);
   }
   WhatIf what_if{request.joining};
   for (const std::string& host : request.leaving) {
@@ -90,7 +93,8 @@ Result<WhatIf> Plans::what_if_of(const PlanRequest& request) const {
   return what_if;
 }
 
-Plans::StoredPlan Plans::begin(const PlanRequest& request, const TypeSnapshot& snapshot, Choice choice, Now now) {
+Plans::StoredPlan Plans::begin(const PlanRequest& request, const TypeSnapshot& snapshot, Choice choice,
+                               Now now) {
   StoredPlan stored;
   stored.type = snapshot.number();
   stored.members = snapshot.candidates().uids();
@@ -106,12 +110,12 @@ Plans::StoredPlan Plans::begin(const PlanRequest& request, const TypeSnapshot& s
   const auto silent = std::ranges::find_if(active, [this](Uid uid) { return !known_.reports.contains(uid); });
   if (request.mode == PlanRequest::Mode::trial) {
     stored.why_only_shown =
-        "was made with a file: load that module on the hosts, and plan with the strategy's name";
+        "is a dry run of a module file: load that module on the hosts, and plan with the strategy's name";
   } else if (request.joining > 0 || !request.leaving.empty()) {
-    stored.why_only_shown = "supposes other members: let them join or leave, and plan again";
+    stored.why_only_shown = "assumes different members: let them join or leave, and plan again";
   } else if (!stored.is_used && silent != active.end()) {
-    stored.why_only_shown = "lacks " + known_.member_list.name_of(*silent) +
-                          ", which has not said yet what it can run: plan again";
+    stored.why_only_shown = fmt::format("omits {}, which has not reported its entity types yet: plan again",
+                                        known_.member_list.name_of(*silent));
   } else {
     stored.revision = targets_.revision(snapshot);
   }
@@ -123,32 +127,31 @@ Plans::StoredPlan Plans::begin(const PlanRequest& request, const TypeSnapshot& s
   add_notes(plan, snapshot, now);
   if (request.mode == PlanRequest::Mode::trial) return stored;
   if (const std::vector<std::string> lacking = known_.lacking(plan.choice); !lacking.empty()) {
-    plan.notes.push_back("strategy " + plan.choice.strategy +
-                         " is missing on hosts that may become coordinator: load its module on " +
-                         listed(lacking));
+    plan.notes.push_back(
+        fmt::format("strategy {} is missing on hosts that may become coordinator: load its module on {}",
+                    plan.choice.strategy, listed(lacking)));
   }
   return stored;
 }
 
 void Plans::add_notes(Plan& plan, const TypeSnapshot& snapshot, Now now) const {
   for (const auto& [hold, what] : {std::pair{Hold::pinned, "pinned"},
-                                   {Hold::away, "at a host that is not up and reachable"},
-                                   {Hold::placed, "moved by hand a short time ago"},
+                                   {Hold::away, "on a host that is not up and reachable"},
+                                   {Hold::placed, "in cooldown after a manual move"},
                                    {Hold::moving, "not open yet"},
-                                   {Hold::cooling_down, "resting after a move for balance"},
-                                   {Hold::restricted, "in a state version that not all hosts read"}}) {
+                                   {Hold::cooling_down, "in cooldown after a rebalance"},
+                                   {Hold::restricted, "in a state version that not all hosts can read"}}) {
     const auto count = std::ranges::count(snapshot.shards(), hold, &TypeSnapshot::Shard::hold);
     if (count == 0) continue;
-    plan.notes.push_back(std::to_string(count) + (count == 1 ? " shard is fixed: " : " shards are fixed: ") +
-                         what);
+    plan.notes.push_back(fmt::format("{} {} fixed: {}", count, count == 1 ? "shard is" : "shards are", what));
   }
   for (const TypeNumber colocated : known_.colocated_with(snapshot.number())) {
-    plan.notes.push_back("the shards of " + known_.table.find(colocated)->spec.name +
-                         " move with these, and are part of their work");
+    plan.notes.push_back(fmt::format("the shards of {} move with these, and their load is included",
+                                     known_.table.find(colocated)->spec.name));
   }
   const Throttle throttle(known_, now);
   if (const std::string& brake = throttle.brake(snapshot.number()); !brake.empty())
-    plan.notes.push_back("the moves would wait: " + brake);
+    plan.notes.push_back(fmt::format("the moves would wait: {}", brake));
 }
 
 // Sums the answer up, and keeps the plan.
@@ -156,9 +159,8 @@ Result<Plan> Plans::finish(StoredPlan stored, AllocationAnswer answer) {
   Plan& plan = stored.plan;
   if (!answer.ok()) {
     const bool is_input = answer.fault == AllocationFault::settings;
-    return error(is_input ? ErrorCode::invalid_argument : ErrorCode::refused,
-                 "strategy " + plan.choice.strategy +
-                     (is_input ? " refuses its settings: " : " has failed: ") + answer.failure);
+    return error(is_input ? ErrorCode::invalid_argument : ErrorCode::refused, "strategy {} {}: {}",
+                 plan.choice.strategy, is_input ? "rejects its settings" : "failed", answer.failure);
   }
   stored.target = target_of(stored.members, std::move(answer));
   plan.hosts.clear();
@@ -191,19 +193,20 @@ Result<Plan> Plans::finish(StoredPlan stored, AllocationAnswer answer) {
 }
 
 Result<const Plans::StoredPlan*> Plans::find(std::uint64_t number) const {
-  const auto found = std::ranges::find(stored_, number, [](const StoredPlan& stored) { return stored.plan.number; });
+  const auto found =
+      std::ranges::find(stored_, number, [](const StoredPlan& stored) { return stored.plan.number; });
   if (found != stored_.end()) return &*found;
   std::vector<std::string> numbers;
   for (const StoredPlan& stored : stored_) numbers.push_back(std::to_string(stored.plan.number));
-  return error(ErrorCode::not_found, "the coordinator does not have plan " + std::to_string(number) +
-                                         ": plan again; its plans: " + listed(numbers));
+  return error(ErrorCode::not_found, "the coordinator does not have plan {}: plan again; its plans: {}",
+               number, listed(numbers));
 }
 
 Result<Plan> Plans::complete(const TrialRequest& request) {
   SHOAL_TRY(stored, find(request.plan));
   if (stored->plan.may_apply) {
-    return error(ErrorCode::refused, "plan " + std::to_string(request.plan) +
-                                         " has its strategy's answer: ask for a trial first");
+    return error(ErrorCode::refused, "plan {} already has its strategy's result: request a trial plan first",
+                 request.plan);
   }
   return finish(*stored, checked(stored->plan.view, request.answer));
 }
@@ -213,20 +216,21 @@ Result<Plan> Plans::complete(const TrialRequest& request) {
 Result<Plans::Applicable> Plans::to_apply(std::uint64_t number, Now now) {
   SHOAL_TRY(stored, find(number));
   const auto refuse = [&](const std::string& why) {
-    return error(ErrorCode::refused, "plan " + std::to_string(number) + " " + why);
+    return error(ErrorCode::refused, "plan {} {}", number, why);
   };
   if (!stored->plan.may_apply) return refuse(stored->why_only_shown);
   SHOAL_TRYV(known_.find_type(stored->plan.view.type));
   const TypeSnapshot snapshot(known_, stored->type, now);
   if (stored->living != known_.living() || stored->members != snapshot.candidates().uids())
-    return refuse("no longer holds, since the members have changed: plan again");
+    return refuse("is outdated because the members have changed: plan again");
   if (stored->revision != targets_.revision(snapshot))
-    return refuse("no longer holds, since members, pins or settings have changed: plan again");
+    return refuse("is outdated because members, pins or settings have changed: plan again");
   SHOAL_TRYV(known_.check(stored->type, stored->plan.choice));
   const Choice& choice = stored->plan.choice;
   if (choice.follows() && !stored->is_used &&
-      stored->anchor_homes != targets_.with(snapshot, known_.anchor_for(stored->type, choice).value(), {}).homes)
-    return refuse("no longer holds, since shards of the other type have moved: plan again");
+      stored->anchor_homes !=
+          targets_.with(snapshot, known_.anchor_for(stored->type, choice).value(), {}).homes)
+    return refuse("is outdated because shards of the other type have moved: plan again");
   Applicable applicable{stored->type, stored->plan, {}};
   applicable.target.homes.resize(stored->owners.size());
   applicable.target.reasons = stored->target.reasons;
@@ -235,7 +239,7 @@ Result<Plans::Applicable> Plans::to_apply(std::uint64_t number, Now now) {
     const Uid to = applicable.target.homes[move.shard] = stored->target.homes[move.shard];
     if (!stored->is_used && owner != to &&
         (owner != stored->owners[move.shard] || snapshot.shards()[move.shard].hold == Hold::placed))
-      return refuse("no longer holds, since shard " + std::to_string(move.shard) + " has moved: plan again");
+      return refuse(fmt::format("is outdated because shard {} has moved: plan again", move.shard));
   }
   return applicable;
 }

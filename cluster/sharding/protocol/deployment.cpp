@@ -8,11 +8,10 @@ Result<void> Deployment::check() const {
       contents.size() <= deployment_bytes_max && types.size() <= types_max &&
       std::ranges::all_of(types, is_name))
     return success();
-  return error(ErrorCode::invalid_argument, "the deployment of module " + version.module +
-                                                " is out of bounds: it needs a number, and may have " +
-                                                std::to_string(deployment_bytes_max) + " bytes, " +
-                                                std::to_string(types_max) + " types, and names of " +
-                                                std::to_string(name_bytes_max) + " bytes");
+  return error(ErrorCode::invalid_argument,
+               "the deployment of module {} is out of bounds: it needs a number, and is limited to {} bytes, "
+               "{} types, and names of {} bytes",
+               version.module, deployment_bytes_max, types_max, name_bytes_max);
 }
 
 std::size_t Deployment::bytes() const {

@@ -83,13 +83,13 @@ struct Home {
   Owner owner;
   Owner former;  // may still have the shard; the owner does not open it while there is one
   Cause cause = Cause::first;
-  bool is_overdue = false;           // the former owner has not closed it within the time limit
-  std::uint32_t state_version = 0;   // the newest that its log is known to hold
-  std::uint64_t decided_at_ms = 0;   // since 1970, by the coordinator's clock
-  std::string text;                  // for people: why it is there, or what it waits for
-  std::string handover;              // from the former owner to this one: where its sources ended
+  bool is_overdue = false;              // the former owner has not closed it within the time limit
+  std::uint32_t state_version = 0;      // the newest that its log is known to hold
+  std::uint64_t decided_at_ms = 0;      // since 1970, by the coordinator's clock
+  std::string text;                     // for people: why it is there, or what it waits for
+  std::string handover;                 // from the former owner to this one: where its sources ended
   std::uint64_t cooldown_until_ms = 0;  // it does not move for balance before; by the same clock
-  std::uint64_t cooldown_members = 0;     // the digest of the members for which that holds; 0: it holds for any
+  std::uint64_t cooldown_members = 0;   // the digest of the members for which that holds; 0: it holds for any
 
   friend bool operator==(const Home&, const Home&) = default;
 };

@@ -162,9 +162,9 @@ struct Explanation {
   Cause cause = Cause::first;
   std::string reason;
   Choice choice;
-  std::string pin;                   // the host; empty: none
+  std::string pin;                      // the host; empty: none
   std::uint64_t cooldown_until_ms = 0;  // the strategy leaves it where it is until then; 0: it does not rest
-  std::string target;                // where it is to go; empty: it stays
+  std::string target;                   // where it is to go; empty: it stays
   std::string target_reason;
   std::string waits_for;  // empty: nothing
   std::uint32_t work_us = 0;

@@ -63,7 +63,7 @@ class Decoder {
   template <class Enum>
   void choice(const char* field, Enum& value, Enum last) {
     const auto read = reader_.number<std::uint8_t>(field);
-    require(read <= static_cast<std::uint8_t>(last), field, "is none");
+    require(read <= static_cast<std::uint8_t>(last), field, "is invalid");
     if (reader_.ok()) value = static_cast<Enum>(read);
   }
   void text(const char* field, std::string& value, std::size_t bytes_max) {
@@ -131,8 +131,8 @@ void fields(Codec& codec, Field<Codec, HomeRecord>& record) {
   codec.number("time", home.decided_at_ms);
   codec.text("text", home.text, text_bytes_max);
   codec.text("handover", home.handover, handover_bytes_max);
-  codec.number("rest", home.cooldown_until_ms);
-  codec.number("rest's members", home.cooldown_members);
+  codec.number("cooldown", home.cooldown_until_ms);
+  codec.number("cooldown's members", home.cooldown_members);
 }
 
 template <class Codec>
@@ -201,7 +201,7 @@ template <class Codec>
 void fields(Codec& codec, Field<Codec, Offer>& offer) {
   codec.number("type", offer.number.value);
   fields(codec, offer.spec);
-  codec.require(offer.spec.shards > 0, "shards", "are none");
+  codec.require(offer.spec.shards > 0, "shards", "are missing");
   codec.text("role", offer.role, name_bytes_max);
   codec.number("state version", offer.state_version);
 }
@@ -244,7 +244,7 @@ void fields(Codec& codec, Field<Codec, Update>& update) {
   codec.number("piece", update.piece);
   codec.number("pieces", update.pieces);
   codec.require(update.piece < update.pieces && update.pieces <= (update.is_whole() ? pieces_max : 1),
-                "piece", "is none");
+                "piece", "is invalid");
   codec.list("types", update.types, 2 * types_max);
   codec.list("homes", update.homes, shards_max);
   codec.list("policies", update.policies, 2 * types_max);
@@ -269,7 +269,7 @@ void fields(Codec& codec, Field<Codec, Report>& report) {
   codec.number("coordinator", report.coordinator.value);
   fields(codec, report.version);
   codec.number("lanes", report.lanes);
-  codec.require(report.lanes > 0 && report.lanes <= lanes_max, "lanes", "are none, or too many");
+  codec.require(report.lanes > 0 && report.lanes <= lanes_max, "lanes", "are out of range");
   codec.list("offers", report.offers, types_max);
   const auto is_first = [&](const Offer& offer) { return report.find(offer.number) == &offer; };
   codec.require(std::ranges::all_of(report.offers, is_first), "offers", "name a type twice");
@@ -330,15 +330,15 @@ Result<Message> decode(std::string_view bytes) {
   std::uint8_t about = 0;
   std::uint8_t kind = 0;
   decoder.number("version", version);
-  decoder.require(version == wire_version, "version", "is not 1: run hosts of one release line");
+  decoder.require(version == wire_version, "version", "is not 1: run compatible Shoal versions on all hosts");
   decoder.number("subject", about);
-  decoder.require(about == about_homes, "subject", "is not homes");
+  decoder.require(about == about_homes, "subject", "is not sharding");
   decoder.choice("kind", kind, std::uint8_t{std::variant_size_v<Message> - 1});
   const Message kinds[] = {Update{}, Heartbeat{}, TableWanted{}, Report{}, Loads{}, Deployment{}};
   Message message = kinds[kind];
   std::visit([&](auto& body) { fields(decoder, body); }, message);
   if (decoder.error().empty()) return message;
-  return error(ErrorCode::invalid_argument, "a message about homes: " + decoder.error());
+  return error(ErrorCode::invalid_argument, "an invalid sharding message: {}", decoder.error());
 }
 
 }  // namespace shoal::sharding

@@ -21,17 +21,16 @@ enum class KafkaBug : std::uint8_t {
   reads_before_claiming,       // what came between its reading and its claim is not read
   deletes_below_void,          // deletes below a checkpoint that is only acknowledged
   acknowledges_early,          // a message is acknowledged before it is written
-  commits_failures,             // what was not written is taken for written
+  commits_failures,            // what was not written is taken for written
   fails_at_foreign_records,    // a foreign record is taken for damage
   voids_copied_records,        // records that do not fit their offsets are void, so that a copy looks empty
 };
 
 inline constexpr std::array all_kafka_bugs = {
-    KafkaBug::answers_without_rule,     KafkaBug::takes_unknown_as_committed,
-    KafkaBug::takes_stale_decisions,    KafkaBug::believes_own_claim,
-    KafkaBug::reads_before_claiming,    KafkaBug::deletes_below_void,
-    KafkaBug::acknowledges_early,       KafkaBug::commits_failures,
-    KafkaBug::fails_at_foreign_records, KafkaBug::voids_copied_records,
+    KafkaBug::answers_without_rule, KafkaBug::takes_unknown_as_committed, KafkaBug::takes_stale_decisions,
+    KafkaBug::believes_own_claim,   KafkaBug::reads_before_claiming,      KafkaBug::deletes_below_void,
+    KafkaBug::acknowledges_early,   KafkaBug::commits_failures,           KafkaBug::fails_at_foreign_records,
+    KafkaBug::voids_copied_records,
 };
 
 const char* name_of(KafkaBug bug);

@@ -15,7 +15,7 @@ namespace shoal::sim {
 enum class LogBug : std::uint8_t {
   none,
   answers_without_rule,     // never sees another one's claim after a sync
-  checks_before_writing,     // looks for the next claim before it writes and syncs, not after
+  checks_before_writing,    // looks for the next claim before it writes and syncs, not after
   reads_before_claiming,    // reads the predecessor, and makes its claim then
   two_claims_in_one_epoch,  // a claim's file is opened where it is there already
   takes_stale_decisions,    // claims whatever the decision
@@ -28,7 +28,7 @@ enum class LogBug : std::uint8_t {
 };
 
 inline constexpr std::array all_log_bugs = {
-    LogBug::answers_without_rule,    LogBug::checks_before_writing,  LogBug::reads_before_claiming,
+    LogBug::answers_without_rule,    LogBug::checks_before_writing, LogBug::reads_before_claiming,
     LogBug::two_claims_in_one_epoch, LogBug::takes_stale_decisions, LogBug::deletes_below_void,
     LogBug::second_batch_first,      LogBug::commits_ahead,         LogBug::skips_sync,
     LogBug::reuses_unsynced,         LogBug::reuses_too_early,

@@ -129,8 +129,8 @@ std::string MoveOracle::judge_balance(const Change& change, ShardKey key, const 
   const auto cooldown = cooldowns_.find(key);
 
   const bool is_in_cooldown = cooldown != cooldowns_.end() && !facts_.may_offers_differ(change.node) &&
-                     cooldown->second.member_events == facts_.now(change.node).member_events &&
-                     facts_.is_within(change.node, cooldown->second, facts_.config().cooldown_ms);
+                              cooldown->second.member_events == facts_.now(change.node).member_events &&
+                              facts_.is_within(change.node, cooldown->second, facts_.config().cooldown_ms);
   if (is_in_cooldown) return "before its rest is over";
   const std::string to = facts_.name_of(home.owner.member);
   if (std::string promise = requests_.promise_against(change, key, to); !promise.empty()) return promise;

@@ -17,7 +17,7 @@ enum class ShardingBug : std::uint8_t {
   told_before_commit,             // takes an append for counted when it is handed over
   log_does_not_fence,             // a former coordinator's append counts
   older_table_believed,           // takes the homes of an update that comes late
-  minority_coordinates,            // takes its side of a split for the one that goes on
+  minority_coordinates,           // takes its side of a split for the one that goes on
   former_owner_ignored,           // opens a shard as soon as the table names this host
   open_before_it_is_read,         // says that a shard is open when it begins to open
   closed_before_it_has,           // says that a shard has closed when it begins to close
@@ -30,18 +30,18 @@ enum class ShardingBug : std::uint8_t {
   reports_not_repeated,           // takes each heartbeat for the answer to its last report
   reports_without_shards,         // reports that it has nothing
   state_version_overstated,       // offers to read any state version
-  first_handover_retained,            // passes on where its sources stood when it opened the shard
+  first_handover_retained,        // passes on where its sources stood when it opened the shard
   // Those from here on need a `StrategyWorld`.
-  old_view_carried_out,       // a strategy is asked with the view of its last ask
-  pin_overwritten,            // a new coordinator reads no pins, so the strategy moves their shards
-  leaving_host_included,       // takes a member that leaves for one that is up
+  old_view_carried_out,     // a strategy is asked with the view of its last ask
+  pin_overwritten,          // a new coordinator reads no pins, so the strategy moves their shards
+  leaving_host_included,    // takes a member that leaves for one that is up
   moving_load_added_twice,  // adds the former home's work to that of a shard that has moved
-  fallback_evens_out,         // least-shards answers in the place of a strategy that has failed
-  one_file_decides,           // a later coordinator takes its own file for that of all members
-  pause_without_end,          // a pause lasts as long as any can
-  cooldown_forgotten,             // a new coordinator reads no rests
-  colocated_left_behind,       // does not hear that a shard follows its leader
-  killed_answer_taken,        // what a killed process has left in its pipe answers the next ask
+  fallback_evens_out,       // least-shards answers in the place of a strategy that has failed
+  one_file_decides,         // a later coordinator takes its own file for that of all members
+  pause_without_end,        // a pause lasts as long as any can
+  cooldown_forgotten,       // a new coordinator reads no rests
+  colocated_left_behind,    // does not hear that a shard follows its leader
+  killed_answer_taken,      // what a killed process has left in its pipe answers the next ask
   // Those from here on need deployments.
   deployments_not_read,     // a new coordinator reads no deployments from the log
   deployments_not_awaited,  // a new coordinator without a log does not wait for the members' deployments

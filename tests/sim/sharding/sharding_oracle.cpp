@@ -59,7 +59,8 @@ void ShardingOracle::opens_beside(const sharding::ShardCommand& command, const s
 
 void ShardingOracle::opens(Uid host, const sharding::ShardCommand& command) {
   // Without a log, a cluster that begins anew counts its decisions anew.
-  if (config_.has_journal && owners_.try_emplace({command.key, command.decision}, host).first->second != host) {
+  if (config_.has_journal &&
+      owners_.try_emplace({command.key, command.decision}, host).first->second != host) {
     breach("one decision gives " + text_of(command.key) + " to two hosts");
   }
   const auto last = handovers_.find(command.key);

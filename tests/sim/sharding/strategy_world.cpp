@@ -227,7 +227,8 @@ void StrategyWorld::decided(std::size_t node, const sharding::Update& update) {
 }
 
 void StrategyWorld::written(std::size_t node, const sharding::LogCommand& command) {
-  if (command.kind == sharding::LogCommand::Kind::append) return count(node, update_of(command.records.front()));
+  if (command.kind == sharding::LogCommand::Kind::append)
+    return count(node, update_of(command.records.front()));
   const RequestOracle::Table retained = table_of(command.records);
   if (retained->types() != logged_->types() || retained->pins() != logged_->pins() ||
       retained->policies() != logged_->policies()) {

@@ -188,8 +188,9 @@ TEST_F(LogThreadTest, ChunksAreHandedOverAsManyAsMayBeOut) {
   second.log->read(second.claim(0), Sequence(0));
   std::size_t given_back = 0;
   while (second.lane.ends.empty()) {
-    second.lane.wait_for(
-        second.wake, [&] { return second.lane.retained.size() == given_back + 4 || !second.lane.ends.empty(); });
+    second.lane.wait_for(second.wake, [&] {
+      return second.lane.retained.size() == given_back + 4 || !second.lane.ends.empty();
+    });
     ASSERT_LE(second.lane.retained.size(), given_back + 4);
     for (; given_back < second.lane.retained.size(); ++given_back)
       second.log->give_back(second.lane.retained[given_back]);

@@ -31,9 +31,9 @@ TEST(OffsetRuleTest, WhatALookHasSeenDecides) {
           if (acknowledged >= 0) found.acknowledged = Offset(acknowledged);
           const bool is_to_come = acknowledged >= 5;
           const ReadBackVerdict expected = is_overtaken               ? ReadBackVerdict::overtaken
-                                       : is_found                 ? ReadBackVerdict::committed
-                                       : is_at_end && !is_to_come ? ReadBackVerdict::lost
-                                                                  : ReadBackVerdict::read_on;
+                                           : is_found                 ? ReadBackVerdict::committed
+                                           : is_at_end && !is_to_come ? ReadBackVerdict::lost
+                                                                      : ReadBackVerdict::read_on;
           EXPECT_EQ(judge(found), expected);
         }
       }

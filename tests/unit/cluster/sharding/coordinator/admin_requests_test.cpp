@@ -71,7 +71,7 @@ class AdminRequestsTest : public testing::Test {
     }
     for (const ShardCommand& command : outputs.shards) {
       command.kind == ShardCommand::Kind::open ? each.region().opened(command.key)
-                                             : each.region().closed(command.key, "");
+                                               : each.region().closed(command.key, "");
     }
     for (const StrategyAsk& ask : outputs.asks) {
       asked_at_ms_.push_back(now_ms_);

@@ -30,7 +30,7 @@ class RegionTest : public testing::Test {
     if (outputs.shards.empty()) return "";
     const ShardCommand& command = outputs.shards.front();
     return command.kind == ShardCommand::Kind::close ? "close"
-                                                   : "open " + std::to_string(command.decision.number);
+                                                     : "open " + std::to_string(command.decision.number);
   }
 
   TypeSpec spec_ = cars_spec(1);
