@@ -99,7 +99,7 @@ class Owners(OnBroker, test_owners.Owners):
         self.assertEqual(1, self.look(member, "register/a", "add")[1]["changes"])
         alone = self.make_host(policies).start()  # neither gets a message from here on
         member.says("another host has claimed its log")
-        alone.says("the shard stays closed here", "has it since epoch")
+        alone.says("the shard stays closed here", "has owned it since epoch")
         self.assertNotEqual(200, self.look(alone, "register/a", "add")[0])
         self.assertEqual(2, self.look(member, "register/a", "add")[1]["changes"])
 
@@ -293,7 +293,7 @@ class Topics(OnBroker, unittest.TestCase):
         hosts[0].start_ready()
         self.assertEqual(1, self.add(hosts[0]))
         hosts[1].start()
-        hosts[1].wait(lambda: self.says(hosts[1], "is of host of-orders, which"), "/readyz names the first")
+        hosts[1].wait(lambda: self.says(hosts[1], "belongs to host of-orders, which"), "/readyz names the first")
         for words in ("host of-payments feeds it from", "another journal.kafka_topic_prefix"):
             hosts[1].wait(lambda: self.says(hosts[1], words), f"/readyz says {words}")
         self.assertEqual(2, self.add(hosts[0]), "it goes on")
@@ -301,7 +301,7 @@ class Topics(OnBroker, unittest.TestCase):
         renamed = self.make_fed("payments", renamed_topics="accept").start_ready()
         self.assertEqual(3, self.add(renamed), "with the states of the first")
         self.assertNotEqual(200, hosts[0].ask("register", "a", "add", {"by": 1})[0])
-        hosts[0].wait(lambda: "host of-payments has it since" in hosts[0].log(1000), "it says who has them")
+        hosts[0].wait(lambda: "host of-payments has owned it since" in hosts[0].log(1000), "it says who has them")
 
     def make_fed(self, name, **policy):
         source = {"name": "ones", "topics": [self.prefix + name], "type": "register", "message": "add"}
@@ -379,10 +379,10 @@ class Topics(OnBroker, unittest.TestCase):
         host = self.make_host(self.REGISTER).start_ready()
         self.assertEqual(1, self.add(host))
         topics.delete(self.broker.bootstrap, self.topic())
-        self.wait_named(host, "is gone")
+        self.wait_named(host, "was deleted")
         self.assertNotIn(self.topic(), topics.admin(self.broker.bootstrap).list_topics(timeout=10).topics)
         topics.create(self.broker.bootstrap, {self.topic(): 1})
-        self.wait_named(host, "was made anew")
+        self.wait_named(host, "was recreated")
         host.kill()
         topics.delete(self.broker.bootstrap, self.topic())
         host.start_ready()
@@ -394,7 +394,7 @@ class Topics(OnBroker, unittest.TestCase):
         topics.delete(self.broker.bootstrap, self.topic())
         host.wait(lambda: self.made(), "the topic is there again")
         self.assertNotEqual(200, self.ask_long(host, 5_000)[0], "nobody begins with an empty topic")
-        self.wait_named(host, "was made anew")
+        self.wait_named(host, "was recreated")
 
     def made(self):
         try:
@@ -404,7 +404,7 @@ class Topics(OnBroker, unittest.TestCase):
         return True
 
     def wait_named(self, host, what):
-        wanted = f"topic {self.topic()} {what}, and with it what was in it"
+        wanted = f"topic {self.topic()} {what}, and its contents are lost"
         host.wait(lambda: self.says(host, wanted), f"/readyz says that it {what}")
         host.says(wanted)
         self.assertEqual(1, host.log(1000).count(wanted), "it is said once")
@@ -437,7 +437,7 @@ class Topics(OnBroker, unittest.TestCase):
         answers = []
         asking = threading.Thread(target=lambda: answers.append(self.ask_long(host)))
         asking.start()
-        wanted = "the journal waits: no broker"
+        wanted = "the journal is blocked: no broker"
         host.wait(lambda: wanted in host.log(1000), "the host says what it waits for")
         host.wait(lambda: host.get("/readyz")[0] == 503, "the host is not ready")
         self.assertEqual([], answers)

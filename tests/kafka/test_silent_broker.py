@@ -135,7 +135,7 @@ class SilentBroker(HostCase):
             (Request.PRODUCE, ("topic out", "records in flight has been acknowledged")),
             (Request.OFFSET_COMMIT, ("offsets of 1 partitions have not been committed", "imed out")),
             (Request.FETCH, ("fetch/0", "records and has not moved", "imed out")),
-            (Request.METADATA, ("topic metadata", "in time, though they have answered before")),
+            (Request.METADATA, ("topic metadata", "in time, although they did before")),
         )
 
     def test_a_topic_that_a_pattern_finds_and_nobody_tells_of(self):

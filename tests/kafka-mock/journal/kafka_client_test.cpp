@@ -54,7 +54,7 @@ TEST_F(KafkaClientTest, WhatIsReportedWithoutAnOffsetIsLookedFor) {
   EXPECT_EQ(side.through[side.shard(0)], Sequence(1));
   ASSERT_EQ(side.failures.size(), 1U);
   EXPECT_EQ(side.failures.front().reason, LogFailure::storage);
-  EXPECT_THAT(side.failures.front().message, HasSubstr("acknowledged, and is not in its topic"));
+  EXPECT_THAT(side.failures.front().message, HasSubstr("acknowledged but is missing from its topic"));
 }
 
 TEST_F(KafkaClientTest, AClaimThatIsReportedWithoutAnOffsetIsLookedFor) {
@@ -102,7 +102,7 @@ TEST_F(KafkaClientTest, WhileTheBrokerIsAwayTheLogSaysSoAndGoesOn) {
   side.append(0);
   side.log->submit();
   side.wait_for([&] { return !side.full.empty(); });
-  EXPECT_THAT(side.full, ElementsAre(HasSubstr("the journal waits: no broker")));
+  EXPECT_THAT(side.full, ElementsAre(HasSubstr("the journal is blocked: no broker")));
   EXPECT_FALSE(side.log->has_capacity());
   cluster_.set_up();
   side.wait_for([&] { return side.through[side.shard(0)] == Sequence(2); });

@@ -84,7 +84,7 @@ TEST(KafkaBroker, ATopicIsMadeOnceAndAllAgreeWhichJournalItIs) {
   EXPECT_THAT(other.error().message, HasSubstr("topic journal-made has 4 partitions, and type made has 5"));
   const auto wide = admin.value()->prepare({"wide", 1, 7}, 30s);
   ASSERT_FALSE(wide);
-  EXPECT_THAT(wide.error().message, HasSubstr("topic journal-wide cannot be made"));
+  EXPECT_THAT(wide.error().message, HasSubstr("topic journal-wide cannot be created"));
 }
 
 TEST(KafkaBroker, WhatCountedIsReadByTheNextAndTheFormerOwnerAnswersNothing) {

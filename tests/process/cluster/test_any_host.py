@@ -103,9 +103,9 @@ class AnyHost(unittest.TestCase):
     def check_what_nobody_has(self):
         for host in (self.a, self.c):
             for kind, message, words in (
-                ("nothing", "m", "no member can run type nothing: load a module that has it on a member"),
+                ("nothing", "m", "no member can run type nothing: load a module that provides it on a member"),
                 ("account", "m", "no message 'm': load a module that has it on a member"),
-                ("trouble-blocking", "crash", "load a module that has it on a member of role nobody"),
+                ("trouble-blocking", "crash", "load a module that provides it on a member with role nobody"),
             ):
                 code, problem = host.ask(kind, "x", message)
                 self.assertEqual(404, code, problem)

@@ -85,7 +85,7 @@ class Forming(ClusterTest):
         seed, late = free_ports(2)
         host = self.member("late", late, [f"127.0.0.1:{seed}"], {"join_give_up_ms": 1000}).start()
         self.assertEqual(1, host.wait_end())
-        host.says("no seed node let this node in: check that one of cluster.seeds runs")
+        host.says("no seed node admitted this node: check that one of cluster.seeds is running")
 
     def test_a_host_with_a_bind_only_joins_when_it_is_told_to(self):
         one, other = free_ports(2)
@@ -291,7 +291,7 @@ class Refusing(ClusterTest):
         host = self.member("other", other, [f"127.0.0.1:{seed}"], tables=tables).start()
         self.assertEqual(78, host.wait_end())
         self.assertIn(
-            "types.aircraft.shards is '32' on the joining node and '64' in the cluster: make them alike",
+            "types.aircraft.shards is '32' on the joining node and '64' in the cluster: use the same value on all hosts",
             host.log(),
         )
         self.assertEqual({"first": "Up"}, first.members())

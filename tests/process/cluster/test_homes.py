@@ -87,7 +87,7 @@ class Homes(unittest.TestCase):
 
     def test_a_type_whose_role_nobody_has_is_named(self):
         a = self.member("a", tables={"types.register": {"shards": 6, "role": "bank"}})
-        self.wait_unready(a, "load a module that has it on a member of role bank")
+        self.wait_unready(a, "load a module that provides it on a member with role bank")
         code, problem = a.ask("register", "x", "look")
         self.assertEqual(404, code, problem)
         self.assertIn("on a member of role bank", problem["detail"])
@@ -123,7 +123,7 @@ class Homes(unittest.TestCase):
         os.mkfifo(a.folder / "fifo")
         self.assertEqual(0, a.shoal("ask", "trouble", "x", "block_at_stop", f'"{a.folder / "fifo"}"')[0])
         a.process.terminate()
-        b.wait(lambda: "a leaves" in b.get("/v1/shards/trouble")[1], "the shard is given to b")
+        b.wait(lambda: "a is leaving" in b.get("/v1/shards/trouble")[1], "the shard is given to b")
         b.wait(lambda: b.get("/readyz")[0] == 200, "b is still ready")
         self.assertEqual({}, b.open_shards("trouble"))
         a.kill()

@@ -265,7 +265,7 @@ class Durable(unittest.TestCase):
             self.assertLess(added, 500)
         code, lines, errors = self.journal(host, "compact")
         self.assertEqual((1, []), (code, lines))
-        self.assertIn("a host uses the journal: stop it first", errors)
+        self.assertIn("a host is using the journal: stop it first", errors)
         host.kill()
         directory = data.parent
         files = sorted(directory.rglob("*"))

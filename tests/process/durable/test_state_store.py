@@ -87,14 +87,14 @@ class StateStore(unittest.TestCase):
         host.start_ready()
         self.assertEqual("damaged", host.status()["state_store"]["beginning"])
         self.expect_many(host)
-        host.says("is made anew")
+        host.says("creating a new state store")
 
     def test_two_hosts_do_not_share_one(self):
         host = self.make_host().start_ready()
         other = self.make_host(state_store_directory=str(self.store(host)), directory=str(host.folder / "j2"))
         other.start()
         self.assertNotEqual(0, other.process.wait(30))
-        other.says("end the process that has it open")
+        other.says("stop the process that has it open")
 
     def test_without_a_store_they_stay_in_memory(self):
         host = self.make_host(state_store="memory").start_ready()

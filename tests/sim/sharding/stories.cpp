@@ -320,7 +320,7 @@ Outcome an_owner_no_longer_runs_anything(std::uint64_t seed, ShardingBug bug) {
   hosts.expect(open_shards(hosts, durable, {0, 1}) == 16, "shards with a log are taken by force");
   hosts.world().run_for(20'000);
   hosts.expect(open_shards(hosts, plain, {0, 1}) == 8, "shards without a log never are");
-  hosts.expect(has_issue(hosts, 1, "node-2 does not close it"), "all members name the host");
+  hosts.expect(has_issue(hosts, 1, "node-2 has not closed it"), "all members name the host");
   hosts.expect(has_issue(hosts, 2, "this host does not close it"), "the host names its shards");
   hosts.machine(2).is_stuck = false;
   hosts.expect_settled(5'000, "after it has closed them");

@@ -87,9 +87,9 @@ TEST(ChainTest, AClaimMadeAnewInThePlaceOfADeletedOneIsAsIfItWereNotThere) {
 TEST(ChainTest, ContradictionsAreNamed) {
   EXPECT_THAT(contradiction({sealed(1, 0, {0, 1}, 50), sealed(2, 1, {0, 2}, 20)}),
               HasSubstr("begins before its predecessor"));
-  EXPECT_THAT(contradiction({sealed(2, 2, {0, 2})}), HasSubstr("follows one that is not older"));
+  EXPECT_THAT(contradiction({sealed(2, 2, {0, 2})}), HasSubstr("has a predecessor that is not older"));
   EXPECT_THAT(contradiction({sealed(1, 0, {0, 5}), sealed(2, 1, {0, 3}), sealed(3, 2, {0, 9})}),
-              HasSubstr("follows one that is void"));
+              HasSubstr("has an invalid predecessor"));
 }
 
 TEST(ChainTest, AnAppendCountsWhereTheOwnClaimStandsAndTheNextDoesNot) {

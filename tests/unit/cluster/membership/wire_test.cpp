@@ -142,8 +142,8 @@ TEST(WireTest, WhateverIsCutOffIsRefused) {
   for (std::size_t size = 0; size < bytes.size(); ++size) {
     EXPECT_NE(refusal_of(std::string_view(bytes).substr(0, size)), "") << size;
   }
-  EXPECT_EQ(refusal_of(bytes + "x"), "a message of the cluster: message is longer than it says");
-  EXPECT_EQ(refusal_of(""), "a message of the cluster: version is cut off");
+  EXPECT_EQ(refusal_of(bytes + "x"), "an invalid membership message: message has trailing bytes");
+  EXPECT_EQ(refusal_of(""), "an invalid membership message: version is truncated");
 }
 
 TEST(WireTest, WhateverIsChangedIsRefusedOrHasOneForm) {
@@ -167,18 +167,18 @@ TEST(WireTest, WhatNoMemberWouldSayIsNamed) {
     return refusal_of(changed);
   };
   EXPECT_EQ(with(0, 2),
-            "the sender speaks version 2 of the cluster's protocol, this host version 1: run hosts of one "
-            "release line");
-  EXPECT_EQ(with(1, 12), "a message of the cluster: kind is none");
-  EXPECT_EQ(with(2, 4), "a message of the cluster: flags are unknown");
+            "the sender uses version 2 of the membership protocol, but this host uses version 1: run compatible "
+            "Shoal versions on all hosts");
+  EXPECT_EQ(with(1, 12), "an invalid membership message: kind is invalid");
+  EXPECT_EQ(with(2, 4), "an invalid membership message: flags are unknown");
   const std::size_t first_record = 55 + 2 + 2 * 8 + 2 + 2 * 8 + 2;
-  EXPECT_EQ(with(first_record, 0), "a message of the cluster: uid of a record is 0");
-  EXPECT_EQ(with(first_record + 28, 7), "a message of the cluster: state is none");
-  EXPECT_EQ(with(first_record + 29, 5), "a message of the cluster: number of accusers is above 4");
-  EXPECT_EQ(with(first_record + 38, 11), "a message of the cluster: accuser is not above the one before");
-  EXPECT_EQ(with(first_record + 47, '\x7f'), "a message of the cluster: name is too long");
+  EXPECT_EQ(with(first_record, 0), "an invalid membership message: uid of a record is 0");
+  EXPECT_EQ(with(first_record + 28, 7), "an invalid membership message: state is invalid");
+  EXPECT_EQ(with(first_record + 29, 5), "an invalid membership message: number of observers is above 4");
+  EXPECT_EQ(with(first_record + 38, 11), "an invalid membership message: observer is out of order");
+  EXPECT_EQ(with(first_record + 47, '\x7f'), "an invalid membership message: name is too long");
   EXPECT_EQ(refusal_of(std::string(wire_message_bytes_max + 1, '\1')),
-            "a message of the cluster is longer than 256 KiB");
+            "a membership message exceeds 256 KiB");
 }
 
 TEST(WireTest, ACountAloneMakesNothing) {
@@ -187,7 +187,7 @@ TEST(WireTest, ACountAloneMakesNothing) {
   for (const std::size_t list : {55U, 57U, 59U, 61U, 63U}) {
     std::string changed = bytes;
     changed[list] = changed[list + 1] = '\xff';
-    EXPECT_NE(refusal_of(changed).find("is cut off"), std::string::npos) << list;
+    EXPECT_NE(refusal_of(changed).find("is truncated"), std::string::npos) << list;
   }
 }
 

@@ -112,7 +112,7 @@ TEST_F(ShardingTest, AReportThatCouldNotBeSentFollowsTheNextHeartbeat) {
 TEST_F(ShardingTest, ADecisionFromTheFarFutureIsDroppedAndNamed) {
   run_until(2'000);
   const Heartbeat heartbeat{{std::uint64_t{1} << 40, 1}, 0};
-  EXPECT_THAT(host_.receive(Uid{2}, heartbeat, now_ms_).error().message, HasSubstr("far future"));
+  EXPECT_THAT(host_.receive(Uid{2}, heartbeat, now_ms_).error().message, HasSubstr("implausibly high"));
   EXPECT_EQ(host_.coordinator(), Uid{1});
 }
 
@@ -128,16 +128,16 @@ TEST_F(ShardingTest, ATableOfAStrangerIsIgnoredAndAnInvalidOneIsNamed) {
   Update update = next_of(host_.table());
   EXPECT_TRUE(host_.receive(Uid{9}, update, 0));
   update.homes = {{car_shard(0), {}}};
-  EXPECT_THAT(host_.receive(Uid{2}, update, 0).error().message, HasSubstr("host-2 has sent"));
+  EXPECT_THAT(host_.receive(Uid{2}, update, 0).error().message, HasSubstr("host-2 sent"));
   EXPECT_EQ(host_.table().version(), Decision{});
 }
 
 TEST_F(ShardingTest, OffersBeyondTheBoundsAreRefused) {
-  EXPECT_THAT(refusal_of({cars, cars_spec(shards_max + 1), "", 1}), HasSubstr("give it 1 to 16384"));
+  EXPECT_THAT(refusal_of({cars, cars_spec(shards_max + 1), "", 1}), HasSubstr("configure 1 to 16384"));
   EXPECT_THAT(refusal_of({cars, cars_spec(1), std::string(129, 'r'), 1}), HasSubstr("shorten"));
   EXPECT_THAT(host_.offer(std::vector<Offer>(types_max + 1)).error().message, HasSubstr("256 entity types"));
   const Offer twice{cars, cars_spec(1), "", 1};
-  EXPECT_THAT(host_.offer({twice, twice}).error().message, HasSubstr("one number"));
+  EXPECT_THAT(host_.offer({twice, twice}).error().message, HasSubstr("the same hash"));
   Sharding without_journal(Uid{1}, {});
   EXPECT_THAT(without_journal.offer({{cars, cars_spec(1), "", 1}}).error().message, HasSubstr("journal"));
   EXPECT_TRUE(host_.offer({{cars, cars_spec(2), "", 1}, {TypeNumber{8}, cars_spec(shards_max), "", 1}}));

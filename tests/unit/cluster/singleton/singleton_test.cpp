@@ -199,7 +199,7 @@ TEST_F(SingletonProxyTest, KeepsTheNewestUntilItKnowsWhere) {
   ASSERT_EQ(said.drops.size(), 1U);
   EXPECT_EQ(said.drops[0].payload, "a");
   EXPECT_EQ(said.drops[0].reason,
-            "where singleton 'one' runs is not known yet, and 2 messages wait for it already");
+            "the location of singleton 'one' is not known yet, and its buffer of 2 messages is full");
   EXPECT_EQ(proxy.dropped(), 1U);
   proxy.follow(table, now_ms, said);
   ASSERT_EQ(said.sends.size(), 1U);
@@ -265,7 +265,7 @@ TEST(SingletonWireTest, EveryFieldComesAsItWentAndTheBytesStay) {
     EXPECT_FALSE(decode_singleton(changed).has_value()) << at;
   }
   EXPECT_EQ(decode_singleton(bytes + "x").error().message,
-            "a message about a singleton: message is longer than it says");
+            "an invalid singleton message: message has trailing bytes");
 }
 
 }  // namespace

@@ -81,7 +81,7 @@ TEST(AdmissionTest, RefusesWhatCannotBe) {
   Admission admission(self, "test", nullptr, 10);
   Hello other = hello_of("a", "h:1", 1);
   other.cluster_name = "production";
-  EXPECT_NE(refusal_of(admission, {"1", ""}, other).find("cluster 'production', this one of 'test'"),
+  EXPECT_NE(refusal_of(admission, {"1", ""}, other).find("cluster 'production', but this node belongs to 'test'"),
             std::string::npos);
   EXPECT_NE(refusal_of(admission, {"1", ""}, hello_of("self", "h:9", 100)).find("this node itself"),
             std::string::npos);

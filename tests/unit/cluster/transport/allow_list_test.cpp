@@ -50,7 +50,7 @@ TEST(AllowListTest, AMistakeIsNamedWithItsLine) {
   EXPECT_EQ(list_refusal(hex_of('a') + " a h:1 more"),
             "allowed:1: is not KEY NODE-NAME or KEY NODE-NAME HOST:PORT");
   EXPECT_NE(list_refusal(hex_of('a') + " a\n" + hex_of('a') + " b")
-                .find("allowed:2: the key is that of 'a' already"),
+                .find("allowed:2: the key already belongs to 'a'"),
             std::string::npos);
   EXPECT_NE(list_refusal(hex_of('a') + " a h:1\n" + hex_of('b') + " b h:1")
                 .find("allowed:2: h:1 is the address of 'a'"),

@@ -56,17 +56,17 @@ TEST(FrameTest, TwoFramesJoin) {
 }
 
 TEST(FrameTest, WhatIsNoFrameIsRefusedByName) {
-  EXPECT_EQ(frame_refusal(""), "a frame of messages: kind is cut off");
-  EXPECT_EQ(frame_refusal(std::string("\x02\x00", 2)), "a frame of messages: kind is not that of messages");
-  EXPECT_EQ(frame_refusal(std::string("\x03\x04\0\0\0\0", 6)), "a frame of messages: channel is none");
-  EXPECT_EQ(frame_refusal("\x03\x02\x01"), "a frame of messages: number is cut off");
+  EXPECT_EQ(frame_refusal(""), "an invalid message frame: kind is truncated");
+  EXPECT_EQ(frame_refusal(std::string("\x02\x00", 2)), "an invalid message frame: kind is not a message frame");
+  EXPECT_EQ(frame_refusal(std::string("\x03\x04\0\0\0\0", 6)), "an invalid message frame: channel is invalid");
+  EXPECT_EQ(frame_refusal("\x03\x02\x01"), "an invalid message frame: number is truncated");
   const std::string header = Batch(Channel::user).frame();
-  EXPECT_EQ(frame_refusal(header), "a frame of messages: length of a message is cut off");
-  EXPECT_EQ(frame_refusal(header + "\xff\xff\xff\xff"), "a frame of messages: message is cut off");
+  EXPECT_EQ(frame_refusal(header), "an invalid message frame: length of a message is truncated");
+  EXPECT_EQ(frame_refusal(header + "\xff\xff\xff\xff"), "an invalid message frame: message is truncated");
   Batch numbered(Channel::membership);
   numbered.set_number(FrameNumber{1});
   EXPECT_EQ(frame_refusal(numbered.frame()),
-            "a frame of messages: number is not 0 on the channel membership");
+            "an invalid message frame: number is not 0 on the membership channel");
   Batch batch(Channel::user);
   batch.add("some text");
   for (std::size_t size = 0; size < batch.frame().size(); ++size) {

@@ -60,27 +60,27 @@ TEST(HelloTest, WhatIsNoneIsRefusedByName) {
     const std::string bytes = encode(greeting);
     for (std::size_t size = 0; size < bytes.size(); ++size)
       EXPECT_NE(hello_refusal(bytes.substr(0, size)), "") << size;
-    EXPECT_EQ(hello_refusal(bytes + "x"), "a greeting: greeting is longer than it says");
+    EXPECT_EQ(hello_refusal(bytes + "x"), "an invalid greeting: greeting has trailing bytes");
   }
   std::string newer = encode(hello);
   newer[1] = 2;
   EXPECT_NE(hello_refusal(newer).find("version 2"), std::string::npos);
-  EXPECT_NE(hello_refusal(newer).find("run hosts of one release line"), std::string::npos);
-  EXPECT_EQ(hello_refusal("\x03\x01"), "a greeting: kind is not that of a greeting");
+  EXPECT_NE(hello_refusal(newer).find("run compatible Shoal versions on all hosts"), std::string::npos);
+  EXPECT_EQ(hello_refusal("\x03\x01"), "an invalid greeting: kind is not a greeting");
   Hello wrong = hello;
   wrong.from.name.clear();
-  EXPECT_EQ(hello_refusal(encode(wrong)), "a greeting: name is empty");
+  EXPECT_EQ(hello_refusal(encode(wrong)), "an invalid greeting: name is empty");
   wrong = hello;
   wrong.from.address.clear();
-  EXPECT_EQ(hello_refusal(encode(wrong)), "a greeting: address is empty");
+  EXPECT_EQ(hello_refusal(encode(wrong)), "an invalid greeting: address is empty");
   wrong = hello;
   wrong.from.uid = cluster::Uid{};
-  EXPECT_EQ(hello_refusal(encode(wrong)), "a greeting: uid is 0");
+  EXPECT_EQ(hello_refusal(encode(wrong)), "an invalid greeting: uid is 0");
   Acknowledgement odd;
   odd.progress[1].taken = FrameNumber{1};
-  EXPECT_EQ(hello_refusal(encode(odd)), "a greeting: taken is more than received");
+  EXPECT_EQ(hello_refusal(encode(odd)), "an invalid greeting: taken is more than received");
   odd.progress[1].received = FrameNumber{UINT64_MAX};
-  EXPECT_EQ(hello_refusal(encode(odd)), "a greeting: received is too high");
+  EXPECT_EQ(hello_refusal(encode(odd)), "an invalid greeting: received is too high");
 }
 
 }  // namespace

@@ -104,9 +104,9 @@ TEST_F(KeysTest, AMalformedFileIsNamedWithItsLine) {
   write("secret " + other);
   EXPECT_NE(refusal().find("lacks the public key"), std::string::npos);
   write("public " + other + "\n" + text.substr(text.find("\nsecret ") + 1));
-  EXPECT_NE(refusal().find("not that of the secret key"), std::string::npos);
+  EXPECT_NE(refusal().find("does not match the secret key"), std::string::npos);
   write(std::string(key_file_bytes_max + 1, 'x'));
-  EXPECT_NE(refusal().find("longer than 1 MiB"), std::string::npos);
+  EXPECT_NE(refusal().find("larger than 1 MiB"), std::string::npos);
 }
 
 TEST_F(KeysTest, HexadecimalIsExact) {

@@ -98,7 +98,7 @@ TEST_F(SecurityTest, ANodeDoesNotTalkToWhoHasNotTheKeyOfItsAddress) {
   keys_.allow_key("c", b_->address());
   EXPECT_TRUE(a_->reload_allow_list());
   ASSERT_TRUE(a_->send(*b_, "secret"));
-  ASSERT_TRUE(a_->wait_for_warning(b_->address() + " ends the handshake"));
+  ASSERT_TRUE(a_->wait_for_warning(b_->address() + " failed: check that a host"));
   EXPECT_EQ(b_->count("secret"), 0);
 }
 
@@ -126,7 +126,7 @@ TEST_F(SecurityTest, ARevokedKey) {
   reload();
   ASSERT_TRUE(b_->wait_for_change(Change::Kind::disconnected, c->address()));
   // Its connection is still there, and nothing on it counts; a new one is not let in.
-  ASSERT_TRUE(c->send_until_warned(*b_, "evil", "does not let this node's key in"));
+  ASSERT_TRUE(c->send_until_warned(*b_, "evil", "rejects this node's key"));
   EXPECT_GT(b_->transport().counters().keys_refused, 0U);
   ASSERT_TRUE(b_->send(*c, "not for c any more"));
   ASSERT_TRUE(b_->wait_for_warning("has no key for " + c->address()));
@@ -194,7 +194,7 @@ TEST_F(SecurityTest, ManyPartsAndMalformedFrames) {
   odd.send(std::string("\x03\x07 no channel", 13));
   odd.send(std::string("\x03\x02\xff\xff\xff\x7f", 6));
   ASSERT_TRUE(b_->wait([&] { return b_->dropped(Drop::malformed) == 4; }));
-  ASSERT_TRUE(b_->wait_for_warning("'c' at 127.0.0.1:1 sent a frame of messages"));
+  ASSERT_TRUE(b_->wait_for_warning("'c' at 127.0.0.1:1 sent an invalid message frame"));
   expect_only_honest();
 }
 
@@ -239,7 +239,7 @@ TEST_F(SecurityTest, WhoSpeaksForAnother) {
   ASSERT_TRUE(told);
   EXPECT_TRUE(std::holds_alternative<Refusal>(decode_greeting(*told).value()));
 
-  EXPECT_NE(c.greet(hello("a", a_->address(), 1)).find("its key is that of 'c', and it speaks for 'a'"),
+  EXPECT_NE(c.greet(hello("a", a_->address(), 1)).find("its key belongs to 'c', but it identifies itself as 'a'"),
             std::string::npos);
   EXPECT_NE(c.greet(hello("c", a_->address(), 3)).find("is the address of 'a'"), std::string::npos);
   EXPECT_NE(c.greet(hello("c", b_->address(), 3)).find("which is this node's address"), std::string::npos);
@@ -308,14 +308,14 @@ TEST_F(SecurityTest, StartWantsItsOwnKeyOnTheList) {
   options.self.name = "d";
   started = Transport::start(options, {});
   ASSERT_FALSE(started);
-  EXPECT_NE(started.error().message.find("as that of 'c', and it is 'd'"), std::string::npos);
+  EXPECT_NE(started.error().message.find("to 'c', but this node is 'd'"), std::string::npos);
 
   // With keys, and an address for others, it may be reached from other machines.
   options.self.name = "c";
   options.bind = "tcp://0.0.0.0:0";
   started = Transport::start(options, {});
   ASSERT_FALSE(started);
-  EXPECT_NE(started.error().message.find("give it the address"), std::string::npos);
+  EXPECT_NE(started.error().message.find("configure the address"), std::string::npos);
   options.self.address = "127.0.0.1:3";
   EXPECT_TRUE(Transport::start(options, {}));
   EXPECT_FALSE(b_->transport().counters().keys_refused);
@@ -335,9 +335,9 @@ TEST(ClusterNameTest, ANodeOfAnotherClusterIsNamedOnBothSides) {
   options.cluster_name = "other";
   TestNode b(options);
   ASSERT_TRUE(a.send(b, "evil"));
-  ASSERT_TRUE(b.wait_for_warning("'a' at " + a.address() + " is refused: it is of cluster 'test'"));
+  ASSERT_TRUE(b.wait_for_warning("'a' at " + a.address() + " is refused: it belongs to cluster 'test'"));
   ASSERT_TRUE(
-      a.wait_for_warning(b.address() + " refuses this node: it is of cluster 'test', this one of 'other'"));
+      a.wait_for_warning(b.address() + " refuses this node: it belongs to cluster 'test', but this node belongs to 'other'"));
   EXPECT_TRUE(b.letters_.empty());
 }
 

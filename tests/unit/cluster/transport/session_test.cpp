@@ -154,7 +154,7 @@ TEST(SessionTest, AReceiverThatForgetsLosesAndDoublesNothing) {
   b.is_taking_ = false;
   ASSERT_TRUE(a.send(b, "before") && wait_for_arrival(b, 1));
   b.transport().forget(a.address());
-  ASSERT_TRUE(a.wait_for_warning("connect anew")) << "a reminder finds it out";
+  ASSERT_TRUE(a.wait_for_warning("reconnect")) << "a reminder finds it out";
   ASSERT_TRUE(a.send(b, "after"));
   b.is_taking_ = true;
   ASSERT_TRUE(b.wait_for_text("after") && wait_for_capacity(a, b.address()));
@@ -212,7 +212,7 @@ TEST(SessionTest, WrongNumbersAreDroppedCountedAndNamed) {
   EXPECT_EQ(b.dropped(Drop::duplicate), 1);
   EXPECT_EQ(b.dropped(Drop::misnumbered), 1);
   EXPECT_TRUE(b.wait_for_warning("'odd' at 127.0.0.1:1 sent a frame twice"));
-  EXPECT_TRUE(b.wait_for_warning("'odd' at 127.0.0.1:1 sent a frame with a number from the future"));
+  EXPECT_TRUE(b.wait_for_warning("'odd' at 127.0.0.1:1 sent a frame out of sequence"));
 }
 
 TEST(SessionTest, WhoIgnoresTheBoundGetsNoMoreRoomAsAnotherIncarnation) {
@@ -225,7 +225,7 @@ TEST(SessionTest, WhoIgnoresTheBoundGetsNoMoreRoomAsAnotherIncarnation) {
     ASSERT_TRUE(b.wait([&] { return b.dropped(Drop::inbox_full) == round; }));
   }
   EXPECT_EQ(b.transport().counters().messages_in[2], 2);
-  EXPECT_TRUE(b.wait_for_warning("'greedy' at 127.0.0.1:1 sent more than may wait on the channel user"));
+  EXPECT_TRUE(b.wait_for_warning("'greedy' at 127.0.0.1:1 sent more than the receive limit of the user channel"));
 }
 
 TEST(SessionTest, OnlySessionsThatNobodyNeedsAreForgotten) {

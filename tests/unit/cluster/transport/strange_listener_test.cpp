@@ -84,7 +84,7 @@ TEST(StrangeListenerTest, WhoDoesNotAnswerAHelloGetsNothingElse) {
   TestNode a(impatient());
   StrangeListener silent({});
   ASSERT_TRUE(a.send(silent.address(), "secret"));
-  ASSERT_TRUE(a.wait_for_warning(silent.address() + " does not answer"));
+  ASSERT_TRUE(a.wait_for_warning(silent.address() + " does not respond"));
   ASSERT_TRUE(a.wait([&] { return a.transport().counters().connections_failed > 2; })) << "it tries on";
   ASSERT_TRUE(a.wait([&] { return silent.frames() > 2; }));
   EXPECT_TRUE(silent.has_only_greetings());
@@ -101,7 +101,7 @@ TEST(StrangeListenerTest, WhoTalksNonsenseGetsNothingElse) {
   ASSERT_TRUE(a.wait_for_warning(odd.address() + " sent a greeting: "));
   StrangeListener parts({"one", "two"});
   ASSERT_TRUE(a.send(parts.address(), "secret"));
-  ASSERT_TRUE(a.wait_for_warning(parts.address() + " does not answer"));
+  ASSERT_TRUE(a.wait_for_warning(parts.address() + " does not respond"));
   EXPECT_TRUE(a.wait([&] { return a.dropped(Drop::malformed) >= 2; }));
   EXPECT_EQ(a.transport().counters().connections_made, 0);
 }
@@ -168,7 +168,7 @@ TEST(StrangeListenerTest, WhoHasAKeyAndAnotherName) {
   keys.allow_key("c");
   ASSERT_TRUE(a.reload_allow_list());
   ASSERT_TRUE(a.send(liar.address(), "secret"));
-  ASSERT_TRUE(a.wait_for_warning(liar.address() + " says that it is 'c', which its key is not"));
+  ASSERT_TRUE(a.wait_for_warning(liar.address() + " identifies itself as 'c', which does not match its key"));
   EXPECT_EQ(a.transport().counters().connections_made, 0);
 }
 
@@ -177,7 +177,7 @@ TEST(StrangeListenerTest, AnAddressThatIsNone) {
   for (const char* address : {"no port", "127.0.0.1:port", "127.0.0.1:99999999", "", "ipc://"}) {
     ASSERT_TRUE(a.send(address, "x")) << address;
   }
-  ASSERT_TRUE(a.wait_for_warning("tcp://no port is no address"));
+  ASSERT_TRUE(a.wait_for_warning("tcp://no port is not a valid address"));
   TestNode b(node_options("b", 2));
   EXPECT_TRUE(a.send_and_wait(b, "goes on"));
 }
@@ -190,7 +190,7 @@ TEST(StrangeListenerTest, AProcessWithoutDescriptorsSaysSoAndGoesOn) {
   // A sanitizer looks at the first exception of a type through a pipe: it is thrown while there are
   // descriptors.
   ASSERT_TRUE(a.send("nowhere", "lost"));
-  ASSERT_TRUE(a.wait_for_warning("nowhere is no address"));
+  ASSERT_TRUE(a.wait_for_warning("nowhere is not a valid address"));
   rlimit limit{};
   ASSERT_EQ(::getrlimit(RLIMIT_NOFILE, &limit), 0);
   // Only the standard streams fit, so a descriptor that ZeroMQ closes later makes no room.

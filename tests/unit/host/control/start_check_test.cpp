@@ -144,7 +144,7 @@ TEST_F(StartCheck, AJournalOfAnotherServiceIsRefused) {
   ASSERT_TRUE(journal::register_shard_count(*storage, "register", 4, random));
   const journal::Writer earlier{"host-2", {"payments"}};
   ASSERT_TRUE(journal::register_writer(*storage, "register", earlier, journal::OtherTopics::refuse, random));
-  EXPECT_THAT(problems(), AllOf(HasSubstr("is of host host-2, which feeds the type from topic payments"),
+  EXPECT_THAT(problems(), AllOf(HasSubstr("belongs to host host-2, which feeds the type from topic payments"),
                                 HasSubstr("types.register.renamed_topics")));
   config_.sources.front().dead_letter_topic = "letters";
   config_.sources.front().topics = {"^pay"};
@@ -173,7 +173,7 @@ TEST_F(StartCheck, AnAddressThatThisMachineLacksIsNamed) {
   const transport::KeyPair own = transport::generate_key_pair();
   ASSERT_TRUE(transport::write_key_pair(config_.cluster.key_file, own));
   std::ofstream(config_.cluster.allow_list) << transport::to_hex(own.public_key) << " host-1\n";
-  EXPECT_THAT(problems(), HasSubstr("name an address that this machine has"));
+  EXPECT_THAT(problems(), HasSubstr("use an address of this machine"));
 }
 
 TEST_F(StartCheck, KeysOfAClusterAreRead) {

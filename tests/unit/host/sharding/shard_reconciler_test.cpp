@@ -312,7 +312,7 @@ TEST_F(ShardReconcilerTest, WhatCannotBeReadOrNamesNoShardIsDroppedAndCounted) {
   update.homes = {{key_, {}}};
   const std::string bytes = sharding::encode(update);
   EXPECT_THAT(reconciler_.receive(coordinator, bytes, 0).error().message,
-              testing::HasSubstr("shard that is none"));
+              testing::HasSubstr("invalid shard number"));
   EXPECT_FALSE(reconciler_.receive(coordinator, bytes.substr(0, bytes.size() - 1), 0).has_value());
   step();
   EXPECT_EQ(reconciler_.view()->refused_messages, 2U);

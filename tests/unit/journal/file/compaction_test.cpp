@@ -232,7 +232,7 @@ TEST_F(CompactionTest, WhileAHostHasTheDirectoryNothingGoes) {
   const auto planned = plan(disk_);
   ASSERT_FALSE(planned);
   EXPECT_EQ(planned.error().code, ErrorCode::unavailable);
-  EXPECT_THAT(planned.error().message, HasSubstr("a host uses the journal"));
+  EXPECT_THAT(planned.error().message, HasSubstr("a host is using the journal"));
   EXPECT_EQ(disk_.files(), files);
 }
 

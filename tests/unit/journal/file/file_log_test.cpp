@@ -148,9 +148,9 @@ TEST_F(FileLogTest, TheLastWriterIsNamedAsTheNewOwnerOnlyWithoutACoordinator) {
   claimed(second.claim(0));
   claimed(second.claim(1, Decision{1, 2}));
   EXPECT_THAT(first.log().check_fence(sim::log_shard(0)).value_or(Failed{}).message,
-              HasSubstr("host last has it"));
+              HasSubstr("host last has owned it"));
   EXPECT_THAT(first.log().check_fence(sim::log_shard(1)).value_or(Failed{}).message,
-              HasSubstr("another host has it"));
+              HasSubstr("another host has owned it"));
 }
 
 TEST_F(FileLogTest, OneOwnerKeepsManyShardsApart) {

@@ -135,7 +135,7 @@ TEST_F(PosixStorageTest, AFailedWriteNamesTheFile) {
   ASSERT_FALSE(written);
   EXPECT_THAT(written.error().message, HasSubstr(directory_ + "/deep/below/a: cannot be written"));
   ASSERT_FALSE(filled);
-  EXPECT_THAT(filled.error().message, HasSubstr("has no room to grow"));
+  EXPECT_THAT(filled.error().message, HasSubstr("cannot be extended"));
 }
 
 TEST_F(PosixStorageTest, TooManyOpenFilesAreSaidWithWhatToDo) {

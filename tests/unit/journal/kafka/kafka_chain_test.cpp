@@ -167,11 +167,11 @@ TEST_F(KafkaChainTest, ForeignRecordsAreSkippedButCannotFollowADeletion) {
   EXPECT_EQ(take(claim(1)), claim_holds);
   EXPECT_EQ(take(foreign), passed);
   EXPECT_EQ(take(records(2, 1)), records_hold);
-  EXPECT_THAT(refusal(Offset(9), foreign), HasSubstr("first that is left"));
+  EXPECT_THAT(refusal(Offset(9), foreign), HasSubstr("first one left"));
 }
 
 TEST_F(KafkaChainTest, WhatCannotBeIsRefused) {
-  EXPECT_THAT(refusal(Offset(3), claim(1)), HasSubstr("first that is left"));
+  EXPECT_THAT(refusal(Offset(3), claim(1)), HasSubstr("first one left"));
   EXPECT_THAT(refusal(Offset(3), records(1, 5)), HasSubstr("restore the topic"));
   KafkaHead other = claim(1);
   other.journal = {6};

@@ -52,7 +52,7 @@ TEST_F(KafkaConnectionsTest, ABrokerThatAnswersHasNotFailedAnyMore) {
   EXPECT_THAT(connections_.failure(now_), HasSubstr("Connection refused"));
   connections_.answered("kafka-1:9092/1");
   EXPECT_THAT(connections_.failure(now_), IsEmpty());
-  EXPECT_THAT(connections_.no_answer(now_), HasSubstr("they have answered before; check that they run"));
+  EXPECT_THAT(connections_.no_answer(now_), HasSubstr("they did before; check that they are running"));
 }
 
 // librdkafka says it again after 30 s, if it lasts.

@@ -49,7 +49,7 @@ TEST_F(KafkaLogTest, WhatCountedIsReadByTheNext) {
   one_.append_and_commit(1);
   ASSERT_EQ(one_.failures.size(), 1U);
   EXPECT_EQ(one_.failures.front().reason, LogFailure::newer_claim);
-  EXPECT_THAT(one_.failures.front().message, HasSubstr("another host has it since epoch 5"));
+  EXPECT_THAT(one_.failures.front().message, HasSubstr("another host has owned it since epoch 5"));
   EXPECT_EQ(one_.through, Sequence(3));
 }
 
@@ -321,7 +321,7 @@ TEST_F(KafkaLogTest, ATopicThatHasLostWhatWasReadIsRefused) {
   ASSERT_EQ(one_.refusals.size(), 1U);
   EXPECT_EQ(one_.refusals.front().reason, ClaimRefusal::damaged);
   EXPECT_THAT(one_.refusals.front().message,
-              HasSubstr("its claim is at offset 0 of its topic, which was read up to 5 here"));
+              HasSubstr("its claim is at offset 0 of its topic, which this host has already read up to 5"));
   KafkaSide restarted{kafka_, 3};
   restarted.claim();
   EXPECT_EQ(restarted.claims.size(), 1U);
@@ -410,7 +410,7 @@ TEST_F(KafkaLogTest, AForeignRecordInARecreatedTopicEndsTheEpoch) {
   one_.claim();
   one_.append_and_commit(2);
   kafka_.recreate(0);
-  kafka_.append(0, "something else");
+  kafka_.append(0, "deleted externally");
   one_.append_and_commit(1);
   ASSERT_EQ(one_.failures.size(), 1U);
   EXPECT_EQ(one_.failures.front().reason, LogFailure::damaged);

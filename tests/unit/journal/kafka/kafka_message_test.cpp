@@ -134,19 +134,19 @@ TEST(KafkaMessageTest, WhatIsNotOursIsNamed) {
   EXPECT_THAT(refusal(changed(records, 8, 3)), HasSubstr("another version"));
   const std::string shorter = records.substr(0, 100);  // as the head of version 1
   EXPECT_THAT(refusal(changed(shorter, 8, 1)), HasSubstr("another version"));
-  EXPECT_THAT(refusal(changed(shorter, 8, 2)), HasSubstr("cut short"));
+  EXPECT_THAT(refusal(changed(shorter, 8, 2)), HasSubstr("truncated"));
   EXPECT_THAT(refusal(changed(records, 12, 4)), HasSubstr("kind that this version"));
-  EXPECT_THAT(refusal(changed(records, 12, 2)), HasSubstr("its kind does not have"));
-  EXPECT_THAT(refusal(changed(records, 88, 2)), HasSubstr("not as many records"));
-  EXPECT_THAT(refusal(changed(records, 80, 2)), HasSubstr("not of its epoch"));
-  EXPECT_THAT(refusal(changed(records, kafka_head_bytes, 400)), HasSubstr("cut short"));
-  EXPECT_THAT(refusal(changed(records, 100, 400)), HasSubstr("cut short"));
+  EXPECT_THAT(refusal(changed(records, 12, 2)), HasSubstr("does not match its kind"));
+  EXPECT_THAT(refusal(changed(records, 88, 2)), HasSubstr("wrong record count"));
+  EXPECT_THAT(refusal(changed(records, 80, 2)), HasSubstr("wrong epoch"));
+  EXPECT_THAT(refusal(changed(records, kafka_head_bytes, 400)), HasSubstr("truncated"));
+  EXPECT_THAT(refusal(changed(records, 100, 400)), HasSubstr("truncated"));
   EXPECT_THAT(refusal(changed(records, kafka_head_bytes + 32, 99)), HasSubstr("kind that this version"));
-  EXPECT_THAT(refusal(message_of(claim_head(), {Renew{}})), HasSubstr("its kind does not have"));
+  EXPECT_THAT(refusal(message_of(claim_head(), {Renew{}})), HasSubstr("does not match its kind"));
   std::string end = message_of(records_head(1), {CheckpointEnd{Sequence(1)}});
   end.back() = static_cast<char>(0x80);
   store(end.data() + 4, crc32c(std::string_view(end).substr(8)));
-  EXPECT_THAT(refusal(end), HasSubstr("names no begin"));
+  EXPECT_THAT(refusal(end), HasSubstr("malformed checkpoint_end"));
 }
 
 }  // namespace

@@ -265,7 +265,7 @@ TEST_F(RocksStateStoreTest, ADeletedDirectoryIsMadeAnew) {
   store_.reset();
   std::filesystem::remove_all(directory_);
   EXPECT_EQ(open(), StoreBeginning::made);
-  EXPECT_THAT(message_, HasSubstr("there was none"));
+  EXPECT_THAT(message_, HasSubstr("it did not exist"));
   EXPECT_EQ(through(), 0U);
 }
 
@@ -274,10 +274,10 @@ TEST_F(RocksStateStoreTest, WithoutOneOfItsFilesTheDatabaseIsMadeAnew) {
   write({state("a", 1, "x")}, 5);
   store_.reset();
   std::filesystem::remove(directory_ / "CURRENT");
-  expect_recreated("a part of its files is gone");
+  expect_recreated("some of its files are missing");
   write({state("a", 6, "x")}, 51);
   std::filesystem::remove(settle());
-  expect_recreated("made anew");
+  expect_recreated("creating a new state store");
 }
 
 TEST_F(RocksStateStoreTest, ADatabaseWithAWrongFileIsMadeAnew) {
@@ -285,10 +285,10 @@ TEST_F(RocksStateStoreTest, ADatabaseWithAWrongFileIsMadeAnew) {
   write({state("a", 1, "x")}, 5);
   store_.reset();
   std::ofstream(directory_ / "CURRENT") << "nonsense";
-  expect_recreated("made anew");
+  expect_recreated("creating a new state store");
   write({state("a", 6, "x")}, 51);
   std::filesystem::resize_file(settle(), 10);
-  expect_recreated("made anew");
+  expect_recreated("creating a new state store");
 }
 
 TEST_F(RocksStateStoreTest, ADatabaseThatDoesNotSayWhoseItIsIsMadeAnew) {
@@ -299,7 +299,7 @@ TEST_F(RocksStateStoreTest, ADatabaseThatDoesNotSayWhoseItIsIsMadeAnew) {
   ASSERT_TRUE(rocksdb::DB::Open({}, directory_.string(), &database).ok());
   EXPECT_TRUE(database->Put({}, version_key(), "?").ok());
   delete database;
-  expect_recreated("no version");
+  expect_recreated("format version is unknown");
 }
 
 TEST_F(RocksStateStoreTest, OneThatIsOpenElsewhereIsLeftAlone) {
@@ -439,7 +439,7 @@ TEST_F(RocksStateStoreTest, OneThatIsDamagedMeanwhileSaysSoToTheOwnersOfItsShard
   const auto written = store_->write(stored_shard, {}, mark_at(6));
   ASSERT_FALSE(written);
   EXPECT_EQ(written.error().code, ErrorCode::refused);
-  EXPECT_THAT(bytes_of("a"), HasSubstr("made anew"));
+  EXPECT_THAT(bytes_of("a"), HasSubstr("recreated"));
   EXPECT_FALSE(store_->walk(stored_shard)->next());
   EXPECT_EQ(through(), 0U);
   EXPECT_EQ(bytes_of("a"), "-");

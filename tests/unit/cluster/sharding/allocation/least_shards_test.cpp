@@ -33,7 +33,7 @@ TEST(LeastShardsTest, BetweenEqualMembersTheOneWithFewerOtherShardsWins) {
   EXPECT_THAT(least_shards(view).homes, ElementsAre(1, 2));
   view.shards = {{0}};
   EXPECT_THAT(least_shards(view).homes, ElementsAre(1));
-  EXPECT_EQ(least_shards(view).reasons.at(0), "host had more shards of all types a lane");
+  EXPECT_EQ(least_shards(view).reasons.at(0), "host had more shards of all types per lane");
 }
 
 TEST(LeastShardsTest, ADifferenceOfTheThresholdMovesNothing) {
@@ -54,7 +54,7 @@ TEST(LeastShardsTest, WrongSettingsAreNamed) {
     return threshold_of({"least-shards", {{key, value}}});
   };
   EXPECT_EQ(read("threshold", "3").value(), 3U);
-  EXPECT_THAT(read("limit", "3").error().message, testing::HasSubstr("no setting limit: it has threshold"));
+  EXPECT_THAT(read("limit", "3").error().message, testing::HasSubstr("no setting limit: its only setting is threshold"));
   for (const char* value : {"0", "-1", "1.5", "\"2\"", "4294967296"})
     EXPECT_FALSE(read("threshold", value)) << value;
 }

@@ -153,11 +153,11 @@ TEST_F(AdminRequestsTest, APlanThatSupposesSomethingOrNoLongerHoldsIsNotApplied)
   const Plan grown = get<Plan>(PlanRequest{.type = "cars", .joining = 2, .leaving = {"host-2"}});
   EXPECT_EQ(grown.moves.at(0).to, "new-1");
   EXPECT_EQ(grown.hosts.back().after.shards, 0U);
-  EXPECT_THAT(refusal_of(ApplyRequest{grown.number}), HasSubstr("supposes other members"));
+  EXPECT_THAT(refusal_of(ApplyRequest{grown.number}), HasSubstr("assumes different members"));
   const Plan trial = get<Plan>(PlanRequest{"cars", PlanRequest::Mode::trial, "mine"});
   EXPECT_EQ(get<Plan>(TrialRequest{trial.number, strategy_(trial.view)}).moves.size(), 4U);
   EXPECT_THAT(refusal_of(TrialRequest{trial.number, {{9}}}), HasSubstr("to member 9"));
-  EXPECT_THAT(refusal_of(ApplyRequest{trial.number}), HasSubstr("was made with a file"));
+  EXPECT_THAT(refusal_of(ApplyRequest{trial.number}), HasSubstr("is a dry run of a module file"));
   Plan plan = get<Plan>(PlanRequest{"cars", PlanRequest::Mode::show, "first"});
   get<Explanation>(MoveRequest{"cars", 1, "host-3"});
   EXPECT_THAT(refusal_of(ApplyRequest{plan.number}), HasSubstr("shard 1 has moved"));
@@ -175,8 +175,8 @@ TEST_F(AdminRequestsTest, WhatIsUnknownIsRefusedWithWhatThereIs) {
   };
   EXPECT_THAT(refusal_of(PlanRequest{"bikes"}), HasSubstr("its types: cars, drivers"));
   EXPECT_THAT(refusal_of(plan("best")), HasSubstr("least-shards, with:TYPE, first"));
-  EXPECT_THAT(refusal_of(plan("", {{"limit", "2"}})), HasSubstr("it has threshold"));
-  EXPECT_THAT(refusal_of(plan("with:drivers", {{"limit", "2"}})), HasSubstr("it has none"));
+  EXPECT_THAT(refusal_of(plan("", {{"limit", "2"}})), HasSubstr("its only setting is threshold"));
+  EXPECT_THAT(refusal_of(plan("with:drivers", {{"limit", "2"}})), HasSubstr("it takes no settings"));
   EXPECT_THAT(refusal_of(plan("first", {{"limit", std::string(2'000, '1')}})), HasSubstr("shorten"));
   EXPECT_THAT(refusal_of(MoveRequest{"cars", 6, "host-1"}), HasSubstr("its shards: 0 to 5"));
   EXPECT_THAT(refusal_of(MoveRequest{"cars", 0, "host-4"}), HasSubstr("its hosts: host-1, host-2, host-3"));
@@ -187,7 +187,7 @@ TEST_F(AdminRequestsTest, WhatIsUnknownIsRefusedWithWhatThereIs) {
               HasSubstr("two hosts"));
   EXPECT_TRUE(host(1).table().pins().empty());
   use("drivers", "with:cars");
-  EXPECT_THAT(refusal_of(plan("with:drivers")), HasSubstr("a circle"));
+  EXPECT_THAT(refusal_of(plan("with:drivers")), HasSubstr("a cycle"));
   EXPECT_TRUE(host(1).offer({{cars, cars_spec(6), "", 1},
                              {TypeNumber{8}, {"few", 2, Durability::state, "murmur2"}, "", 1},
                              {TypeNumber{9}, {"other", 6, Durability::state, "crc32"}, "", 1}}));
@@ -232,7 +232,7 @@ TEST_F(AdminRequestsTest, TheNextCoordinatorKeepsStrategyPinsAndRestsAndNamesWho
   host(2).offer_strategies({});
   get<Pins>(PinsRequest{.type = "cars", .pins = {{0, "host-3"}}});
   const std::uint64_t until_ms = get<Explanation>(MoveRequest{"cars", 1, "host-3"}).cooldown_until_ms;
-  EXPECT_THAT(refusal_of(MoveRequest{"cars", 0, "host-2"}), HasSubstr("unpin it first"));
+  EXPECT_THAT(refusal_of(MoveRequest{"cars", 0, "host-2"}), HasSubstr("remove the pin first"));
   EXPECT_THAT(use("cars", "first").notes.back(), HasSubstr("load its module on host-2"));
   EXPECT_EQ(homes_of(cars), "331111");
   kill(1);
@@ -248,7 +248,7 @@ TEST_F(AdminRequestsTest, APauseEndsAlsoWhenTheClockIsSetBack) {
   get<Strategies>(PauseRequest{"", 60'000});
   use("cars", "first");
   set_back_ms_ = 900'000;
-  EXPECT_EQ(get<Explanation>(ExplainRequest{"cars", 1}).waits_for, "moves for balance are paused");
+  EXPECT_EQ(get<Explanation>(ExplainRequest{"cars", 1}).waits_for, "rebalancing is paused");
   EXPECT_EQ(listed_cars().moves_left, 4U);
   run(58'000);
   EXPECT_EQ(homes_of(cars), "123123");
@@ -339,7 +339,7 @@ TEST_F(AdminRequestsTest, APinHoldsAgainstAMoveBeforeItsHostHasReportedAndNotWhi
   tell_members();
   run(3'000);
   get<Pins>(PinsRequest{.type = "cars", .pins = {{0, "host-4"}}});
-  EXPECT_THAT(refusal_of(MoveRequest{"cars", 0, "host-2"}), HasSubstr("pinned at a host that has not said"));
+  EXPECT_THAT(refusal_of(MoveRequest{"cars", 0, "host-2"}), HasSubstr("pinned to a host that has not reported"));
   kill(4);
   EXPECT_EQ(refusal_of(MoveRequest{"cars", 0, "host-2"}), "");
 }
@@ -368,7 +368,7 @@ TEST_F(AdminRequestsTest, OtherMembersAreSupposedForTheLeaderAndNotForItsFollowe
   use("drivers", "with:cars");
   PlanRequest request{"drivers"};
   request.leaving = {"host-3"};
-  EXPECT_THAT(refusal_of(request), HasSubstr("go with those of cars: plan cars"));
+  EXPECT_THAT(refusal_of(request), HasSubstr("are co-located with those of cars: plan cars"));
   request.type = "cars";
   EXPECT_EQ(get<Plan>(request).moves.size(), 2U);
 }
@@ -394,7 +394,7 @@ TEST_F(AdminRequestsTest, EveryRequestGetsAReplyWhenTheLogHangs) {
   log_hangs_ = true;
   const RequestId written = send(PauseRequest{"", 1'000});
   for (int count = 0; count < 63; ++count) send(PauseRequest{"", 1'000});
-  EXPECT_THAT(refusal_of(ListRequest{}), HasSubstr("64 requests wait"));
+  EXPECT_THAT(refusal_of(ListRequest{}), HasSubstr("64 requests are already waiting"));
   host(2).request(RequestId{999}, ListRequest{});
   run(12'000);
   EXPECT_EQ(replies_.size(), 66U);

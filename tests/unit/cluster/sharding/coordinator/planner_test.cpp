@@ -75,7 +75,7 @@ TEST_F(PlannerTest, MovesForBalanceWaitForQuietAndForEachOther) {
   }
   EXPECT_EQ(home_of(39).cause, Cause::balance);
   EXPECT_EQ(home_of(39).decided_at_ms, 77U);
-  EXPECT_EQ(home_of(39).text, "host-1 had more shards a lane");
+  EXPECT_EQ(home_of(39).text, "host-1 had more shards per lane");
 }
 
 TEST_F(PlannerTest, ShardsOfAHostThatLeavesWaitForNeither) {
@@ -119,12 +119,12 @@ TEST_F(PlannerTest, ALogThatNobodyReadsGoesToTheNewestModuleUntilAMemberReadsIt)
   review();
   EXPECT_EQ(home_of(0).owner.member, Uid{1});
   EXPECT_EQ(home_of(0).state_version, 3U);
-  EXPECT_THAT(home_of(0).text, testing::HasSubstr("state version 3, which no member reads"));
+  EXPECT_THAT(home_of(0).text, testing::HasSubstr("state version 3, which no member can read"));
   join_reading(2, 2);
   EXPECT_EQ(home_of(0).owner.member, Uid{2});
   join_reading(3, 3);
   EXPECT_EQ(home_of(0).owner.member, Uid{3});
-  EXPECT_EQ(home_of(0).text, "host-2 may no longer run it");
+  EXPECT_EQ(home_of(0).text, "host-2 is no longer eligible to run it");
 }
 
 TEST_F(PlannerTest, OnlyTheOwnerThatHasAShardOpenLowersItsStateVersion) {
@@ -193,7 +193,7 @@ TEST_F(PlannerTest, AnotherShapeGetsNoHomeUntilNobodyHasTheFirst) {
   EXPECT_EQ(shards_at(1), 4);
   reports_[Uid{1}].offers.clear();
   review();
-  EXPECT_EQ(home_of(0).text, "no member can run type cars: load a module that has it on a member");
+  EXPECT_EQ(home_of(0).text, "no member can run type cars: load a module that provides it on a member");
   EXPECT_EQ(table_.shard_count(), 4U);
   comply(1);
   EXPECT_EQ(shards_at(2), 6);

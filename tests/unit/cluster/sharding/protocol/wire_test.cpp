@@ -88,7 +88,7 @@ TEST(ShardingWireTest, EachKindReadsBackAndIsRefusedWhenCutOff) {
     EXPECT_TRUE(decode(bytes).value() == message);
     for (std::size_t size = 0; size < bytes.size(); ++size) {
       if (bytes.substr(0, size) == without_deployments(message)) continue;
-      EXPECT_THAT(refusal_of(bytes.substr(0, size)), testing::HasSubstr("cut off"));
+      EXPECT_THAT(refusal_of(bytes.substr(0, size)), testing::HasSubstr("truncated"));
     }
   }
 }
@@ -119,13 +119,13 @@ TEST(ShardingWireTest, NamesWhatIsWrong) {
   std::string bytes = encode(TableWanted{});
   EXPECT_THAT(refusal_of(bytes + std::string(message_bytes_max, 0)), testing::HasSubstr("too long"));
   bytes[2] = 6;
-  EXPECT_THAT(refusal_of(bytes), testing::HasSubstr("kind is none"));
+  EXPECT_THAT(refusal_of(bytes), testing::HasSubstr("kind is invalid"));
   bytes[0] = 2;
   EXPECT_THAT(refusal_of(bytes), testing::HasSubstr("version is not 1"));
   EXPECT_THAT(refusal_of(encode(Heartbeat{{1, ~std::uint64_t{0}}, 0})), testing::HasSubstr("too high"));
   Update update = sample_update();
   update.pieces = 2;
-  EXPECT_THAT(refusal_of(encode(update)), testing::HasSubstr("piece is none"));
+  EXPECT_THAT(refusal_of(encode(update)), testing::HasSubstr("piece is invalid"));
   Deployment deployment = sample_deployment();
   deployment.contents.resize(deployment_bytes_max + 1);
   EXPECT_THAT(refusal_of(encode(deployment)), testing::HasSubstr("out of bounds"));
