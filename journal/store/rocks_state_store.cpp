@@ -482,7 +482,6 @@ class RocksStateStore final : public StateStore {
 Result<OpenedStore> open_rocks_state_store(const StoreOptions& options) {
   std::error_code made;
   std::filesystem::create_directories(options.directory, made);
-
   if (made && made != std::errc::no_space_on_device) {
     return error(ErrorCode::failed,
                  "the state store in {} cannot be created: {}: check the directory and its disk",

@@ -153,7 +153,7 @@ class ClusterSources(HostCase):
         topics.produce(self.bootstrap, "front", ONES, PYTHON)
         tables = self.adding(role="back")
         a = self.member("a", {name: table for name, table in tables.items() if name != "sources"})
-        a.wait(lambda: "on a member of role back" in a.get("/readyz?verbose")[1], "a has no home to ask")
+        a.wait(lambda: "on a member with role back" in a.get("/readyz?verbose")[1], "a has no home to ask")
         b = self.member("b", tables, {**PATIENT, "roles": ["back"]})
         self.wait_done([b], len(ONES))
         self.check_sums(a)

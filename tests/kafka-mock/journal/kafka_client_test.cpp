@@ -43,7 +43,7 @@ class KafkaClientTest : public testing::Test {
   kafka::TestCluster cluster_;
 };
 
-TEST_F(KafkaClientTest, WhatIsReportedWithoutAnOffsetIsLookedFor) {
+TEST_F(KafkaClientTest, WhatIsReportedWithoutAnOffsetIsSearched) {
   BrokerSide side(options(), "list", JournalId{1});
   side.claim(0);
   append_one(side);
@@ -57,7 +57,7 @@ TEST_F(KafkaClientTest, WhatIsReportedWithoutAnOffsetIsLookedFor) {
   EXPECT_THAT(side.failures.front().message, HasSubstr("acknowledged but is missing from its topic"));
 }
 
-TEST_F(KafkaClientTest, AClaimThatIsReportedWithoutAnOffsetIsLookedFor) {
+TEST_F(KafkaClientTest, AClaimThatIsReportedWithoutAnOffsetIsSearched) {
   BrokerSide side(options(), "list", JournalId{1});
   answer(RD_KAFKA_RESP_ERR_DUPLICATE_SEQUENCE_NUMBER);
   side.claim(0);

@@ -81,13 +81,13 @@ TEST(KafkaBroker, ATopicIsMadeOnceAndAllAgreeWhichJournalItIs) {
   const auto admin = KafkaAdmin::create(client_options());
   const auto other = admin.value()->prepare({"made", shard_count + 1, 0}, 30s);
   ASSERT_FALSE(other);
-  EXPECT_THAT(other.error().message, HasSubstr("topic journal-made has 4 partitions, and type made has 5"));
+  EXPECT_THAT(other.error().message, HasSubstr("topic journal-made has 4 partitions, but type made has 5"));
   const auto wide = admin.value()->prepare({"wide", 1, 7}, 30s);
   ASSERT_FALSE(wide);
   EXPECT_THAT(wide.error().message, HasSubstr("topic journal-wide cannot be created"));
 }
 
-TEST(KafkaBroker, WhatCountedIsReadByTheNextAndTheFormerOwnerAnswersNothing) {
+TEST(KafkaBroker, WhatWasCommittedIsReadByTheNextAndTheFormerOwnerAnswersNothing) {
   const JournalId journal = prepare("pair").journal;
   BrokerSide one(client_options(), "pair", journal);
   BrokerSide two(client_options(), "pair", journal);
@@ -131,7 +131,8 @@ TEST(KafkaBroker, AJournalSaysWhoseItIs) {
   };
   EXPECT_EQ(ask(commands), "");
   EXPECT_EQ(ask({"c", {"returns"}}), "") << "another host of this service";
-  EXPECT_THAT(ask(payments), HasSubstr("host a, which feeds the type from topics orders, returns; host b"));
+  EXPECT_THAT(ask(payments),
+              HasSubstr("host a, which feeds the type from topics orders, returns, but host b"));
   EXPECT_EQ(ask(payments, OtherTopics::accept), "");
   BrokerSide side(client_options(), "whose", prepare("whose", 1).journal, 4'096, text_of(payments));
   side.claim(0);

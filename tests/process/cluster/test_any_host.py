@@ -84,7 +84,7 @@ class AnyHost(unittest.TestCase):
         self.assertEqual(3, self.b.status()["types"][0]["shards_here"])
         self.assertGreater(self.c.status()["sharding"]["messages_sent_total"], len(IDS))
         self.assertIn("shoal_sharding_homeless_shards 1\n", self.c.get("/metrics")[1])
-        self.assertRegex(self.c.shoal("shard", "list")[1], r"blocking +0 .* homeless .* of role nobody")
+        self.assertRegex(self.c.shoal("shard", "list")[1], r"blocking +0 .* homeless .* with role nobody")
 
     def check_parked(self):
         for one in IDS:
@@ -103,7 +103,11 @@ class AnyHost(unittest.TestCase):
     def check_what_nobody_has(self):
         for host in (self.a, self.c):
             for kind, message, words in (
-                ("nothing", "m", "no member can run type nothing: load a module that provides it on a member"),
+                (
+                    "nothing",
+                    "m",
+                    "no member can run type nothing: load a module that provides it on a member",
+                ),
                 ("account", "m", "no message 'm': load a module that has it on a member"),
                 ("trouble-blocking", "crash", "load a module that provides it on a member with role nobody"),
             ):

@@ -291,7 +291,8 @@ class Refusing(ClusterTest):
         host = self.member("other", other, [f"127.0.0.1:{seed}"], tables=tables).start()
         self.assertEqual(78, host.wait_end())
         self.assertIn(
-            "types.aircraft.shards is '32' on the joining node and '64' in the cluster: use the same value on all hosts",
+            "types.aircraft.shards is '32' on the joining node and '64' in the cluster: "
+            "use the same value on all hosts",
             host.log(),
         )
         self.assertEqual({"first": "Up"}, first.members())

@@ -90,7 +90,7 @@ class Homes(unittest.TestCase):
         self.wait_unready(a, "load a module that provides it on a member with role bank")
         code, problem = a.ask("register", "x", "look")
         self.assertEqual(404, code, problem)
-        self.assertIn("on a member of role bank", problem["detail"])
+        self.assertIn("on a member with role bank", problem["detail"])
         a.wait_shards("account", {"a": 6})
 
     def test_the_others_stay_ready_while_shards_without_a_log_wait_for_a_dead_host(self):

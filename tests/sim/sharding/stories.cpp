@@ -421,7 +421,7 @@ Outcome roles_limit_homes_and_coordinator(std::uint64_t seed, ShardingBug bug) {
   hosts.world().leave(2);
   hosts.world().run_for(8'000);
   hosts.expect(!hosts.world().is_running(2), "the last one of the role leaves");
-  hosts.expect(has_issue(hosts, 1, "on a member of role back"), "the others name the role");
+  hosts.expect(has_issue(hosts, 1, "on a member with role back"), "the others name the role");
   return hosts.outcome();
 }
 

@@ -66,7 +66,7 @@ TEST(MemberTest, StatesOnlyMoveForward) {
   EXPECT_EQ(member.state, MemberState::leaving);
 }
 
-TEST(MemberTest, AHigherRefutationVoidsAccusationsAndReachability) {
+TEST(MemberTest, AHigherRefutationVoidsSuspicionsAndReachability) {
   Member suspected{.profile = profile(), .state = MemberState::up, .up_number = 1, .health = {}};
   suspected.health.observers.insert(Uid{1});
   suspected.health.unreachable_through = 1;

@@ -76,11 +76,11 @@ TEST(ChainTest, TheSameOwnerMayClaimAgainByTheSameDecision) {
   EXPECT_THAT(epochs({sealed(1, 0, {2, 5}, 1, 7), sealed(2, 1, {2, 5}, 1, 7)}), ElementsAre(1, 2));
 }
 
-TEST(ChainTest, BelowADeletedClaimNothingIsLookedFor) {
+TEST(ChainTest, BelowADeletedClaimNothingIsSearched) {
   EXPECT_THAT(epochs({sealed(1, 0, {0, 1}), sealed(3, 2, {0, 3}), sealed(4, 3, {0, 4})}), ElementsAre(3, 4));
 }
 
-TEST(ChainTest, AClaimMadeAnewInThePlaceOfADeletedOneIsAsIfItWereNotThere) {
+TEST(ChainTest, AClaimRecreatedInThePlaceOfADeletedOneIsAsIfItWereNotThere) {
   EXPECT_THAT(epochs({unsealed(2), sealed(3, 2, {0, 3}), sealed(4, 3, {0, 4})}), ElementsAre(3, 4));
 }
 
@@ -92,7 +92,7 @@ TEST(ChainTest, ContradictionsAreNamed) {
               HasSubstr("has an invalid predecessor"));
 }
 
-TEST(ChainTest, AnAppendCountsWhereTheOwnClaimStandsAndTheNextDoesNot) {
+TEST(ChainTest, AnAppendIsCommittedWhereTheOwnClaimStandsAndTheNextDoesNot) {
   EXPECT_TRUE(is_committed({false, true}));
   EXPECT_FALSE(is_committed({true, true}));
   EXPECT_FALSE(is_committed({false, false}));

@@ -145,7 +145,7 @@ TEST(DowningStrategyTest, AMemberThatLeavesWithoutHavingBeenUpWinsNoSplit) {
   EXPECT_EQ(decide(*keep_majority(), split, 0.5).verdict, off);
 }
 
-TEST(DowningStrategyTest, MembersThatAccuseEachOtherGoDownAndTheRestIsDecided) {
+TEST(DowningStrategyTest, MembersThatSuspectEachOtherGoDownAndTheRemainderIsDecided) {
   Split split = split_of("UUUUuuu");
   split[4].observers.insert(Uid{6});
   split[5].observers.insert(Uid{5});

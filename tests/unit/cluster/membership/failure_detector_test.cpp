@@ -83,7 +83,7 @@ TEST_F(FailureDetectorTest, WhoAnswersIsLeftAlone) {
   EXPECT_GT(detector.phi(Uid{2}, now_ms + 60'000), 8);
 }
 
-TEST_F(FailureDetectorTest, ASilentOneIsAskedForThroughOthersThenAccused) {
+TEST_F(FailureDetectorTest, ASilentOneIsAskedForThroughOthersThenSuspected) {
   add_members(5);
   run_for(4'000, {Uid{3}});
   EXPECT_EQ(asked_about, Uid{3});
@@ -92,7 +92,7 @@ TEST_F(FailureDetectorTest, ASilentOneIsAskedForThroughOthersThenAccused) {
   EXPECT_EQ(suspected, std::set<Uid>{Uid{3}});
 }
 
-TEST_F(FailureDetectorTest, OneAccuserIsNotEnoughWhereOthersWatch) {
+TEST_F(FailureDetectorTest, OneObserverIsNotEnoughWhereOthersWatch) {
   add_members(5);
   run_for(60'000, {Uid{3}});
   EXPECT_TRUE(declared.empty());
@@ -101,13 +101,13 @@ TEST_F(FailureDetectorTest, OneAccuserIsNotEnoughWhereOthersWatch) {
   EXPECT_EQ(declared, std::set<Uid>{Uid{3}});
 }
 
-TEST_F(FailureDetectorTest, OneAccuserIsEnoughWhereThereIsNoOther) {
+TEST_F(FailureDetectorTest, OneObserverIsEnoughWhereThereIsNoOther) {
   add_members(2);
   run_for(20'000, {Uid{2}});
   EXPECT_EQ(declared, std::set<Uid>{Uid{2}});
 }
 
-TEST_F(FailureDetectorTest, AClosedConnectionIsProbedAtOnceAndWaitsForTheOtherAccuserOnly) {
+TEST_F(FailureDetectorTest, AClosedConnectionIsProbedAtOnceAndWaitsForTheOtherObserverOnly) {
   add_members(5);
   run_for(2'000, {});
   detector.connection_lost(table, Uid{3}, now_ms, *this);
@@ -186,7 +186,7 @@ TEST_F(FailureDetectorTest, AMemberThatStaysUnreachableIsQuarantined) {
   EXPECT_EQ(quarantined, std::set<Uid>{Uid{2}});
 }
 
-TEST_F(FailureDetectorTest, OneThatIsHeardAtTimesIsNotQuarantined) {
+TEST_F(FailureDetectorTest, OneThatAnswersAtTimesIsNotQuarantined) {
   add_members(3);
   run_for(20'000, {Uid{2}});
   add_observer(Uid{2}, Uid{3});
@@ -205,7 +205,7 @@ TEST_F(FailureDetectorTest, WhoReachesNoMoreThanHalfQuarantinesNobody) {
   EXPECT_TRUE(quarantined.empty());
 }
 
-TEST_F(FailureDetectorTest, WithoutLifeguardNothingMakesItPatient) {
+TEST_F(FailureDetectorTest, WithoutLifeguardNothingExtendsItsTimeouts) {
   DetectorConfig config;
   config.lifeguard = Lifeguard::off;
   detector = FailureDetector(config, Uid{1}, 42);

@@ -82,7 +82,7 @@ TEST_F(MemberEventsTest, CallbacksMayRegisterAndCancel) {
   EXPECT_FALSE(late.empty());
 }
 
-TEST_F(MemberEventsTest, MetricsAreHeardOnceEachTheLastOnesFirst) {
+TEST_F(MemberEventsTest, MetricsAreReceivedOnceEachTheLastOnesFirst) {
   start();
   const auto say = [&](std::uint32_t shards) {
     NodeMetrics metrics;

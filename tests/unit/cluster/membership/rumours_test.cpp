@@ -29,7 +29,7 @@ TEST(RumoursTest, TheLeastToldComesFirstAndEachEnds) {
   EXPECT_TRUE(rumours.empty());
 }
 
-TEST(RumoursTest, MoreNewsOfAMemberIsToldAnew) {
+TEST(RumoursTest, MoreNewsOfAMemberIsToldAgain) {
   Rumours rumours(2);
   rumours.add(Uid{1});
   tell(rumours, 1);

@@ -166,9 +166,10 @@ TEST(WireTest, WhatNoMemberWouldSayIsNamed) {
     changed[at] = value;
     return refusal_of(changed);
   };
-  EXPECT_EQ(with(0, 2),
-            "the sender uses version 2 of the membership protocol, but this host uses version 1: run compatible "
-            "Shoal versions on all hosts");
+  EXPECT_EQ(
+      with(0, 2),
+      "the sender uses version 2 of the membership protocol, but this host uses version 1: run compatible "
+      "Shoal versions on all hosts");
   EXPECT_EQ(with(1, 12), "an invalid membership message: kind is invalid");
   EXPECT_EQ(with(2, 4), "an invalid membership message: flags are unknown");
   const std::size_t first_record = 55 + 2 + 2 * 8 + 2 + 2 * 8 + 2;

@@ -116,7 +116,7 @@ TEST_F(ShardingTest, ADecisionFromTheFarFutureIsDroppedAndNamed) {
   EXPECT_EQ(host_.coordinator(), Uid{1});
 }
 
-TEST_F(ShardingTest, BothShapesOfATypeAreNamed) {
+TEST_F(ShardingTest, BothSpecsOfATypeAreNamed) {
   Update update = next_of(host_.table());
   update.types = {{cars, cars_spec(3)}};
   EXPECT_TRUE(host_.receive(Uid{2}, update, 0));

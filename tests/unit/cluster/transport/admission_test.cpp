@@ -44,7 +44,7 @@ TEST(AdmissionTest, SpeaksFromItsHelloOn) {
   EXPECT_EQ(admission.speaker(caller)->node->name, "a");
 }
 
-TEST(AdmissionTest, OnlyTheLastConnectionOfANodeCounts) {
+TEST(AdmissionTest, OnlyTheLastConnectionOfANodeIsValid) {
   Admission admission(self, "test", nullptr, 10);
   ASSERT_EQ(refusal_of(admission, {"1", ""}, hello_of("a", "h:1", 1)), "");
   ASSERT_EQ(refusal_of(admission, {"2", ""}, hello_of("a", "h:1", 1)), "") << "it connects anew";
@@ -59,7 +59,7 @@ TEST(AdmissionTest, OnlyTheLastConnectionOfANodeCounts) {
   EXPECT_EQ(refusal_of(admission, {"4", ""}, hello_of("a", "h:1", 1)), "");
 }
 
-TEST(AdmissionTest, AsManyReplacedIncarnationsAsItSaysAreKept) {
+TEST(AdmissionTest, AsManyReplacedIncarnationsAsItSaysAreRetained) {
   Admission admission(self, "test", nullptr, 10);
   const std::uint64_t last = Admission::replaced_max + 2;
   for (std::uint64_t uid = 1; uid <= last; ++uid) {
@@ -81,8 +81,9 @@ TEST(AdmissionTest, RefusesWhatCannotBe) {
   Admission admission(self, "test", nullptr, 10);
   Hello other = hello_of("a", "h:1", 1);
   other.cluster_name = "production";
-  EXPECT_NE(refusal_of(admission, {"1", ""}, other).find("cluster 'production', but this node belongs to 'test'"),
-            std::string::npos);
+  EXPECT_NE(
+      refusal_of(admission, {"1", ""}, other).find("cluster 'production', but this node belongs to 'test'"),
+      std::string::npos);
   EXPECT_NE(refusal_of(admission, {"1", ""}, hello_of("self", "h:9", 100)).find("this node itself"),
             std::string::npos);
   EXPECT_NE(refusal_of(admission, {"1", ""}, hello_of("a", "h:0", 1)).find("this node's address"),

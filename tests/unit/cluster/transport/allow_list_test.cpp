@@ -57,7 +57,7 @@ TEST(AllowListTest, AMistakeIsNamedWithItsLine) {
             std::string::npos);
 }
 
-TEST(AllowListTest, ChangesKeepTheRestOfTheFile) {
+TEST(AllowListTest, ChangesKeepTheRemainderOfTheFile) {
   const std::filesystem::path path =
       std::filesystem::temp_directory_path() / ("shoal-allowed-" + std::to_string(::getpid()));
   std::filesystem::remove(path);

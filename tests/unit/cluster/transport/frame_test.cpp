@@ -57,8 +57,10 @@ TEST(FrameTest, TwoFramesJoin) {
 
 TEST(FrameTest, WhatIsNoFrameIsRefusedByName) {
   EXPECT_EQ(frame_refusal(""), "an invalid message frame: kind is truncated");
-  EXPECT_EQ(frame_refusal(std::string("\x02\x00", 2)), "an invalid message frame: kind is not a message frame");
-  EXPECT_EQ(frame_refusal(std::string("\x03\x04\0\0\0\0", 6)), "an invalid message frame: channel is invalid");
+  EXPECT_EQ(frame_refusal(std::string("\x02\x00", 2)),
+            "an invalid message frame: kind is not a message frame");
+  EXPECT_EQ(frame_refusal(std::string("\x03\x04\0\0\0\0", 6)),
+            "an invalid message frame: channel is invalid");
   EXPECT_EQ(frame_refusal("\x03\x02\x01"), "an invalid message frame: number is truncated");
   const std::string header = Batch(Channel::user).frame();
   EXPECT_EQ(frame_refusal(header), "an invalid message frame: length of a message is truncated");

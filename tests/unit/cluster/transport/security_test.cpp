@@ -239,8 +239,9 @@ TEST_F(SecurityTest, WhoSpeaksForAnother) {
   ASSERT_TRUE(told);
   EXPECT_TRUE(std::holds_alternative<Refusal>(decode_greeting(*told).value()));
 
-  EXPECT_NE(c.greet(hello("a", a_->address(), 1)).find("its key belongs to 'c', but it identifies itself as 'a'"),
-            std::string::npos);
+  EXPECT_NE(
+      c.greet(hello("a", a_->address(), 1)).find("its key belongs to 'c', but it identifies itself as 'a'"),
+      std::string::npos);
   EXPECT_NE(c.greet(hello("c", a_->address(), 3)).find("is the address of 'a'"), std::string::npos);
   EXPECT_NE(c.greet(hello("c", b_->address(), 3)).find("which is this node's address"), std::string::npos);
   EXPECT_NE(c.greet(hello("c", "127.0.0.1:1", 2)).find("is this node itself"), std::string::npos);
@@ -336,8 +337,8 @@ TEST(ClusterNameTest, ANodeOfAnotherClusterIsNamedOnBothSides) {
   TestNode b(options);
   ASSERT_TRUE(a.send(b, "evil"));
   ASSERT_TRUE(b.wait_for_warning("'a' at " + a.address() + " is refused: it belongs to cluster 'test'"));
-  ASSERT_TRUE(
-      a.wait_for_warning(b.address() + " refuses this node: it belongs to cluster 'test', but this node belongs to 'other'"));
+  ASSERT_TRUE(a.wait_for_warning(
+      b.address() + " refuses this node: it belongs to cluster 'test', but this node belongs to 'other'"));
   EXPECT_TRUE(b.letters_.empty());
 }
 

@@ -97,7 +97,7 @@ TEST(SessionTest, WhoTakesNothingHoldsItsSenderAndNobodyElse) {
   EXPECT_TRUE(slow.transport().links().empty()) << "acknowledgements need no connection of their own";
 }
 
-TEST(SessionTest, ALostAcknowledgementLeaksNoRoom) {
+TEST(SessionTest, ALostAcknowledgementLeaksNoCapacity) {
   TestNode a(narrow("a", 1));
   TestNode b(narrow("b", 2));
   Relay relay(b.address());
@@ -111,7 +111,7 @@ TEST(SessionTest, ALostAcknowledgementLeaksNoRoom) {
   EXPECT_EQ(b.transport().counters().messages_in[2], 1);
 }
 
-TEST(SessionTest, WhatWasKeptForAFormerIncarnationIsReportedAndNotDelivered) {
+TEST(SessionTest, WhatWasRetainedForAFormerIncarnationIsReportedAndNotDelivered) {
   TestNode a(narrow("a", 1));
   const ReservedPort port;
   Options options = narrow("b", 2);
@@ -184,7 +184,7 @@ TEST(SessionTest, StoppingReportsAllThatWasNotTaken) {
   EXPECT_EQ(a.dropped(Drop::forgotten), messages);
 }
 
-TEST(SessionTest, AConnectionIsNotIdleWhileFramesAreKept) {
+TEST(SessionTest, AConnectionIsNotIdleWhileFramesAreRetained) {
   Options options = narrow("a", 1);
   options.limits.idle_close_ms = 0;
   TestNode a(options);
@@ -197,7 +197,7 @@ TEST(SessionTest, AConnectionIsNotIdleWhileFramesAreKept) {
   }
 }
 
-TEST(SessionTest, WrongNumbersAreDroppedCountedAndNamed) {
+TEST(SessionTest, WrongNumbersAreDroppedTalliedAndNamed) {
   TestNode b(narrow("b", 2));
   RawPeer odd(b.address());
   ASSERT_EQ(odd.greet({"test", {"odd", "127.0.0.1:1", Uid{1}}}), "welcome");
@@ -215,7 +215,7 @@ TEST(SessionTest, WrongNumbersAreDroppedCountedAndNamed) {
   EXPECT_TRUE(b.wait_for_warning("'odd' at 127.0.0.1:1 sent a frame out of sequence"));
 }
 
-TEST(SessionTest, WhoIgnoresTheBoundGetsNoMoreRoomAsAnotherIncarnation) {
+TEST(SessionTest, WhoIgnoresTheBoundGetsNoMoreCapacityAsAnotherIncarnation) {
   TestNode b(narrow("b", 2));
   b.is_taking_ = false;
   for (std::uint64_t round = 1; round <= 3; ++round) {
@@ -225,7 +225,8 @@ TEST(SessionTest, WhoIgnoresTheBoundGetsNoMoreRoomAsAnotherIncarnation) {
     ASSERT_TRUE(b.wait([&] { return b.dropped(Drop::inbox_full) == round; }));
   }
   EXPECT_EQ(b.transport().counters().messages_in[2], 2);
-  EXPECT_TRUE(b.wait_for_warning("'greedy' at 127.0.0.1:1 sent more than the receive limit of the user channel"));
+  EXPECT_TRUE(
+      b.wait_for_warning("'greedy' at 127.0.0.1:1 sent more than the receive limit of the user channel"));
 }
 
 TEST(SessionTest, OnlySessionsThatNobodyNeedsAreForgotten) {

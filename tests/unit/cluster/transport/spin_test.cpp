@@ -26,7 +26,7 @@ TEST(SpinTest, ZeroTurnsItOff) {
   EXPECT_FALSE(spins_after_two(spin, 10'000));
 }
 
-TEST(SpinTest, RestsWhenAnotherThreadHasKeptTheCore) {
+TEST(SpinTest, BacksOffWhenAnotherThreadHasHeldTheCore) {
   Spin spin(5'000);
   ASSERT_TRUE(spins_after_two(spin, 10'000));
   spin.yielded(10'000, 10'050);
@@ -37,7 +37,7 @@ TEST(SpinTest, RestsWhenAnotherThreadHasKeptTheCore) {
   EXPECT_TRUE(spins_after_two(spin, 14'000 + Spin::backoff_us_min));
 }
 
-TEST(SpinTest, RestsLongerWhileTheCoreIsNeverFree) {
+TEST(SpinTest, BacksOffLongerWhileTheCoreIsNeverFree) {
   Spin spin(100);
   std::int64_t now_us = 1'000'000;
   const auto backoff_after_long_yield = [&] {

@@ -205,7 +205,7 @@ TEST(StrangeListenerTest, AProcessWithoutDescriptorsSaysSoAndGoesOn) {
   EXPECT_TRUE(c.wait_for_text("waits"));
 }
 
-TEST(StrangeListenerTest, WhatIsForgottenIsCountedToTheLast) {
+TEST(StrangeListenerTest, WhatIsForgottenIsReportedToTheLast) {
   constexpr std::uint64_t rounds = 300;
   constexpr std::uint64_t messages = 5;
   TestNode a(node_options("a", 1));

@@ -57,7 +57,7 @@ TEST(TransportTest, WhatArrivesSaysWhoSentIt) {
   EXPECT_NE(other.error().message.find("78"), std::string::npos);
 }
 
-TEST(TransportTest, WhoSendsAnythingIsHeard) {
+TEST(TransportTest, WhoSendsAnythingIsAlive) {
   for (const Channel channel : all_channels) {
     TestNode a(node_options("a", 77));
     TestNode b(node_options("b", 2));
@@ -246,7 +246,7 @@ TEST(TransportTest, MembershipThatIsNotTakenIsDroppedAtItsBound) {
   EXPECT_LE(b.count(text) * text.size(), 100'000);
 }
 
-TEST(TransportTest, AForgottenNodeIsHeardAfterItsNextHello) {
+TEST(TransportTest, AForgottenNodeIsAcceptedAfterItsNextHello) {
   TestNode a(node_options("a", 1));
   TestNode b(node_options("b", 2));
   ASSERT_TRUE(a.send(b, "before"));

@@ -150,7 +150,7 @@ TEST_F(DataFileTest, WhatWasWrittenBesideTheLastSyncTakesOnlyItsHead) {
 }
 
 // The claim appends again what its predecessor may not have synced, and gets half of it onto the disk.
-TEST_F(DataFileTest, AClaimThatFindsNoRoomSpoilsNothingThatWasWrittenAhead) {
+TEST_F(DataFileTest, AClaimThatFindsNoSpaceSpoilsNothingThatWasWrittenAhead) {
   Owner& first = owner(1);
   claim_and_read(first);
   Owner& other = owner(2);
@@ -173,7 +173,7 @@ TEST_F(DataFileTest, AClaimThatFindsNoRoomSpoilsNothingThatWasWrittenAhead) {
   EXPECT_EQ(second.texts(0), first.texts(0));
 }
 
-TEST_F(DataFileTest, WhatIsNotKeptIsDeleted) {
+TEST_F(DataFileTest, WhatIsNotRetainedIsDeleted) {
   Owner& first = owner(1);
   own_both(first);
   fill_segments(first, 7);
@@ -199,7 +199,7 @@ TEST_F(DataFileTest, SparesGoWithTheirWriter) {
   EXPECT_EQ(third.texts(0), first.texts(0));
 }
 
-TEST_F(DataFileTest, WhatIsWrittenInTwoCommitsNeedsRoomForBothHeads) {
+TEST_F(DataFileTest, WhatIsWrittenInTwoCommitsNeedsSpaceForBothHeads) {
   const std::unique_ptr<Storage> storage = disk_.process(1);
   ASSERT_TRUE(storage->make_directory(data_directory));
   DataFileOptions options;
@@ -289,7 +289,7 @@ TEST_F(DataFileTest, ADiskThatFailsWhileASpareIsTakenEndsTheLog) {
 }
 
 // Whichever call of the reader it is before which the owner goes on.
-TEST_F(DataFileTest, AReaderOfASegmentThatIsUsedAgainBeginsAnew) {
+TEST_F(DataFileTest, AReaderOfASegmentThatIsUsedAgainStartsAgain) {
   int refused = 0;
   int calls_max = 1'000;
   for (int stop = 0; stop < calls_max; ++stop) {

@@ -231,7 +231,7 @@ TEST_F(FileLaneLogTest, AClaimWaitsForOneCommitAtMost) {
   EXPECT_THAT(settle(), ElementsAre("claimed 2", "counted 0", "claimed 3", "counted 0", "counted 0"));
 }
 
-TEST_F(FileLaneLogTest, ClaimsGoOnWhileACommitWaitsForRoom) {
+TEST_F(FileLaneLogTest, ClaimsGoOnWhileACommitWaitsForSpace) {
   open(1);
   recorder_.records_claims = true;
   disk_.set_hook([](const DiskCall& call) {
@@ -324,7 +324,7 @@ TEST_F(FileLaneLogTest, AScanThatFailsIsNotBegunAgainWithoutEnd) {
 }
 
 // It appends again what its predecessor may not have synced, for which there is no room in the first segment.
-TEST_F(FileLaneLogTest, AClaimTakesTheSegmentThatWasOrderedForTheNextCommit) {
+TEST_F(FileLaneLogTest, AClaimTakesTheSegmentThatWasRequestedForTheNextCommit) {
   sim::Owner& before = owner(2);
   before.claim(2);
   for (int i = 0; i < 2; ++i) before.append(2, std::string(3'000, 'x'));
@@ -355,7 +355,7 @@ TEST_F(FileLaneLogTest, AClaimTakesTheSegmentThatWasOrderedForTheNextCommit) {
   EXPECT_EQ(texts.value().size(), appended);
 }
 
-TEST_F(FileLaneLogTest, NoMarkIsWrittenWhileACommitWaitsForRoom) {
+TEST_F(FileLaneLogTest, NoMarkIsWrittenWhileACommitWaitsForSpace) {
   open(1);
   append(0);
   bool is_full = false;
@@ -374,7 +374,7 @@ TEST_F(FileLaneLogTest, NoMarkIsWrittenWhileACommitWaitsForRoom) {
   EXPECT_THAT(settle(), ElementsAre("room", "counted 0"));
 }
 
-TEST_F(FileLaneLogTest, AMarkForWhichThereIsNoRoomBreaksNothing) {
+TEST_F(FileLaneLogTest, AMarkForWhichThereIsNoSpaceBreaksNothing) {
   open(1);
   append(0);
   int writes = 0;

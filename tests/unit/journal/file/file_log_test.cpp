@@ -75,7 +75,7 @@ TEST_F(FileLogTest, AnEmptyShardIsClaimedAndHoldsNothing) {
   EXPECT_EQ(first.read(0).value(), Texts());
 }
 
-TEST_F(FileLogTest, TheNextOwnerReadsWhatCounted) {
+TEST_F(FileLogTest, TheNextOwnerReadsWhatWasCommitted) {
   Owner& first = owner(1);
   claim_and_read(first);
   first.append(0, "a");
@@ -121,7 +121,7 @@ TEST_F(FileLogTest, AClaimKeepsItsOwnersLeaseApartFromEarlierOnes) {
   EXPECT_EQ(leases_written(4, 700), std::pair(700U, 9'000U));
 }
 
-TEST_F(FileLogTest, AnOwnerThatWasOvertakenCountsNothingMore) {
+TEST_F(FileLogTest, AnOwnerThatWasOvertakenCommitsNothingMore) {
   Owner& first = owner(1);
   claim_and_read(first);
   Owner& second = owner(2);
@@ -213,7 +213,7 @@ TEST_F(FileLogTest, MoreThanASegmentHoldsIsWrittenInPieces) {
   EXPECT_EQ(claim_and_read(owner(2)).size(), 1'000U);
 }
 
-TEST_F(FileLogTest, ACheckpointThatCountsDeletesWhatIsBelow) {
+TEST_F(FileLogTest, ACheckpointThatIsCommittedDeletesWhatIsBelow) {
   Owner& first = owner(1);
   claim_and_read(first);
   for (int i = 0; i < 300; ++i) {
@@ -361,7 +361,7 @@ TEST_F(FileLogTest, AnOwnerReadsWhatItAppended) {
   EXPECT_EQ(second.read(0).value(), (Texts{{1, "a"}, {2, "b"}, {3, "c"}, {7, "d"}}));
 }
 
-TEST_F(FileLogTest, AReadEndsWhereItIsToWhateverCountsLater) {
+TEST_F(FileLogTest, AReadEndsWhereItIsToWhateverIsCommittedLater) {
   Owner& first = owner(1);
   claim_and_read(first);
   for (int i = 0; i < 300; ++i) {

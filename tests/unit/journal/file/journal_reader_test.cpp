@@ -125,7 +125,7 @@ TEST_F(JournalReaderTest, ReadsWhatTheNextOwnerWouldOverAllEpochs) {
   EXPECT_EQ(three.read(0).value().size(), 4U);
 }
 
-TEST_F(JournalReaderTest, SaysWhatTakesRoomAndWhoWrites) {
+TEST_F(JournalReaderTest, SaysWhatTakesSpaceAndWhoWrites) {
   Owner& one = owner(1);
   own(one, 0);
   for (int i = 0; i < 20; ++i) append(one, 0, std::string(1'000, 'x'));

@@ -149,7 +149,7 @@ class LogThreadTest : public testing::Test {
   std::unique_ptr<PosixStorage> storage_;
 };
 
-TEST_F(LogThreadTest, WhatCountedIsReadByTheNext) {
+TEST_F(LogThreadTest, WhatWasCommittedIsReadByTheNext) {
   constexpr std::uint64_t records = 2'000;
   {
     Side first(*storage_, 64 * 1024);
@@ -393,7 +393,7 @@ class FaultyDiskTest : public testing::Test {
   std::unique_ptr<Storage> storage_;
 };
 
-TEST_F(FaultyDiskTest, AFullDiskHoldsAppendsUntilThereIsRoom) {
+TEST_F(FaultyDiskTest, AFullDiskHoldsAppendsUntilThereIsSpace) {
   Side side(*storage_, 8 * 1024);
   const LogShard shard = side.claim(0);
   fault_ = sim::Fault::disk_full;

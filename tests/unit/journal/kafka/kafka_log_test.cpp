@@ -30,7 +30,7 @@ class KafkaLogTest : public testing::Test {
   KafkaSide two_{kafka_, 2};
 };
 
-TEST_F(KafkaLogTest, WhatCountedIsReadByTheNext) {
+TEST_F(KafkaLogTest, WhatWasCommittedIsReadByTheNext) {
   one_.claim();
   ASSERT_EQ(one_.claims.size(), 1U);
   EXPECT_EQ(one_.claims.front().earlier_lease_ms, 0U);
@@ -140,7 +140,7 @@ TEST_F(KafkaLogTest, OfTwoClaimsAtOnceTheFirstOffsetWins) {
   EXPECT_EQ(one_.refusals.front().standing, two_.claims.front().decision);
 }
 
-TEST_F(KafkaLogTest, AnAcknowledgementWithoutAnOffsetCountsOnceItIsRead) {
+TEST_F(KafkaLogTest, AnAcknowledgementWithoutAnOffsetIsCommittedOnceItIsRead) {
   one_.log->claim({"list", ShardId(0), std::nullopt});
   one_.poll();
   EXPECT_TRUE(one_.client->land(0, Landing::acknowledged_without_offset));
@@ -243,7 +243,7 @@ TEST_F(KafkaLogTest, AReadWaitsForWhatWasCommittedBeforeIt) {
   EXPECT_THAT(one_.ends, ElementsAre(1));
 }
 
-TEST_F(KafkaLogTest, ACheckpointThatCountsDeletesOnceNoReadNeedsWhatIsBelow) {
+TEST_F(KafkaLogTest, ACheckpointThatIsCommittedDeletesOnceNoReadNeedsWhatIsBelow) {
   one_.claim();
   one_.append_and_commit(6);
   one_.gives_back = false;
@@ -370,7 +370,7 @@ TEST_F(KafkaLogTest, RecordsKeepTheirOwnersLeaseApartFromEarlierOnes) {
   EXPECT_EQ(head.earlier_lease_ms, 9'000U);
 }
 
-TEST_F(KafkaLogTest, ThereIsNoRoomWhileTooMuchWaitsOrKafkaTakesNothing) {
+TEST_F(KafkaLogTest, ThereIsNoCapacityWhileTooMuchWaitsOrKafkaTakesNothing) {
   one_.claim();
   for (int i = 0; i < 7; ++i) {
     EXPECT_TRUE(one_.log->has_capacity());

@@ -7,7 +7,7 @@
 namespace shoal::journal {
 namespace {
 
-TEST(OffsetRuleTest, OnlyTheOffsetThatFollowsCountsUnseen) {
+TEST(OffsetRuleTest, OnlyTheOffsetThatFollowsIsCommittedUnseen) {
   for (std::int64_t previous = 0; previous < 20; ++previous) {
     EXPECT_EQ(judge(Offset(previous), std::nullopt), OffsetVerdict::read_back);
     for (std::int64_t offset = -1; offset < 25; ++offset) {
@@ -18,7 +18,7 @@ TEST(OffsetRuleTest, OnlyTheOffsetThatFollowsCountsUnseen) {
   }
 }
 
-TEST(OffsetRuleTest, WhatALookHasSeenDecides) {
+TEST(OffsetRuleTest, TheReadBackDecides) {
   for (const bool is_overtaken : {false, true}) {
     for (const bool is_found : {false, true}) {
       for (const bool is_at_end : {false, true}) {

@@ -252,14 +252,14 @@ TEST_F(RocksStateStoreTest, AFlippedByteInAFileIsRefusedUntilTheShardIsDropped) 
   EXPECT_EQ(bytes_of("e150"), "new");
 }
 
-TEST_F(RocksStateStoreTest, WhereTheFlippedByteHidesWhoseItIsItIsMadeAnew) {
+TEST_F(RocksStateStoreTest, WhereTheFlippedByteHidesWhoseItIsItIsRecreated) {
   open();
   write({state("a", 1, "x")}, 5);
   flip(settle(), 20);
   expect_recreated("orruption");
 }
 
-TEST_F(RocksStateStoreTest, ADeletedDirectoryIsMadeAnew) {
+TEST_F(RocksStateStoreTest, ADeletedDirectoryIsRecreated) {
   open();
   write({state("a", 1, "x")}, 5);
   store_.reset();
@@ -269,7 +269,7 @@ TEST_F(RocksStateStoreTest, ADeletedDirectoryIsMadeAnew) {
   EXPECT_EQ(through(), 0U);
 }
 
-TEST_F(RocksStateStoreTest, WithoutOneOfItsFilesTheDatabaseIsMadeAnew) {
+TEST_F(RocksStateStoreTest, WithoutOneOfItsFilesTheDatabaseIsRecreated) {
   open();
   write({state("a", 1, "x")}, 5);
   store_.reset();
@@ -280,7 +280,7 @@ TEST_F(RocksStateStoreTest, WithoutOneOfItsFilesTheDatabaseIsMadeAnew) {
   expect_recreated("creating a new state store");
 }
 
-TEST_F(RocksStateStoreTest, ADatabaseWithAWrongFileIsMadeAnew) {
+TEST_F(RocksStateStoreTest, ADatabaseWithAWrongFileIsRecreated) {
   open();
   write({state("a", 1, "x")}, 5);
   store_.reset();
@@ -291,7 +291,7 @@ TEST_F(RocksStateStoreTest, ADatabaseWithAWrongFileIsMadeAnew) {
   expect_recreated("creating a new state store");
 }
 
-TEST_F(RocksStateStoreTest, ADatabaseThatDoesNotSayWhoseItIsIsMadeAnew) {
+TEST_F(RocksStateStoreTest, ADatabaseThatDoesNotSayWhoseItIsIsRecreated) {
   open();
   write({state("a", 1, "x")}, 5);
   store_.reset();

@@ -54,7 +54,8 @@ TEST(LeastShardsTest, WrongSettingsAreNamed) {
     return threshold_of({"least-shards", {{key, value}}});
   };
   EXPECT_EQ(read("threshold", "3").value(), 3U);
-  EXPECT_THAT(read("limit", "3").error().message, testing::HasSubstr("no setting limit: its only setting is threshold"));
+  EXPECT_THAT(read("limit", "3").error().message,
+              testing::HasSubstr("no setting limit: its only setting is threshold"));
   for (const char* value : {"0", "-1", "1.5", "\"2\"", "4294967296"})
     EXPECT_FALSE(read("threshold", value)) << value;
 }

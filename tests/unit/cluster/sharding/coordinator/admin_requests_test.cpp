@@ -228,7 +228,7 @@ TEST_F(AdminRequestsTest, TheShardsOfADeadHostWait50msForAStrategy) {
   EXPECT_THAT(get<Explanation>(ExplainRequest{"cars", 2}).reason, HasSubstr("since strategy first was late"));
 }
 
-TEST_F(AdminRequestsTest, TheNextCoordinatorKeepsStrategyPinsAndRestsAndNamesWhoLacksTheModule) {
+TEST_F(AdminRequestsTest, TheNextCoordinatorKeepsStrategyPinsAndCooldownsAndNamesWhoLacksTheModule) {
   host(2).offer_strategies({});
   get<Pins>(PinsRequest{.type = "cars", .pins = {{0, "host-3"}}});
   const std::uint64_t until_ms = get<Explanation>(MoveRequest{"cars", 1, "host-3"}).cooldown_until_ms;
@@ -256,7 +256,7 @@ TEST_F(AdminRequestsTest, APauseEndsAlsoWhenTheClockIsSetBack) {
   EXPECT_EQ(homes_of(cars), "111111");
 }
 
-TEST_F(AdminRequestsTest, AFollowerGoesWithItsLeaderAlsoInAPause) {
+TEST_F(AdminRequestsTest, AColocatedTypeGoesWithItsAnchorAlsoInAPause) {
   use("drivers", "with:cars");
   get<Strategies>(PauseRequest{"", 60'000});
   get<Explanation>(MoveRequest{"cars", 0, "host-2"});
@@ -339,12 +339,13 @@ TEST_F(AdminRequestsTest, APinHoldsAgainstAMoveBeforeItsHostHasReportedAndNotWhi
   tell_members();
   run(3'000);
   get<Pins>(PinsRequest{.type = "cars", .pins = {{0, "host-4"}}});
-  EXPECT_THAT(refusal_of(MoveRequest{"cars", 0, "host-2"}), HasSubstr("pinned to a host that has not reported"));
+  EXPECT_THAT(refusal_of(MoveRequest{"cars", 0, "host-2"}),
+              HasSubstr("pinned to a host that has not reported"));
   kill(4);
   EXPECT_EQ(refusal_of(MoveRequest{"cars", 0, "host-2"}), "");
 }
 
-TEST_F(AdminRequestsTest, AFollowerThatWasMovedByHandGoesBackAfterItsRest) {
+TEST_F(AdminRequestsTest, AColocatedTypeThatWasMovedByHandGoesBackAfterItsCooldown) {
   const Plan plan = get<Plan>(PlanRequest{"drivers", PlanRequest::Mode::show, "with:cars"});
   get<Explanation>(MoveRequest{"cars", 0, "host-2"});
   EXPECT_THAT(refusal_of(ApplyRequest{plan.number}), HasSubstr("shards of the other type have moved"));
@@ -364,7 +365,7 @@ TEST_F(AdminRequestsTest, APlanToFollowLeavesAShardThatWasMovedByHand) {
   EXPECT_EQ(refusal_of(ApplyRequest{plan.number}), "");
 }
 
-TEST_F(AdminRequestsTest, OtherMembersAreSupposedForTheLeaderAndNotForItsFollower) {
+TEST_F(AdminRequestsTest, OtherMembersAreSupposedForTheAnchorAndNotForItsColocatedType) {
   use("drivers", "with:cars");
   PlanRequest request{"drivers"};
   request.leaving = {"host-3"};

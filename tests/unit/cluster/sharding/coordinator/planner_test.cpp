@@ -186,7 +186,7 @@ TEST_F(PlannerTest, AReportFromBeforeTheDecisionReleasesNothing) {
   EXPECT_FALSE(home_of(0).former.exists());
 }
 
-TEST_F(PlannerTest, AnotherShapeGetsNoHomeUntilNobodyHasTheFirst) {
+TEST_F(PlannerTest, AnotherSpecGetsNoHomeUntilNobodyHasTheFirst) {
   join(1, cars_spec(4));
   join(2, cars_spec(6));
   review();
@@ -199,7 +199,7 @@ TEST_F(PlannerTest, AnotherShapeGetsNoHomeUntilNobodyHasTheFirst) {
   EXPECT_EQ(shards_at(2), 6);
 }
 
-TEST_F(PlannerTest, ADurableTypeOfTheConfigurationLeavesOnlyForAnotherShape) {
+TEST_F(PlannerTest, ADurableTypeOfTheConfigurationLeavesOnlyForAnotherSpec) {
   config_.durable_types = {"cars"};
   join(1, cars_spec(4));
   review();
