@@ -32,7 +32,7 @@ AgreedSpec agreed_spec(const config::Config& config, const ViewOfSharding& shard
 
 std::string module_advice(const config::Config& config, const std::string& type) {
   const std::string& role = settings_of(config, type).role;
-  return "load a module that has it on a member" + (role.empty() ? "" : " of role " + role);
+  return "load a module that provides it on a member" + (role.empty() ? "" : " with role " + role);
 }
 
 std::string nobody_can_run(const config::Config& config, const std::string& type) {

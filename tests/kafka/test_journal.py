@@ -293,7 +293,7 @@ class Topics(OnBroker, unittest.TestCase):
         hosts[0].start_ready()
         self.assertEqual(1, self.add(hosts[0]))
         hosts[1].start()
-        hosts[1].wait(lambda: self.says(hosts[1], "belongs to host of-orders, which"), "/readyz names the first")
+        hosts[1].wait(lambda: self.says(hosts[1], "belongs to host of-orders, which"), "/readyz names it")
         for words in ("host of-payments feeds it from", "another journal.kafka_topic_prefix"):
             hosts[1].wait(lambda: self.says(hosts[1], words), f"/readyz says {words}")
         self.assertEqual(2, self.add(hosts[0]), "it goes on")
@@ -301,7 +301,7 @@ class Topics(OnBroker, unittest.TestCase):
         renamed = self.make_fed("payments", renamed_topics="accept").start_ready()
         self.assertEqual(3, self.add(renamed), "with the states of the first")
         self.assertNotEqual(200, hosts[0].ask("register", "a", "add", {"by": 1})[0])
-        hosts[0].wait(lambda: "host of-payments has owned it since" in hosts[0].log(1000), "it says who has them")
+        hosts[0].wait(lambda: "host of-payments has owned it since" in hosts[0].log(1000), "it is logged")
 
     def make_fed(self, name, **policy):
         source = {"name": "ones", "topics": [self.prefix + name], "type": "register", "message": "add"}

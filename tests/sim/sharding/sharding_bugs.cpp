@@ -23,7 +23,7 @@ const char* name_of(ShardingBug bug) {
       "margin_left_out",
       "never_by_force",
       "refusal_not_reported",
-      "gap_not_mended",
+      "gap_not_repaired",
       "reports_not_repeated",
       "reports_without_shards",
       "state_version_overstated",
@@ -83,7 +83,7 @@ bool Spoiler::spoil_sent(sharding::Message& message) {
       for (sharding::Offer& offer : report->offers) offer.state_version = 100;
     }
   }
-  return bug_ != ShardingBug::gap_not_mended || !std::holds_alternative<sharding::TableWanted>(message);
+  return bug_ != ShardingBug::gap_not_repaired || !std::holds_alternative<sharding::TableWanted>(message);
 }
 
 void Spoiler::spoil_received(sharding::Message& message, const sharding::HomeTable& table) {

@@ -26,7 +26,7 @@ enum class ShardingBug : std::uint8_t {
   margin_left_out,                // takes a removed member for gone at once
   never_by_force,                 // waits for a former owner without end
   refusal_not_reported,           // takes a refused claim for any failure
-  gap_not_mended,                 // never asks for the whole table
+  gap_not_repaired,               // never asks for the whole table
   reports_not_repeated,           // takes each heartbeat for the answer to its last report
   reports_without_shards,         // reports that it has nothing
   state_version_overstated,       // offers to read any state version

@@ -218,9 +218,9 @@ TEST_F(PlannerTest, ADurableTypeOfTheConfigurationLeavesOnlyForAnotherSpec) {
 }
 
 // Host 1 has closed the shard for host 2, which then leaves it to host 3.
-class PassedOnTest : public PlannerTest {
+class HandoverChainTest : public PlannerTest {
  protected:
-  PassedOnTest() {
+  HandoverChainTest() {
     join(1, cars_spec(1, Durability::none));
     review();
     comply(1);
@@ -240,18 +240,18 @@ class PassedOnTest : public PlannerTest {
   }
 };
 
-TEST_F(PassedOnTest, AHandoverOutlastsAnOwnerThatNeverOpened) {
+TEST_F(HandoverChainTest, AHandoverOutlastsAnOwnerThatNeverOpened) {
   comply(2);
   EXPECT_FALSE(home_of(0).former.exists());
   EXPECT_EQ(home_of(0).handover, "of 1");
 }
 
-TEST_F(PassedOnTest, AHandoverEndsWithAnOwnerThatHasOpened) {
+TEST_F(HandoverChainTest, AHandoverEndsWithAnOwnerThatHasOpened) {
   close(2, "");
   EXPECT_EQ(home_of(0).handover, "");
 }
 
-TEST_F(PassedOnTest, AHandoverEndsWithAnOwnerThatMayHaveOpened) {
+TEST_F(HandoverChainTest, AHandoverEndsWithAnOwnerThatMayHaveOpened) {
   members_.set(4, cluster::MemberState::joining, "host-2");
   set_state(2, cluster::MemberState::removed);
   reports_.erase(Uid{2});
@@ -260,7 +260,7 @@ TEST_F(PassedOnTest, AHandoverEndsWithAnOwnerThatMayHaveOpened) {
   EXPECT_EQ(home_of(0).handover, "");
 }
 
-TEST_F(PassedOnTest, AHandoverOutlastsThatOfAnEarlierStay) {
+TEST_F(HandoverChainTest, AHandoverOutlastsThatOfAnEarlierStay) {
   reports_[Uid{2}].version = table_.version();
   reports_[Uid{2}].shards = {{car_shard(0), {1, 1}, Phase::closed, 1, {}, "old"}};
   review();
