@@ -15,7 +15,7 @@ constexpr unsigned unanswered_heartbeats_max = 2;
 constexpr std::size_t greetings_bytes_max = 4 * 1024 * 1024;
 
 std::string how_to_allow(const PublicKey& key, const std::string& name, const std::string& address) {
-  return fmt::format("shoal key allow {} {} {}", to_hex(key), name, address);
+  return fmt::format("shoal key allow LIST {} {} --address {}", name, to_hex(key), address);
 }
 
 Drop drop_of(Outcome outcome) {
@@ -124,7 +124,7 @@ Result<void> Peer::connect(std::int64_t now_ms) {
         shared_.allow_list.keys_for(link_->address(), shared_.directory.name_at(link_->address()));
     if (keys.empty()) {
       return error(ErrorCode::not_found,
-                   "the allow list {0} has no key for {1}: shoal key allow KEY NAME {1}",
+                   "the allow list {0} has no key for {1}: shoal key allow {0} NAME KEY --address {1}",
                    options.security->allow_list.string(), link_->address());
     }
     // While a node changes its key, it has one of several.

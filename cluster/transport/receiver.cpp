@@ -127,11 +127,10 @@ void Receiver::answer_questions(std::int64_t now_ms) {
     }
     tally_.event(Tally::Event::key_refused);
     answer(*authenticator_, question, "");
-    warnings_.tell(
-        fmt::format(
-            "refused a node from {} whose key is not on the allow list; to admit it: shoal key allow {} NAME",
-            question.from, to_hex(question.key)),
-        now_ms);
+    warnings_.tell(fmt::format("refused a node from {} whose key is not on the allow list; to admit it: "
+                               "shoal key allow LIST NAME {}",
+                               question.from, to_hex(question.key)),
+                   now_ms);
   }
 }
 

@@ -40,8 +40,9 @@ Result<AllowList> read_allow_list(const Options& options) {
   const AllowedNode* self = list.find(security.own.public_key);
 
   if (self == nullptr) {
-    return error(ErrorCode::bad_config, "the allow list {} lacks this node's own key: shoal key allow {} {}",
-                 security.allow_list.string(), to_hex(security.own.public_key), options.self.name);
+    return error(ErrorCode::bad_config,
+                 "the allow list {0} lacks this node's own key: shoal key allow {0} {1} {2}",
+                 security.allow_list.string(), options.self.name, to_hex(security.own.public_key));
   }
   if (self->name != options.self.name) {
     return error(

@@ -241,7 +241,7 @@ void StrategyWorld::count(std::size_t node, const sharding::Update& update) {
   if (!coordination.breach.empty()) hosts_.oracle().breach(coordination.breach);
   const RequestOracle::Table after = changed(*coordination.table, update);
   if (after == nullptr) return;
-  move_oracle_.counts({node, update, *coordination.table, *after}, coordination.decided);
+  move_oracle_.on_committed({node, update, *coordination.table, *after}, coordination.decided);
   request_oracle_.on_committed(node, after);
   for (const auto& [key, home] : update.homes) {
     const sharding::Home* before = coordination.table->find(key);

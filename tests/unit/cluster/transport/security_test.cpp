@@ -77,7 +77,7 @@ TEST_F(SecurityTest, WithAKeyThatNobodyAllowed) {
   RawPeer stranger = peer("stranger");
   EXPECT_EQ(stranger.greet(hello("a", a_->address(), 1), moment_ms), "nothing");
   stranger.send_message("evil");
-  ASSERT_TRUE(b_->wait_for_warning("shoal key allow " + to_hex(keys_.key("stranger").public_key)));
+  ASSERT_TRUE(b_->wait_for_warning("shoal key allow LIST NAME " + to_hex(keys_.key("stranger").public_key)));
   EXPECT_GT(b_->transport().counters().keys_refused, 0);
   expect_only_honest();
 }
@@ -106,7 +106,7 @@ TEST_F(SecurityTest, AnAddressWithoutAKeyIsNotSpokenTo) {
   TestNode c(keys_.options("c", 3));
   reload();
   ASSERT_TRUE(a_->send(c, "to whom"));
-  ASSERT_TRUE(a_->wait_for_warning("has no key for " + c.address() + ": shoal key allow KEY NAME"));
+  ASSERT_TRUE(a_->wait_for_warning("has no key for " + c.address() + ": shoal key allow "));
   // Who is there is known: then it is the key of that name.
   a_->transport().introduce(c.address(), "c");
   ASSERT_TRUE(a_->send_and_wait(c, "to c"));
@@ -303,8 +303,7 @@ TEST_F(SecurityTest, StartWantsItsOwnKeyOnTheList) {
   keys_.revoke_key("c");
   auto started = Transport::start(options, {});
   ASSERT_FALSE(started);
-  EXPECT_NE(started.error().message.find("shoal key allow " + to_hex(keys_.key("c").public_key) + " c"),
-            std::string::npos);
+  EXPECT_NE(started.error().message.find(" c " + to_hex(keys_.key("c").public_key)), std::string::npos);
   keys_.allow_key("c");
   options.self.name = "d";
   started = Transport::start(options, {});
