@@ -43,7 +43,7 @@ TEST(WriterTest, OnlyAHostThatIsFedFromOtherTopicsAloneIsRefused) {
   EXPECT_EQ(refusal(orders, {"c", {}}), "") << "nothing tells them apart";
   EXPECT_EQ(refusal({}, payments), "");
   EXPECT_THAT(refusal(orders, payments),
-              AllOf(HasSubstr("topic t, is of host a, which feeds the type from topics orders, returns"),
+              AllOf(HasSubstr("topic t, belongs to host a, which feeds the type from topics orders, returns"),
                     HasSubstr("host b feeds it from topic payments"), HasSubstr("journal.kafka_topic_prefix"),
                     HasSubstr("types.tally.renamed_topics")));
 }

@@ -134,7 +134,7 @@ TEST_F(MembershipTest, ARefusalNamesTheSettingThatDiffers) {
   ASSERT_TRUE(outputs.stop.has_value());
   EXPECT_EQ(outputs.stop->reason, StopReason::join_refused);
   EXPECT_EQ(outputs.stop->text,
-            "shards is '32' on the joining node and '64' in the cluster: make them alike");
+            "shards is '32' on the joining node and '64' in the cluster: use the same value on all hosts");
   EXPECT_FALSE(second->is_member());
 }
 

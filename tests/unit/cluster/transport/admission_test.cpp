@@ -39,7 +39,7 @@ TEST(AdmissionTest, SpeaksFromItsHelloOn) {
   ASSERT_NE(admission.speaker(caller), nullptr);
   EXPECT_EQ(*admission.speaker(caller)->node, hello_of("a", "h:1", 1).from);
   EXPECT_EQ(refusal_of(admission, caller, hello_of("a", "h:1", 1)), "") << "the same hello again";
-  EXPECT_NE(refusal_of(admission, caller, hello_of("b", "h:2", 2)).find("speaks for 'a' already"),
+  EXPECT_NE(refusal_of(admission, caller, hello_of("b", "h:2", 2)).find("already belongs to 'a'"),
             std::string::npos);
   EXPECT_EQ(admission.speaker(caller)->node->name, "a");
 }
@@ -73,7 +73,7 @@ TEST(AdmissionTest, NodesAreBounded) {
   Admission admission(self, "test", nullptr, 2);
   EXPECT_EQ(refusal_of(admission, {"1", ""}, hello_of("a", "h:1", 1)), "");
   EXPECT_EQ(refusal_of(admission, {"2", ""}, hello_of("b", "h:2", 2)), "");
-  EXPECT_NE(refusal_of(admission, {"3", ""}, hello_of("c", "h:3", 3)).find("2 nodes"), std::string::npos);
+  EXPECT_NE(refusal_of(admission, {"3", ""}, hello_of("c", "h:3", 3)).find("2 peers"), std::string::npos);
   EXPECT_EQ(refusal_of(admission, {"4", ""}, hello_of("a", "h:1", 1)), "") << "of those it knows any";
 }
 
@@ -98,7 +98,7 @@ TEST(AdmissionTest, AKeyFixesNameAndAddress) {
   EXPECT_NE(
       refusal_of(admission, caller_with("1", 'x'), hello_of("a", "h:1", 1)).find("not on the allow list"),
       std::string::npos);
-  EXPECT_NE(refusal_of(admission, caller_with("1", 'b'), hello_of("a", "h:1", 1)).find("that of 'b'"),
+  EXPECT_NE(refusal_of(admission, caller_with("1", 'b'), hello_of("a", "h:1", 1)).find("belongs to 'b'"),
             std::string::npos);
   EXPECT_NE(refusal_of(admission, caller_with("1", 'a'), hello_of("a", "h:7", 1)).find("at h:1"),
             std::string::npos);

@@ -53,7 +53,7 @@ TEST(AllowListTest, AMistakeIsNamedWithItsLine) {
                 .find("allowed:2: the key already belongs to 'a'"),
             std::string::npos);
   EXPECT_NE(list_refusal(hex_of('a') + " a h:1\n" + hex_of('b') + " b h:1")
-                .find("allowed:2: h:1 is the address of 'a'"),
+                .find("allowed:2: h:1 is already the address of 'a'"),
             std::string::npos);
 }
 

@@ -98,7 +98,7 @@ TEST(StrangeListenerTest, WhoTalksNonsenseGetsNothingElse) {
   TestNode a(impatient());
   StrangeListener odd({std::string("\x01\x01garbage", 9)});
   ASSERT_TRUE(a.send(odd.address(), "secret"));
-  ASSERT_TRUE(a.wait_for_warning(odd.address() + " sent a greeting: "));
+  ASSERT_TRUE(a.wait_for_warning(odd.address() + " sent an invalid greeting: "));
   StrangeListener parts({"one", "two"});
   ASSERT_TRUE(a.send(parts.address(), "secret"));
   ASSERT_TRUE(a.wait_for_warning(parts.address() + " does not respond"));

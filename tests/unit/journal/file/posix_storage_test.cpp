@@ -150,7 +150,7 @@ TEST_F(PosixStorageTest, TooManyOpenFilesAreSaidWithWhatToDo) {
   ASSERT_FALSE(file);
   EXPECT_EQ(file.error().code, ErrorCode::overloaded) << "nothing is wrong with the disk";
   EXPECT_THAT(file.error().message,
-              HasSubstr("/deep/below/a: cannot be made: Too many open files; raise the"));
+              HasSubstr("/deep/below/a: cannot be created: Too many open files; raise the"));
 }
 
 TEST_F(PosixStorageTest, ADirectoryThatCannotBeMadeIsNamed) {

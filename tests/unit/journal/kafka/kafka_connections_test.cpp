@@ -28,8 +28,9 @@ class KafkaConnectionsTest : public testing::Test {
 TEST_F(KafkaConnectionsTest, AnAddressOfTheConfigurationIsCorrectedThere) {
   connections_.failed(RD_KAFKA_RESP_ERR__TRANSPORT, refused, now_);
   connections_.failed(RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN, "1/1 brokers are down", now_);
-  EXPECT_EQ(connections_.no_answer(now_),
-            std::string(refused) + " (_TRANSPORT); check kafka.bootstrap_servers and that the brokers run");
+  EXPECT_EQ(
+      connections_.no_answer(now_),
+      std::string(refused) + " (_TRANSPORT); check kafka.bootstrap_servers and that the brokers are running");
 }
 
 TEST_F(KafkaConnectionsTest, AnAddressThatTheBrokersGiveIsCorrectedThere) {

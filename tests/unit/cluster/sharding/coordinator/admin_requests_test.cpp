@@ -225,7 +225,8 @@ TEST_F(AdminRequestsTest, TheShardsOfADeadHostWait50msForAStrategy) {
   EXPECT_EQ(homes_of(cars), "123333");
   run(10);
   EXPECT_EQ(std::ranges::count(homes_of(cars), '3'), 0);
-  EXPECT_THAT(get<Explanation>(ExplainRequest{"cars", 2}).reason, HasSubstr("since strategy first was late"));
+  EXPECT_THAT(get<Explanation>(ExplainRequest{"cars", 2}).reason,
+              HasSubstr("because strategy first timed out"));
 }
 
 TEST_F(AdminRequestsTest, TheNextCoordinatorKeepsStrategyPinsAndCooldownsAndNamesWhoLacksTheModule) {
@@ -295,7 +296,7 @@ TEST_F(AdminRequestsTest, FilesDoNotAgreeBecauseAMemberHasGoneAndDoNotUndoALater
   hosts_.erase(Uid{3});
   members_.set(3, cluster::MemberState::exiting);
   tell_members();
-  EXPECT_THAT(listed_cars().files_refused, HasSubstr("differed among 3 members, and only 2 are here"));
+  EXPECT_THAT(listed_cars().files_refused, HasSubstr("differed among 3 members, and only 2 are present"));
   EXPECT_TRUE(listed_cars().policy.choice.is_built_in());
   use("cars", "least-shards");
   EXPECT_EQ(listed_cars().files_refused, "");
