@@ -177,7 +177,7 @@ class Strategies(SteeredCase):
             shards.wait_policy("aircraft", strategy="ranges", set_by="command", moves_left=0)
 
         def check_away():
-            away = f"{coordinator.name} is away"
+            away = f"{coordinator.name} is unavailable"
             shards.wait(lambda: away in (shards.explain("aircraft", 0)["waits_for"] or ""), away)
 
         check()
