@@ -145,7 +145,7 @@ class Strategies(SteeredCase):
     def test_a_type_goes_with_another(self):
         shards = self.shards
         shards.shoal("strategy use account with:aircraft")
-        self.assert_refused("strategy use aircraft with:account", "circle")
+        self.assert_refused("strategy use aircraft with:account", "cycle")
         self.assert_refused("strategy use register with:aircraft", "3 shards, not 18")
         self.assert_refused("strategy use register with:ships", "no type ships", "aircraft")
         shards.shoal("strategy use aircraft hashing")

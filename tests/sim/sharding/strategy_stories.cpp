@@ -282,7 +282,7 @@ Outcome a_later_coordinator_lacks_the_module(std::uint64_t seed, ShardingBug bug
 Outcome colocated_types_move_with_their_anchors(std::uint64_t seed, ShardingBug bug) {
   Stage stage(journal_by(seed), seed, bug);
   stage.use("with:leader", "follower");
-  stage.expect_refusal(sharding::PlanRequest{.type = "leader", .strategy = "with:follower"}, "circle");
+  stage.expect_refusal(sharding::PlanRequest{.type = "leader", .strategy = "with:follower"}, "cycle");
   stage.expect_refusal(sharding::PlanRequest{.type = "plain", .strategy = "with:leader"}, "shards");
   stage.use("hashed");
   stage.pin({{0, "node-0"}, {1, "node-2"}});
