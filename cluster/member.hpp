@@ -1,18 +1,17 @@
 #pragma once
-// Member: what a node knows of one incarnation of one node, and how two such pieces of knowledge become one.
+// Member: what a node knows about one incarnation of one node, and how two such records are merged.
 //
-// A member is a value of a join semilattice: `merge` is commutative, associative and idempotent, so that news
-// may come in any order, twice, or by detours, and all nodes end with the same. Every field only moves
-// forward:
+// A member is a state-based CRDT: `merge` is commutative, associative and idempotent, so all nodes converge
+// even if gossip is reordered, duplicated or relayed. Every field is monotonic:
 //
-//   joining ─► weakly-up ─► up ─► leaving ─► exiting ─► down ─► removed     steps may be left out
+//   joining ─► weakly-up ─► up ─► leaving ─► exiting ─► down ─► removed     steps may be skipped
 //
-//   state                 the further one
-//   up_number             the smaller one that is not 0
-//   refutation, accusers  the higher refutation with its accusers; of equal ones all accusers, the smallest
-//   uids unreachable_through   the higher one
+//   state                  the later one wins
+//   up_number              the smaller non-zero one wins
+//   refutation, observers  the higher refutation wins, with its observers; if equal, the observers are united
+//   unreachable_through    the higher one wins
 //
-// `removed` absorbs all else: a tombstone has no health and no up number.
+// `removed` overrides everything else: a tombstone has no health and no up number.
 
 #include <array>
 #include <cstddef>
@@ -25,25 +24,24 @@
 
 namespace shoal::cluster {
 
-// 64 random bits that a process draws when it starts: another start is another incarnation. 0 is nobody.
+// 64 random bits that a process draws at startup, so every restart is a new incarnation. 0 means no node.
 using Uid = StrongId<struct UidTag, std::uint64_t>;
 
 enum class MemberState : std::uint8_t { joining, weakly_up, up, leaving, exiting, down, removed };
 
 const char* name_of(MemberState state);
 
-// The part of a member that never changes in the life of an incarnation.
+// The part of a member that is constant during an incarnation.
 struct Profile {
   std::string name;
-  std::string address;  // host:port, as others reach it
+  std::string address;  // the advertised host:port
   Uid uid;
   std::vector<std::string> roles;
 
   bool has_role(const std::string& role) const;
 };
 
-// The nodes that accuse an incarnation of not answering: at most `observers_max`, the smallest uids of all
-// that do.
+// The nodes that suspect an incarnation of having failed. Only the `observers_max` smallest uids are stored.
 class Observers {
  public:
   static constexpr std::size_t observers_max = 4;
@@ -61,15 +59,15 @@ class Observers {
   std::uint8_t size_ = 0;
 };
 
-// Whether an incarnation answers. It alone raises its refutation number, which voids what was said of lower
-// ones.
+// The reachability of an incarnation. Only the incarnation itself increments its refutation number, which
+// cancels all suspicions of lower numbers.
 struct Health {
-  // No refutation outruns it: a quarantined incarnation is unreachable for good.
+  // No refutation can exceed this value, so a quarantined incarnation is permanently unreachable.
   static constexpr std::uint32_t quarantined = 0xffffffffU;
 
   std::uint32_t refutation = 0;
   std::uint32_t unreachable_through = 0;  // unreachable while the refutation number is below this
-  Observers observers;                    // of this refutation number
+  Observers observers;                    // for the current refutation number
 
   bool is_unreachable() const { return unreachable_through > refutation; }
   bool is_suspect() const { return !observers.empty(); }
@@ -79,17 +77,17 @@ struct Health {
 struct Member {
   std::shared_ptr<const Profile> profile;  // never null
   MemberState state = MemberState::joining;
-  std::uint64_t up_number = 0;  // given when it becomes up, in this order; 0 before
+  std::uint64_t up_number = 0;  // assigned in ascending order when it becomes up; 0 before
   Health health;
 
   Uid uid() const { return profile->uid; }
 };
 
-// Puts what `told` knows into `known`. True where that was news. Requires: both are of one incarnation.
+// Merges `told` into `known`, and returns true if `known` changed. Requires: both are the same incarnation.
 bool merge(Member& known, const Member& told);
 
-// A number for all that a record says, and one for what members must agree on before the leader acts: state,
-// up number and reachability. A suspicion that is refuted leaves the second as it was.
+// `content_hash` covers the whole record. `view_hash` covers what members must agree on before the leader
+// acts: state, up number and reachability. A refuted suspicion does not change it.
 std::uint64_t content_hash(const Member& member);
 std::uint64_t view_hash(const Member& member);
 

@@ -1,8 +1,8 @@
 #pragma once
-// Random: chance that comes in as an argument. One seed gives one sequence, on every machine.
+// Random: a deterministic random generator. A seed produces the same sequence on every machine.
 //
-// SplitMix64 (Steele, Lea, Flood, "Fast Splittable Pseudorandom Number Generators"): 64 bits of state, enough
-// to choose whom to ask next. Never for keys or uids: those are the host's to draw.
+// It is SplitMix64 (Steele, Lea, Flood, "Fast Splittable Pseudorandom Number Generators"), which is good
+// enough to choose peers. Never use it for keys or uids; the host generates those.
 
 #include <cstddef>
 #include <cstdint>
@@ -11,7 +11,7 @@
 
 namespace shoal::cluster {
 
-// Spreads the bits of a number over all 64.
+// Mixes the bits of a number, like a hash function.
 constexpr std::uint64_t mix(std::uint64_t value) {
   value += 0x9e3779b97f4a7c15U;
   value = (value ^ (value >> 30)) * 0xbf58476d1ce4e5b9U;
@@ -29,7 +29,7 @@ class Random {
     return drawn;
   }
 
-  // In [0, bound). Requires: 0 < bound < 2^32, so that what the remainder favours cannot be seen.
+  // In [0, bound). Requires: 0 < bound < 2^32, so that the modulo bias is negligible.
   std::uint64_t below(std::uint64_t bound) { return next() % bound; }
 
   // In [0, 1).

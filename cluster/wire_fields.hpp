@@ -1,6 +1,6 @@
 #pragma once
-// Fields of the wire: numbers, texts and lists as cluster/WIRE.md describes them, for all that nodes send
-// each other. Pure; a reader allocates nothing before it has seen that the bytes for it are there.
+// The numbers, texts and lists that all messages between nodes consist of, as specified in cluster/WIRE.md.
+// Pure. The reader checks every length against the remaining input before it allocates.
 
 #include <concepts>
 #include <cstddef>
@@ -36,7 +36,7 @@ class WireWriter {
  public:
   explicit WireWriter(std::string& bytes) : bytes_(bytes) {}
 
-  // Little-endian, whatever the machine is.
+  // Writes little-endian on every machine.
   template <std::unsigned_integral Number>
   void put(Number number) {
     for (std::size_t i = 0; i < sizeof(Number); ++i) bytes_ += static_cast<char>(number >> 8 * i & 0xff);
@@ -67,7 +67,8 @@ void put_payload(Sink& sink, std::string_view payload) {
   sink.put_bytes(payload);
 }
 
-// Takes fields off the front. The first that is wrong is the error; all after it are zero and empty.
+// Reads fields from the front of the input. It records the first error; all later reads return zero or empty
+// values.
 class WireReader {
  public:
   explicit WireReader(std::string_view bytes) : rest_(bytes) {}
@@ -86,7 +87,7 @@ class WireReader {
     return number;
   }
 
-  // Of elements with at least so many bytes each.
+  // Reads the length of a list whose elements take at least `element_bytes_min` each.
   std::size_t count(const char* field, std::size_t element_bytes_min) {
     const std::size_t count = number<std::uint16_t>(field);
     if (count * element_bytes_min <= rest_.size()) return count;

@@ -1,6 +1,6 @@
 #pragma once
-// Chain: which claims of a shard hold, where each epoch's records end, and whether an append counts. Every
-// reader and writer of every log decides by these functions. Pure.
+// Chain: decides which claims of a shard are valid, where each epoch's records end, and whether an append is
+// committed. All readers and writers of both logs use these functions. Pure.
 
 #include <optional>
 #include <span>
@@ -12,21 +12,20 @@
 
 namespace shoal::journal {
 
-// A claim as it was found; without content it is not sealed, and as if it were not there.
+// A claim as found in storage. A claim without content is unsealed, and is ignored.
 struct FoundClaim {
   Epoch epoch;
   std::optional<Claim> claim;
 };
 
-// An epoch that holds. Without an end no claim has sealed it.
+// A valid epoch. It has no end until a later claim seals it.
 struct Link {
   Claim claim;
   std::optional<Position> end;
   std::optional<Sequence> end_sequence;  // of the successor's first record
 };
 
-// The records of an epoch that holds, for who has kept something of them: the first, and the one behind the
-// last that holds.
+// The half-open range of a valid epoch's records. The state store validates its marks against these ranges.
 struct OwnedEpoch {
   Epoch epoch;
   OwnerId owner;
@@ -34,28 +33,28 @@ struct OwnedEpoch {
   Sequence end;
 };
 
-// Of links in the order of the chain. `next`: of the first record that the log does not have.
+// `chain` is ordered from oldest to newest. `next` is the sequence after the log's last record.
 std::vector<OwnedEpoch> owned_epochs(std::span<const Link> chain, Sequence next);
 
-// Whether a claim with this decision may follow that one: its decision is newer; or the same, of the same
-// owner, which lost its epoch and still is the shard's home.
+// Whether a claim may succeed `predecessor`. Its decision must be newer, or be the same decision of the same
+// owner, which has lost its epoch but is still the shard's home.
 bool may_follow(const Decision& decision, OwnerId owner, const Claim& predecessor);
 
-// The chain from the newest sealed claim that may follow the one it names, back to the first that is there;
-// the oldest comes first. `found`: in ascending order of epochs. refused: the claims contradict each other,
-// which no crash explains.
+// Returns the valid claims, oldest first. The chain leads from the newest sealed claim that may follow its
+// predecessor back to the oldest one that still exists. `found` is in ascending order of epochs. refused: the
+// claims contradict each other in a way that no crash explains.
 Result<std::vector<Link>> valid_chain(std::span<const FoundClaim> found);
 
-// The owner's look after its records are on the disk. It looks for the next claim first, and for its own
-// after that: claims are deleted from the oldest up, so that one of the two looks finds out. Its own is the
-// very file that it made: who was stopped in the middle of a claim may make one of the same name, far too
-// late.
+// The fencing check that an owner makes after syncing its records. It checks for the next claim first, and
+// then for its own: claims are deleted oldest first, so one of the two checks detects a newer owner. Its own
+// claim must be the very file that it created, because a process that was paused during a claim may later
+// create a file of the same name.
 struct FenceCheck {
   bool next_claim_exists = false;
   bool own_claim_exists = false;
 };
 
-// Rule R of the file log: whether what was synced before the look counts.
+// The commit rule of the file log: whether the records that were synced before the check are committed.
 inline bool is_committed(const FenceCheck& fence) {
   return !fence.next_claim_exists && fence.own_claim_exists;
 }

@@ -1,6 +1,6 @@
 #pragma once
-// Claim: the record that opens an ownership of a shard's log. Pure; FORMAT.md has the bytes of the file
-// log's.
+// Claim: the record with which an owner takes over a shard's log. Pure. FORMAT.md has the file log's
+// encoding.
 
 #include <algorithm>
 #include <cstdint>
@@ -11,11 +11,11 @@
 
 namespace shoal::journal {
 
-// A place in the data file of one volume: bytes from its beginning, over all of its segments.
+// A byte offset in a volume, counted across all its segments.
 using Position = StrongId<struct PositionTag, std::uint64_t>;
 
-// The end of an epoch as its successor found it. Records of that epoch from here on are void, for every
-// reader, for ever; those that were whole are in the successor's epoch again.
+// The end of an epoch, as determined by its successor. All readers permanently ignore that epoch's records
+// from this position on; the successor has appended the intact ones again in its own epoch.
 struct Seal {
   Epoch epoch;
   Position end;
@@ -28,16 +28,16 @@ struct Claim {
   OwnerId owner;
   Decision decision;
   Volume volume;   // where its records are
-  Position start;  // none of them is before this
+  Position start;  // none of its records precedes this position
   Sequence first;  // the sequence of its first record
   std::optional<Seal> predecessor;
-  std::uint32_t lease_ms = 0;          // its owner's
-  std::uint32_t earlier_lease_ms = 0;  // the longest of earlier owners that may still run; 0: none does
+  std::uint32_t lease_ms = 0;          // the owner's lease
+  std::uint32_t earlier_lease_ms = 0;  // the longest lease of earlier owners that may still run; 0: none
   friend bool operator==(const Claim&, const Claim&) = default;
 };
 
-// So long after the next claim this one's owner, or an earlier one, may still answer. Nobody does once the
-// owner has appended `closed`.
+// How long after the next claim this owner or an earlier one may still answer reads. This does not apply once
+// the owner has appended `closed`.
 inline std::uint32_t longest_lease_ms(const Claim& claim) {
   return std::max(claim.lease_ms, claim.earlier_lease_ms);
 }
@@ -45,7 +45,7 @@ inline std::uint32_t longest_lease_ms(const Claim& claim) {
 struct ClaimRequest {
   std::string type;
   ShardId shard;
-  // None: the owner decides for itself, with the number after that of the last claim that holds.
+  // If absent, the owner uses the number after that of the last valid claim.
   std::optional<Decision> decision;
   std::uint32_t lease_ms = 0;  // of the claiming owner
 };

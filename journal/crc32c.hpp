@@ -1,5 +1,5 @@
 #pragma once
-// CRC32C (Castagnoli, as in iSCSI and Kafka), with the processor's instruction where it has one. Pure.
+// CRC32C (Castagnoli, as in iSCSI and Kafka), hardware-accelerated where possible. Pure.
 
 #include <array>
 #include <cstddef>
@@ -8,17 +8,17 @@
 
 namespace shoal::journal {
 
-// Of `bytes` after what gave `before`; 0 begins. crc32c("123456789") is 0xe3069283.
+// Extends the checksum `before` with `bytes`; start with 0. crc32c("123456789") is 0xe3069283.
 std::uint32_t crc32c(std::string_view bytes, std::uint32_t before = 0);
 
-// Of several pieces, each after what gave its `before`. A step of a sum waits for the one before it, so that
-// a processor gets three done in the time of one.
+// Computes several independent checksums at once. Each step of a checksum depends on the previous one, so a
+// CPU can interleave three in the time of one.
 inline constexpr std::size_t crc32c_lanes = 3;
 using Crc32cPieces = std::array<std::string_view, crc32c_lanes>;
 using Crc32cSums = std::array<std::uint32_t, crc32c_lanes>;
 Crc32cSums crc32c(const Crc32cPieces& pieces, const Crc32cSums& before);
 
-// The same by table, for processors without the instruction, and for the test of the other.
+// The table-driven fallback for CPUs without the instruction. Tests also use it as the reference.
 std::uint32_t crc32c_by_table(std::string_view bytes, std::uint32_t before = 0);
 
 }  // namespace shoal::journal

@@ -1,6 +1,6 @@
 #pragma once
-// EntityRecords: of the records of a shard's log those that say something of one entity, in order, up to a
-// bound. Reads no file. One caller at a time.
+// EntityRecords: collects the log records that concern one entity, in order and up to a limit. It does no
+// I/O, and is not thread-safe.
 
 #include <cstddef>
 #include <optional>
@@ -14,7 +14,8 @@
 
 namespace shoal::journal {
 
-// Whether it changes the entity, or its reminders, or remembers it. A checkpoint's parts do not: they repeat.
+// Whether the record changes the entity or its reminders, or remembers it. Checkpoint parts only repeat
+// earlier records, and are excluded.
 bool concerns_entity(const Record& record, std::string_view entity);
 
 class EntityRecords final : public RecordSink {
@@ -23,18 +24,18 @@ class EntityRecords final : public RecordSink {
     std::string entity;
     Sequence from;
     std::size_t records_max = 0;
-    std::size_t bytes_max = 0;  // the first record is taken however long it is
+    std::size_t bytes_max = 0;  // the first record is included regardless of its size
   };
   struct Found {
-    std::vector<std::string> records;  // as they stand in the log
-    std::optional<Sequence> next;      // of the first that was beyond the bound
+    std::vector<std::string> records;  // encoded as in the log
+    std::optional<Sequence> next;      // the first record beyond the limit
   };
 
   explicit EntityRecords(Wanted wanted) : wanted_(std::move(wanted)) {}
 
   void record(LogShard shard, std::string_view bytes) override;
 
-  // To be called once, at the end. refused: a record cannot be read.
+  // Call this once, at the end. refused: a record cannot be decoded.
   Result<Found> take();
 
  private:

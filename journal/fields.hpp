@@ -1,6 +1,6 @@
 #pragma once
-// Fields of the journal's files: little-endian numbers of fixed width, and varints (LEB128, as short as they
-// can be; signed ones zigzag) with texts and counts by them. Pure.
+// The primitive fields of the journal's formats: fixed-width little-endian numbers, varints (shortest-form
+// LEB128, zigzag if signed), and length-prefixed texts and lists. Pure.
 
 #include <bit>
 #include <concepts>
@@ -20,7 +20,7 @@ constexpr Number byte_swapped(Number number) {
   return swapped;
 }
 
-// Little-endian, whatever the machine is.
+// Stores little-endian on every machine.
 template <std::unsigned_integral Number>
 void store(char* at, Number number) {
   if constexpr (std::endian::native == std::endian::big) number = byte_swapped(number);
@@ -54,8 +54,8 @@ class FieldSize {
   std::size_t bytes_ = 0;
 };
 
-// FieldSizeMax: as FieldSize, but every number counts as its longest: what is put adds up without looking at
-// it.
+// FieldSizeMax: like FieldSize, but assumes the maximum length for every number, so it need not inspect
+// values.
 class FieldSizeMax {
  public:
   void put(std::uint64_t) { bytes_ += 10; }
@@ -94,7 +94,8 @@ void put_text(Sink& sink, std::string_view text) {
   sink.put_bytes(text);
 }
 
-// Takes fields off the front. After the first that is wrong all are zero and empty, and `ok` is false.
+// Reads fields from the front of the input. After the first error, `ok` is false and all reads return zero or
+// empty values.
 class FieldReader {
  public:
   explicit FieldReader(std::string_view bytes) : rest_(bytes) {}
@@ -126,14 +127,14 @@ class FieldReader {
   }
   std::string_view text() { return bytes(number()); }
 
-  // Of elements with at least one byte each.
+  // Reads the length of a list whose elements take at least one byte each.
   std::size_t count() {
     const std::uint64_t count = number();
     if (count > rest_.size()) fail();
     return ok_ ? count : 0;
   }
 
-  // All that is left; nothing after a field that is wrong.
+  // The remaining input; empty after an error.
   std::string_view rest() const { return rest_; }
 
   bool ok() const { return ok_; }
@@ -144,7 +145,7 @@ class FieldReader {
   }
 
  private:
-  // Of one to ten bytes.
+  // Reads a varint of one to ten bytes.
   std::uint64_t longer_number() {
     if (rest_.size() >= sizeof(std::uint64_t)) {
       const std::uint64_t word = load<std::uint64_t>(rest_.data());
@@ -158,19 +159,19 @@ class FieldReader {
       if (shift == 63 && byte > 1) break;  // more than 64 bits
       number |= std::uint64_t{byte & 0x7fU} << shift;
       if (byte >= 0x80) continue;
-      if (byte == 0 && shift > 0) break;  // could be shorter
+      if (byte == 0 && shift > 0) break;  // not the shortest form
       return number;
     }
     fail();
     return 0;
   }
 
-  // The one in the first bytes of `word`; the high bits of `ends` say which bytes are the last of one. Seven
-  // bits of each byte are moved together, two, four and eight bytes at a time.
+  // Decodes the varint in the first bytes of `word`. The high bits of `ends` mark the bytes that terminate a
+  // varint. The 7-bit groups are compacted in steps of two, four and eight bytes.
   std::uint64_t number_in(std::uint64_t word, std::uint64_t ends) {
     const auto size = static_cast<unsigned>(std::countr_zero(ends)) / 8 + 1;
     word &= ends ^ (ends - 1);
-    if (size > 1 && word >> 8 * (size - 1) == 0) {  // could be shorter
+    if (size > 1 && word >> 8 * (size - 1) == 0) {  // not the shortest form
       fail();
       return 0;
     }

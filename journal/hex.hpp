@@ -1,5 +1,5 @@
 #pragma once
-// Numbers in hexadecimal, as names of files and tools show them. Pure.
+// Hexadecimal formatting for file names and tools. Pure.
 
 #include <array>
 #include <cstdint>
@@ -9,7 +9,7 @@
 
 namespace shoal::journal {
 
-// Lower case, with zeros in front: at least so many digits.
+// Lower case, zero-padded to at least `digits`.
 inline std::string hex(std::uint64_t number, int digits) {
   std::array<char, 24> text;
   const int size =
@@ -17,7 +17,7 @@ inline std::string hex(std::uint64_t number, int digits) {
   return {text.data(), static_cast<std::size_t>(size)};
 }
 
-// Two digits a byte.
+// Two digits per byte.
 inline std::string hex(std::span<const std::uint8_t> bytes) {
   std::string text;
   for (const std::uint8_t byte : bytes) text += hex(byte, 2);

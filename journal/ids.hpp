@@ -1,5 +1,5 @@
 #pragma once
-// Ids of the journal: what names a log, an ownership of it, and a record in it.
+// The identifiers of logs, their ownerships and their records.
 
 #include <array>
 #include <compare>
@@ -12,9 +12,8 @@
 
 namespace shoal::journal {
 
-// Names a type in records, where 64 bytes of text would be too many: the CRC32C of the type's name, so that
-// hosts which share a journal need not agree on a table. A journal refuses a second name with the same
-// number.
+// Identifies a type in records. It is the CRC32C of the type's name, so hosts that share a journal need not
+// agree on a table. A journal rejects a second name with the same number.
 using TypeNumber = StrongId<struct TypeNumberTag, std::uint32_t>;
 TypeNumber type_number(std::string_view type_name);
 
@@ -25,32 +24,31 @@ struct LogShard {
   friend constexpr auto operator<=>(const LogShard&, const LogShard&) = default;
 };
 
-// An ownership of a shard's log; the first is 1. Of two, the higher one is the newer.
+// Numbers the ownerships of a shard's log, starting at 1. A higher epoch fences all lower ones.
 using Epoch = StrongId<struct EpochTag, std::uint64_t>;
 
-// The place of a record in the log of its shard; the first is 1. Dense along the epochs that hold: an epoch
-// goes on where its sealed predecessor ended, so that what one owner wrote and the next one had to write
-// again is the same record with the same sequence. (shard, sequence, index of the emit) is therefore an id
-// that lasts.
+// The position of a record in its shard's log, starting at 1. Sequences are consecutive across valid epochs:
+// each epoch continues where its predecessor was sealed, and a record that the next owner appends again keeps
+// its sequence. (shard, sequence, emit index) is therefore a stable id.
 using Sequence = StrongId<struct SequenceTag, std::uint64_t>;
 
 // Volume: the segments that one lane writes during one opening of a file log. Its number is unique within a
 // journal directory.
 using Volume = StrongId<struct VolumeTag, std::uint64_t>;
 
-// The owner of claims: drawn at random when a process starts, so that a process started again is another
-// owner.
+// Identifies the process that makes a claim. It is drawn at random at startup, so a restarted process is a
+// new owner.
 using OwnerId = StrongId<struct OwnerIdTag, std::uint64_t>;
 
-// Why somebody claims: the number of a decision in the ownership of the coordinator that made it. Compared as
-// the pair; each names one home.
+// The coordinator's decision that authorizes a claim. Decisions are compared as pairs, and each names one
+// home.
 struct Decision {
   std::uint64_t coordinator_epoch = 0;
   std::uint64_t number = 0;
   friend constexpr auto operator<=>(const Decision&, const Decision&) = default;
 };
 
-// Random, drawn when a journal is made; what was written for one journal is not believed in another.
+// A random id that is assigned when a journal is created. Data with another journal's id is rejected.
 using JournalId = std::array<std::uint8_t, 16>;
 
 }  // namespace shoal::journal

@@ -1,27 +1,26 @@
 #pragma once
-// LaneLog: the logs of a lane's shards, as the lane sees them. One per lane; the file log and the Kafka log
-// are two of them. The lane never waits: what it asks for goes to the log's own thread, what came of it is
-// taken out with `poll`.
+// LaneLog: a lane's asynchronous interface to the logs of its shards. The file log and the Kafka log
+// implement it. No call blocks; `poll` delivers the results.
 //
-//   claim ─► Claimed ─► read ─► ReadChunk… ─► ReadEnd ─► append… commit ─► Counted…   ─► close ─► Closed
-//        └─► ClaimRefused   └─► Failed                              └─► Failed (the epoch is over)
+//   claim ─► Claimed ─► read ─► ReadChunk… ─► ReadEnd ─► append… submit ─► Committed… ─► close ─► Closed
+//        └─► ClaimRefused   └─► Failed                                 └─► Failed (the epoch is over)
 //
-// A shard may be read again at any time until it is closed, while appends go on.
+// A shard may be read again at any time until it is closed, concurrently with appends.
 //
-// An append counts when it is on the disk and its owner has then seen that no newer claim stands. Only what
-// counts may be answered, emitted, cached or committed. Counted is in order and without gaps: it says
-// `through`.
+// An append is committed when it is durable and its owner has then verified that no newer claim exists. Only
+// committed records may cause a reply, an emit, a write to the state store or a Kafka offset commit.
+// Committed is cumulative: it covers all records up to `through`.
 //
-// Failed ends the epoch: whatever was appended and has not counted is not answered. The shard throws its
-// entities away and, if this is still its home, claims again. Records that did not count may yet be found
-// there by the next read (they were written, and no newer owner had sealed the log before them).
+// Failed ends the epoch, and uncommitted appends must not be acknowledged. The shard discards its entities
+// and, if this host is still its home, claims again. The next read may nevertheless find uncommitted records,
+// if they were written before a newer owner sealed the epoch.
 //
-// Deletion needs no call: when a checkpoint_end counts, what stands before its begin is no longer read, and
-// goes, once the reads that were asked for before are done.
+// Deletion is automatic. Once a checkpoint_end is committed, the records before its begin are no longer read,
+// and are deleted when all earlier reads have finished.
 //
-// Full: `has_capacity` is false while `append_bytes_max` bytes wait to be written, or the disk is full
-// (`DiskFull` is said once, `DiskHasSpace` when it goes on). The lane then holds its sources; what it has
-// begun it may append, since a batch and a turn have their own bounds.
+// Back-pressure: `has_capacity` is false while `append_bytes_max` bytes are waiting to be written, or the
+// disk is full. The lane then pauses its sources. It may still append the work that it has begun, because
+// batches and turns are bounded.
 //
 // All calls: [lane].
 
@@ -47,19 +46,19 @@ struct Claimed {
   LogShard shard;
   Epoch epoch;
   Decision decision;
-  Sequence next;  // of the first record to be appended; all before are what is to be read
-  // So long earlier owners may still answer on their leases; 0: nobody does.
+  Sequence next;  // the sequence of the next append; all earlier records are to be read
+  // How long earlier owners may still answer reads under their leases; 0 if none can.
   std::uint32_t earlier_lease_ms = 0;
-  std::vector<OwnedEpoch> epochs;  // that hold, as far back as the log goes; the last is this one
+  std::vector<OwnedEpoch> epochs;  // the valid epochs still in the log, ending with this one
   JournalId journal{};
 };
 
 enum class ClaimRefusal : std::uint8_t {
-  newer_claim,     // somebody else claimed meanwhile
-  stale_decision,  // a claim with a newer decision stands
-  damaged,         // what is there cannot be believed; the message says which file
+  newer_claim,     // another owner has claimed it concurrently
+  stale_decision,  // a claim with a newer decision exists
+  damaged,         // the log is corrupt; the message names the file
   storage,         // reading or writing failed
-  broken,          // an earlier write has failed: nothing more is written by this log
+  broken,          // an earlier write failed, and this log accepts no more
 };
 
 struct ClaimRefused {
@@ -67,12 +66,12 @@ struct ClaimRefused {
   ShardId shard;
   ClaimRefusal reason = ClaimRefusal::newer_claim;
   std::string message;
-  // The decision of the claim that is in the way: the next claim needs a newer one. `stale_decision` always
-  // has it. `newer_claim` has it if the log has read that claim. The other reasons have none.
+  // The decision of the conflicting claim, which the next claim must exceed. It is always set for
+  // `stale_decision`, and for `newer_claim` if the log has read that claim.
   std::optional<Decision> standing{};
 };
 
-// Everything of this shard up to and with `through` counts.
+// All records of this shard up to and including `through` are committed.
 struct Committed {
   LogShard shard;
   Epoch epoch;
@@ -81,8 +80,8 @@ struct Committed {
 
 enum class LogFailure : std::uint8_t {
   newer_claim,  // the shard has another owner
-  storage,      // nothing more is written by this log: every epoch of the lane is over
-  damaged,      // what was to be read cannot be believed
+  storage,      // this log accepts no more writes, which ends every epoch of the lane
+  damaged,      // the data to be read is corrupt
 };
 
 struct Failed {
@@ -92,8 +91,8 @@ struct Failed {
   std::string message;
 };
 
-// Records of one shard, in order, their checksums seen to. `bytes` lives until the chunk is given back;
-// iterate with take_record (journal/record_codec.hpp).
+// Records of one shard, in order and with verified checksums. `bytes` is valid until the chunk is given back.
+// Iterate with take_record (journal/record_header.hpp).
 struct ReadChunk {
   LogShard shard;
   std::string_view bytes;
@@ -101,14 +100,14 @@ struct ReadChunk {
   std::uint32_t id = 0;  // for give_back
 };
 
-// All that is to be read has been handed over.
+// All chunks of the read have been delivered.
 struct ReadEnd {
   LogShard shard;
   std::uint64_t records = 0;
 };
 
-// LogListener: hears the outcomes of what a log was asked for. Called by `poll`, in the order in which it
-// happened; may call the log.
+// LogListener: receives a log's results. `poll` calls it in chronological order, and it may call back into
+// the log.
 class LogListener {
  public:
   virtual ~LogListener() = default;
@@ -118,58 +117,58 @@ class LogListener {
   virtual void failed(const Failed& outcome) = 0;
   virtual void read_chunk(const ReadChunk& chunk) = 0;
   virtual void read_end(const ReadEnd& outcome) = 0;
-  // The `closed` record counts: the shard may be claimed elsewhere, nothing more comes of it here.
+  // The `closed` record is committed. This is the shard's last result, and it may now be claimed elsewhere.
   virtual void shard_closed(LogShard shard) = 0;
   // `message` names the directory and says what to do.
   virtual void disk_full(const std::string& message) = 0;
   virtual void disk_has_space() = 0;
 };
 
-// Of files that this log has made.
+// The disk usage of the files that this log has created.
 struct LogSpace {
-  std::uint64_t bytes = 0;        // files that are read or written, or kept to be used again
-  std::uint64_t freed_bytes = 0;  // of log that nobody needs any more, since it was opened
+  std::uint64_t bytes = 0;        // files in use, including spares
+  std::uint64_t freed_bytes = 0;  // the total that has become obsolete since the log was opened
 };
 
 class LaneLog {
  public:
   virtual ~LaneLog() = default;
 
-  // Claimed or ClaimRefused comes of it. Requires: the shard is not claimed here.
+  // The result is Claimed or ClaimRefused. Requires: the shard is not claimed here.
   virtual void claim(ClaimRequest request) = 0;
 
-  // Hands over the shard's records through the last one whose commit was handed over before this call: those
-  // from `from` on, or those from the begin of the last checkpoint on, whichever is later. So it waits for
-  // such commits to count; what is appended later is not in it. There is a bound on how many chunks are
-  // out at a time; ReadEnd or Failed comes last (or Closed, where the shard is closed meanwhile). Reads of
-  // one shard are done one after the other. They may wait until each shard that was claimed has been read
-  // once, or is closed. Requires: claimed, neither failed nor closing.
+  // Reads the shard's records from `from` or from the begin of the last checkpoint, whichever is later. The
+  // read includes everything that was submitted before this call, and waits until that is committed. It
+  // excludes later appends.
+  //
+  // Only a limited number of chunks is outstanding at a time. The last result is ReadEnd or Failed, or Closed
+  // if the shard is closed meanwhile. The reads of one shard run sequentially, and may wait until every
+  // claimed shard has been read once or closed.
+  // Requires: claimed, and neither failed nor closing.
   virtual void read(LogShard shard, Sequence from) = 0;
   virtual void give_back(const ReadChunk& chunk) = 0;
 
-  // Puts a record into what the next commit takes, and says its sequence. Allocates nothing once warm.
+  // Adds a record to the next commit, and returns its sequence. It does not allocate once warmed up.
   // Requires: claimed, neither failed nor closed; encoded_bytes(body) <= record_bytes_max().
   virtual Sequence append(LogShard shard, const RecordBody& body) = 0;
-  // Hands over what was appended since as one group commit; Counted or Failed comes of each shard in it. The
-  // records of one commit reach the disk together; after a crash a part of them may be there, of each shard a
-  // beginning.
+  // Submits all appends since the last call as one group commit. Each shard in it gets Committed or Failed. A
+  // commit is not atomic: after a crash, a prefix of each shard's records may be present.
   virtual void submit() = 0;
   virtual bool has_capacity() const = 0;
   virtual std::size_t record_bytes_max() const = 0;
-  // So many bytes of the log, whichever shards they are of, stay for the sake of this one: those from the
-  // begin of its last checkpoint that counts on, or from its claim. 0 where each shard has a log of its own.
+  // How many bytes of the shared log this shard prevents from being deleted: everything since the begin of
+  // its last committed checkpoint, or else since its claim. Returns 0 if each shard has its own log.
   // Requires: claimed, neither failed nor closed.
   virtual std::uint64_t retained_bytes(LogShard shard) const = 0;
-  // The log's share of the host's disk; nothing where it is not there.
+  // The log's usage of the host's disk; zero if it is stored elsewhere.
   virtual LogSpace space() const { return {}; }
 
-  // Appends `closed` and commits; shard_closed or failed comes of it. Requires: claimed, not failed; no
-  // earlier owner answers any more (`earlier_lease_ms`), because the next owner will wait for no lease.
+  // Appends `closed` and submits it. The result is shard_closed or failed. Requires: claimed and not failed;
+  // `earlier_lease_ms` has expired, because the next owner will not wait for any lease.
   virtual void close(LogShard shard) = 0;
 
-  // Calls the listener for all that came of anything so far; false where there was nothing. The wake function
-  // that the log was made with is called whenever there is something after there was nothing. [any-thread:
-  // log]
+  // Delivers all pending results to the listener, and returns false if there were none. The log calls its
+  // wake function, from any thread, when the first result becomes pending.
   virtual bool poll(LogListener& listener) = 0;
 };
 

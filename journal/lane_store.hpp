@@ -1,19 +1,18 @@
 #pragma once
-// LaneStore: the state store as a lane sees it. One per lane; the lane never waits: what it asks for is done
-// elsewhere (StoreThread), what came of it is taken out with `poll`.
+// LaneStore: a lane's asynchronous interface to the state store. No call blocks: StoreThread does the work,
+// and `poll` delivers the results.
 //
 //   open ─► StoreOpened ─► write… ─► StatesWritten…
 //                          read   ─► StatesRead
 //                          walk   ─► StatesWalked, walk ─► … is_end
 //                          close  ─► StoreClosed
 //
-// Opens, writes, walks and discards of a lane are done one after the other, so that a walk has all that was
-// written before it. Reads may overtake them: the lane asks for what it knows to be written.
+// A lane's opens, writes, walks and discards run in order, so a walk (a scan of a shard) sees all earlier
+// writes. Reads may overtake them, so the lane reads only states that it knows to be written.
 //
-// StoreFailed: what the store has of the shard cannot be believed and has been dropped; nothing more comes of
-// that shard until it is opened again. A write for which the disk has no room, or which fails, stays and is
-// tried again: StoreStuck is said once, StoreGoesOn when it is over. Reads, opens and closes do not wait for
-// it.
+// StoreFailed means that the shard's stored data was corrupt and has been dropped. The shard gets no more
+// results until it is reopened. A failed write, for example on a full disk, is retried: `store_stuck` is
+// reported once, and `store_goes_on` when it succeeds. Reads, opens and closes do not wait for it.
 //
 // All calls: [lane].
 
@@ -30,31 +29,31 @@
 
 namespace shoal::journal {
 
-// A shard in one time that a lane owned its log: what comes of an earlier one is void.
+// A shard during one ownership of its log by a lane. Results for an earlier ownership are ignored.
 struct StoreShard {
   LogShard shard;
   std::uint64_t ownership = 0;
   friend bool operator==(const StoreShard&, const StoreShard&) = default;
 };
 
-// Shared with the lane, which may need it before it is written.
+// Shared with the lane, which may need the state before it is written.
 using SharedState = std::shared_ptr<const ReadState>;
 
 struct StoreWrite {
   StoreShard of;
-  std::uint64_t number = 0;  // grows with each write of the shard
+  std::uint64_t number = 0;  // increases with each write of the shard
   std::vector<SharedState> states;
   StoreMark mark;
 };
 
 struct StoreOpened {
   StoreShard of;
-  std::optional<StoreMark> mark;  // that stands; none: the store has nothing of the shard now
-  std::string dropped;            // why it was dropped; empty: it was not there, or it stands
-  bool was_outdated = false;      // it was dropped since the log no longer has the epoch of its mark
+  std::optional<StoreMark> mark;  // the valid mark; absent if the store now has no data for the shard
+  std::string dropped;            // why the shard's data was dropped; empty if it was not
+  bool was_outdated = false;      // it was dropped because the log no longer has the mark's epoch
 };
 
-// Through that number.
+// All writes up to and including `number` are done.
 struct StatesWritten {
   StoreShard of;
   std::uint64_t number = 0;
@@ -62,7 +61,7 @@ struct StatesWritten {
 
 struct StatesRead {
   StoreShard of;
-  std::vector<std::pair<std::string, SharedState>> states;  // null: the store has none of that entity
+  std::vector<std::pair<std::string, SharedState>> states;  // null: the entity is not stored
 };
 
 struct StatesWalked {
@@ -71,7 +70,7 @@ struct StatesWalked {
   bool is_end = false;
 };
 
-// Nothing of the shard is written any more.
+// No more writes will happen for the shard.
 struct StoreClosed {
   StoreShard of;
 };
@@ -98,19 +97,19 @@ class LaneStore {
  public:
   virtual ~LaneStore() = default;
 
-  // Drops what is there of the shard unless its mark stands in these epochs.
+  // Opens the shard, and drops its data unless its mark is valid in these epochs.
   virtual void open(StoreShard of, std::vector<OwnedEpoch> epochs) = 0;
   virtual void write(StoreWrite write) = 0;
   virtual void read(StoreShard of, std::vector<std::string> entities) = 0;
-  // Goes on with the walk over the shard for about so many bytes; the first call, and the first after its
-  // end or an `open`, begins one.
+  // Continues the scan of the shard for about `bytes`. The first call, and the first after the scan's end or
+  // an `open`, starts a new scan.
   virtual void walk(StoreShard of, std::size_t bytes) = 0;
-  // Another lane may open the shard once StoreClosed has come. What could not be written by then is not.
+  // Another lane may open the shard after StoreClosed. Writes that have not succeeded by then are abandoned.
   virtual void close(StoreShard of) = 0;
-  // It does not have what it should: drops what is there of the shard, and says so as StoreFailed.
+  // Drops the shard's data because the lane has found it inconsistent, and reports StoreFailed.
   virtual void discard(StoreShard of, std::string why) = 0;
 
-  // Calls the listener for all that came of anything so far; false where there was nothing.
+  // Delivers all pending results to the listener, and returns false if there were none.
   virtual bool poll(StoreListener& listener) = 0;
 };
 

@@ -1,9 +1,9 @@
 #pragma once
-// Record: what stands in the log of a shard, as views. The same structs are encoded and decoded; FORMAT.md
-// has the bytes. Pure.
+// Record: the records of a shard's log, as views. The same structs are used for encoding and decoding.
+// FORMAT.md specifies the format. Pure.
 //
-// Texts and lists are borrowed: from the caller when a record is encoded, from the bytes and the decoder when
-// it was decoded (RecordDecoder says how long).
+// Texts and lists are borrowed: from the caller when encoding, and from the input and the RecordDecoder when
+// decoding.
 
 #include <cstddef>
 #include <cstdint>
@@ -16,36 +16,36 @@
 
 namespace shoal::journal {
 
-// The numbers stand in files: none is given a second meaning.
+// These values are stored in logs, so they must never be reused.
 enum class RecordKind : std::uint8_t {
-  turn = 1,      // what one turn of one entity did (durability `events`)
-  state = 2,     // the last states that a batch left, and all that it did besides (durability `state`)
-  snapshot = 3,  // an entity's state
-  checkpoint_begin = 4,  // from here on everything of the shard is said once more
-  checkpoint_part = 5,   // positions, pending emits and reminders, as they are now
-  checkpoint_end = 6,    // said: nothing before the begin is needed to recover
-  renew = 7,             // the owner still owns
+  turn = 1,              // the events and effects of one turn (durability `events`)
+  state = 2,             // the final states and the effects of one batch (durability `state`)
+  snapshot = 3,          // an entity's state
+  checkpoint_begin = 4,  // the shard's whole state is rewritten from here on
+  checkpoint_part = 5,   // the current positions, pending emits and reminders
+  checkpoint_end = 6,    // recovery no longer needs anything before the begin
+  renew = 7,             // renews the owner's lease
   closed = 8,            // the owner has stopped; the last record of its epoch
-  entity_started = 9,    // remembered from now on
-  entity_stopped = 10,   // no longer
+  entity_started = 9,    // the entities are remembered from now on
+  entity_stopped = 10,   // the entities are no longer remembered
 };
 
 struct Event {
   std::uint32_t number = 0;   // shoal::event_number of its name
-  std::uint32_t version = 0;  // of how it is written
+  std::uint32_t version = 0;  // the version of its encoding
   std::string_view bytes;
   friend bool operator==(const Event&, const Event&) = default;
 };
 
-// The record of a source that a turn took in.
+// Identifies the source record that a turn consumed.
 struct SourcePosition {
-  std::uint32_t source = 0;  // type_number(topic), or of whom else the shard has something: FORMAT.md
+  std::uint32_t source = 0;  // type_number(topic), or another kind of source (FORMAT.md)
   std::int32_t partition = 0;
   std::int64_t offset = 0;
-  std::int64_t finished_below = 0;  // every offset below it has finished, whether or not the log names it
-  std::int64_t timestamp_ms = 0;    // of the record there, as its crc: a topic made anew does not have it
+  std::int64_t finished_below = 0;  // all lower offsets are finished, even if the log does not list them
+  std::int64_t timestamp_ms = 0;    // together with the crc, detects a recreated topic
   std::uint32_t crc = 0;
-  std::uint32_t before = 0;  // so many offsets right before it are of the same record of the log
+  std::uint32_t before = 0;  // how many directly preceding offsets this position also covers
   friend bool operator==(const SourcePosition&, const SourcePosition&) = default;
 };
 
@@ -56,8 +56,8 @@ struct OffsetRange {
   friend bool operator==(const OffsetRange&, const OffsetRange&) = default;
 };
 
-// How far a shard has taken in a partition: all below `last.finished_below` and the runs above it; `last` is
-// the record with the highest offset that it has taken in.
+// How far a shard has consumed a partition: all offsets below `last.finished_below`, and the ranges above it.
+// `last` is the consumed record with the highest offset.
 struct SourceProgress {
   SourcePosition last;
   std::span<const OffsetRange> finished_above;  // ascending
@@ -69,8 +69,8 @@ struct Header {
   friend bool operator==(const Header&, const Header&) = default;
 };
 
-// Something that leaves the shard once its record counts. Its id is (shard, sequence of the record, index in
-// it).
+// An output that is released once its record is committed. Its id is (shard, the record's sequence, its
+// index).
 struct Emit {
   std::string_view sink;
   std::optional<std::string_view> key;
@@ -79,7 +79,7 @@ struct Emit {
   std::int64_t timestamp_ms = -1;  // -1: the time it is sent
 };
 
-// Of the record with this sequence the emit with this index.
+// Identifies an emit by its record's sequence and its index in that record.
 struct EmitId {
   Sequence sequence;
   std::uint32_t index = 0;
@@ -96,18 +96,18 @@ inline constexpr std::int64_t reminder_cancelled = -1;
 struct Reminder {
   std::string_view entity;
   std::string_view name;
-  std::int64_t due_ms = 0;  // since 1970; or reminder_cancelled
+  std::int64_t due_ms = 0;  // Unix time, or reminder_cancelled
   std::string_view payload;
   friend bool operator==(const Reminder&, const Reminder&) = default;
 };
 
 inline constexpr std::size_t answer_bytes_max = 4 * 1024;
 
-// The outcome of a request, kept so that a repeat does not run again at the shard's next owner.
+// The outcome of a request. It is retained so that the shard's next owner can deduplicate a retry.
 struct AskAnswer {
   std::string_view request;       // the key under which the request is deduplicated
   std::uint64_t check = 0;        // tells requests with the same key apart
-  std::int64_t retention_ms = 0;  // how much longer it is kept
+  std::int64_t retention_ms = 0;  // how much longer it is retained
   std::uint32_t state = 0;        // FORMAT.md lists the states
   std::uint32_t status = 0;       // a shoal_status
   std::uint32_t codec = 0;        // a shoal_codec, of the body
@@ -116,10 +116,10 @@ struct AskAnswer {
   friend bool operator==(const AskAnswer&, const AskAnswer&) = default;
 };
 
-// An ask of one of the shard's entities that has not had its `on_reply`.
+// An ask by one of the shard's entities whose `on_reply` has not run yet.
 struct OpenAsk {
   std::uint64_t number = 0;     // unique in the shard's log
-  std::int64_t timeout_ms = 0;  // what is left of its timeout
+  std::int64_t timeout_ms = 0;  // the remaining timeout
   std::string_view content;     // empty: the ask has ended
 
   friend bool operator==(const OpenAsk&, const OpenAsk&) = default;
@@ -128,20 +128,20 @@ struct OpenAsk {
 struct StoredState {
   std::string_view entity;
   std::uint64_t revision =
-      0;  // counts the entity's events (durability `state`: its stored states); the first is 1
-  std::uint32_t version = 0;  // of how the state is written
+      0;  // counts the entity's events or, with durability `state`, its states; starts at 1
+  std::uint32_t version = 0;  // the version of the state's encoding
   std::string_view bytes;
   friend bool operator==(const StoredState&, const StoredState&) = default;
 };
 
 // The effects of turns besides a changed state.
 struct Effects {
-  std::int64_t now_ms = 0;          // the turn's time, since 1970
-  std::string_view module_version;  // of the module whose code it was
+  std::int64_t now_ms = 0;          // the turn's Unix time
+  std::string_view module_version;  // of the module that ran the turn
   std::span<const SourcePosition> sources;
   std::span<const Emit> emits;
   std::span<const Reminder> reminders;
-  std::optional<EmitId> emits_done;  // this one and all before it, beside tells, need not be sent again
+  std::optional<EmitId> emits_done;  // this and all earlier emits, except tells, need not be resent
   std::span<const AskAnswer> answers{};
   std::span<const OpenAsk> asks{};
 };
@@ -162,10 +162,9 @@ struct Snapshot {
   std::string_view module_version;
 };
 struct CheckpointBegin {};
-// A checkpoint has as many parts as it takes, each shorter than the record limit, one after the other right
-// before the end. Turns between the begin and the first part have changed positions, emits and reminders; the
-// parts say all of these anew. `entity_started` between the begin and the parts says all remembered entities
-// anew.
+// The parts of a checkpoint come directly before its end, and there are as many as the record size limit
+// requires. They contain the complete positions, emits and reminders, including changes by turns since the
+// begin. The `entity_started` records between the begin and the parts list all remembered entities.
 struct CheckpointPart {
   std::span<const SourceProgress> sources;
   std::span<const PendingEmit> emits;

@@ -1,5 +1,6 @@
 #pragma once
-// Records as bytes: FORMAT.md. Pure; encoding allocates nothing, decoding nothing once warm.
+// Encodes and decodes records as specified in FORMAT.md. Pure. Encoding never allocates, and decoding does
+// not once warmed up.
 
 #include <cstddef>
 #include <cstdint>
@@ -15,23 +16,23 @@ namespace shoal::journal {
 
 class FieldReader;
 
-// With the header.
+// Returns the encoded size, including the header.
 std::size_t encoded_bytes(const RecordBody& body);
-// At least encoded_bytes(body), for less work: every number counts as its longest.
+// A cheaper upper bound of encoded_bytes(body), which assumes the maximum length for every number.
 std::size_t encoded_bytes_max(const RecordBody& body);
 
-// Writes encoded_bytes(body) bytes, which it gives, without their checksum: record_sums puts that in.
-// Requires: header.kind is the body's; no answer is longer than answer_bytes_max.
+// Writes the record without its checksum, which record_sums adds, and returns encoded_bytes(body).
+// Requires: header.kind matches the body; no answer is longer than answer_bytes_max.
 std::size_t encode(const RecordHeader& header, const RecordBody& body, char* to);
 
 Error unknown_kind();
-// Makes `record` the same record of another epoch, which has no checksum yet. Requires: as header_of.
+// Changes the epoch of an encoded record, whose checksum must then be recomputed. Requires: see header_of.
 void set_epoch(char* record, Epoch epoch);
 
 class RecordDecoder {
  public:
-  // It lives until the next call or the end of the decoder, its views also only as long as `record` does.
-  // Error: the record is of no known kind, or its fields are not what FORMAT.md says.
+  // The result is valid until the next call or the decoder's destruction, and its views also point into
+  // `record`. Fails if the kind is unknown or the fields are malformed.
   Result<const Record*> decode(std::string_view record);
 
  private:

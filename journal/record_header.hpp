@@ -1,6 +1,6 @@
 #pragma once
-// The header of every record (FORMAT.md), and going from one to the next. Inline: a recovery does it for
-// every record of a log. Pure.
+// The header of every record (FORMAT.md), and iteration over records. It is inline because a recovery runs it
+// for every record. Pure.
 
 #include <cstddef>
 #include <cstdint>
@@ -22,14 +22,15 @@ inline constexpr std::size_t record_type_at = 24;
 inline constexpr std::size_t record_shard_at = 28;
 inline constexpr std::size_t record_kind_at = 32;  // four bytes
 
-// The length that the first four bytes say; 0 where fewer are there, or it cannot be one.
+// Returns the record length from the first four bytes, or 0 if the header is truncated or the length is
+// invalid.
 inline std::size_t length_at(std::string_view bytes) {
   if (bytes.size() < record_header_bytes) return 0;
   const std::size_t length = load<std::uint32_t>(bytes.data());
   return length >= record_header_bytes ? length : 0;
 }
 
-// Requires: the sum holds, or has been seen to. None: a kind that this version does not know.
+// Returns nothing if the kind is unknown to this version. Requires: the checksum has been verified.
 inline std::optional<RecordHeader> header_of(std::string_view record) {
   const auto kind = load<std::uint32_t>(record.data() + record_kind_at);
   if (kind < 1 || kind > std::variant_size_v<RecordBody>) return std::nullopt;
@@ -42,8 +43,8 @@ inline std::optional<RecordHeader> header_of(std::string_view record) {
   return header;
 }
 
-// Takes the first of records that stand one behind the other. None at their end. Requires: each sum has been
-// seen to.
+// Removes and returns the first of consecutive records, or nothing at the end. Requires: the checksums have
+// been verified.
 inline std::optional<std::string_view> take_record(std::string_view& bytes) {
   if (bytes.empty()) return std::nullopt;
   const std::size_t length = length_at(bytes);

@@ -1,5 +1,5 @@
 #pragma once
-// RecordSink: takes the records that are read from a log, one at a time.
+// RecordSink: receives the records that are read from a log, one at a time.
 
 #include <string_view>
 
@@ -10,7 +10,7 @@ namespace shoal::journal {
 class RecordSink {
  public:
   virtual ~RecordSink() = default;
-  // The record's sum has been seen to; the bytes live until the call returns.
+  // The record's checksum has been verified. The bytes are valid during the call.
   virtual void record(LogShard shard, std::string_view bytes) = 0;
 };
 

@@ -1,5 +1,5 @@
 #pragma once
-// The checksums of records that stand one behind the other (FORMAT.md), several at a time. Pure.
+// Computes and verifies the checksums of consecutive records (FORMAT.md), several at a time. Pure.
 
 #include <cstddef>
 #include <cstdint>
@@ -8,12 +8,12 @@
 
 namespace shoal::journal {
 
-// Gives records their checksums: as many from the begin of `records` as have so many bytes together, but at
-// least one. Gives their bytes. The `seed` is of the place where they stand, so that they are not believed
-// elsewhere. Requires: their lengths lead to the end of `records`.
+// Fills in the checksums of the leading records, up to `bytes_max` but at least one, and returns their size.
+// `seed` depends on where they are stored, so they fail verification elsewhere. Requires: the records'
+// lengths add up to the size of `records`.
 std::size_t sum_up(std::span<char> records, std::size_t bytes_max, std::uint32_t seed);
 
-// Whether these bytes are so many records, each with its sum.
+// Whether the bytes are exactly `count` records with valid checksums.
 bool are_whole(std::string_view records, std::size_t count, std::uint32_t seed);
 
 }  // namespace shoal::journal

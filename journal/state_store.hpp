@@ -1,21 +1,16 @@
 #pragma once
-// StateStore: the states of entities that are not active, on this host's disk. A cache: the logs are the
-// truth, and whatever is wrong with the store costs time, never state. It may be deleted while the host is
-// down; nothing in it is ever synced.
+// StateStore: the states of inactive entities, on this host's disk. It is only a cache of the logs, so any
+// fault costs time but never state. It is never synced, and may be deleted while the host is down.
 //
-//   write(shard, states, mark) … ─► read, walk ─► (the mark does not stand, a value is damaged) ─► drop ─►
-//   write …
+// Rules for writers:
+// - Write only committed states. The store cannot check this.
+// - States and their mark are written atomically. A machine crash may lose the newest writes, which leaves an
+//   older mark.
+// - Validate a shard's mark with `judge` (journal/store_mark.hpp) before trusting its data. If the mark is
+//   invalid or anything is damaged, drop the shard and rebuild it from its log.
 //
-// Rules for who writes:
-// - Only what has counted is written. The store cannot know that; it believes its caller.
-// - States and the mark that they make true are one write: after a crash both are there or neither. A crash
-// of
-//   the machine may take the last writes away, from the newest back, so that the mark is an older one.
-// - A mark is judged by `judge` (journal/store_mark.hpp) before anything of its shard is believed; where it
-//   does not stand, or anything is damaged, the shard is dropped and made again from its log.
-//
-// Calls wait for the disk, so a lane does not make them. Any thread may call; the caller sees to it that
-// writes and drops of one shard are one after the other. Views that are given in are borrowed for the call.
+// Calls block on the disk, so a lane must not make them. The store is thread-safe, but the caller must
+// serialize the writes and drops of each shard. Views in arguments are borrowed for the call.
 
 #include <cstddef>
 #include <cstdint>
@@ -33,7 +28,7 @@
 
 namespace shoal::journal {
 
-// A state as it was read, with bytes of its own.
+// A state that was read from the store, and owns its bytes.
 struct ReadState {
   std::string entity;
   std::uint64_t revision = 0;
@@ -43,16 +38,16 @@ struct ReadState {
   StoredState view() const { return {entity, revision, version, bytes}; }
 };
 
-// The states of one shard in the order of their ids, as they were when the walk began, whatever is written
-// meanwhile; newer ones where a write has failed since. One thread at a time; it must not outlive its store.
+// Iterates over a snapshot of one shard's states, in id order. After a failed write it may see newer states.
+// Not thread-safe; it must not outlive its store.
 class StoreWalk {
  public:
   virtual ~StoreWalk() = default;
-  // None at the end. An error ends it, too: `refused` where a value is damaged.
+  // Returns nothing at the end. An error also ends the scan; `refused` means that a value is damaged.
   virtual Result<std::optional<ReadState>> next() = 0;
 };
 
-// Of the whole store, about: the database counts as it merges.
+// Estimates for the whole store, which the database updates as it compacts.
 struct StoreSize {
   std::uint64_t entities = 0;
   std::uint64_t disk_bytes = 0;
@@ -62,21 +57,22 @@ class StateStore {
  public:
   virtual ~StateStore() = default;
 
-  // None: nothing of the shard is here. refused: the mark is damaged.
+  // Returns nothing if the store has no data for the shard. refused: the mark is damaged.
   virtual Result<std::optional<StoreMark>> mark(LogShard shard) = 0;
 
-  // Puts the states in the place of those that the entities had. All of it or nothing is there afterwards.
-  // refused: what the store had of the shard is gone. failed: the disk takes nothing; what is here can be
-  // read, and each further call asks the disk again.
+  // Atomically replaces the entities' states and the mark. refused: the shard's earlier data has been lost.
+  // failed: the disk rejects writes; existing data stays readable, and each further call retries.
   virtual Result<void> write(LogShard shard, std::span<const StoredState> states, const StoreMark& mark) = 0;
 
-  // In the order of the ids; none of an entity that is not here. refused: a value is damaged.
+  // Returns one result per id, in the same order, empty if the entity is not stored. refused: a value is
+  // damaged.
   virtual Result<std::vector<std::optional<ReadState>>> read(LogShard shard,
                                                              std::span<const std::string_view> entities) = 0;
 
   virtual std::unique_ptr<StoreWalk> walk(LogShard shard) = 0;
 
-  // Forgets the shard: its states and its mark. Where the disk takes nothing, until this store is closed.
+  // Deletes the shard's states and its mark. If the disk rejects writes, they are only hidden until the store
+  // is closed.
   virtual Result<void> drop(LogShard shard) = 0;
 
   virtual StoreSize size() = 0;

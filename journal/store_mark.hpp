@@ -1,9 +1,10 @@
 #pragma once
-// StoreMark: how far the state store has a shard's log, and whether that log still says so. Pure.
+// StoreMark: records how far the state store has followed a shard's log, so that it can be validated against
+// that log. Pure.
 //
-// Sequences go on over epochs, so that the number alone does not say what stands there: records of an epoch
-// that was sealed before them are void, and others have their numbers. A journal brought back from a copy
-// gives the same epochs again, to other owners.
+// A sequence alone does not identify a record: if an epoch was sealed before it, the next epoch reuses the
+// number. An epoch is not enough either, because a journal that is restored from a backup gives the same
+// epochs to other owners.
 
 #include <cstdint>
 #include <span>
@@ -14,9 +15,9 @@
 
 namespace shoal::journal {
 
-// Nothing that stands in the store is newer than the record `committed`, which counted in that epoch of that
-// owner. And the store has what a checkpoint says: whatever the log says of entities before its begin, and
-// all snapshots up to its end, or something newer. Without a checkpoint begin and end are 0.
+// A mark makes two guarantees. No stored state is newer than the record `committed`, which this owner
+// committed in this epoch. And the store covers one checkpoint: it has all entity changes before the begin
+// and all snapshots up to the end, or newer states. Without a checkpoint, begin and end are 0.
 struct StoreMark {
   Epoch epoch;
   OwnerId owner;
@@ -28,15 +29,15 @@ struct StoreMark {
 
 enum class MarkVerdict : std::uint8_t {
   stands,
-  unknown_epoch,  // it is void, or from before the oldest claim that is left
-  other_owner,    // another journal gave that epoch
-  past_its_end,   // the epoch, or the log, ends before it
+  unknown_epoch,  // the epoch is invalid, or older than the oldest remaining claim
+  other_owner,    // the epoch belongs to another copy of the journal
+  past_its_end,   // the epoch or the log ends before the mark
 };
 
-// `epochs`: those of the shard that hold, when the last of them has just been claimed.
+// `epochs` are the shard's valid epochs, the last of which has just been claimed.
 MarkVerdict judge(const StoreMark& mark, std::span<const OwnedEpoch> epochs);
 
-// For people.
+// Returns a human-readable description.
 std::string_view text_of(MarkVerdict verdict);
 
 }  // namespace shoal::journal

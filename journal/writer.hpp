@@ -1,6 +1,6 @@
 #pragma once
-// Writer: who writes a type's journal: a host, and the topics that feed the type there. Each journal says it,
-// so that another service that has a type of the same name is told from a second host of this one.
+// Writer: the host that writes a type's journal, and the topics that feed the type there. The journal records
+// it, to distinguish a second host of the same service from another service with a type of the same name.
 
 #include <cstddef>
 #include <cstdint>
@@ -17,18 +17,18 @@ struct Writer {
   std::vector<std::string> topics;  // empty: no source feeds the type
 };
 
-// The answer where both are fed, and by no topic in common.
+// What to do if both writers have source topics, but none in common.
 enum class OtherTopics : std::uint8_t { refuse, accept };
 
-// Of very many topics the first ones.
+// A longer list of topics is truncated.
 inline constexpr std::size_t writer_text_bytes_max = 4096;
 
-// Writes one name a line, the host's first; nothing of none.
+// Writes one name per line, starting with the host's. An empty writer gives an empty text.
 std::string text_of(const Writer& writer);
 Writer writer_in(std::string_view text);
 
-// refused: `earlier` has written the type's journal at `place`, and is of another service as far as its
-// topics tell; the message names both hosts and `key`, which gives a host another place. Pure.
+// refused: judging by its topics, `earlier` is another service that has written the journal at `place`. The
+// message names both hosts, and the configuration `key` that selects another location. Pure.
 Result<void> check_writer(const std::string& type, const Writer& earlier, const Writer& own,
                           const std::string& place, const std::string& key);
 

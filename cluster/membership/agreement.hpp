@@ -1,10 +1,10 @@
 #pragma once
-// Agreement: which members are known to have held the view that this node holds now.
+// Agreement: tracks gossip convergence, that is, which members have seen this node's current view.
 //
-// A view is named by its hash; who holds it sets its own bit, and sets of bits over one view grow together,
-// by gossip, to all. A table only moves forward, so a view does not come back and a bit never has to be taken
-// away. Members whose bit is set have held at least what this node holds: that is all the leader needs to
-// know before it moves somebody.
+// A view is identified by its hash. Each member that has the view sets its own bit, and gossip merges the bit
+// sets. The member table is monotonic, so a view never recurs and no bit is ever cleared. A member whose bit
+// is set knows at least what this node knows, which is all that the leader needs before it changes a member's
+// state.
 
 #include <cstdint>
 
@@ -14,22 +14,22 @@ namespace shoal::cluster {
 
 class Agreement {
  public:
-  // This node holds another view now.
+  // Starts over, because this node's view has changed.
   void begin(const MemberTable& table, std::int64_t now_ms);
   // Sets this node's own bit. Requires: `self` is a member of that table.
   void acknowledge(const MemberTable& table, Uid self);
 
-  // Takes in what another node says of its view. True where this node learned something.
+  // Merges another node's acknowledgements. Returns true if any was new.
   bool on_acknowledged(std::uint64_t view, const Bits& acknowledged);
-  // Another node knows that its view is agreed on; where it is ours, so is ours.
+  // Another node reports that `view` has converged. If that is this node's view, it has converged here, too.
   bool on_agreed(std::uint64_t view);
 
   const View& view() const { return view_; }
   const Bits& acknowledged() const { return acknowledged_; }
-  // All that must have, have acknowledged the view. It may still be blocked by an unreachable member.
+  // Whether all required members have acknowledged the view. An unreachable member may still block it.
   bool is_acknowledged() const { return is_known_agreed_ || acknowledged_.contains(view_.required); }
   bool is_agreed() const { return !view_.is_blocked && is_acknowledged(); }
-  std::int64_t since_ms() const { return since_ms_; }  // since when the view is held
+  std::int64_t since_ms() const { return since_ms_; }  // when the view last changed
 
  private:
   std::uint64_t hash_ = 0;

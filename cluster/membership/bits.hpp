@@ -1,5 +1,5 @@
 #pragma once
-// Bits: a set of places in the order of the members, as one machine word per 64 of them.
+// Bits: a bit set with one bit per member, in the order of the member table.
 
 #include <cstddef>
 #include <cstdint>
@@ -19,7 +19,7 @@ class Bits {
     return place / 64 < words_.size() && (words_[place / 64] >> (place % 64) & 1) != 0;
   }
 
-  // Takes the places of `other` in. True where one was new. Requires: sets over the same members.
+  // Adds the bits of `other`, and returns true if any was new. Requires: both cover the same members.
   bool add(const Bits& other) {
     bool grew = false;
     for (std::size_t i = 0; i < words_.size() && i < other.words_.size(); ++i) {

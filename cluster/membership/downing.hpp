@@ -1,12 +1,13 @@
 #pragma once
-// Downing: waits until a split stands still, asks the strategy, and keeps what it decided and why.
+// Downing: the split brain resolver. It waits until a network partition is stable, asks the strategy, and
+// records the decision.
 //
-//   no unreachable member ──► one ──stable_after_ms without a change──► the strategy's verdict
-//                              └── 1.75 · stable_after_ms and still changing, with down_all_when_unstable ──►
-//                              down all
+//   all reachable ──► some unreachable ──no change for stable_after_ms──► the strategy's verdict
+//                           └── still changing after 1.75 · stable_after_ms ──► down all (if configured)
 //
-// A change is one of who is unreachable, or of the state of such a member. Reachable members may come and go
-// meanwhile. Members that are down or exiting are settled already. Times are steady milliseconds.
+// The wait restarts when the set of unreachable members or the state of one of them changes. Reachable
+// members may join and leave meanwhile. Members that are down or exiting are ignored. Times are milliseconds
+// of a steady clock.
 
 #include <cstdint>
 #include <deque>
@@ -24,7 +25,7 @@ struct DowningConfig {
   std::int64_t stable_after_ms = 20'000;
   bool down_all_when_unstable = true;
   double down_all_when_indirectly_connected = 0.5;
-  std::string role;  // only members with it count; empty: all
+  std::string role;  // only members with this role vote; empty: all
 };
 
 struct DowningRecord {
@@ -42,14 +43,14 @@ class Downing {
   Downing(DowningConfig config, std::unique_ptr<const DowningStrategy> strategy);
 
   void view_changed(const MemberTable& table, std::int64_t now_ms);
-  // This node did not look for a while: what it saw before says nothing of now.
+  // Restarts the wait, because this node was paused and its earlier observations are stale.
   void start_over(std::int64_t now_ms);
-  // The record of a decision that is due now. Valid until the next one.
+  // Returns the decision if one is due now, and null otherwise. The record is valid until the next decision.
   const DowningRecord* tick(const MemberTable& table, const Bits& acknowledged, std::int64_t now_ms);
-  // Whether the strategy, asked now, would keep that member. True where nothing is unreachable.
-  // Suspect members count as unreachable: a node that is cut off calls the others unreachable one by one.
+  // Whether the strategy would keep `member` if it decided now; true if all members are reachable. Suspect
+  // members are treated as unreachable, because an isolated node marks the others unreachable one by one.
   bool would_keep(Uid member, const MemberTable& table, const Bits& acknowledged) const;
-  // When a decision may be due; empty where nothing is unreachable.
+  // When the next decision may be due; empty if all members are reachable.
   std::optional<std::int64_t> wakeup_ms() const;
 
   // The last decisions, oldest first.

@@ -1,20 +1,20 @@
 #pragma once
-// DowningStrategy: which side of a split goes on, as a pure function of what one side sees.
+// DowningStrategy: decides which side of a network partition survives, as a pure function of one side's view.
 //
-// Each side decides alone, so a rule must never say "we go on" on two sides. Counted are members that are up
-// or leaving and have the role (if one is asked for); those that are joining or weakly-up never are.
+// Each side decides alone, so a rule must never let two sides survive. The voters are the members that are up
+// or leaving and have the configured role, if there is one. Joining and weakly-up members never vote.
 //
-//   keep-majority   the side with more than half; of two halves the one with the lowest address
-//   static-quorum   a side with `quorum_size`; with more than 2 · quorum_size - 1 members nobody (down all)
-//   keep-oldest     the side with the oldest member; unless that is alone there and `down_if_alone` is set
-//   down-all        nobody
+//   keep-majority   the side with more than half; in a tie, the side with the lowest address
+//   static-quorum   a side with `quorum_size` voters; no side if there are more than 2 · quorum_size - 1
+//   keep-oldest     the side with the oldest member, unless it is alone and `down_if_alone` is set
+//   down-all        no side
 //
-// What the other side did last may be unknown here: it may have made members up that join. `decide` therefore
-// asks the rule a second time with the worst of that (`worst_case`); where the rule would then no longer keep
-// this side, this side goes down.
+// The other side may have moved joining members to up without this side's knowledge. `decide` therefore
+// evaluates the rule again for that `worst_case`, and downs this side if it would lose then.
 //
-// An exiting member counts for no side that knows of its exit. A member exits by its own word only, so its
-// own side knows by the time the split stands still. A side that does not know counts it for the others.
+// An exiting member does not vote on a side that knows of its exit. Only the member itself starts its exit,
+// so its own side knows by the time the partition is stable. A side that does not know counts its vote for
+// the others.
 
 #include <cstdint>
 #include <memory>
@@ -32,8 +32,8 @@ struct SplitMember {
   MemberState state = MemberState::up;
   std::uint64_t up_number = 0;
   bool is_reachable = true;
-  bool has_role = true;           // always where no role is asked for
-  bool has_acknowledged = false;  // the view that calls it unreachable: so it is connected after all
+  bool has_role = true;           // always true if no role is configured
+  bool has_acknowledged = false;  // the view that marks it unreachable, so it is indirectly connected
   Observers observers = {};
 
   bool is_voter() const { return has_role && (state == MemberState::up || state == MemberState::leaving); }
@@ -57,12 +57,12 @@ std::unique_ptr<DowningStrategy> static_quorum(std::uint32_t quorum_size);
 std::unique_ptr<DowningStrategy> keep_oldest(bool down_if_alone);
 std::unique_ptr<DowningStrategy> down_all();
 
-// The split as it is if the other side has just made up all that join there, and has never heard of those
-// that leave here without having been up.
+// Returns the split under the assumption that the other side has just moved all its joining members to up,
+// and never learned of members that are leaving here without having been up.
 Split worst_case(const Split& split);
 
-// Members that are called unreachable but are connected by detours: two of them that accuse each other, and
-// those that have acknowledged the view that calls them so.
+// Returns the members that are marked unreachable but are indirectly connected: pairs that suspect each
+// other, and members that have acknowledged the view that marks them unreachable.
 std::vector<Uid> indirectly_connected(const Split& split);
 
 struct SplitDecision {
@@ -71,8 +71,8 @@ struct SplitDecision {
   std::vector<Uid> to_down;
 };
 
-// Indirectly connected members go down first, all of the cluster with them where they are at least
-// `down_all_ratio` of the counted members; the strategy decides on the rest.
+// Downs the indirectly connected members, and lets the strategy decide on the others. If at least
+// `down_all_ratio` of the voters are indirectly connected, it downs the whole cluster.
 SplitDecision decide(const DowningStrategy& strategy, const Split& split, double down_all_ratio);
 
 }  // namespace shoal::cluster

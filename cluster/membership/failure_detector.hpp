@@ -1,23 +1,21 @@
 #pragma once
-// FailureDetector: finds out which members have stopped answering (SWIM: Das, Gupta, Motivala, 2002; with
-// Lifeguard).
+// FailureDetector: detects members that have stopped responding, with SWIM (Das, Gupta, Motivala, 2002) and
+// its Lifeguard extensions.
 //
-//        every probe_interval                 probe_timeout                    probe_deadline
-//   idle ───────────────────► ping sent ─────────────────► asked through others ─────────► accused
-//                                 │ answer, or any message of it         │
-//                                 └──────────────► well ◄────────────────┘
-//   accused ── two accusers (where there are two), suspicion time over ──► unreachable ── quarantine ──► for
-//   good
-//      ▲            │ it refutes                                                │ it refutes
-//      └── well ◄───┴───────────────────────────────────────────────────────────┘
+//   idle ──probe_interval──► ping sent ──probe_timeout──► indirect pings sent ──probe_deadline──► suspect
+//   suspect ──two observers, suspicion timeout──► unreachable ──quarantine_after_ms──► quarantined
 //
-// A watcher that hears an accusation of one it watches probes it at once. One whose connection to it closed
-// does so too, gives it `lost_deadline_ms`, and once it is accused waits for the other accuser only: a
-// process that lives connects again. A node whose own probes mostly fail asks members all over the cluster,
-// so that one that was cut off notices. A node that woke late holds nobody to what it missed. An unreachable
-// member is probed on; a watcher quarantines it when `quarantine_after_ms` are over and its last
-// `quarantine_probes_min` probes of it were in vain, unless the watcher reaches no more than half of the
-// members and so may be the one that is cut off. Times are steady milliseconds. [control], one a node.
+// Any message from the member ends a probe. A suspect or unreachable member recovers by refuting.
+// - A watcher probes a member at once when another node suspects it.
+// - It does the same when its connection to the member closes, but waits only `lost_deadline_ms`, and then
+//   only for a second observer, because a live process would reconnect.
+// - A node whose probes mostly fail probes the whole cluster, so that an isolated node notices quickly.
+// - A node that wakes up late does not blame others for the responses that it missed.
+// - Unreachable members are still probed. A watcher quarantines one after `quarantine_after_ms` if its last
+//   `quarantine_probes_min` probes failed, unless the watcher reaches at most half of the members and may
+//   itself be isolated.
+//
+// Times are milliseconds of a steady clock. [control]; one per node.
 
 #include <cstdint>
 #include <map>
@@ -32,28 +30,28 @@
 
 namespace shoal::cluster {
 
-// Off is plain SWIM, to measure what Lifeguard is good for: no local health, one length of suspicion, and no
-// word to the accused ahead of all others.
+// `off` selects plain SWIM for comparative measurements: no local health, a fixed suspicion timeout, and no
+// early notification of the suspect.
 enum class Lifeguard : std::uint8_t { on, off };
 
 struct DetectorConfig {
   std::int64_t probe_interval_ms = 500;
-  std::int64_t probe_timeout_ms = 300;   // until others are asked; times the local health's factor
-  std::int64_t probe_deadline_ms = 900;  // until it is accused; times the local health's factor
-  std::int64_t lost_deadline_ms = 250;   // the same where its connection closed; times the same factor
-  std::uint32_t watchers_max = 5;        // of one member
-  std::uint32_t mediators = 3;           // asked to probe for us
-  std::uint32_t observers_min = 2;       // where there are that many watchers that could
+  std::int64_t probe_timeout_ms = 300;   // until indirect probes; scaled by local health
+  std::int64_t probe_deadline_ms = 900;  // until suspicion; scaled by local health
+  std::int64_t lost_deadline_ms = 250;   // replaces the deadline if the connection closed; scaled too
+  std::uint32_t watchers_max = 5;        // per member
+  std::uint32_t mediators = 3;           // members that probe indirectly for this node
+  std::uint32_t observers_min = 2;       // applies if that many watchers are available
   std::uint32_t local_health_worst = 4;  // local_health.hpp
   Lifeguard lifeguard = Lifeguard::on;
-  std::int64_t quarantine_after_ms = 120'000;  // of being unreachable, with nothing acknowledged
-  std::uint32_t quarantine_probes_min = 10;    // unanswered by it in a row, by one watcher
-  std::int64_t stall_ms = 300;                 // woken this much too late: what was under way is forgiven
-  std::uint32_t sweep_probes_max = 64;         // an interval, while own probes mostly fail
+  std::int64_t quarantine_after_ms = 120'000;  // of continuous unreachability
+  std::uint32_t quarantine_probes_min = 10;    // consecutive failed probes of one watcher
+  std::int64_t stall_ms = 300;                 // a wake-up this late excuses pending probes
+  std::uint32_t sweep_probes_max = 64;         // per interval, while most own probes fail
   SuspicionConfig suspicion;
 };
 
-// DetectorActions: the detector's orders to who uses it.
+// DetectorActions: the detector's commands to its owner.
 class DetectorActions {
  public:
   virtual void ping(Uid to, std::uint32_t sequence) = 0;
@@ -70,22 +68,22 @@ class FailureDetector {
  public:
   FailureDetector(const DetectorConfig& config, Uid self, std::uint64_t seed);
 
-  // The table gained, lost or changed a member, this node among them.
+  // Must be called when a member, including this node, was added, removed or changed.
   void table_changed(const MemberTable& table, Uid uid, std::int64_t now_ms, DetectorActions& actions);
 
-  // Does what is due. Calls `actions`, which may change the table and call `table_changed`.
-  // True where this node woke so late that what was under way is forgiven.
+  // Does the work that is due. `actions` may change the table and call `table_changed`. Returns true if this
+  // node woke up so late that pending probes were excused.
   bool tick(const MemberTable& table, std::int64_t now_ms, DetectorActions& actions);
   std::int64_t wakeup_ms() const { return wakeup_ms_; }
 
-  // The connection to a member closed, by its end or because nothing came through it.
+  // The connection to a member was closed by the peer or timed out.
   void connection_lost(const MemberTable& table, Uid uid, std::int64_t now_ms, DetectorActions& actions);
-  // Anything came from a member then: it lives. The time may be one that is over.
+  // A message from the member arrived at `now_ms`, which may be in the past, so it was alive then.
   void on_contact(Uid from, std::int64_t now_ms);
   void answered(Uid subject, std::uint32_t sequence, std::int64_t now_ms);
-  // A mediator says that it got no answer either, so it is not we who are cut off.
+  // A mediator reports that it got no response either, so this node is not the isolated one.
   void not_answered(std::uint32_t sequence);
-  // This node was accused by others, and has refuted that.
+  // Other nodes suspected this node, and it has refuted the suspicion.
   void on_suspected() { local_health_.worsen(1); }
 
   double phi(Uid subject, std::int64_t now_ms) const;
@@ -98,8 +96,8 @@ class FailureDetector {
     std::uint32_t sequence;
     Uid subject;
     std::int64_t sent_ms;
-    std::int64_t timeout_ms;   // when others are asked
-    std::int64_t deadline_ms;  // when it is accused
+    std::int64_t timeout_ms;   // when indirect probes start
+    std::int64_t deadline_ms;  // when the subject becomes suspect
     std::uint32_t asked = 0;   // mediators
     std::uint32_t nacks = 0;
   };
@@ -109,8 +107,8 @@ class FailureDetector {
   };
   struct Contact {
     std::int64_t last_contact_ms = -1;
-    bool is_lost = false;          // its connection closed, and nothing was heard since
-    std::uint32_t unanswered = 0;  // probes in a row
+    bool is_lost = false;          // its connection closed, and nothing has arrived since
+    std::uint32_t unanswered = 0;  // consecutive probes
     Phi phi;
   };
 
@@ -141,10 +139,10 @@ class FailureDetector {
   std::size_t next_watched_ = 0;
   std::vector<Probe> probes_;
   std::uint32_t last_sequence_ = 0;
-  std::uint8_t outcomes_ = 0xff;  // of the last 8 probes, a bit each, 1 where answered
+  std::uint8_t outcomes_ = 0xff;  // one bit for each of the last 8 probes; 1: answered
   std::map<Uid, Suspicion> suspicions_;
   std::map<Uid, std::int64_t> unreachable_since_ms_;
-  std::map<Uid, Contact> contacts_;  // of those that are watched or probed
+  std::map<Uid, Contact> contacts_;  // the members that are watched or probed
   std::int64_t next_probe_ms_ = 0;
   std::int64_t wakeup_ms_ = 0;
 };

@@ -1,24 +1,24 @@
 #pragma once
-// Joiner: how a node that is no member becomes one, by the addresses of its seed nodes.
+// Joiner: joins a cluster through the addresses of its seed nodes.
 //
 //   asking ──a seed is a member──► requesting ──welcome──► joined
 //     │  ▲                             │
-//     │  └── no welcome for retry_join_after_ms, or another incarnation speaks at the member's address
-//     ├── this is the first seed, and all others are outsiders ──► forms a cluster of its own
-//     ├── this is the first seed, and no other was a member for seed_timeout_ms ──► the same
-//     └── (or requesting) refused, or give_up_after_ms ──► failed
+//     │  └── no welcome for retry_join_after_ms, or a new incarnation appears at the member's address
+//     ├── this is the first seed, and all others are outsiders ──► forms a new cluster
+//     ├── this is the first seed, and no other was a member for seed_timeout_ms ──► forms a new cluster
+//     └── (also from requesting) refused, or give_up_after_ms ──► failed
 //
-// Only the first of the list may begin a cluster, so that seeds which start together do not begin two.
+// Only the first seed in the list may form a cluster, so seeds that start together do not form two.
 //
-// An outsider is a node that is asking and may not begin a cluster. The first seed asks in numbered rounds,
-// and begins when the same incarnations of all other seeds were outsiders in two rounds. Between these rounds
-// no seed was a member, so no seed can let another one in. One round would not do: a seed may answer, then
-// join through another seed, and that one may start again before it is asked.
+// An outsider is a node that is still asking and may not form a cluster. The first seed asks in numbered
+// rounds, and forms a cluster when the same incarnations of all other seeds were outsiders in two rounds. No
+// seed was a member between these rounds, so none can admit another. One round is not enough: a seed may
+// answer and then join through a second seed, which restarts before it is asked.
 //
-// Only the welcome of the member that is asked counts. A late one of a former member could lead this node
-// into the old cluster, after it has told the first seed that it is an outsider.
+// A welcome is accepted only from the member that was asked last. A late one from an earlier member could
+// lead this node into the old cluster after it has told the first seed that it is an outsider.
 //
-// Times are steady milliseconds. Bounds: what it keeps grows with the seeds.
+// Times are milliseconds of a steady clock. Memory is proportional to the number of seeds.
 
 #include <cstdint>
 #include <map>
@@ -32,8 +32,8 @@ namespace shoal::cluster {
 
 struct JoinConfig {
   std::vector<std::string> seeds;             // addresses, the same list in the same order on every node
-  std::int64_t ask_again_ms = 1'000;          // between two questions or requests
-  std::int64_t seed_timeout_ms = 5'000;       // until the first seed begins a cluster without all answers
+  std::int64_t ask_again_ms = 1'000;          // between two queries or join requests
+  std::int64_t seed_timeout_ms = 5'000;       // until the first seed forms a cluster without all answers
   std::int64_t retry_join_after_ms = 10'000;  // until another seed is asked
   std::int64_t give_up_after_ms = 0;          // 0: never
 };
@@ -59,13 +59,13 @@ class Joiner {
 
   void start(std::int64_t now_ms, JoinActions& actions);
   void tick(std::int64_t now_ms, JoinActions& actions);
-  // A node speaks. Where it has the address of the member that is asked, that member is gone.
+  // A message arrived from a node. If it is a new incarnation at the asked member's address, asking restarts.
   void on_contact(const std::string& address, Uid uid, std::int64_t now_ms, JoinActions& actions);
-  // A seed says that it is a member.
+  // A seed reports that it is a member.
   void found_member(const std::string& address, Uid uid, std::int64_t now_ms, JoinActions& actions);
-  // A node answers the question of `round`: it is an outsider.
+  // A node answers the query of `round`: it is an outsider.
   void found_outsider(const std::string& address, Uid uid, std::uint32_t round, JoinActions& actions);
-  // A node asks this one. The first seed asks a seed that has just started at once.
+  // A node queries this one. The first seed responds by querying that newly started seed at once.
   void asked_by(const std::string& address, JoinActions& actions);
   void joined() { state_ = State::joined; }
   void failed() { state_ = State::failed; }
@@ -87,9 +87,9 @@ class Joiner {
   std::uint32_t round_ = 0;
   std::map<std::string, Uid> outsiders_;         // of this round, by address
   std::map<std::string, Uid> outsiders_before_;  // of the last round that all seeds answered
-  std::set<std::string> asked_back_;             // once each, or two first seeds would never stop
+  std::set<std::string> asked_back_;             // only once each, or two first seeds would loop
   std::string member_address_;                   // while requesting
-  Uid member_uid_;                               // likewise
+  Uid member_uid_;                               // while requesting
   std::int64_t started_ms_ = 0;
   std::int64_t asking_since_ms_ = 0;
   std::int64_t requested_ms_ = 0;

@@ -1,10 +1,9 @@
 #pragma once
-// What the leader moves, as a pure function of an agreed view. All other nodes hear of it by gossip.
+// The leader's state transitions, as pure functions of a view. The other nodes learn of them by gossip.
 //
-//   agreed on:      joining, weakly-up ─► up (in the order of addresses, each with the next up number), once
-//                   there are as many members as are asked for;  exiting, down ─► removed
-//   not agreed on:  joining ─► weakly-up, while an unreachable member has stood in the way for
-//                   `weakly_up_after_ms`
+//   converged:      joining, weakly-up ─► up, in address order, once the minimum number of members is reached
+//                   exiting, down ─► removed
+//   not converged:  joining ─► weakly-up, once an unreachable member has blocked for `weakly_up_after_ms`
 
 #include <cstdint>
 #include <map>
@@ -20,7 +19,7 @@ struct MembersMin {
   std::map<std::string, std::uint32_t> of_role;
 };
 
-// The members as the leader wants them.
+// Both return the changed members in their new states.
 std::vector<Member> moves_of_agreed(const MemberTable& table, const MembersMin& members_min);
 std::vector<Member> moves_to_weakly_up(const MemberTable& table);
 

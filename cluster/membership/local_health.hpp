@@ -1,7 +1,7 @@
 #pragma once
-// LocalHealth: how far this node trusts its own eyes (Lifeguard). Each probe of its own that fails for no
-// known fault of the other side, and each accusation of itself, makes it more patient with others; each
-// answered probe, less. Its time-outs are those of the configuration times `factor()`.
+// LocalHealth: Lifeguard's estimate of whether this node itself is the slow one. The score worsens when a
+// probe fails without evidence against its target, or when this node is suspected. It improves with each
+// answered probe. The configured probe timeouts are multiplied by `factor()`.
 
 #include <algorithm>
 #include <cstdint>
@@ -15,7 +15,7 @@ class LocalHealth {
   void worsen(std::uint32_t steps) { score_ = std::min(worst_, score_ + steps); }
   void recover() { score_ -= score_ > 0 ? 1 : 0; }
 
-  // 1 while all is well, 1 + worst at most.
+  // Ranges from 1 (healthy) to 1 + worst.
   std::int64_t factor() const { return 1 + std::int64_t{score_}; }
 
  private:

@@ -1,12 +1,12 @@
 #pragma once
-// MemberEvents: who listens to a node's membership, and what this node runs once it is up or gone.
+// MemberEvents: subscriptions to membership events, and callbacks for when this node is up or removed.
 //
-// A listener gets what is there first, as it asks: one snapshot, or the events that lead to it (not the
-// history); then each event, those of one member in the order of its states. What is registered for a moment
-// that is over runs at once.
+// A listener first receives the current state, as a snapshot or as synthetic events, and then every new
+// event. The events of one member arrive in the order of its states. A callback for a moment that has already
+// passed runs immediately.
 //
-// Callbacks may register and cancel; what they register hears from the next event on. [control]; it must not
-// outlive what its callbacks use.
+// Callbacks may register and cancel listeners; a new listener starts with the next event. [control]; the
+// object must not outlive what its callbacks use.
 
 #include <cstdint>
 #include <functional>
@@ -31,25 +31,25 @@ class MemberEvents {
 
   Id listen_after_snapshot(const Membership& membership, const OnSnapshot& on_snapshot, OnEvent on_event);
   Id listen_after_events(const Membership& membership, OnEvent on_event);
-  // The members' numbers of themselves: first the last ones of each, then all newer ones.
+  // Delivers the latest metrics of each member, and then all newer ones.
   Id listen_to_metrics(const Membership& membership, OnMetrics on_metrics);
   void cancel(Id id) {
     listeners_.erase(id);
     metrics_listeners_.erase(id);
   }
 
-  // Once, when this node is up; when it is no member any more: removed, downed, left, or never let in.
+  // Each callback runs once: when this node is up, or when it has left, was downed or removed, or failed to
+  // join.
   void on_up(std::function<void()> run);
   void on_removed(std::function<void()> run);
 
-  // After each step of the membership, with its outputs.
+  // Must be called after each step of the membership, with that step's outputs.
   void publish(const Membership& membership, const Outputs& outputs);
 
  private:
   void run_all(std::vector<std::function<void()>>& callbacks);
 
-  // By id, since a callback may register and cancel, itself too: who registers meanwhile hears from the next
-  // one on.
+  // Iterates by id, because a callback may add or cancel listeners, including itself.
   template <class Listeners, class Item>
   static void tell_all(const Listeners& listeners, Id last, const Item& item) {
     for (auto next = listeners.begin(); next != listeners.end() && next->first <= last;) {

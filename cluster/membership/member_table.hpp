@@ -1,10 +1,9 @@
 #pragma once
-// MemberTable: every incarnation a node knows of. The living ones in the order of their uids, which is the
-// order of the bits in acknowledgements; the removed ones as tombstones, so that late news cannot bring them
-// back.
+// MemberTable: all incarnations that a node knows. Live members are sorted by uid, which is also the order of
+// the acknowledgement bits. Removed members remain as tombstones, so that late gossip cannot resurrect them.
 //
-// Not thread safe; one a node. References and indices are valid until the next `merge`, `remove` or `prune`.
-// Bounds: as many members as were admitted; a tombstone lives `tombstone_ms`.
+// Not thread-safe; one per node. References and indices are valid until the next `merge`, `remove` or
+// `prune`. Bounds: one entry per admitted member; a tombstone expires after `tombstone_ms`.
 
 #include <array>
 #include <cstdint>
@@ -16,7 +15,8 @@
 
 namespace shoal::cluster {
 
-// A member as it is told to others: a tombstone says how long ago it was made, since clocks of nodes differ.
+// A member as it is gossiped. A tombstone carries its age rather than a time, because the nodes' clocks
+// differ.
 struct Record {
   Member member;
   std::int64_t removed_age_ms = 0;
@@ -28,7 +28,7 @@ class MemberTable {
   using Buckets = std::array<std::uint64_t, bucket_count>;
   using UidsOfBuckets = std::array<std::vector<Uid>, bucket_count>;
 
-  // The change that a merge made to one member. `was` is empty where it was unknown.
+  // How a merge changed one member. `was` is empty if the member was unknown.
   struct Change {
     bool news = false;
     bool view_changed = false;
@@ -45,17 +45,18 @@ class MemberTable {
   const std::vector<Member>& members() const { return members_; }
   const Member* find(Uid uid) const;
   const Member* find_address(const std::string& address) const;
-  // The place of a living member in `members()`, which is the number of its bit.
+  // Returns the index of a live member in `members()`, which is also the index of its bit.
   std::optional<std::size_t> rank_of(Uid uid) const;
   bool is_removed(Uid uid) const { return tombstones_.contains(uid); }
   std::size_t removed_count() const { return tombstones_.size(); }
   std::vector<Record> removed(std::int64_t now_ms) const;
-  // A living member or a tombstone, ready to be told.
+  // Returns a live member or a tombstone in the form in which it is gossiped.
   std::optional<Record> record_of(Uid uid, std::int64_t now_ms) const;
   // The members in the buckets whose bit is set in `mask`, tombstones included.
   UidsOfBuckets uids_of_buckets(std::uint64_t mask) const;
 
-  // Of the living members. Two nodes with equal hashes know the same; `view` is what must be agreed on.
+  // Hashes of the live members. Nodes with equal `content` have equal tables; `view` covers what must
+  // converge.
   std::uint64_t content() const { return content_; }
   std::uint64_t view() const { return view_; }
   const Buckets& buckets() const { return buckets_; }
@@ -68,7 +69,7 @@ class MemberTable {
   };
 
   Change bury(const Record& told, std::int64_t now_ms);
-  // Where the uid stands or would stand.
+  // Returns the index at which the uid is, or would be inserted.
   std::size_t place_of(Uid uid) const;
   bool stands_at(std::size_t place, Uid uid) const { return place < uids_.size() && uids_[place] == uid; }
   void add_hashes(const Member& member);
@@ -76,8 +77,8 @@ class MemberTable {
 
   std::int64_t tombstone_ms_;
   std::vector<Member> members_;          // ascending uids
-  std::vector<Uid> uids_;                // the same, close together for looking up
-  std::map<Uid, Tombstone> tombstones_;  // ordered, so that what is told of them has one order
+  std::vector<Uid> uids_;                // the members' uids, contiguous for fast search
+  std::map<Uid, Tombstone> tombstones_;  // ordered, so that messages are deterministic
   std::uint64_t content_ = 0;            // sums of the members' hashes
   std::uint64_t view_ = 0;
   Buckets buckets_{};

@@ -1,17 +1,16 @@
 #pragma once
-// Membership: one node's part in the cluster. It puts the pieces of this folder together and decides nothing
-// itself:
+// Membership: one node's side of the membership protocol. It connects the components of this folder:
 //
-//   messages ─► news ─► MemberTable ─► Agreement ─► leader's moves ─┐
-//                 ▲                                                 │
-//                 ├──── FailureDetector: accuses, declares ◄── probes, answers
-//                 ├──── Downing: downs                              │
-//                 └─────────────────────────────────────────────────┘
-//   what changed ─► Rumours ─► on every message, as far as its bytes go
+//   messages ─► updates ─► MemberTable ─► Agreement ─► leader actions ─┐
+//                  ▲                                                   │
+//                  ├──── FailureDetector: suspect, unreachable ◄── probes, responses
+//                  ├──── Downing: down                                 │
+//                  └───────────────────────────────────────────────────┘
+//   changes ─► Rumours ─► piggybacked on every message, within its byte budget
 //
-// Pure: inputs and the time come in, `Outputs` come out; the same object runs behind a transport and in the
-// simulator. Times are steady milliseconds that never go back. [control]; not thread safe.
-// Requires: `wakeup_ms` is kept: `tick` is called then, or soon after.
+// It is a pure state machine: it takes inputs and the time, and produces `Outputs`, so the same code runs in
+// a host and in the simulator. Times are milliseconds of a steady clock. [control]; not thread-safe.
+// Requires: `tick` is called at `wakeup_ms`, or soon after.
 
 #include <cstdint>
 #include <map>
@@ -30,18 +29,18 @@
 namespace shoal::cluster {
 
 struct GossipConfig {
-  std::int64_t interval_ms = 200;  // while there is something to tell
-  std::uint32_t fanout = 3;        // members told each time
+  std::int64_t interval_ms = 200;  // while there is something to gossip
+  std::uint32_t fanout = 3;        // recipients per round
   double tellings_factor = 4;      // rumours.hpp
   std::size_t message_bytes_max =
-      1'200;                      // fits a datagram; a comparison and a lone long record may be longer
-  std::size_t metrics_max = 8;    // of members' metrics in one message
-  std::size_t rumours_max = 128;  // members with news; where there are more, tables are compared
-  std::size_t told_on_max = 16;   // members with news in what a comparison brought, to tell them on
+      1'200;                      // fits a datagram; a table sync or a single long record may exceed it
+  std::size_t metrics_max = 8;    // members' metrics per message
+  std::size_t rumours_max = 128;  // changed members; beyond this, tables are synchronized instead
+  std::size_t told_on_max = 16;   // changes from a table sync that are gossiped further
   std::int64_t compare_interval_ms = 2'000;  // between two comparisons with a random member
   std::int64_t sync_interval_ms = 1'000;     // between two digests, while tables differ
-  std::size_t sync_message_bytes = 16'384;   // of records, and the bucket that passes it, in one message
-  std::size_t sync_bytes_max = 524'288;      // answered to one digest, of which one is answered an interval
+  std::size_t sync_message_bytes = 16'384;   // records per sync message, plus at most one bucket
+  std::size_t sync_bytes_max = 524'288;      // per reply to a digest; one reply per interval
 };
 
 struct MembershipConfig {
@@ -50,17 +49,17 @@ struct MembershipConfig {
   GossipConfig gossip;
   DowningConfig downing;
   MembersMin members_min;
-  Settings settings;                             // must be alike on all members
-  std::map<std::string, std::string> advice;     // by setting: what a node that differs is told to do
+  Settings settings;                             // must be equal on all members
+  std::map<std::string, std::string> advice;     // by setting: the advice for a node whose value differs
   std::int64_t weakly_up_after_ms = 7'000;       // 0: never
-  std::int64_t leave_deadline_ms = 10'000;       // of waiting, once exiting, to hear of one's removal
-  std::int64_t tombstone_ms = 24 * 3'600'000LL;  // of memory of a removed incarnation
+  std::int64_t leave_deadline_ms = 10'000;       // how long an exiting node waits for its removal
+  std::int64_t tombstone_ms = 24 * 3'600'000LL;  // how long a removed incarnation is remembered
   bool holds_leave = false;                      // this node stays `leaving` until `release_leave`
 };
 
 class Membership final : private DetectorActions, private JoinActions {
  public:
-  // `self` has a uid that no process had before. `seed` is for chance only.
+  // `self` must have a uid that no process had before. `seed` initializes the random generator.
   Membership(std::shared_ptr<const Profile> self, MembershipConfig config,
              std::unique_ptr<const DowningStrategy> strategy, std::uint64_t seed);
 
@@ -68,17 +67,18 @@ class Membership final : private DetectorActions, private JoinActions {
   void receive(const Message& message, const std::string& from_address, std::int64_t now_ms,
                Outputs& outputs);
   void tick(std::int64_t now_ms, Outputs& outputs);
-  // Gracefully: leaving, exiting, removed. False where there is no such living member.
+  // Starts a graceful leave: leaving, exiting, removed. Returns false if there is no such live member.
   bool leave(Uid member, std::int64_t now_ms, Outputs& outputs);
-  // This node has ended its work: once it is leaving, it moves itself to exiting.
+  // This node has finished its work, and may move from leaving to exiting.
   void release_leave(std::int64_t now_ms, Outputs& outputs);
-  // For a member that is gone, or that an operator wants gone. False where there is no such living member.
+  // Marks a member as down, for example at an operator's request. Returns false if there is no such live
+  // member.
   bool down(Uid member, std::int64_t now_ms, Outputs& outputs);
-  // The connection to a member closed: it is probed at once.
+  // The connection to a member closed, so it is probed at once.
   void connection_lost(Uid member, std::int64_t now_ms, Outputs& outputs);
-  // Sets this node's numbers of itself; uid and sequence are filled in. No effect where it is no member.
+  // Publishes this node's metrics, filling in uid and sequence. Does nothing if the node is not a member.
   void publish(NodeMetrics metrics, Outputs& outputs);
-  // Any traffic of a member counts as life.
+  // Any traffic from a member proves that it is alive.
   void on_traffic(Uid member, std::int64_t now_ms) { detector_.on_contact(member, now_ms); }
 
   std::int64_t wakeup_ms() const;
@@ -86,29 +86,30 @@ class Membership final : private DetectorActions, private JoinActions {
   const MemberTable& table() const { return table_; }
   bool is_member() const { return joiner_.state() == Joiner::State::joined && !is_over_; }
   bool is_over() const { return is_over_; }
-  // All that must hold this node's view do, and nobody unreachable stands in the way.
+  // Whether all required members have seen this node's view, and no unreachable member blocks it.
   bool is_converged() const { return is_member() && agreement_.is_agreed(); }
-  // The downing strategy, asked now, would let this node go on. In a split this looks at every member.
+  // Whether the downing strategy would keep this node if it decided now. During a split, this scans all
+  // members.
   bool would_go_on() const { return downing_.would_keep(self_->uid, table_, agreement_.acknowledged()); }
-  // So long a member that was cut off may still run after it is downed. It needs up to the slowest probe and
-  // the longest suspicion to call anybody unreachable, and ends 1.75 · stable_after_ms later at the latest.
-  // A strategy has waited one stable_after_ms of that; an operator has not. Without `down_all_when_unstable`
-  // there is no such bound, and this is an estimate.
+  // How long an isolated member may keep running after it was downed. It needs at most the slowest probe plus
+  // the longest suspicion to mark others unreachable, and terminates at most 1.75 · stable_after_ms later. A
+  // downing strategy has already waited one stable_after_ms of that, but an operator has not. Without
+  // `down_all_when_unstable` there is no bound, and this is an estimate.
   std::int64_t removal_margin_ms() const;
   std::int64_t stable_after_ms() const { return config_.downing.stable_after_ms; }
   const Agreement& agreement() const { return agreement_; }
   const FailureDetector& detector() const { return detector_; }
   const Downing& downing() const { return downing_; }
-  // The members' last numbers of themselves.
+  // The latest metrics of each member.
   const MetricsBoard& metrics() const { return metrics_; }
-  // The events that lead to what is there now, for who begins to listen.
+  // Returns synthetic events that describe the current state to a new listener.
   std::vector<MemberEvent> initial_events() const;
 
  private:
-  // How news is to reach the others: as a rumour, or when they compare their tables with this node's.
+  // How a change reaches the other nodes: as a rumour, or when they compare their tables with this node's.
   enum class Spread : std::uint8_t { told, compared };
 
-  // The orders of the detector and the joiner.
+  // DetectorActions and JoinActions.
   void ping(Uid to, std::uint32_t sequence) override;
   void ping_through(Uid mediator, Uid subject, std::uint32_t sequence) override;
   void suspect(Uid subject) override;
@@ -147,7 +148,7 @@ class Membership final : private DetectorActions, private JoinActions {
 
   // membership.cpp
   void begin(std::int64_t now_ms, Outputs& outputs);
-  // True where it was news.
+  // Returns true if the table changed.
   bool apply(const Record& told, Spread spread);
   void tell_change(const Record& told, const MemberTable::Change& change);
   void refute();
@@ -172,8 +173,8 @@ class Membership final : private DetectorActions, private JoinActions {
   Rumours rumours_;
   MetricsBoard metrics_;
   std::uint32_t metrics_published_ = 0;
-  std::uint64_t agreed_view_hash_ = 0;  // that the agreement is about
-  std::uint32_t view_tellings_ = 0;     // how often to tell what is known of the agreement
+  std::uint64_t agreed_view_hash_ = 0;  // the view that `agreement_` refers to
+  std::uint32_t view_tellings_ = 0;     // how many more times to gossip the acknowledgements
   std::int64_t unagreed_since_ms_ = 0;
   std::int64_t next_gossip_ms_ = 0;
   std::int64_t next_sync_ms_ = 0;
@@ -184,11 +185,11 @@ class Membership final : private DetectorActions, private JoinActions {
   bool holds_leave_ = config_.holds_leave;
   bool is_over_ = false;
 
-  // The node that spoke last, and its address.
+  // The sender of the last message, and its address.
   Uid speaker_;
   std::string speaker_address_;
 
-  // Of the input under way.
+  // Valid while an input is processed.
   std::int64_t now_ms_ = 0;
   Outputs* outputs_ = nullptr;
 };

@@ -1,19 +1,20 @@
 #pragma once
-// Message: what members say to each other, as one plain struct with optional parts. Every message says who
-// speaks, for which incarnation it is meant, and hashes of what the speaker knows; those between members
-// carry news as far as the byte budget goes. Its bytes are in `wire`.
+// Message: a membership message, as one struct with optional fields. Every message names its sender and the
+// incarnation that it is meant for, and carries hashes of the sender's table. Messages between members also
+// piggyback gossip, within a byte budget. `wire` has the encoding.
 //
-//   kind          sequence  subject  what it is for
-//   ping          x                  answer me
-//   ping_request  x         x        ping the subject for me
-//   ack           x         x        the subject answered (I am it, or you had asked me)
-//   nack          x         x        you had asked me, and it did not answer me either
-//   gossip                           news only
-//   digest                           `buckets`: the hashes of my table, for you to find where we differ
-//   records                          records you lack; `wanted`: buckets that I want of you
-//   seed_query    x                  are you a member?
-//   seed_answer   x                  `accepted`: I am; else I am an outsider (joiner.hpp)
-//   join, welcome, refusal           let me in, with my record and `settings`  ·  you are in  ·  `reason`
+//   kind          sequence  subject  purpose
+//   ping          x                  a direct probe
+//   ping_request  x         x        asks the receiver to probe the subject
+//   ack           x         x        the subject responded, directly or to an indirect probe
+//   nack          x         x        the subject did not respond to the indirect probe either
+//   gossip                           only gossip
+//   digest                           `buckets`: the hashes of the sender's table, to find differences
+//   records                          records that the receiver lacks; `wanted`: buckets to send in return
+//   seed_query    x                  asks whether the receiver is a member
+//   seed_answer   x                  `accepted`: it is a member; otherwise an outsider (joiner.hpp)
+//   join                             a join request, with the node's record and `settings`
+//   welcome, refusal                 the reply to a join; a refusal has a `reason`
 
 #include <cstdint>
 #include <string>
@@ -41,20 +42,20 @@ enum class MessageKind : std::uint8_t {
   refusal,
 };
 
-// Settings that all members must have alike, by name: how many shards, which partitioner, and so on.
+// The named settings that must be equal on all members, such as shard counts and partitioners.
 using Settings = std::vector<std::pair<std::string, std::string>>;
 
 struct Message {
   MessageKind kind = MessageKind::gossip;
   bool accepted = false;
-  bool is_view_agreed = false;  // the speaker knows that its view is agreed on
+  bool is_view_agreed = false;  // the sender knows that its view has converged
   Uid from;
-  Uid to;  // 0: whoever is at the address
+  Uid to;  // 0: any incarnation at the address
   std::uint64_t content = 0;
   std::uint64_t view = 0;
   std::uint32_t sequence = 0;
   Uid subject;
-  Bits acknowledged;  // of `view`; may be left out
+  Bits acknowledged;  // who has seen `view`; optional
   std::vector<Record> records;
   std::vector<NodeMetrics> metrics;
   std::vector<std::uint64_t> buckets;

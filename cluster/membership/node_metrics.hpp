@@ -1,10 +1,10 @@
 #pragma once
-// NodeMetrics: a few numbers that each member says of itself, for people and for who weighs members against
-// each other. They ride on messages that are sent anyway, within the same byte budget; nothing in the
-// membership depends on them.
+// NodeMetrics: the load figures that each member publishes, for operators and for comparing members. They are
+// piggybacked on other messages, within the same byte budget. The membership protocol does not depend on
+// them.
 //
-// Freshest first: what is new goes on the next messages, `tellings` times; where news comes faster than the
-// budget carries it, the older waits and is dropped, since its member will have said something newer by then.
+// The freshest metrics are sent first, `tellings` times each. If metrics arrive faster than the budget
+// allows, older ones are dropped, because newer ones will soon replace them.
 
 #include <cstddef>
 #include <cstdint>
@@ -16,24 +16,24 @@ namespace shoal::cluster {
 
 struct NodeMetrics {
   Uid uid;
-  std::uint32_t sequence = 0;        // counts up in an incarnation's life; the newest is what holds
-  std::uint16_t cpu_permille = 0;    // of all processors it may use
-  std::uint16_t lanes_permille = 0;  // of its lanes' time, in which they were busy
+  std::uint32_t sequence = 0;        // increases during an incarnation; the highest wins
+  std::uint16_t cpu_permille = 0;    // of all CPUs that it may use
+  std::uint16_t lanes_permille = 0;  // of its lanes' time
   std::uint32_t memory_mib = 0;      // resident
-  std::uint32_t shards = 0;          // open here
-  std::uint64_t lag = 0;             // records of its sources that are not done
+  std::uint32_t shards = 0;          // open on that member
+  std::uint64_t lag = 0;             // unprocessed records of its sources
 
   friend bool operator==(const NodeMetrics&, const NodeMetrics&) = default;
 };
 
-// MetricsBoard: a node's knowledge of all members' numbers. Bounds: one of each member, `fresh_max` that are
-// still to be told.
+// MetricsBoard: the latest metrics of all members. Bounds: one entry per member, and `fresh_max` entries
+// waiting to be gossiped.
 class MetricsBoard {
  public:
   static constexpr std::size_t fresh_max = 64;
   static constexpr std::uint32_t tellings = 4;
 
-  // True where it is newer than what was known.
+  // Returns true if `told` is newer than the stored entry.
   bool merge(const NodeMetrics& told);
   void forget(Uid uid);
 
@@ -41,7 +41,7 @@ class MetricsBoard {
   const std::vector<NodeMetrics>& all() const { return all_; }
   const NodeMetrics* find(Uid uid) const;
 
-  // The freshest, at most so many; each counts as told once more.
+  // Returns up to `count_max` of the freshest entries, and counts one transmission for each.
   std::vector<NodeMetrics> tell(std::size_t count_max);
 
  private:

@@ -1,5 +1,6 @@
 #pragma once
-// Outputs: what a membership wants done after an input. The owner clears and reuses it.
+// Outputs: the effects of one input to Membership, which its owner carries out. The owner clears and reuses
+// it.
 
 #include <cstdint>
 #include <memory>
@@ -16,8 +17,8 @@ struct Send {
   Message message;
 };
 
-// An event for each change of a member that others may want to know of, in the order in which they happened;
-// those of one member are in the order of its states.
+// A change of a member. Events are in chronological order, so those of one member follow the order of its
+// states.
 struct MemberEvent {
   enum class Kind : std::uint8_t { state, unreachable, reachable };
 
@@ -32,14 +33,14 @@ const char* name_of(StopReason reason);
 
 struct Stop {
   StopReason reason;
-  std::string text;  // what was refused, and what to do
+  std::string text;  // the reason for a refusal, and what to do
 };
 
 struct Outputs {
   std::vector<Send> sends;
   std::vector<MemberEvent> events;
-  std::vector<NodeMetrics> metrics;  // that are newer than what was known
-  std::optional<Stop> stop;          // this incarnation is over: the node has to end
+  std::vector<NodeMetrics> metrics;  // newly received
+  std::optional<Stop> stop;          // this incarnation has ended, and the node must terminate
 
   void clear() {
     sends.clear();

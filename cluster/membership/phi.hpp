@@ -1,10 +1,9 @@
 #pragma once
-// Phi: how unusual it is that nothing was heard of a member for so long, after Hayashibara and others, "The
-// phi accrual failure detector": phi = -log10(P(a pause at least this long)), with a normal distribution of
-// the pauses. 1 is one chance in ten, 8 one in a hundred million. Reported to people only; it decides nothing
-// here.
+// Phi: how unusual a member's current silence is, after Hayashibara et al., "The phi accrual failure
+// detector": phi = -log10(P(a pause at least this long)), assuming normally distributed pauses. 1 means one
+// chance in ten, and 8 one in a hundred million. It is only reported to operators; no decision depends on it.
 //
-// Mean and variance are moving averages in which the last `1 / weight` pauses count most.
+// Mean and variance are exponential moving averages over roughly the last `1 / weight` pauses.
 
 #include <cstdint>
 
@@ -18,7 +17,7 @@ class Phi {
 
  private:
   static constexpr double weight = 0.1;
-  static constexpr double deviation_min_ms = 100;  // as fine as a busy network is regular
+  static constexpr double deviation_min_ms = 100;  // the jitter of a busy network
 
   std::int64_t last_ms_ = 0;
   std::uint32_t arrivals_ = 0;

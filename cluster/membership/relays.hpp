@@ -1,7 +1,7 @@
 #pragma once
-// Relays: probes that this node makes for others. A node that asks for one gets its answer, or, shortly
-// before it would have given up, a nack. Bounds: `relays_max`; where there is no room, the request is not
-// served, which its sender counts as a mediator that is silent.
+// Relays: the indirect probes that this node performs for others. The requester gets the ack, or a nack
+// shortly before its own deadline. Bounds: beyond `relays_max` a request is ignored, which the requester sees
+// as a silent mediator.
 
 #include <algorithm>
 #include <cstddef>
@@ -19,23 +19,23 @@ class Relays {
 
   struct Relay {
     Uid asker;
-    std::uint32_t asked_sequence;  // the asker's
-    std::uint32_t sequence;        // ours
+    std::uint32_t asked_sequence;  // the requester's
+    std::uint32_t sequence;        // this node's
     Uid subject;
     std::int64_t nack_ms;
   };
 
-  // The sequence number to ping the subject with; empty where there is no room.
+  // Returns the sequence number for the ping to the subject, or nothing if the limit is reached.
   std::optional<std::uint32_t> add(Uid asker, std::uint32_t asked_sequence, Uid subject,
                                    std::int64_t nack_ms) {
     if (relays_.size() == relays_max) return std::nullopt;
-    // The detector counts its own probes up from 1; these are told apart by the highest bit.
+    // The highest bit distinguishes these from the detector's own probes, which are numbered from 1.
     const std::uint32_t sequence = 0x80000000U | ++last_;
     relays_.push_back({asker, asked_sequence, sequence, subject, nack_ms});
     return sequence;
   }
 
-  // The relay that this answer is for, which ends.
+  // Removes and returns the relay that an ack belongs to.
   std::optional<Relay> take(std::uint32_t sequence) {
     const auto found = std::find_if(relays_.begin(), relays_.end(),
                                     [&](const Relay& relay) { return relay.sequence == sequence; });
@@ -45,7 +45,7 @@ class Relays {
     return relay;
   }
 
-  // A relay that is over without an answer.
+  // Removes and returns a relay that has timed out.
   std::optional<Relay> take_due(std::int64_t now_ms) {
     const auto found = std::find_if(relays_.begin(), relays_.end(),
                                     [&](const Relay& relay) { return now_ms >= relay.nack_ms; });

@@ -1,12 +1,12 @@
 #pragma once
-// Rumours: what is still to be told, least told first. A rumour is only the name of a member: what is told is
-// what the table says when it is sent. One that was told `tellings` times has reached everybody with high
+// Rumours: the queue of changes to gossip, least transmitted first. A rumour only names a member; the record
+// is read from the table when it is sent. After `tellings` transmissions it has reached every node with high
 // probability:
 //
 //   tellings = ceil(tellings_factor · log10(members + 1))
 //
-// Where more than `rumours_max` members have news, all rumours are dropped: that much is found sooner, and
-// with less said, by comparing tables.
+// If more than `rumours_max` members have changed, all rumours are dropped, because comparing tables is then
+// faster and cheaper.
 
 #include <cstdint>
 #include <map>
@@ -24,14 +24,14 @@ class Rumours {
  public:
   explicit Rumours(std::size_t rumours_max) : rumours_max_(rumours_max) {}
 
-  // News of a member: it is told anew.
+  // Queues a changed member, and resets its transmission count.
   void add(Uid uid);
 
   bool empty() const { return order_.empty(); }
   std::size_t size() const { return order_.size(); }
 
-  // Calls `fits(uid)` for rumours, least told first, until it says no; those it takes count as told once
-  // more, and end after `tellings`.
+  // Calls `fits(uid)` for each rumour, least transmitted first, until it returns false. Each accepted rumour
+  // counts as transmitted, and is removed after `tellings` transmissions.
   template <class Fits>
   void tell(std::uint32_t tellings, Fits fits) {
     std::vector<Entry> told;
@@ -50,7 +50,7 @@ class Rumours {
   }
 
  private:
-  using Entry = std::tuple<std::uint32_t, std::uint64_t, Uid>;  // times told, number of the news, whose
+  using Entry = std::tuple<std::uint32_t, std::uint64_t, Uid>;  // transmissions, change number, member
 
   std::size_t rumours_max_;
   std::set<Entry> order_;

@@ -1,13 +1,13 @@
 #pragma once
-// How long an accused member has to refute, after Dadgar, Phillips and Currey, "Lifeguard: Local Health
+// The time that a suspect member has to refute, after Dadgar, Phillips and Currey, "Lifeguard: Local Health
 // Awareness for More Accurate Failure Detection".
 //
 //   t_min = suspicion_factor · max(1, log10(members)) · probe_interval_ms
 //   t_max = suspicion_max_factor · t_min
 //   t(c)  = max(t_min, t_max - (t_max - t_min) · log(c + 1) / log(k + 1))     in ms
 //
-// c are the accusers beyond the first, k those after which the time is shortest: a lone accuser is more
-// likely to be the one with the bad connection.
+// c is the number of observers beyond the first, and k the number at which the timeout is shortest. A single
+// observer is more likely to have a bad connection itself.
 
 #include <cstdint>
 

@@ -1,6 +1,6 @@
 #pragma once
-// View: all that follows from a member table alone, and so is the same on every node that has the same table:
-// the leader, the oldest, who must acknowledge, and whether an unreachable member stands in the way.
+// View: the facts that derive from the member table alone, and are therefore equal on all nodes with the same
+// table: the leader, the oldest member, who must acknowledge, and whether convergence is blocked.
 
 #include <cstdint>
 #include <optional>
@@ -12,20 +12,20 @@
 namespace shoal::cluster {
 
 struct View {
-  // Moves members from state to state once the view is agreed on: the lowest address among reachable members
-  // that are up or leaving; where there is none (a cluster that forms) among those that join.
+  // The leader changes member states once the view has converged. It has the lowest address among the
+  // reachable members that are up or leaving or, in a forming cluster without any, among the joining ones.
   std::optional<Uid> leader;
-  // Whose acknowledgement convergence needs: reachable members that are up or leaving; where there is none,
-  // every reachable one that is not down.
+  // The members whose acknowledgement convergence requires: the reachable ones that are up or leaving or, if
+  // there are none, all reachable ones that are not down.
   Bits required;
-  // An unreachable member that is neither down nor exiting: nothing converges until it is back or down.
+  // An unreachable member that is neither down nor exiting blocks convergence until it recovers or is downed.
   bool is_blocked = false;
 };
 
 View view_of(const MemberTable& table);
 
-// By the order in which members became up; of equal numbers (two sides that each gave one) by address.
-// Members that are up or leaving, all of them or those with the role.
+// Returns the member that became up first, among those that are up or leaving and have `role` (null: any).
+// The address breaks ties, which occur when two sides of a split assigned the same up number.
 std::optional<Uid> oldest_of(const MemberTable& table, const std::string* role);
 
 }  // namespace shoal::cluster

@@ -1,11 +1,11 @@
 #pragma once
-// WatchRing: who watches whom. Members stand on a ring in the order of a hash of their uids; each is watched
-// by the next `watchers_max` that can watch: neither unreachable nor on their way out. So each is watched by
-// a bounded number, everybody computes the same from the same table, and those that fall silent are replaced
-// by the next.
+// WatchRing: decides which members monitor which. Members are placed on a ring by a hash of their uids. Each
+// is watched by the next `watchers_max` members that are neither unreachable nor on their way out. The number
+// of watchers is thus bounded, all nodes compute the same result from the same table, and a failed watcher is
+// replaced by the next one.
 //
-// Members that are unreachable are still watched, so that they can be told and refute; those that are down
-// are not.
+// Unreachable members are still watched, so that they learn of the suspicion and can refute it. Downed
+// members are not.
 
 #include <cstdint>
 #include <vector>
@@ -16,23 +16,23 @@ namespace shoal::cluster {
 
 class WatchRing {
  public:
-  // The table gained, lost or changed this member.
+  // Must be called when this member was added, removed or changed.
   void update(const MemberTable& table, Uid uid);
 
-  // Whom `self` watches, nearest first.
+  // Returns the members that `self` watches, nearest first.
   std::vector<Uid> watched_by(Uid self, std::uint32_t watchers_max) const;
   // The watchers of `subject`, nearest first.
   std::vector<Uid> watchers_of(Uid subject, std::uint32_t watchers_max) const;
 
  private:
   struct Place {
-    std::uint64_t hash;  // of the uid; no two uids have the same
+    std::uint64_t hash;  // of the uid; collision-free
     Uid uid;
     bool can_watch;
     bool is_watched;
   };
 
-  // Where the uid stands or would stand; and whether it does.
+  // The index at which the uid is or would be inserted, and whether it is there.
   std::size_t rank_of(Uid uid) const;
   bool stands_at(std::size_t rank, Uid uid) const;
 

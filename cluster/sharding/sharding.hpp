@@ -1,12 +1,12 @@
 #pragma once
-// Sharding: one host's part in sharing the shards of a cluster. It puts the pieces of this folder together.
+// Sharding: one host's side of the sharding protocol. It connects the components of this folder:
 //
-//   members ─► Roster ─► Election ─► Coordinator (on one host) ─► log ─► updates ─┐
-//                                         ▲                                       ▼
-//                                      reports ◄── Region: opens, closes ◄── HomeTable
+//   members ─► MemberList ─► Election ─► Coordinator (on one host) ─► log ─► updates ─┐
+//                                             ▲                                       ▼
+//                                          reports ◄── Region: opens, closes ◄── HomeTable
 //
-// Pure: inputs only change what it knows, and `step` gives the outputs. Call `step` after any number of
-// inputs, and at `wakeup_ms`. One thread at a time; it takes no lock.
+// It is a pure state machine: inputs only change its state, and `step` produces the outputs. Call `step`
+// after any number of inputs, and at `wakeup_ms`. Not thread-safe.
 
 #include <cstddef>
 #include <cstdint>
@@ -33,38 +33,40 @@ class Sharding {
   Sharding(const Sharding&) = delete;
   Sharding& operator=(const Sharding&) = delete;
 
-  // Whenever there are events, the table of members has changed, or its view has been acknowledged.
+  // Must be called whenever there are member events, the member table changes, or its view is acknowledged.
   void follow(const MembersView& view, std::int64_t now_ms) { member_list_.follow(view, now_ms); }
-  // All types whose modules this host has. invalid_argument: a bound of home.hpp is passed; nothing changes.
-  Result<void> offer(std::vector<Offer> offers);
-  // What this host's file says of each type that it names. invalid_argument: a bound of policy.hpp is passed;
+  // Sets the types that this host's modules provide. invalid_argument: a bound of home.hpp is exceeded, and
   // nothing changes.
+  Result<void> offer(std::vector<Offer> offers);
+  // Sets the strategy choices of this host's configuration file. invalid_argument: a bound of policy.hpp is
+  // exceeded, and nothing changes.
   Result<void> set_file_choices(std::vector<FileChoice> files);
-  // All strategies of the modules that this host has. Requires: `strategies_max` at most, and names and
-  // versions of `name_bytes_max`.
+  // Sets the strategies that this host's modules provide. Requires: at most `strategies_max`, with names and
+  // versions of at most `name_bytes_max`.
   void offer_strategies(std::vector<StrategyOffer> strategies);
-  // Due at the start, and then every `measure_interval_ms`. No module's strategy is asked for a balance
-  // before all its members have measured.
+  // Must be called at startup and then every `measure_interval_ms`. A module's strategy does not rebalance
+  // until all its candidates have measured.
   void measure(const Measures& measures, std::int64_t now_ms);
-  // This host's journal writes nothing more. Its shards with a log go to other members, if any can run them.
+  // This host can no longer write its journal. Its durable shards move to other members, if any can run them.
   void journal_broke();
-  // The host does not know its types yet. It gets the table, and the coordinator hears nothing of it until
-  // `release_reports`. Requires: no step was made.
+  // For a host that does not know its types yet: it receives the table, but sends no report until
+  // `release_reports`. Requires: `step` has not been called.
   void hold_reports() { holds_reports_ = true; }
   void release_reports() { holds_reports_ = false; }
-  // `from` is who the transport knows to have sent it. A message of somebody who is no member is ignored.
-  // invalid_argument: it names a shard that is none, or a decision from the far future; it is dropped.
+  // `from` is the sender as identified by the transport. Messages from non-members are ignored.
+  // invalid_argument: the message has an invalid shard number or an implausibly high decision, and is
+  // dropped.
   Result<void> receive(Uid from, const Message& message, std::int64_t now_ms);
 
-  // The answers to `Outputs::log`. `why` is for people.
+  // The results of `Outputs::log`. `why` is human-readable.
   void log_claimed(Attempt attempt, std::uint64_t epoch, const std::vector<std::string>& records);
   void log_committed(Attempt attempt);
   void log_lost(Attempt attempt, std::string why);
-  // The answer to one of `Outputs::asks`. It is checked; a late one is ignored.
+  // The result of one of `Outputs::asks`. It is validated, and ignored if it is late.
   void answered(AskId ask, AllocationAnswer answer);
-  // `Outputs::replies` gets the reply, within `request_timeout_ms` and the time for a plan.
+  // The reply appears in `Outputs::replies` within `request_timeout_ms` plus the time for a plan.
   void request(RequestId id, Request request);
-  // The region takes the answers to `Outputs::shards`. A host whose time to leave runs out calls `close_all`.
+  // The region receives the results of `Outputs::shards`. A host whose leave times out calls `close_all`.
   Region& region() { return region_; }
 
   void step(Now now, Outputs& outputs);
@@ -73,9 +75,9 @@ class Sharding {
   const HomeTable& table() const { return table_; }
   const MemberList& member_list() const { return member_list_; }
   const Region& region() const { return region_; }
-  // The one that this host follows; 0 before it has heard of any.
+  // The coordinator that this host follows; 0 until one is known.
   Uid coordinator() const { return election_.holder(); }
-  // This host is leaving and has no shard any more: `Membership::release_leave` is due.
+  // Whether this host is leaving and has no shards left, so that `Membership::release_leave` is due.
   bool may_leave() const;
   // A sentence for each thing that keeps a shard from running, with the next step. Empty: all is well.
   std::vector<std::string> issues(std::int64_t now_ms) const;
@@ -107,16 +109,16 @@ class Sharding {
   std::vector<FileChoice> files_;
   std::vector<StrategyOffer> strategies_;
   LoadMeter meter_;
-  std::optional<Loads> loads_;  // the last
+  std::optional<Loads> loads_;  // the latest
   bool owes_loads_ = false;
   History history_;
-  std::uint64_t wall_offset_ms_ = 0;  // from the steady clock to the other, at the last step
+  std::uint64_t wall_offset_ms_ = 0;                     // wall clock minus steady clock, at the last step
   std::vector<std::pair<RequestId, Request>> requests_;  // since the last step
 
   std::unique_ptr<Coordinator> coordinator_;
   Attempt last_attempt_;
   std::uint64_t epoch_seen_ = 0;
-  std::optional<std::string> log_issue_;  // why the last attempt has lost the log
+  std::optional<std::string> log_issue_;  // why the last attempt lost the log
   std::int64_t election_due_ms_ = never_ms;
 
   std::uint64_t report_sequence_ = 0;
@@ -125,7 +127,7 @@ class Sharding {
   bool owes_deployments_ = false;
   bool holds_reports_ = false;
   std::int64_t next_report_ms_ = 0;
-  Uid superseded_;  // a coordinator that has to hear of its successor
+  Uid superseded_;  // a coordinator that must be told of its successor
   bool wants_table_ = false;
   std::int64_t next_table_request_ms_ = 0;
 };

@@ -1,11 +1,11 @@
 #pragma once
-// SingletonMessage: what the managers and proxies of one singleton say to each other.
+// SingletonMessage: the messages between the managers and proxies of one singleton.
 //
-//   hand_over   do not run it from now on, and say so: I am to run it    `attempt`
-//   done        I do not run it, and shall not without asking you        the `attempt` of the hand_over
-//   identify    do you run it?
-//   here, not_here
-//   deliver     a message for it                                         `payload`
+//   hand_over       asks the receiver to stop the instance and confirm; carries `attempt`
+//   done            confirms that the sender will not run it without asking; repeats the `attempt`
+//   identify        asks whether the receiver runs the instance
+//   here, not_here  the replies to identify
+//   deliver         a message for the instance; carries `payload`
 
 #include <cstddef>
 #include <cstdint>
@@ -29,14 +29,14 @@ struct SingletonMessage {
 };
 
 inline constexpr std::uint8_t singleton_wire_version = 1;
-// The second byte of what goes over the channel of shards and coordinators: what it is about.
+// The second byte of each message on the sharding channel identifies its protocol.
 inline constexpr std::uint8_t about_singleton = 1;
 
-// Appends, as cluster/WIRE.md says. Requires: the name is no longer than a text, the payload than a payload.
+// Appends the encoding specified in cluster/WIRE.md. Requires: name and payload are within the wire's bounds.
 void encode(const SingletonMessage& message, std::string& bytes);
 
-// invalid_argument: another version, cut off, longer than it says, or a field that has no such value; the
-// text names it.
+// invalid_argument: an unknown version, truncated input, trailing bytes or an invalid field. The message
+// names the field.
 Result<SingletonMessage> decode_singleton(std::string_view bytes);
 
 }  // namespace shoal::cluster

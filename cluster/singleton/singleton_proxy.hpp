@@ -1,12 +1,12 @@
 #pragma once
-// SingletonProxy: sends messages of one node to a singleton, wherever it runs.
+// SingletonProxy: sends one node's messages to a singleton, wherever it runs.
 //
-// It asks where that is every `identify_interval_ms`: whoever was the last to run it, else the oldest member
-// with the role. Until it knows, messages wait; where too many do, the oldest of them is dropped, counted and
-// given back with the reason. What is under way to a member that has just stopped it is lost and counted
-// there: at most once, as every message of a type without a log.
+// Every `identify_interval_ms` it asks the last known holder, or else the oldest member with the role.
+// Messages are buffered until the location is known. If the buffer is full, the oldest message is dropped,
+// counted and returned with the reason. Delivery is at most once: a message in flight to a member that has
+// just stopped the instance is lost, and counted there.
 //
-// Pure; times are steady milliseconds. [control].
+// Pure; times are milliseconds of a steady clock. [control].
 
 #include <cstddef>
 #include <cstdint>
@@ -50,7 +50,7 @@ class SingletonProxy {
 
   // Requires: the payload is no longer than wire_payload_bytes_max.
   void tell(std::string payload, SingletonProxyOutputs& outputs);
-  // After each step of the membership, and at `wakeup_ms`.
+  // Must be called after each step of the membership, and at `wakeup_ms`.
   void follow(const MemberTable& table, std::int64_t now_ms, SingletonProxyOutputs& outputs);
   void receive(const SingletonMessage& message, SingletonProxyOutputs& outputs);
 

@@ -1,10 +1,10 @@
 #pragma once
-// Admission: who may speak on which connection that others made to this node. Pure.
+// Admission: decides which node an incoming connection may represent. Pure.
 //
-// A connection speaks for a node once its hello was accepted. With keys, the connection's key fixes the name
-// that may be claimed, the allow list the address where it has one; else an address belongs to the name that
-// first spoke for it, until it is forgotten. A node has one connection that counts: a later hello takes the
-// place of an earlier one, and an incarnation whose place was taken is not let in again.
+// A connection represents a node once its hello is accepted. With keys, the connection's key determines the
+// name that it may claim, and the allow list may fix its address. Any other address belongs to the first name
+// that claims it, until it is forgotten. Each node has one valid connection: a later hello replaces an
+// earlier one, and a replaced incarnation is never admitted again.
 
 #include <array>
 #include <cstddef>
@@ -23,39 +23,40 @@
 
 namespace shoal::transport {
 
-// A connection as the socket names it, and what was proved of it.
+// A connection's identity on the socket, and its authenticated key.
 struct Caller {
   std::string connection;
-  std::string key;  // of a connection with keys, in hexadecimal; else empty
+  std::string key;  // hexadecimal; empty without keys
 };
 
-// The node that speaks on a connection.
+// The node that a connection represents.
 struct Speaker {
   std::shared_ptr<const Node> node;
   ReceivingSessions::Session session;  // of its last hello
-  std::int64_t noted_ms = 0;           // when it was last noted as heard
+  std::int64_t noted_ms = 0;           // when its last life sign was recorded
 };
 
 class Admission {
  public:
   static constexpr std::size_t replaced_max = 8;  // incarnations remembered for each node
 
-  // `allow_list` may be null: no keys. It lives as long as this, or until `allow` gives another.
+  // `allow_list` is null without keys. It must stay alive until `allow` replaces it or this object is
+  // destroyed.
   Admission(Node self, std::string cluster_name, const AllowList* allow_list, std::size_t nodes_max);
 
-  // refused: with the reason, which goes to the log on both sides.
+  // refused: the message gives the reason, which both sides log.
   Result<void> hello(const Caller& caller, const Hello& hello);
 
-  // For whom a connection speaks; null: for nobody.
+  // Returns the node that a connection represents, or null.
   Speaker* speaker(const Caller& caller);
 
-  // With keys a name is one node wherever it is, without them an address is, whatever its name.
+  // Returns what identifies a node: its name with keys, and its address without them.
   const std::string& known_by(const Node& node) const;
 
-  // The connection speaks for nobody until its next hello.
+  // Invalidates the connection until its next hello.
   void dismiss(const Caller& caller) { by_connection_.erase(caller.connection); }
   void forget(std::string_view address);
-  // Another allow list: whom it does not let in is not heard any more.
+  // Replaces the allow list, and invalidates the connections that the new list does not admit.
   void allow(const AllowList* allow_list);
 
  private:

@@ -1,11 +1,11 @@
 #pragma once
-// AllowList: whom a node lets in, and whom it expects where. The same file on all nodes, a line a key:
+// AllowList: the public keys that a node admits. All nodes use the same file, with one line per key:
 //
 //   64HEX NODE-NAME [HOST:PORT]
 //
-// The address is for nodes that others must find by it alone, seeds above all. A node that changes its key
-// has two lines for a while. Empty lines and lines that begin with `#` say nothing. Any thread; an object is
-// one thread's.
+// The address is needed for nodes that others know only by address, especially seeds. A node has two lines
+// while its key is being rotated. Empty lines and lines that begin with `#` are ignored. An object is not
+// thread-safe.
 
 #include <filesystem>
 #include <string>
@@ -24,35 +24,35 @@ struct AllowedNode {
   friend bool operator==(const AllowedNode&, const AllowedNode&) = default;
 };
 
-// Whom a node lets in, and whom it expects at an address.
+// The nodes that may connect, and the keys to expect at each address.
 class AllowList {
  public:
   AllowList() = default;
   // not_found, or bad_config with file and line.
   static Result<AllowList> read(const std::filesystem::path& path);
-  // The same of a file's text; `path` is for errors.
+  // Like `read`, but parses `text`. `path` is used in error messages.
   static Result<AllowList> parse(std::string_view text, const std::filesystem::path& path);
 
-  // bad_config: a key that is there already, an address that another name has, a name or address with blanks.
+  // bad_config: a duplicate key, an address that belongs to another name, or whitespace in a name or address.
   Result<void> add(AllowedNode node);
 
-  // Null: not allowed.
+  // Returns null if the key is not allowed.
   const AllowedNode* find(const PublicKey& key) const;
-  // The keys to expect at an address: of the node that has it here, else of the node `name` (may be empty).
-  // The last line first: a node's new key is below its old one.
+  // Returns the keys of the node that is listed at `address`, or else of the node `name`, which may be empty.
+  // Later lines come first, because a new key is appended after the old one.
   std::vector<PublicKey> keys_for(std::string_view address, std::string_view name) const;
-  // The name that an address is fixed to; empty: none.
+  // Returns the name that is listed for an address, or an empty string.
   std::string_view owner_of(std::string_view address) const;
   const std::vector<AllowedNode>& nodes() const { return nodes_; }
 
  private:
-  std::vector<AllowedNode> nodes_;  // as in the file
+  std::vector<AllowedNode> nodes_;  // in file order
 };
 
-// Adds a line to the file, which may not exist yet; a line of the same key is replaced. Comments and order
-// stay. The file is replaced at once or not at all.
+// Adds a line, or replaces the line with the same key, creating the file if necessary. Comments and order are
+// preserved. The file is replaced atomically.
 Result<void> allow(const std::filesystem::path& path, const AllowedNode& node);
-// Takes the line of a key out. not_found: there is none.
+// Removes the line of a key. not_found: the key is not listed.
 Result<void> revoke(const std::filesystem::path& path, const PublicKey& key);
 
 }  // namespace shoal::transport

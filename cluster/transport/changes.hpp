@@ -1,5 +1,5 @@
 #pragma once
-// Changes: which addresses were connected and which connections were lost, for the thread that takes them.
+// Changes: a queue of connection events, from the transport thread to their consumer.
 
 #include <algorithm>
 #include <cstdint>
@@ -12,18 +12,18 @@
 
 namespace shoal::transport {
 
-// A connection to an address, made by this side. A lost one is a hint that its node may be gone.
+// An event of an outgoing connection. A disconnect is a hint that the node may have failed.
 struct Change {
   enum class Kind : std::uint8_t { connected, disconnected };
   Kind kind = Kind::connected;
-  std::string address;  // as it was given to `send` or `link`
-  Node node;            // who answered there
+  std::string address;  // as passed to `send` or `link`
+  Node node;            // the node that answered there
 };
 
-// Bounded by the addresses: of each the last change waits.
+// Bounds: only the latest change of each address is queued.
 class Changes {
  public:
-  // True where whoever takes has to be woken. [transport]
+  // Returns true if the consumer must be woken. [transport]
   bool put(Change change) {
     const std::lock_guard lock(mutex_);
     const bool was_empty = changes_.empty();

@@ -1,5 +1,5 @@
 #pragma once
-// Counters: what a transport has carried and what not. Counted with relaxed atomics, read by anyone.
+// Counters: a transport's traffic and drop statistics. They are relaxed atomics that any thread may read.
 
 #include <array>
 #include <atomic>
@@ -11,34 +11,34 @@
 
 namespace shoal::transport {
 
-// Why messages went nowhere.
+// Why messages were dropped.
 enum class Drop : std::uint8_t {
-  link_full,    // refused by `send`: too much waits for the address
-  too_long,     // refused by `send`, or received
-  closed,       // refused by `send`: stopped or forgotten
-  stale,        // of membership: waited when a connection failed
-  forgotten,    // waited or was kept when its address or session was forgotten, or the transport stopped
-  replaced,     // waited or was kept for an incarnation at whose address another one answers
-  inbox_full,   // received, of membership and not taken fast enough, or of a node that ignores its bound
-  stranger,     // received without an accepted hello, or on a connection that no longer counts
-  malformed,    // received, and no frame of ours
+  link_full,    // rejected by `send`: the link's buffer is full
+  too_long,     // rejected by `send` or on receipt
+  closed,       // rejected by `send`: the transport has stopped or the address is forgotten
+  stale,        // a membership message that was queued when a connection failed
+  forgotten,    // pending when its address or session was forgotten, or the transport stopped
+  replaced,     // pending for an incarnation that another one has replaced
+  inbox_full,   // the membership inbox is full, or the sender ignores its limit
+  stranger,     // received without an accepted hello, or on a replaced connection
+  malformed,    // not a valid frame
   duplicate,    // received before
-  misnumbered,  // received with a number from the future, or an acknowledgement of what was never sent
+  misnumbered,  // received out of sequence, or an acknowledgement of an unsent frame
 };
 inline constexpr std::size_t drops = 11;
 const char* name_of(Drop drop);
 
 struct Counters {
-  // A message of a reliable channel is out when the other side has taken it.
+  // On a reliable channel, a message counts as sent once the receiver has taken it.
   std::array<std::uint64_t, channels> messages_out{}, messages_in{}, bytes_out{}, bytes_in{};
-  std::array<std::uint64_t, drops> dropped{};  // messages; frames where they are no messages
+  std::array<std::uint64_t, drops> dropped{};  // messages, or frames that contain none
   std::uint64_t connections_made = 0, connections_lost = 0, connections_failed = 0;
-  std::uint64_t hellos_refused = 0;     // by us
-  std::uint64_t keys_refused = 0;       // by us: not on the allow list
-  std::uint64_t handshakes_failed = 0;  // noise, silence, other protocols
+  std::uint64_t hellos_refused = 0;     // by this node
+  std::uint64_t keys_refused = 0;       // by this node: not on the allow list
+  std::uint64_t handshakes_failed = 0;  // garbage, timeouts, other protocols
 };
 
-// The counters while they grow. [any-thread]
+// The live counters. [any-thread]
 class Tally {
  public:
   enum class Event : std::uint8_t {

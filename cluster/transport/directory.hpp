@@ -1,5 +1,5 @@
 #pragma once
-// Directory: the links by their address, and which node's name was said to be where. Any thread.
+// Directory: maps addresses to links and to the names of the nodes that are expected there. Thread-safe.
 
 #include <cstddef>
 #include <map>
@@ -17,7 +17,8 @@ class Directory {
  public:
   explicit Directory(std::size_t links_max) : links_max_(links_max) {}
 
-  // `make` gives one where there is none. Null where there are `links_max`, or all are closed.
+  // Returns the link, creating it with `make` if needed. Null if `links_max` is reached or the directory is
+  // closed.
   template <class Make>
   std::shared_ptr<Link> link(const std::string& address, Make make) {
     const std::lock_guard lock(mutex_);
@@ -37,7 +38,7 @@ class Directory {
     return found == names_.end() ? "" : found->second;
   }
 
-  // The link that was there takes nothing more; null where there was none.
+  // Closes, removes and returns the link. Null if there was none.
   std::shared_ptr<Link> forget(const std::string& address) {
     const std::lock_guard lock(mutex_);
     names_.erase(address);
@@ -49,7 +50,7 @@ class Directory {
     return link;
   }
 
-  // No link takes anything more.
+  // Closes all links.
   void close() {
     const std::lock_guard lock(mutex_);
     is_closed_ = true;

@@ -1,8 +1,8 @@
 #pragma once
-// Frame: what one ZeroMQ frame holds, as cluster/WIRE.md describes it. Pure.
+// Frame: the contents of one ZeroMQ frame, as specified in cluster/WIRE.md. Pure.
 //
-// A batch of messages is kept as the bytes of its frame from the moment the first is added, so that sending
-// and reading many messages allocates once and copies each once.
+// A batch is stored in its wire encoding from the first message on, so sending or reading many messages costs
+// one allocation, and one copy per message.
 
 #include <cstddef>
 #include <cstdint>
@@ -18,7 +18,7 @@ namespace shoal::transport {
 
 enum class FrameKind : std::uint8_t { hello, welcome, refusal, messages, acknowledgement, reminder };
 
-// Of a frame in its session and channel, from 1; 0: none.
+// The sequence number of a frame within its session and channel, starting at 1. 0 means none.
 using FrameNumber = StrongId<struct FrameNumberTag, std::uint64_t>;
 
 inline constexpr std::size_t frame_header_bytes = 10;   // kind, channel, number
@@ -28,7 +28,7 @@ inline constexpr std::size_t message_header_bytes = 4;  // length
 class Batch {
  public:
   explicit Batch(Channel channel);
-  // The messages of a frame. invalid_argument: it is no such frame; the text names what is wrong.
+  // Parses a message frame. invalid_argument: the frame is malformed, and the message says how.
   static Result<Batch> decode(std::string frame);
 
   void add(std::string_view message);
@@ -40,12 +40,12 @@ class Batch {
   bool empty() const { return bytes_.size() == frame_header_bytes; }
   std::size_t count() const { return count_; }
   const std::string& frame() const { return bytes_; }
-  // The frame's part of a bound: its bytes, and what it costs to keep them.
+  // What the frame is charged against a buffer limit: its size plus a fixed overhead.
   std::size_t waiting_bytes() const { return bytes_.size() + 64; }
-  // The frame without its header: what is put behind another batch's to make one of both.
+  // The frame without its header. Appending it to another frame merges the two batches.
   std::string_view body() const { return std::string_view(bytes_).substr(frame_header_bytes); }
 
-  // Views of the messages; they live as long as the batch.
+  // Iterates over views of the messages, which are valid as long as the batch.
   class Iterator {
    public:
     explicit Iterator(std::string_view rest) : rest_(rest) {}

@@ -1,11 +1,11 @@
 #pragma once
-// Hello: the greetings, which are all frames that carry no messages, as cluster/WIRE.md describes them. Pure.
+// Hello: the control frames, called greetings, as specified in cluster/WIRE.md. Pure.
 //
-//   who connects ── hello ────────────►  who listens
-//                ◄─ welcome ───────────  from then on messages are taken
-//                ◄─ acknowledgement ───  when frames were taken, and for a reminder
-//                ── reminder ─────────►  now and then, while frames are kept
-//                ◄─ refusal ───────────  with the reason; also later, when the connection no longer counts
+//   connector ── hello ────────────►  listener
+//             ◄─ welcome ───────────  messages are accepted from now on
+//             ◄─ acknowledgement ───  when frames were taken, and in reply to a reminder
+//             ── reminder ─────────►  periodically, while frames are unacknowledged
+//             ◄─ refusal ───────────  with the reason; also later, if the connection becomes invalid
 
 #include <array>
 #include <cstdint>
@@ -21,16 +21,17 @@ namespace shoal::transport {
 
 inline constexpr std::uint8_t transport_version = 1;
 
-// Tells the links of one incarnation apart: each numbers its frames by itself.
+// Distinguishes the links of one incarnation, each of which numbers its frames independently.
 using SessionId = StrongId<struct SessionTag, std::uint64_t>;
 
-// The last frames of a channel that the receiver has in its inbox, and that the channel's owner has taken.
+// The last frame of a channel that has reached the receiver's inbox, and the last that its consumer has
+// taken.
 struct Progress {
   FrameNumber received;
   FrameNumber taken;
   friend bool operator==(const Progress&, const Progress&) = default;
 };
-using Progresses = std::array<Progress, channels>;  // that of membership is 0
+using Progresses = std::array<Progress, channels>;  // always 0 for the membership channel
 
 struct Hello {
   std::string cluster_name;
@@ -53,11 +54,11 @@ using Greeting = std::variant<Hello, Welcome, Refusal, Acknowledgement, Reminder
 // Requires: no text is longer than wire_text_bytes_max.
 std::string encode(const Greeting& greeting);
 
-// Whether a frame begins as a greeting does, of whatever version.
+// Whether the frame starts like a greeting of any version.
 bool is_greeting(std::string_view frame);
 
-// invalid_argument: another version, cut off, longer than it says, without name, address or uid, or with
-// numbers that cannot be; the text names it.
+// invalid_argument: an unknown version, truncated input, trailing bytes, a missing name, address or uid, or
+// invalid numbers. The message names the field.
 Result<Greeting> decode_greeting(std::string_view frame);
 
 }  // namespace shoal::transport

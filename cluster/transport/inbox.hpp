@@ -1,6 +1,6 @@
 #pragma once
-// Inbox: what was received on one channel and waits for the thread that takes it, in order. It counts the
-// frames that were taken, so that the transport thread can acknowledge them.
+// Inbox: the FIFO queue of one channel's received batches. It counts the frames that the consumer takes, so
+// that the transport thread can acknowledge them.
 
 #include <concurrentqueue.h>
 
@@ -21,10 +21,11 @@ class Inbox {
   }
   std::size_t bytes() const { return bytes_.load(std::memory_order_relaxed); }
 
-  // True where whoever takes has to be woken: something was put since it last looked. [transport]
+  // Returns true if the consumer must be woken, that is, once after each `take`. [transport]
   bool must_wake() { return !is_woken_.exchange(true, std::memory_order_acq_rel); }
 
-  // Appends all that waits. True where these are the first frames taken since `count_taken`. [taker]
+  // Appends all queued batches. Returns true if they are the first frames taken since `count_taken`.
+  // [consumer]
   bool take(std::vector<Received>& received) {
     is_woken_.exchange(false, std::memory_order_acq_rel);
     Received next;
@@ -36,12 +37,12 @@ class Inbox {
     return frames > 0 && taken_.fetch_add(frames) == 0;
   }
 
-  // The frames that were taken since the last call. [transport]
+  // Returns the number of frames taken since the last call. [transport]
   std::size_t count_taken() { return taken_.exchange(0); }
   bool has_taken() const { return taken_.load() > 0; }
 
  private:
-  // Without a producer token: its queue reuses memory behind a fence, which the thread sanitizer cannot see.
+  // No producer token is used: its queue reuses memory behind a fence, which ThreadSanitizer cannot see.
   moodycamel::ConcurrentQueue<Received> items_;
   std::atomic<std::size_t> bytes_{0};
   std::atomic<std::size_t> taken_{0};

@@ -1,5 +1,5 @@
 #pragma once
-// KeyFile: reading and writing the text files that keys stand in.
+// KeyFile: reads and writes the text files that contain keys.
 
 #include <sys/types.h>
 
@@ -22,9 +22,9 @@ struct FileText {
 // not_found, or failed with the system's reason.
 Result<FileText> read_file(const std::filesystem::path& path);
 
-// The file is there whole or not at all. already_exists: it is left as it is.
+// Creates the file atomically. already_exists: the existing file is left unchanged.
 Result<void> create_file(const std::filesystem::path& path, std::string_view text, mode_t mode);
-// The file has the new text or the old one, whatever happens.
+// Replaces the file atomically, even across a crash.
 Result<void> replace_file(const std::filesystem::path& path, std::string_view text, mode_t mode);
 
 struct FileLine {
@@ -32,7 +32,7 @@ struct FileLine {
   std::vector<std::string_view> words;
 };
 
-// Lines that say something, cut at blanks. The views are of `text`.
+// Splits the lines into words, skipping empty lines and comments. The views point into `text`.
 std::vector<FileLine> lines_of(std::string_view text);
 
 // "PATH:LINE: problem", as bad_config.

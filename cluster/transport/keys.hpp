@@ -1,11 +1,11 @@
 #pragma once
-// Keys: a node's own key pair, by which others know it, and the file it is kept in:
+// Keys: the key pair that identifies a node, and its file:
 //
 //   public 64HEX
 //   secret 64HEX
 //
-// Keys are Curve25519's, as ZeroMQ's CURVE takes them, in hexadecimal. Empty lines and lines that begin with
-// `#` say nothing. Errors name file and line. Any thread.
+// The keys are Curve25519 keys for ZeroMQ's CURVE, in hexadecimal. Empty lines and lines that begin with `#`
+// are ignored. Errors name the file and the line. Thread-safe.
 
 #include <array>
 #include <cstdint>
@@ -25,7 +25,7 @@ struct PublicKey {
   friend auto operator<=>(const PublicKey&, const PublicKey&) = default;
 };
 
-// Wiped when it goes.
+// The destructor zeroes the key.
 struct SecretKey {
   std::array<std::uint8_t, key_bytes> bytes{};
   SecretKey() = default;
@@ -44,12 +44,11 @@ KeyPair generate_key_pair();
 std::string to_hex(const PublicKey& key);  // 64 lowercase digits
 std::optional<PublicKey> key_from_hex(std::string_view hex);
 
-// Writes a new file with mode 0600. already_exists: there is one, which is left as it is.
+// Writes a new file with mode 0600. already_exists: the existing file is left unchanged.
 Result<void> write_key_pair(const std::filesystem::path& path, const KeyPair& pair);
-// Replaces the file, at once or not at all; the old pair is kept beside it as PATH.old. not_found: none
-// there.
+// Replaces the file atomically, and saves the old pair as PATH.old. not_found: the file does not exist.
 Result<void> replace_key_pair(const std::filesystem::path& path, const KeyPair& pair);
-// bad_config: others may read the file, it is malformed, or its two keys do not belong together.
+// bad_config: the file is readable by others or malformed, or its two keys do not match.
 Result<KeyPair> read_key_pair(const std::filesystem::path& path);
 
 }  // namespace shoal::transport

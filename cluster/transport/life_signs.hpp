@@ -1,8 +1,8 @@
 #pragma once
-// LifeSigns: who has sent something lately, on whatever channel, for the thread that judges who lives.
+// LifeSigns: records which nodes have recently sent traffic on any channel, for the failure detector.
 //
-// A node that sends much is noted once an interval, so that a frame costs a comparison. Bounded by nodes: of
-// each the last time waits.
+// A node is recorded at most once per interval, so most frames cost only a comparison. Bounds: one timestamp
+// per node.
 
 #include <cstdint>
 #include <mutex>
@@ -15,7 +15,7 @@ namespace shoal::transport {
 
 struct LifeSign {
   cluster::Uid uid;
-  std::int64_t at_ms = 0;  // steady
+  std::int64_t at_ms = 0;  // steady clock
 };
 
 class LifeSigns {

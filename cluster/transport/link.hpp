@@ -1,10 +1,10 @@
 #pragma once
-// Link: the way to one address, for any thread. `Transport::link` gives it; it lives as long as someone holds
-// it, also beyond the transport, and then refuses.
+// Link: a thread-safe handle for sending to one address, obtained from `Transport::link`. It may outlive the
+// transport, and then rejects everything.
 //
-// What is sent takes room, bounded in bytes for each channel: that of membership until the connection takes
-// it, that of a reliable channel until its owner on the other side has. A full channel refuses and says so;
-// nothing blocks and nothing takes a lock.
+// Each channel has a byte limit. A membership batch counts against it until the connection accepts the batch,
+// and a reliable batch until the remote consumer has taken it. `send` fails when the channel is full; it
+// never blocks or takes a lock.
 
 #include <array>
 #include <atomic>
@@ -21,7 +21,7 @@ namespace shoal::transport {
 class SendQueue;
 class Tally;
 
-// Of all links of a transport.
+// The limits that apply to every link of a transport.
 struct LinkBounds {
   std::array<std::size_t, channels> waiting_bytes_max{};
   std::size_t frame_bytes_max = 0;
@@ -32,18 +32,21 @@ class Link : public std::enable_shared_from_this<Link> {
   Link(std::string address, LinkBounds bounds, std::shared_ptr<SendQueue> queue,
        std::shared_ptr<Tally> tally);
 
-  // Hands the batch over and leaves an empty one; batches go in the order of the calls of one thread. No
-  // other incarnation than `to` gets it; 0: whoever is at the address when it is first sent.
-  // overloaded: the channel has no room; invalid_argument: the batch is longer than a frame may be;
-  // unavailable: the transport has stopped or the address is forgotten. A refusal has no text and leaves the
-  // batch. Requires: it has a message, and `to` has been at the address. [any-thread]
+  // Queues the batch and leaves an empty one in its place. The batches of one thread are sent in order. Only
+  // the incarnation `to` receives it; 0 means whichever is at the address when the batch is first sent.
+  // - overloaded: the channel is full.
+  // - invalid_argument: the batch exceeds the maximum frame size.
+  // - unavailable: the transport has stopped, or the address is forgotten.
+  // An error has no message, and leaves the batch unchanged.
+  // Requires: the batch is not empty, and `to` has been at this address. [any-thread]
   Result<void> send(Batch& batch, cluster::Uid to = {});
 
   const std::string& address() const { return address_; }
   std::size_t waiting_bytes(Channel channel) const;  // [any-thread]
   bool is_connected() const { return is_connected_.load(std::memory_order_relaxed); }
 
-  // The transport thread's side: a batch is settled; how the connection is; nothing more is taken.
+  // For the transport thread: frees a settled batch's capacity, publishes the connection state, or closes the
+  // link.
   void release(const Batch& batch);
   void set_connected(bool connected) { is_connected_.store(connected, std::memory_order_relaxed); }
   void close() { is_closed_.store(true, std::memory_order_relaxed); }

@@ -1,5 +1,5 @@
 #pragma once
-// Node: who is at the other end, and which kinds of traffic go there.
+// Node: the identity of a peer, and the channels that carry traffic to it.
 
 #include <array>
 #include <cstddef>
@@ -13,17 +13,17 @@ namespace shoal::transport {
 // An incarnation of a node, as a member's profile names it.
 struct Node {
   std::string name;
-  std::string address;  // as others reach it: HOST:PORT, or ipc://PATH
+  std::string address;  // advertised: HOST:PORT or ipc://PATH
   cluster::Uid uid;
   friend bool operator==(const Node&, const Node&) = default;
 };
 
 enum class Channel : std::uint8_t { membership, sharding, user, management };
 inline constexpr std::size_t channels = 4;
-// In the order in which what waits is sent.
+// In descending order of priority.
 inline constexpr std::array all_channels{Channel::membership, Channel::sharding, Channel::management,
                                          Channel::user};
-// Their frames are numbered, and kept until the other side has taken them.
+// The frames of these channels are numbered, and retained until the receiver has taken them.
 inline constexpr std::array reliable_channels{Channel::sharding, Channel::user, Channel::management};
 
 constexpr bool is_reliable(Channel channel) { return channel != Channel::membership; }

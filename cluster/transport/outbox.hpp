@@ -1,9 +1,11 @@
 #pragma once
-// Outbox: what waits on the transport thread for one address, by channel, what goes next, and what is kept
-// until the other side has taken it. Pure. Every batch that is put in comes out of `take_settled` once.
+// Outbox: the transport thread's queues for one address. It chooses the next frame by channel priority, and
+// retains sent frames until the receiver has taken them. Pure. `take_settled` returns every batch exactly
+// once.
 //
-// A batch may name its incarnation. Where another one is connected, either may be the newer one: a connection
-// can outlast its process. So only a connection that began after the batch was put in decides against it.
+// A batch may be addressed to an incarnation. If a different one is connected, either may be the newer,
+// because a connection can outlast its process. The batch is therefore dropped only on the evidence of a
+// connection that was opened after the batch was queued.
 
 #include <array>
 #include <cstddef>
@@ -22,43 +24,44 @@ namespace shoal::transport {
 
 class Outbox {
  public:
-  // Batches of one channel are joined until a frame has so many bytes.
+  // Batches of one channel are merged until the frame has this size.
   static constexpr std::size_t frame_bytes_joined = 64 * 1024;
-  // Incarnations that are known to be gone: batches for them are dropped without a new connection.
+  // How many dead incarnations are remembered. Batches for them are dropped without reconnecting.
   static constexpr std::size_t gone_max = 8;
 
-  // Gives the pieces of one frame to the connection. False where it did not take them.
+  // Writes the pieces of one frame to the connection. Returns false if the connection did not accept them.
   using Send = std::function<bool(std::span<const std::string_view>)>;
 
-  // `to` 0: whoever is at the address when the batch is first sent.
+  // A `to` of 0 means whichever incarnation is at the address when the batch is first sent.
   void put(Batch batch, cluster::Uid to);
 
-  // A new connection is being made.
+  // A new connection is being opened.
   void connecting() { ++connection_count_; }
-  // Both are false, and change nothing, where the other side claims a frame that was never sent to it.
+  // Both return false and change nothing if the peer acknowledges a frame that was never sent to it.
   bool welcome(const Welcome& welcome);
-  bool acknowledge(const Progresses& progress);  // Requires: it came on the connection of the last welcome.
+  bool acknowledge(const Progresses& progress);  // Requires: it came on the last welcome's connection.
 
-  // Sends the oldest frame of the first channel that has one. Requires: welcomed, has_frame, not in doubt.
+  // Sends the oldest frame of the highest-priority channel. Requires: welcomed, has_frame, and not in doubt.
   void send_frame(const Send& send);
 
-  void drop_stale();  // what waits of membership
+  void drop_stale();  // drops the queued membership messages
   void drop_all();
-  // `settled` becomes the batches that were settled since the last call.
+  // Replaces `settled` with the batches that were settled since the last call.
   void take_settled(std::vector<Settled>& settled);
 
   bool empty() const { return !has_frame() && !keeps_frames(); }
   bool has_frame() const;
   bool keeps_frames() const;
   bool is_all_received() const;
-  // A batch names another incarnation than the last welcome did: a new connection has to find who is there.
+  // Whether a batch is addressed to another incarnation than the last welcome's. Only a new connection can
+  // tell which one is there.
   bool is_in_doubt() const { return is_in_doubt_; }
 
  private:
   struct Waiting {
     Batch batch;
     cluster::Uid to;
-    std::uint64_t connection_count = 0;  // when it was put in
+    std::uint64_t connection_count = 0;  // when it was queued
   };
 
   void queue(Waiting waiting);
@@ -68,10 +71,10 @@ class Outbox {
   void drop_waiting(Channel channel, Outcome outcome);
 
   std::array<std::deque<Waiting>, channels> waiting_;
-  std::array<SendingSession, channels> sessions_;  // that of membership stays empty
+  std::array<SendingSession, channels> sessions_;  // unused for the membership channel
   std::vector<Settled> settled_;
   std::vector<std::string_view> pieces_;  // reused
-  cluster::Uid there_;                    // by the last welcome
+  cluster::Uid there_;                    // the incarnation of the last welcome
   std::vector<cluster::Uid> gone_;        // the oldest first
   std::uint64_t connection_count_ = 0;
   bool is_in_doubt_ = false;

@@ -1,13 +1,13 @@
 #pragma once
-// Peer: the transport thread's part of a link: what waits for an address, and the connection to it.
+// Peer: the transport thread's half of a link: the outbox for an address, and the connection to it.
 //
-//   unconnected ─ something waits, and its time has come ─► connecting ─ welcome ─► connected
-//        ▲                                                      │                       │
-//        └── failed: later each time; membership's is stale ────┴── lost, or idle ──────┘
+//   unconnected ─ a batch is queued, backoff is over ─► connecting ─ welcome ─► connected
+//        ▲                                                  │                       │
+//        └── failed: back off, drop membership messages ────┴── lost, or idle ──────┘
 //
-// A connection is made once and not made again by ZeroMQ, so that its first message is always the hello and
-// what waits here is still in order of priority when it goes. A peer is one session. It needs a connection as
-// long as it keeps frames: their acknowledgements come back on it.
+// ZeroMQ's automatic reconnection is disabled, so that the hello is always the first frame and queued batches
+// are still sent by priority. A peer is one session. It needs a connection while it has unacknowledged
+// frames, because the acknowledgements return on that connection.
 
 #include <cstdint>
 #include <functional>
@@ -31,7 +31,7 @@
 
 namespace shoal::transport {
 
-// The parts of a transport that all its peers use. It outlives them.
+// The state that all peers of a transport share. It outlives them.
 struct PeerSharedState {
   const Options& options;
   SocketBounds bounds;
@@ -45,7 +45,8 @@ struct PeerSharedState {
   const std::function<void(Undelivered)>& undelivered;
 };
 
-// Gives the batch's room back to its link, counts it, and reports it where it is undelivered.
+// Returns the batch's capacity to its link, updates the counters, and reports the batch if it was not
+// delivered.
 void settle(Link& link, Settled settled, PeerSharedState& shared);
 
 class Peer {
@@ -53,21 +54,21 @@ class Peer {
   static constexpr std::size_t frames_at_once = 32;
 
   Peer(std::shared_ptr<Link> link, PeerSharedState& shared, std::uint64_t token, SessionId session);
-  ~Peer();  // drops what waits and what is kept
+  ~Peer();  // drops queued and unacknowledged batches
   Peer(const Peer&) = delete;
   Peer& operator=(const Peer&) = delete;
 
   void put(Batch batch, cluster::Uid to) { outbox_.put(std::move(batch), to); }
-  // The monitor may have something.
+  // The socket monitor may have events.
   void notice_monitor() {
     if (connection_) connection_->has_events = true;
   }
-  // Does what can be done now. True: there is more that can.
+  // Does pending work without blocking. Returns true if more work is ready.
   bool serve(std::int64_t now_ms);
-  // When to serve it, if nothing else happens.
+  // When `serve` is next due, if nothing else happens.
   std::int64_t wakeup_ms() const;
 
-  // The allow list has changed: true where the other side's key is not on it any more.
+  // Whether the peer's key has been removed from the allow list. Call it after the list has changed.
   bool is_revoked() const;
   void close(std::int64_t now_ms);
   bool must_linger() const { return connection_ && connection_->welcomed && !outbox_.is_all_received(); }
@@ -75,17 +76,18 @@ class Peer {
 
  private:
   struct Connection {
-    // The monitor ends after its socket: ZeroMQ's thread would wait for ever with an event that nobody takes.
+    // The monitor must outlive its socket, or ZeroMQ's thread would block forever on an event that nobody
+    // reads.
     Socket monitor;
     Socket socket;
-    std::optional<PublicKey> key;    // of the other side
-    std::optional<Node> welcomed{};  // who is there, once its welcome came
+    std::optional<PublicKey> key;    // the peer's
+    std::optional<Node> welcomed{};  // the peer's identity, once its welcome has arrived
     std::int64_t deadline_ms = 0;    // for the welcome
     std::int64_t used_ms = 0;
     std::int64_t remind_ms = 0;     // when the next reminder is due
     std::int64_t heartbeat_ms = 0;  // when the next heartbeat is due
     unsigned unanswered_heartbeats = 0;
-    bool has_events = true;  // the monitor is to be read
+    bool has_events = true;  // the monitor must be read
   };
 
   bool exchange(std::int64_t now_ms);

@@ -1,5 +1,5 @@
 #pragma once
-// Poller: waits for several descriptors at once. One thread's.
+// Poller: waits for several file descriptors at once. Not thread-safe.
 
 #include <cstdint>
 #include <limits>
@@ -7,12 +7,12 @@
 
 namespace shoal::transport {
 
-// The time of a wake-up that is not due.
+// The wake-up time when no wake-up is scheduled.
 inline constexpr std::int64_t never_ms = std::numeric_limits<std::int64_t>::max();
 
 class Poller {
  public:
-  // Set in the token of a socket's monitor or authenticator, whose token is else that of the socket.
+  // The token of a socket's monitor or authenticator is the socket's token with this bit set.
   static constexpr std::uint64_t monitor_bit = 1;
 
   Poller();
@@ -22,7 +22,7 @@ class Poller {
 
   void add(int fd, std::uint64_t token) const;
   void remove(int fd) const;
-  // The tokens of those that are readable; none where the time ran out.
+  // Returns the tokens of the readable descriptors, or none after a timeout.
   void wait(std::int64_t timeout_ms, std::vector<std::uint64_t>& tokens) const;
 
  private:

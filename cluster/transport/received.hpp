@@ -9,7 +9,7 @@
 namespace shoal::transport {
 
 struct Received {
-  std::shared_ptr<const Node> from;  // proved where there are keys
+  std::shared_ptr<const Node> from;  // authenticated if keys are used
   Batch batch{Channel::user};
 };
 

@@ -1,6 +1,6 @@
 #pragma once
-// Receiver: the transport thread's part for what others send: the listener, who may connect to it, who may
-// speak, what waits to be taken, and the acknowledgements of what was.
+// Receiver: the transport thread's receiving side. It owns the listener, authenticates and admits
+// connections, fills the inboxes, and acknowledges the frames that were taken.
 
 #include <array>
 #include <cstddef>
@@ -30,29 +30,29 @@ class Receiver {
  public:
   static constexpr std::size_t frames_at_once = 256;
 
-  // Binds, and completes `options.self.address`. All arguments outlive it; `allow_list` is used with keys
-  // only.
+  // Binds the listener and fills in `options.self.address`. All arguments must outlive the receiver.
+  // `allow_list` is used only with keys.
   static Result<std::unique_ptr<Receiver>> bind(Options& options, const SocketBounds& bounds, ZeroMq& zeromq,
                                                 const AllowList& allow_list, Tally& tally,
                                                 Warnings& warnings);
 
   void add_to(Poller& poller, std::uint64_t token);
-  // The monitor or the authenticator may have something.
+  // The socket monitor or the authenticator may have events.
   void notice_monitor() { has_events_ = true; }
-  // Acknowledges what is due and takes what has come. True: there is more. [transport]
+  // Sends due acknowledgements and reads incoming frames. Returns true if more work is ready. [transport]
   bool serve(std::int64_t now_ms);
-  // When to serve it, if nothing comes. [transport]
+  // When `serve` is next due, if nothing arrives. [transport]
   std::int64_t wakeup_ms() const;
   void forget(std::string_view address) { admission_.forget(address); }
   void allow_list_changed() { admission_.allow(&allow_list_); }
 
-  // Listens no more; what was received can still be taken.
+  // Stops listening. Batches that were already received can still be taken.
   void close();
 
   Inbox& inbox(Channel channel) { return inboxes_[index_of(channel)]; }
-  // The senders of messages that were let in. [any-thread]
+  // The senders of accepted messages. [any-thread]
   LifeSigns& life_signs() { return life_signs_; }
-  // Channels that something was put into since this was asked. [transport]
+  // Returns the channels that have received something since the last call. [transport]
   std::array<bool, channels> take_arrived() { return std::exchange(arrived_, {}); }
   const std::string& bound_address() const { return bound_address_; }
 
@@ -94,7 +94,7 @@ class Receiver {
   std::array<Inbox, channels> inboxes_;
   std::array<bool, channels> arrived_{};
   Parts parts_;    // reused
-  Caller caller_;  // reused: who sent `parts_`
+  Caller caller_;  // reused: the sender of `parts_`
 };
 
 }  // namespace shoal::transport

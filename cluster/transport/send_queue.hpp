@@ -1,5 +1,6 @@
 #pragma once
-// SendQueue: what all threads hand to the transport thread, and the way to wake it. Bounded by the links.
+// SendQueue: passes batches from any thread to the transport thread, and wakes it. The links' limits bound
+// its size.
 
 #include <concurrentqueue.h>
 
@@ -29,11 +30,12 @@ class SendQueue {
 
   void put(Item item);  // [any-thread]
   void wake();          // [any-thread]
-  // Drops what is in it and what is still put in: an item holds a link, which holds this. [any-thread]
+  // Drops all current and future items. This breaks a reference cycle: an item holds a link, which holds this
+  // queue. [any-thread]
   void close();
 
   bool take(Channel channel, Item& item);  // [transport]
-  // Readable after `wake`, until `clear_wake`, which stands before a look at what was put in. [transport]
+  // Readable from `wake` until `clear_wake`, which must be called before the queue is drained. [transport]
   int wake_fd() const { return wake_fd_; }
   void clear_wake();
 

@@ -1,12 +1,13 @@
 #pragma once
-// Session: the numbered frames that one link sends to one incarnation, over any number of connections. Pure.
+// Session: the numbered frames that one link sends to one incarnation, across any number of connections.
+// Pure.
 //
-//   sender:    waiting ─► numbered, sent and kept ─────────────────────────────► settled: its room is free
-//                            │  again after a welcome that lacks it               ▲ acknowledgement
-//   receiver:                └─► received: in the inbox ─► taken by the channel's owner
+//   sender:    queued ─► numbered, sent and retained ────────────────────────────► settled: capacity is freed
+//                            │  resent after a welcome that lacks it              ▲ acknowledgement
+//   receiver:                └─► received: in the inbox ─► taken by the channel's consumer
 //
-// Each reliable channel counts its frames from 1. A connection loses no frame in its middle, so frames are
-// sent again only on a new connection, and the receiver accepts only the next number.
+// Each reliable channel numbers its frames from 1. TCP loses no frames within a connection, so frames are
+// resent only on a new connection, and the receiver accepts only the next number.
 
 #include <array>
 #include <cstddef>
@@ -23,37 +24,37 @@
 namespace shoal::transport {
 
 enum class Outcome : std::uint8_t {
-  delivered,  // taken by the other side; of membership: given to a connection
-  stale,      // of membership: it waited when a connection failed
+  delivered,  // taken by the receiver; for membership: written to a connection
+  stale,      // a membership batch that was queued when a connection failed
   replaced,   // another incarnation answers at the address
-  forgotten,  // this side has given the address up, or the other side the session
+  forgotten,  // this side has forgotten the address, or the receiver the session
 };
 
-// A batch that the sender needs no more. Its room is free.
+// A batch that the sender no longer needs to retain.
 struct Settled {
   Batch batch;
   Outcome outcome = Outcome::delivered;
-  cluster::Uid to;        // 0: it was for whoever is at the address, and was never sent
-  bool was_sent = false;  // the other side may have taken it
+  cluster::Uid to;        // 0: it was addressed to any incarnation, and was never sent
+  bool was_sent = false;  // the receiver may have taken it
 };
 
-// The sender's side of one channel. The link bounds what it keeps.
+// The sending side of one channel. The link's limit bounds the retained batches.
 class SendingSession {
  public:
   FrameNumber next_number() const { return FrameNumber{last_.value + 1}; }
-  // Keeps a batch that was just sent. Requires: no repeat is due, and the batch has the next number or, as a
-  // further part of the same frame, the last one.
+  // Retains a batch that was just sent. Requires: no resend is pending, and the batch has the next number, or
+  // the last number if it is a further part of the same frame.
   void keep(Batch batch);
 
   bool has_repeat() const { return repeat_index_ < unacknowledged_.size(); }
-  // The pieces of the oldest frame that this connection has yet to carry. Requires: has_repeat.
+  // Returns the pieces of the oldest frame that must be resent on this connection. Requires: has_repeat.
   void next_repeat(std::vector<std::string_view>& pieces) const;
   void repeated();
 
-  // False where the incarnation claims a frame that was never sent to it.
+  // Returns false if the incarnation acknowledges a frame that was never sent to it.
   bool is_possible(cluster::Uid from, Progress progress) const;
-  // A new connection begins. What the incarnation lacks is to be repeated; what was sent to another one, or
-  // to one that has forgotten the session, is settled. Requires: is_possible.
+  // Starts a new connection. Frames that the incarnation lacks will be resent. Frames that were sent to
+  // another incarnation, or to one that has forgotten the session, are settled. Requires: is_possible.
   void resume(cluster::Uid with, Progress progress, std::vector<Settled>& settled);
   // Requires: is_possible.
   void acknowledge(Progress progress, std::vector<Settled>& settled);
@@ -73,39 +74,39 @@ class SendingSession {
   FrameNumber received_;
 };
 
-// The receiver's side of all channels of one session.
+// The receiving side of all channels of one session.
 struct ReceivingSession {
-  std::string node;  // who answers for its bytes, whatever the incarnation
+  std::string node;  // the node that its bytes are charged to, across incarnations
   cluster::Uid uid;
   SessionId id;
   std::string connection;  // of the last hello: acknowledgements go there
   Progresses progress{};
-  std::shared_ptr<std::array<std::size_t, channels>> held_bytes{};  // in the inboxes, of all of the node's
+  std::shared_ptr<std::array<std::size_t, channels>> held_bytes{};  // the node's total in the inboxes
 };
 
-// The sessions of all who send to this node, and the order of their frames in each inbox. A session outlives
-// its connections and `forget`, so that a frame that comes again is still known.
+// The sessions of all senders, and the order of their frames in each inbox. A session survives reconnects and
+// `forget`, so that resent frames are still deduplicated.
 class ReceivingSessions {
  public:
   using Session = std::shared_ptr<ReceivingSession>;
 
   enum class Verdict : std::uint8_t {
-    accepted,     // the frame belongs into the inbox of its channel now
-    duplicate,    // the connection may go on
-    from_future,  // a frame is missing before it: the connection has to end
-    over_bound,   // the node has more waiting here than it may: the connection has to end
+    accepted,     // the frame must now be put into its channel's inbox
+    duplicate,    // the connection may continue
+    from_future,  // an earlier frame is missing: the connection must be closed
+    over_bound,   // the node exceeds its inbox limit: the connection must be closed
   };
 
-  // `held_bytes_max` is of one node. Beyond `sessions_max`, the sessions with the oldest hello are forgotten,
-  // but none that somebody holds or that has a frame in an inbox.
+  // `held_bytes_max` applies per node. Beyond `sessions_max`, the sessions with the oldest hello are evicted,
+  // except those that are referenced or have a frame in an inbox.
   ReceivingSessions(std::array<std::size_t, channels> held_bytes_max, std::size_t sessions_max)
       : held_bytes_max_(held_bytes_max), sessions_max_(sessions_max) {}
 
-  // The session of a hello that was accepted. `node` is what Admission knows the sender by.
+  // Returns the session of an accepted hello. `node` is the result of Admission::known_by.
   Session open(std::string_view node, const Hello& hello, std::string_view connection);
   // Requires: the channel is reliable.
   Verdict receive(const Session& session, const Batch& batch);
-  // The owner of the channel has taken so many more frames. Their sessions are added to `due`, each once.
+  // The channel's consumer has taken `frames` more frames. Each of their sessions is added to `due` once.
   void taken(Channel channel, std::size_t frames, std::vector<Session>& due);
 
  private:

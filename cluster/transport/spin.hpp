@@ -1,9 +1,9 @@
 #pragma once
-// Spin: says when the transport's thread looks for work instead of sleeping. Waking a thread on an idle core
-// costs more than all other work of a round trip, and the next message mostly comes a moment later.
+// Spin: decides when the transport thread busy-polls instead of sleeping. Waking a thread on an idle core
+// costs more than all other work of a round trip, and under load the next message usually follows shortly.
 //
-// The thread spins only while batches of the channel `user` follow each other closely, and only on a core
-// that nobody else wants. Pure: time comes in, in microseconds of a steady clock.
+// The thread spins only while batches of the `user` channel arrive in close succession, and only on an
+// uncontended core. Pure: times are passed in, as microseconds of a steady clock.
 
 #include <algorithm>
 #include <cstdint>
@@ -17,17 +17,17 @@ class Spin {
   static constexpr std::int64_t backoff_us_min = 5'000;
   static constexpr std::int64_t backoff_us_max = 1'000'000;
 
-  // `spin_us`: how long it goes on after a batch; 0: never.
+  // `spin_us` is how long the thread spins after a batch. 0 disables spinning.
   explicit Spin(std::int64_t spin_us) : spin_us_(spin_us) {}
 
-  // A batch was sent or has come.
+  // A batch was sent or received.
   void carried(std::int64_t now_us) {
     if (now_us < close_until_us_ && now_us >= backoff_until_us_) until_us_ = now_us + spin_us_;
     close_until_us_ = now_us + close_us;
   }
 
-  // The thread has offered its core to others for this time. A thread that sleeps is woken at once, but one
-  // that yields waits for the other's time slice. So the spin rests, twice as long while that repeats.
+  // The thread has yielded its core for this interval. A sleeping thread is woken at once, but a yielding one
+  // waits for the other thread's time slice. After a long yield, spinning therefore backs off exponentially.
   void yielded(std::int64_t from_us, std::int64_t now_us) {
     if (now_us - from_us < long_yield_us) return;
     const bool repeats = from_us - backoff_until_us_ < backoff_us_min;

@@ -1,13 +1,13 @@
 #pragma once
-// Transport: carries messages between the nodes of a cluster. README.md of this folder says how and why.
+// Transport: carries messages between the nodes of a cluster. This folder's README.md describes the design.
 //
-// One thread, "transport", owns all sockets. Messages of membership are delivered at most once. Those of
-// other channels are delivered once and in order while both incarnations live, whatever connections break;
-// what is given up is reported. A connection is made when there is something to send, and again when it
-// broke. A node is heard only after its hello was accepted; everything on that connection is then its.
+// One thread, "transport", owns all sockets. Membership messages are delivered at most once. Messages of the
+// other channels are delivered exactly once and in order while both incarnations live, even across
+// reconnects; undeliverable ones are reported. Connections are opened on demand. A connection's messages are
+// accepted only after its hello, and are attributed to the node that sent it.
 //
-// With keys every connection is encrypted and both ends are proved; without, only a loopback address or ipc
-// can be bound.
+// With keys, every connection is encrypted and mutually authenticated. Without keys, only a loopback or ipc
+// address can be bound.
 
 #include <array>
 #include <cstddef>
@@ -31,13 +31,13 @@ namespace shoal::transport {
 
 class TransportLoop;
 
-// Functions that the transport calls, on its own thread: short, and nothing that blocks.
+// Callbacks that run on the transport thread. They must be short and must not block.
 struct Hooks {
-  std::function<void(Channel)> arrived;          // `take` has something; wakes, or takes it at once
-  std::function<void()> changed;                 // `take_changes` has something; only wakes
+  std::function<void(Channel)> arrived;          // `take` has batches; may wake the consumer or take them
+  std::function<void()> changed;                 // `take_changes` has events; may only wake the consumer
   std::function<void(const std::string&)> warn;  // for the log: names the node and the next step
-  // Another incarnation answers at the address, the address is forgotten, or the transport stops. The batches
-  // for one incarnation come in the order of their channel.
+  // Called when the incarnation was replaced, the address is forgotten, or the transport stops. The batches
+  // for one incarnation are reported in the order of their channel.
   std::function<void(Undelivered)> undelivered;
 };
 
@@ -49,51 +49,51 @@ struct LinkStatus {
 
 class Transport {
  public:
-  // bad_config: a bind beyond loopback without keys, an allow list that cannot be read or lacks this node;
-  // unavailable: the address cannot be bound. The text names the next step.
+  // bad_config: a non-loopback address without keys, or an allow list that is unreadable or lacks this node.
+  // unavailable: the address cannot be bound.
   static Result<std::unique_ptr<Transport>> start(Options options, Hooks hooks);
-  // The same but for the address, which is not bound.
+  // Validates the options like `start`, without binding the address.
   static Result<void> check(const Options& options);
-  ~Transport();  // stops
+  ~Transport();  // stops the transport
   Transport(const Transport&) = delete;
   Transport& operator=(const Transport&) = delete;
 
-  // With its address, also where that was left to be found.
+  // This node, with its actual address even if the options left it empty.
   const Node& self() const;
   // HOST:PORT or ipc://PATH, as bound.
   const std::string& bound_address() const;
 
-  // The way to an address, made on first use. Null where there are `links_max`, or it has stopped.
-  // [any-thread; takes a lock]
+  // Returns the link to an address, creating it on first use. Null if `links_max` is reached or the transport
+  // has stopped. [any-thread; takes a lock]
   std::shared_ptr<Link> link(const std::string& address);
-  // Sends one message through `link`: for what is rare. [any-thread; takes a lock]
+  // Sends a single message through `link`. Meant for infrequent messages. [any-thread; takes a lock]
   Result<void> send(const std::string& address, Channel channel, std::string_view message,
                     cluster::Uid to = {});
-  // The node of that name is at that address: where the allow list has no address for it, this finds its key.
-  // Needed before sending there, with keys only. [any-thread; takes a lock]
+  // Associates an address with a node name, so that its key can be found if the allow list has no address for
+  // it. With keys, call this before sending to the address. [any-thread; takes a lock]
   void introduce(const std::string& address, const std::string& name);
-  // Closes the connection, gives up what waits or is kept for the address, and takes nothing from the node
-  // there until it says hello again. That node loses nothing by it. [any-thread; takes a lock]
+  // Closes the connection, drops all pending batches for the address, and accepts nothing from that node
+  // until its next hello. That node's own messages are not lost. [any-thread; takes a lock]
   void forget(const std::string& address);
 
-  // The messages received, in order. Their senders get the room back, so an owner that cannot keep up holds
-  // them by not calling this. A channel is taken by one thread. [owner of the channel]
+  // Appends the received batches, in order. This frees the senders' capacity, so a consumer applies
+  // back-pressure by not calling it. Each channel has one consumer thread. [owner of the channel]
   void take(Channel channel, std::vector<Received>& received);
-  // The senders of all that has come since, on any channel, taken or not; wakes nobody. Whoever takes changes
-  // takes them before, so that no sign is older than a change that it did not see. [one thread]
+  // Appends the senders of all traffic since the last call, on any channel. No hook announces them. Call this
+  // before `take_changes`, so that an older life sign never overrides a newer disconnect. [one thread]
   void take_life_signs(std::vector<LifeSign>& signs);
-  // Connections made and lost since, in order. [one thread]
+  // Appends the connection events since the last call, in order. [one thread]
   void take_changes(std::vector<Change>& changes);
 
-  // Reads the allow list again; what it no longer allows is neither heard nor sent to from then on. An error
-  // leaves the old list in force. [any-thread]
+  // Reloads the allow list, and stops all traffic with nodes that it no longer admits. After an error, the
+  // old list stays in effect. [any-thread]
   Result<void> reload_allow_list();
 
   Counters counters() const;              // [any-thread]
   std::vector<LinkStatus> links() const;  // [any-thread; takes a lock]
 
-  // Sends what waits on connections that are there and waits until that of reliable channels is received,
-  // for at most `linger_ms`; then ends the thread.
+  // Flushes the established connections, waits up to `linger_ms` until the reliable messages are received,
+  // and then ends the thread.
   void stop(std::int64_t linger_ms = 0);
 
  private:
@@ -102,7 +102,8 @@ class Transport {
   std::unique_ptr<TransportLoop> loop_;
 };
 
-// Whether a message that says it is from that incarnation came from it. refused: the text names both.
+// Checks that a message really came from the incarnation that it names as its sender. refused: the message
+// names both.
 Result<void> check_speaker(const Received& received, cluster::Uid claimed);
 
 }  // namespace shoal::transport

@@ -1,8 +1,8 @@
 #pragma once
-// TransportLoop: the transport's thread, and what other threads share with it.
+// TransportLoop: the transport thread, and the state that other threads share with it.
 //
-// In each round the thread does what it was told, hands what was sent to the peers, takes what has come,
-// sends what can be sent, and sleeps until a descriptor or a deadline wakes it.
+// In each iteration the thread runs queued commands, distributes outgoing batches to the peers, receives,
+// sends, and then sleeps until a descriptor or a deadline wakes it.
 
 #include <atomic>
 #include <cstdint>
@@ -66,7 +66,7 @@ class TransportLoop {
 
   Options options_;
   const Hooks hooks_;
-  AllowList allow_list_;  // the thread's once it runs
+  AllowList allow_list_;  // owned by the thread once it runs
   const std::shared_ptr<Tally> tally_ = std::make_shared<Tally>();
   const std::shared_ptr<SendQueue> send_queue_ = std::make_shared<SendQueue>();
   Directory directory_;
@@ -75,21 +75,21 @@ class TransportLoop {
   std::mutex commands_mutex_;
   std::vector<Command> commands_;
 
-  // The thread's.
+  // Accessed only by the transport thread.
   Warnings warnings_;
   Poller poller_;
   Spin spin_{options_.limits.spin_us};
-  bool has_carried_ = false;  // a batch of the channel `user`, in this round
+  bool has_carried_ = false;  // this iteration carried a batch of the `user` channel
   std::unique_ptr<ZeroMq> zeromq_;
   std::unique_ptr<Receiver> receiver_;
   std::vector<Change> new_changes_;
   std::unique_ptr<PeerSharedState> shared_;
   std::unordered_map<const Link*, std::unique_ptr<Peer>> peers_;
-  std::unordered_set<Peer*> busy_;  // to be served in this round
+  std::unordered_set<Peer*> busy_;  // to be served in this iteration
   std::uint64_t session_count_ = 0;
   bool receiver_is_busy_ = true;
-  std::int64_t next_wakeup_ms_ = 0;  // of a peer
-  std::int64_t stop_ms_;             // when to end at the latest
+  std::int64_t next_wakeup_ms_ = 0;  // the earliest of all peers
+  std::int64_t stop_ms_;             // the deadline for stopping
 
   std::thread thread_;
 };

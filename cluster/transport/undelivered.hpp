@@ -1,5 +1,5 @@
 #pragma once
-// Undelivered: messages of a reliable channel that `send` accepted and that the transport gives up.
+// Undelivered: messages of a reliable channel that `send` accepted but the transport cannot deliver.
 
 #include <string>
 
@@ -8,10 +8,10 @@
 namespace shoal::transport {
 
 struct Undelivered {
-  std::string address;    // as it was given to `send` or `link`
+  std::string address;    // as passed to `send` or `link`
   cluster::Uid to;        // 0: the batch named no incarnation and was never sent
-  Batch batch;            // as it was given to `send`
-  bool was_sent = false;  // `to` may have taken it; else nobody has
+  Batch batch;            // as passed to `send`
+  bool was_sent = false;  // true: `to` may have taken it; false: nobody has
 };
 
 }  // namespace shoal::transport

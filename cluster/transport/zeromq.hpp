@@ -1,6 +1,6 @@
 #pragma once
-// ZeroMQ, as this project uses it: the one place that includes the library. No exception and no type of the
-// library leaves it. A socket is one thread's at a time.
+// A thin wrapper around ZeroMQ, and the only place that includes the library. None of its exceptions or types
+// escape. A socket must be used by one thread at a time.
 
 #include <cstddef>
 #include <cstdint>
@@ -15,7 +15,7 @@
 
 namespace shoal::transport {
 
-// The bounds of a socket, both kinds alike. zeromq.md has the reasons.
+// The limits of listener and connector sockets. zeromq.md explains them.
 struct SocketBounds {
   std::size_t frame_bytes_max = 0;
   std::int64_t handshake_ms = 0;
@@ -23,17 +23,17 @@ struct SocketBounds {
   std::int64_t unacknowledged_ms_max = 0;
 };
 
-// A change of a connection.
+// An event from a socket monitor.
 enum class ConnectionEvent {
   refused,           // the other side does not allow this key
-  handshake_failed,  // another protocol, another key, or silence
-  ended,             // closed, or never made
+  handshake_failed,  // a different protocol, a wrong key, or a timeout
+  ended,             // closed, or never established
 };
 
-// A message as it came, in parts. Reused from one to the next.
+// A received multipart message. The object is reused between messages.
 struct Parts {
-  std::vector<std::string> parts;  // empty where there were more than were asked for
-  std::string user;                // what the authenticator said of the connection; empty: none was asked
+  std::vector<std::string> parts;  // empty if there were more than `parts_max`
+  std::string user;                // the authenticator's user id for the connection; empty without keys
   int descriptor = -1;             // of the connection that it came on
   std::size_t queued_bytes = 0;    // the memory that it took in the receive queue
 };
@@ -45,15 +45,15 @@ class Socket {
   Socket(Socket&&) noexcept;
   Socket& operator=(Socket&&) noexcept;
   ~Socket();     // closes
-  void close();  // what is not sent within the linger time is lost
+  void close();  // drops what is not sent within the linger time
 
-  // Gives the endpoint as bound, with the port that was free where it was 0.
+  // Returns the bound endpoint, with the chosen port if 0 was requested.
   Result<std::string> bind(const std::string& endpoint);
   Result<void> connect(const std::string& endpoint);
   void set_linger(std::int64_t linger_ms);
 
-  // Readable when `ready` may have changed. It tells of changes only: whoever waits for it has used the
-  // socket until `ready` said that nothing more goes.
+  // Readable when `ready` may have changed. It is edge-triggered: before waiting, use the socket until
+  // `ready` reports that it would block.
   int fd() const;
   struct Ready {
     bool in = false;
@@ -62,38 +62,39 @@ class Socket {
   Ready ready() const;
 
   enum class More { no, yes };
-  // Sends the pieces as one part. False where it would block, or where the one it is for is gone.
+  // Sends the pieces as one part. Returns false if that would block or the recipient is gone.
   bool send(std::span<const std::string_view> pieces, More more = More::no);
-  // False where there is nothing.
+  // Returns false if no message is available.
   bool receive(Parts& message, std::size_t parts_max);
   // Closes a connection that was accepted on the bound endpoint. If that connection has ended already, its
   // descriptor may belong to a later one, which is closed instead; any other descriptor is left alone.
   void close_connection(int descriptor) const;
 
-  // A socket on which what becomes of this one's connections is received. unavailable: no room for it.
+  // Returns a socket that receives this socket's connection events. unavailable: out of sockets or
+  // descriptors.
   Result<Socket> monitor();
 
  private:
   std::unique_ptr<Implementation> implementation_;
 };
 
-// The meaning of a part of a monitor's message.
+// Decodes a monitor's message.
 ConnectionEvent connection_event(const Parts& message);
 
 class ZeroMq {
  public:
   explicit ZeroMq(std::size_t sockets_max);
-  ~ZeroMq();  // waits until the sockets' linger is over. Requires: all sockets are gone.
+  ~ZeroMq();  // waits for the linger time. Requires: all sockets are destroyed.
   ZeroMq(const ZeroMq&) = delete;
   ZeroMq& operator=(const ZeroMq&) = delete;
 
-  // The socket that others connect to. With a key pair, only those whom the authenticator lets in get
-  // through.
+  // Creates the listening socket. With a key pair, it accepts only connections that the authenticator allows.
   Socket listener(const SocketBounds& bounds, const KeyPair* own);
-  // The socket that connects to one other, once. unavailable: no room for it.
+  // Creates a socket that connects to one peer and never reconnects. unavailable: out of sockets or
+  // descriptors.
   Result<Socket> connector(const SocketBounds& bounds, const KeyPair* own, const PublicKey* other);
 
-  // Asked about each connection to a listener with keys. Made before the listener.
+  // Creates the ZAP handler for a listener with keys. It must be created before the listener.
   Socket authenticator();
 
  private:
@@ -101,15 +102,15 @@ class ZeroMq {
   std::unique_ptr<Context> context_;
 };
 
-// A question to the authenticator: the key, where it comes from, and the answer that belongs to it.
+// A ZAP request: the client's key and address, and the request id for the reply.
 struct KeyQuestion {
   PublicKey key;
   std::string from;  // an IP address; empty for ipc
   std::string request;
 };
-// Takes the next question. False where there is none, or one that cannot be meant for us.
+// Receives the next request. Returns false if there is none, or if it is not meant for this handler.
 bool receive_question(Socket& authenticator, KeyQuestion& question);
-// `user`: how the connection is known from now on; empty: it is refused.
+// Replies to a request. `user` identifies the connection from now on; an empty one rejects it.
 void answer(Socket& authenticator, const KeyQuestion& question, std::string_view user);
 
 }  // namespace shoal::transport

@@ -1,5 +1,5 @@
 #pragma once
-// ChunkFiller: collects what is read of several shards into chunks, each of one shard. One caller at a time.
+// ChunkFiller: splits an interleaved read of several shards into chunks of one shard each. Not thread-safe.
 
 #include <cstdint>
 #include <deque>
@@ -17,17 +17,17 @@
 namespace shoal::journal {
 
 struct FilledChunk {
-  ReadChunk chunk;  // its view is of `bytes`; without an id
+  ReadChunk chunk;  // points into `bytes`; has no id yet
   std::string bytes;
 };
 
 class ChunkFiller final : private RecordSink {
  public:
-  // A chunk has `chunk_bytes`, and may be longer by one record.
+  // A chunk may exceed `chunk_bytes` by one record.
   ChunkFiller(std::unique_ptr<LogRead> read, const std::vector<FileLog::ReadRequest>& requests,
               std::size_t chunk_bytes);
 
-  // Reads a piece. Error: of the disk, or what is there is damaged.
+  // Reads the next piece. Fails on an I/O error or damaged data.
   Result<void> step();
   bool is_read() const { return is_read_; }
 

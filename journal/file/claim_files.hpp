@@ -1,6 +1,6 @@
 #pragma once
-// ClaimFiles: the claims of all shards, as files shards/TYPE/SHARD/EPOCH. One caller at a time; other
-// processes make and delete files beside it.
+// ClaimFiles: the claims of all shards, stored as files shards/TYPE/SHARD/EPOCH. Not thread-safe. Other
+// processes create and delete these files concurrently.
 
 #include <memory>
 #include <optional>
@@ -27,29 +27,30 @@ class ClaimFiles {
  public:
   ClaimFiles(Storage& storage, const JournalId& journal) : storage_(storage), journal_(journal) {}
 
-  // The directory of the shard's claims, made and synced. refused: another type has the same number.
+  // Creates and syncs the directory of the shard's claims. refused: another type's name has the same hash.
   Result<std::string> directory(const std::string& type, ShardId shard);
 
-  // In ascending order of epochs. Error: one of them is damaged, or belongs to another journal.
+  // Returns the claims in ascending order of epochs. Fails if one is damaged or belongs to another journal.
   Result<std::vector<FoundClaim>> read(const std::string& directory);
 
-  // Makes the claim's file, empty, for good. already_exists: somebody else has claimed this epoch.
+  // Durably creates the claim's empty file. already_exists: another owner has claimed this epoch.
   Result<std::unique_ptr<File>> create(const std::string& directory, Epoch epoch);
-  // Gives it its content, for good.
+  // Durably writes the claim's content.
   Result<void> seal(File& file, const Claim& claim);
-  // Writes once more what was read, for good: its owner may have written it and not synced it yet.
+  // Rewrites and syncs a claim that was read, because its owner may not have synced it yet.
   Result<void> seal_again(const std::string& directory, const Claim& claim);
 
-  // `own`: the file of the claim, as it was made: in the place of a deleted one somebody may make another.
+  // `own` is the claim's open file. Its path is not enough, because a deleted claim's name may be reused.
   Result<FenceCheck> check_fence(File& own, const std::string& next_path);
 
-  // Deletes the claims before `epoch`, the oldest first, and says which volumes they named, as far as
-  // they can be read.
+  // Deletes the claims before `epoch`, oldest first, and returns the volumes that the readable ones
+  // referenced.
   Result<std::set<Volume>> remove_before(const std::string& directory, Epoch epoch);
 
-  // Of all shards that were ever claimed, in order. What has not the name of a shard is left out.
+  // Returns all shards that were ever claimed, sorted. Entries that are not named like a shard are skipped.
   Result<std::vector<ShardName>> shards();
-  // All volumes that any claim names. Error: one cannot be read, and may name any.
+  // Returns all volumes that any claim references. Fails if a claim is unreadable, since it could reference
+  // any.
   Result<std::set<Volume>> named_volumes();
 
   static std::string directory_of(const ShardName& name);
@@ -58,7 +59,7 @@ class ClaimFiles {
  private:
   Result<void> check_number(const std::string& type);
   Result<std::set<Epoch>> epochs(const std::string& directory);
-  // None: it was deleted meanwhile.
+  // Returns nothing if the claim was deleted concurrently.
   Result<std::optional<FoundClaim>> read(const std::string& directory, Epoch epoch);
 
   Storage& storage_;

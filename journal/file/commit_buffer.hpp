@@ -1,7 +1,6 @@
 #pragma once
-// CommitBuffer: records of several shards, one after the other, that will be written and synced together.
-// Filled by the lane, then handed to the log; one of the two has it at a time. Its memory stays when it is
-// cleared.
+// CommitBuffer: the records of several shards that are written and synced as one group commit. The lane fills
+// it and hands it to the log; only one of them uses it at a time. `clear` retains its memory.
 
 #include <cstddef>
 #include <cstdint>
@@ -18,13 +17,13 @@ namespace shoal::journal {
 
 class CommitBuffer {
  public:
-  // The buffer's part of one ownership of a shard.
+  // Summarizes the buffer's records for one epoch of one shard.
   struct Part {
     LogShard shard;
     Epoch epoch;
     Sequence through;
     std::optional<Sequence> begins_checkpoint;
-    std::optional<Sequence> ends_checkpoint;  // its begin
+    std::optional<Sequence> ends_checkpoint;  // the sequence of that checkpoint's begin
     bool closes = false;
   };
   using PartIndex = std::size_t;
@@ -32,21 +31,21 @@ class CommitBuffer {
   CommitBuffer();
 
   PartIndex add_part(LogShard shard, Epoch epoch);
-  // Requires: sequences of a part are dense; the buffer stays below 4 GiB.
+  // Requires: a part's sequences are consecutive, and the buffer stays below 4 GiB.
   void append(PartIndex part, Sequence sequence, const RecordBody& body);
-  // A record as it stands in another place of the log, in the part's epoch from now on.
+  // Appends an encoded record from elsewhere in the log, changing its epoch to the part's.
   void append_again(PartIndex part, std::string_view record);
 
   bool empty() const { return records_ == 0; }
   std::uint32_t records() const { return records_; }
-  // Of the records.
+  // The size of the records.
   std::size_t bytes() const;
   std::span<const Part> parts() const { return parts_; }
   void clear();
 
-  // A piece is written at once: records behind room for what stands before them on the disk. The room of a
-  // later piece lies over records that were written.
-  static constexpr std::size_t headroom = 536;  // a segment's head and a commit's
+  // A piece is written in one go. Its records are preceded by headroom for the heads that precede them on
+  // disk. The headroom of a later piece overlaps records that have already been written.
+  static constexpr std::size_t headroom = 536;  // a segment head and a commit head
   struct Piece {
     std::span<char> with_headroom;
     std::size_t bytes = 0;
@@ -55,11 +54,11 @@ class CommitBuffer {
     std::optional<std::uint64_t> beside_sync;
   };
   bool is_written() const { return written_ == used_; }
-  // Requires: not all is written, and no record is longer than bytes_max.
+  // Requires: some records are unwritten, and no record is longer than bytes_max.
   Piece next_piece(std::size_t bytes_max);
   void piece_written(const Piece& piece, Position at);
-  // All records have been written already, beside the sync of this write: DataFile. Requires: nothing is
-  // appended any more.
+  // Notes that all records were written ahead, during the sync of this write (see DataFile). Requires:
+  // nothing more is appended.
   void written_beside(std::uint64_t write) { beside_sync_ = write; }
   // Where the first piece was written.
   Position position() const { return *position_; }

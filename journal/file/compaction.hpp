@@ -1,10 +1,10 @@
 #pragma once
-// Compaction: frees what no shard needs any more in the directory of a file log that no host uses, as owners
-// do with every checkpoint: claims before the one in which a shard's last checkpoint begins, and segments in
-// which nothing stands that a claim needs, also of volumes whose writers are gone. One caller at a time.
+// Compaction: reclaims space in a file log that no host is using. Like an owner after a checkpoint, it
+// deletes the claims before the one in which a shard's last checkpoint begins, and the segments that no
+// remaining claim needs. It also covers volumes whose writers are gone. Not thread-safe.
 //
-// Holds the locks of all volumes from its beginning on. A host may start meanwhile: what it needs stays.
-// Stopped at any instant, it leaves a journal that holds what it held.
+// It holds the locks of all volumes throughout. A host may start meanwhile, since nothing that it needs is
+// deleted. An interruption at any point leaves the journal's contents intact.
 
 #include <cstdint>
 #include <map>
@@ -23,32 +23,33 @@ class Compaction {
  public:
   struct OfShard {
     ShardName name;
-    std::optional<Sequence> checkpoint;  // what stands before its begin goes; none: all of it stays
-    Epoch keeps_from;                    // claims before this one go
-    std::size_t claims = 0;              // so many
+    std::optional<Sequence> checkpoint;  // earlier records are deleted; absent: all are retained
+    Epoch keeps_from;                    // earlier claims are deleted
+    std::size_t claims = 0;              // how many claims are deleted
   };
   struct OfVolume {
     Volume volume;
-    bool goes = false;                    // all of it, since no claim names it
-    std::vector<std::uint64_t> segments;  // that go, ascending
-    std::vector<std::uint64_t> spares;    // likewise
-    std::uint64_t bytes = 0;              // of both
+    bool goes = false;                    // it is deleted entirely, because no claim references it
+    std::vector<std::uint64_t> segments;  // to delete, ascending
+    std::vector<std::uint64_t> spares;    // to delete, ascending
+    std::uint64_t bytes = 0;              // of those segments and spares
   };
 
-  // Looks at everything, reads what stays as recovery would, and changes nothing. unavailable: a host uses
-  // the directory. refused: something is damaged, and nothing may go; the message says which shard or file.
+  // Plans the compaction without changing anything, and verifies the retained data by reading it as a
+  // recovery would. unavailable: a host is using the directory. refused: the shard or file that the message
+  // names is damaged, so nothing may be deleted.
   static Result<std::unique_ptr<Compaction>> plan(Storage& storage);
 
   const JournalId& journal() const { return reader_->journal(); }
-  // In order; also those of which nothing goes.
+  // Sorted, and including those in which nothing is deleted.
   const std::vector<OfShard>& shards() const { return shards_; }
   const std::vector<OfVolume>& volumes() const { return volumes_; }
 
-  // Does what was planned, for good. After an error a part of it is done, and it may be planned anew.
+  // Durably executes the plan. After an error it may be partly done, and can be planned again.
   Result<void> run();
 
  private:
-  // From where on the claims that stay need a volume.
+  // The first position of each volume that the remaining claims need.
   using Needs = std::map<Volume, Position>;
 
   Compaction(Storage& storage, std::unique_ptr<JournalReader> reader)

@@ -1,20 +1,19 @@
 #pragma once
-// FileLaneLog: the file log behind LaneLog, without a thread: the lane's calls are orders, and whoever
-// calls `work` writes, syncs and looks, claims, and reads, while the lane fills the next buffer. LogThread
-// does so from a thread of its own; a simulator from wherever it wants to.
+// FileLaneLog: implements LaneLog on the file log, without a thread of its own. The lane's calls queue
+// commands. The caller of `work` executes the claims, commits and reads while the lane fills the next buffer.
+// That caller is LogThread in a host, and the scheduler in a simulator.
 //
-// Bounds: four buffers (one filled, two waiting, one being written), together append_bytes_max by
-// has_capacity; chunks_out_max chunks with the lane, and two of each shard that is read here; one outcome per
-// shard and commit.
+// Submitted records accumulate while the log is writing, so that one sync commits them all. Once a buffer is
+// large enough it becomes the next commit, whose records are written while the previous one is synced.
 //
-// While the log writes, what is committed gathers, so that one sync does for all of it. What has gathered
-// enough waits as it is: the next commit, whose records are written while the one before is synced.
+// Claims and commits alternate, so each waits for at most one of the other. The volumes that a claim or a
+// read needs are scanned beforehand, in steps that also alternate with commits.
 //
-// Claims and commits take turns: the next commit waits for one claim at most, and the next claim for one
-// commit. The volumes that a claim or a read needs are scanned beforehand, in steps that take turns likewise.
+// A read starts once its shard's previously submitted records are committed. Later commits may overtake it.
 //
-// A read begins when all has counted whose commit was handed over before it: it waits with its shard's last
-// such sequence, and later commits overtake it.
+// Bounds: four buffers (one filling, two waiting, one being written), which `has_capacity` limits to
+// append_bytes_max in total; chunks_out_max chunks held by the lane, and two here per shard that is being
+// read; one outcome per shard and commit.
 
 #include <atomic>
 #include <cstdint>
@@ -43,23 +42,23 @@ struct FileLaneLogOptions {
   std::size_t append_bytes_max = 8 * 1024 * 1024;
   std::size_t record_bytes_max = record_bytes_max_default;
   std::size_t chunk_bytes = 64 * 1024;     // a chunk may be longer by one record
-  std::size_t chunks_out_max = 32;         // with the lane at a time
-  std::size_t gather_bytes = 1024 * 1024;  // a commit that waits gets more until it has so many
-  std::int64_t disk_full_retry_ms = 500;   // `work` is to be called again after so long
-  // Of a volume, scanned between two commits. More than a commit holds, so that a scan catches up with a
-  // volume that is being written.
+  std::size_t chunks_out_max = 32;         // held by the lane at a time
+  std::size_t gather_bytes = 1024 * 1024;  // a waiting commit grows until it has this size
+  std::int64_t disk_full_retry_ms = 500;   // the delay before `work` should be retried
+  // How much of a volume is scanned between two commits. It exceeds a commit's size, so that a scan catches
+  // up with a volume that is being written.
   std::uint64_t scan_step_bytes = 16 * 1024 * 1024;
-  // The thread for what can be done ahead (the next segment once the current one is half full, the next
-  // commit's records): one of its own where one can be had. `deferred` alone: `work`, when it comes to it.
+  // How the next segment and the next commit's records are prepared: on a separate thread if one is
+  // available. With only `deferred`, `work` prepares them when they are needed.
   std::launch ahead = std::launch::async | std::launch::deferred;
   std::function<void()> wake;  // [log]
 };
 
 class FileLaneLog : public LaneLog {
  public:
-  // `storage` outlives it, and is called by the threads that work ahead as well. [control]
+  // `storage` must outlive the log. The threads that work ahead call it, too. [control]
   static Result<std::unique_ptr<FileLaneLog>> open(Storage& storage, FileLaneLogOptions options);
-  // Requires: nobody is in `work`.
+  // Requires: no thread is in `work`.
   ~FileLaneLog() override;
   FileLaneLog(const FileLaneLog&) = delete;
   FileLaneLog& operator=(const FileLaneLog&) = delete;
@@ -76,33 +75,32 @@ class FileLaneLog : public LaneLog {
   void close(LogShard shard) override;
   bool poll(LogListener& listener) override;
 
-  // Does one thing after the other: claims until a commit waits, then that commit, then a piece of a read.
-  // False: there was nothing to do, or it waits for the lane or for room on the disk. [log]
+  // Does one step: claims until a commit is waiting, then that commit, then a piece of a read. Returns false
+  // if there was nothing to do, or it is waiting for the lane or for disk space. [log]
   bool work();
-  // To be called when there has been nothing to do for a moment: notes in the file that all of it is synced.
-  // [log]
+  // Call this after a short idle period. It marks in the file that everything is synced. [log]
   void idle();
 
  protected:
   FileLaneLog(FileLaneLogOptions options, std::unique_ptr<FileLog> log);
 
-  // The lane has ordered something. [lane]
+  // The lane has queued a command. [lane]
   virtual void on_command() {}
-  // Whether `work` would find something. Requires: `mutex_` is held. [log]
+  // Whether `work` has something to do. Requires: `mutex_` is held. [log]
   bool has_commands() const;
-  bool waits_for_capacity() const { return writing_ != nullptr; }           // on the disk [log]
-  bool wants_mark() const { return !is_marked_ && !waits_for_capacity(); }  // `idle` would write one [log]
+  bool waits_for_capacity() const { return writing_ != nullptr; }           // for disk space [log]
+  bool wants_mark() const { return !is_marked_ && !waits_for_capacity(); }  // `idle` would write a mark [log]
 
   const FileLaneLogOptions options_;
-  mutable std::mutex mutex_;  // of what is between both sides
-  bool is_stopping_ = false;  // `work` ends soon
+  mutable std::mutex mutex_;  // guards the state shared by the lane and the log
+  bool is_stopping_ = false;  // makes `work` return soon
 
  private:
   // [lane]
   struct Shard {
     Epoch epoch;
     Sequence next;
-    Sequence submitted;  // the last that a commit was asked for
+    Sequence submitted;  // the last submitted record
     CommitBuffer::PartIndex part = 0;
     std::uint64_t part_of = 0;  // the number of the buffer that has the part
     Position needed_from{};
@@ -115,7 +113,7 @@ class FileLaneLog : public LaneLog {
   struct ShardClosed {
     LogShard shard;
   };
-  // The place of a claim or checkpoint that counts: nothing before it is the shard's any more.
+  // The position of a committed claim or checkpoint. The shard needs nothing before it.
   struct NeededFrom {
     LogShard shard;
     Position position;
@@ -151,20 +149,20 @@ class FileLaneLog : public LaneLog {
 
   // [lane]
   Shards shards_;
-  Recent<Shards> recent_;  // that were appended to
+  Recent<Shards> recent_;  // the shards that were recently appended to
   BufferPointer filling_;
   std::uint64_t filling_number_ = 1;
   bool is_commit_wanted_ = false;
   bool is_disk_full_ = false;
   std::vector<Outcome> delivering_;
-  std::unordered_map<std::uint32_t, std::unique_ptr<FilledChunk>> chunks_;  // with the lane
+  std::unordered_map<std::uint32_t, std::unique_ptr<FilledChunk>> chunks_;  // held by the lane
 
-  // Between both.
+  // Shared by the lane and the log.
   std::deque<ClaimRequest> queued_claims_;
   std::vector<FileLog::ReadRequest> queued_reads_;
   std::deque<BufferPointer> waiting_;
   std::vector<BufferPointer> spare_;
-  std::size_t bytes_handed_over_ = 0;  // and not settled
+  std::size_t bytes_handed_over_ = 0;  // and not yet settled
   std::size_t chunks_out_ = 0;
   std::vector<Outcome> outcomes_;
   std::atomic<std::uint64_t> end_{0};  // where the next commit goes
@@ -173,9 +171,9 @@ class FileLaneLog : public LaneLog {
 
   // [log]
   std::unique_ptr<FileLog> log_;
-  std::deque<ClaimRequest> claims_;  // taken together; later ones wait, so that reads can begin in between
+  std::deque<ClaimRequest> claims_;  // taken as a group; later ones wait, so that reads can start in between
   std::vector<FileLog::ReadRequest> reads_;
-  std::map<LogShard, Epoch> unread_;  // claimed, and not yet asked for
+  std::map<LogShard, Epoch> unread_;  // claimed, but no read was requested yet
   BufferPointer writing_;
   bool is_reported_full_ = false;
   bool is_marked_ = true;

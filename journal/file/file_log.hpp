@@ -1,9 +1,9 @@
 #pragma once
-// FileLog: the logs of one lane's shards in a directory of a local file system: FORMAT.md has its bytes,
-// README.md the rule by which its owners share it. Synchronous, no thread of its own; one caller at a time.
-// FileLaneLog puts it behind LaneLog.
+// FileLog: the logs of one lane's shards, in a directory of a local file system. ../FORMAT.md specifies the
+// format, and README.md the fencing protocol. It is synchronous and not thread-safe; FileLaneLog adapts it to
+// LaneLog.
 //
-// After an error of the disk it is broken: nothing more is written by it, whatever the disk says then.
+// After an I/O error the log is broken and never writes again, even if the disk recovers.
 
 #include <cstdint>
 #include <functional>
@@ -28,7 +28,7 @@ namespace shoal::journal {
 struct FileLogOptions {
   OwnerId owner;
   DataFileOptions data;
-  // Why something stays that nobody needs, once for each reason; it is tried again. May be empty.
+  // Optional. Called once per distinct reason when obsolete data cannot be deleted. The deletion is retried.
   std::function<void(const std::string& why)> on_undeleted;
 };
 
@@ -36,7 +36,7 @@ using ClaimOutcome = std::variant<Claimed, ClaimRefused>;
 
 enum class CommitState : std::uint8_t {
   done,
-  disk_full,  // nothing counts; the same buffer is to be tried again
+  disk_full,  // nothing is committed; retry with the same buffer
   broken,
 };
 
@@ -44,14 +44,14 @@ struct CommitOutcome {
   CommitState state = CommitState::done;
   std::string message;  // unless done
   std::vector<Committed> committed;
-  std::vector<LogShard> closed;  // of those counted
+  std::vector<LogShard> closed;  // the shards whose `closed` record was committed
   std::vector<Failed> failed;
 };
 
 class FileLog {
  public:
-  // Makes the journal where there is none yet, and a volume of its own. Deletes what no claim names and
-  // no one writes any more, where all claims can be read. overloaded: the disk is full.
+  // Creates the journal if necessary, and a new volume. If all claims are readable, it deletes the volumes
+  // that have no writer and that no claim references. overloaded: the disk is full.
   static Result<std::unique_ptr<FileLog>> open(Storage& storage, const FileLogOptions& options);
 
   const JournalId& journal() const { return journal_; }
@@ -60,27 +60,27 @@ class FileLog {
 
   ClaimOutcome claim(const ClaimRequest& request);
 
-  // A claim and a plan scan whole volumes. These do about `bytes` of that beforehand, so that the caller can
-  // commit in between. They write nothing and decide nothing. False: little is left, or the claim or plan
-  // will say what is wrong. Requires: the shard of a plan is owned.
+  // A claim or a plan scans whole volumes. These functions do about `bytes` of that scan in advance, so that
+  // the caller can commit in between. They write and decide nothing. They return false if little is left, or
+  // on an error, which the claim or plan will report. Requires: the shard of a plan is owned.
   bool scan_for_claim(const ClaimRequest& request, std::uint64_t bytes);
   bool scan_for_plan(LogShard shard, std::uint64_t bytes);
 
-  // Writes, syncs and looks. The buffer may be cleared afterwards, unless the disk is full. `beside_sync` is
-  // as in DataFile::commit. Requires: no record is longer than data().commit_bytes_max().
+  // Writes and syncs the buffer, and runs the fencing check. The buffer may then be cleared, unless the disk
+  // is full. See DataFile::commit for `beside_sync`. Requires: no record exceeds data().commit_bytes_max().
   CommitOutcome commit(CommitBuffer& buffer, const DataFile::BesideSync& beside_sync = {});
 
-  // To be called when there is nothing to do, nor to be tried again: notes in the file, unsynced, that all of
-  // it is synced. overloaded: there is no room for that, which the next commit says as well.
+  // Writes an unsynced mark that everything is synced. Call it when there is nothing to do or to retry.
+  // overloaded: there is no space for the mark, which the next commit will report too.
   Result<void> idle();
-  // Something of the log could not be written: nothing more is, unless there was only no room.
+  // Records a failed write. The log is then broken, unless the disk was merely full.
   void note_failure(const Error& failure);
-  // Why nothing more is written; empty where that is not so.
+  // Why the log is broken; empty if it is not.
   const std::string& broken() const { return broken_; }
 
-  // A request to read a shard, and the plan for reading several in one go, each named once; no plan where it
-  // holds nothing. Requires: the shard is owned, and `through` counts; held from the moment at which
-  // `through` was the last to count until all is read.
+  // `plan` prepares the read of one shard, and returns nothing if there are no records. `read` executes the
+  // plans of distinct shards in one pass. Requires: the shard is owned and `through` is committed; the shard
+  // is held (see `hold`) from when `through` was its last committed record until the read ends.
   struct ReadRequest {
     LogShard shard;
     Epoch epoch;
@@ -90,38 +90,38 @@ class FileLog {
   Result<std::optional<ReadPlan>> plan(const ReadRequest& request);
   std::unique_ptr<LogRead> read(std::vector<ReadPlan> plans) const;
 
-  // Of these shards, a checkpoint that ends later deletes nothing until it is no longer held.
+  // Prevents later checkpoints of these shards from deleting anything while the shards are held.
   void hold(std::map<LogShard, Sequence> held);
 
   bool owns(LogShard shard, Epoch epoch) const;
-  // The last record that counts, or that was there before the claim. Requires: owned.
+  // The last record that is committed or preceded the claim. Requires: owned.
   Sequence committed(LogShard shard) const;
-  // Where the shard's last checkpoint that counts begins, else its claim: nothing behind it goes. Requires:
-  // owned.
+  // The start of the shard's last committed checkpoint, or else of its claim. Everything from there on is
+  // retained. Requires: owned.
   Position needed_from(LogShard shard) const { return owned_.at(shard).needed_from; }
-  // Looks whether the ownership still holds, and ends it if not. Requires: owned.
+  // Checks that no newer claim exists, and ends the ownership otherwise. Requires: owned.
   std::optional<Failed> check_fence(LogShard shard);
-  // Ends this ownership: nothing of it counts from now on. None: it is not owned.
+  // Ends the ownership, so that nothing more is committed in it. Returns nothing if the shard is not owned.
   std::optional<Epoch> abandon(LogShard shard);
   std::vector<std::pair<LogShard, Epoch>> abandon_all();
 
  private:
-  // An ownership that holds, as far as is known here.
+  // An ownership that is not known to have been fenced.
   struct Owned {
     Claim claim;
-    std::vector<Link> chain;  // up to the claim itself, and there to what counts
+    std::vector<Link> chain;  // ends with this claim, up to its last committed record
     std::string type;
     std::string directory;
     std::unique_ptr<File> file;  // of the claim
     std::string next_path;
     Position needed_from;
-    std::map<Sequence, Position> begun;  // checkpoints without an end, and the commits of their begins
+    std::map<Sequence, Position> begun;  // unfinished checkpoints, with the commits in which they begin
   };
   struct Predecessor {
     Link link;
     Sequence last_synced;
-    std::string again;           // its records that are whole and not known to be synced
-    std::uint32_t lease_ms = 0;  // 0: nobody answers on one
+    std::string again;           // its intact records that are not known to be synced
+    std::uint32_t lease_ms = 0;  // 0: no lease is outstanding
   };
   using Key = std::pair<LogShard, Epoch>;
 
@@ -147,27 +147,27 @@ class FileLog {
   FileLogOptions options_;
   ClaimFiles claims_;
   std::unique_ptr<DataFile> data_;
-  std::string broken_;     // why
-  std::string undeleted_;  // said last
+  std::string broken_;     // the reason
+  std::string undeleted_;  // the last reason reported
   std::unordered_map<LogShard, Owned> owned_;
-  // Claims whose files stand, empty, since what they follow could not be read.
+  // Claims whose files exist but are still empty, because their predecessor could not be read.
   struct Begun {
     Epoch epoch;
     std::unique_ptr<File> file;
   };
   std::unordered_map<LogShard, Begun> begun_;
   std::map<Volume, VolumeIndex> indexes_;
-  // Of every claim that names this volume and may still stand: its file, and from where on its records
-  // are needed.
+  // For each claim that references this volume and may still exist: its file, and the first position that it
+  // needs.
   struct Need {
     std::string claim_path;
     Position from;
   };
   std::map<Key, Need> needs_;
-  // A checkpoint that counts: below its begin all may go.
+  // A committed checkpoint. Everything before its begin may be deleted.
   struct Deletable {
     Epoch epoch;
-    Sequence through;  // of the commit that has its end
+    Sequence through;  // of the commit that contains its end
     Position begin;
   };
   std::map<LogShard, Deletable> deletable_;

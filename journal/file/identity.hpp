@@ -1,6 +1,5 @@
 #pragma once
-// The identity of a journal, which never changes: which one a directory is, and how many shards each type has
-// in it.
+// The immutable metadata of a journal directory: its id, and the shard count of each type.
 
 #include <cstdint>
 #include <functional>
@@ -12,18 +11,18 @@
 
 namespace shoal::journal {
 
-// None: there is no journal yet. refused: the file is damaged.
+// Returns nothing if there is no journal yet. refused: the file is damaged.
 Result<std::optional<JournalId>> read_identity(Storage& storage);
 
-// Of several that make a journal at once, one gives the name, and all get it. It is there for good once the
-// directory is synced.
+// If several processes create a journal concurrently, one id wins and all of them get it. The id is durable
+// once the directory is synced.
 Result<JournalId> make_identity(Storage& storage, const std::function<std::uint64_t()>& random);
 
-// None: it has none in this journal yet. Requires: there is a journal. refused: the file is damaged.
+// Returns nothing if the type has no count yet. Requires: the journal exists. refused: the file is damaged.
 Result<std::optional<std::uint32_t>> read_shard_count(Storage& storage, const std::string& type);
 
-// How many shards the type has in this journal: as many as the first who asked wanted. With another number
-// its entities would be looked for in other shards. Requires: there is a journal. refused: the file is
+// Stores `count` unless the type already has a shard count, and returns the stored one. The count must never
+// change, because entities would then map to other shards. Requires: the journal exists. refused: the file is
 // damaged.
 Result<std::uint32_t> register_shard_count(Storage& storage, const std::string& type, std::uint32_t count,
                                            const std::function<std::uint64_t()>& random);

@@ -1,7 +1,6 @@
 #pragma once
-// JournalReader: looks at the directory of a file log without owning anything in it, for tools. What a shard
-// holds is what its next owner would find. Reads beside hosts that write, whose last commits it may miss.
-// Writes nothing. One caller at a time.
+// JournalReader: read-only access to a file log, for tools. It sees each shard as its next owner would. It
+// can run while hosts are writing, but may miss their latest commits. Not thread-safe.
 
 #include <cstdint>
 #include <map>
@@ -21,17 +20,17 @@ namespace shoal::journal {
 // The state in which a shard's next owner would find it.
 struct ShardFound {
   LogShard shard;
-  std::size_t claims = 0;   // files, with those that do not hold
-  std::vector<Link> chain;  // oldest first, each with its ends; empty: nobody has ever owned it
-  bool is_closed = false;   // an owner has stopped in good order, and nobody has written since
+  std::size_t claims = 0;   // the number of claim files, including invalid ones
+  std::vector<Link> chain;  // oldest first, with all ends set; empty: never owned
+  bool is_closed = false;   // the last owner closed it cleanly, and nothing was written since
 };
 
 struct VolumeFound {
   Volume volume;
   std::uint64_t segments = 0;
-  std::uint64_t bytes = 0;  // of its segments, used or not, and of those that wait to be used again
+  std::uint64_t bytes = 0;  // of all its segments, including spares
   bool is_written = false;  // a host has it open
-  bool is_named = false;    // by a claim; else the next host that starts deletes it
+  bool is_named = false;    // a claim references it; otherwise the next host to start deletes it
 };
 
 class JournalReader {
@@ -41,19 +40,19 @@ class JournalReader {
 
   const JournalId& journal() const { return journal_; }
 
-  // In order. A directory that is none of a shard is left out.
+  // Returns the shards in order. Directories that are not named like a shard are skipped.
   Result<std::vector<ShardName>> shards();
-  // refused: something is damaged; the message says which file.
+  // refused: the file that the message names is damaged.
   Result<ShardFound> find(const ShardName& name);
-  // The last checkpoint of a shard of which all is known to be synced, so that a power failure leaves it.
+  // Returns the shard's last checkpoint that is known to be fully synced, and so survives a power failure.
   Result<std::optional<FoundCheckpoint>> synced_checkpoint(const ShardFound& found);
-  // The records that recovery would read, from `from` on. None: there are none.
+  // Reads the records that a recovery would read, starting at `from`. Returns null if there are none.
   Result<std::unique_ptr<LogRead>> read(const ShardName& name, const ShardFound& found, Sequence from);
 
   Result<std::vector<VolumeFound>> volumes();
-  // Where its next commit would stand. Error: as `find`.
+  // Returns where the volume's next commit would start. Fails like `find`.
   Result<Position> end_of(Volume volume);
-  // 0: no head of a segment can be read.
+  // Returns 0 if no segment head is readable.
   Result<std::uint64_t> segment_bytes(Volume volume);
 
  private:

@@ -1,6 +1,6 @@
 #pragma once
-// LogRead: hands over the records of several shards, each along its chain of epochs. Shards whose records are
-// in the same volume are read in one scan of it. One caller at a time.
+// LogRead: reads the records of several shards, following each shard's chain of epochs. Shards whose records
+// share a volume are read in a single scan. Not thread-safe.
 
 #include <cstdint>
 #include <deque>
@@ -16,7 +16,7 @@
 
 namespace shoal::journal {
 
-// A stretch of one volume with records of one epoch of the shard.
+// A range of a volume that contains records of one epoch of the shard.
 struct ReadStretch {
   Volume volume;
   Epoch epoch;
@@ -27,21 +27,21 @@ struct ReadStretch {
 struct ReadPlan {
   LogShard shard;
   std::deque<ReadStretch> stretches;  // oldest first
-  Sequence first;                     // of the first record that is wanted
-  Sequence next;                      // of the one after the last
+  Sequence first;                     // the first record to read
+  Sequence next;                      // one past the last record
 };
 
 class LogRead {
  public:
   LogRead(Storage& storage, const JournalId& journal, std::vector<ReadPlan> plans);
 
-  // Goes on by one commit; false: all is read. Error: something that is to be there is not, or is damaged.
+  // Advances by one commit. Returns false at the end. Fails if expected data is missing or damaged.
   Result<bool> step(RecordSink& sink);
 
  private:
   struct Reading {
     ReadPlan plan;
-    Sequence expected;  // zero before the first
+    Sequence expected;  // zero before the first record
   };
 
   using Readings = std::unordered_map<LogShard, Reading*>;

@@ -1,13 +1,12 @@
 #pragma once
-// LogScan: goes through the commits of one volume, and tells its end from damage. Reads beside the one
-// who writes it.
+// LogScan: iterates over the commits of one volume, and distinguishes its end from damage. It can run while
+// the volume is being written.
 //
-// Without an end it finds the end: where no whole commit follows. Had a later one been written, this one
-// would have been synced; so where a later head stands, it is no end but damage: `refused`, as all that
-// cannot be believed.
+// The volume ends where no intact commit follows. A commit is synced before the next head is written, so a
+// later head after a broken commit proves damage. All damage is reported as `refused`.
 //
-// The one who writes deletes segments, or uses their files again under other names. What was read of one by
-// then holds. Nothing more is believed of a file whose name is gone: there the scan is cut off.
+// The writer may delete a segment or reuse its file under another name. Commits that were already read remain
+// valid, but nothing more is trusted from a file whose name is gone: the scan is cut off there.
 
 #include <cstdint>
 #include <optional>
@@ -25,32 +24,32 @@ namespace shoal::journal {
 struct ScannedCommit {
   Position position;         // of its head
   Position end;              // after its last record
-  std::string_view records;  // their sums have been seen to; lives until the next call
+  std::string_view records;  // with verified checksums; valid until the next call
 };
 
 class LogScan {
  public:
-  // Begins at `from`, where a commit's head is or will be, or at the first segment behind the last gap,
-  // whichever is later. refused: nothing of the volume is there. not_found: the segment of `from` went
-  // meanwhile.
+  // Starts at `from`, which is the position of an existing or future commit head, or at the first segment
+  // after the last gap, whichever is later. refused: the volume has no segments. not_found: the segment of
+  // `from` was deleted concurrently.
   static Result<LogScan> begin(Storage& storage, const JournalId& journal, Volume volume, Position from);
 
-  // None: at the end, or cut off. not_found: cut off before `end`. Requires: `end`, if any, is where a commit
-  // begins or ended, and before it all was synced.
+  // Returns nothing at the end or if cut off. not_found: cut off before `end`. Requires: `end`, if given, is
+  // a commit boundary before which everything was synced.
   Result<std::optional<ScannedCommit>> next(std::optional<Position> end);
 
-  // The same as far as whole commits follow each other. None does not say that this is the end.
+  // Like `next`, but stops at the first broken commit without deciding whether that is the end.
   Result<std::optional<ScannedCommit>> next_whole();
 
-  // The next bytes are read from the file, as it is then.
+  // Discards the read buffer, so that the next read sees the file's current contents.
   void forget_window() { window_used_ = 0; }
 
-  // Whether this is not the end, since this segment or the one that follows went before it was read.
+  // Whether the scan stopped early, because this segment or the next was deleted before it was read.
   Result<bool> is_cut_off() const;
 
-  // Where the next commit is looked for.
+  // Where the next commit is expected.
   Position position() const { return position_; }
-  // All before this was synced, as far as can be seen.
+  // Everything before this position is known to be synced.
   Position synced_end() const { return synced_end_; }
 
  private:
@@ -79,10 +78,10 @@ class LogScan {
   std::uint64_t segment_bytes_ = 0;
   Position position_;
   Position synced_end_;
-  std::unique_ptr<File> segment_;  // the one of position_
+  std::unique_ptr<File> segment_;  // contains position_
   std::uint32_t seed_ = 0;
   std::vector<char> window_;
-  std::uint64_t window_at_ = 0;  // the offset in the segment of its first byte
+  std::uint64_t window_at_ = 0;  // the window's offset in the segment
   std::size_t window_used_ = 0;
 };
 

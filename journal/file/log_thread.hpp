@@ -1,5 +1,5 @@
 #pragma once
-// LogThread: the file log behind LaneLog, done by a thread per lane.
+// LogThread: runs a FileLaneLog on a dedicated thread, one per lane.
 
 #include <condition_variable>
 #include <memory>
@@ -13,9 +13,9 @@ using LogThreadOptions = FileLaneLogOptions;
 
 class LogThread final : public FileLaneLog {
  public:
-  // Opens the log and starts the thread. `storage` outlives it and may be called by any thread. [control]
+  // Opens the log and starts the thread. `storage` must outlive it and be thread-safe. [control]
   static Result<std::unique_ptr<LogThread>> start(Storage& storage, LogThreadOptions options);
-  // Records that did not count by then are not answered. [lane or control]
+  // Records that are still uncommitted get no outcome. [lane or control]
   ~LogThread() override;
 
  private:

@@ -1,5 +1,5 @@
 #pragma once
-// PosixStorage: a directory of a local file system. Any thread may call, each file from one at a time.
+// PosixStorage: Storage in a directory of a local file system. It is thread-safe, but its files are not.
 
 #include <cstdint>
 #include <memory>
@@ -11,8 +11,8 @@ namespace shoal::journal {
 
 class PosixStorage final : public Storage {
  public:
-  // Makes the directory where it is missing. refused: it is on a network file system, whose promises about
-  // O_EXCL, locks and syncs are not those of a kernel that all owners share.
+  // Creates the directory if it is missing. refused: it is on a network file system, which does not give the
+  // guarantees for O_EXCL, locks and syncs that a single shared kernel does.
   static Result<std::unique_ptr<PosixStorage>> open(const std::string& directory);
   ~PosixStorage() override;
   PosixStorage(const PosixStorage&) = delete;
@@ -40,7 +40,7 @@ class PosixStorage final : public Storage {
 // refused: the directory is on a network file system.
 Result<void> check_file_system(const std::string& directory);
 
-// The name of a network file system by the magic number that statfs gives; null for all others.
+// Returns the name of a network file system for its statfs magic number, and null for all other file systems.
 const char* network_file_system(std::uint64_t magic);
 
 }  // namespace shoal::journal

@@ -1,6 +1,6 @@
 #pragma once
-// The reads that recover a shard: from the last checkpoint of its chain on, or from its first record. Pure,
-// but for what the volumes hold.
+// Plans the reads that recover a shard, from its last checkpoint or else from its first record. It does no
+// I/O except through `FindSummary`.
 
 #include <functional>
 #include <optional>
@@ -13,23 +13,23 @@
 
 namespace shoal::journal {
 
-// The summary of the link's epoch in its volume; null: it has nothing.
+// Returns the summary of the link's epoch in its volume, or null if the epoch has no records.
 using FindSummary = std::function<Result<const EpochSummary*>(const Link&)>;
 
 struct FoundCheckpoint {
   Sequence begin;
-  std::size_t link;  // of the chain, in which it begins
-  Position commit;   // likewise
+  std::size_t link;  // the index of the link in which it begins
+  Position commit;   // the commit in which it begins
 };
 
-// The newest checkpoint of which the chain has both ends. Looks no further back than it takes: a claim whose
-// deletion was not synced may be there again without its data.
+// Returns the newest checkpoint whose begin and end are both in the chain. It searches no further back than
+// necessary, because a claim whose deletion was not synced may reappear without its data.
 Result<std::optional<FoundCheckpoint>> find_checkpoint(const std::vector<Link>& chain,
                                                        const FindSummary& find);
 
-// The records from `from` on, or from the begin of the last checkpoint on, whichever is later; none: there
-// are none. `type` is for messages. refused: a claim is missing, and no checkpoint comes after it. Requires:
-// the chain is not empty, and each of its links has its ends.
+// Plans a read from `from` or from the begin of the last checkpoint, whichever is later. Returns nothing if
+// there are no such records. `type` is used in error messages. refused: a claim is missing, and no checkpoint
+// follows it. Requires: the chain is not empty, and all its links have their ends set.
 Result<std::optional<ReadPlan>> plan_read(LogShard shard, std::string_view type,
                                           const std::vector<Link>& chain, Sequence from,
                                           const FindSummary& find);

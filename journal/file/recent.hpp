@@ -1,6 +1,6 @@
 #pragma once
-// Recent: the elements of a map by shard that were found last, so that whoever looks one up for every record
-// of a log neither hashes nor divides. One caller at a time.
+// Recent: a direct-mapped cache in front of a map that is keyed by shard. It avoids a hash and a division for
+// each record of a log. Not thread-safe.
 
 #include <array>
 #include <cstddef>
@@ -9,13 +9,14 @@
 
 namespace shoal::journal {
 
-// `Map` keeps its elements in their places, as std::unordered_map does. Forget all that are erased.
+// `Map` must have stable element addresses, like std::unordered_map. Call `forget` after erasing an element.
 template <class Map>
 class Recent {
  public:
   using Element = typename Map::value_type;
 
-  // The element of `key`, which is of that shard; null where `map` has none. Requires: always the same map.
+  // Returns the element for `key`, which belongs to `shard`, or null. Requires: every call passes the same
+  // map.
   Element* find(Map& map, const typename Map::key_type& key, ShardId shard) {
     Element*& recent = elements_[shard.value % elements_.size()];
     if (recent == nullptr || recent->first != key) {

@@ -1,6 +1,6 @@
 #pragma once
-// VolumeIndex: what one volume holds of each ownership of each shard, as found by one scan that later
-// scans go on from. One caller at a time.
+// VolumeIndex: summarizes the records of each epoch of each shard in one volume. It is built by an
+// incremental scan. Not thread-safe.
 
 #include <cstdint>
 #include <optional>
@@ -18,19 +18,19 @@ namespace shoal::journal {
 
 struct CheckpointBegun {
   Sequence sequence;
-  Position commit;  // in which it stands
+  Position commit;  // the commit that contains it
 };
 struct CheckpointEnded {
   Sequence sequence;
-  Sequence begin;  // perhaps of an earlier epoch
+  Sequence begin;  // may be in an earlier epoch
 };
 
 struct EpochSummary {
   Sequence first;
   Sequence last;
-  Sequence last_synced;  // zero: none; the rest is in the tail
+  Sequence last_synced;  // zero: none; later records are in the tail
   bool is_closed = false;
-  std::vector<CheckpointBegun> begun;  // oldest first, as these:
+  std::vector<CheckpointBegun> begun;  // both lists are oldest first
   std::vector<CheckpointEnded> ended;
 };
 
@@ -39,20 +39,21 @@ class VolumeIndex {
   VolumeIndex(Storage& storage, const JournalId& journal, Volume volume)
       : storage_(storage), journal_(journal), volume_(volume) {}
 
-  // Takes in what has been written since the last time. Error: as LogScan's.
+  // Indexes what has been written since the last call. Fails like LogScan.
   Result<void> refresh();
 
-  // Does a part of the next refresh: `bytes`, and the rest of a commit. False: little is left, or something
-  // is wrong, which the refresh will say. Only the checkpoints of summaries may be used until that refresh.
+  // Does about `bytes` of the next refresh, rounded up to a whole commit. Returns false if little is left, or
+  // on an error, which the refresh will report. Until that refresh, only the checkpoints of the summaries may
+  // be used.
   bool scan_ahead(std::uint64_t bytes);
-  // Whether all commits before `position` are taken in.
+  // Whether all commits before `position` are indexed.
   bool reaches(Position position) const { return scan_ && scan_->position() >= position; }
 
-  // Null: it has no records here.
+  // Returns null if the epoch has no records in this volume.
   const EpochSummary* find(LogShard shard, Epoch epoch) const;
-  // All before it is known to be synced; behind it stands at most the tail.
+  // Everything before this position is known to be synced. Only the tail can follow it.
   Position synced_end() const { return scan_->synced_end(); }
-  // Where the next commit would stand.
+  // Where the next commit would start.
   Position end() const { return scan_->position(); }
   // The records of the last commit, if it is not known to be synced.
   std::string_view tail() const { return tail_; }
@@ -81,9 +82,9 @@ class VolumeIndex {
   Epochs epochs_;
   Recent<Epochs> recent_;
   Position last_commit_;
-  std::vector<EpochSummary*> in_last_commit_;  // those whose last is not their last synced
+  std::vector<EpochSummary*> in_last_commit_;  // the epochs that have unsynced records
   std::string tail_;
-  bool has_failed_ahead_ = false;  // since the last refresh: another try would begin anew, without end
+  bool has_failed_ahead_ = false;  // since the last refresh; a retry would restart the scan endlessly
 };
 
 }  // namespace shoal::journal

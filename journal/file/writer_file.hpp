@@ -1,5 +1,5 @@
 #pragma once
-// The file in which the file log notes the writer of a type's journal.
+// The file in which the file log records the writer of a type's journal.
 
 #include <cstdint>
 #include <functional>
@@ -11,15 +11,15 @@
 
 namespace shoal::journal {
 
-// `check_writer` for the file log, where `answer` does not accept it.
+// Runs `check_writer` against the recorded writer, unless `answer` is `accept`.
 Result<void> check_file_writer(Storage& storage, const std::string& type, const Writer& own,
                                OtherTopics answer);
 
-// Checks who has written the type's journal, and notes that `own` does from now on.
-// Requires: the type has its directory there.
+// Checks the recorded writer, and then records `own` in its place.
+// Requires: the type's directory exists.
 Result<void> register_writer(Storage& storage, const std::string& type, const Writer& own, OtherTopics answer,
                              const std::function<std::uint64_t()>& random);
-// The writer that has opened the type last. Nobody where none is known.
+// Returns the writer that opened the type last, or an empty one if none is known.
 Writer read_writer(Storage& storage, const std::string& type);
 
 }  // namespace shoal::journal

@@ -1,6 +1,7 @@
 #pragma once
-// KafkaAdmin: makes the journal topic of a type, or sees that it is one that keeps what it is given, and
-// which journal it is. Calls wait for a broker, up to their time; one caller at a time, never a lane.
+// KafkaAdmin: creates the journal topic of a type, or verifies that an existing one retains all records, and
+// reads its journal id. Calls block until the broker answers or the timeout expires, so a lane must never
+// make them. Not thread-safe.
 
 #include <chrono>
 #include <cstdint>
@@ -17,20 +18,19 @@
 
 namespace shoal::journal {
 
-// The settings of a topic that matter, by Kafka's names.
+// The relevant settings of a topic, under Kafka's names.
 using KafkaTopicSettings = std::map<std::string, std::string>;
 
-// The settings that a topic is made with: these must hold of it from then on.
+// The settings that a journal topic is created with, and must keep.
 KafkaTopicSettings journal_topic_settings();
 
-// The settings of them that do not hold, with what they must be. Pure.
+// Returns the settings that are wrong, each with its required value. Pure.
 KafkaTopicSettings to_set_back(const KafkaTopicSettings& settings);
 
-// refused: a setting that would lose records; the message names topic, setting, and what to do. Pure.
+// refused: a setting would lose records. The message names the topic, the setting and the fix. Pure.
 Result<void> check_topic_settings(const std::string& topic, const KafkaTopicSettings& settings);
 
-// Settings that are not wrong, and may be regretted: too few replicas, or too few that must have a record.
-// Pure.
+// Returns warnings about risky settings: too few replicas, or too low a min.insync.replicas. Pure.
 std::vector<std::string> warnings_of(const std::string& topic, const KafkaTopicSettings& settings,
                                      std::uint32_t replicas);
 
@@ -39,12 +39,12 @@ struct KafkaJournalTopic {
   std::vector<std::string> warnings;
 };
 
-// Of a topic that was right. recreated: there is one of its name, which is another journal, or none yet.
+// What has become of a prepared topic. `recreated`: the topic exists, but has another journal id or none yet.
 enum class KafkaTopicState : std::uint8_t { intact, gone, recreated };
 
 class KafkaAdmin {
  public:
-  // Does not wait for a broker. bad_config: as make_kafka_producer.
+  // Does not wait for a broker. bad_config: see make_kafka_producer.
   static Result<std::unique_ptr<KafkaAdmin>> create(KafkaClientOptions options);
   ~KafkaAdmin();
   KafkaAdmin(const KafkaAdmin&) = delete;
@@ -53,24 +53,24 @@ class KafkaAdmin {
   struct TopicRequest {
     std::string type;
     std::uint32_t shards = 0;
-    std::uint32_t replication_factor = 0;  // of a topic that is made; 0: as the brokers have it
+    std::uint32_t replication_factor = 0;  // for a new topic; 0: the brokers' default
     Writer writer = {};                    // this host
     OtherTopics other_topics = OtherTopics::refuse;
   };
-  // unreachable, refused (a wrong topic, a copy, another service's, or no permission), failed.
+  // Errors: unreachable, failed, or refused (an unsuitable topic, a copy, another service's topic, or no
+  // permission).
   Result<KafkaJournalTopic> prepare(const TopicRequest& request, std::chrono::milliseconds timeout);
-  // The fate of a topic that was prepared; it is never made again. Errors as above: nobody can tell.
+  // Checks a prepared topic, and never recreates it. An error means that its state is unknown.
   Result<KafkaTopicState> check(const std::string& type, const JournalId& journal,
                                 std::chrono::milliseconds timeout);
-  // Sets back what has been changed of journal_topic_settings, and leaves all else as it is. Which settings
-  // it was, as "retention.ms=60000"; empty: none. refused: it may not; the message says what to do. Errors as
-  // above.
+  // Restores any changed journal_topic_settings, and leaves other settings alone. Returns the wrong values,
+  // such as "retention.ms=60000", or an empty string. refused: the host lacks permission, and the message
+  // says what to do.
   Result<std::string> set_back(const std::string& type, std::chrono::milliseconds timeout);
-  // The shards whose log does not begin as its owner leaves it: Kafka has deleted what was before, and nobody
-  // can recover from the rest.
+  // Returns the shards that cannot be recovered, because Kafka has deleted the beginning of their log.
   Result<std::vector<ShardId>> cut_shards(const std::string& type, std::uint32_t shards,
                                           std::chrono::milliseconds timeout);
-  // Of all shards of the types, with one request to each broker. `shards`: how many, by type.
+  // Returns the end offsets of all shards, with one request per broker. `shards` has each type's shard count.
   Result<KafkaEnds> ends(const std::map<std::string, std::uint32_t>& shards,
                          std::chrono::milliseconds timeout);
 

@@ -1,17 +1,17 @@
 #pragma once
-// KafkaChain: which messages of a partition hold, decided in the order of their offsets. Every reader and
-// writer of the Kafka log decides by it. Pure.
+// KafkaChain: decides which messages of a partition are valid, in offset order. All readers and writers of
+// the Kafka log use it. Pure.
 //
-// A claim holds if its decision may follow that of the last claim that holds (journal/chain.hpp); of two the
-// first offset wins. A message of records holds if its epoch is that of the last claim that holds and its
-// first sequence follows; the first gap ends the epoch. What does not hold is void, for every reader, for
-// ever: it depends on nothing behind it.
+// A claim is valid if its decision may follow that of the last valid claim (journal/chain.hpp), so the lower
+// offset wins a race. A message of records is valid if it has the epoch of the last valid claim and continues
+// the sequence; the first gap ends the epoch. All other messages are void, and readers ignore them. The
+// verdict never depends on later messages, so it is final.
 //
-// Where what is before has been deleted, the first message that is left is one that counts, in which a
-// checkpoint begins: it says who owns the shard.
+// If the partition's beginning was deleted, the first remaining message must be a committed one in which a
+// checkpoint begins. It identifies the shard's owner.
 //
-// An epoch is the offset of its claim + 1, so the messages mean nothing at other offsets. Records whose claim
-// is not where their epoch says are an error, not void: a copied log must not be taken for an empty one.
+// An epoch is the offset of its claim + 1, so messages are meaningless at other offsets. Records whose claim
+// is not at that offset are an error rather than void, so that a copied log is not mistaken for an empty one.
 
 #include <cstdint>
 #include <optional>
@@ -26,7 +26,7 @@ namespace shoal::journal {
 
 enum class KafkaTaken : std::uint8_t { passed, claim_holds, claim_void, records_hold, records_void };
 
-// Of a checkpoint all of whose records hold.
+// A checkpoint whose records are all valid.
 struct KafkaCheckpoint {
   Sequence begin;
   Offset offset;  // of the message in which it begins
@@ -36,25 +36,25 @@ class KafkaChain {
  public:
   KafkaChain(const JournalId& journal, LogShard shard) : journal_(journal), shard_(shard) {}
 
-  // The message at this offset. Where it does not follow the last one, what is between has been deleted, and
-  // it is taken for the first that is left. refused: another journal's, one that does not fit its offset, or
-  // one that cannot be the first.
+  // Processes the message at `offset`. If offsets were skipped, they count as deleted, and this message as
+  // the first remaining one. refused: it belongs to another journal, does not fit its offset, or cannot be
+  // the first.
   Result<KafkaTaken> take(Offset offset, const KafkaHead& head, const KafkaMarks& marks);
 
-  // The claim that holds and is the newest; none: nobody has owned the shard.
+  // The newest valid claim; absent if the shard was never owned.
   const std::optional<Claim>& owner() const { return owner_; }
-  // The epochs that hold and of which something is left, the oldest first.
+  // The valid epochs that have not been deleted entirely, oldest first.
   const std::vector<OwnedEpoch>& epochs() const { return epochs_; }
-  // Of the record that would hold next.
+  // The sequence that the next valid record must have.
   Sequence next() const { return next_; }
-  // Of the message that follows; none: none has been taken.
+  // The offset of the next message; absent before the first `take`.
   std::optional<Offset> next_offset() const { return next_offset_; }
-  // Of the first message that was left.
+  // The offset of the first remaining message.
   std::optional<Offset> first_offset() const { return first_offset_; }
-  // So long after a claim that comes now earlier owners may still answer on their leases.
+  // How long after a new claim earlier owners may still answer reads under their leases.
   std::uint32_t lease_ms() const { return owner_ && !is_closed_ ? longest_lease_ms(*owner_) : 0; }
   const std::optional<KafkaCheckpoint>& checkpoint() const { return checkpoint_; }
-  // Nothing is missing that it takes to recover: not where the log begins with a checkpoint that has no end.
+  // Whether the shard is recoverable. It is not if the log begins with a checkpoint that has no end.
   bool is_whole() const { return !is_cut_ || checkpoint_.has_value(); }
 
  private:
@@ -78,9 +78,9 @@ class KafkaChain {
   std::vector<std::uint64_t> attempts_;  // of the claims of `epochs_`
   Sequence next_{1};
   bool has_gap_ = false;    // the epoch has ended
-  bool is_closed_ = false;  // the last record says that its owner has stopped
+  bool is_closed_ = false;  // the last record is `closed`
   bool is_cut_ = false;
-  std::vector<Begun> begun_;  // and not ended, of the epoch
+  std::vector<Begun> begun_;  // the epoch's unfinished checkpoints
   std::optional<KafkaCheckpoint> checkpoint_;
 };
 
@@ -88,11 +88,11 @@ class KafkaChain {
 constexpr Epoch epoch_at(Offset claim) { return Epoch(static_cast<std::uint64_t>(claim.value) + 1); }
 constexpr Offset offset_after(Offset offset) { return Offset(offset.value + 1); }
 
-// False for records that stand at or before the offset of their own claim.
+// False for records that are at or before the offset of their own claim.
 constexpr bool fits_offset(const KafkaHead& head, Offset offset) {
   return head.kind != KafkaMessageKind::records || head.epoch < epoch_at(offset);
 }
-// The error for records at `offset` whose claim is not where their epoch says.
+// The error for records at `offset` whose claim is not at the offset that their epoch implies.
 Error misplaced_records(Offset offset, Epoch epoch);
 
 }  // namespace shoal::journal

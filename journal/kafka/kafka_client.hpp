@@ -1,11 +1,11 @@
 #pragma once
-// KafkaClient: librdkafka behind KafkaTopics, for one lane: an idempotent producer with acks=all, and a
-// consumer that reads one partition or another. Owned by the lane's KafkaLog; all calls [lane], but for its
-// wake function, which librdkafka's threads call.
+// KafkaClient: implements KafkaTopics with librdkafka, for one lane. It has an idempotent producer with
+// acks=all, and a consumer that fetches individual partitions. The lane's KafkaLog owns it. All calls are
+// [lane]; librdkafka's threads call the wake function.
 //
-// Bounds: 64 MiB of messages to be written; 4 MiB of each partition that is read. A fetch that begins or ends
-// waits for one of librdkafka's threads, not for a broker. Where the producer can write nothing any more, all
-// that it has fails, and another one takes its place.
+// Starting or stopping a fetch waits for a librdkafka thread, but not for a broker. After a fatal producer
+// error, all pending messages fail and the producer is replaced. Bounds: 64 MiB of pending writes, and 4 MiB
+// per fetched partition.
 
 #include <functional>
 #include <memory>

@@ -1,10 +1,9 @@
 #pragma once
-// KafkaConnections: what librdkafka has told of the brokers that it does not reach. A request that had no
-// answer says no more than that: this says why. Any thread; one object for the clients of one purpose.
-// Bounds: the last `brokers_max` brokers.
+// KafkaConnections: remembers the connection errors that librdkafka reports, to explain why a request timed
+// out. Thread-safe; clients with the same purpose share one object. Bounds: the last `brokers_max` brokers.
 //
-// librdkafka tells the same failure of a broker again after 30 s only, so what it has told counts for longer
-// than that, unless the broker answers meanwhile.
+// librdkafka repeats a broker's error only every 30 s, so an error is remembered for longer than that, unless
+// the broker responds.
 
 #include <librdkafka/rdkafka.h>
 
@@ -16,7 +15,7 @@
 
 namespace shoal::journal {
 
-// Of a request that no broker has answered.
+// Whether the code means that no broker answered the request.
 bool is_without_answer(rd_kafka_resp_err_t code);
 
 class KafkaConnections {
@@ -28,21 +27,22 @@ class KafkaConnections {
   // The addresses that the configuration names.
   explicit KafkaConnections(std::string bootstrap_servers) : bootstrap_(std::move(bootstrap_servers)) {}
 
-  // Hears the errors of the client that is made of `conf`, whenever that is polled. Requires: it outlives it.
+  // Subscribes to the errors of the client that is created from `conf`. They arrive when the client is
+  // polled. Requires: this object outlives the client.
   void listen(rd_kafka_conf_t* conf);
 
-  // In librdkafka's words, which begin with the broker's name. Errors of other kinds are passed over.
+  // `text` is librdkafka's message, which begins with the broker's name. Other kinds of error are ignored.
   void failed(rd_kafka_resp_err_t code, std::string_view text, Clock::time_point now = Clock::now());
-  // Of an event, if it is an error.
+  // Records the event if it is an error.
   void take(rd_kafka_event_t* event);
-  // Of all events that wait; they are dropped.
+  // Drains the queue, and records its errors.
   void take_all(rd_kafka_queue_t* queue);
-  // By librdkafka's name of the broker.
+  // `broker` is librdkafka's name for it.
   void answered(std::string_view broker);
 
-  // The last failure, with the operator's next step; empty where nothing is known.
+  // Returns the last failure with the operator's next step, or an empty string if none is known.
   std::string failure(Clock::time_point now = Clock::now()) const;
-  // Why a request has just had no answer: `failure`, or what else to look at.
+  // Explains a request that has just timed out: with `failure`, or else with general advice.
   std::string no_answer(Clock::time_point now = Clock::now()) const;
 
  private:
@@ -57,7 +57,7 @@ class KafkaConnections {
 
   const std::string bootstrap_;
   mutable std::mutex mutex_;
-  std::vector<Failure> failures_;  // the last one at the end
+  std::vector<Failure> failures_;  // oldest first
   bool has_answered_ = false;
 };
 

@@ -1,6 +1,6 @@
 #pragma once
-// RAII holders of librdkafka's handles, and how the journal's are made. Included by the sources of
-// kafka_client and kafka_admin, by first_messages, and by host/kafka for the holders alone.
+// RAII wrappers for librdkafka's handles, and the factories for the journal's clients. host/kafka uses the
+// wrappers, too.
 
 #include <librdkafka/rdkafka.h>
 
@@ -22,12 +22,12 @@ struct KafkaHandleDeleter {
   }
 };
 
-// A consumer has never joined a group, so there is nothing to leave: closing must not wait for a broker.
+// The consumer never joins a group, so destroying it must not wait for a broker.
 inline void destroy_kafka(rd_kafka_t* client) {
   rd_kafka_destroy_flags(client, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
 }
 
-// Every other holder must be gone before its client's.
+// All other handles must be destroyed before their client.
 using KafkaHandle = std::unique_ptr<rd_kafka_t, KafkaHandleDeleter<destroy_kafka>>;
 using KafkaConfHandle = std::unique_ptr<rd_kafka_conf_t, KafkaHandleDeleter<rd_kafka_conf_destroy>>;
 using KafkaQueueHandle = std::unique_ptr<rd_kafka_queue_t, KafkaHandleDeleter<rd_kafka_queue_destroy>>;
@@ -47,7 +47,7 @@ using KafkaAdminOptionsHandle =
 using KafkaMetadataHandle =
     std::unique_ptr<const rd_kafka_metadata_t, KafkaHandleDeleter<rd_kafka_metadata_destroy>>;
 
-// bad_config: librdkafka refuses a key or a value. `options` outlives the handles: log lines go there.
+// bad_config: librdkafka rejects a key or a value. `options` must outlive the handle, which logs through it.
 Result<KafkaHandle> make_kafka_producer(const KafkaClientOptions& options);
 Result<KafkaHandle> make_kafka_consumer(const KafkaClientOptions& options);
 

@@ -1,12 +1,12 @@
 #pragma once
-// KafkaLog: the Kafka log behind LaneLog: partition n of a type's journal topic is the log of shard n
-// (KAFKA.md). It has no thread of its own: Kafka's client writes and reads on its threads, and what came of
-// that is taken in by `poll`. Time has no part in it: what is not written in time Kafka's client gives up.
+// KafkaLog: implements LaneLog on Kafka. Partition n of a type's journal topic is the log of shard n
+// (../KAFKA.md). It has no thread and no clock: the Kafka client does the I/O and enforces the timeouts, and
+// `poll` collects the results.
 //
-// Bounds: append_bytes_max of records wait to count, by has_capacity; fetches_max partitions are read at a
-// time, each with a bounded queue; chunks_out_max chunks are out.
+// Bounds: `has_capacity` limits uncommitted records to append_bytes_max; fetches_max partitions are read at a
+// time, each with a bounded queue; the lane holds at most chunks_out_max chunks.
 //
-// All calls: [lane]. Errors of Kafka end epochs, and are said by Failed and ClaimRefused.
+// All calls: [lane]. Kafka errors end epochs, and are reported as Failed or ClaimRefused.
 
 #include <cstdint>
 #include <map>
@@ -66,12 +66,12 @@ class KafkaLog final : public LaneLog, private KafkaEvents {
   std::unique_ptr<KafkaTopics> topics_;
   KafkaShared shared_;
   std::map<TypeNumber, std::string> types_;
-  std::vector<ClaimRequest> claims_;  // that wait for their topic
+  std::vector<ClaimRequest> claims_;  // waiting for their topic
   std::unordered_map<LogShard, Entry> shards_;
   std::unordered_map<KafkaPlace, KafkaShard*> by_place_;
-  std::vector<LogShard> appended_;  // since the last commit
+  std::vector<LogShard> appended_;  // since the last submit
   std::vector<KafkaOutcome> delivering_;
-  std::unordered_map<std::uint32_t, std::string> chunks_;  // with the lane
+  std::unordered_map<std::uint32_t, std::string> chunks_;  // held by the lane
   std::uint32_t next_chunk_id_ = 0;
   bool is_away_ = false;
 };

@@ -16,12 +16,12 @@ using KafkaKeys = std::vector<std::pair<std::string, std::string>>;
 
 struct KafkaClientOptions {
   std::string bootstrap_servers;
-  // The operator's settings; those that the log's safety rests on are set after them.
+  // The operator's settings. Those that the log's safety depends on override them.
   KafkaKeys producer;
   KafkaKeys consumer;
   std::string client_id;
   std::string topic_prefix;
-  // A message that is not acknowledged by then is given up, and with it the epoch.
+  // A message that is not acknowledged within this time fails, which ends the epoch.
   std::uint32_t message_timeout_ms = 30'000;
   std::function<void(KafkaLogLevel, const std::string&)> log;  // [any-thread]
 };

@@ -1,11 +1,11 @@
 #pragma once
-// KafkaShard: one shard's log in its partition, as one owner goes through it: from its claim to the end of
-// the epoch. Owned by KafkaLog, which says which call comes when. [lane]
+// KafkaShard: one ownership of a shard's partition, from the claim to the end of the epoch. KafkaLog owns and
+// drives it. [lane]
 //
-//   scanning ─► claiming ─► owned ─► over (closed, refused or failed: said once, nothing comes after it)
+//   scanning ─► claiming ─► owned ─► over (closed, refused or failed: reported once, as the last outcome)
 //
-// One fetch at a time: for the claim, for a look (offset_rule.hpp), for a read, or for a peek at what
-// others have written while the owner had nothing under way.
+// It runs one fetch at a time: for the claim, for a read-back (offset_rule.hpp), for a read, or to peek at
+// what others wrote while the owner was idle.
 
 #include <cstdint>
 #include <deque>
@@ -28,29 +28,29 @@ namespace shoal::journal {
 
 struct KafkaLogOptions {
   OwnerId owner;
-  std::function<std::uint64_t()> random;  // tells the owner's claims apart
-  // Which journal the type's topic is; none: not known yet, the claim waits.
+  std::function<std::uint64_t()> random;  // distinguishes the owner's claims
+  // Returns the journal id of the type's topic. While it is unknown, the claim waits.
   std::function<std::optional<JournalId>(const std::string& type)> journal_of;
-  // The writer of the type's journal here, as text (writer.hpp).
+  // Returns this host's writer for the type, as text (writer.hpp).
   std::function<std::string(const std::string& type)> writer_of = [](const std::string&) {
     return std::string();
   };
-  // Called when a shard is claimed that a cluster has had: `ends` is to tell of its type from now on.
+  // Called when claiming a shard that a cluster has owned. From then on, `ends` must include its type.
   std::function<void(const std::string& type)> watch = [](const std::string&) {};
   // Called for each foreign record that is skipped; once, unless another log reads the shard later.
   std::function<void(const std::string& type, ShardId shard, Offset offset)> on_foreign =
       [](const std::string&, ShardId, Offset) {};
-  // Called by each poll. Null: no end has moved since the last call.
+  // Called by each poll. Returns null if no end offset has changed since the last call.
   std::function<std::shared_ptr<const KafkaEnds>()> ends = [] { return nullptr; };
   std::size_t append_bytes_max = 8 * 1024 * 1024;
   std::size_t record_bytes_max = record_bytes_max_default;
   std::size_t chunk_bytes = 512 * 1024;  // a chunk may be longer by one message
   std::size_t chunks_out_max = 4;
-  std::size_t fetches_max = 8;  // at a time; each has a queue of its own
+  std::size_t fetches_max = 8;  // concurrent fetches; each has its own queue
   std::function<void()> wake;
 };
 
-// A chunk that the listener has.
+// A chunk that is handed to the listener.
 struct KafkaChunkOut {
   ReadChunk chunk;
   std::string bytes;
@@ -74,38 +74,39 @@ struct KafkaShared {
   KafkaTopics& topics;
   const KafkaLogOptions& options;
   std::vector<KafkaOutcome> outcomes;
-  std::vector<std::string> spare;  // memory of messages
+  std::vector<std::string> spare;  // reusable message buffers
   std::uint64_t next_ticket = 1;
-  std::size_t bytes_waiting = 0;  // of records that are appended and not settled
-  bool is_blocked = false;        // Kafka took no message
+  std::size_t bytes_waiting = 0;  // of records that are appended but not yet settled
+  bool is_blocked = false;        // the producer's queue is full
   std::size_t fetches = 0;
-  std::deque<KafkaShard*> to_fetch;  // for want of room among the fetches
+  std::deque<KafkaShard*> to_fetch;  // waiting for a free fetch slot
   std::size_t chunks_out = 0;
-  std::vector<KafkaShard*> to_hand_over;  // have a chunk while too many are out
-  // So far the logs of shards that were claimed here have been read: no later claim stands before.
+  std::vector<KafkaShard*> to_hand_over;  // waiting for the lane to return a chunk
+  // How far this host has read the log of each shard that it claimed. A later claim cannot have a lower
+  // offset.
   std::unordered_map<LogShard, Offset> known_ends;
 };
 
 class KafkaShard {
  public:
-  // Claims.
+  // Starts the claim.
   KafkaShard(KafkaShared& shared, ClaimRequest request, KafkaPlace place, const JournalId& journal);
   ~KafkaShard();
   KafkaShard(const KafkaShard&) = delete;
   KafkaShard& operator=(const KafkaShard&) = delete;
 
-  // Appends as LaneLog does. What comes after the end of the epoch is left.
+  // Like LaneLog::append. Records are discarded once the epoch has ended.
   Sequence append(const RecordBody& body);
   void submit();
   void read(Sequence from);
   bool has_appended() const { return next_.value != submitted_.value + 1; }
 
-  // The partition has been seen to end here.
+  // Reports the partition's observed end offset.
   void ends_at(Offset end);
   void start_fetch();
-  // Hands over what waits, if it may.
+  // Hands a waiting chunk to the lane, if the limit allows.
   void hand_over();
-  // Goes on with what Kafka did not take.
+  // Produces the messages that are waiting for the producer.
   void send();
 
   void written(const KafkaWritten& outcome);
@@ -123,12 +124,12 @@ class KafkaShard {
     KafkaMarks marks;
     bool is_acknowledged = false;
     std::optional<Offset> offset;
-    std::string bytes;  // until Kafka has taken it
+    std::string bytes;  // until the producer has accepted it
   };
   struct ReadCommand {
     Sequence first;
     Sequence through;
-    bool is_ready = false;  // all of it counts
+    bool is_ready = false;  // all requested records are committed
     Offset start;
   };
   struct Reading {
@@ -186,13 +187,13 @@ class KafkaShard {
   KafkaChain chain_;
   Phase phase_ = Phase::scanning;
 
-  std::string writer_;      // this one
-  std::string owner_host_;  // as the log has said last
+  std::string writer_;      // this host's
+  std::string owner_host_;  // the host that the log named last
 
   KafkaHead claim_;
   KafkaTicket claim_ticket_;
   std::optional<Offset> claim_offset_;
-  bool is_last_check_ = false;  // at what came of the claim
+  bool is_last_check_ = false;  // the final check of the claim's outcome
 
   Epoch epoch_;
   Sequence next_;
@@ -201,8 +202,8 @@ class KafkaShard {
   std::string filling_;
   std::uint32_t filling_count_ = 0;
   KafkaMarks filling_marks_;
-  std::deque<Message> ready_;      // to be handed to Kafka
-  std::deque<Message> in_flight_;  // with Kafka
+  std::deque<Message> ready_;      // waiting for the producer
+  std::deque<Message> in_flight_;  // accepted by the producer
   bool wants_read_back_ = false;
   Offset seen_end_;
 
@@ -210,10 +211,10 @@ class KafkaShard {
   std::optional<Reading> reading_;
   bool is_held_ = false;
   std::optional<Deletable> deletable_;
-  bool skips_deletion_ = false;  // below the next checkpoint
+  bool skips_deletion_ = false;  // at the next checkpoint
 
   Fetching fetching_ = Fetching::nothing;
-  bool is_queued_ = false;  // to fetch
+  bool is_queued_ = false;  // for a fetch slot
 };
 
 }  // namespace shoal::journal

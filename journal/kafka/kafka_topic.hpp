@@ -1,9 +1,9 @@
 #pragma once
-// KafkaTopics: the seam between the Kafka log and Kafka: messages are written to partitions and read from
-// them, and nothing waits. One per lane; all of it [lane], but for the wake function.
+// KafkaTopics: the non-blocking interface through which the Kafka log writes and reads partitions. Tests
+// substitute an in-memory implementation. One per lane; everything is [lane], except the wake function.
 //
-// Messages of one partition are written in the order in which they were handed over, or not at all: one that
-// failed may have been written, and later ones too.
+// The messages of a partition are never reordered. A message that is reported as failed may still have been
+// written, and so may later ones.
 
 #include <cstddef>
 #include <cstdint>
@@ -19,33 +19,33 @@ namespace shoal::journal {
 
 // A partition that was opened.
 using KafkaPlace = StrongId<struct KafkaPlaceTag, std::uint32_t>;
-// Names a message that was handed over.
+// Identifies a produced message.
 using KafkaTicket = StrongId<struct KafkaTicketTag, std::uint64_t>;
 
-// Where partitions ended at some moment: the offset of the next message.
+// The end offsets of partitions at some moment, that is, the offsets of their next messages.
 using KafkaEnds = std::unordered_map<LogShard, Offset>;
 
 struct KafkaWritten {
   KafkaPlace place;
   KafkaTicket ticket;
   std::size_t bytes = 0;
-  bool is_acknowledged = false;  // else it failed, and may be there nevertheless
-  std::optional<Offset> offset;  // none: the broker had it before
-  std::string_view reason;       // of a failure; lives until the call returns
+  bool is_acknowledged = false;  // false: it failed, but may still have been written
+  std::optional<Offset> offset;  // absent: the broker deduplicated it
+  std::string_view reason;       // of a failure; valid during the call
 };
 
-// KafkaEvents: the outcomes of what a topic was asked for.
+// KafkaEvents: receives the results of the calls to KafkaTopics.
 class KafkaEvents {
  public:
   virtual void written(const KafkaWritten& outcome) = 0;
-  // In the order of offsets, which are dense except where the log's beginning was deleted: an offset without
-  // a record, such as a transaction marker, has empty bytes. The bytes live until the call returns.
+  // Called in offset order. Offsets are consecutive, except where the log's beginning was deleted: an offset
+  // without a record, such as a transaction marker, has empty bytes. The bytes are valid during the call.
   virtual void fetched(KafkaPlace place, Offset offset, std::string_view bytes) = 0;
-  // All has been fetched that was there. Said again when more has been fetched.
+  // The fetch has reached the end of the partition. This is reported each time it catches up.
   virtual void fetched_all(KafkaPlace place) = 0;
   // The fetch has ended; the message says why and what to do.
   virtual void fetch_failed(KafkaPlace place, const std::string& message) = 0;
-  // No broker acknowledges what was handed over; said again while that is so. It is given up in the end.
+  // No broker is acknowledging the pending messages. This is repeated until they succeed or time out.
   virtual void broker_away(const std::string& message) = 0;
 
  protected:
@@ -56,23 +56,23 @@ class KafkaTopics {
  public:
   virtual ~KafkaTopics() = default;
 
-  // The partition of a shard, in the topic of its type. The same one has the same place.
+  // Opens a shard's partition in its type's topic. Opening it again returns the same place.
   virtual KafkaPlace open(const std::string& type, ShardId shard) = 0;
-  // Takes a copy; `written` comes of it once. False: there is no room now, nothing was taken.
+  // Copies the message, and later calls `written` once. Returns false and does nothing if the queue is full.
   virtual bool produce(KafkaPlace place, KafkaTicket ticket, std::string_view message) = 0;
-  // Messages from this offset on, or from the log's beginning, until `stop`. Where the offset is not there
-  // (any more), from the beginning. Requires: no fetch of the place goes on.
+  // Fetches from this offset until `stop`. If the offset is absent or out of range, it starts at the log's
+  // beginning. Requires: the place is not being fetched.
   virtual void fetch(KafkaPlace place, std::optional<Offset> from) = 0;
-  // Nothing more comes of the fetch. May be called while something of it comes, as the next two.
+  // Ends the fetch. This and the next two functions may be called from the fetch's own events.
   virtual void stop(KafkaPlace place) = 0;
-  // Nothing comes until it is let go on.
+  // Pauses the fetch until `go_on`.
   virtual void hold(KafkaPlace place) = 0;
   virtual void go_on(KafkaPlace place) = 0;
-  // Messages below the offset are deleted, some time; where that fails it is said in the log, and the next
-  // time deletes them too.
+  // Asynchronously deletes the messages before the offset. A failure is logged, and the next call deletes
+  // them too.
   virtual void delete_before(KafkaPlace place, Offset offset) = 0;
 
-  // Says all that came so far; false where there was nothing.
+  // Delivers all pending events. Returns false if there were none.
   virtual bool poll(KafkaEvents& events) = 0;
 };
 

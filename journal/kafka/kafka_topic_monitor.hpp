@@ -1,12 +1,14 @@
 #pragma once
-// KafkaTopicMonitor: a thread that makes and checks the journal topics of a host's types, again and again
-// until they are as they must be. Until then the shards of the type have no log; why, is said in the log
-// once. From then on it looks now and then whether they are still there: of a topic that was deleted, or made
-// anew, the shards get no log any more, and it is never made again while the host runs. Settings that would
-// lose records are set back, and shards of which Kafka has deleted something are told to write it anew.
-// Of the topics that it is told to watch, it asks where the partitions end.
+// KafkaTopicMonitor: a thread that creates and validates the journal topics of a host's types. It retries
+// until a topic is usable; until then the type's shards have no log, and the reason is logged once. After
+// that it checks the topic periodically:
+// - If the topic was deleted or recreated, its shards can no longer claim logs. It is never recreated while
+//   the host runs.
+// - Settings that would lose records are restored.
+// - Shards that have lost records are told to write a checkpoint.
+// It also polls the end offsets of the watched topics.
 //
-// Bounds: one topic at a time, as many as the host has durable types.
+// Bounds: one topic per durable type, handled one at a time.
 
 #include <atomic>
 #include <chrono>
@@ -33,9 +35,9 @@ class KafkaTopicMonitor {
   struct Options {
     KafkaClientOptions client;
     std::uint32_t replication_factor = 0;
-    std::chrono::milliseconds timeout{5'000};  // of one topic
+    std::chrono::milliseconds timeout{5'000};  // per topic
     std::chrono::milliseconds try_again_after{2'000};
-    std::chrono::milliseconds check_interval{10'000};  // at topics that were right
+    std::chrono::milliseconds check_interval{10'000};  // for topics that are healthy
     std::chrono::milliseconds ask_ends_after{100};
   };
 
@@ -45,33 +47,35 @@ class KafkaTopicMonitor {
   KafkaTopicMonitor(const KafkaTopicMonitor&) = delete;
   KafkaTopicMonitor& operator=(const KafkaTopicMonitor&) = delete;
 
-  // Ends the thread, after what it is at: nothing is woken any more.
+  // Ends the thread after its current request. No wake function is called afterwards.
   void stop();
 
-  // Called when a topic is ready, or an end has moved. [keeper] It may be added by any thread, at any time.
+  // `wake` is called on the monitor's thread when a topic becomes ready or an end offset changes.
+  // [any-thread]
   void add_wake(std::function<void()> wake);
-  // Called of each shard of which Kafka has deleted what its owner would recover from: a checkpoint says it
-  // anew. [keeper] Requires: no topic is kept yet.
+  // `cut` is called on the monitor's thread for each shard whose recovery data Kafka has deleted, so that a
+  // checkpoint can rewrite it. Requires: no topic has been added yet.
   void on_cut(std::function<void(const LogShard&)> cut) { cuts_.push_back(std::move(cut)); }
-  // The replication factor is that of the options. [any-thread]
+  // Starts monitoring a topic. The replication factor is taken from the options. [any-thread]
   void add_topic(KafkaAdmin::TopicRequest request);
-  // Which journal the type's topic is; none: it is not as it must be, yet. [any-thread]
+  // Returns the journal id of the type's topic, or nothing while the topic is not usable. [any-thread]
   std::optional<JournalId> journal_of(const std::string& type) const;
   // The writer, as text. [any-thread]
   std::string writer_of(const std::string& type) const;
-  // Empty, or why types have no logs, or why their topics cannot be looked at. [any-thread]
+  // Returns why types have no log or their topics cannot be checked, or an empty string. [any-thread]
   std::string issue() const;
-  // From now on `ends_after` has the type's partitions. Requires: it is kept. [any-thread]
+  // Includes the type's partitions in `ends_after` from now on. Requires: its topic was added. [any-thread]
   void watch(const std::string& type);
-  // Null, without a lock, where no end has moved since the call that has set `revision`. [any-thread]
+  // Returns null, without locking, if no end offset has changed since the call that set `revision`.
+  // [any-thread]
   std::shared_ptr<const KafkaEnds> ends_after(std::uint64_t& revision) const;
 
  private:
   struct Topic {
     KafkaAdmin::TopicRequest request;
-    std::optional<JournalId> journal;  // once it was right
-    std::string issue;                 // empty: it is right
-    bool may_be_cut = false;           // records may have been lost since its settings were wrong
+    std::optional<JournalId> journal;  // set once the topic was usable
+    std::string issue;                 // empty: it is healthy
+    bool may_be_cut = false;           // records may have been lost while its settings were wrong
     bool is_watched = false;
   };
 
@@ -93,7 +97,7 @@ class KafkaTopicMonitor {
   std::condition_variable changed_;
   std::map<std::string, Topic> topics_;
   std::vector<std::string> to_try_;
-  std::string unanswered_;  // why nobody could tell, the last time; empty: somebody could
+  std::string unanswered_;  // why the last check got no answer; empty if it got one
   std::chrono::steady_clock::time_point check_at_;
   std::chrono::steady_clock::time_point ask_ends_at_ = std::chrono::steady_clock::time_point::max();
   std::shared_ptr<const KafkaEnds> ends_;

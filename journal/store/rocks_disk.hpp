@@ -1,12 +1,11 @@
 #pragma once
-// RocksDisk: what a RocksDB database writes through. After the first write that the disk refuses nothing
-// reaches it any more, and the database is told that all went well: on the disk is what a crash of the
-// machine at that moment would have left.
+// RocksDisk: the file system through which RocksDB writes. After the first failed write it discards all
+// further writes and reports success, so the disk is left as after a machine crash at that moment.
 //
-// RocksDB must not see a write fail. In some builds, Debian's among them, it ends the process when it writes
-// to such a file again, which it does by itself, and while a database is opened.
+// RocksDB must not see a write fail. Some builds, including Debian's, abort the process on the next write to
+// such a file, which RocksDB makes by itself, even while opening a database.
 //
-// Any thread.
+// Thread-safe.
 
 #include <rocksdb/file_system.h>
 
@@ -23,12 +22,12 @@ class RocksDisk final : public rocksdb::FileSystemWrapper {
 
   const char* Name() const override { return "RocksDisk"; }
 
-  // A write was refused: the database has to be closed, and opened anew with another RocksDisk.
+  // Whether a write has failed. The database must then be closed, and reopened with a new RocksDisk.
   bool has_stopped() const { return has_stopped_.load(std::memory_order_acquire); }
-  // Why; empty while it has not stopped.
+  // Why it has stopped; empty if it has not.
   std::string why() const;
 
-  // Does the write, unless it has stopped. OK where the disk refuses it.
+  // Performs the write unless it has stopped. Returns OK even if the write fails.
   template <class Write>
   rocksdb::IOStatus write(Write&& write) {
     if (has_stopped()) return rocksdb::IOStatus::OK();

@@ -1,8 +1,8 @@
 #pragma once
-// Keys and values of the state store as bytes. Pure; FORMAT.md describes them.
+// Encodes the state store's keys and values, as specified in ../FORMAT.md. Pure.
 //
-// A value begins with the CRC of its key and of the rest of the value, so that a value under another key is
-// as damaged as one with a flipped bit.
+// Each value begins with a CRC of its key and its remaining bytes, so a value under the wrong key is detected
+// like a flipped bit.
 
 #include <optional>
 #include <string>
@@ -14,12 +14,12 @@
 
 namespace shoal::journal {
 
-// Of the value that says which version of the format this is.
+// The key of the format version.
 std::string version_key();
 std::string mark_key(LogShard shard);
-// None: it is no key of a mark. The keys of all marks follow each other.
+// Returns nothing if this is not a mark's key. The keys of all marks are contiguous.
 std::optional<LogShard> shard_of_mark(std::string_view key);
-// The bytes that the keys of all states of the shard begin with, and the first key behind them.
+// The half-open key range of the shard's states. `states_begin` is also their common prefix.
 std::string states_begin(LogShard shard);
 std::string states_end(LogShard shard);
 std::string state_key(LogShard shard, std::string_view entity);
@@ -30,9 +30,9 @@ std::string version_value();
 std::string mark_value(LogShard shard, const StoreMark& mark);
 std::string state_value(std::string_view key, const StoredState& state);
 
-// Whether it is this version's.
+// Whether the value matches this format version.
 bool is_version(std::string_view value);
-// None: damaged.
+// Returns nothing if the value is damaged.
 std::optional<StoreMark> mark_of(LogShard shard, std::string_view value);
 // The state's texts are views into the key and the value.
 std::optional<StoredState> state_of(std::string_view key, std::string_view value);

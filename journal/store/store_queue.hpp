@@ -1,10 +1,10 @@
 #pragma once
-// StoreQueue: a state store behind LaneStore, without a thread: the lane's calls are orders, and whoever
-// calls `work` does them. StoreThread does so from a thread of its own; a simulator from wherever it wants
-// to.
+// StoreQueue: implements LaneStore on a StateStore, without a thread of its own. The lane's calls queue
+// commands, and the caller of `work` executes them. That caller is StoreThread in a host, and the scheduler
+// in a simulator.
 //
-// Bounds: the lane's, which orders a bounded number of bytes of writes, one walk at a time, and reads for
-// messages that wait.
+// The lane bounds the queue: it limits the bytes of pending writes, runs one scan at a time, and reads only
+// for waiting messages.
 
 #include <cstdint>
 #include <deque>
@@ -24,11 +24,11 @@ namespace shoal::journal {
 
 class StoreQueue : public LaneStore {
  public:
-  // `store` outlives it. `wake`: there is something to be polled after there was nothing. [store]
-  // `sweeper`, if there is one, outlives it too, and hears which shards are opened and closed.
+  // `store` and the optional `sweeper` must outlive it. The sweeper is told which shards are opened and
+  // closed. `wake` is called when the first result becomes pending. [store]
   StoreQueue(StateStore& store, std::function<void()> wake, StoreSweeper* sweeper = nullptr)
       : store_(store), wake_(std::move(wake)), sweeper_(sweeper) {}
-  // Requires: nobody is in `work`. What has not been written by then is not: it is read from the log again.
+  // Requires: no thread is in `work`. Pending writes are dropped, and later recovered from the log.
   ~StoreQueue() override = default;
   StoreQueue(const StoreQueue&) = delete;
   StoreQueue& operator=(const StoreQueue&) = delete;
@@ -41,24 +41,25 @@ class StoreQueue : public LaneStore {
   void discard(StoreShard of, std::string why) override;
   bool poll(StoreListener& listener) override;
 
-  // Does all reads, then one thing more. False: there was nothing, or a write failed and is to be tried again
-  // after a while. [store]
+  // Executes all reads and one other command. Returns false if there was nothing to do, or if a write failed
+  // and should be retried later. [store]
   bool work();
-  // Does what does not wait for a write that failed: reads, and shards that are opened, closed or discarded.
-  // Gives whether there was any. [store]
+  // Executes the commands that need not wait for a failed write: reads, opens, closes and discards. Returns
+  // whether there were any. [store]
   bool work_beside_write();
 
  protected:
-  // The lane has ordered something. [lane]
+  // The lane has queued a command. [lane]
   virtual void on_command() {}
-  // Whether `work` would find something, but for a write that failed. Requires: `mutex_` is held. [store]
+  // Whether `work` has something to do other than retrying a failed write. Requires: `mutex_` is held.
+  // [store]
   bool has_commands() const {
     return !reads_.empty() || !commands_.empty() || (!to_do_.empty() && !is_stuck_);
   }
-  // A write failed. [store]
+  // Whether the last write failed. [store]
   bool is_stuck() const { return is_stuck_; }
 
-  std::mutex mutex_;  // of what is between both sides
+  std::mutex mutex_;  // guards the state shared by the lane and the store
 
  private:
   struct Open {
@@ -107,7 +108,7 @@ class StoreQueue : public LaneStore {
   StoreSweeper* const sweeper_;
   std::vector<Outcome> delivering_;  // [lane]
 
-  // Between both.
+  // Shared by the lane and the store.
   std::deque<Command> commands_;
   std::deque<Read> reads_;
   std::vector<Outcome> outcomes_;
@@ -117,7 +118,7 @@ class StoreQueue : public LaneStore {
   std::deque<Read> to_read_;
   bool is_stuck_ = false;  // the last write failed
   std::unordered_map<LogShard, std::unique_ptr<StoreWalk>> walks_;
-  std::unordered_map<LogShard, std::uint64_t> failed_;  // in which ownership
+  std::unordered_map<LogShard, std::uint64_t> failed_;  // the ownership in which each shard failed
 };
 
 }  // namespace shoal::journal

@@ -1,9 +1,9 @@
 #pragma once
-// StoreSweeper: drops from a state store the shards that no lane of the host has had for a while. It has no
-// clock: a shard goes with the second `sweep` after it was closed, unless it has been opened meanwhile.
+// StoreSweeper: drops shards from the state store that no lane of this host has owned for a while. It has no
+// clock: a shard is dropped by the second `sweep` after it was closed, unless it is reopened first.
 //
-// Any thread may call. Calls wait for the disk, so a lane does not make them. Bounds: an entry for each shard
-// that the store has and no lane.
+// Thread-safe. Calls block on the disk, so a lane must not make them. Bounds: one entry per stored shard that
+// no lane owns.
 
 #include <cstddef>
 #include <cstdint>
@@ -17,21 +17,22 @@ namespace shoal::journal {
 
 class StoreSweeper {
  public:
-  // `store` outlives it. `found`: the shards that the store had when it was opened; they count as closed now.
+  // `store` must outlive it. `found` lists the shards that the store contained at startup, which count as
+  // just closed.
   StoreSweeper(StateStore& store, std::span<const LogShard> found);
 
-  // The shard is not dropped from the return on. Requires: called before the store is asked for its mark.
+  // Protects the shard from being dropped. Requires: it is called before the shard's mark is read.
   void opened(LogShard shard);
-  // Nothing of the shard is read or written any more.
+  // The shard is no longer read or written.
   void closed(LogShard shard);
-  // Gives how many shards it has dropped. One that cannot be dropped is tried again the next time.
+  // Returns the number of shards dropped. A failed drop is retried by the next sweep.
   std::size_t sweep();
 
  private:
   StateStore& store_;
   std::mutex mutex_;
   std::uint64_t sweeps_ = 0;
-  std::map<LogShard, std::uint64_t> closed_;  // after how many sweeps
+  std::map<LogShard, std::uint64_t> closed_;  // the value of `sweeps_` when each was closed
 };
 
 }  // namespace shoal::journal

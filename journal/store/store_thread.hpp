@@ -1,5 +1,5 @@
 #pragma once
-// StoreThread: a StoreQueue and the thread that does what is ordered; one per lane. The store is all lanes'.
+// StoreThread: runs a StoreQueue on a dedicated thread, one per lane. All lanes share the store.
 
 #include <condition_variable>
 #include <cstdint>
@@ -13,12 +13,12 @@ namespace shoal::journal {
 struct StoreThreadOptions {
   std::int64_t retry_ms = 500;      // after a write that failed
   std::function<void()> wake;       // [store]
-  StoreSweeper* sweeper = nullptr;  // outlives it; null: the store keeps every shard
+  StoreSweeper* sweeper = nullptr;  // must outlive it; null: no shard is ever swept
 };
 
 class StoreThread final : public StoreQueue {
  public:
-  // `store` outlives it. [control]
+  // `store` must outlive it. [control]
   StoreThread(StateStore& store, StoreThreadOptions options);
   // [lane or control]
   ~StoreThread() override;

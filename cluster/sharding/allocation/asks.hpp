@@ -1,8 +1,8 @@
 #pragma once
-// Asks: the questions of one coordinator to strategies. The built-in one answers at once. A module's gets a
-// StrategyAsk, and every answer is checked.
+// Asks: a coordinator's calls to strategies. The built-in strategy answers synchronously. A module's strategy
+// is called through a StrategyAsk. Every answer is validated.
 //
-// Bounds: one ask of each strategy is under way.
+// Bounds: one call in flight per strategy.
 
 #include <cstdint>
 #include <functional>
@@ -20,14 +20,14 @@ class Asks {
  public:
   using Done = std::function<void(const AllocationView& view, AllocationAnswer answer, Now now)>;
 
-  // No two attempts give one AskId.
+  // AskIds are unique across attempts.
   Asks(const CoordinatorState& known, Attempt attempt) : known_(known), last_id_(attempt.value << 32U) {}
 
   bool is_free(const Choice& choice) const { return !under_way_.contains(choice.strategy); }
-  // `done` is called once, here or by `finish`. Requires: `is_free`; the choice is no `with:`.
+  // `done` is called once, here or by `finish`. Requires: `is_free`, and the choice is not a `with:`.
   void ask(const Choice& choice, AllocationView view, Now now, Done done);
   void answered(AskId id, AllocationAnswer answer);
-  // Ends the asks that are answered or overdue. True if there was one.
+  // Completes the calls that were answered or have timed out. Returns true if there was one.
   bool finish(Now now);
   void send(Outputs& outputs);
   std::int64_t wakeup_ms() const;

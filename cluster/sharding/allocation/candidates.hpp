@@ -1,13 +1,13 @@
 #pragma once
-// Candidates: the members that may be given shards of one type now. Such a member is up and reachable, has
-// the type's module with the same shape, and has its role. A member whose journal is broken is a candidate
-// for a type with a log only if no sound one can take its place.
+// Candidates: the members that are currently eligible for shards of one type. A candidate is up and
+// reachable, offers the type with the same type spec, and has the type's role. A member with a broken journal
+// is a candidate for a durable type only if no healthy member can replace it.
 //
-// A shard needs a candidate that reads the state version of its log. Where no member does, those with the
-// newest module may have it, and park the entities that they cannot read. An unreachable member counts until
-// it is downed: messages wait for it instead of becoming dead letters.
+// A shard needs a candidate that can read the state version of its log. If no member can, those with the
+// newest module are eligible, and park the entities that they cannot read. An unreachable member is
+// considered until it is downed, so that messages wait for it instead of becoming dead letters.
 //
-// It lives for one review or one request.
+// An instance lives for one review or one request.
 
 #include <algorithm>
 #include <cstdint>
@@ -19,9 +19,9 @@
 
 namespace shoal::sharding {
 
-// Members as a plan supposes them.
+// The hypothetical membership changes of a plan.
 struct WhatIf {
-  std::uint32_t joining = 0;  // each like the youngest candidate
+  std::uint32_t joining = 0;  // each modelled on the youngest candidate
   std::vector<Uid> leaving{};
 };
 
@@ -33,7 +33,7 @@ class Candidates {
     std::uint32_t lanes;
     std::uint32_t state_version;
     bool is_broken;
-    std::uint32_t supposed = 0;  // 1 for the first that joins in a plan; 0: it is real
+    std::uint32_t supposed = 0;  // n for the nth hypothetical member of a plan; 0: a real member
   };
 
   Candidates(const CoordinatorState& known, TypeNumber type, const WhatIf& what_if);
@@ -41,26 +41,26 @@ class Candidates {
   // The oldest first.
   const std::vector<Member>& members() const { return members_; }
   std::vector<Uid> uids() const;
-  // `no_member` where it is no candidate.
+  // Returns `no_member` if it is not a candidate.
   std::uint32_t index_of(Uid member) const;
   std::string name_of(Uid member) const;
-  // Differs whenever the candidates do. Never 0.
+  // A hash that changes whenever the candidates do. Never 0.
   std::uint64_t digest() const { return digest_; }
 
   bool may_have(Uid member, std::uint32_t state_version) const;
   bool any_may_have(std::uint32_t state_version) const { return required(state_version) <= newest_version_; }
   bool all_may_have(std::uint32_t state_version) const { return required(state_version) <= oldest_version_; }
-  // Whether its module reads all of such a log. Requires: it is a candidate.
+  // Whether the member's module can read that state version. Requires: it is a candidate.
   bool reads(Uid member, std::uint32_t state_version) const;
-  // Empty where `may_have` holds. Requires: the roster knows the member.
+  // Empty if `may_have` is true. Requires: the member list knows the member.
   std::string why_not(Uid member, std::uint32_t state_version) const;
-  // For a shard that nobody may have: why, and the next step.
+  // Explains why no member is eligible for a shard, and what to do.
   std::string why_nobody(std::uint32_t state_version) const;
 
  private:
   std::string why_barred(Uid member) const;
   std::uint32_t newest_unreachable_version() const;
-  // The version that a candidate has to read to have a shard whose log has `state_version`.
+  // The version that a candidate must be able to read to get a shard whose log has `state_version`.
   std::uint32_t required(std::uint32_t state_version) const { return std::min(state_version, required_max_); }
 
   const CoordinatorState& known_;

@@ -1,5 +1,5 @@
 #pragma once
-// CoordinatorState: all that a coordinator decides from. The coordinator changes it; its parts only read it.
+// CoordinatorState: the inputs of all coordinator decisions. Only the coordinator modifies it.
 
 #include <cstdint>
 #include <map>
@@ -15,44 +15,45 @@
 namespace shoal::sharding {
 
 struct CoordinatorState {
-  // Members or their offers have changed: moves for balance wait for `quiet_ms`.
+  // Delays rebalancing by `quiet_ms`, because the members or their offers have changed.
   void unsettle(std::int64_t now_ms) { quiet_at_ms = now_ms + config.quiet_ms; }
 
   const Report* report_of(Uid member) const;
   const LocalShard* reported(Uid member, ShardKey key) const;
-  // At its owner, with the decision that the table has.
+  // Whether the shard is open at its owner, under the table's current decision.
   bool is_open(ShardKey key, const Home& home) const;
-  // Those that are neither downed nor gone, by name.
+  // Returns the members that are neither downed nor gone, sorted by name.
   std::vector<Uid> living() const;
 
-  // not_found: the error says what there is.
+  // not_found: the message lists the valid values.
   Result<TypeNumber> find_type(const std::string& name) const;
   Result<ShardKey> find_shard(const std::string& type, std::uint32_t shard) const;
-  // By name or by address. invalid_argument: two members have the name.
+  // Finds a host by name or address. invalid_argument: the name is ambiguous.
   Result<Uid> find_host(const std::string& host) const;
 
-  // The type that `with:` names. An error: it is unknown, has another shape, or follows this one.
+  // Returns the type that `with:` names. Fails if that type is unknown or incompatible, or would form a
+  // cycle.
   Result<TypeNumber> anchor_for(TypeNumber type, const Choice& choice) const;
-  // The type that it follows, the one that this follows, and so on.
+  // Returns the type's anchor, that anchor's anchor, and so on.
   std::vector<TypeNumber> anchors_of(TypeNumber type) const;
   std::vector<TypeNumber> colocated_with(TypeNumber type) const;
 
-  // Null where the member has no such module's strategy.
+  // Null if the member has not loaded a strategy of that name.
   const StrategyOffer* strategy_of(Uid member, const std::string& name) const;
-  // The hosts that may become coordinator and could not ask the strategy.
+  // Returns the hosts that may become coordinator but lack the strategy.
   std::vector<std::string> lacking(const Choice& choice) const;
-  // Whether this coordinator can use it for the type. The settings of a module's strategy are not looked at.
+  // Checks that this coordinator can use the choice for the type. A module's settings are not validated.
   Result<void> check(TypeNumber type, const Choice& choice) const;
 
   const Config& config;
   const MemberList& member_list;
-  HomeTable table{};                // what counts
-  std::map<Uid, Report> reports{};  // the last of each member
+  HomeTable table{};                // the committed table
+  std::map<Uid, Report> reports{};  // the latest of each member
   LoadBoard loads{};
   std::int64_t quiet_at_ms = 0;
 };
 
-// "a, b, c", or "none". Of a long list only the beginning.
+// Returns "a, b, c" or "none". A long list is truncated.
 std::string listed(const std::vector<std::string>& names);
 
 }  // namespace shoal::sharding

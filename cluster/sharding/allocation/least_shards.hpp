@@ -1,5 +1,5 @@
 #pragma once
-// least-shards: the built-in strategy. It gives every lane as many shards.
+// least-shards: the built-in strategy. It gives every lane the same number of shards.
 
 #include <cstdint>
 
@@ -9,12 +9,12 @@
 
 namespace shoal::sharding {
 
-// Hosts with as many lanes may differ by `threshold` shards, at least 1. Between equal hosts the one with
-// fewer shards of all types gets a shard, then the oldest. Asked with its own answer, it changes nothing.
-// Time: members × (shards without a home + moves).
+// Hosts with equal lane counts may differ by `threshold` shards, which is at least 1. Ties go to the host
+// with fewer shards of all types, then to the oldest. The function is idempotent. Time: members × (unassigned
+// shards + moves).
 AllocationAnswer least_shards(const AllocationView& view, std::uint32_t threshold = 1);
 
-// invalid_argument: there is another setting, or the threshold is no number from 1 on.
+// invalid_argument: there is an unknown setting, or the threshold is not a positive integer.
 Result<std::uint32_t> threshold_of(const Choice& choice);
 
 }  // namespace shoal::sharding

@@ -1,6 +1,6 @@
 #pragma once
-// Load: how much work and memory each shard takes. A host measures, its LoadMeter makes means of that, and
-// the coordinator's LoadBoard keeps the means of all members. Work is in microseconds of a lane's time a
+// Load: the work and memory of each shard. Each host's LoadMeter averages its measurements, and the
+// coordinator's LoadBoard collects the averages of all members. Work is in microseconds of lane time per
 // second.
 
 #include <cstdint>
@@ -15,28 +15,28 @@ namespace shoal::sharding {
 class Region;
 class MemberList;
 
-// A host measures so often.
+// The interval between a host's measurements.
 inline constexpr std::int64_t measure_interval_ms = 5'000;
-// Work is the mean of so long.
+// The window over which work is averaged.
 inline constexpr std::int64_t work_window_ms = 300'000;
 
 struct Measures {
   struct Shard {
     ShardKey key;
-    std::uint64_t work_ns = 0;  // a counter; it may begin anew when the shard opens
+    std::uint64_t work_ns = 0;  // a counter; it may reset when the shard opens
     std::uint64_t memory_bytes = 0;
-    std::uint64_t log_bytes = 0;  // that a new home has to read
+    std::uint64_t log_bytes = 0;  // what a new home has to read
   };
 
-  std::uint64_t memory_bytes = 0;      // of the host, resident
-  std::uint64_t memory_bytes_max = 0;  // its limit; 0: not known
+  std::uint64_t memory_bytes = 0;      // the host's resident memory
+  std::uint64_t memory_bytes_max = 0;  // the host's limit; 0: unknown
   std::vector<Shard> shards{};
 };
 
-// Bounds: a dozen readings of each open shard.
+// Bounds: a dozen readings per open shard.
 class LoadMeter {
  public:
-  // Of the shards that are open, and were open at the last call, too.
+  // Returns the loads of the shards that are open now and were open at the previous call.
   Loads measure(const Measures& measures, const Region& region, std::int64_t now_ms);
 
  private:
@@ -52,9 +52,8 @@ class LoadMeter {
   std::map<ShardKey, Readings> shards_;
 };
 
-// A shard that has moved counts with its former home's mean, for the part of the window that its new home has
-// not measured. Bounds: one entry a member, and one a shard; those of former types go when there are twice
-// `shards_max`.
+// After a move, the former home's average fills the part of the window that the new home has not measured
+// yet. Bounds: one entry per member and per shard; entries of removed types are purged at twice `shards_max`.
 class LoadBoard {
  public:
   struct Shard {
@@ -70,9 +69,9 @@ class LoadBoard {
   void take(Uid from, const Loads& loads);
   void forget_gone(const MemberList& member_list);
 
-  // Null where the member has sent nothing.
+  // Null if the member has not sent its loads.
   const Member* find(Uid member) const;
-  // By shard. One that nobody has measured has the mean of the others.
+  // Indexed by shard. A shard without measurements gets the average of the others.
   std::vector<Shard> of(TypeNumber type, std::uint32_t shards) const;
 
  private:

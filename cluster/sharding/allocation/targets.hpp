@@ -1,9 +1,9 @@
 #pragma once
-// Targets: where the shards of each type should be. It asks a type's strategy when that is due, and keeps the
-// answer. Where the strategy fails or is late, least-shards places the shards that need a home, and no
-// others.
+// Targets: the desired placement of each type's shards. It calls a type's strategy when that is due, and
+// stores the answer. If the strategy fails or times out, least-shards places only the shards that need a
+// home.
 //
-// Bounds: one goal a type.
+// Bounds: one target per type.
 
 #include <cstdint>
 #include <map>
@@ -17,43 +17,45 @@
 namespace shoal::sharding {
 
 struct Target {
-  // 0: it says nothing of the shard.
+  // Returns 0 if the target does not cover the shard.
   Uid home_of(std::uint32_t shard) const { return shard < homes.size() ? homes[shard] : Uid{}; }
   std::string reason_of(std::uint32_t shard) const;
 
   std::vector<Uid> homes;                        // by shard; may be empty
-  std::map<std::uint32_t, std::string> reasons;  // by shard, of some
-  std::optional<TypeNumber> anchor;              // that it follows
-  bool is_fresh = false;                         // shards that have a home may move towards it, too
-  bool is_applied = false;  // somebody has seen and applied it; it stays fresh until it is reached
+  std::map<std::uint32_t, std::string> reasons;  // by shard; sparse
+  std::optional<TypeNumber> anchor;              // of a co-located type
+  bool is_fresh = false;                         // shards that already have a home may move towards it, too
+  bool is_applied = false;                       // an operator applied it; it stays fresh until it is reached
 };
 
 class Targets {
  public:
   Targets(const CoordinatorState& known, Asks& asks) : known_(known), asks_(asks) {}
 
-  // A review: `begin`, then `review` for each type, leaders first. `decided` is the review's update so far.
-  // `brake` is that of Pace.
+  // A review calls `begin`, then `review` for each type, anchor types first. `decided` is the review's update
+  // so far, and `brake` is the result of Throttle::brake.
   void begin();
   const Target& review(const TypeSnapshot& snapshot, const std::string& brake, const Update& decided,
                        Now now);
-  // When the last review may have another outcome, if no strategy answers before.
+  // When a review may next have a different outcome, unless a strategy answers earlier.
   std::int64_t wakeup_ms() const { return wakeup_ms_; }
 
-  // The update counts.
+  // Must be called when an update has been committed.
   void follow(const Update& update);
   void follow_loads() { shares_.clear(); }
-  // Somebody has applied a plan, or has moved a shard.
+  // Overrides the target after an operator has applied a plan or moved a shard.
   void adopt(const TypeSnapshot& snapshot, Target target, Now now);
   void keep(ShardKey key, Uid member);
 
-  // What a strategy gets. The shards of other types count where they are to go. Requires: a candidate.
+  // Returns the strategy's input. Shards of other types are attributed to their targets. Requires: there is a
+  // candidate.
   AllocationView view(const TypeSnapshot& snapshot);
-  // Where the shards of the leader are once `decided` counts, as far as those members may have them.
+  // Returns the homes of the anchor's shards once `decided` is committed, as far as those members are
+  // eligible.
   Target with(const TypeSnapshot& snapshot, TypeNumber anchor, const Update& decided) const;
 
   const Target& of(const TypeSnapshot& snapshot) { return current(snapshot).target; }
-  // Differs whenever the type's candidates, strategy, settings or pins have changed.
+  // Changes whenever the type's candidates, strategy, settings or pins change.
   std::uint64_t revision(const TypeSnapshot& snapshot) { return current(snapshot).revision; }
   std::optional<Strategies::Failure> failure(const TypeSnapshot& snapshot) {
     return current(snapshot).failure;
@@ -62,7 +64,7 @@ class Targets {
 
  private:
   struct Entry {
-    // What the goal was made for.
+    // The inputs from which the target was computed.
     Choice choice;
     std::string version;
     std::uint64_t members = 0;
@@ -70,7 +72,7 @@ class Targets {
 
     Target target;
     bool is_asking = false;
-    bool had_moving = false;  // shards were fixed in its view only since they were moving
+    bool had_moving = false;  // its view had shards that were fixed only because they were moving
     std::int64_t due_ms = 0;
     std::int64_t homeless_since_ms = never_ms;  // while shards wait for the strategy
     std::optional<Strategies::Failure> failure;
@@ -96,13 +98,13 @@ class Targets {
   const CoordinatorState& known_;
   Asks& asks_;
   std::map<TypeNumber, Entry> entries_;
-  std::map<TypeNumber, Shares> shares_;  // made when a view needs them
+  std::map<TypeNumber, Shares> shares_;  // computed on demand
   std::uint64_t revisions_ = 0;
   std::vector<StrategyFailure> failures_;
   std::int64_t wakeup_ms_ = never_ms;
 };
 
-// The answer to a view of these candidates.
+// Converts a strategy's answer into a target. `members` are the candidates of its view.
 Target target_of(const std::vector<Uid>& members, AllocationAnswer answer);
 
 }  // namespace shoal::sharding

@@ -1,8 +1,8 @@
 #pragma once
-// TypeSnapshot: the shards of one type at one moment: which need a new home, and which a strategy may not
+// TypeSnapshot: the shards of one type at one moment: which need a new home, and which a strategy must not
 // move.
 //
-// It lives for one review or one request.
+// An instance lives for one review or one request.
 
 #include <cstdint>
 #include <optional>
@@ -14,18 +14,18 @@
 
 namespace shoal::sharding {
 
-// Why a shard is fixed in a strategy's view. Of several reasons the first one holds.
+// Why a shard is fixed in a strategy's view. If several reasons apply, the first one is used.
 enum class Hold : std::uint8_t {
   none,
-  pinned,        // at a candidate
-  away,          // it stays at a host that is no candidate
-  placed,        // by hand, a short time ago
+  pinned,        // to a candidate
+  away,          // it stays on a host that is not a candidate
+  placed,        // in cooldown after a manual move
   moving,        // it is not open yet
-  cooling_down,  // after a move for balance
-  restricted,    // only some of the candidates may have it
+  cooling_down,  // in cooldown after a rebalance
+  restricted,    // only some candidates are eligible for it
 };
 
-// It has moved for balance among these candidates, or by hand, less than `cooldown_ms` ago.
+// Whether the shard was moved less than `cooldown_ms` ago, manually or by a rebalance among these candidates.
 inline bool is_in_cooldown(const Home& home, const Candidates& candidates, Now now) {
   return now.wall_ms < home.cooldown_until_ms &&
          (home.cooldown_members == 0 || home.cooldown_members == candidates.digest());
@@ -40,8 +40,8 @@ class TypeSnapshot {
     std::optional<Cause> cause;  // why it needs a new decision now
     Hold hold = Hold::none;
     std::uint32_t state_version = 0;
-    std::uint32_t owner = no_member;  // among the candidates
-    Uid pin;                          // the candidate that it is pinned at
+    std::uint32_t owner = no_member;  // an index into the candidates
+    Uid pin;                          // the candidate that it is pinned to
   };
 
   // Requires: the table has the type.
@@ -53,8 +53,8 @@ class TypeSnapshot {
   const std::vector<Shard>& shards() const { return shards_; }
   bool has(Hold hold) const;
 
-  // With members, homes and what is fixed, but without loads. A shard that needs a home, and that only some
-  // candidates may have, has got one. Requires: there is a candidate.
+  // Returns a view with members, homes and fixed shards, but no loads. A shard that needs a home and has only
+  // some eligible candidates is already assigned. Requires: there is a candidate.
   AllocationView view() const;
 
  private:
@@ -68,7 +68,7 @@ class TypeSnapshot {
   const HomeTable::Type& type_;
   Candidates candidates_;
   std::vector<Shard> shards_;
-  std::vector<std::span<const LocalShard>> unread_;  // of each candidate's report
+  std::vector<std::span<const LocalShard>> unread_;  // the remainder of each candidate's report
 };
 
 }  // namespace shoal::sharding

@@ -1,9 +1,9 @@
 #pragma once
-// AdminRequests: what people decide. It serves the requests of request.hpp, lets the members' files change
-// strategies, and ends pauses. A change is a record of the coordinator's log, and gets its reply when it
-// counts.
+// AdminRequests: applies operators' decisions. It serves the requests of request.hpp, applies strategy
+// changes from the members' configuration files, and ends pauses. Each change is a record in the
+// coordinator's log, and the reply is sent once that is committed.
 //
-// Bounds: `requests_max` requests wait, each for `request_timeout_ms` and the time for a plan.
+// Bounds: at most `requests_max` requests wait, each for `request_timeout_ms` plus the time for a plan.
 
 #include <cstddef>
 #include <cstdint>
@@ -23,7 +23,7 @@ class AdminRequests {
  public:
   static constexpr std::size_t requests_max = 64;
 
-  // All outlive it.
+  // All arguments must outlive it.
   AdminRequests(const CoordinatorState& known, Asks& asks, Targets& targets, const History& history)
       : known_(known),
         targets_(targets),
@@ -32,24 +32,24 @@ class AdminRequests {
         files_(known, asks, targets) {}
 
   void take(RequestId id, Request request, Now now);
-  // Members, their files or their strategies have changed, or a strategy has answered.
+  // Must be called when members, their files or their strategies change, or a strategy answers.
   void request_review() { files_.request_review(); }
 
-  // Answers what changes nothing. Requires: the table is this coordinator's.
+  // Answers the read-only requests. Requires: the table belongs to this coordinator's epoch.
   void serve(Now now);
-  // A change waits for a review.
+  // Whether a change is waiting for a review.
   bool has_change() const;
-  // Begins a review. It puts policies, pins or a deployment into the update, or gives a move for the planner,
-  // or neither.
+  // Starts a review. It may add policies, pins or a deployment to the update, or return a move for the
+  // planner.
   std::optional<MoveCommand> review(Update& update, Now now);
-  // The update of the last review counts, or was empty.
+  // The update of the last review was committed, or was empty.
   void committed(const Update& update, Now now);
   // When a review is due to end a pause.
   std::int64_t review_due_ms() const { return pause_ends_ms_; }
 
-  // Gives the replies. Requests that have waited too long get theirs.
+  // Outputs the replies, including those of requests that have timed out.
   void send(Now now, Outputs& outputs);
-  // The coordinator ends: all get theirs.
+  // Replies to all pending requests, because the coordinator is stopping.
   void end(Outputs& outputs) { send({never_ms, 0}, outputs); }
   std::int64_t wakeup_ms() const;
 
@@ -63,7 +63,7 @@ class AdminRequests {
     std::int64_t deadline_ms = 0;
     State state = State::waiting;
   };
-  // Gives the reply once the change counts.
+  // Produces the reply once the change is committed.
   using Then = std::function<Reply(Now)>;
 
   void plan(RequestId id, const PlanRequest& request, Now now);

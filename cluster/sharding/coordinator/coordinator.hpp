@@ -1,16 +1,16 @@
 #pragma once
-// Coordinator: one epoch of deciding homes. Planner and Steering say what to decide; this writes it to the
-// log, and tells the members once it counts.
+// Coordinator: assigns homes during one epoch. Planner and AdminRequests make the decisions; this class
+// appends them to the log, and publishes them to the members once they are committed.
 //
 //   with a log:    claiming ──log read──► deciding ⇄ appending
 //   without one:   gathering ──every member has reported or is gone──► deciding
 //
-// A member that has reported for an epoch takes no table of an earlier one. So a coordinator without a log
-// that has all reports knows every shard that is open, or that an earlier coordinator's decision may yet
-// open. It also takes the highest deployment of each module that any member has.
+// A member that has reported for an epoch rejects the tables of earlier epochs. Once a coordinator without a
+// log has all reports, it therefore knows every shard that is open or that an earlier decision may still
+// open. It also adopts the highest deployment of each module that any member has.
 //
-// The owner ends it when the log is lost or `is_superseded`. Bounds: one update under way, one report a
-// member.
+// The owner destroys it when the log is lost or `is_superseded`. Bounds: one update in flight, and one report
+// per member.
 
 #include <cstddef>
 #include <cstdint>
@@ -30,13 +30,14 @@ namespace shoal::sharding {
 
 class Coordinator {
  public:
-  // `last` is this host's own table. All five outlive it. `epoch_seen`: the highest that this host knows of.
+  // `last` is this host's own table, and `epoch_seen` the highest epoch that this host knows. All references
+  // must outlive the coordinator.
   Coordinator(const Config& config, const MemberList& member_list, const Election& election,
               const HomeTable& last, History& history, Attempt attempt, std::uint64_t epoch_seen);
   Coordinator(const Coordinator&) = delete;
   Coordinator& operator=(const Coordinator&) = delete;
 
-  // failed: a record cannot be read, or does not follow the one before it.
+  // failed: a record is unreadable or out of sequence.
   Result<void> log_claimed(std::uint64_t log_epoch, const std::vector<std::string>& records);
   void log_committed();
   void take_report(Uid from, const Report& report, Now now);
@@ -45,15 +46,16 @@ class Coordinator {
   void answered(AskId ask, AllocationAnswer answer) { asks_.answered(ask, std::move(answer)); }
   void request(RequestId id, Request request, Now now) { admin_requests_.take(id, std::move(request), now); }
   void want_table(Uid member) { wanting_.insert(member); }
-  // Another coordinator has spoken.
+  // A message from another coordinator has arrived.
   void on_epoch(std::uint64_t epoch);
   void step(Now now, Outputs& outputs);
-  // Before it is destroyed: the requests that wait get their replies.
+  // Replies to the pending requests. Must be called before destruction.
   void end(Outputs& outputs) { admin_requests_.end(outputs); }
 
   std::int64_t wakeup_ms() const;
   bool is_superseded() const { return is_superseded_; }
-  // A successor would find all its decisions: in the log, or else in the reports of the owners that answer.
+  // Whether a successor would find all decisions: in the log or, without one, in the reachable owners'
+  // reports.
   bool may_end() const;
   std::uint64_t epoch_seen() const { return epoch_seen_; }
 
@@ -88,13 +90,13 @@ class Coordinator {
   bool is_superseded_ = false;
   CoordinatorState known_{config_, member_list_};
   HomeTable& table_ = known_.table;
-  std::optional<Update> pending_;  // what is appended; empty for a checkpoint
+  std::optional<Update> pending_;  // the update being appended; empty for a checkpoint
   std::map<Uid, Report>& reports_ = known_.reports;
   Asks asks_{known_, attempt_};
   Targets targets_{known_, asks_};
   Planner planner_{known_, targets_};
   AdminRequests admin_requests_{known_, asks_, targets_, history_};
-  HomeTable::Deployments gathered_;  // the highest of each module, while it gathers
+  HomeTable::Deployments gathered_;  // the highest of each module, while gathering
   std::set<Uid> wanting_;
   std::uint64_t member_list_revision_ = 0;
   std::size_t logged_bytes_ = 0;  // since the last checkpoint began

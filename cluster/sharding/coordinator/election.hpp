@@ -1,11 +1,11 @@
 #pragma once
-// Election: whom this host follows as coordinator, and when it tries to become that itself. Safety does not
-// depend on it: of two that try, the log or the members' reports let only one decide.
+// Election: decides which coordinator this host follows, and when the host tries to become coordinator
+// itself. Safety does not depend on it: if two hosts try, the log or the members' reports fence one of them.
 //
-// The seat is vacant while its holder is not up, is unreachable, or has a log and has been silent for
-// `silence_ms`. The oldest candidate then tries at once, the next after 1 s, the others after 2, 4, 8 … s. So
-// a claim that takes long gets through in the end. Who has lost the seat first waits 1 s, doubled each time
-// up to 16 s. Without a log, a holder that leaves keeps the seat while a member is unreachable, and until its
+// The role is vacant while its holder is not up, is unreachable, or has a log and has been silent for
+// `silence_ms`. The oldest candidate then tries at once, the next after 1 s, and the others after 2, 4, 8 …
+// s, so even a slow claim eventually succeeds. A host that has lost the role backs off for 1 s, doubling up
+// to 16 s. Without a log, a leaving holder keeps the role while a member is unreachable, and until its
 // successor has the table.
 
 #include <cstdint>
@@ -21,29 +21,30 @@ class Election {
  public:
   enum class Announcement : std::uint8_t { known, new_epoch, superseded };
 
-  // `table` is this host's. All three outlive it.
+  // `table` is this host's. All arguments must outlive the election.
   Election(const Config& config, const MemberList& member_list, const HomeTable& table)
       : config_(config), member_list_(member_list), table_(table) {}
 
-  // A member speaks as the coordinator of an epoch.
+  // A member has sent a message as the coordinator of `epoch`.
   Announcement on_announcement(Uid speaker, std::uint64_t epoch, std::int64_t now_ms);
-  // This host has been coordinator, or has tried to, and is not any more.
+  // This host has lost the role, or has failed to acquire it.
   void lost(std::int64_t now_ms);
-  // When this host is to try, or to ask again. Requires: it is not coordinator.
+  // When this host should try, or call this function again. Requires: it is not the coordinator.
   std::int64_t due_ms(std::int64_t now_ms);
 
   Uid holder() const { return holder_; }
   std::uint64_t epoch() const { return epoch_; }
   bool has_holder(std::int64_t now_ms) const;
-  // A member may become coordinator, now or once it is up.
+  // Whether any member can become coordinator, now or once it is up.
   bool has_candidate() const;
-  // This host is to decide nothing more: it leaves, and a member can take over. A successor without a log
-  // begins with the shards that are open, so it would miss the handovers of those that have closed before.
+  // Whether this host must stop deciding, because it is leaving and another member can take over. A successor
+  // without a log starts from the open shards, so it would miss the handovers of shards that closed earlier.
   bool must_yield() const;
 
  private:
   bool has_role(Uid member) const;
-  // Without a log it waits for an unreachable member. With no table it also waits for members it never saw.
+  // A successor without a log waits for unreachable members and, if it has no table, for members it never
+  // saw.
   bool would_successor_wait() const;
   std::optional<std::uint32_t> rank() const;
 

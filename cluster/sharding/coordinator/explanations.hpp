@@ -1,6 +1,6 @@
 #pragma once
-// Explanations: the coordinator's answers to "why is it there" and "what is in use". They are read from the
-// objects that decide: Survey, Goals and Pace.
+// Explanations: the coordinator's replies that explain a shard's placement and list the strategies in use.
+// They are derived from the objects that make the decisions: TypeSnapshot, Targets and Throttle.
 
 #include "cluster/sharding/coordinator/files.hpp"
 #include "cluster/sharding/coordinator/history.hpp"

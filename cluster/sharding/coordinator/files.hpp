@@ -1,8 +1,9 @@
 #pragma once
-// Files: what the members' files say of each type's strategy. It counts when they all say the same, and that
-// is not what they last agreed on. So neither a restart nor one host's file changes a strategy.
+// Files: the strategy that each member's configuration file sets for each type. It takes effect when all
+// files agree on a value that differs from their last agreement. So neither a restart nor a single host's
+// file changes a strategy.
 //
-// Bounds: one entry a type.
+// Bounds: one entry per type.
 
 #include <cstdint>
 #include <map>
@@ -20,24 +21,26 @@ class Files {
   Files(const CoordinatorState& known, Asks& asks, Targets& targets)
       : known_(known), asks_(asks), targets_(targets) {}
 
-  // Members, their files, their strategies or the table's types or policies have changed.
+  // Must be called when members, their files or strategies, or the table's types or policies change.
   void request_review() { is_due_ = true; }
-  // The next policy that the files change. One at a time, since `with:` depends on the others.
+  // Returns the next policy that the files change. It returns one at a time, because `with:` depends on the
+  // others.
   std::optional<PolicyRecord> review(Now now);
 
-  // Every member has reported its file.
+  // Whether every member has reported its file.
   bool are_all_known() const;
-  // Each choice with the hosts whose files have it. A host that neither names nor has the type has no say.
+  // Groups the hosts by their configured choice. A host that neither configures nor offers the type is
+  // ignored.
   std::vector<Strategies::Files> of(TypeNumber type) const;
-  // Why what they all say does not count. Empty: it does, or they differ.
+  // Returns why the agreed choice is not in effect. Empty if it is, or if the files differ.
   std::string refusal(TypeNumber type) const;
 
  private:
-  // Of a module's strategy with its settings.
+  // A trial run of a module's strategy, which validates its settings.
   struct Trial {
     Choice choice;
     std::string version;
-    std::optional<std::string> refusal;  // none: it is under way; empty: it takes the settings
+    std::optional<std::string> refusal;  // nullopt: in progress; empty: the settings are accepted
   };
 
   Policy policy_of(TypeNumber type, Now now);
@@ -48,7 +51,7 @@ class Files {
   Targets& targets_;
   bool is_due_ = true;
   std::map<TypeNumber, Trial> trials_;
-  std::map<TypeNumber, std::uint32_t> agreed_among_;  // so many members, when their files last did
+  std::map<TypeNumber, std::uint32_t> agreed_among_;  // the member count when the files last agreed
   std::map<TypeNumber, std::string> refusals_;
 };
 

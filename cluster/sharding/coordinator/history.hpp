@@ -1,8 +1,8 @@
 #pragma once
-// History: the last moves of all shards, as this host has seen them. Every member keeps one, so a new
-// coordinator has it, too. Only a coordinator sees a shard open.
+// History: the recent moves of all shards, as seen by this host. Every member records them, so a new
+// coordinator has them too. Only the coordinator sees when a shard opens.
 //
-// Bounds: `moves_max` moves of each shard; the types of the table and of an update.
+// Bounds: `moves_max` moves per shard, for the types in the table and in one update.
 
 #include <cstddef>
 #include <cstdint>
@@ -19,7 +19,7 @@ class History {
  public:
   static constexpr std::size_t moves_max = 20;
 
-  // Before the update is applied to the table.
+  // Must be called before the update is applied to the table.
   void note(const Update& update, const HomeTable& table, const MemberList& member_list,
             std::uint64_t wall_ms);
   void note_open(const LocalShard& shard, std::uint64_t wall_ms);
@@ -28,10 +28,10 @@ class History {
  private:
   struct Shard {
     std::vector<Explanation::Move> moves;  // the oldest first
-    Decision decision;                     // of the last one
+    Decision decision;                     // of the last move
   };
 
-  // Null where the shard's last move is not that decision's.
+  // Null if the shard's last move belongs to another decision.
   Explanation::Move* last_move(ShardKey key, Decision decision);
   void forget_removed(const Update& update, const HomeTable& table);
 

@@ -1,10 +1,10 @@
 #pragma once
-// Planner: the homes that the coordinator decides. A review compares the table with the members, their
-// reports and the goals, and gives the update that brings it nearer to what should be. README.md has the
-// rules.
+// Planner: computes the homes that the coordinator assigns. A review compares the table with the members,
+// their reports and the targets, and returns an update that moves the table towards the desired state.
+// ../README.md has the rules.
 //
-// It keeps only times. What an update has no room for, or what never counts, is found again by the next
-// review.
+// Its only state is timestamps. A change that does not fit into an update, or is never committed, is found
+// again by the next review.
 
 #include <algorithm>
 #include <cstddef>
@@ -17,7 +17,7 @@
 
 namespace shoal::sharding {
 
-// Somebody moves a shard by hand, to a candidate that may have it.
+// A manual move of a shard to an eligible candidate.
 struct MoveCommand {
   ShardKey key;
   Uid member;
@@ -25,15 +25,15 @@ struct MoveCommand {
 
 class Planner {
  public:
-  // Both outlive it.
+  // Both arguments must outlive it.
   Planner(const CoordinatorState& known, Targets& targets) : known_(known), targets_(targets) {}
 
-  // The update to `version`. It is empty where nothing is to be done.
+  // Returns the update that leads to `version`. It is empty if there is nothing to do.
   Update review(Decision version, Now now, const std::optional<MoveCommand>& command = {});
-  // The whole table that the reports give. `last` is this host's table of an earlier coordinator.
+  // Rebuilds the whole table from the reports. `last` is this host's table from an earlier coordinator.
   // Requires: every member that may run a shard has reported.
   Update rebuild(const HomeTable& last, Decision version, Now now);
-  // When the last review may have another outcome, if nothing else changes.
+  // When a review may next have a different outcome, if nothing else changes.
   std::int64_t wakeup_ms() const { return std::min(wakeup_ms_, targets_.wakeup_ms()); }
 
  private:
@@ -61,12 +61,12 @@ class Planner {
   const std::map<Uid, Report>& reports_ = known_.reports;
   Targets& targets_;
   bool has_placed_ = false;
-  std::map<ShardKey, std::int64_t> overdue_at_ms_;  // of shards that the table gives a former owner
+  std::map<ShardKey, std::int64_t> overdue_at_ms_;  // for shards that have a former owner
   std::int64_t wakeup_ms_ = never_ms;
 
-  // Of the review under way.
+  // The state of the current review.
   Now now_;
-  bool has_broken_journal_ = false;  // any member
+  bool has_broken_journal_ = false;  // on any member
   Update update_;
   std::size_t update_bytes_ = 0;
 };

@@ -1,6 +1,6 @@
 #pragma once
-// Plans: what a strategy would do with the shards of a type, shown before anything moves. A plan has a
-// number, and is kept so that exactly its moves can be applied.
+// Plans: dry runs that show how a strategy would move a type's shards. Each plan is numbered and stored, so
+// that exactly its moves can be applied later.
 //
 // Bounds: the last `stored_max` plans.
 
@@ -32,10 +32,10 @@ class Plans {
   Plans(const CoordinatorState& known, Asks& asks, Targets& targets)
       : known_(known), asks_(asks), targets_(targets) {}
 
-  // False, and nothing is done, while the strategy is asked something else. Else `done` is called once.
+  // Returns false and does nothing while the strategy is busy. Otherwise `done` is called once.
   bool make(const PlanRequest& request, Now now, const Done& done);
   Result<Plan> complete(const TrialRequest& request);
-  // refused: it is only to be looked at, or no longer holds.
+  // refused: the plan is for display only, or is outdated.
   Result<Applicable> to_apply(std::uint64_t number, Now now);
 
  private:
@@ -50,7 +50,7 @@ class Plans {
     std::vector<Uid> anchor_homes;  // of a `with:`
     std::string why_only_shown;
     bool is_used = false;
-    std::uint64_t revision = 0;  // of the goals
+    std::uint64_t revision = 0;  // of the targets
     std::vector<Uid> living;
   };
 

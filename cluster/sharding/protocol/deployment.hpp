@@ -1,6 +1,6 @@
 #pragma once
-// Deployment: which files of a module the cluster runs. The table replicates it beside the homes, so a member
-// that knows of a shard also knows which code must run it. Its contents are opaque here.
+// Deployment: which files of a module the cluster runs. It is replicated in the table of homes, so a member
+// that knows of a shard also knows which code must run it. Its contents are opaque to this folder.
 
 #include <algorithm>
 #include <cstddef>

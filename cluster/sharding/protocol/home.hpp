@@ -1,5 +1,5 @@
 #pragma once
-// Home: the record of where one shard is, and the values that it is made of.
+// Home: the record of a shard's placement, and its value types.
 
 #include <array>
 #include <compare>
@@ -21,7 +21,7 @@ inline constexpr std::size_t name_bytes_max = 128;  // of a type, a partitioner 
 inline constexpr std::size_t text_bytes_max = 512;
 inline constexpr std::size_t handover_bytes_max = 1'024;
 
-// The number of a type's name. The host computes it, as it does for the journal.
+// The hash of a type's name. The host computes it in the same way as for the journal.
 using TypeNumber = StrongId<struct TypeTag, std::uint32_t>;
 
 struct ShardKey {
@@ -30,7 +30,7 @@ struct ShardKey {
   friend auto operator<=>(const ShardKey&, const ShardKey&) = default;
 };
 
-// A decision is the version of the table in which it first stands. Of two, the higher one is the newer.
+// A decision is identified by the table version that introduced it. A higher decision is newer.
 struct Decision {
   std::uint64_t epoch = 0;  // of the coordinator; the first is 1
   std::uint64_t number = 0;
@@ -39,7 +39,7 @@ struct Decision {
 
 enum class Durability : std::uint8_t { none, state, events };
 
-// What all homes of a type must have alike.
+// The properties of a type that must be equal on all its homes.
 struct TypeSpec {
   std::string name;
   std::uint32_t shards = 0;
@@ -59,37 +59,37 @@ struct Owner {
   friend bool operator==(const Owner&, const Owner&) = default;
 };
 
-// Why a shard got its home, or lost the one before. A later version may add causes.
+// Why a shard got its home or lost the previous one. Later versions may add causes.
 enum class Cause : std::uint8_t {
   first,          // it had no home
-  balance,        // the strategy wants it elsewhere
-  leaving,        // its home leaves the cluster
-  unreachable,    // its home does not answer
-  gone,           // its home has ended
-  ineligible,     // its home may no longer have it
+  balance,        // the strategy moved it
+  leaving,        // its home is leaving the cluster
+  unreachable,    // its home does not respond
+  gone,           // its home has terminated
+  ineligible,     // its home is no longer eligible
   claim_refused,  // its log has a claim with a newer decision
   reported,       // a coordinator without a log found it there
-  manual,         // somebody has moved it
+  manual,         // an operator moved it
   pinned,         // it is pinned there
-  follows,        // the same shard of another type is there
+  follows,        // it is co-located with the same shard of another type
 };
 
-// By Cause.
+// Indexed by Cause.
 inline constexpr std::array cause_names{"first",  "balance",    "leaving",       "unreachable",
                                         "gone",   "ineligible", "claim_refused", "reported",
                                         "manual", "pinned",     "follows"};
 
 struct Home {
   Owner owner;
-  Owner former;  // may still have the shard; the owner does not open it while there is one
+  Owner former;  // may still run the shard; the owner does not open it until this is cleared
   Cause cause = Cause::first;
   bool is_overdue = false;              // the former owner has not closed it within the time limit
-  std::uint32_t state_version = 0;      // the newest that its log is known to hold
-  std::uint64_t decided_at_ms = 0;      // since 1970, by the coordinator's clock
-  std::string text;                     // for people: why it is there, or what it waits for
-  std::string handover;                 // from the former owner to this one: where its sources ended
-  std::uint64_t cooldown_until_ms = 0;  // it does not move for balance before; by the same clock
-  std::uint64_t cooldown_members = 0;   // the digest of the members for which that holds; 0: it holds for any
+  std::uint32_t state_version = 0;      // the newest that its log is known to contain
+  std::uint64_t decided_at_ms = 0;      // Unix time, by the coordinator's clock
+  std::string text;                     // human-readable: why it is there, or what it waits for
+  std::string handover;                 // from the former owner: where its sources stopped
+  std::uint64_t cooldown_until_ms = 0;  // it is not rebalanced before this time, by the same clock
+  std::uint64_t cooldown_members = 0;   // the digest of the candidates that the cooldown applies to; 0: any
 
   friend bool operator==(const Home&, const Home&) = default;
 };

@@ -1,9 +1,9 @@
 #pragma once
-// HomeTable: the home of every shard of every type, at one version. Only updates change it: those of the
-// coordinator at a member, those of the log at a new coordinator.
+// HomeTable: the home of every shard of every type, at one version. It changes only by updates, which a
+// member receives from the coordinator, and a new coordinator reads from the log.
 //
 // Pointers into it are valid until the next `apply`. Bounds: `types_max`, `shards_max`, `pins_bytes_max`,
-// `deployments_max`, and the pieces of one whole table.
+// `deployments_max`, and the pieces of one full table.
 
 #include <cstddef>
 #include <cstdint>
@@ -25,7 +25,7 @@ class HomeTable {
   };
   using Types = std::map<TypeNumber, Type>;
   using Policies = std::map<TypeNumber, Policy>;
-  using Pins = std::map<ShardKey, std::string>;           // the names of hosts
+  using Pins = std::map<ShardKey, std::string>;           // host names
   using Deployments = std::map<std::string, Deployment>;  // by module
   struct PinRange {
     Pins::const_iterator begin() const { return first; }
@@ -39,26 +39,26 @@ class HomeTable {
     changed,
     old,         // the table has this version or a newer one
     incomplete,  // more pieces are needed
-    gap,         // an update before this one is missing
-    invalid,     // it names a shard that is none, or passes a bound
+    gap,         // an earlier update is missing
+    invalid,     // it has an invalid shard number or exceeds a bound
   };
 
-  // The table stays as it was unless the answer is `changed`.
+  // The table is unchanged unless the result is `changed`.
   Applied apply(const Update& update);
-  // The pieces that make any older table into this one.
+  // Returns the full table, in pieces that can be applied to any older table.
   std::vector<Update> whole() const;
 
   Decision version() const { return version_; }
   const Types& types() const { return types_; }
   const Type* find(TypeNumber type) const;
   const Home* find(ShardKey key) const;
-  // Policies and pins stay while their type is not in the table.
+  // Policies and pins are retained while their type is absent from the table.
   const Policies& policies() const { return policies_; }
   const Policy& policy(TypeNumber type) const;
   const Pins& pins() const { return pins_; }
   PinRange pins(TypeNumber type) const;
   const Deployments& deployments() const { return deployments_; }
-  // 0 where the module has none.
+  // Returns 0 if the module has no deployment.
   std::uint64_t deployment_number(const std::string& module) const;
   // Whether the table has a later deployment of the type's module than the one that a host follows.
   bool is_ahead_of(const DeploymentVersion& followed, std::string_view type) const;
@@ -76,7 +76,7 @@ class HomeTable {
   Policies policies_;
   Pins pins_;
   Deployments deployments_;
-  std::map<std::uint16_t, Update> pieces_;  // of one whole table
+  std::map<std::uint16_t, Update> pieces_;  // of one full table
 };
 
 }  // namespace shoal::sharding

@@ -1,12 +1,12 @@
 #pragma once
-// MemberList: the members as sharding needs them: who answers, and who can no longer run anything.
+// MemberList: sharding's view of the members: which are reachable, and which can no longer run anything.
 //
-// A member is gone when it is exiting, when another incarnation is a member at its address, or
-// `removal_margin_ms` after it was seen down or removed. Until then it is only unreachable: it may be the
-// losing side of a split, which has yet to end. Where an operator has downed it before it was unreachable for
-// `stable_after_ms`, the margin begins only then.
+// A member is gone when it is exiting, when another incarnation has joined at its address, or
+// `removal_margin_ms` after it was seen down or removed. Until then it is only unreachable, because it may be
+// on the losing side of a split and still running. If an operator downs it before it has been unreachable for
+// `stable_after_ms`, the margin starts only after that time.
 //
-// Bounds: the living members, and removed ones for the margin.
+// Bounds: the live members, and removed ones during the margin.
 
 #include <cstdint>
 #include <limits>
@@ -23,12 +23,12 @@
 
 namespace shoal::sharding {
 
-// What the membership of this host knows. Requires: all members run with `holds_leave`.
+// The state of this host's membership. Requires: all members run with `holds_leave`.
 struct MembersView {
   const cluster::MemberTable& table;
-  // All since the last view. A member may exit and be removed between two views.
+  // All events since the previous view. A member may exit and be removed between two views.
   std::span<const cluster::MemberEvent> events;
-  // As `Agreement` and `Membership` say them.
+  // These are copied from `Agreement` and `Membership`.
   bool is_acknowledged = false;
   bool would_go_on = true;
   std::int64_t stable_after_ms = 0;
@@ -55,31 +55,33 @@ class MemberList {
   void follow(const MembersView& view, std::int64_t now_ms);
   void tick(std::int64_t now_ms);
   std::int64_t wakeup_ms() const { return wakeup_ms_; }
-  // Grows with each change.
+  // Increases with each change.
   std::uint64_t revision() const { return revision_; }
 
   Uid self() const { return self_; }
   const std::map<Uid, Entry>& entries() const { return entries_; }
   const Entry* find(Uid member) const;
-  // A member that this host has never seen was removed before this host joined. So it is gone after the
-  // margin, and at once where this host is the first member: then it was of an earlier run of the cluster.
+  // A member that this host has never seen was removed before this host joined, so it is gone after the
+  // margin. If this host is the first member, it is gone at once, because it belonged to an earlier run of
+  // the cluster.
   Presence presence(Uid member) const;
   bool are_strangers_gone() const { return are_strangers_gone_; }
   bool is_living(Uid member) const;  // neither down nor removed
   bool is_leaving(Uid member) const;
-  // It began to leave, or was downed, before this host was up in an acknowledged view, so it may not know
-  // this host.
+  // Whether it began to leave or was downed before this host was up in an acknowledged view. If so, it may
+  // not know this host.
   bool left_during_join(Uid member) const;
-  // All reachable members that are up or leaving have seen this host join, and it knows which of them leave.
+  // Whether all reachable up or leaving members have seen this host join, and this host knows which are
+  // leaving.
   bool is_join_known() const { return is_join_known_; }
-  // All reachable members that are up or leaving have seen this host leave, and it knows whom they had let
-  // in.
+  // Whether all reachable up or leaving members have seen this host leave, and it knows whom they had
+  // admitted.
   bool is_leave_known() const { return is_leave_known_; }
-  // Those that are up and reachable, the oldest first.
+  // The members that are up and reachable, oldest first.
   const std::vector<Uid>& active() const { return active_; }
-  // Those that are reachable, and join or are up: a host that leaves may give them its shards.
+  // The reachable members that are joining or up. A leaving host can hand its shards over to them.
   const std::vector<Uid>& heirs() const { return heirs_; }
-  // This host knows every member that is up, its side of a split would go on, and no split has just healed.
+  // Whether this host knows every member that is up, would survive a split, and no split has just healed.
   bool may_decide() const { return knows_all_ && would_go_on_ && !is_healing_; }
   bool would_go_on() const { return would_go_on_; }
   std::string name_of(Uid member) const;

@@ -1,5 +1,5 @@
 #pragma once
-// Outputs: what sharding wants done after a step. The owner clears and reuses it.
+// Outputs: the effects of one step of Sharding, which its owner carries out. The owner clears and reuses it.
 
 #include <cstdint>
 #include <string>
@@ -16,29 +16,30 @@ struct Send {
   Message message;
 };
 
-// Orders for one shard are carried out in their order. Each `open` ends with one call of `Region::closed`,
-// `lost` or `refused`. A `close` for a shard that has ended is ignored.
+// The commands for one shard must be executed in order. Each `open` ends with exactly one call of
+// `Region::closed`, `lost` or `refused`. A `close` for a shard that has already ended is ignored.
 struct ShardCommand {
   enum class Kind : std::uint8_t { open, close };
 
   Kind kind = Kind::open;
   ShardKey key;
   Decision decision;     // open: for the claim of its log
-  std::string handover;  // open: where the former owner's sources ended; empty where that is not known
-  // open: the newest in its log that the coordinator knows of. The shard opens even if the module is older.
+  std::string handover;  // open: where the former owner's sources stopped; empty if unknown
+  // open: the newest version that the coordinator knows the log to contain. The shard opens even if the
+  // module is older.
   std::uint32_t state_version = 0;
 };
 
-// One ownership of the coordinator's log by this host. Answers name it, so that late ones are void.
+// Identifies one ownership of the coordinator's log by this host, so that late results can be ignored.
 using Attempt = StrongId<struct AttemptTag, std::uint64_t>;
 
-// One order at a time waits for its answer. `Sharding::log_lost` may be the answer to each.
+// At most one command is outstanding. Any command may end with `Sharding::log_lost`.
 struct LogCommand {
   enum class Kind : std::uint8_t {
-    claim,       // and read all records from the last checkpoint on; then `log_claimed`
-    append,      // then `log_committed`
-    checkpoint,  // the same; once the records count, all earlier ones may go
-    release,     // no answer
+    claim,       // also reads all records since the last checkpoint; ends with `log_claimed`
+    append,      // ends with `log_committed`
+    checkpoint,  // like append; once it is committed, all earlier records may be deleted
+    release,     // has no result
   };
 
   Kind kind = Kind::claim;
@@ -48,16 +49,16 @@ struct LogCommand {
 
 using AskId = StrongId<struct AskTag, std::uint64_t>;
 
-// A module's strategy is to be asked until its answer is `settled`, within `Config::plan_timeout_ms`. Then
-// `Sharding::answered`. A strategy gets its next ask after that, or when nobody waits for the answer any
-// more.
+// A call to a module's strategy. The owner runs it until its answer is `settled`, within
+// `Config::plan_timeout_ms`, and then calls `Sharding::answered`. The strategy's next call comes after that,
+// or after this one was abandoned.
 struct StrategyAsk {
   AskId id;
   Choice choice;
   AllocationView view;
 };
 
-// The answer of a type's strategy was dropped. For the log and the metrics.
+// Reports a discarded answer of a type's strategy, for the log and the metrics.
 struct StrategyFailure {
   std::string type;
   std::string strategy;
@@ -65,7 +66,7 @@ struct StrategyFailure {
   std::string text;
 };
 
-// Each request gets one.
+// Each request gets exactly one reply.
 struct Replied {
   RequestId request;
   Result<Reply> reply;

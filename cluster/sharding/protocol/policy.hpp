@@ -1,6 +1,6 @@
 #pragma once
-// Policy: which strategy places the shards of a type, and what people have said about that. The table keeps
-// it, so it outlives a coordinator.
+// Policy: the strategy that places a type's shards, and the operators' overrides. It is stored in the table,
+// so it survives a change of coordinator.
 
 #include <compare>
 #include <cstddef>
@@ -14,11 +14,11 @@
 namespace shoal::sharding {
 
 inline constexpr std::string_view least_shards_name = "least-shards";
-inline constexpr std::string_view with_prefix = "with:";  // and the name of a type
+inline constexpr std::string_view with_prefix = "with:";  // followed by the name of a type
 
 inline constexpr std::size_t choice_bytes_max = 1'024;
-inline constexpr std::size_t file_choices_bytes_max = 48 * 1024;  // of one member
-inline constexpr std::size_t strategies_max = 64;                 // of one member
+inline constexpr std::size_t file_choices_bytes_max = 48 * 1024;  // per member
+inline constexpr std::size_t strategies_max = 64;                 // per member
 inline constexpr std::size_t pins_bytes_max = 512 * 1024;         // of all types together
 inline constexpr std::uint64_t pause_for_ms_max = std::uint64_t{7} * 24 * 3'600'000;
 
@@ -35,7 +35,7 @@ struct Choice {
 
   bool is_built_in() const { return strategy == least_shards_name; }
   bool follows() const { return strategy.starts_with(with_prefix); }
-  // No less than it takes on the wire.
+  // An upper bound of its size on the wire.
   std::size_t bytes() const {
     std::size_t sum = 10 + strategy.size();
     for (const Setting& setting : settings) sum += 6 + setting.key.size() + setting.value.size();
@@ -46,19 +46,19 @@ struct Choice {
 
 enum class Setter : std::uint8_t { nobody, files, command };
 
-// Times are in ms since 1970, by the coordinator's clock.
+// Times are Unix milliseconds, by the coordinator's clock.
 struct Policy {
   Choice choice{};
-  Choice files{};  // what all members' files have last agreed on
+  Choice files{};  // the choice that all members' files last agreed on
   Setter set_by = Setter::nobody;
   std::uint64_t set_at_ms = 0;
-  std::uint64_t paused_until_ms = 0;     // no shard moves for balance before; 0: there is no pause
-  std::uint64_t paused_for_ms = 0;       // the pause ends so long after a clock was set back, at the latest
-  std::uint32_t files_differ_among = 0;  // so many members have to agree again; 0: they have
+  std::uint64_t paused_until_ms = 0;     // rebalancing is paused until then; 0: not paused
+  std::uint64_t paused_for_ms = 0;       // limits the pause if the clock is set back
+  std::uint32_t files_differ_among = 0;  // how many members must agree again; 0: they agree
   friend bool operator==(const Policy&, const Policy&) = default;
 };
 
-// What a member's file says of a type that it names.
+// The choice that a member's configuration file makes for a type.
 struct FileChoice {
   TypeNumber type;
   Choice choice;
@@ -68,7 +68,7 @@ struct FileChoice {
 // A strategy of a module that a member has loaded.
 struct StrategyOffer {
   std::string name;
-  std::string version;  // for people; it differs whenever the module's file does
+  std::string version;  // human-readable; changes whenever the module's file does
   friend bool operator==(const StrategyOffer&, const StrategyOffer&) = default;
 };
 

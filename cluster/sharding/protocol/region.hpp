@@ -1,12 +1,12 @@
 #pragma once
-// Region: the shards of this host. It compares them with the table, and orders what makes both agree. It
-// keeps no orders of the coordinator, so a newer decision replaces an older one in any phase.
+// Region: the shards of this host. It reconciles them with the table by issuing open and close commands. It
+// does not queue the coordinator's decisions, so a newer one replaces an older one in any phase.
 //
-//   ──the table says here──► opening ──► open ──the table says elsewhere──► closing ──► closed ──►
-//                             ▲   └───────┴─► waiting (lost), refused
-//                             └─── after a pause ──┘         └── with a newer decision
+//   ──assigned here──► opening ──► open ──assigned elsewhere──► closing ──► closed ──►
+//                       ▲   └───────┴─► waiting (lost), refused
+//                       └── after a backoff ─┘             └── reopened with a newer decision
 //
-// Bounds: the shards that the table gives to this host, and those that still close.
+// Bounds: the shards that the table assigns to this host, and those that are still closing.
 
 #include <cstdint>
 #include <map>
@@ -24,49 +24,52 @@ class Region {
  public:
   struct Entry {
     LocalShard shard;
-    std::int64_t since_ms = 0;  // since when it has been opening, or closing
+    std::int64_t since_ms = 0;  // when it began to open or to close
     std::int64_t pause_ms = 0;
     std::int64_t retry_ms = never_ms;
   };
 
   using Followed = std::map<TypeNumber, DeploymentVersion>;
 
-  // The table outlives it.
+  // The table must outlive it.
   Region(Uid self, const HomeTable& table) : self_(self), table_(table) {}
 
-  // What comes of the orders. Requires: the shard was ordered to open and has not ended.
-  // Its log is read, and it runs.
+  // The following five functions report the results of commands. Requires: the shard was told to open and has
+  // not ended.
+  //
+  // The shard has recovered and is running.
   void opened(ShardKey key);
-  // The newest version of the states and events in its log. It falls with the last checkpoint of a rollback.
-  // If the module is older, `lost` follows.
+  // Reports the newest version of the states and events in the shard's log. It decreases with the last
+  // checkpoint of a rollback. If the module is older, `lost` follows.
   void found_state_version(ShardKey key, std::uint32_t version);
-  // It has closed as ordered. A `handover` of more than `handover_bytes_max` is not passed on.
+  // The shard has closed on command. A `handover` larger than `handover_bytes_max` is dropped.
   void closed(ShardKey key, std::string handover);
-  // It has ended by itself: it could not open, or has lost its log. Nothing of it is left here.
+  // The shard failed to open or has lost its log, and nothing of it remains here.
   void lost(ShardKey key, std::int64_t now_ms);
-  // The same, since its claim was refused for a claim with the decision `standing`.
+  // Like `lost`, but the shard's claim was refused because of a claim with the decision `standing`.
   void refused(ShardKey key, Decision standing);
 
-  // The table has been changed by this update.
+  // Must be called after the update was applied to the table.
   void follow(const Update& update);
-  // The deployment that this host follows for each of its types. No shard of a type opens while the table
-  // has a later one; those that are open stay.
+  // Sets the deployment that this host follows for each type. While the table has a later one, no shard of
+  // that type opens, but open shards keep running.
   void set_followed(Followed followed);
-  // No shard opens here any more.
+  // Prevents any further shard from opening here.
   void stop_opening();
-  // Every shard closes, whatever the table says.
+  // Closes every shard, regardless of the table.
   void close_all();
   void step(std::int64_t now_ms, Outputs& outputs);
   std::int64_t wakeup_ms() const { return retry_ms_; }
 
-  // Grows whenever the coordinator needs a new report.
+  // Increases whenever the coordinator needs a new report.
   std::uint64_t revision() const { return revision_; }
   std::vector<LocalShard> report() const;
   const std::map<ShardKey, Entry>& entries() const { return entries_; }
   Uid self() const { return self_; }
   bool closes_all() const { return closes_all_; }
   bool has_running_shards() const;
-  // Null unless the type's shards wait for this host to follow a later deployment than this one.
+  // Returns the deployment that this host follows if the type's shards are waiting for a later one, else
+  // null.
   const DeploymentVersion* outdated_deployment(TypeNumber type) const;
 
  private:
@@ -79,7 +82,7 @@ class Region {
   Uid self_;
   const HomeTable& table_;
   std::map<ShardKey, Entry> entries_;
-  std::set<ShardKey> due_;  // to be compared with the table
+  std::set<ShardKey> due_;  // to be reconciled with the table
   Followed followed_;
   bool opens_ = true;
   bool closes_all_ = false;

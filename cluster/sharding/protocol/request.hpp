@@ -1,15 +1,15 @@
 #pragma once
-// Request, Reply: what people and programs ask of the coordinator. A type is named by its name, a host by its
-// name or its address. Times are in ms since 1970. Work is in microseconds of a lane's time a second.
+// Request, Reply: the administrative API of the coordinator. A type is identified by its name, and a host by
+// its name or address. Times are Unix milliseconds. Work is in microseconds of lane time per second.
 //
-// Errors name the thing, what there is, and the next step:
+// An error message names the subject, the valid values and the next step. The codes are:
 //   not_found         an unknown type, strategy, shard, host or plan
-//   invalid_argument  a setting, a time or a count that cannot be
-//   already_exists    the deployment has another number than the request expects
-//   refused           it cannot be done as things are, or the strategy has failed
-//   overloaded        too many requests wait
-//   unavailable       this host is not the coordinator, or may not decide now; nothing was changed
-//   deadline          the coordinator has ended while it wrote the change, which may count all the same
+//   invalid_argument  an invalid setting, time or count
+//   already_exists    the deployment's number is not the expected one
+//   refused           the current state does not allow it, or the strategy failed
+//   overloaded        too many requests are waiting
+//   unavailable       this host is not the coordinator, or cannot decide now; nothing was changed
+//   deadline          the coordinator stopped while writing the change, which may still be committed
 
 #include <cstdint>
 #include <optional>
@@ -24,40 +24,41 @@
 
 namespace shoal::sharding {
 
-// A request waits so long for the coordinator, besides the time for a plan.
+// How long a request waits for the coordinator, in addition to the time for a plan.
 inline constexpr std::int64_t request_timeout_ms = 10'000;
 
 using RequestId = StrongId<struct RequestTag, std::uint64_t>;
 
-// Gives a Plan.
+// The reply is a Plan.
 struct PlanRequest {
   enum class Mode : std::uint8_t {
     show,
-    use,    // and apply
-    trial,  // no strategy is asked: the plan has a view and no moves, and a TrialRequest brings the answer
+    use,    // also applies the plan
+    trial,  // runs no strategy: the plan has only a view, and a TrialRequest supplies the answer
   };
 
   std::string type;
   Mode mode = Mode::show;
-  std::string strategy{};  // empty: the type's
-  // They change the type's settings if the strategy stays, else they are all. The value `null` removes one.
+  std::string strategy{};  // empty: the type's current strategy
+  // Merged into the type's settings if the strategy stays the same, and otherwise replacing them. The value
+  // `null` removes a setting.
   std::vector<Setting> settings{};
-  std::uint32_t joining = 0;           // as if so many more hosts were up
-  std::vector<std::string> leaving{};  // as if these hosts had left
+  std::uint32_t joining = 0;           // simulates this many additional hosts
+  std::vector<std::string> leaving{};  // simulates that these hosts have left
 };
 
-// Gives the Plan of that number, as it is with the answer of a strategy that the caller has run itself.
+// Completes a trial plan with the answer of a strategy that the caller has run itself. The reply is the Plan.
 struct TrialRequest {
   std::uint64_t plan = 0;
   AllocationAnswer answer;
 };
 
-// Gives the Plan, once its strategy is the type's.
+// The reply is the Plan, sent once its strategy is in effect.
 struct ApplyRequest {
   std::uint64_t plan = 0;
 };
 
-// Gives the shard's Explanation, once the move is decided.
+// The reply is the shard's Explanation, sent once the move is decided.
 struct MoveRequest {
   std::string type;
   std::uint32_t shard = 0;
@@ -66,11 +67,11 @@ struct MoveRequest {
 
 struct Pin {
   std::uint32_t shard = 0;
-  std::string host;  // in a request, empty: the shard has no pin any more
+  std::string host;  // in a request, an empty host removes the pin
   friend bool operator==(const Pin&, const Pin&) = default;
 };
 
-// Gives all Pins of the type. All changes count together, or none. Without pins a `change` only reads.
+// Changes pins atomically. The reply is all Pins of the type. A `change` without pins only reads.
 struct PinsRequest {
   enum class Mode : std::uint8_t { change, replace };
 
@@ -79,25 +80,25 @@ struct PinsRequest {
   std::vector<Pin> pins{};
 };
 
-// Gives the Strategies.
+// The reply is Strategies.
 struct PauseRequest {
   std::string type;          // empty: all
-  std::uint64_t for_ms = 0;  // 0: the pause ends
+  std::uint64_t for_ms = 0;  // 0 ends the pause
 };
 
-// Gives an Explanation.
+// The reply is an Explanation.
 struct ExplainRequest {
   std::string type;
   std::uint32_t shard = 0;
 };
 
-// Gives the Strategies.
+// The reply is Strategies.
 struct ListRequest {};
 
-// Compare-and-set of a module's deployment. Gives Deployed.
+// A compare-and-set of a module's deployment. The reply is Deployed.
 struct DeployRequest {
   Deployment deployment;
-  std::uint64_t expected = 0;  // the number of the one that it replaces; 0: there is none
+  std::uint64_t expected = 0;  // the number of the deployment to replace; 0: none
 };
 
 using Request = std::variant<PlanRequest, TrialRequest, ApplyRequest, MoveRequest, PinsRequest, PauseRequest,
@@ -115,7 +116,7 @@ struct Plan {
     Share before{};
     Share after{};
   };
-  // `view.shards[shard]` has what it costs.
+  // `view.shards[shard]` has the cost of the move.
   struct Move {
     std::uint32_t shard = 0;
     std::string from;  // empty: it has no home
@@ -128,7 +129,7 @@ struct Plan {
   AllocationView view;
   std::vector<Host> hosts;  // those of the view, then others that have shards
   std::vector<Move> moves;
-  std::vector<std::string> notes;  // sentences: shards that are fixed, types that follow, what moves wait for
+  std::vector<std::string> notes;  // remarks on fixed shards, co-located types and delays
   bool may_apply = false;
   bool is_applied = false;
 };
@@ -141,30 +142,30 @@ struct Pins {
 struct Explanation {
   struct Member {
     std::string name;
-    std::string why_not;  // empty: it could have the shard
+    std::string why_not;  // empty: it is eligible for the shard
   };
-  // Times of phases; 0: not yet, or this host has not seen it.
+  // A time is 0 if the phase has not been reached, or this host did not observe it.
   struct Move {
     std::string from;  // empty: it had no home
-    std::string to;    // empty: it has got none
+    std::string to;    // empty: it was left without a home
     Cause cause = Cause::first;
     std::string reason;
     std::uint64_t decided_at_ms = 0;
-    std::uint64_t closed_at_ms = 0;  // from then on the former home was not waited for
+    std::uint64_t closed_at_ms = 0;  // when the wait for the former home ended
     std::uint64_t opened_at_ms = 0;
   };
 
   std::string type;
   std::uint32_t shard = 0;
   std::string home;    // empty: it has none
-  std::string former;  // may still have it
+  std::string former;  // may still run it
   std::uint64_t since_ms = 0;
   Cause cause = Cause::first;
   std::string reason;
   Choice choice;
   std::string pin;                      // the host; empty: none
-  std::uint64_t cooldown_until_ms = 0;  // the strategy leaves it where it is until then; 0: it does not rest
-  std::string target;                   // where it is to go; empty: it stays
+  std::uint64_t cooldown_until_ms = 0;  // the strategy does not move it until then; 0: no cooldown
+  std::string target;                   // where it will move; empty: it stays
   std::string target_reason;
   std::string waits_for;  // empty: nothing
   std::uint32_t work_us = 0;
@@ -175,7 +176,7 @@ struct Explanation {
 };
 
 struct Strategies {
-  // One for each version of a strategy. The built-in one is the first.
+  // One entry per version of a strategy, starting with the built-in one.
   struct Strategy {
     std::string name;
     std::string version;
@@ -184,7 +185,7 @@ struct Strategies {
   struct Failure {
     AllocationFault fault = AllocationFault::none;
     std::string text;
-    std::uint32_t count = 0;  // in a row
+    std::uint32_t count = 0;  // consecutive failures
     std::uint64_t retry_at_ms = 0;
   };
   struct Files {
@@ -195,12 +196,12 @@ struct Strategies {
     std::string name;
     Policy policy;
     std::uint32_t pins = 0;
-    std::uint32_t moves_left = 0;  // to the goal, with those under way
-    std::string waits_for;         // why no shard moves for balance now; empty: they may
+    std::uint32_t moves_left = 0;  // until the target is reached, including moves in progress
+    std::string waits_for;         // what delays rebalancing; empty: nothing
     std::optional<Failure> failure;
-    std::vector<std::string> lacking;  // hosts that may become coordinator, and lack its strategy
-    std::vector<Files> files;          // only where they differ
-    std::string files_refused;         // why what they all say does not count
+    std::vector<std::string> lacking;  // hosts that may become coordinator but lack the strategy
+    std::vector<Files> files;          // only if they differ
+    std::string files_refused;         // why the files' common choice is not in effect
   };
 
   std::string coordinator;

@@ -1,5 +1,6 @@
 #pragma once
-// Wire: a message of sharding as bytes, between hosts and in the coordinator's log. WIRE.md describes them.
+// Wire: the encoding of sharding messages, between hosts and in the coordinator's log. ../WIRE.md specifies
+// it.
 
 #include <cstddef>
 #include <string>
@@ -12,9 +13,9 @@ namespace shoal::sharding {
 
 inline constexpr std::size_t message_bytes_max = 1024 * 1024;
 
-// Requires: the message keeps the bounds of home.hpp.
+// Requires: the message is within the bounds of home.hpp.
 std::string encode(const Message& message);
-// invalid_argument: the text names the field. Fields that a later version has added are passed over.
+// invalid_argument: the message names the invalid field. Fields that a later version has added are skipped.
 Result<Message> decode(std::string_view bytes);
 
 }  // namespace shoal::sharding
