@@ -1,5 +1,6 @@
 #include "host/app.hpp"
 
+#include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -109,12 +110,12 @@ class Host {
   Result<void> start_sharding();
   void end_if_downed() const;
   bool is_ready() const;
-  void look_around();
-  void tell_load();
+  void poll_parts();
+  void publish_load();
   void reload();
   int stop();
   void leave(steady_clock::time_point deadline);
-  std::string unleft() const;
+  std::string leave_blocker() const;
   void wait_for(const std::function<std::string()>& what, const std::function<bool()>& is_over,
                 steady_clock::time_point deadline);
   void guard_signals();
@@ -261,7 +262,8 @@ Result<void> Host::make_lanes() {
     options.clock.boot = [](void*) { return lanes::boot_clock_ns(); };
     options.checkpoint_bytes = std::size_t{config_.journal.checkpoint_mib} * 1024 * 1024;
     options.hosts = hosts;
-    if (sharding_) options.on_shard = [this](const lanes::ShardEvent& event) { sharding_->hear(event); };
+    if (sharding_)
+      options.on_shard = [this](const lanes::ShardEvent& event) { sharding_->on_shard_event(event); };
     options.handover_timeout = std::chrono::milliseconds(config_.sharding.handover_timeout_ms);
     made.push_back(std::make_unique<lanes::Lane>(std::move(options)));
     if (logs_) SHOAL_TRYV(logs_->give(*made.back()));
@@ -329,14 +331,14 @@ void Host::make_shedder() {
     lanes_->lane(LaneIndex{lane}).put([now_tick, done = std::move(done)](lanes::Lane& self) {
       self.count_sheddable(now_tick, [done](const lanes::ShedCandidates& candidates) {
         // Memory that this thread has freed would be taken for memory that is in use.
-        control::give_back_free_memory();
+        control::release_free_memory();
         done(candidates);
       });
     });
   };
-  options.shed = [this](std::uint32_t lane, const lanes::ShedCommand& order, lanes::Shedding::Shed done) {
-    lanes_->lane(LaneIndex{lane}).put([order, done = std::move(done)](lanes::Lane& self) {
-      self.shed(order, done);
+  options.shed = [this](std::uint32_t lane, const lanes::ShedCommand& command, lanes::Shedding::Shed done) {
+    lanes_->lane(LaneIndex{lane}).put([command, done = std::move(done)](lanes::Lane& self) {
+      self.shed(command, done);
     });
   };
   options.name_of = [this](lanes::TypeNumber number) {
@@ -474,11 +476,13 @@ Result<void> Host::make_management() {
 void Host::reload() {
   const auto next = read_again_();
   if (!next) {
-    spdlog::error("the configuration is not read again, all stays as it was: {}", next.error().message);
+    spdlog::error("the configuration was not reloaded, and the previous one stays in effect: {}",
+                  next.error().message);
     host_control_->reload_refused(next.error().message);
     return;
   }
-  const config::Reload reload = config::take_over(loaded_, next.value());
+  for (const std::string& warning : next.value().warnings) spdlog::warn("{}", warning);
+  const config::Reload reload = config::apply_reload(loaded_, next.value());
   process::change_logging(config_.log);
   for (std::uint32_t index = 0; index < lanes_->count(); ++index) {
     const std::chrono::microseconds spin(config_.node.lane_spin_us);
@@ -489,15 +493,17 @@ void Host::reload() {
     if (std::ranges::find(reload.changed, path) == reload.changed.end()) continue;
     limits_.set(type.name, type.active_entities_max.value_or(0));
   }
-  spdlog::info("the configuration is read again: {} keys and {} modules are new", reload.changed.size(),
+  spdlog::info("reloaded the configuration: {} keys changed, {} modules are new", reload.changed.size(),
                reload.modules.size());
-  for (const std::string& key : reload.changed) spdlog::info("{} is changed", key);
+  for (const std::string& key : reload.changed) spdlog::info("{} has changed", key);
   for (const std::string& key : reload.needs_restart)
-    spdlog::warn("{} takes a restart: it stays as it was", key);
+    spdlog::warn("changing {} requires a restart: the previous value stays in effect", key);
   if (sharding_) sharding_->read_again(config_);
   if (cluster_) {
     const auto keys = cluster_->reload_allow_list();
-    if (!keys) spdlog::error("the keys that are let in stay as they were: {}", keys.error().message);
+    if (!keys)
+      spdlog::error("the allow list was not reloaded, and the previous one stays in effect: {}",
+                    keys.error().message);
   }
   loading_->reload(next.value().config, reload.modules,
                    [this, reload] { host_control_->reload_applied(reload); });
@@ -511,29 +517,29 @@ bool Host::is_ready() const {
 // The other side counts on this: it acts for this host's entities from now on.
 void Host::end_if_downed() const {
   if (!has_left() || !node::is_unwanted(cluster_->ended()->reason)) return;
-  spdlog::critical("this host is downed, {}: it ends at once; start it again to join anew",
+  spdlog::critical("this host was downed ({}) and exits immediately: restart it to rejoin the cluster",
                    cluster_->ended()->text);
   process::await_log();
   std::_Exit(process::exit_failed);
 }
 
-void Host::look_around() {
+void Host::poll_parts() {
   end_if_downed();
   const std::int64_t epoch_ms = process::unix_ms();
   watchdog_->look(steady_clock::now(), epoch_ms);
   for (const auto& type : types_.all()) {
     if (type->watchdog) type->watchdog->look(steady_clock::now(), epoch_ms);
   }
-  shedder_->look(steady_clock::now());
+  shedder_->poll(steady_clock::now());
   if (peers_) peers_->poll();
-  loading_->look(steady_clock::now());
+  loading_->poll(steady_clock::now());
   host_control_->look(steady_clock::now());
-  if (cluster_ && load_.is_due(steady_clock::now())) tell_load();
-  notifier_.look(steady_clock::now(), [this] { return is_ready(); });
+  if (cluster_ && load_.is_due(steady_clock::now())) publish_load();
+  notifier_.poll(steady_clock::now(), [this] { return is_ready(); });
 }
 
 // So that the other members know.
-void Host::tell_load() {
+void Host::publish_load() {
   node::LoadSample sample;
   sample.at = steady_clock::now();
   const management::ProcessStatus process = process::read_process_status();
@@ -550,20 +556,20 @@ void Host::tell_load() {
       sample.lag += static_cast<std::uint64_t>(source.lag.value_or(0));
     }
   }
-  cluster_->tell(load_.look(std::move(sample)));
+  cluster_->publish_metrics(load_.measure(std::move(sample)));
 }
 
 int Host::wait(const MoveShards& move_shards) {
   control_.on_hangup([this] { reload(); });
   Result<void> joined = success();
-  const auto go_on = [&] {
-    look_around();
+  const auto advance = [&] {
+    poll_parts();
     joined = join();
     if (!joined) return true;
     if (move_shards) move_shards(*lanes_, types_);
     return has_left() || (cluster_ && cluster_->is_told_to_leave());
   };
-  control_.run_until(go_on, steady_clock::time_point::max());
+  control_.run_until(advance, steady_clock::time_point::max());
   if (joined) return stop();
   leave(steady_clock::now() + std::chrono::milliseconds(config_.node.shutdown_grace_ms));
   end_at_start(joined.error());
@@ -574,11 +580,11 @@ int Host::wait(const MoveShards& move_shards) {
 // outputs of the entities' last turns are acknowledged; threads end.
 int Host::stop() {
   end_if_downed();
-  spdlog::info("stopping: intake ends, what was taken finishes, at most {} ms",
+  spdlog::info("stopping: no longer accepting input, draining in-flight work for at most {} ms",
                config_.node.shutdown_grace_ms);
   const auto deadline = steady_clock::now() + std::chrono::milliseconds(config_.node.shutdown_grace_ms);
   notifier_.stopping();
-  control_.on_hangup([] { spdlog::info("stopping: the configuration is not read again"); });
+  control_.on_hangup([] { spdlog::info("stopping: ignoring the request to reload the configuration"); });
   host_control_->shut_down();
   loading_->shut_down();
   leave(deadline);
@@ -586,26 +592,26 @@ int Host::stop() {
   if (sharding_) sharding_->stop();
   if (sources_) {
     sources_->begin_stop();
-    wait_for([] { return std::string("a broker's answer to what the sources asked last"); },
+    wait_for([] { return std::string("a broker's response to the last request of the sources"); },
              [this] { return sources_->has_stopped(); }, deadline);
   }
   lanes_->drain();
   for (const auto& type : types_.all()) {
     if (!type->pool) continue;
     type->pool->drain();
-    spdlog::info("stopping: type {} begins no turn of a record any more, {} of its turns run", type->name,
-                 type->pool->running());
+    spdlog::info("stopping: type {} starts no more turns for records; {} of its turns are still running",
+                 type->name, type->pool->running());
   }
   wait_for([this] { return lanes_->unended(); }, [this] { return lanes_->ended(); }, deadline);
   if (sources_ && stop_ == control::ControlLoop::End::condition) {
     sources_->release_offsets();
-    wait_for([] { return std::string("modules to keep where their sources ended"); },
+    wait_for([] { return std::string("modules to store the final offsets of their sources"); },
              [this] { return sources_->are_offsets_released(); }, deadline);
   }
   if (producer_) {
     wait_for(
         [this] {
-          return "the brokers to acknowledge " + std::to_string(producer_->queue_depth()) + " outputs";
+          return fmt::format("the brokers to acknowledge {} emitted records", producer_->queue_depth());
         },
         [this] { return producer_->flush(flush_slice).has_value(); }, deadline);
   }
@@ -619,14 +625,14 @@ int Host::stop() {
 void Host::wait_for(const std::function<std::string()>& what, const std::function<bool()>& is_over,
                     steady_clock::time_point deadline) {
   if (stop_ != control::ControlLoop::End::condition) return;
-  const auto look = [&] {
-    look_around();
+  const auto poll = [&] {
+    poll_parts();
     return is_over();
   };
-  stop_ = control_.run_until(look, std::min(deadline, steady_clock::now() + stop_step_quiet));
+  stop_ = control_.run_until(poll, std::min(deadline, steady_clock::now() + stop_step_quiet));
   if (stop_ == control::ControlLoop::End::deadline && steady_clock::now() < deadline) {
     spdlog::info("stopping: waiting for {}", what());
-    stop_ = control_.run_until(look, deadline);
+    stop_ = control_.run_until(poll, deadline);
   }
   if (stop_ != control::ControlLoop::End::condition) late_step_ = what();
 }
@@ -638,7 +644,7 @@ void Host::guard_signals() {
       timeout,
       [](const std::string& step) {
         spdlog::error(
-            "the stop is forced, still waiting for {}: what has not finished is read again after the restart",
+            "forced shutdown while waiting for {}: unfinished records will be read again after the restart",
             step.empty() ? "the control thread" : step);
         process::await_log();
         std::_Exit(process::exit_failed);
@@ -649,11 +655,12 @@ void Host::guard_signals() {
 // A lane may be inside a turn that never ends, so nothing can be joined any more.
 void Host::force_stop(const std::string& late_step) const {
   spdlog::error(
-      "the stop is forced ({}), still waiting for {}: what has not finished is read again after the restart",
-      stop_ == control::ControlLoop::End::signal ? "second signal" : "the grace period is over", late_step);
+      "forced shutdown ({}) while waiting for {}: unfinished records will be read again after the restart",
+      stop_ == control::ControlLoop::End::signal ? "second signal" : "the grace period has expired",
+      late_step);
   for (const auto& type : types_.all()) {
     for (const std::string& id : control::running_entities(*type))
-      spdlog::error("the turn of entity {} of type {} has not ended", id, type->name);
+      spdlog::error("entity {} of type {} is still in a turn", id, type->name);
   }
   process::await_log();
   std::_Exit(process::exit_failed);
@@ -663,7 +670,8 @@ void Host::force_stop(const std::string& late_step) const {
 // is not named here ends with this object.
 int Host::end_parts(std::chrono::milliseconds timeout) {
   guard_.emplace(timeout, [](const std::string& step) {
-    spdlog::error("the stop is forced: {} does not end; all that was taken is finished and committed", step);
+    spdlog::error(
+        "forced shutdown: {} did not stop in time; all consumed records are processed and committed", step);
     process::await_log();
     std::_Exit(process::exit_failed);
   });
@@ -673,26 +681,26 @@ int Host::end_parts(std::chrono::milliseconds timeout) {
     guard_->enter(name);
     part.reset();
   };
-  end("the management port", server_);
-  end("the calls of other members", other_members_);
+  end("the management server", server_);
+  end("the handler of requests from other members", other_members_);
   const std::string module = loading_->current();
-  guard_->enter(module.empty() ? "the thread of the modules"
-                               : "module " + module + ", which is being loaded,");
+  guard_->enter(module.empty() ? "the module thread"
+                               : fmt::format("module {}, which is being loaded,", module));
   loading_.reset();
-  guard_->enter("a lane's thread");
+  guard_->enter("a lane thread");
   lanes_->join();
-  guard_->enter("a thread of a type that may block");
+  guard_->enter("a thread of a blocking type");
   for (const auto& type : types_.all()) {
     if (type->pool) type->pool->join();
   }
-  end("what the management port may ask", host_control_);
-  end("the cluster's threads", cluster_);
-  end("the producer's handle", producer_);
-  end("the sources' handle, or a module that keeps offsets", sources_);
+  end("the management API", host_control_);
+  end("the membership or transport thread", cluster_);
+  end("the Kafka producer", producer_);
+  end("the Kafka client of the sources, or a module that stores offsets,", sources_);
   end("the coordinator's log", sharding_);
-  end("the process of a strategy", strategies_);
-  end("the journal's topics", kafka_logs_);
-  end("the lanes", lanes_);
+  end("a strategy process", strategies_);
+  end("the monitor of the journal topics", kafka_logs_);
+  end("a lane", lanes_);
   end("the state store", stores_);
   guard_->enter("a loaded module");
   spdlog::info("stopped");
@@ -704,9 +712,9 @@ int Host::end_parts(std::chrono::milliseconds timeout) {
 void Host::leave(steady_clock::time_point deadline) {
   using End = control::ControlLoop::End;
   if (!cluster_ || has_left()) return;
-  spdlog::info("stopping: this host leaves the cluster");
+  spdlog::info("stopping: leaving the cluster");
   sharding_->is_started() ? cluster_->begin_leave() : cluster_->leave();
-  const auto what = [this] { return unleft(); };
+  const auto what = [this] { return leave_blocker(); };
   const auto leaves_in_half_of_the_time = [&] {
     const auto now = steady_clock::now();
     wait_for(
@@ -720,23 +728,23 @@ void Host::leave(steady_clock::time_point deadline) {
       what, [this] { return sharding_->view()->running() == 0; }, deadline);
   if (stop_ != End::condition) force_stop(late_step_);
   if (leaves_in_half_of_the_time()) return;
-  spdlog::warn("stopping: the cluster does not let this host go in time, it will call it unreachable");
+  spdlog::warn(
+      "stopping: the cluster did not confirm the leave in time, so it will mark this host unreachable");
 }
 
-std::string Host::unleft() const {
+std::string Host::leave_blocker() const {
   const auto view = sharding_->view();
   const std::size_t closing = view->count(sharding::Phase::closing);
-  if (closing > 0) return std::to_string(closing) + " shards to close";
-  if (view->running() > 0)
-    return "the coordinator to give " + std::to_string(view->running()) + " shards new homes";
-  return "the cluster to let this host go";
+  if (closing > 0) return fmt::format("{} shards to close", closing);
+  if (view->running() > 0) return fmt::format("the coordinator to reassign {} shards", view->running());
+  return "the cluster to confirm the leave";
 }
 
 int Host::exit_code_of_cluster() const {
   if (!has_left()) return process::exit_ok;
   const cluster::Stop ended = *cluster_->ended();
   if (ended.reason == cluster::StopReason::left) return process::exit_ok;
-  spdlog::error("this host is no member: {}{}{}", cluster::name_of(ended.reason),
+  spdlog::error("this host is not a member of the cluster: {}{}{}", cluster::name_of(ended.reason),
                 ended.text.empty() ? "" : ": ", ended.text);
   return ended.reason == cluster::StopReason::join_refused ? process::exit_bad_config : process::exit_failed;
 }
@@ -745,6 +753,7 @@ int Host::exit_code_of_cluster() const {
 
 int run(config::Loaded loaded, const ReadAgain& read_again, const MoveShards& move_shards) {
   process::raise_open_files_limit();
+  for (const std::string& warning : loaded.warnings) spdlog::warn("{}", warning);
   Host host(std::move(loaded), read_again);
   if (const auto started = host.start(); !started) end_at_start(started.error());
   return host.wait(move_shards);

@@ -1,5 +1,6 @@
 #pragma once
-// The composition root of a host: makes the parts, starts them, waits, and stops them in reverse order.
+// The composition root of a host: it creates the components, starts them, waits, and stops them in reverse
+// order.
 
 #include <functional>
 
@@ -12,17 +13,18 @@ class TypeDirectory;
 
 namespace shoal::host {
 
-// Reads the configuration again, from where it was read at start.
+// Reloads the configuration from the same sources as at startup.
 using ReadAgain = std::function<Result<config::Loaded>()>;
 
-// Closes and opens shards of the running host, as it sees fit. It is called again and again until the host
-// stops, at least every 50 ms. [control]
+// Lets a test close and open shards of the running host. It is called at least every 50 ms until the host
+// stops. [control]
 using MoveShards = std::function<void(lanes::LaneGroup& lanes, const lanes::TypeDirectory& types)>;
 
-// Runs a host until it is told to stop, or its cluster has no place for it; on SIGHUP it takes over what
-// changes while it runs. Exit codes: 0 after a complete drain; 1 where the host could not start, was downed,
-// or the stop was forced by a second signal or the end of the grace period; 78 for a bad configuration, or
-// one that the cluster refuses. Requires: `main` begins with `strategies::serve_if_asked`. [control]
+// Runs a host until it is told to stop or is removed from its cluster. SIGHUP reloads the configuration.
+// Returns 0 after a complete drain; 1 if the host could not start, was downed, or the shutdown was forced by
+// a second signal or the grace period; 78 if the configuration is invalid or the cluster rejects it.
+// [control]
+// Requires: `main` begins with `strategies::serve_if_asked`.
 int run(config::Loaded loaded, const ReadAgain& read_again, const MoveShards& move_shards = {});
 
 }  // namespace shoal::host

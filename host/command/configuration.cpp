@@ -52,6 +52,8 @@ int perform(const Run& request, const Process& process) {
 int perform(const CheckConfig& request, const Process& process) {
   const auto loaded = read_configuration(request.source, process);
   if (!loaded) return fail(loaded.error());
+  for (const std::string& warning : loaded.value().warnings)
+    std::cerr << "shoal: warning: " << warning << "\n";
   spdlog::set_level(spdlog::level::off);
   if (const auto checked = control::check_start(loaded.value().config); !checked)
     return fail(checked.error());

@@ -54,7 +54,7 @@ void ShardingCommands::add_shard_commands(CLI::App& shard) {
 
   CLI::App& move = leaf(shard, "move", "Move a shard now", move_);
   add_shard_and_host(move, move_);
-  move.footer("The strategy leaves it there for sharding.rest_ms. 'shoal shard pin' keeps it there.");
+  move.footer("The strategy leaves it there for sharding.cooldown_ms. 'shoal shard pin' keeps it there.");
 
   CLI::App& pin = leaf(shard, "pin", "Keep a shard on a host, also over restarts", pin_);
   add_shard_and_host(pin, pin_);

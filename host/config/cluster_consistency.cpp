@@ -1,5 +1,6 @@
 #include "host/config/cluster_consistency.hpp"
 
+#include <fmt/core.h>
 #include <algorithm>
 #include <set>
 #include <string>
@@ -26,39 +27,45 @@ class ClusterChecker {
   void check_keys() {
     if (cluster_.key_file.empty() == cluster_.allow_list.empty()) return;
     const bool has_key = !cluster_.key_file.empty();
-    report(std::string("cluster.") + (has_key ? "key_file" : "allow_list") + " needs cluster." +
-           (has_key ? "allow_list, the keys that are let in" : "key_file, this host's own key") +
-           ": set both ('shoal key' makes the files), or none");
+    report(
+        fmt::format("cluster.{} needs cluster.{}: set both or neither ('shoal key' creates the files)",
+                    has_key ? "key_file" : "allow_list",
+                    has_key ? "allow_list, the keys of the allowed hosts" : "key_file, this host's own key"));
   }
 
   void check_addresses() {
     const std::set<std::string> seeds(cluster_.seeds.begin(), cluster_.seeds.end());
-    if (seeds.size() != cluster_.seeds.size()) report("cluster.seeds names an address twice");
+    if (seeds.size() != cluster_.seeds.size()) report("cluster.seeds lists an address twice");
     const std::string bind = cluster_.bind.empty() ? std::string(default_cluster_bind) : cluster_.bind;
     const std::string host = read_host_port(bind)->host;
     if (is_wildcard(host) && cluster_.advertise.empty()) {
-      report("cluster.bind is every address of this machine: set cluster.advertise to the one others reach");
+      report(
+          "cluster.bind is a wildcard address: set cluster.advertise to the address at which other hosts "
+          "reach this one");
     }
     if (!is_loopback(host) && cluster_.key_file.empty()) {
-      report("cluster.bind " + bind +
-             " can be reached from other machines, and the hosts have no keys: make them with 'shoal key "
-             "generate' and 'shoal key allow', and set cluster.key_file and cluster.allow_list");
+      report(fmt::format(
+          "cluster.bind {} is reachable from other machines, which requires keys: create them with 'shoal "
+          "key generate' and 'shoal key allow', and set cluster.key_file and cluster.allow_list",
+          bind));
     }
     const auto far = std::ranges::find_if(
         cluster_.seeds, [](const std::string& seed) { return !is_loopback(read_host_port(seed)->host); });
     if (is_loopback(host) && cluster_.advertise.empty() && far != cluster_.seeds.end()) {
-      report("cluster.bind " + bind + " is reached from this machine only, and the seed " + *far +
-             " is elsewhere: set cluster.bind to an address that it reaches");
+      report(
+          fmt::format("cluster.bind {} is a loopback address, but the seed {} is on another machine: set "
+                      "cluster.bind to an address that the seed can reach",
+                      bind, *far));
     }
   }
 
   void check_downing() {
     const bool is_quorum = cluster_.downing == "static-quorum";
     if (is_quorum == (cluster_.downing_quorum > 0)) return;
-    report(is_quorum
-               ? "cluster.downing is \"static-quorum\": set cluster.downing_quorum to more than half of "
-                 "the members that will be"
-               : "cluster.downing_quorum is for cluster.downing = \"static-quorum\": remove one of both");
+    report(is_quorum ? "cluster.downing is \"static-quorum\": set cluster.downing_quorum to more than half "
+                       "of the maximum number of members"
+                     : "cluster.downing_quorum requires cluster.downing = \"static-quorum\": set that, or "
+                       "remove the quorum");
   }
 
   const Cluster& cluster_;

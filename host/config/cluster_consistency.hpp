@@ -1,5 +1,5 @@
 #pragma once
-// Rules between the keys of [cluster]. Pure.
+// Validates the keys of [cluster] against each other. Pure.
 
 #include <vector>
 

@@ -54,7 +54,7 @@ std::string_view address_problem(std::string_view text) {
   const auto address = read_host_port(text);
   return address && address->port != 0 && !is_wildcard(address->host)
              ? ""
-             : "must be HOST:PORT as others reach it, such as 10.0.0.1:25520";
+             : "must be HOST:PORT that other hosts can connect to, such as 10.0.0.1:25520";
 }
 
 std::string_view address_or_empty_problem(std::string_view text) {

@@ -1,6 +1,7 @@
 #pragma once
-// The texts of [cluster] that are more than a name. For each: what is wrong with it, as words that follow it
-// in a message, or nothing; and its value, none where something is wrong. Pure.
+// Parsers for the structured strings of [cluster]. A `…_problem` function returns the error text that follows
+// the key's name in a message, or an empty string. A `read_…` function returns nullopt for invalid input.
+// Pure.
 
 #include <cstdint>
 #include <optional>
@@ -19,14 +20,14 @@ struct HostPort {
 // HOST:PORT or [IPv6]:PORT.
 std::optional<HostPort> read_host_port(std::string_view text);
 
-// Whether only this machine reaches it: 127.0.0.0/8, ::1 or localhost.
+// True for 127.0.0.0/8, ::1 and localhost.
 bool is_loopback(std::string_view host);
-// Whether it stands for every address of the machine.
+// True for 0.0.0.0 and ::.
 bool is_wildcard(std::string_view host);
 
-// HOST:PORT, the port 0 for any that is free; or empty.
+// Accepts HOST:PORT, where port 0 picks a free port, or an empty string.
 std::string_view bind_problem(std::string_view text);
-// HOST:PORT as another host reaches it: no wildcard and no port 0.
+// Accepts a HOST:PORT that another host can connect to: no wildcard and no port 0.
 std::string_view address_problem(std::string_view text);
 std::string_view address_or_empty_problem(std::string_view text);
 

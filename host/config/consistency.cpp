@@ -1,5 +1,6 @@
 #include "host/config/consistency.hpp"
 
+#include <fmt/core.h>
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -19,17 +20,17 @@ void check_unique(const std::vector<T>& elements, const char* list, const char* 
   for (std::size_t i = 0; i < elements.size(); ++i) {
     const std::string name = name_of(elements[i]);
     if (name.empty() || seen.insert(name).second) continue;
-    problems.push_back({place_of(places, list, i), std::string{what} + " '" + name + "' is there twice: " +
-                                                       "keep one [[" + list + "]] of it"});
+    problems.push_back(
+        {place_of(places, list, i),
+         fmt::format("{} '{}' is defined twice: remove one of the [[{}]] tables", what, name, list)});
   }
 }
 
 void check_memory(const Node& node, std::vector<Problem>& problems) {
   if (node.memory_shed_percent == 0 || node.memory_shed_target_percent < node.memory_shed_percent) return;
-  problems.push_back({Origin{}, "node.memory_shed_target_percent is " +
-                                    std::to_string(node.memory_shed_target_percent) +
-                                    ": it must be less than node.memory_shed_percent, which is " +
-                                    std::to_string(node.memory_shed_percent)});
+  problems.push_back({Origin{}, fmt::format("node.memory_shed_target_percent is {}: it must be less than "
+                                            "node.memory_shed_percent, which is {}",
+                                            node.memory_shed_target_percent, node.memory_shed_percent)});
 }
 
 // A type that keeps nothing cannot be remembered.
@@ -37,16 +38,18 @@ void check_remembered(const Config& config, std::vector<Problem>& problems) {
   for (const EntityType& type : config.types) {
     if (!type.remember_entities || type.durability != "none") continue;
     const std::string prefix = "types." + type.name + ".";
-    problems.push_back({Origin{}, prefix + "remember_entities must be false while " + prefix +
-                                      "durability is \"none\", with which nothing is kept: set it to "
-                                      "\"state\" or \"events\""});
+    problems.push_back(
+        {Origin{},
+         fmt::format(
+             "{}remember_entities requires a durable type: set {}durability to \"state\" or \"events\"",
+             prefix, prefix)});
   }
 }
 
 void check_journal(const Config& config, std::vector<Problem>& problems) {
   if (config.journal.log == "kafka" && config.kafka.bootstrap_servers.empty()) {
     problems.push_back(
-        {Origin{}, "journal.log is \"kafka\": it needs a Kafka cluster, set kafka.bootstrap_servers"});
+        {Origin{}, "journal.log = \"kafka\" needs a Kafka cluster: set kafka.bootstrap_servers"});
   }
 }
 
@@ -74,20 +77,21 @@ void check_consistency(const Config& config, const Places& places, std::vector<P
   check_strategies(config, problems);
   if (!config.kafka.bootstrap_servers.empty()) return;
   for (std::size_t i = 0; i < config.sources.size(); ++i) {
-    problems.push_back(
-        {place_of(places, "sources", i),
-         "source '" + config.sources[i].name + "' needs a Kafka cluster: set kafka.bootstrap_servers"});
+    problems.push_back({place_of(places, "sources", i),
+                        fmt::format("source '{}' needs a Kafka cluster: set kafka.bootstrap_servers",
+                                    config.sources[i].name)});
   }
   for (std::size_t i = 0; i < config.sinks.size(); ++i) {
     problems.push_back(
         {place_of(places, "sinks", i),
-         "sink '" + config.sinks[i].name + "' needs a Kafka cluster: set kafka.bootstrap_servers"});
+         fmt::format("sink '{}' needs a Kafka cluster: set kafka.bootstrap_servers", config.sinks[i].name)});
   }
   for (const EntityType& type : config.types) {
     if (type.dead_letter_topic.value_or("").empty()) continue;
     problems.push_back(
         {Origin{},
-         "types." + type.name + ".dead_letter_topic needs a Kafka cluster: set kafka.bootstrap_servers"});
+         fmt::format("types.{}.dead_letter_topic needs a Kafka cluster: set kafka.bootstrap_servers",
+                     type.name)});
   }
 }
 

@@ -22,15 +22,15 @@ std::uint64_t unit_ms(std::string_view unit) {
 
 Result<std::chrono::milliseconds> read_duration(std::string_view text) {
   const auto wrong = [&](const char* what) {
-    return error(ErrorCode::invalid_argument, "'" + std::string{text} + "' is not a duration: " + what);
+    return error(ErrorCode::invalid_argument, "'{}' is not a duration: {}", text, what);
   };
   std::uint64_t number = 0;
   const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (code == std::errc::result_out_of_range) return wrong("at most 30 days are possible");
-  if (code != std::errc{}) return wrong("write a whole number and ms, s, m or h, such as 5s");
+  if (code == std::errc::result_out_of_range) return wrong("the maximum is 30 days");
+  if (code != std::errc{}) return wrong("write an integer followed by ms, s, m or h, such as 5s");
   const std::uint64_t scale = unit_ms(text.substr(static_cast<std::size_t>(end - text.data())));
-  if (scale == 0) return wrong("write a whole number and ms, s, m or h, such as 5s");
-  if (number > duration_ms_max / scale) return wrong("at most 30 days are possible");
+  if (scale == 0) return wrong("write an integer followed by ms, s, m or h, such as 5s");
+  if (number > duration_ms_max / scale) return wrong("the maximum is 30 days");
   return std::chrono::milliseconds{number * scale};
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// Durations as people write them. Pure.
+// Parses human-readable durations. Pure.
 
 #include <chrono>
 #include <string_view>
@@ -8,8 +8,8 @@
 
 namespace shoal::config {
 
-// A whole number and its unit, `250ms`, `5s`, `2m` or `1h`, without blanks; at most 30 days. The error is
-// invalid_argument and says what is expected.
+// Accepts an integer with a unit and no spaces (`250ms`, `5s`, `2m`, `1h`), up to 30 days. The error is
+// invalid_argument and describes the expected format.
 Result<std::chrono::milliseconds> read_duration(std::string_view text);
 
 }  // namespace shoal::config

@@ -1,5 +1,6 @@
 #include "host/config/explain.hpp"
 
+#include <fmt/core.h>
 #include <algorithm>
 #include <cctype>
 
@@ -54,16 +55,15 @@ const Key* find_pattern(std::string_view wanted) {
 }
 
 std::string range_of(const Key& key) {
-  return std::to_string(key.min) + " to " + std::to_string(key.max) +
-         (key.unit.empty() ? "" : " " + std::string{key.unit});
+  return fmt::format("{} to {}{}", key.min, key.max, key.unit.empty() ? "" : " " + std::string{key.unit});
 }
 
 std::string text_or_choices(const Key& key) {
-  if (key.choices.empty()) return "text";
+  if (key.choices.empty()) return "a string";
   std::string listed;
   for (const std::string_view choice : key.choices)
     listed.append(listed.empty() ? "\"" : ", \"").append(choice).append("\"");
-  return "one of " + listed;
+  return fmt::format("one of {}", listed);
 }
 
 std::string takes(const Key& key) {
@@ -71,19 +71,19 @@ std::string takes(const Key& key) {
     case Kind::text:
       return text_or_choices(key);
     case Kind::integer:
-      return "a whole number, " + range_of(key);
+      return fmt::format("an integer, {}", range_of(key));
     case Kind::boolean:
       return "true or false";
     case Kind::text_list:
-      return "a list, each " + text_or_choices(key);
+      return fmt::format("a list, each {}", text_or_choices(key));
     case Kind::integer_list:
-      return "a list of whole numbers, each " + range_of(key);
+      return fmt::format("a list of integers, each {}", range_of(key));
     case Kind::path:
-      return "a path; a relative one is relative to the file";
+      return "a path, absolute or relative to the configuration file";
     case Kind::path_list:
-      return "a list of paths; relative ones are relative to the file";
+      return "a list of paths, absolute or relative to the configuration file";
     case Kind::text_map:
-      return "a table of texts, whose keys have names of their own";
+      return "a table of strings with arbitrary keys";
     case Kind::json_table:
       return "any table";
   }
@@ -95,17 +95,17 @@ std::string default_of(const Key& key) {
     case Default::literal:
       return std::string{key.literal};
     case Default::required:
-      return "none, it must be set";
+      return "none, the key is required";
     case Default::absent:
       return "none";
     case Default::host_name:
       return "the machine's host name";
     case Default::hardware_threads:
-      return "as many threads as the machine runs at once";
+      return "the number of hardware threads";
     case Default::type_of_source:
       return "the source's `type`";
     case Default::start_of_source:
-      return "\"committed\" where the group keeps the offsets, else \"earliest\"";
+      return "\"committed\" if the consumer group stores the offsets, otherwise \"earliest\"";
   }
   return "";
 }
@@ -135,15 +135,15 @@ Result<std::string> explain(std::string_view written) {
   const Key* key = find_pattern(wanted);
   if (key == nullptr) {
     const std::string meant = nearest(wanted, key_patterns());
-    return error(ErrorCode::bad_config, "unknown key '" + std::string{written} + "': " +
-                                            (meant.empty() ? "`shoal print-config` shows every key"
-                                                           : "did you mean '" + meant + "'?"));
+    return error(
+        ErrorCode::bad_config, "unknown key '{}': {}", written,
+        meant.empty() ? "`shoal print-config` shows every key" : fmt::format("did you mean '{}'?", meant));
   }
   std::string text = pattern(*key) + ": " + std::string{key->doc} + "\n";
-  text += "  takes: " + takes(*key) + "\n";
-  text += "  default: " + default_of(*key) + "\n";
-  text += "  environment: " + variable_of(*key) + "\n";
-  text += changes_at_run_time(*key) ? "  changes with SIGHUP\n" : "  a change takes a restart\n";
+  text += fmt::format("  value: {}\n", takes(*key));
+  text += fmt::format("  default: {}\n", default_of(*key));
+  text += fmt::format("  environment: {}\n", variable_of(*key));
+  text += changes_at_run_time(*key) ? "  reloaded on SIGHUP\n" : "  a change requires a restart\n";
   return text;
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// Explains one key of the configuration, from the table of keys. Pure.
+// Explains one configuration key, using the schema. Pure.
 
 #include <string>
 #include <string_view>
@@ -9,12 +9,12 @@
 
 namespace shoal::config {
 
-// For people, some lines. A key is written as in a file ("node.lanes"), by its pattern ("types.NAME.shards"),
-// or as one element has it ("types.aircraft.shards", "sources[0].topics", "sources.0.topics"). bad_config,
-// with the key that was meant, where there is none.
+// Returns a few lines of help. The key may be written as in a file ("node.lanes"), as a pattern
+// ("types.NAME.shards") or for one element ("types.aircraft.shards", "sources[0].topics",
+// "sources.0.topics"). An unknown key is bad_config, with a suggestion.
 Result<std::string> explain(std::string_view key);
 
-// The patterns of all keys, in the order of the table.
+// The patterns of all keys, in schema order.
 std::vector<std::string> key_patterns();
 
 }  // namespace shoal::config

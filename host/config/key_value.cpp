@@ -1,5 +1,6 @@
 #include "host/config/key_value.hpp"
 
+#include <fmt/core.h>
 #include <cmath>
 #include <nlohmann/json.hpp>
 #include <utility>
@@ -13,7 +14,7 @@ namespace {
 Error wrong(std::string text) { return error(ErrorCode::bad_config, std::move(text)); }
 
 Error wrong_kind(const char* wanted, const Value& value) {
-  return wrong(std::string{"must be "} + wanted + ", not " + kind_name(value));
+  return wrong(fmt::format("must be {}, not {}", wanted, kind_name(value)));
 }
 
 bool is_container(const Value& value) {
@@ -21,7 +22,7 @@ bool is_container(const Value& value) {
 }
 
 Result<std::string> without_nul(std::string text) {
-  if (text.find('\0') != std::string::npos) return wrong("must not hold a NUL character");
+  if (text.find('\0') != std::string::npos) return wrong("must not contain a NUL character");
   return text;
 }
 
@@ -29,14 +30,14 @@ Result<std::string> without_nul(std::string text) {
 Result<std::string> read_text(const Value& value) {
   if (const auto* text = std::get_if<std::string>(&value.data)) return without_nul(*text);
   if (!value.written.empty() && !is_container(value)) return without_nul(value.written);
-  return wrong_kind("a text in quotes", value);
+  return wrong_kind("a quoted string", value);
 }
 
 Result<std::string> read_checked_text(const Key& key, const Value& value) {
   SHOAL_TRY(text, read_text(value));
   if (key.problem != nullptr) {
     if (const std::string_view problem = key.problem(text); !problem.empty()) {
-      return wrong(std::string{problem} + ", not '" + text + "'");
+      return wrong(fmt::format("{}, not '{}'", problem, text));
     }
   }
   if (key.choices.empty()) return text;
@@ -46,24 +47,24 @@ Result<std::string> read_checked_text(const Key& key, const Value& value) {
     listed += (listed.empty() ? "" : ", ") + std::string{choice};
   }
   const std::string meant = nearest(text, {key.choices.begin(), key.choices.end()});
-  return wrong("must be one of " + listed + ", not '" + text + "'" +
-               (meant.empty() ? "" : ": did you mean '" + meant + "'?"));
+  return wrong(fmt::format("must be one of {}, not '{}'{}", listed, text,
+                           meant.empty() ? "" : fmt::format(": did you mean '{}'?", meant)));
 }
 
 Result<std::uint64_t> read_integer(const Key& key, const Value& value) {
   const auto* number = std::get_if<std::int64_t>(&value.data);
-  if (number == nullptr) return wrong_kind("a whole number", value);
+  if (number == nullptr) return wrong_kind("an integer", value);
   if (*number < 0 || static_cast<std::uint64_t>(*number) < key.min ||
       static_cast<std::uint64_t>(*number) > key.max) {
-    return wrong("must be " + std::to_string(key.min) + " to " + std::to_string(key.max) +
-                 (key.unit.empty() ? "" : " " + std::string{key.unit}) + ", not " + std::to_string(*number));
+    return wrong(fmt::format("must be {} to {}{}, not {}", key.min, key.max,
+                             key.unit.empty() ? "" : " " + std::string{key.unit}, *number));
   }
   return static_cast<std::uint64_t>(*number);
 }
 
 Result<std::filesystem::path> read_path(const Value& value, const std::filesystem::path& base) {
   SHOAL_TRY(text, read_text(value));
-  if (text.empty()) return wrong("must name a path, not be empty");
+  if (text.empty()) return wrong("must not be an empty path");
   return (base / text).lexically_normal();
 }
 
@@ -92,7 +93,8 @@ Result<std::map<std::string, std::string>> read_text_map(const Value& value,
   std::map<std::string, std::string> texts;
   for (const auto& [name, member] : *table) {
     if (is_container(member)) {
-      return wrong("must hold texts, numbers, true or false, but '" + name + "' is " + kind_name(member));
+      return wrong(fmt::format("must contain only strings, numbers and booleans, but '{}' is {}", name,
+                               kind_name(member)));
     }
     const bool as_written = std::holds_alternative<std::string>(member.data) || !member.written.empty();
     SHOAL_TRY(text, as_written ? read_text(member) : without_nul(write_toml(member)));
@@ -103,7 +105,8 @@ Result<std::map<std::string, std::string>> read_text_map(const Value& value,
 
 Result<nlohmann::json> to_json(const Value& value) {
   if (const auto* number = std::get_if<double>(&value.data); number != nullptr && !std::isfinite(*number)) {
-    return wrong("must not hold inf or nan: JSON, which modules get, has no such number");
+    return wrong(
+        "must not contain inf or nan: modules receive the table as JSON, which cannot represent them");
   }
   if (const auto* list = std::get_if<List>(&value.data)) {
     nlohmann::json array = nlohmann::json::array();
@@ -151,12 +154,12 @@ Result<Parsed> read_by_kind(const Key& key, const Value& value, const std::files
     }
     case Kind::text_list: {
       SHOAL_TRY(texts, read_list<std::string>(
-                           value, "a list of texts such as [\"a\", \"b\"]",
+                           value, "a list of strings such as [\"a\", \"b\"]",
                            [&](const Value& element) { return read_checked_text(key, element); }));
       return Parsed{std::move(texts)};
     }
     case Kind::integer_list: {
-      SHOAL_TRY(numbers, read_list<std::uint32_t>(value, "a list of whole numbers such as [0, 3]",
+      SHOAL_TRY(numbers, read_list<std::uint32_t>(value, "a list of integers such as [0, 3]",
                                                   [&](const Value& element) -> Result<std::uint32_t> {
                                                     SHOAL_TRY(number, read_integer(key, element));
                                                     return static_cast<std::uint32_t>(number);

@@ -1,5 +1,5 @@
 #pragma once
-// Checks one value against its key. Pure.
+// Validates one value against its key. Pure.
 
 #include <filesystem>
 #include <string>
@@ -10,12 +10,12 @@
 
 namespace shoal::config {
 
-// The value as its key wants it; relative paths are put behind `base`. The error is bad_config; its message
-// is words that follow the key's name: "must be a whole number, not a text". A secret's value is in no
-// message.
+// Converts the value to the key's type, and resolves relative paths against `base`. The error is bad_config,
+// and its message follows the key's name: "must be an integer, not a string". No message contains a secret's
+// value.
 Result<Parsed> read_key_value(const Key& key, const Value& value, const std::filesystem::path& base);
 
-// The keys of a table that `read_key_value` has made, each with its value as JSON.
+// Splits a table from `read_key_value` into its keys, each with its value as JSON.
 std::map<std::string, std::string> json_members(const ModuleTable& table);
 
 }  // namespace shoal::config

@@ -1,5 +1,6 @@
 #include "host/config/layers.hpp"
 
+#include <fmt/core.h>
 #include <algorithm>
 #include <charconv>
 #include <optional>
@@ -48,19 +49,19 @@ void flatten_into(Table& flat, const std::string& prefix, Value&& value) {
   }
 }
 
-std::string lay(Value& below, Value&& above);
+std::string overlay(Value& below, Value&& above);
 
 // Lays `0 = …, 1 = …` over the elements of a list. The index behind the last element adds one.
-std::string lay_elements(List& below, Table&& above) {
+std::string overlay_elements(List& below, Table&& above) {
   for (auto& [key, member] : above) {
     const auto index = index_of(key);
-    if (!index) return "is a list: name its element by an index from 0";
+    if (!index) return "is a list: select an element by its zero-based index";
     if (*index > below.size()) {
-      return "has " + std::to_string(below.size()) + " elements: there is no element " + key;
+      return fmt::format("has {} elements: there is no element {}", below.size(), key);
     }
     if (*index == below.size()) {
       below.push_back(std::move(member));
-    } else if (std::string problem = lay(below[*index], std::move(member)); !problem.empty()) {
+    } else if (std::string problem = overlay(below[*index], std::move(member)); !problem.empty()) {
       return problem;
     }
   }
@@ -68,10 +69,10 @@ std::string lay_elements(List& below, Table&& above) {
 }
 
 // Tables are laid key by key, all else replaces what is below. Gives what is wrong, or nothing.
-std::string lay(Value& below, Value&& above) {
+std::string overlay(Value& below, Value&& above) {
   auto* members = std::get_if<Table>(&above.data);
   if (auto* list = std::get_if<List>(&below.data); list != nullptr && members != nullptr) {
-    return lay_elements(*list, std::move(*members));
+    return overlay_elements(*list, std::move(*members));
   }
   auto* table = std::get_if<Table>(&below.data);
   if (table == nullptr || members == nullptr) {
@@ -82,7 +83,7 @@ std::string lay(Value& below, Value&& above) {
     const auto [place, added] = table->try_emplace(key, Value{});
     if (added) {
       place->second = std::move(member);
-    } else if (std::string problem = lay(place->second, std::move(member)); !problem.empty()) {
+    } else if (std::string problem = overlay(place->second, std::move(member)); !problem.empty()) {
       return problem;
     }
   }
@@ -100,14 +101,14 @@ void add_missing_lists(Value& root, const Table& above) {
 }
 
 // A file that is not UTF-8 is not TOML, and what is laid over it is printed as TOML.
-constexpr std::string_view not_utf8 = "is not UTF-8: write the letters in UTF-8";
+constexpr std::string_view not_utf8 = "is not valid UTF-8";
 
-void lay_on_root(Value& root, Value&& above, const Origin& origin, std::vector<Problem>& problems) {
+void overlay_root(Value& root, Value&& above, const Origin& origin, std::vector<Problem>& problems) {
   flatten_text_maps(above);
   const auto& members = std::get<Table>(above.data);
   const std::string section = members.begin()->first;
   add_missing_lists(root, members);
-  const std::string problem = lay(root, std::move(above));
+  const std::string problem = overlay(root, std::move(above));
   if (!problem.empty()) problems.push_back({origin, "'" + section + "' " + problem});
 }
 
@@ -168,7 +169,7 @@ void flatten_text_maps(Value& root) {
   }
 }
 
-void lay_environment(Value& root, const Environment& environment, std::vector<Problem>& problems) {
+void overlay_environment(Value& root, const Environment& environment, std::vector<Problem>& problems) {
   // In the order of their names, so that a section's variable comes before those of its keys.
   Environment sorted = environment;
   std::ranges::sort(sorted);
@@ -182,7 +183,7 @@ void lay_environment(Value& root, const Environment& environment, std::vector<Pr
     }
     // print-config writes it into a comment.
     if (std::ranges::any_of(variable, [](unsigned char letter) { return letter < ' ' || letter == 0x7f; })) {
-      problems.push_back({origin, "its name has a control character: write it without"});
+      problems.push_back({origin, "the variable's name contains a control character: remove it"});
       continue;
     }
     Value value = read_value(text, origin);
@@ -191,11 +192,11 @@ void lay_environment(Value& root, const Environment& environment, std::vector<Pr
       table.emplace(*key, std::move(value));
       value = Value{std::move(table), origin, origin, {}};
     }
-    lay_on_root(root, std::move(value), origin, problems);
+    overlay_root(root, std::move(value), origin, problems);
   }
 }
 
-void lay_set(Value& root, std::string_view assignment, std::vector<Problem>& problems) {
+void overlay_set(Value& root, std::string_view assignment, std::vector<Problem>& problems) {
   const std::size_t equals = assignment.find('=');
   const std::string_view key = assignment.substr(0, equals);
   const Origin origin{Layer::set, std::string{key}, 0, 0};
@@ -212,7 +213,7 @@ void lay_set(Value& root, std::string_view assignment, std::vector<Problem>& pro
     return;
   }
   set_origin(*above, origin);
-  lay_on_root(root, std::move(*above), origin, problems);
+  overlay_root(root, std::move(*above), origin, problems);
 }
 
 }  // namespace shoal::config

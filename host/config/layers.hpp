@@ -1,5 +1,5 @@
 #pragma once
-// Lays the environment and --set over what the file says. Pure.
+// Overlays the environment and --set on the configuration file. Pure.
 
 #include <string>
 #include <string_view>
@@ -11,20 +11,19 @@
 
 namespace shoal::config {
 
-// Variable names and values, as the process got them.
+// The names and values of the process's environment variables.
 using Environment = std::vector<std::pair<std::string, std::string>>;
 
-// Joins nested tables below keys that map any name to a text: `client.security.protocol` and
-// `client."security.protocol"` are the same.
+// Flattens the nested tables below keys of kind `text_map`, so that `client.security.protocol` and
+// `client."security.protocol"` are the same key.
 void flatten_text_maps(Value& root);
 
-// Lays every variable that names a configuration key over `root`. SHOAL_A__B sets `a.b`; the names of
-// existing keys are found whatever their case, new ones are written in lower case; an element of a list is
-// named by its index from 0. Variables without `__` whose name is not a section are not the configuration's.
-// Messages of what could not be laid go to `problems`.
-void lay_environment(Value& root, const Environment& environment, std::vector<Problem>& problems);
+// Overlays every variable that names a configuration key on `root`. SHOAL_A__B sets `a.b`. Existing keys are
+// matched case-insensitively, new ones are lowercased, and list elements are selected by their zero-based
+// index. A variable without `__` is ignored unless it names a section. Errors are appended to `problems`.
+void overlay_environment(Value& root, const Environment& environment, std::vector<Problem>& problems);
 
-// Lays one `a.b=c` over `root`; c is TOML, or else text.
-void lay_set(Value& root, std::string_view assignment, std::vector<Problem>& problems);
+// Overlays one `a.b=c` on `root`. c is parsed as TOML, or else taken as a string.
+void overlay_set(Value& root, std::string_view assignment, std::vector<Problem>& problems);
 
 }  // namespace shoal::config

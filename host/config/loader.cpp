@@ -1,5 +1,6 @@
 #include "host/config/loader.hpp"
 
+#include <fmt/core.h>
 #include <algorithm>
 #include <fstream>
 #include <functional>
@@ -21,7 +22,7 @@ namespace {
 // A module's element or a type's table on its way through the schema.
 struct Element {
   const Section& section;
-  const Table& members;
+  Table members;
   Origin place;
   std::string path;    // "node", "sources[0]", "types.aircraft"
   std::string header;  // "[node]", "[[sources]]", "[types.aircraft]"
@@ -63,7 +64,7 @@ class Reader {
     if (members == nullptr) {
       const char* suffix = section.kind == SectionKind::named ? ".NAME]" : "]";
       report(value.key_origin,
-             "'" + name + "' is a table, not " + kind_name(value) + ": write [" + name + suffix);
+             fmt::format("'{}' is a table, not {}: write [{}{}", name, kind_name(value), name, suffix));
     } else if (section.kind == SectionKind::named) {
       for (const auto& [type, member] : *members) read_type(section, type, member);
     } else {
@@ -81,7 +82,7 @@ class Reader {
       const auto* members = std::get_if<Table>(&element.data);
       if (members == nullptr) {
         report(element.origin,
-               "'" + name + "' holds tables, not " + kind_name(element) + ": write [[" + name + "]]");
+               fmt::format("'{}' holds tables, not {}: write [[{}]]", name, kind_name(element), name));
         continue;
       }
       const std::string path = name + "[" + std::to_string(i) + "]";
@@ -89,18 +90,18 @@ class Reader {
       read_element({section, *members, element.origin, path, "[[" + name + "]]", add_element(section)});
     }
     if (list == nullptr) {
-      report(value.key_origin, "'" + name + "' is a list of tables: write [[" + name + "]]");
+      report(value.key_origin, fmt::format("'{}' is a list of tables: write [[{}]]", name, name));
     }
   }
 
   void read_type(const Section& section, const std::string& name, const Value& value) {
     const auto* members = std::get_if<Table>(&value.data);
     if (members == nullptr) {
-      report(value.key_origin, "'types." + name + "' is a table: write [types.NAME]");
+      report(value.key_origin, fmt::format("'types.{}' is a table: write [types.NAME]", name));
       return;
     }
     if (const std::string_view problem = type_name_problem(name); !problem.empty()) {
-      report(value.key_origin, "type name '" + name + "' " + std::string{problem});
+      report(value.key_origin, fmt::format("type name '{}' {}", name, problem));
       return;
     }
     Target target = add_element(section);
@@ -120,7 +121,24 @@ class Reader {
     return target;
   }
 
-  void read_element(const Element& element) {
+  // If both names are set, the higher layer wins, and within one layer the new name does.
+  void rename_deprecated_keys(Element& element) {
+    for (const DeprecatedKey& deprecated : deprecated_keys()) {
+      if (deprecated.section != element.section.name) continue;
+      auto entry = element.members.extract(std::string{deprecated.name});
+      if (entry.empty()) continue;
+      Value& value = entry.mapped();
+      loaded.warnings.push_back(fmt::format("{0}: '{1}.{2}' is deprecated: rename it to '{1}.{3}'",
+                                            to_text(value.key_origin), element.path, deprecated.name,
+                                            deprecated.replacement));
+      const auto other = element.members.find(deprecated.replacement);
+      if (other == element.members.end() || other->second.origin.layer < value.origin.layer)
+        element.members.insert_or_assign(std::string{deprecated.replacement}, std::move(value));
+    }
+  }
+
+  void read_element(Element element) {
+    rename_deprecated_keys(element);
     for (const auto& [name, value] : element.members) {
       if (find_key(element.section.name, name) == nullptr) unknown_key(element, name, value);
     }
@@ -147,7 +165,7 @@ class Reader {
         read_value(element, key, *read_toml_value(key.literal));
         break;
       case Default::required:
-        report(element.place, element.header + " needs '" + std::string{key.name} + "'");
+        report(element.place, fmt::format("{} needs '{}'", element.header, key.name));
         break;
       case Default::absent:
         break;
@@ -247,9 +265,9 @@ class Reader {
   }
 
   void report_unknown(const Value& value, const std::string& path, const std::string& meant) {
-    report(value.key_origin, "unknown key '" + path + "'" +
-                                 (meant.empty() ? ": see configs/reference.toml for every key"
-                                                : ": did you mean '" + meant + "'?"));
+    report(value.key_origin, fmt::format("unknown key '{}'{}", path,
+                                         meant.empty() ? ": see configs/reference.toml for every key"
+                                                       : fmt::format(": did you mean '{}'?", meant)));
   }
 
   void report(const Origin& origin, std::string text) { problems.push_back({origin, std::move(text)}); }
@@ -261,15 +279,15 @@ class Reader {
 Result<std::string> read_file(const std::filesystem::path& path) {
   std::ifstream stream(path, std::ios::binary);
   if (!stream) {
-    return error(ErrorCode::bad_config,
-                 path.string() + ": the file cannot be opened: check --config and its rights");
+    return error(ErrorCode::bad_config, "{}: cannot open the file: check --config and the file's permissions",
+                 path.string());
   }
   std::ostringstream text;
   // Into the stream's buffer: whatever goes wrong on the way is a state of the stream, not an exception. An
   // empty file gives nothing to write, which is no error.
   if (stream.peek() != std::ifstream::traits_type::eof()) text << stream.rdbuf();
   if (stream.bad() || text.fail()) {
-    return error(ErrorCode::bad_config, path.string() + ": the file cannot be read: is it a file?");
+    return error(ErrorCode::bad_config, "{}: cannot read the file: is it a directory?", path.string());
   }
   return std::move(text).str();
 }
@@ -301,8 +319,8 @@ Result<Loaded> load_text(std::string_view text, const LoadOptions& options) {
   const std::filesystem::path base =
       options.file ? (options.working_directory / *options.file).parent_path() : options.working_directory;
   Reader reader{options, base};
-  lay_environment(root, options.environment, reader.problems);
-  for (const std::string& assignment : options.sets) lay_set(root, assignment, reader.problems);
+  overlay_environment(root, options.environment, reader.problems);
+  for (const std::string& assignment : options.sets) overlay_set(root, assignment, reader.problems);
   reader.read_root(std::get<Table>(root.data));
   if (reader.problems.empty()) check_consistency(reader.loaded.config, reader.places, reader.problems);
   if (!reader.problems.empty()) return all_problems(std::move(reader.problems));

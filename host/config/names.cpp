@@ -28,7 +28,7 @@ std::string_view empty_problem(std::string_view text) { return text.empty() ? "m
 std::string_view node_name_problem(std::string_view text) {
   const bool printable = std::ranges::all_of(text, [](char c) { return c > ' ' && c < 0x7f; });
   return text.empty() || text.size() > 255 || !printable
-             ? "must be 1 to 255 printable ASCII characters without blanks"
+             ? "must be 1 to 255 printable ASCII characters without spaces"
              : "";
 }
 
@@ -49,7 +49,7 @@ std::string_view type_name_problem(std::string_view text) {
 std::string_view duration_or_never_problem(std::string_view text) {
   const auto duration = read_duration(text);
   const bool good = text == "never" || (duration && duration.value().count() > 0);
-  return good ? "" : "must be \"never\" or a duration such as \"120s\": a whole number and ms, s, m or h";
+  return good ? "" : "must be \"never\" or a duration such as \"120s\": an integer followed by ms, s, m or h";
 }
 
 std::string_view topic_problem(std::string_view text) {
@@ -64,8 +64,8 @@ std::string_view topic_or_empty_problem(std::string_view text) {
 
 std::string_view brokers_problem(std::string_view text) {
   if (text.find("://") != std::string_view::npos) {
-    return "must be HOST:PORT,HOST:PORT… without a protocol such as http:// (security.protocol in "
-           "[kafka.client] says it)";
+    return "must be HOST:PORT,HOST:PORT… without a scheme such as http:// (set the protocol with "
+           "security.protocol in [kafka.client])";
   }
   while (!text.empty()) {
     const std::size_t comma = text.find(',');

@@ -1,6 +1,6 @@
 #pragma once
-// Rules for names. Each function gives what is wrong with a name, as words that follow it in a message, or
-// nothing. Pure.
+// Validators for names. Each returns the error text that follows the key's name in a message, or an empty
+// string if the name is valid. Pure.
 
 #include <string_view>
 
@@ -9,7 +9,7 @@ namespace shoal::config {
 // Not empty.
 std::string_view empty_problem(std::string_view text);
 
-// 1 to 255 printable characters without blanks.
+// 1 to 255 printable characters without spaces.
 std::string_view node_name_problem(std::string_view text);
 
 // Sources, sinks, roles and clusters: `[A-Za-z0-9][A-Za-z0-9._-]{0,63}`.
@@ -26,7 +26,7 @@ std::string_view duration_or_never_problem(std::string_view text);
 std::string_view topic_problem(std::string_view text);
 std::string_view topic_or_empty_problem(std::string_view text);
 
-// HOST[:PORT], any number of them with commas between, or nothing.
+// A comma-separated list of HOST[:PORT], which may be empty.
 std::string_view brokers_problem(std::string_view text);
 
 // A topic, or a regular expression that begins with `^`.

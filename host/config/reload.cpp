@@ -1,5 +1,6 @@
 #include "host/config/reload.hpp"
 
+#include <fmt/core.h>
 #include <algorithm>
 #include <map>
 #include <string_view>
@@ -71,21 +72,20 @@ auto* find_type(Types& types, std::string_view name) {
 
 // A key of a type that both have; threads that look at a type's table hold on to it, so that none can be
 // added.
-bool take_over_of_type(Config& running, const Config& next, std::string_view path) {
+bool apply_type_key(Config& running, const Config& next, std::string_view path) {
   const Key* key = key_at(path);
-  if (key == nullptr || key->take_over_type == nullptr) return false;
+  if (key == nullptr || key->apply_to_type == nullptr) return false;
   const std::size_t name_at = path.find('.') + 1;
   const std::string_view name = path.substr(name_at, path.find('.', name_at) - name_at);
   EntityType* before = find_type(running.types, name);
   const EntityType* after = find_type(next.types, name);
   if (before == nullptr || after == nullptr) return false;
-  key->take_over_type(*before, *after);
+  key->apply_to_type(*before, *after);
   return true;
 }
 
 // The settings of one key become those of `next`: a key without a default may be set in one only.
-void take_over_setting(std::vector<Setting>& running, const std::vector<Setting>& next,
-                       std::string_view path) {
+void apply_setting(std::vector<Setting>& running, const std::vector<Setting>& next, std::string_view path) {
   const auto before = std::ranges::find(running, path, &Setting::path);
   const auto after = std::ranges::find(next, path, &Setting::path);
   if (after == next.end()) {
@@ -103,12 +103,13 @@ const Module* find_module(const std::vector<Module>& modules, const std::filesys
   return found == modules.end() ? nullptr : &*found;
 }
 
-void take_over_modules(std::vector<Module>& running, const std::vector<Module>& next, Reload& reload) {
+void apply_modules(std::vector<Module>& running, const std::vector<Module>& next, Reload& reload) {
   for (const Module& module : running) {
     const Module* found = find_module(next, module.path);
-    if (found == nullptr) reload.needs_restart.push_back("modules: " + module.path.string() + " is gone");
+    if (found == nullptr)
+      reload.needs_restart.push_back(fmt::format("modules: {} was removed", module.path.string()));
     if (found != nullptr && found->config.json != module.config.json) {
-      reload.needs_restart.push_back("modules: config of " + module.path.string());
+      reload.needs_restart.push_back(fmt::format("modules: config of {}", module.path.string()));
     }
   }
   for (const Module& module : next) {
@@ -120,20 +121,20 @@ void take_over_modules(std::vector<Module>& running, const std::vector<Module>& 
 
 }  // namespace
 
-Reload take_over(Loaded& running, const Loaded& next) {
+Reload apply_reload(Loaded& running, const Loaded& next) {
   Reload reload;
   for (const std::string& path : different_paths(running.settings, next.settings)) {
     const Key* key = key_at(path);
-    if (key != nullptr && key->take_over != nullptr) {
-      key->take_over(running.config, next.config);
-    } else if (!take_over_of_type(running.config, next.config, path)) {
+    if (key != nullptr && key->apply != nullptr) {
+      key->apply(running.config, next.config);
+    } else if (!apply_type_key(running.config, next.config, path)) {
       reload.needs_restart.push_back(path);
       continue;
     }
-    take_over_setting(running.settings, next.settings, path);
+    apply_setting(running.settings, next.settings, path);
     reload.changed.push_back(path);
   }
-  take_over_modules(running.config.modules, next.config.modules, reload);
+  apply_modules(running.config.modules, next.config.modules, reload);
   return reload;
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// The part of a configuration that takes effect in a running host when it is read again. Pure.
+// Applies a reloaded configuration to a running host. Pure.
 
 #include <string>
 #include <vector>
@@ -9,14 +9,14 @@
 namespace shoal::config {
 
 struct Reload {
-  std::vector<std::string> changed;        // keys whose new value counts from now on
-  std::vector<std::string> needs_restart;  // keys that differ; the running value stays until then
-  std::vector<Module> modules;             // [[modules]] that are new, to be loaded
+  std::vector<std::string> changed;        // keys whose new value is now in effect
+  std::vector<std::string> needs_restart;  // keys whose new value takes effect after a restart
+  std::vector<Module> modules;             // new [[modules]], which the caller must load
 };
 
-// Brings into `running` all of `next` that changes while a host runs: the keys with `take_over` in the schema
-// and new modules. What is left differs again the next time. A module is known by its path, everything else
-// by its key; no value is in the result, so no secret is.
-Reload take_over(Loaded& running, const Loaded& next);
+// Copies new modules and the reloadable keys (those with `apply` in the schema) from `next` into `running`.
+// Other differences are reported again by the next reload. Modules are identified by their path. The result
+// contains no values, and therefore no secrets.
+Reload apply_reload(Loaded& running, const Loaded& next);
 
 }  // namespace shoal::config

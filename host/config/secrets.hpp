@@ -1,5 +1,5 @@
 #pragma once
-// Masks secrets. Everything that prints configuration, logs or status goes through here. Pure.
+// Masks secrets. Everything that prints configuration, logs or status uses these functions. Pure.
 
 #include <string>
 #include <string_view>
@@ -10,15 +10,15 @@ namespace shoal::config {
 
 inline constexpr std::string_view secret_mask = "********";
 
-// True for keys whose value is a secret: passwords, tokens, private keys, credentials. Case and the
-// separators
-// `.`, `_` and `-` make no difference.
+// True for keys whose value is a secret: passwords, tokens, private keys, credentials. It ignores case and
+// treats `.`, `_` and `-` alike.
 bool is_secret_key(std::string_view key);
 
-// The text with the user part of every URL (`scheme://user:password@host`) masked.
+// Masks the user information of every URL (`scheme://user:password@host`) in the text.
 std::string mask_urls(std::string_view text);
 
-// A copy that can be shown under `key`: secrets and the user parts of URLs are masked, at any depth.
+// Returns a copy that is safe to display under `key`: secrets and the user information of URLs are masked at
+// any depth.
 Value masked(std::string_view key, const Value& value);
 
 }  // namespace shoal::config

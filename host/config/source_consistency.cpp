@@ -1,5 +1,6 @@
 #include "host/config/source_consistency.hpp"
 
+#include <fmt/core.h>
 #include <algorithm>
 #include <map>
 #include <set>
@@ -21,12 +22,12 @@ class SourceChecker {
     check_topics();
     check_offsets();
     check_start_offsets();
-    if (has_twice(source_.partitions)) report("names a partition twice");
+    if (has_twice(source_.partitions)) report("lists a partition twice");
   }
 
  private:
   void report(const std::string& text) {
-    problems_.push_back({place_, "source '" + source_.name + "' " + text});
+    problems_.push_back({place_, fmt::format("source '{}' {}", source_.name, text)});
   }
 
   template <class T>
@@ -36,42 +37,48 @@ class SourceChecker {
 
   void check_topics() {
     if (source_.topics.empty()) report("needs at least one topic");
-    if (has_twice(source_.topics)) report("names a topic twice");
+    if (has_twice(source_.topics)) report("lists a topic twice");
     if (source_.dead_letter_topic && std::ranges::count(source_.topics, *source_.dead_letter_topic) > 0) {
-      report("would read its own dead letters: name a dead_letter_topic that is not among its topics");
+      report("would read its own dead letters: set a dead_letter_topic that is not one of its topics");
     }
     if (!source_.dead_letter_topic && std::ranges::any_of(source_.topics, is_topic_pattern)) {
       report(
-          "reads topics by a pattern: name one dead_letter_topic for all of them, or \"\" to count and log "
-          "only");
+          "selects topics by a pattern: set one dead_letter_topic for all of them, or \"\" to only count and "
+          "log dead letters");
     }
   }
 
   void check_offsets() {
     if (source_.offsets == OffsetStorage::group || source_.start != Start::committed) return;
-    const std::string keeper = source_.offsets == OffsetStorage::none
-                                   ? "\"none\", so that nothing is committed"
-                                   : "\"module:" + source_.offsets_module + "\", so that the module says";
-    report("has offsets = " + keeper +
-           ": set start to \"earliest\", \"latest\" or a time, or offsets to \"group\"");
+    const std::string storage =
+        source_.offsets == OffsetStorage::none
+            ? "\"none\", so there are no committed offsets to start from"
+            : fmt::format("\"module:{}\", so there are no committed offsets to start from",
+                          source_.offsets_module);
+    report(fmt::format(
+        "has offsets = {}: set start to \"earliest\", \"latest\" or a time, or offsets to \"group\"",
+        storage));
   }
 
   void check_start_offsets() {
     if (source_.offsets == OffsetStorage::module && !source_.start_offsets.empty()) {
-      report("has start_offsets, but module '" + source_.offsets_module +
-             "' says where to start: remove one of both");
+      report(fmt::format(
+          "has start_offsets, but module '{}' provides its start offsets: remove one of the two settings",
+          source_.offsets_module));
     }
     const bool any_topic = std::ranges::any_of(source_.topics, is_topic_pattern);
     std::set<std::pair<std::string, std::uint32_t>> seen;
     for (const StartOffset& start : source_.start_offsets) {
       const std::string name = start.topic + "/" + std::to_string(start.partition);
-      if (!seen.emplace(start.topic, start.partition).second) report("has two start_offsets for " + name);
+      if (!seen.emplace(start.topic, start.partition).second)
+        report(fmt::format("has two start_offsets for {}", name));
       if (!any_topic && std::ranges::count(source_.topics, start.topic) == 0) {
-        report("has a start offset for " + name + ", but does not read that topic: add it to its topics");
+        report(fmt::format("has a start offset for {}, but does not read that topic: add it to its topics",
+                           name));
       }
       if (!source_.partitions.empty() && std::ranges::count(source_.partitions, start.partition) == 0) {
-        report("has a start offset for " + name +
-               ", but does not read that partition: add it to its partitions");
+        report(fmt::format(
+            "has a start offset for {}, but does not read that partition: add it to its partitions", name));
       }
     }
   }
@@ -95,30 +102,32 @@ bool share_a_partition(const Source& one, const Source& other) {
 
 void check_pair(const Source& source, const Source& earlier, const std::vector<EntityType>& types,
                 const Origin& place, std::vector<Problem>& problems) {
-  const Clash clash = clash_of(source, earlier, types);
-  if (clash == Clash::none) return;
-  const std::string as_earlier = ", as source '" + earlier.name + "' does: ";
-  const std::string how = clash == Clash::group
-                              ? "as group '" + source.group + "'" + as_earlier + "give it a group of its own"
-                              : "into type '" + source.type + "'" + as_earlier +
-                                    "a durable type has one position in a partition, make one source of both";
+  const Conflict conflict = conflict_of(source, earlier, types);
+  if (conflict == Conflict::none) return;
+  const std::string as_earlier = fmt::format(", as source '{}' does: ", earlier.name);
+  const std::string how = conflict == Conflict::group
+                              ? fmt::format("as group '{}'{}give it its own group", source.group, as_earlier)
+                              : fmt::format(
+                                    "into type '{}'{}a durable type stores only one offset per partition, so "
+                                    "merge the two sources",
+                                    source.type, as_earlier);
   for (const std::string& topic : source.topics) {
     if (std::ranges::any_of(earlier.topics,
                             [&topic](const std::string& other) { return share_a_topic(topic, other); })) {
-      problems.push_back({place, "source '" + source.name + "' reads topic '" + topic + "' " + how});
+      problems.push_back({place, fmt::format("source '{}' reads topic '{}' {}", source.name, topic, how)});
     }
   }
 }
 
 }  // namespace
 
-Clash clash_of(const Source& one, const Source& other, const std::vector<EntityType>& types) {
-  if (!share_a_partition(one, other)) return Clash::none;
+Conflict conflict_of(const Source& one, const Source& other, const std::vector<EntityType>& types) {
+  if (!share_a_partition(one, other)) return Conflict::none;
   const bool both_commit = one.offsets == OffsetStorage::group && other.offsets == OffsetStorage::group;
-  if (both_commit && one.group == other.group) return Clash::group;
+  if (both_commit && one.group == other.group) return Conflict::group;
   const bool is_durable = std::ranges::any_of(
       types, [&](const EntityType& type) { return type.name == one.type && type.durability != "none"; });
-  return is_durable && one.type == other.type ? Clash::type : Clash::none;
+  return is_durable && one.type == other.type ? Conflict::type : Conflict::none;
 }
 
 void check_sources(const Config& config, const Places& places, std::vector<Problem>& problems) {

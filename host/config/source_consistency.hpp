@@ -1,5 +1,5 @@
 #pragma once
-// Rules for [[sources]], each within itself and with the others. Pure.
+// Validates each of the [[sources]], and the sources against each other. Pure.
 
 #include <cstdint>
 #include <vector>
@@ -12,11 +12,11 @@ namespace shoal::config {
 void check_sources(const Config& config, const Places& places, std::vector<Problem>& problems);
 
 // Why two sources must not read the same topic.
-enum class Clash : std::uint8_t {
+enum class Conflict : std::uint8_t {
   none,
-  group,  // they would overwrite each other's offsets in it
-  type,   // it is durable: its log knows one position in each partition
+  group,  // they would overwrite each other's committed offsets
+  type,   // the type is durable, and its log stores one offset per partition
 };
-Clash clash_of(const Source& one, const Source& other, const std::vector<EntityType>& types);
+Conflict conflict_of(const Source& one, const Source& other, const std::vector<EntityType>& types);
 
 }  // namespace shoal::config

@@ -32,7 +32,7 @@ std::optional<StartValue> read_start(std::string_view text) {
 
 std::string_view start_problem(std::string_view text) {
   return read_start(text) ? ""
-                          : "must be committed, earliest, latest or a time from 1970 on such as "
+                          : "must be committed, earliest, latest or a timestamp from 1970 on, such as "
                             "2026-03-01T00:00:00Z";
 }
 
@@ -46,7 +46,7 @@ std::optional<OffsetsValue> read_offsets(std::string_view text) {
 }
 
 std::string_view offsets_problem(std::string_view text) {
-  return read_offsets(text) ? "" : "must be group, none or module: and a module's id";
+  return read_offsets(text) ? "" : "must be group, none or module:ID";
 }
 
 std::optional<StartOffset> read_start_offset(std::string_view text) {
@@ -64,7 +64,7 @@ std::optional<StartOffset> read_start_offset(std::string_view text) {
 }
 
 std::string_view start_offset_problem(std::string_view text) {
-  return read_start_offset(text) ? "" : "must be a topic, a partition and an offset such as flights/0=1200";
+  return read_start_offset(text) ? "" : "must be TOPIC/PARTITION=OFFSET, such as flights/0=1200";
 }
 
 }  // namespace shoal::config

@@ -1,6 +1,7 @@
 #pragma once
-// The texts of [[sources]] that are more than a name. For each: what is wrong with it, as words that follow
-// it in a message, or nothing; and its value, none where something is wrong. Pure.
+// Parsers for the structured strings of [[sources]]. A `…_problem` function returns the error text that
+// follows the key's name in a message, or an empty string. A `read_…` function returns nullopt for invalid
+// input. Pure.
 
 #include <cstdint>
 #include <optional>
@@ -11,7 +12,7 @@
 
 namespace shoal::config {
 
-// committed, earliest, latest or a time.
+// committed, earliest, latest or a timestamp.
 struct StartValue {
   Start start = Start::committed;
   std::int64_t time_ms = 0;
@@ -21,7 +22,7 @@ std::optional<StartValue> read_start(std::string_view text);
 
 // group, none or module:ID.
 struct OffsetsValue {
-  OffsetStorage keeper = OffsetStorage::group;
+  OffsetStorage storage = OffsetStorage::group;
   std::string module;
 };
 std::string_view offsets_problem(std::string_view text);

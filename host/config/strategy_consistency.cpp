@@ -1,5 +1,6 @@
 #include "host/config/strategy_consistency.hpp"
 
+#include <fmt/core.h>
 #include <charconv>
 #include <optional>
 #include <string>
@@ -13,7 +14,7 @@ namespace {
 constexpr std::string_view with_prefix = "with:";
 
 // The type whose shards those of `type` go with.
-std::optional<std::string> leader_of(const Config& config, const std::string& type) {
+std::optional<std::string> anchor_of(const Config& config, const std::string& type) {
   const auto found = config.strategies.find(type);
   if (found == config.strategies.end() || !found->second.name.starts_with(with_prefix)) return std::nullopt;
   return found->second.name.substr(with_prefix.size());
@@ -34,36 +35,37 @@ bool is_threshold(std::string_view json) {
 }
 
 std::string setting_problem(const Strategy& strategy, const std::string& key, const std::string& value) {
-  if (strategy.name.starts_with(with_prefix)) return "is unknown: " + strategy.name + " has no settings";
+  if (strategy.name.starts_with(with_prefix))
+    return fmt::format("is unknown: {} has no settings", strategy.name);
   if (strategy.name != default_strategy) return "";
-  if (key != "threshold") return "is unknown: least-shards has the setting 'threshold' only";
-  return is_threshold(value) ? "" : "must be a whole number of 1 to 4294967295, not " + value;
+  if (key != "threshold") return "is unknown: the only setting of least-shards is 'threshold'";
+  return is_threshold(value) ? "" : fmt::format("must be an integer from 1 to 4294967295, not {}", value);
 }
 
 // "a -> b -> a" where the leaders of `type` lead back to it, else empty.
-std::string circle_of(const Config& config, const std::string& type) {
-  std::string way = type;
-  std::optional<std::string> next = leader_of(config, type);
+std::string cycle_of(const Config& config, const std::string& type) {
+  std::string path = type;
+  std::optional<std::string> next = anchor_of(config, type);
   for (std::size_t steps = 0; next && steps < config.strategies.size(); ++steps) {
-    way += " -> " + *next;
-    if (*next == type) return way;
-    next = leader_of(config, *next);
+    path += " -> " + *next;
+    if (*next == type) return path;
+    next = anchor_of(config, *next);
   }
   return "";
 }
 
-std::string leader_problem(const Config& config, const EntityType& type, const EntityType& leader) {
-  if (const std::string circle = circle_of(config, type.name); !circle.empty()) {
-    return "that is a circle (" + circle + "): give one of these types another strategy";
+std::string anchor_problem(const Config& config, const EntityType& type, const EntityType& anchor) {
+  if (const std::string cycle = cycle_of(config, type.name); !cycle.empty()) {
+    return fmt::format("that forms a cycle ({}): give one of these types another strategy", cycle);
   }
-  const bool counts_own = !has_source(config, type.name) && !has_source(config, leader.name);
-  if (counts_own && type.shards && leader.shards && *type.shards != *leader.shards) {
-    return type.name + " has " + std::to_string(*type.shards) + " shards and " + leader.name + " has " +
-           std::to_string(*leader.shards) + ": give both the same number";
+  const bool counts_own = !has_source(config, type.name) && !has_source(config, anchor.name);
+  if (counts_own && type.shards && anchor.shards && *type.shards != *anchor.shards) {
+    return fmt::format("{} has {} shards and {} has {}: give both the same number", type.name, *type.shards,
+                       anchor.name, *anchor.shards);
   }
-  if (type.partitioner != "auto" && leader.partitioner != "auto" && type.partitioner != leader.partitioner) {
-    return type.name + " has the partitioner " + type.partitioner + " and " + leader.name + " has " +
-           leader.partitioner + ": give both the same one";
+  if (type.partitioner != "auto" && anchor.partitioner != "auto" && type.partitioner != anchor.partitioner) {
+    return fmt::format("{} has the partitioner {} and {} has {}: give both the same one", type.name,
+                       type.partitioner, anchor.name, anchor.partitioner);
   }
   return "";
 }
@@ -71,19 +73,20 @@ std::string leader_problem(const Config& config, const EntityType& type, const E
 void check_strategy(const Config& config, const EntityType& type, std::vector<Problem>& problems) {
   const Strategy& strategy = config.strategies.at(type.name);
   const auto report = [&](const std::string& key, const std::string& problem) {
-    if (!problem.empty()) problems.push_back({Origin{}, "types." + type.name + "." + key + " " + problem});
+    if (!problem.empty())
+      problems.push_back({Origin{}, fmt::format("types.{}.{} {}", type.name, key, problem)});
   };
   for (const auto& [key, value] : strategy.settings) {
     report("strategy_config." + key, setting_problem(strategy, key, value));
   }
   if (bytes_of(strategy) > strategy_bytes_max) {
-    report("strategy_config", "takes " + std::to_string(bytes_of(strategy)) + " bytes, and may take " +
-                                  std::to_string(strategy_bytes_max) +
-                                  ": move what is large into the module's own config");
+    report("strategy_config",
+           fmt::format("has {} bytes, and the limit is {}: move large settings into the module's own config",
+                       bytes_of(strategy), strategy_bytes_max));
   }
-  if (const auto leader = leader_of(config, type.name)) {
-    const std::string problem = leader_problem(config, type, settings_of(config, *leader));
-    if (!problem.empty()) report("strategy", "is \"" + strategy.name + "\", but " + problem);
+  if (const auto anchor = anchor_of(config, type.name)) {
+    const std::string problem = anchor_problem(config, type, settings_of(config, *anchor));
+    if (!problem.empty()) report("strategy", fmt::format("is \"{}\", but {}", strategy.name, problem));
   }
 }
 
@@ -103,10 +106,9 @@ void check_strategies(const Config& config, std::vector<Problem>& problems) {
     bytes += 8 + bytes_of(strategy);
   }
   if (bytes > strategies_bytes_max) {
-    problems.push_back({Origin{}, "the strategies of all types take " + std::to_string(bytes) +
-                                      " bytes with their strategy_config, and may take " +
-                                      std::to_string(strategies_bytes_max) +
-                                      ": move what is large into the modules' own config"});
+    problems.push_back({Origin{}, fmt::format("the strategy settings of all types total {} bytes, and the "
+                                              "limit is {}: move large settings into the modules' own config",
+                                              bytes, strategies_bytes_max)});
   }
 }
 

@@ -1,6 +1,6 @@
 #pragma once
-// The rules for types.NAME.strategy and strategy_config that one file can show. The coordinator checks the
-// rest: the settings of a module's strategy, and the shapes of types that a source feeds. Pure.
+// Validates types.NAME.strategy and strategy_config as far as one file allows. The coordinator checks the
+// rest: the settings of a module's strategy, and the specs of types that a source feeds. Pure.
 
 #include <cstddef>
 #include <string_view>
@@ -11,12 +11,12 @@
 
 namespace shoal::config {
 
-// The cluster's bounds (cluster/sharding/protocol/policy.hpp): of one type's strategy with its settings, and
-// of all.
+// The cluster's size limits (cluster/sharding/protocol/policy.hpp) for one type's strategy with its settings,
+// and for all of them.
 inline constexpr std::size_t strategy_bytes_max = 1'024;
 inline constexpr std::size_t strategies_bytes_max = 48 * 1024;
 
-// What is wrong with the value of types.NAME.strategy, or nothing.
+// Returns the error text for a value of types.NAME.strategy, or an empty string.
 std::string_view strategy_problem(std::string_view text);
 
 void check_strategies(const Config& config, std::vector<Problem>& problems);

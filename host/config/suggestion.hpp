@@ -7,8 +7,9 @@
 
 namespace shoal::config {
 
-// The candidate nearest to `written` by edit distance (insert, delete, replace, swap of neighbours), or empty
-// if none is within a third of its length, at least 1. Among equals the first.
+// Returns the candidate with the smallest edit distance to `written` (insertions, deletions, substitutions,
+// transpositions); the first one wins a tie. Returns an empty string if the distance exceeds both 1 and a
+// third of the length.
 std::string nearest(std::string_view written, const std::vector<std::string>& candidates);
 
 }  // namespace shoal::config

@@ -1,5 +1,5 @@
 #pragma once
-// Points in time as text: RFC 3339, such as "2026-03-01T00:00:00Z". Pure.
+// Parses RFC 3339 timestamps, such as "2026-03-01T00:00:00Z". Pure.
 
 #include <cstdint>
 #include <optional>
@@ -7,8 +7,8 @@
 
 namespace shoal::config {
 
-// Milliseconds since 1970, rounded up, so that no record before the time is meant; none where the text is no
-// such time, or one before 1970.
+// Returns Unix milliseconds, rounded up so that no earlier record is included. Returns nullopt for invalid
+// input or a time before 1970.
 std::optional<std::int64_t> read_timestamp(std::string_view text);
 
 }  // namespace shoal::config

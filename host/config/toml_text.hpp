@@ -1,5 +1,5 @@
 #pragma once
-// TOML in and out. The only place that knows the TOML library. Pure: text in, values out.
+// Parses and writes TOML. This is the only user of the TOML library. Pure.
 
 #include <optional>
 #include <string>
@@ -10,21 +10,22 @@
 
 namespace shoal::config {
 
-// A whole document. `name` is what messages call it. The error is bad_config with "name:line:column: reason".
+// Parses a document; `name` identifies it in messages. The error is bad_config with "name:line:column:
+// reason".
 Result<Value> read_toml(std::string_view text, const std::string& name);
 
-// The two values that follow have no place: their origin is built_in. One value such as `5`, `"a"` or `[1,
-// 2]`; none if the text is not exactly one TOML value.
+// Parses one value, such as `5`, `"a"` or `[1, 2]`; nullopt unless the text is exactly one TOML value. The
+// results of this function and the next have the origin built_in.
 std::optional<Value> read_toml_value(std::string_view text);
 
-// A dotted key such as `kafka.client."ssl.ca.location"` with the value in its place, as nested tables; none
-// if the text is not a key.
+// Wraps `value` in the nested tables of a dotted key such as `kafka.client."ssl.ca.location"`; nullopt if the
+// text is not a key.
 std::optional<Value> read_toml_key(std::string_view key, Value value);
 
-// A value on one line; tables become inline tables.
+// Formats a value on one line; tables become inline tables.
 std::string write_toml(const Value& value);
 
-// A key as TOML writes it: quoted where it must be.
+// Formats a key, with quotes if TOML requires them.
 std::string write_toml_key(std::string_view key);
 
 }  // namespace shoal::config

@@ -28,11 +28,11 @@ bool is_topic_pattern(std::string_view topic) { return topic.starts_with('^'); }
 std::string_view topic_pattern_problem(std::string_view pattern) {
   if (pattern.size() > pattern_bytes_max) return "must be at most 249 characters";
   if (pattern.find('{') != std::string_view::npos || refers_back(pattern)) {
-    return "must be a regular expression without { } and without references back such as \\1";
+    return "must be a regular expression without { } and without back-references such as \\1";
   }
   regex_t expression;
   if (!compile(expression, pattern)) {
-    return "must be a POSIX extended regular expression where it begins with ^";
+    return "begins with ^, so it must be a POSIX extended regular expression";
   }
   regfree(&expression);
   return "";

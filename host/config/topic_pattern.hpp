@@ -1,6 +1,6 @@
 #pragma once
-// Patterns of topic names: a topic that begins with `^` is a POSIX extended regular expression, as librdkafka
-// takes it. It matches from the name's beginning on; what follows counts only with `$`.
+// Topic patterns. As in librdkafka, a topic that begins with `^` is a POSIX extended regular expression. It
+// matches a prefix of the name unless it ends with `$`.
 
 #include <regex.h>
 
@@ -14,14 +14,14 @@ namespace shoal::config {
 
 bool is_topic_pattern(std::string_view topic);
 
-// The problem with a pattern, or nothing. Refused beyond what is no expression: what takes time or memory
-// without a bound, counts in braces and references back.
+// Returns the error text for a pattern, or an empty string. Repetition counts in braces and back-references
+// are rejected, because they can take unbounded time or memory.
 std::string_view topic_pattern_problem(std::string_view pattern);
 
-// May be used by several threads at once.
+// A compiled pattern. It is thread-safe.
 class TopicPattern {
  public:
-  // Requires: the pattern has no problem.
+  // Requires: the pattern is valid.
   explicit TopicPattern(std::string_view pattern);
 
   bool matches(const std::string& topic) const;

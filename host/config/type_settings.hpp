@@ -1,5 +1,5 @@
 #pragma once
-// The settings of one entity type. Pure.
+// Looks up the settings of an entity type. Pure.
 
 #include <cstdint>
 #include <string>
@@ -9,18 +9,18 @@
 
 namespace shoal::config {
 
-// The type's own table; the defaults where it has none.
+// The type's table, or the defaults if it has none.
 const EntityType& settings_of(const Config& config, std::string_view type);
 
 // Whether a source of this host feeds the type.
 bool has_source(const Config& config, std::string_view type);
-// How many shards a type has that no source feeds.
+// The shard count of a type that no source feeds.
 std::uint32_t shards_without_source(const Config& config, std::string_view type);
 
 // The value of types.NAME.durability.
 std::string durability_of(const Config& config, std::string_view type);
 bool has_durable_types(const Config& config);
-// Whether this host runs alone, or has the role that the type asks for.
+// True if this host is standalone or has the role that the type requires.
 bool may_be_home(const Config& config, const EntityType& type);
 // Whether this host may be the home of a durable type.
 bool needs_journal(const Config& config);

@@ -1,5 +1,7 @@
 #include "host/config/value.hpp"
 
+#include <fmt/core.h>
+
 namespace shoal::config {
 
 std::string to_text(const Origin& origin) {
@@ -9,9 +11,9 @@ std::string to_text(const Origin& origin) {
     case Layer::file:
       return origin.name + ":" + std::to_string(origin.line) + ":" + std::to_string(origin.column);
     case Layer::environment:
-      return "environment " + origin.name;
+      return fmt::format("environment {}", origin.name);
     case Layer::set:
-      return "--set " + origin.name;
+      return fmt::format("--set {}", origin.name);
   }
   return "";
 }
@@ -27,8 +29,8 @@ void set_origin(Value& value, const Origin& origin) {
 }
 
 const char* kind_name(const Value& value) {
-  static constexpr const char* names[] = {"true or false", "a whole number", "a number", "a text",
-                                          "a date",        "a list",         "a table"};
+  static constexpr const char* names[] = {
+      "a boolean", "an integer", "a floating-point number", "a string", "a date", "a list", "a table"};
   return names[value.data.index()];
 }
 

@@ -1,6 +1,6 @@
 #pragma once
-// A tree of configuration values before they are checked: what the file, the environment and --set say, with
-// the place each value comes from. Plain values; whoever holds a tree owns it.
+// The tree of configuration values before validation: the contents of the file, the environment and --set,
+// with the origin of each value. These are plain values.
 
 #include <cstdint>
 #include <map>
@@ -10,20 +10,20 @@
 
 namespace shoal::config {
 
-// Where a value comes from. Later layers win over earlier ones.
+// The source of a value. Later layers override earlier ones.
 enum class Layer { built_in, file, environment, set };
 
 struct Origin {
   Layer layer = Layer::built_in;
   std::string name;          // the file, the variable or the key given to --set
-  std::uint32_t line = 0;    // from 1; file only
-  std::uint32_t column = 0;  // from 1; file only
+  std::uint32_t line = 0;    // one-based; file only
+  std::uint32_t column = 0;  // one-based; file only
 };
 
 // "default", "a.toml:3:7", "environment SHOAL_NODE__LANES" or "--set node.lanes". Never shows a value.
 std::string to_text(const Origin& origin);
 
-// A TOML date, time or date-time as it is written.
+// A TOML date, time or date-time, as text.
 struct Date {
   std::string text;
 };
@@ -35,22 +35,22 @@ using Table = std::map<std::string, Value, std::less<>>;
 struct Value {
   std::variant<bool, std::int64_t, double, std::string, Date, List, Table> data;
   Origin origin;      // of the value
-  Origin key_origin;  // of its key; for the elements of a list the same as `origin`
-  // Environment and --set: the text before it was read as TOML, so that a text key takes `007` or `1e5` as it
-  // is.
+  Origin key_origin;  // of its key; for a list element the same as `origin`
+  // For the environment and --set: the text before it was parsed as TOML, so that a string key receives `007`
+  // or `1e5` verbatim.
   std::string written;
 };
 
-// Gives the value, and all that is in it, one origin.
+// Sets the origin of the value and of everything nested in it.
 void set_origin(Value& value, const Origin& origin);
 
-// Something that is wrong and where.
+// A validation error and its location.
 struct Problem {
   Origin origin;
   std::string text;
 };
 
-// "a text", "a whole number", …: how messages name what was found.
+// The name of the value's type in messages: "a string", "an integer", …
 const char* kind_name(const Value& value);
 
 }  // namespace shoal::config

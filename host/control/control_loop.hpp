@@ -1,9 +1,9 @@
 #pragma once
-// ControlLoop: the control thread's one place to wait: for signals and for work that other threads hand in.
+// ControlLoop: the event loop of the control thread. It waits for signals and for tasks from other threads.
 //
-// SIGTERM, SIGINT and SIGHUP are blocked for the whole process when this object is made, before any thread
-// starts, and read here: the first two end `run_until`, the third runs what `on_hangup` was given. Work is
-// run in order on the thread that calls `run_until`; at most `tasks_max` may wait.
+// The constructor blocks SIGTERM, SIGINT and SIGHUP for the whole process, so it must run before any thread
+// starts. The first two signals end `run_until`, and SIGHUP runs the `on_hangup` task. Tasks run in order on
+// the thread that calls `run_until`. At most `tasks_max` are queued.
 
 #include <chrono>
 #include <deque>
@@ -24,15 +24,15 @@ class ControlLoop {
   ControlLoop(const ControlLoop&) = delete;
   ControlLoop& operator=(const ControlLoop&) = delete;
 
-  // False where too much waits already. [any-thread]
+  // Returns false if the queue is full. [any-thread]
   bool put(std::function<void()> task);
 
-  // Sets the task that SIGHUP runs from now on; empty: nothing. [control]
+  // Sets the task that SIGHUP runs; it may be empty. [control]
   void on_hangup(std::function<void()> task) { on_hangup_ = std::move(task); }
 
   enum class End { signal, condition, deadline };
-  // Runs work until a stop signal comes, `condition` holds (looked at after each wake-up and every 50 ms) or
-  // the deadline passes. [control]
+  // Runs tasks until a stop signal arrives, `condition` is true or the deadline passes. The condition is
+  // checked after each wake-up and every 50 ms. [control]
   End run_until(const std::function<bool()>& condition, std::chrono::steady_clock::time_point deadline);
 
  private:

@@ -1,5 +1,6 @@
 #include "host/control/start_check.hpp"
 
+#include <fmt/core.h>
 #include <algorithm>
 #include <optional>
 #include <span>
@@ -95,8 +96,9 @@ void check_source(const config::Config& config, const config::Source& source,
   if (const auto type = registry.find_type(source.type))
     return problems.add(sources::source_message(source, *type));
   if (!config.node.module_directories.empty()) return;
-  problems.add("source '" + source.name + "' feeds type " + source.type +
-               ", which no module of the configuration has: add the module that has it as [[modules]]");
+  problems.add(fmt::format(
+      "source '{}' feeds type {}, which no configured module provides: add its module as [[modules]]",
+      source.name, source.type));
 }
 
 void check_modules(const config::Config& config, process::Problems& problems) {

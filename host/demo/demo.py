@@ -51,13 +51,13 @@ class DemoFailed(Exception):
 def parse_arguments(arguments):
     parser = argparse.ArgumentParser(prog="./dev demo", description=__doc__.split("\n\n")[0])
     parser.add_argument(
-        "--kafka", metavar="HOST:PORT", help="a broker of yours instead of the embedded one"
+        "--kafka", metavar="HOST:PORT", help="use your own broker instead of the embedded one"
     )
     parser.add_argument(
         "--records", type=int, default=JANUARY_RECORDS, help="rows to send (default: January)"
     )
     parser.add_argument(
-        "--rate", type=float, default=RECORDS_PER_SECOND, help="rows a second (default: %(default)s)"
+        "--rate", type=float, default=RECORDS_PER_SECOND, help="rows per second (default: %(default)s)"
     )
     parser.add_argument(
         "--shoal", default=os.path.join(ROOT, "build", "release", "shoal"), help="the shoal binary"
@@ -107,7 +107,7 @@ class Demo:
 
     def run(self):
         if not os.access(self._options.shoal, os.X_OK):
-            raise DemoFailed(f"there is no {self._options.shoal}: build it with ./dev build")
+            raise DemoFailed(f"{self._options.shoal} is missing: build it with ./dev build")
         if self._options.kafka:
             self._check_topics()
         else:
@@ -122,7 +122,7 @@ class Demo:
         self._finish_feed()
         self._check_aircraft(flights, earlier)
         self._show_aircraft()
-        self._stop_in_order()
+        self._stop_gracefully()
 
     def _say(self, text):
         self._line.end()
@@ -346,7 +346,7 @@ class Demo:
         if self._kafka is not None:
             self._kafka.stop(self._stops, signal.SIGTERM, OTHER_GRACE_SECONDS)
 
-    def _stop_in_order(self):
+    def _stop_gracefully(self):
         self._say("stopping")
         self._stop_all()
         for child in filter(None, (*self._hosts, self._kafka)):

@@ -68,9 +68,9 @@ class Host(Child):
             document = json.load(answer)
         except (OSError, http.client.HTTPException) as error:
             self._connection.close()
-            raise NoAnswer(f"{self.name} does not answer at {self.management}: {error}") from error
+            raise NoAnswer(f"{self.name} does not respond at {self.management}: {error}") from error
         if answer.status != 200:
-            raise NoAnswer(f"{self.name} says: {document['detail']}")
+            raise NoAnswer(f"{self.name} replied: {document['detail']}")
         return document
 
     def is_ready(self):

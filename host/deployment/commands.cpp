@@ -1,5 +1,6 @@
 #include "host/deployment/commands.hpp"
 
+#include <fmt/core.h>
 #include <algorithm>
 #include <utility>
 
@@ -41,7 +42,7 @@ bool may_succeed_later(const Error& cause) {
 
 void Commands::add(management::ModuleCommand command, std::optional<File> file, Done done) {
   if (pending_.size() >= pending_max)
-    return done(error(ErrorCode::overloaded, "too many commands for modules are in progress: try again"));
+    return done(error(ErrorCode::overloaded, "too many module commands are in progress: retry later"));
   pending_.push_back({std::move(command), std::move(file), std::move(done)});
 }
 
@@ -58,11 +59,11 @@ void Commands::step(Pending& pending) {
   const std::string& module = pending.command.module;
   const std::int64_t age_ms = now_ms_ - pending.since_ms.value_or(now_ms_);
   if (age_ms >= (pending.number ? answer_timeout_ms : commit_timeout_ms)) {
-    const std::string advice = ": see /readyz, and `shoal module show " + module + "` for what runs";
+    const std::string advice = fmt::format(": check /readyz and `shoal module show {}`", module);
     return std::exchange(pending.done, {})(
         pending.number
-            ? error(ErrorCode::deadline, "the command is still in progress" + advice)
-            : error(ErrorCode::unavailable, "the coordinator has not confirmed the command" + advice));
+            ? error(ErrorCode::deadline, "the command is still in progress{}", advice)
+            : error(ErrorCode::unavailable, "the coordinator has not confirmed the command{}", advice));
   }
   const bool is_current = pending.number
                               ? deployer_.deployment(module).number >= *pending.number
@@ -120,7 +121,7 @@ void Commands::conclude(Pending& pending, const Answers& answers) const {
   if (pending.attempt != 0 && current.attempt != pending.attempt) {
     return std::exchange(pending.done, {})(
         error(ErrorCode::already_exists,
-              "a later command has replaced this one: see `shoal module show " + current.module + "`"));
+              "a later command has superseded this one: see `shoal module show {}`", current.module));
   }
   if (pending.attempt != 0 && current.step == Deployment::Step::loading) return;
   management::ModuleOverview overview = overview_of(current, answers);
@@ -129,7 +130,7 @@ void Commands::conclude(Pending& pending, const Answers& answers) const {
                            now_ms_ - pending.since_ms.value_or(now_ms_) < settle_timeout_ms;
   if (is_settling && (is_refused || pending.outcome == Outcome::created)) return;
   const Done done = std::exchange(pending.done, {});
-  if (is_refused) return done(error(ErrorCode::refused, "module " + current.module + " " + current.note));
+  if (is_refused) return done(error(ErrorCode::refused, "module {} {}", current.module, current.note));
   const Report here = deployer_.report(current.module);
   if (pending.outcome == Outcome::created && !here.failures.empty())
     return done(error(ErrorCode::refused, here.failures.front().reason));

@@ -1,7 +1,7 @@
 #pragma once
-// Commands: the operators' commands that this host has taken, until each is answered. A command gathers the
-// members' reports, proposes the next deployment, and waits until the table shows the outcome. It starts
-// again after a conflict or a lost answer. Time comes in as an argument. [control]
+// Commands: executes the operators' module commands that this host has accepted. A command gathers the
+// members' reports, proposes the next deployment, and waits until the table shows the outcome. It is retried
+// after a conflict or a lost reply. Time is passed in. [control]
 
 #include <cstddef>
 #include <cstdint>
@@ -18,15 +18,15 @@ class Commands {
   static constexpr std::size_t pending_max = 64;
   using Done = management::Callback<management::ModuleAnswer>;
 
-  // Both outlive this, and call no callback after it has been destroyed.
+  // Both outlive this object, and invoke no callback after it is destroyed.
   Commands(Deployer& deployer, Peers& peers) : deployer_(deployer), peers_(peers) {}
   Commands(const Commands&) = delete;
   Commands& operator=(const Commands&) = delete;
 
-  // Of a `load`, `command.module` and `file` name the file, of which this host has a copy. The errors are
-  // those of HostApi::command_module; overloaded beyond `pending_max`.
+  // For a `load`, `command.module` and `file` identify the file, and this host has a copy of it. The errors
+  // are those of HostApi::command_module, and overloaded beyond `pending_max`.
   void add(management::ModuleCommand command, std::optional<File> file, Done done);
-  // To be called repeatedly, after Deployer::poll.
+  // Call it periodically, after Deployer::poll.
   void poll(std::int64_t now_ms);
   bool is_idle() const { return pending_.empty(); }
 
@@ -37,7 +37,7 @@ class Commands {
     Done done;  // empty once it has been called
     std::optional<std::int64_t> since_ms{};
     std::int64_t due_ms = 0;
-    bool is_calling = false;                // the peers
+    bool is_calling = false;                // a call to the peers is in flight
     std::optional<std::uint64_t> number{};  // of the deployment that has the command's effect
     std::uint64_t attempt = 0;              // of the new file that it waits for; 0: none
     management::ModuleAnswer::Outcome outcome = management::ModuleAnswer::Outcome::unchanged;

@@ -1,5 +1,6 @@
 #include "host/deployment/deployer.hpp"
 
+#include <fmt/core.h>
 #include <algorithm>
 #include <utility>
 
@@ -15,17 +16,17 @@ constexpr std::int64_t propose_retry_ms = 200;
 constexpr std::int64_t save_retry_ms = 1'000;
 
 std::string describe(const Deployment& deployment) {
-  std::string text =
-      "module " + deployment.module + ", deployment " + std::to_string(deployment.number) + ": ";
+  std::string text = fmt::format("module {}, deployment {}: ", deployment.module, deployment.number);
   if (deployment.is_empty()) {
     text += "it names no file";
   } else if (deployment.step == Deployment::Step::loading) {
-    text += "the members load " + deployment.new_file->text();
+    text += fmt::format("the members are loading {}", deployment.new_file->text());
   } else if (deployment.step == Deployment::Step::switching) {
-    text += deployment.new_file->text() + " has a share of " + std::to_string(deployment.share) +
-            " % beside " + deployment.old_file->text();
+    text += fmt::format("{} has a share of {} % beside {}", deployment.new_file->text(), deployment.share,
+                        deployment.old_file->text());
   } else {
-    text += deployment.old_file ? deployment.old_file->text() + " runs" : "it is unloaded";
+    text +=
+        deployment.old_file ? fmt::format("{} is running", deployment.old_file->text()) : "it is unloaded";
   }
   return deployment.note.empty() ? text : text + "; " + deployment.note;
 }
@@ -35,14 +36,16 @@ std::string describe_difference(const Deployment& deployment, const Report& repo
   if (deployment.is_empty() || !report.configured || deployment.step == Deployment::Step::loading) return "";
   if (report.configured == deployment.old_file || report.configured == deployment.new_file) return "";
   const std::string file =
-      "module " + deployment.module + ": the configured file " + report.configured->text();
+      fmt::format("module {}: the configured file {}", deployment.module, report.configured->text());
   if (report.role != Report::Role::follower) {
-    return file + " runs instead of the deployment, " +
-           (report.allows_loading ? "which does not know it" : "since node.module_directories is empty");
+    return fmt::format("{} runs instead of the deployment, {}", file,
+                       report.allows_loading ? "which does not include that file"
+                                             : "because node.module_directories is empty");
   }
-  return file +
-         " does not run, since the deployment holds: `shoal module load` runs it, `shoal module forget " +
-         deployment.module + "` drops the deployment";
+  return fmt::format(
+      "{} is not running, because the deployment takes precedence: run it with `shoal module load`, or drop "
+      "the deployment with `shoal module forget {}`",
+      file, deployment.module);
 }
 
 }  // namespace
@@ -91,7 +94,7 @@ void Deployer::read_table() {
     module.entry = std::move(entry);
     auto read = decode_deployment(module.entry.bytes);
     if (read && (read.value().module != module.entry.module || read.value().number != module.entry.number))
-      read = error(ErrorCode::invalid_argument, "it has another module or number than its entry");
+      read = error(ErrorCode::invalid_argument, "its module or number differs from that of its table entry");
     module.unreadable = read ? "" : read.error().message;
     if (!read || read.value().number < module.deployment.number) continue;
     if (!has_table_ && !read.value().is_empty()) module.follower.invite();
@@ -214,10 +217,12 @@ std::map<std::string, Report> Deployer::reports() const {
 std::vector<std::string> Deployer::health_issues() const {
   std::vector<std::string> issues;
   for (const auto& [id, module] : modules_) {
-    if (module.crash) issues.push_back("module " + id + " has crashed this host, and is being rolled back");
+    if (module.crash)
+      issues.push_back(fmt::format("module {} crashed this host and is being rolled back", id));
     if (!module.unreadable.empty()) {
-      issues.push_back("the table's entry of module " + id + " cannot be read (" + module.unreadable +
-                       "): run one version of Shoal on all members");
+      issues.push_back(fmt::format(
+          "the deployment of module {} cannot be decoded ({}): run the same version of Shoal on all members",
+          id, module.unreadable));
     }
     if (!module.unsaved.empty()) issues.push_back(module.unsaved);
     if (std::string issue = module.follower.health_issue(); !issue.empty())

@@ -1,7 +1,7 @@
 #pragma once
-// Deployer: the deployments of all modules on one host. It keeps the table and the host's store in step, lets
-// a Follower run each module, rolls back after a crash, and takes the coordinator's steps where this host is
-// the coordinator. Time comes in as an argument. [control]
+// Deployer: manages the deployments of all modules on one host. It synchronizes the replicated table with the
+// host's store, runs each module through a Follower, and rolls back after a crash. On the coordinator, it
+// also advances the deployments. Time is passed in. [control]
 
 #include <cstdint>
 #include <functional>
@@ -23,7 +23,7 @@ struct Now {
 
 class Deployer {
  public:
-  // What these point to outlives this, and calls no callback after it has been destroyed.
+  // The referenced objects outlive this one, and invoke no callback after it is destroyed.
   struct Options {
     std::string member;  // this host's name
     std::int64_t trial_ms = 0;
@@ -38,11 +38,11 @@ class Deployer {
   Deployer(const Deployer&) = delete;
   Deployer& operator=(const Deployer&) = delete;
 
-  // To be called repeatedly.
+  // Call it periodically.
   void poll(Now now);
 
   Follower& follower(const std::string& module) { return module_of(module).follower; }
-  // The newest that this host has seen; its number is 0 where there is none.
+  // The newest deployment that this host has seen; its number is 0 if there is none.
   Deployment deployment(const std::string& module) const;
   std::vector<Deployment> deployments() const;
   // Whether the table has the newest deployment that this host has seen.
@@ -52,9 +52,9 @@ class Deployer {
   Report report(const std::string& module) const;
   std::map<std::string, Report> reports() const;
   std::vector<std::string> health_issues() const;
-  // Whether a module's first file is being loaded, so that its types are yet to come.
+  // True while a module's first file is being loaded, so that its types do not exist yet.
   bool is_loading_first_file() const;
-  // The hashes of the copies that must stay; none until that is known.
+  // The hashes of the copies that must be retained; nullopt until the table has arrived.
   std::optional<std::set<std::string>> needed_copies() const;
 
  private:
@@ -66,13 +66,13 @@ class Deployer {
     Follower follower;
     Report report{};
     Entry entry{};             // of the table
-    std::string unreadable{};  // why that entry is no deployment
-    std::string unsaved{};     // why the store lacks the deployment
+    std::string unreadable{};  // why that entry cannot be decoded
+    std::string unsaved{};     // why saving the deployment failed
     std::string logged_issue{};
-    std::optional<Crash> crash{};  // nothing of the module runs until it has been dealt with
+    std::optional<Crash> crash{};  // the module does not run until this is resolved
     Remedy remedy = Remedy::none;
     bool is_saved = true;
-    bool is_calling = false;  // the peers
+    bool is_calling = false;  // a call to the peers is in flight
     std::int64_t call_due_ms = 0;
     std::int64_t save_due_ms = 0;
     std::int64_t changed_ms = 0;

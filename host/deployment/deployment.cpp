@@ -125,7 +125,7 @@ Result<Deployment> decode_deployment(std::string_view bytes) {
   read.types = in.list("types", cluster::wire_list_max, [&] { return in.name("types"); });
   read.removed_messages = in.messages("removed_messages");
   check_deployment(read, in);
-  if (!in.ok()) return error(ErrorCode::invalid_argument, "not a deployment: " + in.error());
+  if (!in.ok()) return error(ErrorCode::invalid_argument, "invalid deployment: {}", in.error());
   return read;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
-// Deployment: which files of a module the hosts run, and with which share. A value: each change has the next
-// number, and the highest number wins. README.md has its steps and its encoding. Pure.
+// Deployment: which files of a module the hosts run, and with which share of the entities. It is a value:
+// each change increments its number, and the highest number wins. README.md describes its steps and its
+// encoding. Pure.
 
 #include <cstddef>
 #include <cstdint>
@@ -48,19 +49,19 @@ struct Deployment {
     loading,   // the members load the new file
     switching  // entities follow the share
   };
-  // Why there is a new file, or why there was one last.
+  // The reason for the current or most recent new file.
   enum class Cause : std::uint8_t {
     load,
-    rollback,  // the new file is the former one
-    repair,    // no member could run the old file, so the new one takes over without a switch
-    refused    // the load has been given up: a member that lacks the new file does not load it
+    rollback,  // the new file is the previous version
+    repair,    // no member could run the old file, so the new one replaces it without a switch
+    refused    // the load was aborted: a member that lacks the new file does not load it
   };
 
   // A host whose configured file is known follows the deployment.
   bool knows(const std::string& sha256) const;
   // The files of which hosts keep a copy.
   std::vector<File> files() const;
-  // It is as if there were no deployment, but for its number.
+  // True if the deployment has no content other than its number.
   bool is_empty() const { return !old_file && !new_file && configured.empty() && loaded.empty(); }
   bool operator==(const Deployment&) const = default;
 
@@ -68,34 +69,35 @@ struct Deployment {
   std::uint64_t number = 0;  // 0: the module has no deployment
   Step step = Step::steady;
   Cause cause = Cause::load;
-  std::optional<File> old_file{};     // none: the module is unloaded, or new
-  std::optional<File> new_file{};     // none exactly in the step `steady`
-  std::optional<File> former_file{};  // what a rollback after the end loads
+  std::optional<File> old_file{};     // empty: the module is unloaded, or new
+  std::optional<File> new_file{};     // empty if and only if the step is `steady`
+  std::optional<File> former_file{};  // what a rollback of a completed replacement loads
   std::uint32_t share = full_share;
   Losses allowed{};
-  bool is_for_all = false;      // it came as a new module, so members that lack it load it, too
-  std::uint64_t attempt = 0;    // the number at which the last new file came
-  std::int64_t ended_ms = 0;    // Unix time of the last end of a replacement
-  std::int64_t crashed_ms = 0;  // Unix time of the last crash that has changed it
+  bool is_for_all = false;      // it was added as a new module, so members without it load it too
+  std::uint64_t attempt = 0;    // the number at which the last new file was added
+  std::int64_t ended_ms = 0;    // Unix time at which the last replacement completed
+  std::int64_t crashed_ms = 0;  // Unix time of the last crash that changed it
   std::string note{};           // why it was rolled back or refused
-  // Hashes, the latest last. They are apart, so that many loads do not push out the members' own files.
+  // File hashes, oldest first. The lists are separate so that many loads cannot evict the members' configured
+  // files.
   std::vector<std::string> configured{};
   std::vector<std::string> loaded{};
   std::vector<std::string> types{};
-  std::vector<MessageName> removed_messages{};  // the latest last
+  std::vector<MessageName> removed_messages{};  // oldest first
 };
 
-// Makes the hash the latest of that list, and drops the oldest beyond `known_files_max`.
+// Moves the hash to the end of the list, and drops the oldest beyond `known_files_max`.
 void remember(std::vector<std::string>& known, const std::string& sha256);
-// Whether a deployment has space for these types.
+// Whether these type names fit into a deployment.
 bool fits(const std::vector<std::string>& types);
-// Cuts the note, and drops the oldest removed messages, until it is within its bounds. Requires: its types
-// fit.
+// Truncates the note and drops the oldest removed messages until the deployment is within its limits.
+// Requires: its types fit.
 void trim(Deployment& deployment);
 
 // Requires: it is trimmed.
 Entry to_entry(const Deployment& deployment);
-// invalid_argument: the bytes are no deployment.
+// Fails with invalid_argument if the bytes are not a valid deployment.
 Result<Deployment> decode_deployment(std::string_view bytes);
 
 }  // namespace shoal::deployment

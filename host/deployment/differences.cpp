@@ -1,5 +1,6 @@
 #include "host/deployment/differences.hpp"
 
+#include <fmt/core.h>
 #include <utility>
 
 namespace shoal::deployment {
@@ -22,38 +23,45 @@ void compare_type(const std::string& name, const Signature::Type& before, const 
                   Differences& found) {
   if (before.may_block != after.may_block) {
     keep_first(found.incompatible,
-               "the turns of type " + name + (after.may_block ? " may block now" : " no longer block") +
-                   ", which a running host can't change: a restart with the new file can");
+               fmt::format("the turns of type {} {}, which can't be changed at run time: restart the hosts "
+                           "with the new file",
+                           name, after.may_block ? "may block now" : "no longer block"));
   }
   for (const auto& [message, codec] : before.codecs) {
     const auto same = after.codecs.find(message);
     if (same == after.codecs.end() || same->second == codec) continue;
     keep_first(found.incompatible,
-               "message '" + message + "' of type " + name +
-                   " has another codec, so the messages in flight would not decode: give it a new name. A "
-                   "restart with the new file can do it only if no such message is stored in a log or topic");
+               fmt::format("message '{}' of type {} has a different codec, so messages in flight could not "
+                           "be decoded: give it a new name. Restarting with the new file is safe only if no "
+                           "such message is stored in a log or topic",
+                           message, name));
   }
   add_messages_missing_in(after, name, before, found.dropped_messages);
   add_messages_missing_in(before, name, after, found.added_messages);
   if (!before.keeps_state || !after.keeps_state) {
-    keep_first(found.cannot_save, "type " + name +
-                                      " can't save its state (in C++: SHOAL_FIELDS), so its entities would "
-                                      "start empty");
+    keep_first(
+        found.cannot_save,
+        fmt::format("type {} can't save its state (in C++: SHOAL_FIELDS), so its entities would start empty",
+                    name));
   } else if (after.state_version_min > before.state_version) {
-    keep_first(found.one_way, "type " + name + " can't write its old state version " +
-                                  std::to_string(before.state_version) +
-                                  " (in C++: revert), so it could not be rolled back");
+    keep_first(
+        found.one_way,
+        fmt::format(
+            "type {} can't write its old state version {} (in C++: revert), so it could not be rolled back",
+            name, before.state_version));
   }
 }
 
-std::string text_of(const MessageName& name) { return "message '" + name.message + "' of type " + name.type; }
+std::string text_of(const MessageName& name) {
+  return fmt::format("message '{}' of type {}", name.message, name.type);
+}
 
 std::string dead_letters_of(const Differences& differences, std::uint32_t share) {
   if (!differences.dropped_messages.empty())
-    return "the new file lacks " + text_of(differences.dropped_messages.front());
+    return fmt::format("the new file lacks {}", text_of(differences.dropped_messages.front()));
   if (differences.added_messages.empty() || share == full_share) return "";
-  return "the new file adds " + text_of(differences.added_messages.front()) +
-         ", which entities outside of the share would not know";
+  return fmt::format("the new file adds {}, which entities outside of the share would not know",
+                     text_of(differences.added_messages.front()));
 }
 
 }  // namespace
@@ -65,7 +73,8 @@ Differences compare(const Signature& old_one, const Signature& new_one) {
   for (const auto& [name, before] : old_one.types) {
     const auto after = new_one.types.find(name);
     if (after == new_one.types.end()) {
-      keep_first(found.dropped_type, "the new file lacks type " + name + ", whose shards would close");
+      keep_first(found.dropped_type,
+                 fmt::format("the new file lacks type {}, whose shards would close", name));
     } else {
       compare_type(name, before, after->second, found);
     }

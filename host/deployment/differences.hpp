@@ -1,5 +1,5 @@
 #pragma once
-// Differences: how two generations of a module differ, and what a replacement would lose by that. Pure.
+// Compares two generations of a module, and determines what a replacement would lose. Pure.
 
 #include <cstddef>
 #include <cstdint>
@@ -11,7 +11,7 @@
 
 namespace shoal::deployment {
 
-// What a generation offers.
+// The types and messages that a generation provides.
 struct Signature {
   struct Type {
     bool may_block = false;
@@ -25,13 +25,13 @@ struct Signature {
   bool has_strategies = false;
 };
 
-// Each text describes the first type that it applies to; it is empty where there is none.
+// Each text describes the first affected type, and is empty if there is none.
 struct Differences {
   static constexpr std::size_t messages_max = 256;  // in each list
 
   bool operator==(const Differences&) const = default;
 
-  std::string incompatible;  // no allowance helps
+  std::string incompatible;  // --allow cannot override this
   std::string one_way;
   std::string cannot_save;
   std::string dropped_type;
@@ -41,7 +41,8 @@ struct Differences {
 
 Differences compare(const Signature& old_one, const Signature& new_one);
 
-// refused: the generations are incompatible, or that share has losses which are not allowed. It names all.
+// Fails with refused if the generations are incompatible, or if the share causes losses that are not allowed.
+// The message lists all of them.
 Result<void> check_losses(const Differences& differences, std::uint32_t share, Losses allowed);
 
 }  // namespace shoal::deployment

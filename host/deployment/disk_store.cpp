@@ -25,7 +25,7 @@ Result<Deployment> read_deployment(const fs::path& path) {
   bytes.resize(static_cast<std::size_t>(in.gcount()));
   SHOAL_TRY(deployment, decode_deployment(bytes));
   if (deployment.module == path.stem()) return deployment;
-  return error(ErrorCode::failed, "it is that of module " + deployment.module);
+  return error(ErrorCode::failed, "it belongs to module {}", deployment.module);
 }
 
 // A line that the end of the process has cut off is skipped.
@@ -67,15 +67,15 @@ Result<DiskStore> DiskStore::open(Paths paths) {
     if (at->path().extension() != deployment_extension) continue;
     auto read = read_deployment(at->path());
     if (!read) {
-      return error(ErrorCode::failed, "deployment " + at->path().string() +
-                                          " cannot be read: " + read.error().message +
-                                          ": restore the file, or remove it to run the configured module");
+      return error(
+          ErrorCode::failed,
+          "deployment {} cannot be read: {}: restore the file, or remove it to run the configured module",
+          at->path().string(), read.error().message);
     }
     store.saved_.emplace(at->path().stem(), std::move(read).value());
   }
   if (failed && failed != std::errc::no_such_file_or_directory)
-    return error(ErrorCode::failed,
-                 "directory " + directory.string() + " cannot be read: " + failed.message());
+    return error(ErrorCode::failed, "directory {} cannot be read: {}", directory.string(), failed.message());
   store.crashes_ = read_crashes(store.paths_.crashes);
   return store;
 }
@@ -91,9 +91,9 @@ Result<void> DiskStore::save(const Deployment& deployment) {
   const auto saved = saved_.find(deployment.module);
   if (saved != saved_.end() && saved->second == deployment) return success();
   if (const auto written = write_deployment(paths_, deployment); !written) {
-    return error(ErrorCode::failed, "the deployment of module " + deployment.module +
-                                        " cannot be written to " + paths_.deployments.string() + ": " +
-                                        written.error().message + ": check that directory and its disk");
+    return error(ErrorCode::failed,
+                 "the deployment of module {} cannot be written to {}: {}: check that directory and its disk",
+                 deployment.module, paths_.deployments.string(), written.error().message);
   }
   saved_[deployment.module] = deployment;
   return success();

@@ -1,5 +1,5 @@
 #pragma once
-// DiskStore: the deployments of a host as one file for each module, replaced by rename. [control]
+// DiskStore: stores a host's deployments in one file per module, which is replaced atomically. [control]
 
 #include <filesystem>
 #include <map>
@@ -18,7 +18,7 @@ class DiskStore : public Store {
     std::filesystem::path crashes;      // lines of "UNIX_MS SHA256"
   };
 
-  // failed: a deployment can't be read. To ignore it would bring old code back.
+  // Fails if a deployment can't be read, because ignoring it would bring old code back.
   static Result<DiskStore> open(Paths paths);
 
   std::vector<Deployment> deployments() const override;

@@ -1,5 +1,5 @@
 #pragma once
-// Fields: the parts that the encodings of deployments and reports share. Pure.
+// The field encoders and decoders that deployments and reports share. Pure.
 
 #include <cstddef>
 #include <cstdint>
@@ -22,12 +22,12 @@ class FieldWriter {
   void number(Number value) {
     wire_.put(value);
   }
-  // Of a bool or an enum.
+  // Writes a bool or an enum.
   template <class Choice>
   void choice(Choice value) {
     wire_.put(static_cast<std::uint8_t>(value));
   }
-  // It is cut to what the wire takes.
+  // Truncates the text to the wire format's limit.
   void text(std::string_view value) {
     cluster::put_text(wire_, value.substr(0, cluster::wire_text_bytes_max));
   }
@@ -70,7 +70,7 @@ class FieldReader : public cluster::WireReader {
     return ok() ? static_cast<Choice>(value) : last;
   }
   bool flag(const char* field) { return choice(field, true); }
-  // Of a module or a type.
+  // Reads the name of a module or a type.
   std::string name(const char* field) {
     std::string value = text(field);
     require(detail::is_type_name(value), field, "is no name");

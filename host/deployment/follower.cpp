@@ -1,5 +1,6 @@
 #include "host/deployment/follower.hpp"
 
+#include <fmt/core.h>
 #include <algorithm>
 #include <limits>
 #include <utility>
@@ -110,8 +111,9 @@ void Follower::fetch(const File& file) {
     setback.retry_ms = now_ms_ + fetch_retry_ms;
     // The coordinator's timeout decides how long a new file may take.
     if (!is_nowhere && deployment_.step == Deployment::Step::loading && file == deployment_.new_file) return;
-    setback.reason = "file " + file.version + " with the SHA-256 " + file.sha256 +
-                     (is_nowhere ? " is on no member" : " cannot be fetched: " + bytes.error().message);
+    setback.reason = fmt::format("file {} with the SHA-256 {}{}", file.version, file.sha256,
+                                 is_nowhere ? " is not available on any member"
+                                            : fmt::format(" cannot be fetched: {}", bytes.error().message));
   });
 }
 
@@ -135,7 +137,8 @@ void Follower::check_new_file(const Plan& wanted) {
   Result<void> checked = check_losses(compare(runtime_.signature_of(*wanted.old_file), signature),
                                       wanted.share, deployment_.allowed);
   if (checked && signature.has_strategies && wanted.share != full_share)
-    checked = error(ErrorCode::refused, "a module with strategies has no canary: load it without --share");
+    checked = error(ErrorCode::refused,
+                    "a module with strategies does not support a canary: load it without --share");
   if (!checked) setbacks_[wanted.new_file->sha256] = {checked.error().message, never_ms};
 }
 
@@ -174,10 +177,10 @@ std::string Follower::health_issue() const {
   if (!wanted.old_file) return "";
   for (const auto& file : {wanted.old_file, wanted.new_file}) {
     if (!has_failed(file)) continue;
-    return "this host is no home of the types of module " + wanted.module + ": " +
-           setbacks_.at(file->sha256).reason + ": see `shoal module show " + wanted.module + "`";
+    return fmt::format("this host cannot run the types of module {}: {}: see `shoal module show {}`",
+                       wanted.module, setbacks_.at(file->sha256).reason, wanted.module);
   }
-  return "module " + wanted.module + " is being loaded as its deployment says";
+  return fmt::format("the deployed version of module {} is being loaded", wanted.module);
 }
 
 std::vector<File> Follower::files() const {

@@ -1,7 +1,7 @@
 #pragma once
-// Follower: makes one host run what a module's deployment says, or the host's own file, and reports on that.
-// It keeps no history: whichever deployment it sees next, it gets the files, loads them and gives the runtime
-// a plan. Until then the last plan stays in effect. [control]
+// Follower: makes one host run a module's deployment, or else the host's configured file, and reports its
+// progress. It keeps no history: for each deployment that it sees, it fetches and loads the files and gives
+// the runtime a plan. Until then, the previous plan stays in effect. [control]
 
 #include <cstdint>
 #include <map>
@@ -19,31 +19,31 @@ class Follower {
   // Where a deployment comes from.
   enum class Source : std::uint8_t { disk, table };
 
-  // Both outlive this, and call no callback after it has been destroyed.
+  // Both outlive this object, and invoke no callback after it is destroyed.
   Follower(Runtime& runtime, Peers& peers) : runtime_(runtime), peers_(peers) {}
   Follower(const Follower&) = delete;
   Follower& operator=(const Follower&) = delete;
 
-  // The file that the configuration names, of which the runtime has a copy; none: it names none any more.
+  // Sets the configured file, of which the runtime has a copy; nullopt if the module is no longer configured.
   void configure(std::optional<File> file);
   bool is_configured() const { return configured_.has_value(); }
-  // A host without a file of its own follows the deployment, even if that is not for all.
+  // Makes a host without a configured file follow the deployment, even if that is not meant for all members.
   void invite() { is_invited_ = true; }
 
-  // To be called repeatedly.
+  // Call it periodically.
   void follow(const Deployment& deployment, Source source, std::int64_t now_ms);
 
   Report report() const;
-  // Whether it loads a file and runs none yet.
+  // True while it loads a file and runs none yet.
   bool is_loading_first_file() const { return is_in_runtime_ && !plan_.old_file; }
-  // Why this host is no home of the module's types; empty where it is one, or is not meant to be.
+  // Why this host cannot run the module's types; empty if it can, or is not meant to.
   std::string health_issue() const;
   // The files that it runs or may have to run.
   std::vector<File> files() const;
 
  private:
   struct Setback {
-    std::string reason;  // empty: it does not count as a failure
+    std::string reason;  // empty: not reported as a failure
     std::int64_t retry_ms = 0;
   };
 
@@ -65,10 +65,10 @@ class Follower {
   bool has_followed_table_ = false;
   Deployment deployment_;
   std::int64_t now_ms_ = 0;
-  std::map<std::string, Setback> setbacks_;  // by hash; each deployment gets a new try
+  std::map<std::string, Setback> setbacks_;  // by hash; cleared for each new deployment
   bool is_fetching_ = false;
-  bool is_in_runtime_ = false;              // it stores or loads a file
-  bool is_loading_ = false;                 // the plan is not the deployment's yet
+  bool is_in_runtime_ = false;              // the runtime is storing or loading a file
+  bool is_loading_ = false;                 // the plan does not match the deployment yet
   bool has_new_generation_ = false;         // since the last plan
   Plan plan_;                               // its module is empty until there is one
   std::optional<Differences> differences_;  // of the plan's files

@@ -1,5 +1,6 @@
 #include "host/deployment/overview.hpp"
 
+#include <fmt/core.h>
 #include <algorithm>
 
 #include "host/deployment/transitions.hpp"
@@ -65,17 +66,18 @@ std::string differing_files(const Deployment& current, const Answers& answers) {
     if (!answer.report || answer.report->role != Report::Role::own_file || !answer.report->running) continue;
     if (!expected && current.is_empty()) expected = answer.report->running;
     if (answer.report->running != expected) {
-      return "the configured files differ: member " + answer.member.name + " runs its own file " +
-             answer.report->running->text();
+      return fmt::format("the configured files differ: member {} runs its own file {}", answer.member.name,
+                         answer.report->running->text());
     }
   }
   for (const Answer& answer : answers) {
     if (!answer.report || answer.report->role != Report::Role::follower) continue;
     const std::optional<File>& configured = answer.report->configured;
     if (!configured || configured == current.old_file || configured == current.new_file) continue;
-    return "the configured files differ from the deployment, which holds: member " + answer.member.name +
-           " has " + configured->text() + "; `shoal module load` runs it, `shoal module forget " +
-           current.module + "` drops the deployment";
+    return fmt::format(
+        "member {} is configured with {}, but the deployment takes precedence at run time: run that file "
+        "with `shoal module load`, or drop the deployment with `shoal module forget {}`",
+        answer.member.name, configured->text(), current.module);
   }
   return "";
 }
@@ -99,17 +101,18 @@ ModuleOverview overview_of(const Deployment& current, const Answers& answers) {
   overview.note = current.note;
   if (overview.phase == ModuleOverview::Phase::missing) {
     add_sentence(overview.note,
-                 "no member can run the deployment: load a file with `shoal module load`, or drop "
-                 "the deployment with `shoal module forget " +
-                     current.module + "`");
+                 fmt::format("no member can run the deployment: load a file with `shoal module load`, or "
+                             "drop the deployment with `shoal module forget {}`",
+                             current.module));
   } else if (overview.phase == ModuleOverview::Phase::switching && current.new_file) {
     const std::string unfinished = unfinished_shards(current, answers);
     add_sentence(overview.note, unfinished);
     const auto absent =
         std::ranges::find_if(answers, [](const Answer& one) { return !one.member.is_reachable; });
     if (!unfinished.empty() && absent != answers.end()) {
-      add_sentence(overview.note, "member " + absent->member.name + " is unreachable: wait for it, or " +
-                                      "`shoal cluster down " + absent->member.name + "`");
+      add_sentence(overview.note,
+                   fmt::format("member {} is unreachable: wait for it, or `shoal cluster down {}`",
+                               absent->member.name, absent->member.name));
     }
   }
   add_sentence(overview.note, differing_files(current, answers));

@@ -1,5 +1,5 @@
 #pragma once
-// The overview of a module: its deployment and the members' reports as one document. Pure.
+// Combines a module's deployment and the members' reports into one document. Pure.
 
 #include "host/deployment/report.hpp"
 

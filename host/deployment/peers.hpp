@@ -1,8 +1,8 @@
 #pragma once
-// Peers: the cluster as a deployment needs it: a replicated table, the members' reports, and their files.
-// Entries and reports are opaque bytes here. A host that runs alone is its own cluster.
+// Peers: what deployments need from the cluster: a replicated table, the members' reports, and their files.
+// Entries and reports are opaque bytes at this level. A standalone host acts as a cluster of one.
 //
-// No function waits. Each callback is called once, later, on the same thread, unless the host stops.
+// No function blocks. Each callback is invoked once, later, on the same thread, unless the host stops.
 // [control]
 
 #include <cstddef>
@@ -38,15 +38,15 @@ struct Member {
 
 struct MemberReport {
   Member member;
-  std::optional<std::string> bytes;  // none: it is unreachable, or has not answered within 2 s
+  std::optional<std::string> bytes;  // empty: it is unreachable, or did not reply within 2 s
 };
 
-// What this host answers to its peers. [any-thread]
+// Serves the requests of this host's peers. [any-thread]
 class PeerService {
  public:
   virtual ~PeerService() = default;
   virtual std::string report(const std::string& module) const = 0;
-  // This host's copy of the module file with that hash; none where it has no such file.
+  // The path of this host's copy of the module file with that hash, if it has one.
   virtual std::optional<std::filesystem::path> file(const std::string& sha256) const = 0;
 };
 
@@ -54,13 +54,14 @@ class Peers {
  public:
   virtual ~Peers() = default;
 
-  // The committed entries as this host knows them; none until it has a table.
+  // The committed entries as this host knows them; nullopt until it has received a table.
   virtual std::optional<std::vector<Entry>> table() const = 0;
-  // Two members may both believe so for a moment; `propose` settles their conflicts.
+  // Two members may briefly both return true; `propose` resolves their conflicts.
   virtual bool is_coordinator() const = 0;
 
-  // Compare-and-set at the coordinator: replaces the module's entry if that has the number `expected` (0:
-  // there is none). already_exists: it has another one. unavailable, unreachable: the outcome is unknown.
+  // A compare-and-set at the coordinator: replaces the module's entry if its number is `expected` (0: no
+  // entry). Errors: already_exists if the number differs; unavailable or unreachable if the outcome is
+  // unknown.
   // Requires: `entry.number` > `expected`.
   using Proposed = std::function<void(Result<void>)>;
   virtual void propose(Entry entry, std::uint64_t expected, Proposed done) = 0;
@@ -69,8 +70,8 @@ class Peers {
   using Gathered = std::function<void(std::vector<MemberReport>)>;
   virtual void gather(const std::string& module, Gathered done) = 0;
 
-  // Gets a module file from any member, and checks it against its hash. not_found: every member has answered,
-  // and none has it. unavailable: one that may have it did not answer.
+  // Fetches a module file from any member and verifies its hash. Errors: not_found if all members replied and
+  // none has it; unavailable if a member that may have it did not reply.
   using Fetched = std::function<void(Result<std::vector<std::byte>>)>;
   virtual void fetch(const std::string& sha256, Fetched done) = 0;
 };

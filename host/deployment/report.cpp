@@ -119,7 +119,7 @@ Result<Report> decode_report(std::string_view bytes) {
   if (in.flag("differences")) report.differences = read_differences(in);
   report.progress = read_progress(in);
   in.require(in.at_end(), "the end", "is followed by more bytes");
-  if (!in.ok()) return error(ErrorCode::invalid_argument, "not a report: " + in.error());
+  if (!in.ok()) return error(ErrorCode::invalid_argument, "invalid report: {}", in.error());
   return report;
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// Report: what one member says of one module: which files it runs, and how far its shards have followed the
+// Report: one member's state of one module: which files it runs, and how far its shards have followed the
 // deployment. Pure.
 
 #include <cstdint>
@@ -21,7 +21,7 @@ struct TypeProgress {
   bool is_durable = false;
   std::uint32_t shard_count = 0;  // 0: the type is not open here yet
   std::uint32_t switching_shards = 0;
-  // Where one generation has the type, all shards that are open here.
+  // If only one generation has the type, this lists all shards that are open here.
   std::vector<std::uint32_t> finished_shards{};
 };
 
@@ -29,7 +29,7 @@ struct Progress {
   bool operator==(const Progress&) const = default;
 
   bool is_applied = false;  // the lanes follow the last plan, and the types that it drops have closed
-  std::vector<management::ModuleOverview::Generation> generations{};  // that are loaded, the old one first
+  std::vector<management::ModuleOverview::Generation> generations{};  // the loaded ones, old before new
   std::vector<TypeProgress> types{};
   std::uint64_t stuck_count = 0;
   std::vector<management::ModuleOverview::Stuck> stuck{};
@@ -46,39 +46,39 @@ struct Failure {
 struct Report {
   enum class Role : std::uint8_t {
     bystander,  // it lacks the module
-    own_file,   // it runs a file whatever the deployment says
+    own_file,   // it runs its own file, regardless of the deployment
     follower
   };
 
   bool operator==(const Report&) const = default;
 
-  std::uint64_t number = 0;  // of the deployment that this is about
+  std::uint64_t number = 0;  // of the deployment that this report refers to
   Role role = Role::bystander;
   bool allows_loading = false;
   std::optional<File> configured{};
   std::optional<File> running{};  // of two generations, the old one
-  bool is_loading = false;        // it has yet to load a file, or to fail to
+  bool is_loading = false;        // a load has neither succeeded nor failed yet
   std::vector<Failure> failures{};
-  std::optional<Differences> differences{};  // where it runs two generations
+  std::optional<Differences> differences{};  // if it runs two generations
   Progress progress{};
 };
 
 std::string encode(const Report& report);
-// invalid_argument: the bytes are no report.
+// Fails with invalid_argument if the bytes are not a valid report.
 Result<Report> decode_report(std::string_view bytes);
 
 struct Answer {
-  // Whether the member has done all that it can do for the deployment with that number, but to switch.
+  // True if the member has completed all its work for that deployment, except for switching entities.
   bool has_settled(std::uint64_t number) const;
-  // Null where it has not failed at that file.
+  // Null if the member has not failed to run that file.
   const Failure* failure_of(const std::optional<File>& file) const;
 
   Member member;
-  std::optional<Report> report;  // none: the member has not answered
+  std::optional<Report> report;  // empty: the member did not reply
 };
 using Answers = std::vector<Answer>;
 
-// A report that can't be read is no answer.
+// A report that can't be decoded is treated as a missing reply.
 Answers decode_answers(const std::vector<MemberReport>& reports);
 
 }  // namespace shoal::deployment

@@ -1,7 +1,7 @@
 #pragma once
-// Runtime: a host's module files, generations and lanes, as a deployment needs them.
+// Runtime: what deployments need from a host: its module files, generations and lanes.
 //
-// No function waits. Each callback is called once, later, on the same thread, unless the host stops.
+// No function blocks. Each callback is invoked once, later, on the same thread, unless the host stops.
 // [control]
 
 #include <cstddef>
@@ -15,15 +15,15 @@
 
 namespace shoal::deployment {
 
-// What one host is to run of a module.
+// Which files of a module one host should run.
 struct Plan {
   bool operator==(const Plan&) const = default;
 
   std::string module;
   std::uint64_t number = 0;        // of the deployment
-  std::optional<File> old_file{};  // none: the host is no home of the module's types
+  std::optional<File> old_file{};  // empty: the host does not run the module's types
   std::optional<File> new_file{};
-  bool is_switching = false;  // else the new file is only loaded
+  bool is_switching = false;  // false: the new file is only loaded
   std::uint32_t share = 0;
   bool resets_stuck = false;
   std::vector<MessageName> removed_messages{};
@@ -42,15 +42,17 @@ class Runtime {
   virtual bool has_copy(const File& file) const = 0;
   virtual void store_copy(const File& file, std::vector<std::byte> bytes, Done done) = 0;
 
-  // Makes a generation of the copy, which runs nothing until a plan names it. unavailable: try again later.
+  // Creates a generation from the copy; it stays idle until a plan names it. The error unavailable is
+  // transient.
   virtual void load(const std::string& module, const File& file, Done done) = 0;
   virtual bool is_loaded(const File& file) const = 0;
   // Requires: it is loaded.
   virtual Signature signature_of(const File& file) const = 0;
 
-  // Ends the module's generations that the plan does not name. Requires: those that it names are loaded.
+  // Applies the plan, and destroys the module's generations that it does not name. Requires: those that it
+  // names are loaded.
   virtual void run(const Plan& plan) = 0;
-  // Of the module's last plan. Requires: it has one.
+  // The progress of the module's last plan. Requires: there is one.
   virtual Progress progress(const std::string& module) const = 0;
 };
 

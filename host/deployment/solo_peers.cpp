@@ -22,10 +22,12 @@ Result<void> SoloPeers::replace(const Entry& entry, std::uint64_t expected) {
   const auto found = std::ranges::find(table_, entry.module, &Entry::module);
   const bool is_new = found == table_.end();
   if ((is_new ? 0 : found->number) != expected)
-    return error(ErrorCode::already_exists, "the deployment of module " + entry.module + " has changed");
+    return error(ErrorCode::already_exists, "the deployment of module {} has changed", entry.module);
   if (is_new && table_.size() >= entries_max) {
-    return error(ErrorCode::refused, "this host has the deployments of " + std::to_string(entries_max) +
-                                         " modules, which is the maximum: configure the module instead");
+    return error(
+        ErrorCode::refused,
+        "this host already has the maximum of {} deployments: add the module to the configuration instead",
+        entries_max);
   }
   SHOAL_TRY(deployment, decode_deployment(entry.bytes));
   SHOAL_TRYV(store_.save(deployment));
@@ -42,7 +44,8 @@ void SoloPeers::gather(const std::string& module, Gathered done) {
 }
 
 void SoloPeers::fetch(const std::string&, Fetched done) {
-  defer([done = std::move(done)] { done(error(ErrorCode::not_found, "this host runs alone")); });
+  defer(
+      [done = std::move(done)] { done(error(ErrorCode::not_found, "this host is not part of a cluster")); });
 }
 
 }  // namespace shoal::deployment

@@ -1,5 +1,5 @@
 #pragma once
-// SoloPeers: the cluster of a host that runs alone. Its table is the host's store. [control]
+// SoloPeers: the Peers of a standalone host. Its table is the host's store. [control]
 
 #include <cstdint>
 #include <functional>
@@ -14,10 +14,10 @@ namespace shoal::deployment {
 
 class SoloPeers : public Peers {
  public:
-  // `wake` lets `poll` be called soon. The store and the service outlive this.
+  // `wake` schedules a call of `poll`. The store and the service outlive this object.
   SoloPeers(std::string name, Store& store, const PeerService& service, std::function<void()> wake);
 
-  // Calls the callbacks.
+  // Invokes the pending callbacks.
   void poll();
 
   std::optional<std::vector<Entry>> table() const override { return table_; }

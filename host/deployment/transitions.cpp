@@ -1,5 +1,6 @@
 #include "host/deployment/transitions.hpp"
 
+#include <fmt/core.h>
 #include <algorithm>
 #include <array>
 #include <map>
@@ -95,25 +96,26 @@ void give_up(Deployment& next, std::string reason, bool may_have_switched) {
 // --- Commands
 
 Error conflict(const Deployment& current, const std::string& text) {
-  return error(ErrorCode::already_exists, "module " + current.module + " " + text);
+  return error(ErrorCode::already_exists, "module {} {}", current.module, text);
 }
 
 Error replacement_conflict(const Deployment& current) {
   const std::string& id = current.module;
   if (current.step == Step::loading)
-    return conflict(current,
-                    "is loading " + current.new_file->text() + ": wait for `shoal module show " + id + "`");
-  return conflict(current, "runs two generations, " + current.old_file->text() + " and " +
-                               current.new_file->text() + ": end that first, with `shoal module share " + id +
-                               " 100` or `shoal module rollback " + id + "`");
+    return conflict(
+        current, fmt::format("is loading {}: wait for `shoal module show {}`", current.new_file->text(), id));
+  return conflict(current, fmt::format("runs two generations, {} and {}: end that first, with `shoal module "
+                                       "share {} 100` or `shoal module rollback {}`",
+                                       current.old_file->text(), current.new_file->text(), id, id));
 }
 
 Result<void> check_all_allow_loading(const Answers& answers) {
   for (const Answer& answer : answers) {
     if (!answer.report || answer.report->role == Role::bystander || answer.report->allows_loading) continue;
-    return error(ErrorCode::refused, "member " + answer.member.name +
-                                         " forbids loading: set its node.module_directories, or restart it "
-                                         "with the files that it should run");
+    return error(ErrorCode::refused,
+                 "member {} forbids loading: set its node.module_directories, or restart it with the files "
+                 "that it should run",
+                 answer.member.name);
   }
   return success();
 }
@@ -127,9 +129,9 @@ Result<std::optional<File>> common_file(const Deployment& current, const Answers
     const std::optional<File>& file = is_follower(answer) ? current.old_file : answer.report->running;
     if (!file || has_hash(common, file->sha256)) continue;
     if (common) {
-      return conflict(current, "runs from different files, " + common->text() + " on " + first + " and " +
-                                   file->text() + " on " + answer.member.name +
-                                   ": finish the rolling restart, so that all members run one file");
+      return conflict(current, fmt::format("runs from different files, {} on {} and {} on {}: finish the "
+                                           "rolling restart, so that all members run one file",
+                                           common->text(), first, file->text(), answer.member.name));
     }
     common = file;
     first = answer.member.name;
@@ -203,7 +205,7 @@ Result<Next> after_rollback(const Deployment& current, Losses given, const Answe
   const Losses allowed = allowed_in_rollback(given);
   if (current.step == Step::steady) {
     if (!current.former_file)
-      return conflict(current, "has no former file to roll back to: load the file that should run");
+      return conflict(current, "has no previous version to roll back to: load the file that should run");
     SHOAL_TRY(running, common_file(current, answers));
     if (running && running != current.old_file)
       return conflict(current, "runs from the members' own files: load the file that should run");
@@ -211,17 +213,17 @@ Result<Next> after_rollback(const Deployment& current, Losses given, const Answe
     begin_replacement(next, *current.former_file,
                       is_missing(current, answers) ? Cause::repair : Cause::rollback);
     next.allowed = allowed;
-    next.note = "rolled back from " + current.old_file->text() + " by command";
+    next.note = fmt::format("rolled back from {} by command", current.old_file->text());
     return successor(std::move(next));
   }
   if (current.step == Step::loading) {
     if (current.cause == Cause::rollback) return Next();
-    give_up(next, "the load of " + current.new_file->text() + " was rolled back by command", true);
+    give_up(next, fmt::format("the load of {} was rolled back by command", current.new_file->text()), true);
     return successor(std::move(next));
   }
   const std::uint32_t share = current.cause == Cause::rollback ? full_share : 0;
   if (current.share == share && (current.allowed.has(Loss::reset) || !given.has(Loss::reset))) return Next();
-  if (next.note.empty()) next.note = "rolled back from " + current.new_file->text() + " by command";
+  if (next.note.empty()) next.note = fmt::format("rolled back from {} by command", current.new_file->text());
   return after_share(next, share, allowed, answers);
 }
 
@@ -252,7 +254,7 @@ std::string first_refusal(const Deployment& current, const Answers& answers) {
   for (const Answer& answer : answers) {
     if (!answer.report || answer.report->number != current.number) continue;
     if (const Failure* failure = answer.failure_of(current.new_file))
-      return "member " + answer.member.name + ": " + failure->reason;
+      return fmt::format("member {}: {}", answer.member.name, failure->reason);
   }
   return "";
 }
@@ -267,16 +269,17 @@ bool has_loaded_new_file(const Deployment& current, const Answer& answer) {
 // `late` is null where no member has the new file.
 std::string timeout_reason(const Deployment& current, const Answer* late) {
   if (late != nullptr && has_loaded_new_file(current, *late)) {
-    return "the lanes of member " + late->member.name +
-           " have not taken it within 30 s: see its /readyz for a turn that does not end";
+    return fmt::format(
+        "the lanes of member {} have not taken it within 30 s: see its /readyz for a turn that does not end",
+        late->member.name);
   }
-  return (late == nullptr ? "no member has" : "member " + late->member.name + " has not") +
-         " loaded it within 30 s: see its log, and what the module's init waits for";
+  return fmt::format("{} loaded it within 30 s: see its log, and what the module's init waits for",
+                     late == nullptr ? "no member has" : fmt::format("member {} has not", late->member.name));
 }
 
 Next after_loading(const Deployment& current, const Answers& answers, Age age) {
   Deployment next = current;
-  const std::string refused = current.new_file->text() + " was refused: ";
+  const std::string refused = fmt::format("{} was refused: ", current.new_file->text());
   if (const std::string refusal = first_refusal(current, answers); !refusal.empty()) {
     const bool is_loaded_nowhere = have_all_settled(current, answers) && !report_of_both(current, answers);
     give_up(next, refused + refusal, !is_loaded_nowhere);
@@ -301,7 +304,7 @@ Next after_loading(const Deployment& current, const Answers& answers, Age age) {
       answers, [](const Report& report, const TypeProgress&) { return report.role == Role::follower; });
   if (!fits(next.types)) {
     next.types = current.types;
-    give_up(next, refused + "the names of its types exceed 8 KiB: split the module", true);
+    give_up(next, fmt::format("{}the names of its types exceed 8 KiB: split the module", refused), true);
     return successor(std::move(next));
   }
   remember(next.loaded, current.new_file->sha256);
@@ -384,7 +387,7 @@ Result<Next> after_command(const Deployment& current, const ModuleCommand& comma
     return answer.report && answer.report->running;
   });
   if (!exists) {
-    return error(ErrorCode::not_found, "there is no module " + current.module + ": see `shoal module list`");
+    return error(ErrorCode::not_found, "there is no module {}: see `shoal module list`", current.module);
   }
   switch (command.kind) {
     case ModuleCommand::Kind::share:
@@ -432,7 +435,7 @@ Next after_crash(const Deployment& current, const Crash& crash, Remedy remedy, c
   }
   remember(next.loaded, crash.sha256);
   next.crashed_ms = crash.unix_ms;
-  next.note = "rolled back from " + suspect->text() + ", which crashed member " + member;
+  next.note = fmt::format("rolled back from {}, which crashed member {}", suspect->text(), member);
   if (goes_forward && current.step == Step::loading) {
     give_up(next, next.note, true);
     return successor(std::move(next));
@@ -469,12 +472,13 @@ std::string unfinished_shards(const Deployment& current, const Answers& answers)
     const bool is_idle = have_settled && !totals.is_busy;
     if (is_idle && (!totals.is_durable || (finished == 0 && current.allowed.has(Loss::reset)))) continue;
     if (is_idle && finished == 0) {
-      return "the durable type " + name +
-             " runs on no member, so its logs can't be checked: see /readyz, or " +
-             "accept that with --allow reset";
+      return fmt::format(
+          "the durable type {} runs on no member, so its logs can't be checked: see /readyz, or accept that "
+          "with --allow reset",
+          name);
     }
-    return std::to_string(totals.shard_count - finished) + " of " + std::to_string(totals.shard_count) +
-           " shards of type " + name + " have not finished";
+    return fmt::format("{} of {} shards of type {} have not finished", totals.shard_count - finished,
+                       totals.shard_count, name);
   }
   return "";
 }

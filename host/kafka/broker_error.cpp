@@ -39,30 +39,30 @@ std::string_view next_step(rd_kafka_resp_err_t code) {
     case RD_KAFKA_RESP_ERR__SSL:
     case RD_KAFKA_RESP_ERR__AUTHENTICATION:
     case RD_KAFKA_RESP_ERR_SASL_AUTHENTICATION_FAILED:
-      return "; check the security keys in [kafka.client]";
+      return "; check the security settings in [kafka.client]";
     case RD_KAFKA_RESP_ERR__RESOLVE:
     case RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN:
-      return "; check kafka.bootstrap_servers and that the brokers run";
+      return "; check kafka.bootstrap_servers and that the brokers are running";
     case RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED:
-      return "; let this client's user read the group: kafka-acls.sh --add --allow-principal User:NAME "
-             "--operation Read --group GROUP";
+      return "; grant this client's user read access to the group: kafka-acls.sh --add --allow-principal "
+             "User:NAME --operation Read --group GROUP";
     case RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED:
-      return "; let this client's user read the topic, or write where the host writes: kafka-acls.sh --add "
-             "--allow-principal User:NAME --operation Read --topic TOPIC";
+      return "; grant this client's user read access to the topic, or write access if the host writes to it: "
+             "kafka-acls.sh --add --allow-principal User:NAME --operation Read --topic TOPIC";
     case RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED:
-      return "; let this client's user do it: kafka-acls.sh --add --allow-principal User:NAME --operation "
-             "Create --cluster";
+      return "; grant this client's user the permission: kafka-acls.sh --add --allow-principal User:NAME "
+             "--operation Create --cluster";
     case RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE:
     case RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION:
-      return "; check that all brokers run which have its replicas";
+      return "; check that the brokers with its replicas are running";
     case RD_KAFKA_RESP_ERR_COORDINATOR_NOT_AVAILABLE:
-      return "; check that as many brokers run as offsets.topic.replication.factor asks for";
+      return "; check that at least offsets.topic.replication.factor brokers are running";
     default:
       break;
   }
   switch (error_code_of(code)) {
     case ErrorCode::unreachable:
-      return "; check that the brokers run";
+      return "; check that the brokers are running";
     case ErrorCode::not_found:
       return "; create the topic or correct its name in the configuration";
     default:

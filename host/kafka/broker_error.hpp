@@ -1,5 +1,5 @@
 #pragma once
-// librdkafka's error codes as ours. Private to this folder.
+// Translates librdkafka's error codes into Errors. Private to this folder.
 
 #include <librdkafka/rdkafka.h>
 
@@ -10,11 +10,11 @@
 
 namespace shoal::kafka {
 
-// The kind of failure: unreachable, not_found, refused (authorisation), deadline, already_exists or failed.
+// Returns unreachable, not_found, refused (authorization), deadline, already_exists or failed.
 ErrorCode error_code_of(rd_kafka_resp_err_t code);
 
-// "<what>: <librdkafka's words> (<its name>)", with the operator's next step where the code has one. `detail`
-// replaces librdkafka's words where it is not empty.
+// Builds "<what>: <librdkafka's description> (<error name>)", followed by advice for the operator if the code
+// has any. A non-empty `detail` replaces the description.
 Error broker_error(rd_kafka_resp_err_t code, std::string_view what, std::string_view detail = {});
 
 }  // namespace shoal::kafka

@@ -1,5 +1,6 @@
 #include "host/kafka/client_config.hpp"
 
+#include <fmt/core.h>
 #include <algorithm>
 #include <cctype>
 #include <charconv>
@@ -23,16 +24,18 @@ struct RefusedKey {
 
 constexpr std::string_view set_by_sources = "the host sets it from [[sources]] and [kafka]";
 constexpr std::string_view loses_emits =
-    "emits would be given up; the host keeps a record until it is acknowledged";
-constexpr std::string_view assigns_itself = "the host assigns partitions itself and joins no group";
+    "emitted records could be dropped; the host retries a record until it is acknowledged";
+constexpr std::string_view assigns_itself =
+    "the host assigns partitions itself and does not join the consumer group";
 constexpr std::string_view breaks_alignment =
-    "what the host writes goes by murmur2; how a source's producers choose partitions is said by "
+    "the host always partitions its output with murmur2; to match the producers of a source, set "
     "types.NAME.partitioner";
-constexpr std::string_view commits_itself = "the host commits what has finished, and nothing else";
+constexpr std::string_view commits_itself =
+    "the host commits offsets itself, after the records are processed";
 
 constexpr RefusedKey refused_keys[] = {
-    {"bootstrap.servers", "give kafka.bootstrap_servers instead"},
-    {"metadata.broker.list", "give kafka.bootstrap_servers instead"},
+    {"bootstrap.servers", "set kafka.bootstrap_servers instead"},
+    {"metadata.broker.list", "set kafka.bootstrap_servers instead"},
     {"group.id", set_by_sources},
     {"group.instance.id", assigns_itself},
     {"group.protocol", assigns_itself},
@@ -49,18 +52,18 @@ constexpr RefusedKey refused_keys[] = {
     {"offset.store.method", commits_itself},
     {"offset.store.path", commits_itself},
     {"auto.offset.reset",
-     "an offset that is gone stops the partition by name; set `start` of the source instead"},
-    {"enable.partition.eof", "the host does not ask for end-of-partition events"},
+     "an out-of-range offset pauses the partition and is reported; set the source's `start` instead"},
+    {"enable.partition.eof", "the host configures end-of-partition events itself"},
     {"allow.auto.create.topics", "the host decides which topics it may create"},
     {"transactional.id", "the producer of a host is idempotent and not transactional"},
     {"message.timeout.ms", loses_emits},
     {"delivery.timeout.ms", loses_emits},
     {"message.send.max.retries", loses_emits},
     {"retries", loses_emits},
-    {"delivery.report.only.error", "every record needs its report"},
+    {"delivery.report.only.error", "the host needs a delivery report for every record"},
     {"queuing.strategy", "records of a partition must stay in order"},
-    {"log.queue", "the host takes librdkafka's log lines itself"},
-    {"enabled_events", "the host chooses the events it serves"},
+    {"log.queue", "the host forwards librdkafka's log itself"},
+    {"enabled_events", "the host selects the events that it handles"},
     {"test.mock.num.brokers", "it replaces the cluster; use `shoal dev kafka`"},
 };
 
@@ -75,10 +78,10 @@ constexpr std::string_view true_values[] = {"true", "t", "1"};
 constexpr std::string_view all_values[] = {"all", "-1"};
 
 constexpr FixedKey fixed_keys[] = {
-    {"enable.idempotence", true_values, "a retry would write a record twice or out of order"},
-    {"acks", all_values, "an acknowledged record could be lost with one broker"},
-    {"request.required.acks", all_values, "an acknowledged record could be lost with one broker"},
-    {"check.crcs", true_values, "corrupted records would be taken as they are"},
+    {"enable.idempotence", true_values, "a retry could duplicate or reorder records"},
+    {"acks", all_values, "the failure of one broker could lose an acknowledged record"},
+    {"request.required.acks", all_values, "the failure of one broker could lose an acknowledged record"},
+    {"check.crcs", true_values, "corrupt records would go undetected"},
 };
 
 // A key whose bounds are narrower than librdkafka's.
@@ -91,21 +94,23 @@ struct BoundedKey {
 
 constexpr std::int64_t unbounded = std::numeric_limits<std::int64_t>::max();
 constexpr std::string_view keeps_order =
-    "more than 5 requests in flight break the order of an idempotent producer";
+    "an idempotent producer preserves the order only with at most 5 requests in flight";
 
 constexpr BoundedKey bounded_keys[] = {
     {"max.in.flight", 1, 5, keeps_order},
     {"max.in.flight.requests.per.connection", 1, 5, keeps_order},
     {"queued.min.messages", 1'000'000, unbounded,
-     "a full local queue stops fetching for up to 1 s; bound it in KiB"},
+     "a full local queue stops fetching for up to 1 s; limit the queue with queued.max.messages.kbytes "
+     "instead"},
     {"queued.max.messages.kbytes", 1'024, unbounded, "a full local queue stops fetching for up to 1 s"},
-    {"queue.buffering.max.messages", 10'000, unbounded, "a small queue holds every lane for each round trip"},
-    {"queue.buffering.max.kbytes", 1'024, unbounded, "a small queue holds every lane for each round trip"},
+    {"queue.buffering.max.messages", 10'000, unbounded,
+     "a small queue blocks every lane during each round trip"},
+    {"queue.buffering.max.kbytes", 1'024, unbounded,
+     "a small queue blocks every lane during each round trip"},
 };
 
 Error refusal(std::string_view key, std::string_view reason) {
-  return error(ErrorCode::bad_config,
-               "kafka.client: key \"" + std::string(key) + "\" is refused: " + std::string(reason));
+  return error(ErrorCode::bad_config, "kafka.client: key \"{}\" is refused: {}", key, reason);
 }
 
 std::string lower(std::string_view text) {
@@ -129,17 +134,16 @@ Result<void> check_one(const std::string& key, const std::string& value) {
   for (const FixedKey& fixed : fixed_keys) {
     if (key != fixed.key) continue;
     if (std::find(fixed.values.begin(), fixed.values.end(), lower(value)) == fixed.values.end()) {
-      return refusal(key, std::string("it must be ") + std::string(fixed.values.front()) + ", otherwise " +
-                              std::string(fixed.reason));
+      return refusal(key, fmt::format("it must be {}, otherwise {}", fixed.values.front(), fixed.reason));
     }
   }
   for (const BoundedKey& bounded : bounded_keys) {
     if (key != bounded.key) continue;
     const auto number = to_number(value);
     if (number && (*number < bounded.min || *number > bounded.max)) {
-      const std::string bound = *number < bounded.min ? "at least " + std::to_string(bounded.min)
-                                                      : "at most " + std::to_string(bounded.max);
-      return refusal(key, "it must be " + bound + ": " + std::string(bounded.reason));
+      const std::string bound = *number < bounded.min ? fmt::format("at least {}", bounded.min)
+                                                      : fmt::format("at most {}", bounded.max);
+      return refusal(key, fmt::format("it must be {}: {}", bound, bounded.reason));
     }
   }
   return success();

@@ -1,5 +1,5 @@
 #pragma once
-// Which keys of `[kafka.client]` may pass through to librdkafka.
+// Validates the properties of `[kafka.client]` before they are passed to librdkafka.
 
 #include <map>
 #include <string>
@@ -10,13 +10,12 @@
 
 namespace shoal::kafka {
 
-// Every key that librdkafka knows passes through, except those that would break the alignment of keys and
-// shards, lose records or outputs, or are the host's own to set: they are bad_config with the reason, a line
-// for each. A key that only consumers (or only producers) know is applied to those alone. Values are checked
-// by librdkafka itself. Values of keys that hold secrets are never part of a message. [control]
+// Every property that librdkafka knows is accepted, except those that would break the mapping of keys to
+// shards, could lose records, or are set by the host itself. The error is bad_config, with one line per
+// property. librdkafka validates the values, and secret values never appear in a message. [control]
 Result<void> check_client_keys(const std::map<std::string, std::string>& client);
 
-// The keys for producers and for consumers: each key that its kind of client knows.
+// The properties, split by the kind of client that they apply to.
 struct KeysByKind {
   std::vector<std::pair<std::string, std::string>> producer;
   std::vector<std::pair<std::string, std::string>> consumer;

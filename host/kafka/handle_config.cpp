@@ -67,10 +67,8 @@ Result<void> set_key(rd_kafka_conf_t* conf, const std::string& key, const std::s
   char text[error_text_size] = "";
   if (rd_kafka_conf_set(conf, key.c_str(), value.c_str(), text, sizeof(text)) == RD_KAFKA_CONF_OK)
     return success();
-  return error(ErrorCode::bad_config,
-               "kafka.client: key \"" + key + "\": " +
-                   (holds_secret(key) ? std::string("librdkafka refuses its value") : std::string(text)) +
-                   "; see librdkafka's CONFIGURATION.md");
+  return error(ErrorCode::bad_config, "kafka.client: key \"{}\": {}; see librdkafka's CONFIGURATION.md", key,
+               holds_secret(key) ? std::string("librdkafka refuses its value") : std::string(text));
 }
 
 Result<ConfHandle> make_conf(ClientKind kind, const config::Kafka& kafka, std::span<const Setting> defaults,
@@ -98,8 +96,8 @@ Result<ClientHandle> make_client(ClientKind kind, ConfHandle conf) {
   const auto type = kind == ClientKind::consumer ? RD_KAFKA_CONSUMER : RD_KAFKA_PRODUCER;
   ClientHandle client(rd_kafka_new(type, conf.get(), text, sizeof(text)));
   if (!client) {
-    return error(ErrorCode::bad_config, "kafka: librdkafka refuses the configuration: " + std::string(text) +
-                                            "; correct [kafka.client]");
+    return error(ErrorCode::bad_config,
+                 "kafka: librdkafka refuses the configuration: {}; correct [kafka.client]", text);
   }
   static_cast<void>(conf.release());  // the client owns it from here
   return client;

@@ -1,5 +1,5 @@
 #pragma once
-// Makes librdkafka's configuration and client handles. Private to this folder.
+// Creates librdkafka's configuration and client handles. Private to this folder.
 
 #include <functional>
 #include <map>
@@ -20,18 +20,18 @@ struct Setting {
   std::string value;
 };
 
-// Which kind of client knows a key, as the linked librdkafka says.
+// The kind of client that a property applies to, according to the linked librdkafka.
 enum class KeyScope { both, consumer, producer, unknown };
 
-// `defaults`, then what `[kafka.client]` says for this kind of client, then `fixed`; log lines go to the
-// host's log. bad_config: a refused, unknown or invalid key.
+// Applies `defaults`, then the properties of `[kafka.client]` for this kind of client, then `fixed`. Log
+// lines go to the host's log. Fails with bad_config for a rejected, unknown or invalid property.
 Result<ConfHandle> make_conf(ClientKind kind, const config::Kafka& kafka, std::span<const Setting> defaults,
                              std::span<const Setting> fixed);
 
-// Starts the handle's threads. bad_config where librdkafka refuses the configuration as a whole.
+// Starts the handle's threads. Fails with bad_config if librdkafka rejects the combination of properties.
 Result<ClientHandle> make_client(ClientKind kind, ConfHandle conf);
 
-// Sets one key; bad_config with librdkafka's words, but never a secret's value.
+// Sets one property. The error is bad_config with librdkafka's message, but never contains a secret's value.
 Result<void> set_key(rd_kafka_conf_t* conf, const std::string& key, const std::string& value);
 
 // The keys and scopes that the linked librdkafka documents.

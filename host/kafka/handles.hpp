@@ -1,6 +1,6 @@
 #pragma once
-// RAII holders of every librdkafka handle: the journal's under this folder's names, and those that only this
-// folder has. Private to it: no other header includes it but its own sources'.
+// RAII owners of librdkafka's handles: aliases of the journal's, and those that only this folder needs. Only
+// this folder's implementation includes it.
 
 #include <librdkafka/rdkafka.h>
 
@@ -13,7 +13,7 @@ namespace shoal::kafka {
 template <auto destroy>
 using HandleDeleter = journal::KafkaHandleDeleter<destroy>;
 
-// Every other holder must be gone before its client's.
+// All other handles must be destroyed before their client.
 using ClientHandle = journal::KafkaHandle;
 using ConfHandle = journal::KafkaConfHandle;
 using QueueHandle = journal::KafkaQueueHandle;

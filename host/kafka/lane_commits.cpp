@@ -1,5 +1,6 @@
 #include "host/kafka/lane_commits.hpp"
 
+#include <fmt/core.h>
 #include <cstring>
 #include <utility>
 
@@ -41,13 +42,13 @@ PartitionListHandle LaneCommits::begin(std::vector<SlotCommit> commits, std::str
 }
 
 Error LaneCommits::failure(const SlotCommit& commit, rd_kafka_resp_err_t code) const {
-  Error failed =
-      broker_error(code, "topic " + commit.topic + " partition " + std::to_string(commit.partition.value) +
-                             ": commit of offset " + std::to_string(commit.next.value) + " failed");
+  Error failed = broker_error(code, fmt::format("topic {} partition {}: commit of offset {} failed",
+                                                commit.topic, commit.partition.value, commit.next.value));
   if (group_has_members(code)) {
-    failed.message += "; a consumer has joined group " + group_ +
-                      ", whose offsets Kafka takes from its members only then: end that consumer, or give "
-                      "the source a group of its own";
+    failed.message += fmt::format(
+        "; a consumer has joined group {}, so Kafka accepts commits only from the group's members: stop that "
+        "consumer, or give the source its own group",
+        group_);
   }
   return failed;
 }

@@ -1,6 +1,6 @@
 #pragma once
-// LaneCommits: the commit that a lane's consumer handle has in flight; there is one at most. Private to this
-// folder. Used on the lane that owns the handle.
+// LaneCommits: tracks the single offset commit that a lane's consumer may have in flight. Private to this
+// folder. [lane]
 
 #include <cstdint>
 #include <functional>
@@ -19,7 +19,7 @@ namespace shoal::kafka {
 // The commit of one slot.
 struct SlotCommit {
   PartitionSlot slot;
-  std::uint64_t use = 0;  // of the slot, which may be another partition's when the commit ends
+  std::uint64_t use = 0;  // detects that the slot was reassigned before the commit ended
   std::string topic;
   Partition partition;
   Offset next;
@@ -31,16 +31,18 @@ class LaneCommits {
 
   bool in_flight() const { return !commits_.empty(); }
 
-  // The list for librdkafka's commit; `note` stands beside each offset. Requires: none is in flight.
+  // Builds the list for librdkafka's commit, with `note` as each offset's metadata. Requires: no commit is in
+  // flight.
   PartitionListHandle begin(std::vector<SlotCommit> commits, std::string_view note);
 
-  // The outcome: an event for each slot whose use has not ended. `offsets` may say more than `code`.
+  // Returns an event for each slot that is still assigned. `offsets` may have more specific errors than
+  // `code`.
   std::vector<ConsumerEvent> end(rd_kafka_resp_err_t code, const rd_kafka_topic_partition_list_t* offsets,
                                  const std::function<bool(const SlotCommit&)>& is_in_use);
 
-  // Of the commit that ended last.
+  // The error of the last completed commit.
   const std::optional<Error>& error() const { return error_; }
-  // It failed for its note: the broker's offset.metadata.max.bytes is smaller.
+  // True if it failed because the note exceeds the broker's offset.metadata.max.bytes.
   bool is_note_refused() const { return is_note_refused_; }
 
  private:

@@ -1,5 +1,6 @@
 #include "host/kafka/lane_consumer.hpp"
 
+#include <fmt/core.h>
 #include <sys/eventfd.h>
 
 #include <algorithm>
@@ -26,7 +27,7 @@ constexpr std::size_t dropped_at_once = 256;
 constexpr Offset any_offset{std::numeric_limits<std::int64_t>::min()};
 
 std::string name_of(const std::string& topic, Partition partition) {
-  return "topic " + topic + " partition " + std::to_string(partition.value);
+  return fmt::format("topic {} partition {}", topic, partition.value);
 }
 
 // Header number `index` of a record; librdkafka parses the headers at the first call.
@@ -56,11 +57,9 @@ std::vector<Setting> consumer_defaults(const LaneConsumer::Options& options) {
       {"fetch.error.backoff.ms", "100"},
       {"reconnect.backoff.max.ms", "1000"},
       {"socket.nagle.disable", "true"},
-      // A question for the group's coordinator that was given to a coordinator which has just gone is
-      // answered by this time-out alone, and no commit goes through before.
+      // Only this timeout ends a request to a coordinator that has just failed. Commits wait until then.
       {"socket.timeout.ms", "8000"},
-      // A partition that is assigned was there a moment ago. From 2.3 on a partition that is not there is
-      // said after this time only.
+      // From 2.3 on, librdkafka reports a missing partition only after this time.
       {"topic.metadata.propagation.max.ms", "5000"},
   };
 }
@@ -71,12 +70,11 @@ std::vector<Setting> consumer_fixed(const std::string& group) {
       {"enable.auto.commit", "false"},
       {"enable.auto.offset.store", "false"},
       {"auto.offset.reset", "error"},
-      // The last offset of a log may be no record: the marker of a transaction, for example.
+      // The last offset of a log may hold no record, but a transaction marker, for example.
       {"enable.partition.eof", "true"},
       {"allow.auto.create.topics", "false"},
       {"check.crcs", "true"},
-      // Without a membership all it bounds is how long a commit, or the end of the handle, waits for a
-      // coordinator.
+      // Without group membership, this only limits how long a commit or a close waits for a coordinator.
       {"session.timeout.ms", "3000"},
   };
 }
@@ -217,9 +215,10 @@ struct LaneConsumer::State {
                code == RD_KAFKA_RESP_ERR_OFFSET_OUT_OF_RANGE) {
       event.kind = ConsumerEvent::Kind::offset_out_of_range;
       event.offset = offset.value >= 0 ? offset : slot.next;
-      event.message =
-          name + ": offset " + std::to_string(event.offset.value) +
-          " is not there (expired, truncated, or the topic was created anew); the partition stands still";
+      event.message = fmt::format(
+          "{}: offset {} is out of range (the records expired, or the topic was truncated or recreated); the "
+          "partition is paused",
+          name, event.offset.value);
     } else {
       event.kind = error_code_of(code) == ErrorCode::not_found ? ConsumerEvent::Kind::topic_gone
                                                                : ConsumerEvent::Kind::partition_failed;
@@ -264,8 +263,9 @@ struct LaneConsumer::State {
     event.kind = ConsumerEvent::Kind::misrouted;
     event.slot = *index;
     event.offset = Offset{message.offset};
-    event.message = name_of(slot.topic, slot.partition) + ": offset " + std::to_string(message.offset) +
-                    " came past the partition's queue; the partition is to be assigned anew";
+    event.message = fmt::format(
+        "{}: offset {} was delivered outside of the partition's queue; the partition will be reassigned",
+        name_of(slot.topic, slot.partition), message.offset);
     events.push_back(std::move(event));
   }
 
@@ -274,7 +274,7 @@ struct LaneConsumer::State {
     const bool unreachable = error_code_of(code) == ErrorCode::unreachable;
     event.kind = unreachable ? ConsumerEvent::Kind::unreachable : ConsumerEvent::Kind::failed;
     event.message =
-        broker_error(code, std::string("kafka client ") + rd_kafka_name(client.get()), detail).message;
+        broker_error(code, fmt::format("kafka client {}", rd_kafka_name(client.get())), detail).message;
     events.push_back(std::move(event));
   }
 
@@ -372,16 +372,15 @@ Result<std::vector<PartitionSlot>> LaneConsumer::assign(std::span<const Partitio
   for (const PartitionStart& start : starts) {
     const std::string name = name_of(start.topic, start.partition);
     if (state_->find(start.topic, start.partition.value)) {
-      return error(ErrorCode::invalid_argument, name + " is assigned already");
+      return error(ErrorCode::invalid_argument, "{} is already assigned", name);
     }
     if (start.offset.value < offset_earliest.value || start.partition.value < 0) {
-      return error(ErrorCode::invalid_argument,
-                   name + ": offset " + std::to_string(start.offset.value) + " is no position");
+      return error(ErrorCode::invalid_argument, "{}: offset {} is invalid", name, start.offset.value);
     }
     // Cut off before the fetch can start, so that no record goes to the consumer's queue.
     early.push_back(state_->own_queue(start));
     if (!early.back())
-      return error(ErrorCode::invalid_argument, name + ": librdkafka refuses the topic's name");
+      return error(ErrorCode::invalid_argument, "{}: librdkafka refuses the topic's name", name);
     rd_kafka_topic_partition_list_add(list.get(), start.topic.c_str(), start.partition.value)->offset =
         start.offset.value;
   }
@@ -414,7 +413,7 @@ std::size_t LaneConsumer::take(PartitionSlot index, std::span<shoal_record> reco
     const auto count =
         rd_kafka_consume_batch_queue(slot.queue.get(), 0, taken.data() + before, records.size());
     state_->taking.reset();
-    std::size_t kept = before;
+    std::size_t retained = before;
     for (std::size_t i = before; count > 0 && i < before + static_cast<std::size_t>(count); ++i) {
       rd_kafka_message_t* message = taken[i];
       if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR || message->offset < slot.next.value) {
@@ -438,9 +437,9 @@ std::size_t LaneConsumer::take(PartitionSlot index, std::span<shoal_record> reco
           read_header,
           state_->group ? to_bytes(*state_->group) : null_bytes,
       };
-      taken[kept++] = message;
+      taken[retained++] = message;
     }
-    taken.resize(kept);
+    taken.resize(retained);
     if (count <= 0) break;
   }
   return filled;
@@ -466,9 +465,10 @@ Result<void> LaneConsumer::commit_now(std::span<const CommitPosition> positions,
     }
     return true;
   };
-  const Error late =
-      error(ErrorCode::deadline, "commit: no answer from the group's coordinator in " +
-                                     std::to_string(timeout.count()) + " ms; check that the brokers run");
+  const Error late = error(
+      ErrorCode::deadline,
+      "offset commit: the group coordinator did not respond within {} ms; check that the brokers are running",
+      timeout.count());
   if (!wait_for_result()) return late;
   do {
     state_->commit(positions, state_->options.last_commit_note);

@@ -1,5 +1,5 @@
 #pragma once
-// LaneConsumer: the one consumer handle that a lane has for one source group.
+// LaneConsumer: a lane's Kafka consumer for one consumer group.
 
 #include <chrono>
 #include <cstddef>
@@ -19,26 +19,27 @@ class KafkaConnections;
 
 namespace shoal::kafka {
 
-// Consumes the partitions of one lane's shards. One librdkafka handle with manual assignment; a consumer
-// group is named for its committed offsets only and is never joined. Threads: every call on the lane that
-// owns it [lane]; librdkafka's threads write `wake_fd` and the log only. Owner: the lane. Records: views into
-// librdkafka's buffers, valid from `take` to the next `release`; nothing is copied. Bounds: what librdkafka
-// has fetched ahead, `queued_kbytes_max` a partition; a partition whose slot is not taken from is held, and
-// its fetching stops at that bound without a loss.
+// Consumes the partitions of one lane's shards through one librdkafka handle with manual assignment. The
+// consumer group only stores offsets and is never joined.
+//
+// The lane owns it and makes all calls; librdkafka's threads only write to `wake_fd` and the log. Records are
+// zero-copy views into librdkafka's buffers, valid from `take` until the next `release`. librdkafka
+// prefetches up to `queued_kbytes_max` per partition, so not taking from a slot applies back-pressure without
+// losing records. [lane]
 class LaneConsumer final : public PartitionReader {
  public:
   struct Options {
-    int wake_fd = -1;  // eventfd; 1 is added when a queue that was empty has something for take() or poll()
-    bool names_group = true;       // in its records
-    std::string client_id;         // names the handle in the log and at the broker
-    std::string commit_note;       // stands beside each offset that `commit` commits
-    std::string last_commit_note;  // and that `commit_now` commits
-    // Told of brokers that are not reached; may be null.
+    int wake_fd = -1;         // an eventfd, signalled when an empty queue gets something for take() or poll()
+    bool names_group = true;  // whether records carry the group's name
+    std::string client_id;    // names the handle in the log and at the broker
+    std::string commit_note;  // the offset metadata of `commit`
+    std::string last_commit_note;  // the offset metadata of `commit_now`
+    // Is notified of unreachable brokers; may be null.
     std::shared_ptr<journal::KafkaConnections> connections;
-    std::size_t queued_kbytes_max = 65'536;  // KiB fetched ahead of each assigned partition; 1,024..2,097,151
+    std::size_t queued_kbytes_max = 65'536;  // prefetched KiB per partition; 1,024..2,097,151
   };
 
-  // Does not wait for a broker. bad_config: a key of `[kafka.client]` or a value that librdkafka refuses.
+  // Does not wait for a broker. Fails with bad_config if a property of `[kafka.client]` is rejected.
   static Result<std::unique_ptr<LaneConsumer>> create(const config::Kafka& kafka, const std::string& group,
                                                       const Options& options);
   ~LaneConsumer() override;

@@ -1,5 +1,5 @@
 #pragma once
-// librdkafka's log lines in the host's log. Private to this folder.
+// Forwards librdkafka's log lines to the host's log. Private to this folder.
 
 #include <librdkafka/rdkafka.h>
 

@@ -1,5 +1,6 @@
 #include "host/kafka/newest_keys.hpp"
 
+#include <fmt/core.h>
 #include <algorithm>
 #include <memory>
 #include <span>
@@ -57,7 +58,7 @@ class Readings {
     const std::int64_t from = end.offset < 0 ? RD_KAFKA_OFFSET_TAIL(records_max)
                                              : std::max<std::int64_t>(end.offset - records_max, 0);
     if (rd_kafka_consume_start_queue(reading.topic.get(), end.partition, from, queue) != 0)
-      return broker_error(rd_kafka_last_error(), std::string("topic ") + end.topic);
+      return broker_error(rd_kafka_last_error(), fmt::format("topic {}", end.topic));
     reading.left.push_back(records_max_);
     ++unfinished_;
     return success();
@@ -132,9 +133,8 @@ Result<std::vector<PlacedKey>> newest_keys(const config::Kafka& kafka, const std
   }
   if (!readings.has_answer() && !readings.are_finished()) {
     static_cast<void>(rd_kafka_poll(client.get(), 0));
-    return error(ErrorCode::unreachable,
-                 "topic " + topics.begin()->first +
-                     ": none of its partitions gives a record to look at: " + connections.no_answer());
+    return error(ErrorCode::unreachable, "topic {}: cannot sample records from any partition: {}",
+                 topics.begin()->first, connections.no_answer());
   }
   return readings.take_keys();
 }

@@ -1,5 +1,5 @@
 #pragma once
-// The keys of the newest records of topics, read with a handle of its own.
+// Samples the keys of the newest records of topics, using a separate consumer.
 
 #include <chrono>
 #include <cstdint>
@@ -13,12 +13,12 @@
 
 namespace shoal::kafka {
 
-// Of each partition at most so many.
+// The maximum per partition.
 inline constexpr std::size_t newest_keys_max = 100;
 
-// `topics`: each with its partition count. Records without a key are passed over. Joins no group. A partition
-// that does not answer in time tells nothing. unreachable: none has answered. bad_config: a key of
-// `[kafka.client]` or a value that librdkafka refuses. Waits up to its timeout. [control]
+// `topics` maps each topic to its partition count. Records without a key and partitions that do not respond
+// in time are skipped. It joins no group and blocks for up to `timeout`. Errors: unreachable if no partition
+// responds; bad_config if a property of `[kafka.client]` is rejected. [control]
 Result<std::vector<PlacedKey>> newest_keys(const config::Kafka& kafka, const std::string& client_id,
                                            const std::map<std::string, std::uint32_t>& topics,
                                            std::chrono::milliseconds timeout);

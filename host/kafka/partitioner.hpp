@@ -1,6 +1,6 @@
 #pragma once
-// Which partition a key belongs to, in the ways in which Kafka's clients choose one. Sinks get Java's; the
-// shards of a type follow the producers of its topics. [any-thread]
+// The key partitioners of the common Kafka clients. Sinks always use Java's; the shards of a type use that of
+// its topics' producers. [any-thread]
 
 #include <array>
 #include <cstdint>
@@ -26,16 +26,16 @@ struct Partitioner {
   std::uint32_t (*partition_of)(shoal_bytes key, std::uint32_t partition_count);
 };
 
-// The preferred one first.
+// In order of preference.
 inline constexpr std::array<Partitioner, 3> partitioners{
     {{"murmur2", partition_of}, {"crc32", crc32_partition_of}, {"fnv1a", fnv1a_partition_of}}};
 
-// Null where none is called that: a member of a later version may have one more.
+// Returns null for an unknown name, which a member with a later version may use.
 const Partitioner* find_partitioner(std::string_view name);
-// Requires: one of them is called that.
+// Requires: the name is known.
 const Partitioner& partitioner_of(std::string_view name);
 
-// The names of those that have a key in this partition: "crc32", "crc32 or fnv1a"; empty: none has.
+// Lists the partitioners that map the key to this partition: "crc32", "crc32 or fnv1a", or an empty string.
 std::string partitioners_with(shoal_bytes key, std::uint32_t partition, std::uint32_t partition_count);
 
 }  // namespace shoal::kafka

@@ -1,5 +1,6 @@
 #include "host/kafka/partitioner_choice.hpp"
 
+#include <fmt/core.h>
 #include <algorithm>
 #include <iterator>
 
@@ -9,8 +10,8 @@ namespace shoal::kafka {
 
 namespace {
 
-constexpr std::size_t keys_a_stray = 10;
-constexpr std::size_t keys_to_look_back = 1'000;  // each is hashed again for each earlier partition count
+constexpr std::size_t keys_per_outlier = 10;
+constexpr std::size_t keys_rehashed_max = 1'000;  // each is hashed again for each earlier partition count
 
 bool has(const Partitioner& partitioner, const PlacedKey& key, std::uint32_t partition_count) {
   return partitioner.partition_of(to_bytes(std::string_view(key.key)), partition_count) == key.partition;
@@ -32,9 +33,9 @@ std::vector<Partitioner> those_that(const Fits& fits) {
 
 std::vector<Partitioner> fitting_partitioners(std::span<const PlacedKey> keys) {
   auto fitting = those_that([&](const Partitioner& one) {
-    return (keys.size() - count_fits(one, keys)) * keys_a_stray <= keys.size();
+    return (keys.size() - count_fits(one, keys)) * keys_per_outlier <= keys.size();
   });
-  const auto some = keys.first(std::min(keys.size(), keys_to_look_back));
+  const auto some = keys.first(std::min(keys.size(), keys_rehashed_max));
   std::uint32_t earlier = 0;
   for (const PlacedKey& key : some) earlier = std::max(earlier, key.partition_count);
   while (fitting.empty() && --earlier > 0) {
@@ -57,7 +58,7 @@ std::string describe_fits(std::span<const PlacedKey> keys) {
   for (const Partitioner& one : partitioners) {
     text += (text.empty() ? "" : ", ") + std::string(one.name) + " " + std::to_string(count_fits(one, keys));
   }
-  return text + " of " + std::to_string(keys.size()) + " keys";
+  return fmt::format("{} of {} keys", text, keys.size());
 }
 
 }  // namespace shoal::kafka

@@ -1,5 +1,5 @@
 #pragma once
-// Which partitioner the producers of topics use, as their keys tell. Pure.
+// Detects the partitioner of a topic's producers from a sample of keys. Pure.
 
 #include <cstdint>
 #include <span>
@@ -16,14 +16,14 @@ struct PlacedKey {
   std::uint32_t partition_count = 0;  // of its topic
 };
 
-// The partitioners that have all keys where they are, or had them there before partitions were added; the
-// preferred one first. One key in ten may be a stray. Without keys all fit. Empty: none fits.
+// Returns, in order of preference, the partitioners that explain where the keys are, either now or before
+// partitions were added. One key in ten may be an outlier. Without keys, all of them match.
 std::vector<Partitioner> fitting_partitioners(std::span<const PlacedKey> keys);
 
-// The one that has the most keys where they are.
+// The partitioner that matches the most keys.
 const Partitioner& closest_partitioner(std::span<const PlacedKey> keys);
 
-// How many keys each has where they are: "murmur2 57, crc32 61, fnv1a 20 of 120 keys".
+// Counts the matches of each partitioner: "murmur2 57, crc32 61, fnv1a 20 of 120 keys".
 std::string describe_fits(std::span<const PlacedKey> keys);
 
 }  // namespace shoal::kafka

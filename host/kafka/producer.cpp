@@ -277,7 +277,7 @@ struct Producer::State {
         if (!one.ok) {
           one.permanent = is_permanent(message.err);
           one.too_large = alone && is_size(message.err);
-          one.reason = is_presumed ? "the broker may not have it" : reason_of(message.err);
+          one.reason = is_presumed ? "the broker may not have written it" : reason_of(message.err);
           one.record = record_of(message);
         }
         by_lane[lane_of(message._private).value].push_back(one);
@@ -311,7 +311,7 @@ struct Producer::State {
     }
     const std::lock_guard lock(fatal_mutex);
     if (fatal) return;
-    Error failure = broker_error(cause, "kafka producer stopped for good", text);
+    Error failure = broker_error(cause, "the Kafka producer has a fatal error", text);
     failure.message += "; restart the host";
     spdlog::error("{}", failure.message);
     fatal = std::move(failure);
@@ -381,9 +381,10 @@ SendResult Producer::send(LaneIndex lane, std::uint64_t tag, SinkTopic topic, sh
 Result<void> Producer::flush(std::chrono::milliseconds timeout) {
   const auto code = rd_kafka_flush(state_->client.get(), static_cast<int>(timeout.count()));
   if (code == RD_KAFKA_RESP_ERR_NO_ERROR) return success();
-  return error(ErrorCode::deadline, "kafka producer: " + std::to_string(queue_depth()) +
-                                        " records are not acknowledged after " +
-                                        std::to_string(timeout.count()) + " ms; check that the brokers run");
+  return error(
+      ErrorCode::deadline,
+      "kafka producer: {} records are not acknowledged after {} ms; check that the brokers are running",
+      queue_depth(), timeout.count());
 }
 
 std::size_t Producer::queue_depth() const {

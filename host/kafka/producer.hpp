@@ -1,5 +1,5 @@
 #pragma once
-// Producer: the one idempotent producer of a host.
+// Producer: the single idempotent Kafka producer of a host.
 
 #include <chrono>
 #include <cstddef>
@@ -16,14 +16,15 @@
 
 namespace shoal::kafka {
 
-// Sends records with acks=all and without duplicates of librdkafka's own making; it never gives a record up
-// for time. Owner: the host. Threads: as said at each call; reports come on a thread of the producer's own.
-// Bounds: `queue_records_max` and `queue_kbytes_max` over all sinks; "full" is SendStatus::queue_full.
+// Sends records with acks=all and without a delivery timeout; retries cause no duplicates. The host owns it.
+// Each function states its thread, and delivery reports arrive on the producer's own thread. All sinks share
+// a queue of `queue_records_max` and `queue_kbytes_max`; when it is full, `send` returns
+// SendStatus::queue_full.
 class Producer final : public RecordSender {
  public:
-  // Called on the producer's thread with the reports of one lane, in batches; it must not block and must not
-  // call the producer, except send(). An empty span tells a lane that was answered queue_full to try again:
-  // within 50 ms, also where all the room was taken by other lanes.
+  // Receives a batch of one lane's delivery reports on the producer's thread. It must not block, and may call
+  // only send(). An empty span tells a lane that got queue_full to retry. That happens within 50 ms, even if
+  // other lanes have filled the queue.
   using OnReports = std::function<void(LaneIndex, std::span<const DeliveryReport>)>;
 
   struct Options {
@@ -34,9 +35,9 @@ class Producer final : public RecordSender {
     std::uint32_t queue_kbytes_max = 262'144;
   };
 
-  // Does not wait for a broker. bad_config: a key of `[kafka.client]` or a value that librdkafka refuses.
+  // Does not wait for a broker. Fails with bad_config if a property of `[kafka.client]` is rejected.
   static Result<std::unique_ptr<Producer>> create(const config::Kafka& kafka, Options options);
-  // Ends the reports. What is not acknowledged by then may or may not arrive: flush() first.
+  // Stops the delivery reports. Unacknowledged records may or may not arrive, so call flush() first.
   ~Producer() override;
   Producer(const Producer&) = delete;
   Producer& operator=(const Producer&) = delete;
@@ -48,26 +49,25 @@ class Producer final : public RecordSender {
     // exist.
     bool is_lazy = false;
   };
-  // Takes a lock: do it once a sink, not once a record. Does not ask the broker whether the topic exists. How
-  // its records are compressed is decided by the first call for it. invalid_argument: no broker would take
-  // the name. [any-thread]
+  // Takes a lock, so call it once per sink, not per record. It does not check that the topic exists. The
+  // first call for a topic decides its compression. Fails with invalid_argument for an invalid name.
+  // [any-thread]
   Result<SinkTopic> resolve(const std::string& topic, TopicOptions options);
   Result<SinkTopic> resolve(const std::string& topic) { return resolve(topic, {}); }
 
   SendResult send(LaneIndex lane, std::uint64_t tag, SinkTopic topic, shoal_bytes key, shoal_bytes value,
                   std::span<const shoal_header> headers, std::int64_t timestamp_ms) override;
 
-  // Sends all that is queued and waits until it is reported. deadline: how many records are left. [control]
+  // Sends all queued records and waits for their reports. The error deadline says how many remain. [control]
   Result<void> flush(std::chrono::milliseconds timeout);
 
-  // Records queued or in flight, not reported yet; a few events of librdkafka's own may be counted in.
-  // [any-thread]
+  // The number of records without a report yet; it may include a few of librdkafka's own events. [any-thread]
   std::size_t queue_depth() const;
 
-  // Why brokers are not reached, with the next step; empty where nothing is known. [any-thread]
+  // Why brokers are unreachable, with advice; empty if no failure is known. [any-thread]
   std::string connection_failure() const;
 
-  // Why the producer can send nothing any more, by librdkafka's name of the error. [any-thread]
+  // The fatal error that has disabled the producer, if any. [any-thread]
   std::optional<Error> fatal_error() const;
 
  private:

@@ -1,5 +1,6 @@
 #pragma once
-// RecordSender: what lanes send records with: the host's Producer, or a sink in memory.
+// RecordSender: the interface through which lanes send records. The host's Producer implements it, and so do
+// in-memory sinks in tests.
 
 #include <cstdint>
 #include <memory>
@@ -16,11 +17,11 @@
 
 namespace shoal::kafka {
 
-// Tags are handed back unchanged in reports. They share one word with the lane's index.
+// A record's tag is returned unchanged in its report. It is packed into one word with the lane's index.
 inline constexpr std::uint64_t delivery_tag_max = (std::uint64_t{1} << 48) - 1;
 inline constexpr std::uint32_t producer_lanes_max = 1u << 16;
 
-// A topic the producer knows. Resolved once, then free of locks to use. Valid as long as its Producer.
+// A resolved topic, which can be used without locking. It is valid as long as its Producer.
 class SinkTopic {
  public:
   SinkTopic() = default;
@@ -31,7 +32,7 @@ class SinkTopic {
   void* handle_ = nullptr;
 };
 
-// A copy of what was sent, or is to be.
+// An owning copy of a record.
 struct RecordCopy {
   std::optional<std::string> key;
   std::optional<std::string> value;
@@ -50,38 +51,39 @@ inline RecordCopy copy_of(shoal_bytes key, shoal_bytes value, std::span<const sh
   return copy;
 }
 
-// DeliveryReport: the fate of one record. A record is reported exactly once, unless the producer is destroyed
-// before.
+// DeliveryReport: the outcome of one record. Each record is reported exactly once, unless the producer is
+// destroyed first.
 struct DeliveryReport {
   std::uint64_t tag = 0;
   bool ok = false;
-  bool permanent = false;                      // not ok: sending the same record again would fail again
+  bool permanent = false;                      // on failure: a retry would fail too
   std::uint32_t bytes = 0;                     // of key and value
-  std::string_view reason;                     // not ok: static text, always valid
-  std::shared_ptr<const RecordCopy> record{};  // not ok: what it was
-  bool too_large = false;                      // permanent, for its own size: not for that of its batch
+  std::string_view reason;                     // on failure: a static string
+  std::shared_ptr<const RecordCopy> record{};  // on failure: the record
+  // permanent: the record itself is too large, not just its batch
+  bool too_large = false;
 };
 
 enum class SendStatus {
   sent,        // queued; a report follows
-  queue_full,  // nothing was taken: hold, and try again at the lane's next call of on_reports
+  queue_full,  // not queued: retry after the lane's next on_reports call
   refused,     // this record can never be sent (too large, invalid): no report follows
-  fatal,       // the producer is dead, see fatal_error(): the host must be restarted
+  fatal,       // see fatal_error(): the host must be restarted
 };
 
 struct SendResult {
   SendStatus status = SendStatus::sent;
-  std::string_view reason;  // refused, fatal: static text, always valid
-  bool too_large = false;   // refused for its size
+  std::string_view reason;  // refused, fatal: a static string
+  bool too_large = false;   // refused because of its size
 };
 
 class RecordSender {
  public:
   virtual ~RecordSender() = default;
 
-  // Queues a copy of the record; its partition is that of Kafka's default partitioner, a null key goes
-  // anywhere. `timestamp_ms` -1: the time of the call. Never waits. [any-thread] Requires: `lane` <
-  // lane_count, `tag` ≤ delivery_tag_max, `topic` of this producer.
+  // Queues a copy of the record without blocking. Java's default partitioner selects the partition; a null
+  // key goes to any partition. A `timestamp_ms` of -1 means now. [any-thread]
+  // Requires: `lane` < lane_count, `tag` ≤ delivery_tag_max, and `topic` belongs to this producer.
   virtual SendResult send(LaneIndex lane, std::uint64_t tag, SinkTopic topic, shoal_bytes key,
                           shoal_bytes value, std::span<const shoal_header> headers,
                           std::int64_t timestamp_ms) = 0;

@@ -14,10 +14,10 @@ constexpr std::string_view letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOP
 Result<void> check_topic_name(const std::string& topic) {
   if (topic.empty() || topic.size() > name_size_max || topic == "." || topic == ".." ||
       topic.find_first_not_of(letters) != std::string::npos) {
-    return error(ErrorCode::invalid_argument,
-                 "\"" + topic +
-                     "\" is no topic name: Kafka takes 1 to 249 of a-z A-Z 0-9 . _ -, "
-                     "and neither . nor ..");
+    return error(
+        ErrorCode::invalid_argument,
+        "\"{}\" is not a valid topic name: Kafka allows 1 to 249 of a-z A-Z 0-9 . _ -, except . and ..",
+        topic);
   }
   return success();
 }

@@ -1,5 +1,5 @@
 #pragma once
-// The names Kafka allows for topics. Private to this folder.
+// Validates topic names. Private to this folder.
 
 #include <string>
 
@@ -7,7 +7,7 @@
 
 namespace shoal::kafka {
 
-// invalid_argument where no broker would take the name; librdkafka itself takes any.
+// Fails with invalid_argument if a broker would reject the name; librdkafka itself accepts any.
 Result<void> check_topic_name(const std::string& topic);
 
 }  // namespace shoal::kafka

@@ -1,5 +1,6 @@
 #include "host/kafka/topics.hpp"
 
+#include <fmt/core.h>
 #include <algorithm>
 #include <array>
 #include <set>
@@ -28,8 +29,8 @@ constexpr milliseconds ask_again_after{100};
 constexpr milliseconds first_handle_timeout{300};
 
 constexpr const char* no_coordinator =
-    "the group's coordinator does not answer in time; check that the brokers run, and as many of them as "
-    "offsets.topic.replication.factor asks for";
+    "the group coordinator did not respond in time; check that at least offsets.topic.replication.factor "
+    "brokers are running";
 
 class Deadline {
  public:
@@ -45,12 +46,12 @@ class Deadline {
 };
 
 Error topic_error(rd_kafka_resp_err_t code, const std::string& topic, std::string_view detail = {}) {
-  return broker_error(code, "topic " + topic, detail);
+  return broker_error(code, fmt::format("topic {}", topic), detail);
 }
 
 Error no_bounds(const std::string& topic) {
   return topic_error(RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE, topic,
-                     "it does not say where its log begins or ends");
+                     "the broker did not return the start or end offset");
 }
 
 AdminOptionsHandle admin_options(rd_kafka_t* client, rd_kafka_admin_op_t operation,
@@ -143,7 +144,7 @@ Result<std::uint32_t> TopicClient::State::count(const std::string& topic, const 
     const rd_kafka_metadata_t* found = nullptr;
     const auto code =
         rd_kafka_metadata(client.get(), alone ? 0 : 1, alone.get(), &found, std::max(deadline.left_ms(), 1));
-    if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return failure(code, "topic " + topic);
+    if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return failure(code, fmt::format("topic {}", topic));
     const MetadataHandle metadata(found);
     answered(*metadata);
     const std::span topics(metadata->topics, static_cast<std::size_t>(metadata->topic_cnt));
@@ -153,7 +154,7 @@ Result<std::uint32_t> TopicClient::State::count(const std::string& topic, const 
     if (entry == topics.end() || entry->err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART) {
       seen.erase(topic);
       return topic_error(RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART, topic,
-                         "it does not exist, or this client may not see it");
+                         "it does not exist, or this client is not authorized to see it");
     }
     if (entry->err == RD_KAFKA_RESP_ERR_NO_ERROR && entry->partition_cnt > 0) {
       seen.insert(topic);
@@ -247,11 +248,11 @@ Result<void> TopicClient::create_topic(const std::string& topic, std::uint32_t p
   char text[error_text_bytes] = "";
   rd_kafka_NewTopic_t* made =
       rd_kafka_NewTopic_new(topic.c_str(), static_cast<int>(partition_count), -1, text, sizeof(text));
-  if (made == nullptr) return error(ErrorCode::invalid_argument, "topic " + topic + ": " + text);
+  if (made == nullptr) return error(ErrorCode::invalid_argument, "topic {}: {}", topic, text);
   const NewTopicHandle wanted(made);
   const auto options = admin_options(state_->client.get(), RD_KAFKA_ADMIN_OP_CREATETOPICS, deadline);
   rd_kafka_CreateTopics(state_->client.get(), &made, 1, options.get(), state_->answers.get());
-  SHOAL_TRY(event, state_->answer(deadline, "topic " + topic + " cannot be created"));
+  SHOAL_TRY(event, state_->answer(deadline, fmt::format("topic {} cannot be created", topic)));
   std::size_t count = 0;
   const auto* result = rd_kafka_event_CreateTopics_result(event.get());
   SHOAL_ASSERT(result != nullptr);
@@ -260,7 +261,7 @@ Result<void> TopicClient::create_topic(const std::string& topic, std::uint32_t p
     const auto code = rd_kafka_topic_result_error(topics[i]);
     if (code == RD_KAFKA_RESP_ERR_NO_ERROR || code == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS) continue;
     const char* reason = rd_kafka_topic_result_error_string(topics[i]);
-    return topic_error(code, topic + " cannot be created", reason == nullptr ? "" : reason);
+    return topic_error(code, fmt::format("{} cannot be created", topic), reason == nullptr ? "" : reason);
   }
   return state_->wait_until_seen(topic, deadline);
 }
@@ -278,11 +279,10 @@ Result<std::vector<GroupOffset>> TopicClient::State::committed(const std::string
   // Offsets that a transaction is about to commit have no answer before it ends. They have one without it.
   const int short_ms = static_cast<int>(first_handle_timeout.count());
   if (!committed_by_new_handle(group, partitions, short_ms, "read_uncommitted")) return known;
-  return error(
-      ErrorCode::unreachable,
-      "group " + group + ": a transaction that has not ended holds its offsets of topic " +
-          partitions.front().topic +
-          ": Kafka aborts it after its producer's transaction.timeout.ms, kafka-transactions.sh at once");
+  return error(ErrorCode::unreachable,
+               "group {}: an open transaction locks its offsets of topic {}: wait until Kafka aborts it "
+               "after the producer's transaction.timeout.ms, or abort it with kafka-transactions.sh",
+               group, partitions.front().topic);
 }
 
 // By a consumer handle of the group, made for this one question: the admin request for a group's offsets runs
@@ -297,7 +297,8 @@ Result<std::vector<GroupOffset>> TopicClient::State::committed_by_new_handle(
   own.listen(conf.get());
   SHOAL_TRY(member, make_client(ClientKind::consumer, std::move(conf)));
   const PartitionListHandle asked = list_of(partitions);
-  const std::string what = "group " + group + ": its committed offsets of topic " + partitions.front().topic;
+  const std::string what =
+      fmt::format("group {}: fetching its committed offsets of topic {}", group, partitions.front().topic);
   const auto code = rd_kafka_committed(member.get(), asked.get(), std::max(timeout_ms, 1));
   if (code != RD_KAFKA_RESP_ERR_NO_ERROR) {
     static_cast<void>(rd_kafka_poll(member.get(), 0));
@@ -333,13 +334,13 @@ Result<std::vector<std::optional<Offset>>> TopicClient::State::listed(
   for (std::size_t i = 0; i < partitions.size(); ++i) asked->elems[i].offset = times_ms[i];
   const auto code = rd_kafka_offsets_for_times(client.get(), asked.get(), std::max(deadline.left_ms(), 1));
   if (code != RD_KAFKA_RESP_ERR_NO_ERROR) {
-    return failure(code, "topic " + partitions.front().topic + ": where its records begin and end");
+    return failure(code, fmt::format("topic {}: listing its offsets", partitions.front().topic));
   }
   for (std::size_t i = 0; i < partitions.size(); ++i) {
     const rd_kafka_topic_partition_t& entry = asked->elems[i];
     if (entry.err != RD_KAFKA_RESP_ERR_NO_ERROR) {
-      return failure(entry.err, "topic " + partitions[i].topic + " partition " +
-                                    std::to_string(partitions[i].partition.value));
+      return failure(entry.err, fmt::format("topic {} partition {}", partitions[i].topic,
+                                            partitions[i].partition.value));
     }
     offsets.push_back(entry.offset >= 0 ? std::optional(Offset{entry.offset}) : std::nullopt);
   }
@@ -389,7 +390,7 @@ Result<std::vector<Offset>> TopicClient::State::without_commit(const StartQuesti
     auto found = listed(partitions, times, deadline);
     if (!found) {
       Error named = found.error();
-      named.message = "offsets for the time that the source starts at: " + named.message;
+      named.message = fmt::format("looking up the offsets for the source's start time: {}", named.message);
       return named;
     }
     since = std::move(found).value();
@@ -445,14 +446,14 @@ Result<void> TopicClient::check_leader(const std::string& topic, Partition parti
   const rd_kafka_metadata_t* found = nullptr;
   const auto code =
       rd_kafka_metadata(state_->client.get(), 0, alone.get(), &found, static_cast<int>(timeout.count()));
-  if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return state_->failure(code, "topic " + topic);
+  if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return state_->failure(code, fmt::format("topic {}", topic));
   const MetadataHandle metadata(found);
   for (const auto& one : std::span(metadata->topics, static_cast<std::size_t>(metadata->topic_cnt))) {
     for (const auto& part : std::span(one.partitions, static_cast<std::size_t>(one.partition_cnt))) {
       if (part.id != partition.value || part.leader >= 0) continue;
       return topic_error(RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE,
-                         topic + " partition " + std::to_string(partition.value),
-                         "it has no leader, the brokers that have it do not run");
+                         fmt::format("{} partition {}", topic, partition.value),
+                         "it has no leader, because the brokers with its replicas are down");
     }
   }
   return success();
@@ -462,7 +463,7 @@ Result<std::map<std::string, std::uint32_t>> TopicClient::topics(milliseconds ti
   const rd_kafka_metadata_t* found = nullptr;
   const auto code =
       rd_kafka_metadata(state_->client.get(), 1, nullptr, &found, static_cast<int>(timeout.count()));
-  if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return state_->failure(code, "the names of the topics");
+  if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return state_->failure(code, "listing the topics");
   const MetadataHandle metadata(found);
   state_->answered(*metadata);
   std::map<std::string, std::uint32_t> counts;

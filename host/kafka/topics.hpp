@@ -1,5 +1,5 @@
 #pragma once
-// TopicClient: what the host asks the cluster about topics and a group's offsets.
+// TopicClient: queries the Kafka cluster for topic metadata and a group's offsets.
 
 #include <chrono>
 #include <cstdint>
@@ -21,9 +21,9 @@ struct TopicPartition {
   Partition partition;
 };
 
-// Where to begin to read.
+// A request for start offsets.
 struct StartQuestion {
-  std::optional<std::string> group;  // whose committed offsets are asked for; none: nobody's
+  std::optional<std::string> group;  // whose committed offsets are fetched, if any
   std::vector<TopicPartition> partitions;
   config::Start start = config::Start::committed;
   std::int64_t time_ms = 0;  // of Start::time
@@ -35,10 +35,10 @@ struct StartOffset {
   Offset start;                     // explicit: where to assign
 };
 
-// A group's commit of a partition.
+// A group's committed offset of a partition.
 struct GroupOffset {
-  std::optional<Offset> next;  // none: nothing
-  std::string note;            // that stands beside it
+  std::optional<Offset> next;  // empty: nothing is committed
+  std::string note;            // the offset's metadata
 };
 
 struct PartitionTime {
@@ -47,17 +47,17 @@ struct PartitionTime {
 };
 
 struct Watermarks {
-  Offset low;   // the first offset that is still there
+  Offset low;   // the earliest retained offset
   Offset high;  // the offset of the next record
 };
 
-// TopicClient: a handle for requests that wait for their answer. Joins no group, fetches nothing, creates no
-// topic unasked. Threads: one caller at a time [control]; calls wait up to their timeout. Owner: the host.
-// Errors: not_found (the topic or partition does not exist), unreachable (no broker answered in time),
-// refused (not authorised), failed (anything else, in librdkafka's words).
+// A client for blocking requests, each with a timeout. It joins no group, fetches no records, and never
+// creates a topic implicitly. The host owns it, and one thread calls it at a time. Errors: not_found (the
+// topic or partition does not exist), unreachable (no broker responded in time), refused (not authorized),
+// failed (anything else, with librdkafka's message). [control]
 class TopicClient {
  public:
-  // Does not wait for a broker. bad_config: a key of `[kafka.client]` or a value that librdkafka refuses.
+  // Does not wait for a broker. Fails with bad_config if a property of `[kafka.client]` is rejected.
   static Result<std::unique_ptr<TopicClient>> create(const config::Kafka& kafka,
                                                      const std::string& client_id);
   ~TopicClient();
@@ -66,40 +66,40 @@ class TopicClient {
 
   Result<std::uint32_t> partition_count(const std::string& topic, std::chrono::milliseconds timeout);
 
-  // A topic that exists already is a success, whatever its partition count. Replication is the broker's
-  // default. A cluster without the admin API (the mock cluster) creates it on first use, with a partition
-  // count of its own.
+  // Succeeds if the topic already exists, regardless of its partition count. It uses the broker's default
+  // replication. A cluster without the admin API (the mock cluster) auto-creates the topic with its own
+  // partition count.
   Result<void> create_topic(const std::string& topic, std::uint32_t partition_count,
                             std::chrono::milliseconds timeout);
 
   // All topics that this client may see, with their partition counts.
   Result<std::map<std::string, std::uint32_t>> topics(std::chrono::milliseconds timeout);
 
-  // Where to start in each of the partitions, in their order. Start::committed: what is committed, else the
-  // earliest; earliest and latest: the log's beginning and end; time: the first record of that time or later,
-  // the end where there is none. All whatever is committed, but for Start::committed.
+  // Returns the start offset of each partition, in order. Start::committed uses the committed offset, or else
+  // the earliest. The others ignore committed offsets: `earliest` and `latest` are the ends of the log, and
+  // `time` is the first record at or after that time, or else the end.
   Result<std::vector<StartOffset>> start_offsets(const StartQuestion& question,
                                                  std::chrono::milliseconds timeout);
 
-  // The group's commits, in the order given. Requires: there are partitions.
+  // The group's committed offsets, in order. Requires: `partitions` is not empty.
   Result<std::vector<GroupOffset>> committed(const std::string& group,
                                              std::span<const TopicPartition> partitions,
                                              std::chrono::milliseconds timeout);
 
-  // Where each of the logs ends, in their order.
+  // The end offset of each partition, in order.
   Result<std::vector<std::optional<Offset>>> ends(std::span<const TopicPartition> partitions,
                                                   std::chrono::milliseconds timeout);
 
-  // unreachable: the partition has no leader, so that nobody can read it.
+  // Fails with unreachable if the partition has no leader.
   Result<void> check_leader(const std::string& topic, Partition partition, std::chrono::milliseconds timeout);
 
-  // The first record of each partition whose timestamp is the one given (ms) or later; none where there is
-  // no such record. In the order given.
+  // For each partition, in order, the offset of the first record at or after the given time; nullopt if there
+  // is none.
   Result<std::vector<std::optional<Offset>>> first_since(const std::string& topic,
                                                          std::span<const PartitionTime> times,
                                                          std::chrono::milliseconds timeout);
 
-  // Asks the partition's leader. not_found: the topic or the partition does not exist.
+  // Queries the partition's leader. Fails with not_found if the topic or partition does not exist.
   Result<Watermarks> watermarks(const std::string& topic, Partition partition,
                                 std::chrono::milliseconds timeout);
 

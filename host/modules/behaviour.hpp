@@ -1,9 +1,9 @@
 #pragma once
-// Behaviour: the functions of an entity type, as its module has configured them. Only this class knows their
-// table; shoal/abi/entity.h says of each what it does and when it may be called.
+// Behaviour: wraps the function table of a configured entity type. Only this class knows the table's layout;
+// shoal/abi/entity.h specifies each function and when it may be called.
 //
-// A slot is the memory of one entity's object: a call that gets one is for the thread that may touch it. The
-// others are for any thread.
+// A slot is the memory of one entity's object. A function that takes a slot must be called on the thread that
+// owns the entity; any thread may call the others.
 
 #include <cstdint>
 #include <vector>
@@ -14,16 +14,17 @@ namespace shoal::modules {
 
 class Behaviour {
  public:
-  // `state`: the first argument of all functions. Requires: the table has been checked; both outlive this.
+  // `state` is the first argument of every function in the table. Requires: the table has been validated;
+  // both outlive this object.
   Behaviour(const shoal_entity_type& table, void* state) : table_(table), state_(state) {}
-  // The last call: frees what the type's `configure` has made.
+  // Frees what the type's `configure` allocated. This must be the last call.
   void release() const {
     if (table_.configure != nullptr && table_.release != nullptr) table_.release(state_);
   }
 
   std::uint64_t slot_bytes() const { return table_.slot_size; }
   std::uint64_t slot_alignment() const { return table_.slot_alignment; }
-  // Its turns may block: they have threads of their own.
+  // True if its turns may block, and therefore run on a thread pool.
   bool may_block() const { return table_.execution == SHOAL_EXECUTION_BLOCKING; }
 
   std::uint32_t message_count() const { return table_.message_count; }
@@ -47,7 +48,7 @@ class Behaviour {
     return table_.receive(state_, slot, turn, message, body);
   }
 
-  // Whether the type takes such calls; each of them requires it.
+  // Whether the type implements each optional callback. The matching call below requires that.
   bool takes_replies() const { return table_.on_reply != nullptr; }
   bool takes_timers() const { return table_.on_timer != nullptr; }
   bool takes_receive_timeouts() const { return table_.on_receive_timeout != nullptr; }
@@ -81,7 +82,7 @@ class Behaviour {
     return table_.apply(state_, slot, event, version, bytes);
   }
 
-  // The state of an entity as bytes: `save` writes and `load` reads it.
+  // True if the type can serialize an entity's state with `save` and `load`.
   bool keeps_state() const { return table_.save != nullptr && table_.load != nullptr; }
   std::uint32_t state_version() const { return table_.state_version; }
   // The oldest version in which the type can write its state.
@@ -93,13 +94,14 @@ class Behaviour {
   shoal_status load(void* slot, std::uint32_t version, const shoal_reader& from) const {
     return table_.load(state_, slot, version, &from);
   }
-  // Appends the state to `bytes`. TOO_LARGE beyond `bytes_max` bytes; of another status than OK nothing is
-  // appended. Requires: `keeps_state()`.
+  // Appends the state to `bytes`, or nothing unless the status is OK. Returns TOO_LARGE beyond `bytes_max`
+  // bytes. Requires: `keeps_state()`.
   shoal_status save(const void* slot, std::size_t bytes_max, std::vector<std::uint8_t>& bytes) const;
-  // The same in that version, without a limit. UNSUPPORTED where the type can't write the version.
+  // Like `save`, in the given version and without a limit. Returns UNSUPPORTED if the type can't write that
+  // version.
   shoal_status save_as(const void* slot, std::uint32_t version, std::vector<std::uint8_t>& bytes) const;
-  // Gives a constructed slot the state of that version. UNSUPPORTED where that is newer than the type's:
-  // older code would take away what it does not know. Requires: `keeps_state()`.
+  // Loads a state of that version into a constructed slot. Returns UNSUPPORTED if the version is newer than
+  // the type's, because older code would drop the fields that it does not know. Requires: `keeps_state()`.
   shoal_status load(void* slot, std::uint32_t version, shoal_bytes state) const;
 
  private:

@@ -1,7 +1,7 @@
 #pragma once
-// A shoal_writer that keeps what a module writes as text, up to a bound. Any thread, one at a time; owned by
-// the caller and neither copied nor moved, since the module holds its address during the call. A chunk that
-// would pass the bound is refused whole (TOO_LARGE).
+// A shoal_writer that collects a module's output as text, up to a limit. A chunk that would exceed the limit
+// is rejected entirely (TOO_LARGE). It is not thread-safe, and cannot be copied or moved because the module
+// holds its address during the call.
 
 #include <cstddef>
 #include <string>
@@ -11,7 +11,7 @@
 
 namespace shoal::modules {
 
-inline constexpr std::size_t error_bytes_max = 4'096;  // of why a module refuses something
+inline constexpr std::size_t error_bytes_max = 4'096;  // of a module's error text
 
 class BoundedWriter {
  public:

@@ -1,6 +1,7 @@
 #include "host/modules/check.hpp"
 
 #include <cxxabi.h>
+#include <fmt/core.h>
 
 #include <algorithm>
 #include <cstdlib>
@@ -28,11 +29,11 @@ class Report {
     text_ += label + value + "\n";
   }
   void problem(const std::string& what) {
-    text_ += "problem: " + what + "\n";
+    text_ += fmt::format("problem: {}\n", what);
     ++problems_;
   }
   CheckReport finish() {
-    line("verdict", problems_ == 0 ? "passed" : "failed, " + std::to_string(problems_) + " problem(s)");
+    line("verdict", problems_ == 0 ? "passed" : fmt::format("failed, {} problem(s)", problems_));
     return {problems_ == 0, std::move(text_)};
   }
 
@@ -54,7 +55,7 @@ std::string join(const std::vector<std::string>& names, std::uint64_t count) {
     text += (index == 0 ? "" : ", ") + readable(names[index]);
   }
   if (count > listed_max) {
-    text += " and " + std::to_string(count - listed_max) + " more";
+    text += fmt::format(" and {} more", count - listed_max);
   }
   return text.empty() ? "nothing" : text;
 }
@@ -77,10 +78,11 @@ void report_exports(const ElfSummary& elf, Report& report) {
   std::erase(others, SHOAL_MODULE_ENTRY_NAME);
   const std::uint64_t count = elf.exported_count - 1;
   if (elf.exports_entry && count != 0) {  // without an entry it is no module, and that is all to say
-    report.problem(
-        "it exports more than " SHOAL_MODULE_ENTRY_NAME ": " + join(others, count) +
-        "; another module may be bound to them. Build it with shoal_add_module(), or link it with a version "
-        "script that keeps everything else local");
+    report.problem(fmt::format(
+        "it exports more than " SHOAL_MODULE_ENTRY_NAME
+        ": {}; another module could bind to these symbols. Build it with shoal_add_module(), or link it with "
+        "a version script that makes all other symbols local",
+        join(others, count)));
   }
 }
 
@@ -107,9 +109,8 @@ std::string optional_functions(const shoal_entity_type& type) {
 }
 
 void report_type(const shoal_entity_type& type, Report& report) {
-  report.line("type", std::string{type.name} + ": slot of " + std::to_string(type.slot_size) +
-                          " bytes aligned to " + std::to_string(type.slot_alignment) + ", state version " +
-                          std::to_string(type.state_version));
+  report.line("type", fmt::format("{}: slot of {} bytes aligned to {}, state version {}", type.name,
+                                  type.slot_size, type.slot_alignment, type.state_version));
   report.line("  has", optional_functions(type));
   for (std::uint32_t index = 0; index < type.message_count; ++index) {
     const shoal_message_type& message = *table_element(type.messages, index);
@@ -119,8 +120,8 @@ void report_type(const shoal_entity_type& type, Report& report) {
   }
   for (std::uint32_t index = 0; index < type.event_count; ++index) {
     const shoal_event_type& event = *table_element(type.events, index);
-    report.line("  event", std::string{event.name} + " version " + std::to_string(event.version) + " (" +
-                               codec_name(event.codec) + ")");
+    report.line("  event",
+                fmt::format("{} version {} ({})", event.name, event.version, codec_name(event.codec)));
   }
 }
 
@@ -145,22 +146,25 @@ Result<void> run_module(const std::shared_ptr<Generation>& generation, const Che
 std::string pins(const ElfSummary& elf) {
   std::string text;
   if (elf.unique_count != 0) {
-    text += "; unique symbols (build it with -fno-gnu-unique): " + join(elf.unique, elf.unique_count);
+    text += fmt::format("; unique symbols (build it with -fno-gnu-unique): {}",
+                        join(elf.unique, elf.unique_count));
   }
   if (elf.no_delete) {
     text += "; it is linked with -z nodelete";
   }
   if (elf.registers_thread_exits) {
-    text += "; a thread_local variable with a destructor, as long as a thread that has touched it lives";
+    text +=
+        "; a thread_local variable with a destructor pins it while any thread that used the variable is "
+        "alive";
   }
-  return text.empty() ? "; what pins it is unknown: look for code that opens the library again" : text;
+  return text.empty() ? "; the cause is unknown: look for code that opens the library again" : text;
 }
 
 void report_unmapping(Library& library, const ElfSummary& elf, Report& report) {
   const bool unmapped = library.close();
   report.line("unmaps", unmapped ? "yes" : "no");
   if (!unmapped) {
-    report.problem("it stays mapped after deinit" + pins(elf));
+    report.problem(fmt::format("it stays mapped after deinit{}", pins(elf)));
   }
 }
 

@@ -95,7 +95,7 @@ Result<std::unique_ptr<ConfigView>> ConfigView::parse(const config::ModuleTable&
   content->text = table.json;
   content->table = json::parse(content->text, nullptr, false);
   if (content->table.is_discarded() || !content->table.is_object()) {
-    return error(ErrorCode::bad_config, "the config table is not one JSON object");
+    return error(ErrorCode::bad_config, "the config table is not a JSON object");
   }
   return std::unique_ptr<ConfigView>{new ConfigView(std::move(content))};
 }

@@ -1,10 +1,10 @@
 #pragma once
-// A module's or type's configuration table as the ABI's shoal_config. [control] Owned by the caller for the
-// duration of one `init` or `configure` call; every string a module got from it lives as long as this object.
-// Neither copied nor moved, since the module holds its address during the call.
+// Exposes the configuration table of a module or a type as the ABI's shoal_config. The caller owns it for the
+// duration of one `init` or `configure` call, and the strings that it returns live as long as it does. It
+// cannot be copied or moved because the module holds its address. [control]
 //
-// A dotted path walks tables: "limits.delay_minutes". A key that itself contains a dot is reached only
-// through `json`. Arrays, tables and whole numbers beyond 64 bits come as OTHER with their JSON text.
+// A dotted path descends into tables: "limits.delay_minutes". A key that contains a dot is accessible only
+// through `json`. Arrays, tables and integers beyond 64 bits are returned as OTHER, with their JSON text.
 
 #include <memory>
 
@@ -16,7 +16,7 @@ namespace shoal::modules {
 
 class ConfigView {
  public:
-  // bad_config when the text is not one JSON object.
+  // Fails with bad_config if the text is not a JSON object.
   static Result<std::unique_ptr<ConfigView>> parse(const config::ModuleTable& table);
 
   ~ConfigView();

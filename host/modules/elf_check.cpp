@@ -1,6 +1,7 @@
 #include "host/modules/elf_check.hpp"
 
 #include <elf.h>
+#include <fmt/core.h>
 
 #include <algorithm>
 #include <array>
@@ -68,7 +69,7 @@ Result<Elf64_Ehdr> check_file_header(const Image& image) {
     return refuse("the file is empty");
   }
   if (!image.holds(0, SELFMAG) || std::memcmp(image.text(0, SELFMAG).data(), ELFMAG, SELFMAG) != 0) {
-    return refuse("it is not an ELF file, a module is a shared library");
+    return refuse("it is not an ELF file: a module must be a shared library");
   }
   const auto header = image.read<Elf64_Ehdr>(0);
   if (!header) {
@@ -76,16 +77,17 @@ Result<Elf64_Ehdr> check_file_header(const Image& image) {
   }
   if (header->e_ident[EI_CLASS] != ELFCLASS64 || header->e_ident[EI_DATA] != ELFDATA2LSB ||
       header->e_machine != host_machine) {
-    return refuse("it is built for another machine (ELF class " + std::to_string(header->e_ident[EI_CLASS]) +
-                  ", machine " + std::to_string(header->e_machine) + "), this host is " + host_machine_name +
-                  ": rebuild it for this machine");
+    return refuse(
+        fmt::format("it is built for another machine (ELF class {}, machine {}), this host is {}: rebuild it "
+                    "for this machine",
+                    header->e_ident[EI_CLASS], header->e_machine, host_machine_name));
   }
   if (header->e_ident[EI_VERSION] != EV_CURRENT || header->e_version != EV_CURRENT ||
       header->e_ehsize != sizeof(Elf64_Ehdr)) {
     return refuse("its ELF header is damaged: rebuild it or copy it again");
   }
   if (header->e_type != ET_DYN) {
-    return refuse("it is an ELF file but no shared library: link it with -shared");
+    return refuse("it is an ELF file but not a shared library: link it with -shared");
   }
   return *header;
 }
@@ -127,7 +129,7 @@ Result<void> check_sections(const Image& image, const Elf64_Ehdr& header) {
     const auto section = image.read<Elf64_Shdr>(header.e_shoff + index * sizeof(Elf64_Shdr));
     if (section && section->sh_type != SHT_NOBITS && section->sh_type != SHT_NULL &&
         !image.holds(section->sh_offset, section->sh_size)) {
-      return refuse("its section " + std::to_string(index) + " ends beyond the file: " + truncated);
+      return refuse(fmt::format("its section {} ends beyond the file: {}", index, truncated));
     }
   }
   return success();
@@ -138,16 +140,15 @@ Result<void> check_sections(const Image& image, const Elf64_Ehdr& header) {
 Result<void> check_load_segment(const Image& image, const Elf64_Phdr& segment, const std::string& name,
                                 std::uint64_t memory_end) {
   if (!image.holds(segment.p_offset, segment.p_filesz)) {
-    return refuse("its " + name + " needs the file up to byte " +
-                  std::to_string(segment.p_offset + segment.p_filesz) + ", which has " +
-                  std::to_string(image.size()) + ": " + truncated);
+    return refuse(fmt::format("its {} needs the file up to byte {}, which has {}: {}", name,
+                              segment.p_offset + segment.p_filesz, image.size(), truncated));
   }
   const bool is_alignment = (segment.p_align & (segment.p_align - 1)) == 0;
   const bool is_aligned = segment.p_align < 2 || (segment.p_vaddr - segment.p_offset) % segment.p_align == 0;
   if (segment.p_filesz > segment.p_memsz || segment.p_memsz > memory_bytes_max ||
       segment.p_vaddr > memory_bytes_max || segment.p_vaddr < memory_end ||
       segment.p_align > memory_bytes_max || !is_alignment || !is_aligned) {
-    return refuse("its " + name + " is damaged: rebuild it or copy it again");
+    return refuse(fmt::format("its {} is damaged: rebuild it or copy it again", name));
   }
   return success();
 }
@@ -157,19 +158,19 @@ Result<void> check_segments(const Image& image, const std::vector<Elf64_Phdr>& s
   std::size_t load_count = 0;
   for (std::size_t index = 0; index < segments.size(); ++index) {
     const Elf64_Phdr& segment = segments[index];
-    const std::string name = "segment " + std::to_string(index);
+    const std::string name = fmt::format("segment {}", index);
     if (segment.p_type == PT_LOAD) {
       SHOAL_TRYV(check_load_segment(image, segment, name, memory_end));
       memory_end = segment.p_vaddr + segment.p_memsz;
       ++load_count;
     } else if (segment.p_type != PT_GNU_STACK && !image.holds(segment.p_offset, segment.p_filesz)) {
-      return refuse("its " + name + " ends beyond the file: " + truncated);
+      return refuse(fmt::format("its {} ends beyond the file: {}", name, truncated));
     } else if (segment.p_type == PT_TLS && segment.p_filesz > segment.p_memsz) {
-      return refuse("its " + name + " is damaged: rebuild it or copy it again");
+      return refuse(fmt::format("its {} is damaged: rebuild it or copy it again", name));
     }
   }
   if (load_count == 0) {
-    return refuse("it has nothing to load: rebuild it");
+    return refuse("it has no loadable segment: rebuild it");
   }
   return success();
 }
@@ -271,7 +272,7 @@ void Dynamic::keep(const Elf64_Dyn& entry) {
 Result<void> Dynamic::read() {
   const auto is_dynamic = [](const Elf64_Phdr& segment) { return segment.p_type == PT_DYNAMIC; };
   if (std::ranges::count_if(segments_, is_dynamic) != 1) {
-    return refuse("it has no dynamic section, so it is no shared library: link it with -shared");
+    return refuse("it has no dynamic section, so it is not a shared library: link it with -shared");
   }
   const Elf64_Phdr& segment = *std::ranges::find_if(segments_, is_dynamic);
   if (file_offset(segment.p_vaddr, segment.p_filesz) != segment.p_offset) {
@@ -323,8 +324,8 @@ Result<std::uint64_t> Dynamic::symbol_count() const {
   if (hash_.address != 0) {
     count = image_.read<Elf64_Word>(hash_.offset + sizeof(Elf64_Word)).value_or(0);
   } else if (gnu_hash_.address != 0) {
-    SHOAL_TRY(counted, gnu_hash_symbol_count());
-    count = counted;
+    SHOAL_TRY(hashed_count, gnu_hash_symbol_count());
+    count = hashed_count;
   } else {
     return damaged_dynamic();
   }

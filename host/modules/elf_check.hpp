@@ -1,8 +1,8 @@
 #pragma once
-// Is this file a whole shared library of this machine? Looks at bytes only: the dynamic linker maps what the
-// headers promise and the process dies with SIGBUS where the file is shorter, so nothing is loaded that has
-// not passed here. Pure and total: any bytes give a summary or an error, in time and memory linear in their
-// size. [any-thread]
+// Checks that a file is a complete shared library for this architecture, by inspecting its bytes. The dynamic
+// linker trusts the headers, and the process dies of SIGBUS if the file is truncated, so every module is
+// checked before it is loaded. Pure: any input yields a summary or an error, in linear time and memory.
+// [any-thread]
 
 #include <cstddef>
 #include <cstdint>
@@ -15,10 +15,10 @@
 namespace shoal::modules {
 
 struct ElfSummary {
-  std::vector<std::string> needed;    // libraries it asks for, in order
-  std::vector<std::string> exported;  // dynamic symbols it defines for others; at most `elf_names_max`
+  std::vector<std::string> needed;    // the libraries it depends on, in order
+  std::vector<std::string> exported;  // its exported dynamic symbols; at most `elf_names_max`
   std::vector<std::string> unique;    // those of binding STB_GNU_UNIQUE; at most `elf_names_max`
-  std::uint64_t exported_count = 0;   // of all, also of those not listed
+  std::uint64_t exported_count = 0;   // including those that are not listed
   std::uint64_t unique_count = 0;
   bool exports_entry = false;           // defines `shoal_module_entry`
   bool registers_thread_exits = false;  // imports __cxa_thread_atexit*: a thread_local with a destructor
@@ -26,9 +26,9 @@ struct ElfSummary {
 };
 
 inline constexpr std::size_t elf_names_max = 4'096;
-inline constexpr std::size_t elf_name_bytes_max = 4'096;  // a longer name is cut
+inline constexpr std::size_t elf_name_bytes_max = 4'096;  // a longer name is truncated
 
-// The error says what is wrong and what to do, without the file's name: the caller puts it in front.
+// The error describes the problem and its fix. The caller prefixes the file's name.
 Result<ElfSummary> check_elf(std::span<const std::byte> file);
 
 }  // namespace shoal::modules

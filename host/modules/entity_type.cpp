@@ -1,5 +1,6 @@
 #include "host/modules/entity_type.hpp"
 
+#include <fmt/core.h>
 #include <utility>
 
 #include "host/modules/bounded_writer.hpp"
@@ -13,7 +14,7 @@ constexpr std::size_t build_hash_digits = 8;
 
 Result<void*> call_configure(const Generation& generation, const shoal_entity_type& type,
                              const config::ModuleTable& table) {
-  const std::string of = about_file(generation.source()) + "entity type " + type.name;
+  const std::string of = fmt::format("{}entity type {}", about_file(generation.source()), type.name);
   if (type.configure == nullptr) {
     return generation.instance();
   }
@@ -27,11 +28,10 @@ Result<void*> call_configure(const Generation& generation, const shoal_entity_ty
   try {
     status = type.configure(generation.instance(), view.value()->abi(), reason.abi(), &state);
   } catch (...) {
-    return error(ErrorCode::failed, of + ": configure threw an exception, which a module must not do");
+    return error(ErrorCode::failed, "{}: configure threw an exception, which a module must not do", of);
   }
   if (status != SHOAL_STATUS_OK) {
-    return error(ErrorCode::failed, of + ": configure failed with status " + std::to_string(status) + ": " +
-                                        std::string{reason.text()});
+    return error(ErrorCode::failed, "{}: configure failed with status {}: {}", of, status, reason.text());
   }
   return state;
 }

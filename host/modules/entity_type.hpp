@@ -1,7 +1,7 @@
 #pragma once
-// EntityType: an entity type of a generation, configured. Shared with the lanes, which only read it; any
-// thread. Its end calls the module's `release`, so the last reference must not go on a lane: the control side
-// keeps one until no other is left.
+// EntityType: a configured entity type of one generation. It is immutable and shared with the lanes. Its
+// destructor calls the module's `release`, which must not run on a lane, so the control thread keeps a
+// reference until it holds the last one. [any-thread]
 
 #include <memory>
 #include <string>
@@ -14,11 +14,11 @@
 namespace shoal::modules {
 
 struct EntityType : KnownType {
-  // Runs the type's `configure`. Requires: `type` is one of the generation's checked types.
+  // Runs the type's `configure`. Requires: `type` is one of the generation's validated types.
   static Result<std::shared_ptr<const EntityType>> configure(std::shared_ptr<const Generation> from,
                                                              const shoal_entity_type& type,
                                                              const config::ModuleTable& table);
-  // A type whose table is part of the program, as in a test, has no generation: `from` is null.
+  // `from` is null for a type that is compiled into the program, as in tests.
   EntityType(std::shared_ptr<const Generation> from, const shoal_entity_type& type, void* type_state);
   ~EntityType();
   EntityType(const EntityType&) = delete;
@@ -30,8 +30,7 @@ struct EntityType : KnownType {
   // Both are empty without a generation.
   const std::string module_id;
   const std::string module_version;
-  // "VERSION+HASH", with the start of the file's hash: by this a log names the code that has recorded an
-  // event.
+  // "VERSION+HASH", with a prefix of the file's hash. It identifies in a log which code persisted an event.
   const std::string build;
 };
 

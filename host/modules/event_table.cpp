@@ -1,5 +1,6 @@
 #include "host/modules/event_table.hpp"
 
+#include <fmt/core.h>
 #include <array>
 #include <cstdio>
 #include <iterator>
@@ -40,7 +41,7 @@ std::string EventTable::name(const Identity& event) const {
     std::snprintf(hex.data(), hex.size(), "0x%08x", event.number);
     text += hex.data();
   }
-  return text + " version " + std::to_string(event.version);
+  return fmt::format("{} version {}", text, event.version);
 }
 
 }  // namespace shoal::modules

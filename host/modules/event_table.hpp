@@ -1,9 +1,8 @@
 #pragma once
-// EventTable: which element of a type's table of events an event of a log is of. A log names an event by the
-// number of its name (shoal/event_number.hpp) and a version, so that a module may have its events in any
-// order.
+// EventTable: maps an event in a log to its index in the type's event table. A log identifies an event by the
+// number of its name (shoal/event_number.hpp) and a version, so a module may declare its events in any order.
 //
-// Made once with its type; any thread reads it.
+// It is immutable and created with its type. [any-thread]
 
 #include <algorithm>
 #include <cstdint>
@@ -23,23 +22,23 @@ class EventTable {
     std::uint32_t version;
   };
 
-  // Requires: the type has been checked; it outlives the table.
+  // Requires: the type has been validated and outlives the table.
   explicit EventTable(const shoal_entity_type& type);
 
-  // Of element `index`. Requires: there is one.
+  // Requires: `index` is in range.
   const Identity& operator[](std::uint32_t index) const { return identities_[index]; }
 
-  // The element that takes such an event: of its name, the one of the lowest version which is not older. None
-  // where the type has none of that name, or only older ones.
+  // Returns the index of the event with that name and the lowest version that is not older; nullopt if there
+  // is none.
   std::optional<std::uint32_t> find(const Identity& event) const {
     const auto row = std::ranges::lower_bound(rows_, key_of(event), {}, &Row::key);
     if (row == rows_.end() || row->key >> 32 != event.number) return std::nullopt;
     return row->index;
   }
 
-  // For people: "event NAME version V", of a number that no event has "event 0x1234abcd version V".
+  // For messages: "event NAME version V", or "event 0x1234abcd version V" for an unknown number.
   std::string name(const Identity& event) const;
-  // The highest version of an event of this number; none where there is no such event.
+  // The highest version of the event with this number; nullopt for an unknown number.
   std::optional<std::uint32_t> newest_version(std::uint32_t number) const;
 
  private:

@@ -1,5 +1,6 @@
 #include "host/modules/generation.hpp"
 
+#include <fmt/core.h>
 #include <string>
 #include <utility>
 
@@ -39,7 +40,7 @@ Result<std::shared_ptr<Generation>> Generation::open(const ModuleFile& file, con
   if (!library) {
     const auto executable = check_executable(options.copies_dir, options.copies_key);
     const std::string& reason = executable ? library.error().message : executable.error().message;
-    return not_loaded(file.source, "cannot be loaded: " + reason);
+    return not_loaded(file.source, fmt::format("cannot be loaded: {}", reason));
   }
   const auto module = shake_hands(*library.value());
   if (!module) {
@@ -70,7 +71,7 @@ void Generation::end() {
     return;
   }
   if (const shoal_status status = module_.quiesce(instance_); status != SHOAL_STATUS_OK) {
-    host_->log(SHOAL_LOG_ERROR, "quiesce failed with status " + std::to_string(status));
+    host_->log(SHOAL_LOG_ERROR, fmt::format("quiesce failed with status {}", status));
   }
   module_.deinit(instance_);
 }
@@ -89,8 +90,7 @@ Result<void> Generation::init(const config::ModuleTable& table) {
     return not_loaded(source_, "init threw an exception, which a module must not do");
   }
   if (status != SHOAL_STATUS_OK) {
-    return not_loaded(
-        source_, "init failed with status " + std::to_string(status) + ": " + std::string{reason.text()});
+    return not_loaded(source_, fmt::format("init failed with status {}: {}", status, reason.text()));
   }
   initialized_ = true;
   SHOAL_TRY(offsets, factory(SHOAL_OFFSETS_FACTORY_ID));
@@ -127,9 +127,11 @@ Result<std::vector<const shoal_strategy*>> Generation::strategies() const {
   if (found == nullptr) return strategies;
   SHOAL_TRY(entities, factory(SHOAL_ENTITY_FACTORY_ID));
   if (entities == nullptr && offsets_ == nullptr) return strategies;
-  return not_loaded(source_, std::string("it has strategies and ") +
-                                 (entities != nullptr ? "entity types" : "a keeper of offsets") +
-                                 ", but strategies run in a process of their own: make two modules of it");
+  return not_loaded(
+      source_,
+      fmt::format(
+          "it has strategies and {}, but strategies run in a separate process: split it into two modules",
+          entities != nullptr ? "entity types" : "offset storage"));
 }
 
 }  // namespace shoal::modules

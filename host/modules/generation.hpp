@@ -1,9 +1,8 @@
 #pragma once
-// Generation: a loaded copy of a module. Created and destroyed on `control`; readable by any thread in
-// between. Shared: the registry and every EntityType hold it, so its code and instance outlive each of its
-// entities. Its end calls `quiesce` and `deinit` of the module and leaves the library mapped; who wants it
-// unmapped keeps `library()` and closes that afterwards. Neither copied nor moved: a second object would end
-// a module that is alive.
+// Generation: one loaded copy of a module. The control side creates and destroys it, and any thread may read
+// it in between. The registry and every EntityType share ownership, so its code and instance outlive all its
+// entities. The destructor calls the module's `quiesce` and `deinit` but leaves the library mapped; to unmap
+// it, keep `library()` and close that afterwards. It cannot be copied or moved.
 
 #include <cstdint>
 #include <filesystem>
@@ -25,7 +24,8 @@ struct shoal_strategy;         // shoal/abi/allocation.h
 
 namespace shoal::modules {
 
-// Counts the loads of one host from 1; never derived from a handle, which the linker uses again.
+// Numbers the loads of one host from 1. It is never derived from a library handle, because the linker reuses
+// those.
 using GenerationNumber = StrongId<struct GenerationTag, std::uint64_t>;
 
 class Generation {
@@ -35,33 +35,33 @@ class Generation {
     std::filesystem::path copies_dir;
     std::string host_version;
     LogFunction log;
-    std::string copies_key = "node.data_dir";  // what an operator changes to have the copies elsewhere
+    std::string copies_key = "node.data_dir";  // the setting that determines `copies_dir`, for messages
   };
 
-  // Copies and maps the file and checks its handshake; the module's `init` has not run. Each generation has
-  // a copy, and so statics, of its own. Errors name the file.
+  // Copies and maps the file and checks its handshake, without running the module's `init`. Each generation
+  // has its own copy, and therefore its own static variables. Errors name the file.
   static Result<std::shared_ptr<Generation>> open(const ModuleFile& file, const Options& options);
 
   ~Generation();
   Generation(const Generation&) = delete;
   Generation& operator=(const Generation&) = delete;
 
-  // Runs the module's `init`. Once. The error carries the module's own text.
+  // Runs the module's `init`; call it once. The error includes the module's own message.
   Result<void> init(const config::ModuleTable& table);
 
-  // The module's entity types, checked. Requires: `init` has succeeded.
+  // The module's validated entity types. Requires: `init` has succeeded.
   Result<std::vector<const shoal_entity_type*>> entity_types() const;
 
-  // The module's strategies, checked; none where it has entity types. Requires: `init` has succeeded.
+  // The module's validated strategies; empty if it has entity types. Requires: `init` has succeeded.
   Result<std::vector<const shoal_strategy*>> strategies() const;
 
-  // Runs `quiesce` and `deinit` now. What says which module this is stays readable.
+  // Runs `quiesce` and `deinit` now. The module's id, version and other metadata stay readable.
   void end();
 
-  // The module's keeper of sources' offsets, checked; null where it has none. Requires: `init` has succeeded.
+  // The module's validated offset storage, or null. Requires: `init` has succeeded.
   const shoal_offsets_factory* offsets() const { return offsets_; }
 
-  // From now on the module may register no more metrics.
+  // Closes the registration of metrics.
   void finish_loading() { host_->close_registration(); }
 
   GenerationNumber number() const { return number_; }

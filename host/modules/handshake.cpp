@@ -1,5 +1,6 @@
 #include "host/modules/handshake.hpp"
 
+#include <fmt/core.h>
 #include <cstring>
 #include <map>
 #include <optional>
@@ -41,8 +42,9 @@ bool is_stride(std::uint32_t stride, std::size_t known_size) {
 template <class Factory>
 Result<void> check_factory_size(const Factory& factory, const std::string& id) {
   if (factory.size >= sizeof(Factory)) return success();
-  return bad_table("its factory " + id + " has " + std::to_string(factory.size) + " bytes, " +
-                   std::to_string(sizeof(Factory)) + " are needed: rebuild the module with this host's SDK");
+  return bad_table(
+      fmt::format("its factory {} has {} bytes, {} are needed: rebuild the module with this host's SDK", id,
+                  factory.size, sizeof(Factory)));
 }
 
 // Names of one kind, each of which has its own number: journals and other hosts know them by that.
@@ -52,9 +54,10 @@ class Numbered {
   Result<void> add(std::string_view name, std::string_view kind, const std::string& of) {
     const auto same = by_number_.emplace(event_number(name), name).first;
     if (same->second == name) return success();
-    return bad_table(of + "the names of its " + std::string{kind} + " " + std::string{same->second} +
-                     " and " + std::string{name} +
-                     " have the same CRC32C, by which journals and other hosts name them: rename one");
+    return bad_table(
+        fmt::format("{}the names of its {} {} and {} have the same CRC32C, which identifies them in the "
+                    "journal and between hosts: rename one",
+                    of, kind, same->second, name));
   }
 
  private:
@@ -63,26 +66,26 @@ class Numbered {
 
 Result<void> check_messages(const shoal_entity_type& type, const std::string& of) {
   if (type.message_count < 1 || type.message_count > messages_max || type.messages == nullptr) {
-    return bad_table(of + " has " + std::to_string(type.message_count) + " messages: 1 to 4096 are allowed");
+    return bad_table(fmt::format("{} has {} messages: 1 to 4096 are allowed", of, type.message_count));
   }
   std::set<std::string_view> names;
   Numbered numbered;
   for (std::uint32_t index = 0; index < type.message_count; ++index) {
-    const std::string where = of + ", message " + std::to_string(index);
+    const std::string where = fmt::format("{}, message {}", of, index);
     const shoal_message_type& message = *table_element(type.messages, index);
     if (message.size != type.messages->size || !is_stride(message.size, sizeof(shoal_message_type))) {
-      return bad_table(where + ": its size field is wrong: rebuild the module with this host's SDK");
+      return bad_table(
+          fmt::format("{}: its size field is wrong: rebuild the module with this host's SDK", where));
     }
     const auto name = bounded_string(message.name, 64);
     if (!name || !detail::is_message_name(*name)) {
-      return bad_table(where + ": its name must match [A-Za-z][A-Za-z0-9_.-]{0,63}");
+      return bad_table(fmt::format("{}: its name must match [A-Za-z][A-Za-z0-9_.-]{{0,63}}", where));
     }
     if (message.codec > SHOAL_CODEC_MSGPACK) {
-      return bad_table(where + " (" + std::string{*name} + "): codec " + std::to_string(message.codec) +
-                       " is unknown");
+      return bad_table(fmt::format("{} ({}): codec {} is unknown", where, *name, message.codec));
     }
     if (!names.insert(*name).second) {
-      return bad_table(of + " has two messages named " + std::string{*name});
+      return bad_table(fmt::format("{} has two messages named {}", of, *name));
     }
     SHOAL_TRYV(numbered.add(*name, "messages", of + ": "));
   }
@@ -95,29 +98,29 @@ Result<void> check_events(const shoal_entity_type& type, const std::string& of) 
     return success();
   }
   if (type.event_count > events_max || type.events == nullptr) {
-    return bad_table(of + " has " + std::to_string(type.event_count) + " events: at most 4096 are allowed");
+    return bad_table(fmt::format("{} has {} events: at most 4096 are allowed", of, type.event_count));
   }
   if (type.apply == nullptr) {
-    return bad_table(of + " has events but no function apply");
+    return bad_table(fmt::format("{} has events but no function apply", of));
   }
   std::set<std::pair<std::string_view, std::uint32_t>> names;
   Numbered numbered;
   for (std::uint32_t index = 0; index < type.event_count; ++index) {
-    const std::string where = of + ", event " + std::to_string(index);
+    const std::string where = fmt::format("{}, event {}", of, index);
     const shoal_event_type& event = *table_element(type.events, index);
     if (event.size != type.events->size || !is_stride(event.size, sizeof(shoal_event_type))) {
-      return bad_table(where + ": its size field is wrong: rebuild the module with this host's SDK");
+      return bad_table(
+          fmt::format("{}: its size field is wrong: rebuild the module with this host's SDK", where));
     }
     const auto name = bounded_string(event.name, 64);
     if (!name || !detail::is_message_name(*name)) {
-      return bad_table(where + ": its name must match [A-Za-z][A-Za-z0-9_.-]{0,63}");
+      return bad_table(fmt::format("{}: its name must match [A-Za-z][A-Za-z0-9_.-]{{0,63}}", where));
     }
     if (event.codec > SHOAL_CODEC_MSGPACK) {
-      return bad_table(where + " (" + std::string{*name} + "): codec " + std::to_string(event.codec) +
-                       " is unknown");
+      return bad_table(fmt::format("{} ({}): codec {} is unknown", where, *name, event.codec));
     }
     if (!names.insert({*name, event.version}).second) {
-      return bad_table(of + " has two events named " + std::string{*name} + " of one version");
+      return bad_table(fmt::format("{} has two events named {} with the same version", of, *name));
     }
     SHOAL_TRYV(numbered.add(*name, "events", of + ": "));
   }
@@ -126,31 +129,31 @@ Result<void> check_events(const shoal_entity_type& type, const std::string& of) 
 
 Result<void> check_slot(const shoal_entity_type& type, const std::string& of) {
   if (type.slot_size < 1 || type.slot_size > slot_bytes_max) {
-    return bad_table(of + " asks for slots of " + std::to_string(type.slot_size) +
-                     " bytes: 1 to 1048576 are allowed");
+    return bad_table(
+        fmt::format("{} asks for slots of {} bytes: 1 to 1048576 are allowed", of, type.slot_size));
   }
   const std::uint64_t alignment = type.slot_alignment;
   if (alignment < 1 || alignment > slot_alignment_max || (alignment & (alignment - 1)) != 0) {
-    return bad_table(of + " asks for slots aligned to " + std::to_string(alignment) +
-                     " bytes: a power of two from 1 to 4096 is allowed");
+    return bad_table(fmt::format(
+        "{} asks for slots aligned to {} bytes: a power of two from 1 to 4096 is allowed", of, alignment));
   }
   return success();
 }
 
 Result<void> check_functions(const shoal_entity_type& type, const std::string& of) {
   if (type.construct == nullptr) {
-    return bad_table(of + " has no function construct");
+    return bad_table(fmt::format("{} has no function construct", of));
   }
   if (type.destroy == nullptr) {
-    return bad_table(of + " has no function destroy");
+    return bad_table(fmt::format("{} has no function destroy", of));
   }
   if (type.receive == nullptr) {
-    return bad_table(of + " has no function receive");
+    return bad_table(fmt::format("{} has no function receive", of));
   }
   if ((type.save == nullptr) != (type.state_version == 0)) {
-    return bad_table(of + " has state version " + std::to_string(type.state_version) + " and " +
-                     (type.save == nullptr ? "no" : "a") +
-                     " function save: the version is 0 exactly where save is absent");
+    return bad_table(fmt::format(
+        "{} has state version {} and {} function save: the version must be 0 if and only if save is absent",
+        of, type.state_version, type.save == nullptr ? "no" : "a"));
   }
   return success();
 }
@@ -158,26 +161,28 @@ Result<void> check_functions(const shoal_entity_type& type, const std::string& o
 // A table that ends before these fields is from an earlier SDK.
 Result<void> check_older_versions(const shoal_entity_type& type, const std::string& of) {
   if (type.size < sizeof(shoal_entity_type)) return success();
-  const std::string has = of + " has state_version_min " + std::to_string(type.state_version_min);
+  const std::string has = fmt::format("{} has state_version_min {}", of, type.state_version_min);
   if (type.save_as == nullptr) {
     if (type.state_version_min == 0) return success();
-    return bad_table(has + " and no function save_as: it must be 0 where save_as is absent");
+    return bad_table(fmt::format("{} and no function save_as: it must be 0 if save_as is absent", has));
   }
   if (type.state_version_min >= 1 && type.state_version_min < type.state_version) return success();
-  return bad_table(has + " and a function save_as: it must be at least 1, and below its state version " +
-                   std::to_string(type.state_version));
+  return bad_table(
+      fmt::format("{} and a function save_as: it must be at least 1, and below its state version {}", has,
+                  type.state_version));
 }
 
 // Requires: the element's size has been checked.
 Result<void> check_entity_type(const shoal_entity_type& type, std::uint32_t index) {
   const auto name = bounded_string(type.name, 64);
   if (!name || !detail::is_type_name(*name)) {
-    return bad_table("entity type " + std::to_string(index) + ": its name must match [a-z][a-z0-9_-]{0,63}");
+    return bad_table(fmt::format("entity type {}: its name must match [a-z][a-z0-9_-]{{0,63}}", index));
   }
-  const std::string of = "entity type " + std::string{*name};
+  const std::string of = fmt::format("entity type {}", *name);
   if (type.execution > SHOAL_EXECUTION_BLOCKING) {
-    return bad_table(of + " asks for execution " + std::to_string(type.execution) +
-                     ": this host knows SHOAL_EXECUTION_LANE and SHOAL_EXECUTION_BLOCKING");
+    return bad_table(fmt::format(
+        "{} asks for execution {}: this host knows SHOAL_EXECUTION_LANE and SHOAL_EXECUTION_BLOCKING", of,
+        type.execution));
   }
   SHOAL_TRYV(check_slot(type, of));
   SHOAL_TRYV(check_functions(type, of));
@@ -195,16 +200,17 @@ std::string describe_abi(std::uint32_t abi) {
 
 Result<void> check_module(const shoal_module* module) {
   if (module->magic != SHOAL_MODULE_MAGIC) {
-    return bad_table("wrong magic number: it exports " SHOAL_MODULE_ENTRY_NAME " but is no Shoal module");
+    return bad_table("wrong magic number: it exports " SHOAL_MODULE_ENTRY_NAME " but is not a Shoal module");
   }
   if (module->abi != SHOAL_ABI) {
-    return bad_table("built for ABI " + describe_abi(module->abi) + ", this host has " +
-                     describe_abi(SHOAL_ABI) + ": rebuild the module with this host's SDK");
+    return bad_table(
+        fmt::format("built for ABI {}, this host has {}: rebuild the module with this host's SDK",
+                    describe_abi(module->abi), describe_abi(SHOAL_ABI)));
   }
   if (module->size < sizeof(shoal_module)) {
-    return bad_table("its module table has " + std::to_string(module->size) + " bytes, " +
-                     std::to_string(sizeof(shoal_module)) +
-                     " are needed: rebuild the module with this host's SDK");
+    return bad_table(
+        fmt::format("its module table has {} bytes, {} are needed: rebuild the module with this host's SDK",
+                    module->size, sizeof(shoal_module)));
   }
   const auto id = bounded_string(module->id, 64);
   if (!id || !detail::is_type_name(*id)) {
@@ -230,7 +236,7 @@ Result<std::vector<const shoal_entity_type*>> check_entity_factory(const shoal_e
   }
   SHOAL_TRYV(check_factory_size(*factory, SHOAL_ENTITY_FACTORY_ID));
   if (factory->type_count < 1 || factory->type_count > entity_types_max || factory->types == nullptr) {
-    return bad_table("it has " + std::to_string(factory->type_count) + " entity types: 1 to 256 are allowed");
+    return bad_table(fmt::format("it has {} entity types: 1 to 256 are allowed", factory->type_count));
   }
   std::vector<const shoal_entity_type*> types;
   std::set<std::string_view> names;
@@ -239,12 +245,12 @@ Result<std::vector<const shoal_entity_type*>> check_entity_factory(const shoal_e
     const shoal_entity_type* type = table_element(factory->types, index);
     constexpr std::size_t size_min = offsetof(shoal_entity_type, state_version_min);
     if (type->size != factory->types->size || !is_stride(type->size, size_min)) {
-      return bad_table("entity type " + std::to_string(index) +
-                       ": its size field is wrong: rebuild the module with this host's SDK");
+      return bad_table(fmt::format(
+          "entity type {}: its size field is wrong: rebuild the module with this host's SDK", index));
     }
     SHOAL_TRYV(check_entity_type(*type, index));
     if (!names.insert(type->name).second) {
-      return bad_table("it has two entity types named " + std::string{type->name});
+      return bad_table(fmt::format("it has two entity types named {}", type->name));
     }
     SHOAL_TRYV(numbered.add(type->name, "entity types", ""));
     types.push_back(type);
@@ -258,23 +264,23 @@ Result<std::vector<const shoal_strategy*>> check_allocation_factory(const shoal_
   SHOAL_TRYV(check_factory_size(*factory, SHOAL_ALLOCATION_FACTORY_ID));
   const std::uint32_t count = factory->strategy_count;
   if (count < 1 || count > module_strategies_max || factory->strategies == nullptr) {
-    return bad_table("it has " + std::to_string(count) + " strategies: 1 to 16 are allowed");
+    return bad_table(fmt::format("it has {} strategies: 1 to 16 are allowed", count));
   }
   std::set<std::string_view> names;
   for (std::uint32_t index = 0; index < count; ++index) {
-    const std::string where = "strategy " + std::to_string(index);
+    const std::string where = fmt::format("strategy {}", index);
     const shoal_strategy* strategy = table_element(factory->strategies, index);
     if (strategy->size != factory->strategies->size || !is_stride(strategy->size, sizeof(shoal_strategy))) {
-      return bad_table(where + ": its size field is wrong: rebuild the module with this host's SDK");
+      return bad_table(
+          fmt::format("{}: its size field is wrong: rebuild the module with this host's SDK", where));
     }
     const auto name = bounded_string(strategy->name, 64);
     if (!name || !detail::is_type_name(*name))
-      return bad_table(where + ": its name must match [a-z][a-z0-9_-]{0,63}");
+      return bad_table(fmt::format("{}: its name must match [a-z][a-z0-9_-]{{0,63}}", where));
     if (*name == sharding::least_shards_name)
-      return bad_table("strategy " + std::string{*name} + " is built in: give yours another name");
-    if (!names.insert(*name).second) return bad_table("it has two strategies named " + std::string{*name});
-    if (strategy->plan == nullptr)
-      return bad_table("strategy " + std::string{*name} + " has no function plan");
+      return bad_table(fmt::format("strategy {} is built in: give yours another name", *name));
+    if (!names.insert(*name).second) return bad_table(fmt::format("it has two strategies named {}", *name));
+    if (strategy->plan == nullptr) return bad_table(fmt::format("strategy {} has no function plan", *name));
     strategies.push_back(strategy);
   }
   return strategies;

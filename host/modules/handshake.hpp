@@ -1,6 +1,6 @@
 #pragma once
-// Checks of a module's tables, before the host believes them. Pure functions over the tables; errors say what
-// is wrong without naming the file: the caller puts it in front. [control]
+// Validates a module's ABI tables before the host uses them. The functions are pure. The caller prefixes the
+// file's name to their errors. [control]
 
 #include <cstdint>
 #include <string>
@@ -24,19 +24,20 @@ inline constexpr std::uint64_t slot_alignment_max = 4'096;
 // "draft 1" or "revision 1".
 std::string describe_abi(std::uint32_t abi);
 
-// Reads magic and ABI number first, and the rest only when both are this host's.
+// Checks the magic number and the ABI version first, and reads the rest only if both match this host.
 Result<void> check_module(const shoal_module* module);
 
-// The entity types of a factory, in the table's order. Pointers are into the module and live as long as it.
+// Returns a factory's entity types in table order. The pointers are valid as long as the module is loaded.
 Result<std::vector<const shoal_entity_type*>> check_entity_factory(const shoal_entity_factory* factory);
 
-// The same for strategies. Null is good: the module has none.
+// The same for strategies. A null factory is valid and has none.
 Result<std::vector<const shoal_strategy*>> check_allocation_factory(const shoal_allocation_factory* factory);
 
-// Null is good: the module keeps no offsets.
+// A null factory is valid: the module stores no offsets.
 Result<void> check_offsets_factory(const shoal_offsets_factory* factory);
 
-// Element `index` of a table whose stride is its elements' own `size`, which may be larger than ours.
+// Returns element `index` of a table. The stride is the elements' `size` field, which may exceed this host's
+// sizeof.
 template <class Element>
 const Element* table_element(const Element* table, std::uint32_t index) {
   const auto* bytes = reinterpret_cast<const unsigned char*>(table);

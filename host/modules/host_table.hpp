@@ -1,8 +1,7 @@
 #pragma once
-// HostTable: the host as one loaded generation sees it: the shoal_host of the ABI with allocator, log and
-// metrics. Owned by its Generation, which outlives every call of the module. Its functions follow the ABI's
-// thread tags; `metrics` may be called by any thread. Metrics are bounded by `metrics_max`; an update is one
-// relaxed atomic operation.
+// HostTable: implements the ABI's shoal_host (allocator, log and metrics) for one generation. Its Generation
+// owns it and outlives every call from the module. Its functions follow the ABI's thread tags, and any thread
+// may call `metrics`. There are at most `metrics_max` metrics, and an update is one relaxed atomic operation.
 
 #include <array>
 #include <atomic>
@@ -16,7 +15,7 @@
 
 namespace shoal::modules {
 
-// Receives what modules log, cut to 4,096 bytes. [any-thread]
+// Receives the log lines of modules, truncated to 4,096 bytes. [any-thread]
 using LogFunction =
     std::function<void(shoal_log_level level, std::string_view module, std::string_view text)>;
 
@@ -45,7 +44,7 @@ class HostTable {
   // Metrics may be registered only while the generation is being loaded. [control]
   void close_registration() { registration_open_ = false; }
 
-  // A line of the host's own about this module.
+  // Logs a message of the host about this module.
   void log(shoal_log_level level, std::string_view text) const;
 
  private:

@@ -1,8 +1,9 @@
 #pragma once
-// KnownType: an entity type as its senders know it: its name and its messages. It needs no module.
+// KnownType: what a sender needs to know about an entity type: its name and its messages. It does not require
+// the module.
 //
-// Queues, logs and other hosts name a type and a message by the number of the name (shoal/event_number.hpp),
-// which is the same in every version of a module. Never changed once it is made; any thread reads it.
+// Queues, logs and other hosts identify types and messages by the number of their name
+// (shoal/event_number.hpp), which is the same in every version of a module. It is immutable. [any-thread]
 
 #include <cstdint>
 #include <string>
@@ -27,7 +28,7 @@ struct MessageType {
   std::string name;
   shoal_codec codec = SHOAL_CODEC_BYTES;
   std::uint32_t flags = 0;  // SHOAL_MESSAGE_TYPE_…
-  std::uint32_t index = 0;  // in the table of the module, if there is one: only for the call of its behaviour
+  std::uint32_t index = 0;  // in the module's table, if there is one; only for calling its behaviour
   MessageNumber number = message_number(name);
 };
 
@@ -38,14 +39,14 @@ struct NamedType {
 };
 
 struct KnownType : NamedType {
-  // `former`: messages of earlier versions. Those that it does not have any more count as removed. Requires:
-  // no two of `messages` share a number.
+  // `former` lists the messages of earlier versions; those that are not in `messages` are marked as removed.
+  // Requires: the numbers of `messages` are distinct.
   KnownType(std::string type_name, const std::vector<MessageType>& messages,
             const std::vector<MessageType>& former = {});
   KnownType(const KnownType&) = delete;
   KnownType& operator=(const KnownType&) = delete;
 
-  // Both give null where the type has no such message.
+  // Both return null if the type has no such message.
   const MessageType* find_message(std::string_view message_name) const;
   const MessageType* find_message(MessageNumber of) const { return messages_.find(of); }
   // Also finds a removed message, which may still be in a queue or a log. It has no index.
@@ -61,7 +62,7 @@ struct KnownType : NamedType {
   }
 
   const std::vector<MessageType>& messages() const { return messages_.values(); }
-  // With the removed ones.
+  // Includes the removed messages.
   std::vector<MessageType> all_messages() const;
 
  private:

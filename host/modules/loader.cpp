@@ -72,7 +72,7 @@ Result<const shoal_module*> Library::entry() const {
     const auto& function = handle_->library.get<const shoal_module*()>(SHOAL_MODULE_ENTRY_NAME);
     const shoal_module* module = function();
     if (module == nullptr) {
-      return error(ErrorCode::not_found, SHOAL_MODULE_ENTRY_NAME " gave no module table");
+      return error(ErrorCode::not_found, SHOAL_MODULE_ENTRY_NAME " returned no module table");
     }
     return module;
   } catch (const boost::dll::fs::system_error&) {

@@ -1,9 +1,9 @@
 #pragma once
-// The one place that maps a shared library into the process, through Boost.DLL. [control]
+// Maps shared libraries into the process, using Boost.DLL. No other code does. [control]
 //
-// A Library that is destroyed leaves the code mapped: a thread, a pending destructor or a pointer of the
-// module that nobody knows of would otherwise end in unmapped memory. `close` asks for unmapping and says
-// whether it happened.
+// Destroying a Library leaves its code mapped, because an unknown thread, pending destructor or pointer of
+// the module could otherwise reach unmapped memory. `close` requests unmapping and reports whether it
+// happened.
 
 #include <filesystem>
 #include <memory>
@@ -13,25 +13,25 @@
 
 namespace shoal::modules {
 
-// Whether the dynamic linker has a library of that name; to open it again would give that one.
+// True if the dynamic linker has a library of that name, so that opening it again would return the same one.
 bool is_mapped(const std::filesystem::path& copy);
 
 class Library {
  public:
-  // Maps the file at `copy` with every symbol bound at once and none given to other libraries. The error is
-  // the dynamic linker's own text. Requires: the file has passed check_elf.
+  // Maps the file at `copy` with RTLD_NOW and RTLD_LOCAL. The error is the dynamic linker's message.
+  // Requires: the file has passed check_elf.
   static Result<std::unique_ptr<Library>> open(const std::filesystem::path& copy);
 
   ~Library();
   Library(const Library&) = delete;
   Library& operator=(const Library&) = delete;
 
-  // The table that `shoal_module_entry` of this library gave; not_found where there is no such function or it
-  // gave none. Nothing of the table has been read.
+  // Returns the unvalidated table from the library's `shoal_module_entry`. Fails with not_found if that
+  // function is missing or returns null.
   Result<const shoal_module*> entry() const;
 
-  // Asks the dynamic linker to unmap the library. True when it went; false when something pins it.
-  // Requires: nothing of the module is used any more.
+  // Asks the dynamic linker to unmap the library. Returns false if something pins it.
+  // Requires: nothing of the module is in use.
   bool close();
 
  private:

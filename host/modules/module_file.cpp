@@ -1,6 +1,7 @@
 #include "host/modules/module_file.hpp"
 
 #include <fcntl.h>
+#include <fmt/core.h>
 #include <sodium.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -32,12 +33,12 @@ Result<std::vector<std::byte>> read_bytes(const fs::path& path) {
   const Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK)};
   if (file.number() < 0) {
     const int number = errno;
-    return error(number == ENOENT ? ErrorCode::not_found : ErrorCode::failed,
-                 about_file(path) + "cannot be read: " + reason_of(number));
+    return error(number == ENOENT ? ErrorCode::not_found : ErrorCode::failed, "{}cannot be read: {}",
+                 about_file(path), reason_of(number));
   }
   struct stat status {};
   if (::fstat(file.number(), &status) != 0) {
-    return failed(path, "cannot be read: " + reason_of(errno));
+    return failed(path, fmt::format("cannot be read: {}", reason_of(errno)));
   }
   if (S_ISDIR(status.st_mode)) {
     return failed(path, "is a directory: name the shared library in it");
@@ -47,7 +48,7 @@ Result<std::vector<std::byte>> read_bytes(const fs::path& path) {
   }
   const auto size = static_cast<std::uint64_t>(status.st_size);
   if (size > module_file_bytes_max) {
-    return failed(path, "has " + std::to_string(size) + " bytes, at most 1 GiB is allowed: strip it");
+    return failed(path, fmt::format("has {} bytes, at most 1 GiB is allowed: strip it", size));
   }
   std::vector<std::byte> bytes(static_cast<std::size_t>(size));
   std::size_t done = 0;
@@ -57,7 +58,7 @@ Result<std::vector<std::byte>> read_bytes(const fs::path& path) {
       continue;
     }
     if (got < 0) {
-      return failed(path, "cannot be read: " + reason_of(errno));
+      return failed(path, fmt::format("cannot be read: {}", reason_of(errno)));
     }
     if (got == 0) {
       break;
@@ -76,8 +77,8 @@ bool has_content(const fs::path& path, const std::vector<std::byte>& content) {
 
 // Another attempt may succeed, as soon as somebody has seen to the directory.
 Error not_copied(const fs::path& source, const fs::path& copy, const std::string& reason) {
-  return error(ErrorCode::unavailable, about_file(source) + "cannot be copied to " + copy.string() + ": " +
-                                           reason + ": see to that directory and its disk");
+  return error(ErrorCode::unavailable, "{}cannot be copied to {}: {}: check that directory and its disk",
+               about_file(source), copy.string(), reason);
 }
 
 Result<void> write_bytes(const fs::path& source, const fs::path& path, std::span<const std::byte> bytes) {
@@ -110,7 +111,7 @@ std::string sha256_of(std::span<const std::byte> bytes) {
   return text.data();
 }
 
-std::string about_file(const fs::path& path) { return "module file " + path.string() + ": "; }
+std::string about_file(const fs::path& path) { return fmt::format("module file {}: ", path.string()); }
 
 fs::path resolve_module_path(const fs::path& path) {
   std::error_code code;
@@ -165,8 +166,8 @@ Result<void> sync_path(const fs::path& path) {
   const Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
   if (file.number() >= 0 && ::fsync(file.number()) == 0) return success();
   const int number = errno;
-  return error(number == ENOENT ? ErrorCode::not_found : ErrorCode::failed,
-               path.string() + " cannot be synced: " + reason_of(number));
+  return error(number == ENOENT ? ErrorCode::not_found : ErrorCode::failed, "{} cannot be synced: {}",
+               path.string(), reason_of(number));
 }
 
 Result<void> sync_copy(const fs::path& copies_dir, const std::string& sha256) {
@@ -175,13 +176,13 @@ Result<void> sync_copy(const fs::path& copies_dir, const std::string& sha256) {
   return sync_path(copies_dir);
 }
 
-void remove_other_copies(const fs::path& copies_dir, const std::set<fs::path>& kept) {
+void remove_other_copies(const fs::path& copies_dir, const std::set<fs::path>& retained) {
   constexpr std::size_t hash_digits = std::size_t{2} * crypto_hash_sha256_BYTES;
   std::error_code ignored;
   for (fs::directory_iterator at(copies_dir, ignored), end; at != end; at.increment(ignored)) {
     const fs::path name = at->path().filename();
     const bool is_copy = name.native().find_first_not_of("0123456789abcdef") == hash_digits;
-    if (is_copy && !kept.contains(name)) fs::remove(at->path(), ignored);
+    if (is_copy && !retained.contains(name)) fs::remove(at->path(), ignored);
   }
 }
 

@@ -1,7 +1,6 @@
 #pragma once
-// A module's file before anything of it is mapped: its bytes, hash and ELF summary, and the copy that is
-// loaded in its place. [control] The original may be overwritten or deleted as soon as `copy_module_file` has
-// returned.
+// A module's file before it is mapped: its bytes, hash and ELF summary, and the copy that is loaded in its
+// place. The original may be overwritten or deleted as soon as `copy_module_file` has returned. [control]
 
 #include <cstddef>
 #include <cstdint>
@@ -25,10 +24,10 @@ struct ModuleFile {
   std::vector<std::byte> bytes;
 };
 
-// How every error about such a file begins: "module file PATH: ".
+// The prefix of every error about a module file: "module file PATH: ".
 std::string about_file(const std::filesystem::path& path);
 
-// Absolute, with symbolic links resolved where the file exists.
+// Returns the absolute path, with symbolic links resolved if the file exists.
 std::filesystem::path resolve_module_path(const std::filesystem::path& path);
 
 // 64 hexadecimal digits.
@@ -42,19 +41,19 @@ Result<ModuleFile> read_module_file(const std::filesystem::path& path);
 std::filesystem::path copy_path(const std::filesystem::path& copies_dir, const std::string& sha256,
                                 std::uint32_t ordinal = 1);
 
-// Makes that copy, or reuses it where it already has this content. It is written under another name and
-// renamed, so that no file that may be mapped is ever written to.
+// Creates that copy, or reuses one with the same content. It is written under a temporary name and renamed,
+// so a mapped file is never modified.
 Result<std::filesystem::path> copy_module_file(const ModuleFile& file,
                                                const std::filesystem::path& copies_dir,
                                                std::uint32_t ordinal = 1);
 
 // fsync of a file or a directory.
 Result<void> sync_path(const std::filesystem::path& path);
-// Makes the first copy survive a power failure, if there is one.
+// Syncs the first copy to disk, if it exists.
 Result<void> sync_copy(const std::filesystem::path& copies_dir, const std::string& sha256);
 
-// Removes the copies whose names are not in `kept`. One that is mapped stays mapped.
+// Deletes the copies whose names are not in `retained`. A mapped copy stays mapped.
 void remove_other_copies(const std::filesystem::path& copies_dir,
-                         const std::set<std::filesystem::path>& kept);
+                         const std::set<std::filesystem::path>& retained);
 
 }  // namespace shoal::modules

@@ -39,10 +39,10 @@ Result<void> check_executable(const fs::path& directory, const std::string& key,
     is_noexec = ::hasmntopt(entry, "noexec") != nullptr;
   }
   if (!is_noexec) return success();
-  return error(ErrorCode::bad_config, "modules are loaded from copies in " + path.string() +
-                                          ", and the mount " + nearest + " has the option noexec: let " +
-                                          key +
-                                          " name a directory on another mount, or mount it without noexec");
+  return error(ErrorCode::bad_config,
+               "modules are loaded from copies in {}, but the mount {} has the option noexec: set {} to a "
+               "directory on another mount, or remount it without noexec",
+               path.string(), nearest, key);
 }
 
 }  // namespace shoal::modules

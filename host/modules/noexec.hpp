@@ -1,6 +1,6 @@
 #pragma once
-// Mounts with the option noexec, from which the kernel maps no code: a module whose copy lies there cannot be
-// loaded, and the dynamic linker does not say why.
+// Detects mounts with the option noexec. A module that was copied to one cannot be loaded, and the dynamic
+// linker does not say why.
 
 #include <filesystem>
 #include <string>
@@ -9,8 +9,8 @@
 
 namespace shoal::modules {
 
-// bad_config: `directory`, which need not be there yet, would be on such a mount. The message names the mount
-// and `key`, which says where the directory is. `mounts` is the kernel's table of them.
+// Fails with bad_config if `directory`, which need not exist yet, is on such a mount. The message names the
+// mount and `key`, the setting that determines the directory. `mounts` is the kernel's mount table.
 Result<void> check_executable(const std::filesystem::path& directory, const std::string& key,
                               const char* mounts = "/proc/self/mounts");
 

@@ -1,8 +1,9 @@
 #pragma once
-// NumberMap: values by the number of a name, for look-ups on the hot path. Such a number is a checksum, so
-// its lowest bits say where to look (open addressing, at most a quarter full). Nothing is ever taken out.
+// NumberMap: a hash map from the number of a name to a value, for lookups on the hot path. The number is
+// already a checksum, so its low bits select the cell (open addressing, at most a quarter full). Entries are
+// never removed.
 //
-// Pure. `Number` is a StrongId. Pointers to values live until the next `add`.
+// Pure. `Number` is a StrongId. Pointers to values are valid until the next `add`.
 
 #include <cstddef>
 #include <cstdint>
@@ -25,7 +26,7 @@ class NumberMap {
     return values_.back();
   }
 
-  // Null where there is none.
+  // Returns null if the number is absent.
   const Value* find(Number number) const {
     const std::uint32_t place = cells_[cell_of(number)].place;
     return place == empty ? nullptr : &values_[place];
@@ -43,7 +44,7 @@ class NumberMap {
     std::uint32_t place = empty;
   };
 
-  // The cell that has the number, or would get it.
+  // The cell that contains the number, or where it would be inserted.
   std::size_t cell_of(Number number) const {
     std::size_t at = number.value & mask_;
     while (cells_[at].number != number && cells_[at].place != empty) [[unlikely]]

@@ -1,5 +1,6 @@
 #include "host/modules/registry.hpp"
 
+#include <fmt/core.h>
 #include <algorithm>
 #include <utility>
 
@@ -12,8 +13,8 @@ namespace shoal::modules {
 namespace {
 
 std::string about(const Generation& generation) {
-  return "generation " + std::to_string(generation.number().value) + " (module " + generation.id() + " " +
-         generation.version() + ")";
+  return fmt::format("generation {} (module {} {})", generation.number().value, generation.id(),
+                     generation.version());
 }
 
 constexpr std::size_t version_hash_digits = 12;
@@ -40,9 +41,9 @@ Result<void> Registry::refuse_loaded_path(const std::filesystem::path& path) con
   const std::lock_guard lock(mutex_);
   for (const Begun& loaded : loaded_) {
     if (loaded.strategies.empty() && loaded.generation->source() == path) {
-      return error(ErrorCode::already_exists, about_file(path) + "it is already loaded as " +
-                                                  about(*loaded.generation) +
-                                                  ": a host does not load one path twice");
+      return error(ErrorCode::already_exists,
+                   "{}it is already loaded as {}: a host cannot load the same path twice", about_file(path),
+                   about(*loaded.generation));
     }
   }
   return success();
@@ -52,9 +53,8 @@ Result<void> Registry::refuse_loaded_content(const ModuleFile& file) const {
   const std::lock_guard lock(mutex_);
   for (const Begun& loaded : loaded_) {
     if (loaded.strategies.empty() && loaded.generation->sha256() == file.sha256) {
-      return error(ErrorCode::already_exists,
-                   about_file(file.source) + "the same content is already loaded as " +
-                       about(*loaded.generation) + " from " + loaded.generation->source().string());
+      return error(ErrorCode::already_exists, "{}the same content is already loaded as {} from {}",
+                   about_file(file.source), about(*loaded.generation), loaded.generation->source().string());
     }
   }
   return success();
@@ -65,9 +65,10 @@ Result<void> Registry::refuse_loaded_id(const Begun& begun) const {
   for (const Begun& loaded : loaded_) {
     if (loaded.generation->id() != begun.generation->id() || replaces(begun, loaded)) continue;
     return error(ErrorCode::already_exists,
-                 about_file(begun.generation->source()) + "its id is already that of " +
-                     about(*loaded.generation) + " from " + loaded.generation->source().string() +
-                     ": give it another id, or replace that module with `shoal module load`");
+                 "{}its id is already used by {} from {}: give it another id, or replace that module with "
+                 "`shoal module load`",
+                 about_file(begun.generation->source()), about(*loaded.generation),
+                 loaded.generation->source().string());
   }
   return success();
 }
@@ -84,15 +85,13 @@ Result<void> Registry::refuse_duplicate_types(const Begun& begun,
                             [](const shoal_entity_type* type) { return event_number(type->name); });
       if (same == types.end() || (is_replaced && other->name == (*same)->name)) continue;
       if (other->name == (*same)->name) {
-        return error(ErrorCode::already_exists, file + "entity type " + other->name +
-                                                    " is already provided by " + about(*loaded.generation) +
-                                                    " from " + loaded.generation->source().string());
+        return error(ErrorCode::already_exists, "{}entity type {} is already provided by {} from {}", file,
+                     other->name, about(*loaded.generation), loaded.generation->source().string());
       }
-      return error(ErrorCode::already_exists, file + "the names of entity type " + (*same)->name +
-                                                  " and of " + other->name + ", of " +
-                                                  about(*loaded.generation) +
-                                                  ", have the same CRC32C, by which journals and other "
-                                                  "hosts name them: rename one");
+      return error(ErrorCode::already_exists,
+                   "{}the names of entity type {} and of {}, provided by {}, have the same CRC32C, which "
+                   "identifies them in the journal and between hosts: rename one",
+                   file, (*same)->name, other->name, about(*loaded.generation));
     }
   }
   return success();
@@ -108,15 +107,16 @@ Result<void> Registry::refuse_strategies(const Begun& begun) const {
     for (const Strategy& other : loaded.strategies) {
       if (std::ranges::count(begun.strategies, other.name, &Strategy::name) == 0) continue;
       return error(ErrorCode::already_exists,
-                   file + "strategy " + other.name + " is already provided by " + about(*loaded.generation) +
-                       " from " + other.source.string() +
-                       ": rename it, or give its module that id to replace that one");
+                   "{}strategy {} is already provided by {} from {}: rename it, or give its module that id "
+                   "to replace that one",
+                   file, other.name, about(*loaded.generation), other.source.string());
     }
   }
   if (count <= sharding::strategies_max) return success();
-  return error(ErrorCode::failed, file + "this host would have " + std::to_string(count) + " strategies, " +
-                                      std::to_string(sharding::strategies_max) +
-                                      " are allowed: start it again without the modules that no type uses");
+  return error(ErrorCode::failed,
+               "{}this host would have {} strategies, but at most {} are allowed: restart it without the "
+               "modules that no type uses",
+               file, count, sharding::strategies_max);
 }
 
 Result<std::shared_ptr<const Generation>> Registry::load(const std::filesystem::path& path,
@@ -194,12 +194,13 @@ std::optional<Registry::Begun> Registry::find(std::string_view sha256) const {
   return std::nullopt;
 }
 
-std::vector<Registry::Begun> Registry::remove(std::string_view module, const std::vector<std::string>& kept) {
+std::vector<Registry::Begun> Registry::remove(std::string_view module,
+                                              const std::vector<std::string>& retained) {
   const std::lock_guard lock(mutex_);
   std::vector<Begun> removed;
   for (Begun& loaded : std::exchange(loaded_, {})) {
     const Generation& generation = *loaded.generation;
-    const bool stays = generation.id() != module || std::ranges::count(kept, generation.sha256()) > 0;
+    const bool stays = generation.id() != module || std::ranges::count(retained, generation.sha256()) > 0;
     (stays ? loaded_ : removed).push_back(std::move(loaded));
   }
   return removed;

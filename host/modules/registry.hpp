@@ -1,9 +1,13 @@
 #pragma once
-// The generations and entity types of a host. Any thread may call it; loads take turns. Owned by the
-// composition root, which destroys it after the lanes. A load that fails leaves everything as it was and says
-// which file failed and why. A module with strategies has ended when it is listed, since other processes run
-// them; it replaces those with strategies that have its id or its path. Bounds: those of handshake.hpp for
-// each module; `sharding::strategies_max`; the number of other modules is the operator's.
+// Registry: the generations and entity types of a host. Any thread may call it, but loads must not overlap.
+// The composition root owns it and destroys it after the lanes. A failed load changes nothing, and its error
+// names the file and the reason.
+//
+// A strategy module is already deinitialized when it is listed, because strategies run in other processes. It
+// replaces the strategy modules with the same id or path.
+//
+// Bounds: those of handshake.hpp per module, and `sharding::strategies_max`. The operator controls the number
+// of modules.
 
 #include <cstdint>
 #include <filesystem>
@@ -25,7 +29,7 @@ struct ModuleInfo {
   std::string id;
   std::string version;
   std::string built_with;
-  std::uint32_t abi = 0;  // describe_abi() of handshake.hpp makes it text
+  std::uint32_t abi = 0;  // describe_abi() formats it
   std::string sha256;
   std::filesystem::path path;
   GenerationNumber generation;
@@ -33,13 +37,13 @@ struct ModuleInfo {
   std::vector<std::string> strategies{};
 };
 
-// All that a process needs to run one strategy.
+// Everything that a process needs to run one strategy.
 struct Strategy {
   std::string name;
   std::filesystem::path source;  // for messages
   std::filesystem::path copy;
   config::ModuleTable module_config{};
-  std::string version{};  // for people: the module's version, and the start of its file's hash
+  std::string version{};  // for display: the module's version and a prefix of its file's hash
   GenerationNumber generation{};
 };
 
@@ -54,7 +58,7 @@ class Registry {
   // The configuration of an entity type by its name.
   using TypeConfig = std::function<config::ModuleTable(std::string_view type)>;
   using Types = std::vector<std::shared_ptr<const EntityType>>;
-  // The last who may refuse a module: what follows cannot fail.
+  // The last chance to reject a module: the steps after it cannot fail.
   using Accept = std::function<Result<void>(const Types&)>;
 
   explicit Registry(Options options);
@@ -62,35 +66,38 @@ class Registry {
   Registry(const Registry&) = delete;
   Registry& operator=(const Registry&) = delete;
 
-  // A module that has begun, and its types: all of a load that calls the module.
+  // An initialized module and its configured types: the result of all steps of a load that call into the
+  // module.
   struct Begun {
     std::shared_ptr<Generation> generation;
     Types types;
     std::vector<Strategy> strategies{};
-    bool is_beside = false;  // it leaves the other generations of its module loaded
+    bool is_beside = false;  // the module's other generations stay loaded
   };
 
-  // already_exists: this path, this content, this id, or one of its types or strategies is loaded;
-  // bad_config: a table is no JSON object; failed: anything else. The message names the file and the reason.
-  // An error of `accept` is given as it is.
+  // Errors: already_exists if the path, the content, the id, or one of the types or strategies is already
+  // loaded; bad_config if a table is not a JSON object; failed for anything else. An error of `accept` is
+  // returned unchanged.
   Result<std::shared_ptr<const Generation>> load(const std::filesystem::path& path,
                                                  const config::ModuleTable& module_config,
                                                  const TypeConfig& type_config, const Accept& accept = {});
-  // The two steps of `load`. The first one may have a thread of its own, on which nothing else is loaded
-  // before the second.
+  // `begin` and `add` are the two steps of `load`. The first may run on another thread, which must not load
+  // anything else before the second.
   Result<Begun> begin(const ModuleFile& file, const config::ModuleTable& module_config,
                       const TypeConfig& type_config) const;
-  // The same for a generation that may have the path, the id and the types of others of its module.
+  // Like `begin`, for a generation that may share its path, id and types with other generations of its
+  // module.
   Result<Begun> begin_beside(const ModuleFile& file, const config::ModuleTable& module_config,
                              const TypeConfig& type_config) const;
   Result<std::shared_ptr<const Generation>> add(Begun begun, const Accept& accept = {});
 
-  // The generation of that file; none where it is not loaded.
+  // The generation of that file, if it is loaded.
   std::optional<Begun> find(std::string_view sha256) const;
-  // Takes out the module's generations whose hashes are not in `kept`. Each ends with its last reference.
-  std::vector<Begun> remove(std::string_view module, const std::vector<std::string>& kept);
+  // Removes the module's generations whose hashes are not in `retained`. Each is destroyed with its last
+  // reference.
+  std::vector<Begun> remove(std::string_view module, const std::vector<std::string>& retained);
 
-  // Of the oldest generation that has this type; null where there is none.
+  // Returns the type from the oldest generation that has it, or null.
   std::shared_ptr<const EntityType> find_type(std::string_view name) const;
   // In the order of the module's table.
   Types types_of(const Generation& generation) const;

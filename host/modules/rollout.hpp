@@ -1,9 +1,9 @@
 #pragma once
-// Rollout: the generations that run one entity type on a host, and which ids belong to which. Immutable once
-// it is shared; any thread reads it.
+// Rollout: the generations that run one entity type on a host, and which ids belong to which. It is immutable
+// once shared. [any-thread]
 //
-// Whoever makes it keeps a reference to each EntityType until no other is left, since the last one calls the
-// module.
+// Its creator keeps a reference to each EntityType until that is the last one, because releasing the last one
+// calls into the module.
 
 #include <cstdint>
 #include <memory>
@@ -21,13 +21,13 @@ struct Rollout {
     loaded,  // other hosts may still be loading: an entity switches only for a message of the new generation
     switching  // every entity switches to the generation of its id
   };
-  // What becomes of an entity that can't switch, at share 0 or 100.
+  // What happens to an entity that can't switch, at share 0 or 100.
   enum class OnStuck : std::uint8_t {
     stay,  // it keeps running on its generation
-    reset  // without a log it starts empty; a durable one is parked with its state
+    reset  // a non-durable entity restarts empty; a durable one is parked with its state
   };
 
-  // The generation that describes the type, where one has to be named; null where there is none.
+  // The generation that represents the type where only one can be named; null if there is none.
   const EntityType* newest() const { return new_type ? new_type.get() : old_type.get(); }
   // "1.0.0", or "1.0.0 or 1.1.0" while a turn may run on either generation. Requires: there is a generation.
   std::string versions_text() const {
@@ -42,13 +42,14 @@ struct Rollout {
 
   // The only generation, or the one that is being replaced. Null: the type's module is unloaded.
   std::shared_ptr<const EntityType> old_type{};
-  // Null where one generation runs. Requires: it agrees with `old_type` in name, blocking, and the codecs of
-  // the messages that both have.
+  // Null if only one generation runs. Requires: it agrees with `old_type` in name, blocking, and the codecs
+  // of their common messages.
   std::shared_ptr<const EntityType> new_type{};
-  std::uint32_t share = 0;  // an id belongs to `new_type` where hash_of(id) % 100 is below it
+  std::uint32_t share = 0;  // an id belongs to `new_type` if hash_of(id) % 100 is below it
   Stage stage = Stage::switching;
   OnStuck on_stuck = OnStuck::stay;
-  // Messages that earlier generations had. One that arrives is a dead letter; its sender does not retry it.
+  // Messages that only earlier generations had. Such a message becomes a dead letter, and its sender does not
+  // retry it.
   std::vector<std::string> removed_messages{};
   std::uint64_t deployment = 0;  // the number of the deployment that this follows; 0: none
 };

@@ -14,9 +14,10 @@ Result<TemporaryDirectory> TemporaryDirectory::make() {
   std::error_code failed;
   std::string name = (fs::temp_directory_path(failed) / "shoal-module-check-XXXXXX").string();
   if (::mkdtemp(name.data()) != nullptr) return TemporaryDirectory(name);
-  return error(ErrorCode::failed, "no temporary directory for copies of modules: " + name + ": " +
-                                      std::generic_category().message(errno) +
-                                      ": let TMPDIR name a directory that can be written");
+  return error(ErrorCode::failed,
+               "cannot create the temporary directory {} for copies of modules: {}: set TMPDIR to a writable "
+               "directory",
+               name, std::generic_category().message(errno));
 }
 
 TemporaryDirectory::TemporaryDirectory(TemporaryDirectory&& other) noexcept

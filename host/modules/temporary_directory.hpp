@@ -1,6 +1,6 @@
 #pragma once
-// TemporaryDirectory: a directory of one's own that goes with the object. Copies of modules that are only
-// looked at lie there, and never meet a copy that a host has mapped.
+// TemporaryDirectory: a private directory that the destructor deletes. It holds the copies of modules that
+// are only inspected, so that they never collide with a copy that a host has mapped.
 
 #include <filesystem>
 
@@ -10,7 +10,7 @@ namespace shoal::modules {
 
 class TemporaryDirectory {
  public:
-  // In the directory that TMPDIR names.
+  // Creates it below TMPDIR.
   static Result<TemporaryDirectory> make();
   ~TemporaryDirectory();
   TemporaryDirectory(TemporaryDirectory&& other) noexcept;
@@ -21,7 +21,7 @@ class TemporaryDirectory {
  private:
   explicit TemporaryDirectory(std::filesystem::path path) : path_(std::move(path)) {}
 
-  std::filesystem::path path_;  // empty: it has moved to another object
+  std::filesystem::path path_;  // empty after a move
 };
 
 }  // namespace shoal::modules

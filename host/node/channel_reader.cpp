@@ -17,7 +17,7 @@ void ChannelReader::drop(const transport::Node& from, const Error& why) {
   const std::int64_t now_ms = process::steady_ms();
   if (now_ms < next_warning_ms_) return;
   next_warning_ms_ = now_ms + warning_interval_ms;
-  spdlog::warn("cluster: a message of {} at {} on the channel {} is dropped ({} so far): {}", from.name,
+  spdlog::warn("cluster: dropped a message from {} at {} on channel {} ({} so far): {}", from.name,
                from.address, transport::name_of(channel_), count, why.message);
 }
 

@@ -1,8 +1,8 @@
 #pragma once
-// ChannelReader: hands the messages that wait on one channel of the transport to the channel's owner. A
-// message that the owner refuses is dropped and counted. The log names one of them every 10 s at most.
+// ChannelReader: delivers the messages of one transport channel to the channel's owner. A message that the
+// owner rejects is dropped and counted, and at most one is logged every 10 s.
 //
-// One thread at a time, except `dropped`. It keeps no message.
+// Only `dropped` is thread-safe. No message is retained.
 
 #include <atomic>
 #include <cstdint>
@@ -35,7 +35,7 @@ class ChannelReader {
   void drop(const transport::Node& from, const Error& why);
 
   const transport::Channel channel_;
-  std::vector<transport::Received> batches_;  // only its room outlasts a call
+  std::vector<transport::Received> batches_;  // only its capacity is reused between calls
   std::atomic<std::uint64_t> dropped_{0};
   std::int64_t next_warning_ms_ = 0;
 };

@@ -1,8 +1,8 @@
 #pragma once
-// ClusterHistory: what the membership thread has published last, and the last events. One writer, any thread
-// reads; one mutex, held for a copy.
+// ClusterHistory: the latest view that the membership thread has published, and the recent events. It has one
+// writer and any number of readers, and its mutex is held only for copying.
 //
-// Bound: `events_max` events; who reads more slowly is told how many it missed.
+// It retains `events_max` events. A reader that falls behind is told how many it has missed.
 
 #include <cstddef>
 #include <cstdint>
@@ -22,17 +22,17 @@ class ClusterHistory {
 
   explicit ClusterHistory(management::ClusterView view);
 
-  // Both become visible together. The events get their numbers and, where it has changed, one of the leader
-  // is put behind them. [membership]
+  // Publishes the view and the events atomically. It numbers the events, and appends LeaderChanged if the
+  // leader has changed. [membership]
   void publish(management::ClusterView view, std::vector<management::ClusterEvent> events,
                std::int64_t unix_ms);
 
   std::shared_ptr<const management::ClusterView> view() const;
-  // The first `limit` after a number; without one the last `limit`.
+  // Returns the first `limit` events after `after`, or the last `limit` events if that is empty.
   management::ClusterEventPage events(std::optional<std::uint64_t> after, std::size_t limit) const;
-  // The events that lead to the view, all with the number of the last one that is in it.
+  // Returns synthetic events that reconstruct the current view. All have the number of the last real event.
   management::ClusterEventPage initial_events() const;
-  // Of one incarnation or address, ascending.
+  // The events of one incarnation or address, oldest first.
   std::vector<management::ClusterEvent> events_of(const std::string& address, std::uint64_t uid) const;
 
  private:

@@ -1,5 +1,6 @@
 #include "host/node/cluster_node.hpp"
 
+#include <fmt/core.h>
 #include <poll.h>
 #include <pthread.h>
 #include <spdlog/spdlog.h>
@@ -31,8 +32,9 @@ constexpr std::int64_t metrics_interval_ms = 1'000;  // the view of a large clus
 constexpr std::int64_t linger_ms = 500;              // for what waits at the end, such as who else is to go
 
 Error no_member_now() {
-  return error(ErrorCode::unavailable,
-               "this host is no member of the cluster now: 'shoal cluster members' says what it is");
+  return error(
+      ErrorCode::unavailable,
+      "this host is not currently a member of the cluster: 'shoal cluster members' shows its status");
 }
 
 transport::Options transport_options(const ClusterNodeOptions& from) {
@@ -77,7 +79,7 @@ Result<void> ClusterNode::open() {
   const auto hooks = [this] {
     transport::Hooks made;
     made.arrived = [this](transport::Channel channel) {
-      channel == transport::Channel::membership ? wake() : tell_owner(channel);
+      channel == transport::Channel::membership ? wake() : notify_owner(channel);
     };
     made.changed = [this] { wake(); };
     made.warn = [](const std::string& text) { spdlog::warn("cluster: {}", text); };
@@ -91,7 +93,7 @@ Result<void> ClusterNode::open() {
   if (!started) {
     Error why = std::move(started).error();
     if (why.code == ErrorCode::unavailable)
-      why.message += "; end the process that has the address, or choose another cluster.bind";
+      why.message += "; stop the process that uses the address, or choose another cluster.bind";
     return why;
   }
   transport_ = std::move(started).value();
@@ -119,19 +121,19 @@ void ClusterNode::listen(transport::Channel channel, std::function<void()> arriv
     const std::lock_guard lock(owners_mutex_);
     owners_[transport::index_of(channel)] = std::move(arrived);
   }
-  tell_owner(channel);
+  notify_owner(channel);
 }
 
-void ClusterNode::tell_owner(transport::Channel channel) {
+void ClusterNode::notify_owner(transport::Channel channel) {
   const std::lock_guard lock(owners_mutex_);
   if (const auto& arrived = owners_[transport::index_of(channel)]) arrived();
 }
 
-bool ClusterNode::put(std::function<void()> order) {
+bool ClusterNode::put(std::function<void()> command) {
   {
     const std::lock_guard lock(mutex_);
     if (commands_.size() >= commands_max) return false;
-    commands_.push_back(std::move(order));
+    commands_.push_back(std::move(command));
   }
   wake();
   return true;
@@ -153,7 +155,7 @@ void ClusterNode::leave() {
 }
 
 // Where too many orders wait, the next ones say it.
-void ClusterNode::tell(cluster::NodeMetrics metrics) {
+void ClusterNode::publish_metrics(cluster::NodeMetrics metrics) {
   put([this, metrics] {
     if (!membership_) return;
     membership_->publish(metrics, outputs_);
@@ -192,8 +194,8 @@ void ClusterNode::change_member(std::string node, management::MemberOperation op
     if (!found) return done(found.error());
     const cluster::Uid uid{found.value().uid};
     const bool is_leave = operation == management::MemberOperation::leave;
-    spdlog::info("cluster: an operator wants {} ({}) to {}", found.value().name, found.value().address,
-                 is_leave ? "leave" : "be down");
+    spdlog::info("cluster: an operator has asked for {} ({}) to {}", found.value().name,
+                 found.value().address, is_leave ? "leave" : "be downed");
     if (is_leave) {
       membership_->leave(uid, steady_ms(), outputs_);
     } else {
@@ -202,7 +204,7 @@ void ClusterNode::change_member(std::string node, management::MemberOperation op
     follow();
     done(found);
   });
-  if (!taken) done(error(ErrorCode::overloaded, "too many orders wait already: try again"));
+  if (!taken) done(error(ErrorCode::overloaded, "the membership command queue is full: retry later"));
 }
 
 void ClusterNode::join(std::string address, management::Callback<void> done) {
@@ -210,13 +212,13 @@ void ClusterNode::join(std::string address, management::Callback<void> done) {
     if (membership_) {
       return done(error(ErrorCode::already_exists,
                         membership_->is_member()
-                            ? "this host is a member of a cluster already: it has to leave and start again"
-                            : "this host is on its way into a cluster already"));
+                            ? "this host is already a member of a cluster: make it leave, then restart it"
+                            : "this host is already joining a cluster"));
     }
     begin({address});
     done(success());
   });
-  if (!taken) done(error(ErrorCode::overloaded, "too many orders wait already: try again"));
+  if (!taken) done(error(ErrorCode::overloaded, "the membership command queue is full: retry later"));
 }
 
 void ClusterNode::explain(std::string node, management::Callback<management::MemberExplanation> done) {
@@ -225,11 +227,12 @@ void ClusterNode::explain(std::string node, management::Callback<management::Mem
     management::MemberExplanation explanation = explanation_of(node);
     const bool is_known = explanation.member || !explanation.events.empty() || !explanation.decisions.empty();
     if (is_known) return done(std::move(explanation));
-    done(error(ErrorCode::not_found, "this host knows nothing of " + node +
-                                         ", neither as a member nor as a former one: 'shoal cluster members' "
-                                         "lists the members"));
+    done(error(ErrorCode::not_found,
+               "{} is neither a current nor a former member that this host knows: 'shoal cluster members' "
+               "lists the members",
+               node));
   });
-  if (!taken) done(error(ErrorCode::overloaded, "too many orders wait already: try again"));
+  if (!taken) done(error(ErrorCode::overloaded, "the membership command queue is full: retry later"));
 }
 
 // The membership thread
@@ -245,7 +248,7 @@ void ClusterNode::run() {
     tick();
     forget_former();
     publish();
-    tell_members();
+    publish_members();
     wait();
   }
 }
@@ -261,12 +264,12 @@ void ClusterNode::begin(std::vector<std::string> seeds) {
 }
 
 void ClusterNode::run_commands() {
-  std::deque<std::function<void()>> orders;
+  std::deque<std::function<void()>> commands;
   {
     const std::lock_guard lock(mutex_);
-    orders.swap(commands_);
+    commands.swap(commands_);
   }
-  for (const auto& order : orders) order();
+  for (const auto& command : commands) command();
 }
 
 // The member that was asked may have let this host in. Without a word it would stay there, unreachable.
@@ -323,7 +326,7 @@ void ClusterNode::follow() {
   for (const cluster::MemberEvent& event : outputs_.events) note(event);
   for (const cluster::Send& each : outputs_.sends) send(each);
   if (!outputs_.metrics.empty()) has_new_metrics_ = true;
-  if (outputs_.stop) end({outputs_.stop->reason, words_of(*outputs_.stop)});
+  if (outputs_.stop) end({outputs_.stop->reason, describe_stop(*outputs_.stop)});
   outputs_.clear();
 }
 
@@ -365,7 +368,7 @@ void ClusterNode::note(const cluster::MemberEvent& event) {
       profile.address,
       is_state ? cluster::name_of(event.state) : (is_unreachable ? "unreachable" : "reachable again"));
   events_.push_back(std::move(shown));
-  untold_events_.push_back(event);
+  unpublished_events_.push_back(event);
 }
 
 void ClusterNode::end(cluster::Stop stop) {
@@ -402,12 +405,12 @@ void ClusterNode::publish() {
   history_->publish(view_of(*membership_, options_.cluster_name), std::exchange(events_, {}), unix_ms());
 }
 
-void ClusterNode::tell_members() {
+void ClusterNode::publish_members() {
   if (!membership_) return;
   const cluster::Membership& known = *membership_;
   const std::tuple now{known.table().view(), known.agreement().is_acknowledged(), known.would_go_on()};
-  if (std::exchange(told_, now) == now && untold_events_.empty()) return;
-  auto events = std::exchange(untold_events_, {});
+  if (std::exchange(told_, now) == now && unpublished_events_.empty()) return;
+  auto events = std::exchange(unpublished_events_, {});
   if (!options_.on_members) return;
   options_.on_members({known.table(), std::move(events), std::get<1>(now), std::get<2>(now),
                        known.stable_after_ms(), known.removal_margin_ms()});
@@ -423,18 +426,18 @@ void ClusterNode::wait() const {
   SHOAL_ASSERT(woken == static_cast<ssize_t>(sizeof wakes) || errno == EAGAIN);
 }
 
-std::string ClusterNode::words_of(const cluster::Stop& stop) const {
+std::string ClusterNode::describe_stop(const cluster::Stop& stop) const {
   if (!is_unwanted(stop.reason)) return stop.text;
   const auto& records = membership_->downing().records();
   const auto downs_self = [&](const cluster::DowningRecord& record) {
     const auto& to_down = record.decision.to_down;
     return std::find(to_down.begin(), to_down.end(), self_->uid) != to_down.end();
   };
-  if (records.empty() || !downs_self(records.back())) return "another member or an operator has downed it";
+  if (records.empty() || !downs_self(records.back())) return "by another member or an operator";
   const management::DowningDecision decision = view_of(records.back(), membership_->table(), 0);
-  std::string words = "its own decision, " + decision.verdict + " by " + decision.strategy +
-                      (decision.was_unstable ? ", since the split did not stand still" : "") +
-                      "; unreachable:";
+  std::string words =
+      fmt::format("by its own decision, {} by {}{}; unreachable:", decision.verdict, decision.strategy,
+                  decision.was_unstable ? ", because reachability did not stabilize" : "");
   for (const management::ClusterMember& member : decision.members) {
     if (!member.is_reachable) words += " " + member.address;
   }

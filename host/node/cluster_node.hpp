@@ -1,13 +1,14 @@
 #pragma once
-// ClusterNode: a host's part in a cluster. It runs a `cluster::Membership` on a thread of its own,
-// "membership", behind a transport, so that neither a module that loads nor a lane that is blocked delays an
-// answer to a probe.
+// ClusterNode: a host's membership in a cluster. It runs a `cluster::Membership` over a transport on a
+// dedicated thread, "membership", so that neither a loading module nor a blocked lane delays the reply to a
+// probe.
 //
-//   transport ──arrived, changed──► wake ─► messages, lost connections, orders, tick ─► send
-//   orders of other threads ──────►  ▲                     │
+//   transport ──arrived, changed──► wake ─► messages, lost connections, commands, tick ─► send
+//   commands of other threads ────►  ▲                     │
 //                 Membership::wakeup_ms                    └─► ClusterHistory (view, events) · the log
 //
-// Bounds: `commands_max` orders wait, more are refused; what the transport holds is its own.
+// Bounds: at most `commands_max` commands are queued, and more are rejected. The transport has its own
+// bounds.
 
 #include <array>
 #include <atomic>
@@ -35,20 +36,20 @@ namespace shoal::node {
 struct ClusterNodeOptions {
   std::string cluster_name;
   std::string bind;             // HOST:PORT
-  bool takes_any_port = false;  // where the port of `bind` is taken
-  std::string advertise;        // HOST:PORT; empty: what is bound
+  bool takes_any_port = false;  // if the port of `bind` is in use
+  std::string advertise;        // HOST:PORT; empty: the bound address
   std::string name;             // of this host
-  cluster::Uid uid;             // that no process had before; 0: one is drawn
+  cluster::Uid uid;             // unique to this process; 0: a random one
   std::vector<std::string> roles;
   std::optional<transport::Security> security;
   std::int64_t spin_us = transport::Limits{}.spin_us;
   cluster::MembershipConfig membership;  // without seeds it waits for `join`
   std::unique_ptr<const cluster::DowningStrategy> strategy;
-  // Hears of every change of the members and of the agreement on them. It must not wait. [membership]
+  // Is called whenever the members or the agreement on them change. It must not block. [membership]
   std::function<void(Members)> on_members;
 };
 
-// The others act as if this node were gone: downed, or removed, which is all that it may hear of that.
+// True if the other members treat this node as gone. A downed node may learn only of its removal.
 inline bool is_unwanted(cluster::StopReason reason) {
   return reason == cluster::StopReason::downed || reason == cluster::StopReason::removed;
 }
@@ -57,11 +58,11 @@ class ClusterNode final : public management::ClusterApi {
  public:
   static constexpr std::size_t commands_max = 256;
 
-  // The transport's errors: bad_config, unavailable.
+  // Returns the transport's errors: bad_config, unavailable.
   static Result<std::unique_ptr<ClusterNode>> start(ClusterNodeOptions options);
-  // bad_config, as above; nothing is bound.
+  // Checks for those bad_config errors without binding.
   static Result<void> check(const ClusterNodeOptions& options);
-  // Leaves without a word where it has not left before.
+  // Disconnects without notice if the node has not left yet.
   ~ClusterNode() override;
   ClusterNode(const ClusterNode&) = delete;
   ClusterNode& operator=(const ClusterNode&) = delete;
@@ -70,25 +71,27 @@ class ClusterNode final : public management::ClusterApi {
   cluster::Uid uid() const { return self_->uid; }                // [any-thread]
   // For the owners of the other channels. It lives as long as this. [any-thread]
   transport::Transport& transport() { return *transport_; }
-  // Calls `arrived` now, and on the transport's thread whenever `Transport::take` has something of the
-  // channel; never two calls at a time. It must not wait. Empty: no call follows the return. Requires: the
-  // channel is not that of the membership. [any-thread]
+  // Calls `arrived` now, and on the transport's thread whenever `Transport::take` has messages for the
+  // channel. Calls never overlap and must not block. An empty function unregisters, and no call follows the
+  // return. Requires: it is not the membership channel. [any-thread]
   void listen(transport::Channel channel, std::function<void()> arrived);
-  // Why this node's part is over, with words for the log; empty while it is not. [any-thread]
+  // Why this node's membership has ended, with a text for the log; nullopt while it has not. [any-thread]
   std::optional<cluster::Stop> ended() const;
-  // An operator wants this host to leave. It stays `leaving` until `leave` is called. [any-thread]
+  // True if an operator has asked this host to leave. It stays `leaving` until `leave` is called.
+  // [any-thread]
   bool is_told_to_leave() const {
     const auto known = history_->view();
     return known->self.status == "Leaving" || known->self.status == "Exiting";
   }
-  // Makes this host `leaving`, as an operator would. A host that is no member has ended then; one that has
-  // just asked to join first waits for the answer. [any-thread]
+  // Marks this host as `leaving`, as an operator would. For a non-member this ends the membership at once; a
+  // host with a pending join request first waits for the reply. [any-thread]
   void begin_leave();
-  // The host has no shards any more, and goes; `ended` says when. [any-thread]
+  // Completes the leave once the host has no shards left; `ended` reports when it is done. [any-thread]
   void leave();
-  // Sets this host's numbers of itself; nothing where it is no member. [any-thread]
-  void tell(cluster::NodeMetrics metrics);
-  // Reads the keys that are let in again. [any-thread]
+  // Publishes this host's load to the other members. It does nothing if the host is not a member.
+  // [any-thread]
+  void publish_metrics(cluster::NodeMetrics metrics);
+  // Reloads the list of allowed keys. [any-thread]
   Result<void> reload_allow_list() { return transport_->reload_allow_list(); }
   management::ClusterStatus status() const;  // [any-thread]
 
@@ -103,14 +106,14 @@ class ClusterNode final : public management::ClusterApi {
   void explain(std::string node, management::Callback<management::MemberExplanation> done) override;
 
  private:
-  // A table's hashes, whether it is agreed on, and whether this node is a member or was one.
+  // The member table's hashes, whether it has converged, and whether this node is or was a member.
   using Signature = std::tuple<std::uint64_t, std::uint64_t, bool, bool, bool>;
 
   explicit ClusterNode(ClusterNodeOptions options);
   Result<void> open();
   void wake() const;
-  void tell_owner(transport::Channel channel);
-  bool put(std::function<void()> order);
+  void notify_owner(transport::Channel channel);
+  bool put(std::function<void()> command);
 
   // [membership]
   void run();
@@ -126,9 +129,9 @@ class ClusterNode final : public management::ClusterApi {
   void end(cluster::Stop stop);
   void forget_former();
   void publish();
-  void tell_members();
+  void publish_members();
   void wait() const;
-  std::string words_of(const cluster::Stop& stop) const;
+  std::string describe_stop(const cluster::Stop& stop) const;
   management::MemberExplanation explanation_of(const std::string& node) const;
 
   ClusterNodeOptions options_;
@@ -140,7 +143,7 @@ class ClusterNode final : public management::ClusterApi {
   std::mutex owners_mutex_;  // held while an owner is called
   std::array<std::function<void()>, transport::channels> owners_;
 
-  mutable std::mutex mutex_;  // of the orders and of what has ended
+  mutable std::mutex mutex_;  // guards `commands_` and `ended_`
   std::deque<std::function<void()>> commands_;
   std::optional<cluster::Stop> ended_;
   std::atomic<bool> begins_leave_{false};
@@ -148,22 +151,22 @@ class ClusterNode final : public management::ClusterApi {
   std::atomic<bool> is_stopping_{false};
 
   // [membership]
-  std::unique_ptr<cluster::Membership> membership_;  // null until it is to join
+  std::unique_ptr<cluster::Membership> membership_;  // null until the join starts
   cluster::Outputs outputs_;
   ChannelReader messages_{transport::Channel::membership};
-  std::int64_t welcome_due_ms_ = 0;  // until then a leave waits for the answer to a request to join
+  std::int64_t welcome_due_ms_ = 0;  // until then, a leave waits for the reply to a join request
   std::vector<transport::Change> changes_;
   std::vector<transport::LifeSign> signs_;
-  std::vector<management::ClusterEvent> events_;     // since the last `publish`
-  std::vector<cluster::MemberEvent> untold_events_;  // since the last `tell_members`
-  std::tuple<std::uint64_t, bool, bool> told_{};     // the view's hash, acknowledged, would go on
+  std::vector<management::ClusterEvent> events_;          // since the last `publish`
+  std::vector<cluster::MemberEvent> unpublished_events_;  // since the last `publish_members`
+  std::tuple<std::uint64_t, bool, bool> told_{};          // the view's hash, is_acknowledged, would_go_on
   std::map<cluster::Uid, cluster::MemberState> states_;
   std::map<std::string, std::shared_ptr<transport::Link>> links_;
-  std::map<std::string, std::int64_t> forget_ms_;  // addresses of no members: when they are forgotten
+  std::map<std::string, std::int64_t> forget_ms_;  // when the addresses of non-members are forgotten
   std::string bytes_;
   Signature published_{};
   bool has_new_metrics_ = false;
-  std::int64_t next_metrics_ms_ = 0;  // when the view may be published for their sake alone
+  std::int64_t next_metrics_ms_ = 0;  // the earliest time to publish the view only for new metrics
   std::thread thread_;                // last: it uses all of the above
 };
 

@@ -21,7 +21,7 @@ cluster::MembershipConfig membership_of(const config::Cluster& config, cluster::
   cluster::MembershipConfig made;
   made.join.seeds = config.seeds;
   made.join.seed_timeout_ms = config.seed_timeout_ms;
-  made.join.give_up_after_ms = config.join_give_up_ms;
+  made.join.give_up_after_ms = config.join_timeout_ms;
   made.downing.stable_after_ms = config.downing_stable_after_ms;
   made.downing.down_all_when_unstable = config.downing_unstable == "down-all";
   made.downing.down_all_when_indirectly_connected = config.downing_indirect_percent / percent;
@@ -52,7 +52,7 @@ Result<ClusterNodeOptions> options_of(const config::Config& config, cluster::Set
   settings.emplace_back("whether any types.NAME.durability is set", has_durable_types(config) ? "yes" : "no");
   if (!from.key_file.empty()) {
     auto own = transport::read_key_pair(from.key_file);
-    if (!own) return error(ErrorCode::bad_config, "cluster.key_file: " + own.error().message);
+    if (!own) return error(ErrorCode::bad_config, "cluster.key_file: {}", own.error().message);
     options.security = transport::Security{std::move(own).value(), from.allow_list};
   }
   options.membership = membership_of(from, std::move(settings));

@@ -1,5 +1,6 @@
 #include "host/node/cluster_settings.hpp"
 
+#include <fmt/core.h>
 #include <string>
 
 #include "host/config/type_settings.hpp"
@@ -18,7 +19,8 @@ cluster::Settings cluster_settings(const config::Config& config,
                               std::to_string(shards_without_source(config, type)));
       settings.emplace_back("types." + type + ".partitioner", settings_of(config, type).partitioner);
       settings.emplace_back("types." + type + ".durability", durability_of(config, type));
-      settings.emplace_back("the module ABI of type " + type, modules::describe_abi(module.abi));
+      settings.emplace_back(fmt::format("the module ABI of type {}", type),
+                            modules::describe_abi(module.abi));
     }
   }
   return settings;

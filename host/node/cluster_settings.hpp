@@ -1,5 +1,5 @@
 #pragma once
-// The settings of this host that all members of a cluster must have alike. Pure.
+// The settings that must be equal on all members of a cluster. Pure.
 
 #include <vector>
 
@@ -9,7 +9,7 @@
 
 namespace shoal::node {
 
-// Of every type of the modules its shards, its partitioner, its durability and the ABI of its module.
+// Returns the shard count, partitioner, durability and module ABI of every type.
 cluster::Settings cluster_settings(const config::Config& config,
                                    const std::vector<modules::ModuleInfo>& modules);
 

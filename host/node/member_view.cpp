@@ -136,14 +136,14 @@ Result<management::ClusterMember> find_member(const management::ClusterView& vie
     if (member.address == address_in(node) || std::to_string(member.uid) == node) return member;
     if (member.name != node) continue;
     if (found != nullptr) {
-      return error(ErrorCode::invalid_argument,
-                   "several members are called " + std::string(node) + ": name one by its address");
+      return error(ErrorCode::invalid_argument, "several members are named {}: specify one by its address",
+                   node);
     }
     found = &member;
   }
   if (found != nullptr) return *found;
   return error(ErrorCode::not_found,
-               "no member of the cluster is " + std::string(node) + ": 'shoal cluster members' lists them");
+               "{} is not a member of the cluster: 'shoal cluster members' lists the members", node);
 }
 
 }  // namespace shoal::node

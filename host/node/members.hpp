@@ -1,5 +1,5 @@
 #pragma once
-// Members: a copy of what the membership knows, for another thread that acts on it.
+// Members: a snapshot of the membership state, for another thread that acts on it.
 
 #include <cstdint>
 #include <vector>
@@ -11,8 +11,8 @@ namespace shoal::node {
 
 struct Members {
   cluster::MemberTable table;
-  std::vector<cluster::MemberEvent> events;  // all since the copy before
-  // As `Agreement` and `Membership` say them.
+  std::vector<cluster::MemberEvent> events;  // all since the previous snapshot
+  // Copied from `Agreement` and `Membership`.
   bool is_acknowledged = false;
   bool would_go_on = true;
   std::int64_t stable_after_ms = 0;

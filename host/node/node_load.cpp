@@ -16,7 +16,7 @@ std::uint16_t share(double busy_seconds, double of_seconds) {
 
 }  // namespace
 
-cluster::NodeMetrics NodeLoad::look(LoadSample sample) {
+cluster::NodeMetrics NodeLoad::measure(LoadSample sample) {
   cluster::NodeMetrics metrics;
   metrics.memory_mib = static_cast<std::uint32_t>(sample.resident_bytes / mebibyte);
   metrics.shards = sample.shards;

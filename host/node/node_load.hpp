@@ -1,6 +1,6 @@
 #pragma once
-// NodeLoad: what a host says of itself to the other members of its cluster, from how much it had done at two
-// looks. Pure. [control]
+// NodeLoad: computes the load that a host reports to the other members, from two consecutive samples. Pure.
+// [control]
 
 #include <chrono>
 #include <cstdint>
@@ -13,7 +13,7 @@ namespace shoal::node {
 
 struct LaneLoad {
   double cpu_seconds = 0;   // since its start
-  double turn_seconds = 0;  // how long the turn that it is inside of has run: it may wait there
+  double turn_seconds = 0;  // the age of its current turn, which may be blocked
 };
 
 struct LoadSample {
@@ -28,14 +28,14 @@ struct LoadSample {
 
 class NodeLoad {
  public:
-  // Two messages of a member carry it, so it costs some 30 bytes a second.
+  // Each report is sent in two messages, which costs about 30 bytes per second.
   static constexpr std::chrono::seconds interval{5};
 
   bool is_due(std::chrono::steady_clock::time_point now) const {
     return !last_ || now - last_->at >= interval;
   }
-  // Of the time since the last look; the first one tells no load.
-  cluster::NodeMetrics look(LoadSample sample);
+  // Returns the load since the previous sample. The first call reports no CPU load.
+  cluster::NodeMetrics measure(LoadSample sample);
 
  private:
   std::optional<LoadSample> last_;

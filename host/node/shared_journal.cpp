@@ -15,7 +15,8 @@ constexpr const char* identity_setting = "the journal's identity";
 constexpr const char* file_advice =
     "set journal.directory to the same directory on one machine, or journal.log to kafka";
 constexpr const char* kafka_advice =
-    "set journal.log, kafka.bootstrap_servers and journal.kafka_topic_prefix as the other members have them";
+    "set journal.log, kafka.bootstrap_servers and journal.kafka_topic_prefix to the same values as on the "
+    "other members";
 
 bool is_in_files(const config::Config& config) { return config.journal.log == "file"; }
 
@@ -51,9 +52,9 @@ Result<bool> has_journal_of_cluster(const config::Config& config, const manageme
   if (oldest == view.members.end()) return false;
   const std::string theirs = identity_of(*oldest);
   if (theirs == own) return true;
-  return error(ErrorCode::bad_config, "this host has another journal than member " + oldest->name +
-                                          ": its identity is " + own + " here and " + theirs +
-                                          " there: " + (is_in_files(config) ? file_advice : kafka_advice));
+  return error(ErrorCode::bad_config,
+               "this host uses a different journal than member {}: its identity is {} here and {} there: {}",
+               oldest->name, own, theirs, is_in_files(config) ? file_advice : kafka_advice);
 }
 
 }  // namespace shoal::node

@@ -1,10 +1,10 @@
 #pragma once
-// How the members of a cluster see to it that they have one journal. Pure.
+// Ensures that all members of a cluster use the same journal. Pure.
 //
-// A journal's identity is its random id and a checksum of its place: a copy of a directory has the same id.
-// The member that is asked compares the journal at the join, and refuses another one. But that member may
-// have no journal. So each host with a journal also has a role that is named after it, and compares that with
-// the oldest such member's before it uses the journal.
+// A journal's identity is its random id plus a checksum of its location, because a copy of a directory has
+// the same id. The member that handles a join compares the identities and rejects a mismatch. That member may
+// have no journal, however, so each host with a journal also has a role named after it, and compares that
+// with the oldest such member's before it uses the journal.
 
 #include <string>
 
@@ -15,13 +15,13 @@
 
 namespace shoal::node {
 
-// Adds the settings and the role. `place` is alike for all hosts that have one directory of file logs; it is
-// not used with Kafka logs. Requires: the host has a journal.
+// Adds the settings and the role. `place` is equal for all hosts that share a journal directory, and is
+// unused with Kafka logs. Requires: the host has a journal.
 void name_journal(const config::Config& config, const journal::JournalId& id, const std::string& place,
                   ClusterNodeOptions& options);
 
-// Whether this host may use its journal; true for a host without one. False: no member with a journal is up
-// yet. bad_config: the cluster has another one.
+// Returns true if this host may use its journal or has none, and false while no member with a journal is up.
+// Fails with bad_config if the cluster uses a different journal.
 Result<bool> has_journal_of_cluster(const config::Config& config, const management::ClusterView& view);
 
 }  // namespace shoal::node

@@ -1,5 +1,5 @@
 #pragma once
-// The clocks of the machine in milliseconds, as the pure parts are given them. [any-thread]
+// The system clocks in milliseconds, the form in which pure components receive time. [any-thread]
 
 #include <chrono>
 #include <cstdint>
@@ -11,7 +11,7 @@ std::int64_t clock_ms() {
   return std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now().time_since_epoch()).count();
 }
 
-// Never goes back.
+// Monotonic.
 inline std::int64_t steady_ms() { return clock_ms<std::chrono::steady_clock>(); }
 // Since 1970.
 inline std::int64_t unix_ms() { return clock_ms<std::chrono::system_clock>(); }

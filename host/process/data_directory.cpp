@@ -1,6 +1,7 @@
 #include "host/process/data_directory.hpp"
 
 #include <fcntl.h>
+#include <fmt/core.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -40,16 +41,15 @@ Result<void> check_directory(const std::string& key, const fs::path& directory) 
   const fs::path there = nearest_that_exists(directory);
   std::error_code failed;
   if (!fs::is_directory(there, failed)) {
-    return error(ErrorCode::bad_config,
-                 named + " cannot be made: " + there.string() + " is no directory: choose another path");
+    return error(ErrorCode::bad_config, "{} cannot be created: {} is not a directory: choose another path",
+                 named, there.string());
   }
   // A lock may be left of a host that another user has run.
   for (const fs::path& written : {there, nearest_that_exists(directory / lock_name)}) {
     if (::access(written.c_str(), fs::is_directory(written, failed) ? W_OK | X_OK : W_OK) == 0) continue;
-    return error(ErrorCode::bad_config, named + " cannot be written: " + written.string() + ": " +
-                                            std::strerror(errno) + ": give user " +
-                                            std::to_string(::geteuid()) +
-                                            " the right to, or choose another directory");
+    return error(ErrorCode::bad_config,
+                 "{} cannot be written: {}: {}: give user {} write permission, or choose another directory",
+                 named, written.string(), std::strerror(errno), ::geteuid());
   }
   return success();
 }
@@ -85,7 +85,7 @@ Result<void> check_directories(const config::Config& config) {
     const fs::path journal = journal_directory(config);
     if (own || !config.journal.directory.empty()) problems.add(check_directory("journal.directory", journal));
     const auto local = journal::check_file_system(nearest_that_exists(journal));
-    if (!local) problems.add("journal.directory: " + local.error().message);
+    if (!local) problems.add(fmt::format("journal.directory: {}", local.error().message));
   }
   const fs::path& store = config.journal.state_store_directory;
   if (needs_journal(config) && config.journal.state_store == "rocksdb" && (own || !store.empty()))
@@ -97,20 +97,20 @@ Result<DataDirectory> DataDirectory::lock(const fs::path& path) {
   std::error_code failed;
   fs::create_directories(path, failed);
   if (failed) {
-    return error(ErrorCode::failed,
-                 "node.data_dir " + path.string() + " cannot be created: " + failed.message());
+    return error(ErrorCode::failed, "node.data_dir {} cannot be created: {}", path.string(),
+                 failed.message());
   }
   const fs::path lock_path = path / lock_name;
   const int fd = open(lock_path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644);
   if (fd < 0) {
-    return error(ErrorCode::failed,
-                 "node.data_dir: " + lock_path.string() + " cannot be opened: " + std::strerror(errno));
+    return error(ErrorCode::failed, "node.data_dir: {} cannot be opened: {}", lock_path.string(),
+                 std::strerror(errno));
   }
   if (flock(fd, LOCK_EX | LOCK_NB) != 0) {
     close(fd);
-    return error(
-        ErrorCode::already_exists,
-        "node.data_dir " + path.string() + " is in use by another host: stop it or choose another directory");
+    return error(ErrorCode::already_exists,
+                 "node.data_dir {} is in use by another host: stop it or choose another directory",
+                 path.string());
   }
   return DataDirectory(fd);
 }

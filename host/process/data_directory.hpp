@@ -1,7 +1,6 @@
 #pragma once
-// The directories that a host writes: where they are, and DataDirectory, its own one, locked for as long as
-// the object lives, so that two hosts never share one. The kernel frees the lock when the process ends,
-// however it ends. [control]
+// The paths that a host writes to, and DataDirectory, which locks the data directory so that two hosts never
+// share one. The kernel releases the lock however the process ends. [control]
 
 #include <filesystem>
 #include <string_view>
@@ -15,23 +14,24 @@ namespace shoal::process {
 std::filesystem::path module_copies_directory(const config::Config& config);
 // Which files of each module run.
 std::filesystem::path deployments_directory(const config::Config& config);
-// The shard logs, where they are files.
+// The shard logs, if they are files.
 std::filesystem::path journal_directory(const config::Config& config);
 std::filesystem::path state_store_directory(const config::Config& config);
-// The records in whose turns a process has ended.
+// The records whose turns crashed the process.
 std::filesystem::path crashed_records_file(const config::Config& config);
-// The module files inside which a process has ended.
+// The module files whose code crashed the process.
 std::filesystem::path crashed_modules_file(const config::Config& config);
 
-// Whether all directories that this configuration needs can be made and written; nothing is made. bad_config,
-// a line for each that cannot, with its key.
+// Checks that all required directories can be created and written, without creating them. The error is
+// bad_config, with one line per directory and its key.
 Result<void> check_directories(const config::Config& config);
 
 class DataDirectory {
  public:
-  // Creates the directory where it is missing. already_exists: another process holds the lock.
+  // Creates the directory if it is missing. Fails with already_exists if another process holds the lock.
   static Result<DataDirectory> lock(const std::filesystem::path& path);
-  // Whether a process holds the lock. Asks the kernel, so that a host which starts now is not disturbed.
+  // True if a process holds the lock. It queries the kernel instead of trying the lock, which could disturb a
+  // starting host.
   static bool is_locked(const std::filesystem::path& path);
 
   DataDirectory(DataDirectory&& other) noexcept;

@@ -1,5 +1,5 @@
 #pragma once
-// A line of the host's log. Pure.
+// Formats a line of the host's log. Pure.
 
 #include <chrono>
 #include <cstddef>
@@ -15,13 +15,13 @@ struct LogEvent {
   std::string_view text;   // any bytes
 };
 
-// `2026-11-21T09:30:00.125Z info    text`, with a line break. Control characters and bytes that are not UTF-8
-// become escapes such as \n and \x1b, so that what a record says cannot pass for a line of its own or steer a
-// terminal; user parts of URLs are masked.
+// Returns `2026-11-21T09:30:00.125Z info    text` and a newline. Control characters and invalid UTF-8 are
+// escaped, so that a record's content can neither forge a log line nor control a terminal. Credentials in
+// URLs are masked.
 std::string text_log_line(const LogEvent& event);
 
-// {"time":…,"level":…,"thread":…,"message":…} with a line break: always valid JSON in UTF-8, bytes that are
-// none are replaced; user parts of URLs are masked.
+// Returns {"time":…,"level":…,"thread":…,"message":…} and a newline. It is always valid JSON: invalid UTF-8
+// is replaced. Credentials in URLs are masked.
 std::string json_log_line(const LogEvent& event);
 
 }  // namespace shoal::process

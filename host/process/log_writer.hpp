@@ -1,10 +1,10 @@
 #pragma once
-// LogWriter: writes lines to a file descriptor from a thread of its own, so that nobody who logs waits for
-// what is behind it: a pipe that is not read, a stopped terminal, a disk that does not answer.
+// LogWriter: writes lines to a file descriptor on its own thread, so that logging never blocks on a full
+// pipe, a stopped terminal or a hung disk.
 //
-// Lines wait in memory, `bytes_max` of them. What comes when they are full is lost, and so is what the
-// descriptor refuses (no room on the disk, a closed pipe). Lost lines are counted, and a line in their place
-// says how many there were, as soon as one can be written.
+// Up to `bytes_max` of lines are buffered. Lines are dropped when the buffer is full or the write fails (a
+// full disk, a closed pipe). They are counted, and a line with the count takes their place as soon as one can
+// be written.
 
 #include <unistd.h>
 
@@ -24,26 +24,26 @@ namespace shoal::process {
 class LogWriter {
  public:
   struct Options {
-    int fd = STDERR_FILENO;  // shared with other processes: its flags stay as they are
+    int fd = STDERR_FILENO;  // shared with other processes, so its flags are not changed
     std::size_t bytes_max = 4 * 1024 * 1024;
-    // The line that says how many lines are missing before it. [its own thread]
+    // Formats the line that reports dropped lines. [the writer's thread]
     std::function<std::string(std::uint64_t lines)> lost_line;
   };
 
   explicit LogWriter(Options options);
-  // Requires: somebody reads what is left, or the descriptor refuses it.
+  // Requires: the remaining lines can be written, or their write fails.
   ~LogWriter();
   LogWriter(const LogWriter&) = delete;
   LogWriter& operator=(const LogWriter&) = delete;
 
-  // Requires: the line ends with a line break. [any-thread]
+  // Requires: the line ends with a newline. [any-thread]
   void put(std::string_view line);
 
-  // Waits until all that was put before is written or lost; false where that takes longer. Async-signal-safe,
-  // so that a process that crashes can call it. [any-thread]
+  // Waits until all earlier lines are written or dropped, and returns false on timeout. It is
+  // async-signal-safe, so a crashing process can call it. [any-thread]
   bool flush(std::chrono::milliseconds timeout) const;
 
-  // Lines lost so far. [any-thread]
+  // The number of dropped lines. [any-thread]
   std::uint64_t lost() const { return lost_.load(std::memory_order_relaxed); }
 
  private:
@@ -52,19 +52,19 @@ class LogWriter {
   void report_lost();
 
   const Options options_;
-  std::mutex mutex_;  // of what is waiting
+  std::mutex mutex_;  // guards the buffer
   std::condition_variable has_lines_;
   std::string waiting_;
-  std::uint64_t lost_behind_ = 0;  // lines lost since the thread took the last ones
+  std::uint64_t lost_behind_ = 0;  // lines dropped since the thread last took the buffer
   bool is_ending_ = false;
 
   std::atomic<std::uint64_t> put_{0};   // lines
-  std::atomic<std::uint64_t> done_{0};  // of these, written or lost
+  std::atomic<std::uint64_t> done_{0};  // of these, written or dropped
   std::atomic<std::uint64_t> lost_{0};
 
-  // The thread's.
-  std::uint64_t unreported_ = 0;  // lost lines of which no line tells yet
-  bool is_in_line_ = false;       // the last line was written in part
+  // Only the writer's thread uses these.
+  std::uint64_t unreported_ = 0;  // dropped lines that are not reported yet
+  bool is_in_line_ = false;       // the last line was partially written
   std::thread thread_;
 };
 

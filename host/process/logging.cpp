@@ -1,5 +1,6 @@
 #include "host/process/logging.hpp"
 
+#include <fmt/core.h>
 #include <spdlog/details/null_mutex.h>
 #include <spdlog/details/os.h>
 #include <spdlog/formatter.h>
@@ -47,9 +48,10 @@ std::string own_line(std::string_view level, const std::string& text) {
 }
 
 std::string lost_line(std::uint64_t lines) {
-  return own_line("warning", std::to_string(lines) +
-                                 " lines of the log are missing here: stderr was not read in time, or could "
-                                 "not be written");
+  return own_line(
+      "warning",
+      fmt::format("{} log lines were dropped here: stderr was not read in time, or could not be written",
+                  lines));
 }
 
 // There until the process ends, however it ends: its thread may wait for a reader for ever.
@@ -88,8 +90,9 @@ class LineFormatter final : public spdlog::formatter {
 void start_logging(const config::Log& log) {
   auto logger = std::make_shared<spdlog::logger>("shoal", std::make_shared<WriterSink>());
   logger->set_formatter(std::make_unique<LineFormatter>());
-  logger->set_error_handler(
-      [](const std::string& what) { writer().put(own_line("error", "a log line is lost: " + what)); });
+  logger->set_error_handler([](const std::string& what) {
+    writer().put(own_line("error", fmt::format("a log line was dropped: {}", what)));
+  });
   spdlog::set_default_logger(std::move(logger));
   change_logging(log);
 }

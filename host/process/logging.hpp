@@ -1,6 +1,5 @@
 #pragma once
-// The host's log: lines on stderr through spdlog's default logger, as text for people or as one JSON object a
-// line.
+// The host's log: spdlog's default logger writes to stderr, as plain text or as one JSON object per line.
 
 #include <cstdint>
 
@@ -8,19 +7,19 @@
 
 namespace shoal::process {
 
-// Sets level and format. Called once, before other threads log; afterwards every thread may use spdlog. A
-// line holds one event: control characters are escaped, bytes that are not UTF-8 are replaced in JSON, user
-// parts of URLs are masked. Nobody waits for the reader of stderr: see host/log_writer.hpp.
+// Sets the level and format. Call it once, before other threads log; afterwards any thread may use spdlog.
+// log_line.hpp describes the formats. Logging never blocks on stderr: see log_writer.hpp.
 void start_logging(const config::Log& log);
 
 // Changes level and format. [any-thread] Requires: start_logging was called.
 void change_logging(const config::Log& log);
 
-// Waits until what was logged is written, at most two seconds; false where stderr is not read. What ends the
-// process calls it first. Async-signal-safe. [any-thread] Requires: start_logging was called.
+// Waits up to two seconds for the log to be written, and returns false on timeout. Call it before exiting. It
+// is async-signal-safe. [any-thread]
+// Requires: start_logging was called.
 bool await_log();
 
-// Lines that were not written since the process began. [any-thread]
+// The number of lines dropped since the process started. [any-thread]
 std::uint64_t log_lines_lost();
 
 }  // namespace shoal::process

@@ -1,6 +1,6 @@
 #pragma once
-// Problems: all that is wrong with a configuration, as one error with a line for each. So does the
-// configuration's reader say it.
+// Problems: collects configuration errors into one Error with a line for each, in the same form as the
+// configuration loader.
 
 #include <algorithm>
 #include <string>
@@ -12,7 +12,7 @@ namespace shoal::process {
 
 class Problems {
  public:
-  // Each text once: several parts of a host may find the same.
+  // Ignores duplicates, because several components may find the same problem.
   void add(std::string text) {
     if (std::ranges::find(texts_, text) == texts_.end()) texts_.push_back(std::move(text));
   }
@@ -21,7 +21,7 @@ class Problems {
     if (!checked) add(checked.error().message);
   }
 
-  // bad_config where there is one.
+  // Fails with bad_config if any problem was added.
   Result<void> result() const {
     if (texts_.empty()) return success();
     std::string lines;

@@ -1,5 +1,5 @@
 #pragma once
-// Random numbers of the system, for seeds and ids. [any-thread]
+// Random numbers from the operating system, for seeds and ids. [any-thread]
 
 #include <algorithm>
 #include <cstdint>
@@ -7,7 +7,7 @@
 
 namespace shoal::process {
 
-// 64 random bits. Never 0, which as an id means nobody.
+// Returns 64 random bits, but never 0, which is the null id.
 inline std::uint64_t random_number() {
   std::random_device random;
   return std::max<std::uint64_t>(std::uint64_t{random()} << 32 | random(), 1);

@@ -42,7 +42,7 @@ ServiceNotifier::Options ServiceNotifier::options_of_environment() {
 ServiceNotifier::ServiceNotifier(const Options& options) : watchdog_interval_(watchdog_interval(options)) {
   if (options.socket.empty()) return;
   if (const auto opened = open(options.socket); !opened) {
-    spdlog::warn("NOTIFY_SOCKET is {}, but {}: the service manager is told nothing", options.socket,
+    spdlog::warn("NOTIFY_SOCKET is {}, but {}: the service manager will not be notified", options.socket,
                  opened.error().message);
   }
 }
@@ -56,21 +56,22 @@ Result<void> ServiceNotifier::open(const std::string& name) {
   address.sun_family = AF_UNIX;
   const bool is_abstract = name.front() == '@';
   if (!is_abstract && name.front() != '/') {
-    return error(ErrorCode::invalid_argument, "it is neither an absolute path nor an @ and a name");
+    return error(ErrorCode::invalid_argument,
+                 "it is neither an absolute path nor an abstract name that begins with @");
   }
   // A path ends with a NUL, an abstract name with the address.
   if (name.size() + (is_abstract ? 0 : 1) > sizeof(address.sun_path)) {
-    return error(ErrorCode::invalid_argument, "it is longer than a socket's name may be");
+    return error(ErrorCode::invalid_argument, "it is too long for a socket address");
   }
   std::memcpy(address.sun_path, name.data(), name.size());
   if (is_abstract) address.sun_path[0] = '\0';
   const std::size_t size = offsetof(sockaddr_un, sun_path) + name.size() + (is_abstract ? 0 : 1);
   const int made = ::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-  if (made < 0) return error(ErrorCode::failed, "no socket could be made: " + why());
+  if (made < 0) return error(ErrorCode::failed, "creating a socket failed: {}", why());
   if (::connect(made, reinterpret_cast<const sockaddr*>(&address), static_cast<socklen_t>(size)) != 0) {
     const std::string reason = why();
     ::close(made);
-    return error(ErrorCode::unreachable, "it could not be connected to: " + reason);
+    return error(ErrorCode::unreachable, "connecting to it failed: {}", reason);
   }
   socket_ = made;
   return success();
@@ -79,12 +80,12 @@ Result<void> ServiceNotifier::open(const std::string& name) {
 bool ServiceNotifier::send(std::string_view text) {
   const ssize_t sent = ::send(socket_, text.data(), text.size(), MSG_NOSIGNAL);
   if (sent == static_cast<ssize_t>(text.size())) return true;
-  if (!warned_) spdlog::warn("the service manager does not take {}: {}; it is tried again", text, why());
+  if (!warned_) spdlog::warn("cannot send {} to the service manager: {}; retrying", text, why());
   warned_ = true;
   return false;
 }
 
-void ServiceNotifier::look(Clock::time_point now, const std::function<bool()>& is_ready) {
+void ServiceNotifier::poll(Clock::time_point now, const std::function<bool()>& is_ready) {
   if (socket_ < 0) return;
   if (!sent_ready_ && !stopping_ && is_ready()) sent_ready_ = send("READY=1");
   if (!watchdog_interval_ || now < watchdog_due_) return;

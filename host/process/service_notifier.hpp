@@ -1,9 +1,9 @@
 #pragma once
-// ServiceNotifier: tells the service manager that started this process how it is: ready, stopping, alive.
+// ServiceNotifier: notifies the service manager that this process is ready, stopping or alive.
 //
-// The protocol is sd_notify's (man 3 sd_notify): lines of NAME=VALUE as one datagram to the Unix socket that
-// NOTIFY_SOCKET names, a path or, behind an '@', an abstract name. Without NOTIFY_SOCKET it does nothing. A
-// message that cannot be sent is tried again at the next look; the first one is logged. [control]
+// It implements sd_notify(3): NAME=VALUE lines in one datagram to the Unix socket in NOTIFY_SOCKET, which is
+// a path or, after an '@', an abstract name. Without NOTIFY_SOCKET it does nothing. A failed send is retried
+// by the next `poll`, and the first failure is logged. [control]
 
 #include <chrono>
 #include <functional>
@@ -19,11 +19,11 @@ class ServiceNotifier {
  public:
   using Clock = std::chrono::steady_clock;
 
-  // Values of the environment; empty where a variable is unset.
+  // Values of environment variables; empty if unset.
   struct Options {
     std::string socket;         // NOTIFY_SOCKET
-    std::string watchdog_usec;  // WATCHDOG_USEC: silence of so many µs ends the process
-    std::string watchdog_pid;   // WATCHDOG_PID: whom that concerns; empty: whoever reads it
+    std::string watchdog_usec;  // WATCHDOG_USEC: the watchdog's timeout
+    std::string watchdog_pid;   // WATCHDOG_PID: the watched process; empty: this one
   };
   static Options options_of_environment();
 
@@ -32,18 +32,18 @@ class ServiceNotifier {
   ServiceNotifier(const ServiceNotifier&) = delete;
   ServiceNotifier& operator=(const ServiceNotifier&) = delete;
 
-  // To be called again and again: says READY=1 once, when `is_ready` first holds, and WATCHDOG=1 at half of
-  // the watchdog's time. `is_ready` is not asked any more after that, nor where nobody listens.
-  void look(Clock::time_point now, const std::function<bool()>& is_ready);
+  // Call it periodically. It sends READY=1 once, when `is_ready` first returns true, and WATCHDOG=1 at half
+  // of the watchdog's timeout. `is_ready` is not called after that, or without a socket.
+  void poll(Clock::time_point now, const std::function<bool()>& is_ready);
 
-  // Says STOPPING=1. `look` goes on to say WATCHDOG=1.
+  // Sends STOPPING=1. `poll` continues to send WATCHDOG=1.
   void stopping();
 
  private:
   Result<void> open(const std::string& name);
   bool send(std::string_view text);
 
-  int socket_ = -1;  // connected; -1: nobody listens
+  int socket_ = -1;  // connected; -1: no service manager
   std::optional<std::chrono::microseconds> watchdog_interval_;
   Clock::time_point watchdog_due_{};
   bool sent_ready_ = false;

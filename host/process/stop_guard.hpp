@@ -1,9 +1,10 @@
 #pragma once
-// StopGuard: says which step of a stop takes too long that can only be waited for, so that nothing but the
-// end of the process bounds it: the ends of threads and of foreign handles, and what the control thread does
-// when a stop signal comes, such as a module's `init`.
+// StopGuard: a watchdog for shutdown steps that cannot be interrupted, so that only exiting the process can
+// bound them. Examples are joining threads, destroying library handles, and a module's `init` that is running
+// when a stop signal arrives.
 //
-// Threads: made, told of steps and destroyed on one; `on_late` runs on a thread of its own, at most once.
+// One thread creates it, calls `enter` and destroys it. `on_late` runs at most once, on the guard's own
+// thread.
 
 #include <chrono>
 #include <condition_variable>
@@ -18,13 +19,13 @@ class StopGuard {
  public:
   using OnLate = std::function<void(const std::string& step)>;
   enum class From {
-    now,     // the time counts from the beginning
-    signal,  // from a SIGINT or SIGTERM on that nobody takes; all threads block the two
+    now,     // the timeout starts immediately
+    signal,  // it starts when a SIGINT or SIGTERM stays pending; all threads must block both
   };
 
-  // `on_late` gets the step that is being waited for when the time is over.
+  // `on_late` receives the step that is in progress when the timeout expires.
   StopGuard(std::chrono::milliseconds timeout, OnLate on_late, From from = From::now);
-  // All steps have ended.
+  // Disarms the guard.
   ~StopGuard();
   StopGuard(const StopGuard&) = delete;
   StopGuard& operator=(const StopGuard&) = delete;

@@ -1,6 +1,6 @@
 #pragma once
-// SIGINT and SIGTERM as something that a loop asks for or waits on, not something that interrupts it; and the
-// bound on what a command still does after them.
+// Lets a command poll or wait for SIGINT and SIGTERM instead of being interrupted, and limits how long it may
+// run afterwards.
 
 #include <signal.h>
 
@@ -11,30 +11,29 @@
 
 namespace shoal::process {
 
-// Of a command that does not end by itself when it is told to.
+// The message and exit code of a command that does not stop in time.
 struct LastWords {
-  std::string text{};  // for stderr, with its line break
+  std::string text{};  // for stderr, including the newline
   int exit_code = 1;
 };
 
-// [main] While it lives, the two signals are blocked in this thread and in those it starts. From the first
-// one on the command has 1.5 s to end by itself, whatever it waits for; when they are over, or with the
-// second signal, the process says its last words and ends. Signals that came and were not taken are thrown
-// away at the end, so that the process goes on to its own exit. Requires: no other thread of the process
-// leaves the two signals unblocked.
+// While this object lives, both signals are blocked in this thread and in the threads that it starts. After
+// the first signal the command has 1.5 s to finish. After that, or on a second signal, the process prints its
+// LastWords and exits. The destructor discards pending signals, so that the process can exit normally. [main]
+// Requires: no other thread leaves the two signals unblocked.
 class StopSignals {
  public:
-  // [a thread of its own] What `last_words` uses outlives this.
+  // `last_words` runs on a separate thread, so what it uses must outlive this object.
   explicit StopSignals(std::function<LastWords()> last_words = [] { return LastWords{}; });
   ~StopSignals();
   StopSignals(const StopSignals&) = delete;
   StopSignals& operator=(const StopSignals&) = delete;
 
-  // Readable, for poll(2), while one has come that nobody has taken.
+  // For poll(2): readable while a signal has not been consumed.
   int descriptor() const { return come_; }
-  // Takes one that has come; false if none has. Never blocks.
+  // Consumes a pending signal, or returns false. Never blocks.
   bool take() const;
-  // Blocks until one comes and takes it.
+  // Blocks until a signal arrives, and consumes it.
   void wait() const;
 
  private:
@@ -45,7 +44,7 @@ class StopSignals {
   sigset_t mask_before_{};
   int signals_ = -1;
   int come_ = -1;
-  int over_ = -1;       // readable when this ends
+  int over_ = -1;       // becomes readable in the destructor
   std::thread thread_;  // last: it uses the others
 };
 

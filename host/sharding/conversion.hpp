@@ -1,5 +1,5 @@
 #pragma once
-// The values that both the lanes and sharding have, converted. Pure.
+// Converts between the lanes' and sharding's types for the same values. Pure.
 
 #include "cluster/sharding/protocol/deployment.hpp"
 #include "cluster/sharding/protocol/home.hpp"

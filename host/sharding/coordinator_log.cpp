@@ -1,5 +1,6 @@
 #include "host/sharding/coordinator_log.hpp"
 
+#include <fmt/core.h>
 #include <string_view>
 #include <utility>
 #include <variant>
@@ -17,24 +18,24 @@ journal::LogShard coordinator_shard() { return {journal::type_number(coordinator
 
 }  // namespace
 
-void CoordinatorLog::carry_out(const sharding::LogCommand& order) {
+void CoordinatorLog::carry_out(const sharding::LogCommand& command) {
   using Kind = sharding::LogCommand::Kind;
-  if (order.kind == Kind::claim) {
-    wanted_ = order.attempt;
+  if (command.kind == Kind::claim) {
+    wanted_ = command.attempt;
     answer_.reset();
-  } else if (wanted_ != order.attempt) {
+  } else if (wanted_ != command.attempt) {
     return;
-  } else if (order.kind == Kind::release) {
+  } else if (command.kind == Kind::release) {
     wanted_.reset();
     answer_.reset();
   } else {
-    write(order);
+    write(command);
   }
-  go_on();
+  advance();
 }
 
 // Ends an ownership that nobody wants, and begins the one that is wanted.
-void CoordinatorLog::go_on() {
+void CoordinatorLog::advance() {
   if (state_ == State::owned && !is_wanted()) {
     state_ = State::closing;
     log_->close(coordinator_shard());
@@ -47,14 +48,14 @@ void CoordinatorLog::go_on() {
 }
 
 // A piece's `revision` is its number from 1, and its `version` the number of the last piece.
-void CoordinatorLog::write(const sharding::LogCommand& order) {
-  SHOAL_ASSERT(state_ == State::owned && is_wanted() && !awaited_ && !order.records.empty());
+void CoordinatorLog::write(const sharding::LogCommand& command) {
+  SHOAL_ASSERT(state_ == State::owned && is_wanted() && !awaited_ && !command.records.empty());
   const journal::LogShard shard = coordinator_shard();
-  const bool is_checkpoint = order.kind == sharding::LogCommand::Kind::checkpoint;
+  const bool is_checkpoint = command.kind == sharding::LogCommand::Kind::checkpoint;
   const journal::Sequence begin =
       is_checkpoint ? log_->append(shard, journal::CheckpointBegin{}) : journal::Sequence{};
   const std::size_t capacity = log_->record_bytes_max() - piece_overhead_bytes;
-  for (const std::string_view record : order.records) {
+  for (const std::string_view record : command.records) {
     const auto last = static_cast<std::uint32_t>(record.size() / capacity + 1);
     for (std::uint32_t index = 0; index < last; ++index) {
       const journal::StoredState piece{"homes", index + 1, last, record.substr(index * capacity, capacity)};
@@ -85,7 +86,7 @@ bool CoordinatorLog::poll(sharding::Sharding& sharding) {
 }
 
 std::optional<CoordinatorLog::Answer> CoordinatorLog::poll() {
-  while (log_->poll(*this)) go_on();
+  while (log_->poll(*this)) advance();
   return std::exchange(answer_, std::nullopt);
 }
 
@@ -103,7 +104,7 @@ void CoordinatorLog::read_chunk(const journal::ReadChunk& chunk) {
     if (record) {
       take(record.value()->body);
     } else {
-      lose("it cannot be read: " + record.error().message);
+      lose(fmt::format("it cannot be read: {}", record.error().message));
     }
   }
   log_->give_back(chunk);

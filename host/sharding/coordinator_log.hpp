@@ -1,15 +1,15 @@
 #pragma once
-// CoordinatorLog: carries out the `LogCommand`s of sharding on the one shard of the journal's type
-// `_coordinator`. It claims without a decision and without a lease: a coordinator says nothing before it
-// counts.
+// CoordinatorLog: executes sharding's `LogCommand`s on the single shard of the journal type `_coordinator`.
+// It claims the log without a decision or a lease, because a coordinator announces nothing before it is
+// committed.
 //
 //   idle ──claim──► claiming ─► reading ─► owned ──release──► closing ─► idle
 //                       └──────────┴─────────┴── refused, failed ─► idle; the attempt is told `lost`
 //
-// A claim waits until the ownership before it has ended. An attempt that was released gets no answer.
+// A claim waits until the previous ownership has ended. A released attempt gets no answer.
 //
-// It has no thread. One thread at a time calls it, and calls `poll` whenever the log's wake function has
-// been called. Bounds: one order under way; the records from the last checkpoint on, while they are read.
+// It has no thread and is not thread-safe. The caller must call `poll` after each call of the log's wake
+// function. Bounds: one command in flight and, during recovery, the records since the last checkpoint.
 
 #include <cstdint>
 #include <memory>
@@ -38,20 +38,21 @@ class CoordinatorLog final : private journal::LogListener {
     std::string why{};                   // lost
   };
 
-  // Nobody else uses `log`.
+  // Requires: `log` has no other user.
   explicit CoordinatorLog(std::unique_ptr<journal::LaneLog> log) : log_(std::move(log)) {}
 
-  void carry_out(const sharding::LogCommand& order);
-  // Gives `sharding` the answer that has come. True: there was one, and `Sharding::step` is due.
+  void carry_out(const sharding::LogCommand& command);
+  // Passes a pending answer to `sharding`. Returns true if there was one, in which case `Sharding::step` is
+  // due.
   bool poll(sharding::Sharding& sharding);
-  // The same, for whoever gives the orders without a `Sharding`. It is for the attempt that claimed last.
+  // Returns the pending answer of the latest attempt, for callers without a `Sharding`.
   std::optional<Answer> poll();
 
  private:
   enum class State : std::uint8_t { idle, claiming, reading, owned, closing };
 
-  void go_on();
-  void write(const sharding::LogCommand& order);
+  void advance();
+  void write(const sharding::LogCommand& command);
   void take(const journal::RecordBody& body);
   void take_piece(const journal::StoredState& piece, std::vector<std::string>& records);
   void lose(const std::string& why);
@@ -64,21 +65,21 @@ class CoordinatorLog final : private journal::LogListener {
   void read_chunk(const journal::ReadChunk& chunk) override;
   void read_end(const journal::ReadEnd& outcome) override;
   void shard_closed(journal::LogShard shard) override;
-  // The order waits meanwhile. The coordinator falls silent, so that another member tries.
+  // The command waits meanwhile. The coordinator goes silent, so another member tries to take over.
   void disk_full(const std::string&) override {}
   void disk_has_space() override {}
 
   std::unique_ptr<journal::LaneLog> log_;
   State state_ = State::idle;
   std::optional<sharding::Attempt> wanted_;   // claimed, and neither released nor lost
-  sharding::Attempt served_;                  // whose ownership `state_` is of
-  std::optional<journal::Sequence> awaited_;  // the last record of the order under way
+  sharding::Attempt served_;                  // the attempt that `state_` refers to
+  std::optional<journal::Sequence> awaited_;  // the last record of the command in flight
   std::optional<Answer> answer_;
 
   // While the log is read.
   journal::RecordDecoder decoder_;
   Answer read_;
-  std::vector<std::string> checkpoint_;  // whose end has not come yet
+  std::vector<std::string> checkpoint_;  // its end has not been read yet
   std::string pieces_;
 };
 

@@ -21,7 +21,7 @@ void DownedHosts::add(cluster::Uid host) {
   const std::lock_guard lock(mutex_);
   if (!downed_.insert(host).second) return;
   order_.push_back(host);
-  if (order_.size() <= kept_max) return;
+  if (order_.size() <= retained_max) return;
   downed_.erase(order_.front());
   order_.pop_front();
 }

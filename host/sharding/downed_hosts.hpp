@@ -1,10 +1,11 @@
 #pragma once
-// DownedHosts: the incarnations that the cluster has downed. One may still run, and what it sends must not.
+// DownedHosts: the incarnations that the cluster has downed. Such a host may still be running, and its
+// messages must be rejected.
 //
-// A member that is removed without having been seen to leave was downed, too: this host may miss the state
-// between. An incarnation that this host has not heard of is not among them, since it may be a new member.
+// A member that is removed without having been seen leaving is treated as downed, because this host may have
+// missed the intermediate state. An unknown incarnation is not, because it may be a new member.
 //
-// Bounds: the last `kept_max`.
+// Bounds: the last `retained_max` incarnations.
 
 #include <cstddef>
 #include <deque>
@@ -18,9 +19,9 @@ namespace shoal::host_sharding {
 
 class DownedHosts {
  public:
-  static constexpr std::size_t kept_max = 4'096;
+  static constexpr std::size_t retained_max = 4'096;
 
-  // One thread at a time.
+  // Not thread-safe.
   void follow(std::span<const cluster::MemberEvent> events);
   bool contains(cluster::Uid host) const;  // [any-thread]
 
@@ -29,7 +30,7 @@ class DownedHosts {
 
   std::set<cluster::Uid> leaving_;
   std::deque<cluster::Uid> order_;  // the oldest first
-  mutable std::mutex mutex_;        // of `downed_`
+  mutable std::mutex mutex_;        // guards `downed_`
   std::set<cluster::Uid> downed_;
 };
 

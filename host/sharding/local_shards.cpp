@@ -7,13 +7,13 @@
 
 namespace shoal::host_sharding {
 
-bool LocalShards::open(std::shared_ptr<const lanes::OpenType> type, const sharding::ShardCommand& order) {
+bool LocalShards::open(std::shared_ptr<const lanes::OpenType> type, const sharding::ShardCommand& command) {
   const std::uint32_t module_version = type->rollout->current()->state_version_max();
-  if (!lanes_.open_shard(*type, order.key.shard,
-                         {to_lanes(order.decision), order.handover, order.state_version}))
+  if (!lanes_.open_shard(*type, command.key.shard,
+                         {to_lanes(command.decision), command.handover, command.state_version}))
     return false;
-  shards_[order.key] = {
-      .type = std::move(type), .ordered_version = order.state_version, .module_version = module_version};
+  shards_[command.key] = {
+      .type = std::move(type), .commanded_version = command.state_version, .module_version = module_version};
   return true;
 }
 
@@ -23,7 +23,7 @@ bool LocalShards::open(std::shared_ptr<const lanes::OpenType> type, const shardi
 bool LocalShards::may_open_with(const Local& local, std::uint32_t state_version) {
   const std::uint32_t current = local.type->rollout->current()->state_version_max();
   return state_version <=
-         std::max(local.ordered_version, local.is_open ? current : std::min(local.module_version, current));
+         std::max(local.commanded_version, local.is_open ? current : std::min(local.module_version, current));
 }
 
 void LocalShards::close(sharding::ShardKey key) {

@@ -1,12 +1,12 @@
 #pragma once
-// LocalShards: the shards that the lanes were ordered to open. It gives the region's orders to the lanes, and
-// the lanes' answers to the region. Each `open` ends with one answer: closed, lost or refused.
+// LocalShards: the shards that this host's lanes were told to open. It passes the region's commands to the
+// lanes, and their results back. Each `open` ends with exactly one result: closed, lost or refused.
 //
-// A shard whose log another claim has taken, or is newer than both the module and the order, is closed first.
-// So nothing of it is left when the region hears of it.
+// A shard that was fenced, or whose log has a newer state version than both the module and the command allow,
+// is closed before the region is informed.
 //
-// One thread at a time, except `hear`. It outlives the threads of the lanes. Bounds: a shard has one close
-// under way, and its answers wait until the next `answer`.
+// Only `on_shard_event` is thread-safe. It outlives the lanes' threads. Bounds: one close in flight per
+// shard; results are buffered until the next `answer`.
 
 #include <chrono>
 #include <cstdint>
@@ -27,19 +27,19 @@ namespace shoal::host_sharding {
 
 class LocalShards {
  public:
-  // The records that a closing shard has taken may finish within `close_limit`. Lanes call `wake`.
+  // A closing shard has `close_limit` to finish its in-flight records. The lanes call `wake`.
   LocalShards(lanes::LaneGroup& lanes, std::chrono::milliseconds close_limit, std::function<void()> wake)
       : lanes_(lanes), close_limit_(close_limit), wake_(std::move(wake)) {}
 
-  // False where the type is withdrawn; no answer follows.
-  bool open(std::shared_ptr<const lanes::OpenType> type, const sharding::ShardCommand& order);
+  // Returns false if the type is withdrawn; no result follows then.
+  bool open(std::shared_ptr<const lanes::OpenType> type, const sharding::ShardCommand& command);
   void close(sharding::ShardKey key);
-  void hear(const lanes::ShardEvent& event) { put(event); }  // [any-thread]
-  // Tells the region all that the lanes have said.
+  void on_shard_event(const lanes::ShardEvent& event) { put(event); }  // [any-thread]
+  // Passes all buffered results to the region.
   void answer(sharding::Region& region, std::int64_t now_ms);
-  // As the lanes have last shown them. It waits for no lane.
+  // The shards' latest published loads. It does not wait for the lanes.
   std::vector<sharding::Measures::Shard> measures() const;
-  // A lane has said that its log writes nothing more.
+  // True if a lane has reported that its log has failed permanently.
   bool has_broken_journal() const { return has_broken_journal_; }
 
  private:
@@ -50,12 +50,12 @@ class LocalShards {
   using Answer = std::variant<lanes::ShardEvent, Closed>;
   struct Local {
     std::shared_ptr<const lanes::OpenType> type;
-    std::uint32_t ordered_version = 0;  // the state version in the order, with which it may open in any case
-    std::uint32_t module_version = 0;   // the highest that the generations read at that time
+    std::uint32_t commanded_version = 0;  // the command's state version, which is always allowed
+    std::uint32_t module_version = 0;     // the highest that the generations could read at that time
     bool is_open = false;
     bool is_closing = false;
-    bool is_given_away = false;                    // the region has ordered it to close
-    std::optional<sharding::Decision> standing{};  // of the claim for which its own was refused
+    bool is_given_away = false;                    // the region has told it to close
+    std::optional<sharding::Decision> standing{};  // of the newer claim that defeated its own
   };
 
   static bool may_open_with(const Local& local, std::uint32_t state_version);
@@ -70,7 +70,7 @@ class LocalShards {
   std::map<sharding::ShardKey, Local> shards_;
   bool has_broken_journal_ = false;
 
-  std::mutex mutex_;  // of the answers
+  std::mutex mutex_;  // guards `answers_`
   std::vector<Answer> answers_;
 };
 

@@ -4,7 +4,7 @@ namespace shoal::host_sharding {
 namespace {
 
 Error coordinator_stops() {
-  return error(ErrorCode::unavailable, "the coordinator's host is shutting down: ask another member");
+  return error(ErrorCode::unavailable, "the coordinator's host is shutting down: retry on another member");
 }
 
 }  // namespace
@@ -12,9 +12,9 @@ Error coordinator_stops() {
 void RequestQueue::add(sharding::Request request, Done done) {
   std::unique_lock lock(mutex_);
   if (is_closed_ || unanswered_.size() >= requests_max) {
-    const Error why = is_closed_ ? coordinator_stops()
-                                 : error(ErrorCode::overloaded,
-                                         "too many requests wait for the coordinator: try again later");
+    const Error why =
+        is_closed_ ? coordinator_stops()
+                   : error(ErrorCode::overloaded, "the coordinator's request queue is full: retry later");
     lock.unlock();
     return done(why);
   }
@@ -45,8 +45,7 @@ void RequestQueue::close() {
   const auto untaken = std::exchange(new_, {});
   const auto left = std::exchange(unanswered_, {});
   lock.unlock();
-  const Error stopped =
-      error(ErrorCode::unreachable, "the coordinator's host has stopped before it answered");
+  const Error stopped = error(ErrorCode::unreachable, "the coordinator's host stopped before it replied");
   for (const auto& [id, done] : left) done(untaken.contains(id) ? coordinator_stops() : stopped);
 }
 

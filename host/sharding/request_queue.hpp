@@ -1,8 +1,8 @@
 #pragma once
-// RequestQueue: brings requests for the coordinator from any thread to that of sharding, and their replies
-// back. Each request is answered once.
+// RequestQueue: carries admin requests for the coordinator from any thread to the sharding thread, and their
+// replies back. Each request is answered exactly once.
 //
-// Bounds: `requests_max` wait or are being answered; more are refused as overloaded.
+// Bounds: at most `requests_max` are queued or in progress; more are rejected as overloaded.
 
 #include <cstddef>
 #include <functional>
@@ -19,18 +19,18 @@ class RequestQueue {
  public:
   static constexpr std::size_t requests_max = 64;
 
-  // It is called on any thread, without a lock, and never blocks.
+  // It may be called on any thread, with no lock held, and must not block.
   using Done = std::function<void(Result<sharding::Reply>)>;
 
-  // `wake` lets `take` be called soon. [any-thread]
+  // `wake` schedules a call of `take`. [any-thread]
   explicit RequestQueue(std::function<void()> wake) : wake_(std::move(wake)) {}
 
   void add(sharding::Request request, Done done);  // [any-thread]
-  // The new requests, in their order. [sharding]
+  // Returns the new requests in order. [sharding]
   std::map<sharding::RequestId, sharding::Request> take();
   void answer(std::vector<sharding::Replied> replies);  // [sharding]
-  // Answers what is left: as unreachable what was taken, since it may count; all else, and all that comes
-  // later, as unavailable. [any-thread]
+  // Fails the remaining requests: with unreachable if they were taken, because they may have been committed,
+  // and otherwise with unavailable. Later requests also get unavailable. [any-thread]
   void close();
 
  private:
@@ -39,7 +39,7 @@ class RequestQueue {
   bool is_closed_ = false;
   sharding::RequestId last_;
   std::map<sharding::RequestId, sharding::Request> new_;
-  std::map<sharding::RequestId, Done> unanswered_;  // with the new ones
+  std::map<sharding::RequestId, Done> unanswered_;  // including the new ones
 };
 
 }  // namespace shoal::host_sharding

@@ -1,5 +1,6 @@
 #include "host/sharding/shard_reconciler.hpp"
 
+#include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -13,19 +14,20 @@ namespace shoal::host_sharding {
 namespace {
 
 // Troubles come with time alone, and a link that was refused is asked for again.
-constexpr std::int64_t look_interval_ms = 500;
+constexpr std::int64_t check_interval_ms = 500;
 constexpr std::int64_t parting_interval_ms = 10;
 
 lanes::ShardHome home_for_lanes(const sharding::Home& home, const sharding::MemberList& member_list) {
   lanes::ShardHome made{
       home.owner.member.value, home.owner.decision.number, !home.former.exists(), {}, home.is_overdue};
   if (!home.owner.exists() || home.is_overdue) {
-    made.why = home.text.empty() ? "no home is decided yet" : home.text;
+    made.why = home.text.empty() ? "it has no home yet" : home.text;
   } else if (home.former.member == home.owner.member) {
-    made.why = "it comes back to " + member_list.name_of(home.owner.member) + ", which still closes it";
+    made.why = fmt::format("it is returning to {}, which is still closing it",
+                           member_list.name_of(home.owner.member));
   } else if (home.former.exists()) {
-    made.why = "it moves from " + member_list.name_of(home.former.member) + " to " +
-               member_list.name_of(home.owner.member);
+    made.why = fmt::format("it is moving from {} to {}", member_list.name_of(home.former.member),
+                           member_list.name_of(home.owner.member));
   }
   return made;
 }
@@ -69,7 +71,7 @@ Result<void> ShardReconciler::receive(cluster::Uid from, std::string_view bytes,
 Result<void> ShardReconciler::receive_section(cluster::Uid from, std::string_view bytes) {
   if (!downed_.contains(from)) return options_.lanes->receive(from.value, bytes);
   ++refused_messages_;
-  return error(ErrorCode::refused, "the cluster has downed that host: end its process, and start it again");
+  return error(ErrorCode::refused, "the sender has been downed: restart its process");
 }
 
 void ShardReconciler::step(sharding::Now now) {
@@ -86,13 +88,13 @@ void ShardReconciler::step(sharding::Now now) {
     strategies_.carry_out(outputs_);
     for (sharding::Replied& each : outputs_.replies) replies_.push_back(std::move(each));
     part(now.ms);
-    tell_homes();
+    publish_homes();
   } while (carry_out(now.ms));
   publish(now);
-  next_look_ms_ = now.ms + (sharding_.may_leave() && !has_parted_ ? parting_interval_ms : look_interval_ms);
+  next_check_ms_ = now.ms + (sharding_.may_leave() && !has_parted_ ? parting_interval_ms : check_interval_ms);
 }
 
-std::int64_t ShardReconciler::wakeup_ms() const { return std::min(sharding_.wakeup_ms(), next_look_ms_); }
+std::int64_t ShardReconciler::wakeup_ms() const { return std::min(sharding_.wakeup_ms(), next_check_ms_); }
 
 void ShardReconciler::send(const sharding::Send& send) {
   const std::string bytes = sharding::encode(send.message);
@@ -101,7 +103,7 @@ void ShardReconciler::send(const sharding::Send& send) {
   }
 }
 
-// It needs no wakeup of its own, since a look comes every `look_interval_ms`.
+// It needs no wakeup of its own, since a look comes every `check_interval_ms`.
 void ShardReconciler::measure(std::int64_t now_ms) {
   if (measured_ms_ && now_ms - *measured_ms_ < sharding::measure_interval_ms) return;
   if (measured_ms_) options_.lanes->weigh(now_ms - *measured_ms_);
@@ -118,12 +120,11 @@ void ShardReconciler::part(std::int64_t now_ms) {
   }
   has_parted_ = sharding_.region().closes_all() || options_.lanes->has_parted();
   if (has_parted_ || now_ms < *parts_until_ms_) return;
-  spdlog::warn(
-      "sharding: a member has not confirmed the leave or the last messages, this host exits without that");
+  spdlog::warn("sharding: exiting although a member has not acknowledged the leave or the last messages");
   has_parted_ = true;
 }
 
-void ShardReconciler::tell_homes() {
+void ShardReconciler::publish_homes() {
   for (auto& [uid, peer] : peers_) {
     if (peer.link) continue;
     peer.link = options_.link_to(*peer.profile);
@@ -158,23 +159,24 @@ bool ShardReconciler::carry_out(std::int64_t now_ms) {
   bool is_answered = false;
   std::size_t closed = 0;
   std::size_t opened = 0;
-  for (const sharding::ShardCommand& order : outputs_.shards) {
-    if (order.kind == sharding::ShardCommand::Kind::close) {
-      shards_.close(order.key);
+  for (const sharding::ShardCommand& command : outputs_.shards) {
+    if (command.kind == sharding::ShardCommand::Kind::close) {
+      shards_.close(command.key);
       ++closed;
-    } else if (open(order)) {
+    } else if (open(command)) {
       ++opened;
     } else {
-      sharding_.region().lost(order.key, now_ms);
+      sharding_.region().lost(command.key, now_ms);
       is_answered = true;
     }
   }
-  if (opened + closed > 0) spdlog::info("sharding: {} shards open here, {} close", opened, closed);
-  for (const sharding::LogCommand& order : outputs_.log) {
+  if (opened + closed > 0)
+    spdlog::info("sharding: opening {} shards on this host, closing {}", opened, closed);
+  for (const sharding::LogCommand& command : outputs_.log) {
     if (log_) {
-      log_->carry_out(order);
-    } else if (order.kind != sharding::LogCommand::Kind::release) {
-      sharding_.log_lost(order.attempt, "this host has no journal");
+      log_->carry_out(command);
+    } else if (command.kind != sharding::LogCommand::Kind::release) {
+      sharding_.log_lost(command.attempt, "this host has no journal");
       is_answered = true;
     }
   }
@@ -183,12 +185,12 @@ bool ShardReconciler::carry_out(std::int64_t now_ms) {
 
 // False where the table gives this host a shard of a type that it has not offered in that shape, or has
 // withdrawn.
-bool ShardReconciler::open(const sharding::ShardCommand& order) {
+bool ShardReconciler::open(const sharding::ShardCommand& command) {
   const sharding::HomeTable& table = sharding_.table();
-  auto type = types_.find(order.key.type, table.find(order.key.type)->spec);
-  if (!type || !shards_.open(std::move(type), order)) return false;
-  const auto cause = static_cast<std::size_t>(table.find(order.key)->cause);
-  const bool is_new = std::exchange(opened_with_[order.key], order.decision) != order.decision;
+  auto type = types_.find(command.key.type, table.find(command.key.type)->spec);
+  if (!type || !shards_.open(std::move(type), command)) return false;
+  const auto cause = static_cast<std::size_t>(table.find(command.key)->cause);
+  const bool is_new = std::exchange(opened_with_[command.key], command.decision) != command.decision;
   if (is_new && cause < moves_.size()) ++moves_[cause];
   return true;
 }

@@ -53,7 +53,7 @@ sharding::Config sharding_config(const config::Config& config) {
   made.handover_timeout_ms = config.sharding.handover_timeout_ms;
   made.plan_interval_ms = config.sharding.plan_interval_ms;
   made.plan_timeout_ms = config.sharding.plan_timeout_ms;
-  made.cooldown_ms = config.sharding.rest_ms;
+  made.cooldown_ms = config.sharding.cooldown_ms;
   for (const config::EntityType& type : config.types) {
     if (type.durability != "none") made.durable_types.push_back(type.name);
   }
@@ -78,7 +78,7 @@ void ShardingThread::Alarm::wait(std::int64_t at_most_ms) {
 
 ShardingThread::ShardingThread() : requests_(std::make_unique<RequestQueue>(waker())) {
   auto first = std::make_shared<ShardingView>();
-  first->issues.emplace_back("this host gets the table of homes when it has joined its cluster");
+  first->issues.emplace_back("this host has not joined its cluster yet, so it has no shard assignments");
   view_ = std::move(first);
 }
 
@@ -98,7 +98,7 @@ void ShardingThread::follow(node::Members members) {
   alarm_->ring();
 }
 
-void ShardingThread::hear(const lanes::ShardEvent& event) { reconciler_->hear(event); }
+void ShardingThread::on_shard_event(const lanes::ShardEvent& event) { reconciler_->on_shard_event(event); }
 
 void ShardingThread::start(Options options) {
   node_ = options.node;
@@ -209,7 +209,7 @@ void ShardingThread::take_file_strategies() {
     for (const auto& [key, value] : strategy.settings) files.back().choice.settings.push_back({key, value});
   }
   if (const Result<void> set = reconciler_->set_file_choices(std::move(files)); !set) {
-    spdlog::error("sharding: the strategies of this host's file do not count: {}", set.error().message);
+    spdlog::error("sharding: ignoring the strategies in this host's configuration: {}", set.error().message);
   }
 }
 

@@ -1,10 +1,10 @@
 #pragma once
-// ShardingThread: runs a ShardReconciler on a thread of its own, "sharding", between a ClusterNode and the
-// lanes. It also gives the lanes what arrives for them, on the transport's thread.
+// ShardingThread: runs a ShardReconciler on a dedicated thread, "sharding", between a ClusterNode and the
+// lanes. It also delivers incoming entity messages to the lanes, on the transport's thread.
 //
-// The composition root makes it before the node, starts it when the host has joined, and stops it before the
-// lanes drain. It goes after the node, and after the threads of the lanes have ended. Bounds: one copy of the
-// members waits, with all events since the last; messages wait in the transport.
+// The composition root creates it before the node, starts it once the host has joined, and stops it before
+// the lanes drain. It is destroyed after the node and after the lanes' threads have ended. Bounds: one
+// pending membership snapshot with all events since the previous one; messages are queued in the transport.
 
 #include <atomic>
 #include <condition_variable>
@@ -55,26 +55,29 @@ class ShardingThread {
   ShardingThread(const ShardingThread&) = delete;
   ShardingThread& operator=(const ShardingThread&) = delete;
 
-  // For the coordinator's log and the strategies. It may be called after this has gone. [any-thread]
+  // For the coordinator's log and the strategies. The function stays callable after this object is destroyed.
+  // [any-thread]
   std::function<void()> waker() const;
   // For `ClusterNodeOptions::on_members`. [any-thread]
   void follow(node::Members members);
   // For `LaneOptions::on_shard`. [lane]
-  void hear(const lanes::ShardEvent& event);
+  void on_shard_event(const lanes::ShardEvent& event);
 
-  // Once the host is leaving and has no shard any more, the thread lets the node go. [control]
+  // Starts the thread. Once the host is leaving and has no shards, the thread completes the node's leave.
+  // [control]
   void start(Options options);
   bool is_started() const { return reconciler_ != nullptr; }  // [control]
-  // The coordinator learns what the file says of the types' strategies now. [control]
+  // Sends the reloaded strategy settings to the coordinator. [control]
   void read_again(const config::Config& config);
-  // Until this is called the host gets the table, and does not report to the coordinator. [control]
+  // Until this is called, the host receives the table but does not report to the coordinator. [control]
   void release_reports();
-  // Every shard closes where it is. [any-thread]
+  // Closes all shards without a handover. [any-thread]
   void close_all();
-  // The lanes get no more orders and no more homes. They get messages as long as the node lives. [control]
+  // Stops sending commands and homes to the lanes. They still receive messages as long as the node exists.
+  // [control]
   void stop();
 
-  // For the coordinator. `stop` answers those that are left. [any-thread]
+  // The queue of admin requests for the coordinator. `stop` fails the remaining ones. [any-thread]
   RequestQueue& requests() const { return *requests_; }
   // Never null. [any-thread]
   std::shared_ptr<const ShardingView> view() const;
@@ -102,7 +105,7 @@ class ShardingThread {
   std::atomic<bool> closes_all_{false};
   std::atomic<bool> is_stopping_{false};
 
-  mutable std::mutex mutex_;  // of the members, the file's strategies and the view
+  mutable std::mutex mutex_;  // guards the next three
   std::optional<node::Members> members_;
   std::optional<std::map<std::string, config::Strategy>> file_strategies_;
   std::shared_ptr<const ShardingView> view_;

@@ -1,6 +1,5 @@
 #pragma once
-// ShardingView: what this host knows of the cluster's shards at one moment. It never changes, so any thread
-// may read it for as long as it holds it.
+// ShardingView: an immutable snapshot of what this host knows about the cluster's shards. [any-thread]
 
 #include <algorithm>
 #include <array>
@@ -31,16 +30,16 @@ struct ShardingView {
     cluster::MemberState state = cluster::MemberState::joining;
     sharding::Presence presence = sharding::Presence::reachable;
   };
-  // A shard that this host has, or has had until now.
+  // A shard that this host runs, or ran until recently.
   struct Shard {
     sharding::Phase phase = sharding::Phase::opening;
-    std::uint64_t since_ms = 0;  // in this phase; since 1970
+    std::uint64_t since_ms = 0;  // Unix time at which this phase began
   };
 
   // By type, strategy and fault.
   using StrategyFailures = std::map<std::tuple<std::string, std::string, AllocationFault>, std::uint64_t>;
 
-  // Null where the member is not known, or no longer.
+  // Returns null for an unknown or forgotten member.
   const Member* find(cluster::Uid uid) const {
     const auto found = std::ranges::find(members, uid, &Member::uid);
     return found == members.end() ? nullptr : &*found;
@@ -49,23 +48,23 @@ struct ShardingView {
     return static_cast<std::size_t>(
         std::ranges::count_if(shards, [phase](const auto& each) { return each.second.phase == phase; }));
   }
-  // Shards of this host that open, are open, or close.
+  // The number of shards on this host that are opening, open or closing.
   std::size_t running() const;
-  // Shards that the table gives to this host, and that are not open yet.
+  // The number of shards that are assigned to this host but not open yet.
   std::size_t coming() const;
 
   cluster::Uid self;
-  cluster::Uid coordinator;  // 0: none has been heard
+  cluster::Uid coordinator;  // 0: unknown
   // Never null. Its version is 0 until a coordinator has sent one.
   std::shared_ptr<const sharding::HomeTable> table = std::make_shared<const sharding::HomeTable>();
-  std::vector<Member> members;  // this host too, and removed ones until they are gone; ascending uids
+  std::vector<Member> members;  // sorted by uid; includes this host and recently removed members
   std::map<sharding::ShardKey, Shard> shards;
-  // A sentence for each thing that keeps a shard from running, with the next step.
+  // One sentence, with advice, for each problem that keeps a shard from running.
   std::vector<std::string> issues;
   // Shards that came to this host, by `sharding::Cause`.
   std::array<std::uint64_t, sharding::cause_names.size()> moves{};
-  StrategyFailures strategy_failures;  // answers that were dropped while this host was coordinator
-  std::uint64_t refused_messages = 0;  // wrong ones of the channel `sharding`; sections of downed hosts
+  StrategyFailures strategy_failures;  // plans discarded while this host was coordinator
+  std::uint64_t refused_messages = 0;  // invalid sharding messages, and messages from downed hosts
 };
 
 }  // namespace shoal::host_sharding

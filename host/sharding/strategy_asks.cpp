@@ -22,7 +22,7 @@ void StrategyAsks::carry_out(sharding::Outputs& outputs) {
   }
   for (const sharding::StrategyFailure& failure : outputs.failures) {
     spdlog::warn(
-        "sharding: the answer of strategy {} for type {} is dropped, its shards stay: {}; see 'shoal "
+        "sharding: discarded the plan of strategy {} for type {}, so its shards do not move: {}; see 'shoal "
         "strategy list'",
         failure.strategy, failure.type, failure.text);
     ++failures_[{failure.type, failure.strategy, failure.fault}];

@@ -1,6 +1,6 @@
 #pragma once
-// StrategyAsks: carries offers, asks and answers between `sharding::Sharding` and the strategies of this
-// host's modules. It logs and counts the answers that were dropped. It has no thread and no clock.
+// StrategyAsks: carries offers, plan requests and plans between `sharding::Sharding` and the strategies of
+// this host's modules. It logs and counts discarded plans. It has no thread and no clock.
 
 #include <cstdint>
 #include <vector>
@@ -13,13 +13,13 @@ namespace shoal::host_sharding {
 
 class StrategyAsks {
  public:
-  // Null: this host offers none, so it is asked for none.
+  // If `strategies` is null, this host offers none and gets no requests.
   StrategyAsks(strategies::Strategies* strategies, std::int64_t timeout_ms)
       : strategies_(strategies), timeout_ms_(timeout_ms) {}
 
-  // Before a step: tells which strategies there are, and what they have answered.
+  // Call it before a step: it reports the available strategies and their answers.
   void poll(sharding::Sharding& sharding);
-  // After a step. The asks are moved out.
+  // Call it after a step: it moves the requests out of `outputs`.
   void carry_out(sharding::Outputs& outputs);
 
   const ShardingView::StrategyFailures& failures() const { return failures_; }

@@ -1,5 +1,6 @@
 #include "host/sources/cluster_type.hpp"
 
+#include <fmt/core.h>
 #include <algorithm>
 
 #include "host/config/type_settings.hpp"
@@ -32,11 +33,12 @@ AgreedSpec agreed_spec(const config::Config& config, const ViewOfSharding& shard
 
 std::string module_advice(const config::Config& config, const std::string& type) {
   const std::string& role = settings_of(config, type).role;
-  return "load a module that provides it on a member" + (role.empty() ? "" : " with role " + role);
+  return fmt::format("load a module that provides it on a member{}",
+                     role.empty() ? "" : " with role " + role);
 }
 
-std::string nobody_can_run(const config::Config& config, const std::string& type) {
-  return "no member can run type " + type + ": " + module_advice(config, type);
+std::string no_member_can_run(const config::Config& config, const std::string& type) {
+  return fmt::format("no member can run type {}: {}", type, module_advice(config, type));
 }
 
 std::optional<std::string> why_no_homes(const host_sharding::ShardingView& view, const std::string& type) {
@@ -45,7 +47,7 @@ std::optional<std::string> why_no_homes(const host_sharding::ShardingView& view,
   if (std::ranges::any_of(known->homes, [](const sharding::Home& home) { return home.owner.exists(); }))
     return "";
   const std::string& text = known->homes.front().text;
-  return text.empty() ? "type " + type + " has no homes yet" : text;
+  return text.empty() ? fmt::format("type {} has no homes yet", type) : text;
 }
 
 }  // namespace shoal::sources

@@ -1,6 +1,6 @@
 #pragma once
-// CommitNote: what a host writes beside the offsets that it commits (Kafka's metadata of an offset), so that
-// another host which commits to the same group learns of it. Nobody joins the group for that. Pure.
+// CommitNote: the offset metadata that a host attaches to its commits. It lets another host that commits to
+// the same group detect it, without either joining the group. Pure.
 
 #include <cstdint>
 #include <optional>
@@ -10,18 +10,18 @@
 namespace shoal::sources {
 
 struct CommitNote {
-  std::uint64_t run = 0;  // random, of this start of the host; of a member its uid
+  std::uint64_t run = 0;  // random for each start of the host; a member's uid
   std::uint32_t process = 0;
   std::string machine;
   std::string node;        // its node.name
-  bool has_ended = false;  // the host has stopped in order: nothing follows from it
+  bool has_ended = false;  // the host shut down gracefully, so this is no conflict
 
   bool operator==(const CommitNote&) const = default;
 };
 
 // "shoal RUN reads|ended PROCESS MACHINE NODE", the run in hexadecimal.
 std::string text_of(const CommitNote& note);
-// None where no host wrote it.
+// Returns nullopt if the text was not written by a host.
 std::optional<CommitNote> read_commit_note(std::string_view text);
 
 }  // namespace shoal::sources

@@ -1,10 +1,10 @@
 #pragma once
-// CrashedRecords: the records in whose turns this host's process has ended, as lanes/crash_report wrote them.
-// [control]
+// CrashedRecords: the records whose turns crashed this host's process, as recorded by the lanes' crash
+// report. [control]
 //
-// How often it was counts within a day: who restarts a host does that sooner, and a record that has ended
-// well since is not held to account for ever. Nothing is known of an end without a signal handler, such as
-// SIGKILL.
+// Only the crashes of the last day are counted: a crash loop is faster than that, and a record that has since
+// succeeded is eventually forgotten. An exit that bypasses the signal handler, such as SIGKILL, is not
+// recorded.
 
 #include <cstdint>
 #include <filesystem>
@@ -23,16 +23,16 @@ struct CrashedRecord {
   std::uint32_t count = 0;
 };
 
-// So often, and it is a record that crashes the process.
+// After this many crashes, a record is considered a poison record.
 inline constexpr std::uint32_t crashes_max = 3;
 
 class CrashedRecords {
  public:
   CrashedRecords() = default;
-  // Reads what is in `file`, if it is there, and makes it short again. Lines that are none are passed over.
+  // Reads `file` if it exists, and compacts it. Malformed lines are skipped.
   CrashedRecords(const std::filesystem::path& file, std::int64_t now_s);
 
-  // By their offsets.
+  // Sorted by offset.
   std::vector<CrashedRecord> of(std::string_view topic, Partition partition) const;
 
  private:

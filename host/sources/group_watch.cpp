@@ -1,5 +1,7 @@
 #include "host/sources/group_watch.hpp"
 
+#include <fmt/core.h>
+
 namespace shoal::sources {
 
 namespace {
@@ -9,7 +11,7 @@ constexpr int reset_timeout = 10;
 
 }  // namespace
 
-bool GroupWatch::look(std::span<const Found> all, Clock::time_point now) {
+bool GroupWatch::check(std::span<const Found> all, Clock::time_point now) {
   std::size_t set = 0;
   const Found* first_set = nullptr;
   bool has_foreign = false;
@@ -38,25 +40,26 @@ std::vector<std::string> GroupWatch::warnings() const {
 }
 
 std::string GroupWatch::text_of_host(const CommitNote& other, const Found& found) const {
-  return "host " + other.node + " (process " + std::to_string(other.process) + " on " + other.machine +
-         ") reads " + found.partition + " as group " + options_.group +
-         ", too: each record is done by both hosts; stop one of them, or make them one cluster "
-         "(cluster.seeds), which shares the partitions";
+  return fmt::format(
+      "host {} (process {} on {}) also reads {} as group {}, so both hosts process every record: stop one of "
+      "them, or join them in one cluster (cluster.seeds) to divide the partitions",
+      other.node, other.process, other.machine, found.partition, options_.group);
 }
 
 std::string GroupWatch::text_of_reset(const Found& found, std::size_t count) const {
-  const std::string what = (count == 1 ? "the offset of " + found.partition
-                                       : "offsets of " + std::to_string(count) + " partitions, " +
-                                             found.partition + " among them,") +
-                           " in group " + options_.group;
-  const std::string how = found.next ? " was set to " + std::to_string(found.next->value) : " was deleted";
-  return what +
-         (count == 1   ? how
-          : found.next ? " were set"
-                       : " were deleted") +
-         " while this host reads: it has committed its own again; " +
-         (options_.is_durable ? "where a durable type goes on its journal decides, not the group"
-                              : "to read from another offset stop the host first, then set it");
+  const std::string what = fmt::format(
+      "{} in group {}",
+      count == 1 ? fmt::format("the offset of {}", found.partition)
+                 : fmt::format("offsets of {} partitions, {} among them,", count, found.partition),
+      options_.group);
+  const std::string how = found.next ? fmt::format(" was set to {}", found.next->value) : " was deleted";
+  return fmt::format(
+      "{}{} while this host was consuming, and the host has committed its own offsets again; {}", what,
+      count == 1   ? how
+      : found.next ? " were set"
+                   : " were deleted",
+      options_.is_durable ? "a durable type resumes from its journal, not from the group's offsets"
+                          : "to read from another offset, stop the host before you reset the group");
 }
 
 }  // namespace shoal::sources

@@ -1,12 +1,11 @@
 #pragma once
-// GroupWatch: who else commits offsets to a source's group: a second host with the same configuration, or a
-// person who sets them back while this host runs.
+// GroupWatch: detects other writers of a source's consumer group: a second host with the same configuration,
+// or an operator who resets the offsets while this host runs.
 //
-// A host learns of it from what the group has for partitions whose offsets it has committed before itself.
-// Whatever it finds there that is not its own, it commits its own again: so the other host finds it, too, and
-// a restart reads nothing again. A host that has stopped in order, as one does in a rolling update, is no
-// second one, nor is a member of this host's cluster: its commit has come after it lost the partition.
-// Pure; used by one thread.
+// It inspects the group's offsets of partitions that this host has already committed. If it finds a foreign
+// commit, the host commits its own offsets again, so that the other host notices too and a restart does not
+// reprocess records. It does not report a host that shut down gracefully, as in a rolling update, or a member
+// of the same cluster whose commit arrived after it lost the partition. Pure; not thread-safe.
 
 #include <chrono>
 #include <cstdint>
@@ -32,10 +31,10 @@ class GroupWatch {
     std::string group;
     std::uint64_t run = 0;  // of this host
     bool is_durable = false;
-    std::chrono::milliseconds timeout{60'000};  // another host counts until it was not seen for so long
-    IsMember is_member = {};                    // empty: this host runs alone
+    std::chrono::milliseconds timeout{60'000};  // another host is forgotten after this long
+    IsMember is_member = {};                    // empty: this host is standalone
   };
-  // The group's commit of a partition.
+  // The group's committed offset of a partition.
   struct Found {
     std::string partition;
     std::optional<Offset> next;
@@ -44,11 +43,11 @@ class GroupWatch {
 
   explicit GroupWatch(Options options) : options_(std::move(options)) {}
 
-  // Requires: this host had committed offsets of these partitions before the group was asked. True: it has to
-  // commit its own again.
-  bool look(std::span<const Found> all, Clock::time_point now);
+  // Returns true if this host must commit its offsets again. Requires: it had committed offsets of these
+  // partitions before the group was queried.
+  bool check(std::span<const Found> all, Clock::time_point now);
 
-  // Warnings for people, as of the last look.
+  // The warnings as of the last `check`.
   std::vector<std::string> warnings() const;
 
  private:

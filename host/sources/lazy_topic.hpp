@@ -35,8 +35,9 @@ class LazyTopic {
     const Result<void> created = create(name_);
     exists_ = created.has_value();
     if (exists_) return "";
-    return "dead-letter topic " + name_ + " could not be created (" + created.error().message +
-           "): create it; its dead letters wait until then";
+    return fmt::format(
+        "dead-letter topic {} could not be created ({}): create it; its dead letters wait until then", name_,
+        created.error().message);
   }
 
  private:

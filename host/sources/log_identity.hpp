@@ -1,14 +1,13 @@
 #pragma once
-// LogIdentity: whether a partition's log is still the one that was read before.
+// LogIdentity: detects whether a partition's log is still the one that was read before.
 //
-// A topic that is deleted and made anew has other records at the same offsets, and its name and partition
-// count do not tell. Brokers answer one question that does: which is the first record of time T or later?
-// With T fixed, the answer of one log never goes back: records are added at its end and removed at its
-// beginning. T is a moment after the record taken last, so that a log which is at its end has no answer yet
-// and later ones are behind what was read; the answer of a log made anew, with newer records, is its
-// beginning.
+// A recreated topic has different records at the same offsets, but the same name and partition count. One
+// broker query reveals it: the offset of the first record at or after time T. For a fixed T, one log's answer
+// never decreases, because records are appended at the end and deleted from the start. T is just after the
+// last consumed record, so the same log answers with nothing or with a later offset, whereas a recreated log
+// with newer records answers with its first offset.
 //
-// Pure. It cannot tell a log that was filled with records of old times.
+// Pure. It cannot detect a new log that was filled with old timestamps.
 
 #include <cstdint>
 #include <optional>
@@ -21,23 +20,23 @@ enum class LogAnswer { same, another, unknown };
 
 class LogIdentity {
  public:
-  // The time (ms) to ask about. `last_ms`: of the record taken last, none where there is none; `next`: the
-  // offset after it, or an earlier one.
+  // Returns the timestamp to query. `last_ms` is that of the last consumed record, if any; `next` is the
+  // offset after that record, or an earlier one.
   std::optional<std::int64_t> question(std::optional<std::int64_t> last_ms, Offset next);
 
-  // `first`: the first record of that time or later; none where the log has no such record.
+  // `first` is the offset of the first record at or after that time, if there is one.
   LogAnswer answer(std::optional<Offset> first);
 
-  // Where the log was read to when the question was made.
+  // The read position when the query was created.
   Offset asked_at() const { return next_; }
 
-  // Whether an answer that was seen can be compared with.
+  // True if there is an earlier answer to compare with.
   bool is_known() const { return least_.has_value(); }
 
  private:
   std::optional<std::int64_t> asked_ms_;
-  Offset next_;                  // when the question was made
-  std::optional<Offset> least_;  // no later answer of the same log is below it
+  Offset next_;                  // when the query was created
+  std::optional<Offset> least_;  // a lower bound for later answers of the same log
 };
 
 }  // namespace shoal::sources

@@ -1,5 +1,6 @@
 #include "host/sources/module_offsets.hpp"
 
+#include <fmt/core.h>
 #include <pthread.h>
 #include <spdlog/spdlog.h>
 
@@ -25,8 +26,8 @@ bool is_same(const ModuleOffsets::Question& one, const ModuleOffsets::Question& 
 }
 
 Error failed(const ModuleOffsets::Question& question, const std::string& topic, const std::string& reason) {
-  return error(ErrorCode::failed,
-               "module " + question.module + ", asked for the offsets of topic " + topic + ": " + reason);
+  return error(ErrorCode::failed, "module {}, asked for the offsets of topic {}: {}", question.module, topic,
+               reason);
 }
 
 // Hands the partitions of each topic to `call` as the ABI's table, with `offsets` in it, and gives the
@@ -52,16 +53,16 @@ Result<std::vector<Offset>> for_each_topic(const ModuleOffsets::Question& questi
     }
     if (status != SHOAL_STATUS_OK) {
       const std::string text = reason.text().empty() ? "no reason given" : std::string{reason.text()};
-      return failed(question, topic, "it failed with status " + std::to_string(status) + ": " + text);
+      return failed(question, topic, fmt::format("it failed with status {}: {}", status, text));
     }
     for (const shoal_partition_offset& one : table) {
       if (one.offset >= SHOAL_OFFSET_UNKNOWN) {
         result.emplace_back(one.offset);
         continue;
       }
-      return failed(question, topic,
-                    "it gives " + std::to_string(one.offset) + " for partition " +
-                        std::to_string(one.partition) + ", which is no offset");
+      return failed(
+          question, topic,
+          fmt::format("it returned the invalid offset {} for partition {}", one.offset, one.partition));
     }
     begin += table.size();
   }
@@ -94,7 +95,7 @@ void tell(const modules::Generation& module, const ModuleOffsets::Question& ques
                                           static_cast<std::uint32_t>(table.size()), reason);
       });
   if (!told) {
-    spdlog::error("source {}: where it has ended is not kept: {}", question.source, told.error().message);
+    spdlog::error("source {}: its final offsets were not stored: {}", question.source, told.error().message);
   }
 }
 
@@ -125,19 +126,20 @@ void ModuleOffsets::remove(const std::string& module) {
 Result<std::shared_ptr<const modules::Generation>> ModuleOffsets::find(const std::string& module) const {
   const auto found = modules_.find(module);
   if (found != modules_.end()) return found->second;
-  return error(ErrorCode::not_found, "no loaded module '" + module +
-                                         "' keeps offsets (" SHOAL_OFFSETS_FACTORY_ID
-                                         "): load it, or correct the source's offsets");
+  return error(ErrorCode::not_found,
+               "no loaded module '{}' stores offsets ({}): load it, or correct the source's `offsets` key",
+               module, SHOAL_OFFSETS_FACTORY_ID);
 }
 
 Error ModuleOffsets::not_yet(const Asked& asked) const {
   const auto late = options_.warn_after;
   if (late.count() == 0 || Clock::now() - asked.since < late) {
-    return error(ErrorCode::unavailable, "module " + asked.question.module + " is asked where to begin");
+    return error(ErrorCode::unavailable, "waiting for module {} to return the start offsets",
+                 asked.question.module);
   }
-  return error(ErrorCode::unavailable, "module " + asked.question.module +
-                                           " is asked where to begin and has not answered for " +
-                                           std::to_string(late.count()) + " ms: see what it waits for");
+  return error(ErrorCode::unavailable,
+               "module {} has not returned the start offsets within {} ms: check what it is waiting for",
+               asked.question.module, late.count());
 }
 
 Result<ModuleOffsets::Starts> ModuleOffsets::starts(const Question& question) {
@@ -156,9 +158,10 @@ Result<ModuleOffsets::Starts> ModuleOffsets::starts(const Question& question) {
     Result<Starts> answer = ask(*module, question);
     {
       const std::lock_guard answer_lock(mutex_);
-      const auto still = asked_.find(question.source);
+      const auto current = asked_.find(question.source);
       // Another question may have been asked meanwhile.
-      if (still != asked_.end() && still->second.ticket == ticket) still->second.answer = std::move(answer);
+      if (current != asked_.end() && current->second.ticket == ticket)
+        current->second.answer = std::move(answer);
     }
     options_.on_answer();
   });
@@ -169,13 +172,13 @@ void ModuleOffsets::release(const Question& question, const std::vector<Offset>&
   const std::lock_guard lock(mutex_);
   const auto module = find(question.module);
   if (!module) return;  // it was never asked, or was told when it was unloaded
-  const auto [untold, is_first] = untold_.try_emplace(question.source);
+  const auto [unreleased, is_first] = unreleased_.try_emplace(question.source);
   for (std::size_t i = 0; i < next.size(); ++i)
-    untold->second[{question.partitions[i].topic, question.partitions[i].partition}] = next[i];
+    unreleased->second[{question.partitions[i].topic, question.partitions[i].partition}] = next[i];
   if (!is_first) return;
   put([this, generation = module.value(), all = Question{question.module, question.source, {}}]() mutable {
     std::unique_lock call_lock(mutex_);
-    const auto ends = untold_.extract(all.source);
+    const auto ends = unreleased_.extract(all.source);
     call_lock.unlock();
     std::vector<Offset> offsets;
     for (const auto& [partition, end] : ends.mapped()) {

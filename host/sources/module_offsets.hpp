@@ -1,11 +1,11 @@
 #pragma once
-// ModuleOffsets: asks modules where sources begin, and tells them where sources have ended.
+// ModuleOffsets: gets the start offsets of sources from modules, and gives them the final offsets to store.
 //
-// A module may wait for its database in these calls, so they have a thread of their own [offsets], one call
-// at a time: neither a lane nor another source's requests to Kafka wait for them. Who asks does not wait
-// either, but asks again until the answer is there. Bounds: one open question a source, one release a
-// partition. A call that never ends keeps its source waiting, by name, and makes the stop of the host a
-// forced one.
+// A module may block on its database in these calls, so they run one at a time on a dedicated thread
+// [offsets], and delay neither the lanes nor other sources' Kafka requests. Callers do not block either, but
+// poll until the result is available. A call that never returns leaves its source waiting, is reported, and
+// makes the host's shutdown a forced one. Bounds: one pending query per source, and one pending release per
+// partition.
 
 #include <chrono>
 #include <condition_variable>
@@ -31,16 +31,16 @@ namespace shoal::sources {
 class ModuleOffsets {
  public:
   struct Options {
-    std::chrono::milliseconds warn_after{0};  // when an answer is late; 0: never
-    std::function<void()> on_answer;          // an answer is there. [offsets]
+    std::chrono::milliseconds warn_after{0};  // when a call is reported as overdue; 0: never
+    std::function<void()> on_answer;          // a result is available. [offsets]
   };
-  // Partitions of one topic stand together.
+  // The partitions of one topic are adjacent.
   struct Question {
     std::string module;
     std::string source;
     std::vector<kafka::TopicPartition> partitions;
   };
-  using Starts = std::vector<std::optional<Offset>>;  // of the partitions; none: the module knows nothing
+  using Starts = std::vector<std::optional<Offset>>;  // per partition; empty: the module has no offset
 
   explicit ModuleOffsets(Options options);
   // Waits for the call in progress.
@@ -48,23 +48,24 @@ class ModuleOffsets {
   ModuleOffsets(const ModuleOffsets&) = delete;
   ModuleOffsets& operator=(const ModuleOffsets&) = delete;
 
-  // This generation keeps the offsets of its module from now on, if it can. [control]
+  // Makes this generation its module's offset storage, if it provides one. [control]
   void add(std::shared_ptr<const modules::Generation> module);
   // Calls that are queued still reach the module. [control]
   void remove(const std::string& module);
 
-  // not_found: no loaded module of this id keeps offsets. Requires: no module is added meanwhile.
+  // Fails with not_found if no loaded module with this id stores offsets. Requires: no module is added
+  // concurrently.
   Result<std::shared_ptr<const modules::Generation>> find(const std::string& module) const;
 
-  // The answer, once. unavailable: it is not there yet; not_found: as `find`; failed: the module says so.
-  // [any-thread]
+  // Returns the result once. Errors: unavailable while it is pending; not_found as for `find`; failed if the
+  // module reports an error. [any-thread]
   Result<Starts> starts(const Question& question);
 
-  // Tells the module of `question` where its partitions have ended. What waits to be told goes
-  // together, and of one partition the newest. A failure is an error in the log. [any-thread]
+  // Gives the module the final offsets of the partitions. Pending releases are batched, and the newest offset
+  // of a partition wins. A failure is logged. [any-thread]
   void release(const Question& question, const std::vector<Offset>& next);
 
-  // Whether no call is in progress or waits. [any-thread]
+  // True if no call is running or queued. [any-thread]
   bool is_idle() const;
 
  private:
@@ -85,9 +86,10 @@ class ModuleOffsets {
   Options options_;
   mutable std::mutex mutex_;
   std::condition_variable changed_;
-  std::map<std::string, std::shared_ptr<const modules::Generation>> modules_;  // by id, that keep offsets
-  std::map<std::string, Asked> asked_;                                         // by source
-  std::map<std::string, Ends> untold_;                                         // by source
+  // by id; those that store offsets
+  std::map<std::string, std::shared_ptr<const modules::Generation>> modules_;
+  std::map<std::string, Asked> asked_;      // by source
+  std::map<std::string, Ends> unreleased_;  // by source
   std::deque<std::function<void()>> calls_;
   std::uint64_t tickets_ = 0;
   bool calling_ = false;

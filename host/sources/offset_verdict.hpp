@@ -1,5 +1,5 @@
 #pragma once
-// The verdict when the next offset of a partition is not in its log. Pure.
+// Decides what to do when a partition's next offset is out of range. Pure.
 
 #include <cstdint>
 #include <string>
@@ -11,17 +11,17 @@ namespace shoal::sources {
 
 struct OffsetVerdict {
   enum class Kind {
-    go_on,  // at `at`
-    hold,   // until the operator has acted
+    resume,  // at `at`
+    hold,    // until the operator intervenes
   };
   Kind kind = Kind::hold;
   Offset at;
-  std::uint64_t lost = 0;  // records at most that were never read
-  std::string reason;      // what is lost, and where it is held the operator's next step
+  std::uint64_t lost = 0;  // an upper bound on the records that were never read
+  std::string reason;      // what was lost and, for `hold`, advice for the operator
 };
 
-// `next` is the offset to be read, `log` what the partition has. The source says what follows where records
-// are gone, and who keeps its offsets, unless its type is durable: then the journal does.
+// `next` is the offset to read, and `log` is the partition's range. The source's `lost_records` selects the
+// policy. The advice depends on where the offsets are stored, which for a durable type is the journal.
 OffsetVerdict judge_offset(Offset next, kafka::Watermarks log, const config::Source& source, bool is_durable);
 
 }  // namespace shoal::sources

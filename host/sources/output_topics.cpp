@@ -1,5 +1,6 @@
 #include "host/sources/output_topics.hpp"
 
+#include <fmt/core.h>
 #include <algorithm>
 
 #include "host/config/names.hpp"
@@ -12,20 +13,23 @@ namespace shoal::sources {
 
 namespace {
 
-std::size_t own_letters_of(const config::Source& source) {
+std::size_t default_dead_letter_topics(const config::Source& source) {
   return source.dead_letter_topic ? 0 : source.topics.size();
 }
 
 std::string too_many(const config::Config& config, std::size_t count) {
-  std::string text = "the host would write to " + std::to_string(count) + " topics, and at most " +
-                     std::to_string(lanes::outputs_max) + " are possible: ";
-  const auto widest = std::ranges::max_element(config.sources, {}, own_letters_of);
-  if (widest == config.sources.end() || own_letters_of(*widest) < 2) {
-    return text +
-           "divide its sinks and sources among several hosts, or let its types share a dead_letter_topic";
+  std::string text =
+      fmt::format("the host would write to {} topics, but the limit is {}: ", count, lanes::outputs_max);
+  const auto widest = std::ranges::max_element(config.sources, {}, default_dead_letter_topics);
+  if (widest == config.sources.end() || default_dead_letter_topics(*widest) < 2) {
+    return fmt::format(
+        "{}divide its sinks and sources among several hosts, or let its types share a dead_letter_topic",
+        text);
   }
-  return text + "each of the " + std::to_string(widest->topics.size()) + " topics of source '" +
-         widest->name + "' has dead letters of its own; give the source one dead_letter_topic for all";
+  return fmt::format(
+      "{}each of the {} topics of source '{}' has its own dead-letter topic; set one dead_letter_topic for "
+      "the source",
+      text, widest->topics.size(), widest->name);
 }
 
 // Returns the output for the dead letters of `type`, and adds it if the topic is new.
@@ -40,8 +44,10 @@ lanes::OutputIndex add_type_topic(const config::Config& config, const std::strin
     return std::ranges::count(source.topics, topic) > 0;
   });
   if (reader != config.sources.end()) {
-    problems.add("source '" + reader->name + "' would read the dead letters that this host writes to topic " +
-                 topic + ": set types." + type + ".dead_letter_topic to another topic");
+    problems.add(
+        fmt::format("source '{}' would read the dead letters that this host writes to topic {}: set "
+                    "types.{}.dead_letter_topic to another topic",
+                    reader->name, topic, type));
   }
   return found->second;
 }
@@ -79,9 +85,10 @@ Result<OutputTopics> output_topics(const config::Config& config) {
       const auto letters = dead_letter_topic(source, topic);
       if (!letters || wanted.dead_letters.contains(*letters)) continue;
       if (!config::topic_problem(*letters).empty()) {
-        problems.add("source '" + source.name + "' would send the dead letters of topic " + topic + " to " +
-                     *letters + ", a name of " + std::to_string(letters->size()) +
-                     " characters, and Kafka takes 249: give the source a dead_letter_topic");
+        problems.add(
+            fmt::format("source '{}' would send the dead letters of topic {} to {}, but that name has {} "
+                        "characters and Kafka allows 249: set the source's dead_letter_topic",
+                        source.name, topic, *letters, letters->size()));
       }
       wanted.dead_letters[*letters] = static_cast<lanes::OutputIndex>(wanted.topics.size());
       wanted.topics.push_back(*letters);

@@ -1,5 +1,5 @@
 #pragma once
-// Which topics a host writes to, as the configuration says. Pure.
+// Derives the topics that a host writes to from the configuration. Pure.
 
 #include <cstddef>
 #include <map>
@@ -14,16 +14,16 @@
 namespace shoal::sources {
 
 struct OutputTopics {
-  std::vector<std::string> topics;                         // of the sinks, then of dead letters
-  std::map<std::string, lanes::OutputIndex> dead_letters;  // where in `topics` they stand
+  std::vector<std::string> topics;                         // the sinks' topics, then the dead-letter topics
+  std::map<std::string, lanes::OutputIndex> dead_letters;  // their indexes in `topics`
   // The topics from this index on receive only the dead letters of types. Most never receive any, so they are
   // created on first use.
   std::size_t first_lazy = 0;
   lanes::DeadLetterRoutes routes;
 };
 
-// bad_config, a line for each problem: Kafka takes no topic of that name, a source would read the dead
-// letters of a type, or there are too many topics.
+// The error is bad_config, with one line per problem: an invalid topic name, a source that would read a
+// type's dead letters, or too many topics.
 Result<OutputTopics> output_topics(const config::Config& config);
 
 }  // namespace shoal::sources

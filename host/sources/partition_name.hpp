@@ -1,5 +1,5 @@
 #pragma once
-// The name of a partition in reasons and logs.
+// Formats a partition's name for messages.
 
 #include <string>
 

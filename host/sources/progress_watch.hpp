@@ -1,8 +1,9 @@
 #pragma once
-// ProgressWatch: whether what waits goes on: records in flight to a topic, records of a partition.
+// ProgressWatch: detects that pending work has stalled, such as records in flight to a topic or unread
+// records of a partition.
 //
-// The client library tries again for ever, and says nothing meanwhile: a topic without a leader only shows as
-// a number that stands still. Pure.
+// librdkafka retries silently and forever, so a topic without a leader shows only as a counter that stops
+// changing. Pure.
 
 #include <chrono>
 #include <cstdint>
@@ -14,18 +15,19 @@ class ProgressWatch {
  public:
   using Clock = std::chrono::steady_clock;
 
-  // Nothing is stuck before it has stood still for `timeout`.
+  // Work is stuck once it has made no progress for `timeout`.
   explicit ProgressWatch(std::chrono::milliseconds timeout) : timeout_(timeout) {}
 
-  // How much waits now, and a number that changes whenever any of it goes on.
-  void look(std::uint64_t waiting, std::uint64_t progress, Clock::time_point now) {
+  // `waiting` is the amount of pending work, and `progress` is any number that changes when some of it
+  // completes.
+  void update(std::uint64_t waiting, std::uint64_t progress, Clock::time_point now) {
     if (waiting == 0 || progress != progress_ || !since_) since_ = now;
     waiting_ = waiting;
     progress_ = progress;
     quiet_ = now - *since_;
   }
 
-  // How much waits, where none of it has gone on for at least `timeout`; 0 where all is well.
+  // The amount of pending work if it is stuck, otherwise 0.
   std::uint64_t stuck() const { return quiet_ >= timeout_ ? waiting_ : 0; }
   std::chrono::seconds quiet() const { return std::chrono::duration_cast<std::chrono::seconds>(quiet_); }
 

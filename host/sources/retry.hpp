@@ -1,6 +1,6 @@
 #pragma once
-// Retry: when something that failed is tried again, after pauses that grow. Pure: time and chance come in.
-// Owned and used by one thread.
+// Retry: schedules retries with exponential backoff. Pure: time and randomness are arguments. Not
+// thread-safe.
 
 #include <chrono>
 #include <cstdint>
@@ -15,7 +15,7 @@ class Retry {
 
   explicit Retry(lanes::Backoff backoff) : backoff_(backoff) {}
 
-  // When it is to be tried; at first at once.
+  // The time of the next attempt. The first one is due immediately.
   Clock::time_point due() const { return due_; }
   bool is_due(Clock::time_point now) const { return now >= due_; }
 
@@ -23,12 +23,12 @@ class Retry {
     if (failures_ < UINT32_MAX) ++failures_;
     due_ = now + std::chrono::milliseconds(backoff_.pause_ms(failures_, random));
   }
-  // The tries that follow are another run.
+  // Resets the backoff.
   void succeeded() {
     failures_ = 0;
     due_ = {};
   }
-  // Something has changed: it is tried at once. Where it fails again, the pauses go on growing.
+  // Makes the next attempt due immediately, without resetting the backoff.
   void hurry() { due_ = {}; }
 
  private:

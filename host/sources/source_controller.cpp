@@ -1,5 +1,6 @@
 #include "host/sources/source_controller.hpp"
 
+#include <fmt/core.h>
 #include <pthread.h>
 #include <spdlog/spdlog.h>
 #include <unistd.h>
@@ -59,16 +60,16 @@ bool is_tried_again(lanes::Issue::Kind kind) {
   return kind == Kind::fetch_failed || kind == Kind::commit_failed || kind == Kind::committed;
 }
 
-std::string text_of_keeper(const config::Source& source) {
+std::string text_of_offset_storage(const config::Source& source) {
   switch (source.offsets) {
     case config::OffsetStorage::none:
-      return ", nothing is committed";
+      return " without committing offsets";
     case config::OffsetStorage::module:
-      return ", module " + source.offsets_module + " keeps the offsets";
+      return fmt::format(", and module {} stores the offsets", source.offsets_module);
     case config::OffsetStorage::group:
       break;
   }
-  return " as group " + source.group;
+  return fmt::format(" as group {}", source.group);
 }
 
 }  // namespace
@@ -89,7 +90,7 @@ SourceController::SourceController(Options options)
       note_(note_of(options_.config->node.name,
                     is_in_cluster() ? options_.lanes->lane(LaneIndex{0}).options().host_number : random_())),
       module_offsets_(
-          {std::chrono::milliseconds(options_.config->node.turn_warning_ms), [this] { look_soon(); }}) {
+          {std::chrono::milliseconds(options_.config->node.turn_warning_ms), [this] { check_soon(); }}) {
   options_.lanes->on_source_failed([this](const lanes::SourcePlan& plan, const Error& why) {
     const lanes::PartitionPlan& first = plan.partitions.front();
     report_issue(
@@ -158,10 +159,10 @@ void SourceController::module_unloaded(const std::string& id) {
   module_offsets_.remove(id);
 }
 
-void SourceController::look_soon() {
+void SourceController::check_soon() {
   {
     const std::lock_guard lock(mutex_);
-    look_now_ = true;
+    check_now_ = true;
   }
   changed_.notify_all();
 }
@@ -184,37 +185,37 @@ bool SourceController::has_a_type() const {
 void SourceController::loop() {
   std::unique_lock lock(mutex_);
   while (!stopping_) {
-    const bool has_changed = std::exchange(look_now_, false);
+    const bool has_changed = std::exchange(check_now_, false);
     lock.unlock();
     for (const auto& source : sources_) {
       if (has_changed) source->starting.hurry();
       if (!is_stopping()) give_starts(*source);
     }
-    look_at_outputs();
-    if (is_in_cluster() ? !has_a_type() : sources_.empty()) look_at_sinks();
+    check_outputs();
+    if (is_in_cluster() ? !has_a_type() : sources_.empty()) check_sinks();
     for (const auto& source : sources_) {
       if (is_stopping()) break;
       if (has_changed) source->opening.hurry();
       step(*source);
       if (source->state != State::waiting && !options_.lanes->is_withdrawn(*source->type))
-        look_at_progress(*source);
+        check_progress(*source);
     }
     for (const auto& source : sources_) start_reading(*source);
     has_tried_ = true;
     lock.lock();
-    changed_.wait_until(lock, next_look(Clock::now()), [this] { return stopping_ || look_now_; });
+    changed_.wait_until(lock, next_check(Clock::now()), [this] { return stopping_ || check_now_; });
   }
   has_stopped_.store(true, std::memory_order_release);
 }
 
 // Sources that wait are tried again each in its own time; the others are looked at all together.
-SourceController::Clock::time_point SourceController::next_look(Clock::time_point now) const {
+SourceController::Clock::time_point SourceController::next_check(Clock::time_point now) const {
   bool has_issue_now = !kafka_reason_.empty();
   auto next = Clock::time_point::max();
   for (const auto& source : sources_) {
     has_issue_now = has_issue_now || source->state == State::held || !source->awaited_type.empty();
     if (source->state == State::waiting) next = std::min(next, source->opening.due());
-    if (!source->startless.empty()) next = std::min(next, source->starting.due());
+    if (!source->awaiting_start.empty()) next = std::min(next, source->starting.due());
   }
   return std::min(next, now + (has_issue_now ? issue_interval : watch_interval));
 }
@@ -263,7 +264,7 @@ Result<void> SourceController::open(Source& source) {
   source.logs.assign(source.partitions.size(), LogIdentity());
   source.ends = source.logs;
   give_to_lanes(source, source.partitions);
-  let_address(source.type, logs_timeout);
+  make_addressable(source.type, logs_timeout);
   set_state(source, State::running, "");
   return success();
 }
@@ -273,15 +274,15 @@ Result<void> SourceController::require_outputs(const Source& source, std::uint32
   for (const std::string& topic : source.topics) {
     const auto letters = dead_letter_topic(*source.config, topic);
     if (!letters) continue;
-    const auto counted = options_.topics->partition_count(*letters, request_timeout);
-    if (counted) continue;
-    if (counted.error().code != ErrorCode::not_found) return counted.error();
+    const auto found_count = options_.topics->partition_count(*letters, request_timeout);
+    if (found_count) continue;
+    if (found_count.error().code != ErrorCode::not_found) return found_count.error();
     if (const auto created = options_.topics->create_topic(*letters, partition_count, request_timeout);
         !created) {
       return error(ErrorCode::refused,
-                   "dead-letter topic " + *letters + " does not exist and could not be created (" +
-                       created.error().message +
-                       "): create it, or set dead_letter_topic = \"\" to count and log only");
+                   "dead-letter topic {} does not exist and could not be created ({}): create it, or set "
+                   "dead_letter_topic = \"\" to only count and log dead letters",
+                   *letters, created.error().message);
     }
     spdlog::info("source {}: dead-letter topic {} was created with {} partitions", source.config->name,
                  *letters, partition_count);
@@ -291,15 +292,15 @@ Result<void> SourceController::require_outputs(const Source& source, std::uint32
 
 Result<void> SourceController::require_sinks() const {
   for (const config::Sink& sink : options_.config->sinks) {
-    const auto counted = options_.topics->partition_count(sink.topic, request_timeout);
-    if (counted) continue;
-    return error(counted.error().code, "sink " + sink.name + ": " + counted.error().message);
+    const auto found_count = options_.topics->partition_count(sink.topic, request_timeout);
+    if (found_count) continue;
+    return error(found_count.error().code, "sink {}: {}", sink.name, found_count.error().message);
   }
   return success();
 }
 
 // Where no source asks Kafka for anything.
-void SourceController::look_at_sinks() {
+void SourceController::check_sinks() {
   const auto found = require_sinks();
   std::string reason = found ? "" : found.error().message;
   if (!reason.empty() && reason != kafka_reason_) spdlog::warn("{}", reason);
@@ -308,7 +309,7 @@ void SourceController::look_at_sinks() {
 
 void SourceController::give_to_lanes(const Source& source,
                                      const std::vector<lanes::PartitionPlan>& partitions) {
-  for (const lanes::PartitionPlan& partition : partitions) tell_of_crashes(*source.config, partition);
+  for (const lanes::PartitionPlan& partition : partitions) log_crashes(*source.config, partition);
   CommitNote last_note = note_;
   last_note.has_ended = true;
   lanes::SourcePlan plan;
@@ -337,7 +338,7 @@ void SourceController::set_state(Source& source, State state, std::string reason
   if (state == State::running) {
     spdlog::info("source {}: {} {} partitions{}", source.config->name,
                  is_in_cluster() ? "the cluster reads" : "reads", source.partitions.size(),
-                 text_of_keeper(*source.config));
+                 text_of_offset_storage(*source.config));
   } else {
     spdlog::warn("source {}: {}", source.config->name, source.reason);
   }
@@ -354,8 +355,8 @@ void SourceController::report_issue(lanes::Issue issue) {
   if (issue.kind == lanes::Issue::Kind::left) return forget(source, issue);
   const std::lock_guard lock(mutex_);
   if (issue.kind == lanes::Issue::Kind::start_wanted) {
-    source.startless[name_of(issue.topic, issue.partition)] = issue;
-    look_now_ = true;
+    source.awaiting_start[name_of(issue.topic, issue.partition)] = issue;
+    check_now_ = true;
     return changed_.notify_all();
   }
   source.issues[name_of(issue.topic, issue.partition)] = issue.reason;
@@ -363,28 +364,30 @@ void SourceController::report_issue(lanes::Issue issue) {
 }
 
 // Empty where a member is a home of the source's type, and without a cluster. Requires: the mutex is locked.
-std::string SourceController::why_nobody_reads(const Source& source) const {
+std::string SourceController::why_no_member_reads(const Source& source) const {
   if (!is_in_cluster()) return "";
   const std::string& type = source.config->type;
   if (const auto why = why_no_homes(*options_.sharding(), type)) return *why;
-  if (is_loaded(type)) return "type " + type + " has no homes yet";
-  return nobody_can_run(*options_.config, type);
+  if (is_loaded(type)) return fmt::format("type {} has no homes yet", type);
+  return no_member_can_run(*options_.config, type);
 }
 
 // Why the source is not read, or not all of it, or does not go on. Requires: the mutex is locked.
 std::string SourceController::whole_reason(const Source& source) const {
   if (!is_loaded(source.config->type))
-    return is_in_cluster() ? why_nobody_reads(source) : type_not_loaded(source.config->type).message;
-  std::string whole = source.state == State::running ? why_nobody_reads(source) : source.reason;
+    return is_in_cluster() ? why_no_member_reads(source) : type_not_loaded(source.config->type).message;
+  std::string whole = source.state == State::running ? why_no_member_reads(source) : source.reason;
   if (whole.empty() && !source.awaited_type.empty()) {
-    whole = "it waits until type " + source.awaited_type +
-            " is open, because its turns may send messages to it: see the source or the homes of that type";
+    whole = fmt::format(
+        "waiting for type {} to open, because this source's entities may send messages to it: check that "
+        "type's source and shards",
+        source.awaited_type);
   }
-  if (const std::size_t count = source.startless.size(); count > 0) {
-    const std::string more = count == 1 ? "" : " and " + std::to_string(count - 1) + " more";
-    append_issue(
-        whole, source.startless.begin()->first + more,
-        "the start is not known yet" + (source.why_startless.empty() ? "" : ": " + source.why_startless));
+  if (const std::size_t count = source.awaiting_start.size(); count > 0) {
+    const std::string more = count == 1 ? "" : fmt::format(" and {} more", count - 1);
+    append_issue(whole, source.awaiting_start.begin()->first + more,
+                 fmt::format("the start offset is not known yet{}",
+                             source.start_lookup_error.empty() ? "" : ": " + source.start_lookup_error));
   }
   for (const auto& [partition, issue] : source.issues) append_issue(whole, partition, issue);
   for (const auto& [topic, why] : source.refused) whole += (whole.empty() ? "" : "; ") + why;
@@ -398,7 +401,7 @@ std::string SourceController::state_of(const Source& source) const {
   if (is_loaded(source.config->type) ? source.state == State::waiting : !is_in_cluster()) return "waiting";
   if (!source.awaited_type.empty()) return "waiting";
   const bool is_held =
-      source.state == State::held || !source.issues.empty() || !why_nobody_reads(source).empty();
+      source.state == State::held || !source.issues.empty() || !why_no_member_reads(source).empty();
   return is_held ? "held" : "running";
 }
 

@@ -1,22 +1,22 @@
 #pragma once
-// SourceController: brings each configured source from "its type is not loaded" to "its partitions are read",
-// and keeps watching its topics.
+// SourceController: takes each configured source from "its type is not loaded" to "its partitions are being
+// read", and then monitors its topics.
 //
-// A thread of its own [sources], since Kafka's administrative requests wait for their answers. It decides,
-// the lanes read: partition n of a topic is shard n of the source's type, and shard n belongs to one lane. In
-// a cluster it plans all partitions, and watches those whose shards are here. States of a source, each with a
-// reason that says the operator's next step:
+// It has a dedicated thread [sources], because Kafka's admin requests block. It makes the decisions, and the
+// lanes do the reading: partition n of a topic feeds shard n of the source's type, which belongs to one lane.
+// In a cluster it plans all partitions and monitors those whose shards are on this host. A source has one of
+// these states, with a reason that advises the operator:
 //
 //   waiting (for its module, a broker, its topics, its sinks' and dead-letter topics) → running ⇄ held
 //
-// Partitions that are added to a topic are read, too, while the type keeps its shards: a record whose key
-// belongs elsewhere holds its partition. A source is held when its topic is gone or is another one of the
-// same name. A partition whose next offset is gone is held, or goes on where the source's `lost_records` says
-// so. Nothing is skipped unsaid.
+// Partitions that are added to a topic are read too, but the type keeps its shard count, so a record whose
+// key belongs to another shard pauses its partition. A source is held if its topic is deleted or recreated.
+// If a partition's next offset was deleted, the source's `lost_records` decides whether it is paused. No
+// record is ever skipped silently.
 //
-// source_controller.cpp opens sources and tells of them, source_topics.cpp finds their topics,
-// source_types.cpp opens their types, source_starts.cpp finds where they begin, source_watch.cpp watches
-// those that are read; whether these go on is SourceProgress's to say.
+// source_controller.cpp opens sources and reports their status, source_topics.cpp finds their topics,
+// source_types.cpp opens their types, source_starts.cpp finds their start offsets, and source_watch.cpp
+// monitors running sources. SourceProgress detects stalls.
 
 #include <atomic>
 #include <chrono>
@@ -55,12 +55,12 @@
 
 namespace shoal::sources {
 
-// The topic a source's dead letters of `topic` go to; none where they are counted and logged only.
+// The source's dead-letter topic for records of `topic`; nullopt if they are only counted and logged.
 std::optional<std::string> dead_letter_topic(const config::Source& source, const std::string& topic);
 
 class SourceController {
  public:
-  // How many shards the journal has of a type; none: it does not know the type. [any-thread]
+  // Returns a type's shard count in the journal, or nullopt for an unknown type. [any-thread]
   using JournalShards = std::function<Result<std::optional<std::uint32_t>>(const std::string& type)>;
 
   struct Options {
@@ -82,30 +82,29 @@ class SourceController {
   SourceController& operator=(const SourceController&) = delete;
 
   void start();
-  // Each source is read, or has found out what it waits for. [any-thread]
+  // True once every source is either running or has found what it is waiting for. [any-thread]
   bool has_tried() const { return has_tried_; }
-  // Nothing new begins: the thread ends when the request that it waits for has ended, which `has_stopped`
-  // tells. Sources that are read go on being read.
+  // Stops the thread after its current request; `has_stopped` reports when. The lanes continue to read
+  // running sources.
   void begin_stop();
   bool has_stopped() const { return has_stopped_.load(std::memory_order_acquire); }
 
-  // The generation that keeps its module's offsets from now on, if it can. [control]
+  // Makes the generation its module's offset storage, if it provides one. [control]
   void module_loaded(std::shared_ptr<const modules::Generation> module);
-  // The module is told the offsets that its sources have reached, and is released. [control]
+  // Gives the module the current offsets of its sources, and releases it. [control]
   void module_unloaded(const std::string& id);
-  // The rollout with which a source is to open the type; one without a generation unloads it. Where a source
-  // has opened the type already, the rollout is not kept: the type is returned, and the caller rolls it out.
-  // [control]
+  // Sets the rollout with which a source will open the type; one without a generation unloads it. If a source
+  // has already opened the type, this returns the type instead, and the caller applies the rollout. [control]
   std::shared_ptr<const lanes::OpenType> type_loaded(const std::string& name, modules::Rollout rollout);
-  // The topics of its sources, as far as they are known. [any-thread]
+  // The known topics of the type's sources. [any-thread]
   std::vector<std::string> topics_of(std::string_view type) const;
 
-  // Tells modules that keep offsets where the partitions that are still here have ended. Requires: stopped,
-  // and the lanes have ended. [control]
+  // Gives the modules that store offsets the final offsets of this host's partitions. Requires: the thread
+  // and the lanes have stopped. [control]
   void release_offsets();
   bool are_offsets_released() const { return module_offsets_.is_idle(); }
 
-  // A partition stands still, something about it fails again and again, or it comes or goes. [lane]
+  // Reports that a partition is paused, keeps failing, or has arrived or left with its shard. [lane]
   void report_issue(lanes::Issue issue);
 
   std::vector<management::Check> checks() const;         // [any-thread]
@@ -129,30 +128,30 @@ class SourceController {
     State state = State::waiting;
     std::string reason;
     std::unique_ptr<SourceProgress> progress;
-    std::map<std::string, std::string> issues;      // by "topic/partition"
-    std::vector<lanes::Issue> questions;            // troubles that wait for an answer
-    std::vector<std::string> topics;                // that are read
-    std::map<std::string, std::string> refused;     // topics that match and are not read: why
-    std::vector<lanes::PartitionPlan> partitions;   // that are read, here or by other members
-    std::map<std::string, lanes::Issue> startless;  // partitions that wait for their start, by name
-    std::string why_startless;                      // of the last search
-    std::string awaited_type;                       // reading starts when turns can address it
-    // Of [sources] alone.
+    std::map<std::string, std::string> issues;           // by "topic/partition"
+    std::vector<lanes::Issue> questions;                 // issues that this thread has yet to resolve
+    std::vector<std::string> topics;                     // that are read
+    std::map<std::string, std::string> refused;          // why matching topics are not read
+    std::vector<lanes::PartitionPlan> partitions;        // that are read, here or by other members
+    std::map<std::string, lanes::Issue> awaiting_start;  // partitions without a start offset, by name
+    std::string start_lookup_error;                      // of the last lookup
+    std::string awaited_type;                            // reading starts when turns can address it
+    // Only [sources] uses these.
     Retry opening{{500, 5'000}};
     Retry starting{{500, 5'000}};
     bool is_refused = false;             // it failed to open, and not because Kafka was unavailable
-    std::vector<lanes::Issue> searched;  // of `startless`: those whose starts are being searched
+    std::vector<lanes::Issue> searched;  // the partitions whose start offsets are being looked up
     std::shared_ptr<const lanes::OpenType> type;
     PartitionCounts counts;        // of the topics that are read
     PartitionCounts first_counts;  // when the source was opened
     lanes::MessageNumber message;
-    Clock::time_point refresh_due;  // when topics are looked for again
+    Clock::time_point refresh_due;  // when the patterns are matched again
     std::vector<LogIdentity> logs;  // of `partitions`
-    std::vector<LogIdentity> ends;  // of what was read until the last look
-    std::set<std::string> gone;     // topics that did not exist when they were last looked for
-    bool anew = false;              // a topic has other records: held until the host is restarted
+    std::vector<LogIdentity> ends;  // detect truncation of what was read before the last check
+    std::set<std::string> gone;     // topics that were missing at the last check
+    bool needs_restart = false;     // a topic was recreated or truncated: held until the host restarts
   };
-  // Where a partition begins unless its shard's log knows it.
+  // Where a partition starts unless its shard's log has an offset.
   struct Beginning {
     Offset start;
     std::optional<Offset> committed;
@@ -161,7 +160,7 @@ class SourceController {
   enum class Same { yes, no, unanswered };
   struct LogFinding {
     LogAnswer answer = LogAnswer::unknown;
-    Offset first;  // that the log has answered
+    Offset first;  // the broker's answer
   };
 
   bool is_in_cluster() const { return static_cast<bool>(options_.sharding); }
@@ -170,13 +169,13 @@ class SourceController {
   bool is_loaded(const std::string& type) const { return generation_of(type) != nullptr; }
   Result<std::shared_ptr<const modules::EntityType>> require_generation(const std::string& type) const;
   void loop();
-  Clock::time_point next_look(Clock::time_point now) const;
+  Clock::time_point next_check(Clock::time_point now) const;
   bool is_stopping() const;
   void step(Source& source);
   Result<void> open(Source& source);
   OutputTotals totals_of(std::size_t output) const;
-  void look_at_outputs();
-  void look_at_sinks();
+  void check_outputs();
+  void check_sinks();
   // source_topics.cpp
   Result<PartitionCounts> partition_counts(Source& source);
   Result<std::uint32_t> count_of(Source& source, const std::string& topic);
@@ -195,7 +194,7 @@ class SourceController {
   Result<std::vector<lanes::PartitionPlan>> plan_partitions(const Source& source,
                                                             const std::vector<PartitionRange>& ranges,
                                                             config::Start start);
-  void tell_of_crashes(const config::Source& source, const lanes::PartitionPlan& plan) const;
+  void log_crashes(const config::Source& source, const lanes::PartitionPlan& plan) const;
   Result<ModuleOffsets::Starts> own_starts(const config::Source& source,
                                            const std::vector<kafka::TopicPartition>& partitions);
   Result<std::vector<Beginning>> beginnings(const config::Source& source,
@@ -211,39 +210,40 @@ class SourceController {
   Result<void> require_sinks() const;
   void give_to_lanes(const Source& source, const std::vector<lanes::PartitionPlan>& partitions);
   // source_types.cpp
-  Result<std::optional<std::uint32_t>> standing_shards(const std::string& type);
+  Result<std::optional<std::uint32_t>> fixed_shard_count(const std::string& type);
   Result<std::uint32_t> shards_for(const Source& source, const PartitionCounts& counts);
   Result<std::shared_ptr<const lanes::OpenType>> require_type(const Source& source,
                                                               std::uint32_t shard_count);
   Result<std::vector<kafka::Partitioner>> choose_partitioners(const Source& source);
   bool is_placement_known(const lanes::OpenType& type) const;
-  void let_address(const std::shared_ptr<const lanes::OpenType>& type, std::chrono::milliseconds timeout);
+  void make_addressable(const std::shared_ptr<const lanes::OpenType>& type,
+                        std::chrono::milliseconds timeout);
   std::string awaited_type(const Source& source) const;
   void start_reading(Source& source);
   // source_watch.cpp
-  static std::string why_hold(const Source& source, const Result<PartitionCounts>& counted);
+  static std::string why_hold(const Source& source, const Result<PartitionCounts>& found_count);
   void watch(Source& source);
-  void look_at_progress(const Source& source) const;
+  void check_progress(const Source& source) const;
   bool check_topics(Source& source);
   Same is_same(Source& source, const std::string& topic);
   std::optional<std::vector<LogFinding>> ask(const Source& source, const std::string& topic,
                                              std::vector<LogIdentity>& logs) const;
-  bool has_its_end(Source& source, const std::string& topic);
-  void declare_anew(Source& source, const std::string& topic);
-  void declare_cut(Source& source, const std::string& topic, std::map<std::size_t, Offset> lost);
+  bool check_not_truncated(Source& source, const std::string& topic);
+  void hold_recreated_topic(Source& source, const std::string& topic);
+  void hold_truncated_topic(Source& source, const std::string& topic, std::map<std::size_t, Offset> lost);
   void hold_until_restart(Source& source, const std::string& topic,
                           const std::map<std::size_t, Offset>& starts, std::string reason);
   void answer_questions(Source& source);
   static bool was_read(const Source& source, const std::string& topic);
   bool answer(Source& source, const lanes::Issue& question);
-  void order(const Source& source, const lanes::PartitionPlan& partition,
-             std::function<void(lanes::SourceReader&)> act) const;
-  std::string why_nobody_reads(const Source& source) const;
+  void send_to_reader(const Source& source, const lanes::PartitionPlan& partition,
+                      std::function<void(lanes::SourceReader&)> act) const;
+  std::string why_no_member_reads(const Source& source) const;
   std::string whole_reason(const Source& source) const;
   std::string state_of(const Source& source) const;
   void set_state(Source& source, State state, std::string reason);
   void set_kafka(std::string reason);
-  void look_soon();
+  void check_soon();
 
   Options options_;
   std::vector<std::unique_ptr<Source>> sources_;
@@ -252,23 +252,23 @@ class SourceController {
   std::condition_variable changed_;
   std::map<std::string, std::string> module_of_type_;  // of all loaded types
   std::map<std::string, modules::Rollout> unopened_;   // the loaded types of sources, until they are opened
-  // Written by [sources], under the mutex. Some of them are not to be addressed yet.
+  // Written by [sources] under the mutex. Some of these types are not addressable yet.
   std::map<std::string, std::shared_ptr<const lanes::OpenType>> opened_;
-  // Of [sources] alone.
+  // Only [sources] uses these.
   std::vector<ProgressWatch> output_watches_;
   std::map<std::size_t, LazyTopic> lazy_topics_;  // by output
   std::string outputs_reason_;
-  std::string kafka_reason_ = "no broker has answered yet";  // empty: it answers
+  std::string kafka_reason_ = "no broker has responded yet";  // empty: Kafka is reachable
   bool stopping_ = false;
   std::atomic<bool> has_stopped_{true};  // no thread runs
   std::atomic<bool> has_tried_{false};
-  bool look_now_ = false;
-  std::mt19937_64 random_;        // of [sources] alone
-  CommitNote note_;               // beside this host's commits
+  bool check_now_ = false;
+  std::mt19937_64 random_;        // only for [sources]
+  CommitNote note_;               // the metadata of this host's commits
   ModuleOffsets module_offsets_;  // last: its thread wakes this one
 };
 
-// How long one of Kafka's administrative requests may take.
+// The timeout of a Kafka admin request.
 inline constexpr std::chrono::seconds request_timeout{3};
 
 }  // namespace shoal::sources

@@ -1,5 +1,5 @@
 #pragma once
-// Which of a type's messages the records of a source are. Pure.
+// Resolves the message that a source's records are decoded as. Pure.
 
 #include "host/config/config.hpp"
 #include "host/modules/entity_type.hpp"
@@ -7,10 +7,10 @@
 
 namespace shoal::sources {
 
-// bad_config: the type has no message of the configured name.
+// Fails with bad_config if the type has no message with the configured name.
 Result<modules::MessageNumber> source_message(const config::Source& source, const modules::EntityType& type);
 
-// Why a source waits for its type.
+// The reason of a source that is waiting for its type.
 Error type_not_loaded(const std::string& type);
 
 }  // namespace shoal::sources

@@ -1,5 +1,6 @@
 #include "host/sources/source_progress.hpp"
 
+#include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -13,11 +14,11 @@ namespace shoal::sources {
 namespace {
 
 // Hosts that commit to one group in turns see each other in half of their looks.
-constexpr int looks = 10;
+constexpr int checks_per_timeout = 10;
 
 // A state that has lasted so long is told by the next look, which comes before `timeout` is over.
 std::chrono::milliseconds timeout_of(const SourceProgress::Options& options) {
-  return options.timeout - options.timeout / looks;
+  return options.timeout - options.timeout / checks_per_timeout;
 }
 
 std::int64_t seconds_of(std::chrono::steady_clock::duration time) {
@@ -51,7 +52,7 @@ void SourceProgress::report(const lanes::Issue& issue, Clock::time_point now) {
   const std::lock_guard lock(mutex_);
   const bool has_left = issue.kind == lanes::Issue::Kind::left;
   if (has_left) fetches_.erase(partition);
-  if (has_left && still_.starts_with(partition + " ")) still_.clear();
+  if (has_left && stalled_.starts_with(partition + " ")) stalled_.clear();
   if (has_left || issue.kind == lanes::Issue::Kind::committed) {
     commits_.erase(partition);
     if (commits_.empty()) uncommitted_.clear();
@@ -63,13 +64,13 @@ void SourceProgress::report(const lanes::Issue& issue, Clock::time_point now) {
   failure.reason = issue.reason;
 }
 
-bool SourceProgress::look(kafka::TopicClient& topics, const Partitions& partitions, Clock::time_point now) {
+bool SourceProgress::check(kafka::TopicClient& topics, const Partitions& partitions, Clock::time_point now) {
   if (now < due_) return false;
-  due_ = now + options_.timeout / looks;
-  find_still(topics, partitions, now);
+  due_ = now + options_.timeout / checks_per_timeout;
+  find_stalled(topics, partitions, now);
   find_uncommitted(partitions, now);
   find_failing(now);
-  return look_at_group(topics, partitions, now);
+  return check_group(topics, partitions, now);
 }
 
 // Until something comes again: nothing else tells that it can be fetched.
@@ -102,11 +103,11 @@ std::vector<bool> SourceProgress::find_behind(kafka::TopicClient& topics, const 
   return behind;
 }
 
-void SourceProgress::find_still(kafka::TopicClient& topics, const Partitions& partitions,
-                                Clock::time_point now) {
+void SourceProgress::find_stalled(kafka::TopicClient& topics, const Partitions& partitions,
+                                  Clock::time_point now) {
   watches_.resize(partitions.size(), ProgressWatch(timeout_of(options_)));
   const std::vector<bool> behind = find_behind(topics, partitions, options_.request_timeout);
-  std::vector<std::size_t> still;
+  std::vector<std::size_t> stalled;
   for (std::size_t i = 0; i < partitions.size(); ++i) {
     const lanes::PartitionCounters& counters = *partitions[i].counters;
     const std::int64_t end = counters.high_watermark.load(std::memory_order_relaxed);
@@ -114,35 +115,38 @@ void SourceProgress::find_still(kafka::TopicClient& topics, const Partitions& pa
                                   cannot_be_fetched(partitions[i]);
     const bool waits =
         partitions[i].is_read_here() && may_have_records && counters.takes_none != lanes::TakesNone::told;
-    watches_[i].look(waits ? 1 : 0, progress_of(counters), now);
-    if (watches_[i].stuck() > 0) still.push_back(i);
+    watches_[i].update(waits ? 1 : 0, progress_of(counters), now);
+    if (watches_[i].stuck() > 0) stalled.push_back(i);
   }
-  for (const std::size_t i : still) {
-    const std::string why = why_still(topics, partitions[i]);
+  for (const std::size_t i : stalled) {
+    const std::string why = why_stalled(topics, partitions[i]);
     if (why.empty()) continue;
-    const std::string what = still.size() == 1 ? " has records and has not moved for "
-                                               : " and " + std::to_string(still.size() - 1) +
-                                                     " more have records and have not moved for ";
-    return set(&SourceProgress::still_, name_of(partitions[i].topic, partitions[i].partition) + what +
-                                            std::to_string(watches_[i].quiet().count()) + " s: " + why);
+    const std::string what =
+        stalled.size() == 1 ? " has unread records but has made no progress for "
+                            : fmt::format(" and {} more have unread records but have made no progress for ",
+                                          stalled.size() - 1);
+    return set(&SourceProgress::stalled_, name_of(partitions[i].topic, partitions[i].partition) + what +
+                                              std::to_string(watches_[i].quiet().count()) + " s: " + why);
   }
-  set(&SourceProgress::still_, "");
+  set(&SourceProgress::stalled_, "");
 }
 
 // Empty where it has no records after all.
-std::string SourceProgress::why_still(kafka::TopicClient& topics,
-                                      const lanes::PartitionPlan& partition) const {
+std::string SourceProgress::why_stalled(kafka::TopicClient& topics,
+                                        const lanes::PartitionPlan& partition) const {
   const lanes::PartitionCounters& counters = *partition.counters;
   switch (counters.takes_none.load(std::memory_order_relaxed)) {
     case lanes::TakesNone::journal:
-      return "its shard waits for the journal";
+      return "its shard is waiting for the journal";
     case lanes::TakesNone::unfinished:
-      return std::to_string(options_.source->in_flight_records_max) +
-             " records have not finished, and no more are taken before (in_flight_records_max): their "
-             "outputs are not acknowledged, or their entities keep them";
+      return fmt::format(
+          "{} records are in flight, which is the limit (in_flight_records_max): their emitted records are "
+          "not acknowledged, or their entities have stashed them",
+          options_.source->in_flight_records_max);
     case lanes::TakesNone::retained:
-      return "its entities keep " + std::to_string(lanes::partition_retained_bytes_max / 1024 / 1024) +
-             " MiB of records for later, and no more are taken before: they have to unstash them";
+      return fmt::format(
+          "its entities hold {} MiB of stashed records, which is the limit: they must unstash them",
+          lanes::partition_retained_bytes_max / 1024 / 1024);
     case lanes::TakesNone::receivers:
       return "back-pressure: too many tells or asks of its shard are waiting for their receivers; the check "
              "'lanes' names a shard that does not acknowledge tells";
@@ -159,13 +163,14 @@ std::string SourceProgress::why_still(kafka::TopicClient& topics,
     const auto failed = fetches_.find(name_of(partition.topic, partition.partition));
     if (failed != fetches_.end()) return failed->second.reason;
     if (std::string unreached = connections_->failure(); !unreached.empty()) return unreached;
-    return "its lane has not taken them, though Kafka has them: 'lanes', 'outputs' or the host's log say "
-           "what it waits for";
+    return "Kafka has the records, but the lane is not consuming them: see the checks 'lanes' and 'outputs', "
+           "and the host's log";
   }
   if (counters.high_watermark.load(std::memory_order_relaxed) <= next.value) return "";
-  return "from offset " + std::to_string(next.value) +
-         " on they wait for the end of a transaction: Kafka aborts it after its producer's "
-         "transaction.timeout.ms, kafka-transactions.sh at once";
+  return fmt::format(
+      "an open transaction blocks the records from offset {} on: wait until Kafka aborts it after the "
+      "producer's transaction.timeout.ms, or abort it with kafka-transactions.sh",
+      next.value);
 }
 
 // Commits that have no answer are told by nobody: what has finished, and is not committed, tells of them.
@@ -183,7 +188,7 @@ void SourceProgress::find_uncommitted(const Partitions& partitions, Clock::time_
     const bool waits =
         counters.next_commit > committed && !has_none && counters.takes_none != lanes::TakesNone::told;
     ProgressWatch& watch = commit_watches_[i];
-    watch.look(waits ? 1 : 0, static_cast<std::uint64_t>(committed), now);
+    watch.update(waits ? 1 : 0, static_cast<std::uint64_t>(committed), now);
     const std::string partition = name_of(partitions[i].topic, partitions[i].partition);
     if (watch.stuck() > 0) {
       commits_.try_emplace(partition, Failure{now - watch.quiet(), {}, ""});
@@ -227,10 +232,11 @@ std::string SourceProgress::why_uncommitted(Clock::time_point now) const {
   const auto oldest = std::ranges::min_element(
       commits_, [](const auto& a, const auto& b) { return a.second.since < b.second.since; });
   if (oldest == commits_.end() || !lasts(oldest->second, now)) return "";
-  return "offsets of " + std::to_string(commits_.size()) + " partitions have not been committed for " +
-         std::to_string(seconds_of(now - oldest->second.since)) +
-         " s, a restart would read their records again: " +
-         (oldest->second.reason.empty() ? connections_->no_answer() : oldest->second.reason);
+  return fmt::format(
+      "offsets of {} partitions have not been committed for {} s, so a restart would read their records "
+      "again: {}",
+      commits_.size(), seconds_of(now - oldest->second.since),
+      oldest->second.reason.empty() ? connections_->no_answer() : oldest->second.reason);
 }
 
 // The log gets what is new, the status what is true.
@@ -240,8 +246,8 @@ void SourceProgress::set(std::string SourceProgress::*reason, std::string text) 
   this->*reason = std::move(text);
 }
 
-bool SourceProgress::look_at_group(kafka::TopicClient& topics, const Partitions& partitions,
-                                   Clock::time_point now) {
+bool SourceProgress::check_group(kafka::TopicClient& topics, const Partitions& partitions,
+                                 Clock::time_point now) {
   std::vector<kafka::TopicPartition> asked;
   std::vector<const lanes::PartitionCounters*> counters;
   std::vector<std::int64_t> before;  // what was committed then
@@ -261,7 +267,7 @@ bool SourceProgress::look_at_group(kafka::TopicClient& topics, const Partitions&
     if (is_own_without_note(offset, *counters[i], before[i])) continue;
     found.push_back({name_of(asked[i].topic, asked[i].partition), offset.next, offset.note});
   }
-  const bool has_to_commit = group_.look(found, now);
+  const bool has_to_commit = group_.check(found, now);
   std::vector<std::string> warnings = group_.warnings();
   const std::lock_guard lock(mutex_);
   for (const std::string& warning : warnings) {
@@ -275,7 +281,7 @@ bool SourceProgress::look_at_group(kafka::TopicClient& topics, const Partitions&
 std::string SourceProgress::reason() const {
   const std::lock_guard lock(mutex_);
   std::string all;
-  for (const std::string* one : {&still_, &uncommitted_, &topics_}) {
+  for (const std::string* one : {&stalled_, &uncommitted_, &topics_}) {
     if (!one->empty()) all += (all.empty() ? "" : "; ") + *one;
   }
   return all;

@@ -1,9 +1,10 @@
 #pragma once
-// SourceProgress: whether a source that is read goes on, whether its offsets are committed, and who else
-// commits to its group; where something is wrong, why, in words for its operator.
+// SourceProgress: checks that a running source makes progress, that its offsets are committed, and that
+// nobody else commits to its group. It explains any problem to the operator.
 //
-// It looks some times in `timeout` at what the lanes have counted, and asks Kafka about what stands still.
-// What has failed or stood still for less than `timeout` is no trouble: brokers restart, leaders change.
+// It samples the lanes' counters several times per `timeout`, and queries Kafka about stalled partitions. A
+// failure or stall that is shorter than `timeout` is not reported, because broker restarts and leader changes
+// are normal.
 
 #include <chrono>
 #include <cstdint>
@@ -43,57 +44,57 @@ class SourceProgress {
 
   explicit SourceProgress(Options options);
 
-  // The brokers that the lanes' consumers do not reach, as they tell it. [any-thread]
+  // Collects the connection failures of the lanes' consumers. [any-thread]
   const std::shared_ptr<journal::KafkaConnections>& connections() const { return connections_; }
 
-  // Something about a partition fails again and again, or does so no more, or it has left. [any-thread]
+  // Records that a partition keeps failing, has recovered, or has left this host. [any-thread]
   void report(const lanes::Issue& issue, Clock::time_point now);
 
-  // How the search for more topics has ended: why not in order, or empty. [sources]
+  // Records the result of a search for new topics: its error, or an empty string. [sources]
   void searched_topics(std::string issue, Clock::time_point now);
 
-  // Looks, if it is time. `partitions` grows at its end only. True: the lanes have to commit the offsets
-  // again. [sources]
-  bool look(kafka::TopicClient& topics, const Partitions& partitions, Clock::time_point now);
+  // Runs the checks if they are due. `partitions` may only be appended to. Returns true if the lanes must
+  // commit their offsets again. [sources]
+  bool check(kafka::TopicClient& topics, const Partitions& partitions, Clock::time_point now);
 
-  // Why it does not go on, as of the last look; empty where it does. [any-thread]
+  // Why the source is stalled, as of the last check; empty if it is not. [any-thread]
   std::string reason() const;
-  // Warnings for people, though the source goes on. [any-thread]
+  // Problems that do not stop the source. [any-thread]
   std::vector<std::string> warnings() const;
 
  private:
   struct Failure {
     Clock::time_point since;
     Offset next;         // of the partition
-    std::string reason;  // empty: nobody has told one
+    std::string reason;  // empty: no error was reported
   };
   using Failures = std::map<std::string, Failure>;  // by partition
 
-  void find_still(kafka::TopicClient& topics, const Partitions& partitions, Clock::time_point now);
+  void find_stalled(kafka::TopicClient& topics, const Partitions& partitions, Clock::time_point now);
   static std::vector<bool> find_behind(kafka::TopicClient& topics, const Partitions& partitions,
                                        std::chrono::milliseconds timeout);
   bool cannot_be_fetched(const lanes::PartitionPlan& partition);
-  std::string why_still(kafka::TopicClient& topics, const lanes::PartitionPlan& partition) const;
+  std::string why_stalled(kafka::TopicClient& topics, const lanes::PartitionPlan& partition) const;
   void find_uncommitted(const Partitions& partitions, Clock::time_point now);
   void find_failing(Clock::time_point now);
   std::string why_uncommitted(Clock::time_point now) const;
   bool lasts(const Failure& failure, Clock::time_point now) const;
-  bool look_at_group(kafka::TopicClient& topics, const Partitions& partitions, Clock::time_point now);
+  bool check_group(kafka::TopicClient& topics, const Partitions& partitions, Clock::time_point now);
   void set(std::string SourceProgress::*reason, std::string text);
 
   const Options options_;
   const std::shared_ptr<journal::KafkaConnections> connections_;
-  // Of [sources] alone.
+  // Only [sources] uses these.
   Clock::time_point due_{};
   std::vector<ProgressWatch> watches_;         // of the partitions
   std::vector<ProgressWatch> commit_watches_;  // of their commits
   GroupWatch group_;
-  mutable std::mutex mutex_;  // of all that follows
+  mutable std::mutex mutex_;  // guards the members below
   Failures fetches_;
   Failures commits_;
   std::optional<Failure> search_;  // for more topics
-  // Reasons: each empty where all is well.
-  std::string still_;
+  // Each reason is empty if there is no problem.
+  std::string stalled_;
   std::string uncommitted_;
   std::string topics_;
   std::vector<std::string> warnings_;

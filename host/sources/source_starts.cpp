@@ -1,5 +1,6 @@
 // Where SourceController begins to read partitions: what is committed, what the configuration or a module
 // says.
+#include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -16,20 +17,19 @@ namespace {
 constexpr std::chrono::seconds times_timeout{5};
 
 Error beyond(const std::string& topic, std::uint32_t partition, std::uint32_t count, const char* key) {
-  return error(ErrorCode::bad_config, "topic " + topic + " has " + std::to_string(count) +
-                                          " partitions, and partition " + std::to_string(partition) +
-                                          " is named in " + key + ": correct it and restart the host");
+  return error(ErrorCode::bad_config,
+               "topic {} has {} partitions, but {} names partition {}: correct it and restart the host",
+               topic, count, key, partition);
 }
 
 // Why a partition of which the group has an offset is not read where the journal does not know it.
 std::string lost_reason(const config::Source& source, Offset committed) {
-  return "group " + source.group + " has read it up to offset " + std::to_string(committed.value) +
-         ", and the journal of type " + source.type +
-         " does not know it: the journal was lost, and with it "
-         "the states, or the type was not durable before; set start = \"earliest\" in source " +
-         source.name +
-         " to read all records again, or lost_journal = \"continue\" to go on from there with new states, "
-         "and restart the host";
+  return fmt::format(
+      "group {} has committed offset {}, but the journal of type {} has no offset for this partition: either "
+      "the journal was lost with its states, or the type was not durable before; set start = \"earliest\" in "
+      "source {} to reprocess all records, or lost_journal = \"continue\" to resume at that offset with "
+      "empty states, and restart the host",
+      source.group, committed.value, source.type, source.name);
 }
 
 ModuleOffsets::Starts configured_starts(const config::Source& source,
@@ -144,7 +144,7 @@ void SourceController::give_starts(Source& source) {
   if (!source.starting.is_due(Clock::now())) return;
   std::unique_lock lock(mutex_);
   if (source.searched.empty()) {
-    for (const auto& [name, one] : source.startless) {
+    for (const auto& [name, one] : source.awaiting_start) {
       const lanes::Issue& first = source.searched.empty() ? one : source.searched.front();
       if (start_of(source, one.topic, one.partition) == start_of(source, first.topic, first.partition))
         source.searched.push_back(one);
@@ -156,18 +156,19 @@ void SourceController::give_starts(Source& source) {
   lock.lock();
   if (!found) {
     source.starting.failed(Clock::now(), random_());
-    source.why_startless = found.error().message;
+    source.start_lookup_error = found.error().message;
     // A module that has yet to answer is asked the same again.
     if (found.error().code == ErrorCode::unavailable) return;
-    spdlog::warn("source {}: {} partitions wait for their start: {}", source.config->name,
-                 source.searched.size(), source.why_startless);
+    spdlog::warn("source {}: {} partitions are waiting for their start offsets: {}", source.config->name,
+                 source.searched.size(), source.start_lookup_error);
     return source.searched.clear();
   }
   source.starting.succeeded();
-  source.why_startless.clear();
+  source.start_lookup_error.clear();
   for (const lanes::Issue& one : std::exchange(source.searched, {})) {
-    const auto waits = source.startless.find(name_of(one.topic, one.partition));
-    if (waits != source.startless.end() && waits->second.stay == one.stay) source.startless.erase(waits);
+    const auto waits = source.awaiting_start.find(name_of(one.topic, one.partition));
+    if (waits != source.awaiting_start.end() && waits->second.stay == one.stay)
+      source.awaiting_start.erase(waits);
   }
 }
 
@@ -196,25 +197,25 @@ void SourceController::forget(Source& source, const lanes::Issue& left) {
   const std::string name = name_of(left.topic, left.partition);
   const std::lock_guard lock(mutex_);
   source.issues.erase(name);
-  source.startless.erase(name);
+  source.awaiting_start.erase(name);
   std::erase_if(source.questions, [&left](const lanes::Issue& one) {
     return one.topic == left.topic && one.partition == left.partition;
   });
 }
 
 // Once of each partition that is read, and of what is read of it.
-void SourceController::tell_of_crashes(const config::Source& source, const lanes::PartitionPlan& plan) const {
+void SourceController::log_crashes(const config::Source& source, const lanes::PartitionPlan& plan) const {
   const bool refuses = source.crashing_records == "refuse";
   for (const CrashedRecord& record : options_.crashed->of(plan.topic, plan.partition)) {
     if (record.offset < plan.start) continue;
     spdlog::warn(
-        "source {}: the process has ended {} times within a day in the turn of the record at offset {} "
-        "of {}: {}",
+        "source {}: the process crashed {} times within a day while processing the record at offset {} of "
+        "{}: {}",
         source.name, record.count, record.offset.value, name_of(plan.topic, plan.partition),
         refuses && record.count >= crashes_max ? "it becomes a dead letter"
-        : refuses ? "it runs again, and becomes a dead letter after the third time"
-                  : "it runs again; mend the module, or set the source's crashing_records = "
-                    "\"refuse\" to make it a dead letter after the third time");
+        : refuses ? "it is retried, and becomes a dead letter after the third crash"
+                  : "it is retried; fix the module, or set the source's crashing_records = \"refuse\" to "
+                    "make it a dead letter after the third crash");
   }
 }
 

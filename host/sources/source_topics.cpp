@@ -1,5 +1,6 @@
 // How SourceController finds the topics of a source: those that are named, those that match a pattern, at
 // first and later, and whether their partition counts fit.
+#include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -21,7 +22,7 @@ bool is_of_kafka_itself(const std::string& topic) {
 }
 
 std::string partitions_of(const std::string& topic, std::uint32_t count) {
-  return "topic " + topic + " has " + std::to_string(count) + " partitions";
+  return fmt::format("topic {} has {} partitions", topic, count);
 }
 
 }  // namespace
@@ -35,14 +36,14 @@ bool SourceController::takes(const config::Source& source, std::uint32_t partiti
 }
 
 Result<std::uint32_t> SourceController::count_of(Source& source, const std::string& topic) {
-  const auto counted = options_.topics->partition_count(topic, request_timeout);
-  if (!counted) {
-    set_kafka(counted.error().code == ErrorCode::unreachable ? counted.error().message : "");
-    if (counted.error().code == ErrorCode::not_found) source.gone.insert(topic);
-    return counted.error();
+  const auto found_count = options_.topics->partition_count(topic, request_timeout);
+  if (!found_count) {
+    set_kafka(found_count.error().code == ErrorCode::unreachable ? found_count.error().message : "");
+    if (found_count.error().code == ErrorCode::not_found) source.gone.insert(topic);
+    return found_count.error();
   }
   set_kafka("");
-  return counted;
+  return found_count;
 }
 
 Result<SourceController::PartitionCounts> SourceController::partition_counts(Source& source) {
@@ -72,8 +73,8 @@ Result<SourceController::PartitionCounts> SourceController::matching_topics(cons
 
 // How many partitions the topics must have; none where the first topic that matches decides.
 Result<std::optional<std::uint32_t>> SourceController::wanted_count(Source& source) {
-  SHOAL_TRY(standing, standing_shards(source.config->type));
-  if (standing) return standing;
+  SHOAL_TRY(fixed, fixed_shard_count(source.config->type));
+  if (fixed) return fixed;
   for (const config::EntityType& configured : options_.config->types) {
     if (configured.name == source.config->type && configured.shards) return configured.shards;
   }
@@ -89,13 +90,14 @@ std::string SourceController::why_not_read(const Source& source, const std::stri
   const config::Source& own = *source.config;
   for (const auto& other : sources_) {
     if (other.get() == &source || !contains(other->topics, topic)) continue;
-    const std::string is_read = "topic " + topic + " is read by source " + other->config->name;
-    switch (config::clash_of(own, *other->config, options_.config->types)) {
-      case config::Clash::group:
-        return is_read + " as group " + own.group + " already: give one of both a group of its own";
-      case config::Clash::type:
-        return is_read + " into the durable type " + own.type + " already: make one source of both";
-      case config::Clash::none:
+    const std::string is_read =
+        fmt::format("topic {} is already read by source {}", topic, other->config->name);
+    switch (config::conflict_of(own, *other->config, options_.config->types)) {
+      case config::Conflict::group:
+        return fmt::format("{} as group {}: give one of the sources its own group", is_read, own.group);
+      case config::Conflict::type:
+        return fmt::format("{} into the durable type {}: merge the two sources", is_read, own.type);
+      case config::Conflict::none:
         break;
     }
   }
@@ -110,9 +112,10 @@ SourceController::PartitionCounts SourceController::fitting(Source& source, cons
   for (const auto& [topic, count] : found) {
     if (contains(source.topics, topic)) continue;
     if (!takes(*source.config, count, shard_count)) {
-      refused[topic] = partitions_of(topic, count) + ", type " + source.config->type + " has " +
-                       std::to_string(shard_count) +
-                       " shards: it is not read; make it anew with as many, or take it out of the pattern";
+      refused[topic] = fmt::format(
+          "{}, but type {} has {} shards, so it is not read: recreate it with that many partitions, or "
+          "exclude it from the pattern",
+          partitions_of(topic, count), source.config->type, shard_count);
     } else if (std::string why = why_not_read(source, topic); !why.empty()) {
       refused[topic] = std::move(why);
     } else {
@@ -143,8 +146,8 @@ Result<void> SourceController::find_topics(Source& source) {
   }
   for (const auto& [topic, count] : fitting(source, found, wanted.value_or(0))) topics.push_back(topic);
   if (topics.empty()) {
-    return error(ErrorCode::not_found, "no topic can be read that matches " + source.config->topics.front() +
-                                           ": create one, or correct the pattern");
+    return error(ErrorCode::not_found, "no readable topic matches {}: create one, or correct the pattern",
+                 source.config->topics.front());
   }
   const std::lock_guard lock(mutex_);
   source.topics = std::move(topics);
@@ -161,7 +164,8 @@ void SourceController::refresh_topics(Source& source) {
   if (!ranges.empty()) {
     if (const auto added = read_more(source, ranges); !added) {
       return source.progress->searched_topics(
-          "topic " + ranges.front().topic + " is not read yet: " + added.error().message, Clock::now());
+          fmt::format("topic {} is not read yet: {}", ranges.front().topic, added.error().message),
+          Clock::now());
     }
   }
   source.progress->searched_topics("", Clock::now());
@@ -183,8 +187,8 @@ Result<void> SourceController::read_more(Source& source, const std::vector<Parti
   give_to_lanes(source, partitions);
   for (const auto& [topic, first, end] : ranges) {
     source.counts[topic] = end;
-    spdlog::info("source {}: reads partitions {} to {} of topic {}, too", source.config->name, first, end - 1,
-                 topic);
+    spdlog::info("source {}: now also reads partitions {} to {} of topic {}", source.config->name, first,
+                 end - 1, topic);
   }
   return success();
 }
@@ -198,7 +202,7 @@ void SourceController::read_added_partitions(Source& source, const PartitionCoun
   }
   if (ranges.empty()) return;
   if (const auto added = read_more(source, ranges); !added) {
-    spdlog::warn("source {}: the partitions that topic {} got are not read yet: {}", source.config->name,
+    spdlog::warn("source {}: the new partitions of topic {} are not read yet: {}", source.config->name,
                  ranges.front().topic, added.error().message);
   }
 }

@@ -1,5 +1,6 @@
 // How SourceController opens the type that a source feeds: as many shards as its topics have partitions, and
 // each id in the shard whose partition its producers choose.
+#include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
 #include "host/config/type_settings.hpp"
@@ -34,7 +35,7 @@ std::shared_ptr<const lanes::OpenType> SourceController::type_loaded(const std::
   unopened_.erase(name);
   if (rollout.newest() != nullptr) unopened_.emplace(name, std::move(rollout));
   lock.unlock();
-  look_soon();
+  check_soon();
   return nullptr;
 }
 
@@ -66,9 +67,9 @@ Result<std::vector<kafka::Partitioner>> SourceController::choose_partitioners(co
   for (const auto& other : sources_) {
     if (other->config->type != type) continue;
     for (const std::string& topic : other->topics) {
-      const auto counted = options_.topics->partition_count(topic, request_timeout);
-      if (counted) topics[topic] = counted.value();
-      if (!counted && other.get() == &source) return counted.error();
+      const auto found_count = options_.topics->partition_count(topic, request_timeout);
+      if (found_count) topics[topic] = found_count.value();
+      if (!found_count && other.get() == &source) return found_count.error();
     }
   }
   const std::string client_id = "shoal-" + options_.config->node.name + "-keys";
@@ -80,19 +81,19 @@ Result<std::vector<kafka::Partitioner>> SourceController::choose_partitioners(co
   if (fitting.empty() && source.config->misplaced_records == "refuse")
     fitting = {kafka::closest_partitioner(keys)};
   if (fitting.empty()) {
-    return error(ErrorCode::refused, "the keys of topic " + source.topics.front() +
-                                         " are where no partitioner has them (" + kafka::describe_fits(keys) +
-                                         "): let all its producers use one, or name the right one in types." +
-                                         type + ".partitioner");
+    return error(ErrorCode::refused,
+                 "the keys of topic {} match no known partitioner ({}): make all its producers use the same "
+                 "one, or set types.{}.partitioner",
+                 source.topics.front(), kafka::describe_fits(keys), type);
   }
   if (is_in_cluster() && fitting.size() > 1) {
     fitting.resize(1);
     spdlog::info(
-        "type {}: too few keys tell how producers place its ids, the cluster takes {}; if they use another "
-        "partitioner, name it in types.{}.partitioner",
+        "type {}: too few keys to detect the producers' partitioner, so the cluster uses {}; if they use "
+        "another one, set types.{}.partitioner",
         type, fitting.front().name, type);
   } else if (!keys.empty()) {
-    spdlog::info("type {}: producers place its ids by {} ({})", type, names_of(fitting),
+    spdlog::info("type {}: detected the partitioner {} ({})", type, names_of(fitting),
                  kafka::describe_fits(keys));
   }
   return fitting;
@@ -106,8 +107,8 @@ bool SourceController::is_placement_known(const lanes::OpenType& type) const {
 // Where the keys leave it open how ids are placed, a durable type's entities tell: nobody may address it
 // before all of its shards have their logs. That takes a moment; where it takes longer, `watch` looks again.
 // In a cluster the placement is settled from the beginning.
-void SourceController::let_address(const std::shared_ptr<const lanes::OpenType>& type,
-                                   std::chrono::milliseconds timeout) {
+void SourceController::make_addressable(const std::shared_ptr<const lanes::OpenType>& type,
+                                        std::chrono::milliseconds timeout) {
   if (options_.types->find(type->name) != nullptr) return;
   const auto until = Clock::now() + timeout;
   {
@@ -171,7 +172,7 @@ Result<std::shared_ptr<const lanes::OpenType>> SourceController::require_type(co
 }
 
 // How many shards the type has for good: here, in its cluster, or in its journal. None: its topics decide.
-Result<std::optional<std::uint32_t>> SourceController::standing_shards(const std::string& type) {
+Result<std::optional<std::uint32_t>> SourceController::fixed_shard_count(const std::string& type) {
   if (const auto opened = opened_.find(type); opened != opened_.end())
     return std::optional(opened->second->shard_count);
   if (is_in_cluster()) {
@@ -179,40 +180,44 @@ Result<std::optional<std::uint32_t>> SourceController::standing_shards(const std
   }
   if (durability_of(*options_.config, type) == "none") return std::optional<std::uint32_t>();
   if (options_.journal_shards) return options_.journal_shards(type);
-  const auto counted =
+  const auto found_count =
       options_.topics->partition_count(options_.config->journal.kafka_topic_prefix + type, request_timeout);
-  if (counted) return std::optional(counted.value());
-  if (counted.error().code == ErrorCode::not_found) return std::optional<std::uint32_t>();
-  return counted.error();
+  if (found_count) return std::optional(found_count.value());
+  if (found_count.error().code == ErrorCode::not_found) return std::optional<std::uint32_t>();
+  return found_count.error();
 }
 
 // A topic of more partitions than a durable type has shards has grown since.
 Result<std::uint32_t> SourceController::shards_for(const Source& source, const PartitionCounts& counts) {
   const std::string& type = source.config->type;
   const std::string& first = source.topics.front();
-  SHOAL_TRY(standing, standing_shards(type));
-  const std::uint32_t shard_count = standing.value_or(counts.at(first));
+  SHOAL_TRY(fixed, fixed_shard_count(type));
+  const std::uint32_t shard_count = fixed.value_or(counts.at(first));
   for (const auto& [topic, count] : counts) {
-    if (standing ? takes(*source.config, count, shard_count) : count == shard_count) continue;
-    const std::string has = "topic " + topic + " has " + std::to_string(count) + " partitions, ";
-    const std::string others = " has " + std::to_string(shard_count);
-    if (!standing) {
+    if (fixed ? takes(*source.config, count, shard_count) : count == shard_count) continue;
+    const std::string has = fmt::format("topic {} has {} partitions, but ", topic, count);
+    const std::string others = fmt::format(" has {}", shard_count);
+    if (!fixed) {
       return error(ErrorCode::refused,
-                   has + "topic " + first + others + ": topics of one source need equal partition counts");
+                   "{}topic {}{}: all topics of a source must have the same number of partitions", has, first,
+                   others);
     }
-    std::string text = has + "type " + type + others +
-                       " shards: make the topic anew with as many partitions, or give it a type of its own";
+    std::string text = fmt::format(
+        "{}type {}{} shards: recreate the topic with that many partitions, or feed it into another type", has,
+        type, others);
     if (is_in_cluster() && durability_of(*options_.config, type) == "none") {
-      text += ", or give source " + source.config->name +
-              " to all members: the type takes the topic's number once no member has it with another";
+      text += fmt::format(
+          ", or configure source {} on all members: the type adopts the topic's partition count once no "
+          "member runs it with a different one",
+          source.config->name);
     }
     return error(ErrorCode::refused, text);
   }
   const std::optional<std::uint32_t> configured = settings_of(*options_.config, type).shards;
   if (configured && *configured != shard_count) {
-    return error(ErrorCode::bad_config, "types." + type + ".shards is " + std::to_string(*configured) +
-                                            ", and by its topics or its journal the type has " +
-                                            std::to_string(shard_count) + ": remove the key");
+    return error(ErrorCode::bad_config,
+                 "types.{}.shards is {}, but the type's topics or its journal have {}: remove the key", type,
+                 *configured, shard_count);
   }
   return shard_count;
 }

@@ -1,5 +1,6 @@
 // The watch of SourceController over sources that are read: partition counts, whether a topic is still the
 // one that was read, offsets that are gone, outputs that nobody acknowledges.
+#include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -32,7 +33,7 @@ OutputTotals SourceController::totals_of(std::size_t output) const {
   return totals;
 }
 
-void SourceController::look_at_outputs() {
+void SourceController::check_outputs() {
   const auto now = ProgressWatch::Clock::now();
   const std::string unreached = options_.producer->connection_failure();
   const auto create = [this](const std::string& topic) {
@@ -43,7 +44,7 @@ void SourceController::look_at_outputs() {
     const OutputTotals totals = totals_of(i);
     const std::uint64_t reported = totals.acknowledged + totals.failed;
     ProgressWatch& watch = output_watches_[i];
-    watch.look(totals.emitted - reported, reported, now);
+    watch.update(totals.emitted - reported, reported, now);
     const auto lazy = lazy_topics_.find(i);
     const std::string missing = lazy == lazy_topics_.end() ? "" : lazy->second.poll(totals, create);
     if (!missing.empty()) {
@@ -51,11 +52,11 @@ void SourceController::look_at_outputs() {
       continue;
     }
     if (watch.stuck() == 0) continue;
-    reason += (reason.empty() ? "topic " : "; topic ") + options_.outputs.topics[i] + ": none of " +
-              std::to_string(watch.stuck()) + " records in flight has been acknowledged for " +
-              std::to_string(watch.quiet().count()) + " s; " + (unreached.empty() ? "" : unreached + "; ") +
-              "check that its partitions have leaders and as many replicas in sync as its "
-              "min.insync.replicas asks for";
+    reason += fmt::format(
+        "{}{}: none of {} records in flight has been acknowledged for {} s; {}check that its partitions have "
+        "leaders and at least min.insync.replicas in-sync replicas",
+        reason.empty() ? "topic " : "; topic ", options_.outputs.topics[i], watch.stuck(),
+        watch.quiet().count(), unreached.empty() ? "" : unreached + "; ");
   }
   const std::lock_guard lock(mutex_);
   if (outputs_reason_.empty() && !reason.empty()) spdlog::warn("{}", reason);
@@ -63,20 +64,21 @@ void SourceController::look_at_outputs() {
 }
 
 // Why nothing of the source may be read; empty where all of its topics have what was read of them.
-std::string SourceController::why_hold(const Source& source, const Result<PartitionCounts>& counted) {
-  if (!counted) return counted.error().message;
-  for (const auto& [topic, count] : counted.value()) {
+std::string SourceController::why_hold(const Source& source, const Result<PartitionCounts>& counts_now) {
+  if (!counts_now) return counts_now.error().message;
+  for (const auto& [topic, count] : counts_now.value()) {
     const auto known = source.counts.find(topic);
     if (known == source.counts.end() || count >= known->second) continue;
-    return "topic " + topic + " has " + std::to_string(count) + " partitions now and had " +
-           std::to_string(known->second) +
-           ": it is another one; bring the old one back, or restart the host, which then reads this one";
+    return fmt::format(
+        "topic {} now has {} partitions instead of {}, so it was recreated: restore the old topic, or "
+        "restart the host to read the new one",
+        topic, count, known->second);
   }
   return "";
 }
 
-void SourceController::look_at_progress(const Source& source) const {
-  if (!source.progress->look(*options_.topics, source.partitions, Clock::now())) return;
+void SourceController::check_progress(const Source& source) const {
+  if (!source.progress->check(*options_.topics, source.partitions, Clock::now())) return;
   for (std::uint32_t index = 0; index < options_.lanes->count(); ++index) {
     options_.lanes->lane(LaneIndex{index}).put([number = source.index](lanes::Lane& lane) {
       lane.with_source(number, [](lanes::SourceReader& reader) { reader.commit_again(); });
@@ -85,23 +87,24 @@ void SourceController::look_at_progress(const Source& source) const {
 }
 
 void SourceController::watch(Source& source) {
-  let_address(source.type, std::chrono::milliseconds(0));
+  make_addressable(source.type, std::chrono::milliseconds(0));
   {
     const std::lock_guard lock(mutex_);
     for (const lanes::Issue& question : source.questions) {
       if (question.kind == lanes::Issue::Kind::topic_gone) source.gone.insert(question.topic);
     }
   }
-  const auto counted = partition_counts(source);
-  if (!counted && counted.error().code != ErrorCode::not_found && counted.error().code != ErrorCode::refused)
+  const auto counts_now = partition_counts(source);
+  if (!counts_now && counts_now.error().code != ErrorCode::not_found &&
+      counts_now.error().code != ErrorCode::refused)
     return;
-  const std::string reason = why_hold(source, counted);
+  const std::string reason = why_hold(source, counts_now);
   const bool fits = reason.empty();
-  if (source.anew || (fits && !check_topics(source))) return;
+  if (source.needs_restart || (fits && !check_topics(source))) return;
   if (fits) answer_questions(source);
-  if (source.anew) return;
+  if (source.needs_restart) return;
   if (fits && source.state == State::running) {
-    read_added_partitions(source, counted.value());
+    read_added_partitions(source, counts_now.value());
     return refresh_topics(source);
   }
   if (fits == (source.state == State::running)) return;
@@ -119,12 +122,12 @@ bool SourceController::check_topics(Source& source) {
         source.gone.erase(topic);
         break;
       case Same::no:
-        declare_anew(source, topic);
+        hold_recreated_topic(source, topic);
         return false;
       case Same::unanswered:
         return false;
     }
-    if (!has_its_end(source, topic)) return false;
+    if (!check_not_truncated(source, topic)) return false;
   }
   return true;
 }
@@ -179,7 +182,7 @@ std::optional<std::vector<SourceController::LogFinding>> SourceController::ask(
 
 // Whether the topic still has what was read of it when this was last asked. The question is then put anew, so
 // that the next look is about what is read until then.
-bool SourceController::has_its_end(Source& source, const std::string& topic) {
+bool SourceController::check_not_truncated(Source& source, const std::string& topic) {
   const auto found = ask(source, topic, source.ends);
   if (!found) return false;
   std::map<std::size_t, Offset> lost;
@@ -187,7 +190,7 @@ bool SourceController::has_its_end(Source& source, const std::string& topic) {
     if ((*found)[i].answer == LogAnswer::another) lost[i] = (*found)[i].first;
   }
   if (!lost.empty()) {
-    declare_cut(source, topic, std::move(lost));
+    hold_truncated_topic(source, topic, std::move(lost));
     return false;
   }
   bool has_grown = false;
@@ -201,7 +204,7 @@ bool SourceController::has_its_end(Source& source, const std::string& topic) {
 }
 
 // Where nobody says where the new topic begins, nothing follows: it is tried again.
-void SourceController::declare_anew(Source& source, const std::string& topic) {
+void SourceController::hold_recreated_topic(Source& source, const std::string& topic) {
   std::map<std::size_t, Offset> lows;
   for (std::size_t i = 0; i < source.partitions.size(); ++i) {
     if (!is_read_of(source.partitions[i], topic)) continue;
@@ -211,17 +214,17 @@ void SourceController::declare_anew(Source& source, const std::string& topic) {
   }
   hold_until_restart(
       source, topic, lows,
-      "topic " + topic +
-          " was deleted and made anew while it was read: its offsets mean other records now; restart the "
-          "host, it then reads the new topic from " +
-          (source.config->offsets == config::OffsetStorage::none ? "where the source's start says"
-                                                                 : "its beginning"));
+      fmt::format("topic {} was deleted and recreated while it was being read, so its offsets now refer to "
+                  "other records: restart the host to read the new topic from {}",
+                  topic,
+                  source.config->offsets == config::OffsetStorage::none ? "the source's configured start"
+                                                                        : "its beginning"));
 }
 
 // Some partitions have lost the end of what was read, and perhaps have other records there already: `lost`
 // has the first of those. Where nobody says where the others end, nothing follows: it is tried again.
-void SourceController::declare_cut(Source& source, const std::string& topic,
-                                   std::map<std::size_t, Offset> lost) {
+void SourceController::hold_truncated_topic(Source& source, const std::string& topic,
+                                            std::map<std::size_t, Offset> lost) {
   for (std::size_t i = 0; i < source.partitions.size(); ++i) {
     const lanes::PartitionPlan& plan = source.partitions[i];
     if (!is_read_of(plan, topic) || lost.contains(i)) continue;
@@ -234,21 +237,21 @@ void SourceController::declare_cut(Source& source, const std::string& topic,
   const bool is_durable = durability_of(*options_.config, source.config->type) != "none";
   hold_until_restart(
       source, topic, lost,
-      name_of(topic, source.partitions[first].partition) +
-          (lost.size() == 1 ? "" : " and " + std::to_string(lost.size() - 1) + " more partitions") +
-          " lost records that were read, those from offset " + std::to_string(end.value) +
-          " on: a broker has crashed, or one without them became the leader; " +
-          (is_durable ? std::string(lanes::other_topic_step)
-           : source.config->offsets == config::OffsetStorage::none
-               ? "restart the host, it then reads from where the source's start says"
-               : "restart the host, it then goes on there"));
+      fmt::format("{}{} lost records that were already read, from offset {} on: a broker crashed, or an "
+                  "out-of-sync replica became the leader; {}",
+                  name_of(topic, source.partitions[first].partition),
+                  lost.size() == 1 ? "" : fmt::format(" and {} more partitions", lost.size() - 1), end.value,
+                  is_durable ? std::string(lanes::other_topic_step)
+                  : source.config->offsets == config::OffsetStorage::none
+                      ? "restart the host to read from the source's configured start"
+                      : "restart the host to resume at that offset"));
 }
 
 // `starts`: where the group goes on, by partition. Offsets in flight, ledgers and entities are of what was
 // there before: a restart ends them all together.
 void SourceController::hold_until_restart(Source& source, const std::string& topic,
                                           const std::map<std::size_t, Offset>& starts, std::string reason) {
-  source.anew = true;
+  source.needs_restart = true;
   {
     // Troubles of its partitions ask for other steps than the one that mends all.
     const std::lock_guard lock(mutex_);
@@ -258,9 +261,10 @@ void SourceController::hold_until_restart(Source& source, const std::string& top
   options_.lanes->hold_source(source.index);
   for (const auto& [index, start] : starts) {
     const lanes::PartitionPlan& plan = source.partitions[index];
-    order(source, plan, [topic, partition = plan.partition, at = start](lanes::SourceReader& reader) {
-      reader.start_anew(topic, partition, at);
-    });
+    send_to_reader(source, plan,
+                   [topic, partition = plan.partition, at = start](lanes::SourceReader& reader) {
+                     reader.start_anew(topic, partition, at);
+                   });
   }
   set_state(source, State::held, std::move(reason));
 }
@@ -288,7 +292,7 @@ bool SourceController::was_read(const Source& source, const std::string& topic) 
 // False where Kafka does not say what is needed for an answer.
 bool SourceController::answer(Source& source, const lanes::Issue& question) {
   const std::string name = name_of(question.topic, question.partition);
-  OffsetVerdict verdict{OffsetVerdict::Kind::go_on, question.next, 0, {}};
+  OffsetVerdict verdict{OffsetVerdict::Kind::resume, question.next, 0, {}};
   if (question.kind == lanes::Issue::Kind::offset_gone) {
     const auto marks = options_.topics->watermarks(question.topic, question.partition, request_timeout);
     if (!marks) return false;
@@ -297,8 +301,9 @@ bool SourceController::answer(Source& source, const lanes::Issue& question) {
       source.gone.insert(question.topic);
       const Same same = is_same(source, question.topic);
       if (same == Same::unanswered) return false;
-      same == Same::no ? declare_anew(source, question.topic) : declare_cut(source, question.topic, {});
-      return source.anew;
+      same == Same::no ? hold_recreated_topic(source, question.topic)
+                       : hold_truncated_topic(source, question.topic, {});
+      return source.needs_restart;
     }
     const bool is_durable = durability_of(*options_.config, source.config->type) != "none";
     verdict = judge_offset(question.next, marks.value(), *source.config, is_durable);
@@ -316,16 +321,15 @@ bool SourceController::answer(Source& source, const lanes::Issue& question) {
   }
   for (const lanes::PartitionPlan& plan : source.partitions) {
     if (plan.topic != question.topic || plan.partition != question.partition) continue;
-    order(source, plan,
-          [topic = plan.topic, partition = plan.partition, at = verdict.at](lanes::SourceReader& reader) {
-            reader.go_on(topic, partition, at);
-          });
+    send_to_reader(source, plan,
+                   [topic = plan.topic, partition = plan.partition,
+                    at = verdict.at](lanes::SourceReader& reader) { reader.go_on(topic, partition, at); });
   }
   return true;
 }
 
-void SourceController::order(const Source& source, const lanes::PartitionPlan& partition,
-                             std::function<void(lanes::SourceReader&)> act) const {
+void SourceController::send_to_reader(const Source& source, const lanes::PartitionPlan& partition,
+                                      std::function<void(lanes::SourceReader&)> act) const {
   const ShardId shard = source.type->placement->shard_of(partition.partition);
   options_.lanes->order(
       *source.type, shard,

@@ -1,7 +1,7 @@
 #pragma once
-// Asks a strategy of a module's file that no host has loaded, as `shoal strategy plan --module` does. It runs
-// in a process of its own, with the limits that a host sets; no code of the module runs in the caller. The
-// call waits for the answer. [any-thread]
+// Runs a strategy from a module file that no host has loaded, for `shoal strategy plan --module`. The
+// strategy runs in a separate process with the same limits as in a host, so no module code runs in the
+// caller. The call blocks. [any-thread]
 
 #include <cstdint>
 #include <filesystem>
@@ -18,7 +18,7 @@ namespace shoal::strategies {
 
 struct FileAsk {
   std::filesystem::path file;
-  std::string strategy{};  // empty: the only one that the module has
+  std::string strategy{};  // empty: the module's only strategy
   std::vector<sharding::Setting> settings{};
   std::int64_t timeout_ms = 1'000;
   config::ModuleTable module_config{};  // for its `init`
@@ -27,12 +27,12 @@ struct FileAsk {
 
 struct FileAnswer {
   std::string strategy;     // its name
-  AllocationAnswer answer;  // `settled`, or dropped with the reason
-  std::string output;       // the end of what it has printed or logged, for stderr
+  AllocationAnswer answer;  // `settled`, or discarded with a reason
+  std::string output;       // the tail of what it printed or logged
 };
 
-// An error: the file is no module with that strategy. The message names the file, and what it has. Requires:
-// the view keeps the ABI's promises.
+// Fails if the file is not a module with that strategy; the message lists the strategies that it has.
+// Requires: the view satisfies the ABI's invariants.
 Result<FileAnswer> ask_file(const FileAsk& ask, const AllocationView& view);
 
 }  // namespace shoal::strategies

@@ -1,6 +1,7 @@
 #include "host/strategies/child_process.hpp"
 
 #include <fcntl.h>
+#include <fmt/core.h>
 #include <poll.h>
 #include <signal.h>
 #include <spawn.h>
@@ -169,9 +170,9 @@ std::optional<std::string> ChildProcess::ending() const {
   siginfo_t info{};
   if (::waitid(P_PID, static_cast<id_t>(id_), &info, WEXITED | WNOHANG | WNOWAIT) != 0) return "unseen";
   if (info.si_pid == 0) return std::nullopt;
-  if (info.si_code == CLD_EXITED) return "with exit code " + std::to_string(info.si_status);
+  if (info.si_code == CLD_EXITED) return fmt::format("with exit code {}", info.si_status);
   const char* const name = ::sigabbrev_np(info.si_status);
-  return name == nullptr ? "by signal " + std::to_string(info.si_status) : std::string("by SIG") + name;
+  return name == nullptr ? fmt::format("by signal {}", info.si_status) : fmt::format("by SIG{}", name);
 }
 
 bool ChildProcess::has_succeeded() const {

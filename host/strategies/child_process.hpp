@@ -1,10 +1,10 @@
 #pragma once
-// ChildProcess: a program that this process has started, with all that it forks. They end with the object,
-// and with this process, however that ends. One thread at a time.
+// ChildProcess: a child process and all its descendants. They are killed when this object is destroyed, or
+// when this process ends for any reason. Not thread-safe.
 //
-// The child has a session of its own, so Ctrl-C does not reach it. It inherits the environment, but no
-// blocked or ignored signal, and no descriptor: stdin is empty, stdout and stderr lead to `output`, and
-// `channel_in_child` leads to `channel`.
+// The child has its own session, so Ctrl-C does not reach it. It inherits the environment, but no signal
+// mask, ignored signals or descriptors: stdin is empty, stdout and stderr go to `output`, and
+// `channel_in_child` is connected to `channel`.
 
 #include <sys/types.h>
 
@@ -24,25 +24,25 @@ inline constexpr int channel_in_child = 3;
 
 class ChildProcess {
  public:
-  // `arguments` begin with the name that `ps` shows. The error says why, without a subject.
+  // The first argument is the name that `ps` shows. The error contains only the cause.
   static Result<std::unique_ptr<ChildProcess>> start(const std::filesystem::path& program,
                                                      std::vector<std::string> arguments);
-  // Kills them. It waits 2 s at most for the child's end.
+  // Kills the process group, and waits up to 2 s for it to exit.
   ~ChildProcess();
   ChildProcess(const ChildProcess&) = delete;
   ChildProcess& operator=(const ChildProcess&) = delete;
 
-  // A stream socket and a pipe. Neither blocks.
+  // A stream socket and a pipe, both non-blocking.
   int channel() const { return channel_.number(); }
   int output() const { return output_.number(); }
 
-  // "by SIGSEGV" or "with exit code 3"; none while the child runs.
+  // How the child ended: "by SIGSEGV" or "with exit code 3"; nullopt while it runs.
   std::optional<std::string> ending() const;
   // Whether it has exited with code 0.
   bool has_succeeded() const;
-  // Sends SIGTERM to the child and its forks.
+  // Sends SIGTERM to the process group.
   void terminate() const;
-  // Resident or swapped out, without the files that it maps.
+  // Its resident and swapped memory, excluding mapped files.
   std::uint64_t memory_bytes() const;
 
  private:

@@ -1,6 +1,6 @@
 #pragma once
-// Frames: how a host and the process of a strategy send each other texts. Both are the same program, so
-// numbers are as the machine has them. README.md says which texts follow each other.
+// The framing of messages between a host and a strategy process. Both run the same executable, so integers
+// use the native byte order. README.md describes the sequence of messages.
 
 #include <cstddef>
 #include <cstdint>
@@ -10,18 +10,18 @@
 
 namespace shoal::strategies {
 
-// Before each text.
+// Precedes each message.
 struct FrameHead {
-  std::uint64_t exchange = 0;  // one more for each ask; an answer has that of its ask
+  std::uint64_t exchange = 0;  // incremented for each request, and echoed by the response
   std::uint64_t text_bytes = 0;
 };
 
-// Stray bytes are unlikely to begin so.
+// A magic value that stray output is unlikely to match.
 inline constexpr std::uint64_t first_exchange = 0x5348'4f41'0000'0000;
 
-// The first byte of the answer to the first exchange. The strategy's name follows, or why there is none.
-inline constexpr char has_begun_mark = '+';
-inline constexpr char has_not_begun_mark = '-';
+// The first byte of the first response. It is followed by the strategy's name, or by the error.
+inline constexpr char initialized_mark = '+';
+inline constexpr char not_initialized_mark = '-';
 
 inline void append_frame(std::string& bytes, std::uint64_t exchange, std::string_view text) {
   const FrameHead head{exchange, text.size()};

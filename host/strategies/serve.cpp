@@ -1,6 +1,7 @@
 #include "host/strategies/serve.hpp"
 
 #include <fcntl.h>
+#include <fmt/core.h>
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
@@ -42,11 +43,11 @@ class HostChannel {
     std::string bytes;
     append_frame(bytes, exchange_, text);
     for (std::size_t done = 0; done < bytes.size();)
-      done += counted(::send(channel_in_child, bytes.data() + done, bytes.size() - done, MSG_NOSIGNAL));
+      done += transferred(::send(channel_in_child, bytes.data() + done, bytes.size() - done, MSG_NOSIGNAL));
   }
 
  private:
-  static std::size_t counted(ssize_t count) {
+  static std::size_t transferred(ssize_t count) {
     if (count < 0 && errno == EINTR) return 0;
     if (count <= 0) std::_Exit(process::exit_failed);
     return static_cast<std::size_t>(count);
@@ -55,7 +56,7 @@ class HostChannel {
   static std::string read(std::size_t count) {
     std::string bytes(count, '\0');
     for (std::size_t done = 0; done < count;)
-      done += counted(::recv(channel_in_child, bytes.data() + done, count - done, 0));
+      done += transferred(::recv(channel_in_child, bytes.data() + done, count - done, 0));
     return bytes;
   }
 
@@ -101,11 +102,10 @@ Result<Served> load_strategy(HostChannel& channel, std::string_view name) {
     names += (names.empty() ? "" : ", ") + std::string(table->name);
   }
   const std::string about = modules::about_file(source);
-  if (tables.empty()) return error(ErrorCode::not_found, about + "it has no strategies");
-  return error(ErrorCode::not_found,
-               about +
-                   (name.empty() ? "it has several strategies" : "it has no strategy " + std::string(name)) +
-                   ": name one of " + names);
+  if (tables.empty()) return error(ErrorCode::not_found, "{}it has no strategies", about);
+  return error(ErrorCode::not_found, "{}{}: specify one of {}", about,
+               name.empty() ? "it has several strategies" : fmt::format("it has no strategy {}", name),
+               names);
 }
 
 AllocationAnswer answer_of(const Served& served, const std::string& settings, const AllocationView& view) {
@@ -115,11 +115,13 @@ AllocationAnswer answer_of(const Served& served, const std::string& settings, co
     const ConfiguredStrategy strategy(*served.table, served.generation->instance(), *table.value()->abi());
     return settled(view, [&](const AllocationView& asked) { return strategy.ask(asked); });
   } catch (const std::bad_alloc&) {
-    return AllocationAnswer::dropped(AllocationFault::memory, "it has run out of memory");
+    return AllocationAnswer::dropped(AllocationFault::memory, "it ran out of memory");
   } catch (const std::exception& thrown) {
-    return AllocationAnswer::dropped(AllocationFault::failed, std::string("it has thrown: ") + thrown.what());
+    return AllocationAnswer::dropped(AllocationFault::failed,
+                                     fmt::format("it threw an exception: {}", thrown.what()));
   } catch (...) {
-    return AllocationAnswer::dropped(AllocationFault::failed, "it has thrown what is no std::exception");
+    return AllocationAnswer::dropped(AllocationFault::failed,
+                                     "it threw an exception that is not a std::exception");
   }
 }
 
@@ -128,18 +130,18 @@ AllocationAnswer answer_of(const Served& served, const std::string& settings, co
 void serve_if_asked(int argument_count, char** arguments) {
   if (argument_count != 3 || std::string_view(arguments[1]) != serve_word) return;
   if (::fcntl(channel_in_child, F_SETFD, FD_CLOEXEC) != 0) {
-    std::fputs("only a host starts this: try 'shoal strategy plan --module FILE'\n", stderr);
+    std::fputs("this command is internal to the host: try 'shoal strategy plan --module FILE'\n", stderr);
     std::_Exit(process::exit_usage);
   }
   prepare_process();
   HostChannel channel;
   const Result<Served> served = load_strategy(channel, arguments[2]);
   if (!served) {
-    channel.answer(has_not_begun_mark + served.error().message);
+    channel.answer(not_initialized_mark + served.error().message);
     channel.receive();  // the host kills this process when it has read that
     std::_Exit(process::exit_failed);
   }
-  channel.answer(has_begun_mark + std::string(served.value().table->name));
+  channel.answer(initialized_mark + std::string(served.value().table->name));
   for (;;) {
     const std::string settings = channel.receive();
     const AllocationView view = view_from_json(channel.receive());

@@ -12,18 +12,18 @@ Result<config::ModuleTable> settings_table(const std::vector<sharding::Setting>&
   json table = json::object();
   for (const sharding::Setting& setting : settings) {
     const auto refused = [&](const char* why) {
-      return error(ErrorCode::invalid_argument, "its setting " + setting.key + why);
+      return error(ErrorCode::invalid_argument, "its setting {}{}", setting.key, why);
     };
     json* place = &table;
     for (std::string_view rest = setting.key;; rest.remove_prefix(rest.find('.') + 1)) {
       if (!place->is_null() && !place->is_object())
-        return refused(" is inside of another one: give one of them");
+        return refused(" is nested inside another setting: remove one of them");
       place = &(*place)[std::string(rest.substr(0, rest.find('.')))];
       if (rest.find('.') == std::string_view::npos) break;
     }
-    if (!place->is_null()) return refused(" is given twice: give it once");
+    if (!place->is_null()) return refused(" is set twice: remove one");
     *place = json::parse(setting.value, nullptr, false);
-    if (place->is_discarded()) return refused(" is no JSON: put a text in quotes");
+    if (place->is_discarded()) return refused(" is not valid JSON: put strings in quotes");
   }
   return config::ModuleTable{table.dump(-1, ' ', false, json::error_handler_t::replace)};
 }

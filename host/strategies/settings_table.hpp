@@ -1,5 +1,5 @@
 #pragma once
-// The flat settings of a strategy as the table that its `configure` reads. Pure.
+// Converts a strategy's flat settings into the table that its `configure` reads. Pure.
 
 #include <vector>
 
@@ -9,8 +9,8 @@
 
 namespace shoal::strategies {
 
-// A key with dots walks tables: `limits.moves`. invalid_argument: a value is no JSON, or one key is given
-// twice, or is inside of another whose value is no table.
+// A dotted key such as `limits.moves` creates nested tables. Fails with invalid_argument if a value is not
+// JSON, or a key is set twice or nested inside a value that is not a table.
 Result<config::ModuleTable> settings_table(const std::vector<sharding::Setting>& settings);
 
 }  // namespace shoal::strategies

@@ -1,5 +1,6 @@
 #pragma once
-// Strategies: those of a host's modules, as its part in sharding sees them. No call waits. [sharding]
+// Strategies: the interface through which sharding uses the strategies of a host's modules. No call blocks.
+// [sharding]
 
 #include <cstdint>
 #include <vector>
@@ -17,9 +18,10 @@ class Strategies {
  public:
   virtual ~Strategies() = default;
 
-  // Ascending names.
+  // Sorted by name.
   virtual std::vector<sharding::StrategyOffer> offers() const = 0;
-  // Each ask gets one answer, unless its strategy gets another ask before that is taken.
+  // Each request gets one answer, unless another request for the same strategy supersedes it before the
+  // answer is taken.
   virtual void ask(sharding::StrategyAsk ask, std::int64_t timeout_ms) = 0;
   virtual std::vector<Answered> take_answers() = 0;
 };

@@ -58,8 +58,9 @@ void StrategyPool::give(std::shared_ptr<const StrategyThread::Job> job) {
   const auto found = running_.find(job->ask.choice.strategy);
   if (found != running_.end()) return found->second.thread->ask(std::move(job));
   unanswerable_.push_back(
-      {job->ask.id, AllocationAnswer::dropped(AllocationFault::missing,
-                                              "no module of the coordinator's host has it: load one there")});
+      {job->ask.id,
+       AllocationAnswer::dropped(AllocationFault::missing,
+                                 "no module on the coordinator's host provides it: load one there")});
   wake_();
 }
 

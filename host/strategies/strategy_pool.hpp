@@ -1,8 +1,8 @@
 #pragma once
-// StrategyPool: a thread and a process for each strategy that a host has loaded.
+// StrategyPool: runs one thread and one process for each strategy that a host has loaded.
 //
-// Made and owned by the composition root; it outlives the thread of sharding. Only the destructor waits: it
-// kills the processes. Bounds: `sharding::strategies_max`, one ask for each. [any-thread]
+// The composition root owns it, and it outlives the sharding thread. Only the destructor blocks: it kills the
+// processes. Bounds: `sharding::strategies_max` strategies, with one request each. [any-thread]
 
 #include <cstdint>
 #include <functional>
@@ -18,13 +18,13 @@ namespace shoal::strategies {
 
 class StrategyPool final : public Strategies {
  public:
-  // `wake` is called when there are answers, or other offers.
+  // `wake` is called when answers are available or the offers have changed.
   explicit StrategyPool(std::function<void()> wake, ProcessOptions options = {});
   ~StrategyPool() override;
   StrategyPool(const StrategyPool&) = delete;
   StrategyPool& operator=(const StrategyPool&) = delete;
 
-  // These run from now on. A new version gets the ask that the old one has not answered.
+  // Sets the strategies to run. A new version takes over the old version's pending request.
   void follow(const std::vector<modules::Strategy>& loaded);
 
   std::vector<sharding::StrategyOffer> offers() const override;
@@ -44,8 +44,8 @@ class StrategyPool final : public Strategies {
   const ProcessOptions options_;
   mutable std::mutex mutex_;
   std::map<std::string, Running> running_;                // by name
-  std::vector<std::unique_ptr<StrategyThread>> retired_;  // until a `follow` finds that they have ended
-  std::vector<Answered> unanswerable_;                    // asks for strategies that are not here
+  std::vector<std::unique_ptr<StrategyThread>> retired_;  // until `follow` finds that they have ended
+  std::vector<Answered> unanswerable_;                    // for requests to unknown strategies
 };
 
 }  // namespace shoal::strategies

@@ -1,5 +1,6 @@
 #include "host/strategies/strategy_process.hpp"
 
+#include <fmt/core.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -20,7 +21,7 @@ namespace {
 constexpr int watch_interval_ms = 2;            // a process takes some 10 MiB in that time, at most
 constexpr std::size_t read_bytes_max = 65'536;  // at once; as much as a pipe holds
 constexpr std::size_t last_words_bytes_max = 200;
-constexpr const char* garbage = "it has sent the host what is no answer";
+constexpr const char* garbage = "it sent the host an invalid response";
 
 // False: the other end is closed.
 bool read_more(int descriptor, std::string& bytes) {
@@ -53,35 +54,40 @@ Received judge(std::string_view bytes, std::uint64_t exchange) {
 std::string last_words_of(std::string_view output) {
   output = output.substr(0, output.find_last_not_of('\n') + 1);
   output.remove_prefix(output.rfind('\n') + 1);
-  return output.empty() ? "" : "; it has printed last: " + detail::printable(output, last_words_bytes_max);
+  return output.empty()
+             ? ""
+             : fmt::format("; its last output was: {}", detail::printable(output, last_words_bytes_max));
 }
 
 }  // namespace
 
-AllocationAnswer StrategyProcess::start(const IsCalledOff& is_called_off) {
+AllocationAnswer StrategyProcess::start(const IsCancelled& is_cancelled) {
   SHOAL_ASSERT(!child_);
   auto child = ChildProcess::start(options_.program, {"shoal", serve_word, strategy_.name});
-  if (!child) return kill(AllocationFault::died, "its process cannot be started: " + child.error().message);
+  if (!child)
+    return kill(AllocationFault::died,
+                fmt::format("its process cannot be started: {}", child.error().message));
   child_ = std::move(child).value();
   Reply reply = exchange({strategy_.source.native(), strategy_.copy.native(), strategy_.module_config.json},
-                         options_.start_timeout_ms, is_called_off);
+                         options_.start_timeout_ms, is_cancelled);
   if (auto* dropped = std::get_if<AllocationAnswer>(&reply))
-    return AllocationAnswer::dropped(dropped->fault, "while its module began, " + dropped->failure);
-  const std::string_view said = std::get<std::string>(reply);
-  if (said.empty()) return kill(AllocationFault::died, garbage);
-  std::string text = detail::printable(said.substr(1), allocation_failure_bytes_max);
-  if (said.front() != has_begun_mark) return kill(AllocationFault::missing, std::move(text));
+    return AllocationAnswer::dropped(dropped->fault,
+                                     fmt::format("while its module was initializing, {}", dropped->failure));
+  const std::string_view greeting = std::get<std::string>(reply);
+  if (greeting.empty()) return kill(AllocationFault::died, garbage);
+  std::string text = detail::printable(greeting.substr(1), allocation_failure_bytes_max);
+  if (greeting.front() != initialized_mark) return kill(AllocationFault::missing, std::move(text));
   if (strategy_.name.empty()) strategy_.name = std::move(text);
   return {};
 }
 
 AllocationAnswer StrategyProcess::ask(const std::vector<sharding::Setting>& settings,
                                       const AllocationView& view, std::int64_t timeout_ms,
-                                      const IsCalledOff& is_called_off) {
+                                      const IsCancelled& is_cancelled) {
   SHOAL_ASSERT(child_ != nullptr);
   const auto table = settings_table(settings);
   if (!table) return AllocationAnswer::dropped(AllocationFault::settings, table.error().message);
-  Reply reply = exchange({table.value().json, view_to_json(view)}, timeout_ms, is_called_off);
+  Reply reply = exchange({table.value().json, view_to_json(view)}, timeout_ms, is_cancelled);
   if (auto* dropped = std::get_if<AllocationAnswer>(&reply)) return std::move(*dropped);
   try {
     return checked(view, answer_from_json(std::get<std::string>(reply)));
@@ -91,7 +97,7 @@ AllocationAnswer StrategyProcess::ask(const std::vector<sharding::Setting>& sett
 }
 
 StrategyProcess::Reply StrategyProcess::exchange(const std::vector<std::string_view>& texts,
-                                                 std::int64_t timeout_ms, const IsCalledOff& is_called_off) {
+                                                 std::int64_t timeout_ms, const IsCancelled& is_cancelled) {
   const std::uint64_t number = first_exchange + exchange_count_++;
   std::string request;
   for (const std::string_view text : texts) append_frame(request, number, text);
@@ -114,26 +120,26 @@ StrategyProcess::Reply StrategyProcess::exchange(const std::vector<std::string_v
     if (received == Received::whole) break;
     if (now_ms < watch_at_ms) continue;
     watch_at_ms = now_ms + watch_interval_ms;
-    if (auto dropped = look()) return std::move(*dropped);
-    if (is_called_off && is_called_off()) return kill(AllocationFault::died, "it was called off");
+    if (auto dropped = check()) return std::move(*dropped);
+    if (is_cancelled && is_cancelled()) return kill(AllocationFault::died, "the request was cancelled");
     // A long answer takes several reads.
     if (now_ms >= deadline_ms && reply.size() - bytes_before < read_bytes_max) {
-      return kill(AllocationFault::timeout,
-                  "it has not answered within " + std::to_string(timeout_ms) + " ms");
+      return kill(AllocationFault::timeout, fmt::format("it did not respond within {} ms", timeout_ms));
     }
   }
-  if (auto dropped = look()) return std::move(*dropped);
+  if (auto dropped = check()) return std::move(*dropped);
   return reply.substr(sizeof(FrameHead));
 }
 
-std::optional<AllocationAnswer> StrategyProcess::look() {
+std::optional<AllocationAnswer> StrategyProcess::check() {
   if (!child_) return std::nullopt;
   if (const auto ending = child_->ending()) {
     read_output();
-    return kill(AllocationFault::died, "its process has ended " + *ending + last_words_of(output_));
+    return kill(AllocationFault::died,
+                fmt::format("its process ended {}{}", *ending, last_words_of(output_)));
   }
   if (child_->memory_bytes() <= memory_mib_max * 1024 * 1024) return std::nullopt;
-  return kill(AllocationFault::memory, "it has taken more than " + std::to_string(memory_mib_max) + " MiB");
+  return kill(AllocationFault::memory, fmt::format("it used more than {} MiB of memory", memory_mib_max));
 }
 
 // False: no more will come.

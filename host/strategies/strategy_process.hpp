@@ -1,8 +1,9 @@
 #pragma once
-// StrategyProcess: the host's side of the process of one strategy. It starts the process, asks it, and kills
-// it when it passes a limit or says anything but one answer. So what a process says late reaches nobody.
+// StrategyProcess: the host's side of one strategy process. It starts the process, sends it requests, and
+// kills it if it exceeds a limit or sends anything other than one response. A late response is therefore
+// never used.
 //
-// Its calls wait, each for a bounded time. One thread at a time.
+// Its calls block for a bounded time. Not thread-safe.
 
 #include <cstddef>
 #include <cstdint>
@@ -34,24 +35,26 @@ struct ProcessOptions {
 
 class StrategyProcess {
  public:
-  // Asked every few milliseconds while a call waits. True: the process is killed, and the call fails.
-  using IsCalledOff = std::function<bool()>;
+  // Polled every few milliseconds during a call. If it returns true, the process is killed and the call
+  // fails.
+  using IsCancelled = std::function<bool()>;
 
-  // An empty name stands for the only strategy of the module.
+  // An empty name selects the module's only strategy.
   StrategyProcess(modules::Strategy strategy, ProcessOptions options)
       : strategy_(std::move(strategy)), options_(std::move(options)) {}
 
   bool runs() const { return child_ != nullptr; }
-  // Says why, where the process has ended or has taken too much memory. Then it no longer `runs`.
-  std::optional<AllocationAnswer> look();
-  // Requires: it does not run. Not `ok()`: it still does not. `missing`: the file has no such strategy.
-  AllocationAnswer start(const IsCalledOff& is_called_off = {});
-  // The answer is `settled`, or dropped. Requires: it `runs`; the view keeps the ABI's promises.
+  // Returns the fault if the process has ended or exceeded its memory limit. `runs` is false afterwards.
+  std::optional<AllocationAnswer> check();
+  // Starts the process, unless the result is not `ok()`. The fault `missing` means that the file has no such
+  // strategy. Requires: it is not running.
+  AllocationAnswer start(const IsCancelled& is_cancelled = {});
+  // Returns a `settled` or discarded plan. Requires: it is running; the view satisfies the ABI's invariants.
   AllocationAnswer ask(const std::vector<sharding::Setting>& settings, const AllocationView& view,
-                       std::int64_t timeout_ms, const IsCalledOff& is_called_off = {});
+                       std::int64_t timeout_ms, const IsCancelled& is_cancelled = {});
 
   const std::string& name() const { return strategy_.name; }
-  // The last `output_bytes_max` that it has printed or logged since the call before.
+  // Returns the last `output_bytes_max` bytes that it printed or logged since the previous call.
   std::string take_output() { return std::exchange(output_, {}); }
 
  private:
@@ -59,7 +62,7 @@ class StrategyProcess {
   using Reply = std::variant<std::string, AllocationAnswer>;
 
   Reply exchange(const std::vector<std::string_view>& texts, std::int64_t timeout_ms,
-                 const IsCalledOff& is_called_off);
+                 const IsCancelled& is_cancelled);
   bool read_output();
   AllocationAnswer kill(AllocationFault fault, std::string why);
 

@@ -14,7 +14,7 @@ namespace shoal::strategies {
 
 namespace {
 
-constexpr std::chrono::milliseconds idle_look_interval{200};
+constexpr std::chrono::milliseconds idle_check_interval{200};
 // Between two starts without an ask in between. It doubles.
 constexpr std::int64_t start_pause_ms_min = 200;
 constexpr std::int64_t start_pause_ms_max = 60'000;
@@ -22,7 +22,7 @@ constexpr std::int64_t start_pause_ms_max = 60'000;
 void log_output(StrategyProcess& process) {
   const std::string output = process.take_output();
   if (output.empty()) return;
-  spdlog::info("strategy {} has printed: {}", process.name(), detail::printable(output, output.size()));
+  spdlog::info("strategy {} printed: {}", process.name(), detail::printable(output, output.size()));
 }
 
 }  // namespace
@@ -74,8 +74,8 @@ void StrategyThread::run(StrategyProcess& process) {
       pause_ms = std::min(2 * pause_ms, start_pause_ms_max);
       return started;
     };
-    if (const auto ended = process.look())
-      spdlog::warn("strategy {} is started again: {}", process.name(), ended->failure);
+    if (const auto ended = process.check())
+      spdlog::warn("restarting strategy {}: {}", process.name(), ended->failure);
     if (job) {
       AllocationAnswer answer = process.runs() ? AllocationAnswer() : start();
       if (answer.ok() && holds(job)) {
@@ -89,7 +89,7 @@ void StrategyThread::run(StrategyProcess& process) {
     if (!process.runs() && process::steady_ms() >= start_at_ms && !is_retired_) {
       const AllocationAnswer started = start();
       if (!started.ok() && !is_retired_)
-        spdlog::warn("strategy {} does not run: {}", process.name(), started.failure);
+        spdlog::warn("strategy {} failed to start: {}", process.name(), started.failure);
     }
     log_output(process);
   }
@@ -98,7 +98,7 @@ void StrategyThread::run(StrategyProcess& process) {
 // Null where none has come in a while.
 std::shared_ptr<const StrategyThread::Job> StrategyThread::await_job() {
   std::unique_lock lock(mutex_);
-  changed_.wait_for(lock, idle_look_interval, [this] { return is_retired_ || (job_ && !answer_); });
+  changed_.wait_for(lock, idle_check_interval, [this] { return is_retired_ || (job_ && !answer_); });
   return answer_ ? nullptr : job_;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
-// StrategyThread: keeps the process of one version of one strategy running, and waits for it, so that no
-// other thread has to. It holds one ask, until its answer is taken. Only the destructor waits. [any-thread]
+// StrategyThread: keeps the process of one strategy version running and does the blocking calls to it, so
+// that no other thread blocks. It holds one request until its answer is taken. Only the destructor blocks.
+// [any-thread]
 
 #include <atomic>
 #include <condition_variable>
@@ -30,10 +31,10 @@ class StrategyThread {
   StrategyThread(const StrategyThread&) = delete;
   StrategyThread& operator=(const StrategyThread&) = delete;
 
-  // A process that still works on the job before is killed.
+  // A process that is still working on the previous job is killed.
   void ask(std::shared_ptr<const Job> job);
   std::optional<Answered> take_answer();
-  // The process is killed, and the thread ends. Gives the job back whose answer was not taken; null: none.
+  // Kills the process and ends the thread. Returns the job whose answer was not taken, or null.
   std::shared_ptr<const Job> retire();
   bool has_ended() const { return has_ended_; }
 
@@ -47,7 +48,7 @@ class StrategyThread {
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   std::shared_ptr<const Job> job_;
-  std::optional<AllocationAnswer> answer_;  // to it
+  std::optional<AllocationAnswer> answer_;  // of `job_`
   std::atomic<bool> is_retired_{false};
   std::atomic<bool> has_ended_{false};
   std::thread thread_;  // last: it uses the others

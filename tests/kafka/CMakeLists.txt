@@ -23,7 +23,8 @@ set(environment SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_AIRCRAFT_MODULE=$<TARGET
     SHOAL_ECHO_MODULE=$<TARGET_FILE:echo> SHOAL_OVERLOAD_MODULE=$<TARGET_FILE:overload>
     SHOAL_DURABLE_MODULE=$<TARGET_FILE:test_module_durable> SHOAL_LOGBOOK_MODULE=$<TARGET_FILE:logbook>
     SHOAL_SCRIPT_MODULE=$<TARGET_FILE:test_module_script> SHOAL_MOVING_HOST=$<TARGET_FILE:moving_host>
-    SHOAL_KEEPER_MODULE=$<TARGET_FILE:test_module_keeper> SHOAL_BANK_MODULE=$<TARGET_FILE:test_module_bank>
+    SHOAL_OFFSET_STORE_MODULE=$<TARGET_FILE:test_module_offset_store>
+    SHOAL_BANK_MODULE=$<TARGET_FILE:test_module_bank>
     SHOAL_TEST_MODULES=$<TARGET_FILE_DIR:test_module_placing>
     SHOAL_EXAMPLE_MODULES=$<TARGET_FILE_DIR:word-count>
     SHOAL_LATER_AIRCRAFT_MODULES=$<TARGET_FILE_DIR:aircraft_picky>
@@ -62,7 +63,7 @@ shoal_kafka_test(leader_change TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/t
 shoal_kafka_test(moving_year TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_moving_year.py)
 shoal_kafka_test(odd_brokers TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_odd_brokers.py)
 shoal_kafka_test(output_faults TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_output_faults.py)
-shoal_kafka_test(offset_keepers TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_offset_keepers.py)
+shoal_kafka_test(offset_storage TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_offset_storage.py)
 shoal_kafka_test(overload TIMEOUT 1200 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_overload.py)
 shoal_kafka_test(pipelines TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_pipelines.py)
 shoal_kafka_test(placement TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_placement.py)

@@ -99,7 +99,7 @@ class Load(threading.Thread):
             except KafkaException as failure:
                 if not is_fatal(failure.args[0]):
                     raise
-                self.begin_anew()
+                self.restart_producer()
             self.producer.poll(0)
             number += 1
 
@@ -109,7 +109,7 @@ class Load(threading.Thread):
         else:
             self.acknowledged += 1
 
-    def begin_anew(self):
+    def restart_producer(self):
         self.unsure += self.producer.flush(60) + len(self.errors)
         self.errors.clear()
         self.producer = topics.producer(self.bootstrap)
@@ -120,7 +120,7 @@ class Load(threading.Thread):
         self.join()
         left = self.producer.flush(120)
         if any(is_fatal(error) for error in self.errors):
-            self.begin_anew()
+            self.restart_producer()
         assert not left and not self.errors, (left, self.errors[:3])
         there = self.there() - self.before
         assert self.acknowledged <= there <= self.acknowledged + self.unsure, (self.acknowledged, there)
@@ -169,12 +169,12 @@ class HostCase(unittest.TestCase):
         host.wait(says, f"/readyz says {words}", seconds, every=0.1)
         self.assertEqual(200, host.get("/livez")[0])
 
-        def status_says():
+        def status_has_reason():
             status = host.status()
             reasons = " ".join(status["reasons"])
             return not status["ready"] and all(word in reasons for word in words)
 
-        host.wait(status_says, f"the status says {words}", seconds, every=0.1)
+        host.wait(status_has_reason, f"the status says {words}", seconds, every=0.1)
 
     def wait_ready(self, host, seconds=60.0):
         host.wait(lambda: host.get("/readyz?verbose")[0] == 200, "the host is ready", seconds, every=0.1)

@@ -21,7 +21,7 @@ class Mover {
  public:
   explicit Mover(std::filesystem::path rest) : rest_(std::move(rest)) {}
 
-  void look(lanes::LaneGroup& lanes, const lanes::TypeDirectory& types) {
+  void poll(lanes::LaneGroup& lanes, const lanes::TypeDirectory& types) {
     const auto type = types.find("aircraft");
     if (type == nullptr || closing_ > 0 || is_resting_) return;
     for (const ShardId shard : std::exchange(away_, {})) {
@@ -67,7 +67,7 @@ int main(int argument_count, char** arguments) {
   SHOAL_ASSERT(loaded.has_value());
   process::start_logging(loaded.value().config.log);
   Mover mover(options.working_directory / "rest");
-  const int exit_code = host::run(std::move(loaded).value(), read, std::bind_front(&Mover::look, &mover));
+  const int exit_code = host::run(std::move(loaded).value(), read, std::bind_front(&Mover::poll, &mover));
   process::await_log();
   return exit_code;
 }

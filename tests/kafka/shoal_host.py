@@ -1,7 +1,7 @@
 """The real `shoal` as a process under test: its configuration, its life, and what it says over HTTP.
 
 The programs come from the build that runs the tests: SHOAL_BINARY, SHOAL_AIRCRAFT_MODULE,
-SHOAL_ECHO_MODULE, SHOAL_SCRIPT_MODULE, SHOAL_KEEPER_MODULE, SHOAL_LOGBOOK_MODULE,
+SHOAL_ECHO_MODULE, SHOAL_SCRIPT_MODULE, SHOAL_OFFSET_STORE_MODULE, SHOAL_LOGBOOK_MODULE,
 SHOAL_DURABLE_MODULE, SHOAL_BANK_MODULE. One management connection is kept alive. Not thread safe.
 """
 
@@ -24,7 +24,7 @@ SHOAL = os.environ.get("SHOAL_BINARY", "")
 AIRCRAFT_MODULE = os.environ.get("SHOAL_AIRCRAFT_MODULE", "")
 ECHO_MODULE = os.environ.get("SHOAL_ECHO_MODULE", "")
 SCRIPT_MODULE = os.environ.get("SHOAL_SCRIPT_MODULE", "")
-KEEPER_MODULE = os.environ.get("SHOAL_KEEPER_MODULE", "")
+OFFSET_STORE_MODULE = os.environ.get("SHOAL_OFFSET_STORE_MODULE", "")
 DURABLE_MODULE = os.environ.get("SHOAL_DURABLE_MODULE", "")
 BANK_MODULE = os.environ.get("SHOAL_BANK_MODULE", "")
 LOGBOOK_MODULE = os.environ.get("SHOAL_LOGBOOK_MODULE", "")
@@ -160,10 +160,10 @@ class Host:
     def says(self, *words):
         """Waits until a line of the log has all of them: it is written a moment after what it tells."""
 
-        def is_said():
+        def is_logged():
             return any(all(word in line for word in words) for line in self.log(5_000).splitlines())
 
-        wait_until(is_said, lambda: f"the log has {words}\n{self.log()}")
+        wait_until(is_logged, lambda: f"the log has {words}\n{self.log()}")
 
     def __enter__(self):
         return self

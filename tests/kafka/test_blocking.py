@@ -127,7 +127,7 @@ class Blocking(ScriptCase):
         gate.wait_reached()
         self.wait_counts(host, in_flight=2)
         host.process.send_signal(signal.SIGTERM)
-        drained = "type blocking begins no turn of a record any more, 1 of its turns run"
+        drained = "type blocking starts no more turns for records; 1 of its turns are still running"
         host.wait(lambda: drained in host.log(), "the host stops")
         self.assertIsNone(host.process.poll())
         gate.open()
@@ -144,7 +144,7 @@ class Blocking(ScriptCase):
         host = self.start("forced", [(b"a/1", f"block {gate.path}".encode())], shutdown_grace_ms=300)
         gate.wait_reached()
         self.assertEqual(1, host.stop())
-        host.says("the turn of entity a%2F1 of type blocking has not ended")
+        host.says("entity a%2F1 of type blocking is still in a turn")
         self.assertEqual(0, self.committed("forced"))
 
     def test_a_type_all_of_whose_threads_are_stuck_is_said_by_name(self):

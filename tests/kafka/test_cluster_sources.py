@@ -165,7 +165,7 @@ class ClusterSources(HostCase):
         a = self.member("a", {name: table for name, table in tables.items() if name != "sources"})
         a.wait_shards("register", {"a": 64})
         b = self.member("b", tables)
-        words = ("has 4 partitions, type register has 64 shards", "give source records to all members")
+        words = ("has 4 partitions, but type register has 64 shards", "configure source records on all members")
         b.wait(lambda: all(each in b.get("/readyz?verbose")[1] for each in words), "b says what to do")
         self.assertEqual(0, a.stop(), a.log())
         b.wait_shards("register", {"b": PARTITIONS})
@@ -278,8 +278,8 @@ class ClusterSources(HostCase):
         self.addCleanup(folder.cleanup)
         file = pathlib.Path(folder.name) / "offsets"
         file.write_text("records kept 0 3\n", encoding="ascii")
-        tables = self.echo(type="kept", offsets="module:keeper")
-        tables["modules"] = [{"path": shoal_host.KEEPER_MODULE, "config": {"file": str(file)}}]
+        tables = self.echo(type="kept", offsets="module:offset_store")
+        tables["modules"] = [{"path": shoal_host.OFFSET_STORE_MODULE, "config": {"file": str(file)}}]
         a = self.member("a", tables)
         self.wait_done([a], 97)
         b = self.member("b", tables)

@@ -11,12 +11,12 @@ import unittest
 import requirements
 from cluster_year_case import ClusterYearCase
 from cluster_hosts import Cluster  # cluster_year_case has put it on the path
-from steered_year import SteeredYear
+from managed_year import ManagedYear
 
 
 class ClusterYear(ClusterYearCase):
     def outlive_faults(self, name, journal):
-        self.start_cluster(functools.partial(Cluster, "abcd", seeds=3), name, journal, SteeredYear)
+        self.start_cluster(functools.partial(Cluster, "abcd", seeds=3), name, journal, ManagedYear)
         self.outlive(self.shards.faults(meanwhile=self.clients.run_on))
 
     def test_with_logs_in_files(self):

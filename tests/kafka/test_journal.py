@@ -371,7 +371,7 @@ class Topics(OnBroker, unittest.TestCase):
         client.start()
         self.addCleanup(self.broker.resume)
         self.broker.pause()
-        host.wait(lambda: self.says(host, "the journal's broker does not answer"), "so does /readyz")
+        host.wait(lambda: self.says(host, "the journal's broker is not responding"), "so does /readyz")
         self.broker.resume()
         host.wait(lambda: host.get("/readyz")[0] == 200, "the host is ready")
 

@@ -54,7 +54,7 @@ class JournalPositions(HostCase):
         code, reply = host.ask(TYPE, "sum", "look")
         self.assertEqual((200, wanted), (code, reply["sum"]))
 
-    def make_anew(self, topic, count):
+    def recreate(self, topic, count):
         topics.delete(self.bootstrap, topic)
         topics.create(self.bootstrap, {topic: 1})
         self.produce_ones(topic, count)
@@ -69,7 +69,7 @@ class JournalPositions(HostCase):
     def test_a_topic_made_anew_while_the_host_was_away(self):
         """It has more records than were read of the old one, and the same ones but for their time."""
         host = self.begin("anew", 40)
-        self.make_anew("anew", 100)
+        self.recreate("anew", 100)
         host.start()
         self.wait_unready(host, "anew/0", "offset 39", "made anew", "journal.directory")
         source = host.source()
@@ -79,9 +79,9 @@ class JournalPositions(HostCase):
 
     def test_a_topic_made_anew_with_fewer_records(self):
         host = self.begin("fewer", 40)
-        self.make_anew("fewer", 10)
+        self.recreate("fewer", 10)
         host.start()
-        self.wait_unready(host, "fewer/0", "made anew")
+        self.wait_unready(host, "fewer/0", "recreated")
         self.check_sum(host, 40)
         self.assertEqual(0, host.stop())
 
@@ -105,7 +105,7 @@ class JournalPositions(HostCase):
     def check_held(self, host):
         """By name, with both answers; its entities do not answer from nothing."""
         host.start()
-        self.wait_unready(host, "lost/0", "up to offset 40", "lost_journal", "earliest")
+        self.wait_unready(host, "lost/0", "has committed offset 40", "lost_journal", "earliest")
         code, reply = host.ask(TYPE, "sum", "look")
         self.assertNotEqual(200, code, reply)
         self.assertIn("it was lost", reply["detail"])

@@ -93,7 +93,7 @@ class OddBrokers(HostCase):
         processor.send_offsets_to_transaction(half, before.consumer_group_metadata(), 60)
         before.close()
         host = self.make("left").start()
-        self.wait_unready(host, "group left", "a transaction that has not ended", "transaction.timeout.ms")
+        self.wait_unready(host, "group left", "an open transaction", "transaction.timeout.ms")
         processor.commit_transaction(60)
         self.wait_ready(host)
         self.assertEqual(10, host.wait_finished(10)["in_total"])

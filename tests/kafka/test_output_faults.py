@@ -93,7 +93,7 @@ class OutputFaults(HostCase):
         cut_log(self.broker.folder / "data" / f"{self.out}-0")
         self.broker.start()
         self.produce("fatal", records(10, first=50))
-        self.wait_unready(host, "outputs", "kafka producer stopped for good", "restart the host")
+        self.wait_unready(host, "outputs", "the Kafka producer has a fatal error", "restart the host")
         Quiet(host).check(2)
         self.assertEqual(50, self.committed("fatal"))
         self.assertEqual(0, host.stop())

@@ -159,7 +159,7 @@ class Pipelines(HostCase):
         tables["sources"][0]["topics"] = [late]
         self.produce(self.topic("orders"), orders(100))
         host = self.host(tables).start()
-        self.wait_unready(host, "it waits until type customer is open")
+        self.wait_unready(host, "waiting for type customer to open")
         self.assertEqual(0, self.source(host, "orders")["in_total"])
         topics.create(self.bootstrap, {late: 4})
         self.check_enriched(host, 100)

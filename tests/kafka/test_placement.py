@@ -84,7 +84,7 @@ class Placement(HostCase):
         self.produce_by(JAVA, "mixed", records(100))
         self.produce_by(PYTHON, "mixed", records(100, first=100))
         host.start()
-        self.wait_unready(host, "topic mixed", "no partitioner", "types.echo.partitioner")
+        self.wait_unready(host, "topic mixed", "no known partitioner", "types.echo.partitioner")
         self.assertEqual(0, host.source()["in_total"])
         self.assertEqual(0, host.stop())
         tables = shoal_host.echo(self.bootstrap, "mixed", group="mixed", dead_letter_topic="")

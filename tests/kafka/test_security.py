@@ -81,7 +81,7 @@ class Security(HostCase):
     def test_wrong_password_is_named(self):
         host = self.make_secure_host(password=WRONG)
         host.start()
-        self.wait_unready(host, "kafka", "uthentication failed", "security keys in [kafka.client]")
+        self.wait_unready(host, "kafka", "uthentication failed", "security", "[kafka.client]")
         Quiet(host).check(3)
         self.wait_unready(host, "uthentication failed")
         self.check_masked(host, WRONG)
@@ -90,7 +90,7 @@ class Security(HostCase):
     def test_wrong_authority_is_named(self):
         host = self.make_secure_host(authority=self.stranger)
         host.start()
-        self.wait_unready(host, "kafka", "certificate", "ssl.ca.location", "security keys in [kafka.client]")
+        self.wait_unready(host, "kafka", "certificate", "ssl.ca.location", "security", "[kafka.client]")
         Quiet(host).check(3)
         self.check_masked(host, PASSWORD)
         self.assertEqual(0, host.stop())

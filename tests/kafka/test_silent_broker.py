@@ -96,7 +96,7 @@ class SilentBroker(HostCase):
             check,
             (Request.METADATA, ("topic opened", no_answer, "check kafka.bootstrap_servers"), {}),
             (Request.CREATE_TOPICS, ("dead-letter topic opened.dead-letters", no_answer), {}),
-            (Request.OFFSET_FETCH, ("group opened", "coordinator does not answer"), alone),
+            (Request.OFFSET_FETCH, ("group opened", "coordinator did not respond"), alone),
             (Request.LIST_OFFSETS, ("topic opened", no_answer), {**alone, "offsets": "none"}),
         )
 
@@ -134,7 +134,7 @@ class SilentBroker(HostCase):
             check,
             (Request.PRODUCE, ("topic out", "records in flight has been acknowledged")),
             (Request.OFFSET_COMMIT, ("offsets of 1 partitions have not been committed", "imed out")),
-            (Request.FETCH, ("fetch/0", "records and has not moved", "imed out")),
+            (Request.FETCH, ("fetch/0", "records but has made no progress", "imed out")),
             (Request.METADATA, ("topic metadata", "in time, although they did before")),
         )
 
@@ -152,15 +152,15 @@ class SilentBroker(HostCase):
         topics.create(self.bootstrap, {"forced": 2})
         self.produce("forced", records(100))
         self.proxy.hold(Request.PRODUCE)
-        forced = ((1_000, 1, "the grace period is over"), (60_000, 2, "second signal"))
+        forced = ((1_000, 1, "the grace period has expired"), (60_000, 2, "second signal"))
         for grace_ms, signals, cause in forced:
             host = self.make_echo(self.proxy, "forced", grace_ms, dead_letter_topic="").start()
             host.wait(lambda one=host: one.source()["in_flight"] == 100, "the records are in flight")
             for _ in range(signals - 1):
                 host.process.send_signal(signal.SIGTERM)
-                host.says("stopping: intake ends")
+                host.says("stopping: no longer accepting input")
             self.assertEqual(1, host.stop())
-            host.says(f"({cause}), still waiting for ")
+            host.says(f"({cause}) while waiting for ")
 
     def test_bounds_that_are_reached_meanwhile(self):
         """What was taken may not finish, and what comes behind it is not taken."""
@@ -179,8 +179,8 @@ class SilentBroker(HostCase):
         for _ in range(2):  # the first ones are taken
             self.produce("full", records(5))
             full.wait(lambda: full.source()["in_total"] >= 5, "records are taken")
-        self.wait_for_reason(written, "written/0", "its shard waits for the journal")
-        self.check_held(self.proxy, full, "full/0", "5 records have not finished", "in_flight_records_max")
+        self.wait_for_reason(written, "written/0", "its shard is waiting for the journal")
+        self.check_held(self.proxy, full, "full/0", "5 records are in flight", "in_flight_records_max")
         self.wait_ready(written)
         written.wait_finished(1)
 

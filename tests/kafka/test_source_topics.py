@@ -72,7 +72,7 @@ class SourceTopics(HostCase):
         topics.create(self.bootstrap, {"no.out": 1})
         host = self.make("^no-", "no")
         host.start()
-        self.wait_unready(host, "no topic can be read that matches ^no-", "create one")
+        self.wait_unready(host, "no readable topic matches ^no-", "create one")
         self.fill("no-1", 3)
         self.wait_ready(host)
         host.wait_finished(3)
@@ -115,7 +115,7 @@ class SourceTopics(HostCase):
         # Either of them may be the first to find the topic.
         host.wait_equal([0, 10], lambda: sorted(done().values()), "finished records of each source")
         (reader,) = (name for name, count in done().items() if count)
-        self.wait_unready(host, f"topic tw-1 is read by source {reader} as group tw already")
+        self.wait_unready(host, f"topic tw-1 is already read by source {reader} as group tw")
 
     # Partitions by hand
 
@@ -153,7 +153,7 @@ class SourceTopics(HostCase):
         topics.create(self.bootstrap, {"none": 2, "none.out": 1})
         host = self.make_host("none", out="none.out", partitions=[0, 7], dead_letter_topic="")
         host.start()
-        self.wait_unready(host, "topic none has 2 partitions", "partition 7 is named in partitions")
+        self.wait_unready(host, "topic none has 2 partitions", "partitions names partition 7")
 
 
 if __name__ == "__main__":

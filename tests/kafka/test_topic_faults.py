@@ -44,7 +44,7 @@ class TopicFaults(HostCase):
     def test_expired_records_hold_their_partition_by_name(self):
         host = self.begin_with_a_gap("expired")
         host.start()
-        self.wait_unready(host, "expired/0", "offsets 20 to 49", "at most 30 records", "lost_records")
+        self.wait_unready(host, "expired/0", "offsets 20 to 49", "up to 30 records", "lost_records")
         Quiet(host).check(2)
         source = host.source()
         self.assertEqual(("held", 0, 0), (source["state"], source["in_total"], source["lost_total"]))
@@ -55,7 +55,7 @@ class TopicFaults(HostCase):
         host = self.begin_with_a_gap("passed", lost_records="continue")
         host.start_ready()
         self.assertEqual(30, host.wait_finished(10)["lost_total"])
-        host.says("offsets 20 to 49 are gone")
+        host.says("offsets 20 to 49 were deleted")
         self.assertEqual(0, host.stop())
         self.assertEqual([*range(20), *range(50, 60)], self.offsets_out())
         self.assertEqual({0: 60}, topics.committed(self.bootstrap, "passed", "passed"))
@@ -75,9 +75,9 @@ class TopicFaults(HostCase):
         topics.commit(self.bootstrap, "shrunk", "shrunk", {0: 100})
         host = self.make_host("shrunk", dead_letter_topic="", lost_records="continue")
         host.start()
-        self.wait_unready(host, "shrunk/0", "offset 100 is beyond the end 5", "group's offset")
+        self.wait_unready(host, "shrunk/0", "offset 100 is beyond the end offset 5", "group's offset")
 
-    def make_anew(self, topic, count):
+    def recreate(self, topic, count):
         topics.delete(self.bootstrap, topic)
         topics.create(self.bootstrap, {topic: 1})
         if count:
@@ -87,8 +87,8 @@ class TopicFaults(HostCase):
         """The new topic has more records than were read of the old one: its offsets alone do not tell."""
         host = self.begin("anew", 40)
         Quiet(host).check(LOOK_SECONDS)  # it has looked at the topic meanwhile
-        self.make_anew("anew", 100)
-        self.wait_unready(host, "topic anew was deleted and made anew", "restart the host")
+        self.recreate("anew", 100)
+        self.wait_unready(host, "topic anew was deleted and recreated", "restart the host")
         self.assertEqual("held", host.source()["state"])
         self.assertEqual(0, host.stop())
         before = len(self.offsets_out())
@@ -106,7 +106,7 @@ class TopicFaults(HostCase):
         self.wait_unready(host, "topic away", "create the topic")
         Quiet(host).check(3)
         topics.create(self.bootstrap, {"away": 1})
-        self.wait_unready(host, "topic away was deleted and made anew")
+        self.wait_unready(host, "topic away was deleted and recreated")
         self.produce("away", spread(10))
         self.assertEqual(0, host.stop(), host.log())
         host.start_ready()
@@ -143,7 +143,7 @@ class TopicFaults(HostCase):
         self.produce("four", records(10))
         host = self.make_host("three", topics=["three", "four"], dead_letter_topic="")
         host.start()
-        self.wait_unready(host, "topic four has 4 partitions", "topic three has 3", "equal partition counts")
+        self.wait_unready(host, "topic four has 4 partitions", "topic three has 3", "must have the same")
         self.assertEqual(0, host.source()["in_total"])
         topics.add_partitions(self.bootstrap, "three", 4)
         self.wait_ready(host)

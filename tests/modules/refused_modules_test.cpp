@@ -110,7 +110,7 @@ TEST_F(RefusedModules, UndefinedSymbol) {
 }
 
 TEST_F(RefusedModules, NoTable) {
-  EXPECT_THAT(refusal(test_module("no_table")), names(test_module("no_table"), "gave no module table"));
+  EXPECT_THAT(refusal(test_module("no_table")), names(test_module("no_table"), "returned no module table"));
 }
 
 TEST_F(RefusedModules, WrongMagic) {
@@ -166,7 +166,7 @@ TEST_F(RefusedModules, ThrowingConfigure) {
 }
 
 TEST_F(RefusedModules, ConfigThatIsNoTable) {
-  EXPECT_THAT(refusal(test_module("other"), "[1, 2]"), names(test_module("other"), "not one JSON object"));
+  EXPECT_THAT(refusal(test_module("other"), "[1, 2]"), names(test_module("other"), "not a JSON object"));
 }
 
 TEST_F(RefusedModules, FailingConfigureFreesTheTypesBeforeIt) {

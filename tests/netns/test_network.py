@@ -18,7 +18,7 @@ class NetworkTest(unittest.TestCase):
 
     def assert_ends_downed(self, host):
         self.assertEqual(1, host.wait_end(), host.log())
-        host.says("this host is downed")
+        host.says("this host was downed")
 
     def wait_seen(self, host, other, status):
         """Up, or up where it does not answer."""

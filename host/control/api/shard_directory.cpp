@@ -108,7 +108,7 @@ Error ShardDirectory::why_not_open(const std::string& type) const {
     return runs_nowhere(type, "no loaded module has a type '" + type + "': load the module that has it");
   if (const auto now = view(); !now || now->table->version() == sharding::Decision{})
     return error(ErrorCode::unavailable, "this host has no table of homes yet: see /readyz");
-  return runs_nowhere(type, sources::nobody_can_run(*options_.config, type));
+  return runs_nowhere(type, sources::no_member_can_run(*options_.config, type));
 }
 
 Error ShardDirectory::why_not_in_table(const std::string& type) const {

@@ -1,5 +1,6 @@
 #include "host/control/loading/module_loading.hpp"
 
+#include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -84,7 +85,7 @@ Result<void> ModuleLoading::take(const std::filesystem::path& path, const Read& 
     configured.sha256 = read.sha256;
     const TriedModule known = known_module(deployer_.deployments(), read.sha256);
     if (known.id.empty())
-      return error(ErrorCode::unavailable, "the deployment of " + path.string() + " is gone");
+      return error(ErrorCode::unavailable, "the deployment of {} no longer exists", path.string());
     configure(configured, known.id, known.version);
     return success();
   }
@@ -146,7 +147,7 @@ void ModuleLoading::reload(const config::Config& next, const std::vector<config:
     if (--*left == 0) load_configured(modules, then);
   };
   const auto done = [go_on](const Result<void>& loaded) {
-    if (!loaded) spdlog::error("{}; the strategies that were loaded from it stay", loaded.error().message);
+    if (!loaded) spdlog::error("{}; its previously loaded strategies stay in effect", loaded.error().message);
     go_on();
   };
   const std::vector<management::ModuleInfo> running = list();
@@ -176,7 +177,7 @@ void ModuleLoading::command(const management::ModuleCommand& command,
     return commands_.add(command, std::nullopt, done);
   if (const auto allowed = check_directory(command.path); !allowed) return done(allowed.error());
   if (thread_.job_count() >= module_jobs_max)
-    return done(error(ErrorCode::unavailable, "too many modules wait to be loaded: try again"));
+    return done(error(ErrorCode::unavailable, "too many modules are waiting to be loaded: retry later"));
   const std::filesystem::path path = modules::resolve_module_path(command.path);
   runtime_.inspect(path, [this, command, path, done](const Result<ModuleRuntime::Inspected>& inspected) {
     if (!inspected) return done(inspected.error());
@@ -190,9 +191,9 @@ void ModuleLoading::command(const management::ModuleCommand& command,
   });
 }
 
-void ModuleLoading::look(Clock::time_point now) {
+void ModuleLoading::poll(Clock::time_point now) {
   if (is_shut_down_) return;
-  thread_.look();
+  thread_.poll();
   follow(now);
   for (const auto& call : std::exchange(after_follow_, {})) call();
   if (std::string late = late_module(); late != named_) {
@@ -203,7 +204,7 @@ void ModuleLoading::look(Clock::time_point now) {
   retry_configured(now);
   // Else the copy of a file that no deployment names yet would go.
   if (thread_.job_count() > 0 || !commands_.is_idle()) return;
-  if (const auto needed = deployer_.needed_copies()) runtime_.keep_copies(*needed);
+  if (const auto needed = deployer_.needed_copies()) runtime_.retain_copies(*needed);
 }
 
 void ModuleLoading::follow(Clock::time_point now) {
@@ -273,15 +274,15 @@ Result<void> ModuleLoading::check_directory(const std::string& path) const {
     if (end == allowed.end()) return success();
   }
   return error(ErrorCode::refused,
-               "module file " + file.string() +
-                   " is in no directory of node.module_directories: add its directory there");
+               "module file {} is outside of node.module_directories: add its directory to that key",
+               file.string());
 }
 
 std::string ModuleLoading::issue() const {
   std::string text = late_module();
   if (text.empty() && !has_loaded()) {
     const std::string path = current();
-    text = path.empty() ? "modules are being loaded" : "module " + path + " is being loaded";
+    text = path.empty() ? "modules are being loaded" : fmt::format("module {} is being loaded", path);
   }
   const std::vector<std::string> of_types = types_.health_issues();
   const std::lock_guard lock(mutex_);
@@ -294,8 +295,10 @@ std::string ModuleLoading::issue() const {
 std::string ModuleLoading::late_module() const {
   const auto current = thread_.current();
   if (!current || Clock::now() - current->since < options_.timeout) return "";
-  return "module " + current->path + " has not begun within " + std::to_string(options_.timeout.count()) +
-         " s: see what its init waits for; modules behind it wait, too";
+  return fmt::format(
+      "module {} has not initialized within {} s and blocks the loading of other modules: check what its "
+      "init is waiting for",
+      current->path, options_.timeout.count());
 }
 
 std::string ModuleLoading::current() const {

@@ -1,9 +1,10 @@
 #pragma once
-// ModuleLoading: the modules of a running host. It loads those of the configuration, takes the operators'
-// commands, and joins the deployments (host/deployment) with the host's generations, types and peers. A load
-// is all or nothing: where any of it fails, nothing of that module stays.
+// ModuleLoading: manages the modules of a running host. It loads the configured modules, accepts operators'
+// commands, and connects the deployments (host/deployment) to the host's generations, types and peers. A load
+// is atomic: if any step fails, nothing of that module remains.
 //
-// Made and owned by the composition root. What is not said to be [any-thread] is for one thread. [control]
+// The composition root owns it. Functions that are not marked [any-thread] run on the control thread.
+// [control]
 
 #include <atomic>
 #include <chrono>
@@ -30,70 +31,69 @@ class ModuleLoading : public deployment::PeerService {
 
   struct Options {
     TypeRollouts::Options types;
-    modules::Registry* registry = nullptr;  // changed here only
+    modules::Registry* registry = nullptr;  // only this class modifies it
     deployment::Store* store = nullptr;
-    // None: the host runs alone. The peers call no callback after this has been destroyed.
+    // Empty if the host is standalone. The peers must not invoke callbacks after this object is destroyed.
     std::function<deployment::Peers&(deployment::PeerService&)> make_peers = {};
-    std::function<void()> wake;        // lets `look` be called soon [any-thread]
-    std::chrono::seconds timeout{30};  // a module that takes longer to begin is named
+    std::function<void()> wake;        // schedules a call of `poll` [any-thread]
+    std::chrono::seconds timeout{30};  // a module whose init takes longer is reported
     std::function<Result<TriedModule>(const Trial&)> trial = try_module;
-    // Gets all strategies that run, after each change. None: nobody runs them.
+    // Receives all active strategies after each change. It may be empty.
     std::function<void(const std::vector<modules::Strategy>&)> on_strategies = {};
   };
 
   explicit ModuleLoading(Options options);
 
-  // A module of the configuration that cannot be loaded keeps the host from being ready. A file that a
-  // deployment knows is only copied. `then` is called when all are loaded or have failed.
+  // Loads the configured modules; one that fails makes the host unready. A file that a deployment already
+  // knows is only copied. `then` is called when all have loaded or failed.
   void load_configured(const std::vector<config::Module>& modules, const std::function<void()>& then = {});
-  // The same after the configuration was read again as `next`, whose settings new generations get from now
-  // on. Before that, each configured module with strategies whose file has changed is replaced; where that
-  // fails, it stays.
+  // Like `load_configured`, after the configuration was reloaded as `next`; new generations get its settings.
+  // First, each configured strategy module whose file has changed is replaced. If that fails, the old version
+  // stays.
   void reload(const config::Config& next, const std::vector<config::Module>& modules,
               const std::function<void()>& then);
-  // As HostApi::command_module.
+  // Implements HostApi::command_module.
   void command(const management::ModuleCommand& command, const deployment::Commands::Done& done);
-  // Goes on with all of that, and tries modules again whose copies found no space. To be called repeatedly.
-  void look(Clock::time_point now);
-  // As in TypeRollouts.
+  // Advances loads and commands, and retries modules whose copy could not be written. Call it periodically.
+  void poll(Clock::time_point now);
+  // See TypeRollouts.
   void open_types() { types_.open_types(); }
   bool opens_types() const { return types_.opens_types(); }  // [any-thread]
-  // No module is opened any more.
+  // Stops loading modules.
   void shut_down() { is_shut_down_ = true; }
 
-  // Whether those of the configuration are loaded, or have failed. [any-thread]
+  // True once all configured modules have loaded or failed. [any-thread]
   bool has_loaded() const { return loading_configured_ == 0; }
-  // Whether a deployment's file is being loaded for a module that does not run yet.
+  // True while a deployment's file is being loaded for a module that is not running yet.
   bool awaits_deployed_file() const { return deployer_.is_loading_first_file(); }
-  // Whether a type that nobody runs is expected to run later: a deployment has it, or the configured modules
+  // True if a type that is not running is expected to run later: a deployment has it, or configured modules
   // are still being loaded. [any-thread]
   bool expects_type(const std::string& type) const;
-  // Empty where all modules of the configuration and the deployments run, and no other one is late.
-  // [any-thread]
+  // Empty if all configured and deployed modules are running and no other load is overdue. [any-thread]
   std::string issue() const;
   // [any-thread]
   std::vector<management::ModuleInfo> list() const { return runtime_.list(); }
   std::vector<management::ModuleMetric> metrics() const { return runtime_.metrics(); }
   std::vector<management::DeploymentStatus> deployments() const;
 
-  // The path of the module that is about to begin; empty: there is no such. [any-thread]
+  // The path of the module that is initializing, or an empty string. [any-thread]
   std::string current() const;
 
   std::string report(const std::string& module) const override;
   std::optional<std::filesystem::path> file(const std::string& sha256) const override;
 
  private:
-  // What is known of a path of the configuration.
+  // The state of a configured path.
   struct Configured {
     std::string sha256{};  // when it was last read
     std::string module{};
     bool has_strategies = false;
     std::string failure{};
   };
-  // The outcome of reading one.
+  // The result of reading a configured file.
   struct Read {
     std::string sha256{};
-    std::optional<Result<modules::Registry::Begun>> begun{};  // none: it was not to be loaded
+    std::optional<Result<modules::Registry::Begun>> begun{};  // empty: the file did not need loading
   };
 
   void load(const config::Module& module, std::function<void(Result<void>)> done);
@@ -110,17 +110,17 @@ class ModuleLoading : public deployment::PeerService {
 
   Options options_;
   const config::Config& config_ = *options_.types.config;
-  std::shared_ptr<const config::Config> last_read_;  // null: it is the running configuration
+  std::shared_ptr<const config::Config> last_read_;  // null: same as the running configuration
   std::map<std::filesystem::path, Configured> configured_;
-  std::vector<config::Module> waiting_modules_;  // of the failed ones, those to be tried again
+  std::vector<config::Module> waiting_modules_;  // failed modules that will be retried
   sources::Retry retry_{{500, 5'000}};
   std::atomic<std::size_t> loading_configured_{0};  // modules
-  std::size_t unread_ = 0;                          // of these, those that have not completed
+  std::size_t unread_ = 0;                          // those of them that have not completed
   std::vector<std::function<void()>> after_follow_;
   bool is_shut_down_ = false;
-  std::string named_;  // late, by the log's last line of one
+  std::string named_;  // the overdue module that was logged last
 
-  mutable std::mutex mutex_;  // of the next four, which are as of the last `look`
+  mutable std::mutex mutex_;  // guards the next four, which `poll` updates
   std::vector<std::string> issues_;
   std::map<std::string, deployment::Report> reports_;
   std::vector<management::DeploymentStatus> deployments_;

@@ -108,15 +108,15 @@ Result<Begun> ModuleRuntime::begin(const std::string& module, const deployment::
   if (!read || read.value().sha256 != file.sha256) {
     std::error_code ignored;
     fs::rename(trial.copy, fs::path(trial.copy).replace_extension("damaged"), ignored);
-    return error(ErrorCode::unavailable,
-                 modules::about_file(trial.copy) + "it is damaged, and is fetched again");
+    return error(ErrorCode::unavailable, "{}the copy is corrupt and will be fetched again",
+                 modules::about_file(trial.copy));
   }
   read.value().source = trial.source;
   if (tried != file.sha256) SHOAL_TRYV(options_.trial(trial));
   SHOAL_TRY(begun, options_.registry->begin_beside(read.value(), settings.of_module, settings.of_type));
   if (begun.generation->id() == module) return begun;
-  return error(ErrorCode::refused, modules::about_file(trial.source) + "it is module " +
-                                       begun.generation->id() + ", not " + module);
+  return error(ErrorCode::refused, "{}it is module {}, not {}", modules::about_file(trial.source),
+               begun.generation->id(), module);
 }
 
 void ModuleRuntime::load(const std::string& module, const deployment::File& file, Done done) {
@@ -138,7 +138,7 @@ void ModuleRuntime::load(const std::string& module, const deployment::File& file
 
 // A running source can't wait for the configuration to be corrected, as one at a start does.
 Result<void> ModuleRuntime::check_sources(const Begun& begun) const {
-  const std::string restart = "; a restart with the new file and a changed configuration can do it";
+  const std::string restart = "; to use this file, change the configuration and restart the hosts";
   for (const config::Source& source : options_.config->sources) {
     if (const auto type = type_named(begun, source.type)) {
       const auto message = sources::source_message(source, *type);
@@ -146,8 +146,10 @@ Result<void> ModuleRuntime::check_sources(const Begun& begun) const {
     }
     if (source.offsets == config::OffsetStorage::module && source.offsets_module == begun.generation->id() &&
         begun.generation->offsets() == nullptr) {
-      return error(ErrorCode::bad_config, "source '" + source.name + "' has its offsets in module " +
-                                              source.offsets_module + ", and the file keeps none" + restart);
+      return error(
+          ErrorCode::bad_config,
+          "source '{}' stores its offsets in module {}, but the new file provides no offset storage{}",
+          source.name, source.offsets_module, restart);
     }
   }
   return success();
@@ -206,14 +208,15 @@ TypeRollouts::Rollouts ModuleRuntime::rollouts_of(const Running& running) const 
 }
 
 void ModuleRuntime::run(const deployment::Plan& plan) {
-  std::vector<std::string> kept;
+  std::vector<std::string> retained;
   const auto keep = [&](const std::optional<deployment::File>& file) {
     if (!file) return Begun{};
-    kept.push_back(file->sha256);
+    retained.push_back(file->sha256);
     return options_.registry->find(file->sha256).value_or(Begun{});
   };
   const Running& running = running_[plan.module] = {plan, keep(plan.old_file), keep(plan.new_file)};
-  for (Begun& removed : options_.registry->remove(plan.module, kept)) retired_.push_back(std::move(removed));
+  for (Begun& removed : options_.registry->remove(plan.module, retained))
+    retired_.push_back(std::move(removed));
   // Offsets stay with the old generation until the end.
   if (options_.sources != nullptr && running.old_one.generation && running.old_one.strategies.empty())
     options_.sources->module_loaded(running.old_one.generation);
@@ -277,27 +280,27 @@ void ModuleRuntime::poll() {
     options_.thread->put("", [ending = std::move(begun)]() mutable {
       const management::ModuleInfo info = info_of(ending);
       ending = {};
-      spdlog::info("generation {} of module {} {} has ended", info.generation, info.id, info.version);
+      spdlog::info("generation {} of module {} {} has been unloaded", info.generation, info.id, info.version);
       return ModuleThread::Completion();
     });
   }
 }
 
-void ModuleRuntime::keep_copies(const std::set<std::string>& hashes) {
-  std::set<fs::path> kept;
+void ModuleRuntime::retain_copies(const std::set<std::string>& hashes) {
+  std::set<fs::path> retained;
   const auto keep = [&](const std::string& sha256) {
-    kept.insert(modules::copy_path(copies_, sha256).filename());
+    retained.insert(modules::copy_path(copies_, sha256).filename());
   };
   std::ranges::for_each(hashes, keep);
   for (const modules::ModuleInfo& info : options_.registry->list()) {
     keep(info.sha256);
     if (const auto begun = options_.registry->find(info.sha256))
-      kept.insert(begun->generation->copy().filename());
+      retained.insert(begun->generation->copy().filename());
   }
-  if (kept == kept_copies_) return;
-  kept_copies_ = kept;
-  options_.thread->put("", [this, kept = std::move(kept)] {
-    modules::remove_other_copies(copies_, kept);
+  if (retained == retained_copies_) return;
+  retained_copies_ = retained;
+  options_.thread->put("", [this, retained = std::move(retained)] {
+    modules::remove_other_copies(copies_, retained);
     return ModuleThread::Completion();
   });
 }

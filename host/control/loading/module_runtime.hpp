@@ -1,9 +1,9 @@
 #pragma once
-// ModuleRuntime: the copies and generations of a host's modules. It loads the files that a deployment names,
-// turns each plan into the rollouts of the module's types, and ends a generation when nothing uses it any
-// more. Files are read, and modules called, on the module thread.
+// ModuleRuntime: manages the file copies and generations of a host's modules. It loads the files that a
+// deployment names, translates each plan into rollouts of the module's types, and destroys a generation once
+// it is unused. File access and calls into modules happen on the module thread.
 //
-// What is not said to be [any-thread] is for one thread. [control]
+// Functions that are not marked [any-thread] run on the control thread. [control]
 
 #include <filesystem>
 #include <functional>
@@ -24,12 +24,12 @@ namespace shoal::control {
 
 class ModuleRuntime : public deployment::Runtime {
  public:
-  // What a new generation is configured with.
+  // The configuration of a new generation.
   struct Settings {
     config::ModuleTable of_module;
     modules::Registry::TypeConfig of_type;
   };
-  // What these point to outlives this; the thread's jobs end before it does.
+  // The referenced objects outlive this one, and the thread's jobs end before it is destroyed.
   struct Options {
     const config::Config* config = nullptr;
     modules::Registry* registry = nullptr;
@@ -39,7 +39,7 @@ class ModuleRuntime : public deployment::Runtime {
     std::function<Result<TriedModule>(const Trial&)> trial;  // [any-thread]
     std::function<Settings(const std::string& module)> settings_of;
     std::function<bool()> is_starting;
-    // Gets all strategies that run, after each plan. None: nobody runs them.
+    // Receives all active strategies after each plan. It may be empty.
     std::function<void(const std::vector<modules::Strategy>&)> on_strategies;
   };
   struct Inspected {
@@ -49,17 +49,18 @@ class ModuleRuntime : public deployment::Runtime {
 
   explicit ModuleRuntime(Options options);
 
-  // Copies a file that an operator names, and finds out in a trial which module it is.
+  // Copies a file that an operator has named, and identifies its module in a trial process.
   void inspect(const std::filesystem::path& path, management::Callback<Inspected> done);
-  // Takes a generation that has begun. It runs nothing until a plan names it.
+  // Adds an initialized generation. It stays idle until a plan names it.
   Result<void> add(modules::Registry::Begun begun);
-  // Ends the generations that are no longer used. To be called repeatedly.
+  // Destroys unused generations. Call it periodically.
   void poll();
-  // Removes the copies of other files than these and those that are loaded. Requires: the thread has no job.
-  void keep_copies(const std::set<std::string>& hashes);
+  // Deletes all copies except those with these hashes and those that are loaded. Requires: the module thread
+  // is idle.
+  void retain_copies(const std::set<std::string>& hashes);
 
   const std::filesystem::path& copies_directory() const { return copies_; }  // [any-thread]
-  // The generations of the plans. [any-thread]
+  // The generations that the plans name. [any-thread]
   std::vector<management::ModuleInfo> list() const;
   std::vector<management::ModuleMetric> metrics() const;
 
@@ -77,7 +78,7 @@ class ModuleRuntime : public deployment::Runtime {
   using Begun = modules::Registry::Begun;
   struct Running {
     deployment::Plan plan;
-    Begun old_one{};  // without a generation where the plan has no such file
+    Begun old_one{};  // has no generation if the plan has no such file
     Begun new_one{};
   };
 
@@ -91,12 +92,12 @@ class ModuleRuntime : public deployment::Runtime {
   const Options options_;
   const std::filesystem::path copies_;
   std::map<std::string, Running> running_;  // by module
-  std::vector<Begun> retired_;              // until nothing else holds them
+  std::vector<Begun> retired_;              // until their last reference is gone
   std::set<std::string> mapped_modules_;
   std::string inspected_sha256_;  // of the last file that was inspected, until it is loaded
   std::filesystem::path inspected_path_;
-  std::set<std::filesystem::path> kept_copies_;
-  mutable std::mutex mutex_;  // of what follows
+  std::set<std::filesystem::path> retained_copies_;
+  mutable std::mutex mutex_;  // guards the members below
   std::vector<management::ModuleInfo> listed_;
   std::vector<std::shared_ptr<const modules::Generation>> measured_;  // those with types
 };

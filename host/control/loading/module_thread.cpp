@@ -28,7 +28,7 @@ void ModuleThread::put(std::string path, Job job) {
   changed_.notify_all();
 }
 
-void ModuleThread::look() {
+void ModuleThread::poll() {
   std::unique_lock lock(mutex_);
   if (!completion_) return;
   Completion completion = std::exchange(*completion_, {});

@@ -1,8 +1,8 @@
 #pragma once
-// ModuleThread: the thread on which modules begin and end, and their files are copied, one job after the
-// other. A module whose `init` does not return delays the jobs behind it, and nothing else.
+// ModuleThread: the thread that initializes and destroys modules and copies their files, one job at a time. A
+// module whose `init` hangs delays only the jobs behind it.
 //
-// All functions but `current` are for one thread. [control]
+// All functions except `current` run on the control thread. [control]
 
 #include <chrono>
 #include <condition_variable>
@@ -18,11 +18,11 @@ namespace shoal::control {
 class ModuleThread {
  public:
   using Clock = std::chrono::steady_clock;
-  // A job gives its completion, which `look` runs before the next job begins.
+  // A job returns a completion, which `poll` runs before the next job starts.
   using Completion = std::function<void()>;
   using Job = std::function<Completion()>;
 
-  // `wake` is called on this thread when `look` has something to do.
+  // The module thread calls `wake` when `poll` has a completion to run.
   explicit ModuleThread(std::function<void()> wake);
   // Waits for the job in progress, and drops the others.
   ~ModuleThread();
@@ -34,14 +34,14 @@ class ModuleThread {
   // The jobs that have not completed.
   std::size_t job_count() const { return job_count_; }
 
-  // To be called repeatedly.
-  void look();
+  // Runs a pending completion. Call it periodically.
+  void poll();
 
   struct Current {
     std::string path;
     Clock::time_point since;
   };
-  // The module that is about to begin; none: there is no such. [any-thread]
+  // The module that is being loaded, if any. [any-thread]
   std::optional<Current> current() const;
 
  private:

@@ -1,5 +1,6 @@
 #include "host/control/loading/module_trial.hpp"
 
+#include <fmt/core.h>
 #include <poll.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -68,12 +69,11 @@ Error trial_failure(const Trial& trial, const std::string& ending, std::string o
   std::ranges::replace(output, '\n', ' ');
   output.erase(output.find_last_not_of(' ') + 1);
   return error(ErrorCode::refused,
-               modules::about_file(trial.source) +
-                   "a trial process that loaded it beside the running modules " + ending +
-                   (output.empty() ? "" : " (" + output + ")") +
-                   ": check its static constructors. If it uses a library that can't be in a process twice, "
-                   "such as classes generated for the shared libprotobuf, link that library statically into "
-                   "the module, or restart the hosts with the new file");
+               "{}a trial process that loaded it together with the running modules {}{}: check its static "
+               "constructors. If it uses a library that can't be in a process twice, such as classes "
+               "generated for the shared libprotobuf, link that library statically into the module, or "
+               "restart the hosts with the new file",
+               modules::about_file(trial.source), ending, output.empty() ? "" : " (" + output + ")");
 }
 
 }  // namespace
@@ -84,9 +84,8 @@ Result<TriedModule> try_module(const Trial& trial) {
   arguments.insert(arguments.end(), trial.loaded_copies.begin(), trial.loaded_copies.end());
   const auto started = strategies::ChildProcess::start("/proc/self/exe", std::move(arguments));
   if (!started) {
-    return error(ErrorCode::unavailable,
-                 modules::about_file(trial.source) +
-                     "no process for its trial can be started: " + started.error().message);
+    return error(ErrorCode::unavailable, "{}cannot start the trial process: {}",
+                 modules::about_file(trial.source), started.error().message);
   }
   const strategies::ChildProcess& child = *started.value();
   std::string answer;
@@ -97,7 +96,7 @@ Result<TriedModule> try_module(const Trial& trial) {
     read_available(child.channel(), answer, answer_bytes_max);
     read_available(child.output(), output, output_bytes_max);
     if (answer.find('\0', 1) != std::string::npos) return read_trial_answer(answer);
-    if (ending) return trial_failure(trial, "ended " + *ending, std::move(output));
+    if (ending) return trial_failure(trial, fmt::format("ended {}", *ending), std::move(output));
     std::array<pollfd, 2> waiting{pollfd{child.channel(), POLLIN, 0}, pollfd{child.output(), POLLIN, 0}};
     ::poll(waiting.data(), waiting.size(), trial_poll_ms);
   }

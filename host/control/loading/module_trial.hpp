@@ -1,7 +1,7 @@
 #pragma once
-// The trial of a module file: a child process maps it beside the libraries that the host has. A library whose
-// static constructors crash, or abort because it is in the process already, so ends the child and not the
-// host. The module's `init` does not run there.
+// The trial of a module file: a child process maps it together with the libraries that the host has loaded.
+// If its static constructors crash, or abort because the library is already in the process, only the child
+// dies. The module's `init` does not run in the trial.
 
 #include <filesystem>
 #include <string>
@@ -15,7 +15,7 @@ struct Trial {
   std::filesystem::path copy;    // in the host's directory of copies
   std::filesystem::path source;  // for messages
   std::vector<std::filesystem::path> loaded_copies;
-  // Libraries are never unmapped. A file of one of these modules must therefore load twice.
+  // Libraries are never unmapped, so a new file of one of these modules must survive being loaded twice.
   std::vector<std::string> mapped_modules;
 };
 
@@ -24,11 +24,12 @@ struct TriedModule {
   std::string version;
 };
 
-// Waits for the child, 20 s at most. refused: the file has failed; unavailable: there is no child. Requires:
-// this program calls `try_module_if_asked`. [any-thread]
+// Waits up to 20 s for the child. Errors: refused if the file failed the trial; unavailable if the child
+// could not be started. [any-thread]
+// Requires: this program calls `try_module_if_asked`.
 Result<TriedModule> try_module(const Trial& trial);
 
-// Where these are the arguments of such a child, it does the trial and ends the process.
+// If the arguments are those of a trial process, runs the trial and exits. Otherwise it returns.
 void try_module_if_asked(int argument_count, char** arguments);
 
 }  // namespace shoal::control

@@ -1,5 +1,5 @@
 #pragma once
-// How the entities of a module's type live, as the configuration says. Pure.
+// Derives the life-cycle policy of an entity type from the configuration. Pure.
 
 #include "host/config/config.hpp"
 #include "host/lanes/entities/type_policy.hpp"
@@ -8,8 +8,9 @@
 
 namespace shoal::control {
 
-// How many may be active is not in it: that may change. bad_config: the type has no such stop message, the
-// bounds of the pause contradict one another, or its log would be another durable type's.
+// The limit on active entities is not part of the policy, because it can change at run time. Fails with
+// bad_config if the type lacks the stop message, the backoff bounds are reversed, or its journal number
+// collides with another durable type's.
 Result<lanes::TypePolicy> type_policy(const config::Config& config, const modules::EntityType& type);
 
 }  // namespace shoal::control

@@ -66,16 +66,16 @@ Result<void> TypeRollouts::admit(const modules::Registry::Types& types) {
     const auto policy = type_policy(*options_.config, *type);
     if (policy) continue;
     if (!find_open(type->name)) return policy.error();
-    return error(
-        policy.error().code,
-        policy.error().message + "; a restart with the new file and a changed configuration can do it");
+    return error(policy.error().code, "{}; to use this file, change the configuration and restart the hosts",
+                 policy.error().message);
   }
   for (const auto& type : types) {
     const auto open = find_open(type->name);
     if (open && (open->pool != nullptr) != type->behaviour.may_block()) {
-      return error(ErrorCode::refused,
-                   "the turns of type " + type->name + (open->pool ? " no longer block" : " may block now") +
-                       ", which a running host can't change: a restart with the new file can");
+      return error(
+          ErrorCode::refused,
+          "the turns of type {} {}, which can't be changed at run time: restart the hosts with the new file",
+          type->name, open->pool ? "no longer block" : "may block now");
     }
     if (!open && !has_source(*options_.config, type->name) && !is_admitted_late(*type))
       SHOAL_TRYV(admit_to_journal(*type));
@@ -124,7 +124,7 @@ void TypeRollouts::poll() {
 
 void TypeRollouts::open(const std::string& name, Type& type, std::vector<std::string>& issues) {
   const modules::EntityType& loaded = *type.wanted.old_type;
-  if (awaits_spec(loaded)) return issues.push_back(sources::nobody_can_run(*options_.config, name));
+  if (awaits_spec(loaded)) return issues.push_back(sources::no_member_can_run(*options_.config, name));
   if (type.refusal.empty()) {
     const Result<void> admitted = admit_to_journal(loaded);
     if (!admitted) type.refusal = admitted.error().message;

@@ -1,9 +1,9 @@
 #pragma once
-// TypeRollouts: makes each entity type of a host follow the rollout that is wanted for it. It opens a new
-// type or leaves that to the type's sources, gives the lanes each change, and closes the shards of a type
-// that has lost its generations.
+// TypeRollouts: reconciles each entity type of a host with its desired rollout. It opens a new type (unless
+// the type's sources do), passes each change to the lanes, and closes the shards of a type that has no
+// generation left.
 //
-// What is not said to be [any-thread] is for one thread. [control]
+// Functions that are not marked [any-thread] run on the control thread. [control]
 
 #include <atomic>
 #include <cstdint>
@@ -35,22 +35,22 @@ class TypeRollouts {
 
   explicit TypeRollouts(Options options) : options_(std::move(options)) {}
 
-  // All that may be wrong with the types of a generation, before any of them runs.
+  // Validates the types of a generation before any of them runs.
   Result<void> admit(const modules::Registry::Types& types);
-  // The module's other types close.
+  // Sets the module's rollouts. Its types that are not listed are closed.
   void set(const std::string& module, Rollouts rollouts, std::uint64_t deployment);
   bool has(const std::string& type) const;
-  // To be called repeatedly.
+  // Applies pending changes. Call it periodically.
   void poll();
 
-  // Types without a source are opened, now and from now on. A host of a cluster joins it before, and the
-  // journal hears of no type until then. A member without a type's role waits for the type's shape.
+  // Enables opening the types that have no source. A cluster host calls this after it has joined; until then,
+  // no type touches the journal. A member without a type's role waits for the type's spec.
   void open_types();
   bool opens_types() const { return opens_types_; }  // [any-thread]
-  // Why types are not open. [any-thread]
+  // Explains why types are not open. [any-thread]
   std::vector<std::string> health_issues() const;
 
-  // Adds the module's types, and their counts to the generations that `progress` lists.
+  // Adds the module's types to `progress`, and their counters to the generations that it lists.
   void add_progress(const std::string& module, deployment::Progress& progress) const;
 
  private:
@@ -59,7 +59,7 @@ class TypeRollouts {
     modules::Rollout wanted;
     std::shared_ptr<const lanes::OpenType> open{};
     bool is_given = true;   // the lanes have `wanted`, or the type will open with it
-    std::string refusal{};  // of the journal, after the join
+    std::string refusal{};  // the journal's error, after the join
   };
 
   std::shared_ptr<const lanes::OpenType> find_open(const std::string& name) const;

@@ -7,7 +7,7 @@ extern "C" [[gnu::weak]] void mi_collect(bool force) noexcept;
 
 namespace shoal::control {
 
-void give_back_free_memory() {
+void release_free_memory() {
   if (mi_collect != nullptr) {
     mi_collect(true);
   } else {

@@ -1,10 +1,11 @@
 #pragma once
-// Free memory that the allocator holds.
+// Releases free memory that the allocator has cached.
 
 namespace shoal::control {
 
-// Gives it back to the system at once: what the calling thread has freed, where the allocator keeps that by
-// thread. Costs a walk over the thread's pages, a few milliseconds a gigabyte. Any thread.
-void give_back_free_memory();
+// Returns it to the operating system immediately. If the allocator caches per thread, only the calling
+// thread's memory is released. This scans the thread's pages, which takes a few milliseconds per gigabyte.
+// [any-thread]
+void release_free_memory();
 
 }  // namespace shoal::control

@@ -1,10 +1,9 @@
 #pragma once
-// MemoryPressure: whether entities have to leave memory, and how many. Pure.
+// MemoryPressure: decides whether entities must be passivated, and how many. Pure.
 //
-// From `shed_percent` of the limit on until less than `target_percent` of it are used, each look says how
-// many of the entities that may leave shall do so: the part that would bring the memory to the target if all
-// of it were theirs. It is not, so that this is too few rather than too many, and the next look says how many
-// more.
+// Pressure begins at `shed_percent` of the limit and ends below `target_percent`. Meanwhile, `to_shed`
+// returns the share of the candidates that would reach the target if they accounted for all memory. They do
+// not, so it errs on the low side, and the next round passivates more.
 
 #include <cstdint>
 
@@ -21,7 +20,7 @@ class MemoryPressure {
 
   explicit MemoryPressure(const Options& options) : options_(options) {}
 
-  Change look(std::uint64_t used_bytes) {
+  Change update(std::uint64_t used_bytes) {
     const bool was_high = is_high_;
     if (used_bytes >= share(options_.shed_percent)) is_high_ = options_.shed_percent > 0 && used_bytes > 0;
     if (used_bytes < share(options_.target_percent)) is_high_ = false;
@@ -30,7 +29,7 @@ class MemoryPressure {
   }
 
   bool is_high() const { return is_high_; }
-  // Whether a look at so much might find that it is too much, or is no longer.
+  // True if `update` could report high pressure, or its end, at this usage.
   bool may_be_high(std::uint64_t used_bytes) const {
     return is_high_ || used_bytes >= share(options_.shed_percent);
   }

@@ -1,5 +1,6 @@
 #include "host/control/memory/memory_shedder.hpp"
 
+#include <fmt/core.h>
 #include <algorithm>
 #include <array>
 #include <cstdio>
@@ -29,9 +30,9 @@ MemoryShedder::MemoryShedder(Options options) : options_(std::move(options)), pr
   if (options_.pressure.shed_percent > 0) status_.limit_bytes = options_.pressure.limit_bytes;
 }
 
-void MemoryShedder::look(Clock::time_point now) {
+void MemoryShedder::poll(Clock::time_point now) {
   if (options_.pressure.shed_percent == 0) return;
-  if (step_ != Step::rest) {
+  if (step_ != Step::idle) {
     {
       const std::lock_guard lock(round_->mutex);
       if (round_->outstanding > 0) return;
@@ -39,50 +40,52 @@ void MemoryShedder::look(Clock::time_point now) {
     if (step_ == Step::counting) return choose();
     finish_round(now);
   }
-  if (now < look_due_) return;
-  look_due_ = now + options_.interval;
+  if (now < check_due_) return;
+  check_due_ = now + options_.interval;
   const std::uint64_t process_bytes = options_.used_bytes();
   // Only where it matters the lanes are asked how much of it is free for new entities.
   if (pressure_.may_be_high(process_bytes)) return begin_count(now);
-  judge(process_bytes, 0);
+  update_pressure(process_bytes, 0);
 }
 
 // Says what has changed, and what the last round brought.
-void MemoryShedder::judge(std::uint64_t used_bytes, std::uint64_t reusable_bytes) {
-  const auto change = pressure_.look(used_bytes);
+void MemoryShedder::update_pressure(std::uint64_t used_bytes, std::uint64_t reusable_bytes) {
+  const auto change = pressure_.update(used_bytes);
   {
     const std::lock_guard lock(mutex_);
     status_.used_bytes = used_bytes;
     status_.reusable_bytes = reusable_bytes;
     status_.is_shedding = pressure_.is_high();
   }
-  if (!last_shed_.empty()) tell_round(used_bytes);
+  if (!last_shed_.empty()) log_round(used_bytes);
   if (change == MemoryPressure::Change::begins) {
-    told_of_none_ = false;
-    options_.warn("memory: " + text_of(used_bytes) + " are used: entities leave it until it is less than " +
-                  std::to_string(options_.pressure.target_percent) + " %");
+    warned_of_no_candidates_ = false;
+    options_.warn(fmt::format("memory: {} are in use: passivating entities until usage is below {} %",
+                              text_of(used_bytes), options_.pressure.target_percent));
   } else if (change == MemoryPressure::Change::ends) {
-    options_.inform("memory: " + text_of(used_bytes) + " are used: entities stay again");
+    options_.inform(
+        fmt::format("memory: {} are in use: no longer passivating entities", text_of(used_bytes)));
   }
 }
 
 std::string MemoryShedder::text_of(std::uint64_t bytes) const {
   const std::uint64_t percent = bytes / std::max<std::uint64_t>(1, options_.pressure.limit_bytes / 100);
-  return mebibytes(bytes) + " of " + mebibytes(options_.pressure.limit_bytes) + " MiB (" +
-         std::to_string(percent) + " %)";
+  return fmt::format("{} of {} MiB ({} %)", mebibytes(bytes), mebibytes(options_.pressure.limit_bytes),
+                     percent);
 }
 
-void MemoryShedder::tell_round(std::uint64_t used_bytes) {
+void MemoryShedder::log_round(std::uint64_t used_bytes) {
   std::uint64_t total = 0;
   std::string types;
   for (const auto& [type, count] : std::exchange(last_shed_, {})) {
     total += count;
     types += (types.empty() ? "" : ", ") + options_.name_of(type) + " " + std::to_string(count);
   }
-  options_.inform("memory: " + std::to_string(total) + " entities without a message for " +
-                  std::to_string(last_idle_ticks_ / ticks_per_second) + " s or longer have left it (" +
-                  types + "): from " + mebibytes(used_before_) + " to " + mebibytes(used_bytes) + " of " +
-                  mebibytes(options_.pressure.limit_bytes) + " MiB");
+  options_.inform(
+      fmt::format("memory: passivated {} entities that were idle for at least {} s ({}): usage went from {} "
+                  "to {} of {} MiB",
+                  total, last_idle_ticks_ / ticks_per_second, types, mebibytes(used_before_),
+                  mebibytes(used_bytes), mebibytes(options_.pressure.limit_bytes)));
 }
 
 void MemoryShedder::begin_count(Clock::time_point now) {
@@ -91,11 +94,11 @@ void MemoryShedder::begin_count(Clock::time_point now) {
   step_ = Step::counting;
   round_ = std::make_shared<Round>();
   round_->outstanding = options_.lane_count;
-  round_->counted.resize(options_.lane_count);
+  round_->census.resize(options_.lane_count);
   for (std::uint32_t lane = 0; lane < options_.lane_count; ++lane) {
     options_.count(lane, now_tick_, [round = round_, lane](const lanes::ShedCandidates& candidates) {
       const std::lock_guard lock(round->mutex);
-      round->counted[lane] = candidates.idle;
+      round->census[lane] = candidates.idle;
       round->reusable_bytes += candidates.reusable_bytes;
       --round->outstanding;
     });
@@ -104,29 +107,29 @@ void MemoryShedder::begin_count(Clock::time_point now) {
 
 // Requires: all lanes have counted.
 void MemoryShedder::choose() {
-  const auto counted = std::exchange(round_, nullptr);
-  step_ = Step::rest;
+  const auto census = std::exchange(round_, nullptr);
+  step_ = Step::idle;
   const std::uint64_t process_bytes = options_.used_bytes();
-  const std::uint64_t used_bytes = process_bytes - std::min(counted->reusable_bytes, process_bytes);
-  judge(used_bytes, counted->reusable_bytes);
+  const std::uint64_t used_bytes = process_bytes - std::min(census->reusable_bytes, process_bytes);
+  update_pressure(used_bytes, census->reusable_bytes);
   if (!pressure_.is_high()) return;
   used_before_ = used_bytes;
   std::uint64_t candidates = 0;
-  for (const lanes::IdleCensus& lane : counted->counted) candidates += lane.total();
+  for (const lanes::IdleCensus& lane : census->census) candidates += lane.total();
   if (candidates == 0) {
-    if (std::exchange(told_of_none_, true)) return;
+    if (std::exchange(warned_of_no_candidates_, true)) return;
     return options_.warn(
-        "memory: no entity may leave it: give the host more, or types whose entities can be made anew "
-        "on_memory_pressure = \"passivate\"");
+        "memory: no entity can be passivated: give the host more memory, or set on_memory_pressure = "
+        "\"passivate\" for types whose state can be restored");
   }
-  const auto orders =
-      lanes::divide_shedding(counted->counted, pressure_.to_shed(used_bytes, candidates), now_tick_);
-  last_idle_ticks_ = orders.front().some_from_ticks;
+  const auto commands =
+      lanes::divide_shedding(census->census, pressure_.to_shed(used_bytes, candidates), now_tick_);
+  last_idle_ticks_ = commands.front().some_from_ticks;
   step_ = Step::shedding;
   round_ = std::make_shared<Round>();
   round_->outstanding = options_.lane_count;
   for (std::uint32_t lane = 0; lane < options_.lane_count; ++lane) {
-    options_.shed(lane, orders[lane],
+    options_.shed(lane, commands[lane],
                   [round = round_](const std::map<lanes::TypeNumber, std::uint64_t>& shed) {
                     const std::lock_guard lock(round->mutex);
                     for (const auto& [type, count] : shed) round->shed[type] += count;
@@ -138,9 +141,9 @@ void MemoryShedder::choose() {
 // Requires: all lanes have passivated what they were to.
 void MemoryShedder::finish_round(Clock::time_point now) {
   const auto ended = std::exchange(round_, nullptr);
-  step_ = Step::rest;
+  step_ = Step::idle;
   last_shed_ = ended->shed;
-  look_due_ = std::max(look_due_, now + settle_time);
+  check_due_ = std::max(check_due_, now + settle_time);
   const std::lock_guard lock(mutex_);
   for (const auto& [type, count] : ended->shed) {
     shed_totals_[type] += count;

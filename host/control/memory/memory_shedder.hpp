@@ -1,11 +1,12 @@
 #pragma once
-// MemoryShedder: looks at the process's memory and lets entities leave when it is too much, the longest idle
-// first over all lanes. What of it counts is the resident memory less what ended entities left for new ones.
+// MemoryShedder: monitors the process's memory and, under pressure, passivates the longest idle entities
+// across all lanes. Usage is the resident memory minus the freed entity slots that the lanes can reuse.
 //
-// A round: look ─► lanes count their idle entities ─► the oldest are chosen ─► lanes passivate them ─► next
-// look, a second later at the soonest. Where the memory is in order the round ends with the look. `look` is
-// [control], answers come from lanes, `status` is any thread's. A lane in a turn that does not end holds the
-// round, and so does one that has ended: nothing waits for it.
+// In one round it measures the usage, has the lanes count their idle entities, selects the oldest, and has
+// the lanes passivate them. The next round starts at least a second later. Without pressure, a round ends
+// after the measurement. A lane that is stuck or has stopped delays the round, but blocks no thread.
+//
+// `poll` runs on the control thread, the lanes reply on their own threads, and any thread may call `status`.
 
 #include <chrono>
 #include <cstdint>
@@ -32,7 +33,7 @@ class MemoryShedder {
     std::chrono::milliseconds interval{5'000};
     std::uint32_t lane_count = 0;
     std::function<std::uint64_t()> used_bytes;  // of the process
-    // Calls to the lane, which has functions of these names.
+    // These forward to the lane's functions of the same purpose.
     std::function<void(std::uint32_t lane, std::uint32_t now_tick, lanes::Shedding::Counted)> count;
     std::function<void(std::uint32_t lane, const lanes::ShedCommand&, lanes::Shedding::Shed)> shed;
     std::function<std::string(lanes::TypeNumber)> name_of;
@@ -42,40 +43,40 @@ class MemoryShedder {
 
   explicit MemoryShedder(Options options);
 
-  // To be called again and again. [control]
-  void look(Clock::time_point now);
+  // Call it periodically. [control]
+  void poll(Clock::time_point now);
 
   management::MemoryStatus status() const;
-  // Entities of a type that have left so.
+  // How many entities of a type were passivated because of memory pressure.
   std::uint64_t shed_total(lanes::TypeNumber type) const;
 
  private:
-  // The lanes' answers of one round; they may come when nobody waits any more.
+  // The lanes' replies in one round. They may arrive after the shedder is destroyed.
   struct Round {
     std::mutex mutex;
     std::uint32_t outstanding = 0;
-    std::vector<lanes::IdleCensus> counted;  // by lane
+    std::vector<lanes::IdleCensus> census;  // by lane
     std::uint64_t reusable_bytes = 0;
     std::map<lanes::TypeNumber, std::uint64_t> shed;
   };
-  enum class Step { rest, counting, shedding };
+  enum class Step { idle, counting, shedding };
 
   void begin_count(Clock::time_point now);
   void choose();
   void finish_round(Clock::time_point now);
-  void judge(std::uint64_t used_bytes, std::uint64_t reusable_bytes);
-  void tell_round(std::uint64_t used_bytes);
+  void update_pressure(std::uint64_t used_bytes, std::uint64_t reusable_bytes);
+  void log_round(std::uint64_t used_bytes);
   std::string text_of(std::uint64_t bytes) const;
 
   Options options_;
   MemoryPressure pressure_;
-  Clock::time_point look_due_{};
-  Step step_ = Step::rest;
+  Clock::time_point check_due_{};
+  Step step_ = Step::idle;
   std::shared_ptr<Round> round_;
   std::uint32_t now_tick_ = 0;
-  std::uint64_t used_before_ = 0;                         // the round
-  bool told_of_none_ = false;                             // since the memory is too much
-  std::map<lanes::TypeNumber, std::uint64_t> last_shed_;  // not told yet
+  std::uint64_t used_before_ = 0;                         // at the start of the round
+  bool warned_of_no_candidates_ = false;                  // since the pressure began
+  std::map<lanes::TypeNumber, std::uint64_t> last_shed_;  // not logged yet
   std::uint32_t last_idle_ticks_ = 0;
   mutable std::mutex mutex_;
   management::MemoryStatus status_;

@@ -1,6 +1,7 @@
 #include "host/control/storage/journal_lock.hpp"
 
 #include <fcntl.h>
+#include <fmt/core.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -48,10 +49,10 @@ Result<void> check_other_users(int fd, const std::filesystem::path& directory,
   const char* const users =
       !cluster.is_on() ? "the members of a cluster: set cluster.seeds to make this host join them"
       : *other == byte_of_lone_hosts
-          ? "a host without a cluster: stop that host, and give it cluster.seeds to make it a member"
+          ? "a standalone host: stop that host and set its cluster.seeds to make it a member"
           : "the members of another cluster: set cluster.name and cluster.seeds to make this host join them";
-  return error(ErrorCode::bad_config, "journal.directory " + directory.string() + " is used by " + users +
-                                          ", or choose another directory");
+  return error(ErrorCode::bad_config, "journal.directory {} is used by {}, or choose another directory",
+               directory.string(), users);
 }
 
 std::string machine_boot_id() {
@@ -70,12 +71,13 @@ Result<JournalLock> JournalLock::take(const std::filesystem::path& directory,
   struct stat about {};
   if (lock.fd_ < 0 || ::fcntl(lock.fd_, F_OFD_SETLK, &own) != 0 || ::fstat(lock.fd_, &about) != 0) {
     const std::string why = std::strerror(errno);
-    return error(ErrorCode::failed, "journal.directory " + directory.string() + " cannot be locked: " + why +
-                                        ": choose a directory on a local disk");
+    return error(ErrorCode::failed,
+                 "journal.directory {} cannot be locked: {}: choose a directory on a local disk",
+                 directory.string(), why);
   }
   SHOAL_TRYV(check_other_users(lock.fd_, directory, cluster));
-  lock.place_ = "inode " + std::to_string(about.st_ino) + " of device " + std::to_string(about.st_dev) +
-                " on the machine with boot id " + machine_boot_id();
+  lock.place_ = fmt::format("inode {} of device {} on the machine with boot id {}", about.st_ino,
+                            about.st_dev, machine_boot_id());
   return lock;
 }
 

@@ -1,9 +1,9 @@
 #pragma once
-// JournalLock: says in a journal's directory who uses it: hosts that run alone, or the members of one
-// cluster. Each kind keeps the others out, since they would take each other's shards.
+// JournalLock: records who uses a journal directory: standalone hosts, or the members of one cluster. Each
+// kind excludes the others, because they would fence each other's shards.
 //
-// It is a shared lock on one byte of the directory itself, so it needs no file, and ends with its process.
-// [control]
+// It is a shared lock on one byte of the directory itself, so it needs no file and is released when the
+// process ends. [control]
 
 #include <filesystem>
 #include <string>
@@ -15,17 +15,17 @@ namespace shoal::control {
 
 class JournalLock {
  public:
-  // Makes the directory where it is missing. bad_config: hosts of another kind use it. Of two kinds that
-  // come at the same moment, both may be refused.
+  // Creates the directory if it is missing. Fails with bad_config if another kind of host uses it. If two
+  // kinds start simultaneously, both may fail.
   static Result<JournalLock> take(const std::filesystem::path& directory, const config::Cluster& cluster);
-  // Finds that error of `take`, and takes nothing.
+  // Checks for that conflict without taking the lock.
   static Result<void> check(const std::filesystem::path& directory, const config::Cluster& cluster);
   ~JournalLock();
   JournalLock(JournalLock&& other) noexcept;
   JournalLock& operator=(JournalLock&&) = delete;
 
-  // The same text in all processes that have this directory under this kernel, by whatever path. A copy of
-  // the directory has another, and so has a disk that another machine uses.
+  // Identifies the directory: it is equal in all processes that use it under this kernel, by any path. It
+  // differs for a copy of the directory, and for the same disk on another machine.
   const std::string& place() const { return place_; }
 
  private:

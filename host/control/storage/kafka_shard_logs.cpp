@@ -44,26 +44,26 @@ Result<std::unique_ptr<KafkaShardLogs>> KafkaShardLogs::create(const config::Con
   journal::KafkaTopicMonitor::Options options;
   options.client = client;
   options.replication_factor = config.journal.kafka_replication_factor;
-  SHOAL_TRY(keeper, journal::KafkaTopicMonitor::start(std::move(options)));
-  return std::unique_ptr<KafkaShardLogs>(new KafkaShardLogs(std::move(client), owner, std::move(keeper)));
+  SHOAL_TRY(monitor, journal::KafkaTopicMonitor::start(std::move(options)));
+  return std::unique_ptr<KafkaShardLogs>(new KafkaShardLogs(std::move(client), owner, std::move(monitor)));
 }
 
 KafkaShardLogs::KafkaShardLogs(journal::KafkaClientOptions client, std::uint64_t owner,
-                               std::shared_ptr<journal::KafkaTopicMonitor> keeper)
-    : client_(std::move(client)), owner_(owner), keeper_(std::move(keeper)) {}
+                               std::shared_ptr<journal::KafkaTopicMonitor> monitor)
+    : client_(std::move(client)), owner_(owner), monitor_(std::move(monitor)) {}
 
-KafkaShardLogs::~KafkaShardLogs() { keeper_->stop(); }
+KafkaShardLogs::~KafkaShardLogs() { monitor_->stop(); }
 
 Result<std::unique_ptr<journal::LaneLog>> KafkaShardLogs::make_log(std::function<void()> wake) {
   SHOAL_TRY(client, journal::KafkaClient::create(client_, wake));
   journal::KafkaLogOptions options;
   options.owner = journal::OwnerId{owner_};
   options.random = [random = std::mt19937_64(std::random_device{}())]() mutable { return random(); };
-  options.journal_of = [keeper = keeper_](const std::string& type) { return keeper->journal_of(type); };
-  options.writer_of = [keeper = keeper_](const std::string& type) { return keeper->writer_of(type); };
-  options.watch = [keeper = keeper_](const std::string& type) { keeper->watch(type); };
-  options.ends = [keeper = keeper_, revision = std::uint64_t{0}]() mutable {
-    return keeper->ends_after(revision);
+  options.journal_of = [monitor = monitor_](const std::string& type) { return monitor->journal_of(type); };
+  options.writer_of = [monitor = monitor_](const std::string& type) { return monitor->writer_of(type); };
+  options.watch = [monitor = monitor_](const std::string& type) { monitor->watch(type); };
+  options.ends = [monitor = monitor_, revision = std::uint64_t{0}]() mutable {
+    return monitor->ends_after(revision);
   };
   options.on_foreign = [count = foreign_records_, prefix = client_.topic_prefix](
                            const std::string& type, ShardId shard, Offset offset) {
@@ -75,14 +75,14 @@ Result<std::unique_ptr<journal::LaneLog>> KafkaShardLogs::make_log(std::function
         prefix, type, shard.value, offset.value, total);
   };
   options.wake = wake;
-  keeper_->add_wake(std::move(wake));
+  monitor_->add_wake(std::move(wake));
   return std::unique_ptr<journal::LaneLog>(
       std::make_unique<journal::KafkaLog>(std::move(client), std::move(options)));
 }
 
 Result<void> KafkaShardLogs::give(lanes::Lane& lane) {
   SHOAL_TRY(log, make_log(lane.waker()));
-  keeper_->on_cut([&lane](const journal::LogShard& shard) {
+  monitor_->on_cut([&lane](const journal::LogShard& shard) {
     lane.put([shard](lanes::Lane& self) { self.make_checkpoint(shard); });
   });
   lane.use_log(std::move(log));
@@ -94,7 +94,7 @@ void KafkaShardLogs::open_coordinator_topic(const std::string& host) {
 }
 
 std::optional<journal::JournalId> KafkaShardLogs::identity() const {
-  return keeper_->journal_of(host_sharding::coordinator_type);
+  return monitor_->journal_of(host_sharding::coordinator_type);
 }
 
 }  // namespace shoal::control

@@ -1,5 +1,6 @@
 #include "host/control/storage/lane_stores.hpp"
 
+#include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
 #include <utility>
@@ -92,10 +93,11 @@ std::string LaneStores::issue(const lanes::LaneGroup& lanes) const {
     backlog_bytes += counters.store_backlog_bytes.load(std::memory_order_relaxed);
   }
   if (!is_stuck) return "";
-  return "the state store in " + directory_.string() +
-         " cannot be written: make room there (the host's log says why). Entities go on; " +
-         std::to_string(backlog_bytes / (1024 * 1024)) +
-         " MiB of their states wait in memory, and their logs only grow";
+  return fmt::format(
+      "the state store in {} cannot be written: free disk space there (see the host's log for the cause). "
+      "Entities keep running, but {} MiB of their states are buffered in memory and their logs are not "
+      "truncated",
+      directory_.string(), backlog_bytes / (1024 * 1024));
 }
 
 }  // namespace shoal::control

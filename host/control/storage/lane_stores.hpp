@@ -1,5 +1,5 @@
 #pragma once
-// LaneStores: the state store of a host and what each lane has of it. [control]
+// LaneStores: owns a host's state store and gives each lane access to it. [control]
 
 #include <chrono>
 #include <condition_variable>
@@ -18,22 +18,22 @@ namespace shoal::control {
 
 class LaneStores {
  public:
-  // Opens the store, or makes it; says in the log where it had to be made anew. Fails where another process
-  // has it open, or the directory cannot be used.
+  // Opens or creates the store, and logs a warning if it had to be recreated. Fails if another process has it
+  // open or the directory is unusable.
   static Result<std::unique_ptr<LaneStores>> open(const std::filesystem::path& directory,
                                                   std::size_t cache_bytes);
   ~LaneStores();
 
-  // For a member of a cluster, whose shards go elsewhere. From now on a thread deletes the states of shards
-  // that no lane has had for one or two such intervals. Requires: not called before.
+  // Starts a thread that deletes the states of shards that have been absent from this host for one to two
+  // intervals. Only cluster members need it. Requires: it has not been called before.
   void sweep_every(std::chrono::milliseconds interval);
-  // `unwritten_bytes_max`: of states that wait in the lane's memory where the store cannot be written.
-  // Requires: the lane has not been started and has no types yet; this outlives it.
+  // `unwritten_bytes_max` limits the states that the lane buffers while the store cannot be written.
+  // Requires: the lane has not been started and has no types yet; this object outlives it.
   void give(lanes::Lane& lane, std::size_t unwritten_bytes_max);
 
-  // Any thread.
+  // [any-thread]
   management::StateStoreStatus status(const lanes::LaneGroup& lanes) const;
-  // Empty where it is written.
+  // Empty unless writes to the store are failing.
   std::string issue(const lanes::LaneGroup& lanes) const;
 
  private:
@@ -50,7 +50,7 @@ class LaneStores {
   std::thread sweeping_;
 };
 
-// A shard that comes back sooner finds its states, and is open sooner.
+// A shard that returns within this time still finds its states, and opens faster.
 inline constexpr std::chrono::minutes store_sweep_interval{3};
 
 }  // namespace shoal::control

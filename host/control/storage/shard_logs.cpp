@@ -1,5 +1,6 @@
 #include "host/control/storage/shard_logs.hpp"
 
+#include <fmt/core.h>
 #include <spdlog/spdlog.h>
 #include <unistd.h>
 
@@ -20,13 +21,13 @@ constexpr std::uint64_t log_segment_bytes = 16 * 1024 * 1024;
 constexpr std::uint64_t coordinator_segment_bytes = 2 * 1024 * 1024;  // the longest record fits
 constexpr std::uint64_t slow_log_ms = 5'000;
 
-Error other_count(const std::filesystem::path& directory, const std::string& type, std::uint32_t standing,
+Error other_count(const std::filesystem::path& directory, const std::string& type, std::uint32_t stored,
                   std::uint32_t shards) {
-  const std::string kept = std::to_string(standing);
-  return error(ErrorCode::refused, "type " + type + " has " + kept + " shards in the journal " +
-                                       directory.string() + " and would have " + std::to_string(shards) +
-                                       " now, in which its entities would not be found: set types." + type +
-                                       ".shards = " + kept + ", or another journal.directory");
+  const std::string stored_text = std::to_string(stored);
+  return error(ErrorCode::refused,
+               "type {} has {} shards in the journal {}, but is now configured with {}, so its entities "
+               "would not be found: set types.{}.shards = {}, or use another journal.directory",
+               type, stored_text, directory.string(), shards, type, stored_text);
 }
 
 }  // namespace
@@ -42,13 +43,14 @@ Result<std::unique_ptr<journal::LaneLog>> ShardLogs::start_log(std::uint64_t seg
   options.log.data.segment_bytes = segment_bytes;
   options.log.data.random = process::random_number;
   options.log.on_undeleted = [](const std::string& why) {
-    spdlog::warn("journal: files that nobody needs any more stay for now: {}", why);
+    spdlog::warn("journal: obsolete files could not be deleted: {}", why);
   };
   options.wake = std::move(wake);
   auto log = journal::LogThread::start(*storage_, std::move(options));
   if (!log) {
-    return error(log.error().code, "the journal in " + directory_.string() + " cannot be written: " +
-                                       log.error().message + ": see to its disk, then start the host again");
+    return error(log.error().code,
+                 "the journal in {} cannot be written: {}: check its disk, then restart the host",
+                 directory_.string(), log.error().message);
   }
   return std::unique_ptr<journal::LaneLog>(std::move(log).value());
 }
@@ -68,12 +70,12 @@ Result<std::unique_ptr<journal::LaneLog>> ShardLogs::coordinator_log(std::functi
 
 Result<void> ShardLogs::open_type(const std::string& type, std::uint32_t shards, journal::Writer writer,
                                   journal::OtherTopics answer) const {
-  SHOAL_TRY(standing, journal::register_shard_count(*storage_, type, shards, process::random_number));
+  SHOAL_TRY(stored, journal::register_shard_count(*storage_, type, shards, process::random_number));
   // Hosts that share a directory may have the name of their machine in common.
-  writer.host += " (process " + std::to_string(::getpid()) + ")";
-  if (standing == shards)
+  writer.host += fmt::format(" (process {})", ::getpid());
+  if (stored == shards)
     return journal::register_writer(*storage_, type, writer, answer, process::random_number);
-  return other_count(directory_, type, standing, shards);
+  return other_count(directory_, type, stored, shards);
 }
 
 journal::OtherTopics other_topics(const config::Config& config, std::string_view type) {
@@ -88,8 +90,8 @@ Result<void> check_journal(const std::filesystem::path& directory, const std::st
   SHOAL_TRY(storage, journal::PosixStorage::open(directory));
   SHOAL_TRY(journal, journal::read_identity(*storage));
   if (!journal) return success();
-  SHOAL_TRY(standing, journal::read_shard_count(*storage, type));
-  if (standing && shards && *standing != *shards) return other_count(directory, type, *standing, *shards);
+  SHOAL_TRY(stored, journal::read_shard_count(*storage, type));
+  if (stored && shards && *stored != *shards) return other_count(directory, type, *stored, *shards);
   return journal::check_file_writer(*storage, type, writer, answer);
 }
 
@@ -106,16 +108,17 @@ std::string journal_issue(const lanes::LaneGroup& lanes, const std::optional<std
   }
   std::string text;
   const auto add = [&text](const std::string& issue) { text += (text.empty() ? "" : "; ") + issue; };
-  if (is_full) add(topics ? "the journal's broker does not answer" : "the journal has no room");
-  if (closed > coming) add(std::to_string(closed - coming) + " shards do not have their logs");
+  if (is_full) add(topics ? "the journal's broker is not responding" : "the journal's disk is full");
+  if (closed > coming) add(fmt::format("{} shards have not opened their logs", closed - coming));
   if (topics && !topics->empty()) {
     text += (text.empty() ? "" : ": ") + *topics;
   } else if (!text.empty()) {
-    text += ": the host's log says why";
+    text += ": see the host's log for the cause";
   }
   if (delay_ms >= slow_log_ms && !is_full) {
-    add("the journal has not answered for " + std::to_string(delay_ms / 1'000) +
-        " s: what entities do meanwhile waits for it");
+    add(fmt::format(
+        "the journal has not responded for {} s: replies and other effects of durable entities are delayed",
+        delay_ms / 1'000));
   }
   for (std::uint32_t index = 0; index < lanes.count(); ++index) {
     const std::string refused = lanes.lane(LaneIndex{index}).counters().refused.text();

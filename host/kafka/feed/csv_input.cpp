@@ -23,17 +23,17 @@ Result<CsvInput> CsvInput::open(const std::filesystem::path& file) {
   std::error_code status;
   const auto kind = std::filesystem::status(file, status);
   if (!std::filesystem::exists(kind)) {
-    return error(ErrorCode::not_found, "cannot read " + file.string() + ": no such file");
+    return error(ErrorCode::not_found, "cannot read {}: no such file", file.string());
   }
   if (std::filesystem::is_directory(kind)) {
-    return error(ErrorCode::invalid_argument, "cannot read " + file.string() + ": it is a directory");
+    return error(ErrorCode::invalid_argument, "cannot read {}: it is a directory", file.string());
   }
   // A pipe has no size; then no time left is shown.
   const auto size = std::filesystem::is_regular_file(kind) ? std::filesystem::file_size(file, status) : 0;
   errno = 0;
   gzFile handle = gzopen(file.c_str(), "rb");
   if (handle == nullptr) {
-    return error(ErrorCode::failed, "cannot read " + file.string() + ": " + std::strerror(errno));
+    return error(ErrorCode::failed, "cannot read {}: {}", file.string(), std::strerror(errno));
   }
   gzbuffer(handle, packed_buffer_bytes);
   return CsvInput{file, handle, status ? 0 : size};
@@ -50,11 +50,11 @@ Result<std::size_t> CsvInput::read(std::span<char> buffer) {
     return static_cast<std::size_t>(got);
   }
   if (code == Z_BUF_ERROR) {
-    return error(ErrorCode::failed, file_.string() + " ends in the middle of its gzip data: fetch it again");
+    return error(ErrorCode::failed, "{} is a truncated gzip file: download it again", file_.string());
   }
   if (got < 0 || (code != Z_OK && code != Z_STREAM_END)) {
-    return error(ErrorCode::failed,
-                 "cannot read " + file_.string() + ": " + (code == Z_ERRNO ? std::strerror(errno) : text));
+    return error(ErrorCode::failed, "cannot read {}: {}", file_.string(),
+                 code == Z_ERRNO ? std::strerror(errno) : text);
   }
   return std::size_t{0};
 }

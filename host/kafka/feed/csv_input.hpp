@@ -1,5 +1,6 @@
 #pragma once
-// The bytes of a file, unpacked if it is gzip. Reads a piece at a time: memory does not grow with the file.
+// Streams the bytes of a file, and decompresses it if it is gzip. Memory use does not depend on the file's
+// size.
 
 #include <cstddef>
 #include <cstdint>
@@ -11,16 +12,16 @@
 
 namespace shoal::kafka {
 
-// One thread at a time. Errors name the file.
+// Not thread-safe. Errors name the file.
 class CsvInput {
  public:
   static Result<CsvInput> open(const std::filesystem::path& file);
 
-  // Fills the front of `buffer`; 0 at the end of the file. A file cut short or damaged is an error, not an
-  // end.
+  // Fills the start of `buffer`, and returns 0 at the end of the file. A truncated or corrupt file is an
+  // error.
   Result<std::size_t> read(std::span<char> buffer);
 
-  // Bytes of the file itself (packed, where it is gzip): what the end of the work is estimated from.
+  // The position in the file as stored (compressed, for gzip), for estimating progress.
   std::uint64_t bytes_read() const;
   std::uint64_t bytes_size() const { return bytes_size_; }
 

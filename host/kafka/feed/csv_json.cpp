@@ -73,8 +73,8 @@ Result<CsvRowEncoder> CsvRowEncoder::create(std::span<const std::string> columns
   for (const auto& column : columns) {
     std::string opening(1, openings.empty() ? '{' : ',');
     if (!append_json_text(opening, column)) {
-      return error(ErrorCode::invalid_argument, "the name of column " + std::to_string(openings.size() + 1) +
-                                                    " is not UTF-8: convert the file");
+      return error(ErrorCode::invalid_argument, "the name of column {} is not UTF-8: convert the file",
+                   openings.size() + 1);
     }
     openings.push_back(opening + ':');
   }
@@ -93,8 +93,8 @@ Result<std::string_view> CsvRowEncoder::encode(std::span<const std::string_view>
       object_ += field;
     } else if (!append_json_text(object_, field)) {
       const auto column = openings_[index].substr(1, openings_[index].size() - 2);
-      return error(ErrorCode::invalid_argument,
-                   "the text in column " + column + " is not UTF-8: convert the file");
+      return error(ErrorCode::invalid_argument, "the text in column {} is not UTF-8: convert the file",
+                   column);
     }
   }
   object_ += '}';

@@ -1,5 +1,6 @@
 #include "host/kafka/feed/csv_reader.hpp"
 
+#include <fmt/core.h>
 #include <algorithm>
 #include <utility>
 
@@ -29,7 +30,7 @@ Result<void> CsvReader::read_header() {
   std::sort(sorted.begin(), sorted.end());
   const auto twice = std::adjacent_find(sorted.begin(), sorted.end());
   if (twice != sorted.end()) {
-    return error_at(row_line_, "two columns are named \"" + *twice + "\": rename one");
+    return error_at(row_line_, fmt::format("two columns are named \"{}\": rename one", *twice));
   }
   return success();
 }
@@ -38,8 +39,8 @@ Result<bool> CsvReader::next() {
   SHOAL_ASSERT(!columns_.empty());
   SHOAL_TRY(found, read_row());
   if (found && fields_.size() != columns_.size()) {
-    return error_at(row_line_, "the row has " + std::to_string(fields_.size()) + " fields, the header has " +
-                                   std::to_string(columns_.size()));
+    return error_at(row_line_,
+                    fmt::format("the row has {} fields, the header has {}", fields_.size(), columns_.size()));
   }
   return found;
 }

@@ -1,6 +1,6 @@
 #pragma once
-// Rows of a CSV file by RFC 4180: a header, commas, quoted fields with doubled quotes and newlines in them,
-// LF or CRLF, a byte order mark skipped. Pure: the bytes come through a function.
+// Parses CSV according to RFC 4180: a header, commas, quoted fields with doubled quotes and newlines, and LF
+// or CRLF. A byte order mark is skipped. Pure: a callback supplies the bytes.
 
 #include <cstddef>
 #include <cstdint>
@@ -14,28 +14,29 @@
 
 namespace shoal::kafka {
 
-// One thread. Errors begin with `name:line:`, the line on which the row begins, or its open quote does. After
-// an error the reader stands in the middle of a row and must not be used.
+// Not thread-safe. Errors begin with `name:line:`, where the row or its unclosed quote begins. The reader
+// must not be used after an error.
 class CsvReader {
  public:
-  // Fills the front of the buffer; 0 is the end.
+  // Fills the start of the buffer, and returns 0 at the end.
   using Fill = std::function<Result<std::size_t>(std::span<char>)>;
 
-  // A longer row is an error: without a bound one lost quote would read the rest of the file into memory.
+  // A longer row is an error. Without this limit, one missing quote would read the rest of the file into
+  // memory.
   static constexpr std::size_t row_bytes_max = 1024 * 1024;
 
   CsvReader(std::string name, Fill fill);
 
-  // The first row. Requires: called once, before next().
+  // Reads the first row. Requires: called once, before next().
   Result<void> read_header();
   const std::vector<std::string>& columns() const { return columns_; }
 
-  // False at the end. Rows without any character are skipped; every other row has as many fields as the
+  // Returns false at the end. Empty lines are skipped; every other row must have as many fields as the
   // header.
   Result<bool> next();
   // The row's fields, unquoted. Valid until the next call of next().
   std::span<const std::string_view> fields() const { return fields_; }
-  // Where the row begins, counted from 1.
+  // The one-based line on which the row begins.
   std::uint64_t line() const { return row_line_; }
 
  private:
@@ -63,7 +64,7 @@ class CsvReader {
 
   State state_ = State::field_start;
   bool carriage_return_held_ =
-      false;  // a CR that is the row's end if LF follows, else a character of the field
+      false;  // a CR that ends the row if LF follows, and is otherwise part of the field
   std::uint64_t line_ = 1;
   std::uint64_t row_line_ = 1;
   std::uint64_t quote_line_ = 1;

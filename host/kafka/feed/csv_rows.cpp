@@ -28,8 +28,8 @@ Result<std::unique_ptr<CsvRows>> CsvRows::open(const std::filesystem::path& file
   const auto& columns = rows->reader_.columns();
   const auto place = std::find(columns.begin(), columns.end(), key_column);
   if (place == columns.end()) {
-    return error(ErrorCode::invalid_argument, rows->name_ + " has no column \"" + key_column +
-                                                  "\" to take the key from: it has " + list_of(columns));
+    return error(ErrorCode::invalid_argument, "{} has no key column \"{}\": its columns are {}", rows->name_,
+                 key_column, list_of(columns));
   }
   rows->key_index_ = static_cast<std::size_t>(place - columns.begin());
   auto encoder = CsvRowEncoder::create(columns);

@@ -1,5 +1,5 @@
 #pragma once
-// A CSV file as a stream of keyed JSON records: file, reader and encoder together.
+// Reads a CSV file as a stream of keyed JSON records, by combining the input, the reader and the encoder.
 
 #include <cstdint>
 #include <filesystem>
@@ -16,22 +16,22 @@
 namespace shoal::kafka {
 
 struct CsvRecord {
-  std::optional<std::string_view> key;  // none: the key column is null
+  std::optional<std::string_view> key;  // empty: the key column is null
   std::string_view json;
   std::uint64_t line = 0;  // where the row begins in the file
 };
 
-// One thread. Errors begin with the file, and with its line where there is one.
+// Not thread-safe. Errors begin with the file and, if applicable, the line.
 class CsvRows {
  public:
-  // Reads the header. A key column that is not there is an error that lists those that are.
+  // Reads the header. If the key column is missing, the error lists the existing columns.
   static Result<std::unique_ptr<CsvRows>> open(const std::filesystem::path& file,
                                                const std::string& key_column);
 
-  // The next row, none at the end. Views are valid until the next call.
+  // Returns the next row, or nullopt at the end. Views are valid until the next call.
   Result<std::optional<CsvRecord>> next();
 
-  // How much of the file has been read, 0..1; none where its size is not known.
+  // The fraction of the file that has been read; nullopt if its size is unknown.
   std::optional<double> file_fraction() const;
 
  private:

@@ -1,6 +1,6 @@
 #pragma once
-// Messages from the producer's thread to the thread that feeds it: how many records the broker has, and which
-// failed first.
+// Passes delivery reports from the producer's thread to the feeding thread: how many records were
+// acknowledged, and which one failed first.
 
 #include <atomic>
 #include <cstdint>
@@ -11,7 +11,7 @@
 
 namespace shoal::kafka {
 
-// Counts only. The tag of a record is its line in the file. Outlives the producer that reports to it.
+// It keeps only counts. A record's tag is its line in the file. It must outlive the producer.
 class FeedAcknowledgements {
  public:
   FeedAcknowledgements();
@@ -28,7 +28,7 @@ class FeedAcknowledgements {
   std::uint64_t first_failed_line() const { return first_failed_line_; }
   std::string_view first_failure() const { return first_failure_; }
 
-  // Readable, for poll(2), after take() until settle().
+  // For poll(2): readable from take() until settle().
   int descriptor() const { return descriptor_; }
   void settle() const;
 
@@ -36,7 +36,7 @@ class FeedAcknowledgements {
   int descriptor_ = -1;
   std::atomic<std::uint64_t> acknowledged_{0};
   std::atomic<std::uint64_t> failed_{0};
-  // Written before failed_ first leaves 0, never after.
+  // Written only before failed_ first becomes non-zero.
   std::uint64_t first_failed_line_ = 0;
   std::string_view first_failure_;
 };

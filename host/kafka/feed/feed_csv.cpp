@@ -1,5 +1,6 @@
 #include "host/kafka/feed/feed_csv.hpp"
 
+#include <fmt/core.h>
 #include <poll.h>
 #include <unistd.h>
 
@@ -28,12 +29,12 @@ constexpr LaneIndex only_lane{0};
 constexpr std::uint32_t queue_records_max = 100'000;
 constexpr std::uint32_t queue_kbytes_max = 65'536;
 // How many rows go out at full speed between two looks at the signals and the reports.
-constexpr std::uint64_t look_around_rows = 256;
+constexpr std::uint64_t poll_interval_rows = 256;
 constexpr auto wait_step = 100ms;
 
 Result<void> check_options(const FeedOptions& options) {
   if (options.rate_per_second && !(*options.rate_per_second > 0 && std::isfinite(*options.rate_per_second))) {
-    return error(ErrorCode::invalid_argument, "the rate must be above 0 records a second");
+    return error(ErrorCode::invalid_argument, "the rate must be greater than 0 records per second");
   }
   if (options.bootstrap_servers.empty()) {
     return error(ErrorCode::invalid_argument, "no broker given: --bootstrap HOST:PORT");
@@ -43,13 +44,14 @@ Result<void> check_options(const FeedOptions& options) {
 
 // Of a feed that is stopped and whose broker does not answer; `acknowledged` is empty before anything is
 // sent. On a terminal the progress line has no end yet.
-process::LastWords how_far_it_came(const FeedOptions& options, std::optional<std::uint64_t> acknowledged) {
+process::LastWords interruption_message(const FeedOptions& options,
+                                        std::optional<std::uint64_t> acknowledged) {
   const bool is_inside_line = acknowledged && options.progress && isatty(STDERR_FILENO) == 1;
   const std::string begin =
-      std::string(is_inside_line ? "\n" : "") + "shoal: stopped: " + options.bootstrap_servers;
-  if (!acknowledged) return {begin + " has not answered, nothing was sent\n"};
-  return {begin + " has acknowledged " + with_thousands(*acknowledged) +
-          " records; what was sent after them may have arrived or not\n"};
+      fmt::format("{}shoal: stopped: {}", is_inside_line ? "\n" : "", options.bootstrap_servers);
+  if (!acknowledged) return {fmt::format("{} has not responded, and nothing was sent\n", begin)};
+  return {fmt::format("{} has acknowledged {} records; later records may or may not have been written\n",
+                      begin, with_thousands(*acknowledged))};
 }
 
 // A run of the feed. [main] The members' order is that of their starts.
@@ -66,7 +68,7 @@ class Feed {
   Result<void> send(const CsvRecord& record);
   Result<void> deliver();
   Result<void> wait_for_turn();
-  Result<void> look_around(std::chrono::nanoseconds timeout);
+  Result<void> poll_events(std::chrono::nanoseconds timeout);
   Result<void> check_reports();
   void show_progress(Clock::time_point now);
   std::string progress_text(Clock::time_point now) const;
@@ -112,9 +114,8 @@ Result<FeedTotals> Feed::run(const config::Kafka& kafka) {
   }
   SHOAL_TRYV(delivered);
   if (!sent) {
-    return error(sent.error().code, sent.error().message + " (" +
-                                        with_thousands(acknowledgements_.acknowledged()) +
-                                        " records before it were delivered)");
+    return error(sent.error().code, "{} ({} records before it were delivered)", sent.error().message,
+                 with_thousands(acknowledgements_.acknowledged()));
   }
   return totals_;
 }
@@ -139,8 +140,8 @@ Result<void> Feed::send_rows() {
 
 // Record n is due at start + n / rate, so that a late one does not delay those after it.
 Result<void> Feed::wait_for_turn() {
-  if (totals_.records % look_around_rows == 0) {
-    SHOAL_TRYV(look_around(0ns));
+  if (totals_.records % poll_interval_rows == 0) {
+    SHOAL_TRYV(poll_events(0ns));
   }
   if (!options_.rate_per_second) {
     return success();
@@ -149,7 +150,7 @@ Result<void> Feed::wait_for_turn() {
                                                   *options_.rate_per_second};
   const auto due = started_at_ + std::chrono::duration_cast<Clock::duration>(after_start);
   for (auto now = Clock::now(); now < due && !stopping_; now = Clock::now()) {
-    SHOAL_TRYV(look_around(std::min<std::chrono::nanoseconds>(due - now, wait_step)));
+    SHOAL_TRYV(poll_events(std::min<std::chrono::nanoseconds>(due - now, wait_step)));
   }
   return success();
 }
@@ -158,16 +159,15 @@ Result<void> Feed::send(const CsvRecord& record) {
   const auto key = record.key ? to_bytes(*record.key) : null_bytes;
   auto result = producer_->send(only_lane, record.line, topic_, key, to_bytes(record.json), {}, -1);
   while (result.status == SendStatus::queue_full) {
-    SHOAL_TRYV(look_around(wait_step));
+    SHOAL_TRYV(poll_events(wait_step));
     if (stopping_ || acknowledgements_.failed() > 0) {
       return success();
     }
     result = producer_->send(only_lane, record.line, topic_, key, to_bytes(record.json), {}, -1);
   }
   if (result.status == SendStatus::refused) {
-    return error(ErrorCode::invalid_argument,
-                 options_.file.string() + ":" + std::to_string(record.line) +
-                     ": the record cannot be sent: " + std::string(result.reason));
+    return error(ErrorCode::invalid_argument, "{}:{}: the record cannot be sent: {}", options_.file.string(),
+                 record.line, result.reason);
   }
   if (result.status == SendStatus::fatal) {
     return producer_->fatal_error().value_or(error(ErrorCode::failed, std::string(result.reason)));
@@ -182,7 +182,7 @@ Result<void> Feed::send(const CsvRecord& record) {
 // lets it.
 Result<void> Feed::deliver() {
   while (unsettled() > 0) {
-    SHOAL_TRYV(look_around(wait_step));
+    SHOAL_TRYV(poll_events(wait_step));
   }
   return check_reports();
 }
@@ -192,15 +192,14 @@ Result<void> Feed::check_reports() {
     return success();
   }
   return error(ErrorCode::failed,
-               with_thousands(acknowledgements_.failed()) + " of " + with_thousands(totals_.records) +
-                   " records were not delivered to topic \"" + options_.topic + "\" at " +
-                   options_.bootstrap_servers + "; the first is " + options_.file.string() + ":" +
-                   std::to_string(acknowledgements_.first_failed_line()) + ": " +
-                   std::string(acknowledgements_.first_failure()));
+               "{} of {} records were not delivered to topic \"{}\" at {}; the first is {}:{}: {}",
+               with_thousands(acknowledgements_.failed()), with_thousands(totals_.records), options_.topic,
+               options_.bootstrap_servers, options_.file.string(), acknowledgements_.first_failed_line(),
+               acknowledgements_.first_failure());
 }
 
 // The one place that waits: for reports, a stop signal or the timeout.
-Result<void> Feed::look_around(std::chrono::nanoseconds timeout) {
+Result<void> Feed::poll_events(std::chrono::nanoseconds timeout) {
   pollfd readable[] = {{acknowledgements_.descriptor(), POLLIN, 0}, {signals_.descriptor(), POLLIN, 0}};
   const auto seconds = std::chrono::floor<std::chrono::seconds>(timeout);
   const timespec wait{seconds.count(), (timeout - seconds).count()};
@@ -217,10 +216,11 @@ Result<void> Feed::look_around(std::chrono::nanoseconds timeout) {
   show_progress(now);
   if (now - settled_at_ > options_.acknowledgement_timeout) {
     const auto waited = std::chrono::duration_cast<std::chrono::seconds>(now - settled_at_);
-    return error(ErrorCode::unreachable,
-                 options_.bootstrap_servers + " has acknowledged nothing for " +
-                     std::to_string(waited.count()) + " s: " + with_thousands(unsettled()) + " of " +
-                     with_thousands(totals_.records) + " records were not delivered. Is the broker running?");
+    return error(
+        ErrorCode::unreachable,
+        "{} has acknowledged nothing for {} s: {} of {} records were not delivered. Is the broker running?",
+        options_.bootstrap_servers, waited.count(), with_thousands(unsettled()),
+        with_thousands(totals_.records));
   }
   return success();
 }
@@ -240,8 +240,8 @@ std::string Feed::progress_text(Clock::time_point now) const {
                         .issue = {}};
   constexpr auto unusual = 2s;
   if (const auto waited = now - settled_at_; waited > unusual) {
-    progress.issue = "no acknowledgement from " + options_.bootstrap_servers + " for " +
-                     std::to_string(std::chrono::duration_cast<std::chrono::seconds>(waited).count()) + " s";
+    progress.issue = fmt::format("no acknowledgement from {} for {} s", options_.bootstrap_servers,
+                                 std::chrono::duration_cast<std::chrono::seconds>(waited).count());
   }
   return feed_progress_text(progress);
 }
@@ -253,7 +253,8 @@ Result<FeedTotals> feed_csv(const FeedOptions& options) {
   FeedAcknowledgements acknowledgements;
   std::atomic<bool> sends{false};
   const process::StopSignals signals([&] {
-    return how_far_it_came(options, sends ? std::optional(acknowledgements.acknowledged()) : std::nullopt);
+    return interruption_message(options,
+                                sends ? std::optional(acknowledgements.acknowledged()) : std::nullopt);
   });
   SHOAL_TRY(rows, CsvRows::open(options.file, options.key_column));
   config::Kafka kafka;

@@ -1,5 +1,6 @@
 #include "host/kafka/feed/feed_progress.hpp"
 
+#include <fmt/core.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -19,7 +20,7 @@ std::string duration_text(double seconds) {
   }
   const auto minutes = (whole + 59) / 60;
   if (minutes < 120) {
-    return std::to_string(minutes) + " min";
+    return fmt::format("{} min", minutes);
   }
   return std::to_string((minutes + 59) / 60) + " h";
 }
@@ -45,14 +46,14 @@ std::string with_thousands(std::uint64_t number) {
 }
 
 std::string feed_progress_text(const FeedProgress& progress) {
-  auto text = progress.topic + ": " + with_thousands(progress.records) + " records";
+  auto text = fmt::format("{}: {} records", progress.topic, with_thousands(progress.records));
   if (progress.elapsed_seconds > 0) {
     const auto rate = static_cast<double>(progress.records) / progress.elapsed_seconds;
     text += ", " + with_thousands(static_cast<std::uint64_t>(std::llround(rate))) + "/s";
   }
   if (const auto part = done_part(progress); part > 0) {
     text += ", " + std::to_string(static_cast<int>(part * 100)) + " %";
-    text += ", " + duration_text(progress.elapsed_seconds * (1 - part) / part) + " left";
+    text += fmt::format(", {} left", duration_text(progress.elapsed_seconds * (1 - part) / part));
   }
   if (!progress.issue.empty()) {
     text += " (" + progress.issue + ")";

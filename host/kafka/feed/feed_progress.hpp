@@ -1,5 +1,5 @@
 #pragma once
-// The progress of a feed as one line of text, and the line on stderr.
+// Formats the progress of a feed, and shows it on stderr.
 
 #include <chrono>
 #include <cstdint>
@@ -14,26 +14,26 @@ struct FeedProgress {
   double elapsed_seconds = 0;
   std::optional<std::uint64_t> records_max;  // the limit
   std::optional<double> file_fraction;       // 0..1: how much of the file has been read
-  std::string issue;                         // what the broker's connection says; empty: nothing
+  std::string issue;                         // a problem with the broker; empty: none
 };
 
-// "flights: 12,000 records, 4,000/s, 44 %, 4 s left". Pure. The done part is the greater of the limit's and
-// the file's, and the time left is elapsed * (1 - part) / part.
+// "flights: 12,000 records, 4,000/s, 44 %, 4 s left". Progress is the greater of the fractions of the limit
+// and of the file, and the time left is elapsed * (1 - progress) / progress. Pure.
 std::string feed_progress_text(const FeedProgress& progress);
 
 // "12,345,678"
 std::string with_thousands(std::uint64_t number);
 
-// ProgressLine: one line on stderr. In a terminal it is written over itself, elsewhere it is a new line every
-// few seconds; the first comes after as long. One thread.
+// ProgressLine: a status line on stderr. In a terminal it is overwritten in place; otherwise a new line is
+// printed every few seconds. The first one appears after one interval. Not thread-safe.
 class ProgressLine {
  public:
   ProgressLine();
 
-  // Time to show again? The caller need not build a text for nothing.
+  // True if the line should be updated, so that the caller formats a text only then.
   bool due(std::chrono::steady_clock::time_point now) const { return now >= next_; }
   void show(const std::string& text, std::chrono::steady_clock::time_point now);
-  // The last text; ends the line.
+  // Prints the final text and ends the line.
   void finish(const std::string& text) const;
 
  private:

@@ -1,5 +1,6 @@
 #include "host/kafka/feed/feed_topic.hpp"
 
+#include <fmt/core.h>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -15,18 +16,18 @@ constexpr int all_topics = 1;
 
 Error no_such_topic(const config::Kafka& kafka, const std::string& topic) {
   return error(ErrorCode::not_found,
-               "there is no topic \"" + topic + "\" at " + kafka.bootstrap_servers +
-                   "; nothing was sent. Create it: kafka-topics.sh --bootstrap-server " +
-                   kafka.bootstrap_servers + " --create --topic " + topic + " --partitions 8");
+               "there is no topic \"{}\" at {}; nothing was sent. Create it: kafka-topics.sh "
+               "--bootstrap-server {} --create --topic {} --partitions 8",
+               topic, kafka.bootstrap_servers, kafka.bootstrap_servers, topic);
 }
 
 Error no_answer(const config::Kafka& kafka, rd_kafka_resp_err_t code) {
   if (error_code_of(code) != ErrorCode::unreachable) {
-    return broker_error(code, "asking " + kafka.bootstrap_servers + " for its topics");
+    return broker_error(code, fmt::format("asking {} for its topics", kafka.bootstrap_servers));
   }
-  return error(ErrorCode::unreachable, "no Kafka broker answers at " + kafka.bootstrap_servers +
-                                           ": is it running, and is the address right? (" +
-                                           rd_kafka_err2str(code) + ")");
+  return error(ErrorCode::unreachable,
+               "no Kafka broker responds at {}: check the address and that the broker is running ({})",
+               kafka.bootstrap_servers, rd_kafka_err2str(code));
 }
 
 }  // namespace

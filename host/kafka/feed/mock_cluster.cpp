@@ -48,14 +48,13 @@ Result<MockCluster> start_cluster() {
 Result<void> create_topics(rd_kafka_mock_cluster_t* cluster, const MockClusterOptions& options) {
   for (const auto& [name, partition_count] : options.topics) {
     if (partition_count < 1) {
-      return error(ErrorCode::invalid_argument,
-                   "topic " + name + " needs at least one partition: --topic " + name + ":8");
+      return error(ErrorCode::invalid_argument, "topic {} needs at least one partition: --topic {}:8", name,
+                   name);
     }
     const auto status =
         rd_kafka_mock_topic_create(cluster, name.c_str(), partition_count, replication_factor);
     if (status != RD_KAFKA_RESP_ERR_NO_ERROR) {
-      return error(ErrorCode::invalid_argument,
-                   "cannot create topic " + name + ": " + rd_kafka_err2str(status));
+      return error(ErrorCode::invalid_argument, "cannot create topic {}: {}", name, rd_kafka_err2str(status));
     }
   }
   return success();
@@ -75,9 +74,8 @@ Result<void> write_bootstrap_file(const std::filesystem::path& file, const std::
   if (!out || status) {
     std::error_code ignored;
     std::filesystem::remove(beside, ignored);
-    return error(ErrorCode::failed,
-                 "cannot write the bootstrap file " + file.string() +
-                     (status ? ": " + status.message() : ": is its directory there and writable?"));
+    return error(ErrorCode::failed, "cannot write the bootstrap file {}{}", file.string(),
+                 status ? ": " + status.message() : ": check that its directory exists and is writable");
   }
   return success();
 }

@@ -6,7 +6,7 @@ import re
 import unittest
 
 from cluster_hosts import SECONDS
-from steered_shards import TEST_MODULES, SteeredCase, children_of, modules, state_of, undisturbed
+from managed_shards import TEST_MODULES, ManagedCase, children_of, modules, state_of, undisturbed
 from waiting import wait_until  # cluster_hosts has put it on the path
 
 FAULTS = {
@@ -21,7 +21,7 @@ FAULTS = {
 }
 
 
-class BadStrategies(SteeredCase):
+class BadStrategies(ManagedCase):
     @classmethod
     def setUpClass(cls):
         types = {f"types.{name}": {"durability": "state", "shards": 6} for name in ("account", "register")}
@@ -50,14 +50,14 @@ class BadStrategies(SteeredCase):
             found = re.search(rf'shoal_sharding_shards{{phase="{phase}"}} (\d+)', host.get("/metrics")[1])
             return int(found.group(1))
 
-        def has_looked():
+        def has_checked():
             for host in hosts:
                 before, checks = count(host, "opening"), host.get("/readyz?verbose")[1]
                 if 0 < before == count(host, "opening"):
                     self.assertIn("[+]journal ok", checks)
             return sum(count(host, "open") for host in hosts) == 12
 
-        wait_until(has_looked, "all shards are open", SECONDS)
+        wait_until(has_checked, "all shards are open", SECONDS)
 
     @undisturbed
     def test_a_failure_is_named_and_changes_nothing(self):

@@ -83,7 +83,7 @@ class Forming(ClusterTest):
 
     def test_who_is_not_let_in_in_time_ends(self):
         seed, late = free_ports(2)
-        host = self.member("late", late, [f"127.0.0.1:{seed}"], {"join_give_up_ms": 1000}).start()
+        host = self.member("late", late, [f"127.0.0.1:{seed}"], {"join_timeout_ms": 1000}).start()
         self.assertEqual(1, host.wait_end())
         host.says("no seed node admitted this node: check that one of cluster.seeds is running")
 
@@ -99,7 +99,7 @@ class Forming(ClusterTest):
         host.wait_members({"first": "Up", "other": "Up"})
         code, _, err = host.shoal("cluster", "join", first.address)
         self.assertEqual(1, code)
-        self.assertIn("a member of a cluster already: it has to leave and start again (HTTP 409)", err)
+        self.assertIn("already a member of a cluster: make it leave, then restart it (HTTP 409)", err)
 
     def test_shards_open_when_their_host_has_joined(self):
         port = free_ports(1)[0]
@@ -140,7 +140,7 @@ class Going(ClusterTest):
     def assert_has_left(self, host):
         """The cluster has let it go: it has not ended because its time was over."""
         self.assertEqual(0, host.wait_end())
-        self.assertNotIn("does not let this host go in time", host.log(1000))
+        self.assertNotIn("did not confirm the leave in time", host.log(1000))
 
     def test_a_killed_host_is_unreachable_and_the_others_stay_ready_and_can_leave(self):
         a, b, c = self.cluster(cluster=PATIENT).start().wait_up().hosts
@@ -185,7 +185,7 @@ class Going(ClusterTest):
         cluster = self.cluster()
         a, b, c = cluster.start().wait_up().hosts
         self.assertEqual(0, c.stop())
-        c.says("leaves the cluster")
+        c.says("leaving the cluster")
         for host in (a, b):
             host.wait_members({"a": "Up", "b": "Up"})
             self.assertNotIn("unreachable", host.log(1000))
@@ -236,11 +236,11 @@ class Going(ClusterTest):
         code, out, _ = a.shoal("cluster", "down", c.address, "--format", "json")
         self.assertEqual((0, {"message": f"Downing shoal://shoal@{c.address}"}), (code, json.loads(out)))
         self.assertEqual(1, c.wait_end())
-        c.says("this host is downed, another member or an operator has downed it")
+        c.says("this host was downed (by another member or an operator)")
         cluster.wait_up([a])
         code, _, err = a.shoal("cluster", "down", "c")
         self.assertEqual(1, code)
-        self.assertIn("no member of the cluster is c", err)
+        self.assertIn("c is not a member of the cluster", err)
 
     def test_a_minority_ends_itself_and_says_why(self):
         cluster = self.cluster(cluster=SETTLED)
@@ -248,7 +248,7 @@ class Going(ClusterTest):
         b.kill()
         c.kill()
         self.assertEqual(1, a.wait_end())
-        a.says("this host is downed, its own decision, down-reachable by keep-majority")
+        a.says("this host was downed (by its own decision, down-reachable by keep-majority")
 
     def test_a_host_that_stands_still_for_a_while_comes_back(self):
         cluster = self.cluster(cluster=PATIENT)
@@ -309,7 +309,7 @@ class Refusing(ClusterTest):
         beyond = {"bind": "0.0.0.0:0", "advertise": "10.0.0.1:1"}
         host = self.member("a", free_ports(1)[0], [], beyond).start()
         self.assertEqual(78, host.wait_end())
-        host.says("make them with 'shoal key generate' and 'shoal key allow'")
+        host.says("create them with 'shoal key generate' and 'shoal key allow'")
 
     def test_hosts_with_keys_let_in_those_on_the_list_only(self):
         cluster = self.cluster(("a", "b", "stranger"))

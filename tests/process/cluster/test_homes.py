@@ -60,7 +60,7 @@ class Homes(unittest.TestCase):
 
     def assert_has_left(self, host):
         self.assertEqual(0, host.wait_end(), host.log())
-        self.assertNotIn("does not let this host go in time", host.log(1000))
+        self.assertNotIn("did not confirm the leave in time", host.log(1000))
 
     def test_the_first_placement_has_all_who_have_waited_for_it(self):
         no_moves = {"sharding": {"quiet_ms": 600_000}}
@@ -214,7 +214,7 @@ class Homes(unittest.TestCase):
         b.wait_shards("trouble", {"a": 1, "b": 1})
         a.pause()
         self.assertEqual(0, b.stop(), b.log())
-        self.assertRegex(b.log(), r"0 shards open here, \d+ close")
+        self.assertRegex(b.log(), r"opening 0 shards on this host, closing \d+")
 
     def test_a_host_whose_shard_does_not_close_ends_by_force_and_has_not_left(self):
         tables = {"modules": [{"path": TROUBLE_MODULE}], "types.trouble": {"shards": 1}}
@@ -223,7 +223,7 @@ class Homes(unittest.TestCase):
         os.mkfifo(a.folder / "fifo")
         self.assertEqual(0, a.shoal("ask", "trouble", "x", "block_at_stop", f'"{a.folder / "fifo"}"')[0])
         self.assertEqual(1, a.stop())
-        self.assertRegex(a.log(), "the stop is forced .* shards")
+        self.assertRegex(a.log(), "forced shutdown .* shards")
         self.assertNotIn("is exiting", a.log())
 
 

@@ -8,7 +8,7 @@ import unittest
 
 from cluster_hosts import Cluster
 from shared_shards import CLUSTER, SHARDING
-from steered_shards import LEAST_LOAD_MODULE, SteeredShards
+from managed_shards import LEAST_LOAD_MODULE, ManagedShards
 
 OVERLOAD_MODULE = os.environ["SHOAL_OVERLOAD_MODULE"]
 SHARDS = 4
@@ -19,13 +19,13 @@ class LeastLoad(unittest.TestCase):
     def test_a_busy_shard_moves_to_the_idle_host(self):
         tables = {
             "modules": [{"path": OVERLOAD_MODULE}, {"path": LEAST_LOAD_MODULE}],
-            "sharding": {**SHARDING, "plan_interval_ms": 100, "plan_timeout_ms": 60_000, "rest_ms": 0},
+            "sharding": {**SHARDING, "plan_interval_ms": 100, "plan_timeout_ms": 60_000, "cooldown_ms": 0},
             "types.slow": {"shards": SHARDS, "strategy": "least-load", "config": {"work_us": 10_000}},
         }
         two = {**CLUSTER, "members_min": 2}
         cluster = Cluster("ab", cluster=two, tables=tables, shutdown_grace_ms=120_000)
         self.enterContext(contextlib.closing(cluster))
-        shards = SteeredShards(cluster, SHARDS + DRIVER_SHARDS).start()
+        shards = ManagedShards(cluster, SHARDS + DRIVER_SHARDS).start()
         shards.wait_policy("slow", strategy="least-load", set_by="files")
         shards.wait_even("driver")
         busy = {}

@@ -47,7 +47,7 @@ class Moves(unittest.TestCase):
             clients.run_on(shards.running)
             fourth = shards.cluster.hosts[3]
             shards.running.append(fourth.start())
-            shards.wait(lambda: "shards open here" in fourth.log(), "shards move to the fourth host")
+            shards.wait(lambda: "on this host, closing" in fourth.log(), "shards move to the fourth host")
             shards.kill(shards.anyone())
             clients.run_on(shards.running)
             shards.kill_all()

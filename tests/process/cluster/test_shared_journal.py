@@ -111,7 +111,7 @@ class Outliving(JournalTest):
         alone = self.alone().start_ready(SECONDS)
         self.earn(alone)
         a = self.member("a")
-        self.assert_refused(a, "is used by a host without a cluster", "cluster.seeds")
+        self.assert_refused(a, "is used by a standalone host", "cluster.seeds")
         self.assertEqual(0, alone.stop())
         self.wait_homes(a.start(), "a")
         self.earn(a)

@@ -73,7 +73,7 @@ class Strangers(unittest.TestCase):
         self.addCleanup(made.close)
         return made
 
-    def wait_counted(self, host, count):
+    def wait_for_count(self, host, count):
         host.wait_equal(count, lambda: host.status()["sharding"]["bad_frames_total"], "what is dropped")
 
     def limit(self, host):
@@ -92,17 +92,17 @@ class Strangers(unittest.TestCase):
         self.speaker(a, "stranger", "127.0.0.1:1", 9).send(MANAGEMENT, change_of_limit(70))
         for channel in (MANAGEMENT, SHARDING, USER):
             member.send(channel, b"\xff?")
-        self.wait_counted(a, 3)
+        self.wait_for_count(a, 3)
         self.assertEqual(60, self.limit(a), "a stranger may not")
         for channel in ("management", "sharding", "user"):
-            a.says(f"a message of c at {c.address} on the channel {channel} is dropped (1 so far)")
+            a.says(f"dropped a message from c at {c.address} on channel {channel} (1 so far)")
 
         self.assertEqual(0, a.shoal("cluster", "down", c.address)[0])
         b.wait_members({"a": "Up", "b": "Up"})
         b.wait(lambda: c.address not in b.get("/v1/entities/trouble")[1], "its shards know that c is down")
         self.speaker(b, "c", c.address, uid).send(USER, b"\xff?")
-        b.says("on the channel user is dropped (1 so far): the cluster has downed that host")
-        self.wait_counted(b, 1)
+        b.says("on channel user (1 so far): the sender has been downed")
+        self.wait_for_count(b, 1)
         self.assertEqual((0, 0), (a.stop(), b.stop()))
 
 

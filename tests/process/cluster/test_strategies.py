@@ -8,7 +8,7 @@ import shutil
 import unittest
 
 from cluster_hosts import shoal_host
-from steered_shards import TEST_MODULES, SteeredCase, children_of, modules, undisturbed, wait_ended
+from managed_shards import TEST_MODULES, ManagedCase, children_of, modules, undisturbed, wait_ended
 
 SHARDS = 18
 
@@ -19,7 +19,7 @@ def number_of(plan):
     return found.group(1)
 
 
-class Strategies(SteeredCase):
+class Strategies(ManagedCase):
     @classmethod
     def setUpClass(cls):
         tables = {
@@ -28,7 +28,7 @@ class Strategies(SteeredCase):
             "types.account": {"durability": "events", "shards": SHARDS},
             "types.register": {"durability": "state", "shards": 3},
         }
-        cls.start_cluster(tables, 2 * SHARDS + 3, rest_ms=0, plan_timeout_ms=60_000)
+        cls.start_cluster(tables, 2 * SHARDS + 3, cooldown_ms=0, plan_timeout_ms=60_000)
 
     def plan(self, words):
         return json.loads(self.shards.shoal(f"strategy plan {words} --format json"))

@@ -75,7 +75,7 @@ class Crash(unittest.TestCase):
         finished = host.wait_finished(3)
         self.assertEqual((2, 1), (finished["done_total"], finished["dead_letters_total"]))
         self.assertEqual(1, host.status()["record_dead_letters"]["crashed"])
-        told = "the process has ended 3 times within a day in the turn of the record at offset 1 of orders/0"
+        told = "the process crashed 3 times within a day while processing the record at offset 1 of orders/0"
         host.says(told + ": it becomes a dead letter")
         self.assertEqual(0, host.stop())
 

@@ -58,7 +58,7 @@ class Client(threading.Thread):
         self.wrong.append(f"{name}: {status} {text}")
 
 
-class PatientClient(Client):
+class RetryingClient(Client):
     """Outwaits a busy machine, and counts its answers."""
 
     ask_timeout_ms = 60_000
@@ -85,7 +85,7 @@ def kill_under_asks(test, host, names, rounds, seconds):
     chance = random.Random(seed)
     tallies = tallies_of(name for each in names for name in each)
     for number in range(rounds):
-        clients = [PatientClient(host.port, each, tallies) for each in names]
+        clients = [RetryingClient(host.port, each, tallies) for each in names]
         for client in clients:
             client.start()
         for client in clients:

@@ -40,7 +40,7 @@ class FullDisk(unittest.TestCase):
         self.addCleanup(self.host.close)
         return self.host
 
-    def take_all_room(self):
+    def fill_disk(self):
         with open(self.disk / "ballast", "ab", buffering=0) as ballast:
             try:
                 while True:
@@ -48,7 +48,7 @@ class FullDisk(unittest.TestCase):
             except OSError:
                 pass
 
-    def make_room(self):
+    def free_space(self):
         (self.disk / "ballast").unlink()
 
     def reasons(self):
@@ -72,11 +72,11 @@ class Journal(FullDisk):
         return self.host.ask("register", "a", message, body)
 
     def is_full(self):
-        return "the journal has no room" in self.reasons()
+        return "the journal's disk is full" in self.reasons()
 
     def fill_until_full(self):
         """Takes all room and fills the log; (the thread that still waits for an answer, those that came)."""
-        self.take_all_room()
+        self.fill_disk()
         answers = []
         filling = threading.Thread(target=self.fill, args=(answers,))
         filling.start()
@@ -111,7 +111,7 @@ class Journal(FullDisk):
         self.assertEqual(before, len(answers), "nothing is answered that could not be written")
 
         self.ended.set()
-        self.make_room()
+        self.free_space()
         filling.join()
         self.assertEqual([200] * (before + 1), answers[: before + 1], "what waited is done")
         self.wait_ready()
@@ -125,7 +125,7 @@ class Journal(FullDisk):
         filling, answers = self.fill_until_full()
         self.host.kill()
         filling.join()
-        self.make_room()
+        self.free_space()
         self.host.start_ready()
         code, reply = self.ask("look")
         self.assertEqual(200, code)
@@ -134,10 +134,10 @@ class Journal(FullDisk):
     def test_a_host_that_finds_it_full_ends_and_says_what_to_do(self):
         self.assertEqual((200, {"sum": 1, "changes": 1}), self.ask("add", by=1))
         self.host.kill()
-        self.take_all_room()
+        self.fill_disk()
         self.assertNotEqual(0, self.host.start().process.wait(30))
-        self.assertRegex(self.host.log(1), f"the journal in {self.disk}/journal .*start the host again")
-        self.make_room()
+        self.assertRegex(self.host.log(1), f"the journal in {self.disk}/journal .*restart the host")
+        self.free_space()
         self.host.start_ready()
         self.assertEqual((200, {"sum": 1, "changes": 1}), self.ask("look"))
 
@@ -161,7 +161,7 @@ class StateStore(FullDisk):
         def fill_one():
             number = next(numbers)
             if number % 100 == 0:
-                self.take_all_room()
+                self.fill_disk()
             changes[number % 100] = self.ask(number % 100, "fill", bytes=50_000 + number)
             return self.is_named()
 
@@ -185,7 +185,7 @@ class StateStore(FullDisk):
         host.wait(lambda: host.ask("register", "e0", "look")[0] == 200, "the host answers")
         self.expect_changes(changes)
         self.fill_until_named(changes)
-        self.make_room()
+        self.free_space()
         self.wait_ready()
         self.expect_changes(changes)
         self.assertEqual(0, host.stop())
@@ -198,18 +198,18 @@ class DataDirectory(FullDisk):
     """Modules are copied there before they are loaded."""
 
     def test_modules_are_loaded_when_there_is_room(self):
-        self.take_all_room()
+        self.fill_disk()
         host = self.make_host({}, data_dir=str(self.disk / "data")).start()
         host.wait(lambda: "No space left on device" in self.reasons(), "the host says why it is not ready")
         self.assertIn(str(self.disk / "data"), self.reasons())
-        self.make_room()
+        self.free_space()
         self.wait_ready()
         self.assertEqual(200, host.ask("register", "a", "look")[0])
 
     def test_a_mount_that_maps_no_code_is_named(self):
         subprocess.run(["mount", "-o", "remount,noexec", self.disk], check=True)
         host = self.make_host({}, data_dir=str(self.disk / "data"))
-        wanted = f"the mount {self.disk} has the option noexec: let node.data_dir name"
+        wanted = f"the mount {self.disk} has the option noexec: set node.data_dir to"
         command = [host.program, "check-config", "--config", host.folder / "shoal.toml"]
         checked = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
         self.assertEqual(78, checked.returncode, checked.stderr)

@@ -133,7 +133,7 @@ class Owners(unittest.TestCase):
             self.assertIn("another host has the log", self.look(former, name)[1]["detail"])
             self.assertEqual((200, {"sum": 2, "changes": 2}), self.look(newer, name))
         former.wait(lambda: former.get("/readyz")[0] == 503, "the former owner is not ready")
-        self.assertIn("do not have their logs", former.get("/readyz?verbose")[1])
+        self.assertIn("have not opened their logs", former.get("/readyz?verbose")[1])
 
 
 if __name__ == "__main__":

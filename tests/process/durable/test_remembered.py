@@ -106,7 +106,7 @@ class Remembered(unittest.TestCase):
         self.addCleanup(host.close)
         host.start()
         self.assertEqual(78, host.process.wait(30))
-        host.says("types.account.remember_entities must be false")
+        host.says("types.account.remember_entities requires a durable type")
 
 
 if __name__ == "__main__":

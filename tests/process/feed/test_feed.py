@@ -86,7 +86,7 @@ class StoppedFeed(unittest.TestCase):
                 text = feed.read_until(None)
                 self.assertEqual(1, feed.process.wait(SECONDS), text)
                 acknowledged = re.search(
-                    rf"\nshoal: stopped: {bootstrap} has acknowledged ([\d,]+) records; what was sent", text
+                    rf"\nshoal: stopped: {bootstrap} has acknowledged ([\d,]+) records; later records", text
                 )
                 self.assertGreater(int(acknowledged.group(1).replace(",", "")), 0)
                 cluster.send_signal(signal.SIGCONT)
@@ -100,7 +100,7 @@ class StoppedFeed(unittest.TestCase):
             feed.process.send_signal(signal.SIGINT)
             text = feed.read_until(None)
             self.assertEqual(1, feed.process.wait(SECONDS), text)
-            self.assertIn(f"stopped: {bootstrap} has not answered, nothing was sent", text)
+            self.assertIn(f"stopped: {bootstrap} has not responded, and nothing was sent", text)
             connection.close()
 
 

@@ -67,7 +67,7 @@ struct Add {
   std::int64_t by = 0;
   SHOAL_FIELDS(Add, by)
 };
-struct Look {};
+struct Inspect {};
 struct Crash {};
 struct Annotate {};
 struct Seen {
@@ -90,7 +90,7 @@ struct Plain {
     while (has("hang-add")) ::pause();
     reply(ctx, count += add.by, "");
   }
-  void on(shoal::Context& ctx, const Look&) const { reply(ctx, count, ""); }
+  void on(shoal::Context& ctx, const Inspect&) const { reply(ctx, count, ""); }
   void on(shoal::Context&, const Crash&) const { std::abort(); }
 };
 
@@ -101,7 +101,7 @@ struct Noted {
   SHOAL_DEFAULTED(Noted, note)
 
   void on(shoal::Context& ctx, const Add& add) { reply(ctx, count += add.by, note); }
-  void on(shoal::Context& ctx, const Look&) const { reply(ctx, count, note); }
+  void on(shoal::Context& ctx, const Inspect&) const { reply(ctx, count, note); }
   void on(shoal::Context&, const Crash&) const { std::abort(); }
   void on(shoal::Context& ctx, const Annotate&) { reply(ctx, count, note = "annotated"); }
 };
@@ -118,7 +118,7 @@ struct Cents {
   void revert(Plain& older) const { older.count = cents / 100; }
 
   void on(shoal::Context& ctx, const Add& add) { reply(ctx, (cents += 100 * add.by) / 100, ""); }
-  void on(shoal::Context& ctx, const Look&) const { reply(ctx, cents / 100, ""); }
+  void on(shoal::Context& ctx, const Inspect&) const { reply(ctx, cents / 100, ""); }
   void on(shoal::Context&, const Crash&) const { std::abort(); }
 };
 
@@ -126,7 +126,7 @@ template <class Behaviour>
 consteval auto form(const char* name) {
   return shoal::entity<Behaviour>(name)
       .template on<Add>("add", shoal::json)
-      .template on<Look>("look", shoal::json)
+      .template on<Inspect>("look", shoal::json)
       .template on<Crash>("crash", shoal::json);
 }
 

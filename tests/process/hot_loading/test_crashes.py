@@ -9,7 +9,7 @@ from tally_case import IDS, TallyCase
 
 
 class Crashes(TallyCase):
-    def start_counted(self, **node):
+    def start_with_state(self, **node):
         host = self.start(**node)
         self.assert_all(host, 1, "1")
         return host
@@ -29,25 +29,25 @@ class Crashes(TallyCase):
         self.assert_all(host, 2, "1")
 
     def test_in_a_turn_of_the_canary(self):
-        host = self.start_counted()
+        host = self.start_with_state()
         self.load(host, "2 cents", "--share", "50")
         self.crash(host, "2 cents")
         self.assert_rolled_back(host)
 
     def test_in_a_turn_of_the_old_generation(self):
-        host = self.start_counted()
+        host = self.start_with_state()
         self.load(host, "2", "--share", "50")
         self.crash(host, "1")
         self.wait_runs(host, "canary", "1", "2")
 
     def test_during_the_trial(self):
-        host = self.start_counted()
+        host = self.start_with_state()
         self.load(host, "2 cents")
         self.crash(host, "2 cents")
         self.assert_rolled_back(host)
 
     def test_after_the_trial(self):
-        host = self.start_counted(module_trial_ms=0)
+        host = self.start_with_state(module_trial_ms=0)
         self.load(host, "2")
         self.crash(host, "2")
         self.assert_runs(self.show(host), "steady", "2")
@@ -56,7 +56,7 @@ class Crashes(TallyCase):
     def test_in_init_and_in_a_switch(self):
         for version in ("2 abort-init", "2 cents abort-migrate"):
             with self.subTest(version):
-                host = self.start_counted()
+                host = self.start_with_state()
                 self.assertEqual(1, host.shoal("module", "load", self.file(version))[0])
                 self.restart_after_crash(host)
                 self.assert_rolled_back(host)

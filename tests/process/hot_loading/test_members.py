@@ -17,7 +17,7 @@ class Members(TallyCase):
     def make_cluster(self, version):
         tables = self.tables(version, settings={"refuse": "nothing"})
         tables["journal"]["directory"] = str(self.files / "journal")
-        tables["sharding"] = {"quiet_ms": 0, "rest_ms": 0, "plan_interval_ms": 100}
+        tables["sharding"] = {"quiet_ms": 0, "cooldown_ms": 0, "plan_interval_ms": 100}
         options = {"cluster": PATIENT, "tables": tables, "module_directories": [str(self.files)]}
         self.cluster = Cluster("abc", **options)
         self.addCleanup(self.cluster.close)
@@ -112,7 +112,7 @@ class Members(TallyCase):
         self.assertEqual([1, 1, 1], [len(one["sha256"]) for one in self.command(c, "load", first)["members"]])
         a.wait(lambda: a.shoal("strategy", "use", "tally", "corner")[0] == 0, "the strategy is used")
         a.wait_shards("tally", {"a": 6})
-        self.post(b, 422, "/v1/modules", {"path": second, "share": 50}, "no canary")
+        self.post(b, 422, "/v1/modules", {"path": second, "share": 50}, "does not support a canary")
         self.assert_runs(self.command(b, "load", second), "steady", "2.0.0")
         a.wait(lambda: a.open_shards("tally") in ({"b": 6}, {"c": 6}), "the new version has moved the shards")
         self.assert_all(a, 3, "2")

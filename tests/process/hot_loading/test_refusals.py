@@ -50,7 +50,7 @@ class Refusals(TallyCase):
 
     def test_a_durable_type_cannot_become_blocking(self):
         host = self.start()
-        self.post_load(host, 422, "2 blocking", "durability", "a restart with the new file and a changed")
+        self.post_load(host, 422, "2 blocking", "durability", "change the configuration and restart")
         self.edit_configuration(host, self.file("1"), self.file("2 blocking"))
         self.edit_configuration(host, '"state"', '"none"')
         self.restart(host)
@@ -58,7 +58,7 @@ class Refusals(TallyCase):
 
     def test_conflicts_name_the_next_step(self):
         host = self.start()
-        self.post(host, 409, f"{ROUTE}/rollback", {}, "no former file")
+        self.post(host, 409, f"{ROUTE}/rollback", {}, "no previous version")
         self.post(host, 409, f"{ROUTE}/share", {"share": 5}, "shoal module load")
         for route in ("rollback", "unload", "forget"):
             self.post(host, 404, f"/v1/modules/nothing/{route}", {})

@@ -10,7 +10,7 @@ from tally_case import IDS, LONG, ROUTE, TallyCase
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "durable"))
 
-from clients import PatientClient, tallies_of  # noqa: E402
+from clients import RetryingClient, tallies_of  # noqa: E402
 
 
 class Replacement(TallyCase):
@@ -33,7 +33,7 @@ class Replacement(TallyCase):
                 self.assert_runs(self.load(host, "2 cents"), "steady", "2 cents")
                 self.assert_all(host, 5, "2 cents")
                 self.assert_runs(self.command(host, "rollback", "tally"), "steady", "1")
-                self.post(host, 409, f"{ROUTE}/rollback", {}, "no former file")
+                self.post(host, 409, f"{ROUTE}/rollback", {}, "no previous version")
                 self.assert_all(host, 6, "1")
                 self.assertEqual(0, host.stop())
 
@@ -84,7 +84,7 @@ class Replacement(TallyCase):
         self.assertEqual("first", self.ask(host, "a")["label"])
         self.edit_configuration(host, '"first"', '"second"')
         host.process.send_signal(signal.SIGHUP)
-        host.wait(lambda: host.status()["config"]["last_reload"], "the configuration is read again")
+        host.wait(lambda: host.status()["config"]["last_reload"], "reloaded the configuration")
         self.load(host, "3", "--share", "50")
         seen = {(one["version"], one["label"]) for one in (self.ask(host, entity) for entity in IDS)}
         self.assertEqual({("2", "first"), ("3", "second")}, seen)
@@ -113,7 +113,7 @@ class Replacement(TallyCase):
             with self.subTest(durability + trait):
                 host = self.start(f"1{trait}", durability)
                 tallies = tallies_of(names)
-                client = PatientClient(host.port, names, tallies)
+                client = RetryingClient(host.port, names, tallies)
                 client.start()
                 host.wait(client.has_asked_all, "all entities have answered")
                 for _ in range(100 if LONG else 3):

@@ -20,7 +20,7 @@ class Starts(TallyCase):
         pathlib.Path(self.file("2")).unlink()
         self.restart(host)
         self.assert_all(host, 3, "2")
-        self.assertIn("configured files differ", self.show(host)["note"])
+        self.assertIn("the deployment takes precedence", self.show(host)["note"])
         self.command(host, "forget", "tally")
         self.assert_all(host, 4, "2")
         self.restart(host)
@@ -62,7 +62,7 @@ class Starts(TallyCase):
         self.assertIn(sha256, self.wait_runs(host.start(), "missing", "2")["members"][0]["error"])
         code, text = host.get("/readyz?verbose")
         self.assertEqual(503, code)
-        self.assertIn("no home", text)
+        self.assertIn("cannot run the types", text)
         self.assertEqual(503, host.ask("tally", "a", "look")[0])
         self.assertEqual(404, host.ask("nothing", "a", "look")[0])
         return host

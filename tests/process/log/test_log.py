@@ -42,7 +42,7 @@ class LogOfHost(unittest.TestCase):
         host = self.start_host(write_end)
         self.assertEqual(200, host.get("/livez")[0])
         host.process.send_signal(signal.SIGHUP)
-        host.wait(lambda: host.status()["config"]["last_reload"], "the configuration is read again")
+        host.wait(lambda: host.status()["config"]["last_reload"], "reloaded the configuration")
         self.assertEqual(0, host.stop())
 
     def test_what_waited_is_written_when_the_reader_goes_on(self):

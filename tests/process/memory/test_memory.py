@@ -77,23 +77,23 @@ class Memory(unittest.TestCase):
         self.assertEqual(held + 1 - memory["shed_total"], host.status()["entities"])
 
         self.assertEqual(0, self.count(host, "n0"), "it began anew")
-        host.says("entities stay again")
+        host.says("no longer passivating entities")
         log = host.log(1000)
-        self.assertRegex(log, r"of 300.0 MiB \(\d+ %\) are used: entities leave it until")
-        self.assertRegex(log, r"\d+ entities without a message for \d+ s or longer have left it \(hoard")
+        self.assertRegex(log, r"of 300.0 MiB \(\d+ %\) are in use: passivating entities until")
+        self.assertRegex(log, r"passivated \d+ entities that were idle for at least \d+ s \(hoard")
         # The status is of the host's latest look, this line of the look that ended the shedding.
-        self.assertLess(int(re.search(r"\((\d+) %\) are used: entities stay again", log).group(1)), 75)
+        self.assertLess(int(re.search(r"\((\d+) %\) are in use: no longer", log).group(1)), 75)
         self.assertEqual(0, host.stop())
 
     def test_a_type_that_may_not_keeps_its_entities_and_the_log_says_what_to_do(self):
         host = self.start_host({}, limit_mebibytes=80)  # the entities alone are too much for it
         for number in range(300):
             self.hold(host, f"n{number}")
-        host.wait(lambda: "no entity may leave it" in host.log(1000), "the log says that nobody may leave")
+        host.wait(lambda: "no entity can be" in host.log(1000), "the log says that nobody may leave")
         self.assertTrue(host.status()["memory"]["shedding"])
         self.assertEqual((300, 0), (host.status()["entities"], host.status()["memory"]["shed_total"]))
         self.assertEqual(HELD_KIBIBYTES, self.count(host, "n0"))
-        self.assertEqual(1, host.log(1000).count("no entity may leave it"))
+        self.assertEqual(1, host.log(1000).count("no entity can be passivated"))
 
     def test_nobody_looks_where_it_is_off(self):
         host = self.start_host({"on_memory_pressure": "passivate"}, 50, memory_shed_percent=0)

@@ -29,14 +29,14 @@ class Manager:
         self.log = open(pathlib.Path(folder) / "log", "w+", encoding="utf-8")
         self.process = subprocess.Popen(command, env=environment, stderr=self.log)
 
-    def hear(self):
+    def receive(self):
         return self.socket.recv(4096).decode()
 
-    def hear_until(self, wanted):
+    def receive_until(self, wanted):
         """All that came up to and with `wanted`."""
-        heard = [self.hear()]
+        heard = [self.receive()]
         while heard[-1] != wanted:
-            heard.append(self.hear())
+            heard.append(self.receive())
         return heard
 
     def __enter__(self):
@@ -57,10 +57,10 @@ class Notify(unittest.TestCase):
 
     def check_life(self, name):
         with Manager(self.folder.name, name) as manager:
-            self.assertLessEqual(set(manager.hear_until("READY=1")), {"READY=1", "WATCHDOG=1"})
-            self.assertEqual(["WATCHDOG=1"] * 3, [manager.hear() for _ in range(3)])
+            self.assertLessEqual(set(manager.receive_until("READY=1")), {"READY=1", "WATCHDOG=1"})
+            self.assertEqual(["WATCHDOG=1"] * 3, [manager.receive() for _ in range(3)])
             manager.process.send_signal(signal.SIGTERM)
-            self.assertLessEqual(set(manager.hear_until("STOPPING=1")), {"STOPPING=1", "WATCHDOG=1"})
+            self.assertLessEqual(set(manager.receive_until("STOPPING=1")), {"STOPPING=1", "WATCHDOG=1"})
             self.assertEqual(0, manager.process.wait(SECONDS))
 
     def test_a_host_is_ready_alive_and_stops(self):
@@ -72,9 +72,9 @@ class Notify(unittest.TestCase):
     def test_a_host_that_is_not_ready_does_not_say_so(self):
         name = str(pathlib.Path(self.folder.name) / "notify")
         with Manager(self.folder.name, name, 'modules=[{path="/no/such.so"}]') as manager:
-            self.assertEqual(["WATCHDOG=1"] * 5, [manager.hear() for _ in range(5)])
+            self.assertEqual(["WATCHDOG=1"] * 5, [manager.receive() for _ in range(5)])
             manager.process.send_signal(signal.SIGTERM)
-            self.assertNotIn("READY=1", manager.hear_until("STOPPING=1"))
+            self.assertNotIn("READY=1", manager.receive_until("STOPPING=1"))
             self.assertEqual(0, manager.process.wait(SECONDS))
 
 

@@ -45,7 +45,7 @@ class Reload(unittest.TestCase):
             last = self.host.status()["config"]["last_reload"]
             return last if last != before else None
 
-        return self.host.wait(came, "the configuration is read again")
+        return self.host.wait(came, "reloaded the configuration")
 
     def write(self, node=None, **tables):
         return self.hang_up(toml({"node": {**self.node, **(node or {})}, **tables}))
@@ -65,9 +65,9 @@ class Reload(unittest.TestCase):
             ["log.format", "node.lane_spin_us", "node.module_directories", "node.shutdown_grace_ms"],
         )
         self.assertEqual(last["needs_restart"], [])
-        self.host.says("node.shutdown_grace_ms is changed")
+        self.host.says("node.shutdown_grace_ms has changed")
         line = json.loads(self.log().splitlines()[-1])
-        self.assertEqual(line["message"], "node.shutdown_grace_ms is changed")
+        self.assertEqual(line["message"], "node.shutdown_grace_ms has changed")
         shutil.copy(AIRCRAFT_MODULE, self.host.folder / "a.so")
         answer = self.host.request("POST", "/v1/modules", {"path": str(self.host.folder / "a.so")})
         self.assertEqual(answer[0], 201, answer)
@@ -77,16 +77,16 @@ class Reload(unittest.TestCase):
     def test_the_level_changes_without_a_word_too_many(self):
         last = self.write(log={"level": "error"})
         self.assertEqual(last["changed"], ["log.level"])
-        self.assertNotIn("log.level is changed", self.log())
+        self.assertNotIn("log.level has changed", self.log())
         self.write(log={"level": "info"})
-        self.host.says("log.level is changed")
+        self.host.says("log.level has changed")
 
     def test_what_takes_a_restart_is_named_every_time(self):
         for _ in range(2):
             last = self.write({"lanes": 2, "name": "other"}, **{"types.a": {"shards": 4}})
             self.assertEqual(last["result"], "applied")
             self.assertLessEqual({"node.lanes", "node.name", "types.a.shards"}, set(last["needs_restart"]))
-        named = "node.lanes takes a restart: it stays as it was"
+        named = "changing node.lanes requires a restart"
         self.host.wait(lambda: self.log().count(named) == 2, "the log names it twice")
         self.assertEqual(self.host.status()["node"], "test")
 
@@ -97,7 +97,7 @@ class Reload(unittest.TestCase):
         last = self.hang_up(toml({"node": {**self.node, "shutdown_grace_ms": 5, "lane": 1}}))
         self.assertEqual(last["result"], "refused")
         self.assertIn("did you mean 'node.lanes'?", last["reason"])
-        self.host.says("all stays as it was")
+        self.host.says("the configuration was not reloaded")
         self.assertTrue(self.host.status()["ready"])
         self.assertEqual(self.host.stop(), 0)
         self.host.says("at most 20000 ms")
@@ -109,7 +109,7 @@ class Reload(unittest.TestCase):
         self.host.wait(
             lambda: self.host.status()["config"]["last_reload"] != before, "the reload is refused"
         )
-        self.assertIn("cannot be opened", self.host.status()["config"]["last_reload"]["reason"])
+        self.assertIn("cannot open the file", self.host.status()["config"]["last_reload"]["reason"])
         self.assertTrue(self.host.status()["ready"])
 
     def test_a_new_module_is_loaded(self):
@@ -121,7 +121,7 @@ class Reload(unittest.TestCase):
         modules = json.loads(self.host.get("/v1/modules")[1])["modules"]
         self.assertEqual(len(modules), 1, "it is loaded once")
         last = self.write()
-        self.assertEqual(last["needs_restart"], [f"modules: {AIRCRAFT_MODULE} is gone"])
+        self.assertEqual(last["needs_restart"], [f"modules: {AIRCRAFT_MODULE} was removed"])
 
     def test_a_new_module_that_is_not_there_is_a_reason_until_it_is_loaded(self):
         module = self.host.folder / "late.so"

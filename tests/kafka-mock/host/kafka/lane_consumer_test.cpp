@@ -289,7 +289,7 @@ TEST_F(LaneConsumerTest, RefusesWhatCannotBeAssigned) {
   const auto twice = lane.consumer().assign({&again, 1});
   ASSERT_FALSE(twice);
   EXPECT_EQ(twice.error().code, ErrorCode::invalid_argument);
-  EXPECT_THAT(twice.error().message, HasSubstr("topic once partition 0 is assigned already"));
+  EXPECT_THAT(twice.error().message, HasSubstr("topic once partition 0 is already assigned"));
   const PartitionStart nowhere{"once", Partition{1}, Offset{-1001}};
   const auto no_position = lane.consumer().assign({&nowhere, 1});
   ASSERT_FALSE(no_position);

@@ -109,8 +109,8 @@ class ModuleCommands(unittest.TestCase):
         self.assertTrue(output.endswith("\nmember a: no such file\nno answer from c\n"), output)
 
     def test_a_refusal_has_the_hosts_words(self):
-        _, errors = self.shoal(1, "rollback aircraft", (409, {"detail": "no former file"}))
-        self.assertIn("no former file (HTTP 409)", errors)
+        _, errors = self.shoal(1, "rollback aircraft", (409, {"detail": "no previous version"}))
+        self.assertIn("no previous version (HTTP 409)", errors)
 
     def test_an_interrupt_sends_nothing(self):
         with self.start("load a.so", [module("switching", 100, OLD, NEW)]) as process:

@@ -136,7 +136,7 @@ TEST_F(ConfigCommands, EveryMistakeIsNamedAndEndsWith78) {
     EXPECT_EQ(outcome.exit_code, 78) << command;
     EXPECT_EQ(outcome.err, "shoal: " + file_ + ":2:1: unknown key 'node.lane': did you mean 'node.lanes'?\n" +
                                "shoal: " + file_ +
-                               ":4:9: 'log.level' must be a text in quotes, not a whole number\n" +
+                               ":4:9: 'log.level' must be a quoted string, not an integer\n" +
                                "shoal: --set node.lanes: 'node.lanes' must be 1 to 1024 threads, not 0\n")
         << command;
     EXPECT_EQ(outcome.out, "") << command;
@@ -153,30 +153,30 @@ TEST_F(ConfigCommands, WhatAHostWouldRefuseAtItsStartIsNamedAtOnce) {
   write("[node]\ndata_dir = \"/dev/null/data\"\n[[modules]]\npath = \"/no/such/module.so\"\n");
   const Outcome outcome = run_shoal({"check-config", "--config", file_});
   EXPECT_EQ(outcome.exit_code, 78);
-  EXPECT_EQ(
-      outcome.err,
-      "shoal: node.data_dir /dev/null/data cannot be made: /dev/null is no directory: choose another path\n"
-      "shoal: module file /no/such/module.so: cannot be read: No such file or directory\n");
+  EXPECT_EQ(outcome.err,
+            "shoal: node.data_dir /dev/null/data cannot be created: /dev/null is not a directory: choose "
+            "another path\n"
+            "shoal: module file /no/such/module.so: cannot be read: No such file or directory\n");
   EXPECT_EQ(run_shoal({"run", "--config", file_}).exit_code, 78);
 }
 
 TEST_F(ConfigCommands, ABrokerHasNoProtocolBeforeItsName) {
   const Outcome outcome = run_shoal({"check-config", "--set", "kafka.bootstrap_servers=http://b:9092"});
   EXPECT_EQ(outcome.exit_code, 78);
-  EXPECT_THAT(outcome.err, HasSubstr("HOST:PORT,HOST:PORT… without a protocol such as http://"));
+  EXPECT_THAT(outcome.err, HasSubstr("HOST:PORT,HOST:PORT… without a scheme such as http://"));
 }
 
 TEST_F(ConfigCommands, AFileThatIsNotThereEndsWith78) {
   const Outcome outcome = run_shoal({"run", "--config", "/no/such/file.toml"});
   EXPECT_EQ(outcome.exit_code, 78);
-  EXPECT_THAT(outcome.err, HasSubstr("/no/such/file.toml: the file cannot be opened"));
+  EXPECT_THAT(outcome.err, HasSubstr("/no/such/file.toml: cannot open the file"));
 }
 
 TEST_F(ConfigCommands, ExplainSaysWhatAKeyMeansAndReadsNoFile) {
   const Outcome outcome = run_shoal({"print-config", "--explain", "node.lanes"}, {"SHOAL_NODE__LANES=none"});
   EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
   EXPECT_THAT(outcome.out, StartsWith("node.lanes: Worker threads that run entities.\n"));
-  EXPECT_THAT(outcome.out, HasSubstr("a whole number, 1 to 1024 threads\n"));
+  EXPECT_THAT(outcome.out, HasSubstr("an integer, 1 to 1024 threads\n"));
   const Outcome unknown = run_shoal({"print-config", "--explain", "node.lane"});
   EXPECT_EQ(unknown.exit_code, 78);
   EXPECT_EQ(unknown.out, "");

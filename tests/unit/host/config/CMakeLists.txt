@@ -1,6 +1,7 @@
 shoal_test(test_unit_host_config LABEL unit
   SOURCES
     cluster_consistency_test.cpp
+    deprecated_keys_test.cpp
     duration_test.cpp
     explain_test.cpp
     loader_test.cpp

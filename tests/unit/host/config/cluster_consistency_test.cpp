@@ -76,10 +76,10 @@ TEST(ClusterConsistency, WhatDoesNotGoTogetherIsNamed) {
   expect_problem({.allow_list = "a"}, "cluster.allow_list needs cluster.key_file");
   expect_problem({.bind = "10.0.0.1:1"}, "shoal key generate");
   expect_problem({.bind = "0.0.0.0:1", .key_file = "k", .allow_list = "a"}, "set cluster.advertise");
-  expect_problem({.seeds = {"10.0.0.1:1"}}, "the seed 10.0.0.1:1 is elsewhere: set cluster.bind");
+  expect_problem({.seeds = {"10.0.0.1:1"}}, "the seed 10.0.0.1:1 is on another machine: set cluster.bind");
   expect_problem({.seeds = {"127.0.0.1:1", "127.0.0.1:1"}}, "twice");
   expect_problem({.downing = "static-quorum"}, "set cluster.downing_quorum");
-  expect_problem({.downing_quorum = 2}, "is for cluster.downing = \"static-quorum\"");
+  expect_problem({.downing_quorum = 2}, "requires cluster.downing = \"static-quorum\"");
   EXPECT_TRUE(problems_of({.bind = "0.0.0.0:1",
                            .advertise = "10.0.0.1:1",
                            .seeds = {"10.0.0.2:1"},

@@ -25,7 +25,7 @@ TEST(ReadDuration, EndsAtThirtyDays) {
   for (const char* text : {"721h", "2592000001ms", "18446744073709551615h", "99999999999999999999s"}) {
     const auto read = read_duration(text);
     ASSERT_FALSE(read) << text;
-    EXPECT_THAT(read.error().message, testing::HasSubstr("at most 30 days")) << text;
+    EXPECT_THAT(read.error().message, testing::HasSubstr("the maximum is 30 days")) << text;
   }
 }
 

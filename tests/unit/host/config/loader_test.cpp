@@ -133,7 +133,7 @@ TEST_F(LoaderTest, ReadsEveryKeyOfASource) {
   const Source source = load_good().sources.at(0);
   EXPECT_EQ(source.group, "g");
   EXPECT_EQ(source.start, Start::latest);
-  EXPECT_EQ(source.lost_records, LostRecords::go_on);
+  EXPECT_EQ(source.lost_records, LostRecords::skip);
   EXPECT_EQ(source.dead_letter_topic, "");
   EXPECT_EQ(source.commit_interval_ms, 10U);
   EXPECT_EQ(source.commit_records, 1U);
@@ -252,11 +252,11 @@ constexpr BadFile bad_files[] = {
      "4:1: unknown key 'sinks[0].topics': did you mean 'sinks[0].topic'?"},
     {"unknown_in_type", "[types.a]\nshard = 2",
      "2:1: unknown key 'types.a.shard': did you mean 'types.a.shards'?"},
-    {"text_for_number", "[node]\nlanes = \"2\"", "2:9: 'node.lanes' must be a whole number, not a text"},
-    {"number_for_text", "[node]\nname = 2", "2:8: 'node.name' must be a text in quotes, not a whole number"},
+    {"text_for_number", "[node]\nlanes = \"2\"", "2:9: 'node.lanes' must be an integer, not a string"},
+    {"number_for_text", "[node]\nname = 2", "2:8: 'node.name' must be a quoted string, not an integer"},
     {"text_for_list", "[node]\nmodule_directories = \"a\"",
-     "2:22: 'node.module_directories' must be a list of paths such as [\"a\", \"b\"], not a text"},
-    {"fraction", "[node]\nlanes = 1.5", "2:9: 'node.lanes' must be a whole number, not a number"},
+     "2:22: 'node.module_directories' must be a list of paths such as [\"a\", \"b\"], not a string"},
+    {"fraction", "[node]\nlanes = 1.5", "2:9: 'node.lanes' must be an integer, not a floating-point number"},
     {"below_range", "[node]\nlanes = 0", "2:9: 'node.lanes' must be 1 to 1024 threads, not 0"},
     {"negative", "[node]\nlane_spin_us = -1", "2:16: 'node.lane_spin_us' must be 0 to 1000000 us, not -1"},
     {"above_range", "[node]\nmanagement_port = 65536",
@@ -265,12 +265,12 @@ constexpr BadFile bad_files[] = {
      "2:10: 'types.a.shards' must be 1 to 65536 shards, not 65537"},
     {"choice", "[log]\nlevel = \"inof\"",
      "2:9: 'log.level' must be one of debug, info, warning, error, not 'inof': did you mean 'info'?"},
-    {"empty_path", "[node]\ndata_dir = \"\"", "2:12: 'node.data_dir' must name a path, not be empty"},
+    {"empty_path", "[node]\ndata_dir = \"\"", "2:12: 'node.data_dir' must not be an empty path"},
     {"nul", "[kafka]\nbootstrap_servers = \"a\\u0000b\"",
-     "2:21: 'kafka.bootstrap_servers' must not hold a NUL character"},
-    {"table_as_value", "node = 5", "1:1: 'node' is a table, not a whole number: write [node]"},
+     "2:21: 'kafka.bootstrap_servers' must not contain a NUL character"},
+    {"table_as_value", "node = 5", "1:1: 'node' is a table, not an integer: write [node]"},
     {"list_as_table", "[sinks]\nname = \"a\"", "1:2: 'sinks' is a list of tables: write [[sinks]]"},
-    {"list_of_others", "sinks = [5]", "1:10: 'sinks' holds tables, not a whole number: write [[sinks]]"},
+    {"list_of_others", "sinks = [5]", "1:10: 'sinks' holds tables, not an integer: write [[sinks]]"},
     {"type_as_value", "[types]\na = 5", "2:1: 'types.a' is a table: write [types.NAME]"},
     {"type_name", "[types.Aircraft]",
      "1:8: type name 'Aircraft' must be 1 to 64 of a-z 0-9 _ - and begin with a letter"},
@@ -278,12 +278,12 @@ constexpr BadFile bad_files[] = {
     {"topic", "[[sinks]]\nname = \"a\"\ntopic = \"^a.*\"",
      "3:9: 'sinks[0].topic' must be 1 to 249 of a-z A-Z 0-9 . _ - (Kafka's rule for topics), not '^a.*'"},
     {"client_list", "[kafka.client]\ndebug = [\"a\"]",
-     "1:1: 'kafka.client' must hold texts, numbers, true or false, but 'debug' is a list"},
+     "1:1: 'kafka.client' must contain only strings, numbers and booleans, but 'debug' is a list"},
     {"infinite", "[types.a.config]\nx = inf",
-     "1:1: 'types.a.config' must not hold inf or nan: JSON, which modules get, has no such number"},
-    {"config_as_value", "[types.a]\nconfig = 5",
-     "2:10: 'types.a.config' must be a table, not a whole number"},
-    {"journal", "[journal]\ndirectory = \"\"", "2:13: 'journal.directory' must name a path, not be empty"},
+     "1:1: 'types.a.config' must not contain inf or nan: modules receive the table as JSON, which cannot "
+     "represent them"},
+    {"config_as_value", "[types.a]\nconfig = 5", "2:10: 'types.a.config' must be a table, not an integer"},
+    {"journal", "[journal]\ndirectory = \"\"", "2:13: 'journal.directory' must not be an empty path"},
     {"lease", "[journal]\nlease_ms = 1", "2:12: 'journal.lease_ms' must be 100 to 60000 ms, not 1"},
     {"journal_log", "[journal]\nlog = \"disk\"", "2:7: 'journal.log' must be one of file, kafka, not 'disk'"},
     {"journal_prefix", "[journal]\nkafka_topic_prefix = \"\"",
@@ -291,7 +291,8 @@ constexpr BadFile bad_files[] = {
      "not "
      "''"},
     {"seed", "[cluster]\nseeds = [\"a:1\", \"b\"]",
-     "2:9: 'cluster.seeds' must be HOST:PORT as others reach it, such as 10.0.0.1:25520, not 'b'"},
+     "2:9: 'cluster.seeds' must be HOST:PORT that other hosts can connect to, such as 10.0.0.1:25520, not "
+     "'b'"},
     {"bind", "[cluster]\nbind = \"10.0.0.1\"",
      "2:8: 'cluster.bind' must be HOST:PORT, such as 10.0.0.1:25520, not '10.0.0.1'"},
     {"downing", "[cluster]\ndowning = \"keep\"",
@@ -302,10 +303,10 @@ constexpr BadFile bad_files[] = {
     {"durability", "[types.a]\ndurability = \"disk\"",
      "2:14: 'types.a.durability' must be one of none, state, events, not 'disk'"},
     {"truth", "[types.a]\nremember_entities = \"yes\"",
-     "2:21: 'types.a.remember_entities' must be true or false, not a text"},
+     "2:21: 'types.a.remember_entities' must be true or false, not a string"},
     {"passivation", "[types.a]\npassivate_after = \"soon\"",
-     "2:19: 'types.a.passivate_after' must be \"never\" or a duration such as \"120s\": a whole number and "
-     "ms, "
+     "2:19: 'types.a.passivate_after' must be \"never\" or a duration such as \"120s\": an integer followed "
+     "by ms, "
      "s, m or h, not 'soon'"},
 };
 
@@ -328,9 +329,8 @@ TEST_F(LoaderTest, ATypeMayRememberItsEntities) {
 
 TEST_F(LoaderTest, WhatNothingKeepsIsNotRemembered) {
   write("[types.a]\nremember_entities = true\n");
-  EXPECT_THAT(load_bad(),
-              HasSubstr("types.a.remember_entities must be false while types.a.durability is "
-                        "\"none\", with which nothing is kept: set it to \"state\" or \"events\""));
+  EXPECT_THAT(load_bad(), HasSubstr("types.a.remember_entities requires a durable type: set "
+                                    "types.a.durability to \"state\" or \"events\""));
 }
 
 TEST_F(LoaderTest, AJournalInKafkaNeedsBrokers) {
@@ -342,7 +342,7 @@ TEST_F(LoaderTest, AJournalInKafkaNeedsBrokers) {
   EXPECT_EQ(journal.kafka_replication_factor, 3U);
   EXPECT_EQ(journal.kafka_timeout_ms, 5'000U);
   options_.sets.clear();
-  EXPECT_THAT(load_bad(), testing::HasSubstr("it needs a Kafka cluster, set kafka.bootstrap_servers"));
+  EXPECT_THAT(load_bad(), testing::HasSubstr("needs a Kafka cluster: set kafka.bootstrap_servers"));
 }
 
 TEST_F(LoaderTest, EverythingThatIsWrongComesAtOnceInTheOrderOfItsPlace) {
@@ -352,23 +352,23 @@ TEST_F(LoaderTest, EverythingThatIsWrongComesAtOnceInTheOrderOfItsPlace) {
   EXPECT_EQ(load_bad(),
             "etc/a.toml:2:9: 'log.level' must be one of debug, info, warning, error, not 'x'\n"
             "etc/a.toml:4:1: unknown key 'node.lane': did you mean 'node.lanes'?\n"
-            "etc/a.toml:5:8: 'node.name' must be a text in quotes, not a whole number\n"
+            "etc/a.toml:5:8: 'node.name' must be a quoted string, not an integer\n"
             "environment SHOAL_NODE__LANEZ: unknown key 'node.lanez': did you mean 'node.lanes'?\n"
             "--set nonsense: write it as key=value, such as --set node.lanes=2\n"
-            "--set node.lanes: 'node.lanes' must be a whole number, not a text");
+            "--set node.lanes: 'node.lanes' must be an integer, not a string");
 }
 
 TEST_F(LoaderTest, AVariableWhoseNameHasAControlCharacterIsRefused) {
   options_.environment = {{"SHOAL_KAFKA__CLIENT__SASL__PASSWORD\n", "a"}};
-  EXPECT_THAT(load_bad(), testing::HasSubstr("its name has a control character"));
+  EXPECT_THAT(load_bad(), testing::HasSubstr("name contains a control character"));
 }
 
 TEST_F(LoaderTest, WhatIsLaidOverTheFileIsUtf8) {
   options_.environment = {{"SHOAL_NODE__NAME", "a\xFF"}};
   options_.sets = {"log.level=d\xC3\xA9", "types.a.module=\xC3\x28"};
   EXPECT_EQ(load_bad(),
-            "environment SHOAL_NODE__NAME: is not UTF-8: write the letters in UTF-8\n"
-            "--set types.a.module: is not UTF-8: write the letters in UTF-8\n"
+            "environment SHOAL_NODE__NAME: is not valid UTF-8\n"
+            "--set types.a.module: is not valid UTF-8\n"
             "--set log.level: 'log.level' must be one of debug, info, warning, error, not 'd\xC3\xA9'");
 }
 
@@ -377,15 +377,16 @@ TEST_F(LoaderTest, AnIndexBehindTheEndIsRefused) {
   options_.sets = {"sources.2.name=x", "sources.first.name=x"};
   const std::string message = load_bad();
   EXPECT_THAT(message, HasSubstr("--set sources.2.name: 'sources' has 1 elements: there is no element 2"));
-  EXPECT_THAT(message,
-              HasSubstr("--set sources.first.name: 'sources' is a list: name its element by an index"));
+  EXPECT_THAT(
+      message,
+      HasSubstr("--set sources.first.name: 'sources' is a list: select an element by its zero-based index"));
 }
 
 TEST_F(LoaderTest, AFileThatCannotBeReadIsNamed) {
   options_.file = "etc/none.toml";
-  EXPECT_THAT(load_bad(), HasSubstr("etc/none.toml: the file cannot be opened"));
+  EXPECT_THAT(load_bad(), HasSubstr("etc/none.toml: cannot open the file"));
   options_.file = "etc";
-  EXPECT_THAT(load_bad(), HasSubstr("etc: the file cannot be read"));
+  EXPECT_THAT(load_bad(), HasSubstr("etc: cannot read the file"));
 }
 
 TEST_F(LoaderTest, SourcesMustFitTogether) {
@@ -397,12 +398,12 @@ TEST_F(LoaderTest, SourcesMustFitTogether) {
         "[[sinks]]\nname = \"s\"\ntopic = \"a\"\n[[sinks]]\nname = \"s\"\ntopic = \"b\"\n");
   const std::string message = load_bad();
   EXPECT_THAT(message, HasSubstr("a.toml:4:1: source 'flights' would read its own dead letters"));
-  EXPECT_THAT(message, HasSubstr("source 'flights' is there twice"));
+  EXPECT_THAT(message, HasSubstr("source 'flights' is defined twice"));
   EXPECT_THAT(message,
               HasSubstr("source 'flights' reads topic 'more' as group 'aircraft', as source 'flights' does"));
   EXPECT_THAT(message, HasSubstr("source 'none' needs at least one topic"));
-  EXPECT_THAT(message, HasSubstr("source 'twice' names a topic twice"));
-  EXPECT_THAT(message, HasSubstr("sink 's' is there twice"));
+  EXPECT_THAT(message, HasSubstr("source 'twice' lists a topic twice"));
+  EXPECT_THAT(message, HasSubstr("sink 's' is defined twice"));
 }
 
 TEST_F(LoaderTest, SourcesAndSinksNeedKafka) {
@@ -428,7 +429,7 @@ TEST_F(LoaderTest, TheMemoryTargetIsBelowWhereItBegins) {
 TEST_F(LoaderTest, ModulesAreNamedOnce) {
   write("[[modules]]\npath = \"a.so\"\n[[modules]]\npath = \"./a.so\"\n");
   EXPECT_THAT(load_bad(),
-              HasSubstr("a.toml:3:1: module '" + (directory_ / "etc/a.so").string() + "' is there twice"));
+              HasSubstr("a.toml:3:1: module '" + (directory_ / "etc/a.so").string() + "' is defined twice"));
 }
 
 TEST_F(LoaderTest, NoMessageShowsASecret) {

@@ -156,8 +156,8 @@ TEST(Reference, MarksWhatChangesWithSighup) {
   }
 }
 
-TEST(Readme, ListsWhatChangesWithSighup) {
-  std::ifstream stream(configs_directory.parent_path() / "host/config/README.md");
+TEST(Guide, ListsWhatChangesWithSighup) {
+  std::ifstream stream(configs_directory.parent_path() / "docs/guide/configuration.md");
   std::stringstream text;
   text << stream.rdbuf();
   for (const Key& key : keys()) {

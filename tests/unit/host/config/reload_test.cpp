@@ -28,7 +28,8 @@ Loaded loaded(const std::string& text) {
 
 TEST(Reload, OfTheSameChangesNothing) {
   Loaded running = loaded("[log]\nlevel = \"debug\"\n[[modules]]\npath = \"a.so\"\n");
-  const Reload reload = take_over(running, loaded("log.level = \"debug\"\n[[modules]]\npath = \"a.so\"\n"));
+  const Reload reload =
+      apply_reload(running, loaded("log.level = \"debug\"\n[[modules]]\npath = \"a.so\"\n"));
   EXPECT_THAT(reload.changed, IsEmpty());
   EXPECT_THAT(reload.needs_restart, IsEmpty());
   EXPECT_THAT(reload.modules, IsEmpty());
@@ -39,7 +40,7 @@ TEST(Reload, TakesOverWhatCanChange) {
   const std::string text =
       "[node]\nshutdown_grace_ms = 5\nlane_spin_us = 7\nmodule_directories = [\"m\"]\n"
       "[log]\nlevel = \"error\"\nformat = \"json\"\n";
-  EXPECT_THAT(take_over(running, loaded(text)).changed,
+  EXPECT_THAT(apply_reload(running, loaded(text)).changed,
               ElementsAre("log.format", "log.level", "node.lane_spin_us", "node.module_directories",
                           "node.shutdown_grace_ms"));
   EXPECT_EQ(running.config.node.shutdown_grace_ms, 5U);
@@ -47,7 +48,7 @@ TEST(Reload, TakesOverWhatCanChange) {
   EXPECT_THAT(running.config.node.module_directories, ElementsAre("/etc/m"));
   EXPECT_EQ(running.config.log.level, "error");
   EXPECT_EQ(running.config.log.format, "json");
-  EXPECT_THAT(take_over(running, loaded(text)).changed, IsEmpty()) << "it is in effect now";
+  EXPECT_THAT(apply_reload(running, loaded(text)).changed, IsEmpty()) << "it is in effect now";
 }
 
 TEST(Reload, NamesWhatTakesARestartEveryTime) {
@@ -56,17 +57,17 @@ TEST(Reload, NamesWhatTakesARestartEveryTime) {
       "[node]\nlanes = 7\n[kafka]\nbootstrap_servers = \"b:1\"\n[types.a]\nshards = 4\n"
       "[[sinks]]\nname = \"s\"\ntopic = \"t\"\n");
   for (int i = 0; i < 2; ++i) {
-    EXPECT_THAT(take_over(running, next).needs_restart,
+    EXPECT_THAT(apply_reload(running, next).needs_restart,
                 testing::IsSupersetOf({"node.lanes", "sinks[0].name", "sinks[0].topic", "types.a.shards"}));
   }
   EXPECT_EQ(running.config.node.lanes, 2U);
   EXPECT_THAT(running.config.sinks, IsEmpty());
-  EXPECT_THAT(take_over(running, loaded("")).needs_restart, ElementsAre("kafka.bootstrap_servers"));
+  EXPECT_THAT(apply_reload(running, loaded("")).needs_restart, ElementsAre("kafka.bootstrap_servers"));
 }
 
 TEST(Reload, SeesASecretThatChangedAndDoesNotShowIt) {
   Loaded running = loaded("[kafka.client]\nsasl.password = \"one\"\n");
-  const Reload reload = take_over(running, loaded("[kafka.client]\nsasl.password = \"two\"\n"));
+  const Reload reload = apply_reload(running, loaded("[kafka.client]\nsasl.password = \"two\"\n"));
   EXPECT_THAT(reload.needs_restart, ElementsAre("kafka.client.sasl.password"));
 }
 
@@ -75,20 +76,20 @@ TEST(Reload, LoadsNewModulesAndNamesTheOthers) {
   const Loaded next = loaded(
       "[[modules]]\npath = \"c.so\"\n[modules.config]\nx = 1\n[[modules]]\npath = \"a.so\"\n"
       "[modules.config]\nx = 1\n");
-  const Reload reload = take_over(running, next);
+  const Reload reload = apply_reload(running, next);
   ASSERT_EQ(reload.modules.size(), 1U);
   EXPECT_EQ(reload.modules[0].path, "/etc/c.so");
   EXPECT_EQ(reload.modules[0].config.json, "{\"x\":1}");
   EXPECT_THAT(reload.needs_restart,
-              ElementsAre("modules: config of /etc/a.so", "modules: /etc/b.so is gone"));
-  EXPECT_THAT(take_over(running, next).modules, IsEmpty()) << "it is loaded now";
+              ElementsAre("modules: config of /etc/a.so", "modules: /etc/b.so was removed"));
+  EXPECT_THAT(apply_reload(running, next).modules, IsEmpty()) << "it is loaded now";
 }
 
 TEST(Reload, TakesOverTheLimitOfATypeAlsoWhereThereWasNone) {
   Loaded running = loaded("[types.a]\nshards = 4\n[types.b]\nactive_entities_max = 7\n");
   const std::string text = "[types.a]\nshards = 4\nactive_entities_max = 9\n[types.b]\n";
   for (const bool is_first : {true, false}) {
-    const Reload reload = take_over(running, loaded(text));
+    const Reload reload = apply_reload(running, loaded(text));
     EXPECT_EQ(reload.changed.size(), is_first ? 2U : 0U);
     EXPECT_THAT(reload.needs_restart, IsEmpty());
     EXPECT_EQ(running.config.types[0].active_entities_max, 9U);
@@ -98,7 +99,7 @@ TEST(Reload, TakesOverTheLimitOfATypeAlsoWhereThereWasNone) {
 
 TEST(Reload, ATypeThatHadNoTableTakesARestart) {
   Loaded running = loaded("");
-  const Reload reload = take_over(running, loaded("[types.a]\nactive_entities_max = 9\n"));
+  const Reload reload = apply_reload(running, loaded("[types.a]\nactive_entities_max = 9\n"));
   EXPECT_THAT(reload.needs_restart, testing::Contains("types.a.active_entities_max"));
   EXPECT_THAT(reload.changed, IsEmpty());
 }
@@ -106,22 +107,22 @@ TEST(Reload, ATypeThatHadNoTableTakesARestart) {
 TEST(Reload, TakesOverAStrategyAndItsSettingsAlsoOfATypeThatHadNoTable) {
   Loaded running = loaded("");
   const Loaded next = loaded("[types.a]\nstrategy = \"mine\"\n[types.a.strategy_config]\n\"x.y\" = 2\n");
-  const Reload reload = take_over(running, next);
+  const Reload reload = apply_reload(running, next);
   EXPECT_THAT(reload.changed, ElementsAre("types.a.strategy", "types.a.strategy_config.x.y"));
   EXPECT_THAT(reload.needs_restart, IsEmpty());
   EXPECT_EQ(running.config.strategies.at("a").name, "mine");
   EXPECT_EQ(running.config.strategies.at("a").settings.at("x.y"), "2");
   EXPECT_THAT(running.config.types, IsEmpty()) << "other threads read this list";
-  EXPECT_THAT(take_over(running, next).changed, IsEmpty());
-  EXPECT_EQ(take_over(running, loaded("")).changed, reload.changed);
+  EXPECT_THAT(apply_reload(running, next).changed, IsEmpty());
+  EXPECT_EQ(apply_reload(running, loaded("")).changed, reload.changed);
   EXPECT_THAT(running.config.strategies, IsEmpty());
 }
 
 TEST(Schema, KeysThatChangeWhileAHostRunsStandInATable) {
   for (const Key& key : keys()) {
     const bool in_table = find_section(key.section)->kind == SectionKind::table;
-    EXPECT_TRUE(key.take_over == nullptr || in_table || key.name.starts_with("strategy")) << pattern(key);
-    EXPECT_TRUE(key.take_over_type == nullptr || key.section == "types") << pattern(key);
+    EXPECT_TRUE(key.apply == nullptr || in_table || key.name.starts_with("strategy")) << pattern(key);
+    EXPECT_TRUE(key.apply_to_type == nullptr || key.section == "types") << pattern(key);
   }
 }
 

@@ -64,8 +64,8 @@ TEST(SourceConsistency, ValuesAreReadStrictly) {
   EXPECT_THAT(bad(source("a", "offsets = \"mine\"")), HasSubstr("group, none or module:"));
   EXPECT_THAT(bad(source("a", "start = \"soon\"")), HasSubstr("committed, earliest, latest or a time"));
   EXPECT_THAT(bad(source("a", "start_offsets = [\"flights=1\"]")), HasSubstr("flights/0=1200"));
-  EXPECT_THAT(bad(source("a", "partitions = [\"0\"]")), HasSubstr("a whole number"));
-  EXPECT_THAT(bad(source("a", "partitions = 3")), HasSubstr("a list of whole numbers"));
+  EXPECT_THAT(bad(source("a", "partitions = [\"0\"]")), HasSubstr("an integer"));
+  EXPECT_THAT(bad(source("a", "partitions = 3")), HasSubstr("a list of integers"));
   EXPECT_THAT(bad(source("a", "partitions = [65536]")), HasSubstr("0 to 65535"));
   EXPECT_THAT(bad(source("a", "topics = [\"^(\"]\ndead_letter_topic = \"\"")),
               HasSubstr("regular expression"));
@@ -73,9 +73,9 @@ TEST(SourceConsistency, ValuesAreReadStrictly) {
 
 TEST(SourceConsistency, NothingIsCommittedThatNobodyKeeps) {
   const std::string none = bad(source("a", "offsets = \"none\"\nstart = \"committed\""));
-  EXPECT_THAT(none, HasSubstr("nothing is committed: set start to \"earliest\""));
+  EXPECT_THAT(none, HasSubstr("no committed offsets to start from: set start to \"earliest\""));
   const std::string module = bad(source("a", "offsets = \"module:own\"\nstart = \"committed\""));
-  EXPECT_THAT(module, HasSubstr("the module says: set start to \"earliest\""));
+  EXPECT_THAT(module, HasSubstr("no committed offsets to start from: set start to \"earliest\""));
 }
 
 TEST(SourceConsistency, StartOffsetsAreOfWhatIsRead) {
@@ -85,16 +85,16 @@ TEST(SourceConsistency, StartOffsetsAreOfWhatIsRead) {
   EXPECT_THAT(bad(source("a", "start_offsets = [\"flights/0=1\", \"flights/0=2\"]")),
               HasSubstr("two start_offsets for flights/0"));
   EXPECT_THAT(bad(source("a", "offsets = \"module:own\"\nstart_offsets = [\"flights/0=1\"]")),
-              HasSubstr("remove one of both"));
+              HasSubstr("remove one of the two"));
   good("topics = [\"^fl\"]\ndead_letter_topic = \"\"\nstart_offsets = [\"flights/0=1\"]");
 }
 
 TEST(SourceConsistency, PartitionsAreNamedOnce) {
-  EXPECT_THAT(bad(source("a", "partitions = [1, 1]")), HasSubstr("names a partition twice"));
+  EXPECT_THAT(bad(source("a", "partitions = [1, 1]")), HasSubstr("lists a partition twice"));
 }
 
 TEST(SourceConsistency, TopicsOfAPatternHaveOneDeadLetterTopic) {
-  EXPECT_THAT(bad(source("a", "topics = [\"^fl\"]")), HasSubstr("name one dead_letter_topic"));
+  EXPECT_THAT(bad(source("a", "topics = [\"^fl\"]")), HasSubstr("set one dead_letter_topic"));
   good("topics = [\"^fl\"]\ndead_letter_topic = \"letters\"");
 }
 
@@ -110,7 +110,7 @@ TEST(SourceConsistency, ADurableTypeHasOneSourceForAPartition) {
 
 TEST(SourceConsistency, AGroupHasOneSourceForAPartition) {
   const std::string pattern = "dead_letter_topic = \"\"\ntopics = ";
-  EXPECT_THAT(bad(source("a", "") + source("b", "")), HasSubstr("as source 'a' does: give it a group"));
+  EXPECT_THAT(bad(source("a", "") + source("b", "")), HasSubstr("as source 'a' does: give it its own group"));
   EXPECT_THAT(bad(source("a", "") + source("b", pattern + "[\"^fl\"]")), HasSubstr("reads topic '^fl'"));
   EXPECT_THAT(bad(source("a", pattern + "[\"^fl\"]") + source("b", "")), HasSubstr("reads topic 'flights'"));
   EXPECT_THAT(bad(source("a", pattern + "[\"^fl\"]") + source("b", pattern + "[\"^fl\"]")),

@@ -50,9 +50,9 @@ TEST(SourceValues, StartIsAWordOrATime) {
 }
 
 TEST(SourceValues, OffsetsAreKeptByTheGroupNobodyOrAModule) {
-  EXPECT_EQ(read_offsets("group")->keeper, OffsetStorage::group);
-  EXPECT_EQ(read_offsets("none")->keeper, OffsetStorage::none);
-  EXPECT_EQ(read_offsets("module:a-b_1")->keeper, OffsetStorage::module);
+  EXPECT_EQ(read_offsets("group")->storage, OffsetStorage::group);
+  EXPECT_EQ(read_offsets("none")->storage, OffsetStorage::none);
+  EXPECT_EQ(read_offsets("module:a-b_1")->storage, OffsetStorage::module);
   EXPECT_EQ(read_offsets("module:a-b_1")->module, "a-b_1");
   for (const char* text : {"", "module", "module:", "module:A", "kafka", "None"}) {
     EXPECT_FALSE(read_offsets(text)) << text;

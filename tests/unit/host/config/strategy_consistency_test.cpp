@@ -40,17 +40,17 @@ TEST(StrategyKeys, AreRefusedWithTheReason) {
   const std::pair<std::string, std::string> cases[] = {
       {"a.strategy = 'Mine'", "'types.a.strategy' must be a strategy's name"},
       {"a.strategy = 'with:'", "or with:TYPE, not 'with:'"},
-      {"a.strategy = 'with:a'", "circle (a -> a)"},
-      {"a.strategy = 'with:b'\nb.strategy = 'with:c'\nc.strategy = 'with:b'", "circle (b -> c -> b)"},
+      {"a.strategy = 'with:a'", "cycle (a -> a)"},
+      {"a.strategy = 'with:b'\nb.strategy = 'with:c'\nc.strategy = 'with:b'", "cycle (b -> c -> b)"},
       {"a = {strategy = 'with:b', shards = 4}\nb.shards = 8", "a has 4 shards and b has 8"},
       {"a = {strategy = 'with:b', partitioner = 'crc32'}\nb.partitioner = 'fnv1a'", "crc32 and b has fnv1a"},
       {"a = {strategy = 'with:b', strategy_config.x = 1}", "strategy_config.x is unknown: with:b has no"},
-      {"a.strategy_config.treshold = 2", "has the setting 'threshold' only"},
-      {"a.strategy_config.threshold = 0", "threshold must be a whole number of 1 to 4294967295, not 0"},
+      {"a.strategy_config.treshold = 2", "the only setting of least-shards is 'threshold'"},
+      {"a.strategy_config.threshold = 0", "threshold must be an integer from 1 to 4294967295, not 0"},
       {"a.strategy_config.threshold = 1.5", "not 1.5"},
       {"a.strategy_config.threshold = '2'", "not \"2\""},
-      {large("a", 1'002), "takes 1025 bytes, and may take 1024"},
-      {many, "the strategies of all types take"},
+      {large("a", 1'002), "has 1025 bytes, and the limit is 1024"},
+      {many, "the strategy settings of all types total"},
   };
   for (const auto& [text, reason] : cases) {
     const auto loaded = load_types(text);

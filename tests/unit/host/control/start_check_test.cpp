@@ -83,10 +83,11 @@ TEST_F(StartCheck, AllProblemsAreNamedAtOnce) {
   config_.sources.push_back(source(std::string(240, 'x')));
   const std::string found = problems();
   EXPECT_THAT(found, AllOf(HasSubstr("\"group.id\" is refused"), HasSubstr("\"linger.ms\""),
-                           HasSubstr("node.data_dir"), HasSubstr("is no directory: choose another path"),
+                           HasSubstr("node.data_dir"), HasSubstr("is not a directory: choose another path"),
                            HasSubstr("none.so: cannot be read"), HasSubstr("types.register.stop_message")));
-  EXPECT_THAT(found, HasSubstr("a name of 253 characters, and Kafka takes 249: give the source a "
-                               "dead_letter_topic"));
+  EXPECT_THAT(
+      found,
+      HasSubstr("but that name has 253 characters and Kafka allows 249: set the source's dead_letter_topic"));
   EXPECT_EQ(std::ranges::count(found, '\n'), 6) << found;
 }
 
@@ -99,10 +100,9 @@ TEST_F(StartCheck, ACertificateThatIsNotThereIsNamed) {
 TEST_F(StartCheck, MoreTopicsThanAHostCanWriteToAreCountedWithWhatHelps) {
   config_.sources.front().topics.clear();
   for (int i = 0; i < 300; ++i) config_.sources.front().topics.push_back("t" + std::to_string(i));
-  EXPECT_EQ(
-      problems(),
-      "the host would write to 301 topics, and at most 256 are possible: each of the 300 topics of source "
-      "'orders' has dead letters of its own; give the source one dead_letter_topic for all");
+  EXPECT_EQ(problems(),
+            "the host would write to 301 topics, but the limit is 256: each of the 300 topics of source "
+            "'orders' has its own dead-letter topic; set one dead_letter_topic for the source");
   config_.sources.front().dead_letter_topic = "letters";
   EXPECT_THAT(problems(), IsEmpty());
 }
@@ -111,7 +111,7 @@ TEST_F(StartCheck, ASourceNeedsATypeAndAMessageOfAModule) {
   config_.sources.front().message = "order";
   EXPECT_THAT(problems(), HasSubstr("source 'orders': type register has no message 'order'"));
   config_.sources.front().type = "order";
-  EXPECT_THAT(problems(), HasSubstr("source 'orders' feeds type order, which no module"));
+  EXPECT_THAT(problems(), HasSubstr("source 'orders' feeds type order, which no configured module"));
   config_.node.module_directories = {directory_.path()};
   EXPECT_THAT(problems(), IsEmpty()) << "it may be loaded while the host runs";
 }
@@ -119,7 +119,7 @@ TEST_F(StartCheck, ASourceNeedsATypeAndAMessageOfAModule) {
 TEST_F(StartCheck, AModuleMustKeepTheOffsetsThatItIsAskedFor) {
   config_.sources.front().offsets = config::OffsetStorage::module;
   config_.sources.front().offsets_module = "durable";
-  EXPECT_THAT(problems(), HasSubstr("no loaded module 'durable' keeps offsets"));
+  EXPECT_THAT(problems(), HasSubstr("no loaded module 'durable' stores offsets"));
 }
 
 TEST_F(StartCheck, ADurableTypeHasAsManyShardsAsItsJournal) {

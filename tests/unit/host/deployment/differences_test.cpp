@@ -62,9 +62,9 @@ TEST_F(DifferencesTest, ALackingTypeIsDropped) {
 
 TEST_F(DifferencesTest, NoAllowanceChangesBlockingOrACodec) {
   car_.codecs["drive"] = 2;
-  EXPECT_THAT(refusal({{0b1111}}), HasSubstr("message 'drive' of type car has another codec"));
+  EXPECT_THAT(refusal({{0b1111}}), HasSubstr("message 'drive' of type car has a different codec"));
   car_.may_block = true;
-  EXPECT_THAT(refusal({{0b1111}}), HasSubstr("a restart with the new file can"));
+  EXPECT_THAT(refusal({{0b1111}}), HasSubstr("restart the hosts with the new file"));
 }
 
 }  // namespace

@@ -127,7 +127,7 @@ TEST_F(TransitionsTest, ASecondRollbackChangesNothing) {
   }
   EXPECT_EQ(now_.old_file, v1_);
   EXPECT_TRUE(now_.knows(v2_.sha256));
-  EXPECT_THAT(command(Kind::rollback), HasSubstr("has no former file"));
+  EXPECT_THAT(command(Kind::rollback), HasSubstr("has no previous version"));
 }
 
 TEST_F(TransitionsTest, ARefusedFileKeepsTheWayBackAndStaysUnknown) {

@@ -248,7 +248,7 @@ TEST_F(EntityTableTest, MessagesAreChecked) {
 
 TEST_F(EntityTableTest, EventsAreChecked) {
   events_[1].version = 1;
-  EXPECT_THAT(refusal(), HasSubstr("two events named added of one version"));
+  EXPECT_THAT(refusal(), HasSubstr("two events named added with the same version"));
   events_[1].version = 2;
   events_[0].name = "free_carrier_name_given";
   events_[1].name = "green_hangar_account_filled";

@@ -31,8 +31,8 @@ class NoexecTest : public testing::Test {
 
 TEST_F(NoexecTest, TheMountAndTheKeyAreNamed) {
   EXPECT_EQ(problem("/nowhere/data/modules"),
-            "modules are loaded from copies in /nowhere/data/modules, and the mount /nowhere has the option "
-            "noexec: let node.data_dir name a directory on another mount, or mount it without noexec");
+            "modules are loaded from copies in /nowhere/data/modules, but the mount /nowhere has the option "
+            "noexec: set node.data_dir to a directory on another mount, or remount it without noexec");
 }
 
 TEST_F(NoexecTest, TheMountThatCoversTheOthersCounts) {

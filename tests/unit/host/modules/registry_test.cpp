@@ -164,7 +164,7 @@ TEST_F(RegistryTest, ATypeWhoseNameHasTheNumberOfAnotherOnesIsRefused) {
   const auto error = refusal(test_module("same_number_2"));
   EXPECT_EQ(error.code, ErrorCode::already_exists);
   EXPECT_THAT(error.message, AllOf(HasSubstr("entity type green_hangar_account_filled and of "
-                                             "free_carrier_name_given, of generation 1"),
+                                             "free_carrier_name_given, provided by generation 1"),
                                    HasSubstr("have the same CRC32C")));
 }
 
@@ -258,7 +258,8 @@ TEST_F(RegistryTest, StrategiesThatAreRefusedLeaveThoseThatAreThere) {
   };
   for (const char digit : {'1', '2', '3', '4', '4'})
     ASSERT_EQ(refusal_of(digit, R"({"count": "16", "name": "s)" + std::string(1, digit) + "-\"}"), "");
-  EXPECT_THAT(refusal_of('5', "{}"), HasSubstr("this host would have 65 strategies, 64 are allowed"));
+  EXPECT_THAT(refusal_of('5', "{}"),
+              HasSubstr("this host would have 65 strategies, but at most 64 are allowed"));
   EXPECT_THAT(refusal_of('4', R"({"name": "s1-"})"),
               HasSubstr("strategy s1- is already provided by generation 1 (module unruly-1 1.0.0)"));
   EXPECT_THAT(refusal_of('4', R"({"name": "least-shards"})"), HasSubstr("least-shards is built in"));

@@ -214,7 +214,7 @@ TEST_F(ClusterNodeTest, WhoLeavesWhileItsWelcomeIsUnderWayIsSeenToGo) {
     joiner = message.from;
     node->leave();
     // An order is answered on the node's thread: the second one in a later round than the leave.
-    for (int order = 0; order < 2; ++order) static_cast<void>(explain(*node, "hasty"));
+    for (int command = 0; command < 2; ++command) static_cast<void>(explain(*node, "hasty"));
   };
   EXPECT_TRUE(wait_until([&] {
     seed.move(leave_at_request);
@@ -251,7 +251,7 @@ TEST_F(ClusterNodeTest, AnOperatorDownsWhoHasToEnd) {
   EXPECT_EQ(explain(*first, "nobody").error().code, ErrorCode::not_found);
   ASSERT_TRUE(change(*first, "second", management::MemberOperation::down).has_value());
   EXPECT_TRUE(ends_unwanted(*second));
-  EXPECT_EQ(second->ended()->text, "another member or an operator has downed it");
+  EXPECT_EQ(second->ended()->text, "by another member or an operator");
   EXPECT_EQ(change(*second, "first", management::MemberOperation::leave).error().code,
             ErrorCode::unavailable);
 }
@@ -309,12 +309,12 @@ TEST_F(ClusterNodeTest, WhatAMemberSaysOfItselfReachesAll) {
     return 0;
   };
   EXPECT_EQ(shards_seen_by(*first), 0U);
-  second->tell(metrics);
+  second->publish_metrics(metrics);
   for (ClusterNode* node : {first.get(), second.get()}) {
     EXPECT_TRUE(wait_until([&] { return shards_seen_by(*node) == 3; }));
   }
   metrics.shards = 4;
-  second->tell(metrics);
+  second->publish_metrics(metrics);
   EXPECT_TRUE(wait_until([&] { return shards_seen_by(*first) == 4; }));
 }
 
@@ -323,7 +323,7 @@ TEST_F(ClusterNodeTest, WhoIsNoMemberSaysNothingOfItself) {
   const auto node = start(options("lonely"));
   cluster::NodeMetrics metrics;
   metrics.shards = 3;
-  node->tell(metrics);
+  node->publish_metrics(metrics);
   EXPECT_FALSE(explain(*node, "lonely").has_value());  // so the order before it is done
   EXPECT_TRUE(node->view()->members.empty());
 }

@@ -26,7 +26,7 @@ TEST(ClusterOptions, KeysReachTheMembership) {
   from.members_min = 3;
   from.role_members_min = {{"backend", 2}};
   from.seed_timeout_ms = 4;
-  from.join_give_up_ms = 5;
+  from.join_timeout_ms = 5;
   from.weakly_up_after_ms = 6;
   from.downing_stable_after_ms = 7;
   from.downing_role = "backend";

@@ -45,7 +45,7 @@ std::string verdict_on(const JournalOfHost& own, const JournalOfHost& oldest) {
 }
 
 TEST(SharedJournal, IsThatOfTheOldestMemberWithOne) {
-  const auto is_refused = testing::HasSubstr("another journal than member old");
+  const auto is_refused = testing::HasSubstr("a different journal than member old");
   EXPECT_EQ(verdict_on({"file", "here"}, {"file", "here"}), "same");
   EXPECT_EQ(verdict_on({"kafka", "a."}, {"kafka", "a."}), "same");
   EXPECT_THAT(verdict_on({"file", "here"}, {"file", "there"}), is_refused);

@@ -51,17 +51,17 @@ std::vector<std::string> read_lines(int fd) {
 // Reads what the lines say: numbers from 0 on, and how many are missing in between.
 void expect_all_accounted_for(const std::vector<std::string>& lines, int count, std::uint64_t lost) {
   int next = 0;
-  std::uint64_t said = 0;
+  std::uint64_t text = 0;
   for (std::size_t i = 0; i + 1 < lines.size(); ++i) {
     if (lines[i].starts_with("lost ")) {
-      said += std::stoull(lines[i].substr(5));
+      text += std::stoull(lines[i].substr(5));
       next += std::stoi(lines[i].substr(5));
     } else {
       ASSERT_EQ(std::stoi(lines[i]), next++);
     }
   }
   EXPECT_EQ(next, count);
-  EXPECT_EQ(said, lost);
+  EXPECT_EQ(text, lost);
 }
 
 TEST(LogWriter, ABurstIsWholeWhereSomebodyReads) {

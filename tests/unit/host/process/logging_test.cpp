@@ -63,7 +63,7 @@ TEST(JsonLog, ALineThatCannotBeMadeIsSaidInTheSameFormat) {
   const auto lines = captured_lines();
   ASSERT_EQ(lines.size(), 1U);
   EXPECT_EQ(lines[0].at("level"), "error");
-  EXPECT_THAT(lines[0].at("message").get<std::string>(), testing::StartsWith("a log line is lost: "));
+  EXPECT_THAT(lines[0].at("message").get<std::string>(), testing::StartsWith("a log line was dropped: "));
 }
 
 }  // namespace

@@ -42,7 +42,7 @@ class Manager {
   bool is_bound() const { return is_bound_; }
 
   // All that has come.
-  std::vector<std::string> heard() const {
+  std::vector<std::string> received() const {
     std::vector<std::string> all;
     char text[256];
     for (ssize_t size = 0; (size = ::recv(socket_, text, sizeof(text), MSG_DONTWAIT)) >= 0;) {
@@ -68,13 +68,13 @@ TEST_F(ServiceNotifierTest, SaysReadyOnceAndWhenItIs) {
   const Manager manager(path_);
   ASSERT_TRUE(manager.is_bound());
   ServiceNotifier notifier({path_, "", ""});
-  notifier.look(start_, [] { return false; });
-  EXPECT_THAT(manager.heard(), IsEmpty());
-  notifier.look(start_, [] { return true; });
-  EXPECT_THAT(manager.heard(), ElementsAre("READY=1"));
-  notifier.look(start_ + 1h, [] { return false; });
-  notifier.look(start_ + 2h, [] { return true; });
-  EXPECT_THAT(manager.heard(), IsEmpty());
+  notifier.poll(start_, [] { return false; });
+  EXPECT_THAT(manager.received(), IsEmpty());
+  notifier.poll(start_, [] { return true; });
+  EXPECT_THAT(manager.received(), ElementsAre("READY=1"));
+  notifier.poll(start_ + 1h, [] { return false; });
+  notifier.poll(start_ + 2h, [] { return true; });
+  EXPECT_THAT(manager.received(), IsEmpty());
 }
 
 TEST_F(ServiceNotifierTest, TakesAbstractNames) {
@@ -82,24 +82,24 @@ TEST_F(ServiceNotifierTest, TakesAbstractNames) {
   const Manager manager(name);
   ASSERT_TRUE(manager.is_bound());
   ServiceNotifier notifier({name, "", ""});
-  notifier.look(start_, [] { return true; });
+  notifier.poll(start_, [] { return true; });
   notifier.stopping();
-  EXPECT_THAT(manager.heard(), ElementsAre("READY=1", "STOPPING=1"));
+  EXPECT_THAT(manager.received(), ElementsAre("READY=1", "STOPPING=1"));
 }
 
 TEST_F(ServiceNotifierTest, SaysThatItIsAliveAtHalfTheTime) {
   const Manager manager(path_);
   ServiceNotifier notifier({path_, "10000000", std::to_string(::getpid())});
   const auto never = [] { return false; };
-  notifier.look(start_, never);
-  EXPECT_THAT(manager.heard(), ElementsAre("WATCHDOG=1"));
-  notifier.look(start_ + 4'999ms, never);
-  EXPECT_THAT(manager.heard(), IsEmpty());
-  notifier.look(start_ + 5s, never);
-  EXPECT_THAT(manager.heard(), ElementsAre("WATCHDOG=1"));
+  notifier.poll(start_, never);
+  EXPECT_THAT(manager.received(), ElementsAre("WATCHDOG=1"));
+  notifier.poll(start_ + 4'999ms, never);
+  EXPECT_THAT(manager.received(), IsEmpty());
+  notifier.poll(start_ + 5s, never);
+  EXPECT_THAT(manager.received(), ElementsAre("WATCHDOG=1"));
   notifier.stopping();
-  notifier.look(start_ + 10s, [] { return true; });
-  EXPECT_THAT(manager.heard(), ElementsAre("STOPPING=1", "WATCHDOG=1"));
+  notifier.poll(start_ + 10s, [] { return true; });
+  EXPECT_THAT(manager.received(), ElementsAre("STOPPING=1", "WATCHDOG=1"));
 }
 
 TEST_F(ServiceNotifierTest, TheWatchdogOfAnotherProcessOrNoneIsLeftAlone) {
@@ -107,8 +107,8 @@ TEST_F(ServiceNotifierTest, TheWatchdogOfAnotherProcessOrNoneIsLeftAlone) {
   for (const auto& [time, process] : std::vector<std::pair<std::string, std::string>>{
            {"10000000", "1"}, {"", ""}, {"0", ""}, {"-5", ""}, {"10s", ""}, {"99999999999999999999", ""}}) {
     ServiceNotifier notifier({path_, time, process});
-    notifier.look(start_, [] { return false; });
-    EXPECT_THAT(manager.heard(), IsEmpty()) << time;
+    notifier.poll(start_, [] { return false; });
+    EXPECT_THAT(manager.received(), IsEmpty()) << time;
   }
 }
 
@@ -117,7 +117,7 @@ TEST_F(ServiceNotifierTest, WithoutASocketNothingIsAsked) {
   for (const std::string& name : {std::string(), std::string("relative"), std::string("vsock:2:1"),
                                   "/no/such/" + path_, "/" + long_name, "@" + long_name}) {
     ServiceNotifier notifier({name, "10", ""});
-    notifier.look(start_, [&name] {
+    notifier.poll(start_, [&name] {
       ADD_FAILURE() << name;
       return true;
     });
@@ -130,13 +130,13 @@ TEST_F(ServiceNotifierTest, WhatIsNotTakenIsSaidAgain) {
   ServiceNotifier notifier({path_, "1", ""});
   const auto never = [] { return false; };
   // The kernel keeps a few datagrams that nobody reads; then it takes no more.
-  for (int i = 0; i < 10'000; ++i) notifier.look(start_ + std::chrono::seconds(i), never);
-  notifier.look(start_, [] { return true; });
-  const auto before = manager.heard();
+  for (int i = 0; i < 10'000; ++i) notifier.poll(start_ + std::chrono::seconds(i), never);
+  notifier.poll(start_, [] { return true; });
+  const auto before = manager.received();
   EXPECT_LT(before.size(), 10'000U);
   EXPECT_THAT(before, testing::Each("WATCHDOG=1"));
-  notifier.look(start_, [] { return true; });
-  EXPECT_THAT(manager.heard(), testing::Contains("READY=1"));
+  notifier.poll(start_, [] { return true; });
+  EXPECT_THAT(manager.received(), testing::Contains("READY=1"));
 }
 
 std::string unit_value(const std::string& key) {

@@ -27,12 +27,12 @@ TEST(StopGuard, NamesTheStepThatItFindsWhenTheTimeIsOver) {
 }
 
 TEST(StopGuard, SaysNothingOfAStopThatHasEnded) {
-  std::atomic<bool> said{false};
+  std::atomic<bool> text{false};
   {
-    StopGuard guard(24h, [&said](const std::string&) { said = true; });
+    StopGuard guard(24h, [&text](const std::string&) { text = true; });
     guard.enter("all of it");
   }
-  EXPECT_FALSE(said);
+  EXPECT_FALSE(text);
 }
 
 TEST(StopGuard, NamesTheStepThatASignalWaitsFor) {

@@ -40,7 +40,7 @@ class Claimant {
   explicit Claimant(WorkedLog made)
       : raw(*made.log), work_(std::move(made.work)), log_(std::move(made.log)) {}
 
-  void order(CommandKind kind, std::vector<std::string> records = {}) {
+  void command(CommandKind kind, std::vector<std::string> records = {}) {
     if (kind == CommandKind::claim) ++attempt_.value;
     log_.carry_out({kind, attempt_, std::move(records)});
   }
@@ -56,7 +56,7 @@ class Claimant {
     return last;
   }
   LogAnswer answer_to(CommandKind kind, std::vector<std::string> records = {}) {
-    order(kind, std::move(records));
+    command(kind, std::move(records));
     return settle().value_or(LogAnswer{.why = "no answer"});
   }
   std::vector<std::string> claim() {
@@ -169,33 +169,33 @@ TEST_P(CoordinatorLogTest, WhatACrashHasCutIsLeftOut) {
 TEST_P(CoordinatorLogTest, ALateWriteOfTheOldCoordinatorIsLostAndNobodyReadsIt) {
   first_.claim();
   first_.write(CommandKind::append, {"one"});
-  first_.order(CommandKind::append, {"late"});
+  first_.command(CommandKind::append, {"late"});
   EXPECT_THAT(second_.claim(), ElementsAre("one"));
   const LogAnswer answer = first_.settle().value_or(LogAnswer{});
   EXPECT_EQ(answer.kind, LogAnswer::Kind::lost);
   EXPECT_THAT(answer.why, HasSubstr("_coordinator"));
   second_.write(CommandKind::append, {"two"});
-  first_.order(CommandKind::release);
+  first_.command(CommandKind::release);
   EXPECT_THAT(first_.claim(), ElementsAre("one", "two"));
 }
 
 TEST_P(CoordinatorLogTest, AnAttemptThatWasReleasedGetsNoAnswer) {
-  first_.order(CommandKind::claim);
-  first_.order(CommandKind::release);
+  first_.command(CommandKind::claim);
+  first_.command(CommandKind::release);
   EXPECT_FALSE(first_.settle());
   first_.claim();
-  first_.order(CommandKind::append, {"one"});
-  first_.order(CommandKind::release);
+  first_.command(CommandKind::append, {"one"});
+  first_.command(CommandKind::release);
   EXPECT_FALSE(first_.settle());
 }
 
 TEST_P(CoordinatorLogTest, AClaimWaitsForTheEndOfTheAttemptBeforeIt) {
-  first_.order(CommandKind::claim);
-  first_.order(CommandKind::release);
+  first_.command(CommandKind::claim);
+  first_.command(CommandKind::release);
   first_.claim();
   const std::uint64_t epoch = first_.epoch;
-  first_.order(CommandKind::append, {"one"});
-  first_.order(CommandKind::release);
+  first_.command(CommandKind::append, {"one"});
+  first_.command(CommandKind::release);
   EXPECT_THAT(first_.claim(), ElementsAre("one"));
   EXPECT_GT(first_.epoch, epoch);
 }
@@ -203,7 +203,7 @@ TEST_P(CoordinatorLogTest, AClaimWaitsForTheEndOfTheAttemptBeforeIt) {
 TEST_P(CoordinatorLogTest, TheLossOfAnEarlierAttemptDoesNotEndTheNext) {
   first_.claim();
   second_.claim();
-  first_.order(CommandKind::release);
+  first_.command(CommandKind::release);
   first_.claim();
   first_.write(CommandKind::append, {"one"});
 }

@@ -47,13 +47,13 @@ class ShardReconcilerTest : public testing::Test {
     lanes::Lane::Options options;
     options.host_number = self.value;
     options.hosts = std::make_shared<lanes::Hosts>(self.value);
-    options.on_shard = [this](const lanes::ShardEvent& event) { reconciler_.hear(event); };
+    options.on_shard = [this](const lanes::ShardEvent& event) { reconciler_.on_shard_event(event); };
     std::vector<std::unique_ptr<lanes::Lane>> made;
     made.push_back(std::make_unique<lanes::Lane>(std::move(options)));
     return made;
   }
 
-  ShardReconciler::Options keeper_options() {
+  ShardReconciler::Options reconciler_options() {
     ShardReconciler::Options options;
     options.self = self;
     options.lanes = &lanes_;
@@ -103,7 +103,7 @@ class ShardReconcilerTest : public testing::Test {
   lanes::LaneGroup lanes_{make_lane(), [](const modules::EntityType&) { return lanes::TypePolicy{}; },
                           limits_};
   OfferedStrategies strategies_;
-  ShardReconciler reconciler_{keeper_options()};
+  ShardReconciler reconciler_{reconciler_options()};
   sharding::Report report_;  // the last one
   std::vector<sharding::Loads> loads_;
   std::int64_t now_ms_ = 0;
@@ -128,9 +128,9 @@ TEST_F(ShardReconcilerTest, TheCoordinatorHearsOfLoadsAtTheStartAndInIntervalsAl
   ASSERT_TRUE(reports(Phase::open));
   EXPECT_THAT(loads_, testing::ElementsAre(sharding::Loads{300, 900}));
 
-  std::promise<void> go_on;
+  std::promise<void> advance;
   const auto is_stuck = std::make_shared<std::atomic<bool>>(false);
-  lanes_.lane(LaneIndex{0}).put([is_stuck, gone_on = go_on.get_future().share()](lanes::Lane&) {
+  lanes_.lane(LaneIndex{0}).put([is_stuck, gone_on = advance.get_future().share()](lanes::Lane&) {
     *is_stuck = true;
     gone_on.wait();
   });
@@ -145,7 +145,7 @@ TEST_F(ShardReconcilerTest, TheCoordinatorHearsOfLoadsAtTheStartAndInIntervalsAl
     EXPECT_TRUE(reconciler_.receive(coordinator, sharding::encode(heartbeat), now_ms_).has_value());
     reconciler_.step({now_ms_, 0});
   }
-  go_on.set_value();
+  advance.set_value();
   ASSERT_EQ(loads_.size(), 3U);
   ASSERT_EQ(loads_.back().shards.size(), 1U);
   EXPECT_EQ(loads_.back().shards.front().work_us, 250U);
@@ -210,7 +210,7 @@ TEST_F(ShardReconcilerTest, AShardWhoseClaimIsRefusedClosesAndNamesTheDecisionTh
   open_type("cars", 1);
   give_to(self);
   ASSERT_TRUE(reports(Phase::open));
-  reconciler_.hear(
+  reconciler_.on_shard_event(
       {lanes::ShardEvent::Kind::taken, to_lanes(key_.type), key_.shard, journal::Decision{3, 4}});
   ASSERT_TRUE(reports(Phase::refused));
   EXPECT_EQ(report_.shards.front().standing, (sharding::Decision{3, 4}));
@@ -222,7 +222,8 @@ TEST_F(ShardReconcilerTest, AShardWithANewerStateVersionClosesAndASecondTryIsNoM
   open_type("cars", 1);
   give_to(self);
   ASSERT_TRUE(reports(Phase::open));
-  reconciler_.hear({lanes::ShardEvent::Kind::state_version, to_lanes(key_.type), key_.shard, {}, 7});
+  reconciler_.on_shard_event(
+      {lanes::ShardEvent::Kind::state_version, to_lanes(key_.type), key_.shard, {}, 7});
   ASSERT_TRUE(reports(Phase::waiting));
   EXPECT_EQ(report_.shards.front().state_version, 7U);
   now_ms_ += 100;
@@ -256,7 +257,8 @@ TEST_F(ShardReconcilerTest, TheOfferedAndTheReportedStateVersionRiseAndFall) {
       modules::Rollout{first->old_type, std::make_shared<modules::EntityType>(nullptr, tables_[1], nullptr)});
   for (const auto& [next, version] : {std::pair{second, 2U}, std::pair{first, 0U}}) {
     rollout.set(next, rollout.known());
-    reconciler_.hear({lanes::ShardEvent::Kind::state_version, to_lanes(key_.type), key_.shard, {}, version});
+    reconciler_.on_shard_event(
+        {lanes::ShardEvent::Kind::state_version, to_lanes(key_.type), key_.shard, {}, version});
     ASSERT_TRUE(reports(Phase::open));
     EXPECT_EQ(report_.offers.at(0).state_version, version);
     EXPECT_EQ(report_.shards.at(0).state_version, version);

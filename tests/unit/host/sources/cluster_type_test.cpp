@@ -30,19 +30,19 @@ class ClusterTypeTest : public testing::Test {
 };
 
 TEST_F(ClusterTypeTest, TheFileComesBeforeTheCluster) {
-  using Shape = decltype(agreed(""));
+  using Spec = decltype(agreed(""));
   publish("crc32");
-  EXPECT_EQ(agreed("a"), Shape(6, "crc32"));
-  EXPECT_EQ(agreed("b"), Shape(std::nullopt, ""));
+  EXPECT_EQ(agreed("a"), Spec(6, "crc32"));
+  EXPECT_EQ(agreed("b"), Spec(std::nullopt, ""));
   publish("of a later version");
-  EXPECT_EQ(agreed("a"), Shape(6, ""));
+  EXPECT_EQ(agreed("a"), Spec(6, ""));
 
   config::EntityType& type = config_.types.emplace_back();
   type.name = "a";
   type.shards = 12;
   type.partitioner = "fnv1a";
   publish("crc32");
-  EXPECT_EQ(agreed("a"), Shape(12, "fnv1a"));
+  EXPECT_EQ(agreed("a"), Spec(12, "fnv1a"));
 }
 
 TEST_F(ClusterTypeTest, ATypeWithoutHomesSaysWhy) {

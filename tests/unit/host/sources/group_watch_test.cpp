@@ -19,60 +19,60 @@ const std::string other = text_of({2, 20, "there", "b", false});
 
 class GroupWatchTest : public testing::Test {
  protected:
-  bool look(std::vector<GroupWatch::Found> found, std::chrono::seconds after = 0s) {
-    return watch_.look(found, start_ + after);
+  bool check(std::vector<GroupWatch::Found> found, std::chrono::seconds after = 0s) {
+    return watch_.check(found, start_ + after);
   }
   GroupWatch watch_{{"g", 1, false, 60s}};
   GroupWatch::Clock::time_point start_{};
 };
 
 TEST_F(GroupWatchTest, ItsOwnCommitsAreNoNews) {
-  EXPECT_FALSE(look({{"t/0", Offset{5}, own}, {"t/1", Offset{0}, own}}));
+  EXPECT_FALSE(check({{"t/0", Offset{5}, own}, {"t/1", Offset{0}, own}}));
   EXPECT_THAT(watch_.warnings(), IsEmpty());
 }
 
 TEST_F(GroupWatchTest, ASecondHostIsNamedUntilItWasNotSeenForAWhile) {
-  EXPECT_TRUE(look({{"t/0", Offset{5}, own}, {"t/1", Offset{5}, other}, {"t/2", Offset{5}, other}}));
-  const auto is_named = ElementsAre(AllOf(HasSubstr("host b (process 20 on there) reads t/1 as group g, too"),
-                                          HasSubstr("stop one of them, or make them one cluster")));
+  EXPECT_TRUE(check({{"t/0", Offset{5}, own}, {"t/1", Offset{5}, other}, {"t/2", Offset{5}, other}}));
+  const auto is_named = ElementsAre(AllOf(HasSubstr("host b (process 20 on there) also reads t/1 as group g"),
+                                          HasSubstr("stop one of them, or join them in one cluster")));
   EXPECT_THAT(watch_.warnings(), is_named);
-  EXPECT_FALSE(look({{"t/0", Offset{5}, own}}, 40s));
-  EXPECT_TRUE(look({{"t/0", Offset{5}, other}}, 50s));
-  EXPECT_FALSE(look({{"t/0", Offset{5}, own}}, 110s));
+  EXPECT_FALSE(check({{"t/0", Offset{5}, own}}, 40s));
+  EXPECT_TRUE(check({{"t/0", Offset{5}, other}}, 50s));
+  EXPECT_FALSE(check({{"t/0", Offset{5}, own}}, 110s));
   EXPECT_THAT(watch_.warnings(), is_named) << "its text stays the same";
-  EXPECT_FALSE(look({{"t/0", Offset{5}, own}}, 111s));
+  EXPECT_FALSE(check({{"t/0", Offset{5}, own}}, 111s));
   EXPECT_THAT(watch_.warnings(), IsEmpty());
 }
 
 TEST_F(GroupWatchTest, AHostThatHasStoppedInOrderIsNoSecondOne) {
-  EXPECT_TRUE(look({{"t/0", Offset{5}, text_of({2, 20, "there", "b", true})}}));
+  EXPECT_TRUE(check({{"t/0", Offset{5}, text_of({2, 20, "there", "b", true})}}));
   EXPECT_THAT(watch_.warnings(), IsEmpty());
 }
 
 TEST_F(GroupWatchTest, ALateCommitOfAMemberIsOverwrittenAndNoNews) {
   watch_ = GroupWatch({"g", 1, false, 60s, [](std::uint64_t run) { return run == 2; }});
-  EXPECT_TRUE(look({{"t/0", Offset{5}, other}}));
+  EXPECT_TRUE(check({{"t/0", Offset{5}, other}}));
   EXPECT_THAT(watch_.warnings(), IsEmpty());
-  EXPECT_TRUE(look({{"t/0", Offset{5}, text_of({3, 30, "there", "c", false})}}));
+  EXPECT_TRUE(check({{"t/0", Offset{5}, text_of({3, 30, "there", "c", false})}}));
   EXPECT_THAT(watch_.warnings(), ElementsAre(AllOf(HasSubstr("host c"), HasSubstr("one cluster"))));
 }
 
 TEST_F(GroupWatchTest, OffsetsThatAPersonHasSetAreNamed) {
-  EXPECT_TRUE(look({{"t/0", Offset{3}, ""}}));
+  EXPECT_TRUE(check({{"t/0", Offset{3}, ""}}));
   EXPECT_THAT(watch_.warnings(), ElementsAre(AllOf(HasSubstr("the offset of t/0 in group g was set to 3"),
-                                                   HasSubstr("stop the host first"))));
-  EXPECT_TRUE(look({{"t/0", std::nullopt, ""}, {"t/1", std::nullopt, ""}}, 1s));
+                                                   HasSubstr("stop the host before"))));
+  EXPECT_TRUE(check({{"t/0", std::nullopt, ""}, {"t/1", std::nullopt, ""}}, 1s));
   EXPECT_THAT(watch_.warnings(),
               ElementsAre(HasSubstr("offsets of 2 partitions, t/0 among them, in group g were deleted")));
-  EXPECT_FALSE(look({{"t/0", Offset{5}, own}}, 602s));
+  EXPECT_FALSE(check({{"t/0", Offset{5}, own}}, 602s));
   EXPECT_THAT(watch_.warnings(), IsEmpty());
 }
 
 TEST_F(GroupWatchTest, OfADurableTypeTheJournalDecides) {
   GroupWatch durable({"g", 1, true, 60s});
   const std::vector<GroupWatch::Found> found{{"t/0", Offset{3}, "somebody"}};
-  EXPECT_TRUE(durable.look(found, start_));
-  EXPECT_THAT(durable.warnings(), ElementsAre(HasSubstr("its journal decides")));
+  EXPECT_TRUE(durable.check(found, start_));
+  EXPECT_THAT(durable.warnings(), ElementsAre(HasSubstr("resumes from its journal")));
 }
 
 }  // namespace

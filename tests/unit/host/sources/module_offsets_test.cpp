@@ -52,12 +52,12 @@ class ModuleOffsetsTest : public testing::Test {
     }
   }
 
-  std::string kept() const {
+  std::string stored() const {
     std::ifstream file(directory_ / "kept");
     return {std::istreambuf_iterator<char>(file), {}};
   }
 
-  std::string keeper_config(const std::string& more = "") const {
+  std::string offsets_config(const std::string& more = "") const {
     return R"({"file": ")" + (directory_ / "kept").string() + "\"" + more + "}";
   }
 
@@ -75,15 +75,15 @@ class ModuleOffsetsTest : public testing::Test {
 };
 
 TEST_F(ModuleOffsetsTest, AModuleIsToldAndAskedAgain) {
-  load("keeper", keeper_config());
-  const auto nothing = answer(question("keeper"));
+  load("offset_store", offsets_config());
+  const auto nothing = answer(question("offset_store"));
   ASSERT_TRUE(nothing) << nothing.error().message;
   EXPECT_THAT(nothing.value(), ElementsAre(std::nullopt, std::nullopt));
-  ModuleOffsets::Question ended = question("keeper");
+  ModuleOffsets::Question ended = question("offset_store");
   ended.partitions[1].topic = "more";
   offsets_.release(ended, {Offset{12}, Offset{0}});
-  ASSERT_TRUE(answer(question("keeper")));  // calls go in order
-  EXPECT_EQ(kept(), "flights-source flights 0 12\nflights-source more 1 0\n");
+  ASSERT_TRUE(answer(question("offset_store")));  // calls go in order
+  EXPECT_EQ(stored(), "flights-source flights 0 12\nflights-source more 1 0\n");
   ended.partitions[0].partition = Partition{1};
   const auto known = answer(ended);
   ASSERT_TRUE(known) << known.error().message;
@@ -92,7 +92,7 @@ TEST_F(ModuleOffsetsTest, AModuleIsToldAndAskedAgain) {
 
 TEST_F(ModuleOffsetsTest, AModuleThatIsNotThereIsNamed) {
   EXPECT_THAT(offsets_.starts(question("nobody")).error().message,
-              HasSubstr("no loaded module 'nobody' keeps offsets (shoal.offsets/1): load it"));
+              HasSubstr("no loaded module 'nobody' stores offsets (shoal.offsets/1): load it"));
   load("good");
   const auto cannot = offsets_.starts(question("good"));
   ASSERT_FALSE(cannot);
@@ -101,39 +101,41 @@ TEST_F(ModuleOffsetsTest, AModuleThatIsNotThereIsNamed) {
 
 TEST_F(ModuleOffsetsTest, AFailureHasTheModulesOwnText) {
   std::ofstream(directory_ / "kept") << "not a line of offsets\n";
-  load("keeper", keeper_config());
-  const auto failed = answer(question("keeper"));
+  load("offset_store", offsets_config());
+  const auto failed = answer(question("offset_store"));
   ASSERT_FALSE(failed);
-  EXPECT_THAT(failed.error().message, HasSubstr("module keeper, asked for the offsets of topic flights: "));
+  EXPECT_THAT(failed.error().message,
+              HasSubstr("module offset_store, asked for the offsets of topic flights: "));
   EXPECT_THAT(failed.error().message, HasSubstr("has the line 'not a line of offsets'"));
   // Asked once more, it is called once more.
   std::ofstream(directory_ / "kept") << "flights-source flights 1 7\n";
-  EXPECT_THAT(answer(question("keeper")).value(), ElementsAre(std::nullopt, Offset{7}));
+  EXPECT_THAT(answer(question("offset_store")).value(), ElementsAre(std::nullopt, Offset{7}));
 }
 
 TEST_F(ModuleOffsetsTest, WhatIsNoOffsetIsRefused) {
   load("wrong_offsets");
   const auto wrong = answer(question("wrong_offsets"));
   ASSERT_FALSE(wrong);
-  EXPECT_THAT(wrong.error().message, HasSubstr("it gives -7 for partition 1, which is no offset"));
+  EXPECT_THAT(wrong.error().message, HasSubstr("it returned the invalid offset -7 for partition 1"));
 }
 
 TEST_F(ModuleOffsetsTest, ACallThatWaitsIsNamedAndHoldsUpNobody) {
   const std::string gate = directory_ / "gate";
   ASSERT_EQ(::mkfifo(gate.c_str(), 0600), 0);
-  load("keeper", keeper_config(R"(, "gate": ")" + gate + "\""));
-  EXPECT_EQ(offsets_.starts(question("keeper")).error().code, ErrorCode::unavailable);
+  load("offset_store", offsets_config(R"(, "gate": ")" + gate + "\""));
+  EXPECT_EQ(offsets_.starts(question("offset_store")).error().code, ErrorCode::unavailable);
   EXPECT_FALSE(offsets_.is_idle());
   const auto late = std::chrono::steady_clock::now() + deadline;
-  std::string said;
-  while (said.find("has not answered for 1 ms: see what it waits for") == std::string::npos) {
-    ASSERT_LT(std::chrono::steady_clock::now(), late) << said;
-    said = offsets_.starts(question("keeper")).error().message;
+  std::string text;
+  while (text.find("has not returned the start offsets within 1 ms: check what it is waiting for") ==
+         std::string::npos) {
+    ASSERT_LT(std::chrono::steady_clock::now(), late) << text;
+    text = offsets_.starts(question("offset_store")).error().message;
   }
   // Another question of the same source takes the place of the one that waits.
-  EXPECT_EQ(offsets_.starts(question("keeper", 3)).error().code, ErrorCode::unavailable);
+  EXPECT_EQ(offsets_.starts(question("offset_store", 3)).error().code, ErrorCode::unavailable);
   std::ofstream(gate) << "go\n";
-  const auto found = answer(question("keeper", 3));
+  const auto found = answer(question("offset_store", 3));
   ASSERT_TRUE(found) << found.error().message;
   EXPECT_EQ(found.value().size(), 3U);
 }
@@ -148,7 +150,7 @@ TEST_F(ModuleOffsetsTest, AReleaseThatFailsIsAnErrorInTheLog) {
   EXPECT_FALSE(answer(question("wrong_offsets")));  // calls go in order
   spdlog::set_default_logger(before);
   EXPECT_THAT(log.str(),
-              HasSubstr("source flights-source: where it has ended is not kept: module wrong_offsets"));
+              HasSubstr("source flights-source: its final offsets were not stored: module wrong_offsets"));
   EXPECT_THAT(log.str(), HasSubstr("it failed with status 1: no reason given"));
 }
 

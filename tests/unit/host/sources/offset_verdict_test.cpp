@@ -11,7 +11,7 @@ namespace {
 using config::LostRecords;
 using testing::HasSubstr;
 
-constexpr kafka::Watermarks kept_log{Offset{50}, Offset{60}};
+constexpr kafka::Watermarks retained_log{Offset{50}, Offset{60}};
 
 config::Source source_with(LostRecords lost_records) {
   config::Source source;
@@ -20,25 +20,26 @@ config::Source source_with(LostRecords lost_records) {
 }
 
 TEST(OffsetVerdict, BelowTheLogIsHeld) {
-  const OffsetVerdict verdict = judge_offset(Offset{20}, kept_log, source_with(LostRecords::hold), false);
+  const OffsetVerdict verdict = judge_offset(Offset{20}, retained_log, source_with(LostRecords::hold), false);
   EXPECT_EQ(verdict.kind, OffsetVerdict::Kind::hold);
   EXPECT_EQ(verdict.lost, 30U);
-  EXPECT_THAT(verdict.reason, HasSubstr("offsets 20 to 49 are gone"));
-  EXPECT_THAT(verdict.reason, HasSubstr("at offset 50 set lost_records = \"continue\""));
+  EXPECT_THAT(verdict.reason, HasSubstr("offsets 20 to 49 were deleted"));
+  EXPECT_THAT(verdict.reason, HasSubstr("at offset 50, set lost_records = \"continue\""));
 }
 
 TEST(OffsetVerdict, BelowTheLogGoesOnWhereTheSourceSaysSo) {
-  const OffsetVerdict verdict = judge_offset(Offset{49}, kept_log, source_with(LostRecords::go_on), false);
-  EXPECT_EQ(verdict.kind, OffsetVerdict::Kind::go_on);
+  const OffsetVerdict verdict = judge_offset(Offset{49}, retained_log, source_with(LostRecords::skip), false);
+  EXPECT_EQ(verdict.kind, OffsetVerdict::Kind::resume);
   EXPECT_EQ(verdict.at, Offset{50});
   EXPECT_EQ(verdict.lost, 1U);
-  EXPECT_THAT(verdict.reason, HasSubstr("offsets 49 to 49 are gone"));
+  EXPECT_THAT(verdict.reason, HasSubstr("offsets 49 to 49 were deleted"));
 }
 
 TEST(OffsetVerdict, WithinTheLogNothingIsLost) {
   for (const std::int64_t next : {50, 55, 60}) {
-    const OffsetVerdict verdict = judge_offset(Offset{next}, kept_log, source_with(LostRecords::hold), false);
-    EXPECT_EQ(verdict.kind, OffsetVerdict::Kind::go_on);
+    const OffsetVerdict verdict =
+        judge_offset(Offset{next}, retained_log, source_with(LostRecords::hold), false);
+    EXPECT_EQ(verdict.kind, OffsetVerdict::Kind::resume);
     EXPECT_EQ(verdict.at, Offset{next});
     EXPECT_EQ(verdict.lost, 0U);
     EXPECT_EQ(verdict.reason, "");
@@ -46,25 +47,26 @@ TEST(OffsetVerdict, WithinTheLogNothingIsLost) {
 }
 
 TEST(OffsetVerdict, BeyondTheEndIsAlwaysHeld) {
-  const OffsetVerdict verdict = judge_offset(Offset{61}, kept_log, source_with(LostRecords::go_on), false);
+  const OffsetVerdict verdict = judge_offset(Offset{61}, retained_log, source_with(LostRecords::skip), false);
   EXPECT_EQ(verdict.kind, OffsetVerdict::Kind::hold);
-  EXPECT_THAT(verdict.reason, HasSubstr("61 is beyond the end 60"));
+  EXPECT_THAT(verdict.reason, HasSubstr("61 is beyond the end offset 60"));
   EXPECT_THAT(verdict.reason, HasSubstr("set the group's offset"));
 }
 
 TEST(OffsetVerdict, BeyondTheEndSaysWhereTheOffsetIsKept) {
   config::Source source;
-  EXPECT_THAT(judge_offset(Offset{61}, kept_log, source, true).reason,
+  EXPECT_THAT(judge_offset(Offset{61}, retained_log, source, true).reason,
               HasSubstr("an empty journal.directory"));
   source.start_offsets.push_back({"flights", 0, 61});
-  EXPECT_THAT(judge_offset(Offset{61}, kept_log, source, false).reason, HasSubstr("correct start_offsets"));
+  EXPECT_THAT(judge_offset(Offset{61}, retained_log, source, false).reason,
+              HasSubstr("correct start_offsets"));
   source.start_offsets.clear();
   source.offsets = config::OffsetStorage::module;
   source.offsets_module = "own";
-  EXPECT_THAT(judge_offset(Offset{61}, kept_log, source, false).reason,
-              HasSubstr("correct what module own keeps"));
+  EXPECT_THAT(judge_offset(Offset{61}, retained_log, source, false).reason,
+              HasSubstr("correct the offset that module own stores"));
   source.offsets = config::OffsetStorage::none;
-  EXPECT_THAT(judge_offset(Offset{61}, kept_log, source, false).reason,
+  EXPECT_THAT(judge_offset(Offset{61}, retained_log, source, false).reason,
               testing::EndsWith("; restart the host"));
 }
 

@@ -10,8 +10,8 @@ using namespace std::chrono_literals;
 
 class ProgressWatchTest : public testing::Test {
  protected:
-  std::uint64_t look(std::uint64_t waiting, std::uint64_t progress, std::chrono::seconds after) {
-    watch_.look(waiting, progress, start_ + after);
+  std::uint64_t update(std::uint64_t waiting, std::uint64_t progress, std::chrono::seconds after) {
+    watch_.update(waiting, progress, start_ + after);
     return watch_.stuck();
   }
   ProgressWatch watch_{10s};
@@ -19,26 +19,26 @@ class ProgressWatchTest : public testing::Test {
 };
 
 TEST_F(ProgressWatchTest, WhatDoesNotGoOnIsStuck) {
-  EXPECT_EQ(look(0, 5, 0s), 0U);
-  EXPECT_EQ(look(3, 5, 1s), 0U);
-  EXPECT_EQ(look(4, 5, 9s), 0U);
-  EXPECT_EQ(look(4, 5, 10s), 4U);
+  EXPECT_EQ(update(0, 5, 0s), 0U);
+  EXPECT_EQ(update(3, 5, 1s), 0U);
+  EXPECT_EQ(update(4, 5, 9s), 0U);
+  EXPECT_EQ(update(4, 5, 10s), 4U);
   EXPECT_EQ(watch_.quiet(), 10s);
 }
 
 TEST_F(ProgressWatchTest, AnyProgressBeginsTheTimeAnew) {
-  look(3, 5, 0s);
-  EXPECT_EQ(look(3, 5, 10s), 3U);
-  EXPECT_EQ(look(3, 6, 11s), 0U);
-  EXPECT_EQ(look(3, 6, 20s), 0U);
-  EXPECT_EQ(look(3, 6, 21s), 3U);
-  EXPECT_EQ(look(0, 9, 22s), 0U);
+  update(3, 5, 0s);
+  EXPECT_EQ(update(3, 5, 10s), 3U);
+  EXPECT_EQ(update(3, 6, 11s), 0U);
+  EXPECT_EQ(update(3, 6, 20s), 0U);
+  EXPECT_EQ(update(3, 6, 21s), 3U);
+  EXPECT_EQ(update(0, 9, 22s), 0U);
 }
 
 TEST_F(ProgressWatchTest, NothingIsNotStuck) {
-  EXPECT_EQ(look(0, 5, 0s), 0U);
-  EXPECT_EQ(look(0, 5, 100s), 0U);
-  EXPECT_EQ(look(1, 5, 101s), 0U);
+  EXPECT_EQ(update(0, 5, 0s), 0U);
+  EXPECT_EQ(update(0, 5, 100s), 0U);
+  EXPECT_EQ(update(1, 5, 101s), 0U);
 }
 
 }  // namespace

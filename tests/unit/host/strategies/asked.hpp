@@ -12,8 +12,8 @@
 
 namespace shoal::strategies {
 
-inline constexpr std::int64_t patient_ms = 60'000;
-inline const ProcessOptions test_process{SHOAL_STRATEGY_PROGRAM, patient_ms};
+inline constexpr std::int64_t long_timeout_ms = 60'000;
+inline const ProcessOptions test_process{SHOAL_STRATEGY_PROGRAM, long_timeout_ms};
 
 // Two members, and four shards without a home.
 inline AllocationView four_shards() {

@@ -19,7 +19,7 @@ class StrategyPoolTest : public testing::Test {
     return strategy;
   }
   void ask(const std::string& name, std::vector<sharding::Setting> settings = {}) {
-    pool_->ask({sharding::AskId{++asks_}, {name, std::move(settings)}, four_shards()}, 10 * patient_ms);
+    pool_->ask({sharding::AskId{++asks_}, {name, std::move(settings)}, four_shards()}, 10 * long_timeout_ms);
   }
   // It is the only one, it is to the last ask, and a wake-up has announced it.
   AllocationAnswer answer() {

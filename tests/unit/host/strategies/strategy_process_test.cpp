@@ -24,7 +24,7 @@ class StrategyProcessTest : public testing::Test {
     ASSERT_EQ(process_->start().failure, "");
   }
   AllocationAnswer ask(const std::vector<sharding::Setting>& settings = {},
-                       std::int64_t timeout_ms = patient_ms) {
+                       std::int64_t timeout_ms = long_timeout_ms) {
     return process_->ask(settings, four_shards(), timeout_ms);
   }
 
@@ -38,7 +38,7 @@ class StrategyProcessTest : public testing::Test {
   void expect(const Dropped& dropped) {
     SCOPED_TRACE(dropped.does);
     const AllocationAnswer answer = ask({text_setting("does", dropped.does)},
-                                        dropped.fault == AllocationFault::timeout ? 50 : patient_ms);
+                                        dropped.fault == AllocationFault::timeout ? 50 : long_timeout_ms);
     EXPECT_EQ(answer.fault, dropped.fault);
     EXPECT_THAT(answer.failure, HasSubstr(dropped.why));
     ASSERT_EQ(process_->runs(), dropped.stays);
@@ -56,7 +56,7 @@ TEST_F(StrategyProcessTest, AnswersAViewThatIsLargerThanItsChannel) {
   start("placing", "ranges");
   AllocationView view = four_shards();
   view.shards.resize(16'384);
-  const AllocationAnswer answer = process_->ask({}, view, patient_ms);
+  const AllocationAnswer answer = process_->ask({}, view, long_timeout_ms);
   EXPECT_EQ(std::ranges::count(answer.homes, 1U), 8'192);
   EXPECT_EQ(answer.reasons.size(), 16'384U);
   EXPECT_EQ(ask({{"threshold", "2"}}).fault, AllocationFault::settings) << "it has no configure";
@@ -69,24 +69,24 @@ TEST_F(StrategyProcessTest, EachFailureHasItsFaultAndItsReason) {
   expect({"unknown-member", unknown_member, "to member 2", true});
   expect({"homeless", homeless, "without a home", true});
   expect({"circles", circles, "it does not converge", true});
-  expect({"crashes", died, "its process has ended by SIGSEGV", false});
-  expect({"exits", died, "its process has ended with exit code 3", false});
-  expect({"hangs", timeout, "it has not answered within 50 ms", false});
-  expect({"eats-memory", memory, "it has taken more than 256 MiB", false});
+  expect({"crashes", died, "its process ended by SIGSEGV", false});
+  expect({"exits", died, "its process ended with exit code 3", false});
+  expect({"hangs", timeout, "it did not respond within 50 ms", false});
+  expect({"eats-memory", memory, "it used more than 256 MiB", false});
   EXPECT_EQ(ask({{"unknown", "1"}}).fault, settings);
 }
 
 TEST_F(StrategyProcessTest, WhatIsNoAnswerIsNeverTakenForOne) {
   using enum AllocationFault;
   for (const Dropped& dropped :
-       {Dropped{"garbage", died, "what is no answer", false},
-        {"no-json", died, "what is no answer", false},
-        {"old-answer", died, "what is no answer", false},
-        {"floods", died, "what is no answer", false},
-        {"closes", timeout, "it has not answered", false},
-        {"prints-for-ever", timeout, "it has not answered", false},
-        {"throws", failed, "it has thrown: through the ABI", true},
-        {"aborts", died, "by SIGABRT; it has printed last: no zone is left", false}}) {
+       {Dropped{"garbage", died, "an invalid response", false},
+        {"no-json", died, "an invalid response", false},
+        {"old-answer", died, "an invalid response", false},
+        {"floods", died, "an invalid response", false},
+        {"closes", timeout, "it did not respond", false},
+        {"prints-for-ever", timeout, "it did not respond", false},
+        {"throws", failed, "it threw an exception: through the ABI", true},
+        {"aborts", died, "by SIGABRT; its last output was: no zone is left", false}}) {
     start("unruly", "unruly");
     expect(dropped);
     EXPECT_LE(process_->take_output().size(), output_bytes_max);
@@ -106,11 +106,12 @@ TEST_F(StrategyProcessTest, SettingsWithDotsAreTables) {
   start("unruly", "unruly");
   EXPECT_EQ(ask({{"a.b", "1"}, {"a.c", R"("x")"}, {"d", "[1.5]"}}).reasons[1],
             R"({"a":{"b":1,"c":"x"},"d":[1.5]})");
-  EXPECT_EQ(ask({{"a", "1"}, {"a.b", "2"}}),
-            AllocationAnswer::dropped(AllocationFault::settings,
-                                      "its setting a.b is inside of another one: give one of them"));
-  EXPECT_THAT(ask({{"a", "1"}, {"a", "2"}}).failure, HasSubstr("a is given twice"));
-  EXPECT_THAT(ask({{"a", "one"}}).failure, HasSubstr("a is no JSON"));
+  EXPECT_EQ(
+      ask({{"a", "1"}, {"a.b", "2"}}),
+      AllocationAnswer::dropped(AllocationFault::settings,
+                                "its setting a.b is nested inside another setting: remove one of them"));
+  EXPECT_THAT(ask({{"a", "1"}, {"a", "2"}}).failure, HasSubstr("a is set twice"));
+  EXPECT_THAT(ask({{"a", "one"}}).failure, HasSubstr("a is not valid JSON"));
 }
 
 TEST_F(StrategyProcessTest, AForkDoesNotAnswerAndEndsWithItsParent) {
@@ -153,7 +154,7 @@ TEST_F(StrategyProcessTest, ItInheritsNothingAndOutlivesSignalsForTheHost) {
   for (const int signal : {SIGHUP, SIGINT, SIGTERM}) ::kill(number, signal);
   EXPECT_EQ(ask().reasons[0], id);
   ::kill(number, SIGUSR1);
-  EXPECT_THAT(ask().failure, HasSubstr("its process has ended by SIGUSR1"));
+  EXPECT_THAT(ask().failure, HasSubstr("its process ended by SIGUSR1"));
 }
 
 TEST_F(StrategyProcessTest, ItStartsFromADeletedProgramAndEndsWithAHostThatIsKilled) {
@@ -174,9 +175,9 @@ TEST_F(StrategyProcessTest, ItStartsFromADeletedProgramAndEndsWithAHostThatIsKil
 // The name of the strategy that has answered, or the error.
 std::string asked_file(const std::string& module, const std::string& name, const std::string& table = "{}",
                        const ProcessOptions& options = test_process) {
-  const auto said =
-      ask_file({tests::test_module(module), name, {}, patient_ms, {table}, options}, four_shards());
-  return said ? said.value().strategy + said.value().answer.failure : said.error().message;
+  const auto text =
+      ask_file({tests::test_module(module), name, {}, long_timeout_ms, {table}, options}, four_shards());
+  return text ? text.value().strategy + text.value().answer.failure : text.error().message;
 }
 
 TEST(AskFile, AsksTheNamedOrTheOnlyStrategyOrSaysWhatThereIs) {
@@ -184,18 +185,18 @@ TEST(AskFile, AsksTheNamedOrTheOnlyStrategyOrSaysWhatThereIs) {
   EXPECT_EQ(asked_file("placing", "ranges"), "ranges");
   EXPECT_EQ(asked_file("placing", ""),
             "module file " + modules::resolve_module_path(tests::test_module("placing")).string() +
-                ": it has several strategies: name one of hashing, ranges");
+                ": it has several strategies: specify one of hashing, ranges");
   EXPECT_THAT(asked_file("placing", "other"),
-              HasSubstr("it has no strategy other: name one of hashing, ranges"));
+              HasSubstr("it has no strategy other: specify one of hashing, ranges"));
   EXPECT_THAT(asked_file("good", ""), HasSubstr("good.so: it has no strategies"));
   EXPECT_THAT(asked_file("none", ""), HasSubstr("none.so: cannot be read"));
 }
 
 TEST(AskFile, AProcessThatDoesNotBeginIsNamed) {
   EXPECT_THAT(asked_file("unruly", "", R"({"init": "aborts"})"),
-              HasSubstr("unruly.so: while its module began, its process has ended by SIGABRT"));
+              HasSubstr("unruly.so: while its module was initializing, its process ended by SIGABRT"));
   EXPECT_THAT(asked_file("unruly", "", R"({"init": "hangs"})", {test_process.program, 50}),
-              HasSubstr("while its module began, it has not answered within 50 ms"));
+              HasSubstr("while its module was initializing, it did not respond within 50 ms"));
   EXPECT_THAT(asked_file("unruly", "", "{}", {"/nowhere"}),
               HasSubstr("its process cannot be started: /nowhere: No such file"));
 }

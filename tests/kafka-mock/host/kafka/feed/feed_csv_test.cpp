@@ -193,7 +193,7 @@ TEST_F(FeedCsv, AnAbsentBrokerIsNamedInTime) {
   const auto totals = feed_csv(feed);
   ASSERT_FALSE(totals);
   EXPECT_EQ(totals.error().code, ErrorCode::unreachable);
-  EXPECT_THAT(totals.error().message, HasSubstr("no Kafka broker answers at " + absent));
+  EXPECT_THAT(totals.error().message, HasSubstr("no Kafka broker responds at " + absent));
   EXPECT_LT(steady_clock::now() - began, 10s);
 }
 

@@ -57,7 +57,7 @@ class ModuleLoadingTest : public testing::Test {
   bool comes_true(const Condition& condition) {
     return shoal::comes_true([&] {
       if (condition()) return true;
-      loading_->look(steady_clock::now());
+      loading_->poll(steady_clock::now());
       return false;
     });
   }
@@ -94,7 +94,7 @@ TEST_F(ModuleLoadingTest, AModuleThatDoesNotBeginIsNamedAndOthersFollowIt) {
                             [&] { has_ended = true; });
   EXPECT_FALSE(loading_->has_loaded());
   ASSERT_TRUE(comes_true([&] { return loading_->current() == slow_; }));
-  EXPECT_THAT(loading_->issue(), HasSubstr("module " + slow_.string() + " has not begun within 0 s"));
+  EXPECT_THAT(loading_->issue(), HasSubstr("module " + slow_.string() + " has not initialized within 0 s"));
   EXPECT_TRUE(loading_->list().empty());
   go_on_.set_value();
   ASSERT_TRUE(comes_true([&] { return has_ended; }));

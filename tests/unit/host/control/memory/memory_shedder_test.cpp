@@ -57,7 +57,7 @@ class MemoryShedderTest : public testing::Test {
       for (auto& [due, bytes] : leaving_) {
         if (due <= now_) process_bytes_ -= std::exchange(bytes, 0);
       }
-      shedder_->look(MemoryShedder::Clock::time_point(now_));
+      shedder_->poll(MemoryShedder::Clock::time_point(now_));
     }
   }
 
@@ -95,13 +95,14 @@ TEST_F(MemoryShedderTest, TheLongestIdleGoUntilTheTargetIsReached) {
   EXPECT_EQ(status.shed_total, 500U - idle_[1].size());
   EXPECT_EQ(shedder_->shed_total(lanes::TypeNumber{1}), status.shed_total);
   EXPECT_EQ(shedder_->shed_total(lanes::TypeNumber{0}), 0U);
-  EXPECT_THAT(warnings_,
-              ElementsAre("memory: 820.0 of 1000.0 MiB (82 %) are used: entities leave it until it is "
-                          "less than 75 %"));
+  EXPECT_THAT(
+      warnings_,
+      ElementsAre(
+          "memory: 820.0 of 1000.0 MiB (82 %) are in use: passivating entities until usage is below 75 %"));
   ASSERT_FALSE(lines_.empty());
   EXPECT_THAT(lines_.front(), HasSubstr("type-1 "));
   EXPECT_THAT(lines_.front(), HasSubstr("from 820.0 to "));
-  EXPECT_THAT(lines_.back(), HasSubstr("entities stay again"));
+  EXPECT_THAT(lines_.back(), HasSubstr("no longer passivating entities"));
   const auto counts = counts_;
   run(60s);
   EXPECT_EQ(counts_, counts);
@@ -122,7 +123,7 @@ TEST_F(MemoryShedderTest, WhereNobodyMayGoItIsSaidOnce) {
   process_bytes_ = 900 * mebibyte;
   run(60s);
   ASSERT_EQ(warnings_.size(), 2U);
-  EXPECT_THAT(warnings_[1], HasSubstr("no entity may leave it"));
+  EXPECT_THAT(warnings_[1], HasSubstr("no entity can be passivated"));
   EXPECT_TRUE(shedder_->status().is_shedding);
 }
 

@@ -46,7 +46,7 @@ TEST_F(JournalLockTest, AHostWithoutAClusterKeepsOutMembersOnly) {
   EXPECT_EQ(refusal(cluster_named("red")), "");
   const auto alone = JournalLock::take(journal_, {}).value();
   EXPECT_EQ(refusal({}), "");
-  EXPECT_THAT(refusal(cluster_named("red")), testing::HasSubstr("used by a host without a cluster"));
+  EXPECT_THAT(refusal(cluster_named("red")), testing::HasSubstr("used by a standalone host"));
 }
 
 TEST_F(JournalLockTest, ADirectoryIsOnePlaceByAnyPathAndItsCopyAnother) {

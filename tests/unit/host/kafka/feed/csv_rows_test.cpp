@@ -80,7 +80,7 @@ TEST_F(CsvRowsTest, AnUnknownKeyColumnListsTheColumns) {
   ASSERT_FALSE(rows);
   EXPECT_EQ(rows.error().code, ErrorCode::invalid_argument);
   EXPECT_THAT(rows.error().message,
-              AllOf(HasSubstr("small.csv has no column \"tailnum\""), HasSubstr("id, name")));
+              AllOf(HasSubstr("small.csv has no key column \"tailnum\""), HasSubstr("id, name")));
 }
 
 TEST_F(CsvRowsTest, FilesThatCannotBeReadAreNamed) {
@@ -102,8 +102,7 @@ TEST_F(CsvRowsTest, AFileCutShortIsAnErrorNotAnEnd) {
   std::filesystem::resize_file(file, std::filesystem::file_size(file) / 2);
   auto rows = CsvRows::open(file, "id");
   ASSERT_TRUE(rows);
-  EXPECT_THAT(text_of(*rows.value()),
-              HasSubstr("error: " + file.string() + " ends in the middle of its gzip data"));
+  EXPECT_THAT(text_of(*rows.value()), HasSubstr("error: " + file.string() + " is a truncated gzip file"));
 }
 
 TEST_F(CsvRowsTest, DamagedGzipIsAnError) {

@@ -16,7 +16,7 @@ from host_case import HostCase, records
 from shoal_host import Host
 
 
-class OffsetKeepers(HostCase):
+class OffsetStorage(HostCase):
     def setUp(self):
         folder = tempfile.TemporaryDirectory(prefix="shoal-offsets-")
         self.addCleanup(folder.cleanup)
@@ -27,11 +27,11 @@ class OffsetKeepers(HostCase):
         self.produce(topic, records(count))
 
     def host(self, topic, settings=None, **source):
-        """A host of the module "keeper", which emits topic, partition, offset and group of each record."""
+        """The module "offset_store" emits topic, partition, offset and group of each record."""
         source = {"name": "kept", "topics": [topic], "type": "kept", "message": "record", **source}
         source = {"group": topic, "dead_letter_topic": "", "commit_interval_ms": 50, **source}
         sinks = {"out": f"{topic}.out"}
-        tables = shoal_host.configuration(self.bootstrap, shoal_host.KEEPER_MODULE, source, sinks)
+        tables = shoal_host.configuration(self.bootstrap, shoal_host.OFFSET_STORE_MODULE, source, sinks)
         if settings:
             tables["modules"][0]["config"] = settings
         host = Host(tables, 2)
@@ -101,13 +101,13 @@ class OffsetKeepers(HostCase):
         self.begin("beyond", 5)
         host = self.host("beyond", offsets="none", start_offsets=["beyond/0=50"])
         host.start()
-        self.wait_unready(host, "beyond/0", "offset 50 is beyond the end 5", "correct start_offsets")
+        self.wait_unready(host, "beyond/0", "offset 50 is beyond the end offset 5", "correct start_offsets")
 
     def test_start_offset_of_no_partition_is_named(self):
         self.begin("few", 5)
         host = self.host("few", offsets="none", start_offsets=["few/3=0"])
         host.start()
-        self.wait_unready(host, "topic few has 1 partitions", "partition 3 is named in start_offsets")
+        self.wait_unready(host, "topic few has 1 partitions", "start_offsets names partition 3")
 
     def produce_at(self, topic, times_ms):
         one = topics.producer(self.bootstrap)
@@ -170,14 +170,14 @@ class OffsetKeepers(HostCase):
         file = self.folder / "own.offsets"
         file.write_text("kept own 0 3\nkept other 1 5\n", encoding="ascii")
         settings = {"file": str(file)}
-        status = self.run_once(self.host("own", settings, offsets="module:keeper"), 27)
+        status = self.run_once(self.host("own", settings, offsets="module:offset_store"), 27)
         self.assertEqual([None, None], [one["committed"] for one in status["partitions"]])
         wanted = [(0, n) for n in range(3, ends[0])] + [(1, n) for n in range(ends[1])]
         self.assertEqual(wanted, self.out("own"))
         told = file.read_text(encoding="ascii").splitlines()
         self.assertEqual(["kept other 1 5", f"kept own 0 {ends[0]}", f"kept own 1 {ends[1]}"], told)
         self.produce("own", records(4))
-        self.run_once(self.host("own", settings, offsets="module:keeper"), 4)
+        self.run_once(self.host("own", settings, offsets="module:offset_store"), 4)
         self.assertEqual(4, len(self.out("own", 27)))
         self.assertTrue(all(offset >= ends[partition] for partition, offset in self.out("own", 27)))
         self.assertEqual({0: 0, 1: 0}, topics.committed(self.bootstrap, "own", "own"))
@@ -186,9 +186,9 @@ class OffsetKeepers(HostCase):
         self.begin("broken", 5)
         file = self.folder / "broken.offsets"
         file.write_text("nonsense\n", encoding="ascii")
-        host = self.host("broken", {"file": str(file)}, offsets="module:keeper")
+        host = self.host("broken", {"file": str(file)}, offsets="module:offset_store")
         host.start()
-        self.wait_unready(host, "module keeper, asked for the offsets of topic broken", "the line 'nonsense'")
+        self.wait_unready(host, "offset_store, asked for the offsets of topic broken", "the line 'nonsense'")
         mended = self.folder / "mended.offsets"
         mended.write_text("kept broken 0 3\n", encoding="ascii")
         mended.replace(file)  # the module must never find the file empty
@@ -201,15 +201,15 @@ class OffsetKeepers(HostCase):
         self.begin("nobody", 5)
         host = self.host("nobody", offsets="module:nobody")
         host.start()
-        self.wait_unready(host, "no loaded module 'nobody' keeps offsets")
+        self.wait_unready(host, "no loaded module 'nobody' stores offsets")
 
     def test_a_module_that_waits_holds_up_its_source_only(self):
         self.begin("gated", 5)
         gate = self.folder / "gate"
         os.mkfifo(gate)
-        host = self.host("gated", {"gate": str(gate)}, offsets="module:keeper", start="earliest")
+        host = self.host("gated", {"gate": str(gate)}, offsets="module:offset_store", start="earliest")
         host.start()
-        self.wait_unready(host, "module keeper is asked where to begin")
+        self.wait_unready(host, "waiting for module offset_store to return the start offsets")
         self.assertEqual(200, host.get("/v1/status")[0])
         with open(gate, "w", encoding="ascii") as writer:
             writer.write("go\n")
@@ -220,15 +220,15 @@ class OffsetKeepers(HostCase):
         self.begin("stuck", 5)
         gate = self.folder / "gate"
         os.mkfifo(gate)
-        host = self.host("stuck", {"gate": str(gate)}, offsets="module:keeper", start="earliest")
+        host = self.host("stuck", {"gate": str(gate)}, offsets="module:offset_store", start="earliest")
         tables = host.folder / "shoal.toml"
         text = tables.read_text(encoding="utf-8")
         # The earlier steps of the stop have to end within the grace period.
         tables.write_text(text.replace("[node]", "[node]\nshutdown_grace_ms = 4500"), encoding="utf-8")
         host.start()
-        self.wait_unready(host, "has not answered for 5000 ms: see what it waits for")
+        self.wait_unready(host, "has not returned the start offsets within 5000 ms")
         self.assertEqual(1, host.stop())
-        host.says("still waiting for modules to keep where their sources ended")
+        host.says("while waiting for modules to store the final offsets")
 
 
 if __name__ == "__main__":

@@ -75,7 +75,7 @@ struct Crashing {
   void on(shoal::Context& ctx, const Crash& message) { crash(ctx.shared<Whole>().host, message); }
 };
 
-struct Trouble {
+struct Failing {
   std::string fifo_at_stop;
 
   void on(shoal::Context&, const Fail& message) { throw std::runtime_error(std::string(message.why)); }
@@ -102,7 +102,7 @@ struct Trouble {
 }  // namespace
 
 SHOAL_MODULE("trouble", "1.2.3", shoal::shared<Whole>(),
-             shoal::entity<Trouble>("trouble")
+             shoal::entity<Failing>("trouble")
                  .on<Fail>("fail", shoal::raw)
                  .on<Block>("block", shoal::raw)
                  .on<BlockAtStop>("block_at_stop", shoal::raw)

@@ -21,7 +21,7 @@ MODULE = os.environ["SHOAL_TROUBLE_MODULE"]
 GRACE_MS = 5_000  # the steps of a stop that do end have to do so within it, also on a machine that stalls
 
 
-class Trouble(unittest.TestCase):
+class Failures(unittest.TestCase):
     def start_host(self, lanes=1, policy=None, config=None, **node):
         tables = {"modules": [{"path": MODULE, "config": config or {}}]}
         if policy:
@@ -215,14 +215,14 @@ class Trouble(unittest.TestCase):
         whole = {"fifo_at_end": str(fifos / "module")}
         host = self.start_host(config=whole, shutdown_grace_ms=GRACE_MS)
         self.assertEqual(1, host.stop())
-        host.says("the stop is forced: a loaded module does not end")
+        host.says("forced shutdown: a loaded module did not stop")
         host = self.start_host(shutdown_grace_ms=GRACE_MS)
         body = json.dumps(str(fifos / "entity"))
         self.assertEqual(0, host.shoal("ask", "trouble", "a", "block_at_stop", body)[0])
         self.assertEqual(1, host.stop())
         waiting = "waiting for lane 0: the last turns of its entities"
         host.says("stopping: waiting for lane 0: ")  # with the step that the lane has reached after a second
-        host.says(f"the stop is forced (the grace period is over), still {waiting}")
+        host.says(f"forced shutdown (the grace period has expired) while {waiting}")
 
     def test_a_stop_does_not_wait_for_a_module_that_does_not_begin(self):
         folder = pathlib.Path(tempfile.mkdtemp(prefix="shoal-trouble-"))
@@ -240,7 +240,7 @@ class Trouble(unittest.TestCase):
         host.wait(lambda: reason in host.get("/readyz?verbose")[1], "the host says what it waits for")
         host.process.send_signal(signal.SIGTERM)
         self.assertEqual(1, host.process.wait(60))
-        host.says(f"the stop is forced: module {MODULE}, which is being loaded, does not end")
+        host.says(f"forced shutdown: module {MODULE}, which is being loaded, did not stop")
 
 
 if __name__ == "__main__":

@@ -6,13 +6,13 @@ import itertools
 
 from cluster_year_case import PARTITIONS
 from shared_shards import SHARDING, SharedShards  # cluster_year_case has put it on the path
-from steered_shards import LEAST_LOAD_MODULE, TEST_MODULES, SteeredShards, modules
+from managed_shards import LEAST_LOAD_MODULE, TEST_MODULES, ManagedShards, modules
 
 
-class SteeredYear(SteeredShards):
+class ManagedYear(ManagedShards):
     tables = {
         "modules": [{"path": LEAST_LOAD_MODULE}, *modules("placing", "misbehaving")],
-        "sharding": {**SHARDING, "plan_interval_ms": 200, "plan_timeout_ms": 3_000, "rest_ms": 500},
+        "sharding": {**SHARDING, "plan_interval_ms": 200, "plan_timeout_ms": 3_000, "cooldown_ms": 500},
     }
     node = {"module_directories": [str(TEST_MODULES)]}
 
@@ -47,7 +47,7 @@ class SteeredYear(SteeredShards):
     def faults(self, meanwhile):
         """Of each five faults, three begin while the strategy fails."""
 
-        def steered(fault, strategy, word):
+        def managed(fault, strategy, word):
             self.steer(strategy)
             if word:
                 self.misbehave("aircraft", word)
@@ -56,4 +56,4 @@ class SteeredYear(SteeredShards):
         strategies = ["hashing", "corner_1", "corner_2", "ranges", "least-load", "least-shards"]
         words = ["crashes", None, "hangs", "eats-memory", None]
         rounds = zip(super().faults(meanwhile), itertools.cycle(strategies), itertools.cycle(words))
-        return [functools.partial(steered, *each) for each in rounds]
+        return [functools.partial(managed, *each) for each in rounds]

@@ -49,7 +49,7 @@ def wait_ended(pids):
     wait_until(lambda: not left(), lambda: f"the processes {left()} end", SECONDS)
 
 
-class SteeredShards(SharedShards):
+class ManagedShards(SharedShards):
     """Whatever shares the hosts have, the cluster counts as settled."""
 
     def __init__(self, cluster, count):
@@ -197,7 +197,7 @@ class SteeredShards(SharedShards):
         return collections.Counter(re.findall(r"cluster: (\S+) .*is unreachable", log))
 
 
-class SteeredCase(unittest.TestCase):
+class ManagedCase(unittest.TestCase):
     """The hosts host-1 to host-3 serve all tests of a class. They share a journal."""
 
     @classmethod
@@ -209,7 +209,7 @@ class SteeredCase(unittest.TestCase):
         node = {**NODE, "module_directories": [tempfile.gettempdir(), str(TEST_MODULES)]}
         cluster = Cluster(names, seeds=3, cluster=CLUSTER, tables=tables, **node)
         cls.addClassCleanup(cluster.close)
-        cls.shards = SteeredShards(cluster, count).start()
+        cls.shards = ManagedShards(cluster, count).start()
         cls.hosts = {host.name: host for host in cluster.hosts}
 
     @classmethod
@@ -245,7 +245,7 @@ class SteeredCase(unittest.TestCase):
 
 
 def undisturbed(test):
-    """For the tests of a SteeredCase. On a busy machine a member is called unreachable without a cause, and
+    """For the tests of a ManagedCase. On a busy machine a member is called unreachable without a cause, and
     shards move. A test that fails after that begins again, twice at most."""
 
     @functools.wraps(test)
