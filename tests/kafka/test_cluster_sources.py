@@ -165,7 +165,7 @@ class ClusterSources(HostCase):
         a = self.member("a", {name: table for name, table in tables.items() if name != "sources"})
         a.wait_shards("register", {"a": 64})
         b = self.member("b", tables)
-        words = ("has 4 partitions, but type register has 64 shards", "configure source records on all members")
+        words = ("4 partitions, but type register has 64 shards", "configure source records on all members")
         b.wait(lambda: all(each in b.get("/readyz?verbose")[1] for each in words), "b says what to do")
         self.assertEqual(0, a.stop(), a.log())
         b.wait_shards("register", {"b": PARTITIONS})
