@@ -327,7 +327,7 @@ void Host::make_shedder() {
   options.interval = std::chrono::milliseconds(config_.node.memory_poll_ms);
   options.lane_count = lanes_->count();
   options.used_bytes = [] { return control::read_memory_used(); };
-  options.count = [this](std::uint32_t lane, std::uint32_t now_tick, lanes::Shedding::Counted done) {
+  options.count = [this](std::uint32_t lane, std::uint32_t now_tick, lanes::Shedding::OnCensus done) {
     lanes_->lane(LaneIndex{lane}).put([now_tick, done = std::move(done)](lanes::Lane& self) {
       self.count_sheddable(now_tick, [done](const lanes::ShedCandidates& candidates) {
         // Memory that this thread has freed would be taken for memory that is in use.
@@ -526,9 +526,9 @@ void Host::end_if_downed() const {
 void Host::poll_parts() {
   end_if_downed();
   const std::int64_t epoch_ms = process::unix_ms();
-  watchdog_->look(steady_clock::now(), epoch_ms);
+  watchdog_->check(steady_clock::now(), epoch_ms);
   for (const auto& type : types_.all()) {
-    if (type->watchdog) type->watchdog->look(steady_clock::now(), epoch_ms);
+    if (type->watchdog) type->watchdog->check(steady_clock::now(), epoch_ms);
   }
   shedder_->poll(steady_clock::now());
   if (peers_) peers_->poll();

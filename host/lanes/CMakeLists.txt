@@ -106,7 +106,7 @@ shoal_library(shoal_lanes
     messages/message.cpp
     messages/outbox.cpp
     messages/stored_message.cpp
-    remote/farewells.cpp
+    remote/leave_flushes.cpp
     remote/host_queues.cpp
     remote/members.cpp
     remote/routes.cpp

@@ -115,7 +115,7 @@ bool Lane::run_moves() {
   std::set<ShardKey> reached;
   if (remote_->has_moves()) reached = remote_->run(ctx_.inbox.idle() && !messages_.is_paused());
   if (!reached.empty()) tells_.hurry(reached);
-  if (remote_->has_farewells() && !messages_.is_paused()) remote_->run_farewells();
+  if (remote_->has_leave_flushes() && !messages_.is_paused()) remote_->run_leave_flushes();
   return !reached.empty();
 }
 
@@ -124,7 +124,7 @@ void Lane::tick() {
   ctx_.wall_clock_ahead_ns = ctx_.options.clock.wall_ns() - ctx_.steady_ns();
   for (const auto& reader : sources_.readers()) reader->tick(now);
   outflow_.messages().dead_letters().tick();
-  if (const std::uint64_t more = ctx_.shared_state.stop_timeout_lines.take_rest(); more > 0)
+  if (const std::uint64_t more = ctx_.shared_state.stop_timeout_lines.take_suppressed(); more > 0)
     spdlog::warn("lane {}: {} more entities did not stop in time", ctx_.options.index.value, more);
   ctx_.shards.apply_limits();
   due_.run_reminders();
@@ -253,12 +253,12 @@ void Lane::with_source(SourceIndex source, const std::function<void(SourceReader
   if (SourceReader* reader = sources_.find(source)) act(*reader);
 }
 
-void Lane::count_sheddable(std::uint32_t now_tick, Shedding::Counted done) {
+void Lane::count_sheddable(std::uint32_t now_tick, Shedding::OnCensus done) {
   ctx_.shards.shedding().count(ctx_.shards.sheddable(), now_tick, std::move(done));
 }
 
-void Lane::shed(const ShedCommand& order, Shedding::Shed done) {
-  ctx_.shards.shedding().shed(ctx_.shards.sheddable(), order, std::move(done));
+void Lane::shed(const ShedCommand& command, Shedding::Shed done) {
+  ctx_.shards.shedding().shed(ctx_.shards.sheddable(), command, std::move(done));
 }
 
 void Lane::make_checkpoint(const journal::LogShard& shard) const {
@@ -400,15 +400,15 @@ void Lane::turn_away() {
 std::string_view text_of(LaneStep step) {
   switch (step) {
     case LaneStep::runs:
-      return "what it has taken to finish and to be acknowledged";
+      return "in-flight records and messages to finish and be acknowledged";
     case LaneStep::commits:
-      return "its last commits";
+      return "its final offset commits";
     case LaneStep::last_turns:
       return "the last turns of its entities";
     case LaneStep::outputs:
-      return "their logs, and room for what they sent";
+      return "its shards' logs to close and their outputs to be sent";
     case LaneStep::handles:
-      return "the end of its Kafka handles";
+      return "its Kafka consumers to close";
     case LaneStep::ended:
       break;
   }

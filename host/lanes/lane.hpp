@@ -113,8 +113,8 @@ class Lane {
   void with_source(SourceIndex source, const std::function<void(SourceReader&)>& act);
   // Counts the entities that may leave memory for want of it; passivates some of them. Bounded steps, one a
   // tick.
-  void count_sheddable(std::uint32_t now_tick, Shedding::Counted done);
-  void shed(const ShedCommand& order, Shedding::Shed done);
+  void count_sheddable(std::uint32_t now_tick, Shedding::OnCensus done);
+  void shed(const ShedCommand& command, Shedding::Shed done);
   // Writes all of the shard anew, if it is open here, since its log has lost something.
   void make_checkpoint(const journal::LogShard& shard) const;
 

@@ -114,7 +114,7 @@ void SourceProgress::find_stalled(kafka::TopicClient& topics, const Partitions& 
     const bool may_have_records = end == lanes::unknown_offset || end > counters.position || behind[i] ||
                                   cannot_be_fetched(partitions[i]);
     const bool waits =
-        partitions[i].is_read_here() && may_have_records && counters.takes_none != lanes::TakesNone::told;
+        partitions[i].is_read_here() && may_have_records && counters.pause_reason != lanes::PauseReason::held;
     watches_[i].update(waits ? 1 : 0, progress_of(counters), now);
     if (watches_[i].stuck() > 0) stalled.push_back(i);
   }
@@ -135,19 +135,19 @@ void SourceProgress::find_stalled(kafka::TopicClient& topics, const Partitions& 
 std::string SourceProgress::why_stalled(kafka::TopicClient& topics,
                                         const lanes::PartitionPlan& partition) const {
   const lanes::PartitionCounters& counters = *partition.counters;
-  switch (counters.takes_none.load(std::memory_order_relaxed)) {
-    case lanes::TakesNone::journal:
+  switch (counters.pause_reason.load(std::memory_order_relaxed)) {
+    case lanes::PauseReason::journal:
       return "its shard is waiting for the journal";
-    case lanes::TakesNone::unfinished:
+    case lanes::PauseReason::unfinished:
       return fmt::format(
           "{} records are in flight, which is the limit (in_flight_records_max): their emitted records are "
           "not acknowledged, or their entities have stashed them",
           options_.source->in_flight_records_max);
-    case lanes::TakesNone::retained:
+    case lanes::PauseReason::retained:
       return fmt::format(
           "its entities hold {} MiB of stashed records, which is the limit: they must unstash them",
           lanes::partition_retained_bytes_max / 1024 / 1024);
-    case lanes::TakesNone::receivers:
+    case lanes::PauseReason::receivers:
       return "back-pressure: too many tells or asks of its shard are waiting for their receivers; the check "
              "'lanes' names a shard that does not acknowledge tells";
     default:
@@ -186,7 +186,7 @@ void SourceProgress::find_uncommitted(const Partitions& partitions, Clock::time_
     const bool has_none = options_.is_durable && committed == lanes::unknown_offset &&
                           counters.done + counters.dead_letters == 0;
     const bool waits =
-        counters.next_commit > committed && !has_none && counters.takes_none != lanes::TakesNone::told;
+        counters.next_commit > committed && !has_none && counters.pause_reason != lanes::PauseReason::held;
     ProgressWatch& watch = commit_watches_[i];
     watch.update(waits ? 1 : 0, static_cast<std::uint64_t>(committed), now);
     const std::string partition = name_of(partitions[i].topic, partitions[i].partition);

@@ -263,7 +263,7 @@ void SourceController::hold_until_restart(Source& source, const std::string& top
     const lanes::PartitionPlan& plan = source.partitions[index];
     send_to_reader(source, plan,
                    [topic, partition = plan.partition, at = start](lanes::SourceReader& reader) {
-                     reader.start_anew(topic, partition, at);
+                     reader.reset_topic(topic, partition, at);
                    });
   }
   set_state(source, State::held, std::move(reason));
@@ -331,7 +331,7 @@ bool SourceController::answer(Source& source, const lanes::Issue& question) {
 void SourceController::send_to_reader(const Source& source, const lanes::PartitionPlan& partition,
                                       std::function<void(lanes::SourceReader&)> act) const {
   const ShardId shard = source.type->placement->shard_of(partition.partition);
-  options_.lanes->order(
+  options_.lanes->submit(
       *source.type, shard,
       [number = source.index, act = std::move(act)](lanes::Lane& lane) { lane.with_source(number, act); });
 }

@@ -271,7 +271,7 @@ class Lane {
                                      : read_sent(input, EnvelopeKind::tell, small_bytes));
     }
     const auto late_ns = static_cast<std::int64_t>(input.number(4));
-    outgoing_.outgoing.take_over(turn.outgoing, late_ns);
+    outgoing_.outgoing.apply(turn.outgoing, late_ns);
     outgoing_.outgoing.return_asks(turn.ask_capacity);
     for (Sent& sent : turn.sent) {
       if (sent.is_ask) sent.fields.deadline_ns += late_ns;

@@ -155,7 +155,7 @@ class Blocking(ScriptCase):
             gate.wait_reached()
         trouble = "each of the 2 threads of type blocking has been inside of one turn"
         host.wait(lambda: trouble in host.get("/readyz?verbose")[1], "the host is not ready")
-        warning = "thread 0 of a type that may block has been inside of one turn"
+        warning = "blocking thread 0 has been running one turn"
         host.wait(lambda: warning in host.log(), "the thread is named in the log")
         host.wait_equal({"a", "b"}, lambda: {turn["id"] for turn in self.blocking(host)["stuck"]}, "stuck")
         gates[0].open()

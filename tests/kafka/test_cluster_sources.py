@@ -243,7 +243,7 @@ class ClusterSources(HostCase):
             for key in keys:
                 code, reply = b.ask("account", key, "add", {"by": 1, "then": then})
                 self.assertEqual(200, code, reply)
-        self.wait_unready(b, "keeps outputs that cannot be sent", "sink 'alerts'")
+        self.wait_unready(b, "retains outputs that cannot be sent", "sink 'alerts'")
         b.wait_shards("register", {"b": 1})
         code, problem = b.ask("register", "x", "add", {"by": 1, "then": "alert"})
         self.assertNotEqual(200, code)

@@ -453,7 +453,7 @@ class Topics(OnBroker, unittest.TestCase):
         self.broker.stop()
         code, _ = self.ask_long(host, 10_000)
         self.assertEqual(504, code)
-        host.says("its log is lost, it is claimed again")
+        host.says("its log is lost, claiming it again")
         self.broker.start()
         host.wait(lambda: host.get("/readyz")[0] == 200, "the host has its log again")
         code, reply = host.ask("register", "a", "look", {})

@@ -71,7 +71,7 @@ class JournalPositions(HostCase):
         host = self.begin("anew", 40)
         self.recreate("anew", 100)
         host.start()
-        self.wait_unready(host, "anew/0", "offset 39", "made anew", "journal.directory")
+        self.wait_unready(host, "anew/0", "offset 39", "recreated", "journal.directory")
         source = host.source()
         self.assertEqual(("held", 0), (source["state"], source["in_total"]))
         self.check_sum(host, 40)

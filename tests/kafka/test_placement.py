@@ -159,7 +159,7 @@ class Placement(HostCase):
     def check_another_is_refused(self, host):
         text = self.configure(host, 'durability = "state"', 'partitioner = "murmur2"')
         host.start()
-        self.wait_unready(host, "has its state here", "by crc32", f"types.{TYPE}.partitioner")
+        self.wait_unready(host, "holds the state of entity", "by crc32", f"types.{TYPE}.partitioner")
         self.assertEqual("held", host.source()["state"])
         self.assertEqual(0, host.stop())
         (host.folder / "shoal.toml").write_text(text, encoding="utf-8")

@@ -42,7 +42,7 @@ std::vector<std::string> running_entities(const lanes::OpenType& type) {
   std::vector<std::string> ids;
   if (!type.pool) return ids;
   for (std::uint32_t thread = 0; thread < type.pool->threads(); ++thread) {
-    const auto turn = type.pool->watch(thread).look();
+    const auto turn = type.pool->watch(thread).current();
     if (!turn) continue;
     ids.push_back(management::percent_encode(turn->id()) + (turn->id().size() < turn->id_bytes ? "..." : ""));
   }

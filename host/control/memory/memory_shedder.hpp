@@ -34,7 +34,7 @@ class MemoryShedder {
     std::uint32_t lane_count = 0;
     std::function<std::uint64_t()> used_bytes;  // of the process
     // These forward to the lane's functions of the same purpose.
-    std::function<void(std::uint32_t lane, std::uint32_t now_tick, lanes::Shedding::Counted)> count;
+    std::function<void(std::uint32_t lane, std::uint32_t now_tick, lanes::Shedding::OnCensus)> count;
     std::function<void(std::uint32_t lane, const lanes::ShedCommand&, lanes::Shedding::Shed)> shed;
     std::function<std::string(lanes::TypeNumber)> name_of;
     std::function<void(const std::string&)> warn;

@@ -172,13 +172,14 @@ void Checkpoint::append_emits() const {
   std::size_t header_count = needs_.tells.windows().size() * tell_headers_max;
   for (auto refused = all.begin(); refused != end; ++refused)
     header_count += refused->second.emit.record.headers.size();
-  for (const auto& [id, letter] : needs_.emits.kept_letters()) header_count += letter.record.headers.size();
+  for (const auto& [id, letter] : needs_.emits.retained_letters())
+    header_count += letter.record.headers.size();
   std::vector<journal::Header> headers;
   headers.reserve(header_count);  // spans into it stay good
   std::vector<journal::PendingEmit> emits;
   for (auto refused = all.begin(); refused != end; ++refused)
     emits.push_back({refused->first, emit_of(refused->second.emit, headers)});
-  for (const auto& [id, letter] : needs_.emits.kept_letters())
+  for (const auto& [id, letter] : needs_.emits.retained_letters())
     emits.push_back({id, emit_of(letter, headers)});
   needs_.tells.windows().for_each([&](const TellWindows::Window& window, std::size_t index) {
     const StoredTell tell = window.queue.at(index);

@@ -21,7 +21,7 @@ Recorder::Outcome EventRecorder::record(Turn& turn, std::string_view id, const v
                                                        type.behaviour.state_version(), events_, effects};
   if (lacks_dead_letter(turn) || !next_.fits(body)) {
     next_.discard();
-    turn.set_error("what the turn recorded and sent is more than a record of the log holds");
+    turn.set_error("the turn's events and outputs exceed the maximum size of a log record");
     return {.status = SHOAL_STATUS_TOO_LARGE};
   }
   state.revision += events_.size();

@@ -43,22 +43,22 @@ std::uint64_t HeldOutputs::Batch::drop_lost(const std::function<void(const Reply
     for (const ReplyAddress& asker : part.deferred) reply_lost(asker);
   }
 
-  Outputs kept;
-  const auto begin_records = [&kept](Part& part) { part.begin.records = kept.records.mark(); };
+  Outputs remaining;
+  const auto begin_records = [&remaining](Part& part) { part.begin.records = remaining.records.mark(); };
   PartWalk of_records(parts);
   for (std::size_t at = outputs.records.taken(); !outputs.records.empty(); outputs.records.pop(), ++at) {
     const auto is_begun = [at](const Part& part) { return part.begin.records.records <= at; };
-    if (!of_records.is_of_lost(is_begun, begin_records)) kept.records.add(outputs.records.front());
+    if (!of_records.is_of_lost(is_begun, begin_records)) remaining.records.add(outputs.records.front());
   }
   of_records.is_of_lost([](const Part&) { return true; }, begin_records);
 
-  const auto begin_outgoing = [&kept](Part& part) { part.begin.outgoing = kept.outgoing.mark(); };
-  PartWalk of_outgoing(parts);
+  const auto begin_messages = [&remaining](Part& part) { part.begin.outgoing = remaining.outgoing.mark(); };
+  PartWalk of_messages(parts);
   std::size_t at = 0;
   outputs.outgoing.take_all([&](Envelope& envelope, const AskStart* start) {
     const auto is_begun = [at](const Part& part) { return part.begin.outgoing.envelope_bytes <= at; };
-    if (!of_outgoing.is_of_lost(is_begun, begin_outgoing)) {
-      kept.outgoing.add_copy(envelope, start);
+    if (!of_messages.is_of_lost(is_begun, begin_messages)) {
+      remaining.outgoing.add_copy(envelope, start);
     } else if (envelope.kind() == EnvelopeKind::reply ||
                (start == nullptr && envelope.reply_to().somebody())) {  // an ask that was handed on
       reply_lost(envelope.reply_to());
@@ -67,9 +67,9 @@ std::uint64_t HeldOutputs::Batch::drop_lost(const std::function<void(const Reply
     }
     at += envelope.size();
   });
-  of_outgoing.is_of_lost([](const Part&) { return true; }, begin_outgoing);
+  of_messages.is_of_lost([](const Part&) { return true; }, begin_messages);
 
-  outputs = std::move(kept);
+  outputs = std::move(remaining);
   std::erase_if(parts, [](const Part& part) { return part.is_lost(); });
   return tells;
 }

@@ -68,7 +68,7 @@ class LogOwnership {
 
   // The lease of the former owner is over: nobody answers from older knowledge any more. Only the steady
   // clock decides this, because it never jumps ahead.
-  bool may_speak(std::int64_t now_ns) const { return now_ns >= answers_from_ns_; }
+  bool may_reply(std::int64_t now_ns) const { return now_ns >= answers_from_ns_; }
   // The shard may answer without writing.
   bool has_lease(const ClockReading& now) const;
 

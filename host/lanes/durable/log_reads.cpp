@@ -39,8 +39,8 @@ void LogReads::drop(const journal::LogShard& shard) {
   for (std::optional<History>& read : dropped.mapped()) {
     if (!read) continue;
     --histories_;
-    read->done(
-        error(ErrorCode::unavailable, "the shard's log was closed or lost before it was read: try again"));
+    read->done(error(ErrorCode::unavailable,
+                     "the shard's log was closed or lost before it could be read: try again"));
   }
 }
 

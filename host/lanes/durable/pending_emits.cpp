@@ -20,8 +20,8 @@ namespace {
 
 constexpr std::uint32_t all_emits = UINT32_MAX;  // of a record
 constexpr std::string_view no_sink = "no such sink is configured";
-constexpr std::size_t kept_letters_max = 1000;
-constexpr std::size_t kept_letter_bytes_max = 8 * 1024 * 1024;
+constexpr std::size_t retained_letters_max = 1000;
+constexpr std::size_t retained_letter_bytes_max = 8 * 1024 * 1024;
 
 // Takes the number behind the last slash off.
 template <class Number>
@@ -57,8 +57,8 @@ void PendingEmits::claimed(const journal::Claimed& outcome) {
 void PendingEmits::revoke() {
   recovered_.clear();
   refused_.clear();
-  kept_letters_.clear();
-  kept_letter_bytes_ = 0;
+  retained_letters_.clear();
+  retained_letter_bytes_ = 0;
   noted_.reset();
 }
 
@@ -100,7 +100,7 @@ void PendingEmits::retain_foreign(OutboxRecord record) {
   const auto id = id_of(emit.emit.record);
   SHOAL_ASSERT(id.has_value());
   if (emit.emit.sink == dead_letters_prefix) {
-    keep_letter(*id, std::move(emit.emit));
+    retain_letter(*id, std::move(emit.emit));
   } else {
     log_refusal(emit);
     refused_.add(*id, std::move(emit));
@@ -108,21 +108,22 @@ void PendingEmits::retain_foreign(OutboxRecord record) {
   acknowledged(ticket_of(record.tag));  // as far as the ledger goes
 }
 
-void PendingEmits::keep_letter(const journal::EmitId& id, RetainedEmit letter) {
-  if (kept_letters_.contains(id)) return;
-  kept_letter_bytes_ += bytes_of(letter);
-  kept_letters_[id] = std::move(letter);
-  while (kept_letters_.size() > kept_letters_max || kept_letter_bytes_ > kept_letter_bytes_max) {
-    kept_letter_bytes_ -= bytes_of(kept_letters_.begin()->second);
-    kept_letters_.erase(kept_letters_.begin());
+void PendingEmits::retain_letter(const journal::EmitId& id, RetainedEmit letter) {
+  if (retained_letters_.contains(id)) return;
+  retained_letter_bytes_ += bytes_of(letter);
+  retained_letters_[id] = std::move(letter);
+  while (retained_letters_.size() > retained_letters_max ||
+         retained_letter_bytes_ > retained_letter_bytes_max) {
+    retained_letter_bytes_ -= bytes_of(retained_letters_.begin()->second);
+    retained_letters_.erase(retained_letters_.begin());
   }
 }
 
 // The host's log names the first refused emit only; the status shows all as long as they wait.
 void PendingEmits::log_refusal(const RefusedEmits::Refused& emit) const {
   if (!refused_.all().empty()) return;
-  spdlog::error("type {} shard {}: an output to sink '{}' was refused, it is kept: {}", type_, shard_.value,
-                emit.emit.sink, emit.reason);
+  spdlog::error("type {} shard {}: an output to sink '{}' was rejected and is retained for a retry: {}",
+                type_, shard_.value, emit.emit.sink, emit.reason);
 }
 
 void PendingEmits::send_refused(Outbox& outbox, std::int64_t now_ns) {
@@ -141,7 +142,7 @@ void PendingEmits::replay(const journal::EmitId& id, const journal::Emit& emit) 
         header.name, header.value ? std::optional<std::string>(*header.value) : std::nullopt);
   }
   const journal::EmitId own_id = id_of(retained.record).value_or(id);
-  if (retained.sink == dead_letters_prefix) return keep_letter(own_id, std::move(retained));
+  if (retained.sink == dead_letters_prefix) return retain_letter(own_id, std::move(retained));
   recovered_.try_emplace(own_id, RefusedEmits::Refused{std::move(retained), std::nullopt, no_sink});
 }
 

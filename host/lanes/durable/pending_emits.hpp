@@ -60,7 +60,7 @@ class PendingEmits {
   void retain_foreign(OutboxRecord record);
   const RefusedEmits& refused() const { return refused_; }
   // The newest dead letters for which there is no topic: at most 1,000 and 8 MiB.
-  const std::map<journal::EmitId, RetainedEmit>& kept_letters() const { return kept_letters_; }
+  const std::map<journal::EmitId, RetainedEmit>& retained_letters() const { return retained_letters_; }
   // Puts the refused emits whose time has come into `outbox`.
   void send_refused(Outbox& outbox, std::int64_t now_ns);
 
@@ -78,7 +78,7 @@ class PendingEmits {
   }
   std::optional<journal::EmitId> done() const;
   void log_refusal(const RefusedEmits::Refused& emit) const;
-  void keep_letter(const journal::EmitId& id, RetainedEmit letter);
+  void retain_letter(const journal::EmitId& id, RetainedEmit letter);
 
   std::string_view type_;
   ShardId shard_;
@@ -89,8 +89,8 @@ class PendingEmits {
   RefusedEmits::Emits recovered_;   // until they are sent again
   Ticket next_resent_;              // the ticket of the first of them
   RefusedEmits refused_;
-  std::map<journal::EmitId, RetainedEmit> kept_letters_;
-  std::size_t kept_letter_bytes_ = 0;
+  std::map<journal::EmitId, RetainedEmit> retained_letters_;
+  std::size_t retained_letter_bytes_ = 0;
   std::optional<journal::EmitId> noted_;
 };
 

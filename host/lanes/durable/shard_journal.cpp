@@ -105,7 +105,7 @@ void ShardJournal::clear_parts() {
 
 void ShardJournal::close(std::int64_t now_ns) {
   SHOAL_ASSERT(is_open());
-  if (!may_speak(now_ns)) return ownership_.closed();
+  if (!may_reply(now_ns)) return ownership_.closed();
   if (positions_.has_unlogged() || !emits_.is_done_noted()) recorder_->append_staged();
   asks_.set_time(now_ns);
   if (asks_.size() > 0) checkpoint_.append_asks();
@@ -120,7 +120,7 @@ void ShardJournal::leave() {
 
 bool ShardJournal::give_back(std::int64_t now_ns) const {
   if (!ownership_.is_leaving()) return true;  // it was lost meanwhile
-  if (!may_speak(now_ns)) return false;
+  if (!may_reply(now_ns)) return false;
   options_.log->close(log_shard());
   return true;
 }
@@ -215,12 +215,12 @@ void ShardJournal::batch_ended(HeldOutputs::Part& part) {
 }
 
 bool ShardJournal::may_leave(const HeldOutputs::Part& part, const ClockReading& now) const {
-  return committed() >= part.needs && may_speak(now.steady_ns) &&
+  return committed() >= part.needs && may_reply(now.steady_ns) &&
          (part.appended || ownership_.has_lease(now));
 }
 
 bool ShardJournal::renew(HeldOutputs::Part& part, std::int64_t now_ns) {
-  if (committed() < part.needs || !may_speak(now_ns)) return false;
+  if (committed() < part.needs || !may_reply(now_ns)) return false;
   appender_.append(journal::Renew{emits_.note_done()});
   part.needs = appended();
   part.appended = true;

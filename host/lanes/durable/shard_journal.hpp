@@ -37,8 +37,8 @@ class ShardJournal {
  public:
   using Phase = LogOwnership::Phase;
   static constexpr std::string_view why_given_up =
-      "another host has the log of its shard, or it was lost, or it cannot be read or written: "
-      "the host's log says which";
+      "another host has the log of the entity's shard, or that log is lost, unreadable or unwritable: the "
+      "host's log output names the cause";
 
   struct Options {
     std::shared_ptr<const modules::NamedType> type;
@@ -92,7 +92,7 @@ class ShardJournal {
   std::uint64_t committed() const { return ownership_.committed(); }
   std::uint64_t appended() const { return ownership_.appended(); }
   std::uint32_t state_version() const { return appender_.state_version(); }
-  bool may_speak(std::int64_t now_ns) const { return ownership_.may_speak(now_ns); }
+  bool may_reply(std::int64_t now_ns) const { return ownership_.may_reply(now_ns); }
   // The record that has to count before all turns so far do.
   std::uint64_t needed() const { return next_.has_content() ? ownership_.next() : appended(); }
   // Kafka has refused so much that no record and no reliable tell is taken in, and other turns may not emit.

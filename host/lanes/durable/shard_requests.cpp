@@ -49,7 +49,7 @@ void forward_again(Turn& turn, std::string_view forward) {
   // A log outlasts the keys that a type without one keeps in memory.
   const bool outlasts_target = turn.options().catalogue->at(turn.message()->type()).is_durable;
   if (!ask->is_to_durable && (outlasts_target || ask->request_id.empty()))
-    return reply_in_doubt(turn, "the request was forwarded to a type without a log, and may have run");
+    return reply_in_doubt(turn, "the request was forwarded to a non-durable type and may have run");
   if ((flags & forward_same_body) != 0) ask->body = turn.message()->body();
   turn.forward_again(*ask);
   if (!turn.answered()) reply_in_doubt(turn, "the request was forwarded and may have run: try again");
@@ -60,7 +60,7 @@ DeadLetterReason answer_repeat(Turn& turn, const RequestOutcome& first) {
   switch (first.state) {
     case RequestState::running:
     case RequestState::deferred:
-      turn.set_error("a message with this request id is being worked on: ask again later");
+      turn.set_error("a message with this request id is still in progress: try again later");
       return DeadLetterReason::repeated;
     case RequestState::refused:
       turn.set_error(first.body);
@@ -157,7 +157,7 @@ std::optional<DeadLetterReason> ShardRequests::admit(Turn& turn) {
 RequestOutcome ShardRequests::replied(shoal_status status, shoal_codec codec, std::string_view body) const {
   if (body.size() <= retained_limit_bytes_) return {RequestState::replied, status, codec, std::string(body)};
   return {RequestState::replied, SHOAL_STATUS_REPLY_NOT_KEPT, SHOAL_CODEC_BYTES,
-          "the request has run, but its reply was too large to be kept"};
+          "the request has run, but its reply was too large to be stored"};
 }
 
 RequestOutcome ShardRequests::outcome_of(const Turn& turn) const {

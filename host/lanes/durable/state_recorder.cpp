@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include <fmt/core.h>
+
 namespace shoal::lanes {
 
 namespace {
@@ -13,11 +15,13 @@ constexpr std::size_t state_bytes_beside = 32;  // of a state and its id in a re
 // The state is saved once more, without a bound, to learn its size.
 std::string why_not_saved(const modules::EntityType& type, std::string_view id, const void* slot,
                           std::size_t bytes_max) {
-  std::string what = "the state of entity " + std::string(id) + " of type " + type.name;
   std::vector<std::uint8_t> state;
-  if (type.behaviour.save(slot, SIZE_MAX, state) != SHOAL_STATUS_OK) return what + ": `save` failed";
-  return what + " has " + std::to_string(state.size()) + " bytes, more than a record of the log holds (" +
-         std::to_string(bytes_max) + "): divide it among several entities";
+  if (type.behaviour.save(slot, SIZE_MAX, state) != SHOAL_STATUS_OK)
+    return fmt::format("the state of entity {} of type {}: `save` failed", id, type.name);
+  return fmt::format(
+      "the state of entity {} of type {} has {} bytes, but a log record holds at most {}: split it among "
+      "several entities",
+      id, type.name, state.size(), bytes_max);
 }
 
 }  // namespace
@@ -74,7 +78,7 @@ Recorder::Outcome StateRecorder::record(Turn& turn, std::string_view id, const v
       recorded.reminder_bytes() + recorded.message_bytes() + (emits ? turn.bytes_emitted() : 0);
   if (lacks_dead_letter(turn) || effect_bytes > capacity ||
       (emits && size + effect_bytes > bytes_max / 4 * 3)) {
-    turn.set_error("what the turn sent and its reminders are more than a record of the log holds");
+    turn.set_error("the turn's outputs and reminders exceed the maximum size of a log record");
     bytes_.resize(at);
     return {.status = SHOAL_STATUS_TOO_LARGE};
   }

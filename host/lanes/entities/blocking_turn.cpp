@@ -21,13 +21,13 @@ Turn::Options with_buffers(Turn::Options options, Outbox& records, OutgoingMessa
 
 Result<std::string> describe_slot(const modules::EntityType& type, const void* slot) {
   if (!type.behaviour.describes()) {
-    return error(ErrorCode::refused,
-                 "type " + type.name + " does not describe its state: give it a `describe`");
+    return error(ErrorCode::refused, "type {} does not describe its state: add a `describe` function to it",
+                 type.name);
   }
   modules::BoundedWriter text(description_bytes_max);
   if (type.behaviour.describe(slot, text.abi()) != SHOAL_STATUS_OK) {
-    return error(ErrorCode::failed,
-                 "describing an entity of type " + type.name + " failed in module " + type.module_id);
+    return error(ErrorCode::failed, "describing an entity of type {} failed in module {}", type.name,
+                 type.module_id);
   }
   return std::string(text.text());
 }

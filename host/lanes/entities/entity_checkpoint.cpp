@@ -3,6 +3,8 @@
 #include <memory>
 #include <utility>
 
+#include <fmt/core.h>
+
 namespace shoal::lanes {
 
 bool EntityCheckpoint::write(std::size_t bytes, const Check* check) {
@@ -80,8 +82,8 @@ void EntityCheckpoint::states_walked(const journal::StatesWalked& outcome) {
   progress_.walked += outcome.states.size();
   // A state that the walk does not find would be gone with the log before the checkpoint.
   if (outcome.is_end && progress_.walked < progress_.in_store_min) {
-    return states_.discard_store(std::to_string(progress_.in_store_min - progress_.walked) + " of " +
-                                 std::to_string(progress_.in_store_min) + " states");
+    return states_.discard_store(
+        fmt::format("{} of {} states", progress_.in_store_min - progress_.walked, progress_.in_store_min));
   }
   progress_.step = Step::walked;
   progress_.chunk = outcome.states;

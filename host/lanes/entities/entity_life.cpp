@@ -1,5 +1,6 @@
 #include "host/lanes/entities/entity_life.hpp"
 
+#include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
 #include <chrono>
@@ -29,7 +30,8 @@ DeadLetterReason EntityLife::check_new(Turn& turn, std::string_view id) const {
     return DeadLetterReason::parked;
   }
   if (context_.memory->failures.is_parked(id)) [[unlikely]] {
-    turn.set_error("the entity is parked after: " + context_.memory->failures.find_parked(id)->reason);
+    turn.set_error(fmt::format("the entity is parked after a failure: {}",
+                               context_.memory->failures.find_parked(id)->reason));
     return DeadLetterReason::parked;
   }
   return DeadLetterReason::none;
@@ -268,7 +270,7 @@ void EntityLife::last_turn(Turn& turn, Entity& entity, shoal_stop_reason reason)
   if (context_.journal) {
     if (record(turn, entity) != SHOAL_STATUS_OK) {
       if (turn.sends()) turn.roll_back_to(turn.sending_from());
-      spdlog::error("type {} entity {}: what its last turn sent is lost: {}", context_.type->name,
+      spdlog::error("type {} entity {}: the outputs of its last turn are lost: {}", context_.type->name,
                     entity.id(), turn.error());
     }
     snapshots_.retain(turn, entity);

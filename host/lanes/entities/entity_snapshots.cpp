@@ -3,6 +3,8 @@
 #include <memory>
 #include <string>
 
+#include <fmt/core.h>
+
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::lanes {
@@ -78,7 +80,7 @@ void EntitySnapshots::retain(Turn& turn, Entity& entity) {
         entity.hash(), StoredStates::not_appended);
   }
   turn.set_error("`save` failed");
-  unrecovered_.park(turn, entity.id(), with_another_module("its state could not be written as it ended"));
+  unrecovered_.park(turn, entity.id(), with_another_module("its state could not be saved when it stopped"));
 }
 
 bool EntitySnapshots::retain_staged(const Entity& entity) {
@@ -107,10 +109,10 @@ std::size_t EntitySnapshots::append_active(const Entity& entity) {
 
 void EntitySnapshots::append(const journal::StoredState& state) {
   if (state.bytes.size() > snapshot_bytes_max) {
-    return unrecovered_.cannot_checkpoint(state.entity, "it has " + std::to_string(state.bytes.size()) +
-                                                            " bytes, more than one holds (" +
-                                                            std::to_string(snapshot_bytes_max) +
-                                                            ") and should be divided among several entities");
+    return unrecovered_.cannot_checkpoint(
+        state.entity,
+        fmt::format("it has {} bytes, but a snapshot holds at most {}; split it among several entities",
+                    state.bytes.size(), snapshot_bytes_max));
   }
   context_.journal->append_snapshot(state);
 }

@@ -3,6 +3,8 @@
 #include <memory>
 #include <utility>
 
+#include <fmt/core.h>
+
 namespace shoal::lanes {
 
 namespace {
@@ -44,7 +46,7 @@ void InactiveStates::close_store() {
 
 void InactiveStates::discard_store(const std::string& what) {
   is_store_open_ = false;
-  context_.shared_state->store->discard(store_shard(), "it has lost " + what);
+  context_.shared_state->store->discard(store_shard(), fmt::format("it has lost {}", what));
 }
 
 bool InactiveStates::is_in_stored_checkpoint(const journal::Record& record) const {

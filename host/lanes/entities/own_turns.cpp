@@ -124,8 +124,8 @@ void OwnTurns::note_stop_timeout(const Entity& entity) const {
   if (!context_.shared_state->stop_timeout_lines.admits()) return;
   const modules::EntityType& type = context_.type_of(entity);
   spdlog::warn(
-      "type {}, entity {}, module {} {}: it has not stopped within {} ms of its stop message and is stopped: "
-      "let the module call `stop` sooner, or raise types.{}.stop_timeout_ms",
+      "type {}, entity {}, module {} {}: the entity has not stopped within {} ms of its stop message, so the "
+      "host stops it: call `stop` sooner in the module, or raise types.{}.stop_timeout_ms",
       type.name, entity.id(), type.module_id, type.module_version, context_.policy.stop_timeout.count(),
       type.name);
 }

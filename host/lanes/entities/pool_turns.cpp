@@ -158,7 +158,7 @@ TurnResult PoolTurns::complete(Turn& turn, BlockingTurn& done) {
   life_.take_from_pool(*entity);
   entities_.attachment_of(*entity)->left = done.left;
   context_.direct_outputs(turn);
-  turn.take_over(done.turn);
+  turn.apply(done.turn);
   const TurnResult result = settle(turn, *entity, done);
   if (done.retained && done.retained->is_message() && done.retained->envelope().is_request())
     context_.requests().settle(turn, result);
@@ -220,7 +220,8 @@ void PoolTurns::describe(std::string_view id, OnDescribed done) {
   const auto waiting = std::count_if(
       own.begin(), own.end(), [](const OwnTurn& one) { return std::holds_alternative<OnDescribed>(one); });
   if (waiting >= describers_max) {
-    return done(error(ErrorCode::overloaded, "the entity is busy, and many wait to see it: try again later"));
+    return done(error(ErrorCode::overloaded,
+                      "the entity is busy, and too many requests for its state are queued: try again later"));
   }
   waiting_.add_own(*entity, std::move(done));
 }

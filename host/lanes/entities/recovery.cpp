@@ -1,5 +1,6 @@
 #include "host/lanes/entities/recovery.hpp"
 
+#include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -19,11 +20,12 @@ namespace {
 std::string why_not_applied(const modules::EntityType& type, const journal::Event& event,
                             std::uint64_t revision) {
   const modules::EventTable::Identity identity{event.number, event.version};
-  const std::string which = type.events.name(identity) + " (revision " + std::to_string(revision) + ") ";
-  if (type.events.find(identity)) return modules::with_logged_error(which + "could not be applied");
+  const std::string which = fmt::format("{} (revision {})", type.events.name(identity), revision);
+  if (type.events.find(identity))
+    return modules::with_logged_error(fmt::format("{} could not be applied", which));
   const auto newest = type.events.newest_version(event.number);
-  return which + "is unknown to module " + type.module_id + " " + type.module_version +
-         (newest ? ", which has version " + std::to_string(*newest) : "");
+  return fmt::format("{} is unknown to module {} {}{}", which, type.module_id, type.module_version,
+                     newest ? fmt::format(", which has version {}", *newest) : "");
 }
 
 }  // namespace
@@ -73,9 +75,10 @@ void Recovery::replay_entities(Turn& turn, const journal::Record& record, std::s
 void Recovery::check_placement(std::string_view id) {
   if (context_.is_open() || !misplaced_.empty() || context_.placement->admits(to_bytes(id), context_.id))
     return;
-  misplaced_ = "entity " + std::string(id) + " has its state here, but " + context_.why_elsewhere(id) +
-               ": name the partitioner that it was placed by in types." + context_.type->name +
-               ".partitioner, or begin with an empty journal, and restart the host";
+  misplaced_ = fmt::format(
+      "this shard holds the state of entity {}, but {}: set types.{}.partitioner to the partitioner that "
+      "placed it, or start with an empty journal, and restart the host",
+      id, context_.why_elsewhere(id), context_.type->name);
 }
 
 bool Recovery::is_replayed(std::string_view id) const {
@@ -144,9 +147,9 @@ Entity* Recovery::switch_to(Turn& turn, Entity& entity, Side side) {
   context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE, entity));
   const Result<Entity*> switched = switches_.switch_entity(turn, entity);
   if (switched) return switched.value();
-  life_.not_recovered(
-      turn, entity,
-      "it can't switch to the generation that recorded its events: " + switched.error().message);
+  life_.not_recovered(turn, entity,
+                      fmt::format("it can't switch to the generation that recorded its events: {}",
+                                  switched.error().message));
   return nullptr;
 }
 
@@ -202,8 +205,8 @@ Entity* Recovery::recover(Turn& turn, std::string_view id, Entity* entity, std::
   const shoal_status status = type.behaviour.construct(ShardEntities::slot(*entity), turn.abi());
   turn.enter(SHOAL_PHASE_RECEIVE);
   if (status != SHOAL_STATUS_OK) {
-    unrecovered_.park(turn, id, with_another_module("the entity could not be made"));
-    spdlog::error("type {} entity {}: it could not be made again from the log: {}", type.name, id,
+    unrecovered_.park(turn, id, with_another_module("its constructor failed"));
+    spdlog::error("type {} entity {}: its constructor failed during recovery from the log: {}", type.name, id,
                   turn.error());
     life_.end(*entity);
     return nullptr;
@@ -212,7 +215,7 @@ Entity* Recovery::recover(Turn& turn, std::string_view id, Entity* entity, std::
   if (context_.is_open()) entities_.attach(*entity).mode = EntityMode::rebuilding;
   // The entity may have left memory while the log is read, for want of room.
   if (!life_.load_state(turn, *entity)) return nullptr;
-  if (!context_.is_open() && turn.durable()->reminders() > 0) to_make_anew_.emplace_back(id);
+  if (!context_.is_open() && turn.durable()->reminders() > 0) to_reconstruct_.emplace_back(id);
   if (!context_.is_open() && turn.changed()) life_.apply_own(turn, *entity);
   return entity;
 }
@@ -264,12 +267,12 @@ void Recovery::states_fetched(Turn& turn, const journal::StatesRead& outcome) {
 bool Recovery::has_found_all(Turn& turn) {
   if (is_abandoned()) return false;
   if (!stateless_.empty() && states_.is_store_as_left()) {
-    states_.discard_store("the state of entity " + *stateless_.begin());
+    states_.discard_store(fmt::format("the state of entity {}", *stateless_.begin()));
     return false;
   }
   park_stateless(turn);
   // Reminders that constructors have set count with a turn only: the next turn makes these entities anew.
-  for (const std::string& id : std::exchange(to_make_anew_, {})) {
+  for (const std::string& id : std::exchange(to_reconstruct_, {})) {
     Entity* entity = entities_.find(id, hash_of(id));
     if (entity != nullptr && entities_.is_made(*entity)) life_.unload(turn, *entity);
   }
@@ -280,7 +283,7 @@ bool Recovery::has_found_all(Turn& turn) {
 void Recovery::park_stateless(const Turn& turn) {
   for (const std::string& id : std::exchange(stateless_, {})) {
     constexpr std::string_view why =
-        "the log has events of it, but not the state that they follow: restore a backup of the journal";
+        "the log has its events, but not the snapshot that precedes them: restore a backup of the journal";
     spdlog::error("type {} entity {}: {}", context_.type->name, id, why);
     unrecovered_.park(turn, id, why);
     unrecovered_.keep_whole_log();
@@ -328,7 +331,7 @@ void Recovery::retry_parked() {
 
 void Recovery::clear() {
   stateless_.clear();
-  to_make_anew_.clear();
+  to_reconstruct_.clear();
   deferred_.clear();
   fetching_ = 0;
   deferred_ids_.clear();

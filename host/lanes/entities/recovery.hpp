@@ -90,7 +90,7 @@ class Recovery {
   EntityLife& life_;
   std::string misplaced_;
   std::unordered_set<std::string> stateless_;  // of which events were read, but not yet the state before them
-  std::vector<std::string> to_make_anew_;      // which set reminders as they were made again from the log
+  std::vector<std::string> to_reconstruct_;    // which set reminders as they were made again from the log
   std::deque<Deferred> deferred_;
   std::size_t fetching_ = 0;                      // the first so many of these wait for the store
   std::unordered_set<std::string> deferred_ids_;  // of entities they change

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <type_traits>
 
+#include <fmt/core.h>
+
 #include "host/modules/bounded_writer.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
@@ -101,13 +103,13 @@ template <class Body, class MakeRetained>
     return DeadLetterReason::key_missing;
   }
   if (record.key.size > SHOAL_ENTITY_ID_BYTES_MAX) {
-    turn.set_error("the key has " + std::to_string(record.key.size) + " bytes, an entity id at most 1024");
+    turn.set_error(fmt::format("the key has {} bytes, but an entity id has at most 1024", record.key.size));
     return DeadLetterReason::key_too_long;
   }
   if (is_null(record.value)) {
     const modules::MessageType* own = type.find_message(known.number);
     if (own == nullptr || (own->flags & SHOAL_MESSAGE_TYPE_ACCEPTS_NULL) != 0) return DeadLetterReason::none;
-    turn.set_error("message " + known.name + " of type " + type.name + " takes no null value");
+    turn.set_error(fmt::format("message {} of type {} does not accept a null value", known.name, type.name));
     return DeadLetterReason::null_value;
   }
   return DeadLetterReason::none;

@@ -107,7 +107,7 @@ class Shard {
     return entity;
   }
   // Keys that are about to run here tell how their producers choose partitions.
-  void look_at_keys(std::span<const shoal_record> records) const {
+  void sample_keys(std::span<const shoal_record> records) const {
     if (context_.placement->is_settled()) [[likely]]
       return;
     for (const shoal_record& record : records) {

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include <fmt/core.h>
+
 #include "host/kafka/partitioner.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
@@ -23,13 +25,13 @@ void ShardContext::direct_outputs(Turn& turn) const {
 std::string ShardContext::why_elsewhere(std::string_view entity_id) const {
   const std::string others =
       kafka::partitioners_with(to_bytes(entity_id), id.value, placement->shard_count());
-  return "the key belongs to partition " + std::to_string(placement->home(to_bytes(entity_id)).value) +
-         " of " + std::to_string(placement->shard_count()) +
-         (others.empty() ? "" : ", by " + others + " it would belong to this one");
+  return fmt::format("the key belongs to partition {} of {}{}", placement->home(to_bytes(entity_id)).value,
+                     placement->shard_count(),
+                     others.empty() ? "" : fmt::format(" (by {} it would belong to this one)", others));
 }
 
 Error ShardContext::not_active() const {
-  return error(ErrorCode::not_found, "no active entity of type " + type->name + " has this id");
+  return error(ErrorCode::not_found, "no active entity of type {} has this id", type->name);
 }
 
 }  // namespace shoal::lanes

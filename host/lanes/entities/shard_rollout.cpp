@@ -4,6 +4,8 @@
 #include <string>
 #include <utility>
 
+#include <fmt/core.h>
+
 #include "host/lanes/messages/lane_clock.hpp"
 
 namespace shoal::lanes {
@@ -58,16 +60,16 @@ ShardRollout::Outcome ShardRollout::step(Turn& turn) {
     case Step::commit:
       if (needs_.context.journal->committed() < checkpoint_end_) return Outcome::waits;
       if (reloads_ == 0) reloads_ = needs_.reloads.wanted();
-      return needs_.reloads.finished() < reloads_ ? Outcome::waits : rest(now_ns);
-    case Step::resting:
+      return needs_.reloads.finished() < reloads_ ? Outcome::waits : become_idle(now_ns);
+    case Step::idle:
       break;
   }
   const bool has_strays = needs_.switches.take_strays();
   if (stuck_active_.count + stuck_stored_.count == 0) {
-    if (!has_strays) return Outcome::rests;
+    if (!has_strays) return Outcome::idles;
     is_settled_ = false;
   } else if (stuck_active_.count == 0 || now_ns < resume_ns_) {
-    return Outcome::rests;
+    return Outcome::idles;
   }
   begin_pass();
   return Outcome::worked;
@@ -147,7 +149,7 @@ ShardRollout::Outcome ShardRollout::end_pass(std::int64_t now_ns) {
   }
   stuck_active_ = std::move(stuck_in_pass_);
   const bool needs_checkpoint = needs_.context.journal && needs_.context.generations().is_final();
-  if (!needs_checkpoint || (is_settled_ && stuck_active_.count > 0)) return rest(now_ns);
+  if (!needs_checkpoint || (is_settled_ && stuck_active_.count > 0)) return become_idle(now_ns);
   step_ = Step::earlier_checkpoint;
   return Outcome::worked;
 }
@@ -159,10 +161,11 @@ ShardRollout::Outcome ShardRollout::write_checkpoint(const Turn& turn) {
     stuck_stored_ = {};
     if (!needs_.context.generations().resets()) {
       stuck_stored_.add(
-          "", "shard " + std::to_string(needs_.context.id.value) +
-                  " can't write a checkpoint: the host's log and 'shoal parked list' name the entity");
+          "", fmt::format(
+                  "shard {} can't write a checkpoint: the host's log and 'shoal parked list' name the entity",
+                  needs_.context.id.value));
     }
-    return rest(turn.steady_now_ns());
+    return become_idle(turn.steady_now_ns());
   }
   Checkpoint& checkpoint = needs_.context.journal->checkpoint();
   if (step_ == Step::earlier_checkpoint) {
@@ -184,12 +187,12 @@ ShardRollout::Outcome ShardRollout::write_checkpoint(const Turn& turn) {
 }
 
 // An entity that was made on the wrong generation meanwhile may have written to the log.
-ShardRollout::Outcome ShardRollout::rest(std::int64_t now_ns) {
+ShardRollout::Outcome ShardRollout::become_idle(std::int64_t now_ns) {
   if (stuck_active_.count + stuck_stored_.count == 0 && needs_.switches.take_strays()) {
     begin_pass();
     return Outcome::worked;
   }
-  step_ = Step::resting;
+  step_ = Step::idle;
   is_settled_ = true;
   resume_ns_ = now_ns + retry_pause_ns + static_cast<std::int64_t>(stuck_active_.count) * retry_pause_each_ns;
   return Outcome::worked;
@@ -197,7 +200,7 @@ ShardRollout::Outcome ShardRollout::rest(std::int64_t now_ns) {
 
 void ShardRollout::report(RolloutProgress& progress) const {
   const std::uint64_t stuck = stuck_active_.count + stuck_stored_.count;
-  if (!is_settled_ || (stuck == 0 && step_ != Step::resting)) {
+  if (!is_settled_ || (stuck == 0 && step_ != Step::idle)) {
     ++progress.switching_shards;
   } else if (stuck == 0) {
     progress.finished_shards.push_back(needs_.context.id);

@@ -20,7 +20,7 @@ class ShardRollout {
   enum class Outcome : std::uint8_t {
     worked,
     waits,  // for the log, the store or a turn, each of which wakes the lane
-    rests   // until a tick at least
+    idles   // until a tick at least
   };
   // All of these stand before it in the shard.
   struct Needs {
@@ -50,14 +50,14 @@ class ShardRollout {
   void report(RolloutProgress& progress) const;
 
  private:
-  enum class Step : std::uint8_t { begin, entities, earlier_checkpoint, checkpoint, commit, resting };
+  enum class Step : std::uint8_t { begin, entities, earlier_checkpoint, checkpoint, commit, idle };
 
   Outcome visit_entities(Turn& turn);
   void visit(Turn& turn, std::uint32_t block);
   void visit_on_thread(Entity& entity);
   Outcome end_pass(std::int64_t now_ns);
   Outcome write_checkpoint(const Turn& turn);
-  Outcome rest(std::int64_t now_ns);
+  Outcome become_idle(std::int64_t now_ns);
   void begin_pass();
 
   Needs needs_;

@@ -5,22 +5,22 @@
 
 namespace shoal::lanes {
 
-void Shedding::count(std::vector<Shard*> shards, std::uint32_t now_tick, Counted done) {
+void Shedding::count(std::vector<Shard*> shards, std::uint32_t now_tick, OnCensus done) {
   *this = {};
   shards_ = std::move(shards);
-  order_.now_tick = now_tick;
-  on_counted_ = std::move(done);
+  command_.now_tick = now_tick;
+  on_census_ = std::move(done);
 }
 
-void Shedding::shed(std::vector<Shard*> shards, const ShedCommand& order, Shed done) {
+void Shedding::shed(std::vector<Shard*> shards, const ShedCommand& command, Shed done) {
   *this = {};
   shards_ = std::move(shards);
-  order_ = order;
+  command_ = command;
   on_shed_ = std::move(done);
 }
 
 void Shedding::step(Turn& turn, const LaneClock& clock) {
-  if (on_counted_) count_step();
+  if (on_census_) count_step();
   if (on_shed_) shed_step(turn, clock);
 }
 
@@ -44,20 +44,20 @@ const IdleSweep* Shedding::at_hand() {
 }
 
 void Shedding::count_step() {
-  for (std::uint32_t i = 0; i < committed_at_once; ++i) {
+  for (std::uint32_t i = 0; i < scanned_at_once; ++i) {
     const IdleSweep* idle = at_hand();
     if (idle == nullptr) {
       for (const Shard* shard : shards_) candidates_.reusable_bytes += shard->passivation().reusable_bytes();
-      return std::exchange(on_counted_, {})(candidates_);
+      return std::exchange(on_census_, {})(candidates_);
     }
-    if (const auto ticks = idle->idle_ticks(next_block_++, order_.now_tick)) candidates_.idle.add(*ticks);
+    if (const auto ticks = idle->idle_ticks(next_block_++, command_.now_tick)) candidates_.idle.add(*ticks);
   }
 }
 
 bool Shedding::takes(std::uint32_t idle_ticks) {
-  if (idle_ticks >= order_.all_from_ticks) return true;
-  if (idle_ticks < order_.some_from_ticks || order_.some_max == 0) return false;
-  --order_.some_max;
+  if (idle_ticks >= command_.all_from_ticks) return true;
+  if (idle_ticks < command_.some_from_ticks || command_.some_max == 0) return false;
+  --command_.some_max;
   return true;
 }
 
@@ -65,11 +65,11 @@ bool Shedding::takes(std::uint32_t idle_ticks) {
 void Shedding::shed_step(Turn& turn, const LaneClock& clock) {
   const std::int64_t until_ns = clock.steady_ns() + step_ns_max;
   std::uint32_t count = 0;
-  for (std::uint32_t i = 0; i < committed_at_once && count < shed_at_once; ++i) {
+  for (std::uint32_t i = 0; i < scanned_at_once && count < shed_at_once; ++i) {
     const IdleSweep* idle = at_hand();
     if (idle == nullptr) return std::exchange(on_shed_, {})(shed_);
     const std::uint32_t block = next_block_++;
-    const auto ticks = idle->idle_ticks(block, order_.now_tick);
+    const auto ticks = idle->idle_ticks(block, command_.now_tick);
     if (!ticks || !takes(*ticks)) continue;
     Shard& shard = *shards_[next_shard_];
     if (!shard.passivation().shed(turn, block)) continue;

@@ -23,17 +23,17 @@ struct ShedCandidates {
 
 class Shedding {
  public:
-  using Counted = std::function<void(const ShedCandidates&)>;
+  using OnCensus = std::function<void(const ShedCandidates&)>;
   using Shed = std::function<void(const std::map<TypeNumber, std::uint64_t>&)>;  // entities of each type
 
   // A step counts so many entities, or passivates so many unless the time is over before.
-  static constexpr std::uint32_t committed_at_once = 262'144;
+  static constexpr std::uint32_t scanned_at_once = 262'144;
   static constexpr std::uint32_t shed_at_once = 4'096;
   static constexpr std::int64_t step_ns_max = 5'000'000;
 
   // Both begin with the next step. `shards` outlive the steps.
-  void count(std::vector<Shard*> shards, std::uint32_t now_tick, Counted done);
-  void shed(std::vector<Shard*> shards, const ShedCommand& order, Shed done);
+  void count(std::vector<Shard*> shards, std::uint32_t now_tick, OnCensus done);
+  void shed(std::vector<Shard*> shards, const ShedCommand& command, Shed done);
 
   // The shard is gone: what is under way goes on without it.
   void forget(const Shard& shard);
@@ -51,10 +51,10 @@ class Shedding {
   std::vector<Shard*> shards_;
   std::size_t next_shard_ = 0;
   std::uint32_t next_block_ = 0;
-  ShedCommand order_;
+  ShedCommand command_;
   ShedCandidates candidates_;
   std::map<TypeNumber, std::uint64_t> shed_;
-  Counted on_counted_;  // empty: no count is under way
+  OnCensus on_census_;  // empty: no count is under way
   Shed on_shed_;        // empty: nothing is being passivated
 };
 

@@ -1,5 +1,6 @@
 #include "host/lanes/entities/state_transfer.hpp"
 
+#include <fmt/core.h>
 #include <spdlog/fmt/fmt.h>
 
 #include <algorithm>
@@ -14,7 +15,7 @@ namespace shoal::lanes {
 namespace {
 
 Error failure_of(const modules::EntityType& type, std::string_view what) {
-  return error(ErrorCode::failed, fmt::format("module {} {}: {}", type.module_id, type.build, what));
+  return error(ErrorCode::failed, "module {} {}: {}", type.module_id, type.build, what);
 }
 
 Result<void> construct_object(Turn& turn, const TypedSlot& in) {
@@ -23,7 +24,7 @@ Result<void> construct_object(Turn& turn, const TypedSlot& in) {
   turn.roll_back();
   if (in.type->behaviour.construct(in.slot, turn.abi()) == SHOAL_STATUS_OK) return success();
   turn.roll_back();
-  return failure_of(*in.type, "its constructor failed: " + turn.error());
+  return failure_of(*in.type, fmt::format("its constructor failed: {}", turn.error()));
 }
 
 // After an error the slot is raw memory.
@@ -115,8 +116,8 @@ Result<journal::ReadState> convert_state(Turn& turn, const modules::EntityType& 
 std::string why_not_loaded(const modules::EntityType& type, std::uint32_t version) {
   const std::uint32_t newest = type.behaviour.state_version();
   if (version <= newest) return modules::with_logged_error("its state could not be read");
-  return "its state has version " + std::to_string(version) + ", module " + type.module_id + " " +
-         type.module_version + " reads up to " + std::to_string(newest);
+  return fmt::format("its state has version {}, but module {} {} reads only up to version {}", version,
+                     type.module_id, type.module_version, newest);
 }
 
 }  // namespace shoal::lanes

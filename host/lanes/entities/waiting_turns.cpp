@@ -15,7 +15,7 @@ bool WaitingTurns::has_capacity(Turn& turn, const Retained& retained, std::size_
                                 : retained.bytes();
   const RetainedBytes now{entity_bytes, context_.memory->retained_message_bytes()};
   if (!retained.is_message() || now.has_capacity_for(bytes)) return true;
-  turn.set_error("the messages that wait for the entity, or for all of its type, have no room for one more");
+  turn.set_error("too many messages are queued for the entity, or for its type");
   return false;
 }
 
@@ -95,7 +95,7 @@ void WaitingTurns::drop_own(Attachment& attachment) const {
     if (auto* reply = std::get_if<Retained>(&own)) push(attachment, std::move(*reply));
     if (std::holds_alternative<SwitchTurn>(own)) attachment.is_switching = false;
     if (const auto* done = std::get_if<OnDescribed>(&own)) {
-      (*done)(error(ErrorCode::not_found, "the entity of type " + context_.type->name + " has just ended"));
+      (*done)(error(ErrorCode::not_found, "the entity of type {} has just stopped", context_.type->name));
     }
   }
   attachment.own.clear();

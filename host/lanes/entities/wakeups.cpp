@@ -3,6 +3,8 @@
 #include <memory>
 #include <utility>
 
+#include <fmt/core.h>
+
 #include "host/lanes/messages/lane_clock.hpp"
 #include "shoal/base/bytes.hpp"
 
@@ -10,7 +12,7 @@ namespace shoal::lanes {
 
 namespace {
 
-constexpr std::int64_t look_again_ms = 100;  // at an entity that could not run
+constexpr std::int64_t retry_after_ms = 100;  // at an entity that could not run
 
 }  // namespace
 
@@ -20,7 +22,7 @@ TurnResult Wakeups::run_reminder(Turn& turn, const Reminders::Due& due) {
   const std::uint64_t hash = hash_of(due.entity);
   Entity* entity = entities_.find(due.entity, hash);
   if (entity != nullptr && waiting_.has_to_wait(entities_.attachment_of(*entity))) {
-    reminders.postpone(due, now_ms + look_again_ms);
+    reminders.postpone(due, now_ms + retry_after_ms);
     return {};
   }
   const TurnResult result = remind(turn, entity, due, hash);
@@ -40,7 +42,7 @@ TurnResult Wakeups::remind(Turn& turn, Entity* entity, const Reminders::Due& due
       return {reason};
     if (snapshots_.is_in_store(nullptr, due.entity, hash)) {
       snapshots_.await_state(nullptr, due.entity, hash);
-      context_.journal->reminders().postpone(due, turn.abi()->now_ns / ns_per_ms + look_again_ms);
+      context_.journal->reminders().postpone(due, turn.abi()->now_ns / ns_per_ms + retry_after_ms);
       return {};
     }
     entity = &life_.place(turn, entities_.insert(due.entity, hash));
@@ -60,8 +62,8 @@ shoal_status Wakeups::call_reminder(Turn& turn, Entity& entity, const Reminders:
   const modules::EntityType& type = context_.type_of(entity);
   const auto content = read_content(due.content);
   if (!content || !type.behaviour.takes_reminders()) {
-    turn.set_error(content ? "the module takes no reminders any more"
-                           : "what the reminder carries cannot be read");
+    turn.set_error(content ? "the module no longer has an `on_reminder`"
+                           : "the reminder's content cannot be decoded");
     return SHOAL_STATUS_FAILED;
   }
   const shoal_continuation continuation{content->continuation_id, 0, to_bytes(content->payload)};
@@ -90,16 +92,16 @@ std::uint32_t Wakeups::start_remembered(Turn& turn, std::uint32_t count,
                                         const std::function<bool()>& may_go_on,
                                         const std::function<void(const TurnResult&)>& settle) {
   Remembered& remembered = context_.journal->remembered();
-  std::uint32_t looked_at = 0;
-  while (looked_at < count && remembered.waiting() > 0 && context_.is_open() && may_go_on()) {
+  std::uint32_t examined = 0;
+  while (examined < count && remembered.waiting() > 0 && context_.is_open() && may_go_on()) {
     if (activity_.active_max() && entities_.size() >= *activity_.active_max()) {
       remembered.start_none();
       break;
     }
-    ++looked_at;
+    ++examined;
     settle(start_one_remembered(turn, *remembered.next_start()));
   }
-  return looked_at;
+  return examined;
 }
 
 // An entity that is in the table needs no start: it runs, or will when its waiting is over.
@@ -125,7 +127,7 @@ void Wakeups::states_fetched(Turn& turn, const journal::StatesRead& outcome) {
     // A new entity may have the hash of a stored one, once in 2^64. So a missing state is believed once the
     // store has been made again.
     if (state == nullptr && states_.is_store_as_left())
-      return states_.discard_store("the state of entity " + id);
+      return states_.discard_store(fmt::format("the state of entity {}", id));
     returned(turn, *entity, state == nullptr ? nothing : state);
   }
 }

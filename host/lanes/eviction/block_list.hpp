@@ -13,7 +13,7 @@ inline constexpr std::uint32_t no_block = UINT32_MAX;
 // Makes room for `block`. Beyond the expected number of nodes the array grows by an eighth, so that little of
 // it is ever unused.
 template <class Node>
-void free_capacity(std::vector<Node>& nodes, std::uint32_t block, std::uint64_t expected) {
+void reserve_node(std::vector<Node>& nodes, std::uint32_t block, std::uint64_t expected) {
   const std::uint64_t needed = std::uint64_t{block} + 1;
   if (needed <= nodes.size()) return;
   if (needed > nodes.capacity()) {

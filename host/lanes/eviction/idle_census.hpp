@@ -70,21 +70,21 @@ inline std::vector<ShedCommand> divide_shedding(std::span<const IdleCensus> lane
     --number;
     for (const IdleCensus& lane : lanes) in_class += lane.in_class(number);
   }
-  std::vector<ShedCommand> orders(lanes.size(), ShedCommand{now_tick});
-  if (in_class == 0) return orders;
+  std::vector<ShedCommand> commands(lanes.size(), ShedCommand{now_tick});
+  if (in_class == 0) return commands;
   // The lanes' parts of the class: rounded where they add up, so that they add up to what is wanted.
   const double share = static_cast<double>(wanted - older) / static_cast<double>(in_class);
   std::uint64_t lanes_before = 0;
-  std::uint64_t ordered_before = 0;
+  std::uint64_t assigned_before = 0;
   for (std::size_t i = 0; i < lanes.size(); ++i) {
-    orders[i].some_from_ticks = IdleCensus::ticks_of(number);
-    if (number + 1 < IdleCensus::class_count) orders[i].all_from_ticks = IdleCensus::ticks_of(number + 1);
+    commands[i].some_from_ticks = IdleCensus::ticks_of(number);
+    if (number + 1 < IdleCensus::class_count) commands[i].all_from_ticks = IdleCensus::ticks_of(number + 1);
     lanes_before += lanes[i].in_class(number);
-    const auto ordered = static_cast<std::uint64_t>(std::llround(share * static_cast<double>(lanes_before)));
-    orders[i].some_max = ordered - ordered_before;
-    ordered_before = ordered;
+    const auto assigned = static_cast<std::uint64_t>(std::llround(share * static_cast<double>(lanes_before)));
+    commands[i].some_max = assigned - assigned_before;
+    assigned_before = assigned;
   }
-  return orders;
+  return commands;
 }
 
 }  // namespace shoal::lanes

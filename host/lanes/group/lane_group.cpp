@@ -1,5 +1,6 @@
 #include "host/lanes/group/lane_group.hpp"
 
+#include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -67,7 +68,7 @@ std::string LaneGroup::unended() const {
   for (std::size_t index = 0; index < lanes_.size(); ++index) {
     const LaneStep step = lanes_[index]->step();
     if (step == LaneStep::ended) continue;
-    text += (text.empty() ? "lane " : ", lane ") + std::to_string(index) + ": " + std::string(text_of(step));
+    text += fmt::format("{}lane {}: {}", text.empty() ? "" : ", ", index, text_of(step));
   }
   return text;
 }
@@ -117,7 +118,7 @@ bool LaneGroup::open_shard(const OpenType& type, ShardId shard, const ShardOpeni
                       Lane& self) { self.open_shard(type, shard, decision, version); });
   if (is_in_cluster()) away.mapped().sources = shard_sources_.arrive(type.number, shard, opening.handover);
   for (SourcePlan& plan : away.mapped().sources) put_source(index, std::move(plan));
-  for (Task& task : away.mapped().orders) lane(index).put(std::move(task));
+  for (Task& task : away.mapped().tasks) lane(index).put(std::move(task));
   return true;
 }
 
@@ -163,16 +164,16 @@ void LaneGroup::notify_of_type() {
   if (type_opened) type_opened();
 }
 
-void LaneGroup::order(const OpenType& type, ShardId shard, Task task) {
+void LaneGroup::submit(const OpenType& type, ShardId shard, Task task) {
   const std::lock_guard lock(mutex_);
   const auto away = away_.find(ShardKey(type.number, shard));
   if (away == away_.end()) return lane(type, shard).put(std::move(task));
-  if (!is_in_cluster()) away->second.orders.push_back(std::move(task));
+  if (!is_in_cluster()) away->second.tasks.push_back(std::move(task));
 }
 
 void LaneGroup::give_start(const OpenType& type, Partition partition, FoundStart found) {
-  order(type, type.placement->shard_of(partition),
-        [found = std::move(found)](Lane& self) { self.begin_partition(found); });
+  submit(type, type.placement->shard_of(partition),
+         [found = std::move(found)](Lane& self) { self.begin_partition(found); });
 }
 
 // Requires: mutex_ is held, so that a lane gets its orders in the order in which they were decided.

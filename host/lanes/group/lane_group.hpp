@@ -121,7 +121,7 @@ class LaneGroup {
   void give_start(const OpenType& type, Partition partition, FoundStart found);
   // Gives an order to the lane of a shard. While the shard closes or is closed, the order waits until it has
   // opened, with its sources; in a cluster it is dropped. [any-thread]
-  void order(const OpenType& type, ShardId shard, Task task);
+  void submit(const OpenType& type, ShardId shard, Task task);
   // Nothing more of the source is taken, or it is again. [any-thread]
   void hold_source(SourceIndex source);
   void resume_source(SourceIndex source);
@@ -140,7 +140,7 @@ class LaneGroup {
   struct AwayShard {
     bool has_closed = false;
     std::vector<SourcePlan> sources;  // without a cluster: that go with it, or have come since
-    std::vector<Task> orders;
+    std::vector<Task> tasks;
   };
 
   void notify_of_type();

@@ -3,10 +3,14 @@
 #include <string>
 #include <utility>
 
+#include <fmt/core.h>
+
 namespace shoal::lanes {
 namespace {
 
-Error bad_entry(const std::string& what) { return error(ErrorCode::invalid_argument, "an entry " + what); }
+Error bad_entry(std::string_view what) {
+  return error(ErrorCode::invalid_argument, "a received entry {}", what);
+}
 
 }  // namespace
 
@@ -20,7 +24,7 @@ void RemoteReceiver::make_known(const Catalogue::Entry& type) {
 Result<void> RemoteReceiver::receive(std::uint64_t from, std::string_view bytes) {
   const LaneOptions& options = lanes_.front()->options();
   if (from == 0 || from == options.host_number)
-    return error(ErrorCode::invalid_argument, "a section is of no other host");
+    return error(ErrorCode::invalid_argument, "a received section has no valid sender");
   SHOAL_TRY(reader, SectionReader::open(bytes, *options.hosts, options.clock.steady_ns()));
   const LaneAddress sender{reader.lane(), options.hosts->add(from)};
   std::unique_lock lock(mutex_);
@@ -49,7 +53,7 @@ Result<void> RemoteReceiver::take(const Catalogue& catalogue, const LaneAddress&
     lanes_[lane]->put([host = from.host, credit = entry.credit](Lane& self) { self.credit(host, credit); });
     return success();
   }
-  if (entry.parts.kind == EnvelopeKind::farewell) {
+  if (entry.parts.kind == EnvelopeKind::leave_flush) {
     for (std::uint32_t lane = 0; lane < lanes_.size(); ++lane) pack(lane, from, entry);
     return success();
   }
@@ -81,7 +85,7 @@ const Envelope& RemoteReceiver::pack(std::uint32_t lane, const LaneAddress& from
 }
 
 Result<std::uint32_t> RemoteReceiver::own_lane(std::uint16_t lane) const {
-  if (lane >= lanes_.size()) return bad_entry("is for lane " + std::to_string(lane) + ", which is none here");
+  if (lane >= lanes_.size()) return bad_entry(fmt::format("is for lane {}, which does not exist here", lane));
   return std::uint32_t{lane};
 }
 
@@ -92,14 +96,14 @@ Result<std::uint32_t> RemoteReceiver::lane_for(const Catalogue& catalogue, Secti
     if (parts.reply_to.host != this_host) return bad_entry("is a reply for another host");
     return std::uint32_t{parts.reply_to.lane};
   }
-  if (parts.kind == EnvelopeKind::farewell_echo) return own_lane(entry.lane);
+  if (parts.kind == EnvelopeKind::leave_flush_ack) return own_lane(entry.lane);
 
   const Catalogue::Entry* type = catalogue.find(parts.type);
   if (type == nullptr || (!type->is_loaded && !goes_back(parts.kind)))
-    return bad_entry("is for type number " + std::to_string(parts.type.value) + ", which does not run here");
+    return bad_entry(fmt::format("is for type number {}, which does not run here", parts.type.value));
   if (parts.shard.value >= type->placement->shard_count())
-    return bad_entry("is for shard " + std::to_string(parts.shard.value) + ", which type " +
-                     type->type->name + " does not have");
+    return bad_entry(
+        fmt::format("is for shard {}, which type {} does not have", parts.shard.value, type->type->name));
   if (goes_back(parts.kind)) return own_lane(entry.lane);
 
   if (parts.kind == EnvelopeKind::acknowledgement && catalogue.find(entry.tell.peer_type) == nullptr)

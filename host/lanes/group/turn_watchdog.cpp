@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include <fmt/core.h>
+
 #include "host/management/api/percent.hpp"
 
 namespace shoal::lanes {
@@ -11,21 +13,21 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::chrono::milliseconds look_interval = 1s;
+constexpr std::chrono::milliseconds check_interval = 1s;
 constexpr auto warn_interval = 1min;
 
 }  // namespace
 
 TurnWatchdog::TurnWatchdog(Options options) : options_(std::move(options)), seen_(options_.watches.size()) {}
 
-void TurnWatchdog::look(Clock::time_point now, std::int64_t epoch_ms) {
-  if (options_.warn_after.count() == 0 || now < look_due_) return;
-  look_due_ = now + std::min(look_interval, options_.warn_after);
-  for (std::uint32_t index = 0; index < seen_.size(); ++index) look_at(LaneIndex{index}, now, epoch_ms);
+void TurnWatchdog::check(Clock::time_point now, std::int64_t epoch_ms) {
+  if (options_.warn_after.count() == 0 || now < check_due_) return;
+  check_due_ = now + std::min(check_interval, options_.warn_after);
+  for (std::uint32_t index = 0; index < seen_.size(); ++index) check_lane(LaneIndex{index}, now, epoch_ms);
 }
 
-void TurnWatchdog::look_at(LaneIndex lane, Clock::time_point now, std::int64_t epoch_ms) {
-  const auto running = options_.watches[lane.value]->look();
+void TurnWatchdog::check_lane(LaneIndex lane, Clock::time_point now, std::int64_t epoch_ms) {
+  const auto running = options_.watches[lane.value]->current();
   {
     const std::lock_guard lock(mutex_);
     Seen& seen = seen_[lane.value];
@@ -47,7 +49,7 @@ TurnWatchdog::State TurnWatchdog::state(LaneIndex lane, Clock::time_point now) c
     seen = seen_[lane.value];
   }
   State state;
-  const auto running = options_.watches[lane.value]->look();
+  const auto running = options_.watches[lane.value]->current();
   if (!running || running->turn != seen.turn) return state;
   state.seconds = std::chrono::duration<double>(now - seen.since).count();
   if (now - seen.since < options_.warn_after) return state;
@@ -63,22 +65,25 @@ namespace {
 std::string names_of(const TurnWatchdog::State& state) {
   const management::StuckTurn& stuck = *state.stuck;
   std::string id = management::percent_encode(stuck.id);
-  if (stuck.id.size() < stuck.id_bytes) id += "... (" + std::to_string(stuck.id_bytes) + " bytes)";
-  return (stuck.is_last ? "one turn, now in on_stop, for " : "one turn for ") +
-         std::to_string(static_cast<std::uint64_t>(state.seconds)) + " s: type " + stuck.type + ", entity " +
-         id + ", module " + stuck.module + " " + stuck.version;
+  if (stuck.id.size() < stuck.id_bytes) id += fmt::format("... ({} bytes)", stuck.id_bytes);
+  return fmt::format("one turn{} for {} s: type {}, entity {}, module {} {}",
+                     stuck.is_last ? ", now in on_stop," : "", static_cast<std::uint64_t>(state.seconds),
+                     stuck.type, id, stuck.module, stuck.version);
 }
 
 }  // namespace
 
 std::string text_of(LaneIndex lane, const TurnWatchdog::State& state) {
-  return "lane " + std::to_string(lane.value) + " has been inside of " + names_of(state) +
-         ": if it does not end, mend the module and restart the host";
+  return fmt::format(
+      "lane {} has been running {}: if the turn does not end, fix the module and restart the host",
+      lane.value, names_of(state));
 }
 
 std::string blocking_text_of(LaneIndex thread, const TurnWatchdog::State& state) {
-  return "thread " + std::to_string(thread.value) + " of a type that may block has been inside of " +
-         names_of(state) + ": it keeps the thread and its entity; look at what it waits for";
+  return fmt::format(
+      "blocking thread {} has been running {}: the turn occupies the thread and its entity; check what it is "
+      "waiting for",
+      thread.value, names_of(state));
 }
 
 }  // namespace shoal::lanes

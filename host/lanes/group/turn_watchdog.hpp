@@ -45,7 +45,7 @@ class TurnWatchdog {
 
   // To be called again and again; looks once a second, or as often as `warn_after`. Warns of a turn when it
   // has taken too long, and each minute after.
-  void look(Clock::time_point now, std::int64_t epoch_ms);
+  void check(Clock::time_point now, std::int64_t epoch_ms);
 
   // The state at this moment: a turn that has ended since the last look is not told of.
   State state(LaneIndex lane, Clock::time_point now) const;
@@ -58,10 +58,10 @@ class TurnWatchdog {
     Clock::time_point warn_due{};
   };
 
-  void look_at(LaneIndex lane, Clock::time_point now, std::int64_t epoch_ms);
+  void check_lane(LaneIndex lane, Clock::time_point now, std::int64_t epoch_ms);
 
   Options options_;
-  Clock::time_point look_due_{};
+  Clock::time_point check_due_{};
   mutable std::mutex mutex_;
   std::vector<Seen> seen_;  // by lane
 };

@@ -1,5 +1,6 @@
 #include "host/lanes/intake/source_reader.hpp"
 
+#include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
 #include <string_view>
@@ -57,7 +58,7 @@ Result<void> SourceReader::assign(std::span<const PartitionPlan> partitions,
     } else {
       show_begun(partition);
     }
-    if (plan.is_anew) start_anew(plan.topic, plan.partition, plan.start);
+    if (plan.is_topic_recreated) reset_topic(plan.topic, plan.partition, plan.start);
   }
   schedule_commit();
   return success();
@@ -84,7 +85,7 @@ std::optional<SourceReader::Batch> SourceReader::take() {
 }
 
 std::optional<SourceReader::Batch> SourceReader::take_from(LanePartition& partition) {
-  if (takes_none(partition) != TakesNone::no) return std::nullopt;
+  if (pause_reason(partition) != PauseReason::none) return std::nullopt;
   std::span<shoal_record> taken(records_.data(), consumer_->take(partition.slot, records_));
   if (partition.proof && !taken.empty()) [[unlikely]] {
     taken = after_proof(partition, taken);
@@ -99,29 +100,29 @@ std::optional<SourceReader::Batch> SourceReader::take_from(LanePartition& partit
   return Batch{&partition, taken};
 }
 
-TakesNone SourceReader::takes_none(const LanePartition& partition) const {
-  if (held_ || partition.failed || partition.is_leaving) return TakesNone::told;
-  if (!partition.shard->takes_records()) return TakesNone::journal;
-  if (!partition.is_assigned()) return TakesNone::told;
-  if (partition.shard->waits_for_receivers()) return TakesNone::receivers;
-  if (partition.ledger.window() >= plan_.in_flight_records_max) return TakesNone::unfinished;
-  return partition.retained_bytes >= partition_retained_bytes_max ? TakesNone::retained : TakesNone::no;
+PauseReason SourceReader::pause_reason(const LanePartition& partition) const {
+  if (held_ || partition.failed || partition.is_leaving) return PauseReason::held;
+  if (!partition.shard->takes_records()) return PauseReason::journal;
+  if (!partition.is_assigned()) return PauseReason::held;
+  if (partition.shard->waits_for_receivers()) return PauseReason::receivers;
+  if (partition.ledger.window() >= plan_.in_flight_records_max) return PauseReason::unfinished;
+  return partition.retained_bytes >= partition_retained_bytes_max ? PauseReason::retained : PauseReason::none;
 }
 
 // Gives the records that are to be run: none where they only show which topic it is, or that it is another
 // one.
 std::span<shoal_record> SourceReader::after_proof(LanePartition& partition, std::span<shoal_record> taken) {
-  if (partition.proof_step == ProofStep::follower) {
+  if (partition.proof_step == ProofStep::successor) {
     // Topics expire from their beginning: where an earlier record is there, the known one never was.
     if (taken.front().offset < partition.proof->offset.value) {
-      fail(partition, "the record at offset " + std::to_string(partition.proof->offset.value) +
-                          ", which the journal knows, is not there, and the one at offset " +
-                          std::to_string(taken.front().offset) + " is: the topic was made anew or cut off; " +
-                          std::string(other_topic_step));
+      fail(partition,
+           fmt::format("the record at offset {}, which the journal has processed, is missing, while the one "
+                       "at offset {} exists: the topic was recreated or truncated; {}",
+                       partition.proof->offset.value, taken.front().offset, other_topic_step));
       return {};
     }
     partition.proof_step = ProofStep::again;
-    assign_anew(partition);
+    reassign(partition);
     return {};
   }
   const RecordMark known = *std::exchange(partition.proof, std::nullopt);
@@ -129,15 +130,14 @@ std::span<shoal_record> SourceReader::after_proof(LanePartition& partition, std:
   const RecordMark found{Offset{first.offset}, first.timestamp_ms, record_crc(first)};
   const bool is_there = found.offset == known.offset;
   if (is_there && found != known) {
-    fail(partition, "the record at offset " + std::to_string(known.offset.value) +
-                        " is not the one that the journal knows (it was of " +
-                        std::to_string(known.timestamp_ms) + " ms since 1970, this one is of " +
-                        std::to_string(found.timestamp_ms) + "): the topic was made anew or written over; " +
-                        std::string(other_topic_step));
+    fail(partition,
+         fmt::format("the record at offset {} differs from the one that the journal has processed (expected "
+                     "timestamp {}, found {}): the topic was recreated or overwritten; {}",
+                     known.offset.value, known.timestamp_ms, found.timestamp_ms, other_topic_step));
   } else if (is_there && known.offset.value + 1 == partition.position.value) {
     return taken.subspan(1);
   } else {
-    assign_anew(partition);  // at its position, which the proof was not at
+    reassign(partition);  // at its position, which the proof was not at
   }
   return {};
 }
@@ -168,9 +168,9 @@ bool SourceReader::has_committed(const LanePartition& partition) const {
 
 PartitionPlan SourceReader::leave(LanePartition& partition) {
   PartitionPlan plan = partition.plan;
-  plan.start = partition.anew.value_or(partition.ledger.committable());
+  plan.start = partition.recreated_start.value_or(partition.ledger.committable());
   plan.is_stopped = partition.stopped;
-  plan.is_anew = partition.anew.has_value();
+  plan.is_topic_recreated = partition.recreated_start.has_value();
   if (plan_.follows_shards) {
     const std::optional<Offset> end = reached(partition);
     plan.needs_start = !end;
@@ -228,21 +228,21 @@ void SourceReader::go_on(const std::string& topic, Partition number, Offset at) 
 void SourceReader::begin_again(LanePartition& partition) {
   const Offset at = *partition.go_on_from;
   partition.go_on_from.reset();
-  if (partition.stopped || partition.anew) return;
+  if (partition.stopped || partition.recreated_start) return;
   partition.proof.reset();
   if (at > partition.position) {
     const std::int64_t lost = at.value - partition.position.value;
     count(partition.plan.counters->lost, static_cast<std::uint64_t>(lost));
-    pass_over(partition, at);
+    skip(partition, at);
   }
   partition.failed = false;
   partition.unsure = false;
-  assign_anew(partition);
+  reassign(partition);
   schedule_commit();
 }
 
 // Nothing can be read between the partition's position and `to`. Requires: as above.
-void SourceReader::pass_over(LanePartition& partition, Offset to) {
+void SourceReader::skip(LanePartition& partition, Offset to) {
   if (to <= partition.position) return;
   // A place for all of it, so that the group moves on once what was taken before has finished.
   partition.ledger.add(Offset{to.value - 1}, 0, RecordEnd::done);
@@ -253,11 +253,11 @@ void SourceReader::pass_over(LanePartition& partition, Offset to) {
   schedule_commit();
 }
 
-void SourceReader::start_anew(const std::string& topic, Partition number, Offset first) {
+void SourceReader::reset_topic(const std::string& topic, Partition number, Offset first) {
   LanePartition* partition = find(topic, number);
   if (partition == nullptr) return;
   partition->failed = true;
-  partition->anew = first;
+  partition->recreated_start = first;
   partition->asked = partition->confirmed = no_offset;
   partition->plan.counters->next_commit.store(first.value, std::memory_order_relaxed);
   schedule_commit();
@@ -269,7 +269,7 @@ std::optional<Offset> SourceReader::reached(const LanePartition& partition) cons
   const ShardJournal* journal = partition.shard->journal();
   if (!partition.is_assigned() || (plan_.follows_shards && journal != nullptr && !journal->is_open()))
     return std::nullopt;
-  if (partition.anew || partition.unsure) return partition.anew;
+  if (partition.recreated_start || partition.unsure) return partition.recreated_start;
   return partition.ledger.committable();
 }
 
@@ -279,7 +279,8 @@ std::optional<Offset> SourceReader::committable(const LanePartition& partition) 
   // A log that does not know a partition of which the group has an offset counts as lost: the group gets its
   // first one when the log knows the partition.
   if (const ShardJournal* journal = partition.shard->journal();
-      journal != nullptr && !partition.anew && partition.plan.counters->committed == unknown_offset &&
+      journal != nullptr && !partition.recreated_start &&
+      partition.plan.counters->committed == unknown_offset &&
       !journal->positions().knows(partition.source_number, partition.plan.partition))
     return std::nullopt;
   return reached(partition);
@@ -337,9 +338,9 @@ void SourceReader::tick(Clock::time_point now) {
     if (partition->end && !batch_is_out_) {
       const Offset end = *std::exchange(partition->end, std::nullopt);
       // A partition that leaves may have taken records that get no turn here.
-      if (!partition->failed && !partition->is_leaving) pass_over(*partition, end);
+      if (!partition->failed && !partition->is_leaving) skip(*partition, end);
     }
-    partition->plan.counters->takes_none.store(takes_none(*partition), std::memory_order_relaxed);
+    partition->plan.counters->pause_reason.store(pause_reason(*partition), std::memory_order_relaxed);
     if (!partition->is_assigned()) continue;
     if (const auto end = consumer_->high_watermark(partition->slot)) {
       partition->plan.counters->high_watermark.store(*end, std::memory_order_relaxed);
@@ -373,8 +374,8 @@ void SourceReader::commit_failures(const std::vector<kafka::ConsumerEvent>& even
   if (first == nullptr) return;
   commit_not_before_ = clock_.now() + commit_retry;
   if (find(first->slot)->commit_fails) return;
-  spdlog::warn("source {}: offsets of {} partitions could not be committed, they are tried again: {}",
-               plan_.name, failures, first->message);
+  spdlog::warn("source {}: the offsets of {} partitions could not be committed, retrying: {}", plan_.name,
+               failures, first->message);
 }
 
 void SourceReader::handle(const kafka::ConsumerEvent& event) {
@@ -390,7 +391,8 @@ void SourceReader::handle(const kafka::ConsumerEvent& event) {
   if (event.kind == Kind::committed || event.kind == Kind::commit_failed) partition->commit_is_out = false;
   switch (event.kind) {
     case Kind::committed:
-      if (partition->anew && event.offset != *partition->anew) break;  // asked for before
+      if (partition->recreated_start && event.offset != *partition->recreated_start)
+        break;  // asked for before
       // An older commit may be told of after a newer one.
       partition->confirmed = std::max(partition->confirmed, event.offset);
       partition->plan.counters->committed.store(partition->confirmed.value, std::memory_order_relaxed);
@@ -405,22 +407,22 @@ void SourceReader::handle(const kafka::ConsumerEvent& event) {
       tell(*partition, Issue::Kind::commit_failed, event.message);
       break;
     case Kind::offset_out_of_range:
-      if (partition->proof && partition->proof_step != ProofStep::follower) {
+      if (partition->proof && partition->proof_step != ProofStep::successor) {
         if (partition->proof_step == ProofStep::again) partition->proof.reset();  // it has expired
-        partition->proof_step = ProofStep::follower;
-        assign_anew(*partition);
+        partition->proof_step = ProofStep::successor;
+        reassign(*partition);
         break;
       }
       partition->proof.reset();
       report(*partition, Issue::Kind::offset_gone,
-             "offset " + std::to_string(event.offset.value) + " is not in the topic");
+             fmt::format("offset {} is not in the topic", event.offset.value));
       break;
     case Kind::topic_gone:
       partition->unsure = true;
       report(*partition, Issue::Kind::topic_gone, event.message);
       break;
     case Kind::misrouted:
-      if (!partition->anew) assign_anew(*partition);
+      if (!partition->recreated_start) reassign(*partition);
       break;
     case Kind::end_reached:
       partition->end = event.offset;
@@ -428,11 +430,11 @@ void SourceReader::handle(const kafka::ConsumerEvent& event) {
     case Kind::damaged:
       // Once more, since it may have happened on the way.
       if (std::exchange(partition->damaged, partition->position) != partition->position) {
-        assign_anew(*partition);
+        reassign(*partition);
         break;
       }
-      fail(*partition, "the broker's copy of the next record is damaged (" + event.message +
-                           "): " + std::string(damaged_step));
+      fail(*partition, fmt::format("the broker's copy of the next record is damaged ({}): {}", event.message,
+                                   damaged_step));
       break;
     default:
       spdlog::warn("source {}: {}: {}", plan_.name, name_of(partition->plan), event.message);
@@ -440,8 +442,8 @@ void SourceReader::handle(const kafka::ConsumerEvent& event) {
   }
 }
 
-void SourceReader::assign_anew(LanePartition& partition) {
-  const bool wants_proof = partition.proof && partition.proof_step != ProofStep::follower;
+void SourceReader::reassign(LanePartition& partition) {
+  const bool wants_proof = partition.proof && partition.proof_step != ProofStep::successor;
   const Offset from = wants_proof ? partition.proof->offset : partition.position;
   const kafka::PartitionStart start{partition.plan.topic, partition.plan.partition, from};
   if (const auto unassigned = unassign(partition); !unassigned)
@@ -463,7 +465,7 @@ void SourceReader::read_from(LanePartition& partition, Offset at, const std::opt
   partition.plan.needs_start = false;
   show_begun(partition);
   if (partition.failed) return;  // where it goes on, it goes on from there
-  assign_anew(partition);
+  reassign(partition);
   schedule_commit();
 }
 

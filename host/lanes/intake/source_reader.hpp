@@ -59,7 +59,7 @@ struct Issue {
   enum class Kind {
     stopped,        // until the operator has acted and the host is restarted
     offset_gone,    // its next offset is not in the topic: `go_on` or nothing follows
-    topic_gone,     // its topic does not exist: `go_on` or `start_anew` follows when it is there again
+    topic_gone,     // its topic does not exist: `go_on` or `reset_topic` follows when it is there again
     fetch_failed,   // it is tried again
     commit_failed,  // of its offset; it is tried again
     committed,      // after that: it has succeeded
@@ -85,12 +85,12 @@ struct FoundStart {
 
 // The operator's next step where the topic is not the one that the journal knows.
 inline constexpr std::string_view other_topic_step =
-    "bring the old one back, or read the new one under another name, or start with an empty "
-    "journal.directory and start = \"earliest\", and restart the host";
+    "restore the old topic, or read the new one under another name, or start with an empty journal.directory "
+    "and start = \"earliest\"; then restart the host";
 
 // The operator's next step where Kafka can't give a record as it was written.
 inline constexpr std::string_view damaged_step =
-    "let another replica lead the partition, or remove the records up to the end of that batch "
+    "make another replica the partition's leader, or delete the records up to the end of that batch "
     "(kafka-delete-records.sh) and set lost_records = \"continue\" in the source; then restart the host";
 
 // Called by a lane. [lane]
@@ -103,9 +103,9 @@ inline constexpr std::size_t partition_retained_bytes_max = 16 * 1024 * 1024;
 // expired only if what follows it is there and it still is not: a topic that was made anew may have been
 // shorter, and grown since.
 enum class ProofStep : std::uint8_t {
-  record,    // read from the record on
-  follower,  // it is not there: read from where the shard goes on, but nothing is run
-  again,     // what follows is there: read from the record on once more
+  record,     // read from the record on
+  successor,  // it is not there: read from where the shard goes on, but nothing is run
+  again,      // what follows is there: read from the record on once more
 };
 
 // A partition being read.
@@ -147,11 +147,11 @@ struct LanePartition {
   std::optional<Offset> go_on_from;  // failed, until no batch is out: where it goes on
   // The topic is gone, so that the ledger's offsets may be another topic's: they are not committed.
   bool unsure = false;
-  std::optional<Offset> anew;          // its topic has other records: where the group begins in it
-  std::optional<Offset> damaged;       // the position whose record came damaged
-  std::uint64_t retained_records = 0;  // that wait for their entity
-  std::size_t retained_bytes = 0;      // of those
-  std::uint64_t awaited_messages = 0;  // asks and reliable tells for which its records wait
+  std::optional<Offset> recreated_start;  // its topic has other records: where the group begins in it
+  std::optional<Offset> damaged;          // the position whose record came damaged
+  std::uint64_t retained_records = 0;     // that wait for their entity
+  std::size_t retained_bytes = 0;         // of those
+  std::uint64_t awaited_messages = 0;     // asks and reliable tells for which its records wait
 };
 
 class SourceReader {
@@ -215,7 +215,7 @@ class SourceReader {
   // Reads on at `at`, which is not before what was taken last; offsets passed over are lost.
   void go_on(const std::string& topic, Partition partition, Offset at);
   // The topic is another one than before: nothing more is read, and the group begins at `first` of it.
-  void start_anew(const std::string& topic, Partition partition, Offset first);
+  void reset_topic(const std::string& topic, Partition partition, Offset first);
 
   // What has finished is committed now.
   void commit_soon(Clock::time_point now);
@@ -243,8 +243,8 @@ class SourceReader {
   void report(LanePartition& partition, Issue::Kind kind, std::string reason);
   void tell(const LanePartition& partition, Issue::Kind kind, std::string reason) const;
   void begin_again(LanePartition& partition);
-  void pass_over(LanePartition& partition, Offset to);
-  TakesNone takes_none(const LanePartition& partition) const;
+  void skip(LanePartition& partition, Offset to);
+  PauseReason pause_reason(const LanePartition& partition) const;
   // Where `known` of a partition is behind what may be committed.
   std::vector<kafka::CommitPosition> behind(Offset LanePartition::*known) const;
   std::optional<Offset> reached(const LanePartition& partition) const;
@@ -257,7 +257,7 @@ class SourceReader {
   void show_begun(LanePartition& partition);
   void commit_failures(const std::vector<kafka::ConsumerEvent>& events);
   Result<void> unassign(const LanePartition& partition);
-  void assign_anew(LanePartition& partition);
+  void reassign(LanePartition& partition);
   std::span<shoal_record> after_proof(LanePartition& partition, std::span<shoal_record> taken);
 
   SourcePlan plan_;

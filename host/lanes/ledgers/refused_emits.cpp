@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include <fmt/core.h>
+
 #include "host/lanes/ledgers/backoff.hpp"
 #include "host/lanes/messages/lane_clock.hpp"
 #include "host/lanes/telemetry/dead_letter.hpp"
@@ -50,8 +52,7 @@ bool RefusedEmits::Refused::add_to(Outbox& outbox, std::uint64_t tag) const {
   std::vector<shoal_header> headers;
   std::string why_cut;
   if (cuts > 0) {
-    why_cut = "the first " + std::to_string(value_bytes_left(*this)) + " of " + std::to_string(value.size) +
-              " bytes: " + std::string(reason);
+    why_cut = fmt::format("the first {} of {} bytes: {}", value_bytes_left(*this), value.size, reason);
     headers.push_back({to_bytes(cut_header), to_bytes(why_cut)});
     key.size = std::min<std::uint64_t>(key.size, SHOAL_ENTITY_ID_BYTES_MAX);
     value.size = value_bytes_left(*this);

@@ -221,10 +221,10 @@ std::vector<std::string_view> Remembered::walk(std::size_t bytes, std::size_t be
   std::vector<std::string_view> ids;
   if (!walked_) return ids;
   std::size_t at = *walked_;
-  for (std::size_t said = 0; at < walk_end_; at = end_of(at)) {
+  for (std::size_t visited = 0; at < walk_end_; at = end_of(at)) {
     if ((head(at) & gone_flag) != 0) continue;
-    said += id_at(at).size() + beside;
-    if (said > bytes && !ids.empty()) break;
+    visited += id_at(at).size() + beside;
+    if (visited > bytes && !ids.empty()) break;
     ids.push_back(id_at(at));
   }
   walked_ = at;

@@ -16,11 +16,11 @@ Offset TellArrivals::low_of(const TellMark& tell) const {
   return position == nullptr ? Offset{0} : position->low;
 }
 
-TellArrival TellArrivals::look(const TellMark& tell, HostIndex from) {
+TellArrival TellArrivals::classify(const TellMark& tell, HostIndex from) {
   Sender& sender = sender_of(tell);
   sender.type = tell.peer_type;
   sender.host = from;
-  sender.is_to_be_told = true;
+  sender.is_ack_due = true;
   // Tells that the sender knows to be acknowledged have counted here, whatever this log has of them.
   const Offset acknowledged{static_cast<std::int64_t>(tell.first_pending)};
   if (acknowledged > low_of(tell))
@@ -45,7 +45,7 @@ void TellArrivals::refused(const TellMark& tell) { sender_of(tell).was_refused =
 bool TellArrivals::notify_refused() {
   bool any = false;
   for (auto& [key, sender] : senders_) {
-    if (sender.was_refused) sender.is_to_be_told = any = true;
+    if (sender.was_refused) sender.is_ack_due = any = true;
   }
   return any;
 }
@@ -55,7 +55,7 @@ bool TellArrivals::want_refused() {
   for (auto& [key, sender] : senders_) {
     if (!sender.was_refused) continue;
     sender.was_refused = false;
-    sender.wants_again = sender.is_to_be_told = any = true;
+    sender.wants_again = sender.is_ack_due = any = true;
   }
   return any;
 }

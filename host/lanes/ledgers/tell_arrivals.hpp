@@ -26,7 +26,7 @@ class TellArrivals {
   explicit TellArrivals(SourcePositions& positions) : positions_(positions) {}
 
   // Decides about a tell that has come from that host. It is to be acknowledged in any case.
-  TellArrival look(const TellMark& tell, HostIndex from = this_host);
+  TellArrival classify(const TellMark& tell, HostIndex from = this_host);
   // It runs or waits: the one after it is next. Requires: it is next.
   void taken(const TellMark& tell);
   // It has no room now: all from it on are wanted again when there is some. Requires: it is next.
@@ -38,7 +38,7 @@ class TellArrivals {
   Offset low_of(const TellMark& tell) const;
 
   // The sender is to be told how far its tells count.
-  void acknowledge_later(const TellMark& tell) { sender_of(tell).is_to_be_told = true; }
+  void acknowledge_later(const TellMark& tell) { sender_of(tell).is_ack_due = true; }
   // There may be room again: those that were refused are wanted. True where there are any.
   bool want_refused();
   // The senders of refused tells are to be told the shard's new distance. True where there are any.
@@ -70,7 +70,7 @@ class TellArrivals {
     TypeNumber type{};
     HostIndex host = this_host;  // from which its last tell came
     std::uint64_t next = 0;
-    bool is_to_be_told = false;
+    bool is_ack_due = false;
     bool was_refused = false;
     bool wants_again = false;
   };
@@ -84,8 +84,8 @@ class TellArrivals {
 template <class Tell>
 void TellArrivals::take_acknowledgements(Tell&& tell) {
   for (auto& [key, sender] : senders_) {
-    if (!sender.is_to_be_told) continue;
-    sender.is_to_be_told = false;
+    if (!sender.is_ack_due) continue;
+    sender.is_ack_due = false;
     TellMark mark;
     mark.source = key.source;
     mark.is_volatile = key.partition.value < 0;

@@ -36,9 +36,9 @@ void TellQueue::pop_front() {
 
 // At least as many tells have gone as stay, so that each is moved once on average.
 void TellQueue::compact() {
-  const std::size_t kept_from = empty() ? end_ : tells_[first_].at;
-  bytes_.erase(0, kept_from - begin_);
-  begin_ = kept_from;
+  const std::size_t live_from = empty() ? end_ : tells_[first_].at;
+  bytes_.erase(0, live_from - begin_);
+  begin_ = live_from;
   tells_.erase(tells_.begin(), tells_.begin() + static_cast<std::ptrdiff_t>(first_));
   first_ = 0;
 }

@@ -47,10 +47,10 @@ bool take_slash(std::string_view& text) {
 
 std::optional<Place> read_place(std::string_view text) {
   Place place;
-  const bool good = take_number(text, place.shard.value) && take_slash(text) &&
-                    take_number(text, place.number) && take_slash(text) &&
-                    take_number(text, place.began_ms) && text.empty();
-  return good ? std::optional(place) : std::nullopt;
+  const bool is_valid = take_number(text, place.shard.value) && take_slash(text) &&
+                        take_number(text, place.number) && take_slash(text) &&
+                        take_number(text, place.began_ms) && text.empty();
+  return is_valid ? std::optional(place) : std::nullopt;
 }
 
 }  // namespace

@@ -72,7 +72,7 @@ class TellWindows {
     std::optional<std::uint64_t> resend_from{};  // the next number of a retransmission that is under way
     std::uint8_t distance = 0;                   // of the receiver, as its last acknowledgement said
     bool holds = false;                          // it is full
-    bool is_told = false;                        // that it cannot be sent
+    bool is_reported = false;                    // that it cannot be sent
     bool is_to_be_noted = false;                 // that more of it is acknowledged
 
     std::uint64_t next() const { return first + queue.size(); }

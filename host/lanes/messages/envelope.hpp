@@ -55,26 +55,26 @@ constexpr bool is_older(DecisionStamp one, DecisionStamp than) {
   return static_cast<std::int32_t>(one - than) < 0;
 }
 
-// Those from `marker` on exist only in a cluster (remote/README.md).
+// Those from `flush` on exist only in a cluster (remote/README.md).
 enum class EnvelopeKind : std::uint8_t {
   tell,
   ask,
   reply,
   acknowledgement,  // to a shard that sent reliable tells
-  marker,           // behind a lane's last message to a former home
+  flush,            // behind a lane's last message to a former home
   returned,         // a tell or an ask, back to its sender
-  echo,             // a marker, back to its sender behind all that was returned
+  flush_ack,        // a marker, back to its sender behind all that was returned
   pause,            // to a sender: too much waits for the shard, so it is to hold its messages
   resume,           // to that sender: nothing waits any more
-  farewell_echo,    // a farewell, back to its sender
-  farewell,         // a marker for all shards, of a host that leaves
+  leave_flush_ack,  // a farewell, back to its sender
+  leave_flush,      // a marker for all shards, of a host that leaves
   forwarded,        // to an asker: its ask was sent on to the host whose uid is the body
   incompatible,     // a tell or an ask that this host's modules do not have
 };
 
 // It goes to the lane that has routed a message, a marker or a farewell.
 constexpr bool goes_back(EnvelopeKind kind) {
-  return kind >= EnvelopeKind::returned && kind <= EnvelopeKind::farewell_echo;
+  return kind >= EnvelopeKind::returned && kind <= EnvelopeKind::leave_flush_ack;
 }
 // It goes to the lane of its reply address.
 constexpr bool goes_to_asker(EnvelopeKind kind) {
@@ -82,7 +82,7 @@ constexpr bool goes_to_asker(EnvelopeKind kind) {
 }
 // It must not overtake the messages of its sender.
 constexpr bool stays_behind_messages(EnvelopeKind kind) {
-  return kind < EnvelopeKind::reply || kind == EnvelopeKind::marker || kind == EnvelopeKind::farewell;
+  return kind < EnvelopeKind::reply || kind == EnvelopeKind::flush || kind == EnvelopeKind::leave_flush;
 }
 
 // Which one of its sender's reliable tells it is; of an acknowledgement: which of them it is about.

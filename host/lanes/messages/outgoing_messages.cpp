@@ -48,7 +48,7 @@ void OutgoingMessages::return_asks(std::size_t lent) {
   lent_asks_ -= lent;
 }
 
-void OutgoingMessages::take_over(OutgoingMessages& from, std::int64_t late_by_ns) {
+void OutgoingMessages::apply(OutgoingMessages& from, std::int64_t late_by_ns) {
   SHOAL_ASSERT(from.asks_.size() <= lent_asks_);
   from.take_all([&](Envelope& envelope, const AskStart* start) {
     Envelope& added = add_copy(envelope, start);

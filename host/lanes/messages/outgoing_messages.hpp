@@ -58,7 +58,7 @@ class OutgoingMessages {
   void return_asks(std::size_t lent);
   // Takes all of the mail of such a turn, in which asks began `late_by_ns` ago: their deadlines count from
   // now. Requires: what was lent for its asks is returned afterwards.
-  void take_over(OutgoingMessages& from, std::int64_t late_by_ns);
+  void apply(OutgoingMessages& from, std::int64_t late_by_ns);
 
   // Calls `visit(Envelope&)` for each that was added since the mark.
   template <class Visit>

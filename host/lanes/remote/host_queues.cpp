@@ -245,7 +245,7 @@ std::uint64_t HostQueues::take_tells_in_doubt(HostIndex host) {
 }
 
 void HostQueues::depart(HostIndex host) {
-  if (!queue_of(host).lacks_echo) take_tells_in_doubt(host);
+  if (!queue_of(host).lacks_flush_ack) take_tells_in_doubt(host);
 }
 
 std::vector<HostIndex> HostQueues::hosts_with_tells() const {

@@ -70,7 +70,7 @@ class HostQueues {
   // The tells for which no credit has come. Each is counted once.
   std::uint64_t take_tells_in_doubt(HostIndex host);
   // The lane no longer waits for an echo of the host.
-  void miss_echo(HostIndex host) { queue_of(host).lacks_echo = true; }
+  void abandon_flush_ack(HostIndex host) { queue_of(host).lacks_flush_ack = true; }
   // The host leaves. Unless an echo is missing, its echoes have answered for the tells without a credit.
   void depart(HostIndex host);
   // The hosts that have tells without a credit.
@@ -102,7 +102,7 @@ class HostQueues {
     HostIndex host = this_host;
     std::shared_ptr<HostLink> link;  // null: the lane has not heard of that host yet
     bool is_busy = false;            // it stands in `busy_`
-    bool lacks_echo = false;
+    bool lacks_flush_ack = false;
     Backlog messages;
     Backlog answers;
     std::map<std::uint16_t, Owed> owed;  // by lane of that host

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <fmt/core.h>
+
 #include "host/lanes/messages/lane_clock.hpp"
 
 namespace shoal::lanes {
@@ -10,7 +12,7 @@ namespace {
 // A lane that is never quiet has taken what a lost home sent before, so long after it has heard of that.
 constexpr std::int64_t quiet_timeout_ns = 200 * ns_per_ms;
 // A former home that was late in closing, and not replaced by force, echoes so long after the table says it.
-constexpr std::int64_t echo_timeout_ns = 1'000 * ns_per_ms;
+constexpr std::int64_t flush_ack_timeout_ns = 1'000 * ns_per_ms;
 // A home has given messages back, so a newer table is on its way. The same home is tried again after this.
 constexpr std::int64_t table_timeout_ns = 1'000 * ns_per_ms;
 
@@ -34,7 +36,7 @@ void Routes::follow(std::shared_ptr<const Homes> homes) {
     }
   }
   for (auto& [key, move] : moves_) {
-    if (move.step == Move::Step::paused && !stays(key, route_of(key))) move.step = Move::Step::needs_marker;
+    if (move.step == Move::Step::paused && !stays(key, route_of(key))) move.step = Move::Step::needs_flush;
     choose_pool(key, move);
   }
 }
@@ -96,7 +98,7 @@ Routes::Move& Routes::move_of(const ShardKey& key) {
   const auto [move, is_new] = moves_.try_emplace(key);
   Route& route = route_of(key);
   if (is_new) {
-    move->second.step = route.is_used ? Move::Step::needs_marker : Move::Step::waiting;
+    move->second.step = route.is_used ? Move::Step::needs_flush : Move::Step::waiting;
     move->second.is_homeless = is_homeless(key);
   }
   route.is_direct = false;
@@ -131,19 +133,19 @@ bool Routes::put_back(HostIndex from, const Envelope& message, std::int64_t now_
   if (!route.is_used || route.host != from || is_older(message.decision(), route.decision)) return false;
   Move& move = move_of(key);
   if (move.step == Move::Step::waiting || move.step == Move::Step::paused)
-    move.step = Move::Step::needs_marker;
+    move.step = Move::Step::needs_flush;
   if (move.returned.bytes() + message.size() > returned_bytes_max) return false;
   pool_of(key, move).add(move.returned.add(message).size(), now_ns);
   return true;
 }
 
-void Routes::echoed(const Envelope& echo, std::int64_t now_ns) {
-  const auto found = moves_.find(shard_key_of(echo));
+void Routes::acknowledged(const Envelope& flush_ack, std::int64_t now_ns) {
+  const auto found = moves_.find(shard_key_of(flush_ack));
   if (found == moves_.end() || found->second.step != Move::Step::draining) return;
   Route& route = route_of(found->first);
-  if (route.host != echo.sender().host || route.decision != echo.decision()) return;
+  if (route.host != flush_ack.sender().host || route.decision != flush_ack.decision()) return;
   // Messages may still wait in the entities of a shard that stays.
-  const DecisionStamp newer_by = echo.message().value;
+  const DecisionStamp newer_by = flush_ack.message().value;
   route.decision += newer_by;
   route.is_used = newer_by != 0;
   found->second.step = Move::Step::waiting;
@@ -173,18 +175,18 @@ void Routes::use(const Target& home) {
   if (route != nullptr && route->host == home.host && route->decision == home.decision) route->is_used = true;
 }
 
-std::vector<Routes::Target> Routes::take_markers(std::int64_t now_ns) {
-  std::vector<Target> markers;
+std::vector<Routes::Target> Routes::take_flushes(std::int64_t now_ns) {
+  std::vector<Target> flushes;
   for (auto& [key, move] : moves_) {
     const Route& route = route_of(key);
     const bool moves_on =
         move.step == Move::Step::waiting && route.is_used && is_outdated(key, route.decision);
-    if (move.step != Move::Step::needs_marker && !moves_on) continue;
+    if (move.step != Move::Step::needs_flush && !moves_on) continue;
     move.step = Move::Step::draining;
-    move.marked_ns = now_ns;
-    markers.push_back({key, route.host, route.decision});
+    move.flush_sent_ns = now_ns;
+    flushes.push_back({key, route.host, route.decision});
   }
-  return markers;
+  return flushes;
 }
 
 // A former home that is only unreachable, or late, is waited for as long as the coordinator waits for it.
@@ -195,18 +197,18 @@ std::vector<Routes::Target> Routes::take_cut(std::int64_t now_ns, bool is_quiet)
     const Route& route = route_of(key);
     const bool is_lost = members_.is_lost(route.host);
     const bool is_gone = is_lost && members_.find(route.host) == nullptr;
-    const bool is_late = is_lost || now_ns - move.marked_ns >= timeout_ns_;
+    const bool is_late = is_lost || now_ns - move.flush_sent_ns >= timeout_ns_;
     const std::optional<Route> next = wanted(key);
     const bool is_replaced = next && (next->host != route.host || next->decision != route.decision);
     // A move that a new coordinator has taken back has no echo.
     const bool is_revoked = next && !is_lost && move.returned.empty();
     if (!is_gone && !(is_late && (is_replaced || is_revoked))) {
-      move.hopeless_ns.reset();
+      move.unanswerable_ns.reset();
       continue;
     }
-    if (!move.hopeless_ns) move.hopeless_ns = now_ns;
-    const std::int64_t wait_ns = !is_lost ? echo_timeout_ns : is_quiet ? 0 : quiet_timeout_ns;
-    if (now_ns - *move.hopeless_ns < wait_ns) continue;
+    if (!move.unanswerable_ns) move.unanswerable_ns = now_ns;
+    const std::int64_t wait_ns = !is_lost ? flush_ack_timeout_ns : is_quiet ? 0 : quiet_timeout_ns;
+    if (now_ns - *move.unanswerable_ns < wait_ns) continue;
     move.step = Move::Step::cut;
     cut.push_back({key, route.host, route.decision});
   }
@@ -279,32 +281,41 @@ bool Routes::is_beyond_split(const ShardKey& key) const {
 }
 
 std::string Routes::why(const ShardKey& key) const {
-  const std::string shard = "shard " + std::to_string(key.second.value);
+  const std::uint32_t shard = key.second.value;
   const ShardHome* home = home_of(key);
-  if (home == nullptr) return shard + " has no home, since the cluster has not placed its type: see /readyz";
+  if (home == nullptr)
+    return fmt::format("shard {} has no home, because the cluster has not placed its type: see /readyz",
+                       shard);
   const std::string detail = home->why.empty() ? "see 'shoal shard list'" : home->why;
   const std::optional<HostIndex> host = owner(key);
-  if (!host) return shard + " has no home: " + detail;
+  if (!host) return fmt::format("shard {} has no home: {}", shard, detail);
   if (const Homes::Member* member = members_.find(*host); member != nullptr && !member->is_reachable) {
-    return "the home of " + shard + ", " + member->name + ", does not answer" +
-           (homes_->goes_on ? ""
-                            : ", and this side of the split does not go on: ask a host of the other side");
+    return fmt::format(
+        "the home of shard {}, {}, is unreachable{}", shard, member->name,
+        homes_->goes_on
+            ? ""
+            : ", and this side of the network partition will not survive: use a host on the other side");
   }
   const auto move = moves_.find(key);
   if (move != moves_.end() && move->second.step == Move::Step::paused)
-    return "the home of " + shard + " still opens it: " + detail;
+    return fmt::format("the home of shard {} is still opening it: {}", shard, detail);
   if (*host != this_host && !homes_->is_join_known)
-    return "not all members have seen this host join, so messages for " + shard +
-           " wait: see 'shoal cluster members'";
+    return fmt::format(
+        "not all members have seen this host join, so messages for shard {} wait: see 'shoal cluster "
+        "members'",
+        shard);
   if (move != moves_.end() && retired_.contains(*host))
-    return "the home of " + shard + " leaves the cluster, and this host waits for the next one: " + detail;
-  return !home->is_settled || move != moves_.end() ? shard + " is moving: " + detail : "";
+    return fmt::format(
+        "the home of shard {} is leaving the cluster, and this host waits for the next one: {}", shard,
+        detail);
+  return !home->is_settled || move != moves_.end() ? fmt::format("shard {} is moving: {}", shard, detail)
+                                                   : "";
 }
 
-std::optional<std::int64_t> Routes::marked_ns() const {
+std::optional<std::int64_t> Routes::flush_sent_ns() const {
   std::optional<std::int64_t> newest;
   for (const auto& [key, move] : moves_) {
-    if (move.step == Move::Step::draining) newest = std::max(newest, std::optional(move.marked_ns));
+    if (move.step == Move::Step::draining) newest = std::max(newest, std::optional(move.flush_sent_ns));
   }
   return newest;
 }

@@ -70,7 +70,7 @@ class Routes {
   bool hold(const Envelope& message, std::int64_t now_ns);
   // A message is back from its former home, or has never left. False where it is too late for that.
   bool put_back(HostIndex from, const Envelope& message, std::int64_t now_ns);
-  void echoed(const Envelope& echo, std::int64_t now_ns);
+  void acknowledged(const Envelope& flush_ack, std::int64_t now_ns);
   // The home has too much that waits for the shard, or no longer. Nothing happens to a route that has
   // changed.
   void pause(const Target& home);
@@ -81,7 +81,7 @@ class Routes {
   // --- The steps that go on with moves, in this order.
   bool has_moves() const { return !moves_.empty(); }
   // The former homes that are to get a marker now.
-  std::vector<Target> take_markers(std::int64_t now_ns);
+  std::vector<Target> take_flushes(std::int64_t now_ns);
   // The former homes whose echo is no longer waited for. `put_back` takes their messages until `take_opened`.
   // `is_quiet`: nothing waits for the lane that they may have sent before.
   std::vector<Target> take_cut(std::int64_t now_ns, bool is_quiet);
@@ -105,7 +105,7 @@ class Routes {
   std::string why(const ShardKey& key) const;
 
   // When the newest marker left that has no echo yet.
-  std::optional<std::int64_t> marked_ns() const;
+  std::optional<std::int64_t> flush_sent_ns() const;
   std::size_t held_bytes() const;
   // Since when the messages of a type have waited of which there are more than `bytes`; of the newest such.
   std::optional<std::int64_t> held_since_ns(std::size_t bytes) const;
@@ -129,11 +129,11 @@ class Routes {
   struct Move {
     std::size_t bytes() const { return returned.bytes() + held.bytes(); }
 
-    enum class Step : std::uint8_t { needs_marker, draining, cut, waiting, paused } step = Step::waiting;
+    enum class Step : std::uint8_t { needs_flush, draining, cut, waiting, paused } step = Step::waiting;
     bool is_homeless = false;
-    std::int64_t marked_ns = 0;
-    std::optional<std::int64_t> hopeless_ns;  // since when no echo can be expected
-    std::int64_t retry_ns = 0;                // before this it does not open for the same decision
+    std::int64_t flush_sent_ns = 0;
+    std::optional<std::int64_t> unanswerable_ns;  // since when no echo can be expected
+    std::int64_t retry_ns = 0;                    // before this it does not open for the same decision
     EnvelopeBuffer returned;
     EnvelopeBuffer held;
   };

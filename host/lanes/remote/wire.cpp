@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include <fmt/core.h>
+
 #include "host/lanes/messages/entity_ref.hpp"
 #include "host/lanes/messages/lane_clock.hpp"
 #include "journal/fields.hpp"
@@ -179,13 +181,14 @@ void SectionWriter::add(std::uint16_t to_lane, const Credit& credit) {
 }
 
 Result<SectionReader> SectionReader::open(std::string_view bytes, Hosts& hosts, std::int64_t now_ns) {
-  if (bytes.size() < section_header_bytes) return unreadable("a section is cut off");
+  if (bytes.size() < section_header_bytes) return unreadable("a section is truncated");
   if (const auto version = journal::load<std::uint8_t>(bytes.data()); version != section_version) {
-    return unreadable("a section has version " + std::to_string(version) + ", and this host reads version " +
-                      std::to_string(section_version) + ": run the same release on all hosts");
+    return unreadable(fmt::format(
+        "a section has version {}, but this host reads version {}: run the same release on all hosts",
+        version, section_version));
   }
   const auto lane = journal::load<std::uint16_t>(bytes.data() + 1);
-  if (lane >= ReplyAddress::callback_lane) return unreadable("a section is of a lane that can't be");
+  if (lane >= ReplyAddress::callback_lane) return unreadable("a section has an invalid lane number");
   return SectionReader(bytes.substr(section_header_bytes), hosts, now_ns, lane);
 }
 
@@ -195,7 +198,7 @@ Result<bool> SectionReader::next(SectionEntry& entry) {
         rest_.size() < entry_header_bytes ? 0 : journal::load<std::uint32_t>(rest_.data());
     if (size < entry_header_bytes || size > rest_.size()) {
       rest_ = {};
-      return unreadable("an entry is cut off");
+      return unreadable("an entry is truncated");
     }
     const auto kind = journal::load<std::uint8_t>(rest_.data() + entry_header_bytes - 1);
     const std::string_view bytes = rest_.substr(entry_header_bytes, size - entry_header_bytes);
@@ -212,8 +215,7 @@ Result<bool> SectionReader::next(SectionEntry& entry) {
       entry.parts = {.kind = EnvelopeKind{kind}};
       if (read_envelope(bytes, entry)) return true;
     }
-    return unreadable("an entry of kind " + std::to_string(kind) +
-                      " is cut off, too long or not of its kind");
+    return unreadable(fmt::format("an entry of kind {} is truncated, too long or malformed", kind));
   }
   return false;
 }

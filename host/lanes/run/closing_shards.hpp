@@ -78,7 +78,7 @@ class ClosingShards {
   bool end_asks(Closing& closing, Clock::time_point now);
   bool send_stop_messages(Shard& shard);
   bool stop_entities(Shard& shard);
-  bool may_run_turn() { return outflow_.free_capacity_for_own_turn() && has_time(); }
+  bool may_run_turn() { return outflow_.prepare_own_turn() && has_time(); }
   bool forget_asks(Closing& closing);
   void remove(Shard& shard);
   bool has_time() const { return ctx_.steady_ns() < slice_until_ns_; }

@@ -19,7 +19,7 @@ void DueTurns::run_reminders() {
   for (const auto& [key, durable] : ctx_.shards.durable()) {
     Shard& shard = *durable.shard;
     for (std::size_t ran = 0; ran < share && takes_turns(shard); ++ran) {
-      if (!outflow_.free_capacity_for_own_turn()) return;
+      if (!outflow_.prepare_own_turn()) return;
       const auto due = shard.journal()->reminders().due(now_ms);
       if (!due) break;
       const MeasuredTurn measured = ctx_.measured(shard);
@@ -49,7 +49,7 @@ void DueTurns::start_remembered(const LaneType& type) {
     const std::size_t shards_left = type.shards.size() - shard.id().value;
     const auto share = static_cast<std::uint32_t>((credit / cost + shards_left - 1) / shards_left);
     credit -= cost * shard.wakeups().start_remembered(
-                         ctx_.turn, share, [this] { return outflow_.free_capacity_for_own_turn(); },
+                         ctx_.turn, share, [this] { return outflow_.prepare_own_turn(); },
                          [&](const TurnResult& result) { outflow_.messages().settle_own(shard, result); });
   });
 }

@@ -13,7 +13,7 @@ namespace shoal::lanes {
 
 namespace {
 
-constexpr std::size_t records_between_looks = 32;  // at the clock, in a replay
+constexpr std::size_t records_per_clock_check = 32;  // at the clock, in a replay
 constexpr std::chrono::nanoseconds deferred_record_time{500};
 constexpr std::int64_t replay_slice_ns_max = 3'000'000;
 constexpr Backoff claim_pauses{1'000, 60'000};
@@ -24,8 +24,8 @@ void warn_of_newer_states(const Shard& shard) {
   const std::uint32_t version = shard.journal()->state_version();
   if (version <= type.behaviour.state_version()) return;
   spdlog::warn(
-      "type {} shard {}: it opens with state version {} in its log, and module {} {} reads up to {}: "
-      "entities with a newer state are parked until a host with a newer module has the shard",
+      "type {} shard {}: opening with state version {} in its log, but module {} {} reads only up to version "
+      "{}: entities with a newer state are parked until the shard moves to a host with a newer module",
       type.name, shard.id().value, version, type.module_id, type.module_version,
       type.behaviour.state_version());
 }
@@ -67,8 +67,8 @@ void DurableShards::claim(Shard& shard) {
   sources_.for_each_partition(shard, [&origins](const SourceReader&, const LanePartition&) { ++origins; });
   if (!ctx_.origins.has_capacity(origins)) {
     spdlog::error(
-        "type {} shard {}: its lane has no number left for it, it stays closed: give the host more lanes, or "
-        "the type fewer shards",
+        "type {} shard {}: the shard stays closed, because its lane has too many shards and partitions: give "
+        "the host more lanes, or the type fewer shards",
         shard.type().name, journal.log_shard().shard.value);
     return journal.log_ownership().give_up();
   }
@@ -113,8 +113,8 @@ void DurableShards::claim_refused(const journal::ClaimRefused& outcome) {
   if (is_taken && hand_back(shard, outcome.standing, outcome.message)) return;
   const bool is_final =
       outcome.reason == journal::ClaimRefusal::newer_claim || outcome.reason == journal::ClaimRefusal::broken;
-  spdlog::error("type {} shard {}: its log cannot be had, {}: {}", outcome.type, outcome.shard.value,
-                is_final ? "the shard stays closed here" : "it is tried again", outcome.message);
+  spdlog::error("type {} shard {}: its log cannot be claimed, {}: {}", outcome.type, outcome.shard.value,
+                is_final ? "the shard stays closed here" : "retrying", outcome.message);
   revoke(shard, is_final ? After::nothing : After::claim);
   if (outcome.reason == journal::ClaimRefusal::broken)
     ctx_.report({ShardEvent::Kind::broken, shard.type_number(), shard.id()});
@@ -156,7 +156,7 @@ bool DurableShards::replay_records(Shard& shard, std::string_view& bytes) {
   const journal::LogShard log_shard = shard.journal()->log_shard();
   journal::EntityRecords* history = ctx_.log_reads.history_of(log_shard);
   for (std::size_t taken = 0;; ++taken) {
-    if (taken % records_between_looks == 1 && ctx_.steady_ns() >= replay_until_ns_) return false;
+    if (taken % records_per_clock_check == 1 && ctx_.steady_ns() >= replay_until_ns_) return false;
     const auto bytes_of_record = journal::take_record(bytes);
     if (!bytes_of_record) break;
     if (history != nullptr) {
@@ -166,7 +166,7 @@ bool DurableShards::replay_records(Shard& shard, std::string_view& bytes) {
     const auto record = decoder_.decode(*bytes_of_record);
     if (!record) {
       spdlog::error(
-          "type {} shard {}: its log holds a record that cannot be read, the shard stays closed: {}",
+          "type {} shard {}: the shard stays closed, because its log holds a record that cannot be read: {}",
           shard.type().name, shard.id().value, record.error().message);
       revoke(shard, After::nothing);
       break;
@@ -223,7 +223,7 @@ void DurableShards::open(Shard& shard) {
   warn_of_newer_states(shard);
   ctx_.shards.durable(shard).claims_failed = 0;
   shard.wakeups().find_remembered(ctx_.turn);
-  for (const auto& [id, letter] : shard.journal()->emits().kept_letters())
+  for (const auto& [id, letter] : shard.journal()->emits().retained_letters())
     outflow_.messages().dead_letters().show(entry_of(letter.record));
   show_closed(shard, -1);
   ctx_.shared_state.lists.add(ShardList::resending, shard);
@@ -260,8 +260,8 @@ bool DurableShards::is_log_too_new(Shard& shard) {
   if (version <= std::max(type.behaviour.state_version(), ctx_.shards.durable(shard).state_version))
     return false;
   spdlog::warn(
-      "type {} shard {}: its log has state version {}, module {} {} reads up to {}: the shard moves to a "
-      "member with a newer module, or opens here again if there is none",
+      "type {} shard {}: its log has state version {}, but module {} {} reads only up to version {}: the "
+      "shard moves to a member with a newer module, or reopens here if there is none",
       type.name, shard.id().value, version, type.module_id, type.module_version,
       type.behaviour.state_version());
   ctx_.shards.durable(shard).is_taken = true;
@@ -277,7 +277,7 @@ void DurableShards::failed(const journal::Failed& outcome) {
   const bool is_taken = outcome.reason == journal::LogFailure::newer_claim;
   if (is_taken && hand_back(shard, std::nullopt, outcome.message)) return;
   spdlog::error("type {} shard {}: its log is lost, {}: {}", shard.type().name, outcome.shard.shard.value,
-                is_taken ? "the shard stays closed here" : "it is claimed again", outcome.message);
+                is_taken ? "the shard stays closed here" : "claiming it again", outcome.message);
   revoke(shard, is_taken ? After::nothing : After::claim);
 }
 
@@ -286,8 +286,9 @@ void DurableShards::failed(const journal::Failed& outcome) {
 bool DurableShards::hand_back(Shard& shard, const std::optional<journal::Decision>& standing,
                               const std::string& why) {
   if (ctx_.options.hosts == nullptr) return false;
-  spdlog::warn("type {} shard {}: another host has claimed its log, the cluster decides where it runs: {}",
-               shard.type().name, shard.id().value, why);
+  spdlog::warn(
+      "type {} shard {}: another host has claimed its log, so the coordinator decides where it runs: {}",
+      shard.type().name, shard.id().value, why);
   ctx_.shards.durable(shard).is_taken = true;
   revoke(shard, After::nothing);
   ctx_.report({ShardEvent::Kind::taken, shard.type_number(), shard.id(), standing});
@@ -336,7 +337,7 @@ void DurableShards::forget(Shard& shard) {
 void DurableShards::throw_away(Shard& shard) {
   shard.throw_away([this](const Retained& retained) {
     outflow_.messages().refuse(retained, DeadLetterReason::shard_lost,
-                               "it waited for an entity of a shard that lost its log");
+                               "the shard lost its log while the message was waiting for its entity");
   });
 }
 
@@ -365,8 +366,8 @@ bool DurableShards::close_log(Shard& shard, std::int64_t now_ns) {
   if (journal.is_recovering()) {
     recreate(shard);
   } else if (journal.is_open()) {
-    if (journal.may_speak(now_ns) && !ctx_.held.has_part_of(journal)) journal.close(now_ns);
-  } else if (journal.is_given_up() && in_log == ShardTable::InLog::claimed && journal.may_speak(now_ns)) {
+    if (journal.may_reply(now_ns) && !ctx_.held.has_part_of(journal)) journal.close(now_ns);
+  } else if (journal.is_given_up() && in_log == ShardTable::InLog::claimed && journal.may_reply(now_ns)) {
     ctx_.log->close(journal.log_shard());
     in_log = ShardTable::InLog::closing;
   }
@@ -425,7 +426,7 @@ void DurableShards::disk_full(const std::string& message) {
 
 void DurableShards::disk_has_space() {
   ctx_.counters.log_full.store(0, std::memory_order_relaxed);
-  spdlog::info("lane {}: the journal has room again", ctx_.options.index.value);
+  spdlog::info("lane {}: the journal has free space again", ctx_.options.index.value);
 }
 
 // Null where the answer is for an earlier life of the shard.
@@ -441,8 +442,8 @@ void DurableShards::store_opened(const journal::StoreOpened& outcome) {
   const bool is_expected = outcome.was_outdated && ctx_.options.hosts != nullptr;
   if (!outcome.dropped.empty() && !is_expected) {
     ctx_.counters.store_rebuilds.fetch_add(1, std::memory_order_relaxed);
-    spdlog::warn("type {} shard {}: what the state store has of it is made again from its log: {}",
-                 shard->type().name, outcome.of.shard.shard.value, outcome.dropped);
+    spdlog::warn("type {} shard {}: rebuilding the shard's state store from its log: {}", shard->type().name,
+                 outcome.of.shard.shard.value, outcome.dropped);
   }
   shard->states().store_opened(outcome.mark);
 }
@@ -473,8 +474,8 @@ void DurableShards::store_failed(const journal::StoreFailed& outcome) {
   Shard* shard = shard_in_store(outcome.of);
   if (shard == nullptr) return;
   ctx_.counters.store_rebuilds.fetch_add(1, std::memory_order_relaxed);
-  spdlog::error("type {} shard {}: what the state store has of it is made again from its log: {}",
-                shard->type().name, outcome.of.shard.shard.value, outcome.message);
+  spdlog::error("type {} shard {}: rebuilding the shard's state store from its log: {}", shard->type().name,
+                outcome.of.shard.shard.value, outcome.message);
   recreate(*shard);
 }
 

@@ -13,20 +13,21 @@ namespace {
 constexpr std::int64_t describe_timeout_ns = 10'000'000'000;
 
 Error without_log() {
-  return error(ErrorCode::unavailable, "its shard does not have its log now: try again");
+  return error(ErrorCode::unavailable, "the entity's shard does not currently own its log: try again");
 }
 
 }  // namespace
 
 void describe_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::string_view id,
                      OnDescribed done) {
-  if (shard == nullptr) return done(error(ErrorCode::unavailable, "its shard is not open now: try again"));
+  if (shard == nullptr)
+    return done(error(ErrorCode::unavailable, "the entity's shard is not open: try again"));
   ctx.turn.begin({});  // where the module crashes, no record has caused it
   ShardJournal* journal = shard->journal();
   if (journal == nullptr) return shard->describe(id, std::move(done));
   if (!journal->is_open()) return done(without_log());
   if (!outflow.capacity().in_log || outflow.messages().ask_capacity() == 0)
-    return done(error(ErrorCode::overloaded, "too much waits on the entity's lane: try again later"));
+    return done(error(ErrorCode::overloaded, "the entity's lane is overloaded: try again later"));
   Result<std::string> state = shard->describe(id);
   if (!state) return done(std::move(state));
   OnReply on_reply = [done = std::move(done)](Result<Reply> reply) {
@@ -48,12 +49,12 @@ void read_history(LaneContext& ctx, const Shard* shard, journal::EntityRecords::
     return done(error(ErrorCode::unavailable, "the entity's type is not durable, or is not open yet"));
   }
   if (journal->is_given_up()) {
-    return done(error(ErrorCode::unavailable,
-                      std::string(ShardJournal::why_given_up) + "; ask the host that has it"));
+    return done(
+        error(ErrorCode::unavailable, "{}; ask the host that owns the shard", ShardJournal::why_given_up));
   }
   if (!shard->is_open()) return done(without_log());
   if (!ctx.log_reads.has_capacity()) {
-    return done(error(ErrorCode::overloaded, "too many histories are being read already: try again"));
+    return done(error(ErrorCode::overloaded, "too many history requests are in progress: try again"));
   }
   const journal::Sequence from = wanted.from;
   ctx.log_reads.begin_history(journal->log_shard(), std::move(wanted), done);

@@ -14,14 +14,15 @@ constexpr std::size_t lane_bytes_a_tick = 4 * 1024 * 1024;
 
 // The shard for whose sake too much of the log stays is to write one.
 void want_checkpoint(LaneContext& ctx) {
-  LogRetention keepers(ctx.options.checkpoint_bytes);
+  LogRetention retention(ctx.options.checkpoint_bytes);
   Shard* next = nullptr;
   for (const auto& [key, durable] : ctx.shards.durable()) {
     Shard* shard = durable.shard;
-    if (shard->is_open() && keepers.add(ctx.log->retained_bytes(key), shard->journal()->checkpoint().bytes()))
+    if (shard->is_open() &&
+        retention.add(ctx.log->retained_bytes(key), shard->journal()->checkpoint().bytes()))
       next = shard;
   }
-  if (keepers.wants_checkpoint()) next->journal()->checkpoint().request();
+  if (retention.wants_checkpoint()) next->journal()->checkpoint().request();
 }
 
 }  // namespace

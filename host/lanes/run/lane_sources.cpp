@@ -174,8 +174,8 @@ bool LaneSources::is_drained() const {
 void LaneSources::commit_last() const {
   for (const auto& reader : readers_) {
     if (const auto committed = reader->commit_now(last_commit_timeout); !committed) {
-      spdlog::error("source {}: the last commit failed, records will be read again: {}", reader->plan().name,
-                    committed.error().message);
+      spdlog::error("source {}: the final offset commit failed, so some records will be read again: {}",
+                    reader->plan().name, committed.error().message);
     }
   }
 }

@@ -1,5 +1,6 @@
 #include "host/lanes/run/message_run.hpp"
 
+#include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
 #include <string>
@@ -108,7 +109,7 @@ void MessageRun::run_batch() {
   if (envelope.reply_to().lane == ReplyAddress::callback_lane) {
     OnReply on_reply = std::move(message_batch_->callbacks[envelope.reply_to().slot]);
     if (sender_.ask_capacity() == 0)
-      return on_reply(error(ErrorCode::overloaded, "too many asks wait for their replies: try again"));
+      return on_reply(error(ErrorCode::overloaded, "too many asks are outstanding: try again"));
     envelope.set_reply_to(sender_.open_ask(std::move(on_reply), envelope.deadline_ns()));
   }
   run_message(envelope, heading);
@@ -150,7 +151,7 @@ void MessageRun::run_batch() {
 void MessageRun::run_accepted(Shard& shard, Envelope& message) {
   const ReplyAddress sender = message.take_receipt();
   // It is a plain tell from here on, but its sender waits for no credit.
-  if (remote_ != nullptr && message_batch_->has_waited) remote_->kept(message);
+  if (remote_ != nullptr && message_batch_->has_waited) remote_->on_retained(message);
   const TurnResult result = shard.run(ctx_.turn, message, nullptr);
   count(ctx_.counters.messages);
   settle(message, result);
@@ -168,7 +169,7 @@ void MessageRun::settle(const Retained& message, const TurnResult& result) {
 // The message has had its turn, or waits for it. Its asker is told where the behaviour has not replied.
 void MessageRun::settle(const Envelope& message, const TurnResult& result) {
   if (result.retained) {
-    if (remote_ != nullptr) remote_->kept(message);
+    if (remote_ != nullptr) remote_->on_retained(message);
     return;
   }
   if (result.reason == DeadLetterReason::no_shard) [[unlikely]]
@@ -186,8 +187,8 @@ void MessageRun::settle(const Envelope& message, const TurnResult& result) {
   if (has_failed) return sender_.drop(ctx_.turn.outgoing(), message, result.reason, ctx_.turn.error());
   if (is_receipt) return give_receipt(message.reply_to());
   add_host_reply(ctx_.turn.outgoing(), message.reply_to(), SHOAL_STATUS_NO_REPLY,
-                 std::string("the behaviour gave no reply to message ") +
-                     shard.generations().known().message(message.message()).name);
+                 fmt::format("the behaviour gave no reply to message {}",
+                             shard.generations().known().message(message.message()).name));
 }
 
 void MessageRun::give_receipt(const ReplyAddress& sender) const {
@@ -202,12 +203,12 @@ void MessageRun::run_other(Envelope& envelope) {
   switch (envelope.kind()) {
     case EnvelopeKind::acknowledgement:
       return tells_.run_acknowledgement(envelope);
-    case EnvelopeKind::marker:
-      return run_marker(envelope);
+    case EnvelopeKind::flush:
+      return run_flush(envelope);
     case EnvelopeKind::incompatible:
       return run_incompatible(envelope);
     default:
-      return remote_->hear(envelope);
+      return remote_->on_protocol_envelope(envelope);
   }
 }
 
@@ -217,28 +218,28 @@ void MessageRun::run_incompatible(const Envelope& message) {
     if (std::exchange(has_named_incompatible_tells_, true)) return;
     const Catalogue::Entry* known = ctx_.catalogue.find(message.type());
     return spdlog::error(
-        "type {}: tells of another host wait, since the type is not durable here or lacks their message: "
-        "load the same version of its module on all hosts",
+        "type {}: tells from another host are waiting, because the type is not durable here or lacks their "
+        "message: load the same version of its module on all hosts",
         known == nullptr ? "?" : known->type->name);
   }
   const Catalogue::Entry* known = ctx_.catalogue.find(message.type());
   const bool has_message = known != nullptr && known->type->find_message(message.message()) != nullptr;
   sender_.drop(ctx_.outgoing(), message,
                has_message ? DeadLetterReason::undecodable : DeadLetterReason::unknown_message,
-               "the module at its home does not have this message, or has it with another codec: load the "
+               "the module on the receiving host lacks this message, or uses another codec for it: load the "
                "same version on all hosts");
 }
 
 // The echo leaves when the shard has gone, and so behind all that the shard gives back. A shard that stays
 // under a newer decision gives nothing back, and its echo says so.
-void MessageRun::run_marker(const Envelope& marker) {
-  const Shard* shard = ctx_.shards.find(marker.type(), marker.shard());
-  if (shard != nullptr && shard->serves(marker.decision())) {
-    const bool stays = shard->decision() != marker.decision() && shard->takes_messages();
-    return stays ? remote_->echo_staying(marker, shard->decision()) : wait(marker);
+void MessageRun::run_flush(const Envelope& flush) {
+  const Shard* shard = ctx_.shards.find(flush.type(), flush.shard());
+  if (shard != nullptr && shard->serves(flush.decision())) {
+    const bool stays = shard->decision() != flush.decision() && shard->takes_messages();
+    return stays ? remote_->acknowledge_staying(flush, shard->decision()) : wait(flush);
   }
-  if (!remote_->is_outdated(marker)) return wait(marker);
-  remote_->give_back(marker, marker.decision());
+  if (!remote_->is_outdated(flush)) return wait(flush);
+  remote_->give_back(flush, flush.decision());
 }
 
 // A message that its shard does not take now waits, in order, if the shard may yet open. In a cluster it also
@@ -251,7 +252,7 @@ void MessageRun::run_unopened(const Shard* shard, const Envelope& message) {
   } else if (shard == nullptr) {
     const bool has_type = ctx_.shards.find(message.type()) != nullptr;
     return sender_.refuse(message, DeadLetterReason::no_shard,
-                          has_type ? "the shard of its entity is not open here" : "the type is not open");
+                          has_type ? "the entity's shard is not open on this host" : "the type is not open");
   }
   const ShardTable::Durable* durable = shard->is_durable() ? &ctx_.shards.durable(*shard) : nullptr;
   const bool closes = durable == nullptr || durable->is_closing || durable->is_taken;
@@ -287,13 +288,14 @@ void MessageRun::wait(const Envelope& envelope) {
   if (waiting.envelopes.empty()) waiting.since_ns = ctx_.turn.steady_now_ns();
   if (envelope.is_message() && waiting.envelopes.bytes() + envelope.size() > unopened_bytes_max) {
     if (remote_ == nullptr || envelope.has_tell_mark() || waiting.envelopes.bytes() > paused_bytes_max)
-      return sender_.refuse(envelope, DeadLetterReason::overloaded,
-                            "too many messages wait for the shard to recover, or for its receivers");
+      return sender_.refuse(
+          envelope, DeadLetterReason::overloaded,
+          "too many messages are queued while the shard recovers or is under back-pressure");
     if (!std::exchange(paused_[{shard_key_of(envelope), envelope.sender(), envelope.decision()}], true))
       remote_->signal(EnvelopeKind::pause, shard_key_of(envelope), envelope.sender(), envelope.decision());
   }
   waiting.envelopes.add(envelope);
-  if (remote_ != nullptr) remote_->kept(envelope);
+  if (remote_ != nullptr) remote_->on_retained(envelope);
 }
 
 // What has been taken up may wait again. A sender passes over a pause while its route changes, so one that
@@ -346,7 +348,7 @@ void MessageRun::tick() {
         ctx_.shards.find(key.first, key.second) != nullptr)
       continue;
     refuse(waiting, DeadLetterReason::no_shard,
-           "its sender takes this host for its home, and no table has said so");
+           "the sender routed the message to this host, but the shard was not assigned here");
     waiting_.erase(at);
   }
   resume_senders();
@@ -354,7 +356,7 @@ void MessageRun::tick() {
 
 void MessageRun::refuse_waiting() {
   for (auto& [key, waiting] : std::exchange(waiting_, {}))
-    refuse(waiting, DeadLetterReason::shard_lost, "the host ends before its shard had its log");
+    refuse(waiting, DeadLetterReason::shard_lost, "the host shut down before the shard had opened its log");
 }
 
 }  // namespace shoal::lanes

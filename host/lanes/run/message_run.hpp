@@ -51,7 +51,7 @@ class MessageRun {
 
  private:
   // A parcel, and the next envelope in it.
-  struct Rest {
+  struct PausedBatch {
     std::unique_ptr<MessageBatch> message_batch;
     std::size_t at = 0;
   };
@@ -69,7 +69,7 @@ class MessageRun {
   void settle(const Envelope& message, const TurnResult& result);
   void run_other(Envelope& envelope);
   void run_incompatible(const Envelope& message);
-  void run_marker(const Envelope& marker);
+  void run_flush(const Envelope& flush);
   void run_unopened(const Shard* shard, const Envelope& message);
   void route(const Envelope& message);
   void wait(const Envelope& envelope);
@@ -87,7 +87,7 @@ class MessageRun {
   std::function<void()> run_tasks_;
   std::unique_ptr<MessageBatch> message_batch_;  // being run
   std::size_t batch_at_ = 0;                     // next envelope in it
-  std::deque<Rest> next_;  // what has waited for a shard, and the parcels that it has gone before
+  std::deque<PausedBatch> next_;  // what has waited for a shard, and the parcels that it has gone before
   std::map<ShardKey, Waiting> waiting_;  // for shards that are not open
   // The lanes that hold their messages for such a shard. True: it was told so since the last tick.
   std::map<std::tuple<ShardKey, LaneAddress, DecisionStamp>, bool> paused_;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <string>
 
+#include <fmt/core.h>
+
 #include "host/lanes/send/record_holds.hpp"
 #include "host/lanes/turns/dead_letter_record.hpp"
 #include "shoal/base/bytes.hpp"
@@ -62,7 +64,7 @@ void RecordRun::begin_batch(SourceReader& reader, const SourceReader::Batch& bat
   running_ = Running{&reader, batch.partition,  batch.records,
                      0,       ctx_.steady_ns(), !batch.partition->plan.crashing.empty()};
   for (std::size_t i = 0; i < batch.records.size(); ++i) hashes_[i] = hash_of(to_view(batch.records[i].key));
-  batch.partition->shard->look_at_keys(batch.records);
+  batch.partition->shard->sample_keys(batch.records);
 }
 
 // False where it has to pause for want of room.
@@ -110,7 +112,7 @@ bool RecordRun::run_batch() {
   if (running_->has_crashing && std::ranges::binary_search(partition.plan.crashing, Offset{record.offset}))
       [[unlikely]] {
     result = heading.shard->refuse(ctx_.turn, record, tag, DeadLetterReason::crashed,
-                                   "the process has ended too often in the turn of this record");
+                                   "the process has crashed too often while handling this record");
   } else {
     result = heading.shard->run(ctx_.turn, record, *running_->message, heading.hash, heading.entity, tag);
   }
@@ -151,19 +153,21 @@ void RecordRun::stop_before(const shoal_record& record) {
   const Shard& shard = *running_->partition->shard;
   const std::string& type = shard.type().name;
   std::string first_step =
-      shard.is_durable() ? "" : "restart the host, which then follows the topic as it is, or ";
+      shard.is_durable() ? "" : "restart the host to adopt the topic's current partitions, or ";
   // A member that starts takes the cluster's shard count and partitioner.
   if (running_->reader->plan().follows_shards) {
-    first_step = "stop all members and " +
-                 (shard.is_durable() ? "" : "set types." + type + ".shards to the topic's partitions, or ");
+    first_step =
+        shard.is_durable()
+            ? "stop all members and "
+            : fmt::format("stop all members and set types.{}.shards to the topic's partition count, or ",
+                          type);
   }
   running_->reader->fail(
       *running_->partition,
-      ctx_.turn.error() + ": partitions were added to the topic while type " + type +
-          " kept its shards, or a producer uses another partitioner; " + first_step +
-          "name the partitioner in types." + type +
-          ".partitioner, or set misplaced_records = \"refuse\" in the source, which makes such records dead "
-          "letters");
+      fmt::format("{0}: partitions were added to the topic while type {1} kept its shards, or a producer "
+                  "uses another partitioner; {2}name the partitioner in types.{1}.partitioner, or set "
+                  "misplaced_records = \"refuse\" in the source, which turns such records into dead letters",
+                  ctx_.turn.error(), type, first_step));
 }
 
 // The record goes to the dead-letter topic, where there is one. Gives the outputs that hold the record.
@@ -187,9 +191,9 @@ std::uint32_t RecordRun::add_dead_letter(SourceReader& reader, LanePartition& pa
                                 {partition.plan.topic, *ctx_.turn.entity().type, reason, ctx_.turn.error()});
   const OutboxRecord sent = letter.to(*output, tag);
   if (!outbox.add(sent)) {
-    outflow_.outputs().keep_letter(with_output(tag, *output),
-                                   kafka::copy_of(sent.key, sent.value, sent.headers, sent.timestamp_ms),
-                                   "it is more than the host sends at once", !fits(sent, outbox_bytes_max));
+    outflow_.outputs().retain_letter(
+        with_output(tag, *output), kafka::copy_of(sent.key, sent.value, sent.headers, sent.timestamp_ms),
+        "it exceeds the size of the host's output buffer", !fits(sent, outbox_bytes_max));
   }
   return 1;
 }

@@ -1,5 +1,6 @@
 #include "host/lanes/run/reliable_tells.hpp"
 
+#include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
 #include <functional>
@@ -16,12 +17,12 @@ namespace {
 // The last record whose tells may be sent again. None while an earlier owner of the log may still answer.
 std::optional<std::uint64_t> resendable_through(const Shard& shard, std::int64_t now_ns) {
   if (!shard.is_durable()) return UINT64_MAX;
-  return shard.journal()->may_speak(now_ns) ? std::optional(shard.journal()->committed()) : std::nullopt;
+  return shard.journal()->may_reply(now_ns) ? std::optional(shard.journal()->committed()) : std::nullopt;
 }
 
 // The tell waits in the log until there is such a type again. The host's log says so once for each window.
 bool cannot_send(const Shard& shard, TellWindows::Window& window, const StoredTell& tell) {
-  if (!std::exchange(window.is_told, true)) {
+  if (!std::exchange(window.is_reported, true)) {
     spdlog::error(
         "type {} shard {}: {} tells wait for type {}, which is not open here, not durable, or has no message "
         "'{}': load a module that has it",
@@ -36,7 +37,7 @@ void ReliableTells::run(Shard& shard, const Envelope& message, Entity* guess) {
   ShardTells& tells = shard.journal()->tells();
   const TellMark mark = message.tell_mark();
   acknowledge_later(shard);
-  const TellArrival arrival = tells.arrivals().look(mark, message.sender().host);
+  const TellArrival arrival = tells.arrivals().classify(mark, message.sender().host);
   if (arrival != TellArrival::next) return count(ctx_.counters.tells_repeated);
   if (!tells.windows().admits(mark.distance) || shard.journal()->holds())
     return tells.arrivals().refused(mark);
@@ -109,9 +110,9 @@ std::string ReliableTells::describe_stall(const Shard& shard) const {
   const std::chrono::nanoseconds waited(ctx_.turn.steady_now_ns() - window->moved_ns);
   if (waited < ctx_.options.progress_warning) return "";
   return fmt::format(
-      "type {} shard {} has not acknowledged {} tells of type {} shard {} for {} s: see 'shoal shard list' "
-      "for "
-      "its home, and whether its entities stash them or its own tells wait",
+      "type {} shard {} has not acknowledged {} tells of type {} shard {} for {} s: find its home with "
+      "'shoal shard list', and check whether its entities stash the tells or it is under back-pressure "
+      "itself",
       window->type(), window->shard.value, window->queue.size(), shard.type().name, shard.id().value,
       std::chrono::duration_cast<std::chrono::seconds>(waited).count());
 }

@@ -106,9 +106,9 @@ void ReplyRun::expire(std::uint32_t slot, TimerId deadline) {
 
 void ReplyRun::end_by_host(const Ask& ask, shoal_status status, std::string_view text) {
   std::string reason(text);
-  const bool says_not_run =
+  const bool means_not_run =
       is_transient(status) || status == SHOAL_STATUS_NOT_ACTIVE || status == SHOAL_STATUS_IN_PROGRESS;
-  if (ask.retry && ask.retry->may_have_run && says_not_run) {
+  if (ask.retry && ask.retry->may_have_run && means_not_run) {
     status = SHOAL_STATUS_IN_DOUBT;
     reason = "an earlier attempt may have run, and the last one was refused: " + reason;
   }
@@ -153,7 +153,7 @@ void ReplyRun::tick() {
   const Outflow::Turns turns(outflow_);
   const std::int64_t now_ns = ctx_.turn.steady_now_ns();
   for (const auto& [key, durable] : ctx_.shards.durable()) {
-    if (durable.shard->takes_messages() && durable.shard->journal()->may_speak(now_ns))
+    if (durable.shard->takes_messages() && durable.shard->journal()->may_reply(now_ns))
       recover(*durable.shard);
   }
   std::ranges::sort(scheduled_, {}, &Scheduled::number);
@@ -196,7 +196,7 @@ bool ReplyRun::resend(const Scheduled& scheduled) {
   const Envelope& message = retry.message.at(0);
   const Catalogue::Entry* target = ctx_.catalogue.find(message.type());
   if (target == nullptr || message.shard().value >= target->placement->shard_count()) return false;
-  if (!outflow_.free_capacity_for_own_turn()) return false;
+  if (!outflow_.prepare_own_turn()) return false;
   AskId id = message.ask_id();
   id.is_repeat = retry.may_have_run;
   Envelope& attempt = ctx_.outgoing().add_copy(message, nullptr);
@@ -215,7 +215,7 @@ bool ReplyRun::cut_off(const Shard& shard) {
     ctx_.shared_state.timers.cancel(ask.deadline);
     if (outflow_.must_release()) outflow_.release();
     end_by_host(ask, SHOAL_STATUS_IN_DOUBT,
-                "the asker's shard closes before the reply has come: the ask may have run");
+                "the asker's shard was closed before the reply came: the ask may have run");
   }
   return !asks.empty();
 }

@@ -5,6 +5,8 @@
 #include <string>
 #include <utility>
 
+#include <fmt/core.h>
+
 #include "host/lanes/run/lane_checkpoints.hpp"
 
 namespace shoal::lanes {
@@ -95,7 +97,7 @@ bool RolloutRun::run_slice(LaneLoad load) {
   for (const LaneType& type : ctx_.shards.types()) {
     if (!type.memory->generations.is_switching()) continue;
     type.for_each_shard([&](Shard& shard) {
-      if (run_shard(shard, began_ns + switch_slice_ns, steps_left) != ShardRollout::Outcome::rests)
+      if (run_shard(shard, began_ns + switch_slice_ns, steps_left) != ShardRollout::Outcome::idles)
         waits = true;
     });
   }
@@ -117,7 +119,7 @@ ShardRollout::Outcome RolloutRun::run_shard(Shard& shard, std::int64_t until_ns,
   using Outcome = ShardRollout::Outcome;
   if (!shard.takes_messages() || ctx_.is_draining()) {
     if (shard.rollout().writes_checkpoint()) shard.rollout().restart();
-    return Outcome::rests;
+    return Outcome::idles;
   }
   for (; steps_left > 0; --steps_left) {
     if (shard.rollout().writes_checkpoint() && (!ctx_.log->has_capacity() || outflow_.backlog().is_full()))
@@ -149,7 +151,7 @@ RolloutProgress RolloutRun::progress_of(const LaneType& type) const {
     if (generations.resets()) return progress.finished_shards.push_back(shard.id());
     ++progress.stuck_count;
     progress.add_stuck(
-        {{"", "shard " + std::to_string(shard.id().value) + " is closed: the host's log says why"}});
+        {{"", fmt::format("shard {} is closed: the host's log names the cause", shard.id().value)}});
   });
   return progress;
 }

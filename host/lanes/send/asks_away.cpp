@@ -21,21 +21,23 @@ void AsksAway::note(const Envelope& ask, AskTarget::Place place, HostIndex host)
   const ReplyAddress asker = ask.reply_to();
   const Hop hop{asker, {ask.type(), ask.shard(), ask.decision(), host, place}};
   send_notice(asker, hop.target, ctx_.options.hosts->uid_of(host));
-  if (told_.size() < asks_max) told_.insert_or_assign({ask.type(), ask.shard(), asker.host, asker.lane}, hop);
+  if (notified_.size() < asks_max)
+    notified_.insert_or_assign({ask.type(), ask.shard(), asker.host, asker.lane}, hop);
 }
 
 void AsksAway::give_up(TypeNumber type, ShardId shard, DecisionStamp decision) {
-  auto told = told_.lower_bound({type, shard, HostIndex{}, std::uint16_t{}});
-  for (; told != told_.end() && std::get<0>(told->first) == type && std::get<1>(told->first) == shard;
-       told = told_.erase(told))
-    send_notice(told->second.ask, {type, shard, decision, this_host, AskTarget::Place::lost}, 0);
+  auto notified = notified_.lower_bound({type, shard, HostIndex{}, std::uint16_t{}});
+  for (; notified != notified_.end() && std::get<0>(notified->first) == type &&
+         std::get<1>(notified->first) == shard;
+       notified = notified_.erase(notified))
+    send_notice(notified->second.ask, {type, shard, decision, this_host, AskTarget::Place::lost}, 0);
 }
 
 void AsksAway::give_up(const IsLost& is_lost) {
-  for (const auto& [key, hop] : told_) {
+  for (const auto& [key, hop] : notified_) {
     if (is_lost(hop.target)) send_notice(hop.ask, hop.target, 0);
   }
-  told_.clear();
+  notified_.clear();
 }
 
 void AsksAway::send_notice(const ReplyAddress& asker, const AskTarget& target, std::uint64_t uid) {
@@ -51,7 +53,7 @@ void AsksAway::send_notice(const ReplyAddress& asker, const AskTarget& target, s
   ctx_.outgoing().add_copy(notice, nullptr);
 }
 
-void AsksAway::hear(const Envelope& notice, const IsLost& is_lost) {
+void AsksAway::on_notice(const Envelope& notice, const IsLost& is_lost) {
   const auto uid = journal::load<std::uint64_t>(to_view(notice.body()).data());
   if (uid == 0) {
     for (const auto& [ask, to] : hops_) {
@@ -85,7 +87,7 @@ void AsksAway::fail_one(const ReplyAddress& address) {
   ask->target.place = AskTarget::Place::lost;
   if (!ask->retry) count(ctx_.counters.remote.in_doubt);
   add_host_reply(ctx_.outgoing(), address, SHOAL_STATUS_IN_DOUBT,
-                 "the home of its shard was lost before it replied: the ask may have run");
+                 "the home of the entity's shard was lost before it replied: the ask may have run");
 }
 
 void AsksAway::tick(const std::function<void(const AskTarget&)>& visit) {

@@ -26,7 +26,7 @@ class AsksAway {
   // This lane has put an ask there: its own, or one that an entity has forwarded.
   void note(const Envelope& ask, AskTarget::Place place, HostIndex host);
   // Another lane has sent an ask of this one to a host.
-  void hear(const Envelope& notice, const IsLost& is_lost);
+  void on_notice(const Envelope& notice, const IsLost& is_lost);
   // Ends the asks that were sent to such a target, by whichever lane.
   void fail(const IsLost& is_lost);
   // This lane waits no longer for the shard's home of that decision. Tells the lanes whose asks it has sent
@@ -50,7 +50,7 @@ class AsksAway {
   AskTable& asks_;
   std::vector<Hop> hops_;
   // By shard, and by the host and lane of the asker. Its newest ask serves as that lane's address.
-  std::map<std::tuple<TypeNumber, ShardId, HostIndex, std::uint16_t>, Hop> told_;
+  std::map<std::tuple<TypeNumber, ShardId, HostIndex, std::uint16_t>, Hop> notified_;
 };
 
 }  // namespace shoal::lanes

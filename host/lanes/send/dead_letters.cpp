@@ -1,5 +1,6 @@
 #include "host/lanes/send/dead_letters.hpp"
 
+#include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
 #include <utility>
@@ -10,7 +11,7 @@
 namespace shoal::lanes {
 
 static_assert(name_of(DeadLetterReason{dead_letter_reasons}) == "unknown",
-              "dead_letter_reasons has to count all");
+              "dead_letter_reasons must equal the number of reasons");
 
 namespace {
 
@@ -30,14 +31,14 @@ std::string text_of(DeadLetterReason reason, std::string_view detail) {
 
 std::optional<std::string_view> framing_error(shoal_bytes value) {
   if (!detail::has_schema_framing(value) || detail::is_framed_json(value)) return std::nullopt;
-  return "the value has a schema registry's framing and holds no JSON, so it is Avro or Protobuf: write JSON "
-         "to the topic, or take the message with the codec `raw` and decode it in the module";
+  return "the value has a schema registry's framing and is not JSON, so it is probably Avro or Protobuf: "
+         "write JSON to the topic, or declare the message with the codec `raw` and decode it in the module";
 }
 
 void DeadLetters::add_record(const shoal_record& record, const Origin& origin, const Meant& meant,
                              DeadLetterReason reason, std::string_view detail) {
   count_reason(counters_.record_dead_letters_by_reason, reason);
-  if (keeps_next()) {
+  if (stores_next()) {
     DeadLetterEntry entry;
     entry.kind = DeadLetterKind::record;
     entry.type = meant.type;
@@ -57,7 +58,7 @@ void DeadLetters::add_message(const Envelope& message, const Meant& meant, DeadL
                               std::string_view detail) {
   count(counters_.message_dead_letters);
   count_reason(counters_.message_dead_letters_by_reason, reason);
-  if (keeps_next()) {
+  if (stores_next()) {
     DeadLetterEntry entry;
     entry.kind = message.asker().somebody() ? DeadLetterKind::ask : DeadLetterKind::tell;
     entry.type = meant.type;
@@ -75,7 +76,7 @@ void DeadLetters::add_message(const Envelope& message, const Meant& meant, DeadL
 
 void DeadLetters::add_reply(const Envelope& reply) {
   count_reason(counters_.message_dead_letters_by_reason, DeadLetterReason::nobody_waits);
-  if (!keeps_next()) return;
+  if (!stores_next()) return;
   DeadLetterEntry entry;
   entry.kind = DeadLetterKind::reply;
   entry.body_bytes = reply.body().size;
@@ -84,10 +85,10 @@ void DeadLetters::add_reply(const Envelope& reply) {
 
 void DeadLetters::add_in_doubt(std::uint64_t tells, std::string_view how) {
   const std::string detail =
-      std::to_string(tells) + " tells " + std::string(how) + ": they may have run, and are not sent again";
+      fmt::format("{} tells {}: they may have run, and are not sent again", tells, how);
   count(counters_.message_dead_letters);
   count_reason(counters_.message_dead_letters_by_reason, DeadLetterReason::home_lost);
-  if (keeps_next()) {
+  if (stores_next()) {
     DeadLetterEntry entry;
     entry.kind = DeadLetterKind::tell;
     keep(std::move(entry), DeadLetterReason::home_lost, detail);
@@ -98,21 +99,22 @@ void DeadLetters::add_in_doubt(std::uint64_t tells, std::string_view how) {
 void DeadLetters::add_turn(std::string_view type, DeadLetterReason reason, std::string_view detail) {
   count(counters_.message_dead_letters);
   count_reason(counters_.message_dead_letters_by_reason, reason);
-  if (keeps_next()) {
+  if (stores_next()) {
     DeadLetterEntry entry;
     entry.kind = DeadLetterKind::turn;
     entry.type = type;
     keep(std::move(entry), reason, detail);
   }
   if (lines_.admits())
-    spdlog::warn("a turn of type {} that no message caused failed: {}", type, text_of(reason, detail));
+    spdlog::warn("a timer, reminder or other scheduled turn of type {} failed: {}", type,
+                 text_of(reason, detail));
 }
 
 void DeadLetters::add_failed_reply(std::string_view type, const AskReply& reply, DeadLetterReason reason,
                                    std::string_view detail) {
   count(counters_.message_dead_letters);
   count_reason(counters_.message_dead_letters_by_reason, reason);
-  if (keeps_next()) {
+  if (stores_next()) {
     DeadLetterEntry entry;
     entry.kind = DeadLetterKind::reply;
     entry.type = type;
@@ -124,19 +126,19 @@ void DeadLetters::add_failed_reply(std::string_view type, const AskReply& reply,
 }
 
 void DeadLetters::show(DeadLetterEntry entry) const {
-  if (options_.kept != nullptr) options_.kept->add(options_.lane, std::move(entry));
+  if (options_.log != nullptr) options_.log->add(options_.lane, std::move(entry));
 }
 
 void DeadLetters::tick() {
-  kept_since_tick_ = 0;
-  if (const std::uint64_t more = lines_.take_rest(); more > 0)
+  stored_since_tick_ = 0;
+  if (const std::uint64_t more = lines_.take_suppressed(); more > 0)
     spdlog::warn("lane {}: {} more dead letters", options_.lane.value, more);
 }
 
-bool DeadLetters::keeps_next() {
-  if (options_.kept == nullptr) return false;
-  if (kept_since_tick_++ < DeadLetterLog::kept_by_lane) return true;
-  options_.kept->pass_over();
+bool DeadLetters::stores_next() {
+  if (options_.log == nullptr) return false;
+  if (stored_since_tick_++ < DeadLetterLog::entries_per_lane) return true;
+  options_.log->skip();
   return false;
 }
 
@@ -144,7 +146,7 @@ void DeadLetters::keep(DeadLetterEntry entry, DeadLetterReason reason, std::stri
   entry.reason = reason;
   entry.detail = detail.substr(0, DeadLetterLog::detail_bytes_max);
   entry.time_ms = options_.clock.wall_ns() / ns_per_ms;
-  options_.kept->add(options_.lane, std::move(entry));
+  options_.log->add(options_.lane, std::move(entry));
 }
 
 }  // namespace shoal::lanes

@@ -34,7 +34,7 @@ class DeadLetters {
   struct Options {
     LaneIndex lane;
     LaneClock clock;
-    DeadLetterLog* kept = nullptr;  // null: nobody looks at them
+    DeadLetterLog* log = nullptr;  // null: nobody looks at them
     // The entity that has sent a message; none where nobody knows. May be empty.
     std::function<std::optional<DeadLetterEntry::Sender>(const Envelope& message)> sender_of;
   };
@@ -73,13 +73,13 @@ class DeadLetters {
 
  private:
   // Of those between two ticks that would push each other out at once only the first are kept.
-  bool keeps_next();
+  bool stores_next();
   void keep(DeadLetterEntry entry, DeadLetterReason reason, std::string_view detail) const;
 
   Options options_;
   LaneCounters& counters_;
   LogBound lines_;
-  std::size_t kept_since_tick_ = 0;
+  std::size_t stored_since_tick_ = 0;
 };
 
 }  // namespace shoal::lanes

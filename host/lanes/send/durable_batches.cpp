@@ -26,7 +26,7 @@ bool DurableBatches::enter(Batch& batch, BatchStage stage) {
       submit(batch);
       break;
     case BatchStage::committed:
-      return counts(batch);
+      return is_committed(batch);
     case BatchStage::released:
       return release(batch);
   }
@@ -74,7 +74,7 @@ void DurableBatches::submit(Batch& batch) {
 }
 
 // A part that only lacks a lease appends a sign of life, and waits for that.
-bool DurableBatches::counts(Batch& batch) const {
+bool DurableBatches::is_committed(Batch& batch) const {
   for (HeldOutputs::Part& part : batch.parts) {
     if (part.is_lost() || part.journal->may_leave(part, now_)) continue;
     if (part.journal->renew(part, now_.steady_ns)) {
@@ -94,7 +94,7 @@ bool DurableBatches::release(Batch& batch) {
                      "the shard lost its log before the turn was committed: it may have taken effect");
     });
     if (RemoteRouter* remote = messages_.remote())
-      remote->count_in_doubt(tells, "had run in, or were sent by, a shard that then lost its log");
+      remote->count_in_doubt(tells, "were handled or sent by a shard that then lost its log");
   }
   if (!outputs_.send(batch.outputs.records)) return false;
   messages_.send(batch.outputs.outgoing);
@@ -138,7 +138,7 @@ bool DurableBatches::resend() {
     if (!outputs_.send(resent_)) return false;
     std::erase_if(ctx_.shared_state.lists[ShardList::resending], [this](const Shard* shard) {
       ShardJournal& journal = *shard->journal();
-      return !shard->is_open() || (journal.may_speak(now_.steady_ns) && journal.emits().resend(resent_));
+      return !shard->is_open() || (journal.may_reply(now_.steady_ns) && journal.emits().resend(resent_));
     });
   } while (!resent_.empty());
   return true;

@@ -33,7 +33,7 @@ class DurableBatches {
   bool advance(Batch& batch, BatchStage target);
   bool enter(Batch& batch, BatchStage stage);
   void submit(Batch& batch);
-  bool counts(Batch& batch) const;
+  bool is_committed(Batch& batch) const;
   bool release(Batch& batch);
   void finish(const HeldOutputs::Records& records) const;
   void acknowledge_tells();

@@ -138,14 +138,14 @@ void MessageRouter::hand_over(std::uint32_t lane) {
   if (!full() && !is_ending_) return;
   destination.begin_batch(0);
   // A marker is never refused. The messages before it are, so it overtakes none.
-  auto markers = std::make_unique<MessageBatch>();
+  auto flushes = std::make_unique<MessageBatch>();
   for (const auto& message_batch : std::exchange(destination.earlier, {})) {
-    message_batch->envelopes.for_each([&markers](const Envelope& envelope) {
-      if (!envelope.is_message()) markers->envelopes.add(envelope);
+    message_batch->envelopes.for_each([&flushes](const Envelope& envelope) {
+      if (!envelope.is_message()) flushes->envelopes.add(envelope);
     });
     refused_.push_back(std::move(message_batch->envelopes));
   }
-  if (!markers->empty()) inbox.put_always(std::move(markers));
+  if (!flushes->empty()) inbox.put_always(std::move(flushes));
   unblock(destination);
 }
 

@@ -61,7 +61,7 @@ void MessageSender::send(OutgoingMessages& outgoing) {
   for (EnvelopeBuffer& refused : router_->take_refused()) {
     refused.for_each([this](const Envelope& message) {
       if (message.is_message())
-        refuse(message, DeadLetterReason::overloaded, "the target's lane has no room");
+        refuse(message, DeadLetterReason::overloaded, "the inbox of the target's lane is full");
     });
   }
   if (remote_ != nullptr) {
@@ -162,7 +162,7 @@ void MessageSender::turn_away(EnvelopeBuffer& envelopes) {
   OutgoingMessages unsent;
   envelopes.for_each([&](const Envelope& envelope) {
     if ((envelope.is_message() || envelope.kind() == EnvelopeKind::returned) && !envelope.has_tell_mark())
-      drop(unsent, envelope, DeadLetterReason::no_shard, "the host ends");
+      drop(unsent, envelope, DeadLetterReason::no_shard, "the host is shutting down");
   });
 }
 

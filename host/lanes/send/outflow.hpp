@@ -43,8 +43,8 @@ class Outflow {
   // Sends on what the turns have sent.
   void release() {
     if (ctx_.log != nullptr) batches_.submit();
-    const bool counted_has_left = ctx_.log == nullptr || batches_.release_committed();
-    waits_for_producer_ = !outputs_.send(ctx_.outbox()) || !counted_has_left;
+    const bool committed_has_left = ctx_.log == nullptr || batches_.release_committed();
+    waits_for_producer_ = !outputs_.send(ctx_.outbox()) || !committed_has_left;
     messages_.send_own();
     const RemoteRouter* remote = messages_.remote();
     ctx_.shared_state.is_congested =
@@ -69,7 +69,7 @@ class Outflow {
   // The last release has left outputs, for want of room.
   bool waits_for_producer() const { return waits_for_producer_; }
   // Releases what must leave first. False where no turn of the lane's own may begin.
-  bool free_capacity_for_own_turn() {
+  bool prepare_own_turn() {
     if (must_release()) release();
     return capacity().for_own_turn();
   }

@@ -1,5 +1,6 @@
 #include "host/lanes/send/output_sender.hpp"
 
+#include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
 #include <utility>
@@ -19,10 +20,11 @@ constexpr std::size_t reports_a_round = 4'096;
 void wait_for_sink(const Origin& origin, OutboxRecord record) {
   if (origin.shard != nullptr) return origin.shard->journal()->emits().retain_foreign(record);
   if (origin.partition == nullptr || origin.partition->stopped) return;
-  origin.reader->fail(*origin.partition, "a record emits to sink '" +
-                                             std::string(to_view(record.take_foreign_sink())) +
-                                             "', which only other members have; add it to [[sinks]] and "
-                                             "restart the host, or move the shard: the record is read again");
+  origin.reader->fail(
+      *origin.partition,
+      fmt::format("a record emits to sink '{}', which only other members have; add it to [[sinks]] and "
+                  "restart the host, or move the shard: the record will be read again",
+                  to_view(record.take_foreign_sink())));
 }
 
 }  // namespace
@@ -92,24 +94,26 @@ void OutputSender::not_sent(const kafka::DeliveryReport& report) {
   if (origin.partition == nullptr) {
     // Of a shard or partition that was read anew since, it is sent again.
     if (origin_number_of(report.tag) == 0)
-      spdlog::error("an output to topic {} that no record caused is lost: {}", topic, report.reason);
+      spdlog::error(
+          "an output to topic {} is lost, because no source record can be replayed to repeat it: {}", topic,
+          report.reason);
     return;
   }
   if (output_of(report.tag) >= ctx_.options.sinks.size())
-    return keep_letter(report.tag, *report.record, report.reason, report.too_large);
-  origin.reader->fail(*origin.partition,
-                      "an output to topic " + topic + " was not taken: " + std::string(report.reason) +
-                          "; mend the cause and restart the host: its record is read again");
+    return retain_letter(report.tag, *report.record, report.reason, report.too_large);
+  origin.reader->fail(*origin.partition, fmt::format("an output to topic {} was rejected: {}; fix the cause "
+                                                     "and restart the host: its record will be read again",
+                                                     topic, report.reason));
 }
 
-void OutputSender::keep_letter(std::uint64_t tag, kafka::RecordCopy letter, std::string_view reason,
-                               bool too_large) {
+void OutputSender::retain_letter(std::uint64_t tag, kafka::RecordCopy letter, std::string_view reason,
+                                 bool too_large) {
   const auto output = static_cast<OutputIndex>(output_of(tag));
   RefusedEmits::Refused refused{{ctx_.output_names[output], std::move(letter)}, output, reason};
   LanePartition& partition = *ctx_.origin_of(tag).partition;
   ++partition.retained_records;
   partition.retained_bytes += bytes_of(refused.emit);
-  letters_.add({journal::Sequence{tag}, letters_kept_++}, std::move(refused), too_large);
+  letters_.add({journal::Sequence{tag}, letters_retained_++}, std::move(refused), too_large);
 }
 
 void OutputSender::letter_taken(std::uint64_t tag) {
@@ -139,7 +143,7 @@ void OutputSender::retry_refused() {
     }
   }
   retry_letters();
-  if (others > 0) shown += "; so it is with " + std::to_string(others) + " more shards of the lane";
+  if (others > 0) shown += fmt::format("; {} more shards of the lane are affected", others);
   ctx_.counters.refused.show(std::move(shown));
 }
 
@@ -151,32 +155,29 @@ void OutputSender::retry_letters() {
     });
   }
   const RefusedEmits::Refused* stuck = letters_.stuck();
-  ctx_.counters.retained_letters.show(
-      stuck == nullptr ? ""
-                       : "topic " + ctx_.options.outputs[*stuck->output].topic + " takes no dead letter (" +
-                             std::to_string(letters_.all().size()) + " wait): " + std::string(stuck->reason) +
-                             "; mend the cause: they are sent again by themselves");
+  ctx_.counters.retained_letters.show(stuck == nullptr
+                                          ? ""
+                                          : fmt::format("topic {} rejects dead letters ({} waiting): {}; fix "
+                                                        "the cause: they are retried automatically",
+                                                        ctx_.options.outputs[*stuck->output].topic,
+                                                        letters_.all().size(), stuck->reason));
 }
 
 std::string OutputSender::describe_refused(const Shard& shard) const {
   const ShardJournal& journal = *shard.journal();
   const auto& all = journal.emits().refused().all();
   const RefusedEmits::Refused& first = *journal.emits().refused().stuck();
-  std::string text = "type " + shard.type().name + " shard " +
-                     std::to_string(journal.log_shard().shard.value) +
-                     " keeps outputs that cannot be sent (" + std::to_string(all.size()) +
-                     "), the first to sink '" + first.emit.sink + "'";
-  if (first.output) text += ", topic " + ctx_.options.outputs[*first.output].topic;
-  text.append(": ").append(first.reason);
-  if (first.output) {
-    text += "; mend the cause: they are sent again by themselves";
-  } else {
-    const bool is_letter = first.emit.sink.starts_with(dead_letters_prefix);
-    text += is_letter ? ": give a source that dead_letter_topic" : ": add it to [[sinks]]";
-    text += " and restart the host";
+  std::string_view next_step = "fix the cause: they are retried automatically";
+  if (!first.output) {
+    next_step = first.emit.sink.starts_with(dead_letters_prefix)
+                    ? "set it as the dead_letter_topic of a source and restart the host"
+                    : "add it to [[sinks]] and restart the host";
   }
-  if (journal.holds()) text += "; until then the shard takes no records";
-  return text;
+  return fmt::format(
+      "type {} shard {} retains outputs that cannot be sent ({}), the first to sink '{}'{}: {}; {}{}",
+      shard.type().name, journal.log_shard().shard.value, all.size(), first.emit.sink,
+      first.output ? fmt::format(", topic {}", ctx_.options.outputs[*first.output].topic) : "", first.reason,
+      next_step, journal.holds() ? "; until then the shard reads no records" : "");
 }
 
 }  // namespace shoal::lanes

@@ -26,7 +26,7 @@ class OutputSender {
 
   // Keeps a dead letter that was not sent. Its record waits for it; others of the partition go on, within the
   // bound of records that wait.
-  void keep_letter(std::uint64_t tag, kafka::RecordCopy letter, std::string_view reason, bool too_large);
+  void retain_letter(std::uint64_t tag, kafka::RecordCopy letter, std::string_view reason, bool too_large);
   // Puts refused outputs whose pause is over into the lane's outbox, and shows those that are stuck. With
   // each tick.
   void retry_refused();
@@ -41,7 +41,7 @@ class OutputSender {
   LaneContext& ctx_;
   std::vector<kafka::DeliveryReport> reports_;  // being looked at
   RefusedEmits letters_;                        // dead letters of partitions, by the tags they had first
-  std::uint32_t letters_kept_ = 0;              // tells the letters of one record apart
+  std::uint32_t letters_retained_ = 0;          // tells the letters of one record apart
 };
 
 }  // namespace shoal::lanes

@@ -3,12 +3,14 @@
 #include <algorithm>
 #include <map>
 
+#include <fmt/core.h>
+
 namespace shoal::lanes {
 namespace {
 
 constexpr std::size_t waiting_bytes_to_hold_records = 1024 * 1024;
 constexpr std::size_t waiting_bytes_to_hold_messages = HostQueues::queue_bytes_max / 2;
-constexpr const char* why_ending = "the host ends before it has left";
+constexpr const char* why_ending = "the host shut down before the message could be sent";
 constexpr std::int64_t moves_interval_ns = 5 * ns_per_ms;
 // The last replies of a member have been taken so long after it was removed.
 constexpr std::int64_t removed_timeout_ns = 200 * ns_per_ms;
@@ -31,8 +33,8 @@ std::set<ShardKey> RemoteRouter::follow(const std::shared_ptr<const Homes>& home
   members_.follow(homes);
   routes_.follow(homes);
   queues_.follow();
-  farewells_.follow(*homes);
-  run_due_ns_ = farewells_due_ns_ = 0;
+  leave_flushes_.follow(*homes);
+  run_due_ns_ = leave_flushes_due_ns_ = 0;
   const std::set<HostIndex>& unreachable = members_.unreachable();
   if (!std::ranges::includes(before, unreachable)) fail_asks_of_vanished();
   const auto has_ended = [this](HostIndex host) { return members_.has_ended(host); };
@@ -64,7 +66,7 @@ bool RemoteRouter::takes_answer(const Envelope& envelope) {
     dead_letters_.add_reply(envelope);
   } else if (envelope.kind() == EnvelopeKind::returned) {
     refuse(envelope, DeadLetterReason::overloaded,
-           "its shard has moved, and its sender's host takes nothing");
+           "the shard has moved, and the queue to the sender's host is full");
   }
   return true;
 }
@@ -77,7 +79,8 @@ void RemoteRouter::hold(const Envelope& message) {
   if (message.kind() == EnvelopeKind::ask && routes_.is_beyond_split(key))
     return refuse(message, DeadLetterReason::no_shard, routes_.why(key));
   if (!routes_.hold(message, now_ns))
-    return refuse(message, DeadLetterReason::overloaded, "too many messages wait, and " + routes_.why(key));
+    return refuse(message, DeadLetterReason::overloaded,
+                  fmt::format("too many messages are queued, and {}", routes_.why(key)));
   count(ctx_.counters.remote.held);
   asks_.note(message, AskTarget::Place::waits, this_host);
   weigh(now_ns);
@@ -91,9 +94,9 @@ void RemoteRouter::hold(const Envelope& message) {
   }
   if (!queues_.has_capacity(host, message)) [[unlikely]] {
     const std::string why = routes_.why(shard_key_of(message));
-    return refuse(
-        message, DeadLetterReason::overloaded,
-        "too many messages wait, and " + (why.empty() ? "the home of their shard takes none" : why));
+    return refuse(message, DeadLetterReason::overloaded,
+                  fmt::format("too many messages are queued, and {}",
+                              why.empty() ? "the home of their shard is not accepting any" : why));
   }
   queues_.add(host, message);
   if (message.kind() == EnvelopeKind::ask) asks_.note(message, AskTarget::Place::waits, this_host);
@@ -154,25 +157,25 @@ void RemoteRouter::owe_ended_tells() {
 // A reliable tell comes again by itself.
 void RemoteRouter::give_back(const Envelope& envelope, DecisionStamp decision) {
   if (envelope.has_tell_mark()) return;
-  if (envelope.is_message() && farewells_.has_departed(envelope.sender())) {
+  if (envelope.is_message() && leave_flushes_.has_departed(envelope.sender())) {
     ctx_.outgoing().add_copy(envelope, nullptr);
     return;
   }
   if (envelope.is_message() && members_.has_ended(envelope.sender().host))
-    return refuse(envelope, DeadLetterReason::no_shard, "its shard has moved, and its sender's host is gone");
+    return refuse(envelope, DeadLetterReason::no_shard, "the shard has moved, and the sender's host is gone");
   Envelope& back = ctx_.outgoing().add_copy(envelope, nullptr);
-  back.set_kind(envelope.is_message() ? EnvelopeKind::returned : EnvelopeKind::echo);
+  back.set_kind(envelope.is_message() ? EnvelopeKind::returned : EnvelopeKind::flush_ack);
   back.set_route(envelope.sender(), decision);
 }
 
-void RemoteRouter::echo_staying(const Envelope& marker, DecisionStamp decision) {
+void RemoteRouter::acknowledge_staying(const Envelope& flush, DecisionStamp decision) {
   EnvelopeBuffer made;
-  Envelope& echo = made.add({.kind = EnvelopeKind::echo,
-                             .type = marker.type(),
-                             .shard = marker.shard(),
-                             .message = MessageNumber{decision - marker.decision()}});
-  echo.set_route(marker.sender(), marker.decision());
-  ctx_.outgoing().add_copy(echo, nullptr);
+  Envelope& flush_ack = made.add({.kind = EnvelopeKind::flush_ack,
+                                  .type = flush.type(),
+                                  .shard = flush.shard(),
+                                  .message = MessageNumber{decision - flush.decision()}});
+  flush_ack.set_route(flush.sender(), flush.decision());
+  ctx_.outgoing().add_copy(flush_ack, nullptr);
 }
 
 void RemoteRouter::signal(EnvelopeKind kind, const ShardKey& key, const LaneAddress& to,
@@ -183,19 +186,19 @@ void RemoteRouter::signal(EnvelopeKind kind, const ShardKey& key, const LaneAddr
   ctx_.outgoing().add_copy(envelope, nullptr);
 }
 
-void RemoteRouter::hear(Envelope& envelope) {
+void RemoteRouter::on_protocol_envelope(Envelope& envelope) {
   const Routes::Target from{shard_key_of(envelope), envelope.sender().host, envelope.decision()};
   switch (envelope.kind()) {
     case EnvelopeKind::forwarded:
-      return asks_.hear(envelope, [this](const AskTarget& to) {
+      return asks_.on_notice(envelope, [this](const AskTarget& to) {
         routes_.use({{to.type, to.shard}, to.host, to.decision});
         return has_vanished(to.host);
       });
     case EnvelopeKind::returned:
       returned(envelope);
       break;
-    case EnvelopeKind::echo:
-      routes_.echoed(envelope, ctx_.steady_ns());
+    case EnvelopeKind::flush_ack:
+      routes_.acknowledged(envelope, ctx_.steady_ns());
       break;
     case EnvelopeKind::pause:
       routes_.pause(from);
@@ -203,13 +206,13 @@ void RemoteRouter::hear(Envelope& envelope) {
     case EnvelopeKind::resume:
       routes_.resume(from);
       break;
-    case EnvelopeKind::farewell_echo:
-      farewells_.echoed(from.host, envelope.message().value);
+    case EnvelopeKind::leave_flush_ack:
+      leave_flushes_.acknowledged(from.host, envelope.message().value);
       break;
     default:
-      farewells_.hear(envelope.sender(), envelope.decision());
+      leave_flushes_.on_leave_flush(envelope.sender(), envelope.decision());
   }
-  run_due_ns_ = farewells_due_ns_ = 0;
+  run_due_ns_ = leave_flushes_due_ns_ = 0;
 }
 
 void RemoteRouter::returned(Envelope& message) {
@@ -223,7 +226,7 @@ void RemoteRouter::put_back(HostIndex from, const Envelope& message) {
   if (routes_.put_back(from, message, ctx_.steady_ns()))
     return asks_.note(message, AskTarget::Place::waits, this_host);
   refuse(message, DeadLetterReason::home_lost,
-         "it came back from a former home after newer messages had gone to the next one");
+         "a former home returned the message after newer ones had been sent to the new home");
 }
 
 // --- Moves and time
@@ -233,10 +236,10 @@ std::set<ShardKey> RemoteRouter::run(bool is_quiet) {
   if (now_ns < run_due_ns_) return {};
   run_due_ns_ = now_ns + moves_interval_ns;
 
-  for (const Routes::Target& former : routes_.take_markers(now_ns)) {
-    EnvelopeBuffer marker;
+  for (const Routes::Target& former : routes_.take_flushes(now_ns)) {
+    EnvelopeBuffer flush;
     send(former,
-         marker.add({.kind = EnvelopeKind::marker, .type = former.key.first, .shard = former.key.second}));
+         flush.add({.kind = EnvelopeKind::flush, .type = former.key.first, .shard = former.key.second}));
   }
   if (const auto lost = routes_.take_cut(now_ns, is_quiet); !lost.empty()) cut(lost);
   std::set<ShardKey> reached;
@@ -251,10 +254,10 @@ std::set<ShardKey> RemoteRouter::run(bool is_quiet) {
 }
 
 // No echo leaves while a shard closes: else some of a sender's messages would go back, and later ones on.
-void RemoteRouter::run_farewells() {
+void RemoteRouter::run_leave_flushes() {
   const std::int64_t now_ns = ctx_.steady_ns();
-  if (now_ns < farewells_due_ns_) return;
-  farewells_due_ns_ = now_ns + moves_interval_ns;
+  if (now_ns < leave_flushes_due_ns_) return;
+  leave_flushes_due_ns_ = now_ns + moves_interval_ns;
 
   bool closes = false;
   ctx_.shards.for_each([&](const Shard& shard) {
@@ -262,21 +265,22 @@ void RemoteRouter::run_farewells() {
   });
   EnvelopeBuffer made;
   const auto is_done_with = [&](HostIndex host) { return !closes && !routes_.uses(host); };
-  for (const LaneAddress& departed : farewells_.take_departed(is_done_with)) {
+  for (const LaneAddress& departed : leave_flushes_.take_departed(is_done_with)) {
     routes_.retire(departed.host);
     queues_.depart(departed.host);
-    Envelope& echo =
-        made.add({.kind = EnvelopeKind::farewell_echo, .message = MessageNumber{ctx_.options.lane_count}});
-    echo.set_route(departed, 0);
-    ctx_.outgoing().add_copy(echo, nullptr);
+    Envelope& flush_ack =
+        made.add({.kind = EnvelopeKind::leave_flush_ack, .message = MessageNumber{ctx_.options.lane_count}});
+    flush_ack.set_route(departed, 0);
+    ctx_.outgoing().add_copy(flush_ack, nullptr);
   }
 
-  const bool holds_nothing = farewells_.is_leaving() && !routes_.has_moves() && ctx_.outgoing().bytes() == 0;
+  const bool holds_nothing =
+      leave_flushes_.is_leaving() && !routes_.has_moves() && ctx_.outgoing().bytes() == 0;
   if (holds_nothing) {
-    for (const HostIndex host : farewells_.take_unsaid())
-      send({{}, host, farewells_.version()}, made.add({.kind = EnvelopeKind::farewell}));
+    for (const HostIndex host : leave_flushes_.take_unsent())
+      send({{}, host, leave_flushes_.version()}, made.add({.kind = EnvelopeKind::leave_flush}));
   }
-  const bool is_flushed = holds_nothing && farewells_.is_echoed() && queues_.is_all_taken();
+  const bool is_flushed = holds_nothing && leave_flushes_.is_acknowledged() && queues_.is_all_taken();
   is_parting_ = is_parting_ || is_flushed;
   ctx_.counters.remote.has_parted = is_flushed && ask_table_.external() == 0;
 }
@@ -296,7 +300,7 @@ void RemoteRouter::cut(const std::vector<Routes::Target>& targets) {
       if (envelope.is_message() && !envelope.has_tell_mark()) put_back(host, envelope);
       return true;
     });
-    queues_.miss_echo(host);
+    queues_.abandon_flush_ack(host);
     if (members_.is_lost(host)) doubt_tells_to(host);
   }
   asks_.fail([&decisions](const AskTarget& to) {
@@ -306,8 +310,7 @@ void RemoteRouter::cut(const std::vector<Routes::Target>& targets) {
 }
 
 void RemoteRouter::doubt_tells_to(HostIndex host) {
-  count_in_doubt(queues_.take_tells_in_doubt(host),
-                 "were on their way to a host that was lost, or waited there");
+  count_in_doubt(queues_.take_tells_in_doubt(host), "were in flight to, or queued on, a host that was lost");
 }
 
 void RemoteRouter::count_in_doubt(std::uint64_t tells, std::string_view how) {
@@ -318,7 +321,7 @@ void RemoteRouter::count_in_doubt(std::uint64_t tells, std::string_view how) {
 // It does not answer or is removed, and has not left in good order.
 bool RemoteRouter::has_vanished(HostIndex host) const {
   return (members_.unreachable().contains(host) || members_.has_ended(host)) &&
-         !farewells_.has_departed(host);
+         !leave_flushes_.has_departed(host);
 }
 
 void RemoteRouter::fail_asks_of_vanished() {
@@ -336,7 +339,7 @@ void RemoteRouter::tick() {
   for (const HostIndex host : queues_.hosts_with_tells()) {
     if (!removed_ns_ && members_.find(host) == nullptr) doubt_tells_to(host);
   }
-  refuse_all(queues_.tick(now_ns), "its shard has moved, and its sender's host is gone");
+  refuse_all(queues_.tick(now_ns), "the shard has moved, and the sender's host is gone");
   weigh(now_ns);
   ctx_.counters.remote.held_bytes = routes_.held_bytes() + queues_.bytes();
 }
@@ -360,7 +363,7 @@ void RemoteRouter::weigh(std::int64_t now_ns) {
 
 bool RemoteRouter::is_drained() const {
   const std::int64_t now_ns = ctx_.steady_ns();
-  return local_.empty() && !is_recent(routes_.marked_ns(), now_ns) &&
+  return local_.empty() && !is_recent(routes_.flush_sent_ns(), now_ns) &&
          !is_recent(queues_.waits_since_ns(0), now_ns) && !is_recent(routes_.held_since_ns(0), now_ns);
 }
 

@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "host/lanes/context/lane_context.hpp"
-#include "host/lanes/remote/farewells.hpp"
 #include "host/lanes/remote/host_queues.hpp"
+#include "host/lanes/remote/leave_flushes.hpp"
 #include "host/lanes/remote/routes.hpp"
 #include "host/lanes/send/asks_away.hpp"
 #include "host/lanes/send/dead_letters.hpp"
@@ -72,7 +72,7 @@ class RemoteRouter {
   // A plain tell of another host has its credit when it has ended: with its parcel, unless it is kept for a
   // shard or an entity; then when it is taken up again.
   void batch_ended(MessageBatch& message_batch);
-  void kept(const Envelope& envelope) { add_ended(envelope, -1); }
+  void on_retained(const Envelope& envelope) { add_ended(envelope, -1); }
   void taken_up(const Envelope& envelope) { add_ended(envelope, 1); }
   void credit(HostIndex host, const Credit& credit) { queues_.credit(host, credit); }
   // The shard has got another decision since the message or marker was routed.
@@ -83,11 +83,11 @@ class RemoteRouter {
   std::optional<DecisionStamp> decision_here(const ShardKey& key) const { return routes_.decision_here(key); }
   // Sends a message back to its sender, or the echo of a marker. This lane stands for a sender that has left.
   void give_back(const Envelope& envelope, DecisionStamp decision);
-  void echo_staying(const Envelope& marker, DecisionStamp decision);
+  void acknowledge_staying(const Envelope& flush, DecisionStamp decision);
   // Sends a pause or a resume to the lane that has routed messages by that decision.
   void signal(EnvelopeKind kind, const ShardKey& key, const LaneAddress& to, DecisionStamp decision);
   // Requires: it is of a kind from `returned` to `forwarded`.
-  void hear(Envelope& envelope);
+  void on_protocol_envelope(Envelope& envelope);
 
   // --- Moves and time
   // Goes on with the moves, if anything has changed. Gives the shards that can be reached again since the
@@ -95,8 +95,8 @@ class RemoteRouter {
   std::set<ShardKey> run(bool is_quiet);
   bool has_moves() const { return routes_.has_moves(); }
   // Says and echoes farewells. Requires: no parcel is paused, since that may have messages to give back.
-  void run_farewells();
-  bool has_farewells() const { return farewells_.is_busy(); }
+  void run_leave_flushes();
+  bool has_leave_flushes() const { return leave_flushes_.is_busy(); }
   // The host is about to leave, and only waits for the replies to the asks that it has forwarded. It takes no
   // more asks from outside.
   bool is_parting() const { return is_parting_; }
@@ -147,14 +147,14 @@ class RemoteRouter {
   Members members_{*ctx_.options.hosts};
   Routes routes_;
   HostQueues queues_;
-  Farewells farewells_{*ctx_.options.hosts, members_};
+  LeaveFlushes leave_flushes_{*ctx_.options.hosts, members_};
   EnvelopeBuffer local_;
   std::vector<Refusal> refused_;
   // By the durable batch that has to leave before their credit does, and by their sender.
   std::map<std::pair<std::uint64_t, LaneAddress>, std::int64_t> ended_tells_;
   std::optional<std::int64_t> removed_ns_;  // when a member was removed whose asks have not been failed yet
   std::int64_t run_due_ns_ = 0;
-  std::int64_t farewells_due_ns_ = 0;
+  std::int64_t leave_flushes_due_ns_ = 0;
   bool holds_records_ = false;
   bool holds_messages_ = false;
   bool is_congested_ = false;

@@ -29,14 +29,14 @@ void StoreBacklog::store_stuck(const std::string& message) {
   ctx_.shared_state.is_store_stuck = true;
   bytes_max_ = std::max(unwritten_bytes_max_, bytes_max_default);
   ctx_.counters.store_stuck.store(1, std::memory_order_relaxed);
-  spdlog::error("lane {}: entities go on without the state store, which is tried again: {}",
+  spdlog::error("lane {}: the state store cannot be written; keeping states in memory and retrying: {}",
                 ctx_.options.index.value, message);
 }
 
 void StoreBacklog::store_goes_on() {
   ctx_.shared_state.is_store_stuck = false;
   ctx_.counters.store_stuck.store(0, std::memory_order_relaxed);
-  spdlog::info("lane {}: the state store is written again", ctx_.options.index.value);
+  spdlog::info("lane {}: the state store is writable again", ctx_.options.index.value);
 }
 
 }  // namespace shoal::lanes

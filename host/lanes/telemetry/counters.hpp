@@ -24,9 +24,9 @@ inline void count(std::atomic<std::uint64_t>& counter, std::uint64_t more = 1) {
 inline constexpr std::int64_t unknown_offset = -1;
 
 // Why a lane takes no records of a partition.
-enum class TakesNone : std::uint8_t {
-  no,          // it takes what comes
-  told,        // others know: the partition has failed, or its source is held
+enum class PauseReason : std::uint8_t {
+  none,        // it takes what comes
+  held,        // others know: the partition has failed, or its source is held
   journal,     // its shard waits for its log
   unfinished,  // as many have not finished as may be in flight
   retained,    // its entities keep as many bytes of them as they may
@@ -54,10 +54,10 @@ struct PartitionCounters {
   std::atomic<std::uint64_t> done{0};          // finished, not as dead letters
   std::atomic<std::uint64_t> dead_letters{0};  // finished as dead letters
   std::atomic<std::int64_t> committed{unknown_offset};
-  std::atomic<std::uint64_t> commits{0};                  // that succeeded
-  std::atomic<TakesNone> takes_none{TakesNone::no};       // as at the last tick
-  std::atomic<std::int64_t> position{unknown_offset};     // next offset to take
-  std::atomic<std::int64_t> next_commit{unknown_offset};  // committable
+  std::atomic<std::uint64_t> commits{0};                     // that succeeded
+  std::atomic<PauseReason> pause_reason{PauseReason::none};  // as at the last tick
+  std::atomic<std::int64_t> position{unknown_offset};        // next offset to take
+  std::atomic<std::int64_t> next_commit{unknown_offset};     // committable
   std::atomic<std::int64_t> high_watermark{unknown_offset};
   std::atomic<std::uint64_t> lost{0};                        // offsets skipped: gone before they were read
   std::atomic<std::int64_t> last_timestamp{unknown_offset};  // ms, of the record taken last

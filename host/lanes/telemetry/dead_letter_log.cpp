@@ -13,7 +13,7 @@ void DeadLetterLog::add(LaneIndex lane, DeadLetterEntry entry) {
   entry.detail.resize(std::min(entry.detail.size(), detail_bytes_max));
   Ring& ring = *rings_[lane.value];
   const std::lock_guard lock(ring.mutex);
-  if (ring.entries.size() >= kept_by_lane) ring.entries.pop_front();
+  if (ring.entries.size() >= entries_per_lane) ring.entries.pop_front();
   entry.number = last_number_.fetch_add(1, std::memory_order_relaxed) + 1;
   ring.entries.push_back(std::move(entry));
 }

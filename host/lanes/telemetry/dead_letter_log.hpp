@@ -72,7 +72,7 @@ struct DeadLetterEntry {
 
 class DeadLetterLog {
  public:
-  static constexpr std::size_t kept_by_lane = 1'000;
+  static constexpr std::size_t entries_per_lane = 1'000;
   static constexpr std::size_t detail_bytes_max = 256;
 
   // The dead letters since `after`, in ascending order.
@@ -84,10 +84,10 @@ class DeadLetterLog {
 
   explicit DeadLetterLog(std::uint32_t lane_count);
 
-  // Takes the place of the lane's oldest where there are `kept_by_lane`. [lane]
+  // Takes the place of the lane's oldest where there are `entries_per_lane`. [lane]
   void add(LaneIndex lane, DeadLetterEntry entry);
   // Counts a dead letter that is not shown. [any-thread]
-  void pass_over() { last_number_.fetch_add(1, std::memory_order_relaxed); }
+  void skip() { last_number_.fetch_add(1, std::memory_order_relaxed); }
 
   // The first `limit` after a number, or without one the last `limit`. [any-thread]
   Page read(std::optional<std::uint64_t> after, std::size_t limit) const;

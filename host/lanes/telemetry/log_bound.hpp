@@ -14,7 +14,7 @@ class LogBound {
   // Whether one more is written.
   bool admits() { return count_++ < lines_max; }
   // The tick has come. Gives how many were not written.
-  std::uint64_t take_rest() {
+  std::uint64_t take_suppressed() {
     const std::uint64_t count = std::exchange(count_, 0);
     return count > lines_max ? count - lines_max : 0;
   }

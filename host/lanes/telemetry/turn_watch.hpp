@@ -25,7 +25,7 @@ class TurnWatch {
  public:
   static constexpr std::size_t shown_id_bytes_max = 64;
 
-  struct Look {
+  struct Snapshot {
     std::uint64_t turn = 0;  // differs from every other turn's of the lane
     TypeNumber type;
     bool is_last = false;  // it is inside of the entity's on_stop
@@ -69,20 +69,20 @@ class TurnWatch {
   bool is_inside() const { return steps_.load(std::memory_order_relaxed) % 2 == 1; }
 
   // The turn at this moment; none between two turns. [any-thread]
-  std::optional<Look> look() const {
+  std::optional<Snapshot> current() const {
     const std::uint64_t turn = steps_.load(std::memory_order_acquire);
     if (turn % 2 == 0) return std::nullopt;
     const std::uint64_t head = head_.load(std::memory_order_acquire);
     std::array<std::uint64_t, id_words> words{};
     for (std::size_t i = 0; i < id_words; ++i) words[i] = words_[i].load(std::memory_order_acquire);
     if (steps_.load(std::memory_order_acquire) != turn) return std::nullopt;
-    Look look{turn,
-              TypeNumber{static_cast<std::uint32_t>(head >> 32)},
-              (head & last_flag) != 0,
-              head & (last_flag - 1),
-              {}};
-    std::memcpy(look.id_begin.data(), words.data(), look.id().size());
-    return look;
+    Snapshot current{turn,
+                     TypeNumber{static_cast<std::uint32_t>(head >> 32)},
+                     (head & last_flag) != 0,
+                     head & (last_flag - 1),
+                     {}};
+    std::memcpy(current.id_begin.data(), words.data(), current.id().size());
+    return current;
   }
 
  private:

@@ -100,23 +100,24 @@ void note_module_on_stack() {
   }
 }
 
-void add_turn(Text& text, const TurnWatch::Look& look, const Turn& turn) {
-  const modules::KnownType& type = *turn.options().catalogue->at(look.type).type;
+void add_turn(Text& text, const TurnWatch::Snapshot& current, const Turn& turn) {
+  const modules::KnownType& type = *turn.options().catalogue->at(current.type).type;
   text << " in a turn of type " << type.name << ", entity ";
-  text.add_id(look.id());
-  if (look.id().size() < look.id_bytes) {
-    text << "... (" << static_cast<std::int64_t>(look.id_bytes) << " bytes)";
+  text.add_id(current.id());
+  if (current.id().size() < current.id_bytes) {
+    text << "... (" << static_cast<std::int64_t>(current.id_bytes) << " bytes)";
   }
   if (const modules::EntityType* runs = turn.entity().type; runs != nullptr && runs->number == type.number) {
     note_module(runs->generation->sha256());
     text << ", module " << runs->module_id << " " << runs->module_version;
   }
   if (const shoal_record* record = turn.abi()->record) {
-    text << ", by the record at offset " << record->offset << " of " << to_view(record->topic) << "/"
+    text << ", caused by the record at offset " << record->offset << " of " << to_view(record->topic) << "/"
          << std::int64_t{record->partition};
   } else if (const Envelope* message = turn.message()) {
     if (const modules::MessageType* known = type.find_any_message(message->message()))
-      text << (message->asker().somebody() ? ", by an ask '" : ", by a tell '") << known->name << "'";
+      text << (message->asker().somebody() ? ", caused by the ask '" : ", caused by the tell '")
+           << known->name << "'";
   }
 }
 
@@ -139,10 +140,10 @@ void write_line(const Text& text) {
 void report_crash(int signal) {
   Text text;
   text << "shoal: SIG" << ::sigabbrev_np(signal) << " ends this process";
-  const auto look = watch_of_thread == nullptr ? std::nullopt : watch_of_thread->look();
-  if (look) {
+  const auto current = watch_of_thread == nullptr ? std::nullopt : watch_of_thread->current();
+  if (current) {
     const Turn& turn = watch_of_thread->turn();
-    add_turn(text, *look, turn);
+    add_turn(text, *current, turn);
     if (turn.abi()->record != nullptr) note_record(*turn.abi()->record);
   } else {
     std::array<char, 16> thread{};

@@ -146,10 +146,10 @@ template <class Use>
 shoal_status MessageEffects::address(const shoal_turn* abi, const shoal_message* message, std::uint32_t flags,
                                      const Use& use) {
   Turn& turn = of(abi);
-  const bool good = message->size == sizeof(shoal_message) && message->id.size >= 1 &&
-                    message->id.size <= SHOAL_ENTITY_ID_BYTES_MAX &&
-                    message->request_id.size <= request_id_bytes_max && (message->flags & ~flags) == 0;
-  if (!good) return SHOAL_STATUS_INVALID_ARGUMENT;
+  const bool is_valid = message->size == sizeof(shoal_message) && message->id.size >= 1 &&
+                        message->id.size <= SHOAL_ENTITY_ID_BYTES_MAX &&
+                        message->request_id.size <= request_id_bytes_max && (message->flags & ~flags) == 0;
+  if (!is_valid) return SHOAL_STATUS_INVALID_ARGUMENT;
   if (message->body.size > body_bytes_max) return SHOAL_STATUS_TOO_LARGE;
   const Catalogue::Entry* entry = turn.options_.catalogue->find(to_view(message->type));
   if (entry == nullptr) return SHOAL_STATUS_NOT_FOUND;

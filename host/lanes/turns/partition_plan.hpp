@@ -28,7 +28,7 @@ struct PartitionPlan {
   // Of a partition that was given back: it stands still until a restart; its topic is another one than
   // before.
   bool is_stopped = false;
-  bool is_anew = false;
+  bool is_topic_recreated = false;
   // In a cluster: `start` is void. The shard's log says where reading begins; else the lane asks for it.
   bool needs_start = false;
 };

@@ -28,7 +28,7 @@ void Turn::begin_like(const Turn& other) {
   reset();
 }
 
-void Turn::take_over(Turn& done) {
+void Turn::apply(Turn& done) {
   begin_like(done);
   error_ = std::move(done.error_);
   changes_ = std::move(done.changes_);
@@ -46,7 +46,7 @@ void Turn::take_over(Turn& done) {
     const bool taken = options_.outbox->add(records.front());
     SHOAL_ASSERT(taken);  // whoever takes a turn over has left room for it
   }
-  options_.outgoing->take_over(*done.options_.outgoing, steady_now_ns_ - done.steady_now_ns_);
+  options_.outgoing->apply(*done.options_.outgoing, steady_now_ns_ - done.steady_now_ns_);
 }
 
 void Turn::roll_back_to(const Mark& mark) const {

@@ -97,7 +97,7 @@ class Turn {
   void begin_like(const Turn& other);
   // Goes on where `done` has ended, elsewhere: what it wants to send is this turn's now, as if the call had
   // been made here.
-  void take_over(Turn& done);
+  void apply(Turn& done);
   // Of what it emits from now on.
   void set_tag(std::uint64_t tag) { tag_ = tag; }
   // Where it sends from now on, and what it leaves for the log: null where its entity is not

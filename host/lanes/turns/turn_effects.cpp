@@ -103,10 +103,10 @@ struct TurnEffects {
   static shoal_status set_timer(const shoal_turn* abi, const shoal_timer* timer) {
     if (!legal(abi, SHOAL_EFFECT_SET_TIMER)) return SHOAL_STATUS_WRONG_PHASE;
     Turn& turn = of(abi);
-    const bool good = timer->size == sizeof(shoal_timer) && is_timer_name(timer->name) &&
-                      timer->delay_ms <= delay_ms_max && timer->interval_ms <= delay_ms_max &&
-                      turn.entity_.type->behaviour.takes_timers();
-    if (!good) return SHOAL_STATUS_INVALID_ARGUMENT;
+    const bool is_valid = timer->size == sizeof(shoal_timer) && is_timer_name(timer->name) &&
+                          timer->delay_ms <= delay_ms_max && timer->interval_ms <= delay_ms_max &&
+                          turn.entity_.type->behaviour.takes_timers();
+    if (!is_valid) return SHOAL_STATUS_INVALID_ARGUMENT;
     if (timer->continuation.payload.size > continuation_bytes_max ||
         turn.entity_.timers + turn.changes_.timers.size() >= timers_max) {
       return SHOAL_STATUS_TOO_LARGE;
@@ -166,10 +166,10 @@ struct TurnEffects {
     if (!legal(abi, SHOAL_EFFECT_SET_REMINDER)) return SHOAL_STATUS_WRONG_PHASE;
     Turn& turn = of(abi);
     if (turn.durable_ == nullptr) return SHOAL_STATUS_UNSUPPORTED;
-    const bool good = reminder->size == sizeof(shoal_reminder) && is_timer_name(reminder->name) &&
-                      reminder->due_ms >= 0 && reminder->interval_ms <= reminder_interval_ms_max &&
-                      turn.entity_.type->behaviour.takes_reminders();
-    if (!good) return SHOAL_STATUS_INVALID_ARGUMENT;
+    const bool is_valid = reminder->size == sizeof(shoal_reminder) && is_timer_name(reminder->name) &&
+                          reminder->due_ms >= 0 && reminder->interval_ms <= reminder_interval_ms_max &&
+                          turn.entity_.type->behaviour.takes_reminders();
+    if (!is_valid) return SHOAL_STATUS_INVALID_ARGUMENT;
     if (reminder->continuation.payload.size > continuation_bytes_max) return SHOAL_STATUS_TOO_LARGE;
     return turn.durable_->set_reminder(to_view(abi->entity_id), *reminder, events_bytes_max);
   }

@@ -8,7 +8,7 @@
 namespace shoal::lanes {
 
 // The error of a message that gets no turn because its shard closes.
-inline constexpr std::string_view why_closing = "the shard of its entity is being closed here: try again";
+inline constexpr std::string_view why_closing = "the entity's shard is closing on this host: try again";
 
 // Each field has four bytes. Of two single bytes GCC stores one and loads both, and that load waits for all
 // stores of the turn.

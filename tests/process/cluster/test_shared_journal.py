@@ -171,7 +171,7 @@ class Versions(JournalTest):
         self.assertEqual(0, alone.stop())
         a = self.member("a", tables=self.tables(version=1)).start()
         self.wait_homes(a, "a")
-        a.says("its log has state version 2, module wallet 1.0.0 reads up to 1")
+        a.says("its log has state version 2, but module wallet 1.0.0 reads only up to version 1")
         for name in TYPES:
             for entity in IDS:
                 self.assert_parked(a, name, entity)
@@ -193,8 +193,8 @@ class Versions(JournalTest):
         self.earn(a)
         self.assertEqual(0, b.stop())
         self.wait_homes(a, "a")
-        a.says("it opens with state version 2 in its log")
-        self.assertNotIn("or opens here again", a.log(5_000), "a had to read a log to find that out")
+        a.says("opening with state version 2 in its log")
+        self.assertNotIn("or reopens here", a.log(5_000), "a had to read a log to find that out")
         self.wait_homes(b.start(), "ab")
         self.expect(a)
 

@@ -68,7 +68,7 @@ class Crash(unittest.TestCase):
             host.start()
             self.assertEqual(
                 "shoal: SIGSEGV ends this process in a turn of type trouble, entity b%20c, module trouble "
-                "1.2.3, by the record at offset 1 of orders/0",
+                "1.2.3, caused by the record at offset 1 of orders/0",
                 host.last_words(signal.SIGSEGV),
             )
         host.start_ready()
@@ -84,14 +84,14 @@ class Crash(unittest.TestCase):
         self.assertNotEqual(0, host.shoal("ask", "trouble", "a", "crash", '"abort"')[0])
         self.assertEqual(
             "shoal: SIGABRT ends this process in a turn of type trouble, entity a, module trouble 1.2.3, "
-            "by an ask 'crash'",
+            "caused by the ask 'crash'",
             host.last_words(signal.SIGABRT),
         )
         host.start_ready()
         host.shoal("tell", "trouble-blocking", "b", "crash", '"overflow"')
         self.assertIn(
             "SIGSEGV ends this process in a turn of type trouble-blocking, entity b, module trouble 1.2.3, "
-            "by a tell 'crash'",
+            "caused by the tell 'crash'",
             host.last_words(signal.SIGSEGV),
         )
         host.start_ready()

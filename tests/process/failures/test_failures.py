@@ -124,10 +124,10 @@ class Failures(unittest.TestCase):
         self.assertGreaterEqual(self.metric(host, 'shoal_lane_turn_seconds{lane="0"}'), 0.3)
         code, text = host.get("/readyz?verbose")
         self.assertEqual(503, code)
-        self.assertIn("[-]lanes failed: lane 0 has been inside of one turn for", text)
+        self.assertIn("[-]lanes failed: lane 0 has been running one turn for", text)
         self.assertIn("type trouble, entity a%20b, module trouble 1.2.3", text)
         host.wait(lambda: "entity a%20b, module trouble 1.2.3" in host.log(), "the log names the turn")
-        self.assertEqual(1, host.log().count("has been inside of one turn"))
+        self.assertEqual(1, host.log().count("has been running one turn"))
         self.ask_in_vain(host, "other", "ping")
         self.assertEqual(10, host.shoal("status")[0])
 
@@ -148,13 +148,13 @@ class Failures(unittest.TestCase):
         host.wait(lambda: host.status()["entities"] == 0, "all are gone")
         self.assertEqual(1, self.metric(host, 'shoal_module_made_total{module="trouble",generation="1"}'))
         self.assertEqual(count, host.status()["types"][0]["stop_timeouts_total"])
-        named = "type trouble, entity a 0, module trouble 1.2.3: it has not stopped within 50 ms of its stop"
+        named = "type trouble, entity a 0, module trouble 1.2.3: the entity has not stopped within 50 ms"
         host.says(named)
         host.says("or raise types.trouble.stop_timeout_ms")
 
         def told():
             more = re.findall(r"lane 0: (\d+) more entities did not stop in time", host.log())
-            return host.log().count("it has not stopped within") + sum(map(int, more))
+            return host.log().count("the entity has not stopped within") + sum(map(int, more))
 
         host.wait(lambda: told() == count, "each is named or told as one of a number")
         self.assertEqual(0, host.stop())

@@ -65,7 +65,7 @@ void Clients::put_ask(std::size_t node, const Ask& ask) {
     ended(ask, question, reply);
   };
   Host& host = *hosts_.host(node);
-  if (!host.put(ask.entity, ask.commands, patient_ms, on_reply)) return oracle_.was_refused(ask.number);
+  if (!host.put(ask.entity, ask.commands, long_timeout_ms, on_reply)) return oracle_.was_refused(ask.number);
   waiting_[ask.number] = host.uid();
 }
 
@@ -100,18 +100,19 @@ std::optional<std::string> Clients::outcome(std::uint64_t ask) const {
 }
 
 // It writes nothing, so that only a lease keeps a former home from answering.
-void Clients::look(std::size_t node, const std::string& entity) {
+void Clients::read(std::size_t node, const std::string& entity) {
   const LaneOracle::Question question = oracle_.durable().ask(entity, std::nullopt);
   const Uid host = hosts_.host(node)->uid();
-  hosts_.host(node)->put(entity, "", patient_ms, [this, host, question](const Result<lanes::Reply>& reply) {
-    if (!reply) {
-      if (!may_fail(host, question.entity, reply.error()))
-        oracle_.breach("a look at " + question.entity + " fails: " + reply.error().message);
-      return;
-    }
-    oracle_.durable().answered(question, reply.value().body);
-    seen_[question.entity] = numbers_of(reply.value().body);
-  });
+  hosts_.host(node)->put(
+      entity, "", long_timeout_ms, [this, host, question](const Result<lanes::Reply>& reply) {
+        if (!reply) {
+          if (!may_fail(host, question.entity, reply.error()))
+            oracle_.breach("a look at " + question.entity + " fails: " + reply.error().message);
+          return;
+        }
+        oracle_.durable().answered(question, reply.value().body);
+        seen_[question.entity] = numbers_of(reply.value().body);
+      });
 }
 
 // Commands by which the entity sends one to three messages to another one.
@@ -125,7 +126,7 @@ std::string Clients::sent_by(const std::string& entity, std::uint64_t carrier) {
     if (is_durable(entity)) {
       commands += ";send " + target + (is_durable(target) ? " note " : " emit ") + std::to_string(number);
     } else {
-      commands += kind == Kind::ask ? ";loud;ask " + std::to_string(patient_ms) + " " : ";tell ";
+      commands += kind == Kind::ask ? ";loud;ask " + std::to_string(long_timeout_ms) + " " : ";tell ";
       commands += target + " " + commands_of(target, number, kind, "|");
     }
   }
@@ -180,7 +181,7 @@ void Clients::send_something() {
   } else if (what < 14) {
     add_record(entity);
   } else if (what < 16) {
-    if (is_durable(entity)) return look(node, entity);
+    if (is_durable(entity)) return read(node, entity);
     forward(node, entity, draw_entity(chance_.below(type_names.size())));
   } else if (what < 17) {
     tell(node, entity, {.after = endings[is_durable(entity) ? 0 : chance_.below(endings.size())]});
@@ -263,7 +264,7 @@ void Clients::check_in_quiet() {
   seen_.clear();
   const std::size_t durable_count = (hosts_.plan().type_count() - 1) * shard_count;
   for (std::size_t at = 0; at < durable_count; ++at)
-    look(node, type_names[1 + at / shard_count] + ("/a" + std::to_string(at % shard_count)));
+    read(node, type_names[1 + at / shard_count] + ("/a" + std::to_string(at % shard_count)));
   const auto unseen = [&] { return seen_.size() == durable_count ? "" : "an entity does not answer"; };
   if (!wait_until(2'000, unseen) || !wait_until(2'000, [&] { return disorder_of_asks(); })) return;
   const std::uint64_t before = std::exchange(dead_letters_, hosts_.dead_letters());

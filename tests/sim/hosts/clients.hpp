@@ -16,7 +16,7 @@ namespace shoal::sim::hosts {
 class Clients {
  public:
   // So long that no ask of a run ends by it.
-  static constexpr std::int64_t patient_ms = 3'600'000;
+  static constexpr std::int64_t long_timeout_ms = 3'600'000;
 
   explicit Clients(HostsWorld& hosts) : hosts_(hosts) {}
 
@@ -68,7 +68,7 @@ class Clients {
   void put_ask(std::size_t node, const Ask& ask);
   bool may_fail(Uid host, const std::string& entity, const Error& why) const;
   void ended(const Ask& ask, const LaneOracle::Question& question, const Result<lanes::Reply>& reply);
-  void look(std::size_t node, const std::string& entity);
+  void read(std::size_t node, const std::string& entity);
   bool wait_until_it_lasts(const std::function<std::string()>& disorder);
   std::string disorder_of_asks();
 

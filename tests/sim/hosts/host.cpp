@@ -97,7 +97,7 @@ Host::Host(SharedState& around, std::size_t node)
   group_->on_source_failed([this](const lanes::SourcePlan& plan, const Error& why) {
     around_.oracle.breach("source " + plan.name + ": " + why.message);
   });
-  make_keeper();
+  make_reconciler();
   for (std::uint32_t type = 0; type < around.plan.type_count(); ++type) open_type(type);
 }
 
@@ -134,7 +134,7 @@ std::unique_ptr<lanes::Lane> Host::make_lane(std::uint32_t index,
   options.random_seed = around_.chance.below(UINT32_MAX);
   options.host_number = uid_.value;
   options.tell_hold = milliseconds(tell_hold_ms);
-  options.on_issue = [this](const lanes::Issue& issue) { hear(issue); };
+  options.on_issue = [this](const lanes::Issue& issue) { on_lane_event(issue); };
   options.lease = milliseconds(500);
   options.checkpoint_bytes = 20'000;
   options.clock.context = &state;
@@ -148,14 +148,14 @@ std::unique_ptr<lanes::Lane> Host::make_lane(std::uint32_t index,
     ++lane.idle_rounds;
   };
   options.hosts = hosts;
-  options.on_shard = [this, index](const lanes::ShardEvent& event) { hear(index, event); };
+  options.on_shard = [this, index](const lanes::ShardEvent& event) { on_lane_event(index, event); };
   options.handover_timeout = milliseconds(handover_timeout_ms);
   auto lane = std::make_unique<lanes::Lane>(std::move(options));
   if (auto log = logs_.open()) lane->use_log(std::move(log));
   return lane;
 }
 
-void Host::make_keeper() {
+void Host::make_reconciler() {
   host_sharding::ShardReconciler::Options options;
   options.self = uid_;
   options.config.lanes = static_cast<std::uint32_t>(lanes_.size());
@@ -168,8 +168,8 @@ void Host::make_keeper() {
     around_.world.send(node_, to.uid, std::make_shared<const std::string>(bytes));
   };
   options.link_to = [this](const cluster::Profile& to) { return around_.link(uid_, to.uid); };
-  options.wake = [this] { is_keeper_due_ = true; };
-  keeper_.emplace(std::move(options));
+  options.wake = [this] { is_reconciler_due_ = true; };
+  reconciler_.emplace(std::move(options));
 }
 
 void Host::open_type(std::uint32_t type) {
@@ -192,7 +192,7 @@ void Host::open_type(std::uint32_t type) {
   group_->open_source(*types_.back(), source);
 }
 
-void Host::hear(std::uint32_t lane, const lanes::ShardEvent& event) {
+void Host::on_lane_event(std::uint32_t lane, const lanes::ShardEvent& event) {
   const lanes::Shard& shard = *group_->lane(LaneIndex{lane}).find_shard(event.type, event.shard);
   const std::string name = shard.type().name + "/" + std::to_string(event.shard.value);
   if (event.kind == lanes::ShardEvent::Kind::opened) {
@@ -203,11 +203,11 @@ void Host::hear(std::uint32_t lane, const lanes::ShardEvent& event) {
   } else if (event.kind == lanes::ShardEvent::Kind::taken) {
     around_.trace(node_, "has lost " + name);
   }
-  keeper_->hear(event);
+  reconciler_->on_lane_event(event);
 }
 
 // The group's offset of this moment, as the controller of the sources finds it.
-void Host::hear(const lanes::Issue& issue) {
+void Host::on_lane_event(const lanes::Issue& issue) {
   if (issue.kind == lanes::Issue::Kind::stopped) around_.oracle.breach(issue.topic + ": " + issue.reason);
   if (issue.kind != lanes::Issue::Kind::start_wanted) return;
   const Offset start{around_.topics.committed(issue.topic, issue.partition)};
@@ -217,8 +217,8 @@ void Host::hear(const lanes::Issue& issue) {
 }
 
 void Host::receive_sharding(Uid from, const std::string& bytes) {
-  for_keeper_.emplace_back(from, bytes);
-  is_keeper_due_ = true;
+  for_reconciler_.emplace_back(from, bytes);
+  is_reconciler_due_ = true;
 }
 
 void Host::receive_user(Uid from, const std::string& bytes) {
@@ -274,15 +274,15 @@ void Host::burden_first_lane() {
 
 void Host::request(sharding::Request request) {
   ++last_request_.value;
-  keeper_->request(last_request_, std::move(request));
-  is_keeper_due_ = true;
+  reconciler_->request(last_request_, std::move(request));
+  is_reconciler_due_ = true;
   around_.world.plan_wake(node_);
 }
 
 void Host::roll_out() {
   for (std::size_t type = 0; type < types_.size(); ++type)
     group_->roll_out(*types_[type], around_.replacements->rollout_of(type));
-  is_keeper_due_ = true;
+  is_reconciler_due_ = true;
   wake_lanes();
   around_.world.plan_wake(node_);
 }
@@ -309,33 +309,35 @@ void Host::wake_lanes() {
 }
 
 void Host::step(std::span<const cluster::MemberEvent> events) {
-  step_keeper(events);
+  step_reconciler(events);
   const std::uint64_t first = around_.chance.below(lanes_.size());
   for (std::size_t turn = 0; turn < lanes_.size(); ++turn)
     step_lane(static_cast<std::uint32_t>((first + turn) % lanes_.size()));
 }
 
-void Host::step_keeper(std::span<const cluster::MemberEvent> events) {
+void Host::step_reconciler(std::span<const cluster::MemberEvent> events) {
   const cluster::Membership& membership = around_.world.membership(node_);
   events_.insert(events_.end(), events.begin(), events.end());
-  if (now_ms() >= stalled_until_ms(Part::coordinator_log) && logs_.work(lanes_.size())) is_keeper_due_ = true;
-  if (now_ms() < stalled_until_ms(Part::keeper)) return;
+  if (now_ms() >= stalled_until_ms(Part::coordinator_log) && logs_.work(lanes_.size()))
+    is_reconciler_due_ = true;
+  if (now_ms() < stalled_until_ms(Part::reconciler)) return;
   const std::pair view{membership.table().content(), membership.agreement().is_acknowledged()};
   if (std::exchange(view_, view) != view || !events_.empty()) {
-    keeper_->follow({membership.table(), events_, view.second, membership.would_go_on(),
-                     membership.stable_after_ms(), membership.removal_margin_ms()},
-                    now_ms());
+    reconciler_->follow({membership.table(), events_, view.second, membership.would_go_on(),
+                         membership.stable_after_ms(), membership.removal_margin_ms()},
+                        now_ms());
     events_.clear();
-    is_keeper_due_ = true;
+    is_reconciler_due_ = true;
   }
-  if (!std::exchange(is_keeper_due_, false) && now_ms() < keeper_->wakeup_ms()) return;
-  for (const auto& [from, bytes] : std::exchange(for_keeper_, {})) {
-    if (const auto taken = keeper_->receive(from, bytes, now_ms()); !taken)
+  if (!std::exchange(is_reconciler_due_, false) && now_ms() < reconciler_->wakeup_ms()) return;
+  for (const auto& [from, bytes] : std::exchange(for_reconciler_, {})) {
+    if (const auto taken = reconciler_->receive(from, bytes, now_ms()); !taken)
       around_.oracle.breach(taken.error().message);
   }
   make_up_work();
-  keeper_->step({now_ms(), static_cast<std::uint64_t>(around_.world.now_ms())});
-  if (now_ms() >= stalled_until_ms(Part::coordinator_log) && logs_.work(lanes_.size())) is_keeper_due_ = true;
+  reconciler_->step({now_ms(), static_cast<std::uint64_t>(around_.world.now_ms())});
+  if (now_ms() >= stalled_until_ms(Part::coordinator_log) && logs_.work(lanes_.size()))
+    is_reconciler_due_ = true;
   wake_lanes();
 }
 
@@ -378,7 +380,8 @@ void Host::step_lane(std::uint32_t index) {
 
 // What stands still is looked at now and then.
 std::int64_t Host::wakeup_ms() const {
-  std::int64_t due_ms = std::max(is_keeper_due_ ? 0 : keeper_->wakeup_ms(), stalled_until_ms(Part::keeper));
+  std::int64_t due_ms =
+      std::max(is_reconciler_due_ ? 0 : reconciler_->wakeup_ms(), stalled_until_ms(Part::reconciler));
   for (std::uint32_t index = 0; index < lanes_.size(); ++index) {
     const LaneState& lane = lanes_[index];
     const std::int64_t wanted_ms = lane.idle_rounds < idle_rounds_to_sleep ? 0 : lane.due_ms;

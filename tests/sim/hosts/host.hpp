@@ -48,7 +48,7 @@ struct SharedState {
 class Host {
  public:
   // The parts that can stand still while the membership goes on.
-  enum class Part : std::uint8_t { lanes, first_lane, lane_logs, coordinator_log, keeper, count };
+  enum class Part : std::uint8_t { lanes, first_lane, lane_logs, coordinator_log, reconciler, count };
 
   Host(SharedState& around, std::size_t node);
   // Its entities get no last turns.
@@ -78,7 +78,7 @@ class Host {
   HostLogs& logs() { return logs_; }
 
   Uid uid() const { return uid_; }
-  const host_sharding::ShardReconciler& keeper() const { return *keeper_; }
+  const host_sharding::ShardReconciler& reconciler() const { return *reconciler_; }
   std::uint64_t sum(const std::function<std::uint64_t(const lanes::LaneCounters&)>& of_lane) const;
   bool has_parted() const { return group_->has_parted(); }
   // What its lanes report of tells that make no progress.
@@ -99,11 +99,11 @@ class Host {
   };
 
   std::unique_ptr<lanes::Lane> make_lane(std::uint32_t index, const std::shared_ptr<lanes::Hosts>& hosts);
-  void make_keeper();
+  void make_reconciler();
   void open_type(std::uint32_t type);
-  void hear(std::uint32_t lane, const lanes::ShardEvent& event);
-  void hear(const lanes::Issue& issue);
-  void step_keeper(std::span<const cluster::MemberEvent> events);
+  void on_lane_event(std::uint32_t lane, const lanes::ShardEvent& event);
+  void on_lane_event(const lanes::Issue& issue);
+  void step_reconciler(std::span<const cluster::MemberEvent> events);
   void make_up_work();
   void step_lane(std::uint32_t index);
   void wake_lanes();
@@ -119,9 +119,9 @@ class Host {
   lanes::ActiveLimits limits_;
   std::vector<LaneState> lanes_;
   std::optional<lanes::LaneGroup> group_;
-  std::optional<host_sharding::ShardReconciler> keeper_;
+  std::optional<host_sharding::ShardReconciler> reconciler_;
   std::vector<std::shared_ptr<const lanes::OpenType>> types_;
-  std::vector<std::pair<Uid, std::string>> for_keeper_;
+  std::vector<std::pair<Uid, std::string>> for_reconciler_;
   std::vector<cluster::MemberEvent> events_;  // for the keeper
   std::pair<std::uint64_t, bool> view_;       // the hash of its members, and whether its view is acknowledged
   std::array<std::int64_t, static_cast<std::size_t>(Part::count)> stalled_until_ms_{};
@@ -129,7 +129,7 @@ class Host {
   std::int64_t worked_until_ms_ = now_ms();
   std::int64_t steady_ns_ = 0;
   sharding::RequestId last_request_;
-  bool is_keeper_due_ = true;
+  bool is_reconciler_due_ = true;
 };
 
 }  // namespace shoal::sim::hosts

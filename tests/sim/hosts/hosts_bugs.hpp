@@ -9,8 +9,8 @@ namespace shoal::sim::hosts {
 
 enum class HostsBug : std::uint8_t {
   none,
-  marker_overtakes,         // a marker passes the messages before it
-  echo_overtakes,           // an echo passes the messages that come back
+  flush_overtakes,          // a flush overtakes the messages before it
+  flush_ack_overtakes,      // a flush ack overtakes the returned messages
   returned_behind_held,     // a tell that comes back is sent like a new one
   waiting_forgotten,        // what has waited in an entity does not come back
   former_self_answered,     // a reply for a former incarnation is taken by its successor
@@ -21,15 +21,15 @@ enum class HostsBug : std::uint8_t {
   doubt_called_refusal,     // a client is told that a request in doubt has not run
 };
 
-inline constexpr std::array all_hosts_bugs = {HostsBug::marker_overtakes,       HostsBug::echo_overtakes,
+inline constexpr std::array all_hosts_bugs = {HostsBug::flush_overtakes,        HostsBug::flush_ack_overtakes,
                                               HostsBug::returned_behind_held,   HostsBug::waiting_forgotten,
                                               HostsBug::former_self_answered,   HostsBug::credit_lost,
                                               HostsBug::acknowledgement_dropped};
 
 inline const char* name_of(HostsBug bug) {
   constexpr std::array names = {"none",
-                                "marker_overtakes",
-                                "echo_overtakes",
+                                "flush_overtakes",
+                                "flush_ack_overtakes",
                                 "returned_behind_held",
                                 "waiting_forgotten",
                                 "former_self_answered",

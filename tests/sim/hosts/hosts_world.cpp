@@ -144,12 +144,12 @@ void HostsWorld::step(std::size_t node, std::span<const cluster::MemberEvent> ev
   }
   host.step(events);
   check_doubts(host);
-  const auto view = host.keeper().view();
+  const auto view = host.reconciler().view();
   if (const std::uint64_t now = signature_of(*view); std::exchange(signatures_[node], now) != now) {
     ++changes_;
     if (plan_.trace != nullptr) trace(node, "has table " + text_of_table(*view->table, nodes_));
   }
-  if (host.keeper().may_leave() && released_.insert(host.uid()).second) world_.release_leave(node);
+  if (host.reconciler().may_leave() && released_.insert(host.uid()).second) world_.release_leave(node);
 }
 
 std::int64_t HostsWorld::wakeup_ms(std::size_t node) const {
@@ -292,21 +292,21 @@ std::optional<std::size_t> HostsWorld::node_of(Uid uid) const {
 }
 
 std::optional<std::size_t> HostsWorld::home_of(const std::string& entity, std::size_t by) const {
-  const auto* type = type_in(hosts_[by]->keeper().sharding().table(), entity.substr(0, entity.find('/')));
+  const auto* type = type_in(hosts_[by]->reconciler().sharding().table(), entity.substr(0, entity.find('/')));
   return type == nullptr ? std::nullopt : node_of(type->homes[shard_of(entity)].owner.member);
 }
 
 std::optional<std::size_t> HostsWorld::coordinator(std::size_t by) const {
-  return node_of(hosts_[by]->keeper().sharding().coordinator());
+  return node_of(hosts_[by]->reconciler().sharding().coordinator());
 }
 
 std::string HostsWorld::disorder_of_shards() {
   const std::vector<std::size_t> nodes = serving();
   if (!world_.is_settled() || nodes.size() != world_.running()) return "the members do not agree";
   for (const std::size_t node : nodes) {
-    const auto view = hosts_[node]->keeper().view();
+    const auto view = hosts_[node]->reconciler().view();
     const std::string host = "node-" + std::to_string(node);
-    if (view->table->version() != hosts_[nodes.front()]->keeper().view()->table->version())
+    if (view->table->version() != hosts_[nodes.front()]->reconciler().view()->table->version())
       return "the tables have different versions";
     if (hosts_[node]->is_stalled()) return "a part of " + host + " stands still";
     if (!view->issues.empty()) return host + ": " + view->issues.front();

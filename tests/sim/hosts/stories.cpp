@@ -92,7 +92,7 @@ void away_and_back_at_once(HostsWorld& hosts, Clients& clients) {
   const auto has_moved = [&] { return is_any_home(hosts, 3, coordinator); };
   for (int round = 0; round < 5'000 && !has_moved(); ++round) clients.send_for(2);
   if (!has_moved()) return hosts.oracle().breach("a host that has joined gets no shard");
-  hosts.host((coordinator + 1) % 3)->stall(Host::Part::keeper, draw_ms(hosts, 1'500));
+  hosts.host((coordinator + 1) % 3)->stall(Host::Part::reconciler, draw_ms(hosts, 1'500));
   clients.send_for(draw_ms(hosts, 100));
   hosts.leave(3);
   if (clients.send_until(30'000, [&] { return hosts.disorder_of_shards(); })) clients.check_in_quiet();
@@ -110,12 +110,12 @@ void back_to_another_lane(HostsWorld& hosts, Clients& clients) {
   while (!home.has_on_lane(0, type, shard)) SHOAL_ASSERT(++shard < shard_count);
   const std::string entity = type_names[type] + ("/a" + std::to_string(shard));
 
-  const std::int64_t hears_ms = hosts.world().now_ms() + 2'500;
-  hosts.host(sender)->stall(Host::Part::keeper, 2'500);
+  const std::int64_t noticed_ms = hosts.world().now_ms() + 2'500;
+  hosts.host(sender)->stall(Host::Part::reconciler, 2'500);
   away.request(sharding::MoveRequest{type_names[type], shard, "node-" + std::to_string(1 - sender)});
   if (!clients.wait_until(1'100, [&] { return away.has(type, shard) ? "" : "a shard does not move"; }))
     return;
-  home.stall(Host::Part::first_lane, hears_ms + 300 - hosts.world().now_ms());
+  home.stall(Host::Part::first_lane, noticed_ms + 300 - hosts.world().now_ms());
   home.burden_first_lane();
   clients.tell(sender, entity, {});
   hosts.run_for(100);
@@ -125,7 +125,7 @@ void back_to_another_lane(HostsWorld& hosts, Clients& clients) {
   };
   if (!clients.wait_until(1'100, is_back)) return;
   clients.tell(sender, entity, {});
-  hosts.run_for(hears_ms + 100 - hosts.world().now_ms());
+  hosts.run_for(noticed_ms + 100 - hosts.world().now_ms());
   if (wait_for_reply(hosts, clients, clients.ask(sender, entity, {}), 2'000)) clients.check_in_quiet();
 }
 
@@ -172,7 +172,7 @@ void asks_end_when_their_home_dies(HostsWorld& hosts, Clients& clients) {
 }
 
 // One tell has run. One waits in a stash, and the turn of one waits for the log: these two are lost.
-void tells_are_counted_when_their_home_dies(HostsWorld& hosts, Clients& clients) {
+void tells_are_in_doubt_when_their_home_dies(HostsWorld& hosts, Clients& clients) {
   if (!begin_with(3, hosts, clients)) return;
   clients.check_in_quiet();
   const std::uint64_t before = hosts.dead_letters();
@@ -188,8 +188,9 @@ void tells_are_counted_when_their_home_dies(HostsWorld& hosts, Clients& clients)
   if (!clients.wait_until(60'000, [&] { return hosts.disorder_of_shards(); })) return;
   clients.check_in_quiet();
   // Each of the sender's lanes that has tells in doubt adds one dead letter for them.
-  const std::uint64_t counted = hosts.dead_letters() - before;
-  if (counted < 3 || counted > 4) hosts.oracle().breach("two lost tells count as " + std::to_string(counted));
+  const std::uint64_t reported = hosts.dead_letters() - before;
+  if (reported < 3 || reported > 4)
+    hosts.oracle().breach("two lost tells count as " + std::to_string(reported));
 }
 
 // The sender has tried for so long that its next try is 20 s away.
@@ -204,15 +205,15 @@ void reliable_tells_follow_at_once(HostsWorld& hosts, Clients& clients) {
   const auto has_moved = [&] { return hosts.home_of(target, 0).value_or(2) != 2 ? "" : "the shard stays"; };
   if (!clients.wait_until(10'000, has_moved)) return;
   hosts.run_for(2'000);
-  const std::uint64_t look = clients.ask(0, target, {});
-  if (!wait_for_reply(hosts, clients, look, 2'000)) return;
-  if (std::ranges::count(numbers_of(clients.outcome(look).value_or("")), number) != 1)
+  const std::uint64_t read = clients.ask(0, target, {});
+  if (!wait_for_reply(hosts, clients, read, 2'000)) return;
+  if (std::ranges::count(numbers_of(clients.outcome(read).value_or("")), number) != 1)
     return hosts.oracle().breach("a reliable tell waits although its target has a new home");
   clients.check_in_quiet();
 }
 
 // The home is its own sender, so no credit is missed. It is back before it would be downed.
-void tells_of_a_lost_log_are_counted(HostsWorld& hosts, Clients& clients) {
+void tells_of_a_lost_log_are_in_doubt(HostsWorld& hosts, Clients& clients) {
   if (!begin_with(3, hosts, clients)) return;
   hosts.oracle().expect_faults();
   const std::string entity = entity_at(hosts, 2, "board/a");
@@ -282,7 +283,7 @@ void given_back_without_a_commit(HostsWorld& hosts, Clients& clients) {
   if (!clients.wait_until(30'000, [&] { return is_any_home(hosts, 2, coordinator) ? "" : "no shard moves"; }))
     return;
   hosts.run_for(200);
-  hosts.host(coordinator)->stall(Host::Part::keeper, handover_timeout_ms / 3);
+  hosts.host(coordinator)->stall(Host::Part::reconciler, handover_timeout_ms / 3);
   clients.ask(0, "script/a5", {});
   if (!let_leave(2, hosts, clients)) return;
   hosts.topics().release_commits();
@@ -298,7 +299,7 @@ void last_host_leaves_while_one_joins(HostsWorld& hosts, Clients& clients) {
   hosts.run_for(300);
   for (const std::size_t to : {0UL, 1UL}) hosts.world().slow(2, to, 200);
   hosts.world().start(1);
-  hosts.host(1)->stall(Host::Part::keeper, handover_timeout_ms);
+  hosts.host(1)->stall(Host::Part::reconciler, handover_timeout_ms);
   const auto joins = [&] {
     return hosts.world().membership(0).table().find(hosts.host(1)->uid()) != nullptr ? "" : "no host joins";
   };
@@ -395,7 +396,7 @@ void forced_owner_sends_late(HostsWorld& hosts, Clients& clients) {
 
 // A tell is on a way that stays broken. Its shard is given away, and its sender stops waiting for the echo
 // before it hears that the former home has ended.
-void home_ends_after_its_echo_was_given_up(HostsWorld& hosts, Clients& clients) {
+void home_ends_after_its_flush_timed_out(HostsWorld& hosts, Clients& clients) {
   if (!begin_with(3, hosts, clients)) return;
   hosts.oracle().expect_faults();
   hosts.break_way(0, 2, 600'000);
@@ -404,7 +405,7 @@ void home_ends_after_its_echo_was_given_up(HostsWorld& hosts, Clients& clients) 
   hosts.run_for(20);
   hosts.leave(2);
   hosts.run_for(100);
-  hosts.host(0)->stall(Host::Part::keeper, 3 * handover_timeout_ms);
+  hosts.host(0)->stall(Host::Part::reconciler, 3 * handover_timeout_ms);
   if (clients.wait_until(30'000, [&] { return hosts.disorder_of_shards(); })) clients.check_in_quiet();
 }
 
@@ -414,7 +415,7 @@ void forwarded_to_a_host_that_has_left(HostsWorld& hosts, Clients& clients) {
   hosts.oracle().expect_faults();
   const std::string first = entity_at(hosts, 1, "script/a");
   const std::string second = entity_at(hosts, 2, "script/a");
-  hosts.host(1)->stall(Host::Part::keeper, 2 * handover_timeout_ms);
+  hosts.host(1)->stall(Host::Part::reconciler, 2 * handover_timeout_ms);
   hosts.leave(2);
   if (!clients.wait_until(30'000, [&] { return hosts.host(2) == nullptr ? "" : "a host does not leave"; }))
     return;
@@ -476,9 +477,9 @@ const std::vector<Scenario>& stories() {
       {"back_to_another_lane", back_to_another_lane, 6, 3},
       {"tokens_outlast_their_asker", tokens_outlast_their_asker, 4, 3},
       {"asks_end_when_their_home_dies", asks_end_when_their_home_dies, 4, 3},
-      {"tells_are_counted_when_their_home_dies", tells_are_counted_when_their_home_dies, 4, 3},
+      {"tells_are_in_doubt_when_their_home_dies", tells_are_in_doubt_when_their_home_dies, 4, 3},
       {"reliable_tells_follow_at_once", reliable_tells_follow_at_once, 2, 3},
-      {"tells_of_a_lost_log_are_counted", tells_of_a_lost_log_are_counted, 4, 3},
+      {"tells_of_a_lost_log_are_in_doubt", tells_of_a_lost_log_are_in_doubt, 4, 3},
       {"owner_without_turns_is_forced", owner_without_turns_is_forced, 4, 3},
       {"moves_without_a_commit", moves_without_a_commit, 2, 3},
       {"given_back_without_a_commit", given_back_without_a_commit, 4, 3},
@@ -486,7 +487,7 @@ const std::vector<Scenario>& stories() {
       {"joiner_sends_to_a_host_that_leaves", joiner_sends_to_a_host_that_leaves, 12, 4},
       {"joiner_has_a_seed_that_missed_a_leave", joiner_has_a_seed_that_missed_a_leave, 12, 5},
       {"forced_owner_sends_late", forced_owner_sends_late, 2, 3},
-      {"home_ends_after_its_echo_was_given_up", home_ends_after_its_echo_was_given_up, 2, 3},
+      {"home_ends_after_its_flush_timed_out", home_ends_after_its_flush_timed_out, 2, 3},
       {"forwarded_to_a_host_that_has_left", forwarded_to_a_host_that_has_left, 2, 3},
       {"full_host_costs_one_hold", full_host_costs_one_hold, 2, 3},
       {"records_wait_one_hold_for_a_full_host", records_wait_one_hold_for_a_full_host, 2, 3},

@@ -84,8 +84,8 @@ class Way final : public lanes::HostLink {
         (bug == HostsBug::acknowledgement_dropped && entry.is(Kind::acknowledgement)) ||
         (bug == HostsBug::waiting_forgotten && entry.is(Kind::returned) && entry.body.starts_with("gate;")))
       return;
-    const bool overtakes = (bug == HostsBug::marker_overtakes && entry.is(Kind::marker)) ||
-                           (bug == HostsBug::echo_overtakes && entry.is(Kind::echo));
+    const bool overtakes = (bug == HostsBug::flush_overtakes && entry.is(Kind::flush)) ||
+                           (bug == HostsBug::flush_ack_overtakes && entry.is(Kind::flush_ack));
     const bool gives_up = bug == HostsBug::refused_tells_given_up && entry.is_reliable;
     add(overtakes ? frames_.begin() : frames_.end(),
         gives_up ? with_earlier_tells_given_up(entry) : entry.section);

@@ -131,7 +131,7 @@ void LaneOracle::check_sources(const std::map<std::string, Numbers>& last) {
     const auto& [some, all] = found;
     const bool is_newest = record.second == generations_[record.first];  // the others' records are gone
     if (record.second > 0 && is_newest && some && !all)
-      breach("topic " + record.first.first + " was made anew, and taken for the one before");
+      breach("topic " + record.first.first + " was recreated, and mistaken for the old one");
   }
   for (const auto& [entity, numbers] : last) {
     std::uint64_t before = 0;

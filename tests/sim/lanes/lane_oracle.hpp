@@ -51,7 +51,7 @@ class LaneOracle {
   void breach(const std::string& what) { breaches_.push_back(what); }
 
   // The topic of these is another one: whether they were taken or not is the past.
-  void topic_made_anew(const MemoryTopics::PartitionKey& partition) { ++generations_[partition]; }
+  void topic_recreated(const MemoryTopics::PartitionKey& partition) { ++generations_[partition]; }
   std::uint64_t generation_of(const MemoryTopics::PartitionKey& partition) { return generations_[partition]; }
 
   const std::vector<std::string>& breaches() const { return breaches_; }

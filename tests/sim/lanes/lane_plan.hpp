@@ -35,7 +35,7 @@ struct LanePlan {
   bool has_crashes = false;
   bool has_power_failures = false;
   bool has_disk_errors = false;
-  bool has_standing_clocks = false;  // hosts are suspended: their steady clocks stand
+  bool has_frozen_clocks = false;  // hosts are suspended: their steady clocks stand
   bool has_failing_turns = false;
   bool remakes_topics = false;
   bool has_late_records = false;        // some are stashed by their first turn, which changes the entity

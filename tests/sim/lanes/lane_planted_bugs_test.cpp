@@ -23,8 +23,8 @@ TEST_P(BugInLanesTest, IsCaught) {
                              breach.find("which nobody told it") != std::string::npos;
     if (GetParam() == LaneBug::tells_before_counting && !is_of_tells) continue;
     std::cout << "caught by seed " << seed << ": " << run.breaches.front() << "\n";
-    const LaneRun mended = run_lanes_mended(seed, GetParam());
-    EXPECT_TRUE(mended.breaches.empty()) << "it is not the bug: " << mended.breaches.front();
+    const LaneRun without_bug = run_lanes_without_bug(seed, GetParam());
+    EXPECT_TRUE(without_bug.breaches.empty()) << "it is not the bug: " << without_bug.breaches.front();
     return;
   }
   FAIL() << name_of(GetParam()) << " was not caught";
@@ -39,8 +39,8 @@ void expect_caught_in_pipelines(LaneBug bug, std::string_view guarantee) {
     const LaneRun run = run_lane_pipelines(seed, bug);
     if (run.breaches.empty() || !run.breaches.front().starts_with(guarantee)) continue;
     std::cout << "caught by seed " << seed << ": " << run.breaches.front() << "\n";
-    const LaneRun mended = run_lane_pipelines(seed, LaneBug::none);
-    EXPECT_TRUE(mended.breaches.empty()) << "it is not the bug: " << mended.breaches.front();
+    const LaneRun without_bug = run_lane_pipelines(seed, LaneBug::none);
+    EXPECT_TRUE(without_bug.breaches.empty()) << "it is not the bug: " << without_bug.breaches.front();
     return;
   }
   FAIL() << name_of(bug) << " was not caught";

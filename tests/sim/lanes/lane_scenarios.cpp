@@ -78,7 +78,7 @@ LanePlan plan_of(std::uint64_t seed, LaneBug bug) {
   plan.has_crashes = seed % 9 != 0;
   plan.has_power_failures = seed % 3 == 0;
   plan.has_disk_errors = seed % 5 == 0;
-  plan.has_standing_clocks = seed % 7 == 0 || bug == LaneBug::leases_by_steady_clock;
+  plan.has_frozen_clocks = seed % 7 == 0 || bug == LaneBug::leases_by_steady_clock;
   plan.has_failing_turns = seed % 2 == 0 || seed % 12 == 3;
   plan.remakes_topics = seed % 6 == 1;
   plan.has_late_records = seed % 10 == 4;
@@ -221,6 +221,6 @@ LaneRun run_lane_replacements(std::uint64_t seed, LaneBug bug, tests::BuildBug b
   return run(plan, seed);
 }
 
-LaneRun run_lanes_mended(std::uint64_t seed, LaneBug bug) { return run(plan_of(seed, bug), seed); }
+LaneRun run_lanes_without_bug(std::uint64_t seed, LaneBug bug) { return run(plan_of(seed, bug), seed); }
 
 }  // namespace shoal::sim

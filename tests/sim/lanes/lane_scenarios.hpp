@@ -19,7 +19,7 @@ const LaneTypes& diary_types();
 // `trace` gets what happens.
 LaneRun run_lanes(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
 // The same plan without the bug it was made for.
-LaneRun run_lanes_mended(std::uint64_t seed, LaneBug bug);
+LaneRun run_lanes_without_bug(std::uint64_t seed, LaneBug bug);
 // Hosts also close shards, and open them again.
 LaneRun run_lanes_that_close(std::uint64_t seed, std::ostream* trace = nullptr);
 // Clients send pipelines; with `LaneBug::none` unless one is planted.

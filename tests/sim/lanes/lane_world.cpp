@@ -127,7 +127,7 @@ void LaneWorld::meddle() {
   if (hosts_.empty()) return;
   Host& host = *hosts_[chance_.below(hosts_.size())];
   if (chance_.once_in(120 * plan_.calm)) {
-    const auto kinds = plan_.has_standing_clocks ? 4U : 3U;
+    const auto kinds = plan_.has_frozen_clocks ? 4U : 3U;
     return host.pause(static_cast<Host::Pause>(chance_.below(kinds)), now_ns_ + draw_pause_ns());
   }
   if (chance_.once_in(plan_.steps_a_drain * plan_.calm) && !host.is_draining() && host.has_lane())
@@ -138,7 +138,7 @@ void LaneWorld::meddle() {
   }
   if (plan_.has_crashes && chance_.once_in(250 * plan_.calm)) return host.kill();
   if (plan_.has_power_failures && chance_.once_in(700 * plan_.calm)) return power_failure();
-  if (plan_.remakes_topics && chance_.once_in(500)) make_topic_anew();
+  if (plan_.remakes_topics && chance_.once_in(500)) recreate_topic();
   if (plan_.has_refusals && chance_.once_in(200)) topics_.refuses = !topics_.refuses;
 }
 
@@ -152,7 +152,7 @@ void LaneWorld::start_host() {
         [this] { return plan_.has_disk_errors && !is_quiet_ && chance_.once_in(40); }));
   }
   // The best chance for a stale read: the former owner is suspended for as long as the takeover lasts.
-  if (plan_.has_standing_clocks && !is_quiet_ && !hosts_.empty() && chance_.once_in(2))
+  if (plan_.has_frozen_clocks && !is_quiet_ && !hosts_.empty() && chance_.once_in(2))
     hosts_.back()->pause(Host::Pause::clock_too, now_ns_ + 6 * plan_.lease_ms * 1'000 * us);
   hosts_.push_back(std::make_unique<Host>(*this, next_host_++, directory));
 }
@@ -184,16 +184,16 @@ void LaneWorld::power_failure() {
 }
 
 // Nobody reads it meanwhile. It is as long as any before it was, or shorter, and grows.
-void LaneWorld::make_topic_anew() {
+void LaneWorld::recreate_topic() {
   kill_all();
   const auto type = static_cast<std::uint32_t>(chance_.below(lane_types.size()));
   const auto shard = static_cast<std::uint32_t>(chance_.below(lane_shards));
   const MemoryTopics::PartitionKey key{topic_of(type), static_cast<std::int32_t>(shard)};
-  trace(0, "topic " + key.first + "/" + std::to_string(shard) + " is made anew");
+  trace(0, "topic " + key.first + "/" + std::to_string(shard) + " is recreated");
   std::size_t& longest = longest_[key];
   longest = std::max(longest, topics_.partition(key.first, key.second).records.size());
-  topics_.make_anew(key.first, key.second);
-  oracle_.topic_made_anew(key);
+  topics_.recreate(key.first, key.second);
+  oracle_.topic_recreated(key);
   const std::size_t records = longest > 0 && chance_.once_in(2) ? chance_.below(longest) : longest;
   for (std::size_t i = 0; i < records; ++i) add_record(type, draw_id_of(shard));
 }
@@ -234,8 +234,8 @@ void LaneWorld::ask_somebody() {
   const auto type = static_cast<std::uint32_t>(chance_.below(lane_types.size()));
   const std::string id = lane_ids[chance_.below(lane_ids.size())];
   // Who was overtaken learns of it when it writes.
-  const bool only_looks = &host == able.back() ? chance_.once_in(2) : !chance_.once_in(6);
-  if (only_looks) return ask(host, type, id, std::nullopt, chance_.once_in(3) ? "refuse" : "");
+  const bool only_reads = &host == able.back() ? chance_.once_in(2) : !chance_.once_in(6);
+  if (only_reads) return ask(host, type, id, std::nullopt, chance_.once_in(3) ? "refuse" : "");
   const std::uint64_t number = next_number_++;
   LaneOracle::Note note;
   note.entity = entity_of(type, id);

@@ -64,7 +64,7 @@ class LaneWorld {
   void remove_ended();
   void kill_all();
   void power_failure();
-  void make_topic_anew();
+  void recreate_topic();
   std::string draw_commands(LaneOracle::Note& note, std::uint64_t number);
   void ask_somebody();
   void ask(Host& host, std::uint32_t type, const std::string& id, std::optional<std::uint64_t> number,
@@ -89,7 +89,7 @@ class LaneWorld {
 
   void end_in_quiet();
   bool run_quietly(const char* what, const std::function<bool()>& is_done);
-  std::map<std::string, Numbers> look_at_all(Host& host);
+  std::map<std::string, Numbers> read_all(Host& host);
   bool close_and_open_all(Host& host, const std::map<std::string, Numbers>& last);
   bool all_is_committed() const;
   void trace(std::uint32_t host, const std::string& what) const;

@@ -42,7 +42,7 @@ bool LaneWorld::run_quietly(const char* what, const std::function<bool()>& is_do
 }
 
 // What each entity answers; an entity that does not is a breach.
-std::map<std::string, Numbers> LaneWorld::look_at_all(Host& host) {
+std::map<std::string, Numbers> LaneWorld::read_all(Host& host) {
   // Who gives up does not wait for the answers that are left.
   struct Answers {
     std::map<std::string, Numbers> last;
@@ -78,7 +78,7 @@ bool LaneWorld::close_and_open_all(Host& host, const std::map<std::string, Numbe
   turn_all();
   if (!run_quietly("the end of all shards", [&host] { return host.has_no_shard(); })) return false;
   turn_all();
-  if (look_at_all(host) != last) oracle_.breach("shards that were closed have something else");
+  if (read_all(host) != last) oracle_.breach("shards that were closed have something else");
   return oracle_.breaches().empty();
 }
 
@@ -111,7 +111,7 @@ void LaneWorld::end_in_quiet() {
   // Also where the sink still refuses all that it gets.
   if (!run_quietly("offsets of all records, and the end of checkpoints", has_settled)) return;
   topics_.refuses = false;
-  look_at_all(first);
+  read_all(first);
   // All shards have their logs: what they send again comes with the next ticks.
   const std::int64_t opened_ns = now_ns_;
   const auto is_done = [&] {
@@ -119,7 +119,7 @@ void LaneWorld::end_in_quiet() {
            now_ns_ - opened_ns > settle_ns;
   };
   if (!run_quietly("acknowledgements", is_done)) return;
-  const std::map<std::string, Numbers> last = look_at_all(first);
+  const std::map<std::string, Numbers> last = read_all(first);
   if (!oracle_.breaches().empty()) return;
   oracle_.check_end(last);
   if (plan_.closes_shards && !close_and_open_all(first, last)) return;
@@ -132,7 +132,7 @@ void LaneWorld::end_in_quiet() {
   start_host();
   Host& second = *hosts_.back();
   if (!run_quietly("another host", [&second] { return second.has_lane(); })) return;
-  if (look_at_all(second) != last) oracle_.breach("the next host has something else");
+  if (read_all(second) != last) oracle_.breach("the next host has something else");
 }
 
 }  // namespace shoal::sim

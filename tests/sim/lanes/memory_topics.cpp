@@ -44,7 +44,7 @@ SunkRecord sunk_record_of(shoal_bytes key, shoal_bytes value, std::span<const sh
   return record;
 }
 
-void MemoryTopics::make_anew(const std::string& topic, std::int32_t number) {
+void MemoryTopics::recreate(const std::string& topic, std::int32_t number) {
   partitions_[{topic, number}] = {};
 }
 
@@ -125,7 +125,7 @@ kafka::SendResult MemorySender::send(LaneIndex, std::uint64_t tag, kafka::SinkTo
                                      std::int64_t timestamp_ms) {
   if (is_dead_) return {};
   if (queued_.size() >= queued_max || options_.chance->once_in(40)) {
-    is_full_said_ = true;
+    is_full_reported_ = true;
     return {kafka::SendStatus::queue_full, ""};
   }
   if (options_.topics->refuses && options_.chance->once_in(4))
@@ -152,7 +152,7 @@ void MemorySender::go_on() {
     if (!options_.acknowledges_early) arrived_.push_back({queued.tag, true, false, queued.bytes, ""});
     return;
   }
-  if (std::exchange(is_full_said_, false)) options_.on_reports({});
+  if (std::exchange(is_full_reported_, false)) options_.on_reports({});
   if (!arrived_.empty()) options_.on_reports(std::exchange(arrived_, {}));
 }
 

@@ -51,7 +51,7 @@ class MemoryTopics {
     return partitions_[{topic, number}];
   }
   // Requires: nobody reads it.
-  void make_anew(const std::string& topic, std::int32_t number);
+  void recreate(const std::string& topic, std::int32_t number);
   const std::map<PartitionKey, PartitionLog>& partitions() const { return partitions_; }
 
   std::function<void(const SunkRecord&)> on_sunk;
@@ -112,7 +112,7 @@ class MemorySender final : public kafka::RecordSender {
 
   // One record arrives, or those that have are reported.
   void go_on();
-  bool is_idle() const { return queued_.empty() && arrived_.empty() && !is_full_said_; }
+  bool is_idle() const { return queued_.empty() && arrived_.empty() && !is_full_reported_; }
   // Its host is killed: of what has not arrived some does.
   void die();
 
@@ -129,7 +129,7 @@ class MemorySender final : public kafka::RecordSender {
   Options options_;
   std::deque<Queued> queued_;
   std::vector<kafka::DeliveryReport> arrived_;
-  bool is_full_said_ = false;
+  bool is_full_reported_ = false;
   bool is_dead_ = false;
 };
 

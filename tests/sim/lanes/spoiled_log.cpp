@@ -126,7 +126,7 @@ bool SpoiledLog::poll(LogListener& listener) {
   listener_ = &listener;
   if (is_dead_) {
     const bool has_any = !own_.empty();
-    say_all_lost();
+    report_all_lost();
     return has_any;
   }
   const auto early = std::exchange(early_, {});
@@ -142,7 +142,7 @@ void SpoiledLog::die() {
   for (auto& [shard, own] : own_) keep_void(shard, own);
 }
 
-void SpoiledLog::say_all_lost() {
+void SpoiledLog::report_all_lost() {
   const auto lost = std::exchange(own_, {});
   for (const auto& [shard, own] : lost)
     listener_->failed({shard, own.epoch, LogFailure::newer_claim, "its host was killed"});

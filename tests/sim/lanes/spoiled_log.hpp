@@ -78,7 +78,7 @@ class SpoiledLog final : public journal::LaneLog, private journal::LogListener {
   void spoil(journal::Effects& effects);
   void spoil(journal::SourcePosition& position) const;
   void keep_void(journal::LogShard shard, Own& own);
-  void say_all_lost();
+  void report_all_lost();
 
   std::unique_ptr<journal::FileLaneLog> log_;
   Options options_;

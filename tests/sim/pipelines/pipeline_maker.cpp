@@ -49,7 +49,7 @@ Ending PipelineMaker::draw_ending(const Step& step, int stages_left) {
   if (drawn == 1 && step.cause != Cause::reply) return Ending::refuse;
   if (!has_asker || drawn > 8) return Ending::reply;
   if (drawn > 5) return stages_left > 0 ? Ending::forward : Ending::reply;
-  return drawn > 3 ? Ending::defer : drawn == 3 ? Ending::look : Ending::mute;
+  return drawn > 3 ? Ending::defer : drawn == 3 ? Ending::read : Ending::mute;
 }
 
 // Entities are few, so many pipelines come back to one of their earlier stages.
@@ -58,10 +58,10 @@ StepNumber PipelineMaker::draw(Step drawn, int stages_left) {
   Step& step = oracle_.step(number);
   step.ending = draw_ending(step, stages_left);
   // The stash of an entity is too small for a flood.
-  step.stashes = step.cause != Cause::reply && step.ending != Ending::look && step.padding_kib == 0 &&
+  step.stashes = step.cause != Cause::reply && step.ending != Ending::read && step.padding_kib == 0 &&
                  chance_.once_in(12);
   if (step.stashes) step.body += " stash";
-  const std::uint64_t sends = stages_left == 0 || step.ending == Ending::look ? 0 : chance_.below(3);
+  const std::uint64_t sends = stages_left == 0 || step.ending == Ending::read ? 0 : chance_.below(3);
   for (std::uint64_t left = step.cause == Cause::record ? sends + 1 : sends; left > 0; --left) {
     if (chance_.once_in(3)) {
       add_ask(number, stages_left - 1);
@@ -69,7 +69,7 @@ StepNumber PipelineMaker::draw(Step drawn, int stages_left) {
       add_tell(number, draw({draw_entity(), Cause::tell, number}, stages_left - 1));
     }
   }
-  if (chance_.once_in(16) && step.ending != Ending::look) step.body += " stop";
+  if (chance_.once_in(16) && step.ending != Ending::read) step.body += " stop";
   constexpr std::array endings = {"", " defer", " forward ", " mute", " look", " fail", " refuse"};
   step.body += endings[static_cast<std::size_t>(step.ending)];
   if (step.ending == Ending::forward) {

@@ -29,7 +29,7 @@ std::uint64_t take_number(std::string_view& text) {
   return number;
 }
 
-bool says_not_run(shoal_status status) {
+bool means_not_run(shoal_status status) {
   return status == SHOAL_STATUS_UNAVAILABLE || status == SHOAL_STATUS_OVERLOADED;
 }
 
@@ -260,7 +260,7 @@ void PipelineOracle::check_outcomes(StepNumber ask) const {
   std::size_t may_have_run = is_request ? seen.attempts : effects(seen.step.parent);
   std::size_t successes = 0;
   for (const auto& [status, reply] : seen.outcomes) {
-    if (says_not_run(status) && may_have_run > 0) --may_have_run;
+    if (means_not_run(status) && may_have_run > 0) --may_have_run;
     if (status == expected_status(ask)) {
       ++successes;
     } else if (must_succeed && at(seen.step.parent).step.is_durable()) {
@@ -270,12 +270,12 @@ void PipelineOracle::check_outcomes(StepNumber ask) const {
     std::string_view text = reply;
     const bool is_own = take_number(text) == answerer;
     const auto has_place = [place = take_number(text)](const auto& one) { return one.second == place; };
-    const bool has_log = last.step.is_durable() && last.step.ending != Ending::look;
+    const bool has_log = last.step.is_durable() && last.step.ending != Ending::read;
     if (!is_own || (has_log && std::ranges::none_of(last.places, has_place)))
       breach(one_reply, ask, "gets the reply " + reply + ", which no committed turn of it gave");
   }
   if (effects(ask) > may_have_run) breach(honest_status, ask, "has run, and its status says that it has not");
-  const bool has_effect = last.step.ending != Ending::look && last.step.ending != Ending::fail;
+  const bool has_effect = last.step.ending != Ending::read && last.step.ending != Ending::fail;
   if (has_effect && effects(answerer) < (is_request ? std::min<std::size_t>(successes, 1) : successes))
     breach(honest_status, ask, "is answered, and has not run");
   if (must_succeed && holds_record(seen.step.parent) && effects(seen.step.parent) > 0 && successes == 0)

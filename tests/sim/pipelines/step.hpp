@@ -16,7 +16,7 @@ inline constexpr std::int64_t unlimited_ms = 3'600'000;
 struct Step {
   // `reply` is the `on_reply` of an ask, and a child of the step that has asked.
   enum class Cause : std::uint8_t { record, request, tell, ask, forward, reply };
-  enum class Ending : std::uint8_t { reply, defer, forward, mute, look, fail, refuse };
+  enum class Ending : std::uint8_t { reply, defer, forward, mute, read, fail, refuse };
 
   bool is_durable() const { return !entity.starts_with("script/"); }
 

@@ -50,8 +50,8 @@ class BlockingTest : public ScriptLanes {
   std::uint32_t last_turns() const {
     std::uint32_t count = 0;
     for (std::uint32_t thread = 0; thread < thread_count; ++thread) {
-      const auto look = pool_->watch(thread).look();
-      count += look && look->is_last ? 1 : 0;
+      const auto current = pool_->watch(thread).current();
+      count += current && current->is_last ? 1 : 0;
     }
     return count;
   }
@@ -209,20 +209,20 @@ TEST_F(BlockingTest, TheStateIsShownBetweenTwoTurns) {
   const auto blocked = gate("blocked");
   tell("blocking/a0", blocked->command() + ";note 1");
   ASSERT_TRUE(blocked->is_reached());
-  std::vector<std::future<Result<std::string>>> looks;
+  std::vector<std::future<Result<std::string>>> descriptions;
   for (int i = 0; i < 17; ++i)
-    looks.push_back(std::async(std::launch::async, [&] { return describe("a0"); }));
+    descriptions.push_back(std::async(std::launch::async, [&] { return describe("a0"); }));
   // The bound is reached by one of them; the others wait for the turn.
   std::size_t refused = 0;
   const auto deadline = Clock::now() + 20s;
   while (refused == 0 && Clock::now() < deadline) {
-    for (auto& look : looks) refused += look.wait_for(0ms) == std::future_status::ready ? 1 : 0;
+    for (auto& current : descriptions) refused += current.wait_for(0ms) == std::future_status::ready ? 1 : 0;
   }
   EXPECT_EQ(refused, 1U);
   blocked->open();
   std::size_t shown = 0;
-  for (auto& look : looks) {
-    const auto state = look.get();
+  for (auto& current : descriptions) {
+    const auto state = current.get();
     EXPECT_EQ(state ? state.value() : "overloaded", state ? R"({"notes":["1"]})" : "overloaded");
     if (!state) {
       EXPECT_EQ(state.error().code, ErrorCode::overloaded);
@@ -239,8 +239,7 @@ TEST_F(BlockingTest, MessagesThatWaitTakeABoundedPlace) {
   const std::string large = "note " + std::string(300 * 1024, 'x');
   for (int i = 0; i < 3; ++i) tell("blocking/a0", large);
   EXPECT_EQ(answer("blocking/a0", large),
-            "overloaded: the messages that wait for the entity, or for all of its type, have no room for one "
-            "more");
+            "overloaded: too many messages are queued for the entity, or for its type");
   EXPECT_EQ(dead_letters(DeadLetterReason::overloaded), 1U);
   blocked->open();
   EXPECT_EQ(answer("blocking/a0", "read").size(), 3 * 300U * 1024 + 2);
@@ -311,7 +310,7 @@ class FullLaneTest : public BlockingTest {
   }
 };
 
-TEST_F(FullLaneTest, TurnsWaitWhileMessagesForAnotherLaneHaveNoRoom) {
+TEST_F(FullLaneTest, TurnsWaitWhileMessagesForAnotherLaneHaveNoCapacity) {
   constexpr int sender_count = 80;  // of more than the other lane's inbox and what may wait for it
   const auto other = gate("other");
   const auto first = gate("first");

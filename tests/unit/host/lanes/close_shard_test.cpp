@@ -35,13 +35,13 @@ class CloseShardTest : public ScriptLanes {
   }
 };
 
-TEST_F(CloseShardTest, ItsEntitiesHaveTheirLastTurnsAndAreMadeAnewElsewhere) {
+TEST_F(CloseShardTest, ItsEntitiesHaveTheirLastTurnsAndAreMadeAgainElsewhere) {
   tell("a0", "note old;will c1");
   tell("b0", "note other");
   EXPECT_EQ(notes("a0", "old"), "old");
   EXPECT_TRUE(has_come(close()));
   EXPECT_EQ(notes("c1", "a0 3"), "a0 3") << "3: it was told that the host ends";
-  EXPECT_THAT(answer("a0", "read"), HasSubstr("no_shard: the shard of its entity is not open here"));
+  EXPECT_THAT(answer("a0", "read"), HasSubstr("no_shard: the entity's shard is not open on this host"));
   EXPECT_EQ(answer("a2", "reply the others go on"), "the others go on");
   EXPECT_EQ(entities(), 2U) << "c1 and a2";
   open();
@@ -57,7 +57,7 @@ TEST_F(CloseShardTest, WhoWaitsForItIsToldSoAndItsTimersAndAsksEnd) {
   EXPECT_TRUE(has_come(close()));
   const auto reply = waits.get();
   ASSERT_FALSE(reply);
-  EXPECT_THAT(reply.error().message, HasSubstr("no_shard: the shard of its entity is being closed here"));
+  EXPECT_THAT(reply.error().message, HasSubstr("no_shard: the entity's shard is closing on this host"));
   const auto& waiting = lanes_[0]->counters().waiting;
   EXPECT_TRUE(comes_true([&] { return waiting.timers == 0 && waiting.asks == 0; }));
   tell("c1", "open");  // the reply finds nobody

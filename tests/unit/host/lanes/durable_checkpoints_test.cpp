@@ -22,8 +22,8 @@ TEST_P(DurableTest, ACheckpointHoldsAllThatWasBeforeIt) {
     EXPECT_TRUE(journal_.forget_before_checkpoint(shard_of("a0")));
   }
   const auto host = start();
-  EXPECT_EQ(host->look("a0"), sum(5, 1));
-  EXPECT_EQ(host->look("b0"), sum(1, 1));
+  EXPECT_EQ(host->query("a0"), sum(5, 1));
+  EXPECT_EQ(host->query("b0"), sum(1, 1));
   EXPECT_EQ(host->add("c0", 1), sum(3, 2));
 }
 
@@ -38,7 +38,7 @@ TEST_P(DurableTest, AShardWithALargeCheckpointDoesNotAppendItAgainAndAgain) {
   const std::size_t before = journal_.checkpoints_of(shard_of("a0"));
   // Long enough for many more.
   for (const auto until = Clock::now() + std::chrono::milliseconds(1'500); Clock::now() < until;)
-    EXPECT_EQ(host.look("a0"), sum(1, 1));
+    EXPECT_EQ(host.query("a0"), sum(1, 1));
   EXPECT_LE(journal_.checkpoints_of(shard_of("a0")), before + 2);
 }
 

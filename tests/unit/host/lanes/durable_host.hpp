@@ -56,7 +56,7 @@ inline std::string text_of(std::future<Result<Reply>>& reply) {
 // Outlives its hosts.
 class AlertSink final : public kafka::RecordSender {
  public:
-  enum class Mood : std::uint8_t { takes, refuses, reports_refusals, says_nothing };
+  enum class Mood : std::uint8_t { takes, refuses, reports_refusals, never_reports };
   std::atomic<Mood> mood{Mood::takes};
   std::size_t value_bytes_max = SIZE_MAX;                       // what is larger is refused at once
   std::function<void(const kafka::DeliveryReport&)> on_report;  // of the host
@@ -66,7 +66,7 @@ class AlertSink final : public kafka::RecordSender {
     const Mood now = mood;
     if (now == Mood::refuses) return {kafka::SendStatus::refused, "told to"};
     if (value.size > value_bytes_max) return {kafka::SendStatus::refused, "too large", true};
-    if (now == Mood::takes || now == Mood::says_nothing) {
+    if (now == Mood::takes || now == Mood::never_reports) {
       const std::lock_guard lock(mutex_);
       taken_.push_back(std::string(to_view(headers.back().value)) + " " + std::string(to_view(value)));
       if (now == Mood::takes) on_report({tag, true, false, 0, ""});
@@ -209,16 +209,16 @@ class Host {
     });
     return promise->get_future();
   }
-  std::string look(const std::string& id) { return ask(id, "look", "{}"); }
+  std::string query(const std::string& id) { return ask(id, "look", "{}"); }
 
   void await_tick() { lanes::await_tick(*lane_); }
   const TypeCounters& counters() const { return *counters_; }
   const LaneCounters& lane_counters() const { return lane_->counters(); }
-  // What `look(lane)` says on the lane.
-  template <class Look>
-  auto on_lane(Look look) {
-    std::promise<std::invoke_result_t<Look, Lane&>> promise;
-    lane_->put([&](Lane& lane) { promise.set_value(look(lane)); });
+  // What `query(lane)` says on the lane.
+  template <class Check>
+  auto on_lane(Check query) {
+    std::promise<std::invoke_result_t<Check, Lane&>> promise;
+    lane_->put([&](Lane& lane) { promise.set_value(query(lane)); });
     return promise.get_future().get();
   }
 

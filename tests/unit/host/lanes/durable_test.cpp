@@ -59,9 +59,9 @@ TEST_P(DurableTest, WhatWasAnsweredIsThereAfterARestart) {
     EXPECT_EQ(host->add("b1", 1), sum(1, 1));
   }
   const auto host = start();
-  EXPECT_EQ(host->look("a0"), sum(7, 2));
-  EXPECT_EQ(host->look("b1"), sum(1, 1));
-  EXPECT_EQ(host->look("c2"), sum(0, 0));
+  EXPECT_EQ(host->query("a0"), sum(7, 2));
+  EXPECT_EQ(host->query("b1"), sum(1, 1));
+  EXPECT_EQ(host->query("c2"), sum(0, 0));
   EXPECT_EQ(host->add("a0", 3), sum(10, 3));
 }
 
@@ -70,16 +70,17 @@ TEST_P(DurableTest, SoManyMessagesWaitWhileTheirShardIsRead) {
   journal_.holds_reads = true;
   const auto host = start();
   const std::string body = "{" + std::string(128 * 1024, ' ') + "}";
-  std::vector<std::future<Result<Reply>>> looks;
+  std::vector<std::future<Result<Reply>>> queries;
   for (int i = 0; i < 128; ++i) {
-    looks.push_back(host->start_ask("a0", "look", body));
+    queries.push_back(host->start_ask("a0", "look", body));
     EXPECT_TRUE(
         comes_true([&] { return host->on_lane([](Lane& lane) { return lane.inbox_bytes() == 0; }); }));
   }
-  EXPECT_NE(text_of(looks.back()).find("too many messages wait for the shard to recover"), std::string::npos);
-  looks.pop_back();
+  EXPECT_NE(text_of(queries.back()).find("too many messages are queued while the shard recovers"),
+            std::string::npos);
+  queries.pop_back();
   journal_.let_read();
-  for (auto& look : looks) EXPECT_EQ(text_of(look), sum(5, 1));
+  for (auto& query : queries) EXPECT_EQ(text_of(query), sum(5, 1));
 }
 
 // An owner that was killed may answer for its lease. Who ends before that is over has not outwaited it: the
@@ -101,26 +102,26 @@ TEST_P(DurableTest, AHostThatEndsDuringAnEarlierLeaseDoesNotCloseItsLog) {
   EXPECT_FALSE(log.is_closed);
   EXPECT_EQ(log.lease_ms, 600'000U);
   log.lease_ms = 1;
-  EXPECT_EQ(start()->look("a0"), sum(5, 1));
+  EXPECT_EQ(start()->query("a0"), sum(5, 1));
 }
 
-TEST_P(DurableTest, NothingIsAnsweredBeforeItCounts) {
+TEST_P(DurableTest, NothingIsAnsweredBeforeItCommits) {
   const auto host = start();
   EXPECT_EQ(host->add("a0", 5), sum(5, 1));
   journal_.holds = true;
   const std::uint64_t commits = journal_.commits;
   auto reply = host->start_ask("a0", "add", R"({"by":1})");
   EXPECT_TRUE(comes_true([&] { return journal_.commits > commits; }));
-  auto look = host->start_ask("a0", "look", "{}");
+  auto query = host->start_ask("a0", "look", "{}");
   auto described = host->start_describe("a0");
   EXPECT_EQ(reply.wait_for(std::chrono::milliseconds(300)), std::future_status::timeout);
-  EXPECT_EQ(look.wait_for(std::chrono::milliseconds(0)), std::future_status::timeout);
+  EXPECT_EQ(query.wait_for(std::chrono::milliseconds(0)), std::future_status::timeout);
   EXPECT_EQ(described.wait_for(std::chrono::milliseconds(0)), std::future_status::timeout);
   EXPECT_TRUE(comes_true([&] { return host->lane_counters().log_delay_ms >= 300; }));
   journal_.let_count();
   EXPECT_TRUE(comes_true([&] { return host->lane_counters().log_delay_ms == 0; }));
   EXPECT_EQ(text_of(reply), sum(6, 2));
-  EXPECT_EQ(text_of(look), sum(6, 2));
+  EXPECT_EQ(text_of(query), sum(6, 2));
   EXPECT_EQ(text_of(described), R"({"sum":6,"changes":2,"filling":""})");
 }
 
@@ -165,7 +166,7 @@ TEST_P(DurableTest, WhoWaitsForAForwardedAskIsToldThatTheTurnIsVoid) {
   EXPECT_NE(host->add_then("a0", 1, "forward").find("lost its log"), std::string::npos);
 }
 
-TEST_P(DurableTest, ARequestWhoseTurnCountsIsRemembered) {
+TEST_P(DurableTest, ARequestWhoseTurnCommitsIsRemembered) {
   const auto host = start();
   Message request;
   request.request_id = "r1";
@@ -176,7 +177,7 @@ TEST_P(DurableTest, ARequestWhoseTurnCountsIsRemembered) {
   EXPECT_NE(host->add("a0", 1).find("lost its log"), std::string::npos);
   auto again = add();
   EXPECT_EQ(text_of(again), sum(1, 1));
-  EXPECT_EQ(host->look("a0"), sum(1, 1));
+  EXPECT_EQ(host->query("a0"), sum(1, 1));
 }
 
 TEST_P(DurableTest, ARequestWhoseTurnIsVoidRunsAgain) {
@@ -191,14 +192,14 @@ TEST_P(DurableTest, ARequestWhoseTurnIsVoidRunsAgain) {
   EXPECT_NE(add().find("lost its log"), std::string::npos);
   EXPECT_EQ(add(), sum(1, 1));
   EXPECT_EQ(add(), sum(1, 1)) << "it has run";
-  EXPECT_EQ(host->look("a0"), sum(1, 1));
+  EXPECT_EQ(host->query("a0"), sum(1, 1));
 }
 
 TEST_P(DurableTest, ATurnThatFailsLeavesWhatTheOnesBeforeItDid) {
   const auto host = start();
   EXPECT_EQ(host->add("a0", 5), sum(5, 1));
   EXPECT_NE(host->add_then("a0", 100, "fail").find("turn_failed"), std::string::npos);
-  EXPECT_EQ(host->look("a0"), sum(5, 1));
+  EXPECT_EQ(host->query("a0"), sum(5, 1));
   EXPECT_EQ(host->add("a0", 1), sum(6, 2));
 }
 
@@ -220,10 +221,10 @@ TEST_P(DurableTest, WhoFailsWhileTheLogIsReadForAnotherIsReadNext) {
   journal_.holds_reads = true;
   for (const char* id : {"a0", "b0", "c0"})
     EXPECT_NE(host->add_then(id, 100, "fail").find("turn_failed"), std::string::npos);
-  auto look = host->start_ask("a0", "look", "{}");
-  EXPECT_EQ(look.wait_for(std::chrono::milliseconds(50)), std::future_status::timeout);
+  auto query = host->start_ask("a0", "look", "{}");
+  EXPECT_EQ(query.wait_for(std::chrono::milliseconds(50)), std::future_status::timeout);
   journal_.let_read();
-  EXPECT_EQ(text_of(look), sum(5, 1));
+  EXPECT_EQ(text_of(query), sum(5, 1));
   for (const char* id : {"a0", "b0", "c0"}) EXPECT_EQ(host->add(id, 1), sum(6, 2));
 }
 
@@ -231,7 +232,7 @@ TEST_P(DurableTest, ATurnThatNoRecordCanHoldFailsAlone) {
   const auto host = start();
   EXPECT_EQ(host->add("a0", 5), sum(5, 1));
   journal_.record_bytes_max = 16;
-  EXPECT_NE(host->add("a0", 1).find("than a record of the log holds"), std::string::npos);
+  EXPECT_NE(host->add("a0", 1).find("the maximum size of a log record"), std::string::npos);
   journal_.record_bytes_max = journal::record_bytes_max_default;
   EXPECT_EQ(host->add("a0", 1), sum(6, 2));
 }
@@ -243,9 +244,8 @@ TEST_P(DurableTest, AStateThatIsTooLargeIsNamedWithItsSizeAndWhatToDo) {
   host->ask("a0", "fill", "{\"bytes\":10}");
   const std::string refused = host->ask("a0", "fill", "{\"bytes\":600000}");
   EXPECT_THAT(refused,
-              testing::MatchesRegex(
-                  ".*the state of entity a0 of type register has 6000[0-9]+ bytes, more than a record "
-                  "of the log holds \\(524288\\): divide it among several entities.*"));
+              testing::MatchesRegex(".*the state of entity a0 of type register has 6000[0-9]+ bytes, but a "
+                                    "log record holds at most 524288: split it among several entities.*"));
   EXPECT_EQ(host->add("a0", 1), sum(1, 2));
 }
 
@@ -273,13 +273,13 @@ TEST_P(DurableTest, WhoHadNoTurnIsToldWhileOthersWaitForTheLog) {
   EXPECT_EQ(text_of(waits), sum(5, 1));
 }
 
-TEST_P(DurableTest, WhatOnlyLooksWritesNothing) {
+TEST_P(DurableTest, WhatOnlyReadsWritesNothing) {
   HostOptions options = this->host();
   options.lease = std::chrono::minutes(10);  // a look after its end would append a renewal
   const auto host = std::make_unique<Host>(journal_, registry_, options);
   EXPECT_EQ(host->add("a0", 5), sum(5, 1));
   const std::uint64_t records = journal_.records_of(shard_of("a0"));
-  EXPECT_EQ(host->look("a0"), sum(5, 1));
+  EXPECT_EQ(host->query("a0"), sum(5, 1));
   EXPECT_EQ(journal_.records_of(shard_of("a0")), records);
 }
 
@@ -304,7 +304,7 @@ TEST_P(DurableTest, AnEntityThatFailsIsReadAgainBesideThoseThatAreShown) {
   journal_.let_read();
   EXPECT_EQ(early.get(), "1");
   EXPECT_EQ(late.get(), "1");
-  EXPECT_EQ(host->look("a0"), sum(5, 1));
+  EXPECT_EQ(host->query("a0"), sum(5, 1));
 }
 
 TEST_P(DurableTest, OnlySoManyHistoriesAreReadAtATime) {
@@ -327,9 +327,9 @@ TEST_P(DurableTest, WhoWaitsForAHistoryIsToldThatTheLogIsLost) {
   journal_.fails_next = true;
   EXPECT_NE(host->add("a0", 100).find("lost its log"), std::string::npos);
   EXPECT_NE(lost.get().find("closed or lost"), std::string::npos);
-  EXPECT_NE(host->start_history("a0").get().find("does not have its log now"), std::string::npos);
+  EXPECT_NE(host->start_history("a0").get().find("does not currently own its log"), std::string::npos);
   journal_.let_read();
-  EXPECT_EQ(host->look("a0"), sum(5, 1));
+  EXPECT_EQ(host->query("a0"), sum(5, 1));
   // A checkpoint follows a recovery, and may have appended it once more.
   EXPECT_GE(std::stoi(host->start_history("a0").get()), 1);
 }
@@ -348,7 +348,7 @@ TEST_P(DurableTest, AShardWhoseLogIsRevokedIsRecreatedFromIt) {
   EXPECT_EQ(host->add("a0", 5), sum(5, 1));
   journal_.fails_next = true;
   EXPECT_NE(host->add("a0", 100).find("lost its log"), std::string::npos);
-  EXPECT_EQ(host->look("a0"), sum(5, 1));
+  EXPECT_EQ(host->query("a0"), sum(5, 1));
   EXPECT_EQ(host->add("a0", 1), sum(6, 2));
 }
 
@@ -358,7 +358,7 @@ TEST_P(DurableTest, AShardThatAnotherHostHasTakenRefusesItsMessages) {
   journal_.failure = journal::LogFailure::newer_claim;
   journal_.fails_next = true;
   EXPECT_NE(host->add("a0", 100).find("lost its log"), std::string::npos);
-  EXPECT_NE(host->look("a0").find("shard_lost: another host has the log"), std::string::npos);
+  EXPECT_NE(host->query("a0").find("shard_lost: another host has the log"), std::string::npos);
   EXPECT_NE(host->add("a0", 1).find("shard_lost"), std::string::npos);
 }
 
@@ -369,7 +369,7 @@ TEST_P(DurableTest, AShardWhoseLogCannotBeReadRefusesItsMessages) {
   }
   journal_.spoil(shard_of("a0"));
   const auto host = start();
-  EXPECT_NE(host->look("a0").find("shard_lost"), std::string::npos);
+  EXPECT_NE(host->query("a0").find("shard_lost"), std::string::npos);
   std::string elsewhere = "b";
   while (shard_of(elsewhere) == shard_of("a0")) elsewhere += 'b';
   EXPECT_EQ(host->add(elsewhere, 1), sum(1, 1)) << "the other shards go on";
@@ -384,7 +384,7 @@ TEST_P(DurableTest, WhoComesBackDuringACheckpointIsAppendedBetweenItsTurns) {
   options.alerts = &alerts;
   options.checkpoint_bytes = 500;
   Host host(journal_, registry_, options);
-  alerts.mood = AlertSink::Mood::says_nothing;
+  alerts.mood = AlertSink::Mood::never_reports;
   host.add_then("a0", 1, "alert");
   for (int i = 1; journal_.checkpoints_of(shard_of("a0")) == 0; ++i) EXPECT_EQ(host.add("b0", 1), sum(i, i));
   std::vector<std::future<Result<Reply>>> replies;
@@ -416,14 +416,14 @@ TEST_P(DurableTest, AStateThatFitsNoCheckpointIsRetained) {
     host.ask("a0", "fill", "{\"bytes\":" + std::to_string(bytes) + "}");
     EXPECT_EQ(host.add_then("a0", 5, "stop"), sum(5, 2));
     for (int i = 1; i <= 100; ++i) EXPECT_EQ(host.add("b0", 1), sum(i, i));
-    EXPECT_EQ(host.look("a0"), sum(5, 2));
+    EXPECT_EQ(host.query("a0"), sum(5, 2));
     const std::uint64_t growing = GetParam().takes_events ? 1 : 0;
     EXPECT_TRUE(comes_true([&] { return host.lane_counters().shards_growing == growing; }));
   }
   Host host(journal_, registry_, options);
-  EXPECT_EQ(host.look("a0"), sum(5, 2));
+  EXPECT_EQ(host.query("a0"), sum(5, 2));
   EXPECT_EQ(host.add("a0", 1), sum(6, 3));
-  EXPECT_EQ(host.look("b0"), sum(100, 100));
+  EXPECT_EQ(host.query("b0"), sum(100, 100));
 }
 
 // Its time to passivate comes when half of what the log holds of it has been read.
@@ -451,7 +451,7 @@ TEST(DurableReadTest, NobodyStopsWhileTheLogIsRead) {
   clock.resume();
   EXPECT_TRUE(comes_true([&] { return host.counters().entities == 0; }));
   journal.let_read();
-  EXPECT_EQ(host.look("bye0"), sum(2, 2));
+  EXPECT_EQ(host.query("bye0"), sum(2, 2));
   EXPECT_TRUE(comes_true([&] { return alerts.taken().size() > before; }));
   for (const std::string& alert : alerts.taken()) EXPECT_TRUE(alert.ends_with(sum(2, 2))) << alert;
 }

@@ -124,7 +124,7 @@ TEST_F(ParkTest, ManyDeadLettersAreAllCountedAndTheLastRetained) {
   EXPECT_EQ(answer("a0", "read"), "parked: the entity is parked after: told so");
   const auto page = dead_letter_log_.read(0, 10'000);
   EXPECT_EQ(page.last, 5'002U);
-  EXPECT_LE(page.entries.size(), DeadLetterLog::kept_by_lane);
+  EXPECT_LE(page.entries.size(), DeadLetterLog::entries_per_lane);
   EXPECT_EQ(page.entries.size() + page.missed, 5'002U);
 }
 
@@ -212,7 +212,7 @@ class ChangedLimitTest : public ScriptLanes, public testing::WithParamInterface<
   }
 };
 
-TEST_P(ChangedLimitTest, ItCountsAtOnceForAllShardsAndAlsoWhereThereWasNone) {
+TEST_P(ChangedLimitTest, ItAppliesAtOnceForAllShardsAndAlsoWhereThereWasNone) {
   fill(100);
   EXPECT_TRUE(grows_to(400));
   *active_max_ = 200;

@@ -84,14 +84,14 @@ TEST(EventNamesTest, AModuleWithItsEventsInAnotherOrderReadsTheSame) {
   {
     // What was written as version 1 of the event `earned` is applied as such.
     WalletHost host(journal, 2);
-    EXPECT_EQ(host.look("a"), seen(4, "e5s-2e1"));
-    EXPECT_EQ(host.look("b"), seen(-1, "s-1"));
+    EXPECT_EQ(host.query("a"), seen(4, "e5s-2e1"));
+    EXPECT_EQ(host.query("b"), seen(-1, "s-1"));
     EXPECT_EQ(host.change("a", "earn", 7), seen(11, "e5s-2e1f7"));
     EXPECT_EQ(host.change("b", "lose", 3), seen(-4, "s-1l-3"));
   }
   WalletHost host(journal, 2);
-  EXPECT_EQ(host.look("a"), seen(11, "e5s-2e1f7"));
-  EXPECT_EQ(host.look("b"), seen(-4, "s-1l-3"));
+  EXPECT_EQ(host.query("a"), seen(11, "e5s-2e1f7"));
+  EXPECT_EQ(host.query("b"), seen(-4, "s-1l-3"));
 }
 
 TEST(EventNamesTest, AnEventThatTheModuleHasNoMoreParksItsEntityAlone) {
@@ -106,16 +106,16 @@ TEST(EventNamesTest, AnEventThatTheModuleHasNoMoreParksItsEntityAlone) {
   {
     WalletHost host(journal, 3);
     EXPECT_EQ(
-        host.look("a"),
+        host.query("a"),
         "parked: the entity could not be recovered: event 0xe486bb8d version 1 (revision 2) is unknown to "
         "module wallet 3.0.0: load a module that can read it");
     EXPECT_EQ(host.change("b", "earn", 1), seen(2, "e1f1"));
     EXPECT_EQ(host.change("c", "lose", 1), seen(-1, "l-1"));
   }
   WalletHost host(journal, 2);
-  EXPECT_EQ(host.look("a"), seen(4, "e5s-2e1"));
-  EXPECT_EQ(host.look("b"), seen(2, "e1f1"));
-  EXPECT_EQ(host.look("c"), seen(-1, "l-1"));
+  EXPECT_EQ(host.query("a"), seen(4, "e5s-2e1"));
+  EXPECT_EQ(host.query("b"), seen(2, "e1f1"));
+  EXPECT_EQ(host.query("c"), seen(-1, "l-1"));
 }
 
 TEST(EventNamesTest, AnEventOfANewerVersionParksItsEntityAlone) {
@@ -127,7 +127,7 @@ TEST(EventNamesTest, AnEventOfANewerVersionParksItsEntityAlone) {
   }
   WalletHost host(journal, 1);
   EXPECT_EQ(
-      host.look("a"),
+      host.query("a"),
       "parked: the entity could not be recovered: event earned version 2 (revision 1) is unknown to module "
       "wallet 1.0.0, which has version 1: load a module that can read it");
   EXPECT_EQ(host.change("b", "earn", 1), seen(0, "s-1e1"));
@@ -144,14 +144,14 @@ TEST(EventNamesTest, AStateIsWrittenWhereANewerVersionGivesTheSameBytesAnotherMe
     EXPECT_TRUE(comes_true([&] { return journal.checkpoints_of(purses) > before; }));
     EXPECT_EQ(host.hold(5), seen(5, ""));
   }
-  EXPECT_EQ(PurseHost(journal, 2).look("a"), seen(5, ""));
+  EXPECT_EQ(PurseHost(journal, 2).query("a"), seen(5, ""));
 }
 
 TEST(EventNamesTest, AFieldOfANewerModuleSurvivesTheTurnsOfAnOlderOne) {
   MemoryJournal journal;
   EXPECT_EQ(PurseHost(journal, 3).hold(5), seen(5, "h5"));
   EXPECT_EQ(PurseHost(journal, 2).hold(6), seen(6, ""));
-  EXPECT_EQ(PurseHost(journal, 3).look("a"), seen(6, "h5"));
+  EXPECT_EQ(PurseHost(journal, 3).query("a"), seen(6, "h5"));
 }
 
 TEST(EventNamesTest, AnEventWithAnUnknownFieldParksItsEntityWithTheFieldsName) {
@@ -159,11 +159,11 @@ TEST(EventNamesTest, AnEventWithAnUnknownFieldParksItsEntityWithTheFieldsName) {
   EXPECT_EQ(WalletHost(journal, 2).change("a", "lose", 1), seen(-1, "l-1"));
   {
     WalletHost host(journal, 3);
-    const std::string answer = host.look("a");
+    const std::string answer = host.query("a");
     EXPECT_TRUE(answer.starts_with("parked: ")) << answer;
     EXPECT_NE(answer.find("field 'where'"), std::string::npos) << answer;
   }
-  EXPECT_EQ(WalletHost(journal, 2).look("a"), seen(-1, "l-1"));
+  EXPECT_EQ(WalletHost(journal, 2).query("a"), seen(-1, "l-1"));
 }
 
 TEST(EventNamesTest, AStateOfANewerVersionSurvivesTheCheckpointOfAnOlderModule) {
@@ -173,11 +173,11 @@ TEST(EventNamesTest, AStateOfANewerVersionSurvivesTheCheckpointOfAnOlderModule) 
   {
     const std::size_t before = journal.checkpoints_of(purses);
     PurseHost host(journal, 1);
-    EXPECT_TRUE(host.look("a").starts_with("parked: "));
+    EXPECT_TRUE(host.query("a").starts_with("parked: "));
     ASSERT_TRUE(comes_true([&] { return journal.checkpoints_of(purses) > before; }));
     ASSERT_TRUE(journal.forget_before_checkpoint(purses));
   }
-  EXPECT_EQ(PurseHost(journal, 2).look("a"), seen(5, ""));
+  EXPECT_EQ(PurseHost(journal, 2).query("a"), seen(5, ""));
 }
 
 TEST(EventNamesTest, AMissingFieldParksWithItsNameAndTheMacro) {
@@ -195,12 +195,12 @@ TEST(EventNamesTest, AStateOfANewerVersionLosesNoEventsToAnOlderModule) {
   leave_state_and_event(journal);
   {
     WalletHost host(journal, 1);
-    EXPECT_EQ(host.look("a"),
-              "parked: the entity could not be recovered: its state has version 2, module wallet 1.0.0 reads "
-              "up to 1: load a module that can read it");
+    EXPECT_EQ(host.query("a"),
+              "parked: the entity could not be recovered: its state has version 2, but module wallet 1.0.0 "
+              "reads only up to version 1: load a module that can read it");
     expect_no_checkpoint(journal, host);
   }
-  EXPECT_EQ(WalletHost(journal, 2).look("a"), seen(3, "f5s-2"));
+  EXPECT_EQ(WalletHost(journal, 2).query("a"), seen(3, "f5s-2"));
 }
 
 // It would begin anew as if it had never been, and a checkpoint would delete what is left of it.
@@ -209,10 +209,9 @@ TEST(EventNamesTest, EventsWithoutTheStateBeforeThemParkTheirEntityAlone) {
   leave_state_and_event(journal);
   journal.forget_snapshots(wallets());
   WalletHost host(journal, 2);
-  EXPECT_EQ(
-      host.look("a"),
-      "parked: the entity could not be recovered: the log has events of it, but not the state that they "
-      "follow: restore a backup of the journal");
+  EXPECT_EQ(host.query("a"),
+            "parked: the entity could not be recovered: the log has its events, but not the snapshot that "
+            "precedes them: restore a backup of the journal");
   expect_no_checkpoint(journal, host);
 }
 

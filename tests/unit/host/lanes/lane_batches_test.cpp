@@ -24,7 +24,7 @@ class LaneBatchesTest : public testing::Test {
  protected:
   LaneBatchesTest() {
     EXPECT_TRUE(registry_.load(tests::test_module("durable"), {}, {}));
-    alerts_.mood = AlertSink::Mood::says_nothing;
+    alerts_.mood = AlertSink::Mood::never_reports;
     alerts_.on_report = [this](const kafka::DeliveryReport& report) { lane_->put(std::span(&report, 1)); };
     start({{"alert-topic", {}}, {"letters", {}}});
   }
@@ -131,15 +131,15 @@ TEST_F(LaneBatchesTest, APartitionGoesOnAndWritesAStateOnce) {
 TEST_F(LaneBatchesTest, ItGivesWayToAMessage) {
   on_take_ = [this] {
     if (taken_.size() != 2) return;
-    Message look;
-    look.shard = ShardId{2};
-    look.id = "a2";
-    look.type = registry_.find_type("register")->number;
-    look.message = modules::message_number("look");
-    look.body = "{}";
-    look.deadline = Clock::time_point::max();
+    Message query;
+    query.shard = ShardId{2};
+    query.id = "a2";
+    query.type = registry_.find_type("register")->number;
+    query.message = modules::message_number("look");
+    query.body = "{}";
+    query.deadline = Clock::time_point::max();
     auto message_batch = std::make_unique<MessageBatch>();
-    lanes::add(*message_batch, look);
+    lanes::add(*message_batch, query);
     EXPECT_TRUE(lane_->put(message_batch));
   };
   run({{0, six_times_one}, {1, six_times_one}});
@@ -160,13 +160,13 @@ TEST_F(LaneBatchesTest, ItGivesWayToWhatWaitsForTheLog) {
   EXPECT_THAT(taken_, ElementsAre(0, 1, 0, 1, 1));
 }
 
-TEST_F(LaneBatchesTest, NothingIsTakenWhileTheLogHasNoRoom) {
+TEST_F(LaneBatchesTest, NothingIsTakenWhileTheLogHasNoCapacity) {
   on_take_ = [this] {
-    EXPECT_EQ(journal_.looks_without_capacity, 0);
-    if (taken_.size() == 2) journal_.looks_without_capacity = 50;
+    EXPECT_EQ(journal_.checks_without_capacity, 0);
+    if (taken_.size() == 2) journal_.checks_without_capacity = 50;
   };
   run({{0, six_times_one}, {1, six_times_one}});
-  EXPECT_EQ(journal_.looks_without_capacity, 0);
+  EXPECT_EQ(journal_.checks_without_capacity, 0);
   EXPECT_THAT(taken_, ElementsAre(0, 0, 1, 1, 1, 0));
 }
 
@@ -199,7 +199,8 @@ TEST_F(LaneBatchesTest, AShardWhoseEntitiesBelongElsewhereStaysClosed) {
   open_source();
   for (int round = 0; round < 1'000; ++round) lane_->run_once();
   EXPECT_EQ(lane_->counters().shards_closed, 1U);
-  EXPECT_THAT(issue_, HasSubstr("entity a0 has its state here, but the key belongs to partition 3 of 4"));
+  EXPECT_THAT(issue_,
+              HasSubstr("this shard holds the state of entity a0, but the key belongs to partition 3 of 4"));
 }
 
 // The states take fewer bytes, and more, than the ones before them.
@@ -291,10 +292,10 @@ TEST_F(LaneBatchesTest, ADeadLetterThatIsNotTakenStaysWithItsShard) {
     }
     return false;
   };
-  EXPECT_TRUE(shows("the first to sink 'dead-letters:letters', topic letters: told to; mend the cause"));
+  EXPECT_TRUE(shows("the first to sink 'dead-letters:letters', topic letters: told to; fix the cause"));
   stop();
   start({{"alert-topic", {}}});
-  EXPECT_TRUE(shows("no such sink is configured: give a source that dead_letter_topic and restart"));
+  EXPECT_TRUE(shows("no such sink is configured; set it as the dead_letter_topic of a source and restart"));
   stop();
   alerts_.mood = AlertSink::Mood::takes;
   start({{"alert-topic", {}}, {"letters", {}}});
@@ -319,8 +320,8 @@ TEST_F(LaneBatchesTest, WithoutALogTheLaneKeepsWhatIsNotTaken) {
   const auto shown = [this] { return lane_->counters().retained_letters.text(); };
   EXPECT_TRUE(becomes([&] { return !shown().empty(); }));
   EXPECT_EQ(shown(),
-            "topic letters takes no dead letter (1 wait): told to; mend the cause: they are sent again by "
-            "themselves");
+            "topic letters rejects dead letters (1 waiting): told to; fix the cause: they are retried "
+            "automatically");
   EXPECT_EQ(counters.done, 1U);
   EXPECT_EQ(counters.next_commit, 0);
   alerts_.mood = AlertSink::Mood::takes;
@@ -342,7 +343,7 @@ TEST_F(LaneBatchesTest, ADeadLetterThatIsTooLargeIsCut) {
   EXPECT_TRUE(lane_->counters().refused.text().empty());
 }
 
-TEST_F(LaneBatchesTest, AStopInOrderLeavesNothingToBeSentAgain) {
+TEST_F(LaneBatchesTest, AGracefulStopLeavesNothingToBeSentAgain) {
   dead_letters_ = 1;
   alerts_.mood = AlertSink::Mood::takes;
   run({{0, {add(1, "alert"), "y"}}});
@@ -371,7 +372,7 @@ TEST_F(LaneBatchesTest, AStopBeforeAShardIsOpenLosesNothing) {
 }
 
 // A dead letter that is only reported leaves nothing for the log; nor does anything come behind it.
-TEST_F(LaneBatchesTest, ARecordThatLeftNothingIsAppendedAtAStopInOrder) {
+TEST_F(LaneBatchesTest, ARecordThatLeftNothingIsAppendedAtAGracefulStop) {
   run({{0, {"x", "y"}}});
   stop();
   start({{"alert-topic", {}}});

@@ -77,10 +77,10 @@ TEST_F(LaneCheckpointsTest, ShardsThatWriteNothingReleaseWhatAnotherWrites) {
     }
   }
   const auto host = start();
-  EXPECT_EQ(host->look("a0"), sum(0, 3 * fill_count));
-  EXPECT_EQ(host->look("a1"), sum(1, 1));
-  EXPECT_EQ(host->look("a2"), sum(0, 1));
-  EXPECT_EQ(host->look("a3"), sum(0, 0));
+  EXPECT_EQ(host->query("a0"), sum(0, 3 * fill_count));
+  EXPECT_EQ(host->query("a1"), sum(1, 1));
+  EXPECT_EQ(host->query("a2"), sum(0, 1));
+  EXPECT_EQ(host->query("a3"), sum(0, 0));
 }
 
 }  // namespace

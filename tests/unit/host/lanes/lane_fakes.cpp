@@ -191,7 +191,7 @@ LaneOptions LanePartTest::options() {
   made.clock.context = this;
   made.clock.wall = made.clock.steady = [](void* self) {
     LanePartTest& test = *static_cast<LanePartTest*>(self);
-    return test.now_ns_ += test.ns_a_look_;
+    return test.now_ns_ += test.ns_per_clock_read_;
   };
   return made;
 }
@@ -222,7 +222,7 @@ void LanePartTest::add_shards(const TypePolicy& policy) {
 void LanePartTest::open_durable(TypePolicy policy) {
   policy.durability = Durability::state;
   add_shards(policy);
-  hear_log();
+  poll_log();
 }
 
 SourcePlan LanePartTest::source_plan() const {
@@ -261,7 +261,7 @@ void LanePartTest::ask(const std::string& id, const std::string& body, const std
       key);
 }
 
-void LanePartTest::hear_log() {
+void LanePartTest::poll_log() {
   while (durable_.poll()) continue;
 }
 

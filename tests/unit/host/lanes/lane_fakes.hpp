@@ -65,13 +65,13 @@ class LanePartTest : public testing::Test {
 
   void pass_ms(std::int64_t ms) { now_ns_ += ms * ns_per_ms; }
   // Takes in all that the log has to say.
-  void hear_log();
+  void poll_log();
   // Kafka acknowledges all that was sent.
   void acknowledge();
 
   std::int64_t now_ns_ = 1'000 * ns_per_ms;
-  std::int64_t ns_a_look_ = 0;  // the clock moves so much whenever it is read
-  Lines turns_;                 // "ID BODY", or "ID on_timer" and the like
+  std::int64_t ns_per_clock_read_ = 0;  // the clock moves so much whenever it is read
+  Lines turns_;                         // "ID BODY", or "ID on_timer" and the like
   Lines answers_;
   std::vector<Issue> issues_;
   FakeProducer producer_;

@@ -35,7 +35,7 @@ TEST_P(LaneRefusedTest, ItIsSentAgainAndTheLogIsCut) {
   alerts_.mood = GetParam().takes_events ? Mood::refuses : Mood::reports_refusals;
   EXPECT_EQ(host->add_then("a0", 1, "alert"), sum(1, 1));
   EXPECT_TRUE(shows(*host, std::string("type ") + GetParam().type + " shard 0 keeps"));
-  EXPECT_TRUE(shows(*host, "sink 'alerts', topic alert-topic: told to; mend the cause"));
+  EXPECT_TRUE(shows(*host, "sink 'alerts', topic alert-topic: told to; fix the cause"));
   EXPECT_TRUE(journal_.forget_before_checkpoint(shard_of("a0")));
   alerts_.mood = Mood::takes;
   EXPECT_TRUE(comes_true([&] { return !alerts_.taken().empty(); }));

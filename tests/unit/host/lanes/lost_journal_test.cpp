@@ -52,19 +52,19 @@ class LostJournalTest : public testing::Test {
     while (lane_->run_once()) continue;
   }
 
-  std::string look() {
+  std::string query() {
     std::string answer = "nothing";
-    Message look;
-    look.id = "a0";
-    look.type = registry_.find_type("register")->number;
-    look.message = modules::message_number("look");
-    look.body = "{}";
-    look.deadline = Clock::time_point::max();
-    look.on_reply = [&answer](Result<Reply> reply) {
+    Message query;
+    query.id = "a0";
+    query.type = registry_.find_type("register")->number;
+    query.message = modules::message_number("look");
+    query.body = "{}";
+    query.deadline = Clock::time_point::max();
+    query.on_reply = [&answer](Result<Reply> reply) {
       answer = reply ? reply.value().body : reply.error().message;
     };
     auto message_batch = std::make_unique<MessageBatch>();
-    lanes::add(*message_batch, look);
+    lanes::add(*message_batch, query);
     EXPECT_TRUE(lane_->put(message_batch));
     for (int round = 0; round < 1'000; ++round) lane_->run_once();
     return answer;
@@ -84,15 +84,15 @@ TEST_F(LostJournalTest, AnEmptyLogHoldsAtEveryStartUntilItIsToldToGoOn) {
   for (int times = 0; times < 3; ++times) {
     start("topic", Offset{4}, reason);
     EXPECT_THAT(issues_, ElementsAre(reason));
-    EXPECT_THAT(look(), HasSubstr("it was lost"));
+    EXPECT_THAT(query(), HasSubstr("it was lost"));
     stop();
   }
   start("topic", Offset{4}, "");
-  EXPECT_THAT(look(), HasSubstr("\"sum\":2"));
+  EXPECT_THAT(query(), HasSubstr("\"sum\":2"));
   stop();
   start("topic", Offset{4}, reason);
   EXPECT_THAT(issues_, IsEmpty()) << "the log knows it now";
-  EXPECT_THAT(look(), HasSubstr("\"sum\":2"));
+  EXPECT_THAT(query(), HasSubstr("\"sum\":2"));
   stop();
 }
 
@@ -102,7 +102,7 @@ TEST_F(LostJournalTest, APartitionWithoutNewRecordsIsKnownToo) {
   stop();
   start("topic", Offset{0}, reason);
   EXPECT_THAT(issues_, IsEmpty());
-  EXPECT_THAT(look(), HasSubstr("\"sum\":0"));
+  EXPECT_THAT(query(), HasSubstr("\"sum\":0"));
   stop();
 }
 
@@ -111,7 +111,7 @@ TEST_F(LostJournalTest, ALogThatLacksOnePartitionHoldsThatOneAlone) {
   stop();
   start("another", Offset{4}, reason);
   EXPECT_THAT(issues_, ElementsAre(reason));
-  EXPECT_THAT(look(), HasSubstr("\"sum\":6"));
+  EXPECT_THAT(query(), HasSubstr("\"sum\":6"));
   stop();
 }
 

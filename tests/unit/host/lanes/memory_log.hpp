@@ -47,7 +47,7 @@ struct MemoryJournal {
   std::atomic<bool> fails_next{false};    // the next commit fails each shard in it; nothing of it is kept
   // What `fails_next` is then told as.
   std::atomic<journal::LogFailure> failure{journal::LogFailure::storage};
-  std::atomic<int> looks_without_capacity{0};  // so many times there is none
+  std::atomic<int> checks_without_capacity{0};  // so many times there is none
   std::atomic<std::size_t> record_bytes_max{journal::record_bytes_max_default};
   std::function<void()> wake;
 
@@ -191,7 +191,7 @@ class MemoryLog final : public journal::LaneLog {
     wake_();
   }
   bool has_capacity() const override {
-    return journal_.looks_without_capacity == 0 || journal_.looks_without_capacity-- == 0;
+    return journal_.checks_without_capacity == 0 || journal_.checks_without_capacity-- == 0;
   }
   std::size_t record_bytes_max() const override { return journal_.record_bytes_max; }
   std::uint64_t retained_bytes(journal::LogShard) const override { return 0; }

@@ -66,7 +66,7 @@ class MemoryStates final : public journal::StateStore {
     const std::lock_guard lock(mutex_);
     auto walk = std::make_unique<Walk>();
     walk->store = this;
-    for (const auto& [id, state] : look_at(shard).states) walk->states.push_back(state);
+    for (const auto& [id, state] : stored_in(shard).states) walk->states.push_back(state);
     return walk;
   }
   Result<void> drop(journal::LogShard shard) override {
@@ -94,7 +94,7 @@ class MemoryStates final : public journal::StateStore {
   // Waits until the store has a checkpoint of the shard whole that begins at or behind `from`. False: it does
   // not come.
   bool has_checkpoint(journal::LogShard shard, std::uint64_t from = 1) {
-    return comes([&] { return look_at(shard).mark.checkpoint_begin.value >= from; });
+    return comes([&] { return stored_in(shard).mark.checkpoint_begin.value >= from; });
   }
   bool has_state(journal::LogShard shard, std::string_view entity) {
     return comes([&] { return find(shard, entity).has_value(); });
@@ -119,13 +119,13 @@ class MemoryStates final : public journal::StateStore {
   };
 
   // Without making one that is not there.
-  const Shard& look_at(journal::LogShard shard) const {
+  const Shard& stored_in(journal::LogShard shard) const {
     static const Shard none;
     const auto found = shards_.find(shard);
     return found == shards_.end() ? none : found->second;
   }
   std::optional<journal::ReadState> find(journal::LogShard shard, std::string_view entity) {
-    const auto& states = look_at(shard).states;
+    const auto& states = stored_in(shard).states;
     const auto found = states.find(entity);
     return found == states.end() ? std::nullopt : std::optional(found->second);
   }

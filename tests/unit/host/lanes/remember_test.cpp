@@ -129,11 +129,11 @@ TEST_P(RememberTest, WhoHasBegunRunsAgainWithoutAMessage) {
   {
     const auto host = start();
     EXPECT_EQ(host->add("a", 5), sum(5, 1));
-    EXPECT_EQ(host->look("b"), sum(0, 0)) << "its turn leaves no event";
+    EXPECT_EQ(host->query("b"), sum(0, 0)) << "its turn leaves no event";
   }
   const auto host = start();
   EXPECT_EQ(host->active({"a", "b"}), (Ids{"a", "b"}));
-  EXPECT_EQ(host->look("a"), sum(5, 1));
+  EXPECT_EQ(host->query("a"), sum(5, 1));
   EXPECT_TRUE(comes_true([&] { return host->counters().remembered == 2; }));
   EXPECT_EQ(host->counters().to_start, 0U);
 }
@@ -143,8 +143,8 @@ TEST_P(RememberTest, WhoHasStoppedDoesNot) {
     const auto host = start();
     EXPECT_EQ(host->add("stopped", 5, then_stop), sum(5, 1));
     EXPECT_EQ(host->add("begun again", 5, then_stop), sum(5, 1));
-    EXPECT_EQ(host->look("begun again"), sum(5, 1));
-    EXPECT_EQ(host->look("a"), sum(0, 0));
+    EXPECT_EQ(host->query("begun again"), sum(5, 1));
+    EXPECT_EQ(host->query("a"), sum(0, 0));
   }
   for (int round = 0; round < 2; ++round) {
     const auto host = start();
@@ -153,7 +153,7 @@ TEST_P(RememberTest, WhoHasStoppedDoesNot) {
     EXPECT_EQ(host->active(), (Ids{"a", "begun again"}));
     EXPECT_EQ(host->counters().remembered, 2U);
   }
-  EXPECT_EQ(start()->look("stopped"), sum(5, 1)) << "it has its state all the same";
+  EXPECT_EQ(start()->query("stopped"), sum(5, 1)) << "it has its state all the same";
 }
 
 TEST_P(RememberTest, StoppingAndBeginningInOneBatchLeavesTheLast) {
@@ -212,7 +212,7 @@ TEST_P(RememberTest, ATurnWithARecordOfItsOwnLeavesNoOther) {
   EXPECT_EQ(records_of(journal::RecordKind::entity_started), 0U);
 }
 
-TEST_P(RememberTest, NothingIsAnsweredBeforeItsStartCounts) {
+TEST_P(RememberTest, NothingIsAnsweredBeforeItsStartCommits) {
   const auto host = start();
   host->add("other", 1);
   journal_.holds = true;
@@ -226,7 +226,7 @@ TEST_P(RememberTest, AFirstTurnThatFailsIsNotRemembered) {
   {
     const auto host = start();
     EXPECT_NE(host->add("failed", 5, then_fail).find("turn_failed"), std::string::npos);
-    EXPECT_EQ(host->look("a"), sum(0, 0));
+    EXPECT_EQ(host->query("a"), sum(0, 0));
   }
   const auto host = start();
   EXPECT_EQ(host->active({"a"}), Ids{"a"});
@@ -242,7 +242,7 @@ TEST_P(RememberTest, OneThatRestartsAfterAFailureNeedsNoMessage) {
   EXPECT_EQ(host->add("a", 5), sum(5, 1));
   EXPECT_NE(host->add("a", 100, then_fail).find("turn_failed"), std::string::npos);
   EXPECT_EQ(host->active({"a"}), Ids{"a"});
-  EXPECT_EQ(host->look("a"), sum(5, 1));
+  EXPECT_EQ(host->query("a"), sum(5, 1));
 }
 
 TEST_P(RememberTest, OneThatCannotBeReadIsParkedAndTheOthersRun) {
@@ -254,7 +254,7 @@ TEST_P(RememberTest, OneThatCannotBeReadIsParkedAndTheOthersRun) {
   const auto host = start();
   EXPECT_EQ(host->active({"a", "b"}), (Ids{"a", "b"}));
   EXPECT_TRUE(comes_true([&] { return host->counters().remembered == 3 && host->counters().to_start == 0; }));
-  EXPECT_NE(host->look("damaged").find("parked"), std::string::npos);
+  EXPECT_NE(host->query("damaged").find("parked"), std::string::npos);
   EXPECT_EQ(host->active(), (Ids{"a", "b"}));
 }
 
@@ -262,13 +262,13 @@ TEST_P(RememberTest, ACheckpointHoldsWhoIsRemembered) {
   {
     const auto host = start();
     EXPECT_EQ(host->add("a", 5), sum(5, 1));
-    EXPECT_EQ(host->look("b"), sum(0, 0));
+    EXPECT_EQ(host->query("b"), sum(0, 0));
     EXPECT_EQ(host->add("stopped", 5, then_stop), sum(5, 1));
   }
   {
     const auto host = start();
     EXPECT_TRUE(journal_.forget_before_checkpoint(shard()));
-    EXPECT_EQ(host->look("c"), sum(0, 0));
+    EXPECT_EQ(host->query("c"), sum(0, 0));
   }
   const auto host = start();
   EXPECT_EQ(host->active({"a", "b", "c"}), (Ids{"a", "b", "c"}));
@@ -298,18 +298,18 @@ TEST_P(RememberTest, ManyAreAppendedInParts) {
 
 TEST_P(RememberTest, AShardWhoseLogIsRevokedStartsThemAgain) {
   const auto host = start();
-  EXPECT_EQ(host->look("a"), sum(0, 0));
+  EXPECT_EQ(host->query("a"), sum(0, 0));
   EXPECT_EQ(host->add("b", 5), sum(5, 1));
   journal_.fails_next = true;
   EXPECT_NE(host->add("b", 100).find("lost its log"), std::string::npos);
   EXPECT_EQ(host->active({"a", "b"}), (Ids{"a", "b"}));
-  EXPECT_EQ(host->look("b"), sum(5, 1));
+  EXPECT_EQ(host->query("b"), sum(5, 1));
 }
 
 TEST_P(RememberTest, NoMoreAreStartedThanMayBeActive) {
   {
     const auto host = start();
-    for (const char* id : {"a", "b", "c"}) host->look(id);
+    for (const char* id : {"a", "b", "c"}) host->query(id);
   }
   policy_.active_max = 2;
   const auto host = start();
@@ -322,7 +322,7 @@ TEST_P(RememberTest, ATypeThatDoesNotRememberStartsNobody) {
   policy_.remembered_starts_a_second = 0;
   {
     const auto host = start();
-    host->look("a");
+    host->query("a");
   }
   EXPECT_EQ(records_of(journal::RecordKind::entity_started), 0U);
 }
@@ -342,7 +342,7 @@ TEST_P(RememberRateTest, OnlySoManyBeginInATime) {
   constexpr int count = 60;
   {
     const auto host = start();
-    for (int i = 0; i < count; ++i) host->look("e" + std::to_string(i));
+    for (int i = 0; i < count; ++i) host->query("e" + std::to_string(i));
   }
   policy_.remembered_starts_a_second = 25;  // two or three a tick
   const auto before = Clock::now();
@@ -352,7 +352,7 @@ TEST_P(RememberRateTest, OnlySoManyBeginInATime) {
     clock_.stop();  // one tick at most between two looks
     return host->counters().to_start > 0;
   }));
-  EXPECT_EQ(host->look("e0"), sum(0, 0)) << "whoever has a message need not wait";
+  EXPECT_EQ(host->query("e0"), sum(0, 0)) << "whoever has a message need not wait";
   clock_.resume();
   std::size_t last = 0;
   EXPECT_TRUE(comes_true([&] {

@@ -45,7 +45,7 @@ class RemindingHost : public Host {
     return ask(id, "forget", R"({"name":")" + name + R"("})");
   }
   // What the entity says once it says `expected`, else what it says after a while.
-  std::string look(const std::string& id, const std::string& expected) {
+  std::string query(const std::string& id, const std::string& expected) {
     std::string said;
     comes_true([&] { return (said = ask(id, "look", "{}")) == expected; });
     return said;
@@ -155,10 +155,10 @@ TEST_P(ReminderTest, ComesAtItsTimeOnceWithWhatItCarries) {
   const auto host = start();
   const auto before = Clock::now();
   EXPECT_EQ(host->remind("a", "tea", 300, 5), said_nothing);
-  EXPECT_EQ(host->look("a", said(5, 1)), said(5, 1));
+  EXPECT_EQ(host->query("a", said(5, 1)), said(5, 1));
   EXPECT_GE(Clock::now() - before, std::chrono::milliseconds(250));
   EXPECT_EQ(host->remind("a", "next", -1, 2), said(5, 1));
-  EXPECT_EQ(host->look("a", said(7, 2)), said(7, 2));
+  EXPECT_EQ(host->query("a", said(7, 2)), said(7, 2));
   EXPECT_EQ(ends_of("tea"), 1);
 }
 
@@ -170,7 +170,7 @@ TEST_P(ReminderTest, AreCountedWhileTheyWaitAndWhenTheyHaveRun) {
   host->remind("a", "tea", -1, 1);
   host->remind("c", "wrong", -1, 1);
   host->forget("b", "tea");
-  EXPECT_EQ(host->look("a", said(1, 1)), said(1, 1));
+  EXPECT_EQ(host->query("a", said(1, 1)), said(1, 1));
   EXPECT_TRUE(comes_true([&] { return host->counters().reminders == 1; })) << "one fails again and again";
   EXPECT_EQ(host->counters().reminders_run, 1U);
 }
@@ -184,27 +184,27 @@ TEST_P(ReminderTest, OneThatIsTakenAwayDoesNotCome) {
   EXPECT_EQ(host->forget("a", "none"), said_nothing);
   clock_.resume();
   host->remind("a", "coffee", soon_ms, 1);
-  EXPECT_EQ(host->look("a", said(1, 1)), said(1, 1));
+  EXPECT_EQ(host->query("a", said(1, 1)), said(1, 1));
 }
 
 TEST_P(ReminderTest, OneOfTheSameNameReplacesIt) {
   const auto host = start();
   host->remind("a", "tea", an_hour, 5);
   host->remind("a", "tea", -1, 1);
-  EXPECT_EQ(host->look("a", said(1, 1)), said(1, 1));
+  EXPECT_EQ(host->query("a", said(1, 1)), said(1, 1));
   clock_.stop();
   host->remind("a", "tea", soon_ms, 10);
   host->remind("a", "tea", an_hour, 100);
   clock_.resume();
   host->remind("a", "coffee", soon_ms, 1);
-  EXPECT_EQ(host->look("a", said(2, 2)), said(2, 2));
+  EXPECT_EQ(host->query("a", said(2, 2)), said(2, 2));
 }
 
 TEST_P(ReminderTest, ATurnThatFailsSetsNone) {
   const auto host = start();
   EXPECT_NE(host->remind("a", "tea", 100, 5, R"(,"then":"fail")").find("turn_failed"), std::string::npos);
   host->remind("a", "coffee", 150, 1);
-  EXPECT_EQ(host->look("a", said(1, 1)), said(1, 1));
+  EXPECT_EQ(host->query("a", said(1, 1)), said(1, 1));
 }
 
 TEST_P(ReminderTest, WakesAnEntityThatHasLeftMemory) {
@@ -214,24 +214,24 @@ TEST_P(ReminderTest, WakesAnEntityThatHasLeftMemory) {
   EXPECT_TRUE(comes_true([&] { return !host->is_active("a"); }));
   clock_.resume();
   EXPECT_TRUE(comes_true([&] { return host->is_active("a"); })) << "no message woke it";
-  EXPECT_EQ(host->look("a", said(5, 1)), said(5, 1));
+  EXPECT_EQ(host->query("a", said(5, 1)), said(5, 1));
 }
 
-TEST_P(ReminderTest, OneThatIsSetWhileItsEntityIsMadeCounts) {
+TEST_P(ReminderTest, OneThatIsSetWhileItsEntityIsMadeTakesEffect) {
   const auto host = start();
   EXPECT_EQ(host->ask("born", "look", "{}"), said_nothing);
-  EXPECT_EQ(host->look("born", said(100, 1)), said(100, 1));
+  EXPECT_EQ(host->query("born", said(100, 1)), said(100, 1));
 }
 
 // Also where its events have been read from the log, and it was made for them.
-TEST_P(ReminderTest, OneThatIsSetWhileItsEntityIsMadeCountsAfterARestart) {
+TEST_P(ReminderTest, OneThatIsSetWhileItsEntityIsMadeTakesEffectAfterARestart) {
   {
     const auto host = start();
     EXPECT_EQ(host->ask("born", "look", "{}"), said_nothing);
-    EXPECT_EQ(host->look("born", said(100, 1)), said(100, 1));
+    EXPECT_EQ(host->query("born", said(100, 1)), said(100, 1));
   }
   const auto host = start();
-  EXPECT_EQ(host->look("born", said(200, 2)), said(200, 2));
+  EXPECT_EQ(host->query("born", said(200, 2)), said(200, 2));
 }
 
 TEST_P(ReminderTest, OneWhoseTurnFailsComesAgain) {
@@ -239,8 +239,8 @@ TEST_P(ReminderTest, OneWhoseTurnFailsComesAgain) {
   host->remind("a", "once wrong", -1, 5);
   host->remind("b", "wrong", -1, 7);
   host->remind("b", "right", -1, 1);
-  EXPECT_EQ(host->look("a", said(5, 1)), said(5, 1));
-  EXPECT_EQ(host->look("b", said(1, 1)), said(1, 1));
+  EXPECT_EQ(host->query("a", said(5, 1)), said(5, 1));
+  EXPECT_EQ(host->query("b", said(1, 1)), said(1, 1));
   EXPECT_EQ(ends_of("wrong"), 0) << "it is tried again";
 }
 
@@ -252,7 +252,7 @@ TEST_P(ReminderTest, OfAParkedEntityComesWhenItIsTakenOut) {
   EXPECT_TRUE(comes_true([&] { return host.ask("a", "look", "{}").find("parked") != std::string::npos; }));
   EXPECT_TRUE(comes_true([&] { return host.unpark("a"); }));
   EXPECT_TRUE(has_fired("once wrong"));
-  EXPECT_EQ(host.look("a", said(5, 1)), said(5, 1));
+  EXPECT_EQ(host.query("a", said(5, 1)), said(5, 1));
 }
 
 // It cannot run, and holds nobody up.
@@ -271,10 +271,10 @@ TEST_P(ReminderTest, OneThatCannotBeReadStaysWhereItIs) {
   }
   const auto host = start();
   host->remind("a", "coffee", -1, 1);
-  EXPECT_EQ(host->look("a", said(1, 1)), said(1, 1));
+  EXPECT_EQ(host->query("a", said(1, 1)), said(1, 1));
   EXPECT_EQ(ends_of("tea"), 0);
   host->remind("a", "tea", -1, 2);
-  EXPECT_EQ(host->look("a", said(3, 2)), said(3, 2));
+  EXPECT_EQ(host->query("a", said(3, 2)), said(3, 2));
 }
 
 TEST_P(ReminderTest, WhatIsOutOfItsRangeIsRefused) {
@@ -294,9 +294,9 @@ TEST_P(ReminderTest, WhatIsOutOfItsRangeIsRefused) {
 TEST_P(ReminderTest, ComesAgainAndAgainUntilItIsTakenAway) {
   const auto host = start();
   host->remind("a", "thrice", -1, 5, R"(,"every_ms":50)");
-  EXPECT_EQ(host->look("a", said(15, 3)), said(15, 3));
+  EXPECT_EQ(host->query("a", said(15, 3)), said(15, 3));
   host->remind("a", "tea", 300, 1);
-  EXPECT_EQ(host->look("a", said(16, 4)), said(16, 4));
+  EXPECT_EQ(host->query("a", said(16, 4)), said(16, 4));
 }
 
 // Its turn has run and does not count: it does not run again meanwhile, and nobody sees it.
@@ -307,10 +307,10 @@ TEST_P(ReminderTest, OneThatDoesNotCountYetDoesNotComeAgain) {
   journal_.holds = true;
   clock_.resume();
   EXPECT_TRUE(has_fired("tea"));
-  auto look = host->start_ask("a", "look", "{}");
-  EXPECT_EQ(look.wait_for(std::chrono::milliseconds(400)), std::future_status::timeout);
+  auto query = host->start_ask("a", "look", "{}");
+  EXPECT_EQ(query.wait_for(std::chrono::milliseconds(400)), std::future_status::timeout);
   journal_.let_count();
-  EXPECT_EQ(look.get().value().body, said(5, 1));
+  EXPECT_EQ(query.get().value().body, said(5, 1));
   EXPECT_EQ(ends_of("tea"), 1);
 }
 
@@ -321,7 +321,7 @@ TEST_P(ReminderTest, OneWhoseTurnIsLostWithItsRecordComesAgain) {
   journal_.fails_next = true;
   clock_.resume();
   EXPECT_TRUE(comes_true([&] { return !journal_.fails_next; }));
-  EXPECT_EQ(host->look("a", said(5, 1)), said(5, 1));
+  EXPECT_EQ(host->query("a", said(5, 1)), said(5, 1));
   EXPECT_EQ(ends_of("tea"), 1);
 }
 
@@ -334,7 +334,7 @@ TEST_P(ReminderTest, OutlivesItsHostAndComesLateRatherThanNever) {
   EXPECT_EQ(ends_of("tea"), 0);
   const auto host = start();
   EXPECT_TRUE(has_fired("tea")) << "no message woke it";
-  EXPECT_EQ(host->look("a", said(5, 1)), said(5, 1));
+  EXPECT_EQ(host->query("a", said(5, 1)), said(5, 1));
 }
 
 TEST_P(ReminderTest, OneThatHasComeDoesNotComeAfterARestart) {
@@ -342,12 +342,12 @@ TEST_P(ReminderTest, OneThatHasComeDoesNotComeAfterARestart) {
     const auto host = start();
     host->remind("a", "tea", -1, 5);
     host->remind("a", "coffee", an_hour, 7);
-    EXPECT_EQ(host->look("a", said(5, 1)), said(5, 1));
+    EXPECT_EQ(host->query("a", said(5, 1)), said(5, 1));
     host->forget("a", "coffee");
   }
   const auto host = start();
   host->remind("a", "water", -1, 1);
-  EXPECT_EQ(host->look("a", said(6, 2)), said(6, 2));
+  EXPECT_EQ(host->query("a", said(6, 2)), said(6, 2));
   EXPECT_EQ(ends_of("tea"), 1);
 }
 
@@ -362,8 +362,8 @@ TEST_P(ReminderTest, ACheckpointHoldsAllOfThem) {
     EXPECT_TRUE(journal_.forget_before_checkpoint(shard()));
   }
   const auto host = start();
-  EXPECT_EQ(host->look("a", said(5, 1)), said(5, 1));
-  EXPECT_EQ(host->look("b", said(7, 1)), said(7, 1));
+  EXPECT_EQ(host->query("a", said(5, 1)), said(5, 1));
+  EXPECT_EQ(host->query("b", said(7, 1)), said(7, 1));
 }
 
 TEST_P(ReminderTest, ACheckpointAppendsManyInPartsThatFitARecord) {
@@ -428,7 +428,7 @@ TEST_P(ReminderTest, WhatChangesBetweenThePartsOfACheckpointIsReadAsItIs) {
   EXPECT_GE(crashes.size(), 2U) << "while it was written, and behind it";
   for (const auto& [journal, lengths] : crashes) {
     RemindingHost host(*journal, registry_, GetParam());
-    EXPECT_EQ(host.look("a", said_nothing), said_nothing);
+    EXPECT_EQ(host.query("a", said_nothing), said_nothing);
     EXPECT_TRUE(host.has(lengths));
   }
 }
@@ -438,7 +438,7 @@ TEST_P(ReminderTest, AnEntityThatSetsTooManyFails) {
   EXPECT_EQ(host->remind("a", "r", an_hour, 1, R"(,"count":1024)"), said_nothing);
   EXPECT_NE(host->remind("a", "more", an_hour, 1).find("turn_failed"), std::string::npos);
   EXPECT_EQ(host->remind("a", "r7", -1, 1), said_nothing) << "it replaces one";
-  EXPECT_EQ(host->look("a", said(1, 1)), said(1, 1));
+  EXPECT_EQ(host->query("a", said(1, 1)), said(1, 1));
 }
 
 INSTANTIATE_TEST_SUITE_P(Each, ReminderTest, testing::Values("diary", "pad"),

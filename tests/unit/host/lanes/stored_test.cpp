@@ -27,11 +27,11 @@ TEST_P(StoredTest, WhoLeavesMemoryComesBackFromTheStore) {
   evict(*host, "a0", 5, sum(5, 1));
   EXPECT_TRUE(comes_true([&] {
     const std::uint64_t before = states_.reads;
-    EXPECT_EQ(host->look("a0"), host->look("a0"));
+    EXPECT_EQ(host->query("a0"), host->query("a0"));
     EXPECT_NE(host->add_then("a0", 0, "stop"), "");
     return states_.reads > before;
   }));
-  EXPECT_NE(host->look("a0").find("\"sum\":5"), std::string::npos);
+  EXPECT_NE(host->query("a0").find("\"sum\":5"), std::string::npos);
 }
 
 // Messages of an entity whose state is on its way wait, in their order, and others go on.
@@ -68,7 +68,7 @@ TEST_P(StoredTest, WhatTheStoreHasIsNotRecreatedAfterARestart) {
   {
     // A recovery causes a checkpoint.
     const auto host = start();
-    EXPECT_EQ(host->look("b0"), sum(1, 1));
+    EXPECT_EQ(host->query("b0"), sum(1, 1));
     EXPECT_TRUE(journal_.forget_before_checkpoint(shard_of("a0")));
     EXPECT_TRUE(states_.has_checkpoint(shard_of("a0")));
     EXPECT_EQ(host->add("b0", 1), sum(2, 2));
@@ -76,11 +76,11 @@ TEST_P(StoredTest, WhatTheStoreHasIsNotRecreatedAfterARestart) {
   }
   const std::uint64_t reads = states_.reads;
   const auto host = start();
-  EXPECT_EQ(host->look("a0"), sum(5, 1));
+  EXPECT_EQ(host->query("a0"), sum(5, 1));
   EXPECT_GT(states_.reads, reads);
-  EXPECT_EQ(host->look("b0"), sum(2, 2));
-  EXPECT_EQ(host->look("c0"), sum(1, 1));
-  EXPECT_EQ(host->look("d0"), sum(0, 0));
+  EXPECT_EQ(host->query("b0"), sum(2, 2));
+  EXPECT_EQ(host->query("c0"), sum(1, 1));
+  EXPECT_EQ(host->query("d0"), sum(0, 0));
   EXPECT_EQ(states_.dropped, 0U);
 }
 
@@ -91,7 +91,7 @@ TEST_P(StoredTest, AMarkThatTheLogDoesNotKnowIsNotBelieved) {
   }
   states_.forge_mark(shard_of("a0"));
   const auto host = start();
-  EXPECT_EQ(host->look("a0"), sum(5, 1));
+  EXPECT_EQ(host->query("a0"), sum(5, 1));
   EXPECT_EQ(states_.dropped, 1U);
   EXPECT_EQ(host->lane_counters().store_rebuilds, 1U);
 }
@@ -116,7 +116,7 @@ TEST_P(StoredTest, WhatIsDamagedIsRecreatedFromTheLog) {
   evict(*host, "a0", 5, sum(5, 1));
   EXPECT_TRUE(comes_true([&] {
     states_.is_damaged = true;
-    host->look("a0");
+    host->query("a0");
     host->add_then("a0", 0, "stop");
     return states_.dropped > 0;
   }));
@@ -133,7 +133,7 @@ TEST_P(StoredTest, WhatTheStoreHasLostIsRecreatedFromTheLog) {
     EXPECT_TRUE(states_.has_checkpoint(shard_of("a0")));
   }
   EXPECT_TRUE(journal_.forget_before_checkpoint(shard_of("a0")));
-  EXPECT_EQ(start()->look("a0"), sum(5, 1));
+  EXPECT_EQ(start()->query("a0"), sum(5, 1));
   EXPECT_EQ(states_.dropped, 1U);
 }
 
@@ -143,7 +143,7 @@ TEST_P(StoredTest, WhoIsAskedForAndNotInTheStoreIsReadFromTheLog) {
   const auto host = start();
   EXPECT_TRUE(states_.has_checkpoint(shard_of("a0"), last + 1));
   states_.lose(shard_of("a0"), "a0");
-  EXPECT_TRUE(comes_true([&] { return host->look("a0") == sum(5, 1); }));
+  EXPECT_TRUE(comes_true([&] { return host->query("a0") == sum(5, 1); }));
   EXPECT_EQ(states_.dropped, 1U);
 }
 
@@ -151,7 +151,7 @@ TEST_P(StoredTest, EventsFollowTheStateThatTheStoreHasLost) {
   leave_in_store("a0", 5);
   EXPECT_EQ(start()->add("a0", 1), sum(6, 2));
   states_.lose(shard_of("a0"), "a0");
-  EXPECT_EQ(start()->look("a0"), sum(6, 2));
+  EXPECT_EQ(start()->query("a0"), sum(6, 2));
 }
 
 // An owner that was killed may answer for its lease: a shard that is to be recreated meanwhile does not
@@ -197,7 +197,7 @@ TEST_P(StoredTest, AStoreThatCannotBeWrittenCostsNothing) {
     const auto state = states_.state(shard_of("a0"), "a0");
     return state && state->revision == 2;
   }));
-  EXPECT_EQ(host->look("a0"), sum(6, 2));
+  EXPECT_EQ(host->query("a0"), sum(6, 2));
 }
 
 // Nothing waits for a store without room: neither who fails, nor who leaves memory, nor a shard that is
@@ -211,8 +211,8 @@ TEST_P(StoredTest, EntitiesGoOnWithoutAStoreThatCannotBeWritten) {
     EXPECT_TRUE(comes_true([&] { return host->lane_counters().store_stuck == 1; }));
     for (int i = 0; i < 20; ++i) host->add_then("b0", 1, "stop");
     EXPECT_NE(host->add_then("b0", 1, "fail").find("told to fail"), std::string::npos);
-    EXPECT_NE(host->look("b0").find("\"sum\":40"), std::string::npos);
-    EXPECT_EQ(host->look("a0"), sum(5, 1));
+    EXPECT_NE(host->query("b0").find("\"sum\":40"), std::string::npos);
+    EXPECT_EQ(host->query("a0"), sum(5, 1));
   }
   states_.forge_mark(shard_of("a0"));
   {
@@ -224,7 +224,7 @@ TEST_P(StoredTest, EntitiesGoOnWithoutAStoreThatCannotBeWritten) {
     EXPECT_TRUE(states_.has_checkpoint(shard_of("a0")));
     EXPECT_TRUE(comes_true([&] { return host->lane_counters().store_stuck == 0; }));
   }
-  EXPECT_EQ(start()->look("a0"), sum(6, 2));
+  EXPECT_EQ(start()->query("a0"), sum(6, 2));
 }
 
 TEST_P(StoredTest, AShardIsRecreatedWhileTheStoreCannotBeWritten) {
@@ -234,8 +234,8 @@ TEST_P(StoredTest, AShardIsRecreatedWhileTheStoreCannotBeWritten) {
   for (const char* id : {"b0", "b1"}) EXPECT_EQ(host->add_then(id, 1, "stop"), sum(1, 1));
   EXPECT_TRUE(comes_true([&] { return host->lane_counters().store_stuck == 1; }));
   states_.is_damaged = true;
-  host->look("a0");
-  EXPECT_TRUE(comes_true([&] { return host->look("a0") == sum(5, 1); }));
+  host->query("a0");
+  EXPECT_TRUE(comes_true([&] { return host->query("a0") == sum(5, 1); }));
   EXPECT_EQ(host->add("b0", 1), sum(2, 2));
   states_.fails_writes = false;
   EXPECT_TRUE(states_.has_checkpoint(shard_of("a0")));
@@ -260,7 +260,7 @@ TEST_P(StoredTest, ACheckpointHoldsWhatOnlyTheStoreHas) {
   HostOptions options = this->host();
   options.states = &other;
   Host host(journal_, registry_, options);
-  for (int i = 0; i < 50; ++i) EXPECT_EQ(host.look("a" + std::to_string(i)), sum(i + 100, 1));
+  for (int i = 0; i < 50; ++i) EXPECT_EQ(host.query("a" + std::to_string(i)), sum(i + 100, 1));
 }
 
 INSTANTIATE_TEST_SUITE_P(Each, StoredTest,

@@ -60,7 +60,7 @@ class Pair {
         if (!way_.empty()) way_.erase(way_.begin() + place(event.which));
         return;
       case What::count_receiver:
-        counted_ = staged_.size();
+        committed_ = staged_.size();
         return;
       case What::acknowledge:
         return acknowledge();
@@ -82,7 +82,7 @@ class Pair {
       now_ns_ += 40'000'000'000;
       resend();
       while (!way_.empty()) deliver(0, false, true);
-      counted_ = staged_.size();
+      committed_ = staged_.size();
       acknowledge();
     }
     RC_ASSERT(windows_.size() == 0U);
@@ -138,7 +138,7 @@ class Pair {
     if (way_.empty()) return;
     const OnTheWay came = way_[which % way_.size()];
     if (!stays) way_.erase(way_.begin() + place(which));
-    if (arrivals_.look(came.mark) != TellArrival::next) return;
+    if (arrivals_.classify(came.mark) != TellArrival::next) return;
     if (!has_capacity) return arrivals_.refused(came.mark);
     arrivals_.taken(came.mark);
     const Taken taken{came.mark.number, arrivals_.low_of(came.mark).value, came.serial, came.mark.source};
@@ -153,7 +153,7 @@ class Pair {
 
   // An acknowledgement leaves when what it is about counts.
   void acknowledge() {
-    if (counted_ < staged_.size()) return;
+    if (committed_ < staged_.size()) return;
     arrivals_.want_refused();
     arrivals_.take_acknowledgements([&](ShardId, TypeNumber, HostIndex, const TellMark& mark) {
       windows_.acknowledge({number_of_sink("purse"), receiver_shard}, mark, now_ns_);
@@ -195,7 +195,7 @@ class Pair {
   void crash_receiver() {
     arrivals_.clear();
     received_.clear();
-    staged_.resize(counted_);
+    staged_.resize(committed_);
     for (const Taken& taken : staged_) hold(taken);
   }
 
@@ -211,7 +211,7 @@ class Pair {
   SourcePositions received_;
   TellArrivals arrivals_{received_};
   std::vector<Taken> staged_;  // in the order in which they ran
-  std::size_t counted_ = 0;
+  std::size_t committed_ = 0;
 };
 
 rc::Gen<Event> an_event() {

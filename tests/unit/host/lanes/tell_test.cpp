@@ -116,7 +116,7 @@ class Bank {
     return ask(from, "send", send_body(to, coins, times, more));
   }
   // What it says once that is `expected`, else what it says after a while.
-  std::string look(const std::string& address, const std::string& expected) {
+  std::string query(const std::string& address, const std::string& expected) {
     std::string said;
     comes_true([&] { return (said = ask(address, "look")) == expected; });
     return said;
@@ -202,17 +202,17 @@ class TellTest : public testing::TestWithParam<Route> {
 TEST_P(TellTest, ArrivesOnceInOrderAndIsAcknowledged) {
   const auto bank = start();
   EXPECT_EQ(bank->send(from(), to(), 1, 100), book(900, 100, 0));
-  EXPECT_EQ(bank->look(to(), book(1100, 0, 100)), book(1100, 0, 100));
+  EXPECT_EQ(bank->query(to(), book(1100, 0, 100)), book(1100, 0, 100));
   EXPECT_TRUE(bank->settles());
   EXPECT_EQ(bank->send(from(), to(), 5, 1), book(895, 101, 0));
-  EXPECT_EQ(bank->look(to(), book(1105, 0, 101)), book(1105, 0, 101));
+  EXPECT_EQ(bank->query(to(), book(1105, 0, 101)), book(1105, 0, 101));
   EXPECT_EQ(bank->sum(&LaneCounters::message_dead_letters), 0U);
 }
 
-TEST_P(TellTest, DoesNotLeaveBeforeItCounts) {
+TEST_P(TellTest, DoesNotLeaveBeforeItCommits) {
   if (!is_on_two_lanes()) return;  // the receiver's log is held, too
   const auto bank = start();
-  EXPECT_EQ(bank->look(from(), book(1000, 0, 0)), book(1000, 0, 0));
+  EXPECT_EQ(bank->query(from(), book(1000, 0, 0)), book(1000, 0, 0));
   MemoryJournal& journal = journal_of(disk_, from());
   journal.holds = true;
   auto sent = bank->start_send(from(), to(), 7);
@@ -221,14 +221,14 @@ TEST_P(TellTest, DoesNotLeaveBeforeItCounts) {
   EXPECT_EQ(bank->ask(to(), "look"), book(1000, 0, 0));
   EXPECT_EQ(bank->sum(&LaneCounters::tells_resent), 0U);
   journal.let_count();
-  EXPECT_EQ(bank->look(to(), book(1007, 0, 1)), book(1007, 0, 1));
+  EXPECT_EQ(bank->query(to(), book(1007, 0, 1)), book(1007, 0, 1));
 }
 
 TEST_P(TellTest, OfATurnThatFailsIsNotSent) {
   const auto bank = start();
   EXPECT_NE(bank->send(from(), to(), 7, 3, "fail here").find("told to fail"), std::string::npos);
   EXPECT_EQ(bank->send(from(), to(), 1), book(999, 1, 0));
-  EXPECT_EQ(bank->look(to(), book(1001, 0, 1)), book(1001, 0, 1));
+  EXPECT_EQ(bank->query(to(), book(1001, 0, 1)), book(1001, 0, 1));
 }
 
 TEST_P(TellTest, ThatIsInTheLogArrivesAfterACrash) {
@@ -236,7 +236,7 @@ TEST_P(TellTest, ThatIsInTheLogArrivesAfterACrash) {
   {
     const auto bank = start();
     EXPECT_EQ(bank->send(from(), to(), 1), book(999, 1, 0));
-    EXPECT_EQ(bank->look(to(), book(1001, 0, 1)), book(1001, 0, 1));
+    EXPECT_EQ(bank->query(to(), book(1001, 0, 1)), book(1001, 0, 1));
     EXPECT_TRUE(bank->settles());
     MemoryJournal& journal = journal_of(disk_, from());
     const std::uint64_t before = journal.records_of(shard_of(from()));
@@ -249,17 +249,17 @@ TEST_P(TellTest, ThatIsInTheLogArrivesAfterACrash) {
     Bank::text_of(sent);
   }
   Bank bank(*left, registry_);
-  EXPECT_EQ(bank.look(to(), book(1022, 0, 4)), book(1022, 0, 4));
-  EXPECT_EQ(bank.look(from(), book(978, 4, 0)), book(978, 4, 0));
+  EXPECT_EQ(bank.query(to(), book(1022, 0, 4)), book(1022, 0, 4));
+  EXPECT_EQ(bank.query(from(), book(978, 4, 0)), book(978, 4, 0));
   EXPECT_TRUE(bank.settles());
   EXPECT_EQ(bank.send(from(), to(), 1), book(977, 5, 0));
-  EXPECT_EQ(bank.look(to(), book(1023, 0, 5)), book(1023, 0, 5));
+  EXPECT_EQ(bank.query(to(), book(1023, 0, 5)), book(1023, 0, 5));
 }
 
-TEST_P(TellTest, ThatComesAgainBeforeItCountsRunsOnce) {
+TEST_P(TellTest, ThatComesAgainBeforeItCommitsRunsOnce) {
   if (!is_on_two_lanes()) return;  // the sender's log is held, too
   const auto bank = start();
-  EXPECT_EQ(bank->look(to(), book(1000, 0, 0)), book(1000, 0, 0));
+  EXPECT_EQ(bank->query(to(), book(1000, 0, 0)), book(1000, 0, 0));
   journal_of(disk_, to()).holds = true;
   EXPECT_EQ(bank->send(from(), to(), 2, 3), book(994, 3, 0));
   EXPECT_TRUE(comes_true([&] { return bank->sum(&LaneCounters::tells_repeated) >= 6; }));
@@ -267,10 +267,10 @@ TEST_P(TellTest, ThatComesAgainBeforeItCountsRunsOnce) {
   // It crashes with and without what does not count yet.
   const auto left = copy_of(disk_);
   journal_of(disk_, to()).let_count();
-  EXPECT_EQ(bank->look(to(), book(1006, 0, 3)), book(1006, 0, 3));
+  EXPECT_EQ(bank->query(to(), book(1006, 0, 3)), book(1006, 0, 3));
   EXPECT_TRUE(bank->settles());
   Bank next(*left, registry_);
-  EXPECT_EQ(next.look(to(), book(1006, 0, 3)), book(1006, 0, 3));
+  EXPECT_EQ(next.query(to(), book(1006, 0, 3)), book(1006, 0, 3));
   EXPECT_TRUE(next.settles());
 }
 
@@ -282,14 +282,14 @@ TEST_P(TellTest, WaitsForAShardThatIsBeingRecovered) {
   EXPECT_EQ(sent.wait_for(std::chrono::milliseconds(is_on_two_lanes() ? 30'000 : 200)),
             is_on_two_lanes() ? std::future_status::ready : std::future_status::timeout);
   journal_of(disk_, to()).let_read();
-  EXPECT_EQ(bank->look(to(), book(1006, 1, 3)), book(1006, 1, 3));
+  EXPECT_EQ(bank->query(to(), book(1006, 1, 3)), book(1006, 1, 3));
   EXPECT_TRUE(bank->settles());
 }
 
 TEST_P(TellTest, ToAShardWhoseLogIsRevokedComesAgain) {
   const auto bank = start();
-  EXPECT_EQ(bank->look(to(), book(1000, 0, 0)), book(1000, 0, 0));
-  EXPECT_EQ(bank->look(from(), book(1000, 0, 0)), book(1000, 0, 0));
+  EXPECT_EQ(bank->query(to(), book(1000, 0, 0)), book(1000, 0, 0));
+  EXPECT_EQ(bank->query(from(), book(1000, 0, 0)), book(1000, 0, 0));
   MemoryJournal& journal = journal_of(disk_, to());
   journal.fails_next = true;
   for (int coins = 1; coins <= 3; ++coins) bank->send(from(), to(), coins);
@@ -311,13 +311,13 @@ TEST_P(TellTest, ToAShardWhoseLogIsRevokedComesAgain) {
 TEST_P(TellTest, OverdrawsAFullWindowAndNothingIsLost) {
   if (!is_on_two_lanes()) return;  // the sender's log is held, too
   const auto bank = start();
-  EXPECT_EQ(bank->look(to(), book(1000, 0, 0)), book(1000, 0, 0));
+  EXPECT_EQ(bank->query(to(), book(1000, 0, 0)), book(1000, 0, 0));
   journal_of(disk_, to()).holds = true;
   for (int sent = 0; sent < 4095; sent += 455)
     EXPECT_EQ(bank->send(from(), to(), 1, 455), book(1000 - sent - 455, sent + 455, 0));
   EXPECT_EQ(bank->send(from(), to(), 1, 2), book(1000 - 4097, 4097, 0));
   journal_of(disk_, to()).let_count();
-  EXPECT_EQ(bank->look(to(), book(1000 + 4097, 0, 4097)), book(1000 + 4097, 0, 4097));
+  EXPECT_EQ(bank->query(to(), book(1000 + 4097, 0, 4097)), book(1000 + 4097, 0, 4097));
   EXPECT_TRUE(bank->settles());
 }
 
@@ -333,23 +333,23 @@ TEST_P(TellTest, WhoseTurnFailsIsADeadLetterOnce) {
   EXPECT_EQ(bank->send(from(), to(), 3, 2, "fail"), book(994, 2, 0));
   EXPECT_EQ(bank->send(from(), to(), 4, 1, "refuse"), book(990, 3, 0));
   EXPECT_EQ(bank->send(from(), to(), 5), book(985, 4, 0));
-  EXPECT_EQ(bank->look(to(), book(1005, 0, 1)), book(1005, 0, 1));
+  EXPECT_EQ(bank->query(to(), book(1005, 0, 1)), book(1005, 0, 1));
   EXPECT_TRUE(bank->settles());
   EXPECT_EQ(bank->dead_letters(DeadLetterReason::turn_failed), 2U);
   EXPECT_EQ(bank->dead_letters(DeadLetterReason::refused_by_turn), 1U);
   const auto left = copy_of(disk_);
   Bank next(*left, registry_);
-  EXPECT_EQ(next.look(to(), book(1005, 0, 1)), book(1005, 0, 1));
+  EXPECT_EQ(next.query(to(), book(1005, 0, 1)), book(1005, 0, 1));
   EXPECT_EQ(next.sum(&LaneCounters::message_dead_letters), 0U);
 }
 
 // Its entity is being read from the log again, and keeps 1 MiB meanwhile.
-TEST_P(TellTest, ThatHasNoRoomAtItsEntityComesAgainInOrder) {
+TEST_P(TellTest, ThatHasNoCapacityAtItsEntityComesAgainInOrder) {
   const auto bank = start();
   const std::string other = "purse/f2";  // of another shard, so that each window has room
   EXPECT_EQ(bank->send(from(), to(), 1), book(999, 1, 0));
-  EXPECT_EQ(bank->look(to(), book(1001, 0, 1)), book(1001, 0, 1));
-  EXPECT_EQ(bank->look(other, book(1000, 0, 0)), book(1000, 0, 0));
+  EXPECT_EQ(bank->query(to(), book(1001, 0, 1)), book(1001, 0, 1));
+  EXPECT_EQ(bank->query(other, book(1000, 0, 0)), book(1000, 0, 0));
   journal_of(disk_, to()).holds_reads = true;
   EXPECT_EQ(bank->send(from(), to(), 1, 1, "fail"), book(998, 2, 0));
   EXPECT_TRUE(comes_true([&] { return bank->dead_letters(DeadLetterReason::turn_failed) == 1; }));
@@ -359,7 +359,7 @@ TEST_P(TellTest, ThatHasNoRoomAtItsEntityComesAgainInOrder) {
   }
   EXPECT_EQ(bank->sum(&LaneCounters::message_dead_letters), 1U);
   journal_of(disk_, to()).let_read();
-  EXPECT_EQ(bank->look(to(), book(1007, 0, 7)), book(1007, 0, 7));
+  EXPECT_EQ(bank->query(to(), book(1007, 0, 7)), book(1007, 0, 7));
   EXPECT_TRUE(bank->settles());
   EXPECT_EQ(bank->sum(&LaneCounters::message_dead_letters), 1U);
 }
@@ -370,7 +370,7 @@ TEST_P(TellTest, ThatIsStashedHasNotFinished) {
     const auto bank = start();
     EXPECT_EQ(bank->send(from(), to(), 3, 2, "stash"), book(994, 2, 0));
     EXPECT_EQ(bank->send(from(), to(), 5), book(989, 3, 0));
-    EXPECT_EQ(bank->look(to(), book(1005, 0, 1)), book(1005, 0, 1));
+    EXPECT_EQ(bank->query(to(), book(1005, 0, 1)), book(1005, 0, 1));
     EXPECT_TRUE(comes_true([&] { return bank->sum(&LaneCounters::tells_repeated) >= 2; }));
     left = copy_of(disk_);
     bank->ask(to(), "open");
@@ -379,7 +379,7 @@ TEST_P(TellTest, ThatIsStashedHasNotFinished) {
   EXPECT_TRUE(comes_true([&] { return bank.sum(&LaneCounters::tells_resent) >= 3; }));
   EXPECT_EQ(bank.ask(to(), "look"), book(1005, 0, 1));
   auto opened = bank.start_ask(to(), "open", "{}");
-  EXPECT_EQ(bank.look(to(), book(1011, 0, 3, 1)), book(1011, 0, 3, 1)) << "what was stashed came late";
+  EXPECT_EQ(bank.query(to(), book(1011, 0, 3, 1)), book(1011, 0, 3, 1)) << "what was stashed came late";
   EXPECT_TRUE(bank.settles());
 }
 
@@ -388,7 +388,7 @@ TEST_P(TellTest, IsInACheckpointUntilItIsAcknowledged) {
   {
     const auto bank = start({.checkpoint_bytes = 1});
     EXPECT_EQ(bank->send(from(), to(), 1), book(999, 1, 0));
-    EXPECT_EQ(bank->look(to(), book(1001, 0, 1)), book(1001, 0, 1));
+    EXPECT_EQ(bank->query(to(), book(1001, 0, 1)), book(1001, 0, 1));
     EXPECT_TRUE(bank->settles());
     if (is_on_two_lanes()) journal_of(disk_, to()).holds = true;
     EXPECT_EQ(bank->send(from(), to(), 2, 3), book(993, 4, 0));
@@ -406,8 +406,8 @@ TEST_P(TellTest, IsInACheckpointUntilItIsAcknowledged) {
   }
   Bank bank(*left, registry_, {.checkpoint_bytes = 1});
   const std::string expected = is_on_two_lanes() ? book(1006, 0, 3, 0) : book(1007, 0, 4);
-  EXPECT_EQ(bank.look(to(), expected), expected);
-  EXPECT_EQ(bank.look(from(), book(993, 4, 0)), book(993, 4, 0));
+  EXPECT_EQ(bank.query(to(), expected), expected);
+  EXPECT_EQ(bank.query(from(), book(993, 4, 0)), book(993, 4, 0));
   EXPECT_TRUE(bank.settles());
   EXPECT_EQ(bank.send(from(), to(), 1), book(992, 5, 0));
 }

@@ -46,7 +46,7 @@ TEST_F(WaitingTest, WhatAllEntitiesOfATypeKeepHasABound) {
   EXPECT_TRUE(comes_true([&] { return retained_bytes() == 0; }));
 }
 
-TEST(TypeMemory, RecordsThatWaitAreSeenAndLeaveMessagesTheirRoom) {
+TEST(TypeMemory, RecordsThatWaitAreSeenAndLeaveMessagesTheirCapacity) {
   const auto counters = std::make_shared<TypeCounters>();
   TypeMemory memory(TypePolicy{}, counters);
   shoal_record record{};

@@ -26,7 +26,7 @@ class MemoryShedderTest : public testing::Test {
     options.interval = interval;
     options.lane_count = 2;
     options.used_bytes = [this] { return process_bytes_; };
-    options.count = [this](std::uint32_t lane, std::uint32_t, lanes::Shedding::Counted done) {
+    options.count = [this](std::uint32_t lane, std::uint32_t, lanes::Shedding::OnCensus done) {
       ++counts_;
       lanes::ShedCandidates candidates;
       for (const std::uint32_t ticks : idle_[lane]) candidates.idle.add(ticks);

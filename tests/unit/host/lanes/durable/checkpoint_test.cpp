@@ -42,7 +42,7 @@ TEST_F(CheckpointTest, ANewOwnerReadsFromTheBeginOfTheLastOneThatHasEnded) {
   EXPECT_EQ(checkpoint_.log_bytes(), 0U);
 }
 
-TEST_F(CheckpointTest, ARequestIsIgnoredUntilTheLastOneCounts) {
+TEST_F(CheckpointTest, ARequestIsIgnoredUntilTheLastOneCommits) {
   checkpoint_.begin();
   ASSERT_TRUE(checkpoint_.try_end());
   checkpoint_.request();

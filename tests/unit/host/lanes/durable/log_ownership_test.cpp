@@ -27,7 +27,7 @@ class LogOwnershipTest : public testing::Test {
   LogOwnership ownership_{{.first_number = 40, .lease_ns = 1600}};
 };
 
-TEST_F(LogOwnershipTest, TheLeaseRunsFromTheLastHandOverThatCountsLessASixteenth) {
+TEST_F(LogOwnershipTest, TheLeaseRunsFromTheLastHandOverThatCommitsLessASixteenth) {
   open(0);
   commit_one(100);
   commit_one(200);
@@ -69,8 +69,8 @@ TEST_F(LogOwnershipTest, TheFormerOwnersLeaseOutlastsLeavingAndClaimingAgain) {
   EXPECT_TRUE(ownership_.is_leaving());
   ownership_.revoke();
   open(0);
-  EXPECT_FALSE(ownership_.may_speak(1'999'999));
-  EXPECT_TRUE(ownership_.may_speak(2'000'000));
+  EXPECT_FALSE(ownership_.may_reply(1'999'999));
+  EXPECT_TRUE(ownership_.may_reply(2'000'000));
 }
 
 TEST_F(LogOwnershipTest, ALogThatWasOnlyClosedIsEmpty) {

@@ -32,7 +32,7 @@ TEST_F(OriginsTest, ANumberIsUsedAgainWhenAllOthersHaveBeen) {
   EXPECT_FALSE(origins_[0].somebody());
 }
 
-TEST_F(OriginsTest, ThereIsRoomForAsManyAsThereAreNumbers) {
+TEST_F(OriginsTest, ThereIsCapacityForAsManyAsThereAreNumbers) {
   EXPECT_TRUE(origins_.has_capacity(origins_max - 1));
   EXPECT_FALSE(origins_.has_capacity(origins_max));
   for (std::uint64_t i = 1; i < origins_max; ++i) origins_.add({nullptr, nullptr, shard()});

@@ -43,7 +43,7 @@ TEST_F(PositionsTest, UnloggedOnesWaitAMinuteAndOutliveADiscardedRecord) {
   EXPECT_EQ(positions_.collect({}).size(), 1U);
 }
 
-TEST_F(PositionsTest, APartitionIsKnownWhenItsBeginCounts) {
+TEST_F(PositionsTest, APartitionIsKnownWhenItsBeginCommits) {
   positions_.begin_partition(7, {}, Offset{0});
   EXPECT_TRUE(positions_.needs_record(4096));
   positions_.stage(source_, first_);

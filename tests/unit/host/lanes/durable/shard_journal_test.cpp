@@ -38,20 +38,20 @@ class ShardJournalTest : public WithFakeLane {
                          .tell_times = {}}};
 };
 
-TEST_F(ShardJournalTest, AChangeLeavesWhenItCountsAndALookWithinTheLease) {
+TEST_F(ShardJournalTest, AChangeLeavesWhenItCommitsAndAReadWithinTheLease) {
   HeldOutputs::Part change = run_turn(0);
   journal_.batch_ended(change);
   EXPECT_FALSE(journal_.may_leave(change, clocks_at(0)));
   count(0);
   EXPECT_TRUE(journal_.may_leave(change, clocks_at(5000)));
-  HeldOutputs::Part look = run_turn(1);
-  journal_.batch_ended(look);
-  EXPECT_TRUE(journal_.may_leave(look, clocks_at(1000)));
-  EXPECT_FALSE(journal_.may_leave(look, clocks_at(5000)));
-  EXPECT_TRUE(journal_.renew(look, 5000));
-  EXPECT_FALSE(journal_.may_leave(look, clocks_at(5000)));
+  HeldOutputs::Part read_only = run_turn(1);
+  journal_.batch_ended(read_only);
+  EXPECT_TRUE(journal_.may_leave(read_only, clocks_at(1000)));
+  EXPECT_FALSE(journal_.may_leave(read_only, clocks_at(5000)));
+  EXPECT_TRUE(journal_.renew(read_only, 5000));
+  EXPECT_FALSE(journal_.may_leave(read_only, clocks_at(5000)));
   count(5000);
-  EXPECT_TRUE(journal_.may_leave(look, clocks_at(5000)));
+  EXPECT_TRUE(journal_.may_leave(read_only, clocks_at(5000)));
 }
 
 TEST_F(ShardJournalTest, ASnapshotFollowsTheTurnThatMadeIt) {

@@ -54,8 +54,8 @@ TEST_F(ShardTellsTest, OnlyReliableTellsGoIntoTheRecordBehindItsEmits) {
   EXPECT_EQ(record_emits[1].key.value_or(""), "reliable");
   EXPECT_EQ(record_emits[1].value.value_or(""), "told");
   ASSERT_EQ(tells_.windows().size(), 1U);
-  tells_.windows().for_each([](const TellWindows::Window& kept, std::size_t place) {
-    EXPECT_EQ(kept.queue.emit_id(place), (journal::EmitId{journal::Sequence{8}, 1}));
+  tells_.windows().for_each([](const TellWindows::Window& window, std::size_t place) {
+    EXPECT_EQ(window.queue.emit_id(place), (journal::EmitId{journal::Sequence{8}, 1}));
   });
 }
 
@@ -82,7 +82,7 @@ TEST_F(ShardTellsTest, ATurnFinishesATellOnlyUntilTheLogHoldsIt) {
 }
 
 TEST_F(ShardTellsTest, AnAcknowledgementGoesToTheSenderAndNamesThisShard) {
-  tells_.arrivals().look(arrived_);
+  tells_.arrivals().classify(arrived_);
   tells_.hold(arrived_);
   tells_.take_acknowledgements([this](const EnvelopeParts& due, HostIndex) { envelopes_.add(due); });
   ASSERT_FALSE(envelopes_.empty());

@@ -34,7 +34,7 @@ TEST_F(StateRecorderTest, WritesTheLastStateOnce) {
   EXPECT_TRUE(positions_.has_unlogged());
 }
 
-TEST_F(StateRecorderTest, ATurnWithoutRoomGoesToTheNextRecordWithItsPosition) {
+TEST_F(StateRecorderTest, ATurnWithoutCapacityGoesToTheNextRecordWithItsPosition) {
   set(std::string(1500, 'x'));
   set(std::string(1500, 'y'));
   recorder_.append_staged();

@@ -101,7 +101,7 @@ TEST_F(ShardTest, AnEntityIsMadeOnItsFirstMessageAndKeepsItsState) {
   EXPECT_EQ(memory_.entities(), 2U);
 }
 
-TEST_F(ShardTest, AStoppedEntityStartsAnewOnItsNextMessage) {
+TEST_F(ShardTest, AStoppedEntityStartsAgainOnItsNextMessage) {
   EXPECT_EQ(reply_to("a", "count", ""), "1");
   EXPECT_EQ(reply_to("a", "stop", ""), "stopping");
   EXPECT_EQ(memory_.entities(), 0U);

@@ -24,14 +24,14 @@ class SheddingTest : public ScriptLanes {
   ShedCandidates count() {
     std::promise<ShedCandidates> promise;
     lanes_[0]->put([&](Lane& lane) {
-      lane.count_sheddable(now_tick(), [&](const ShedCandidates& counted) { promise.set_value(counted); });
+      lane.count_sheddable(now_tick(), [&](const ShedCandidates& census) { promise.set_value(census); });
     });
     return promise.get_future().get();
   }
-  std::uint64_t shed(const ShedCommand& order) {
+  std::uint64_t shed(const ShedCommand& command) {
     std::promise<std::uint64_t> promise;
     lanes_[0]->put([&](Lane& lane) {
-      lane.shed(order, [&](const std::map<TypeNumber, std::uint64_t>& types) {
+      lane.shed(command, [&](const std::map<TypeNumber, std::uint64_t>& types) {
         promise.set_value(types.empty() ? 0 : types.at(default_type_));
       });
     });

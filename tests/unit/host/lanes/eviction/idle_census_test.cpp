@@ -23,18 +23,18 @@ TEST(IdleCensus, ClassesCoverAllTicksAndAreAQuarterWideAtMost) {
 }
 
 // Entities of the lane that an order takes: all of the one kind, and as many of the other as it says.
-std::uint64_t taken(const std::vector<std::uint32_t>& idle_ticks, const ShedCommand& order) {
+std::uint64_t taken(const std::vector<std::uint32_t>& idle_ticks, const ShedCommand& command) {
   std::uint64_t all = 0;
   std::uint64_t some = 0;
   for (const std::uint32_t ticks : idle_ticks) {
-    if (ticks >= order.all_from_ticks) {
+    if (ticks >= command.all_from_ticks) {
       ++all;
-    } else if (ticks >= order.some_from_ticks) {
+    } else if (ticks >= command.some_from_ticks) {
       ++some;
     }
   }
-  EXPECT_LE(order.some_max, some);
-  return all + order.some_max;
+  EXPECT_LE(command.some_max, some);
+  return all + command.some_max;
 }
 
 TEST(DivideShedding, TakesWhatIsWantedTheLongestIdleFirst) {
@@ -54,26 +54,26 @@ TEST(DivideShedding, TakesWhatIsWantedTheLongestIdleFirst) {
       }
     }
     const std::uint64_t wanted = random() % (all.size() + 10);
-    const auto orders = divide_shedding(lanes, wanted, 5);
+    const auto commands = divide_shedding(lanes, wanted, 5);
     std::uint64_t sum = 0;
     for (std::size_t lane = 0; lane < lanes.size(); ++lane) {
-      EXPECT_EQ(orders[lane].now_tick, 5U);
-      sum += taken(ticks[lane], orders[lane]);
+      EXPECT_EQ(commands[lane].now_tick, 5U);
+      sum += taken(ticks[lane], commands[lane]);
     }
     EXPECT_EQ(sum, std::min<std::uint64_t>(wanted, all.size()));
     if (wanted == 0 || all.empty()) continue;
     // The least idle one that would go if the order were kept to the tick is of the class that is divided.
     std::sort(all.begin(), all.end(), std::greater<>());
     const std::uint32_t least = all[std::min<std::size_t>(wanted, all.size()) - 1];
-    EXPECT_EQ(orders[0].some_from_ticks, IdleCensus::ticks_of(IdleCensus::class_of(least)));
+    EXPECT_EQ(commands[0].some_from_ticks, IdleCensus::ticks_of(IdleCensus::class_of(least)));
   }
 }
 
 TEST(DivideShedding, NobodyGoesWhereNobodyIs) {
-  const auto orders = divide_shedding(std::vector<IdleCensus>(2), 10, 0);
-  ASSERT_EQ(orders.size(), 2U);
-  EXPECT_EQ(orders[1].some_max, 0U);
-  EXPECT_EQ(orders[1].all_from_ticks, UINT32_MAX);
+  const auto commands = divide_shedding(std::vector<IdleCensus>(2), 10, 0);
+  ASSERT_EQ(commands.size(), 2U);
+  EXPECT_EQ(commands[1].some_max, 0U);
+  EXPECT_EQ(commands[1].all_from_ticks, UINT32_MAX);
 }
 
 }  // namespace

@@ -100,7 +100,7 @@ TEST_F(LaneChoiceTest, AShardThatWasExpectedInVainCountsNoMore) {
   EXPECT_EQ(open(cars_, 1, 1), (Counts{1, 0}));
 }
 
-TEST_F(LaneChoiceTest, TheLanesOfTheLastStaysAreKeptAlsoWhereDecisionsWrap) {
+TEST_F(LaneChoiceTest, TheLanesOfTheLastStaysAreRetainedAlsoWhereDecisionsWrap) {
   constexpr std::uint32_t stays = Placement::former_lanes_max + 2;
   constexpr DecisionStamp begin = UINT32_MAX - 5;
   for (std::uint32_t stay = 0; stay < stays; ++stay) cars_.give_lane(first, begin + stay, LaneIndex{stay});

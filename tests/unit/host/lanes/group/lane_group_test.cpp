@@ -62,12 +62,12 @@ TEST_F(LaneGroupTest, ATypeIsBeingOpenedUntilEachLaneHasMadeItsShards) {
   EXPECT_TRUE(comes_true([&] { return !group_.is_opening(); }));
 }
 
-TEST_F(LaneGroupTest, AnOrderForAClosedShardWaitsUntilItHasOpened) {
+TEST_F(LaneGroupTest, ACommandForAClosedShardWaitsUntilItHasOpened) {
   open(1);
   group_.start();
   group_.close_shard(*last_, ShardId{0}, {}, [this](const std::string&) { ++steps_; });
   ASSERT_TRUE(comes_true([this] { return steps_ == 1; }));
-  group_.order(*last_, ShardId{0}, [this](Lane& lane) {
+  group_.submit(*last_, ShardId{0}, [this](Lane& lane) {
     EXPECT_NE(lane.find_shard(last_->number, ShardId{0}), nullptr);
     ++steps_;
   });
@@ -86,7 +86,7 @@ TEST_F(LaneGroupTest, TheShardsOfAWithdrawnTypeCloseAndOpenWhenItIsRestored) {
   group_.restore_type(*last_);
   EXPECT_FALSE(group_.is_withdrawn(*last_));
   for (std::uint32_t shard = 0; shard < 3; ++shard) {
-    group_.order(*last_, ShardId{shard}, [this, shard](Lane& lane) {
+    group_.submit(*last_, ShardId{shard}, [this, shard](Lane& lane) {
       if (lane.find_shard(last_->number, ShardId{shard}) != nullptr) ++steps_;
     });
   }

@@ -35,25 +35,25 @@ class TurnWatchdogTest : public testing::Test {
 };
 
 constexpr const char* warning_after_2s =
-    "lane 1 has been inside of one turn for 2 s: type type-3, entity a%20b, module flying 1.2: if it does "
-    "not end, mend the module and restart the host";
+    "lane 1 has been running one turn for 2 s: type type-3, entity a%20b, module flying 1.2: if the turn "
+    "does not end, fix the module and restart the host";
 
 TEST_F(TurnWatchdogTest, WarnsOnceAndThenEveryMinute) {
   TurnWatchdog watchdog = make(2s);
   enter(1, "a b");
-  for (auto time = 0ms; time < 2s; time += 50ms) watchdog.look(at(time), 5'000);
+  for (auto time = 0ms; time < 2s; time += 50ms) watchdog.check(at(time), 5'000);
   EXPECT_THAT(warnings_, IsEmpty());
   EXPECT_FALSE(watchdog.state(LaneIndex{1}, at(1'999ms)).stuck);
-  for (auto time = 2'000ms; time < 61s; time += 50ms) watchdog.look(at(time), 9'000);
+  for (auto time = 2'000ms; time < 61s; time += 50ms) watchdog.check(at(time), 9'000);
   EXPECT_THAT(warnings_, ElementsAre(warning_after_2s));
-  watchdog.look(at(62s), 9'000);
+  watchdog.check(at(62s), 9'000);
   EXPECT_EQ(warnings_.size(), 2U);
 }
 
 TEST_F(TurnWatchdogTest, TheStateIsThatOfNow) {
   TurnWatchdog watchdog = make(2s);
   const std::uint64_t turn = enter(1, "a b");
-  watchdog.look(at(0s), 5'000);
+  watchdog.check(at(0s), 5'000);
   const auto state = watchdog.state(LaneIndex{1}, at(2'500ms));
   EXPECT_EQ(state.seconds, 2.5);
   ASSERT_TRUE(state.stuck);
@@ -71,12 +71,12 @@ TEST_F(TurnWatchdogTest, TheStateIsThatOfNow) {
 TEST_F(TurnWatchdogTest, SaysWhereTheTurnIsInOnStop) {
   TurnWatchdog watchdog = make(2s);
   enter(1, "a b");
-  watchdog.look(at(0s), 5'000);
+  watchdog.check(at(0s), 5'000);
   lanes_[1].enter_last();
-  watchdog.look(at(2s), 5'000);
+  watchdog.check(at(2s), 5'000);
   ASSERT_EQ(warnings_.size(), 1U);
   EXPECT_THAT(warnings_[0],
-              testing::HasSubstr("lane 1 has been inside of one turn, now in on_stop, for 2 s: type"));
+              testing::HasSubstr("lane 1 has been running one turn, now in on_stop, for 2 s: type"));
   EXPECT_TRUE(watchdog.state(LaneIndex{1}, at(2s)).stuck->is_last);
 }
 
@@ -84,36 +84,36 @@ TEST_F(TurnWatchdogTest, ATurnOfTheSameEntityIsAnotherTurn) {
   TurnWatchdog watchdog = make(2s);
   for (auto time = 0ms; time < 20s; time += 1s) {
     const std::uint64_t turn = enter(0, "busy");
-    watchdog.look(at(time), 0);
+    watchdog.check(at(time), 0);
     lanes_[0].leave(turn);
-    watchdog.look(at(time + 500ms), 0);
+    watchdog.check(at(time + 500ms), 0);
   }
   EXPECT_THAT(warnings_, IsEmpty());
 }
 
-TEST_F(TurnWatchdogTest, AShortTimeIsLookedAtAsOften) {
+TEST_F(TurnWatchdogTest, AShortTimeIsCheckedAsOften) {
   TurnWatchdog watchdog = make(100ms);
   enter(1, "a");
-  watchdog.look(at(0ms), 0);
-  watchdog.look(at(100ms), 0);
+  watchdog.check(at(0ms), 0);
+  watchdog.check(at(100ms), 0);
   EXPECT_EQ(warnings_.size(), 1U);
 }
 
 TEST_F(TurnWatchdogTest, SaysHowMuchOfALongIdIsNotShown) {
   TurnWatchdog watchdog = make(1s);
   enter(1, std::string(1'024, 'x'));
-  watchdog.look(at(0s), 0);
-  watchdog.look(at(1s), 0);
+  watchdog.check(at(0s), 0);
+  watchdog.check(at(1s), 0);
   ASSERT_EQ(warnings_.size(), 1U);
   EXPECT_THAT(warnings_[0],
               testing::HasSubstr("entity " + std::string(64, 'x') + "... (1024 bytes), module"));
 }
 
-TEST_F(TurnWatchdogTest, WithoutATimeNobodyLooks) {
+TEST_F(TurnWatchdogTest, WithoutATimeNothingIsChecked) {
   TurnWatchdog watchdog = make(0ms);
   enter(1, "a");
-  watchdog.look(at(0s), 0);
-  watchdog.look(at(1h), 0);
+  watchdog.check(at(0s), 0);
+  watchdog.check(at(1h), 0);
   EXPECT_THAT(warnings_, IsEmpty());
   EXPECT_FALSE(watchdog.state(LaneIndex{1}, at(1h)).stuck);
 }

@@ -20,7 +20,7 @@ SourcePlan ended(std::string name, std::string group, std::int32_t partitions) {
   return source;
 }
 
-TEST(HandoverTest, APartitionIsFoundByItsKeeperAndTopic) {
+TEST(HandoverTest, APartitionIsFoundByItsGroupAndTopic) {
   std::vector sources{ended("a", "group", 3), ended("b", "", 1)};
   sources[0].partitions[2].needs_start = true;
   sources[1].partitions[0].start = Offset{7};
@@ -35,7 +35,7 @@ TEST(HandoverTest, APartitionIsFoundByItsKeeperAndTopic) {
   EXPECT_EQ(handed_start(handover, sources[0], partition), std::nullopt);
 }
 
-TEST(HandoverTest, OfTooManyPartitionsThoseWithoutAGroupAreKept) {
+TEST(HandoverTest, OfTooManyPartitionsThoseWithoutAGroupAreRetained) {
   const std::vector sources{ended("a", "group", 100), ended("b", "", 2)};
   const std::string handover = handover_of(sources);
   EXPECT_LE(handover.size(), sharding::handover_bytes_max);

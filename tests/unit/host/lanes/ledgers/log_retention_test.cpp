@@ -12,24 +12,24 @@ namespace {
 TEST(LogRetention, NobodyHasToWhereThereIsNobody) { EXPECT_FALSE(LogRetention(100).wants_checkpoint()); }
 
 TEST(LogRetention, TheOneThatKeepsMostIsNextAboveTheBound) {
-  LogRetention keepers(100);
-  EXPECT_TRUE(keepers.add(299, 0));
-  EXPECT_TRUE(keepers.add(300, 10));
-  EXPECT_FALSE(keepers.add(300, 25));
-  EXPECT_EQ(keepers.retained_bytes(), 300U);
-  EXPECT_EQ(keepers.retained_limit_bytes(), 300U) << "each has a part at least";
-  EXPECT_FALSE(keepers.wants_checkpoint());
-  EXPECT_TRUE(keepers.add(401, 0));
-  EXPECT_TRUE(keepers.wants_checkpoint());
+  LogRetention retention(100);
+  EXPECT_TRUE(retention.add(299, 0));
+  EXPECT_TRUE(retention.add(300, 10));
+  EXPECT_FALSE(retention.add(300, 25));
+  EXPECT_EQ(retention.retained_bytes(), 300U);
+  EXPECT_EQ(retention.retained_limit_bytes(), 300U) << "each has a part at least";
+  EXPECT_FALSE(retention.wants_checkpoint());
+  EXPECT_TRUE(retention.add(401, 0));
+  EXPECT_TRUE(retention.wants_checkpoint());
 }
 
 TEST(LogRetention, LargeShardsLetALogKeepMore) {
-  LogRetention keepers(100);
-  EXPECT_TRUE(keepers.add(4'100, 1'000));
-  EXPECT_TRUE(keepers.wants_checkpoint());
-  EXPECT_FALSE(keepers.add(0, 1'000));
-  EXPECT_EQ(keepers.retained_limit_bytes(), 8'000U);
-  EXPECT_FALSE(keepers.wants_checkpoint());
+  LogRetention retention(100);
+  EXPECT_TRUE(retention.add(4'100, 1'000));
+  EXPECT_TRUE(retention.wants_checkpoint());
+  EXPECT_FALSE(retention.add(0, 1'000));
+  EXPECT_EQ(retention.retained_limit_bytes(), 8'000U);
+  EXPECT_FALSE(retention.wants_checkpoint());
 }
 
 // One shard writes, the others have large states and do nothing. A checkpoint is part of the log as well.
@@ -40,23 +40,23 @@ TEST(LogRetention, WhatIsRetainedAndWhatCheckpointsTakeAreBounded) {
   std::uint64_t end = 0;
   std::uint64_t in_checkpoints = 0;
   std::uint64_t retained_limit_bytes = 0;
-  std::uint64_t kept_most = 0;
+  std::uint64_t retained_max = 0;
   for (int i = 0; i < 200'000; ++i) {
     end += 100;
-    LogRetention keepers(checkpoint_bytes);
+    LogRetention retention(checkpoint_bytes);
     std::size_t next = 0;
     for (std::size_t shard = 0; shard < took.size(); ++shard) {
-      if (keepers.add(end - needed_from[shard], took[shard])) next = shard;
+      if (retention.add(end - needed_from[shard], took[shard])) next = shard;
     }
-    retained_limit_bytes = keepers.retained_limit_bytes();
-    kept_most = std::max(kept_most, keepers.retained_bytes());
-    if (keepers.wants_checkpoint()) {
+    retained_limit_bytes = retention.retained_limit_bytes();
+    retained_max = std::max(retained_max, retention.retained_bytes());
+    if (retention.wants_checkpoint()) {
       needed_from[next] = end;
       end += took[next];
       in_checkpoints += took[next];
     }
   }
-  EXPECT_LE(kept_most, retained_limit_bytes + 45'310 + 400) << "one after the other";
+  EXPECT_LE(retained_max, retained_limit_bytes + 45'310 + 400) << "one after the other";
   EXPECT_LE(in_checkpoints, end / log_parts_a_checkpoint);
   EXPECT_GT(in_checkpoints, 0U);
 }

@@ -136,7 +136,7 @@ TEST(RemindersTest, TheContentIsReadAsItWasWritten) {
   EXPECT_EQ(bytes.substr(0, 5), "\x9a\x78\x56\x34\x12") << "little endian, on every machine";
 }
 
-TEST(RemindersTest, AContentThatIsNoneIsRefused) {
+TEST(RemindersTest, AContentThatIsInvalidIsRefused) {
   std::string bytes;
   append_content({1, 2, ""}, bytes);
   for (std::size_t size = 0; size < bytes.size(); ++size)
@@ -147,7 +147,7 @@ TEST(RemindersTest, AContentThatIsNoneIsRefused) {
   EXPECT_FALSE(read_content(bytes).has_value()) << "sums of times do not overflow";
 }
 
-TEST(RemindersTest, RandomChangesAreAsInAModelThatLooksAtAll) {
+TEST(RemindersTest, RandomChangesAreAsInAModelThatScansAll) {
   std::mt19937 random(20261123);
   Reminders reminders;
   std::map<std::pair<std::string, std::string>, std::int64_t> model;

@@ -12,22 +12,22 @@
 namespace shoal::lanes {
 namespace {
 
-RequestEntry kept_reply(std::int64_t retention_ms, const std::string& body = "") {
+RequestEntry retained_reply(std::int64_t retention_ms, const std::string& body = "") {
   return {0, retention_ms, {.state = RequestState::replied, .body = body}, true};
 }
 
 TEST(RequestWindowTest, AnEntryLastsForItsOwnRetention) {
   RequestWindow window({});
   window.set_time(5000);
-  window.put({1, 0}, kept_reply(100, "late"));
-  window.put({2, 0}, kept_reply(10));
+  window.put({1, 0}, retained_reply(100, "late"));
+  window.put({2, 0}, retained_reply(10));
   window.set_time(5099);
   ASSERT_NE(window.find({1, 0}), nullptr);
   EXPECT_EQ(window.find({1, 0})->outcome.body, "late");
   EXPECT_EQ(window.find({2, 0}), nullptr);
   window.expire(10);
   EXPECT_EQ(window.size(), 1U);
-  window.put({1, 0}, kept_reply(100));
+  window.put({1, 0}, retained_reply(100));
   window.set_time(5198);
   EXPECT_NE(window.find({1, 0}), nullptr) << "a replacement starts its retention again";
 }
@@ -36,7 +36,7 @@ TEST(RequestWindowTest, TheRetentionOfAReplayedEntryStartsWhenTheShardOpens) {
   RequestWindow window({});
   window.set_time(1);
   window.clear();
-  window.put({1, 0}, kept_reply(100));
+  window.put({1, 0}, retained_reply(100));
   window.set_time(1'000'000);
   window.set_time(1'000'099);
   EXPECT_NE(window.find({1, 0}), nullptr);
@@ -47,14 +47,14 @@ TEST(RequestWindowTest, TheRetentionOfAReplayedEntryStartsWhenTheShardOpens) {
 TEST(RequestWindowTest, WindowsShareABudgetAndNeverEvict) {
   const RequestWindow::Options options{.bytes_max = 2 * RequestWindow::entry_bytes + 3};
   RequestWindow one(options);
-  one.put({1, 0}, kept_reply(10, "ab"));
+  one.put({1, 0}, retained_reply(10, "ab"));
   {
     RequestWindow other(options);
-    other.put({1, 0}, kept_reply(10));
+    other.put({1, 0}, retained_reply(10));
     EXPECT_FALSE(one.is_full());
-    other.put({1, 0}, kept_reply(10, "c"));
+    other.put({1, 0}, retained_reply(10, "c"));
     EXPECT_TRUE(one.is_full());
-    one.put({2, 0}, kept_reply(10));
+    one.put({2, 0}, retained_reply(10));
     EXPECT_NE(one.find({1, 0}), nullptr);
   }
   while (!one.drop_some()) continue;
@@ -66,18 +66,18 @@ TEST(RequestWindowTest, ADeferredRequestIsFoundByItsTokenUntilItIsAnswered) {
   window.put({1, 0}, {0, 10, {.state = RequestState::deferred, .body = "token"}});
   window.put({2, 0}, {0, 10, {.state = RequestState::deferred, .body = "other"}});
   EXPECT_EQ(window.deferred_to("token"), (std::vector<RequestKey>{{1, 0}}));
-  window.put({1, 0}, kept_reply(10, "token"));
+  window.put({1, 0}, retained_reply(10, "token"));
   EXPECT_TRUE(window.deferred_to("token").empty());
 }
 
 TEST(RequestWindowTest, AWalkVisitsWhatTheLogHadAtItsBegin) {
   RequestWindow window({});
   window.set_time(0);
-  for (std::uint64_t key = 1; key <= 4; ++key) window.put({key, 0}, kept_reply(100));
+  for (std::uint64_t key = 1; key <= 4; ++key) window.put({key, 0}, retained_reply(100));
   window.put({5, 0}, {0, 100});
   window.set_time(30);
   window.begin_walk();
-  window.put({3, 0}, kept_reply(100));
+  window.put({3, 0}, retained_reply(100));
   std::vector<std::uint64_t> visited;
   while (window.is_walking()) {
     window.walk(1, [&](const RequestKey& key, const RequestEntry&, std::int64_t left_ms) {

@@ -28,9 +28,9 @@ class StoredStatesTest : public testing::Test {
     states_.put(state_of(id, revision), hash_of(id), needs);
   }
   // The ids of a write, each with its revision.
-  std::string write(std::uint64_t counted, std::uint64_t number, std::size_t bytes = many_bytes) {
+  std::string write(std::uint64_t committed, std::uint64_t number, std::size_t bytes = many_bytes) {
     std::vector<journal::SharedState> given;
-    states_.next_write(counted, bytes, number, given);
+    states_.next_write(committed, bytes, number, given);
     std::string text;
     for (const journal::SharedState& state : given) text += state->entity + std::to_string(state->revision);
     return text;
@@ -157,7 +157,7 @@ TEST_F(StoredStatesTest, RandomStepsBesideAModel) {
   std::map<std::string, std::uint64_t> store;                      // as the database has them
   std::map<std::uint64_t, std::vector<journal::SharedState>> out;  // writes that are not done
   std::uint64_t sequence = 1;
-  std::uint64_t counted = 0;
+  std::uint64_t committed = 0;
   std::uint64_t number = 0;
   for (int step = 0; step < (tries_a_part() ? 20'000 : 200'000); ++step) {
     const std::string id(1, static_cast<char>('a' + random() % 12));
@@ -170,9 +170,9 @@ TEST_F(StoredStatesTest, RandomStepsBesideAModel) {
         states_.stamp(++sequence);
         break;
       case 3:
-        counted = std::max(counted, sequence - random() % 3 % sequence);
+        committed = std::max(committed, sequence - random() % 3 % sequence);
         if (std::vector<journal::SharedState> given;
-            states_.next_write(counted, random() % 2'000, number + 1, given))
+            states_.next_write(committed, random() % 2'000, number + 1, given))
           out[++number] = std::move(given);
         break;
       case 4:

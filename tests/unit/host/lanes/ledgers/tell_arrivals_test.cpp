@@ -17,7 +17,7 @@ class TellArrivalsTest : public testing::Test {
   }
   // It comes; where it is its turn, it is taken in.
   TellArrival come(std::uint64_t number, std::uint64_t first_pending = 0) {
-    const TellArrival arrival = arrivals_.look(mark(number, first_pending));
+    const TellArrival arrival = arrivals_.classify(mark(number, first_pending));
     if (arrival == TellArrival::next) arrivals_.taken(mark(number, first_pending));
     return arrival;
   }
@@ -79,7 +79,7 @@ TEST_F(TellArrivalsTest, GoesOnWithWhatTheLogHolds) {
   EXPECT_EQ(come(4), TellArrival::next);
 }
 
-TEST_F(TellArrivalsTest, BelievesItsSenderThatAnOlderOneCounted) {
+TEST_F(TellArrivalsTest, BelievesItsSenderThatAnOlderOneWasCommitted) {
   EXPECT_EQ(come(5, 5), TellArrival::next);
   hold(5);
   const auto said = acknowledgements();
@@ -87,9 +87,9 @@ TEST_F(TellArrivalsTest, BelievesItsSenderThatAnOlderOneCounted) {
   EXPECT_EQ(said[0].number, 6U);
 }
 
-TEST_F(TellArrivalsTest, WhatHadNoRoomIsWantedAgainWithAllBehindIt) {
+TEST_F(TellArrivalsTest, WhatHadNoCapacityIsWantedAgainWithAllBehindIt) {
   EXPECT_EQ(come(0), TellArrival::next);
-  EXPECT_EQ(arrivals_.look(mark(1)), TellArrival::next);
+  EXPECT_EQ(arrivals_.classify(mark(1)), TellArrival::next);
   arrivals_.refused(mark(1));
   EXPECT_EQ(come(2), TellArrival::out_of_turn);
   EXPECT_FALSE(acknowledgements().at(0).again);
@@ -102,7 +102,7 @@ TEST_F(TellArrivalsTest, WhatHadNoRoomIsWantedAgainWithAllBehindIt) {
 
 TEST_F(TellArrivalsTest, SendersAreApart) {
   EXPECT_EQ(come(0), TellArrival::next);
-  EXPECT_EQ(arrivals_.look(mark(0, 0, 8)), TellArrival::next);
+  EXPECT_EQ(arrivals_.classify(mark(0, 0, 8)), TellArrival::next);
   arrivals_.clear();
   EXPECT_EQ(come(0), TellArrival::next) << "it has not been held, and what was taken in is forgotten";
 }

@@ -30,12 +30,13 @@ class TellWindowsTest : public testing::Test {
   }
   // The bodies of those that are sent again.
   std::vector<std::string> resent(std::int64_t now_ns) { return resent(now_ns, sequence_); }
-  std::vector<std::string> resent(std::int64_t now_ns, std::uint64_t counted) {
+  std::vector<std::string> resent(std::int64_t now_ns, std::uint64_t committed) {
     std::vector<std::string> bodies;
-    windows_.resend(now_ns, counted, [&](const TellWindows::Window&, const StoredTell& tell, std::uint64_t) {
-      bodies.emplace_back(*tell.body);
-      return true;
-    });
+    windows_.resend(now_ns, committed,
+                    [&](const TellWindows::Window&, const StoredTell& tell, std::uint64_t) {
+                      bodies.emplace_back(*tell.body);
+                      return true;
+                    });
     return bodies;
   }
 
@@ -73,7 +74,7 @@ TEST_F(TellWindowsTest, SendsAgainAfterASecondThenLessOften) {
   EXPECT_EQ(resent(now_ns + 30 * a_second_ns), (Bodies{"1", "2"}));
 }
 
-TEST_F(TellWindowsTest, AnAcknowledgementTakesOutAllBelowAndBeginsThePausesAnew) {
+TEST_F(TellWindowsTest, AnAcknowledgementTakesOutAllBelowAndBeginsThePausesAgain) {
   TellWindows::Window& window = add("1");
   add("2");
   resent(a_second_ns);

@@ -65,7 +65,7 @@ TEST(TimerQueueTest, AnIdOfAReusedSlotCancelsNothing) {
   EXPECT_TRUE(queue.cancel(young));
 }
 
-TEST(TimerQueueTest, AFullQueueRefusesUntilThereIsRoom) {
+TEST(TimerQueueTest, AFullQueueRefusesUntilThereIsCapacity) {
   TimerQueue queue(2);
   const TimerId first = queue.add(1, payload(1)).value();
   EXPECT_TRUE(queue.add(2, payload(2)));

@@ -63,7 +63,7 @@ TEST(InboxTest, EveryPutWakesTheSleeper) {
   EXPECT_TRUE(inbox.idle());
 }
 
-TEST(InboxTest, AFullInboxLeavesTheParcelWithTheCaller) {
+TEST(InboxTest, AFullInboxLeavesTheBatchWithTheCaller) {
   Inbox inbox;
   auto large = batch_of(inbox_bytes_max - 64);
   ASSERT_TRUE(inbox.put(large));
@@ -75,7 +75,7 @@ TEST(InboxTest, AFullInboxLeavesTheParcelWithTheCaller) {
   EXPECT_EQ(next, nullptr);
 }
 
-TEST(InboxTest, AParcelLargerThanTheBoundFindsRoomWhereNothingWaits) {
+TEST(InboxTest, ABatchLargerThanTheBoundFindsCapacityWhereNothingWaits) {
   Inbox inbox;
   auto larger = batch_of(inbox_bytes_max + 64);
   ASSERT_TRUE(inbox.put(larger));

@@ -100,7 +100,7 @@ TEST_F(SectionTest, AnEntryThatBreaksARuleIsDroppedAlone) {
   add({.kind = EnvelopeKind::forwarded, .reply_to = {1, this_host, 0, 1}});
   add({.id = "a", .body = to_bytes(body)});
   add({.id = "a"});
-  const auto is_wrong = testing::HasSubstr("not of its kind");
+  const auto is_wrong = testing::HasSubstr("malformed");
   EXPECT_THAT(read(writer_.bytes()),
               testing::ElementsAre(is_wrong, is_wrong, is_wrong, is_wrong, is_wrong, is_wrong, "taken"));
 }
@@ -108,7 +108,8 @@ TEST_F(SectionTest, AnEntryThatBreaksARuleIsDroppedAlone) {
 TEST_F(SectionTest, NoBeginningOfASectionIsTakenForAnEntry) {
   add({.id = "a", .body = to_bytes(std::string_view("body"))});
   for (std::size_t size = 0; size < writer_.bytes().size(); ++size)
-    EXPECT_THAT(read(writer_.bytes().substr(0, size)), testing::Each(testing::HasSubstr("cut off"))) << size;
+    EXPECT_THAT(read(writer_.bytes().substr(0, size)), testing::Each(testing::HasSubstr("truncated")))
+        << size;
 }
 
 TEST_F(SectionTest, ALaterVersionMayAddKindsAndFieldsButIsRefusedByItsNumber) {

@@ -44,7 +44,7 @@ TEST_F(ClosingShardsPart, ShardsShareASliceAndTheLaneDoesNotSleepBetweenTwo) {
   while (messages_.run()) continue;
   close(shard(0));
   close(shard(1));
-  ns_a_look_ = 20'000;
+  ns_per_clock_read_ = 20'000;
   while (closed_.size() < 2) {
     const std::int64_t before_ns = now_ns_;
     ASSERT_TRUE(closing_.run());
@@ -59,7 +59,7 @@ TEST_F(ClosingShardsPart, TellsThatKeepComingDoNotHoldAShardOpen) {
   messages_.run();
   close(shard(1));
   for (int round = 0; round < 5; ++round) {
-    hear_log();
+    poll_log();
     tell("a0", "tell");
     messages_.run();
     closing_.run();
@@ -67,7 +67,7 @@ TEST_F(ClosingShardsPart, TellsThatKeepComingDoNotHoldAShardOpen) {
   EXPECT_EQ(closed_.size(), 1U);
 }
 
-TEST_F(ClosingShardsPart, ALogClosesBehindWhatCounts) {
+TEST_F(ClosingShardsPart, ALogClosesBehindWhatIsCommitted) {
   open_durable();
   const journal::LogShard log = shard().journal()->log_shard();
   ask("a0", "reply");

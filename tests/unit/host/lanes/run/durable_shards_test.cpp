@@ -12,12 +12,12 @@ class DurableShardsPart : public LanePartTest {
     open_durable();
     tell("a0", "counts");
     messages_.run();
-    hear_log();
+    poll_log();
     journal_.failure = why;
     journal_.fails_next = true;
     tell("a0", "lost");
     messages_.run();
-    hear_log();
+    poll_log();
     EXPECT_EQ(ctx_.counters.shards_closed, 1U);
   }
 };
@@ -28,7 +28,7 @@ TEST_F(DurableShardsPart, MessagesWaitUntilTheShardHasItsLogAgain) {
   messages_.run();
   EXPECT_EQ(turns_.back(), "a0 lost");
   pass_ms(1'000);
-  hear_log();
+  poll_log();
   messages_.run();
   EXPECT_EQ(ctx_.counters.shards_closed, 0U);
   EXPECT_EQ(shard().describe("a0").value(), "2") << "the one that counted, and the one that waited";
@@ -41,10 +41,10 @@ TEST_F(DurableShardsPart, ALongLogIsReplayedInSlices) {
     journal_.fails_next = turn == 500;
     tell("a0", "counts");
     messages_.run();
-    hear_log();
+    poll_log();
   }
   pass_ms(1'000);
-  ns_a_look_ = ctx_.options.replay_slice.count() / 2;
+  ns_per_clock_read_ = ctx_.options.replay_slice.count() / 2;
   int rounds = 0;
   for (; !shard().is_open(); ++rounds) ASSERT_TRUE(durable_.poll()) << "the lane would sleep";
   EXPECT_GT(rounds, 5);
@@ -56,7 +56,7 @@ TEST_F(DurableShardsPart, ALongLogIsReplayedInSlices) {
 TEST_F(DurableShardsPart, AShardThatAnotherHostHasStaysClosed) {
   lose_log(journal::LogFailure::newer_claim);
   pass_ms(60'000);
-  hear_log();
+  poll_log();
   ask("a0", "reply");
   messages_.run();
   EXPECT_THAT(answers_.at(0), testing::HasSubstr("another host has the log"));
@@ -66,12 +66,12 @@ TEST_F(DurableShardsPart, ALogThatCannotBeReadIsGivenBackWhenItsShardCloses) {
   lose_log(journal::LogFailure::storage);
   journal_.spoil(shard().journal()->log_shard());
   pass_ms(1'000);
-  hear_log();
+  poll_log();
   ASSERT_TRUE(shard().journal()->is_given_up());
   durable_.begin_close(shard());
   for (const bool is_lease_over : {false, true}) {
     EXPECT_FALSE(durable_.close_log(shard(), now_ns_));
-    hear_log();
+    poll_log();
     EXPECT_EQ(journal_.logs[shard().journal()->log_shard()].is_closed, is_lease_over);
     pass_ms(10'000);
   }

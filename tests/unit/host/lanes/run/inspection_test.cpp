@@ -14,7 +14,7 @@ class InspectionPart : public LanePartTest {
   }
 };
 
-TEST_F(InspectionPart, AStateIsShownWhenItCounts) {
+TEST_F(InspectionPart, AStateIsShownWhenItCommits) {
   open_durable();
   tell("a0", "x");
   messages_.run();
@@ -22,14 +22,14 @@ TEST_F(InspectionPart, AStateIsShownWhenItCounts) {
   outflow_.release();
   messages_.run();
   EXPECT_EQ(answers_, Lines{});
-  hear_log();
+  poll_log();
   messages_.run();
   EXPECT_EQ(answers_, Lines{"1"});
 }
 
 TEST_F(InspectionPart, AShardThatIsNotHereIsNamed) {
   describe(nullptr);
-  EXPECT_THAT(answers_.at(0), testing::HasSubstr("its shard is not open now"));
+  EXPECT_THAT(answers_.at(0), testing::HasSubstr("the entity's shard is not open"));
 }
 
 }  // namespace

@@ -10,7 +10,7 @@ using LaneCheckpointsPart = LanePartTest;
 TEST_F(LaneCheckpointsPart, ACheckpointWaitsForCapacity) {
   open_durable();
   shard().journal()->checkpoint().request();
-  journal_.looks_without_capacity = 1;
+  journal_.checks_without_capacity = 1;
   for (const std::size_t written : {0U, 1U, 1U}) {
     write_checkpoints(ctx_, outflow_.backlog());
     EXPECT_EQ(journal_.checkpoints_of(shard().journal()->log_shard()), written);

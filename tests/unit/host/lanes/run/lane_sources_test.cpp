@@ -22,22 +22,22 @@ TEST_F(LaneSourcesPart, APartitionThatWasGivenBackGoesOnBehindWhatHadFinished) {
   EXPECT_EQ(turns_, (Lines{"a0 first", "a0 emit", "a0 emit"}));
 }
 
-TEST_F(LaneSourcesPart, APartitionThatStandsStillDoesSoWhereItGoes) {
+TEST_F(LaneSourcesPart, APartitionThatStallsDoesSoWhereItGoes) {
   add_shards();
   feed({"first"});
   sources_.find({})->fail(partition(), "told to");
   ASSERT_TRUE(sources_.open(sources_.give_back(shard()).at(0)));
   EXPECT_FALSE(records_.run());
-  sources_.find({})->start_anew("in", Partition{0}, Offset{7});
+  sources_.find({})->reset_topic("in", Partition{0}, Offset{7});
   ASSERT_TRUE(sources_.open(sources_.give_back(shard()).at(0)));
-  EXPECT_EQ(partition().anew, Offset{7});
+  EXPECT_EQ(partition().recreated_start, Offset{7});
 }
 
 TEST_F(LaneSourcesPart, TheLogDecidesWhereADurableShardReadsOn) {
   open_durable();
   feed({"first"});
   records_.run();
-  hear_log();
+  poll_log();
   sources_.give_back(shard());
   feed({"first", "second"});
   records_.run();

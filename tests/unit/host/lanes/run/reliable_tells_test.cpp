@@ -12,13 +12,13 @@ TEST_F(ReliableTellsPart, ALostTellComesAgainAndARepeatedOneDoesNotRun) {
   open_durable();
   tell("a0", "tell");
   messages_.run();
-  hear_log();
+  poll_log();
   const auto lost = outflow_.messages().router().take_local();
   ASSERT_TRUE(lost);
   pass_ms(60'000);
   tells_.send_again();
   EXPECT_EQ(ctx_.counters.waiting.tells, 1U);
-  while (messages_.run()) hear_log();
+  while (messages_.run()) poll_log();
   tells_.run(shard(1), lost->envelopes.at(0), nullptr);
   tells_.send_again();
   EXPECT_EQ(turns_, (Lines{"a0 tell", "b1 told"}));

@@ -28,7 +28,7 @@ class DeliveryPart : public LanePartTest {
   }
   void work() {
     acknowledge();
-    hear_log();
+    poll_log();
     outflow_.release();
     closing_.run();
     ready_.run_timers();
@@ -43,7 +43,7 @@ class DeliveryPart : public LanePartTest {
   }
   void open(std::uint32_t number) {
     durable_.add(*ctx_.shards.find(type_), ShardId{number}, std::nullopt);
-    hear_log();
+    poll_log();
   }
   // The shard opens from a checkpoint alone.
   void reopen_from_checkpoint(std::uint32_t number) {
@@ -172,7 +172,7 @@ TEST_F(DeliveryPart, ARequestThatIsForwardedBackIsNoRepeat) {
   EXPECT_EQ(answers_, Lines{"b1"});
 }
 
-TEST_F(DeliveryPart, AForwardedKeyIsKeptForTheLongestWindow) {
+TEST_F(DeliveryPart, AForwardedKeyIsRetainedForTheLongestWindow) {
   TypePolicy policy;
   policy.requests.window_ms = 1'000;
   policy.requests.longest_window_ms = 10'000;

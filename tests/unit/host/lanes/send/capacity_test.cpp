@@ -20,19 +20,21 @@ std::string admitted(const Capacity& capacity) {
   return names;
 }
 
-TEST(CapacityTest, AllBeginsWhereThereIsRoom) { EXPECT_EQ(admitted({}), "own records messages returned "); }
+TEST(CapacityTest, AllBeginsWhereThereIsCapacity) {
+  EXPECT_EQ(admitted({}), "own records messages returned ");
+}
 
 TEST(CapacityTest, AFullProducerOrLogHoldsAllThatMaySendOrChange) {
   EXPECT_EQ(admitted({.in_producer = false}), "returned ");
   EXPECT_EQ(admitted({.in_log = false}), "returned ");
 }
 
-TEST(CapacityTest, MessagesGoOnWhileMailWaitsForOtherLanes) {
+TEST(CapacityTest, MessagesGoOnWhileMessagesWaitForOtherLanes) {
   EXPECT_EQ(admitted({.in_other_lanes = false}), "messages returned ");
   EXPECT_EQ(admitted({.in_other_lanes = false, .for_waiting_messages = false}), "");
 }
 
-TEST(CapacityTest, TheLanesOwnMailRunsBeforeMoreIsSentToIt) {
+TEST(CapacityTest, TheLanesOwnMessagesRunBeforeMoreIsSentToIt) {
   EXPECT_EQ(admitted({.for_own_messages = false}), "messages ");
 }
 

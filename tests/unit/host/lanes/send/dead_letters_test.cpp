@@ -90,10 +90,10 @@ TEST_F(DeadLettersTest, RepliesAndTurnsHaveAReasonToo) {
 }
 
 TEST_F(DeadLettersTest, AFloodIsCountedAndItsFirstAreRetained) {
-  const std::size_t sent = DeadLetterLog::kept_by_lane + 500;
+  const std::size_t sent = DeadLetterLog::entries_per_lane + 500;
   for (std::size_t i = 0; i < sent; ++i)
     letters_.add_turn("account", DeadLetterReason::turn_failed, std::to_string(i));
-  EXPECT_EQ(last().detail, std::to_string(DeadLetterLog::kept_by_lane - 1));
+  EXPECT_EQ(last().detail, std::to_string(DeadLetterLog::entries_per_lane - 1));
   EXPECT_EQ(messages(DeadLetterReason::turn_failed), sent);
   letters_.tick();
   letters_.add_turn("account", DeadLetterReason::turn_failed, "after the tick");

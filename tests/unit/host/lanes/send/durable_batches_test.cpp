@@ -20,7 +20,7 @@ TEST_F(DurableBatchesPart, ABatchGoesThroughItsStages) {
   EXPECT_EQ(batches_.delay_ns(now_ns_ + 7), 7);
   EXPECT_EQ(producer_.values, Lines{});
   producer_.status = kafka::SendStatus::queue_full;
-  hear_log();
+  poll_log();
   EXPECT_FALSE(batches_.release_committed());
   EXPECT_EQ(ctx_.held.front()->stage, BatchStage::committed);
   EXPECT_EQ(counters_->done, 0U);
@@ -35,7 +35,7 @@ TEST_F(DurableBatchesPart, TheAskerOfALostBatchIsToldSo) {
   journal_.fails_next = true;
   ask("a0", "reply");
   messages_.run();
-  hear_log();
+  poll_log();
   messages_.run();
   EXPECT_THAT(answers_.at(0), testing::HasSubstr("lost its log before the turn was committed"));
 }
@@ -46,7 +46,7 @@ TEST_F(DurableBatchesPart, TheBatchesThatWaitAreBounded) {
   while (messages_.run()) continue;
   EXPECT_TRUE(batches_.is_full());
   EXPECT_EQ(turns_.size(), 64U);
-  hear_log();
+  poll_log();
   EXPECT_TRUE(outflow_.capacity().for_message());
 }
 

@@ -43,7 +43,7 @@ class MessageRouterTest : public testing::Test {
     catalogue_.add(
         {std::make_shared<modules::KnownType>("", std::vector<modules::MessageType>{}), placement});
     options.catalogue = &catalogue_;
-    office_.emplace(std::move(options));
+    router_.emplace(std::move(options));
   }
 
   EnvelopeParts to(std::uint32_t lane, EnvelopeKind kind = EnvelopeKind::tell) const {
@@ -64,9 +64,9 @@ class MessageRouterTest : public testing::Test {
 
   std::size_t deliver(std::int64_t now_ns) {
     now_ns_ = now_ns;
-    office_->deliver(outgoing_, [](const AskStart&, Envelope&) {});
+    router_->deliver(outgoing_, [](const AskStart&, Envelope&) {});
     std::size_t refused = 0;
-    for (const EnvelopeBuffer& buffer : office_->take_refused()) refused += buffer.bytes();
+    for (const EnvelopeBuffer& buffer : router_->take_refused()) refused += buffer.bytes();
     return refused;
   }
 
@@ -74,20 +74,20 @@ class MessageRouterTest : public testing::Test {
 
   // So many that the lane's inbox takes no more.
   void fill_inbox(std::uint32_t lane, std::int64_t now_ns) {
-    while (!office_->blocked()) EXPECT_EQ(send(lane, messages_at_once, now_ns), 0U);
+    while (!router_->blocked()) EXPECT_EQ(send(lane, messages_at_once, now_ns), 0U);
   }
 
   std::string body_ = std::string(body_bytes, 'b');
   std::array<Inbox, lanes_made> inboxes_;
   Catalogue catalogue_;
   OutgoingMessages outgoing_;
-  std::optional<MessageRouter> office_;
+  std::optional<MessageRouter> router_;
 
  private:
   static inline std::int64_t now_ns_ = 0;
 };
 
-TEST_F(MessageRouterTest, WhatWaitsForALaneWithoutRoomIsBounded) {
+TEST_F(MessageRouterTest, WhatWaitsForALaneWithoutCapacityIsBounded) {
   fill_inbox(1, 1);
   std::size_t sent = messages_at_once * size();  // what found no room
   std::size_t refused = 0;
@@ -96,27 +96,27 @@ TEST_F(MessageRouterTest, WhatWaitsForALaneWithoutRoomIsBounded) {
     refused = send(1, messages_at_once, 2);
     ASSERT_LE(sent - refused, outgoing_bytes_max);
   }
-  EXPECT_TRUE(office_->full());
+  EXPECT_TRUE(router_->full());
   // After the hold all that waited is refused, and there is room again.
   EXPECT_GT(deliver(hold_ns + 2), outgoing_bytes_max - 2 * size());
-  EXPECT_FALSE(office_->blocked());
+  EXPECT_FALSE(router_->blocked());
 }
 
 TEST_F(MessageRouterTest, ASlowLaneCostsNoMessageUnlessTheSenderEnds) {
   fill_inbox(1, 1);
-  EXPECT_TRUE(office_->holds_lane());
+  EXPECT_TRUE(router_->holds_lane());
   EXPECT_EQ(deliver(100 * hold_ns), 0U);
-  EXPECT_TRUE(office_->blocked());
-  EXPECT_FALSE(office_->holds_lane());
-  office_->stop_waiting();
+  EXPECT_TRUE(router_->blocked());
+  EXPECT_FALSE(router_->holds_lane());
+  router_->stop_waiting();
   EXPECT_EQ(deliver(100 * hold_ns), messages_at_once * size());
-  EXPECT_FALSE(office_->blocked());
+  EXPECT_FALSE(router_->blocked());
 }
 
-TEST_F(MessageRouterTest, WhatHasWaitedComesInOrderAndInParcelsOfAnInboxsSize) {
+TEST_F(MessageRouterTest, WhatHasWaitedComesInOrderAndInBatchesOfAnInboxsSize) {
   fill_inbox(1, 1);
   std::int64_t sent = 0;
-  while (!office_->full()) {
+  while (!router_->full()) {
     EnvelopeParts parts = to(1, EnvelopeKind::ask);
     parts.deadline_ns = ++sent;
     ASSERT_TRUE(outgoing_.add(parts));
@@ -125,7 +125,7 @@ TEST_F(MessageRouterTest, WhatHasWaitedComesInOrderAndInParcelsOfAnInboxsSize) {
   while (inboxes_[1].take_batch()) {
   }
   EXPECT_EQ(deliver(3), 0U);
-  EXPECT_FALSE(office_->blocked());
+  EXPECT_FALSE(router_->blocked());
   std::int64_t taken = 0;
   while (const auto message_batch = inboxes_[1].take_batch()) {
     EXPECT_LE(message_batch->bytes(), inbox_bytes_max);
@@ -142,20 +142,20 @@ TEST_F(MessageRouterTest, WhatWaitsForSeveralLanesIsBoundedTogether) {
   while (inboxes_[2].bytes() + 2 * messages_at_once * size() <= inbox_bytes_max) {
     ASSERT_EQ(send(2, messages_at_once, 1), 0U);
   }
-  std::size_t kept = messages_at_once * size();
+  std::size_t waiting = messages_at_once * size();
   for (int i = 0; i < 100; ++i) {
     for (const std::uint32_t lane : {1U, 2U})
-      kept += messages_at_once * size() - send(lane, messages_at_once, 2);
+      waiting += messages_at_once * size() - send(lane, messages_at_once, 2);
   }
   // Lane 2 may have had room for a mail, and the first one without room is kept whole.
-  EXPECT_LE(kept, outgoing_bytes_max + 2 * messages_at_once * size());
-  EXPECT_GT(kept, outgoing_bytes_max - messages_at_once * size());
+  EXPECT_LE(waiting, outgoing_bytes_max + 2 * messages_at_once * size());
+  EXPECT_GT(waiting, outgoing_bytes_max - messages_at_once * size());
   // A lane that has room is not touched by those that have none.
   EXPECT_EQ(send(3, messages_at_once, 3), 0U);
 }
 
 TEST_F(MessageRouterTest, WhatALaneSendsToItselfIsBounded) {
-  EXPECT_FALSE(office_->local_is_full());
+  EXPECT_FALSE(router_->local_is_full());
   std::size_t sent = 0;
   std::size_t refused = 0;
   while (refused == 0) {
@@ -163,21 +163,21 @@ TEST_F(MessageRouterTest, WhatALaneSendsToItselfIsBounded) {
     refused = send(own_lane, messages_at_once, 1);
     ASSERT_LE(sent - refused, outgoing_bytes_max);
   }
-  EXPECT_TRUE(office_->local_is_full());
-  ASSERT_TRUE(office_->take_local());
-  EXPECT_FALSE(office_->local_is_full());
+  EXPECT_TRUE(router_->local_is_full());
+  ASSERT_TRUE(router_->take_local());
+  EXPECT_FALSE(router_->local_is_full());
   EXPECT_EQ(send(own_lane, 1, 1), 0U);
 }
 
-TEST_F(MessageRouterTest, AParcelThatHasRunGoesOutWithNothingOfIt) {
+TEST_F(MessageRouterTest, ABatchThatHasRunGoesOutWithNothingOfIt) {
   ASSERT_EQ(send(own_lane, 1, 1), 0U);
-  auto message_batch = office_->take_local();
+  auto message_batch = router_->take_local();
   const MessageBatch* memory = message_batch.get();
   message_batch->callbacks.emplace_back([](const auto&) {});
-  office_->reuse(std::move(message_batch));
+  router_->reuse(std::move(message_batch));
   for (int i = 0; i < 2; ++i) {
     ASSERT_EQ(send(own_lane, 1, 1), 0U);
-    message_batch = office_->take_local();
+    message_batch = router_->take_local();
     EXPECT_EQ(message_batch->bytes(), size());
     EXPECT_TRUE(message_batch->callbacks.empty());
   }

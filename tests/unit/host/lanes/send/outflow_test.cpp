@@ -13,7 +13,7 @@ class OutflowPart : public LanePartTest {
   }
 };
 
-TEST_F(OutflowPart, OutputsAndMailLeaveWhenTheTurnsEnd) {
+TEST_F(OutflowPart, OutputsAndMessagesLeaveWhenTheTurnsEnd) {
   add_shards();
   pass_ms(5);
   {
@@ -28,33 +28,33 @@ TEST_F(OutflowPart, OutputsAndMailLeaveWhenTheTurnsEnd) {
 
 TEST_F(OutflowPart, OutputsLeaveBeforeAnOwnTurnOnlyWhenMuchHasGathered) {
   gather(std::string(release_bytes - 1, 'x'));
-  EXPECT_TRUE(outflow_.free_capacity_for_own_turn());
+  EXPECT_TRUE(outflow_.prepare_own_turn());
   EXPECT_EQ(producer_.values.size(), 0U);
   gather("x");
-  EXPECT_TRUE(outflow_.free_capacity_for_own_turn());
+  EXPECT_TRUE(outflow_.prepare_own_turn());
   EXPECT_EQ(producer_.values.size(), 2U);
 }
 
-TEST_F(OutflowPart, AFullProducerLeavesNoRoomUntilItHasTakenTheOutputs) {
+TEST_F(OutflowPart, AFullProducerLeavesNoCapacityUntilItHasTakenTheOutputs) {
   gather("value");
   producer_.status = kafka::SendStatus::queue_full;
   outflow_.release();
   EXPECT_FALSE(outflow_.capacity().in_producer);
-  EXPECT_FALSE(outflow_.free_capacity_for_own_turn());
+  EXPECT_FALSE(outflow_.prepare_own_turn());
   producer_.status = kafka::SendStatus::sent;
   outflow_.release();
   EXPECT_TRUE(outflow_.capacity().in_producer);
   EXPECT_EQ(producer_.values, Lines{"value"});
 }
 
-TEST_F(OutflowPart, ADurableBatchWaitsForTheProducerOnlyOnceItCounts) {
+TEST_F(OutflowPart, ADurableBatchWaitsForTheProducerOnlyOnceItCommits) {
   open_durable();
   feed({"emit"});
   records_.run();
   producer_.status = kafka::SendStatus::queue_full;
   outflow_.release();
   EXPECT_FALSE(outflow_.waits_for_producer());
-  hear_log();
+  poll_log();
   outflow_.release();
   EXPECT_TRUE(outflow_.waits_for_producer());
   producer_.status = kafka::SendStatus::sent;

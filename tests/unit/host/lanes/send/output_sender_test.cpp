@@ -25,7 +25,7 @@ class OutputSenderPart : public LanePartTest {
 
 TEST_F(OutputSenderPart, ARefusedOutputHoldsItsPartitionByName) {
   send_refused(0);
-  EXPECT_THAT(issues_.at(0).reason, testing::HasSubstr("an output to topic out was not taken: told to"));
+  EXPECT_THAT(issues_.at(0).reason, testing::HasSubstr("an output to topic out was rejected: told to"));
   EXPECT_EQ(partition().ledger.committable(), Offset{0});
 }
 

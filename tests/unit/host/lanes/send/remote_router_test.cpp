@@ -154,7 +154,7 @@ class ThreeHosts : public testing::Test {
     table_[0] = {3, ++decision_, false, ""};
     publish();
     close(0, 0);
-    const std::uint64_t held = counted(0, &RemoteCounters::held);
+    const std::uint64_t held = count_of(0, &RemoteCounters::held);
     auto reply = ask(0, "a0", large + ";reply moved");
     EXPECT_TRUE(comes_to(0, &RemoteCounters::held, held + 1));
     table_[0].is_settled = true;
@@ -163,14 +163,14 @@ class ThreeHosts : public testing::Test {
     EXPECT_EQ(reply.get(), "moved");
   }
 
-  std::uint64_t counted(std::uint32_t host, std::atomic<std::uint64_t> RemoteCounters::*counter) const {
+  std::uint64_t count_of(std::uint32_t host, std::atomic<std::uint64_t> RemoteCounters::*counter) const {
     const LaneGroup& lanes = *hosts_[host].lanes;
     return (lanes.lane(LaneIndex{0}).counters().remote.*counter) +
            (lanes.lane(LaneIndex{1}).counters().remote.*counter);
   }
   bool comes_to(std::uint32_t host, std::atomic<std::uint64_t> RemoteCounters::*counter,
                 std::uint64_t count) const {
-    return comes_true([&] { return counted(host, counter) == count; });
+    return comes_true([&] { return count_of(host, counter) == count; });
   }
 
   tests::TestDirectory directory_;
@@ -209,7 +209,7 @@ TEST_F(ThreeHosts, WhatWaitedInAnEntityGoesToTheNewHomeBeforeAllThatFollowed) {
   tell(0, "a1", "note 2");
   tell(0, "a1", "note 3");
   auto notes = ask(0, "a1", "read");
-  EXPECT_TRUE(comes_true([&] { return counted(0, &RemoteCounters::returned) > 0; }));
+  EXPECT_TRUE(comes_true([&] { return count_of(0, &RemoteCounters::returned) > 0; }));
   table_[1].is_settled = true;
   publish();
   open(1);
@@ -235,15 +235,15 @@ TEST_F(ThreeHosts, AShardThatComesBackToAnotherLaneKeepsTheOrderOfWhatWaitsForTh
   close(1, 1);
   Lane& former = hosts_[1].lanes->lane(*hosts_[1].type, ShardId{1});
   std::promise<void> go_on;
-  const auto stands = std::make_shared<std::promise<void>>();
-  former.put([stands, gone_on = go_on.get_future().share()](Lane&) {
-    stands->set_value();
+  const auto blocked = std::make_shared<std::promise<void>>();
+  former.put([blocked, gone_on = go_on.get_future().share()](Lane&) {
+    blocked->set_value();
     gone_on.wait();
   });
-  stands->get_future().wait();
+  blocked->get_future().wait();
   tell(0, "a1", "note 1");
   EXPECT_TRUE(comes_true([&] { return former.inbox_bytes() > 0; }));
-  const std::size_t bytes_before_marker = former.inbox_bytes();
+  const std::size_t bytes_before_flush = former.inbox_bytes();
 
   table_[2] = {2, ++decision_, false, ""};  // takes the former lane
   publish_to(1);
@@ -253,12 +253,12 @@ TEST_F(ThreeHosts, AShardThatComesBackToAnotherLaneKeepsTheOrderOfWhatWaitsForTh
   EXPECT_NE(&hosts_[1].lanes->lane(*hosts_[1].type, ShardId{1}), &former);
   publish_to(0);
   tell(0, "a1", "note 2");
-  EXPECT_TRUE(comes_true([&] { return former.inbox_bytes() > bytes_before_marker; }));
+  EXPECT_TRUE(comes_true([&] { return former.inbox_bytes() > bytes_before_flush; }));
   go_on.set_value();
   EXPECT_EQ(ask(0, "a1", "read").get(), "1,2");
 }
 
-TEST_F(ThreeHosts, AShardWithoutALogKeepsItsEntitiesAndWhatWaitsInThemWhenItsHostGetsItAnew) {
+TEST_F(ThreeHosts, AShardWithoutALogKeepsItsEntitiesAndWhatWaitsInThemWhenItsHostGetsItAgain) {
   tell(0, "a1", "note 1;gate g");
   EXPECT_EQ(ask(0, "a1", "read").get(), "1");
   table_[1].decision = ++decision_;
@@ -298,7 +298,7 @@ TEST_F(ThreeHosts, WhatALostHomeMayHaveTakenIsNotSentAgainAndTheRestGoesToTheNew
   EXPECT_THAT(in_doubt.get(), testing::HasSubstr("may have run"));
   settle(1, 2);
   EXPECT_EQ(notes.get(), "kept");
-  EXPECT_EQ(counted(0, &RemoteCounters::in_doubt), 2U);
+  EXPECT_EQ(count_of(0, &RemoteCounters::in_doubt), 2U);
 }
 
 TEST_F(ThreeHosts, AnAskThatWasForwardedEndsWhenItsSecondHomeIsLost) {
@@ -360,19 +360,20 @@ TEST_F(ThreeHosts, AShardThatStillOpensPausesItsSendersAndDropsNothing) {
   const auto tell_next = [&] {
     notes += (notes.empty() ? "" : ",") + std::to_string(++number);
     tell(0, "a1", "note " + std::to_string(number) + filling);
-    return comes_true(
-        [&] { return counted(2, &RemoteCounters::received) + counted(0, &RemoteCounters::held) == number; });
+    return comes_true([&] {
+      return count_of(2, &RemoteCounters::received) + count_of(0, &RemoteCounters::held) == number;
+    });
   };
-  while (counted(0, &RemoteCounters::held) < 16 && number < 64) ASSERT_TRUE(tell_next());
-  ASSERT_EQ(counted(0, &RemoteCounters::held), 16U);
+  while (count_of(0, &RemoteCounters::held) < 16 && number < 64) ASSERT_TRUE(tell_next());
+  ASSERT_EQ(count_of(0, &RemoteCounters::held), 16U);
   EXPECT_THAT(ask(0, "a1", "reply" + filling).get(),
-              testing::AllOf(testing::StartsWith("overloaded"), testing::HasSubstr("still opens it")));
+              testing::AllOf(testing::StartsWith("overloaded"), testing::HasSubstr("is still opening it")));
   EXPECT_EQ(ask(0, "b2", "reply others").get(), "others");
 
   // The home's own lanes are paused, too, and a table does not end that.
   EXPECT_TRUE(comes_true([&] {
     tell(2, "b1", "note own");
-    return counted(2, &RemoteCounters::held) > 0;
+    return count_of(2, &RemoteCounters::held) > 0;
   }));
   publish();
   open(1);
@@ -398,12 +399,13 @@ TEST_F(ThreeHosts, WhatAPausedSenderHoldsGoesToTheNextHomeBehindWhatComesBack) {
   table_[1] = {3, ++decision_, true, ""};
   publish();
   std::string notes;
-  for (std::uint64_t number = 1; counted(0, &RemoteCounters::held) == 0; ++number) {
+  for (std::uint64_t number = 1; count_of(0, &RemoteCounters::held) == 0; ++number) {
     ASSERT_LT(number, 64U);
     notes += std::to_string(number) + ",";
     tell(0, "a1", "note " + std::to_string(number) + ";loud " + std::string(1'000'000, 'x'));
-    ASSERT_TRUE(comes_true(
-        [&] { return counted(2, &RemoteCounters::received) + counted(0, &RemoteCounters::held) == number; }));
+    ASSERT_TRUE(comes_true([&] {
+      return count_of(2, &RemoteCounters::received) + count_of(0, &RemoteCounters::held) == number;
+    }));
   }
   tell(0, "a1", "note last");
   EXPECT_TRUE(comes_to(0, &RemoteCounters::held, 2));
@@ -418,15 +420,15 @@ TEST_F(ThreeHosts, AnAskerIsToldWhyItsShardCannotBeReached) {
   table_[2] = {0, ++decision_, true, "no member has role big"};
   publish();
   EXPECT_THAT(ask(0, "a1", "reply").get(),
-              testing::HasSubstr("host-1, does not answer, and this side of the split"));
+              testing::HasSubstr("host-1, is unreachable, and this side of the network partition"));
   expect_capacity_beside_a_full_shard("role big");
 }
 
-TEST_F(ThreeHosts, MessagesForAHostThatLeftDuringTheJoinWaitAndTakeNoRoomFromOthers) {
+TEST_F(ThreeHosts, MessagesForAHostThatLeftDuringTheJoinWaitAndTakeNoCapacityFromOthers) {
   hosts_[1].is_retired = true;
   table_[2] = {2, ++decision_, true, ""};
   publish();
-  expect_capacity_beside_a_full_shard("the home of shard 2 leaves the cluster");
+  expect_capacity_beside_a_full_shard("the home of shard 2 is leaving the cluster");
 }
 
 TEST_F(ThreeHosts, MessagesForOtherHostsWaitUntilTheJoinIsKnown) {
@@ -437,10 +439,10 @@ TEST_F(ThreeHosts, MessagesForOtherHostsWaitUntilTheJoinIsKnown) {
   const std::string large = "note " + std::string(1'000'000, 'x');
   for (int i = 0; i < 16; ++i) tell(0, "a2", large);
   EXPECT_THAT(ask(0, "a2", large).get(), testing::HasSubstr("not all members have seen this host join"));
-  EXPECT_EQ(counted(0, &RemoteCounters::sent), 0U);
+  EXPECT_EQ(count_of(0, &RemoteCounters::sent), 0U);
 }
 
-TEST_F(ThreeHosts, AShardWhoseFormerHomeIsOverdueTakesNoRoomFromOneThatMoves) {
+TEST_F(ThreeHosts, AShardWhoseFormerHomeIsOverdueTakesNoCapacityFromOneThatMoves) {
   table_[2] = {2, ++decision_, false, "host-2 has not closed it", true};
   publish();
   expect_capacity_beside_a_full_shard("has not closed it");
@@ -450,8 +452,8 @@ TEST_F(ThreeHosts, AHostThatTakesNothingFillsItsOwnQueueOnly) {
   hosts_[1].state = LinkState::swallows;
   const std::string large = "note " + std::string(1'000'000, 'x');
   for (int i = 0; i < 20; ++i) tell(0, "a1", large);
-  EXPECT_THAT(ask(0, "a1", large).get(), testing::HasSubstr("the home of their shard takes none"));
-  EXPECT_EQ(counted(0, &RemoteCounters::sent), 3U);
+  EXPECT_THAT(ask(0, "a1", large).get(), testing::HasSubstr("the home of their shard is not accepting any"));
+  EXPECT_EQ(count_of(0, &RemoteCounters::sent), 3U);
   EXPECT_EQ(ask(0, "a1", "reply small").wait_for(std::chrono::seconds(0)), std::future_status::timeout);
   EXPECT_EQ(ask(0, "b2", "reply others").get(), "others");
 }
@@ -475,7 +477,7 @@ TEST_F(ThreeHosts, EntriesForWhatIsNotHereAreDroppedAndCounted) {
               testing::HasSubstr("lane 2"));
   EXPECT_THAT(receive({.kind = EnvelopeKind::reply, .reply_to = {0, this_host, 0, 1}}),
               testing::HasSubstr("another host"));
-  EXPECT_THAT(receive({.kind = EnvelopeKind::echo, .type = type}), testing::HasSubstr("lane 65535"));
+  EXPECT_THAT(receive({.kind = EnvelopeKind::flush_ack, .type = type}), testing::HasSubstr("lane 65535"));
   EXPECT_THAT(receive({.kind = EnvelopeKind::acknowledgement, .type = type, .tell = &mark}),
               testing::HasSubstr("not known"));
   EXPECT_EQ(hosts_[0].lanes->bad_frames(), 6U);

@@ -39,16 +39,16 @@ TEST(DeadLetterLog, ReadsAllLanesInOrder) {
 
 TEST(DeadLetterLog, TellsHowManyAreNoLongerThere) {
   DeadLetterLog log(1);
-  const auto count = static_cast<int>(DeadLetterLog::kept_by_lane) + 5;
+  const auto count = static_cast<int>(DeadLetterLog::entries_per_lane) + 5;
   for (int i = 1; i <= count; ++i) log.add(LaneIndex{0}, entry("x"));
-  EXPECT_EQ(log.read({}, 10'000).entries.size(), DeadLetterLog::kept_by_lane);
+  EXPECT_EQ(log.read({}, 10'000).entries.size(), DeadLetterLog::entries_per_lane);
   EXPECT_EQ(log.read({}, 10'000).missed, 0U);
   EXPECT_EQ(log.read(0, 10'000).missed, 5U);
   EXPECT_EQ(log.read(3, 10'000).missed, 2U);
   EXPECT_EQ(log.read(5, 10'000).missed, 0U);
   EXPECT_EQ(log.read(3, 1).missed, 2U);
   EXPECT_EQ(log.read(3, 1).last, 6U);
-  log.pass_over();
+  log.skip();
   EXPECT_EQ(log.read(static_cast<std::uint64_t>(count), 10).missed, 1U);
   EXPECT_EQ(log.read(static_cast<std::uint64_t>(count), 10).last, static_cast<std::uint64_t>(count) + 1);
 }

@@ -17,12 +17,12 @@ std::uint64_t written_of(LogBound& bound, std::uint64_t lines) {
 TEST(LogBoundTest, WhatIsBeyondIsToldAtTheTickAndOnce) {
   LogBound bound;
   EXPECT_EQ(written_of(bound, 12), LogBound::lines_max);
-  EXPECT_EQ(bound.take_rest(), 12 - LogBound::lines_max);
-  EXPECT_EQ(bound.take_rest(), 0U);
+  EXPECT_EQ(bound.take_suppressed(), 12 - LogBound::lines_max);
+  EXPECT_EQ(bound.take_suppressed(), 0U);
   EXPECT_EQ(written_of(bound, LogBound::lines_max), LogBound::lines_max);
-  EXPECT_EQ(bound.take_rest(), 0U);
+  EXPECT_EQ(bound.take_suppressed(), 0U);
   EXPECT_EQ(written_of(bound, 2), 2U);
-  EXPECT_EQ(bound.take_rest(), 0U);
+  EXPECT_EQ(bound.take_suppressed(), 0U);
   EXPECT_EQ(written_of(bound, LogBound::lines_max + 1), LogBound::lines_max);
 }
 

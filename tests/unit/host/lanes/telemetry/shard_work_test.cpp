@@ -9,14 +9,14 @@ namespace {
 
 class ShardWorkTest : public testing::Test {
  protected:
-  static constexpr std::int64_t look_ns = 30;
+  static constexpr std::int64_t read_ns = 30;
 
   ShardWorkTest() {
     clock_.context = this;
     clock_.steady = [](void* self) {
       ShardWorkTest& test = *static_cast<ShardWorkTest*>(self);
-      ++test.looks_;
-      return test.now_ns_ += look_ns;
+      ++test.reads_;
+      return test.now_ns_ += read_ns;
     };
   }
 
@@ -34,13 +34,13 @@ class ShardWorkTest : public testing::Test {
 
   LaneClock clock_;
   std::int64_t now_ns_ = 0;
-  std::int64_t looks_ = 0;
+  std::int64_t reads_ = 0;
 };
 
 TEST_F(ShardWorkTest, NothingIsTimedUntilSomebodyTakesTheWork) {
   ShardWork work(1);
   run(work, 10'000, 1'000);
-  EXPECT_EQ(looks_, 0);
+  EXPECT_EQ(reads_, 0);
   EXPECT_EQ(work.take_ns(), 0U);
 }
 
@@ -53,7 +53,7 @@ TEST_F(ShardWorkTest, FewSlowTurnsWeighMoreThanManyQuickOnesWhichAreSeldomTimed)
   }
   EXPECT_EQ(slow.take_ns(), 50'000'000U);
   EXPECT_NEAR(static_cast<double>(quick.take_ns()), 20e6, 2e6);
-  EXPECT_LT(looks_, 4'000);
+  EXPECT_LT(reads_, 4'000);
 }
 
 TEST_F(ShardWorkTest, SlowTurnsAmongQuickOnesCountInAnyRhythm) {
@@ -77,7 +77,7 @@ TEST_F(ShardWorkTest, TurnsThatHaveBecomeSlowShowAfterTheNextTake) {
   EXPECT_EQ(work.take_ns(), 3'000'000U);
 }
 
-TEST_F(ShardWorkTest, AProcessThatStandsStillInASampleDoesNotCountForHours) {
+TEST_F(ShardWorkTest, AProcessThatStallsInASampleDoesNotCountForHours) {
   ShardWork work = begun(5);
   run(work, 1, 0);
   while (!work.is_sampled()) continue;

@@ -19,18 +19,18 @@ std::string id_of(std::size_t size, std::uint64_t number) {
 
 TEST(TurnWatch, ShowsTheTurnItIsInsideOf) {
   TurnWatch watch;
-  EXPECT_FALSE(watch.look());
+  EXPECT_FALSE(watch.current());
   for (std::size_t size = 0; size <= 1'024; ++size) {
     const std::string id = id_of(size, size);
     const std::uint64_t turn = watch.enter(TypeNumber{7}, id);
-    const auto look = watch.look();
-    ASSERT_TRUE(look) << size;
-    EXPECT_EQ(look->turn, turn);
-    EXPECT_EQ(look->type, TypeNumber{7});
-    EXPECT_EQ(look->id(), id.substr(0, TurnWatch::shown_id_bytes_max));
-    EXPECT_EQ(look->id_bytes, size);
+    const auto current = watch.current();
+    ASSERT_TRUE(current) << size;
+    EXPECT_EQ(current->turn, turn);
+    EXPECT_EQ(current->type, TypeNumber{7});
+    EXPECT_EQ(current->id(), id.substr(0, TurnWatch::shown_id_bytes_max));
+    EXPECT_EQ(current->id_bytes, size);
     watch.leave(turn);
-    EXPECT_FALSE(watch.look()) << size;
+    EXPECT_FALSE(watch.current()) << size;
   }
 }
 
@@ -38,38 +38,38 @@ TEST(TurnWatch, SaysWhereTheTurnIsTheLastOne) {
   TurnWatch watch;
   const std::string id(1'024, 'a');
   const std::uint64_t turn = watch.enter(TypeNumber{UINT32_MAX}, id);
-  EXPECT_FALSE(watch.look()->is_last);
+  EXPECT_FALSE(watch.current()->is_last);
   watch.enter_last();
-  const auto look = watch.look();
-  EXPECT_TRUE(look->is_last);
-  EXPECT_EQ(look->turn, turn);
-  EXPECT_EQ(look->type, TypeNumber{UINT32_MAX});
-  EXPECT_EQ(look->id_bytes, id.size());
+  const auto current = watch.current();
+  EXPECT_TRUE(current->is_last);
+  EXPECT_EQ(current->turn, turn);
+  EXPECT_EQ(current->type, TypeNumber{UINT32_MAX});
+  EXPECT_EQ(current->id_bytes, id.size());
   watch.leave(turn);
   watch.enter(TypeNumber{1}, "a");
-  EXPECT_FALSE(watch.look()->is_last);
+  EXPECT_FALSE(watch.current()->is_last);
 }
 
 TEST(TurnWatch, EachTurnIsAnother) {
   TurnWatch watch;
   const std::uint64_t first = watch.enter(TypeNumber{1}, "a");
-  EXPECT_EQ(watch.look()->turn, first);
-  EXPECT_EQ(watch.look()->turn, first);
+  EXPECT_EQ(watch.current()->turn, first);
+  EXPECT_EQ(watch.current()->turn, first);
   watch.leave(first);
   watch.enter(TypeNumber{1}, "a");
-  EXPECT_NE(watch.look()->turn, first);
+  EXPECT_NE(watch.current()->turn, first);
 }
 
 TEST(TurnWatch, AScopeIsATurn) {
   TurnWatch watch;
   {
     const WatchedTurn turn(watch, TypeNumber{1}, "a");
-    EXPECT_TRUE(watch.look());
+    EXPECT_TRUE(watch.current());
   }
-  EXPECT_FALSE(watch.look());
+  EXPECT_FALSE(watch.current());
 }
 
-TEST(TurnWatch, NoLookMixesTwoTurns) {
+TEST(TurnWatch, NoSnapshotMixesTwoTurns) {
   TurnWatch watch;
   std::atomic<bool> enough{false};
   std::thread lane([&] {
@@ -84,12 +84,13 @@ TEST(TurnWatch, NoLookMixesTwoTurns) {
   });
   std::uint64_t shown = 0;
   while (shown < 500) {
-    const auto look = watch.look();
-    if (!look) continue;
+    const auto current = watch.current();
+    if (!current) continue;
     ++shown;
-    EXPECT_EQ(look->type.value, look->turn % 1'000);
-    EXPECT_EQ(look->id_bytes, look->turn % 80);
-    EXPECT_EQ(look->id(), id_of(look->turn % 80, look->turn).substr(0, TurnWatch::shown_id_bytes_max));
+    EXPECT_EQ(current->type.value, current->turn % 1'000);
+    EXPECT_EQ(current->id_bytes, current->turn % 80);
+    EXPECT_EQ(current->id(),
+              id_of(current->turn % 80, current->turn).substr(0, TurnWatch::shown_id_bytes_max));
   }
   enough = true;
   lane.join();

@@ -73,7 +73,7 @@ TEST_F(DurableTurnTest, AnEntityHasNoMoreThanItsBound) {
   EXPECT_EQ(set("two"), SHOAL_STATUS_TOO_LARGE);
 }
 
-TEST_F(DurableTurnTest, WhatItTakesAwayMakesRoomOnce) {
+TEST_F(DurableTurnTest, WhatItTakesAwayFreesCapacityOnce) {
   fill(reminders_max, 0);
   begin();
   EXPECT_EQ(cancel(name(0)), SHOAL_STATUS_OK);
@@ -85,7 +85,7 @@ TEST_F(DurableTurnTest, WhatItTakesAwayMakesRoomOnce) {
   EXPECT_EQ(set("one"), SHOAL_STATUS_TOO_LARGE) << "the turn before has left nothing";
 }
 
-TEST_F(DurableTurnTest, OneThatFiresMakesRoomForTheNext) {
+TEST_F(DurableTurnTest, OneThatFiresFreesCapacityForTheNext) {
   fill(reminders_max, 0);
   begin();
   fire(name(7));

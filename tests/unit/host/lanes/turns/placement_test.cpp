@@ -42,7 +42,7 @@ TEST(Placement, RefusesAnIdThatNoWayLeftHasThere) {
   EXPECT_FALSE(placement.admits(id("123"), ShardId{1}));
 }
 
-TEST(Placement, LooksWithoutPlacing) {
+TEST(Placement, FindsTheHomeWithoutPlacing) {
   const Placement placement(8, ways);
   EXPECT_EQ(placement.home(id("123")), ShardId{1});
   EXPECT_FALSE(placement.is_settled());

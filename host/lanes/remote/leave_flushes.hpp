@@ -1,5 +1,5 @@
 #pragma once
-// Farewells: what one lane knows of hosts that leave, its own among them. A farewell is a marker for all
+// LeaveFlushes: what one lane knows of hosts that leave, its own among them. A farewell is a marker for all
 // shards. Each lane of the other host echoes it, once it has nothing more to do with the host that leaves.
 //
 // Pure. Owned and used by one lane. Bounded by the lanes of `Hosts::hosts_max` hosts.
@@ -13,26 +13,26 @@
 
 namespace shoal::lanes {
 
-class Farewells {
+class LeaveFlushes {
  public:
   // Both outlive it.
-  Farewells(const Hosts& hosts, const Members& members) : hosts_(hosts), members_(members) {}
+  LeaveFlushes(const Hosts& hosts, const Members& members) : hosts_(hosts), members_(members) {}
 
   void follow(const Homes& homes);
-  bool is_busy() const { return is_leaving_ || !heard_.empty(); }
+  bool is_busy() const { return is_leaving_ || !received_.empty(); }
 
   // --- This host leaves.
   bool is_leaving() const { return is_leaving_; }
   // Of the table, as a farewell names it.
   DecisionStamp version() const { return version_; }
   // The reachable members that are to get a farewell now.
-  std::vector<HostIndex> take_unsaid();
-  void echoed(HostIndex host, std::uint32_t lane_count);
+  std::vector<HostIndex> take_unsent();
+  void acknowledged(HostIndex host, std::uint32_t lane_count);
   // By every lane of every reachable member, and the members know that this host leaves.
-  bool is_echoed() const;
+  bool is_acknowledged() const;
 
   // --- Another host leaves.
-  void hear(const LaneAddress& from, DecisionStamp version) { heard_[from] = version; }
+  void on_leave_flush(const LaneAddress& from, DecisionStamp version) { received_[from] = version; }
   // The lanes that are to get their echo now: this lane's table is as new as theirs, and `is_done_with` their
   // host.
   std::vector<LaneAddress> take_departed(const std::function<bool(HostIndex)>& is_done_with);
@@ -42,7 +42,7 @@ class Farewells {
   bool has_departed(HostIndex host) const;
 
  private:
-  struct Echoes {
+  struct Acks {
     std::uint32_t count = 0;
     std::uint32_t lane_count = 1;
   };
@@ -52,8 +52,8 @@ class Farewells {
   DecisionStamp version_ = 0;
   bool is_leaving_ = false;
   bool is_leave_known_ = false;
-  std::map<HostIndex, Echoes> said_;
-  std::map<LaneAddress, DecisionStamp> heard_;
+  std::map<HostIndex, Acks> sent_;
+  std::map<LaneAddress, DecisionStamp> received_;
   std::map<LaneAddress, std::uint64_t> departed_;  // with the uid, since a host's number is used again
 };
 
