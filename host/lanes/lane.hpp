@@ -1,10 +1,10 @@
 #pragma once
-// Lane: one worker thread with everything it owns. It says in which order its parts work: a round (`work`),
-// a tick, and the end. The walk of a record is in record_run.cpp.
+// Lane: one worker thread with everything that it owns. This class defines the order in which its components
+// run: in a round (`work`), in a tick, and at shutdown. The path of a record is in run/record_run.cpp.
 //
-// Threads: members tagged [lane] run on the lane's thread only, the others on any. Owned by the composition
-// root, which joins it before the producer, the types and the counters' readers go. Nothing on the hot path
-// allocates, locks or waits; the lane sleeps in one place, in the inbox.
+// Members tagged [lane] run only on the lane's thread, the others on any thread. The composition root owns
+// the lane, and joins it before it destroys the producer, the types and the counters' readers. Nothing on the
+// hot path allocates, locks or blocks; the lane sleeps only in its inbox.
 
 #include <atomic>
 #include <cstdint>
@@ -24,10 +24,10 @@
 
 namespace shoal::lanes {
 
-// The steps of a lane's life. The last ones have an order, and each may take its time.
+// The phases of a lane: running, and then the steps of its shutdown in order, each of which may take a while.
 enum class LaneStep : std::uint8_t { runs, commits, last_turns, outputs, handles, ended };
 
-// Names what a lane that is told to end waits for in that step.
+// Describes what a lane that is shutting down waits for in that step.
 std::string_view text_of(LaneStep step);
 
 class Lane {
@@ -35,39 +35,41 @@ class Lane {
   using Options = LaneOptions;
 
   explicit Lane(Options options);
-  // Requires: `join` was called, if `start` was, and then that of the pools of its types.
+  // Requires: a started lane has been joined, and after it the pools of its types.
   ~Lane();
   Lane(const Lane&) = delete;
   Lane& operator=(const Lane&) = delete;
 
-  // All lanes of the host, by number. Requires: called before `start`; they outlive each other's threads.
+  // Passes all lanes of the host, by number. Requires: called before `start`; they outlive each other's
+  // threads.
   void connect(const std::vector<Lane*>& lanes);
-  // Wakes it; may outlive everything but the lane.
+  // Returns a function that wakes the lane. It is valid as long as the lane exists.
   std::function<void()> waker() {
     return [this] { put(std::span<const kafka::DeliveryReport>{}); };
   }
-  // The logs of its durable shards, which wake it. Requires: called before `start`, if any type is durable.
+  // Sets the log for its durable shards, which wakes the lane. Requires: called before `start`, if any type
+  // is durable.
   void use_log(std::unique_ptr<journal::LaneLog> log);
-  // The store for states of entities that are not active; it wakes the lane. Without it they stay in memory,
-  // and so they do, up to `unwritten_bytes_max`, where it cannot be written. Requires: called before `start`
-  // and before any type is opened.
+  // Sets the store for inactive entities' states, which wakes the lane. Without a store they stay in memory.
+  // They also do while it cannot be written, up to `unwritten_bytes_max`.
+  // Requires: called before `start`, and before any type is opened.
   void use_store(std::unique_ptr<journal::LaneStore> store, std::size_t unwritten_bytes_max = 0);
   void start();
-  // Does what the lane's thread does, once: a round, with what is due by the clock, or a sleep where the
-  // last round found nothing to do; at the end the last acts. False: the lane has ended. The caller's
-  // thread is the lane's. Requires: connected, and `start` was not called. [lane]
+  // Runs one iteration of the lane's loop on the calling thread: a round and any due tick, a sleep if the
+  // last round was idle, or finally the shutdown. Returns false once the lane has ended.
+  // Requires: connected, and `start` was not called. [lane]
   bool run_once();
 
-  // `drain` follows. Called for all lanes first, so that none ends while another still needs it.
+  // Call this on all lanes before `drain`, so that none ends while another still needs it.
   void announce_drain();
-  // Stops intake, finishes what was taken, waits for acknowledgements, commits, gives every entity its last
-  // turn and ends the thread.
+  // Stops consuming, finishes the work in flight, waits for acknowledgements, commits offsets, runs every
+  // entity's last turn and ends the thread.
   void drain();
   void join();
   LaneStep step() const { return step_.load(std::memory_order_acquire); }
   bool ended() const { return step() == LaneStep::ended; }
 
-  // False where the inbox is full: the parcel is left with the caller.
+  // Returns false if the inbox is full; the caller then keeps the batch.
   bool put(std::unique_ptr<MessageBatch>& message_batch) { return ctx_.inbox.put(message_batch); }
   void put_remote(std::unique_ptr<MessageBatch> message_batch) {
     ctx_.inbox.put_always(std::move(message_batch));
@@ -77,27 +79,27 @@ class Lane {
 
   const Options& options() const { return ctx_.options; }
   const LaneCounters& counters() const { return ctx_.counters; }
-  // Of the messages and replies that wait in its inbox.
+  // The size of the messages and replies in its inbox.
   std::size_t inbox_bytes() const { return ctx_.inbox.bytes(); }
-  // Processor time of its thread, where it spins, too; 0 once it has ended. Requires: between `start` and
+  // The CPU time of its thread, including spinning; 0 once it has ended. Requires: between `start` and
   // `join`.
   double cpu_seconds() const;
-  // The turn it is inside of.
+  // Shows the turn that the lane is running.
   const TurnWatch& turn_watch() const { return ctx_.shared_state.turn_watch; }
 
-  // --- Orders, which other threads give as tasks. [lane]
-  // The lane looks for work so long before it sleeps, from now on.
+  // --- Commands, which other threads submit as tasks [lane]
+  // Sets how long the lane polls for work before it sleeps.
   void set_spin(std::chrono::microseconds spin) { spin_ = spin; }
-  // Turns may address the type from now on.
+  // Lets turns address the type.
   void make_known(const Catalogue::Entry& type);
-  // Makes a type known, and this lane's shards of it; in a cluster none. Requires: not opened before.
+  // Makes a type known and, without a cluster, creates this lane's shards of it. Requires: not opened before.
   void open_type(TypePlan plan);
   // See RolloutRun::follow.
   void roll_out(TypeNumber type, std::shared_ptr<const modules::Rollout> rollout, std::uint64_t number) {
     rollouts_.follow(type, std::move(rollout), number);
   }
-  // Makes a shard of an open type. Requires: its placement says this lane, and it is not here. In a
-  // cluster it needs the decision for this host, and the state version that the coordinator knows of its log.
+  // Creates a shard of an open type. In a cluster, it needs the decision for this host, and the state version
+  // that the coordinator knows for its log. Requires: it is placed on this lane, and is not here yet.
   void open_shard(TypeNumber type, ShardId shard, const std::optional<journal::Decision>& decision = {},
                   std::uint32_t state_version = 0);
   // See ClosingShards::close.
@@ -109,26 +111,26 @@ class Lane {
   Result<void> open_source(SourcePlan plan);
   // See LaneSources::begin.
   void begin_partition(const FoundStart& found) { sources_.begin(found); }
-  // Does something with a source that is read here; nothing where it is not.
+  // Calls `act` with the source's reader, if this lane has one.
   void with_source(SourceIndex source, const std::function<void(SourceReader&)>& act);
-  // Counts the entities that may leave memory for want of it; passivates some of them. Bounded steps, one a
-  // tick.
+  // Take a census of the entities that may be shed under memory pressure, and passivate some of them. Both
+  // take one bounded step per tick.
   void count_sheddable(std::uint32_t now_tick, Shedding::OnCensus done);
   void shed(const ShedCommand& command, Shedding::Shed done);
-  // Writes all of the shard anew, if it is open here, since its log has lost something.
+  // Requests a checkpoint of the shard, if it is open here, because its log has lost data.
   void make_checkpoint(const journal::LogShard& shard) const;
 
-  // --- Looks from outside. [lane]
-  // The memory of a type's entities across their lives, on this lane; null where the type is not open.
+  // --- Inspection [lane]
+  // Returns this lane's TypeMemory for the type, or null if the type is not open.
   TypeMemory* find_memory(TypeNumber type) const;
-  // Null where the shard is not here.
+  // Returns null if the shard is not here.
   Shard* find_shard(TypeNumber type, ShardId shard) const { return ctx_.shards.find(type, shard); }
   void for_each_shard(TypeNumber type, const std::function<void(Shard&)>& visit) const;
   // See inspection.hpp.
   void describe_entity(TypeNumber type, ShardId shard, std::string_view id, OnDescribed done);
   void read_history(TypeNumber type, ShardId shard, journal::EntityRecords::Wanted wanted,
                     const LogReads::Done& done);
-  // The lists in which its shards stand, and their timers: a simulator checks them.
+  // Exposes the shards' work lists and timers, for a simulator's checks.
   ShardSharedState& shared_state() { return ctx_.shared_state; }
 
  private:
@@ -147,10 +149,10 @@ class Lane {
   void turn_away();
   void enter(LaneStep step) { step_.store(step, std::memory_order_release); }
 
-  // A part knows only parts that stand before it.
+  // Each component depends only on those declared before it.
   LaneContext ctx_;
   Outflow outflow_{ctx_};
-  RemoteRouter* const remote_ = outflow_.messages().remote();  // null: the host runs alone
+  RemoteRouter* const remote_ = outflow_.messages().remote();  // null without a cluster
   LaneSources sources_{ctx_};
   RecordRun records_{ctx_, outflow_, sources_};
   ReliableTells tells_{ctx_, outflow_};
@@ -166,7 +168,7 @@ class Lane {
   bool was_idle_ = false;
   Clock::time_point tick_due_{};
   Clock::time_point rotate_due_{};
-  std::optional<Clock::time_point> replies_until_;  // set when it begins to drain
+  std::optional<Clock::time_point> replies_until_;  // set when it starts draining
   std::atomic<LaneStep> step_{LaneStep::runs};
   std::thread thread_;
   clockid_t cpu_clock_{};  // of the thread

@@ -1,8 +1,9 @@
 #pragma once
-// LaneContext: the data that the parts of a lane share: its shards, the turn, where turns send to, and the
-// ways in and out. It calls no part.
+// LaneContext: the data that a lane's components share: its shards, the turn, the output buffers, the inbox,
+// the log and the store. It calls none of the components.
 //
-// Owned by the lane, before all its parts. [lane], but for `inbox`, `counters` and `draining`.
+// Owned by the lane, and declared before its components. [lane], except for `inbox`, `counters` and
+// `draining`.
 
 #include <atomic>
 #include <cstddef>
@@ -28,12 +29,12 @@ struct LaneContext {
   explicit LaneContext(LaneOptions given);
 
   std::int64_t steady_ns() const { return options.clock.steady_ns(); }
-  // The turns that follow share one look at the clock.
+  // The following turns share this clock reading.
   void begin_turns(std::int64_t now_ns) { turn.begin_batch(now_ns + wall_clock_ahead_ns, now_ns); }
-  // What runs while the result lives is work of the shard.
+  // Attributes the time during which the result exists to the shard.
   MeasuredTurn measured(Shard& shard) const { return {shard.work(), options.clock}; }
   bool is_draining() const { return draining.load(std::memory_order_acquire); }
-  // Turns that wait for no log send here; those of durable shards send to `held`.
+  // The outputs of turns that do not wait for a log. Durable shards send to `held`.
   Outbox& outbox() { return shared_state.outputs.records; }
   OutgoingMessages& outgoing() { return shared_state.outputs.outgoing; }
   void report(const ShardEvent& event) const {
@@ -42,15 +43,15 @@ struct LaneContext {
   const Origin& origin_of(std::uint64_t tag) const { return origins[origin_number_of(tag)]; }
 
   const LaneOptions options;
-  const SinkNames output_names;  // as they stand in logs
+  const SinkNames output_names;  // as stored in logs
   LaneCounters counters;
   Inbox inbox;
   Catalogue catalogue;
   ShardSharedState shared_state;
   Turn turn;
   Origins origins;
-  std::int64_t wall_clock_ahead_ns;   // of the steady one, as it was at the last tick
-  std::atomic<bool> draining{false};  // the lane is to end: it begins nothing by itself any more
+  std::int64_t wall_clock_ahead_ns;   // relative to the steady clock, as of the last tick
+  std::atomic<bool> draining{false};  // the lane is shutting down, and starts no work of its own
 
   // For durable shards.
   std::unique_ptr<journal::LaneLog> log;      // null: no type is durable

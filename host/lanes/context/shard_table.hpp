@@ -1,6 +1,6 @@
 #pragma once
-// ShardTable: the types and shards of a lane. It owns them, and knows every list in which a shard stands: a
-// shard that is removed stands nowhere.
+// ShardTable: owns the types and shards of a lane. Removing a shard also removes it from every list that
+// refers to it.
 //
 // Used by one lane.
 
@@ -20,28 +20,28 @@
 
 namespace shoal::lanes {
 
-// An entity type as every lane gets it.
+// The description of an entity type that every lane receives.
 struct TypePlan {
-  std::shared_ptr<Placement> placement;             // which all lanes share
+  std::shared_ptr<Placement> placement;             // shared by all lanes
   std::shared_ptr<const modules::EntityType> type;  // its first generation; null once the lane has the type
   TypePolicy policy;
-  std::shared_ptr<TypeCounters> counters{};  // of this lane; null: nobody looks at them
-  // How many entities may be active in all shards of the host, 0: any number. It may change at any time.
-  // Null: what the policy says counts.
+  std::shared_ptr<TypeCounters> counters{};  // for this lane; may be null
+  // The limit of active entities over all of the host's shards; 0: no limit. It may change at any time. If
+  // null, the policy's limit applies.
   std::shared_ptr<const std::atomic<std::uint32_t>> active_max{};
-  std::shared_ptr<BlockingPool> pool{};    // of a type that blocks, and of no other
-  std::shared_ptr<ShardLoads> loads{};     // which all lanes share; null: nothing is measured
-  std::shared_ptr<TypeRollout> rollout{};  // where the lane shows its progress; null: nobody looks
+  std::shared_ptr<BlockingPool> pool{};    // set only for a blocking type
+  std::shared_ptr<ShardLoads> loads{};     // shared by all lanes; null: nothing is measured
+  std::shared_ptr<TypeRollout> rollout{};  // receives the lane's progress; may be null
 };
 
-// An entity type as one lane has it.
+// One lane's state for an entity type.
 struct LaneType {
   // Requires: it has a generation.
   Catalogue::Entry catalogue_entry() const {
     return {memory->generations.shared_known(), plan.placement, plan.policy.durability != Durability::none,
             true};
   }
-  // Null where it is not on this lane.
+  // Returns null if the shard is not on this lane.
   Shard* find(ShardId shard) const {
     return shard.value < shards.size() ? shards[shard.value].get() : nullptr;
   }
@@ -56,45 +56,46 @@ struct LaneType {
   std::shared_ptr<const modules::NamedType> name;
   TypePlan plan;
   std::unique_ptr<TypeMemory> memory;
-  std::unique_ptr<BlockingPort> blocking;      // of a type that blocks
+  std::unique_ptr<BlockingPort> blocking;      // set for a blocking type
   std::vector<std::unique_ptr<Shard>> shards;  // by number; null: not on this lane
 };
 
 class ShardTable {
  public:
-  // The shard as the lane's log sees it. A shard that has given its log up may still be claimed there.
+  // The shard's state in the lane's log. A shard that has given its log up may still be claimed there.
   enum class InLog : std::uint8_t { no, claimed, closing };
-  // A durable shard, with what its lane keeps for it while it does not have its log.
+  // A durable shard, with the lane's bookkeeping for claiming and releasing its log.
   struct Durable {
     Shard* shard = nullptr;
-    std::uint32_t claims_failed = 0;  // since it was open
-    std::int64_t claim_at_ns = 0;     // where it stands in `to_claim`
-    std::uint32_t state_version = 0;  // of its log, as the cluster was told last
+    std::uint32_t claims_failed = 0;  // since it was last open
+    std::int64_t claim_at_ns = 0;     // when to retry, if it is in `to_claim`
+    std::uint32_t state_version = 0;  // of its log, as last reported to the cluster
     InLog in_log = InLog::no;
-    bool is_closing = false;       // its log is given back, and not claimed again
-    bool is_taken = false;         // in a cluster, by another host or for one: it is about to close
-    bool is_store_closed = false;  // then: nothing of it is written to the state store any more
+    bool is_closing = false;       // its log is being released, and will not be claimed again
+    bool is_taken = false;         // another host has, or is to get, its log; it is about to close
+    bool is_store_closed = false;  // while closing: it no longer writes to the state store
   };
   using ByLog = std::unordered_map<journal::LogShard, Durable>;
 
-  // `shared_state` has the lists in which the shards stand.
+  // `shared_state` has the work lists that refer to the shards.
   explicit ShardTable(ShardSharedState& shared_state) : shared_state_(shared_state) {}
 
-  // The reference lives until the next type is added. Requires: it was not added before.
+  // The reference is valid until the next type is added. Requires: the type was not added before.
   LaneType& add_type(TypePlan plan);
-  // Makes a shard. `journal`: of a durable type. Requires: its type was added, and the shard is not here.
+  // Creates a shard. `journal` is set for a durable type. Requires: its type was added, and the shard is not
+  // here.
   Shard& add(TypeNumber type, ShardId shard, std::unique_ptr<ShardJournal> journal, std::int64_t now_ns);
-  // The shard is gone afterwards. Requires: it has no entity.
+  // Destroys the shard. Requires: it has no entity.
   void remove(const Shard& shard);
   void clear();
-  // Gives each shard its part of its type's limit of active entities, where that has changed.
+  // Divides each changed limit of active entities among the type's shards.
   void apply_limits();
   // Advances the time of each open shard's requests and asks, and frees some outcomes that have expired.
   void expire_requests(std::int64_t now_ns) const;
-  // Shows other threads what each shard takes, where that is measured.
+  // Publishes each shard's load to other threads, if it is measured.
   void show_loads() const;
 
-  // Null where it is not on this lane.
+  // Returns null if it is not on this lane.
   const LaneType* find(TypeNumber type) const { return types_.find(type); }
   Shard* find(TypeNumber type, ShardId shard) const {
     const LaneType* found = find(type);
@@ -118,7 +119,7 @@ class ShardTable {
   // Requires: it is durable.
   Durable& durable(const Shard& shard) { return by_log_.at(shard.journal()->log_shard()); }
 
-  // The shards whose entities may leave memory for want of it, and the walk that goes through them.
+  // The shards whose entities may be passivated under memory pressure, and the component that does so.
   std::vector<Shard*> sheddable() const;
   Shedding& shedding() { return shedding_; }
 

@@ -1,6 +1,6 @@
 #pragma once
-// TypeRollout: what changes of an open type when its module is replaced: the last rollout that the lanes were
-// given, and how far they have followed it. One mutex, never held while anything else is called. [any-thread]
+// TypeRollout: the mutable part of an open type: the latest rollout that the lanes were given, and their
+// progress. It has one mutex, which is never held while other code is called. [any-thread]
 
 #include <cstdint>
 #include <memory>
@@ -19,16 +19,16 @@ class TypeRollout {
 
   // Never null. Holding it delays the end of a replaced generation.
   std::shared_ptr<const modules::Rollout> current() const;
-  // The type as senders know it. Never null.
+  // The type as senders see it. Never null.
   std::shared_ptr<const modules::KnownType> known() const;
-  // At most a tick old. It waits for no lane.
+  // At most one tick old. It does not wait for any lane.
   RolloutProgress progress() const;
 
   // Rollouts are numbered from 1; this is the number of the current one.
   std::uint64_t number() const;
   // Makes the rollout with the next number the current one. [one thread]
   void set(std::shared_ptr<const modules::Rollout> rollout, std::shared_ptr<const modules::KnownType> known);
-  // A lane's part of the progress under the rollout with that number.
+  // Publishes a lane's progress under the rollout with that number.
   void show(LaneIndex lane, std::uint64_t number, RolloutProgress progress);
 
  private:

@@ -1,6 +1,6 @@
 #pragma once
-// Checkpoint: decides when a shard writes everything once more, so that the log before it can go, and writes
-// all of it but the entities. The shard appends their snapshots between `begin` and `try_end`.
+// Checkpoint: decides when a shard rewrites its whole state, so that its older log can be deleted, and writes
+// everything except the entities. The shard appends their snapshots between `begin` and `try_end`.
 //
 // Owned by the shard's journal and used only on its lane. checkpoints.md has the rules.
 
@@ -21,7 +21,7 @@
 
 namespace shoal::lanes {
 
-// A checkpoint is due after so many bytes of a shard's log.
+// A checkpoint is due after this many bytes of a shard's log.
 inline constexpr std::size_t checkpoint_bytes_default = 4 * 1024 * 1024;
 
 class Checkpoint {
@@ -36,7 +36,7 @@ class Checkpoint {
     const OpenAsks& asks;
     ShardRequests& requests;
     Reminders& reminders;
-    Remembered* remembered;  // null where the type does not remember
+    Remembered* remembered;  // null unless the type remembers entities
   };
 
   Checkpoint(const Needs& needs, std::size_t interval_bytes_min)
@@ -46,16 +46,16 @@ class Checkpoint {
   // Abandons a checkpoint that is under way.
   void revoke();
 
-  // The log has grown enough since the last checkpoint, under this owner or earlier ones.
+  // Whether the log has grown enough since the last checkpoint, under this owner or earlier ones.
   bool is_due() const {
     return needs_.ownership.is_open() && !begin_ && needs_.log.new_bytes() >= interval_bytes_;
   }
-  // Makes a checkpoint due however little was written, unless one is under way or does not count yet.
+  // Makes a checkpoint due regardless of the log's size, unless one is in progress or not yet committed.
   void request();
   // The size of the last checkpoint, or of the one under way if that is larger already.
   std::size_t bytes() const { return std::max(last_bytes_, needs_.log.repeated_bytes()); }
 
-  // About so much a new owner has to read: all from the begin of the last checkpoint that has ended.
+  // Estimates what a new owner has to replay: everything from the start of the last complete checkpoint.
   std::size_t log_bytes() const {
     return earlier_bytes_ + needs_.log.new_bytes() + (begin_ ? needs_.log.repeated_bytes() : 0);
   }
@@ -65,11 +65,11 @@ class Checkpoint {
   // No checkpoint is under way, and the last one is committed.
   bool is_committed() const { return !begin_ && needs_.ownership.committed() >= last_end_; }
   std::optional<journal::Sequence> first_record() const { return begin_; }
-  // Takes the next step after all entities have been written. False where more steps are needed: for
-  // remembered entities, for reminders, for requests, or until the emits from before the begin are
+  // Takes the next step after all entities have been written. Returns false if more steps are needed: for
+  // remembered entities, reminders or requests, or until the emits from before the checkpoint are
   // acknowledged.
   bool try_end();
-  // Appends the open asks with what is left of their timeouts.
+  // Appends the open asks with their remaining timeouts.
   void append_asks() const;
 
  private:
@@ -84,10 +84,11 @@ class Checkpoint {
   std::size_t interval_bytes_min_;
   std::size_t interval_bytes_;  // new bytes that make the next checkpoint due
   std::optional<journal::Sequence> begin_;
-  // The size and the last record of the last checkpoint that has ended.
+  // The size and the last record of the last complete checkpoint.
   std::size_t last_bytes_ = 0;
   std::uint64_t last_end_ = 0;
-  std::size_t earlier_bytes_ = 0;  // of `log_bytes`, those that are neither new nor of the one under way
+  // the part of `log_bytes` that is neither new nor in the current checkpoint
+  std::size_t earlier_bytes_ = 0;
 };
 
 }  // namespace shoal::lanes

@@ -1,6 +1,6 @@
 #pragma once
-// DeadLetterEmits: turns the dead letters of a durable shard into emits in its log. A letter gets there no
-// later than the position of its record or tell, or the end of its ask, so that no crash loses it.
+// DeadLetterEmits: turns a durable shard's dead letters into emits in its log. A letter is logged no later
+// than the position of its record or tell, or the end of its ask, so that a crash cannot lose it.
 //
 // Owned by the shard's journal and used only on its lane.
 
@@ -26,22 +26,22 @@ class DeadLetterEmits {
     NextRecord& next;
     Positions& positions;
     Recorder& recorder;
-    bool takes_events;                              // then nothing stays staged between turns
-    std::function<void(const Turn&)> hold_outputs;  // holds what the turn has sent until it counts
+    bool takes_events;                              // if so, nothing stays staged between turns
+    std::function<void(const Turn&)> hold_outputs;  // holds the turn's outputs until the commit
   };
 
   explicit DeadLetterEmits(Needs needs) : needs_(std::move(needs)) {}
 
-  // The turn has refused its record, and is about to be recorded. Requires: `lacks_dead_letter(turn)`, which
-  // stays true where there is no room for the letter.
+  // Called before a turn that refused its record is recorded. Requires: `lacks_dead_letter(turn)`, which
+  // stays true if the letter does not fit.
   void add_to_turn(Turn& turn) const;
-  // The record has ended as a dead letter, which is emitted where its source has a topic for them. False
-  // where no record of the log can hold it: then nothing is done.
+  // Called for a record that has become a dead letter, which is emitted if its source has a dead-letter
+  // topic. Returns false, without a change, if it does not fit into a log record.
   bool add(Turn& turn, const shoal_record& record, DeadLetterReason reason) const;
 
-  // The turn has refused its reliable tell, and is about to be recorded. False where the outbox is full.
+  // Called before a turn that refused its reliable tell is recorded. Returns false if the outbox is full.
   bool add_tell_to_turn(Turn& turn) const;
-  // Stages the letter of a reliable tell or a reply whose turn has failed, or which got none.
+  // Stages the dead letter of a reliable tell or a reply whose turn failed, or which got no turn.
   void add(Turn& turn, const Envelope& tell, DeadLetterReason reason) const;
   void add(Turn& turn, const AskReply& reply, DeadLetterReason reason) const;
 

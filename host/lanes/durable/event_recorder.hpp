@@ -1,5 +1,5 @@
 #pragma once
-// EventRecorder: the recorder of durability `events`. Each turn is a record of its own, appended at once.
+// EventRecorder: the recorder for durability `events`. It appends one record per turn, immediately.
 
 #include <optional>
 #include <string_view>

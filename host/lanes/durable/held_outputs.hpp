@@ -1,10 +1,10 @@
 #pragma once
-// HeldOutputs: what the turns of durable shards want to send, and the records those turns were of, until what
-// the turns changed counts.
+// HeldOutputs: holds back the outputs of durable shards' turns, and the source records that caused them,
+// until the turns' changes are committed.
 //
-// Owned and used by one lane; no clock, no I/O. Turns send into the open batch. `seal` closes it; sealed
-// batches leave in order, the oldest first, when each of its parts may. A part is what turns of one shard,
-// one after another, have sent.
+// Owned and used by one lane. It uses no clock and no I/O. Turns send into the open batch, which `seal`
+// closes. Sealed batches are released in order, each once all of its parts are ready. A part is the output of
+// consecutive turns of one shard.
 
 #include <cstdint>
 #include <deque>
@@ -21,11 +21,11 @@ class ShardJournal;
 
 // The stages of a durable batch, in their order. DurableBatches takes each batch through them.
 enum class BatchStage : std::uint8_t {
-  run,        // its turns run, and what they send is held
-  appended,   // the logs of its shards have records of all that the turns changed
-  submitted,  // the lane's log has been given these as one group commit
-  committed,  // they are in the log for good, and shards that changed nothing have their lease
-  released,   // outputs and messages have left, and the records of sources have finished
+  run,        // its turns are running, and their outputs are held
+  appended,   // the turns' changes have been appended to their shards' logs
+  submitted,  // these records have been submitted to the lane's log as one group commit
+  committed,  // they are durable, and shards that changed nothing hold their lease
+  released,   // outputs and messages have been sent, and the source records are finished
 };
 constexpr BatchStage next_stage(BatchStage stage) {
   return static_cast<BatchStage>(static_cast<std::uint8_t>(stage) + 1);
@@ -35,17 +35,17 @@ class HeldOutputs {
  public:
   struct Part {
     ShardJournal* journal;
-    std::uint64_t ownership;  // of the shard's log, as it was
-    std::uint64_t needs = 0;  // the sequence that must count: known when the batch has ended
-    bool appended = false;    // in this batch: then that it counts is proof enough
+    std::uint64_t ownership;  // LogOwnership::number at the time of the turns
+    std::uint64_t needs = 0;  // the sequence that must be committed; set when the batch ends
+    bool appended = false;    // it appended in this batch, so its commit proves ownership
     Outputs::Mark begin;
-    std::uint32_t tells = 0;               // the plain ones whose turns these are
+    std::uint32_t tells = 0;               // the plain tells that these turns handled
     std::vector<ReplyAddress> deferred{};  // the askers whose reply tokens these turns have taken
 
-    // The shard has lost its log since.
+    // Whether the shard has lost its log since.
     bool is_lost() const;
   };
-  // Records of one origin whose turns ran one after another: each holds one place in its ledger.
+  // Consecutive records of one origin. Each has one outstanding output in its ledger until the release.
   struct Records {
     std::uint64_t origin;
     Ticket first;
@@ -60,15 +60,15 @@ class HeldOutputs {
     std::int64_t committed_ns = 0;  // steady clock
 
     bool empty() const { return parts.empty() && records.empty() && outputs.empty(); }
-    // Throws away what shards have sent that lost their logs before it counted, and their parts. Who waits
-    // for a reply of theirs is given to `reply_lost`. Gives how many plain tells they had run or sent.
+    // Discards the parts and outputs of shards that lost their logs before the commit, and calls `reply_lost`
+    // for each asker that waits for them. Returns the number of plain tells that they had handled or sent.
     std::uint64_t drop_lost(const std::function<void(const ReplyAddress&)>& reply_lost);
   };
 
   Batch& open() { return open_; }
   const Batch& open() const { return open_; }
-  // A turn of the shard has ended that has sent or changed something: all from `begin` on is the shard's,
-  // until another one's turn.
+  // Called after a turn that has sent or changed something. The outputs from `begin` on belong to this shard,
+  // until the next part.
   void add_part(ShardJournal& journal, std::uint64_t ownership, const Outputs::Mark& begin) {
     if (!open_.parts.empty()) {
       const Part& last = open_.parts.back();
@@ -88,21 +88,21 @@ class HeldOutputs {
   }
 
   void seal();
-  // The oldest sealed batch; null where there is none.
+  // Returns the oldest sealed batch, or null.
   Batch* front() { return sealed_.empty() ? nullptr : &sealed_.front(); }
-  // Takes it out; its memory is used again. Requires: its outputs have been taken.
+  // Removes that batch, and recycles its memory. Requires: its outputs have been taken.
   void pop();
 
-  // Something that turns of the shard have sent or changed is here.
+  // Whether any batch has a part of that shard.
   bool has_part_of(const ShardJournal& journal) const;
   bool empty() const { return open_.empty() && sealed_.empty(); }
-  // Of all batches.
+  // The size of all batches.
   std::size_t bytes() const { return sealed_bytes_ + open_.outputs.bytes(); }
   std::size_t batches() const { return sealed_.size(); }
-  // Batches are numbered from 1. The newest that has something, and the newest that has left.
+  // Batches are numbered from 1. These return the newest non-empty batch and the newest released one.
   std::uint64_t newest_number() const { return left_number_ + sealed_.size() + (open_.empty() ? 0 : 1); }
   std::uint64_t left_number() const { return left_number_; }
-  // Asks that wait here: nobody else may take their room.
+  // The ask capacity that is reserved by held asks.
   std::size_t claimed_asks() const;
 
  private:

@@ -1,6 +1,6 @@
 #pragma once
-// LogAppender: the one way by which a shard's records enter the lane's log. It counts their bytes, which
-// decide when a checkpoint is due, and notes the newest state version in them.
+// LogAppender: the only path by which a shard's records enter the lane's log. It counts their bytes, which
+// decide when a checkpoint is due, and tracks the newest state version in them.
 //
 // Owned by the shard's journal and used only on its lane.
 
@@ -32,12 +32,12 @@ class LogAppender {
 
   // Requires: the body fits.
   void append(const journal::RecordBody& body) { new_bytes_ += write(body); }
-  // The record repeats for a checkpoint what the log has already. Requires: the body fits.
+  // Appends a checkpoint record, which repeats what the log already has. Requires: the body fits.
   void append_repeated(const journal::RecordBody& body) { repeated_bytes_ += write(body); }
-  // Records that a recovery reads count as new.
+  // Records that are replayed during recovery count as new bytes.
   void replayed(std::size_t bytes) { new_bytes_ += bytes; }
 
-  // Takes in a record that was read, or is appended.
+  // Called for each record that is replayed or appended.
   void note_state_version(const journal::RecordBody& body) {
     if (const auto* turn = std::get_if<journal::TurnRecord>(&body)) {
       if (!turn->events.empty()) note_state_version(turn->state_version);
@@ -47,20 +47,20 @@ class LogAppender {
       note_state_version(snapshot->state.version);
     }
   }
-  // The newest version of the states and events that a new owner would read; 0: there are none. It falls when
-  // a checkpoint without newer states is committed.
+  // The newest version of the states and events that a new owner would read, or 0 if there are none. It
+  // decreases when a checkpoint without newer states is committed.
   std::uint32_t state_version() const {
     const bool is_committed = checkpoint_end_ != 0 && ownership_.committed() >= checkpoint_end_;
     return is_committed ? state_version_ : std::max(state_version_, earlier_state_version_);
   }
-  // The next record begins a checkpoint; the last one has ended it.
+  // Called before the first and after the last record of a checkpoint.
   void checkpoint_begins() {
     earlier_state_version_ = state_version();
     state_version_ = 0;
     checkpoint_end_ = 0;
   }
   void checkpoint_ended() { checkpoint_end_ = ownership_.appended(); }
-  // The log is lost, with all that was not committed.
+  // Called when the log is lost, together with its uncommitted records.
   void revoke() {
     checkpoint_begins();
     new_bytes_ = 0;

@@ -1,8 +1,9 @@
 #pragma once
-// LogOwnership: whether a shard has its log, which of its records count, and when it may answer.
+// LogOwnership: tracks whether a shard owns its log, which of its records are committed, and when it may
+// reply.
 //
-// Pure: time comes in. Owned by the shard's journal and used only on its lane. The lease runs from the moment
-// at which the last counted append was handed over, and ends as soon as any of the clocks says so.
+// Pure: time is an argument. Owned by the shard's journal and used only on its lane. The lease starts when
+// the last committed append was submitted, and ends as soon as it has expired on any of the clocks.
 //
 //   lost ─► claiming ─► recovering ─► open ─► closing ─► closed
 //     └─► given_up          `revoke` leads from each phase back to lost
@@ -32,9 +33,9 @@ class LogOwnership {
   Phase phase() const { return phase_; }
   bool is_open() const { return phase_ == Phase::open; }
   bool is_leaving() const { return is_leaving_ && phase_ == Phase::closing; }
-  // The number grows whenever the shard loses its log. Work that bears an earlier one is void.
+  // Increases whenever the shard loses its log. Work that carries an earlier number is stale.
   std::uint64_t number() const { return number_; }
-  // The log had nothing of the shard when it was claimed.
+  // Whether the shard's log was empty when it was claimed.
   bool was_empty() const { return was_empty_; }
 
   // Requires: lost.
@@ -49,27 +50,27 @@ class LogOwnership {
   void revoke();
   // Requires: lost.
   void give_up();
-  // Revokes, but the log has yet to be closed. Requires: open or recovering.
+  // Like `revoke`, but the log has yet to be closed. Requires: open or recovering.
   void leave();
   void close() { phase_ = Phase::closing; }
   void closed() { phase_ = Phase::closed; }
 
-  // The sequences of the next record, of the last that was appended, and of the last that counts.
+  // The sequences of the next record, the last appended one, and the last committed one.
   std::uint64_t next() const { return next_; }
   std::uint64_t appended() const { return next_ - 1; }
   std::uint64_t committed() const { return committed_; }
-  // A record has been appended.
+  // Called after each append.
   void advance() { ++next_; }
-  // Records were appended since the last `handed_over`.
+  // Whether records were appended since the last `handed_over`.
   bool has_uncommitted() const { return next_ != uncommitted_from_; }
-  // The log's commit has been called; `now` is no later than the call.
+  // Called when the records have been submitted to the log. `now` was read before the submission.
   void handed_over(const ClockReading& now);
   void count_through(journal::Sequence through);
 
-  // The lease of the former owner is over: nobody answers from older knowledge any more. Only the steady
+  // Whether the former owner's lease has expired, so that it can no longer serve stale reads. Only the steady
   // clock decides this, because it never jumps ahead.
   bool may_reply(std::int64_t now_ns) const { return now_ns >= answers_from_ns_; }
-  // The shard may answer without writing.
+  // Whether the shard may answer reads without writing to its log.
   bool has_lease(const ClockReading& now) const;
 
  private:
@@ -88,7 +89,7 @@ class LogOwnership {
   std::int64_t lease_ns_;
   std::int64_t answers_from_ns_ = 0;
   std::optional<ClockReading> lease_start_;
-  std::deque<HandedOver> handed_over_;  // commits that do not count yet
+  std::deque<HandedOver> handed_over_;  // submitted, and not yet committed
 };
 
 }  // namespace shoal::lanes

@@ -1,9 +1,9 @@
 #pragma once
-// LogReads: what a lane has asked the logs of its open shards to read again: for entities whose turns failed,
-// or for somebody who wants to see what the log says of an entity. [lane]
+// LogReads: the reads that a lane has requested from the logs of its open shards, either to reload entities
+// after failed turns or to show an entity's history. [lane]
 //
-// A log does the reads of a shard one after the other, so that what comes is of the first that has not ended.
-// Bounds: `histories_max` for somebody on a lane; a shard has one of its own under way at most.
+// A log serves a shard's reads in order, so incoming data belongs to the oldest unfinished one. A lane has at
+// most `histories_max` history reads in progress, and a shard at most one reload.
 
 #include <cstddef>
 #include <deque>
@@ -23,16 +23,16 @@ class LogReads {
 
   bool has_capacity() const { return histories_ < histories_max; }
 
-  // In the order in which the log is asked.
+  // Call these in the order in which the reads are requested from the log.
   void begin_reload(const journal::LogShard& shard);
-  // Requires: there is room.
+  // Requires: has_capacity().
   void begin_history(const journal::LogShard& shard, journal::EntityRecords::Wanted wanted, Done done);
 
-  // The reader that takes what comes of the shard now; null: the shard itself.
+  // Returns the reader for the shard's incoming data, or null if it is for a reload.
   journal::EntityRecords* history_of(const journal::LogShard& shard);
-  // All of the shard's first read has come. False: it was the shard's own.
+  // Ends the shard's oldest read. Returns false if it was a reload.
   bool end(const journal::LogShard& shard);
-  // Nothing more comes of the shard: who waits is told why.
+  // Fails the shard's pending reads, when no more data will come.
   void drop(const journal::LogShard& shard);
 
  private:
@@ -40,7 +40,7 @@ class LogReads {
     journal::EntityRecords records;
     Done done;
   };
-  using Reads = std::deque<std::optional<History>>;  // none: the shard's own
+  using Reads = std::deque<std::optional<History>>;  // nullopt: a reload
 
   std::size_t histories_ = 0;
   std::unordered_map<journal::LogShard, Reads> of_shards_;

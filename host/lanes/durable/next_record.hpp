@@ -1,6 +1,6 @@
 #pragma once
-// NextRecord: the record that a shard puts together for its log. It collects the effects of turns (positions,
-// emits, tells, asks, answers, reminders) and estimates the size; a recorder adds events or states.
+// NextRecord: the log record that a shard is assembling. It collects the effects of turns (positions, emits,
+// tells, asks, answers, reminders) and estimates the size; a recorder adds events or states.
 //
 // Owned by the shard's journal and used only on its lane. Emits are not copied: they stay in the open batch
 // of the held outputs, so the record has to be appended before that batch is sealed.
@@ -25,10 +25,11 @@
 
 namespace shoal::lanes {
 
-// The bytes that the effects of one turn take in a record beside their own, at most.
+// An upper bound on the overhead of one turn's effects in a record.
 inline constexpr std::size_t effects_bytes_beside = 96;
 
-// The turn refuses its record, whose position must not be in the log before its dead letter is.
+// Whether the turn refused its record without a dead letter so far. The position must not be logged before
+// it.
 inline bool lacks_dead_letter(const Turn& turn) {
   if (!turn.dead_lettered() || turn.has_sent_dead_letter()) return false;
   const DurableTurn& recorded = *turn.durable();
@@ -53,7 +54,7 @@ class NextRecord {
 
   explicit NextRecord(const Needs& needs) : needs_(needs) {}
 
-  // Something is staged that has to be appended before the batch ends.
+  // Whether something is staged that has to be appended before the batch ends.
   bool has_content() const {
     return state_bytes_ > 0 || !emits_.empty() || !reminders_.empty() || needs_.tells.staged() > 0 ||
            needs_.asks.has_staged() || needs_.requests.has_staged() ||
@@ -64,18 +65,18 @@ class NextRecord {
   void add_state_bytes(std::size_t more) { state_bytes_ += more; }
   void add_effect_bytes(std::size_t more) { effect_bytes_ += more; }
 
-  // Names the turn's emits after this record, and gives their tag.
+  // Numbers the turn's emits within this record, and returns their tag.
   std::uint64_t number_emits(DurableTurn& recorded) const {
     recorded.number_emits(needs_.emits.log_name(), needs_.log.next().value, emit_count_);
     return needs_.emits.next_tag();
   }
 
-  // The turn needs a record even if it has not changed its entity.
+  // Whether the turn needs a record even if it has not changed its entity.
   bool is_needed_by(const Turn& turn) const {
     return turn.emits() + turn.durable()->reminders() + turn.durable()->tells() > 0 ||
            turn.durable()->needs_record() || needs_.tells.is_finished_by(turn);
   }
-  // The turn has left nothing for the log: its position waits as an unlogged one.
+  // Called for a turn that has nothing to log. Its position is kept as an unlogged one.
   void skip_turn(const Turn& turn) const;
   // Stages all effects of a turn of the entity `id`.
   void add_turn(Turn& turn, std::string_view id) {
@@ -96,10 +97,10 @@ class NextRecord {
       emit_count_ += count;
     }
   }
-  // Stages that a reliable tell has finished.
+  // Stages the completion of a reliable tell.
   void add_tell(const TellMark& tell) const;
-  // The added turn is in the log, or is sure to get there. Its reminders, tell and requests take effect at
-  // once, so that none runs again before the record counts.
+  // Called once the added turn is certain to be appended. Its reminders, tell and requests take effect
+  // immediately, so that none runs again before the record is committed.
   void accept_turn(const Turn& turn, std::string_view id) const {
     const DurableTurn& recorded = *turn.durable();
     for (std::size_t i = 0; i < recorded.reminders(); ++i) needs_.reminders.apply(id, recorded.reminder(i));
@@ -109,13 +110,13 @@ class NextRecord {
     if (recorded.ended_ask() != 0) needs_.asks.accept_end(recorded.ended_ask());
   }
 
-  // The effects for the record's body. Their views live until `append` or `discard`, one of which has to
-  // follow.
+  // Returns the effects for the record's body. The views are valid until `append` or `discard`, one of which
+  // has to follow.
   journal::Effects effects();
   bool fits(const journal::RecordBody& body) const { return needs_.log.fits(body); }
   // Appends the body, which has the `effects`, and begins a new record.
   void append(const journal::RecordBody& body);
-  // Throws away all that is staged.
+  // Discards everything that is staged.
   void discard();
 
  private:

@@ -24,11 +24,11 @@ inline constexpr std::size_t shard_asks_max = 16 * 1024;
 
 class OpenAsks {
  public:
-  // An ask as the log has it. The views live until it has ended.
+  // An ask as the log stores it. The views are valid until it has ended.
   struct Recovered {
     std::uint64_t number = 0;
     std::int64_t deadline_ns = 0;
-    std::int64_t asked_ms = 0;  // since 1970
+    std::int64_t asked_ms = 0;  // Unix time
     std::string_view asker_id;
     std::uint32_t continuation_id = 0;
     std::string_view payload;
@@ -40,37 +40,37 @@ class OpenAsks {
   void claimed(journal::Sequence next) { last_number_ = next.value << number_bits; }
   void set_time(std::int64_t now_ns) { now_ns_ = now_ns; }
   std::size_t size() const { return open_.size(); }
-  // Those that end in doubt if the shard closes now.
+  // The number of asks that would end in doubt if the shard closed now.
   std::size_t unrepeatable() const { return unrepeatable_; }
-  // The shard takes no records.
+  // Whether the shard's records are paused.
   bool holds() const { return size() >= shard_asks_max || bytes_ >= bytes_max || !recovered_.empty(); }
 
-  // --- the next record
+  // --- The next record
   // Numbers and stages the asks of a turn that has succeeded.
   void collect(Turn& turn);
   void stage_end(std::uint64_t number) { staged_.push_back({number, 0, {}}); }
-  // The end of the ask is in the log, or is sure to get there.
+  // Called once the end of the ask is certain to be appended.
   void accept_end(std::uint64_t number);
   bool has_staged() const { return !staged_.empty(); }
   std::span<const journal::OpenAsk> staged() const { return staged_; }
   void recorded() { staged_.clear(); }
-  // There will be no such record.
+  // Undoes the staging, because the record will not be appended.
   void take_back();
-  // All open asks with what is left of their timeouts, for a checkpoint. Requires: none is staged.
+  // Returns all open asks with their remaining timeouts, for a checkpoint. Requires: none is staged.
   std::vector<journal::OpenAsk> all() const;
 
-  // --- recovery
+  // --- Recovery
   void replay(std::span<const journal::OpenAsk> asks);
-  // All has been read: the open asks wait for `take_recovered`.
+  // Called when the whole log has been read. The open asks then wait for `take_recovered`.
   void recovered();
-  // The oldest ask of an earlier owner. Its timeout goes on from `now_ns`.
+  // Returns the oldest ask of an earlier owner. Its timeout resumes at `now_ns`.
   std::optional<Recovered> take_recovered(std::int64_t now_ns);
   void clear() { *this = {}; }
 
  private:
-  static constexpr unsigned number_bits = 20;  // more than one record has asks
+  static constexpr unsigned number_bits = 20;  // enough for the asks of one record
   static constexpr std::size_t bytes_max = 16 * 1024 * 1024;
-  // This entry is no ask. Its content tells the log from an earlier one of the shard that was lost.
+  // This entry is not an ask. Its content distinguishes the log from an earlier, lost log of the same shard.
   static constexpr std::uint64_t identity_number = 0;
 
   // The slots of the asks to one shard.
@@ -80,7 +80,7 @@ class OpenAsks {
   };
   struct Open {
     std::string content;
-    std::int64_t timeout_ms = 0;   // what was left of it when the ask was staged or read
+    std::int64_t timeout_ms = 0;   // remaining when the ask was staged or read
     std::int64_t deadline_ns = 0;  // 0: it waits for `take_recovered`
     Slots* slots = nullptr;        // null: it has no ask id
     std::uint32_t slot = 0;

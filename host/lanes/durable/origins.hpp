@@ -1,9 +1,9 @@
 #pragma once
-// Origins: the numbers that outputs bear, and what caused outputs of each: a partition of a source, or a
+// Origins: maps the origin number in an output's tag to what caused the output: a source partition or a
 // durable shard.
 //
-// Pure; owned by one lane and used only there. Who is forgotten may have outputs on their way, whose reports
-// find nobody then. So a number is used again only when all the others have had their turn.
+// Pure. Owned and used by one lane. A removed origin may still have outputs in flight, whose reports must
+// match nothing. Numbers are therefore reused round-robin, as late as possible.
 
 #include <cstddef>
 #include <cstdint>
@@ -18,7 +18,7 @@ class Shard;
 class SourceReader;
 struct LanePartition;
 
-// Of a partition the first two; nobody: none.
+// A partition sets the first two members. A free entry sets none.
 struct Origin {
   SourceReader* reader = nullptr;
   LanePartition* partition = nullptr;
@@ -29,13 +29,13 @@ struct Origin {
 
 class Origins {
  public:
-  // Number 0 is nobody's.
+  // Number 0 is reserved for outputs without an origin.
   Origins() : origins_(1) {}
 
   const Origin& operator[](std::uint64_t number) const { return origins_[number]; }
   bool has_capacity(std::size_t more) const { return used_ + more < origins_max; }
 
-  // Requires: there is room for one more.
+  // Requires: has_capacity(1).
   std::uint64_t add(const Origin& origin) {
     SHOAL_ASSERT(has_capacity(1));
     ++used_;
@@ -58,7 +58,7 @@ class Origins {
  private:
   std::vector<Origin> origins_;
   std::size_t used_ = 0;
-  std::uint64_t next_ = 0;  // that was used again last
+  std::uint64_t next_ = 0;  // the number that was reused last
 };
 
 }  // namespace shoal::lanes

@@ -1,9 +1,9 @@
 #pragma once
-// PendingEmits: the emits in a shard's log that Kafka has not acknowledged: those on their way, those that a
-// recovery has found, and those that were refused.
+// PendingEmits: the emits in a shard's log that Kafka has not acknowledged: those in flight, those found
+// during recovery, and those that were rejected.
 //
-// Owned by the shard's journal and used only on its lane. The emits of one record of the log share a ticket,
-// which comes back in the tags of their delivery reports.
+// Owned by the shard's journal and used only on its lane. The emits of one log record share a ticket, which
+// comes back in the tags of their delivery reports.
 
 #include <cstdint>
 #include <map>
@@ -30,7 +30,7 @@ class PendingEmits {
   // Forgets the emits that were recovered or refused.
   void revoke();
 
-  // The origin leads a delivery report to this shard.
+  // The origin routes a delivery report to this shard.
   void set_origin(std::uint64_t origin) { origin_ = origin; }
   std::uint64_t origin() const { return origin_; }
   // JOURNAL/TYPE/SHARD, with which the id of each emit begins.
@@ -38,7 +38,7 @@ class PendingEmits {
   // The tag for the emits of the next record.
   std::uint64_t next_tag() const { return tag_of_emit(origin_, ledger_.next_ticket().value); }
 
-  // A record with `count` emits is in the log.
+  // Called when a record with `count` emits has been appended.
   void add(journal::Sequence record, std::uint32_t count) {
     ledger_.add(offset_of(record), count, RecordEnd::done);
   }
@@ -48,28 +48,28 @@ class PendingEmits {
     return awaits_reports() && ledger_.committable() < offset_of(record);
   }
 
-  // The last emit that need not be sent again after a crash, for a record that is about to be appended.
+  // Returns the last emit that need not be resent after a crash, for a record that is about to be appended.
   const std::optional<journal::EmitId>& note_done() { return noted_ = done(); }
-  // The last `note_done` is still true.
+  // Whether the result of the last `note_done` is still current.
   bool is_done_noted() const { return done() == noted_; }
 
-  // The emit is retained, and sent again until Kafka takes it. Requires: the report has the record.
+  // Retains a rejected emit, and retries it until Kafka accepts it. Requires: the report has the record.
   void retain_refused(const kafka::DeliveryReport& report);
-  // The emit waits for a home that has its sink, or is a dead letter that stays in the log. Requires: its
-  // output is `foreign_sink`.
+  // Retains an emit until the shard has a home with its sink, or a dead letter that stays in the log.
+  // Requires: its output is `foreign_sink`.
   void retain_foreign(OutboxRecord record);
   const RefusedEmits& refused() const { return refused_; }
   // The newest dead letters for which there is no topic: at most 1,000 and 8 MiB.
   const std::map<journal::EmitId, RetainedEmit>& retained_letters() const { return retained_letters_; }
-  // Puts the refused emits whose time has come into `outbox`.
+  // Adds the rejected emits that are due for a retry to `outbox`.
   void send_refused(Outbox& outbox, std::int64_t now_ns);
 
-  // A recovery has read an emit, a note of those that are done, or the end of the log.
+  // Called during recovery for an emit, for a `note_done`, and at the end of the log.
   void replay(const journal::EmitId& id, const journal::Emit& emit);
   void replay_done(const std::optional<journal::EmitId>& through);
   void recovered();
-  // Puts the recovered emits into `outbox`, as many as fit; false where some are left. Requires: the shard
-  // may speak.
+  // Adds as many recovered emits to `outbox` as fit, and returns false if some are left. Requires: the former
+  // owner's lease has expired.
   bool resend(Outbox& outbox);
 
  private:

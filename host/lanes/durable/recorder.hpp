@@ -1,6 +1,6 @@
 #pragma once
-// Recorder: turns a durable entity's changes into records of the log. Each durability has one: EventRecorder
-// and StateRecorder.
+// Recorder: turns a durable entity's changes into log records. There is one implementation per durability:
+// EventRecorder and StateRecorder.
 //
 // Owned by the shard's journal and used only on its lane.
 
@@ -13,29 +13,29 @@
 
 namespace shoal::lanes {
 
-// The part of a durable entity that stands beside its slot.
+// The bookkeeping that a durable entity has next to its slot.
 struct DurableState {
   std::uint64_t revision = 0;    // the last one that was recorded
   std::uint64_t saved_hash = 0;  // durability `state`: the state_hash of that revision
-  std::uint64_t staged = 0;      // durability `state`: 1 + its place among all states ever staged
-  bool is_remembered = false;    // the entity is known to be, where its type remembers
+  std::uint64_t staged = 0;      // durability `state`: 1 + its index among all states ever staged
+  bool is_remembered = false;    // the entity is known to be remembered
 };
 
 class Recorder {
  public:
   struct Outcome {
     shoal_status status = SHOAL_STATUS_OK;
-    bool names_entity = false;  // the record that was appended or staged has the entity's id
+    bool names_entity = false;  // the appended or staged record contains the entity's id
   };
 
   virtual ~Recorder() = default;
 
-  // Appends or stages a turn that has ended well; `slot` holds an object of the turn's type. With a status
-  // other than OK nothing is recorded, and the turn's error says why.
+  // Appends or stages a successful turn; `slot` holds an object of the turn's type. On an error nothing is
+  // recorded, and the turn's error has the reason.
   virtual Outcome record(Turn& turn, std::string_view id, const void* slot, DurableState& state) = 0;
-  // Appends one record with all that is staged, even if that is nothing.
+  // Appends one record with everything that is staged, even if that is nothing.
   virtual void append_staged() = 0;
-  // The entity's last staged state, if it has one. The view lives until the next turn.
+  // Returns the entity's last staged state, if any. The view is valid until the next turn.
   virtual std::optional<journal::StoredState> staged_state(const DurableState& state) const = 0;
   virtual void drop_staged_states() = 0;
 };

@@ -1,6 +1,6 @@
 #pragma once
-// RememberedLog: keeps a shard's remembered entities and its log in step. A record with an entity's events or
-// state implies that the entity runs; other starts, and all stops, get records of their own.
+// RememberedLog: keeps a shard's remembered entities in sync with its log. A record with an entity's events
+// or state implies that the entity is running; other starts, and all stops, get records of their own.
 //
 // Owned by the shard's journal and used only on its lane.
 
@@ -18,7 +18,7 @@
 
 namespace shoal::lanes {
 
-// The bytes that an id takes in a record beside its own, at most.
+// An upper bound on the overhead of an id in a record.
 inline constexpr std::size_t id_bytes_beside = 8;
 
 class RememberedLog {
@@ -28,10 +28,11 @@ class RememberedLog {
 
   Remembered& entities() { return remembered_; }
 
-  // The entity's first turn has ended well. It is `implied` where a record of that turn has the entity's id.
+  // Called when an entity's first turn has succeeded. The start is `implied` if that turn's record has its
+  // id.
   enum class Start : std::uint8_t { implied, unrecorded };
   void started(std::string_view id, Start start);
-  // False where the entity was not remembered.
+  // Returns false if the entity was not remembered.
   bool stopped(std::string_view id);
   bool has_starts() const { return !started_.empty(); }
   // Appends the starts and stops of the batch. Requires: its other records have been appended.

@@ -1,10 +1,10 @@
 #pragma once
-// ShardJournal: a durable shard's side of its log. It owns the parts of this folder and does the steps that
-// concern several of them: claim, recovery, a turn, the end of a batch, close.
+// ShardJournal: a durable shard's interface to its log. It owns the components in this folder, and
+// coordinates the steps that involve several of them: claim, recovery, a turn, the end of a batch, and close.
 //
 // Owned by the shard and used only on its lane. The outputs of the shard's turns go to the lane's held
-// outputs, and leave when the records of these turns count. Turns that changed nothing are answered within
-// the lease.
+// outputs, and are released when the turns' records are committed. Turns that changed nothing are answered
+// without a write while the lease is valid.
 
 #include <cstddef>
 #include <cstdint>
@@ -43,27 +43,28 @@ class ShardJournal {
   struct Options {
     std::shared_ptr<const modules::NamedType> type;
     ShardId shard;
-    bool takes_events = false;  // else its durability is `state`
-    bool remembers = false;     // its entities run again after a restart
+    bool takes_events = false;  // otherwise its durability is `state`
+    bool remembers = false;     // the type remembers its entities
     journal::LaneLog* log = nullptr;
     HeldOutputs* held = nullptr;
     DurableTurn* turn = nullptr;
     const SinkNames* outputs = nullptr;  // the names of the lane's outputs in the log
     std::int64_t lease_ns = 0;
-    std::size_t checkpoint_bytes = checkpoint_bytes_default;  // at least twice what the last one took
+    std::size_t checkpoint_bytes = checkpoint_bytes_default;  // raised to twice the last checkpoint's size
     TellTimes tell_times;
     RequestWindow::Options requests{};
     const DeadLetterRoutes* dead_letter_routes = nullptr;
-    std::uint64_t ownership = 0;  // the first; no other life of the shard on this lane has its number
-    std::optional<journal::Decision> decision{};  // of its claims; none: the host runs alone
+    // the first LogOwnership::number; unique among the shard's stays on this lane
+    std::uint64_t ownership = 0;
+    std::optional<journal::Decision> decision{};  // for its claims; none without a cluster
   };
 
   explicit ShardJournal(Options options);
-  // The parts refer to each other.
+  // The components refer to each other.
   ShardJournal(const ShardJournal&) = delete;
   ShardJournal& operator=(const ShardJournal&) = delete;
 
-  // --- the parts
+  // --- The components
   LogOwnership& log_ownership() { return ownership_; }
   const LogOwnership& log_ownership() const { return ownership_; }
   Positions& positions() { return positions_; }
@@ -79,10 +80,10 @@ class ShardJournal {
   Remembered& remembered() { return remembered_.entities(); }
   Reminders& reminders() { return reminders_; }
 
-  // The version that records name, except those with events, which name their generation.
+  // Sets the module version for log records. Records with events name their own generation instead.
   void set_module_version(const std::string& version) { module_version_ = version; }
 
-  // --- frequent questions; LogOwnership explains most of them
+  // --- Common queries; LogOwnership documents most of them
   journal::LogShard log_shard() const { return appender_.shard(); }
   Phase phase() const { return ownership_.phase(); }
   bool is_open() const { return ownership_.is_open(); }
@@ -93,9 +94,10 @@ class ShardJournal {
   std::uint64_t appended() const { return ownership_.appended(); }
   std::uint32_t state_version() const { return appender_.state_version(); }
   bool may_reply(std::int64_t now_ns) const { return ownership_.may_reply(now_ns); }
-  // The record that has to count before all turns so far do.
+  // The sequence that has to be committed for all turns so far to be durable.
   std::uint64_t needed() const { return next_.has_content() ? ownership_.next() : appended(); }
-  // Kafka has refused so much that no record and no reliable tell is taken in, and other turns may not emit.
+  // Whether Kafka has rejected so many outputs that the shard accepts no record and no reliable tell, and
+  // other turns may not emit.
   bool holds() const { return emits_.refused().is_full(); }
   // Back-pressure: messages other than reliable tells and replies wait. Once one does, later ones wait behind
   // it until `stop_deferring`.
@@ -103,78 +105,82 @@ class ShardJournal {
   void begin_deferring() { is_deferring_ = true; }
   void stop_deferring() { is_deferring_ = false; }
 
-  // --- getting the log
+  // --- Acquiring the log
   // Requires: lost.
   void claim();
   void claimed(const journal::Claimed& outcome, std::int64_t now_ns);
-  // Asks for the log's records.
+  // Starts reading the log's records.
   void read() const { options_.log->read(log_shard(), journal::Sequence{1}); }
-  // A record of so many bytes has been read.
+  // Called for each record that has been read, with its encoded size.
   void replayed(const journal::Record& record, std::size_t bytes) {
     appender_.replayed(bytes);
     appender_.note_state_version(record.body);
     ownership_.replayed(record.header.kind);
     if (options_.remembers) remembered_.replay(record.body);
   }
-  // Takes in a record's positions, emits and reminders.
+  // Replays a record's positions, emits and reminders.
   void replay(const journal::RecordHeader& header, const journal::Effects& effects);
   void replay(const journal::CheckpointPart& part);
-  // All records have been read.
+  // Called when all records have been read.
   void recovered();
 
-  // --- losing it
-  // The log has another owner, or has failed: no more outputs leave, and all parts forget their contents.
+  // --- Losing the log
+  // Called when the log has another owner, or has failed. No more outputs are released, and all components
+  // are reset.
   void revoke();
-  // Appends what is left, and that the shard answers no more. A shard that still waits for an earlier owner's
-  // lease appends nothing, so that the next owner waits as well.
+  // Appends what is left, and a record that ends the shard's lease. A shard that still waits for an earlier
+  // owner's lease appends nothing, so that the next owner waits as well.
   void close(std::int64_t now_ns);
-  // Revokes in order to claim anew; the log stays this shard's until `give_back`. Requires: open or
-  // recovering.
+  // Revokes in order to claim again. The shard owns the log until `give_back`. Requires: open or recovering.
   void leave();
-  // Closes a log that was left. False while an earlier owner may still answer, which `closed` would deny.
+  // Closes the log after `leave`. Returns false while an earlier owner's lease may still be valid, because
+  // the `closed` record would declare it over.
   bool give_back(std::int64_t now_ns) const;
 
-  // --- a turn
-  // Directs the turn's outputs to the held ones, and gives the tag of its emits.
+  // --- Turns
+  // Directs the turn's outputs to the held outputs, and returns the tag for its emits.
   std::uint64_t begin(Turn& turn);
-  // Gives the tag anew, where a record was appended since the turn began. Requires: it has emitted nothing.
+  // Returns a new tag if a record was appended since the turn began. Requires: the turn has emitted nothing.
   std::uint64_t number_emits() const { return next_.number_emits(*options_.turn); }
   // `slot` holds the object of the entity whose turn it is.
   void enter(const Turn& turn, void* slot) const {
     options_.turn->enter(*turn.entity().type, slot, options_.takes_events);
   }
-  // The reminder that causes the turn is cancelled, or due again later, if the turn ends well.
+  // Cancels or reschedules the reminder that causes the turn, provided that the turn succeeds.
   void reminder_fires(const Reminders::Due& due, std::int64_t now_ms) const;
-  // The turn has ended well: appends or stages what it did. TOO_LARGE where no record of the log can hold it,
-  // and FAILED where an event could not be applied or the state not be written: then the turn has failed.
+  // Appends or stages the effects of a successful turn. Returns TOO_LARGE if they do not fit into a log
+  // record, and FAILED if an event could not be applied or the state could not be saved. The turn has then
+  // failed.
   shoal_status turn_ended(Turn& turn, std::string_view id, const void* slot, DurableState& state);
-  // The turn has sent or appended something: its outputs are held until that counts.
+  // Holds the outputs of a turn that has sent or appended something, until the commit.
   void add_part(const Turn& turn) {
     options_.held->add_part(*this, ownership(), turn.sends() ? turn.sending_from() : turn.mark_now());
   }
-  // The state to which an entity returns after a failed turn, if one is staged. Valid until the next turn.
+  // Returns the staged state, if any, to which the entity reverts after a failed turn. Valid until the next
+  // turn.
   std::optional<journal::StoredState> staged_state(const DurableState& state) const {
     return recorder_->staged_state(state);
   }
-  // The entity has stopped itself, and is remembered no more. Requires: open.
+  // Called when an entity has stopped itself, so that it is no longer remembered. Requires: open.
   void entity_stopped(const Turn& turn, std::string_view id) {
     if (remembered_.stopped(id)) add_part(turn);
   }
-  // The tell has finished: the log will have that, if no turn's record has it already.
+  // Logs the completion of the tell, unless a turn's record already has it.
   void end_tell(const TellMark& tell);
-  // The ask with this number has ended without a turn that succeeded. The log will have that.
+  // Logs the end of an ask whose `on_reply` did not succeed.
   void end_ask(const Turn& turn, std::uint64_t number);
 
-  // --- a batch, a tick
-  // The senders of tells learn how many count, once this batch does.
+  // --- Batches and ticks
+  // Adds acknowledgements for the senders of tells, which are released when this batch is committed.
   void acknowledge_tells();
-  // Appends what is staged, and notes in the shard's part of the batch what it waits for.
+  // Appends what is staged, and sets the sequence that the shard's part of the batch waits for.
   void batch_ended(HeldOutputs::Part& part);
-  // The part counts, and may be answered.
+  // Whether the part is committed, and its outputs may be released.
   bool may_leave(const HeldOutputs::Part& part, const ClockReading& now) const;
-  // Appends a sign of life for the part to wait for. False where more than the lease holds the part back.
+  // Renews the lease by appending a record for the part to wait for. Returns false if the part is waiting for
+  // something other than the lease.
   bool renew(HeldOutputs::Part& part, std::int64_t now_ns);
-  // Appends unlogged positions that are overdue. To be called with each tick, when nothing is staged.
+  // Appends unlogged positions that are overdue. Call it at each tick, when nothing is staged.
   void append_unlogged(std::int64_t now_ns);
   void append_snapshot(const journal::StoredState& state);
 
@@ -184,7 +190,7 @@ class ShardJournal {
   void replay(const journal::EmitId& id, const journal::Emit& emit);
   void replay(std::span<const journal::Reminder> changes);
 
-  // Each part refers only to parts above it.
+  // Each component depends only on those above it.
   Options options_;
   std::string module_version_;
   LogOwnership ownership_;

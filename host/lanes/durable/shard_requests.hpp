@@ -26,7 +26,7 @@ inline constexpr std::int64_t logged_ask_retention_ms = std::int64_t{7} * 24 * 6
 
 class ShardRequests {
  public:
-  // `retained_limit_bytes`: of a reply that is kept.
+  // `retained_limit_bytes` is the size of the largest reply that is stored.
   ShardRequests(RequestWindow::Options options, std::size_t retained_limit_bytes)
       : window_(std::move(options)), retained_limit_bytes_(retained_limit_bytes) {}
 
@@ -35,35 +35,35 @@ class ShardRequests {
   // Decides whether the turn's request runs. If it does not, returns why; `none` means that it is a repeat,
   // and that the turn has answered it.
   std::optional<DeadLetterReason> admit(Turn& turn);
-  // The turn's request has had its turn, waits for its entity, or was refused.
+  // Called when the turn's request has run, has been queued for its entity, or was refused.
   void settle(const Turn& turn, const TurnResult& result);
-  // A request that has waited gets no turn, so it may come again.
+  // Forgets a queued request that will get no turn, so that it may be retried.
   void forget(const Envelope& request);
-  // Without a log: keeps the replies that the turn has sent by tokens.
+  // Without a log: stores the replies that the turn has sent with reply tokens.
   void keep_deferred_replies(const Turn& turn);
 
-  // --- with a log, in this order
-  // Works out the outcomes of a turn that has succeeded, and tells its DurableTurn what they need.
+  // --- With a log, in this order
+  // Computes the outcomes of a successful turn, and reserves space for them in its DurableTurn.
   void prepare(const Turn& turn);
   bool has_prepared() const { return !prepared_.empty(); }
-  // The turn goes into the next record, and its outcomes with it.
+  // Stages the outcomes, when the turn goes into the next record.
   void stage() { staged_.insert(staged_.end(), prepared_.begin(), prepared_.end()); }
-  // The turn is in the log, or is sure to get there.
+  // Called once the turn is certain to be appended.
   void accept();
   void drop_prepared() { prepared_.clear(); }
   bool has_staged() const { return !staged_.empty(); }
-  // For the next record. The views live until the next call of any member.
+  // Returns the answers for the next record. The views are valid until the next call of any member.
   std::span<const journal::AskAnswer> answers();
-  // That record was appended, or will not be.
+  // Called when that record was appended or discarded.
   void drop_staged() { staged_.clear(); }
 
   void replay(std::span<const journal::AskAnswer> answers);
-  // The next outcomes for a checkpoint, of about so many bytes. The views live until the next call.
+  // Returns about `bytes` of further outcomes for a checkpoint. The views are valid until the next call.
   std::span<const journal::AskAnswer> walk(std::size_t bytes);
   void clear();
 
  private:
-  // One of the at most two names of a request.
+  // One identity of a request: its caller's key or its ask id.
   struct Name {
     RequestKey key;
     std::uint64_t check = 0;
@@ -94,7 +94,7 @@ class ShardRequests {
 
   RequestWindow window_;
   std::size_t retained_limit_bytes_;
-  std::vector<Staged> prepared_;  // of the turn at hand
+  std::vector<Staged> prepared_;  // of the current turn
   std::vector<Staged> staged_;
   std::vector<KeyBytes> keys_;  // of `views_`
   std::vector<journal::AskAnswer> views_;

@@ -38,40 +38,39 @@ class ShardTells {
   const TellWindows& windows() const { return windows_; }
   TellArrivals& arrivals() { return arrivals_; }
 
-  // The turn finishes a reliable tell that the log does not hold yet. A stashed tell has not finished.
+  // Whether the turn completes a reliable tell that is not in the log yet. A stashed tell is not complete.
   bool is_finished_by(const Turn& turn) const {
     const Envelope* message = turn.message();
     return message != nullptr && message->has_tell_mark() && !turn.stashes() &&
            !arrivals_.is_held(message->tell_mark());
   }
-  // The log names a tell that has come as a position, with its sender as the source.
+  // The log stores a received tell as a position, with its sender as the source.
   journal::SourcePosition position_of(const TellMark& tell) const;
-  // The log holds the tell, or will with its next record.
+  // Notes that the tell is in the log, or will be in its next record.
   void hold(const TellMark& tell);
 
-  // True where acknowledgements of this shard are not yet asked for; then they are, until they have been
-  // given.
+  // Marks the shard as having acknowledgements to send. Returns true if it was not marked already.
   bool begin_acknowledging() { return !std::exchange(is_acknowledging_, true); }
   void end_acknowledging() { is_acknowledging_ = false; }
-  // The shard's distance is not what it was at the last call.
+  // Whether the shard's distance has changed since the last call.
   bool has_new_distance() {
     const std::uint8_t distance = windows_.distance();
     return std::exchange(last_distance_, distance) != distance;
   }
 
-  // Calls `tell(const EnvelopeParts&, HostIndex)` for each acknowledgement that is due; from then on none is.
+  // Calls `tell(const EnvelopeParts&, HostIndex)` once for each scheduled acknowledgement.
   template <class Tell>
   void take_acknowledgements(Tell&& tell);
 
-  // Numbers the tells among what a turn that ends well has sent, and keeps them. Returns how many.
+  // Numbers and retains the reliable tells of a successful turn. Returns their number.
   std::uint32_t collect(Turn& turn);
-  // Tells that no record has yet.
+  // The number of tells that are not in a record yet.
   std::size_t staged() const { return staged_.size(); }
-  // They go into the record with this sequence, behind the emits that are there.
+  // Adds the staged tells to the record with this sequence, after its emits.
   void add_emits(journal::Sequence sequence, std::vector<journal::Emit>& emits,
                  std::vector<journal::Header>& headers);
   void recorded() { staged_.clear(); }
-  // There will be no such record.
+  // Undoes the staging, because the record will not be appended.
   void take_back();
 
   void clear() {
@@ -111,7 +110,8 @@ void ShardTells::take_acknowledgements(Tell&& tell) {
   });
 }
 
-// The emit that stands for a tell in a log. `headers` has room for its headers: spans into it stay good.
+// Returns the emit that represents a tell in the log. Requires: `headers` has spare capacity for its headers,
+// so that spans into it stay valid.
 journal::Emit emit_of(const TellWindows::Window& window, const StoredTell& tell,
                       std::vector<journal::Header>& headers);
 

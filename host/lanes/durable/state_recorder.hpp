@@ -1,6 +1,6 @@
 #pragma once
-// StateRecorder: the recorder of durability `state`. It saves the state after each turn; many turns share one
-// record, which has the last state of each entity. A state that has not changed is not written.
+// StateRecorder: the recorder for durability `state`. It saves the state after each turn. Many turns share
+// one record, which has the last state of each entity. An unchanged state is not written.
 
 #include <cstddef>
 #include <cstdint>
@@ -14,8 +14,8 @@
 
 namespace shoal::lanes {
 
-// The hash tells whether a turn has changed a saved state. It covers the version, by which the same bytes may
-// mean something else.
+// The hash detects whether a turn has changed a saved state. It includes the version, because the same bytes
+// may have another meaning in another version.
 std::uint64_t state_hash(std::string_view state, std::uint32_t version);
 
 class StateRecorder final : public Recorder {

@@ -1,7 +1,7 @@
 #pragma once
-// Attachment: what a shard keeps for an entity beside its slot, made when it is first needed: timers, the
-// receive timeout, messages that wait, and why the entity does not take messages at once. Most entities never
-// have one, and then none of it costs anything.
+// Attachment: an entity's optional data outside its slot, allocated on first use: timers, the receive
+// timeout, queued messages, and the reason why it cannot run messages immediately. Most entities never have
+// one, and pay nothing for it.
 
 #include <chrono>
 #include <cstdint>
@@ -19,19 +19,19 @@
 namespace shoal::lanes {
 
 enum class EntityMode : std::uint8_t {
-  running,      // takes its messages at once
-  replaying,    // first runs what waits; new messages wait behind it
-  stopping,     // has its own stop message; new messages wait for the next incarnation
-  backing_off,  // failed; there is no object in the slot until its time has come
-  reloading,    // failed; what it was before is being read from the log
-  rebuilding,   // the same, with an object that has only the events read so far: nobody may see it
+  running,      // runs messages immediately
+  replaying,    // runs its queued messages first; new ones queue behind them
+  stopping,     // is getting its stop message; new messages wait for the next incarnation
+  backing_off,  // has failed; the slot has no object until the back-off ends
+  reloading,    // has failed; its previous state is being read from the log
+  rebuilding,   // the same, with a partially replayed object that must not be observed
   returning,    // its state is being read from the state store
 };
 
 constexpr bool has_object(EntityMode mode) {
   return mode != EntityMode::backing_off && mode != EntityMode::reloading && mode != EntityMode::returning;
 }
-// Messages for the entity go on waiting until its stop, or the reading of its state, has ended.
+// Whether the entity's messages stay queued until it has stopped, or its state has been read.
 constexpr bool holds_what_waits(EntityMode mode) {
   return mode == EntityMode::stopping || mode == EntityMode::reloading || mode == EntityMode::rebuilding ||
          mode == EntityMode::returning;
@@ -44,22 +44,22 @@ struct EntityTimer {
   std::uint32_t continuation_id = 0;
   std::string payload;
   TimerId due;
-  std::chrono::milliseconds delay{0};  // with which it was set
+  std::chrono::milliseconds delay{0};  // as originally requested
 };
 
-// Somebody wants to see the state. Called once, on the lane.
+// Receives the entity's state for inspection. Called once, on the lane.
 using OnDescribed = std::function<void(Result<std::string>)>;
 
-// The last turn of an entity that leaves.
+// The last turn of an entity that is stopping or passivating.
 struct LastTurn {
   shoal_stop_reason reason;
 };
 
-// The entity switches to the generation of its id.
+// Switches the entity to the generation that its id belongs to.
 struct SwitchTurn {};
 
-// A turn beside those of messages, for an entity whose turns may block: it runs when a thread takes it. What
-// is `Retained` here is a reply.
+// A turn of a blocking entity that is not caused by a queued message, and waits for a pool thread. A
+// `Retained` here is a reply.
 using OwnTurn = std::variant<TimerQueue::Due, Retained, OnDescribed, LastTurn, SwitchTurn>;
 
 struct Attachment {
@@ -68,23 +68,22 @@ struct Attachment {
   std::chrono::milliseconds receive_timeout{0};  // 0: none
   std::int64_t last_message_ns = 0;              // steady clock
   TimerId receive_timeout_due;
-  TimerId mode_due;     // the end of stopping or backing off
-  std::string failure;  // why it reloads, or why its switch on a thread has failed
-  journal::SharedState
-      returned;  // what the store had of it, until there is an object; of revision 0: nothing
+  TimerId mode_due;               // ends the stopping or the back-off
+  std::string failure;            // why it is reloading, or why its switch on a pool thread failed
+  journal::SharedState returned;  // its state from the store, until it has an object; revision 0: none
   bool stop_message_due = false;  // while stopping
-  bool in_pool = false;           // a turn of the entity is out: nothing but the pool touches its slot
-  bool left = false;              // that turn was the last one: the object is gone
-  bool was_own = false;           // that turn was one of `own`: a message comes next
-  bool is_switching = false;      // a switch waits for a thread, or is out
+  bool in_pool = false;           // a turn is in the pool, which has exclusive use of the slot
+  bool left = false;              // that turn was the last one, and destroyed the object
+  bool was_own = false;           // that turn came from `own`, so a message is next
+  bool is_switching = false;      // a switch is queued or running
   bool is_retried = false;        // while reloading: it was parked, and no turn has failed
-  std::uint32_t stuck_in = 0;     // the `Generations::attempt` in which its switch on a thread has failed
+  std::uint32_t stuck_in = 0;     // the `Generations::attempt` in which its switch on a pool thread failed
   std::list<OwnTurn> own;
   std::list<Retained> stash;
   std::list<Retained> waiting;
   std::size_t retained_bytes = 0;  // of stash and waiting
 
-  // Says nothing of an entity that runs and whose turns do not block.
+  // Whether it holds nothing. Only meaningful for a running entity of a non-blocking type.
   bool is_bare() const {
     return timers.empty() && receive_timeout.count() == 0 && stash.empty() && waiting.empty() &&
            returned == nullptr;

@@ -1,9 +1,9 @@
 #pragma once
-// BlockingPool: the threads on which the turns of one entity type run that may block.
+// BlockingPool: the threads that run the turns of one blocking entity type.
 //
-// Shared by the lanes, owned by whoever holds the last reference: the type's entry. A lane puts a turn in and
-// gets it back, which wakes it; each lane has at most `turns_max` out, and so the queue is bounded. A lane
-// neither locks nor waits here: only the threads that take turns out lock among themselves.
+// Shared by the lanes, and owned by the type's entry, which holds the last reference. A lane submits a turn,
+// and is woken when it comes back. Each lane has at most `turns_max` turns in flight, which bounds the queue.
+// A lane never locks or waits here; only the pool's threads lock, among themselves.
 
 #include <concurrentqueue.h>
 #include <semaphore.h>
@@ -21,11 +21,11 @@
 
 namespace shoal::lanes {
 
-// Counts what waits for a thread on one lane. One writer, the lane.
+// Counts the work that waits for a thread on one lane, which is the only writer.
 struct alignas(64) BlockingCounters {
-  std::atomic<std::uint64_t> waiting{0};  // records and messages at their entities
+  std::atomic<std::uint64_t> waiting{0};  // records and messages queued at their entities
   std::atomic<std::uint64_t> waiting_bytes{0};
-  std::atomic<std::uint64_t> turns{0};  // that have come back
+  std::atomic<std::uint64_t> turns{0};  // completed
 };
 
 class BlockingPool {
@@ -37,28 +37,31 @@ class BlockingPool {
   };
 
   explicit BlockingPool(const Options& options);
-  // Requires: as `join`.
+  // Requires: the same as `join`.
   ~BlockingPool();
   BlockingPool(const BlockingPool&) = delete;
   BlockingPool& operator=(const BlockingPool&) = delete;
 
-  // It comes back to its home. [lane]
+  // Submits a turn, which comes back to its `home`. [lane]
   void put(std::unique_ptr<BlockingTurn> turn);
-  // From now on records that have not begun come back as they are. Requires: the lanes drain. [control]
+  // From now on, records whose turns have not started are returned unprocessed. Requires: the lanes are
+  // draining. [control]
   void drain() { draining_.store(true, std::memory_order_release); }
-  // Ends the threads; afterwards lanes may go, which a thread wakes as its last act for a turn. Requires: no
-  // turn is out. [control]
+  // Joins the threads. Lanes may be destroyed only afterwards, because a thread wakes the lane after each
+  // turn.
+  // Requires: no turn is in flight. [control]
   void join();
   bool has_ended() const;  // [control]
 
-  // Of one lane, that may be out: a thread has its next one while the lane takes the last one back.
+  // The limit of in-flight turns per lane. It lets a thread start its next turn while the lane collects the
+  // last.
   std::size_t turns_max() const { return 2 * std::size_t{threads()}; }
   std::uint32_t threads() const { return static_cast<std::uint32_t>(workers_.size()); }
-  // The turn that each thread is inside of. [any-thread]
+  // Shows the turn that a thread is running. [any-thread]
   const TurnWatch& watch(std::uint32_t thread) const { return workers_[thread]->watch; }
-  // Inside of a turn now. [any-thread]
+  // The number of turns that are running now. [any-thread]
   std::uint32_t running() const;
-  // [any-thread], but for the lane's that writes.
+  // Any thread may read; only that lane writes.
   BlockingCounters& counters(LaneIndex lane) { return counters_[lane.value]; }
   const BlockingCounters& counters(LaneIndex lane) const { return counters_[lane.value]; }
   std::uint32_t lanes() const { return static_cast<std::uint32_t>(counters_.size()); }
@@ -73,8 +76,8 @@ class BlockingPool {
   void loop(Worker& worker);
 
   moodycamel::ConcurrentQueue<std::unique_ptr<BlockingTurn>> queue_;
-  std::mutex taking_;  // among the pool's threads; no lane locks it
-  sem_t queued_{};     // as many as are in the queue
+  std::mutex taking_;  // for the pool's threads; no lane locks it
+  sem_t queued_{};     // the length of the queue
   std::vector<BlockingCounters> counters_;
   std::vector<std::unique_ptr<Worker>> workers_;
   std::atomic<bool> draining_{false};

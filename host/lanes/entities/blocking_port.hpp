@@ -1,9 +1,9 @@
 #pragma once
-// BlockingPort: one lane's way to the pool of one type: which entities wait for a thread, how many turns are
-// out, and what waits.
+// BlockingPort: one lane's interface to one type's pool. It tracks the entities that wait for a thread, the
+// turns in flight, and the queued bytes.
 //
-// Owned and used by the lane. Bounds: the pool's `turns_max` turns are out; what waits is bounded where it is
-// kept.
+// Owned and used by the lane. At most the pool's `turns_max` turns are in flight; queued messages are bounded
+// where they are stored.
 
 #include <deque>
 #include <memory>
@@ -19,29 +19,29 @@ class BlockingPort {
   struct Options {
     std::shared_ptr<BlockingPool> pool;
     LaneIndex lane;
-    ReturnedTurns* returned = nullptr;  // of the lane
-    Turn::Options turn;                 // of the lane's own
+    ReturnedTurns* returned = nullptr;  // the lane's
+    Turn::Options turn;                 // those of the lane's own turn
     OutgoingMessages* outgoing = nullptr;
   };
 
   explicit BlockingPort(Options options);
 
-  // Another turn may go out.
+  // Whether another turn may be submitted.
   bool has_capacity() const { return out_ < options_.pool->turns_max(); }
-  // Nothing is out, and no entity could have its turn.
+  // Whether no turn is in flight, and no entity is ready.
   bool idle() const { return out_ == 0 && ready_.empty(); }
 
-  // The types that turns may address from now on.
+  // Sets the types that later turns may address.
   void set_catalogue(std::shared_ptr<const Catalogue> catalogue) { catalogue_ = std::move(catalogue); }
 
-  // A turn to be filled. Requires: has_capacity().
+  // Returns an empty turn. Requires: has_capacity().
   std::unique_ptr<BlockingTurn> make();
-  // Sends it to a thread; it comes back among the lane's returned turns.
+  // Submits the turn to the pool. It comes back through the lane's ReturnedTurns.
   void put(std::unique_ptr<BlockingTurn> turn);
-  // It has come back, and all of it was taken.
+  // Recycles a completed turn, after its results have been taken.
   void give_back(std::unique_ptr<BlockingTurn> turn);
 
-  // Entities that may have their next turn, in order; one may stand here twice.
+  // The FIFO queue of entities that are ready for their next turn. It may contain duplicates.
   void add_ready(const EntityRef& entity) { ready_.push_back(entity); }
   bool has_ready() const { return !ready_.empty(); }
   EntityRef take_ready() {
@@ -50,12 +50,12 @@ class BlockingPort {
     return entity;
   }
 
-  // The shard is gone: none of its entities is ready.
+  // Removes the entities of a closed shard from that queue.
   void forget(ShardId shard) {
     std::erase_if(ready_, [shard](const EntityRef& entity) { return entity.shard == shard; });
   }
 
-  // Counts one record or message more, or less, that waits at its entity.
+  // Account for a record or message that enters or leaves its entity's queue.
   void waits(std::size_t bytes);
   void waits_no_more(std::size_t bytes);
 

@@ -1,7 +1,8 @@
 #pragma once
-// EntityActivity: when and how often a shard's entities had messages, which says who leaves memory next.
+// EntityActivity: tracks how recently and how often a shard's entities received messages, to choose which
+// ones to passivate.
 //
-// Owned by the shard and used only on its lane. It knows the entities that have an object and are not
+// Owned by the shard and used only on its lane. It covers the entities that have an object and are not
 // stopping.
 
 #include <cstdint>
@@ -27,7 +28,7 @@ class EntityActivity {
       note_over_limit();
     }
   }
-  // Only messages count: an entity whose timers alone run is idle.
+  // Only messages are activity: an entity that runs nothing but timers is idle.
   [[gnu::always_inline]] void touch(const Turn& turn, const Entity& entity) {
     if (idle_) idle_->touched(entity.block(), IdleSweep::tick_of(turn.steady_now_ns()));
     if (eviction_) eviction_->touched(entity.block(), entity.hash());
@@ -37,19 +38,19 @@ class EntityActivity {
     if (eviction_) eviction_->removed(entity.block());
   }
 
-  // The times of the last messages; null where idle entities neither passivate nor are shed.
+  // The times of the last messages. Null if idle entities are neither passivated nor shed.
   IdleSweep* idle() { return idle_ ? &*idle_ : nullptr; }
 
   const std::optional<std::uint32_t>& active_max() const { return active_max_; }
-  // Sets another limit, or none. A first limit begins without knowing how `entities` were used.
+  // Changes or removes the limit. A first limit starts without a usage history for `entities`.
   void set_active_max(std::optional<std::uint32_t> limit, const ShardEntities& entities);
-  // The block of the entity that has to leave; none while the limit holds. Requires: there is a limit.
+  // Returns the block of the entity to evict, or nullopt within the limit. Requires: there is a limit.
   std::optional<std::uint32_t> victim() const { return eviction_->victim(); }
-  // Puts the shard into the list `over_limit`, unless it stands there.
+  // Adds the shard to the list `over_limit`, unless it is already there.
   void note_over_limit() {
     if (!std::exchange(is_listed_, true)) context_.enlist(ShardList::over_limit);
   }
-  // The lane has taken the shard out of that list.
+  // Called when the lane has removed the shard from that list.
   void unlisted() { is_listed_ = false; }
 
  private:

@@ -1,7 +1,7 @@
 #pragma once
-// EntityCheckpoint: the entities' side of a checkpoint: appends the state of each to the log once more, in
-// slices. Active entities come first and inactive ones after them, so that an entity which leaves memory
-// meanwhile is not missed.
+// EntityCheckpoint: the entities' part of a checkpoint. It appends a snapshot of each entity to the log, in
+// slices. It writes the active entities first and the inactive ones afterwards, so that it does not miss an
+// entity that is passivated meanwhile.
 //
 // Owned by the shard and used only on its lane.
 
@@ -32,39 +32,39 @@ class EntityCheckpoint {
         reloads_(reloads),
         snapshots_(snapshots) {}
 
-  // What checks the inactive states of the checkpoint that ends a replacement.
+  // Validates the inactive states in the checkpoint that completes a module replacement.
   struct Check {
     const Turn& turn;
     StuckEntities& stuck;
   };
 
-  // Goes on with the checkpoint, or begins one where it is time, for about so many bytes. False where it has
-  // nothing to do, or has to wait. Requires: nothing is staged.
+  // Writes about `bytes` of the checkpoint, and starts one if it is due. Returns false if there is nothing to
+  // do, or it has to wait. Requires: nothing is staged.
   bool write(std::size_t bytes, const Check* check = nullptr);
-  // A checkpoint that is under way visits all entities again.
+  // Makes a checkpoint in progress visit all entities again.
   void start_over();
-  // The store has given the next states of its walk.
+  // Takes the next states from the scan of the store.
   void states_walked(const journal::StatesWalked& outcome);
 
  private:
   enum class Step : std::uint8_t {
     active,    // active entities are appended
-    settling,  // states are on their way to the store
+    settling,  // states are being written to the store
     walking,   // the store has been asked for a chunk
-    walked,    // the chunk has come
+    walked,    // the chunk has arrived
     appended,  // the last chunk is in the log
   };
   struct Progress {
     std::uint32_t block = 0;               // the next active entity to be written
-    std::optional<std::uint64_t> reloads;  // readings to wait for: their entities had no state to write
+    std::optional<std::uint64_t> reloads;  // reloads to wait for, whose entities had no state to write
     Step step = Step::active;
-    std::vector<std::string> in_memory;  // without a store: those to be written
-    std::uint64_t puts = 0;              // with one: what has to be on its way before the walk
-    std::size_t in_store_min = 0;        // entities that the walk has to find
+    std::vector<std::string> in_memory;  // without a store: the ids to be written
+    std::uint64_t puts = 0;              // with a store: the puts to write before the scan
+    std::size_t in_store_min = 0;        // the states that the scan has to find
     std::size_t walked = 0;
-    std::vector<journal::ReadState> chunk;  // of the walk, to be written
+    std::vector<journal::ReadState> chunk;  // from the scan, to be written
     bool is_last_chunk = false;
-    bool starts_over = false;  // once the walk has ended
+    bool starts_over = false;  // after the scan has ended
   };
 
   void append_entities(std::size_t bytes, const Check* check);

@@ -1,9 +1,9 @@
 #pragma once
-// EntityLife: how an entity gets its object, what follows from the end of each of its turns, and how it
-// leaves and ends. The folder's README draws the modes.
+// EntityLife: the life cycle of a shard's entities: construction, the consequences of each turn, failure,
+// passivation and stop. The folder's README has a diagram of the modes.
 //
-// Owned by the shard and used only on its lane. A call that gets a turn requires that the turn has begun, and
-// its entity may be gone afterwards.
+// Owned by the shard and used only on its lane. A function that takes a turn requires that the turn has
+// begun, and may destroy the entity.
 
 #include <cstdint>
 #include <memory>
@@ -38,11 +38,11 @@ class EntityLife {
         snapshots_(snapshots),
         switches_(switches) {}
 
-  // --- the beginning
-  // Gives the reason why no entity of this id may be made here, or `none`.
+  // --- Activation
+  // Returns why no entity with this id may be created here, or `none`.
   DeadLetterReason check_new(Turn& turn, std::string_view id) const;
-  // Puts an entity without an object on the generation that is to make it, and gives it there: that of its
-  // id, unless only the other one has its first `message` or can load its state.
+  // Moves an entity without an object to the generation that is to construct it, and returns it there. That
+  // is the generation of its id, unless only the other one handles its first `message` or can load its state.
   Entity& place(const Turn& turn, Entity& entity, std::optional<MessageNumber> message = {}) {
     if (!context_.generations().are_two()) [[likely]]
       return entity;
@@ -51,60 +51,60 @@ class EntityLife {
   }
   // The same for a given side. Requires: there are two generations.
   Entity& place_on(const Turn& turn, Entity& entity, Side side);
-  // Makes the object. False where that failed: the entity is gone, or backs off. Requires: the slot is raw
-  // memory.
+  // Constructs the object. Returns false on failure, after which the entity is gone or backing off.
+  // Requires: the slot is raw memory.
   bool construct(Turn& turn, Entity& entity);
-  // The same for a constructor that somebody else has called.
+  // The same for a constructor that the caller has already run.
   bool constructed(Turn& turn, Entity& entity, shoal_status status);
-  // Gives the new object of a durable entity its state. False where it cannot read it: the entity is parked.
+  // Loads a durable entity's state into its new object. Returns false, and parks the entity, if that fails.
   bool load_state(Turn& turn, Entity& entity) {
     const auto unreadable = snapshots_.load(entity);
     if (unreadable) not_recovered(turn, entity, why_not_loaded(context_.type_of(entity), *unreadable));
     return !unreadable;
   }
 
-  // --- turns
-  // Takes the next message that waits for a ready entity; none where nothing waits or it may not run yet.
+  // --- Turns
+  // Dequeues the next message of a ready entity. Returns nullopt if there is none, or it may not run yet.
   std::optional<Retained> take_waiting(const EntityRef& ready);
-  // Sends a turn to a thread of the pool, which has the entity's slot until the turn comes back.
+  // Submits a turn to the pool, which has exclusive use of the entity's slot until the turn comes back.
   void lend_to_pool(Turn& turn, Entity& entity, std::unique_ptr<BlockingTurn> next) const;
-  // The turn of a message has ended, and the log has what it did. `make_retained` copies the message for a
-  // behaviour that stashes it.
+  // Called when a message's turn has ended and has been recorded for the log. `make_retained` copies the
+  // message if the behaviour stashes it.
   template <class MakeRetained>
   TurnResult received(Turn& turn, Entity& entity, shoal_status status, bool is_new,
                       MakeRetained&& make_retained);
-  // The entity's generation has no handler for the turn's message, and the entity is as it was before.
+  // Called if the entity's generation has no handler for the turn's message. The entity is unchanged.
   TurnResult unhandled(Turn& turn, Entity& entity, bool is_new, std::string_view what);
-  // A turn has come back from the pool.
+  // Called when a turn has come back from the pool.
   void take_from_pool(Entity& entity) const;
-  // A turn without a message has ended. What it did goes to the log here.
+  // Called when a turn without a message has ended. Records its effects for the log.
   TurnResult own_ended(Turn& turn, Entity& entity, shoal_status status);
-  // Does what a turn without a message wants for its entity.
+  // Applies the EntityChanges of a turn without a message.
   void apply_own(Turn& turn, Entity& entity);
 
-  // --- failures
-  // The type's policy says what follows a failure. Requires: there is no object in the slot.
+  // --- Failures
+  // Applies the type's failure policy. Requires: there is no object in the slot.
   void settle_failure(const Turn& turn, Entity& entity);
   // Destroys the object, and parks the entity until a module can read its state.
   void not_recovered(Turn& turn, Entity& entity, std::string_view what);
 
-  // --- the end
-  // The entity leaves. Its stop message runs first, where it passivates and its type has one.
+  // --- Deactivation
+  // Stops or passivates the entity. On passivation, its type's stop message, if any, runs first.
   void leave(Turn& turn, Entity& entity, shoal_stop_reason reason);
-  // The entity leaves without a stop message. Where the type blocks, the last turn waits for a thread.
+  // Ends the entity without a stop message. For a blocking type, the last turn waits for a thread.
   void end_with_last_turn(Turn& turn, Entity& entity, shoal_stop_reason reason);
-  // Makes the last turn wait for a thread. Requires: the type blocks.
+  // Queues the last turn for a pool thread. Requires: the type blocks.
   void queue_last_turn(Entity& entity, shoal_stop_reason reason);
-  // A durable entity leaves without a last turn; its state stays. This call begins the turn itself.
+  // Removes a durable entity from memory without a last turn, and keeps its state. Begins the turn itself.
   void unload(Turn& turn, Entity& entity);
   // Runs the last turn and destroys the object.
   void last_turn(Turn& turn, Entity& entity, shoal_stop_reason reason);
   void destroy_object(Entity& entity);
   // Cancels the entity's timers, and its own turns that wait for a thread.
   void cancel_own_turns(Attachment& attachment) const;
-  // Ends the incarnation; messages that wait make the next one. Requires: there is no object in the slot.
+  // Ends the incarnation. Queued messages start the next one. Requires: there is no object in the slot.
   void end(Entity& entity);
-  // Takes the entity out of the table. Requires: it has no object, and no message waits.
+  // Removes the entity from the table. Requires: it has no object and no queued message.
   void erase(Entity& entity);
 
  private:

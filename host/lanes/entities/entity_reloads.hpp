@@ -1,9 +1,9 @@
 #pragma once
-// EntityReloads: the durable entities whose turn has failed, and for which the log is read again.
+// EntityReloads: the durable entities that are reloaded from the log after a failed turn.
 //
 //   add ─► is_due ─► start ─► (the log is read) ─► finish
 //
-// Owned by the shard and used only on its lane. An entity that fails during a reading waits for the next one.
+// Owned by the shard and used only on its lane. An entity that fails during a reload waits for the next one.
 
 #include <cstdint>
 #include <functional>
@@ -21,20 +21,20 @@ class EntityReloads {
   EntityReloads(const ShardContext& context, InactiveStates& states) : context_(context), states_(states) {}
 
   void add(std::string_view id);
-  // Puts the shard into the list `to_reload`, if entities wait for a reading.
+  // Adds the shard to the list `to_reload` if entities are waiting for a reload.
   void enlist() const {
     if (!to_reload_.empty()) context_.enlist(ShardList::to_reload);
   }
-  // Whether a reading may start. The store first gets the states that the last one has held back.
+  // Whether a reload may start. The states that the last one held back are written to the store first.
   bool is_due() const;
-  // The log is about to be read for the entities that wait.
+  // Called before the log is read for the waiting entities.
   void start();
-  // The reading at hand is for this entity.
+  // Whether the current reload includes this entity.
   bool includes(std::string_view id) const { return reloading_.contains(std::string(id)); }
-  // The log has been read: calls `reloaded` with the id of each entity of the reading.
+  // Ends the reload, and calls `reloaded` with the id of each of its entities.
   void finish(const std::function<void(const std::string&)>& reloaded);
 
-  // Readings that have ended; and those with the ones that are under way or waited for.
+  // The number of finished reloads. `wanted` adds the current and the pending one.
   std::uint64_t finished() const { return finished_; }
   std::uint64_t wanted() const {
     return finished_ + (reloading_.empty() ? 0 : 1) + (to_reload_.empty() ? 0 : 1);
@@ -51,7 +51,7 @@ class EntityReloads {
   std::unordered_set<std::string> to_reload_;
   std::unordered_set<std::string> reloading_;
   std::uint64_t finished_ = 0;
-  std::uint64_t puts_ = 0;  // of the states, when the last reading ended
+  std::uint64_t puts_ = 0;  // StoredStates::puts when the last reload ended
 };
 
 }  // namespace shoal::lanes

@@ -1,8 +1,8 @@
 #pragma once
-// EntitySnapshots: turns the objects of durable entities into bytes, for the inactive states and the log, and
-// gives new objects their bytes back.
+// EntitySnapshots: serializes the objects of durable entities for the inactive states and the log, and loads
+// states into new objects.
 //
-// Owned by the shard and used only on its lane. It neither makes nor destroys objects.
+// Owned by the shard and used only on its lane. It neither constructs nor destroys objects.
 
 #include <cstddef>
 #include <cstdint>
@@ -28,31 +28,32 @@ class EntitySnapshots {
         unrecovered_(unrecovered),
         switches_(switches) {}
 
-  // Whether the store has to be asked for the entity's state first. `entity` may be null.
+  // Whether the entity's state has to be read from the store first. `entity` may be null.
   bool is_in_store(const Entity* entity, std::string_view id, std::uint64_t hash) const;
-  // Asks for it; messages for the entity wait from now on. The entity is inserted where `entity` is null.
+  // Requests the state, and queues the entity's messages meanwhile. Inserts the entity if `entity` is null.
   Entity& await_state(Entity* entity, std::string_view id, std::uint64_t hash);
-  // Prepares the state of an entity without an object for the generation on `side`, and gives the side that
+  // Prepares the state of an entity without an object for the generation on `side`, and returns the side that
   // can load it. Requires: there are two generations.
   Side adapt(const Turn& turn, Entity& entity, Side side);
-  // Gives a new object the state that its entity had when it left memory. The result is the version of a
-  // state that the object cannot read.
+  // Loads the state that the entity had when it left memory into its new object. Returns the state's version
+  // if the object cannot read it.
   std::optional<std::uint32_t> load(Entity& entity);
 
-  // Keeps the state of an entity that leaves memory. Requires: there is an object in the slot.
+  // Saves the state of an entity that is leaving memory. Requires: there is an object in the slot.
   void retain(Turn& turn, Entity& entity);
-  // Keeps the state that an earlier turn of this batch has staged for the entity. False where there is none.
+  // Retains the state that an earlier turn of this batch staged for the entity. Returns false if there is
+  // none.
   bool retain_staged(const Entity& entity);
 
-  // Appends a snapshot of the entity's object to the log, and gives its bytes: 0 where it has no object, or
-  // nothing in the log.
+  // Appends a snapshot of the entity's object to the log, and returns its size. Returns 0 if the entity has
+  // no object, or nothing in the log.
   std::size_t append_active(const Entity& entity);
   void append(const journal::StoredState& state);
-  // Appends an inactive state in a form that the generation which stays has loaded; else adds it to `stuck`.
-  // Requires: the rollout is final, the ledger has no other state of the entity, and it tracks puts.
+  // Appends an inactive state in a form that the remaining generation can load, or else adds it to `stuck`.
+  // Requires: the rollout is final, and the ledger tracks puts and has no other state for the entity.
   void append_checked(const Turn& turn, const journal::SharedState& state, StuckEntities& stuck);
-  // Appends the state of an entity that gets an object while a checkpoint is written, which may have passed
-  // its block already. Requires: the turn has done nothing yet.
+  // Appends the state of an entity that is activated during a checkpoint, which may already have passed its
+  // block. Requires: the turn has done nothing yet.
   void append_again(Turn& turn, const Entity& entity);
 
  private:

@@ -1,10 +1,10 @@
 #pragma once
-// EntitySwitch: puts one entity, or one stored state, on a generation. Timers, waiting messages, reminders
-// and open asks belong to the entity and not to its object, so they stay as they are.
+// EntitySwitch: moves one entity, or one stored state, to another generation. Timers, queued messages,
+// reminders and open asks belong to the entity rather than its object, so they are not affected.
 //
-// Owned by the shard and used only on its lane, while the type has two generations. It leaves the turn at
-// hand alone: constructors get a turn of their own. A call that gives an entity may have moved it, and the
-// reference that was passed is void.
+// Owned by the shard and used only on its lane, while the type has two generations. It does not touch the
+// current turn: constructors get a turn of their own. A function that returns an entity may have moved it,
+// which invalidates the reference that was passed.
 
 #include <cstdint>
 #include <string>
@@ -19,7 +19,7 @@
 
 namespace shoal::lanes {
 
-// Counts all, and lists the first ones.
+// Counts all stuck entities, and lists the first few.
 struct StuckEntities {
   void add(std::string_view id, std::string_view reason) {
     if (count++ < RolloutProgress::stuck_listed_max) listed.push_back({std::string(id), std::string(reason)});
@@ -33,15 +33,15 @@ class EntitySwitch {
  public:
   // A stored state for one generation.
   struct Adapted {
-    journal::SharedState state;  // the same, or converted by the other generation
+    journal::SharedState state;  // unchanged, or converted by the other generation
     std::string why_stuck{};     // not empty: only the other generation loads it
   };
 
   EntitySwitch(const ShardContext& context, ShardEntities& entities, const EntityTimers& timers)
       : context_(context), entities_(entities), timers_(timers) {}
 
-  // Switches the entity to the other generation. After an error it is as it was. Requires: it has an object,
-  // and is between two turns.
+  // Switches the entity to the other generation. On an error it is unchanged. Requires: it has an object, and
+  // is between turns.
   Result<Entity*> switch_entity(const Turn& turn, Entity& entity);
   // Switches the entity if only the other generation has the message, and the share allows it.
   Entity& switch_for(const Turn& turn, Entity& entity, MessageNumber message);
@@ -52,10 +52,10 @@ class EntitySwitch {
   WithoutState without_state() const;
   Entity& finish_switch(Turn& constructed, Entity& entity);
 
-  // A state that neither generation loads is given back as it is.
+  // A state that neither generation can load is returned unchanged.
   Adapted adapt(const Turn& turn, const journal::SharedState& state, Side side) const;
 
-  // Notes that an entity was made on a generation where it does not belong.
+  // Notes that an entity was constructed on a generation to which it does not belong.
   void note_stray() { has_strays_ = true; }
   bool take_strays() { return std::exchange(has_strays_, false); }
 

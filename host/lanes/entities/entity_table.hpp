@@ -1,12 +1,12 @@
 #pragma once
-// EntityTable: the active entities of one shard, found by id, each in a slot of host memory.
+// EntityTable: a hash table of one shard's active entities, each in a slot of host memory.
 //
-// Open addressing with linear probing over 8-byte cells (half of the hash and a block number), so that a
-// look-up touches one cache line of cells and one of the block. Blocks (header, id, the module's slot) stand
-// in chunks that never move: a slot keeps its address for the life of its object. Used only by the lane that
-// owns the shard.
+// It uses open addressing with linear probing over 8-byte cells (half of the hash and a block number), so a
+// look-up touches one cache line of cells and one of the block. Blocks (header, id and the module's slot) are
+// in chunks that never move, so a slot keeps its address for the life of its object. Used only by the lane
+// that owns the shard.
 //
-// While a module is replaced the table has two sides, each with the slots of one generation. A block is on
+// During a module replacement the table has two sides, each with the slots of one generation. A block is on
 // one side, and keeps its number and its entity's incarnation when it moves to the other.
 
 #include <cstdint>
@@ -34,7 +34,7 @@ class Entity {
   std::uint32_t incarnation() const { return incarnation_; }
   Side side() const { return side_; }
 
-  // Number of what the shard keeps for this entity beside its slot, or no_attachment.
+  // The index of the entity's Attachment in its shard, or no_attachment.
   std::uint32_t attachment = no_attachment;
 
  private:
@@ -51,11 +51,11 @@ class Entity {
 
   std::uint16_t slot_offset_ = 0;
   Side side_ = 0;
-  std::uint64_t hash_ = 0;  // of a free block: the number of the next free one
+  std::uint64_t hash_ = 0;  // for a free block: the number of the next free one
   std::uint32_t block_ = 0;
   std::uint32_t incarnation_ = 0;  // 0: the block is free
   std::uint16_t id_size_ = 0;
-  char id_[inline_id_bytes];  // the id, or for a longer one the pointer to it
+  char id_[inline_id_bytes];  // the id, or a pointer to it if it is longer
 };
 
 class EntityTable {
@@ -68,13 +68,14 @@ class EntityTable {
     std::uint64_t alignment;
   };
 
-  // A table with one side. `prefix_bytes`, a multiple of 8, stand between each header and its slot.
+  // Creates a table with one side. `prefix_bytes`, a multiple of 8, are reserved between each header and
+  // slot.
   explicit EntityTable(const SlotLayout& layout, Side side = 0, std::size_t prefix_bytes = 0);
   ~EntityTable();
   EntityTable(const EntityTable&) = delete;
   EntityTable& operator=(const EntityTable&) = delete;
 
-  // The entity, or null. `hash` is hash_of(id); `guess` is null or what `prefetch_entity` gave for it.
+  // Returns the entity, or null. `hash` is hash_of(id); `guess` is null or the result of `prefetch_entity`.
   [[gnu::always_inline]] Entity* find(std::string_view id, std::uint64_t hash,
                                       Entity* guess = nullptr) const {
     if (guess != nullptr && guess->incarnation_ != 0 && same(guess->id(), id)) [[likely]]
@@ -82,30 +83,30 @@ class EntityTable {
     return probe(hash, [&](const Entity* entity) { return entity->hash_ == hash && same(entity->id(), id); });
   }
 
-  // The entity in a block, or null where that incarnation has ended.
+  // Returns the entity in a block, or null if that incarnation has ended.
   Entity* at(std::uint32_t block_number, std::uint32_t incarnation) const {
     if (block_number >= next_block_) return nullptr;
     Entity* entity = block(block_number);
     return entity->incarnation_ == incarnation && incarnation != 0 ? entity : nullptr;
   }
 
-  // Blocks that are or were in use: their numbers are below it.
+  // An upper bound on the block numbers used so far.
   std::uint32_t block_count() const { return next_block_; }
-  // Null where the block is free. Requires: `number` < block_count().
+  // Returns null if the block is free. Requires: `number` < block_count().
   Entity* in_block(std::uint32_t number) const {
     Entity* entity = block(number);
     return entity->incarnation_ == 0 ? nullptr : entity;
   }
 
-  // Brings what leads to the cells into the cache.
+  // Prefetches the members that lead to the cells.
   void prefetch() const {
     __builtin_prefetch(this);
     __builtin_prefetch(&first_.chunks);
   }
-  // Brings the cell of `hash` into the cache.
+  // Prefetches the cell of `hash`.
   void prefetch_cell(std::uint64_t hash) const { __builtin_prefetch(&cells_[hash & mask_]); }
-  // Brings the block to which the cell of `hash` points into the cache: its header, and where the slot
-  // begins. Gives the block, for `find`, until `free_empty_chunks` or `remove_side`.
+  // Prefetches the header and the start of the slot to which the cell of `hash` points. Returns that block as
+  // a guess for `find`, valid until `free_empty_chunks` or `remove_side`.
   Entity* prefetch_entity(std::uint64_t hash) const {
     Entity* entity = probe(hash, [](const Entity*) { return true; });
     if (entity == nullptr) return nullptr;
@@ -115,10 +116,10 @@ class EntityTable {
     return entity;
   }
 
-  // A new entity whose slot is raw memory. Requires: `id` is not in the table.
+  // Inserts an entity whose slot is raw memory. Requires: `id` is not in the table.
   Entity& insert(std::string_view id, std::uint64_t hash);
 
-  // The entity stays, as another incarnation. Requires: the slot's object has been destroyed.
+  // Starts a new incarnation of the entity. Requires: the slot's object has been destroyed.
   void renew(Entity& entity) { entity.incarnation_ = next_incarnation(); }
 
   // Requires: the slot's object has been destroyed. `entity` dangles afterwards.
@@ -131,28 +132,32 @@ class EntityTable {
 
   // Requires: the table has one side.
   void add_side(const SlotLayout& layout);
-  // Moves the blocks that are left there. Requires: there are two sides, and no object is on this one.
+  // Moves the remaining blocks to the other side. Requires: there are two sides, and no object is on this
+  // one.
   void remove_side(Side side);
-  // Raw memory for the entity's object on the other side, until `move` or `cancel_move`.
+  // Returns raw memory for the entity's object on the other side. `move` or `cancel_move` must follow.
   void* begin_move(const Entity& entity);
   void cancel_move(const Entity& entity);
-  // Moves header and prefix to the other side, and gives the entity there. The old header stays readable, as
-  // a free block, until `free_empty_chunks`. Requires: `begin_move`; the old slot has no object.
+  // Moves header and prefix to the other side, and returns the entity there. The old header stays readable,
+  // as a free block, until `free_empty_chunks`. Requires: `begin_move` was called; the old slot has no
+  // object.
   Entity& move(Entity& entity);
-  // Moves a block without an object, which may be free, unless it is on that side.
+  // Moves a block without an object, which may be free, unless it is already on that side.
   Entity& move_empty(std::uint32_t number, Side side);
-  // Frees the chunks that all blocks have left. No pointer to a block may be kept across this call.
+  // Frees the chunks that have no block left. No pointer to a block may be kept across this call.
   void free_empty_chunks();
 
   std::uint64_t size() const { return size_; }
-  // Memory of the cells, and of the blocks that are in use.
+  // The memory of the cells and of the blocks in use.
   std::uint64_t bytes() const { return cells_.size() * sizeof(Cell) + size_ * first_.stride; }
-  // Memory of blocks that are free.
+  // The memory of the free blocks.
   std::uint64_t free_bytes() const { return (next_block_ - size_) * first_.stride; }
-  // Frees up to `chunks_at_once` chunks. True when none is left. Requires: the table is empty, and stays so.
+  // Frees up to `chunks_at_once` chunks. Returns true when none is left. Requires: the table is and stays
+  // empty.
   bool drop_some();
 
-  // Calls `visit(Entity&)` for each, in no order, until it returns false. `visit` must not change the table.
+  // Calls `visit(Entity&)` for each entity, in no particular order, until it returns false. `visit` must not
+  // change the table.
   template <class Visit>
   void for_each(Visit&& visit) const {
     if (size_ == 0) return;  // a table that was emptied still has all its cells
@@ -179,7 +184,7 @@ class EntityTable {
       const std::uint32_t in_chunk = number & ((1U << blocks_per_chunk_log2) - 1);
       return reinterpret_cast<Entity*>(chunks[number >> blocks_per_chunk_log2].get() + in_chunk * stride);
     }
-    // Makes the block's chunk where that is missing.
+    // Allocates the block's chunk if necessary.
     Entity* occupy(std::uint32_t number);
     void vacate(std::uint32_t number);
     void free_empty_chunks();
@@ -188,10 +193,10 @@ class EntityTable {
     std::uint32_t stride;
     std::uint32_t blocks_per_chunk_log2;
     Side side;
-    std::vector<Chunk> chunks;  // null: no block of it is on this side
+    std::vector<Chunk> chunks;  // null: none of its blocks is on this side
     std::size_t alignment;
-    std::vector<std::uint16_t> occupied;  // blocks, by chunk
-    std::vector<std::uint32_t> emptied;   // chunks
+    std::vector<std::uint16_t> occupied;  // the number of blocks, by chunk
+    std::vector<std::uint32_t> emptied;   // chunk numbers
   };
   struct SecondSide {
     Arena arena;
@@ -202,8 +207,8 @@ class EntityTable {
 
   static std::uint32_t tag_of(std::uint64_t hash) { return static_cast<std::uint32_t>(hash >> 32); }
 
-  // Ids of up to 16 bytes, the usual ones, are compared as words that may overlap. memcmp would load 32
-  // bytes, and wait for a cache line behind the entity.
+  // Typical ids, of up to 16 bytes, are compared as two possibly overlapping words. memcmp would load 32
+  // bytes, and stall on the cache line after the entity.
   [[gnu::always_inline]] static bool same(std::string_view a, std::string_view b) {
     if (a.size() != b.size()) return false;
     if (a.size() > 16 || a.empty()) return a == b;
@@ -221,7 +226,7 @@ class EntityTable {
     return word(a.data()) == word(b.data()) && word(a.end() - sizeof(Word)) == word(b.end() - sizeof(Word));
   }
 
-  // The first entity with the tag of `hash` that `accepts`, or null.
+  // Returns the first entity with the tag of `hash` for which `accepts` is true, or null.
   template <class Accepts>
   [[gnu::always_inline]] Entity* probe(std::uint64_t hash, Accepts&& accepts) const {
     const std::uint32_t tag = tag_of(hash);
@@ -251,7 +256,7 @@ class EntityTable {
   std::vector<Cell> cells_;
   std::uint64_t mask_;
   std::unique_ptr<SecondSide> second_;  // null: there is one side
-  Arena first_;                         // new blocks begin here
+  Arena first_;                         // new blocks are allocated here
   std::uint64_t size_ = 0;
   std::size_t prefix_bytes_;
   std::uint32_t next_block_ = 0;

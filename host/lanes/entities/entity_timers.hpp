@@ -1,9 +1,8 @@
 #pragma once
-// EntityTimers: the timers of a shard's entities in the lane's queue: named timers, the receive timeout, and
-// the end of a mode. An entity's attachment has their ids.
+// EntityTimers: manages the timers of a shard's entities in the lane's queue: named timers, the receive
+// timeout, and the end of a mode. Their ids are in the entity's attachment.
 //
-// Owned by the shard and used only on its lane. It runs no turns. A timer that finds the queue full is not
-// set.
+// Owned by the shard and used only on its lane. It runs no turns. If the queue is full, a timer is not set.
 
 #include <chrono>
 #include <cstdint>
@@ -19,21 +18,21 @@ class EntityTimers {
 
   // Sets, replaces or cancels a named timer. The strings are moved out of `wanted`.
   void change(const Turn& turn, const Entity& entity, Attachment& attachment, TimerChange& wanted) const;
-  // A timeout of 0 takes it away.
+  // A timeout of 0 cancels it.
   void set_receive_timeout(const Turn& turn, const Entity& entity, Attachment& attachment,
                            std::chrono::milliseconds timeout) const;
-  // Sets the time at which the entity's stopping or backing off ends. False where the queue is full.
+  // Sets the time at which the entity's stopping or back-off ends. Returns false if the queue is full.
   bool set_mode_end(const Entity& entity, Attachment& attachment, std::int64_t due_ns) const;
   void cancel_all(Attachment& attachment) const;
-  // Takes the timers and the receive timeout of a constructor that has run for a switch. One that is set as
-  // it was keeps its time.
+  // Adopts the timers and the receive timeout that a constructor set during a switch. A timer with unchanged
+  // settings keeps its due time.
   void merge(Turn& constructed, const Entity& entity, Attachment& attachment) const;
 
-  // Gives the named timer that is due, and sets it anew or takes it away. None where it was cancelled or
-  // replaced since it became due.
+  // Returns the named timer that is due, and reschedules or removes it. Returns nullopt if it was cancelled
+  // or replaced after it became due.
   std::optional<EntityTimer> take_named(const Turn& turn, const Entity& entity, Attachment& attachment,
                                         TimerId due) const;
-  // Sets the receive timeout anew, which is due. False where a message has come within it.
+  // Reschedules the receive timeout, which is due. Returns false if a message has arrived in the meantime.
   bool take_receive_timeout(const Turn& turn, const Entity& entity, Attachment& attachment) const;
   // Makes a named timer or the receive timeout due again a little later.
   void postpone(const Turn& turn, const Entity& entity, Attachment& attachment, TimerId due) const;

@@ -2,7 +2,7 @@
 // Generations: the one or two generations that run an entity type on one lane, and which ids belong to which.
 // It is the lane's only owner of the module's code; each entity knows the side of its generation.
 //
-// Owned by the lane's memory of the type, and used only on that lane.
+// Owned by the lane's TypeMemory, and used only on that lane.
 
 #include <array>
 #include <cstdint>
@@ -13,8 +13,8 @@
 
 namespace shoal::lanes {
 
-// The type as senders know it under a rollout: with the messages of both generations. It holds no module.
-// `former` is what they knew before, or null. Requires: the rollout has a generation.
+// Returns the type as senders see it during a rollout, with the messages of both generations. The result does
+// not keep a module loaded. `former` is the previous result, or null. Requires: the rollout has a generation.
 std::shared_ptr<const modules::KnownType> known_type_of(const modules::Rollout& rollout,
                                                         const modules::KnownType* former);
 
@@ -22,18 +22,19 @@ class Generations {
  public:
   struct Usage {
     std::uint64_t entities = 0;  // with an object
-    std::uint64_t lent = 0;      // turns that a thread of the type's pool has
+    std::uint64_t lent = 0;      // turns in flight in the type's pool
     std::uint64_t turns = 0;
     std::uint64_t failed_turns = 0;
   };
 
-  // Takes the rollout's generations; each that was here keeps its side. Requires: no entity uses another one.
+  // Adopts the rollout's generations; those already here keep their sides. Requires: no entity uses another
+  // one.
   void follow(const modules::Rollout& rollout);
 
-  // All that follows requires a generation.
+  // All following functions require a generation.
   bool empty() const { return sides_[old_side_].type == nullptr; }
   bool are_two() const { return are_two_; }
-  // With one generation, that is the old one.
+  // If there is only one generation, it is the old one.
   Side old_side() const { return old_side_; }
   Side new_side() const { return other_side(old_side_); }
   const modules::EntityType& operator[](Side side) const { return *sides_[side].type; }
@@ -51,11 +52,11 @@ class Generations {
   // The side on which the id's entity belongs now.
   Side side_of(std::uint64_t hash) const { return is_switching_ ? side_by_share(hash) : old_side_; }
   bool is_switching() const { return is_switching_; }
-  // All ids belong to one of two generations, so the other one is about to end.
+  // Whether all ids belong to one of two generations, so that the other one is about to end.
   bool is_final() const { return is_switching_ && (share_ == 0 || share_ == modules::full_share); }
-  // An entity that can't switch loses its state, or is parked with it.
+  // If true, an entity that can't switch loses its state, or is parked with it.
   bool resets() const { return resets_; }
-  // Grows with each rollout.
+  // Increases with each rollout.
   std::uint32_t attempt() const { return attempt_; }
 
   Usage& usage(Side side) { return sides_[side].usage; }

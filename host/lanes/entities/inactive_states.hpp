@@ -1,9 +1,8 @@
 #pragma once
-// InactiveStates: the states of a durable shard's entities that have no object, and the shard's side of the
-// state store: what it writes there, with which mark, and what it asks for. Without a store states stay in
-// memory.
+// InactiveStates: the states of a durable shard's inactive entities, and the shard's client of the state
+// store: it decides what to write, with which mark, and what to read. Without a store, states stay in memory.
 //
-// Owned by the shard and used only on its lane. It knows ids and bytes, and no entities.
+// Owned by the shard and used only on its lane. It deals with ids and bytes, not with entities.
 
 #include <cstddef>
 #include <cstdint>
@@ -29,47 +28,48 @@ class InactiveStates {
   StoredStates& ledger() { return stored_; }
   const StoredStates& ledger() const { return stored_; }
 
-  // The log has been claimed. It is read once the store has said whether its states may be believed.
+  // Called when the log has been claimed. The log is read once the store has reported whether it is still
+  // valid.
   void open_store(const journal::Claimed& outcome);
   void store_opened(const std::optional<journal::StoreMark>& mark);
   void close_store();
-  // The store has lost `what`: it is made again from the log, and the shard with it.
+  // Called when the store has lost `what`. The store and the shard are then rebuilt from the log.
   void discard_store(const std::string& what);
   bool is_store_open() const { return is_store_open_; }
-  // The store was not made again since the log was claimed.
+  // Whether the store has not been rebuilt since the log was claimed.
   bool is_store_as_left() const { return is_store_as_left_; }
-  // The store has all states of a checkpoint.
+  // Whether the store has all states of a checkpoint.
   bool has_stored_checkpoint() const { return mark_.checkpoint_end.value > 0; }
-  // Whether the store has what a record of the recovery says of entities, or something newer.
+  // Whether the store already has the states in a replayed record, or newer ones.
   bool is_in_stored_checkpoint(const journal::Record& record) const;
 
-  // Keeps a state, which may go to the store when the record `needs` counts.
+  // Retains a state, which may be written to the store once the record `needs` is committed.
   void retain(journal::ReadState state, std::uint64_t hash, std::uint64_t needs);
-  // A shard that closes makes no entity again, and its log has their states: entities that end leave none.
+  // A closing shard activates no more entities, and its log has their states, so it need not retain any.
   void stop_retaining() { retains_ = false; }
   bool retains() const { return retains_; }
-  // The batch has appended what its turns did.
+  // Called when the batch has appended its turns' records.
   void stamp();
-  // The last record of the log ends the checkpoint that began at `begin`.
+  // Called when the log's last record ends the checkpoint that began at `begin`.
   void checkpoint_appended(journal::Sequence begin);
-  // Gives the store the states that count. Requires: is_store_open().
+  // Writes the committed states to the store. Requires: is_store_open().
   void write();
   void written(std::uint64_t number) {
     written_ = number;
     stored_.written(number);
   }
 
-  // The next `fetch` asks the store for the state of this entity.
+  // Adds the entity to the next `fetch` from the store.
   void want(std::string_view id);
   void fetch();
-  // Asks the store for these states at once.
+  // Requests these states from the store immediately.
   void read(std::vector<std::string> ids) const;
-  // Asks the store for the next states of a walk over all, about so many bytes.
+  // Requests about `bytes` of further states from a scan of the store.
   void walk(std::size_t bytes) const;
 
-  // Frees up to `dropped_at_once` states, and writes none from now on. True when none is left.
+  // Frees up to `dropped_at_once` states, and stops writing. Returns true when none is left.
   bool drop_some();
-  // Forgets all states, and all that was asked of the store.
+  // Forgets all states, and all pending requests to the store.
   void clear();
 
  private:
@@ -88,10 +88,10 @@ class InactiveStates {
   bool retains_ = true;
   bool is_store_open_ = false;
   bool is_store_as_left_ = false;
-  journal::StoreMark mark_;  // as it is written next
+  journal::StoreMark mark_;  // for the next write
   std::optional<AppendedCheckpoint> appended_checkpoint_;
   std::uint64_t writes_ = 0;
-  std::uint64_t written_ = 0;  // of these
+  std::uint64_t written_ = 0;  // completed writes
   bool is_to_stamp_ = false;
   std::vector<std::string> to_fetch_;
 };

@@ -1,6 +1,6 @@
 #pragma once
-// LeaveRule: what becomes of an entity that wants to leave. Pure, since it is needed on lanes and on the
-// threads of a pool.
+// LeaveRule: decides what happens to an entity that is about to stop or passivate. It is pure, because both
+// lanes and pool threads use it.
 
 #include <cstdint>
 
@@ -9,21 +9,21 @@
 namespace shoal::lanes {
 
 enum class Leaving : std::uint8_t {
-  later,         // its stop message comes first, and is on its way
-  stop_message,  // it is to get its stop message now
-  ends,          // with its last turn
+  later,         // its stop message is already queued, and runs first
+  stop_message,  // it gets its stop message now
+  ends,          // it ends with its last turn
 };
 
 struct LeaveRule {
-  bool has_stop_message = false;  // its type
-  bool is_stopping = false;       // it passivates with one
-  bool stop_message_due = false;  // and has not had it yet
+  bool has_stop_message = false;  // its type has one
+  bool is_stopping = false;       // it is passivating with a stop message
+  bool stop_message_due = false;  // it has not received that message yet
 
   Leaving of(shoal_stop_reason reason) const {
     if (is_stopping) return stop_message_due ? Leaving::later : Leaving::ends;
     return has_stop_message && reason == SHOAL_STOP_REASON_PASSIVATED ? Leaving::stop_message : Leaving::ends;
   }
-  // The reason that its last turn is told.
+  // The reason that is passed to its last turn.
   shoal_stop_reason reason_of_end(shoal_stop_reason reason) const {
     return is_stopping ? shoal_stop_reason{SHOAL_STOP_REASON_PASSIVATED} : reason;
   }

@@ -1,6 +1,6 @@
 #pragma once
-// OwnTurns: the turns of an active entity that no message causes: timers, the receive timeout and its stop
-// message. Where the type blocks they go to a thread of its pool.
+// OwnTurns: the turns of an active entity that no message causes: timers, the receive timeout and the stop
+// message. For a blocking type they are submitted to its pool.
 //
 // Owned by the shard and used only on its lane.
 
@@ -18,12 +18,12 @@ class OwnTurns {
            const WaitingTurns& waiting, EntityLife& life)
       : context_(context), entities_(entities), timers_(timers), waiting_(waiting), life_(life) {}
 
-  // Runs what a timer of one of the entities stands for.
+  // Handles a due timer of one of the entities.
   TurnResult run_timer(Turn& turn, const TimerQueue::Due& due);
-  // Runs the stop message of an entity that is to passivate with one, if it has not had it.
+  // Runs the stop message of a passivating entity, unless it has already run.
   TurnResult run_stop_message(Turn& turn, const EntityRef& ready);
 
-  // Runs a timer without waiting. Requires: where the type blocks, the entity's turn may go out now.
+  // Runs a timer without queueing it. Requires: for a blocking type, the entity's turn may be submitted now.
   TurnResult fire(Turn& turn, Entity& entity, Attachment& attachment, const TimerQueue::Due& due);
 
  private:

@@ -1,6 +1,6 @@
 #pragma once
-// Passivation: makes entities leave memory because they are idle, because their shard is over its limit, or
-// for want of memory. An entity for which messages wait stays.
+// Passivation: removes entities from memory because they are idle, their shard is over its limit, or the
+// process is short of memory. An entity with queued messages is not passivated.
 //
 // Owned by the shard and used only on its lane, between turns.
 
@@ -20,22 +20,21 @@ class Passivation {
               EntityLife& life)
       : context_(context), entities_(entities), activity_(activity), life_(life) {}
 
-  // Passivates entities that have had no message for too long. Looks at a bounded number of them; the next
-  // call goes on.
+  // Passivates entities that have been idle for too long. Each call examines a bounded number of them.
   void passivate_idle(Turn& turn);
 
-  // Passivates entities until the limit holds, and gives their number. Each look at an entity uses up one of
-  // `tries`; a shard that is not done is listed again. Requires: the shard was taken out of the list
+  // Passivates entities until the shard is within its limit, and returns their number. Each candidate uses
+  // one of `tries`; an unfinished shard is listed again. Requires: the shard was removed from the list
   // `over_limit`.
   std::uint32_t evict(Turn& turn, std::uint32_t& tries);
-  // Sets another limit, or none. Entities beyond it leave with the next `evict`.
+  // Changes or removes the limit. The next `evict` passivates the excess.
   void set_active_max(std::optional<std::uint32_t> limit) { activity_.set_active_max(limit, entities_); }
 
-  // The idle times of the entities; null where they may not leave for want of memory.
+  // The idle times of the entities, or null if they may not be passivated under memory pressure.
   const IdleSweep* shed_candidates() const { return context_.policy.is_shed ? activity_.idle() : nullptr; }
-  // Passivates the entity in a block of `shed_candidates`; false where it stays, since messages wait for it.
+  // Passivates the entity in a block of `shed_candidates`. Returns false if it has queued messages.
   bool shed(Turn& turn, std::uint32_t block);
-  // Memory of ended entities that new ones will use.
+  // The memory of ended entities, which new ones will reuse.
   std::uint64_t reusable_bytes() const { return entities_.free_bytes(); }
 
  private:

@@ -1,8 +1,8 @@
 #pragma once
-// PoolTurns: the turns of a shard whose type blocks: which turn of a ready entity goes to the pool next, and
-// what follows when it has come back. Such a type is never durable.
+// PoolTurns: schedules the turns of a shard whose type blocks. It chooses a ready entity's next turn for the
+// pool, and applies the result when the turn comes back. Such a type is never durable.
 //
-// Owned by the shard and used only on its lane. An entity has one turn out at most.
+// Owned by the shard and used only on its lane. An entity has at most one turn in flight.
 
 #include <string_view>
 
@@ -30,15 +30,15 @@ class PoolTurns {
         own_turns_(own_turns),
         stop_(stop) {}
 
-  // Sends out a turn of the entity's own, if one waits and is next. Requires: the port has room.
-  // The result is that of a timer that was dropped.
+  // Submits one of the entity's own turns, if that is next. The result is that of a dropped timer.
+  // Requires: the port has capacity.
   TurnResult start_own(Turn& turn, const EntityRef& ready);
-  // Sends out the turn of a message that has waited. Where the result is `retained`, the turn has taken the
-  // message with it. Requires: the port has room.
+  // Submits the turn of a queued message. If the result is `retained`, the turn now owns the message.
+  // Requires: the port has capacity.
   TurnResult start(Turn& turn, const EntityRef& ready, Retained& retained);
-  // Takes a turn back. The result is that of its message.
+  // Completes a turn that has come back, and returns the result for its message.
   TurnResult complete(Turn& turn, BlockingTurn& done);
-  // Gives `done` the entity's state as one JSON value, between two of its turns.
+  // Calls `done` with the entity's state as one JSON value, taken between two of its turns.
   void describe(std::string_view id, OnDescribed done);
 
  private:

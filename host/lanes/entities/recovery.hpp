@@ -1,10 +1,10 @@
 #pragma once
-// Recovery: makes entities again from the records of their shard's log: all of them before the shard opens,
-// and later those that are reloaded after a failed turn.
+// Recovery: rebuilds entities from the records of their shard's log: all of them before the shard opens, and
+// later those that are reloaded after a failed turn.
 //
 //   replay… ─► (fetch_deferred ─► states_fetched)… ─► has_found_all    or    replay… ─► reloaded
 //
-// Owned by the shard and used only on its lane. An entity that cannot take its records is parked.
+// Owned by the shard and used only on its lane. An entity that cannot apply its records is parked.
 
 #include <cstdint>
 #include <deque>
@@ -38,27 +38,28 @@ class Recovery {
         switches_(switches),
         life_(life) {}
 
-  // Takes in a record of the log. `bytes` are the record's own.
+  // Replays a log record. `bytes` is its encoded form.
   void replay(Turn& turn, const journal::Record& record, std::string_view bytes);
-  // Records that change a state which only the store has were deferred: asks for the states of the next
-  // `records_max` of them. False where none is left. Requires: all of the log has been read.
+  // Records that change a state which only the store has are deferred. Requests the states for the next
+  // `records_max` of them, and returns false if none is left. Requires: the whole log has been read.
   bool fetch_deferred(std::size_t records_max);
-  // The states have come: replays these records.
+  // Replays those records, once their states have arrived.
   void states_fetched(Turn& turn, const journal::StatesRead& outcome);
-  // Whether the shard may open. False where it closes, or where the store has lost a state that events of the
-  // log follow: then store and shard are made again. Requires: all records have been replayed.
+  // Whether the shard may open. False if it is closing, or if the store has lost a state on which events in
+  // the log depend; store and shard are then rebuilt. Requires: all records have been replayed.
   bool has_found_all(Turn& turn);
-  // The log has been read again: entities that were reloaded go on as their type's policy says.
+  // Called when the log has been read again. The reloaded entities continue under their type's failure
+  // policy.
   void reloaded(Turn& turn);
   // Unparks the entities that could not be recovered, for another generation. Those whose state only the log
   // has are reloaded. Requires: the shard is open, and `may_retry_parked()`.
   void retry_parked();
-  // False while the reading that has parked an entity goes on, and would give it the rest of its records.
+  // False while the read that parked an entity is still in progress, and would apply its remaining records.
   bool may_retry_parked() const;
 
-  // The reason and the remedy, where the log has an entity that belongs to another shard; else empty.
+  // The reason and the remedy if the log has an entity that belongs to another shard; otherwise empty.
   const std::string& misplaced() const { return misplaced_; }
-  // Forgets the reading at hand.
+  // Abandons the current replay.
   void clear();
 
  private:
@@ -67,7 +68,7 @@ class Recovery {
     std::string record;
   };
 
-  // A shard that closes is losing its entities: it makes none, reloads none and never opens.
+  // A closing shard is discarding its entities: it neither creates nor reloads any, and never opens.
   bool is_abandoned() const { return entities_.is_closing(); }
   std::optional<Side> recorder_of(const journal::TurnRecord& record) const;
   Entity* recover(Turn& turn, std::string_view id, Entity* entity, std::optional<Side> side);
@@ -89,11 +90,12 @@ class Recovery {
   EntitySwitch& switches_;
   EntityLife& life_;
   std::string misplaced_;
-  std::unordered_set<std::string> stateless_;  // of which events were read, but not yet the state before them
-  std::vector<std::string> to_reconstruct_;    // which set reminders as they were made again from the log
+  std::unordered_set<std::string> stateless_;  // entities with events, but no base state so far
+  // entities that set reminders in their constructor during replay
+  std::vector<std::string> to_reconstruct_;
   std::deque<Deferred> deferred_;
-  std::size_t fetching_ = 0;                      // the first so many of these wait for the store
-  std::unordered_set<std::string> deferred_ids_;  // of entities they change
+  std::size_t fetching_ = 0;                      // this many of them, from the front, wait for the store
+  std::unordered_set<std::string> deferred_ids_;  // the entities that they change
 };
 
 }  // namespace shoal::lanes

@@ -1,8 +1,8 @@
 #pragma once
-// ReturnedTurns: blocking turns that have run and come back to their lane.
+// ReturnedTurns: the queue of completed blocking turns of one lane.
 //
-// Owned by the lane. The threads of the pools put turns in, which wakes the lane; the lane takes them out. As
-// many can be here as the lane has given to the pools.
+// Owned by the lane. Pool threads put turns in and wake the lane, which takes them out. It is bounded by the
+// number of turns that the lane has submitted.
 
 #include <concurrentqueue.h>
 
@@ -25,7 +25,7 @@ class ReturnedTurns {
     turns_.enqueue(std::move(turn));
     inbox_.put(std::span<const kafka::DeliveryReport>{});
   }
-  // Null where there is none. [lane]
+  // Returns null if the queue is empty. [lane]
   std::unique_ptr<BlockingTurn> take() {
     std::unique_ptr<BlockingTurn> turn;
     turns_.try_dequeue(turn);

@@ -1,9 +1,9 @@
 #pragma once
-// Shard: the entities of one shard of one type, and how one record or message runs through them.
+// Shard: the entities of one shard of one type, and the dispatch of a record or message to them.
 //
-// Owned by one lane and used only there. Entities are made on their first message and run one turn at a time.
-// What a turn wants to send stays in the lane's outbox and mail; a turn that fails is rolled back and its
-// entity thrown away. A message whose entity cannot take it yet is kept and given back by `take_waiting`.
+// Owned and used by one lane. An entity is created by its first message, and runs one turn at a time. A
+// turn's outputs are buffered in the lane's Outputs. A failed turn is rolled back, and its entity's object is
+// destroyed. A message that its entity cannot run yet is queued, and later returned by `take_waiting`.
 
 #include <cstddef>
 #include <cstdint>
@@ -44,15 +44,15 @@ class Shard {
   const Generations& generations() const { return context_.generations(); }
   TypeNumber type_number() const { return context_.type_number; }
   ShardId id() const { return context_.id; }
-  // The type's turns run on the threads of a pool: all messages wait, and `pool_turns` sends them out.
+  // Whether the type's turns run in a pool. All messages are then queued, and `pool_turns` submits them.
   bool blocks() const { return context_.blocks(); }
-  // Null where the type's durability is `none`.
+  // Null if the type's durability is `none`.
   ShardJournal* journal() const { return context_.journal.get(); }
   bool is_durable() const { return journal() != nullptr; }
-  // The shard has its log, or needs none: its entities may have turns.
+  // Whether entities may run turns: the shard has recovered from its log, or needs none.
   bool is_open() const { return context_.is_open(); }
-  // In a cluster it runs only messages that were routed by a decision of its stay on this host. A shard
-  // without a log may get newer ones while it stays.
+  // In a cluster, a shard runs only messages that were routed by a decision of its current stay on this host.
+  // A non-durable shard may get newer decisions during a stay.
   bool serves(DecisionStamp decision) const {
     return decision - first_decision_ <= decision_ - first_decision_;
   }
@@ -69,17 +69,17 @@ class Shard {
            (is_durable() && journal()->asks().holds());
   }
   bool is_blocked() const { return context_.is_blocked(); }
-  // Such tells have no acknowledgements, so its records wait whenever the lane is congested.
+  // Plain tells have no acknowledgements, so the shard's records wait whenever the lane is congested.
   void note_plain_tells() { sends_plain_tells_ = true; }
   // The asks of its entities that would end in doubt if it closed now.
   std::size_t asks_at_risk() const {
     return is_durable() ? journal()->asks().unrepeatable() : context_.open_asks();
   }
-  // Require: it has no log.
+  // Requires: the shard has no log.
   void ask_opened() const { ++context_.open_asks(); }
   void ask_ended() const { --context_.open_asks(); }
 
-  // --- the parts that a lane calls
+  // --- The components that a lane calls
   OwnTurns& own_turns() { return own_turns_; }
   PoolTurns& pool_turns() { return pool_turns_; }
   Passivation& passivation() { return passivation_; }
@@ -96,9 +96,9 @@ class Shard {
   ShardTells& tells() const { return context_.tells(); }
   ShardRequests& requests() const { return context_.requests(); }
 
-  // --- records and messages
-  // Bring what a message for the id of that hash will touch into the cache: the table of entities, then where
-  // its entity stands, then the entity; each once the one before is there.
+  // --- Records and messages
+  // Prefetch what a message for that hash will touch: the entity table, then the cell, then the entity. Each
+  // step should follow once the previous one is in the cache.
   void prefetch() const { entities_.prefetch(); }
   void prefetch_cell(std::uint64_t hash) const { entities_.prefetch_cell(hash); }
   Entity* prefetch_entity(std::uint64_t hash) const {
@@ -106,7 +106,7 @@ class Shard {
     if (entity != nullptr && is_durable()) __builtin_prefetch(&ShardEntities::durable(*entity), 1);
     return entity;
   }
-  // Keys that are about to run here tell how their producers choose partitions.
+  // Narrows down the producers' partitioner from the keys that are about to run here.
   void sample_keys(std::span<const shoal_record> records) const {
     if (context_.placement->is_settled()) [[likely]]
       return;
@@ -115,69 +115,67 @@ class Shard {
     }
   }
 
-  // Runs a record as that `message` of the type. `hash` is hash_of(its key), `guess` null or what
-  // `prefetch_entity` gave for it. What it emits is labelled `tag`. `turn.error()` says more about a dead
-  // letter.
+  // Runs a record as that `message` of the type. `hash` is hash_of(its key), and `guess` is null or the
+  // result of `prefetch_entity`. Its emits get `tag`. For a dead letter, `turn.error()` has the details.
   TurnResult run(Turn& turn, const shoal_record& record, const modules::MessageType& message,
                  std::uint64_t hash, Entity* guess, std::uint64_t tag);
-  // Makes the record a dead letter without asking the module; `why` says more about it.
+  // Makes the record a dead letter without calling the module. `why` has the details.
   TurnResult refuse(Turn& turn, const shoal_record& record, std::uint64_t tag, DeadLetterReason reason,
                     std::string_view why) const;
   // Runs a tell or an ask.
   TurnResult run(Turn& turn, const Envelope& message, Entity* guess);
-  // Runs `on_reply`. It starts the asker if that is not active, and overtakes the messages that wait for it.
+  // Runs `on_reply`. It activates the asker if necessary, and overtakes its queued messages.
   TurnResult run(Turn& turn, const AskReply& reply);
 
-  // Takes the next message that waits for a ready entity; none where nothing waits or it may not run yet.
+  // Dequeues the next message of a ready entity. Returns nullopt if there is none, or it may not run yet.
   std::optional<Retained> take_waiting(const EntityRef& ready) { return life_.take_waiting(ready); }
-  // Runs what take_waiting gave.
+  // Runs a result of `take_waiting`.
   TurnResult run_retained(Turn& turn, const EntityRef& ready, const Retained& retained);
-  // A message that take_waiting gave does not run: if it is a request, it may come again.
+  // Called for a result of `take_waiting` that does not run. If it is a request, it may be retried.
   void refused(const Retained& retained) const;
 
-  // --- another rollout
-  // The generation on that side is about to end. Requires: no entity uses it.
+  // --- Rollouts
+  // Called before the generation on that side ends. Requires: no entity uses it.
   void remove_generation(Side side) { entities_.remove_side(side); }
-  // `generations` has a second one now.
+  // Called after a second generation was added to `generations`.
   void add_generation() { entities_.add_side(generations()); }
 
-  // --- the state store
-  // Gives the store the states that count, which a reload may have waited for.
+  // --- The state store
+  // Writes the committed states to the store. A reload may be waiting for that.
   void write_states();
-  // Hands states from the store to the entities that wait for them, or to the recovery.
+  // Passes states from the store to the entities that wait for them, or to the recovery.
   void states_fetched(Turn& turn, const journal::StatesRead& outcome);
 
-  // --- the end
+  // --- Stopping
   // See ShardStop::send_stop_messages.
   bool send_stop_messages(Turn& turn, const std::function<bool()>& may_go_on) {
     return stop_.send_stop_messages(turn, may_go_on);
   }
-  // The shard makes no entity any more: `stop_some` ends those that there are.
+  // The shard creates no more entities from now on. `stop_some` ends the existing ones.
   void begin_stop(shoal_stop_reason reason, DropWaiting drop) { stop_.begin(reason, std::move(drop)); }
-  // Gives entities their last turns and destroys them, as long as `may_go_on()`. True when none is left.
-  // Where the type blocks, last turns go to the pool after the turns that are out. Requires: begin_stop was
-  // called.
+  // Runs last turns and destroys entities as long as `may_go_on()`. Returns true when none is left. For a
+  // blocking type, last turns are submitted after the turns in flight. Requires: begin_stop was called.
   bool stop_some(Turn& turn, const std::function<bool()>& may_go_on);
-  // Does both at once, for the end of the host. Messages that wait are forgotten. Where the type blocks, the
-  // last turns are ready to go out afterwards.
+  // Does both at once, when the host shuts down. Queued messages are dropped. For a blocking type, the last
+  // turns are ready for submission afterwards.
   void stop_all(Turn& turn, shoal_stop_reason reason);
 
-  // Frees a part of the memory that states, entities and reminders had. True when none is left. Requires:
-  // all entities have ended, and the log is closed.
+  // Frees some of the memory of states, entities and reminders. Returns true when none is left.
+  // Requires: all entities have ended, and the log is closed.
   bool drop_some();
-  // Destroys all entities without last turns, and forgets their states: the log is lost, or the shard has
-  // closed. This takes time for each entity and state that `stop_some` and `drop_some` have left.
+  // Destroys all entities without last turns, and forgets their states, after the log was lost or the shard
+  // has closed. Its cost is proportional to what `stop_some` and `drop_some` have left.
   void throw_away(const DropWaiting& drop);
 
-  // --- looking at entities
-  // The entity's state as one JSON value. not_found where it is not active. Requires: the type does not
-  // block.
+  // --- Inspection
+  // Returns the entity's state as one JSON value, or not_found if it is not active.
+  // Requires: the type does not block.
   Result<std::string> describe(std::string_view id) const;
-  // The same for every type; one that blocks answers between two turns of the entity.
+  // The same for any type. A blocking type answers between two turns of the entity.
   void describe(std::string_view id, OnDescribed done);
 
   std::uint64_t entity_count() const { return entities_.size(); }
-  // An estimate. It has the heap of the module's objects only as far as the states of a checkpoint show it.
+  // An estimate. The heap memory of the module's objects is approximated by their size in a checkpoint.
   std::uint64_t memory_bytes() const;
   // Appends ids of active entities until `ids` has `limit`.
   void list(std::size_t limit, std::vector<std::string>& ids) const;
@@ -191,7 +189,7 @@ class Shard {
   TurnResult receive(Turn& turn, Entity* entity, std::string_view id, std::uint64_t hash, const Body& body,
                      MakeRetained&& make_retained);
 
-  // A part knows only parts above it here. The turn of an active entity reads those up to `work_`.
+  // Each component depends only on those above it. An active entity's turn reads the members up to `work_`.
   const ShardContext context_;
   ShardEntities entities_{context_};
   EntityActivity activity_{context_};

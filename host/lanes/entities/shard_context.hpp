@@ -1,7 +1,8 @@
 #pragma once
-// ShardContext: what a shard was given when it was made, and how a turn is told of it.
+// ShardContext: the options with which a shard was created, and the functions that set up its turns.
 //
-// Owned by the shard and constant for its life. The parts of the shard read it; it leads to none of them.
+// Owned by the shard, and constant during its life. The shard's components read it; it refers to none of
+// them.
 
 #include <cstdint>
 #include <memory>
@@ -26,18 +27,18 @@ struct ShardOptions {
   ShardId id;
   TypeNumber type_number;
   std::shared_ptr<const modules::NamedType> type;
-  std::shared_ptr<Placement> placement;  // which ids are this shard's
+  std::shared_ptr<Placement> placement;  // tells which ids belong to this shard
   TypePolicy policy;
   TypeMemory* memory = nullptr;  // has the generations
   ShardSharedState* shared_state = nullptr;
-  BlockingPort* blocking = nullptr;         // where the turns run, of a type that blocks
-  std::unique_ptr<ShardJournal> journal{};  // of a durable type
+  BlockingPort* blocking = nullptr;         // set for a blocking type
+  std::unique_ptr<ShardJournal> journal{};  // set for a durable type
   std::int64_t now_ns = 0;                  // steady clock
 };
 
 // The arguments of a behaviour's `receive`. The bytes are those of the record or message.
 struct MessageBody {
-  // The message's index in that generation; `no_index` where it has no such message.
+  // Returns the message's index in that generation, or `no_index` if it has no such message.
   std::uint32_t index_in(const modules::EntityType& type) const {
     if (message_index != modules::MessageType::no_index) [[likely]]
       return message_index;
@@ -45,7 +46,7 @@ struct MessageBody {
     return found == nullptr ? message_index : found->index;
   }
 
-  std::uint32_t message_index;  // as `Generations::known` has it
+  std::uint32_t message_index;  // in `Generations::known`
   MessageNumber message;
   shoal_bytes bytes;
 };
@@ -64,15 +65,15 @@ struct VolatileLedgers {
 
 class ShardContext : public ShardOptions {
  public:
-  // `shard` is only ever put into the lane's lists.
+  // `shard` is used only for the lane's lists.
   ShardContext(ShardOptions options, Shard* shard);
 
   Generations& generations() const { return memory->generations; }
   // The generation of the entity's object.
   const modules::EntityType& type_of(const Entity& entity) const { return generations()[entity.side()]; }
-  // The type's turns run on the threads of a pool.
+  // Whether the type's turns run in a pool.
   bool blocks() const { return blocking != nullptr; }
-  // The shard has its log, or needs none: its entities may have turns.
+  // Whether entities may run turns: the shard has recovered from its log, or needs none.
   bool is_open() const { return journal == nullptr || journal->is_open(); }
   // The shard runs no timer, reminder or new message until its tells are acknowledged.
   bool is_blocked() const { return journal != nullptr && journal->tells().windows().is_blocked(); }
@@ -80,7 +81,7 @@ class ShardContext : public ShardOptions {
   ShardRequests& requests() const { return journal ? journal->requests() : volatile_->requests; }
   // Requires: it has no log.
   std::size_t& open_asks() const { return volatile_->open_asks; }
-  // Tells the lane that something is left to do for the shard.
+  // Adds the shard to one of the lane's work lists.
   void enlist(ShardList list) const { shared_state->lists[list].push_back(shard_); }
 
   // Every call into a behaviour starts here.
@@ -90,11 +91,11 @@ class ShardContext : public ShardOptions {
     if (journal || turn.durable() != nullptr) [[unlikely]]
       direct_outputs(turn);
   }
-  // Makes the turn send into the outputs that wait for the log, or into the lane's where there is no log.
+  // Directs the turn's outputs to those that wait for the log or, without a log, to the lane's.
   void direct_outputs(Turn& turn) const;
-  // Tells the turn its entity and its bounds. `attachment` is the entity's, or null.
+  // Passes the entity and its limits to the turn. `attachment` is the entity's, or null.
   void prepare(Turn& turn, const Entity& entity, const Attachment* attachment) const;
-  // Other threads see whose turn it is while the result lives.
+  // Shows the turn to other threads while the result exists.
   [[gnu::always_inline]] WatchedTurn watched(std::string_view entity_id) const {
     return {shared_state->turn_watch, type_number, entity_id};
   }
@@ -113,17 +114,17 @@ class ShardContext : public ShardOptions {
             .tag = journal ? 0 : reply.cause};
   }
   MessageBody body_of(const shoal_record& record, const modules::MessageType& message) const;
-  // Requires: it is no reply.
+  // Requires: it is not a reply.
   MessageBody body_of(const Retained& retained) const;
 
-  // Says for people to which other shard the id belongs.
+  // Explains to users which other shard the id belongs to.
   std::string why_elsewhere(std::string_view entity_id) const;
   // The error for an id that no active entity has.
   Error not_active() const;
 
  private:
   Shard* shard_;
-  std::unique_ptr<VolatileLedgers> volatile_;  // null where it has a journal
+  std::unique_ptr<VolatileLedgers> volatile_;  // null if the shard has a journal
 };
 
 [[gnu::always_inline]] inline void ShardContext::prepare(Turn& turn, const Entity& entity,

@@ -1,8 +1,8 @@
 #pragma once
-// ShardEntities: a shard's table of entities, with what stands beside their slots: attachments, and the
-// revisions of durable entities.
+// ShardEntities: a shard's entity table, with the data outside the slots: attachments, and the revisions of
+// durable entities.
 //
-// Owned by the shard and used only on its lane. It holds memory only and calls no behaviour.
+// Owned by the shard and used only on its lane. It only manages memory, and calls no behaviour.
 
 #include <cstdint>
 #include <memory>
@@ -39,15 +39,15 @@ class ShardEntities : private EntityTable {
   using EntityTable::size;
   using EntityTable::slot;
 
-  // Adds the side of the generation that has just come.
+  // Adds a side for the generation that was just added.
   void add_side(const Generations& generations);
 
-  // The entity, or null where that incarnation has ended.
+  // Returns the entity, or null if that incarnation has ended.
   Entity* at(const EntityRef& ref) const { return EntityTable::at(ref.block, ref.incarnation); }
   // All entities, for a caller that changes the table while it visits them.
   std::vector<Entity*> all() const;
 
-  // A new entity whose slot is raw memory. Requires: `id` is not in the table.
+  // Inserts an entity whose slot is raw memory. Requires: `id` is not in the table.
   Entity& insert(std::string_view id, std::uint64_t hash) {
     Entity& entity = EntityTable::insert(id, hash);
     if (is_durable_) durable(entity) = {};
@@ -56,23 +56,23 @@ class ShardEntities : private EntityTable {
   // Requires: the entity has no object and no attachment.
   using EntityTable::erase;
 
-  // A shard that closes makes no more entities. Its parts ask here before they make one.
+  // A closing shard creates no more entities. Its components check this before they create one.
   void begin_closing() { is_closing_ = true; }
   bool is_closing() const { return is_closing_; }
 
-  // Gives the entity's attachment, which is made where it has none.
+  // Returns the entity's attachment, and creates it if necessary.
   Attachment& attach(Entity& entity);
   // Requires: the entity has an attachment, whose timers are cancelled.
   void detach(Entity& entity);
   Attachment* attachment_of(const Entity& entity) const {
     return entity.attachment == Entity::no_attachment ? nullptr : attachments_[entity.attachment].get();
   }
-  // The entity has an object in its slot.
+  // Whether the entity has an object in its slot.
   bool is_made(const Entity& entity) const {
     const Attachment* attachment = attachment_of(entity);
     return attachment == nullptr || has_object(attachment->mode);
   }
-  // It has an object, with all of its state.
+  // Whether it has an object with its complete state.
   bool is_active(const Entity& entity) const {
     const Attachment* attachment = attachment_of(entity);
     return is_made(entity) && (attachment == nullptr || attachment->mode != EntityMode::rebuilding);

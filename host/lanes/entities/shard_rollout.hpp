@@ -1,9 +1,9 @@
 #pragma once
-// ShardRollout: brings one shard to its type's rollout, in small steps. replacement.md has the rules.
+// ShardRollout: applies a type's rollout to one shard, in small steps. replacement.md has the rules.
 //
-//   entities ─► (share 0 or 100, durable) earlier checkpoint ─► checkpoint ─► commit ─► resting
-//      ▲  └ some are busy: again after a pause                                        │
-//      └───────────────── another rollout; an entity on the wrong generation ◄─────────────┘
+//   entities ─► (share 0 or 100, durable) earlier checkpoint ─► checkpoint ─► commit ─► idle
+//      ▲  └ some are busy: again after a pause                                          │
+//      └───────────────── another rollout; an entity on the wrong generation ◄──────────┘
 //
 // Owned by the shard and used only on its lane.
 
@@ -20,9 +20,9 @@ class ShardRollout {
   enum class Outcome : std::uint8_t {
     worked,
     waits,  // for the log, the store or a turn, each of which wakes the lane
-    idles   // until a tick at least
+    idles   // at least until the next tick
   };
-  // All of these stand before it in the shard.
+  // All of these are declared before it in the shard.
   struct Needs {
     const ShardContext& context;
     ShardEntities& entities;
@@ -38,13 +38,13 @@ class ShardRollout {
 
   explicit ShardRollout(const Needs& needs) : needs_(needs) {}
 
-  // The rollout has changed, or the shard has lost its entities.
+  // Called when the rollout has changed, or the shard has lost its entities.
   void restart();
   // Does some tens of microseconds of work. Requires: the generations are switching; the shard takes
   // messages; turns have begun, and nothing is staged.
   Outcome step(Turn& turn);
 
-  // It writes the shard's checkpoint, which the lane's tick leaves alone.
+  // Whether it is writing the shard's checkpoint, which the lane's tick then leaves alone.
   bool writes_checkpoint() const { return step_ == Step::earlier_checkpoint || step_ == Step::checkpoint; }
   // Adds the shard to its type's progress. Requires: the generations are switching.
   void report(RolloutProgress& progress) const;
@@ -66,13 +66,13 @@ class ShardRollout {
   std::uint32_t next_block_ = 0;
   bool has_busy_ = false;  // one could not be switched yet
   StuckEntities stuck_in_pass_;
-  std::uint32_t queued_ = 0;    // switches that were given to the pool since it last had none waiting
-  std::int64_t resume_ns_ = 0;  // of a pass that pauses, or of the next one
+  std::uint32_t queued_ = 0;    // switches submitted since the pool's queue was last empty
+  std::int64_t resume_ns_ = 0;  // when a paused pass resumes, or the next one starts
   // The checkpoint.
   std::uint64_t checkpoint_end_ = 0;
-  std::uint64_t reloads_ = 0;  // that may have read the log from before the checkpoint
+  std::uint64_t reloads_ = 0;  // reloads that may have read the log from before the checkpoint
   // The result so far.
-  bool is_settled_ = false;  // it has rested since the restart
+  bool is_settled_ = false;  // it has become idle since the restart
   StuckEntities stuck_active_;
   StuckEntities stuck_stored_;
 };

@@ -19,17 +19,18 @@ class ShardStop {
             EntityLife& life)
       : context_(context), entities_(entities), waiting_(waiting), life_(life) {}
 
-  // Where the type has a stop message: gives it to the entities that run, as long as `may_go_on()`. True when
-  // all of them have stopped. An entity that is made meanwhile may get none. Requires: begin was not called.
+  // If the type has a stop message, sends it to the running entities as long as `may_go_on()`. Returns true
+  // when all have stopped. An entity that is created meanwhile may not get one. Requires: begin was not
+  // called.
   bool send_stop_messages(Turn& turn, const std::function<bool()>& may_go_on);
 
-  // The shard makes no more entities. `drop` gets the messages that wait for those which end.
+  // The shard creates no more entities from now on. `drop` receives the queued messages of those that end.
   void begin(shoal_stop_reason reason, DropWaiting drop);
-  // Ends entities as long as `may_go_on()`, with their last turns where the shard is open. True when none is
-  // left. Requires: begin was called.
+  // Ends entities as long as `may_go_on()`, with their last turns if the shard is open. Returns true when
+  // none is left. Requires: begin was called.
   bool stop_some(Turn& turn, const std::function<bool()>& may_go_on);
-  // Makes the entity's last turn wait for a thread. False where it does already, or another turn is out: that
-  // one has to come back first. Requires: the type blocks, and begin was called.
+  // Queues the entity's last turn for a pool thread. Returns false if it is already queued, or another turn
+  // is in flight. Requires: the type blocks, and begin was called.
   bool stop_on_thread(Entity& entity);
 
   // Destroys all entities without last turns.
@@ -46,7 +47,7 @@ class ShardStop {
   shoal_stop_reason reason_ = 0;
   DropWaiting drop_;
   std::uint32_t next_block_ = 0;
-  std::uint32_t next_untold_block_ = 0;  // those before it have had their stop message
+  std::uint32_t next_untold_block_ = 0;  // earlier blocks have had their stop message
 };
 
 }  // namespace shoal::lanes

@@ -1,9 +1,9 @@
 #pragma once
-// Shedding: one lane's part in freeing memory: counts how long its entities have been idle, then passivates
-// those that were chosen. Both in bounded steps, so that neither holds the lane up.
+// Shedding: one lane's part in relieving memory pressure. It takes a census of its entities' idle times, and
+// then passivates the chosen ones. Both run in bounded steps, so that they do not stall the lane.
 //
-// Owned by one lane and used only there. An order that comes while another is under way takes its place; the
-// other one's `done` is never called.
+// Owned and used by one lane. A new command replaces one that is in progress, whose `done` is then never
+// called.
 
 #include <cstdint>
 #include <functional>
@@ -24,28 +24,29 @@ struct ShedCandidates {
 class Shedding {
  public:
   using OnCensus = std::function<void(const ShedCandidates&)>;
-  using Shed = std::function<void(const std::map<TypeNumber, std::uint64_t>&)>;  // entities of each type
+  // passivated entities by type
+  using Shed = std::function<void(const std::map<TypeNumber, std::uint64_t>&)>;
 
-  // A step counts so many entities, or passivates so many unless the time is over before.
+  // The limits of one step: entities scanned, entities passivated, and time spent passivating.
   static constexpr std::uint32_t scanned_at_once = 262'144;
   static constexpr std::uint32_t shed_at_once = 4'096;
   static constexpr std::int64_t step_ns_max = 5'000'000;
 
-  // Both begin with the next step. `shards` outlive the steps.
+  // Both start with the next step. `shards` outlive the steps.
   void count(std::vector<Shard*> shards, std::uint32_t now_tick, OnCensus done);
   void shed(std::vector<Shard*> shards, const ShedCommand& command, Shed done);
 
-  // The shard is gone: what is under way goes on without it.
+  // Removes a closed shard from the command in progress.
   void forget(const Shard& shard);
-  // Goes on.
+  // Runs one step of the command in progress.
   void step(Turn& turn, const LaneClock& clock);
 
  private:
   void count_step();
   void shed_step(Turn& turn, const LaneClock& clock);
-  // Blocks of the shard at hand; none where that was the last shard.
+  // Returns the blocks of the current shard, or null after the last shard.
   const IdleSweep* at_hand();
-  // Whether the entity has to go.
+  // Whether an entity with that idle time is to be passivated.
   bool takes(std::uint32_t idle_ticks);
 
   std::vector<Shard*> shards_;
@@ -54,7 +55,7 @@ class Shedding {
   ShedCommand command_;
   ShedCandidates candidates_;
   std::map<TypeNumber, std::uint64_t> shed_;
-  OnCensus on_census_;  // empty: no count is under way
+  OnCensus on_census_;  // empty: no census is in progress
   Shed on_shed_;        // empty: nothing is being passivated
 };
 

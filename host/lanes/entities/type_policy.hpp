@@ -1,6 +1,6 @@
 #pragma once
-// TypePolicy: how the entities of one type live, as the configuration says; and what one lane remembers of
-// them across their lives.
+// TypePolicy: the configured life cycle of one type's entities. TypeMemory: what one lane tracks for them
+// across incarnations.
 
 #include <atomic>
 #include <chrono>
@@ -29,31 +29,31 @@ enum class Durability : std::uint8_t {
 // Read-only after a type is opened.
 struct TypePolicy {
   Durability durability = Durability::none;
-  // Of a durable type: entities that have begun and not stopped run again after a restart, so many begin a
-  // second on this host; 0: they wait for their next message.
+  // For a durable type that remembers entities: how many this host starts per second after a restart. With 0,
+  // entities wait for their next message.
   std::uint32_t remembered_starts_a_second = 0;
   bool remembers() const { return remembered_starts_a_second > 0; }
-  // An entity without a message for so long leaves memory; none: it stays.
+  // An entity is passivated after this long without a message; none: never.
   std::optional<std::chrono::milliseconds> passivate_after;
-  // So many entities of a shard at most stay in memory; none: any number.
+  // The limit of active entities per shard; none: no limit.
   std::optional<std::uint32_t> active_max;
   EvictionPolicy eviction = EvictionPolicy::tinylfu;
-  // Entities may leave memory when the process has too little of it.
+  // Whether entities may be passivated under memory pressure.
   bool is_shed = false;
-  // Runs as its last message before an entity that passivates leaves; it answers with `stop`.
+  // The last message that a passivating entity receives. The entity responds by calling `stop`.
   std::optional<MessageNumber> stop_message;
-  std::chrono::milliseconds stop_timeout{10'000};  // then it leaves without having answered
+  std::chrono::milliseconds stop_timeout{10'000};  // after this, the host stops it
   FailurePolicy failure;
   RequestWindow::Options requests;
-  // Of a type whose turns may block.
+  // For a blocking type.
   std::uint32_t blocking_threads = 16;
-  std::chrono::milliseconds blocking_warning{60'000};  // 0: nobody looks
+  std::chrono::milliseconds blocking_warning{60'000};  // 0: no warning
 };
 
-// Of the shards of one type on one lane.
+// Shared by the shards of one type on one lane.
 class TypeMemory {
  public:
-  // `counters` are for other threads to look at; null: nobody does.
+  // `counters` are read by other threads, and may be null.
   explicit TypeMemory(const TypePolicy& policy, std::shared_ptr<TypeCounters> counters = nullptr)
       : failures(policy.failure),
         counters_(counters ? std::move(counters) : std::make_shared<TypeCounters>()) {}
@@ -69,7 +69,7 @@ class TypeMemory {
     show(counters_->entities, --entities_);
   }
 
-  // Counts a message or record that waits for its entity: stashed, or come while it could not run.
+  // Accounts for a message or record that is stashed or queued at its entity.
   void retained(const Retained& one) {
     show(counters_->retained_bytes, retained_bytes_ += one.bytes());
     if (one.is_message()) retained_message_bytes_ += one.bytes();
@@ -78,15 +78,15 @@ class TypeMemory {
     show(counters_->retained_bytes, retained_bytes_ -= one.bytes());
     if (one.is_message()) retained_message_bytes_ -= one.bytes();
   }
-  // Without records, which their partitions bound.
+  // Excludes records, which their partitions bound.
   std::size_t retained_message_bytes() const { return retained_message_bytes_; }
 
-  // An entity has left without having answered its stop message.
+  // Counts an entity that did not stop in time after its stop message.
   void stop_timed_out() { count(counters_->stop_timeouts); }
-  // The turn of a reminder has ended well.
+  // Counts a successful reminder turn.
   void reminder_ran() { count(counters_->reminders_run); }
 
-  // The answer of FailureBudget, with its counter.
+  // Calls FailureBudget::failed, and updates the counter of parked entities.
   FailureBudget::Answer failed(std::string_view id, std::string_view reason, std::int64_t now_ms,
                                std::uint64_t random) {
     const FailureBudget::Answer answer = failures.failed(id, reason, now_ms, random);

@@ -22,7 +22,7 @@ class UnrecoveredEntities {
   explicit UnrecoveredEntities(const ShardContext& context) : context_(context) {}
 
   void park(const Turn& turn, std::string_view id, std::string_view why);
-  // Null where the entity is not parked here.
+  // Returns null if the entity is not parked here.
   const FailureBudget::Parked* find(std::string_view id) const {
     if (parked_.empty()) [[likely]]
       return nullptr;
@@ -31,9 +31,9 @@ class UnrecoveredEntities {
   }
   const std::unordered_map<std::string, FailureBudget::Parked>& all() const { return parked_; }
 
-  // No checkpoint ends from now on, so that nothing of the log is deleted.
+  // Prevents checkpoints from completing, so that no part of the log is deleted.
   void keep_whole_log() { needs_whole_log_ = true; }
-  // Does the same for a state that no checkpoint can hold, and tells the operator once.
+  // Does the same for a state that no checkpoint can hold, and logs an error once.
   void cannot_checkpoint(std::string_view id, std::string_view why);
   bool needs_whole_log() const { return needs_whole_log_; }
 

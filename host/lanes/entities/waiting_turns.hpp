@@ -1,10 +1,11 @@
 #pragma once
-// WaitingTurns: the records and messages that wait at entities which cannot run them yet, and the entities'
-// own turns that wait for a thread. It counts their bytes, and tells the lane or the port which entity is
-// ready.
+// WaitingTurns: the entities' mailboxes: records and messages that an entity cannot run yet, and its own
+// turns that wait for a thread. It accounts for their bytes, and notifies the lane or the port when an entity
+// is ready.
 //
-// Owned by the shard and used only on its lane. A message beyond the bounds of its entity or its type is
-// refused as overloaded; a record or a reply never is, since its partition or its ask is bounded instead.
+// Owned by the shard and used only on its lane. A message that exceeds the limit of its entity or type is
+// refused as overloaded. Records and replies never are, because their partitions and asks are bounded
+// instead.
 
 #include <cstddef>
 #include <cstdint>
@@ -17,7 +18,7 @@
 
 namespace shoal::lanes {
 
-// Takes a record or message that has waited for an entity and gets no turn.
+// Receives a queued record or message that will get no turn.
 using DropWaiting = std::function<void(const Retained&)>;
 
 class WaitingTurns {
@@ -30,27 +31,26 @@ class WaitingTurns {
     return attachment != nullptr &&
            (context_.blocks() || attachment->mode != EntityMode::running || !attachment->waiting.empty());
   }
-  // The message waits behind the others. Requires: the entity has an attachment.
+  // Appends the message to the entity's queue. Requires: the entity has an attachment.
   TurnResult add(Turn& turn, Entity& entity, Retained retained) const;
-  // The first message of an entity whose type blocks waits; the entity has no object until a thread has made
-  // it.
+  // Queues the first message of a blocking entity, which has no object until a pool thread constructs it.
   TurnResult add_first(Turn& turn, std::string_view id, std::uint64_t hash, Retained retained);
-  // Takes the oldest message out. Requires: one waits.
+  // Dequeues the oldest message. Requires: there is one.
   Retained take(Attachment& attachment) const;
   // Undoes `take`.
   void put_back(Attachment& attachment, Retained retained) const;
   void stash(Attachment& attachment, Retained retained) const;
-  // Stashed messages wait again, before all others.
+  // Moves the stashed messages to the front of the queue.
   void unstash(const Entity& entity, Attachment& attachment) const;
-  // Gives all messages to `dropped`, stashed ones first.
+  // Passes all messages to `dropped`, stashed ones first.
   void drop(Attachment& attachment, const DropWaiting& dropped) const;
 
   // Requires: the type blocks.
   void add_own(const Entity& entity, OwnTurn own) const;
-  // The incarnation ends. Its replies wait for the next one.
+  // Drops the own turns of an incarnation that ends. Its replies wait for the next one.
   void drop_own(Attachment& attachment) const;
 
-  // The lane is to run what waits for the entity.
+  // Schedules the entity's queued work on the lane.
   void make_ready(const Entity& entity) const;
 
  private:

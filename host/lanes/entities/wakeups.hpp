@@ -1,6 +1,6 @@
 #pragma once
-// Wakeups: makes durable entities active without a new message: for a reminder, because they are remembered,
-// or because their state has come from the store.
+// Wakeups: activates durable entities without a new message: for a reminder, because they are remembered, or
+// because their state has arrived from the store.
 //
 // Owned by the shard and used only on its lane, while the shard is open.
 
@@ -30,19 +30,19 @@ class Wakeups {
         snapshots_(snapshots),
         life_(life) {}
 
-  // Runs a reminder of one of the entities, which is made active for it. Where it cannot run, or its turn
-  // fails, it is due again later. `due` outlives the turn.
+  // Runs a reminder, and activates its entity if necessary. If it cannot run, or its turn fails, it is
+  // retried later. `due` outlives the turn.
   TurnResult run_reminder(Turn& turn, const Reminders::Due& due);
 
-  // The log has been read. Where the type remembers, entities that have stopped leave memory, and remembered
-  // ones that are not active are to be started.
+  // Called after recovery. If the type remembers entities, stopped ones are removed from memory, and
+  // remembered ones that are not active are queued for a start.
   void find_remembered(Turn& turn);
-  // Starts up to `count` of them, as long as `may_go_on()`; gives how many it has looked at. What a turn came
-  // to is given to `settle(result)`.
+  // Starts up to `count` of them, as long as `may_go_on()`, and returns how many it examined. Each turn's
+  // result is passed to `settle`.
   std::uint32_t start_remembered(Turn& turn, std::uint32_t count, const std::function<bool()>& may_go_on,
                                  const std::function<void(const TurnResult&)>& settle);
 
-  // The store has answered: the entities that waited for these states go on.
+  // Resumes the entities that were waiting for these states from the store.
   void states_fetched(Turn& turn, const journal::StatesRead& outcome);
 
  private:

@@ -1,5 +1,5 @@
 #pragma once
-// BlockList: a list of blocks from the most to the least recently used, threaded through an array of nodes
+// BlockList: an intrusive list of blocks from the most to the least recently used. Its nodes are in an array
 // that the owner indexes by block number. Several lists may share the array; a block is in one at a time.
 
 #include <algorithm>
@@ -10,8 +10,7 @@ namespace shoal::lanes {
 
 inline constexpr std::uint32_t no_block = UINT32_MAX;
 
-// Makes room for `block`. Beyond the expected number of nodes the array grows by an eighth, so that little of
-// it is ever unused.
+// Grows the array to include `block`. Beyond the expected size it grows by an eighth, to waste little memory.
 template <class Node>
 void reserve_node(std::vector<Node>& nodes, std::uint32_t block, std::uint64_t expected) {
   const std::uint64_t needed = std::uint64_t{block} + 1;

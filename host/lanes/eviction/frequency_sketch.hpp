@@ -1,11 +1,11 @@
 #pragma once
-// FrequencySketch: about how often each of very many hashes was seen of late, in a few bytes each.
+// FrequencySketch: estimates how often each of many hashes was seen recently, in a few bytes per hash.
 //
-// A count-min sketch of depth 4 with 4-bit counters (0..15), after Einziger, Friedman and Manes, "TinyLFU: A
-// Highly Efficient Cache Admission Policy". The four counters of a hash stand in one cache line: line by one
-// part of the hash, and in the line two words a row with 32 counters. It never says less than the true count,
-// up to 15, since the last ageing. After 10 increments for each of the `expected` hashes all counters are
-// halved, line by line with the increments that follow, so that no call has to walk them all.
+// It is a count-min sketch of depth 4 with 4-bit counters (0..15), after Einziger, Friedman and Manes,
+// "TinyLFU: A Highly Efficient Cache Admission Policy". The four counters of a hash are in one cache line, in
+// which each row has two words with 32 counters. It never underestimates the count since the last ageing, up
+// to 15. After 10 increments per `expected` hash, all counters are halved. This happens line by line during
+// the following increments, so that no call has to visit them all.
 
 #include <array>
 #include <cstdint>
@@ -30,7 +30,7 @@ class FrequencySketch {
   struct alignas(64) Line {
     std::array<std::uint64_t, 8> words{};
   };
-  // Where the four counters of a hash are: word and shift in the line for each row.
+  // The location of a hash's four counters: the line, and a word and shift for each row.
   struct Place {
     std::uint64_t line;
     std::array<std::uint32_t, 4> word;
@@ -42,8 +42,8 @@ class FrequencySketch {
 
   std::vector<Line> lines_;
   std::uint64_t increments_ = 0;      // since the last ageing began
-  std::uint64_t increments_max_ = 0;  // that begin the next
-  std::uint64_t next_aged_ = 0;       // line; lines_.size() where no ageing is under way
+  std::uint64_t increments_max_ = 0;  // the count that triggers the next ageing
+  std::uint64_t next_aged_ = 0;       // the next line to age; lines_.size() if none
 };
 
 }  // namespace shoal::lanes

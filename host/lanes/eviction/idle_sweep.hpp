@@ -1,11 +1,11 @@
 #pragma once
-// IdleSweep: which entities of a shard have had no message for its type's time-out.
+// IdleSweep: finds the entities of a shard that have had no message for their type's idle timeout.
 //
-// Pure, owned by one lane. A message costs one store of a stamp; there is no list and no timer an entity.
-// Each `sweep` looks at a bounded number of blocks, so many that the whole table is seen once in half of the
-// time-out: an entity is found between one time-out and one and a half after its last message, a little later
-// while the table grows. Stamps are ticks of 100 ms in 32 bits and wrap after 13 years; differences of them
-// do not. 4 bytes a block.
+// Pure, and owned by one lane. A message costs one store of a timestamp; there is no list and no timer per
+// entity. Each `sweep` examines a bounded number of blocks, enough to cover the table in half the timeout. An
+// entity is thus found 1 to 1.5 timeouts after its last message, or slightly later while the table grows.
+// Timestamps are 32-bit ticks of 100 ms, 4 bytes per block. They wrap after 13 years, which does not affect
+// their differences.
 
 #include <algorithm>
 #include <cstdint>
@@ -23,13 +23,13 @@ class IdleSweep {
     return static_cast<std::uint32_t>(now_ns / tick_ns);
   }
 
-  // `timeout_ticks` is rounded up by whoever has milliseconds. Requires: 0 < timeout_ticks < 2^31.
+  // The caller rounds `timeout_ticks` up. Requires: 0 < timeout_ticks < 2^31.
   IdleSweep(std::uint32_t timeout_ticks, std::uint32_t now_tick)
       : timeout_ticks_(timeout_ticks), swept_tick_(now_tick) {
     SHOAL_ASSERT(timeout_ticks > 0 && timeout_ticks < (std::uint32_t{1} << 31));
   }
 
-  // Requires: the block is not in here.
+  // Requires: the block is not tracked.
   void added(std::uint32_t block, std::uint32_t now_tick) {
     if (block >= stamps_.size()) stamps_.resize(std::size_t{block} + 1, absent_stamp);
     stamps_[block] = stamp_of(now_tick);
@@ -41,19 +41,20 @@ class IdleSweep {
   // Requires: the block was added.
   void removed(std::uint32_t block) { stamps_[block] = absent_stamp; }
 
-  // Blocks that are or were in use: their numbers are below it.
+  // An upper bound on the block numbers used so far.
   std::uint32_t block_count() const { return static_cast<std::uint32_t>(stamps_.size()); }
-  // How long the entity in the block has had no message, 0 for a stamp later than now; none where there is no
-  // entity. Requires: block < block_count().
+  // Returns the idle time of the block's entity (0 for a timestamp in the future), or nullopt for a free
+  // block.
+  // Requires: block < block_count().
   std::optional<std::uint32_t> idle_ticks(std::uint32_t block, std::uint32_t now_tick) const {
     const std::uint32_t stamp = stamps_[block];
     if (stamp == absent_stamp) return std::nullopt;
     return now_tick - stamp < ahead_max ? now_tick - stamp : 0;
   }
 
-  // Calls `visit(block)` for blocks whose last message is a time-out ago, looking at `blocks_max` at most;
-  // what that leaves undone the next call catches up with. `visit` may remove any block and touch any; one
-  // that it leaves as it is comes again in the next round. Returns how many were looked at.
+  // Calls `visit(block)` for blocks that have timed out. It examines at most `blocks_max` blocks, and the
+  // next call catches up. `visit` may remove or touch any block; one that it leaves unchanged is visited
+  // again in the next round. Returns the number of blocks examined.
   template <class Visit>
   std::uint32_t sweep(std::uint32_t now_tick, std::uint32_t blocks_max, Visit&& visit) {
     const std::uint32_t count = std::min(due(now_tick), blocks_max);
@@ -70,13 +71,13 @@ class IdleSweep {
 
  private:
   static constexpr std::uint32_t absent_stamp = 0;
-  // A stamp later than now: a turn read its clock after the sweep did.
+  // Larger differences mean a timestamp in the future: a turn read its clock after the sweep did.
   static constexpr std::uint32_t ahead_max = std::uint32_t{1} << 31;
 
-  // The one tick that would look like no entity at all counts as the next.
+  // The tick that equals `absent_stamp` is stored as the next tick.
   static constexpr std::uint32_t stamp_of(std::uint32_t tick) { return tick == absent_stamp ? 1 : tick; }
 
-  // Blocks to look at now: size · elapsed / (timeout / 2), what was left undone included, at most a round.
+  // The blocks to examine now: size · elapsed / (timeout / 2) plus any backlog, at most one full round.
   std::uint32_t due(std::uint32_t now_tick) {
     const std::uint32_t elapsed = std::min(now_tick - swept_tick_, timeout_ticks_);
     swept_tick_ = now_tick;
@@ -89,7 +90,7 @@ class IdleSweep {
   std::uint32_t timeout_ticks_;
   std::uint32_t swept_tick_;  // of the last sweep
   std::uint32_t next_ = 0;    // block
-  std::uint64_t owed_ = 0;    // blocks to look at, times timeout_ticks_
+  std::uint64_t owed_ = 0;    // blocks to examine, times timeout_ticks_
 };
 
 }  // namespace shoal::lanes

@@ -1,5 +1,5 @@
 #pragma once
-// LruEviction: the least recently used entity goes. 8 bytes an entity.
+// LruEviction: evicts the least recently used entity. It costs 8 bytes per entity.
 
 #include <cstdint>
 #include <vector>

@@ -5,9 +5,10 @@
 //   added ──► window (1 %) ──► probation (a fifth of the rest) ◄──► protected (four fifths)
 //                                 touched: to protected; its overflow comes back
 //
-// An entity that leaves the window of a full shard is compared with the oldest on probation: the one seen
-// less often of late goes, and of equals the newcomer. So entities that are used once, as by a scan, push
-// only each other out. 12 bytes an entity and 4 of the sketch, which is made when the shard is half full.
+// In a full shard, an entity that leaves the window is compared with the oldest one on probation. The less
+// frequently used one is evicted, or the newcomer on a tie. Entities that are used only once, as in a scan,
+// therefore evict only each other. It costs 12 bytes per entity, plus 4 for the sketch, which is allocated
+// when the shard is half full.
 
 #include <cstdint>
 #include <vector>
@@ -32,7 +33,7 @@ class TinyLfuEviction final : public Eviction {
 
  private:
   enum class Segment : std::uint32_t { window, probation, protected_main };
-  // The upper 30 bits of the id's hash are enough for the sketch and leave room for the segment.
+  // The upper 30 bits of the id's hash suffice for the sketch, and leave two bits for the segment.
   static constexpr std::uint32_t hash_shift = 34;
   struct Node {
     std::uint32_t newer;

@@ -1,7 +1,6 @@
 #pragma once
-// ActiveLimits: how many entities of each type may be active in this host, as the configuration and the
-// management port say. Lanes look at the number of their types again and again. Any thread; one mutex, held
-// for a look-up.
+// ActiveLimits: how many entities of each type may be active on this host, as set by the configuration or the
+// management API. Lanes poll the limits of their types. Thread-safe: one mutex is held for a look-up.
 
 #include <atomic>
 #include <cstdint>
@@ -15,7 +14,7 @@ namespace shoal::lanes {
 
 class ActiveLimits {
  public:
-  // 0: any number. One for each type, whether or not it is open or known.
+  // 0 means no limit. Every type has a Limit, whether or not it is open or known.
   using Limit = std::shared_ptr<std::atomic<std::uint32_t>>;
 
   Limit of(std::string_view type) {

@@ -1,9 +1,9 @@
 #pragma once
-// LaneChoice: gives each shard of a host its lane: the one with the least work. Each shard of the same type
-// counts a little beside its work, and between equal lanes the one with the fewest shards of all types wins.
-// A shard that has just come counts as an average one. It says its choice in the type's Placement.
+// LaneChoice: assigns each shard of a host to the least loaded lane. Each shard of the same type adds a small
+// constant to a lane's load, and ties go to the lane with the fewest shards of all types. A new shard is
+// assumed to have an average load. The choice is stored in the type's Placement.
 //
-// Any thread; it has a lock. Each `placement` outlives this.
+// Thread-safe. Each `placement` outlives this.
 
 #include <cstdint>
 #include <map>
@@ -20,17 +20,17 @@ class LaneChoice {
  public:
   explicit LaneChoice(std::uint32_t lane_count) : of_all_(lane_count) {}
 
-  // The shard opens, in a cluster by that decision. Gives its lane.
+  // Returns the lane for a shard that opens, in a cluster under that decision.
   LaneIndex take(Placement& placement, ShardId shard, std::optional<DecisionStamp> decision = std::nullopt);
-  // The shard closes. Requires: it was taken.
+  // Called when the shard closes. Requires: it was taken.
   void release(const Placement& placement, ShardId shard);
 
   // --- In a cluster
-  // The table gives the shard to this host by that decision; none: it does not.
+  // Called with the decision that assigns the shard to this host, or with nullopt if none does.
   void follow(Placement& placement, ShardId shard, std::optional<DecisionStamp> decision);
-  // Another host takes this one for the shard's home. A shard that has no lane yet gets one.
+  // Called when another host routes to this one as the shard's home. Assigns a lane if the shard has none.
   void expect(Placement& placement, ShardId shard, DecisionStamp decision);
-  // Takes in what the type's shards have worked since the last call, which was `elapsed_ms` ago.
+  // Updates the loads with the shards' work since the last call, which was `elapsed_ms` ago.
   void weigh(const Placement& placement, const ShardLoads& loads, std::int64_t elapsed_ms);
 
  private:
@@ -38,10 +38,10 @@ class LaneChoice {
   struct Entry {
     Presence presence = Presence::away;
     LaneIndex lane;
-    std::int64_t work_us = 0;      // a second, of late
+    std::int64_t work_us = 0;      // per second, recently
     std::uint64_t weighed_ns = 0;  // its counter at the last `weigh`
   };
-  // Of shards that are not away.
+  // Totals over the shards that are not away.
   struct Sum {
     std::int64_t shards = 0;
     std::int64_t work_us = 0;

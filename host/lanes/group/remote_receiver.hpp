@@ -1,8 +1,9 @@
 #pragma once
-// RemoteReceiver: brings what other hosts send to the lanes of this one, as a parcel for each. It checks all
-// that a lane relies on. It never waits and never refuses for want of room: each sender has a window.
+// RemoteReceiver: decodes the sections from other hosts, and delivers one batch to each local lane. It
+// validates everything that a lane relies on. It never blocks, and needs no back-pressure because each sender
+// has a window.
 //
-// Owned by the LaneGroup. One thread receives; any thread makes types known.
+// Owned by the LaneGroup. One thread receives; any thread may make types known.
 
 #include <cstdint>
 #include <memory>
@@ -22,9 +23,9 @@ class RemoteReceiver {
   RemoteReceiver(std::vector<Lane*> lanes, LaneChoice& choice)
       : lanes_(std::move(lanes)), choice_(choice), message_batches_(lanes_.size()) {}
 
-  // Requires: the lanes were told of it before.
+  // Requires: the lanes already know the type.
   void make_known(const Catalogue::Entry& type);
-  // invalid_argument: the first thing that was wrong. The entries that can be read are taken all the same.
+  // Returns the first problem as invalid_argument. The valid entries are delivered regardless.
   Result<void> receive(std::uint64_t from, std::string_view bytes);
 
  private:
@@ -36,10 +37,10 @@ class RemoteReceiver {
   std::vector<Lane*> lanes_;
   LaneChoice& choice_;
   std::vector<std::unique_ptr<MessageBatch>>
-      message_batches_;  // by lane, of the section that is read; null: none
+      message_batches_;  // by lane, for the current section; may be null
   std::size_t section_bytes_ = 0;
 
-  std::mutex mutex_;  // of the pointer
+  std::mutex mutex_;  // guards the pointer
   std::shared_ptr<const Catalogue> catalogue_ = std::make_shared<Catalogue>();
 };
 

@@ -1,10 +1,9 @@
 #pragma once
-// TurnWatchdog: names the lane that is inside of a turn which does not end; or the thread, of a type whose
-// turns may block.
+// TurnWatchdog: reports a lane, or a blocking type's thread, that is stuck in a turn.
 //
-// It cannot end such a turn; what it can do is say who it is, while the other threads go on. A turn's time
-// counts from the first look that saw it, so that it is told up to a second less than it is. `look` is
-// [control], `state` any thread's; the time comes in as an argument.
+// It cannot abort the turn, but only identify it while the other threads keep running. A turn's duration is
+// measured from the first check that saw it, so it is underestimated by up to a second. `check` is [control],
+// and `state` is [any-thread]. Time is an argument.
 
 #include <chrono>
 #include <cstdint>
@@ -30,24 +29,24 @@ class TurnWatchdog {
     std::string version;
   };
   struct State {
-    double seconds = 0;                          // of the turn it is in, if a look has seen that before
-    std::optional<management::StuckTurn> stuck;  // where that is longer than `warn_after`
+    double seconds = 0;                          // of the current turn, if a check has seen it
+    std::optional<management::StuckTurn> stuck;  // set if that exceeds `warn_after`
   };
   struct Options {
     std::vector<const TurnWatch*> watches;    // of lanes or of a pool's threads; they outlive this
-    std::chrono::milliseconds warn_after{0};  // 0: nobody looks
+    std::chrono::milliseconds warn_after{0};  // 0: disabled
     std::function<Names(TypeNumber)> names_of;
     std::function<void(const std::string&)> warn;
-    std::function<std::string(LaneIndex, const State&)> text;  // of a warning; none: text_of
+    std::function<std::string(LaneIndex, const State&)> text;  // formats a warning; empty: text_of
   };
 
   explicit TurnWatchdog(Options options);
 
-  // To be called again and again; looks once a second, or as often as `warn_after`. Warns of a turn when it
-  // has taken too long, and each minute after.
+  // Call it frequently. It checks once per second, or per `warn_after` if that is shorter. It warns when a
+  // turn has taken too long, and then once a minute.
   void check(Clock::time_point now, std::int64_t epoch_ms);
 
-  // The state at this moment: a turn that has ended since the last look is not told of.
+  // Returns the current state. A turn that has ended since the last check is not reported.
   State state(LaneIndex lane, Clock::time_point now) const;
 
  private:
@@ -66,9 +65,9 @@ class TurnWatchdog {
   std::vector<Seen> seen_;  // by lane
 };
 
-// For people: which turn it is, and what they can do.
+// Describes the stuck turn, and the operator's next step.
 std::string text_of(LaneIndex lane, const TurnWatchdog::State& state);
-// Of one that may block.
+// The same for a thread of a blocking type.
 std::string blocking_text_of(LaneIndex thread, const TurnWatchdog::State& state);
 
 }  // namespace shoal::lanes

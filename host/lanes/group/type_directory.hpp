@@ -21,7 +21,7 @@
 namespace shoal::lanes {
 
 struct OpenType {
-  // What senders know of it now.
+  // The type as senders currently see it.
   Catalogue::Entry known() const {
     return {rollout->known(), placement, durability != Durability::none, true};
   }
@@ -29,18 +29,18 @@ struct OpenType {
   std::string name;
   TypeNumber number;
   std::uint32_t shard_count = 0;
-  std::shared_ptr<Placement> placement;  // which shard an id belongs to
-  std::string partitioner;               // the name of its way; in a cluster it has one
+  std::shared_ptr<Placement> placement;  // maps ids to shards
+  std::string partitioner;               // its name; always set in a cluster
   Durability durability = Durability::none;
   std::shared_ptr<TypeRollout> rollout;
-  std::vector<std::shared_ptr<TypeCounters>> counters;     // one a lane
-  std::shared_ptr<std::atomic<std::uint32_t>> active_max;  // entities; 0: any number
-  std::shared_ptr<ShardLoads> loads;                       // null: the host runs alone
-  // Of a type whose turns may block; null of others.
+  std::vector<std::shared_ptr<TypeCounters>> counters;     // one per lane
+  std::shared_ptr<std::atomic<std::uint32_t>> active_max;  // entities; 0: no limit
+  std::shared_ptr<ShardLoads> loads;                       // null without a cluster
+  // Set only for a blocking type.
   std::shared_ptr<BlockingPool> pool;
   std::unique_ptr<TurnWatchdog> watchdog;
 
-  // Over all lanes.
+  // Sums a counter over all lanes.
   std::uint64_t sum(std::atomic<std::uint64_t> TypeCounters::*counter) const {
     std::uint64_t sum = 0;
     for (const auto& of_lane : counters) sum += (of_lane.get()->*counter).load(std::memory_order_relaxed);
@@ -50,7 +50,7 @@ struct OpenType {
 
 class TypeDirectory {
  public:
-  // All that a sender needs of a type, whether or not its module is here.
+  // Returns what a sender needs to know about a type, whether or not its module is here.
   std::optional<Catalogue::Entry> known(std::string_view name) const {
     const std::lock_guard lock(mutex_);
     const Catalogue::Entry* foreign = catalogue_.find(name);
@@ -59,14 +59,14 @@ class TypeDirectory {
       return open->second->known();
     return foreign == nullptr ? std::nullopt : std::optional(*foreign);
   }
-  // Null where no type of this name is open.
+  // Returns null if no type of this name is open.
   std::shared_ptr<const OpenType> find(std::string_view name) const {
     const std::lock_guard lock(mutex_);
     const auto found = types_.find(name);
     return found == types_.end() ? nullptr : found->second;
   }
 
-  // Requires: the lanes were told of it before (LaneGroup::make_known).
+  // Requires: the lanes already know the type (LaneGroup::make_known).
   void add(const Catalogue::Entry& type) {
     const std::lock_guard lock(mutex_);
     catalogue_.add(type);

@@ -1,11 +1,11 @@
 #pragma once
-// Handover: where the partitions of a shard ended at its former home, as bytes for the next one. Pure.
+// Handover: encodes the offsets at which a shard's former home stopped reading, for the next home. Pure.
 //
-//   u8 size of an entry, then entries:  u32 keeper · u32 topic · u32 partition · u64 next offset
+//   u8 size of an entry, then entries:  u32 owner · u32 topic · u32 partition · u64 next offset
 //
-// Numbers are little-endian. The keeper is the group, or the source's name where no group keeps the offsets;
-// it and the topic stand as their CRC32C. A later version may make entries longer. Bytes that can't be read
-// name no partition.
+// Numbers are little-endian. The owner is the consumer group, or the source's name if no group stores the
+// offsets. Owner and topic are encoded as their CRC32C. A later version may lengthen the entries. Unreadable
+// bytes are treated as an empty handover.
 
 #include <cstddef>
 #include <optional>
@@ -17,14 +17,14 @@
 
 namespace shoal::lanes {
 
-// So many fit into the 1,024 bytes that the cluster passes on.
+// This many entries fit into the 1,024 bytes that the cluster forwards.
 inline constexpr std::size_t handover_partitions_max = 51;
 
-// Of the partitions that need no start. Where there are too many, those that no group knows come first.
-// Last come the entries of `earlier` for partitions that the sources don't have.
+// Encodes the partitions whose start is known. If there are too many, those without a group have priority.
+// Entries of `earlier` for partitions that the sources don't have come last.
 std::string handover_of(std::span<const SourcePlan> sources, std::string_view earlier = {});
 
-// None where the handover does not name the partition.
+// Returns nullopt if the handover does not contain the partition.
 std::optional<Offset> handed_start(std::string_view handover, const SourcePlan& source,
                                    const PartitionPlan& partition);
 

@@ -1,8 +1,9 @@
 #pragma once
-// ShardSources: the partitions that feed each shard of a cluster, as this host's sources have them. They are
-// read whenever the shard is here, and no start outlasts a stay.
+// ShardSources: in a cluster, the partitions of this host's sources that feed each shard. They are read
+// whenever the shard is on this host, and their start offsets are determined again for each stay.
 //
-// Pure; owned by the LaneGroup and used under its mutex. Bounds: a plan a partition, a handover a shard.
+// Pure. Owned by the LaneGroup, and used under its mutex. It holds one plan per partition and one handover
+// per shard.
 
 #include <map>
 #include <span>
@@ -16,14 +17,15 @@ namespace shoal::lanes {
 
 class ShardSources {
  public:
-  // Keeps a plan whose partitions all feed this shard. Gives it as the lane needs it if the shard is here.
+  // Stores a plan whose partitions all feed this shard. Returns it as the lane needs it if the shard is here.
   SourcePlan add(TypeNumber type, ShardId shard, SourcePlan plan) {
     Feeds& feeds = shards_[{type, shard}];
     plan.follows_shards = true;
     return with_starts(feeds.plans.emplace_back(std::move(plan)), feeds.handover);
   }
 
-  // The shard comes here. Gives the plans for its lane. The handover also serves sources that open later.
+  // Called when the shard arrives. Returns the plans for its lane. The handover also applies to later
+  // sources.
   std::vector<SourcePlan> arrive(TypeNumber type, ShardId shard, std::string handover) {
     Feeds& feeds = shards_[{type, shard}];
     feeds.handover = std::move(handover);
@@ -33,7 +35,8 @@ class ShardSources {
     return plans;
   }
 
-  // The shard has closed. Gives its handover, which passes on what this host had no source for.
+  // Called when the shard has closed. Returns its handover, including entries for which this host had no
+  // source.
   std::string depart(TypeNumber type, ShardId shard, std::span<const SourcePlan> ended) {
     return handover_of(ended, std::exchange(shards_[{type, shard}].handover, {}));
   }
@@ -41,7 +44,7 @@ class ShardSources {
  private:
   struct Feeds {
     std::vector<SourcePlan> plans;
-    std::string handover;  // with which the shard came last
+    std::string handover;  // from the shard's last arrival
   };
 
   static SourcePlan with_starts(SourcePlan plan, const std::string& handover) {

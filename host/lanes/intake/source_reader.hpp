@@ -1,10 +1,10 @@
 #pragma once
-// SourceReader: one source as one lane has it: its consumer handle, its partitions with their ledgers, and
-// the commit batcher.
+// SourceReader: one lane's part of a source: its consumer, its partitions with their ledgers, and the
+// batching of offset commits.
 //
-// Owned by the lane and used only there. Partitions are taken from in turn; one that is full (its ledger's
-// window has reached the bound) or has failed is held by not taking from it, and nothing of it is lost.
-// Commits cover only what the ledger says is committable.
+// Owned and used by one lane. Partitions are read round-robin. One that has failed, or has reached its limit
+// of in-flight records, is simply not read, so no record is lost. Offset commits cover only the ledger's
+// finished prefix.
 
 #include <chrono>
 #include <cstdint>
@@ -31,64 +31,64 @@ namespace shoal::lanes {
 
 using SourceIndex = StrongId<struct SourceTag, std::uint32_t>;
 
-// A source as the control side decided it for one lane.
+// The control side's instructions for one lane's part of a source.
 struct SourcePlan {
   SourceIndex source;
   std::string name;
   std::string group;
   TypeNumber type;
   MessageNumber message;
-  bool commits = true;           // else the group gets nothing
-  std::string commit_note;       // that others see beside the group's offsets,
-  std::string last_commit_note;  // and when the lane has ended
-  bool holds_misplaced = true;   // records whose keys belong elsewhere; else they become dead letters
-  bool is_held = false;          // nothing is taken before `resume`
-  bool follows_shards = false;   // its partitions come from other hosts and go there, with their shards
+  bool commits = true;           // false: no offsets are committed to the group
+  std::string commit_note;       // the metadata of its offset commits
+  std::string last_commit_note;  // the metadata of the final commit
+  bool holds_misplaced = true;   // a misplaced key holds the partition; false: it is a dead letter
+  bool is_held = false;          // nothing is read before `resume`
+  bool follows_shards = false;   // its partitions move between hosts with their shards
   std::chrono::milliseconds commit_interval{1'000};
-  // Offsets are committed again so often, changed or not: Kafka forgets those of groups without members that
-  // nobody has committed for `offsets.retention.minutes`.
+  // Offsets are recommitted at this interval even if unchanged, because Kafka deletes the offsets of a group
+  // without members after `offsets.retention.minutes` without a commit.
   std::chrono::milliseconds commit_again_interval{std::chrono::hours(1)};
   std::uint64_t commit_records = 100'000;
   std::uint64_t in_flight_records_max = 100'000;
-  std::shared_ptr<journal::KafkaConnections> connections;  // that the lane's consumer tells of; may be null
-  std::vector<PartitionPlan> partitions;  // for a source that is read already: those that are new
+  std::shared_ptr<journal::KafkaConnections> connections;  // updated by the lane's consumer; may be null
+  std::vector<PartitionPlan> partitions;                   // for a source that is already open: the new ones
 };
 
-// A partition stands still, or something about it fails again and again.
+// A health issue of a partition: it has stalled, or an operation on it keeps failing.
 struct Issue {
   enum class Kind {
     stopped,        // until the operator has acted and the host is restarted
-    offset_gone,    // its next offset is not in the topic: `go_on` or nothing follows
-    topic_gone,     // its topic does not exist: `go_on` or `reset_topic` follows when it is there again
-    fetch_failed,   // it is tried again
-    commit_failed,  // of its offset; it is tried again
-    committed,      // after that: it has succeeded
-    start_wanted,   // it has come with its shard, and nothing here knows its start: a `FoundStart` follows
-    left,           // with its shard, and its troubles with it; `next` is where it has ended, or -1
+    offset_gone,    // its next offset is not in the topic; `go_on` may follow
+    topic_gone,     // its topic does not exist; `go_on` or `reset_topic` follows when it does again
+    fetch_failed,   // the fetch is retried
+    commit_failed,  // the offset commit is retried
+    committed,      // an offset commit has succeeded after such a failure
+    start_wanted,   // it arrived with its shard, and its start is unknown; a `FoundStart` follows
+    left,           // it left with its shard, which clears its issues; `next` is its last position, or -1
   };
   Kind kind = Kind::stopped;
   SourceIndex source;
   std::string topic;
   Partition partition;
-  Offset next;  // that is to be read
+  Offset next;  // the next offset to read
   std::string reason;
-  std::uint64_t stay = 0;  // tells this time that the partition is here from earlier ones
+  std::uint64_t stay = 0;  // distinguishes this assignment of the partition from earlier ones
 };
 
 // The answer to `start_wanted`.
 struct FoundStart {
   SourceIndex source;
-  std::uint64_t stay = 0;  // of the question
+  std::uint64_t stay = 0;  // of the request
   Offset start;
   std::string lost_reason = {};  // as in PartitionPlan
 };
 
-// The operator's next step where the topic is not the one that the journal knows.
+// The operator's next step if the topic is not the one that the journal knows.
 inline constexpr std::string_view other_topic_step =
     "restore the old topic, or read the new one under another name, or start with an empty journal.directory "
     "and start = \"earliest\"; then restart the host";
 
-// The operator's next step where Kafka can't give a record as it was written.
+// The operator's next step if Kafka returns a corrupt record.
 inline constexpr std::string_view damaged_step =
     "make another replica the partition's leader, or delete the records up to the end of that batch "
     "(kafka-delete-records.sh) and set lost_records = \"continue\" in the source; then restart the host";
@@ -96,21 +96,21 @@ inline constexpr std::string_view damaged_step =
 // Called by a lane. [lane]
 using OnIssue = std::function<void(Issue)>;
 
-// A partition is held while its records that wait for their entities take so much.
+// A partition is paused while its records that wait for their entities exceed this size.
 inline constexpr std::size_t partition_retained_bytes_max = 16 * 1024 * 1024;
 
-// How far the topic has shown that it still has the record it is known by. Where that one is gone, it has
-// expired only if what follows it is there and it still is not: a topic that was made anew may have been
-// shorter, and grown since.
+// The steps of verifying that the topic still has the last record that the journal knows. If that record is
+// missing, it has expired only if its successor exists and it is still missing afterwards: a recreated topic
+// may have been shorter at first, and have grown since.
 enum class ProofStep : std::uint8_t {
-  record,     // read from the record on
-  successor,  // it is not there: read from where the shard goes on, but nothing is run
-  again,      // what follows is there: read from the record on once more
+  record,     // read from that record on
+  successor,  // it is missing: read from where the shard continues, without running anything
+  again,      // the successor exists: read from that record on once more
 };
 
 // A partition being read.
 struct LanePartition {
-  // Of a partition that the consumer does not have, since its start is not known.
+  // For a partition that is not assigned to the consumer, because its start is not known.
   static constexpr kafka::PartitionSlot no_slot{0xffff'ffffU};
 
   LanePartition(PartitionPlan from, kafka::PartitionSlot at, Shard& to)
@@ -121,42 +121,42 @@ struct LanePartition {
         position(plan.start),
         confirmed(plan.start) {}
 
-  // Records that were taken finish no more, and are not in flight: the ledger begins anew at `at`.
+  // Abandons the records in flight, and restarts the ledger at `at`.
   void forget_unfinished(Offset at);
   bool is_assigned() const { return slot != no_slot; }
 
   PartitionPlan plan;
   kafka::PartitionSlot slot;
   Shard* shard;
-  std::uint64_t stay = 0;    // as in Trouble
-  std::uint64_t origin = 0;  // labels outputs, so that a report finds its ledger
+  std::uint64_t stay = 0;    // as in Issue
+  std::uint64_t origin = 0;  // tags its outputs, so that a delivery report finds its ledger
   OffsetLedger ledger;
-  Offset position;                  // next to take
-  Offset asked{-1};                 // what the last commit asked for; -1: it has to be committed again
-  Offset confirmed;                 // what the group is known to have
-  bool commit_is_out = false;       // nobody knows yet what came of the last one
-  bool commit_fails = false;        // the last one did
-  bool is_leaving = false;          // it is about to be given back: nothing is taken
-  std::optional<Offset> end;        // of its log, where no record is between `position` and that
-  std::uint32_t source_number = 0;  // of a durable shard: the topic, as its log names it
-  Offset replayed_up_to{0};         // of a durable shard: its log may hold records before it
-  std::optional<RecordMark> proof;  // the topic has yet to show that it still has this record
+  Offset position;                  // the next offset to consume
+  Offset asked{-1};                 // the last requested commit; -1: it has to be committed again
+  Offset confirmed;                 // the last commit that the group has confirmed
+  bool commit_is_out = false;       // the last commit is still in flight
+  bool commit_fails = false;        // the last commit failed
+  bool is_leaving = false;          // it is about to be released, and is no longer read
+  std::optional<Offset> end;        // the end offset, if no record lies between `position` and it
+  std::uint32_t source_number = 0;  // for a durable shard: the topic's number in its log
+  Offset replayed_up_to{0};         // for a durable shard: its log may cover records below this
+  std::optional<RecordMark> proof;  // the record that has yet to be verified in the topic
   ProofStep proof_step = ProofStep::record;
-  bool failed = false;               // nothing is taken
-  bool stopped = false;              // failed, until the host is restarted
-  std::optional<Offset> go_on_from;  // failed, until no batch is out: where it goes on
-  // The topic is gone, so that the ledger's offsets may be another topic's: they are not committed.
+  bool failed = false;               // it is not read
+  bool stopped = false;              // it has failed until the host is restarted
+  std::optional<Offset> go_on_from;  // where a failed partition resumes once no batch is out
+  // The topic was deleted, so the ledger's offsets may belong to another topic, and are not committed.
   bool unsure = false;
-  std::optional<Offset> recreated_start;  // its topic has other records: where the group begins in it
-  std::optional<Offset> damaged;          // the position whose record came damaged
-  std::uint64_t retained_records = 0;     // that wait for their entity
-  std::size_t retained_bytes = 0;         // of those
+  std::optional<Offset> recreated_start;  // the group's start in a recreated topic
+  std::optional<Offset> damaged;          // the position whose record arrived corrupt
+  std::uint64_t retained_records = 0;     // waiting for their entities
+  std::size_t retained_bytes = 0;         // of those records
   std::uint64_t awaited_messages = 0;     // asks and reliable tells for which its records wait
 };
 
 class SourceReader {
  public:
-  // Records of one take.
+  // The maximum size of a batch.
   static constexpr std::size_t batch_records_max = 512;
 
   struct Batch {
@@ -167,74 +167,73 @@ class SourceReader {
   SourceReader(SourcePlan plan, std::unique_ptr<kafka::PartitionReader> consumer, OnIssue on_issue,
                const LaneClock& clock);
 
-  // Takes partitions on, at first or later; the lane gives them their origins. `shard_of` gives the
-  // shard of a partition.
+  // Assigns partitions, initially or later. The lane gives them their origins. `shard_of` maps a partition to
+  // its shard.
   Result<void> assign(std::span<const PartitionPlan> partitions,
                       const std::function<Shard&(Partition)>& shard_of);
 
   const SourcePlan& plan() const { return plan_; }
   std::vector<std::unique_ptr<LanePartition>>& partitions() { return partitions_; }
 
-  // The next batch in turn, or none when no partition has records and room. Requires: the batch before was
-  // released.
+  // Returns the next batch, round-robin, or nullopt if no partition has both records and capacity.
+  // Requires: the previous batch was released.
   std::optional<Batch> take();
-  // The next batch of this partition. Requires: as before.
+  // Returns the next batch of this partition. Requires: the previous batch was released.
   std::optional<Batch> take_from(LanePartition& partition);
   void release() {
     batch_is_out_ = false;
     consumer_->release();
   }
 
-  // Between the two nothing is taken; what was taken finishes.
+  // Pause and resume consumption. Records in flight still finish.
   void hold() { held_ = true; }
   void resume() { held_ = false; }
 
-  // So many records of `partition` have finished: counts them.
+  // Counts finished records of `partition`.
   void finished(LanePartition& partition, RecordEnd end, std::uint64_t records = 1);
 
-  // A partition is given back in three steps: no more of it is taken; once what was taken has finished, the
-  // group gets its last offset; then it goes, and nothing is ever committed for it here. Where the group has
-  // not got that offset, records are read again.
+  // A partition is released in three steps. First it is no longer read. When its records in flight have
+  // finished, its last offset is committed. Then it is removed, and this host never commits for it again. If
+  // that last commit failed, records are read again.
   void begin_to_leave(LanePartition& partition);
   bool has_committed(const LanePartition& partition) const;
-  // Gives the partition's plan, which begins where its reading goes on, or needs a start.
+  // Removes the partition, and returns a plan that continues where it stopped, or needs a start.
   PartitionPlan leave(LanePartition& partition);
 
   // Asks the control side where the partition begins.
   void ask_for_start(const LanePartition& partition) const;
 
-  // The last records that were taken, from `first` on, are none that were: they have had no turn. Requires:
-  // the partition fails now.
+  // Returns the last consumed records, from `first` on, which have had no turn. Requires: the partition is
+  // about to fail.
   void give_back(LanePartition& partition, Offset first, std::size_t records);
 
-  // The partition stands still from now on; its offset stays before the record that could not be finished.
+  // Stops the partition. Its offset stays before the record that could not be finished.
   void fail(LanePartition& partition, std::string reason);
 
-  // Answers to a trouble, from those who decide. A partition that is not this lane's is none of these calls'
-  // business.
-  // Reads on at `at`, which is not before what was taken last; offsets passed over are lost.
+  // The control side's responses to an Issue. Both ignore a partition that this lane does not have.
+  // Resumes at `at`, which is not before the last consumed record. Skipped offsets are counted as lost.
   void go_on(const std::string& topic, Partition partition, Offset at);
-  // The topic is another one than before: nothing more is read, and the group begins at `first` of it.
+  // Called for a recreated topic. Reading stops, and the group's offset is reset to `first`.
   void reset_topic(const std::string& topic, Partition partition, Offset first);
 
-  // What has finished is committed now.
+  // Commits the finished records without waiting for the interval.
   void commit_soon(Clock::time_point now);
 
-  // The group may have lost what was committed: all is committed again, changed or not.
+  // Commits all offsets again, changed or not, because the group may have lost them.
   void commit_again();
 
-  // Serves the handle's callbacks, starts commits that are due and refreshes the counters.
+  // Serves the consumer's callbacks, starts the commits that are due, and refreshes the counters.
   void tick(Clock::time_point now);
 
-  // Takes the partition's records from `at` on, whatever was taken before: its shard's log says how far it
-  // has come. What was taken is forgotten; outputs are labelled with `origin` from now on. Where the log
-  // knows a record, nothing is taken before the topic has shown that it has the same one there; with another
-  // one the partition stands still by name. A record that has expired or was compacted shows nothing.
+  // Seeks to `at`, the position in the shard's log. Records in flight are abandoned, and outputs are tagged
+  // with `origin` from now on. If the log has the fingerprint `last`, nothing runs until the topic has
+  // returned the same record; a different record stops the partition with an error. An expired or compacted
+  // record is not an error.
   void read_from(LanePartition& partition, Offset at, const std::optional<RecordMark>& last,
                  std::uint64_t origin);
 
-  // Commits all that is committable, changed or not, and waits for it: the reader's last act. What has not
-  // changed is worth a moment only, and no error.
+  // Commits all committable offsets, changed or not, and waits for the result. It is the reader's last call.
+  // For unchanged offsets it waits only briefly, and ignores a failure.
   Result<void> commit_now(std::chrono::milliseconds timeout);
 
   std::uint64_t unfinished() const;
@@ -245,7 +244,7 @@ class SourceReader {
   void begin_again(LanePartition& partition);
   void skip(LanePartition& partition, Offset to);
   PauseReason pause_reason(const LanePartition& partition) const;
-  // Where `known` of a partition is behind what may be committed.
+  // Returns the partitions whose `known` offset is behind their committable one.
   std::vector<kafka::CommitPosition> behind(Offset LanePartition::*known) const;
   std::optional<Offset> reached(const LanePartition& partition) const;
   std::optional<Offset> committable(const LanePartition& partition) const;

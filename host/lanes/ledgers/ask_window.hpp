@@ -18,7 +18,7 @@ class AskWindow {
   static constexpr std::size_t size_min = 256;
   static constexpr std::size_t size_max = 64 * 1024;
 
-  // What one ask takes up. The default takes nothing.
+  // The part of the window that one ask occupies. The default is none.
   struct Share {
     std::uint64_t weight = 0;
     std::int64_t late_from_ns = 0;
@@ -33,7 +33,7 @@ class AskWindow {
     return share;
   }
   void close(const Share& share) { load_ -= share.weight; }
-  // The ask has its reply, or has timed out. Call before `close`. A window that is not used does not grow.
+  // Called when the ask has its reply or has timed out, before `close`. An underused window does not grow.
   void adapt(const Share& share, std::int64_t now_ns) {
     if (now_ns >= share.late_from_ns) {
       size_ = std::max(size_ - share.weight, size_min * unit);

@@ -1,9 +1,9 @@
 #pragma once
-// Backoff: how long to pause before something that failed is tried again. Pure.
+// Backoff: exponential back-off with jitter. Pure.
 //
-//   pause = b - b·r/5   with b = min(max_ms, min_ms · 2^(n-1)), n the failures in a run, r in [0, 1) random
+//   pause = b - b·r/5, b = min(max_ms, min_ms · 2^(n-1)), n consecutive failures, r random in [0, 1)
 //
-// The random share keeps those that failed together from trying again together.
+// The jitter spreads out the retries of operations that failed together.
 
 #include <cstdint>
 

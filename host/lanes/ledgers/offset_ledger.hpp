@@ -15,33 +15,32 @@ namespace shoal::lanes {
 
 enum class RecordEnd : std::uint8_t { done, dead_letter };
 
-// Names one record of a ledger. Counts up from 0 by one a record and is never reused.
+// Identifies a record in a ledger. Tickets are consecutive from 0, and are never reused.
 using Ticket = StrongId<struct TicketTag, std::uint64_t>;
 
 class OffsetLedger {
  public:
-  // `start` is the offset of the first record that may arrive; until one finishes it is the next to commit.
+  // `start` is the offset of the first record that may arrive, and is committable until a record finishes.
   explicit OffsetLedger(Offset start);
 
-  // The ticket the next `add` will give: outputs are labelled with it before the turn has ended.
+  // The ticket that the next `add` returns. Outputs are tagged with it before the turn has ended.
   Ticket next_ticket() const { return Ticket{first_ + count_}; }
 
-  // A record whose turn has ended with `outputs` outputs still to be acknowledged.
-  // Requires: `offset` is greater than that of the record before.
+  // Adds a record whose turn has ended with `outputs` unacknowledged outputs.
+  // Requires: `offset` is greater than that of the previous record.
   Ticket add(Offset offset, std::uint32_t outputs, RecordEnd end);
 
-  // One output of the record is acknowledged. True when that finished the record; `end(ticket)` told before
-  // says how. Requires: the record has an output outstanding.
+  // Acknowledges one output of the record, and returns true if that finished it. To learn how it ended, call
+  // `end(ticket)` beforehand. Requires: the record has an outstanding output.
   bool acknowledge(Ticket ticket);
-  // The same for each of `count` records from `first` on. Gives how many of them that finished, by their end.
+  // The same for each of `count` records from `first` on. Returns how many of them finished, by outcome.
   struct Finished {
     std::uint64_t done = 0;
     std::uint64_t dead_letters = 0;
   };
   Finished acknowledge(Ticket first, std::uint64_t count);
 
-  // The record has so many outputs more, and it may end in another way than was thought: both for a record
-  // whose turn came later. Requires: it is in flight.
+  // Adds outputs to a record whose turn ran later, and updates its outcome. Requires: it is in flight.
   void more(Ticket ticket, std::uint32_t outputs, RecordEnd end);
 
   // The ticket in the window whose lower `bits` bits are `low`. Requires: the window is smaller than 2^bits.
@@ -49,13 +48,13 @@ class OffsetLedger {
     return Ticket{first_ + ((low - first_) & ((std::uint64_t{1} << bits) - 1))};
   }
 
-  // How the record ends. Requires: it is in flight.
+  // Returns the record's outcome. Requires: it is in flight.
   RecordEnd end(Ticket ticket) const;
 
   // One past the highest offset of the contiguous prefix of finished records.
   Offset committable() const { return committable_; }
 
-  // Records taken and not yet out of the window: unfinished ones, and finished ones behind an unfinished one.
+  // The number of records from the oldest unfinished one on, including finished ones behind it.
   std::uint64_t window() const { return count_; }
 
   std::uint64_t unfinished() const { return unfinished_; }
@@ -72,7 +71,7 @@ class OffsetLedger {
   void grow();
   void pop_finished();
 
-  std::vector<Entry> ring_;  // a power of two long
+  std::vector<Entry> ring_;  // its size is a power of two
   std::uint64_t first_ = 0;  // ticket of the oldest entry
   std::uint64_t count_ = 0;  // entries in the ring
   std::uint64_t unfinished_ = 0;

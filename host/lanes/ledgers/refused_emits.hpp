@@ -1,14 +1,14 @@
 #pragma once
-// RefusedEmits: outputs that Kafka has refused, until it takes them: all of a durable shard's, and a lane's
-// dead letters of other partitions. Pure: time comes in.
+// RefusedEmits: retains outputs that Kafka has rejected, and retries them until they are accepted. It is used
+// for all outputs of a durable shard, and for a lane's other dead letters. Pure: time is an argument.
 //
-// A second after the first refusal all are tried, oldest first, then again after pauses that double up to a
-// minute. A broker that finds a batch too large refuses all of it: so after such a refusal one goes alone,
-// and while they are taken twice as many each time.
+// All are retried, oldest first, one second after the first rejection, and then with a back-off that doubles
+// up to a minute. A broker rejects a whole batch if it is too large, so after such a rejection one record is
+// sent alone, and the number doubles with each success.
 //
-// A dead letter that is too large by itself is cut, since its record waits for it: each time a quarter of its
-// value is left, and at the first time neither its record's own headers nor more of its key than an entity id
-// has. The header `shoal-cut` says so, and why.
+// A dead letter that is too large by itself is truncated, because its source record waits for it. Each
+// attempt keeps a quarter of the value. The first also drops the original headers, and shortens the key to
+// the length of an entity id. The header `shoal-cut` states what was cut, and why.
 
 #include <algorithm>
 #include <cstddef>
@@ -25,41 +25,42 @@
 
 namespace shoal::lanes {
 
-// Of a durable shard; with more it takes nothing that would emit.
+// The limit for a durable shard. Above it, the shard accepts nothing that would emit.
 inline constexpr std::size_t refused_bytes_max = 8 * 1024 * 1024;
 
 struct RetainedEmit {
   std::string sink;
   kafka::RecordCopy record;
 };
-// Of memory, about.
+// Estimates the emit's memory use.
 std::size_t bytes_of(const RetainedEmit& emit);
 
 class RefusedEmits {
  public:
   struct Refused {
     RetainedEmit emit;
-    std::optional<OutputIndex> output;  // none: no sink has that name now
+    std::optional<OutputIndex> output;  // none: no such sink is configured
     std::string_view reason;            // static text
-    std::uint32_t cuts = 0;             // of a dead letter
-    bool is_stuck = false;              // it was sent again in vain
+    std::uint32_t cuts = 0;             // how often this dead letter was truncated
+    bool is_stuck = false;              // a retry has failed too
 
-    // Adds what is left of it. False where there is no room. Requires: it has an output.
+    // Adds the record, truncated if necessary. Returns false if the outbox is full. Requires: it has an
+    // output.
     bool add_to(Outbox& outbox, std::uint64_t tag) const;
   };
   using Emits = std::map<journal::EmitId, Refused>;
 
-  // `too_large`: by itself.
+  // `too_large`: the record itself is too large, not only its batch.
   void add(const journal::EmitId& id, Refused&& refused, bool too_large = false);
   void clear() { *this = {}; }
 
   const Emits& all() const { return emits_; }
-  // The oldest that somebody has to do something for; null where there is none.
+  // Returns the oldest emit that needs an operator's attention, or null.
   const Refused* stuck() const;
   bool is_full() const { return bytes_ >= refused_bytes_max; }
 
-  // Calls `send(refused, number)` for those whose time has come, while it gives true. To be called now and
-  // then; nothing follows before all that were sent are reported.
+  // Calls `send(refused, number)` for the emits that are due, until it returns false. Call it periodically.
+  // It sends nothing more until all earlier attempts have their delivery reports.
   template <class Send>
   void send_again(std::int64_t now_ns, Send&& send) {
     if (!may_send(now_ns)) return;
@@ -70,7 +71,7 @@ class RefusedEmits {
     }
     if (sent_.empty()) end_round(now_ns);
   }
-  // Of number `number` of those sent last. Gives what it was.
+  // Reports the outcome of attempt `number` of the last `send_again`. `taken` returns the removed emit.
   Emits::node_type taken(std::size_t number);
   void refused_again(std::size_t number, const kafka::DeliveryReport& report);
 
@@ -80,14 +81,14 @@ class RefusedEmits {
 
   Emits emits_;
   std::size_t bytes_ = 0;
-  std::optional<std::int64_t> due_ns_;  // of the round
+  std::optional<std::int64_t> due_ns_;  // when the next round starts
   std::uint32_t rounds_ = 0;
-  journal::EmitId tried_{};  // up to it, in this round
+  journal::EmitId tried_{};  // the last emit tried in this round
   std::vector<journal::EmitId> sent_;
   std::size_t reported_ = 0;
   std::size_t at_once_ = 1;
-  bool is_permanent_ = false;  // of one of those sent, or of its batch
-  bool is_cut_ = false;        // one of those sent: it goes again at once
+  bool is_permanent_ = false;  // an attempt, or its batch, failed permanently
+  bool is_cut_ = false;        // an attempt was truncated, and is retried at once
 };
 
 }  // namespace shoal::lanes

@@ -1,9 +1,9 @@
 #pragma once
-// Reminders: what the entities of one shard want to be told at a time of the wall clock, whether they are
-// active or not, in the order of these times. Pure: the log says what is in it, and the shard what is due.
+// Reminders: the reminders of a shard's entities, active or not, ordered by their wall-clock due times. Pure:
+// the log determines the content, and the shard polls for due ones.
 //
-// Owned by the shard's ShardJournal and used only on its lane. What the log holds is always taken;
-// the bounds below are for who sets one more (DurableTurn).
+// Owned by the shard's journal and used only on its lane. Reminders from the log are always accepted; the
+// limits below apply only to new ones (DurableTurn).
 
 #include <cstddef>
 #include <cstdint>
@@ -16,20 +16,20 @@
 
 namespace shoal::lanes {
 
-inline constexpr std::size_t reminders_max = 1024;                  // of one entity
-inline constexpr std::size_t reminder_bytes_max = 8 * 1024 * 1024;  // of one shard
+inline constexpr std::size_t reminders_max = 1024;                  // per entity
+inline constexpr std::size_t reminder_bytes_max = 8 * 1024 * 1024;  // per shard
 inline constexpr std::uint64_t reminder_interval_ms_max = std::uint64_t{1} << 40;
-inline constexpr std::int64_t reminder_pause_first_ms = 1'000;  // after a turn that failed
+inline constexpr std::int64_t reminder_pause_first_ms = 1'000;  // after a failed turn
 inline constexpr std::int64_t reminder_pause_max_ms = 60'000;   // it doubles up to this
 
-// A change of a reminder, in a turn or in the log. Views.
+// Views of a change to a reminder, in a turn or in the log.
 struct ReminderChange {
   std::string_view name;
-  std::int64_t due_ms = 0;  // since 1970; journal::reminder_cancelled: there is none of this name
+  std::int64_t due_ms = 0;  // Unix time, or journal::reminder_cancelled
   std::string_view content;
 };
 
-// The content of a reminder beside its time, as it stands in the log: interval, continuation and payload.
+// A reminder's content as the log stores it: interval, continuation and payload.
 struct ReminderContent {
   std::uint64_t interval_ms = 0;  // 0: once
   std::uint32_t continuation_id = 0;
@@ -39,20 +39,20 @@ inline constexpr std::size_t reminder_content_header_bytes = 12;
 
 // Appends the interval (8 bytes) and the continuation's number (4 bytes), little endian, and the payload.
 void append_content(const ReminderContent& content, std::string& to);
-// A view into `bytes`; none where they are too few, or the interval is out of its range.
+// The result points into `bytes`. Returns nullopt if they are too short, or the interval is out of range.
 std::optional<ReminderContent> read_content(std::string_view bytes);
 
-// When a repeated reminder that was due at `due_ms` is due again: its next time after now. Those that have
-// passed meanwhile have no turn of their own. Requires: due_ms <= now_ms.
+// Returns the first due time after now of a periodic reminder that was due at `due_ms`. Missed periods are
+// skipped. Requires: due_ms <= now_ms.
 std::int64_t next_due_ms(std::int64_t due_ms, std::uint64_t interval_ms, std::int64_t now_ms);
 
 class Reminders {
-  // Keys of the maps below, whose nodes stay where they are.
+  // Pointers to keys of the maps below, whose nodes are stable.
   struct Place {
     const std::string* entity;
     const std::string* name;
   };
-  using Order = std::multimap<std::int64_t, Place>;  // by when it is looked at next
+  using Order = std::multimap<std::int64_t, Place>;  // by the time of the next attempt
 
  public:
   struct Reminder {
@@ -61,7 +61,7 @@ class Reminders {
     std::uint32_t failures = 0;
     Order::iterator at;
   };
-  // A copy: the turn that it causes may change it.
+  // A copy, because the reminder's turn may change the original.
   struct Due {
     std::string entity;
     std::string name;
@@ -69,33 +69,32 @@ class Reminders {
     std::string content;
   };
 
-  // Sets, replaces or takes away.
+  // Sets, replaces or cancels a reminder.
   void apply(std::string_view entity, const ReminderChange& change);
-  // The earliest of those whose time has come; none where there is none. It stays.
+  // Returns the earliest reminder that is due, without removing it.
   std::optional<Due> due(std::int64_t now_ms) const;
-  // A turn of it failed: it is not due before a pause, which doubles each time. No more is said of one that
-  // is not there.
+  // Delays a reminder whose turn has failed, with a back-off that doubles. Ignores one that no longer exists.
   void pause(const Due& due, std::int64_t now_ms);
-  // The reminder's entity could not run: it is not due before `until_ms`.
+  // Delays a reminder until `until_ms`, because its entity could not run.
   void postpone(const Due& due, std::int64_t until_ms);
 
-  // Null where there is none. Lives until the next change.
+  // Returns null if there is none. Valid until the next change.
   const Reminder* find(std::string_view entity, std::string_view name) const;
   std::size_t count_of(std::string_view entity) const;
   std::size_t size() const { return order_.size(); }
-  // Names, contents and ids, and what each costs beside them.
+  // The size of all names, contents and ids, including overhead.
   std::size_t bytes() const { return bytes_; }
-  // Takes away the reminders of one entity. True when none is left.
+  // Frees the reminders of one entity. Returns true when none is left.
   bool drop_some();
   void clear();
 
-  // Visits all of them in steps, by entity and name; changes may come between the steps. What is there at the
-  // begin and stays as it is is visited once. What is set, replaced or taken away meanwhile may be visited,
-  // as it is then, or not.
+  // Starts an incremental iteration by entity and name, which tolerates changes between its steps. Each
+  // reminder that stays unchanged is visited once; one that is set, replaced or cancelled meanwhile may be
+  // skipped.
   void begin_walk() { walked_to_.emplace(); }
   bool is_walking() const { return walked_to_.has_value(); }
-  // The next ones, of about so many bytes and one at least: `visit(entity, change)`. Ends the walk with the
-  // last one. Requires: is_walking().
+  // Calls `visit(entity, change)` for the next reminders: about `bytes` of them, and at least one. The last
+  // one ends the walk. Requires: is_walking().
   template <class Visit>
   void walk(std::size_t bytes, Visit&& visit) {
     std::size_t visited = 0;
@@ -129,10 +128,10 @@ class Reminders {
   std::map<std::string, OfEntity, std::less<>> entities_;
   Order order_;
   std::size_t bytes_ = 0;
-  std::optional<std::pair<std::string, std::string>> walked_to_;  // entity and name; of none at the begin
+  std::optional<std::pair<std::string, std::string>> walked_to_;  // entity and name; empty at the start
 };
 
-// Of one that is to be set, with what it costs beside its bytes.
+// The size that a new reminder would add, including overhead.
 std::size_t reminder_bytes(std::string_view entity, std::string_view name, std::size_t content_bytes);
 
 }  // namespace shoal::lanes

@@ -1,9 +1,9 @@
-// RequestWindow: the outcomes of one shard's recent requests, so that a repeat gets the first answer instead
-// of a second turn.
+// RequestWindow: the outcomes of one shard's recent requests, so that a duplicate gets the first answer
+// instead of a second turn.
 //
-// Times come in as steady milliseconds. Owned by one shard and used only on its lane. An entry is never
-// evicted before its retention is over. Instead the windows of a type share a budget of bytes, and their
-// owners reject new keys while it is exceeded.
+// Owned by the shard and used only on its lane. Times are steady milliseconds. An entry is never evicted
+// before its retention has expired. Instead, the windows of a type share a byte budget, and their owners
+// reject new keys while it is exceeded.
 #pragma once
 
 #include <algorithm>
@@ -27,7 +27,7 @@ namespace shoal::lanes {
 
 inline constexpr std::size_t request_id_bytes_max = 64;  // of a key that a module chooses
 
-// The numbers stand in logs.
+// These values are stored in logs.
 enum class RequestState : std::uint8_t {
   running,    // it waits for its entity; never logged
   done,       // its turn has succeeded without a reply
@@ -52,7 +52,7 @@ struct RequestOutcome {
 };
 
 struct RequestEntry {
-  std::uint64_t check = 0;  // of a caller's key: the hash of message and body; of an ask id: its number
+  std::uint64_t check = 0;  // for a caller's key: the hash of message and body; for an ask id: its number
   std::int64_t retention_ms = 0;
   RequestOutcome outcome{};
   bool is_logged = false;
@@ -70,7 +70,7 @@ class RequestWindow {
     // Copies of the options share it. [any-thread]
     std::shared_ptr<std::atomic<std::uint64_t>> bytes_used = std::make_shared<std::atomic<std::uint64_t>>(0);
   };
-  // What an entry takes of the budget beside its body.
+  // The overhead of an entry, in addition to its body.
   static constexpr std::size_t entry_bytes = 208;
 
   explicit RequestWindow(Options options) : options_(std::move(options)) {}
@@ -93,7 +93,7 @@ class RequestWindow {
   // The window's own clock starts with the first call after `clear`. So the retention of entries that were
   // read from a log starts when the shard opens, and no wall clock can shorten it.
   void set_time(std::int64_t now_ms);
-  // Null where there is none, or it has expired. Valid until the window is changed.
+  // Returns null if there is no entry, or it has expired. Valid until the window changes.
   const RequestEntry* find(const RequestKey& key) const;
   // Adds or replaces. The retention starts now.
   void put(const RequestKey& key, RequestEntry entry);
@@ -101,16 +101,16 @@ class RequestWindow {
   // The keys of the deferred requests whose body is `token`.
   std::vector<RequestKey> deferred_to(const std::string& token) const;
 
-  // Frees at most so many expired entries.
+  // Frees up to that many expired entries.
   void expire(std::size_t entries_max);
-  // Frees a part of the entries. True when none is left.
+  // Frees some of the entries. Returns true when none is left.
   bool drop_some();
   void clear();
 
   // Visits the logged entries in steps, for a checkpoint. Entries that are put meanwhile are skipped.
   void begin_walk();
   bool is_walking() const { return walk_from_.has_value(); }
-  // Visits the next ones, of about so many bytes. `left_ms` is what remains of the entry's retention.
+  // Visits about `bytes` of further entries. `left_ms` is the entry's remaining retention.
   using Visit = std::function<void(const RequestKey&, const RequestEntry&, std::int64_t left_ms)>;
   void walk(std::size_t bytes, const Visit& visit);
 
@@ -119,7 +119,7 @@ class RequestWindow {
   struct Stored {
     RequestEntry entry;
     Expiries::iterator expiry;
-    std::uint32_t walk = 0;  // the newest that had begun when it was put
+    std::uint32_t walk = 0;  // the latest walk that had started when it was put
   };
 
   void account(const RequestKey& key, const RequestEntry& entry, std::int64_t sign);

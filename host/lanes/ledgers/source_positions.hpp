@@ -1,12 +1,10 @@
 #pragma once
-// SourcePositions: which records of its sources a durable shard's log holds already, so that a record that is
-// read again is not run again.
+// SourcePositions: tracks which source records a durable shard's log already covers, to deduplicate records
+// that are read again.
 //
-// Pure. For each partition: all offsets below `low` have finished; those behind it that the log holds are
-// named, and what follows `low` without a gap moves it on.
-// The last record that the log holds is known by more than its offset, so that a topic which was made anew
-// is not taken for the one that was read.
-// Owned by one shard and used only on its lane.
+// For each partition, all offsets below `low` have finished. Higher offsets in the log are listed, and `low`
+// advances over them when there is no gap. The last record's timestamp and checksum are stored too, to detect
+// a recreated topic. Pure. Owned by the shard and used only on its lane.
 
 #include <cstdint>
 #include <deque>
@@ -17,16 +15,16 @@
 
 namespace shoal::lanes {
 
-// The marks by which a record of a partition is known.
+// The fingerprint of a record in a partition.
 struct RecordMark {
-  Offset offset{-1};  // before any: there is none
+  Offset offset{-1};  // -1: no record
   std::int64_t timestamp_ms = -1;
-  std::uint32_t crc = 0;  // record_crc of it
+  std::uint32_t crc = 0;  // its record_crc
 
   bool operator==(const RecordMark&) const = default;
 };
 
-// CRC32C of the key and, going on from it, of the value; one that is null counts as empty.
+// The CRC32C of the key followed by the value. A null key or value is treated as empty.
 std::uint32_t record_crc(const shoal_record& record);
 
 class SourcePositions {
@@ -35,21 +33,21 @@ class SourcePositions {
     std::uint32_t source;  // journal::type_number of the topic
     Partition partition;
     Offset low{0};             // every offset below it has finished
-    std::deque<Offset> above;  // that the log holds, ascending; all behind `low`
+    std::deque<Offset> above;  // further offsets in the log, ascending
     RecordMark last;           // of the highest offset that the log holds
 
-    // Whether the log holds it.
+    // Whether the log covers that offset.
     bool holds(Offset offset) const;
   };
 
-  // The log holds the record; all below `low` have finished. `low` never moves back.
+  // Notes that the log covers the record, and that all below `low` have finished. `low` never decreases.
   void add(std::uint32_t source, Partition partition, const RecordMark& record, Offset low);
-  // The log holds the records [first, end).
+  // Notes that the log covers the records [first, end).
   void add_run(std::uint32_t source, Partition partition, Offset first, Offset end);
-  // All below `low` have finished, `last` is the highest that the log holds.
+  // Notes that all offsets below `low` have finished, and that `last` is the highest record in the log.
   void finished_below(std::uint32_t source, Partition partition, Offset low, const RecordMark& last);
 
-  // Null where nothing is known of the partition. Valid until the next partition is added.
+  // Returns null for an unknown partition. Valid until the next partition is added.
   const Position* find(std::uint32_t source, Partition partition) const;
   const std::vector<Position>& all() const { return positions_; }
   void clear() { positions_.clear(); }
@@ -57,7 +55,7 @@ class SourcePositions {
  private:
   Position& at(std::uint32_t source, Partition partition);
 
-  // By source and partition: one partition of each topic, and those shards that tell this one something.
+  // Sorted by source and partition: one partition per topic, and the shards that send tells to this one.
   std::vector<Position> positions_;
 };
 

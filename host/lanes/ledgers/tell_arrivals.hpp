@@ -1,10 +1,10 @@
 #pragma once
-// TellArrivals: which of the reliable tells that come to a durable shard run, so that each has its effect
-// once and those of one sender run in the order of their numbers.
+// TellArrivals: deduplicates and orders the reliable tells that reach a durable shard, so that each takes
+// effect exactly once, in its sender's order.
 //
-// Pure. Owned by one shard and used only on its lane. What the shard's log holds stands in its
-// SourcePositions, with the sender as a source; here is what has been taken in since the log was read: it has
-// run, or waits for its entity. Bounded by the shards that send.
+// Pure. Owned by the shard and used only on its lane. Tells that are in the log are tracked by
+// SourcePositions, with the sender as a source. This class tracks those accepted since recovery, which have
+// run or are waiting for their entity. Its size is bounded by the number of sending shards.
 
 #include <cstdint>
 #include <map>
@@ -17,31 +17,33 @@ namespace shoal::lanes {
 
 enum class TellArrival : std::uint8_t {
   next,         // it runs
-  repeated,     // it has run, or has been taken in
-  out_of_turn,  // one before it has not come: it comes again after that one
+  repeated,     // a duplicate: it has run, or has been accepted
+  out_of_turn,  // an earlier one is missing; both will be sent again
 };
 
 class TellArrivals {
  public:
   explicit TellArrivals(SourcePositions& positions) : positions_(positions) {}
 
-  // Decides about a tell that has come from that host. It is to be acknowledged in any case.
+  // Classifies a tell from that host. It has to be acknowledged in any case.
   TellArrival classify(const TellMark& tell, HostIndex from = this_host);
-  // It runs or waits: the one after it is next. Requires: it is next.
+  // Accepts the tell, which runs or waits for its entity. Requires: it is next.
   void taken(const TellMark& tell);
-  // It has no room now: all from it on are wanted again when there is some. Requires: it is next.
+  // Refuses the tell under back-pressure. It and all later ones are requested again later. Requires: it is
+  // next.
   void refused(const TellMark& tell);
 
-  // Whether the log holds it, or will with what is staged.
+  // Whether the tell is in the log, or staged for it.
   bool is_held(const TellMark& tell) const;
-  // All below it have finished. Where the log does not know the sender: 0.
+  // All of the sender's tells below the result have finished. It is 0 if the log does not know the sender.
   Offset low_of(const TellMark& tell) const;
 
-  // The sender is to be told how far its tells count.
+  // Schedules an acknowledgement to the sender.
   void acknowledge_later(const TellMark& tell) { sender_of(tell).is_ack_due = true; }
-  // There may be room again: those that were refused are wanted. True where there are any.
+  // Requests the refused tells again, when there may be capacity. Returns true if there are any.
   bool want_refused();
-  // The senders of refused tells are to be told the shard's new distance. True where there are any.
+  // Schedules acknowledgements with the shard's new distance for refused senders. Returns true if there are
+  // any.
   bool notify_refused();
   // A checkpoint may omit the position: its sender has no log, and has sent nothing since the log was read.
   bool is_obsolete(std::uint32_t source, Partition partition) const {
@@ -52,8 +54,8 @@ class TellArrivals {
     const auto shard = static_cast<std::int32_t>(tell.peer_shard.value);
     return Partition{tell.is_volatile ? ~shard : shard};
   }
-  // Calls `tell(ShardId, TypeNumber, HostIndex, const TellMark&)` for each acknowledgement that is due, with
-  // the shard it goes to; from then on none is.
+  // Calls `tell(ShardId, TypeNumber, HostIndex, const TellMark&)` once for each scheduled acknowledgement,
+  // with its destination.
   template <class Tell>
   void take_acknowledgements(Tell&& tell);
 

@@ -1,8 +1,8 @@
 #pragma once
-// TellQueue: tells that wait for their acknowledgement, oldest first.
+// TellQueue: unacknowledged tells, oldest first.
 //
-// Pure. Owned by one shard and used only on its lane. Everything is copied into one byte arena that is
-// reused, so that a steady queue allocates nothing. It has no bound of its own: TellWindows has.
+// Pure. Owned by the shard and used only on its lane. Everything is copied into one reused arena, so a queue
+// in a steady state does not allocate. TellWindows bounds its size.
 
 #include <cstddef>
 #include <cstdint>
@@ -15,14 +15,14 @@
 
 namespace shoal::lanes {
 
-// A tell as its sender keeps it. Views into a queue live until that is changed.
+// A tell as its sender stores it. Views into a queue are valid until it changes.
 struct StoredTell {
   std::string_view id;       // of the entity
   std::string_view message;  // its name
   std::optional<std::string_view> body;
   std::string_view traceparent;
   std::string_view request_id;
-  std::string_view place;  // which of its sender's it is, as the log says it
+  std::string_view place;  // its position in the sender's sequence, as encoded in the log
   std::string_view sender_id{};
   std::uint64_t cause = 0;  // of a sender without a log: the tag of the record that waits for the tell
 };
@@ -39,13 +39,13 @@ class TellQueue {
   StoredTell at(std::size_t index) const;
 
   std::uint64_t cause(std::size_t index) const { return tells_[first_ + index].cause; }
-  // The record of the log that has it; the sequence is 0 as long as none does.
+  // The log record that contains the tell. The sequence is 0 until there is one.
   journal::EmitId emit_id(std::size_t index) const { return tells_[first_ + index].id; }
   void set_emit_id(std::size_t index, const journal::EmitId& id) { tells_[first_ + index].id = id; }
 
  private:
   struct Entry {
-    std::size_t at;  // of all bytes there ever were
+    std::size_t at;  // offset among all bytes ever pushed
     std::size_t id_size;
     std::size_t message_size;
     std::size_t body_size;
@@ -61,9 +61,9 @@ class TellQueue {
   void compact();
 
   std::vector<Entry> tells_;
-  std::size_t first_ = 0;  // those before it have gone
+  std::size_t first_ = 0;  // earlier entries have been popped
   std::string bytes_;
-  std::size_t begin_ = 0;  // what `bytes_` begins with, and ends before
+  std::size_t begin_ = 0;  // the offsets at which `bytes_` begins and ends
   std::size_t end_ = 0;
 };
 

@@ -1,11 +1,10 @@
 #pragma once
-// TellWindows: the reliable tells that one shard has sent and that nobody has acknowledged yet, in a window
-// for each receiving shard.
+// TellWindows: the unacknowledged reliable tells of one shard, in a sliding window per receiving shard.
 //
-// Pure: time comes in. Owned by one shard and used only on its lane. The tells of a pair of shards have dense
-// numbers, so that the receiver can deduplicate them, and acknowledgements are cumulative. Unacknowledged
-// tells are sent again with exponential back-off. The windows are also the source of back-pressure: tells.md
-// explains the three thresholds.
+// Pure: time is an argument. Owned by the shard and used only on its lane. The tells between two shards are
+// numbered consecutively, so that the receiver can deduplicate them, and acknowledgements are cumulative.
+// Unacknowledged tells are retransmitted with exponential back-off. The windows are also the source of
+// back-pressure: tells.md explains the three thresholds.
 
 #include <algorithm>
 #include <cstddef>
@@ -36,7 +35,7 @@ inline constexpr std::size_t tell_overdraft_bytes_max = 64 * 1024 * 1024;
 inline constexpr std::size_t tell_bytes_each_max = 512 * 1024;
 // The distance at which blocked shards are known to wait for each other; "infinity" in RIP (RFC 2453).
 inline constexpr std::uint8_t cycle_distance = 16;
-// Of an emit that is a tell, in front of the type's name.
+// In the log, a tell is an emit to this prefix followed by the type's name.
 inline constexpr std::string_view tell_sink = "entity:";
 
 struct TellTimes {
@@ -44,16 +43,16 @@ struct TellTimes {
   std::int64_t resend_after_max_ns = 30'000'000'000;
 };
 
-// The shard that gets them.
+// The receiving shard.
 struct TellTarget {
   std::uint32_t sink = 0;  // number_of_sink of its type
   ShardId shard{};
   friend constexpr auto operator<=>(const TellTarget&, const TellTarget&) = default;
 };
 
-// `entity:TYPE`, as logs number it.
+// Returns the number that logs use for `entity:TYPE`.
 std::uint32_t number_of_sink(std::string_view type);
-// Headers of a tell in a log, beside its id and body.
+// The headers that a tell has in the log, in addition to its id and body.
 inline constexpr std::size_t tell_headers_max = 5;
 void add_headers(const StoredTell& tell, std::vector<journal::Header>& headers);
 
@@ -62,41 +61,41 @@ class TellWindows {
   struct Window {
     std::string sink;  // entity:TYPE
     ShardId shard{};
-    std::uint32_t source = 0;   // the sender, as the receiver's log names it
-    std::int64_t began_ms = 0;  // when it got the first number: another log restarts, and begins later
-    std::uint64_t first = 0;    // number of the first that is not acknowledged
+    std::uint32_t source = 0;   // the sender's number in the receiver's log
+    std::int64_t began_ms = 0;  // when numbering began; a new log starts over, with a later time
+    std::uint64_t first = 0;    // the lowest unacknowledged number
     TellQueue queue{};          // from `first` on
-    std::int64_t due_ns = 0;    // when they are sent again
-    std::int64_t pause_ns = 0;  // the next
-    std::int64_t moved_ns = 0;  // when one was acknowledged, or it began to fill; 0: not since the recovery
+    std::int64_t due_ns = 0;    // the time of the next retransmission
+    std::int64_t pause_ns = 0;  // the next back-off
+    std::int64_t moved_ns = 0;  // last acknowledgement, or when it began to fill; 0: neither since recovery
     std::optional<std::uint64_t> resend_from{};  // the next number of a retransmission that is under way
-    std::uint8_t distance = 0;                   // of the receiver, as its last acknowledgement said
+    std::uint8_t distance = 0;                   // the receiver's, from its last acknowledgement
     bool holds = false;                          // it is full
-    bool is_reported = false;                    // that it cannot be sent
-    bool is_to_be_noted = false;                 // that more of it is acknowledged
+    bool is_reported = false;                    // the error that it cannot be sent has been logged
+    bool is_to_be_noted = false;                 // it has acknowledgements that the log lacks
 
     std::uint64_t next() const { return first + queue.size(); }
     std::string_view type() const { return std::string_view(sink).substr(tell_sink.size()); }
   };
 
-  // The windows of a shard of `type`. `positions` tell how far windows have come that had something before
-  // the log was read; they outlive this.
+  // The windows of a shard of `type`. `positions` has the progress of the windows from before recovery, and
+  // outlives this.
   TellWindows(std::string type, const SourcePositions& positions, const TellTimes& times)
       : type_(std::move(type)), positions_(positions), times_(times) {}
 
-  // The next tell for a shard of the type, whose `place` is filled in here. Gives its window; its number is
-  // the last one there. It has no record yet.
+  // Appends a tell for a shard of that type, and fills in its `place`. Returns the window, in which it is the
+  // last tell. It has no log record yet.
   Window& add(std::string_view type, ShardId shard, StoredTell tell, std::int64_t now_ms,
               std::int64_t now_ns);
-  // Takes the last one of the window back. Requires: it has no record.
+  // Removes the window's last tell. Requires: it has no log record.
   void take_back(Window& window);
 
   // The receiver has committed all tells below the mark's number. `committed` is called with the cause of
   // each that has one. Returns null where the acknowledgement is for other tells than these.
   Window* acknowledge(const TellTarget& target, const TellMark& mark, std::int64_t now_ns,
                       const std::function<void(std::uint64_t cause)>& committed = {});
-  // Up to where a window whose acknowledgements have not been noted is acknowledged, as a place in it; none
-  // where all are noted. From then on it is.
+  // Returns the acknowledged position of one window whose progress the log lacks, and marks it as noted.
+  // Returns nullopt if all are noted.
   std::optional<journal::SourcePosition> take_note();
 
   // Starts the retransmissions that are due, and continues each with one burst.
@@ -108,7 +107,7 @@ class TellWindows {
   template <class Send>
   static void resend_burst(Window& window, std::uint64_t committed, Send&& send);
 
-  // The windows for which `has_new_home(const Window&)` says so are due at once.
+  // Makes the windows for which `has_new_home(const Window&)` is true due at once.
   template <class HasNewHome>
   void hurry(HasNewHome&& has_new_home) {
     for (auto& [target, window] : windows_) {
@@ -118,9 +117,9 @@ class TellWindows {
     }
   }
 
-  // The shard takes no records.
+  // Whether the shard's records are paused.
   bool holds() const { return holding_ > 0 || bytes_ >= tell_bytes_max / 2; }
-  // The shard runs only replies, and the tells of a cycle.
+  // Whether the shard runs only replies and the tells of a cycle.
   bool is_blocked() const { return bytes_ >= tell_bytes_max; }
   // The number of hops from this shard to the nearest receiver that is not blocked, 0 if the shard itself is
   // not. Where blocked shards wait only for each other, it counts up to `cycle_distance`.
@@ -129,25 +128,25 @@ class TellWindows {
   bool admits(std::uint8_t sender_distance) const {
     return !is_blocked() || std::min(sender_distance, distance()) >= cycle_distance;
   }
-  // The window that has waited longest for an acknowledgement; null where all are empty.
+  // Returns the window that has waited longest for an acknowledgement, or null if all are empty.
   const Window* oldest() const;
   std::size_t size() const { return size_; }
   std::size_t bytes() const { return bytes_; }
 
-  // Calls `visit(const Window&, std::size_t index)` for each tell that waits.
+  // Calls `visit(const Window&, size_t index)` for each unacknowledged tell.
   template <class Visit>
   void for_each(Visit&& visit) const {
     for (const auto& [target, window] : windows_) {
       for (std::size_t index = 0; index < window.queue.size(); ++index) visit(window, index);
     }
   }
-  // How far each window has come, as places in it.
+  // Stores each window's acknowledged position in `positions`.
   void note_in(SourcePositions& positions) const;
 
-  // --- while the log is read
-  // An emit to `entity:TYPE`. False where it is none of this shard's tells.
+  // --- Recovery
+  // Replays an emit to `entity:TYPE`. Returns false if it is not one of this shard's tells.
   bool replay(const journal::EmitId& id, const journal::Emit& emit);
-  // All has been read: what is acknowledged is forgotten, the rest is due.
+  // Ends the recovery: acknowledged tells are dropped, and the others become due.
   void recovered();
   void clear();
 
@@ -171,12 +170,12 @@ class TellWindows {
   std::string type_;
   const SourcePositions& positions_;
   TellTimes times_;
-  std::map<TellTarget, Window> windows_;  // that had any tells since the log was read
+  std::map<TellTarget, Window> windows_;  // those used since recovery
   std::map<TellTarget, ReplayedWindow> replayed_;
   std::vector<Window*> to_note_;
   std::size_t size_ = 0;
   std::size_t bytes_ = 0;
-  std::size_t holding_ = 0;  // windows
+  std::size_t holding_ = 0;  // the number of full windows
   std::string place_;        // reused
 };
 
@@ -202,7 +201,8 @@ void TellWindows::resend_burst(Window& window, std::uint64_t committed, Send&& s
   number = std::max(number, window.first);
   for (std::size_t tells = 0, bytes = 0; number < window.next(); ++number, ++tells) {
     const std::size_t index = number - window.first;
-    // A tell that is not committed leaves with its turn. The sequence 0, of no record, is beyond all.
+    // An uncommitted tell is sent with its turn's outputs. Sequence 0 (no record) wraps around to the
+    // maximum.
     if (window.queue.emit_id(index).sequence.value - 1 >= committed) break;
     const StoredTell tell = window.queue.at(index);
     if (tells == tell_window_max || bytes >= tell_window_bytes_max || !send(window, tell, number)) return;

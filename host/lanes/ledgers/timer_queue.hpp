@@ -1,10 +1,10 @@
 #pragma once
 // TimerQueue: the timers of one lane, earliest first.
 //
-// Pure: no clock; due times are steady nanoseconds. Owned by one lane and used only there. An indexed 4-ary
-// heap: add, cancel and pop take O(log n), and nothing is allocated once the queue has been as long as it
-// gets. Timers of equal due time fire in the order they were added. A queue holds at most `most`; full,
-// it refuses the next one and keeps those it has.
+// Pure: due times are steady nanoseconds. Owned and used by one lane. It is an indexed 4-ary heap: add,
+// cancel and pop take O(log n), and do not allocate once the queue has reached its peak size. Timers with
+// equal due times fire in the order in which they were added. A queue that holds `most` timers refuses
+// further ones.
 
 #include <cstdint>
 #include <optional>
@@ -14,18 +14,17 @@
 
 namespace shoal::lanes {
 
-// Names one timer of a queue for ever: the sequence is never reused, the slot says where to look. The default
-// value names none.
+// Identifies a timer. The sequence is never reused, and the slot locates it. The default value matches none.
 struct TimerId {
   std::uint64_t sequence = 0;
   std::uint32_t slot = 0;
   friend bool operator==(const TimerId&, const TimerId&) = default;
 };
 
-// The owner of a timer gets it back when the timer is due.
+// Returned to the timer's owner when the timer is due.
 struct TimerPayload {
   EntityRef owner;                // incarnation 0: no entity
-  std::uint64_t owner_timer = 0;  // the owner's own number of it
+  std::uint64_t owner_timer = 0;  // the owner's number for the timer
 };
 
 class TimerQueue {
@@ -39,16 +38,16 @@ class TimerQueue {
   // Requires: `most` > 0.
   explicit TimerQueue(std::uint32_t most);
 
-  // No value where the queue is full.
+  // Returns nullopt if the queue is full.
   std::optional<TimerId> add(std::int64_t due_ns, const TimerPayload& payload);
 
-  // False where the timer has fired, was cancelled or never was.
+  // Returns false if the timer has fired, was cancelled or never existed.
   bool cancel(TimerId id);
 
-  // Takes the earliest timer out if it is due.
+  // Removes and returns the earliest timer if it is due.
   std::optional<Due> pop_due(std::int64_t now_ns);
 
-  // When the earliest timer is due; no value where there is none.
+  // Returns the earliest due time, or nullopt if the queue is empty.
   std::optional<std::int64_t> next_due_ns() const;
 
   std::uint32_t size() const { return static_cast<std::uint32_t>(heap_.size()); }
@@ -56,7 +55,7 @@ class TimerQueue {
  private:
   static constexpr std::uint32_t no_slot = UINT32_MAX;
 
-  // The keys stand in the heap itself, so that sifting touches nothing else but a slot's position.
+  // The keys are stored in the heap itself, so that sifting touches only a slot's position besides.
   struct Node {
     std::int64_t due_ns;
     std::uint64_t sequence;
@@ -65,7 +64,7 @@ class TimerQueue {
   struct Slot {
     TimerPayload payload;
     std::uint64_t sequence;  // 0: free
-    std::uint32_t position;  // in the heap; of a free slot: the next free one
+    std::uint32_t position;  // in the heap; for a free slot, the next free one
   };
 
   static bool before(const Node& a, const Node& b) {

@@ -1,10 +1,9 @@
 #pragma once
-// QuietRecords: those records of sources whose turns left nothing for the log, until its next record says
-// that they have had their turns: after what comes then they might do something.
+// UnloggedRecords: source records whose turns wrote nothing to the log. The next log record marks them as
+// processed, because running them again after later changes could have an effect.
 //
-// Pure. Owned by one shard's journal and used only on its lane. Offsets that follow each other are one run,
-// and what has finished below a later record's offset is known from that one: so hours of them are a few
-// runs.
+// Pure. Owned by the shard's journal and used only on its lane. Consecutive offsets form one run, and a later
+// record's finished prefix subsumes earlier runs, so hours of records take only a few runs.
 
 #include <cstddef>
 #include <vector>
@@ -13,16 +12,16 @@
 
 namespace shoal::lanes {
 
-inline constexpr std::size_t position_bytes_max = 64;  // in a record of the log
+inline constexpr std::size_t position_bytes_max = 64;  // in a log record
 
 class UnloggedRecords {
  public:
-  // The record there has had its turn. Requires: `before` is 0.
+  // Adds a record that has had its turn. Requires: `before` is 0.
   void add(const journal::SourcePosition& position);
-  // Each has the mark of its last record.
+  // Each run has the fingerprint of its last record.
   const std::vector<journal::SourcePosition>& runs() const { return runs_; }
-  // The bytes that they take in a record of the log, at most. Many runs come of offsets with gaps between
-  // them, behind a record that does not finish.
+  // An upper bound on their size in a log record. Many runs arise only from gaps in the offsets behind an
+  // unfinished record.
   std::size_t bytes() const { return runs_.size() * position_bytes_max; }
   void clear() { runs_.clear(); }
 

@@ -12,10 +12,10 @@
 namespace shoal::lanes {
 
 struct DeadLetterRoutes {
-  // An entry without an output says that the user has disabled the topic.
+  // An entry without an output means that the user has disabled the topic.
   using ByType = std::map<TypeNumber, std::optional<OutputIndex>>;
 
-  // The output for a dead letter of an entity of `type`, whose message was sent by one of `sender`.
+  // Returns the output for a dead letter of an entity of `type` whose message came from type `sender`.
   std::optional<OutputIndex> find(TypeNumber type, TypeNumber sender) const {
     if (const auto found = configured.find(type); found != configured.end()) return found->second;
     if (const auto found = of_sources.find(sender); found != of_sources.end()) return found->second;

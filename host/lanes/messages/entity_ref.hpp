@@ -1,6 +1,6 @@
 #pragma once
-// EntityRef: names one incarnation of one active entity on its lane, cheaper than its id and never mistaken
-// for a later incarnation.
+// EntityRef: identifies one incarnation of an active entity on its lane. It is cheaper to look up than the
+// id, and never matches a later incarnation.
 
 #include <cstdint>
 #include <string_view>
@@ -13,13 +13,13 @@ namespace shoal::lanes {
 using journal::TypeNumber;
 using modules::MessageNumber;
 
-// Of an entity's id: where the tables of a lane look for it.
+// Hashes an entity id for the lane's tables.
 std::uint64_t hash_of(std::string_view id);
 
 struct EntityRef {
   TypeNumber type;
   ShardId shard;
-  std::uint32_t block = 0;        // of the shard's entity table
+  std::uint32_t block = 0;        // in the shard's entity table
   std::uint32_t incarnation = 0;  // 0: no entity
 
   bool operator==(const EntityRef&) const = default;

@@ -1,9 +1,9 @@
 #pragma once
-// Envelope: a message on its way to an entity, or a reply on its way back, as it lies in a parcel between
-// lanes: a header of fixed layout and, behind it, the id, the body, the traceparent and the request id.
+// Envelope: the in-memory form of a message or a reply inside a message batch: a fixed-size header followed
+// by the id, the body, the traceparent and the request id.
 //
-// It never leaves the process, so its layout is no format: sender and receiver are one build. Envelopes stand
-// on 8-byte boundaries. Views into one live as long as the memory it stands in.
+// An envelope never leaves the process, so its layout is not a stable format. Envelopes are 8-byte aligned.
+// Views into an envelope are valid as long as the buffer that contains it.
 
 #include <bit>
 #include <cstdint>
@@ -17,9 +17,9 @@
 namespace shoal::lanes {
 
 inline constexpr std::size_t body_bytes_max = 1024 * 1024;  // of a message or a reply
-inline constexpr std::size_t request_key_bytes_max = 255;   // of an idempotency key from outside
+inline constexpr std::size_t request_key_bytes_max = 255;   // of a caller's idempotency key
 
-// The number of a host in this process (hosts.hpp).
+// The process-local number of a host (hosts.hpp).
 using HostIndex = std::uint16_t;
 inline constexpr HostIndex this_host = 0;
 
@@ -34,67 +34,67 @@ struct LaneAddress {
   friend auto operator<=>(const LaneAddress&, const LaneAddress&) = default;
 };
 
-// The address of a reply: a slot of a lane's table of asks. It may outlive the ask: the number tells.
+// The address of a reply: a slot in a lane's ask table. It may outlive the ask, which `number` detects.
 struct ReplyAddress {
   static constexpr std::uint16_t nobody_lane = LaneAddress::nobody_lane;
-  static constexpr std::uint16_t callback_lane = nobody_lane - 1;  // `slot` is one of the parcel's callbacks
+  static constexpr std::uint16_t callback_lane = nobody_lane - 1;  // `slot` indexes the batch's callbacks
 
   std::uint16_t lane = nobody_lane;
   HostIndex host = this_host;
   std::uint32_t slot = 0;
-  std::uint32_t number = 0;  // of the ask; its lane uses it again after 2^32 asks
+  std::uint32_t number = 0;  // of the ask; reused after 2^32 asks
 
   bool somebody() const { return lane != nobody_lane; }
   bool operator==(const ReplyAddress&) const = default;
 };
 
-// The low bits of the number of a decision, which gave a shard its home. 0 on a host without a cluster.
+// The low bits of the number of the coordinator's decision that assigned a shard. 0 without a cluster.
 using DecisionStamp = std::uint32_t;
 constexpr DecisionStamp stamp_of(std::uint64_t decision) { return static_cast<DecisionStamp>(decision); }
 constexpr bool is_older(DecisionStamp one, DecisionStamp than) {
   return static_cast<std::int32_t>(one - than) < 0;
 }
 
-// Those from `flush` on exist only in a cluster (remote/README.md).
+// The kinds from `flush` on exist only in a cluster (remote/README.md).
 enum class EnvelopeKind : std::uint8_t {
   tell,
   ask,
   reply,
   acknowledgement,  // to a shard that sent reliable tells
-  flush,            // behind a lane's last message to a former home
-  returned,         // a tell or an ask, back to its sender
-  flush_ack,        // a marker, back to its sender behind all that was returned
-  pause,            // to a sender: too much waits for the shard, so it is to hold its messages
-  resume,           // to that sender: nothing waits any more
-  leave_flush_ack,  // a farewell, back to its sender
-  leave_flush,      // a marker for all shards, of a host that leaves
-  forwarded,        // to an asker: its ask was sent on to the host whose uid is the body
-  incompatible,     // a tell or an ask that this host's modules do not have
+  flush,            // follows a lane's last message to a former home
+  returned,         // a tell or an ask that is returned to its sender
+  flush_ack,        // answers a flush, after all returned messages
+  pause,            // asks a sender to hold its messages: the shard's queue is too long
+  resume,           // tells that sender that the queue is empty again
+  leave_flush_ack,  // answers a leave flush
+  leave_flush,      // a flush for all shards, sent by a host that is leaving
+  forwarded,        // to an asker: its ask was forwarded to the host whose uid is the body
+  incompatible,     // a tell or an ask that this host's modules do not know
 };
 
-// It goes to the lane that has routed a message, a marker or a farewell.
+// Whether the kind goes to the lane that routed the original message, flush or leave flush.
 constexpr bool goes_back(EnvelopeKind kind) {
   return kind >= EnvelopeKind::returned && kind <= EnvelopeKind::leave_flush_ack;
 }
-// It goes to the lane of its reply address.
+// Whether the kind goes to the lane of its reply address.
 constexpr bool goes_to_asker(EnvelopeKind kind) {
   return kind == EnvelopeKind::reply || kind == EnvelopeKind::forwarded;
 }
-// It must not overtake the messages of its sender.
+// Whether the kind must not overtake its sender's messages.
 constexpr bool stays_behind_messages(EnvelopeKind kind) {
   return kind < EnvelopeKind::reply || kind == EnvelopeKind::flush || kind == EnvelopeKind::leave_flush;
 }
 
-// Which one of its sender's reliable tells it is; of an acknowledgement: which of them it is about.
+// The position of a reliable tell in its sender's sequence, or the position that an acknowledgement covers.
 struct TellMark {
-  std::uint32_t source = 0;  // the sender, as the receiver's log names it
-  TypeNumber peer_type{};    // the shard at the other end: of a tell, who sent it
+  std::uint32_t source = 0;  // the sender's number in the receiver's log
+  TypeNumber peer_type{};    // the shard at the other end; for a tell, its sender
   ShardId peer_shard{};
-  bool again = false;               // of an acknowledgement: all from `number` on is wanted again, at once
-  std::uint64_t number = 0;         // from 0 without gaps; of an acknowledgement: all below it count
-  std::uint64_t first_pending = 0;  // of a tell: all below it are acknowledged
-  std::uint8_t distance = 0;  // TellWindows::distance of the shard that sends the tell or acknowledgement
-  bool is_volatile = false;   // the sender of the tells has no log
+  bool again = false;                // in an acknowledgement: requests retransmission from `number` on
+  std::uint64_t number = 0;          // dense, from 0; in an acknowledgement: all lower ones are committed
+  std::uint64_t first_pending = 0;   // in a tell: all lower numbers are acknowledged
+  std::uint8_t distance = 0;         // TellWindows::distance of the sending shard
+  bool is_volatile = false;          // the sender of the tells has no log
   std::uint16_t sender_id_size = 0;  // set by the envelope
 };
 
@@ -109,23 +109,23 @@ struct AskId {
   bool is_logged = false;  // the ask is in its asker's log, and may be repeated after any downtime
 };
 
-// The sender of a tell is told this much of it. Such a tell goes as an ask whose reply is the host's.
+// The confirmation that the sender of a tell waits for. Such a tell travels as an ask that the host answers.
 enum class Receipt : std::uint8_t {
   none,
-  accepted,   // the shard's lane has taken it: it has its turn, at once or later
-  processed,  // its turn has ended well
+  accepted,   // the shard's lane has accepted it; its turn may run later
+  processed,  // its turn has succeeded
 };
 
 // The parts that an envelope is packed from. Views are copied.
 struct EnvelopeParts {
   EnvelopeKind kind = EnvelopeKind::tell;
   bool only_if_active = false;
-  bool is_to_durable = false;  // to the turn that sends it
+  bool is_to_durable = false;  // as far as the sending turn knows
   Receipt receipt = Receipt::none;
   bool is_external = false;   // a caller outside the lanes has sent it
-  bool is_deferred = false;   // of a reply: it was sent by a token, in a later turn
+  bool is_deferred = false;   // for a reply: a later turn sent it with a reply token
   std::uint8_t hops = 0;      // how often it was forwarded
-  bool inherits_key = false;  // its request id is that of the message which was forwarded
+  bool inherits_key = false;  // its request id is that of the forwarded message
   TypeNumber type{};
   ShardId shard{};
   MessageNumber message{};
@@ -134,14 +134,14 @@ struct EnvelopeParts {
   shoal_bytes body{nullptr, 0};
   std::string_view traceparent{};         // at most 255 bytes
   std::string_view request_id{};          // the caller's key: at most 255 bytes
-  ReplyAddress reply_to{};                // of a reply: where it goes
-  std::int64_t deadline_ns = 0;           // of an ask: steady clock
-  shoal_status status = SHOAL_STATUS_OK;  // of a reply
-  shoal_codec codec = SHOAL_CODEC_BYTES;  // of its body
-  bool from_host = false;                 // of a reply: the host says why there is no answer
-  const TellMark* tell = nullptr;         // of a reliable tell, and of an acknowledgement
-  std::string_view sender_id{};           // of a reliable tell: the entity that sent it
-  const AskId* ask_id = nullptr;          // of an ask that may be retried; never together with `tell`
+  ReplyAddress reply_to{};                // for a reply: its destination
+  std::int64_t deadline_ns = 0;           // for an ask, on the steady clock
+  shoal_status status = SHOAL_STATUS_OK;  // for a reply
+  shoal_codec codec = SHOAL_CODEC_BYTES;  // of the body
+  bool from_host = false;                 // for a reply: an error from the host, not from the entity
+  const TellMark* tell = nullptr;         // for a reliable tell or an acknowledgement
+  std::string_view sender_id{};           // for a reliable tell: the sending entity
+  const AskId* ask_id = nullptr;          // for a retriable ask; never together with `tell`
 };
 
 // Only a log can deduplicate an ask across a failover, and the receipt `accepted` does not wait for the log.
@@ -159,9 +159,9 @@ inline bool is_within_bounds(const EnvelopeParts& parts) {
 
 class Envelope {
  public:
-  // Bytes an envelope of these parts takes, its padding included.
+  // Returns the size of an envelope with these parts, including padding.
   static std::size_t size_of(const EnvelopeParts& parts);
-  // Writes it to `memory`, which has size_of(parts) bytes on an 8-byte boundary.
+  // Writes the envelope to `memory`, which has size_of(parts) bytes and is 8-byte aligned.
   static Envelope& pack(void* memory, const EnvelopeParts& parts);
   // Its parts, without a tell mark or an ask id. The views point into the envelope.
   EnvelopeParts parts() const;
@@ -177,17 +177,17 @@ class Envelope {
   Receipt receipt() const {
     return Receipt{static_cast<std::uint8_t>((flags_ & receipt_bits) >> receipt_shift)};
   }
-  // A tell or an ask. All others always find room, since what they answer was bounded.
+  // Whether it is a tell or an ask. Other kinds are never refused, because their requests were bounded.
   bool is_message() const { return kind_ < EnvelopeKind::reply; }
   void set_kind(EnvelopeKind kind) { kind_ = kind; }
-  // In a cluster: the lane that has routed it, and the decision by which it did.
+  // In a cluster: the lane that routed the envelope, and the decision that it used.
   const LaneAddress& sender() const { return sender_; }
   DecisionStamp decision() const { return decision_; }
   void set_route(const LaneAddress& sender, DecisionStamp decision) {
     sender_ = sender;
     decision_ = decision;
   }
-  // A reliable tell, or an acknowledgement.
+  // True for a reliable tell and for an acknowledgement.
   bool has_tell_mark() const { return (flags_ & tell_mark_flag) != 0; }
   // Requires: it has one.
   TellMark tell_mark() const;
@@ -198,11 +198,11 @@ class Envelope {
   // Requires: it has one.
   AskId ask_id() const;
   void set_ask_id(const AskId& id);
-  // The host has sent it again after an attempt that may have run.
+  // Whether the host has resent it after an attempt that may have run.
   bool is_repeat() const { return has_ask_id() && ask_id().is_repeat; }
-  // The receiver deduplicates it.
+  // Whether the receiver deduplicates it.
   bool is_request() const { return has_request_id() || has_ask_id(); }
-  // Nobody waits for it, and nobody sends it again. Requires: it is a message, also a returned or unfit one.
+  // Whether it is a fire-and-forget tell. Requires: it is a message, possibly returned or incompatible.
   bool is_plain_tell() const { return !reply_to_.somebody() && !has_tell_mark(); }
   TypeNumber type() const { return TypeNumber{type_}; }
   ShardId shard() const { return ShardId{shard_}; }
@@ -214,10 +214,10 @@ class Envelope {
   std::int64_t deadline_ns() const { return deadline_ns_; }
   void move_deadline(std::int64_t by_ns) { deadline_ns_ += by_ns; }
   const ReplyAddress& reply_to() const { return reply_to_; }
-  // The asker that waits for what the behaviour replies; somebody who waits for a receipt is none.
+  // The asker that waits for the behaviour's reply. A sender that waits for a receipt is not an asker.
   const ReplyAddress& asker() const { return receipt() == Receipt::none ? reply_to_ : no_asker; }
   void set_reply_to(const ReplyAddress& address) { reply_to_ = address; }
-  // Gives who waits for the receipt; from then on it is a tell without one.
+  // Returns the address that waits for the receipt, and turns the envelope into a plain tell.
   ReplyAddress take_receipt() {
     kind_ = EnvelopeKind::tell;
     flags_ &= static_cast<std::uint8_t>(~receipt_bits);
@@ -272,11 +272,11 @@ class Envelope {
 };
 static_assert(sizeof(Envelope) == 64 && alignof(Envelope) == 8);
 
-// Envelopes one behind another in memory that is reused.
+// A reusable buffer of consecutive envelopes.
 class EnvelopeBuffer {
  public:
   EnvelopeBuffer() = default;
-  // With room for about so many bytes; it grows beyond.
+  // Reserves about that many bytes. The buffer grows on demand.
   explicit EnvelopeBuffer(std::size_t bytes_expected) {
     reallocate(std::bit_ceil(bytes_expected) / sizeof(std::uint64_t));
   }
@@ -286,11 +286,11 @@ class EnvelopeBuffer {
   bool empty() const { return used_ == 0; }
   void clear() { used_ = 0; }
 
-  // The reference lives until the next `add`.
+  // The reference is valid until the next `add`.
   Envelope& add(const EnvelopeParts& parts);
   Envelope& add(const Envelope& envelope);
 
-  // The envelope that begins `at` bytes from the first. Requires: one does.
+  // Returns the envelope at byte offset `at`. Requires: one starts there.
   Envelope& at(std::size_t at) {
     return *reinterpret_cast<Envelope*>(words_.get() + at / sizeof(std::uint64_t));
   }
@@ -298,12 +298,12 @@ class EnvelopeBuffer {
     return *reinterpret_cast<const Envelope*>(words_.get() + at / sizeof(std::uint64_t));
   }
 
-  // Calls `visit(Envelope&)` for each, in order. `visit` must not add here.
+  // Calls `visit(Envelope&)` for each envelope, in order. `visit` must not add to the buffer.
   template <class Visit>
   void for_each(Visit&& visit) {
     for (std::size_t next = 0; next < bytes(); next += at(next).size()) visit(at(next));
   }
-  // Drops all from `bytes` on.
+  // Truncates the buffer to `bytes`.
   void cut(std::size_t bytes) { used_ = bytes / sizeof(std::uint64_t); }
 
  private:

@@ -1,9 +1,9 @@
 #pragma once
-// Hosts: short numbers for the hosts of a cluster, so that an envelope can name one. A number means something
-// in this process only; the wire and reply tokens have the uid. It also knows the members' sinks.
+// Hosts: assigns short numbers to the hosts of a cluster, so that an envelope can refer to one. The numbers
+// are local to this process; the wire format and reply tokens use uids. It also knows the members' sinks.
 //
-// One of a host, shared by all threads. `find` and `uid_of` take no lock. Bounded by `hosts_max`: then the
-// oldest number of a host that is no member is used again.
+// One per host, shared by all threads. `find` and `uid_of` are lock-free. When `hosts_max` numbers are in
+// use, the oldest number of a non-member is reused.
 
 #include <array>
 #include <atomic>
@@ -25,9 +25,9 @@ class Hosts {
   // `self` is the uid of this host, which has the number `this_host`. No uid is 0.
   explicit Hosts(std::uint64_t self) { uids_[this_host].store(self); }
 
-  // The number of the host, which is new if it had none.
+  // Returns the host's number, and assigns one if necessary.
   HostIndex add(std::uint64_t uid);
-  // These hosts are members, and keep their numbers. Requires: fewer than `hosts_max`.
+  // Sets the members, whose numbers are never reused. Requires: fewer than `hosts_max`.
   void keep(std::vector<std::uint64_t> members);
 
   std::optional<HostIndex> find(std::uint64_t uid) const;
@@ -39,9 +39,9 @@ class Hosts {
 
  private:
   std::array<std::atomic<std::uint64_t>, hosts_max> uids_{};
-  std::atomic<std::size_t> count_{1};  // of the numbers that were ever given
+  std::atomic<std::size_t> count_{1};  // the numbers assigned so far
 
-  mutable std::mutex mutex_;  // of what follows
+  mutable std::mutex mutex_;  // guards the following members
   std::vector<std::uint64_t> members_;
   std::vector<std::string> sinks_;
   std::size_t last_ = this_host;

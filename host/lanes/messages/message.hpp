@@ -20,12 +20,12 @@ struct Message {
   std::string traceparent;
   std::string request_id;  // an idempotency key of at most 255 bytes; empty: none
   bool only_if_active = false;
-  Receipt receipt = Receipt::none;                 // of a tell: `on_reply` is told of it
-  std::chrono::steady_clock::time_point deadline;  // of an ask: dropped when it has passed
+  Receipt receipt = Receipt::none;                 // for a tell; delivered to `on_reply`
+  std::chrono::steady_clock::time_point deadline;  // for an ask, which is dropped after it
   OnReply on_reply;                                // empty for a tell without a receipt
 };
 
-// Packs the message behind what the parcel has; its `on_reply` is moved.
+// Appends the message to the batch, and moves its `on_reply` there.
 void add(MessageBatch& message_batch, Message& message);
 
 }  // namespace shoal::lanes

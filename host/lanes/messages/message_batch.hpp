@@ -1,8 +1,8 @@
 #pragma once
-// MessageBatch: envelopes for one lane, handed over as one. The unit in which lanes and other threads send
-// messages: one place in the inbox and at most one wake-up each, however many envelopes it has.
+// MessageBatch: envelopes for one lane. Lanes and other threads send messages in batches, each of which costs
+// one inbox entry and at most one wake-up.
 //
-// Owned by whoever holds it; moves from thread to thread.
+// A batch has one owner at a time, and moves between threads.
 
 #include <cstdint>
 #include <functional>
@@ -18,16 +18,16 @@ namespace shoal::lanes {
 struct Reply {
   shoal_status status = SHOAL_STATUS_OK;
   shoal_codec codec = SHOAL_CODEC_BYTES;
-  std::string body;  // of another status than OK: the reason
+  std::string body;  // the error text, unless the status is OK
 };
 
 // Called once, on a lane.
 using OnReply = std::function<void(Result<Reply>)>;
 
-// What a lane of another host gets back for its messages.
+// The flow-control credit that a lane of another host receives for its messages.
 struct Credit {
-  std::uint32_t bytes = 0;  // of the envelopes that have been taken: that is room
-  std::uint32_t tells = 0;  // the plain tells that have ended
+  std::uint32_t bytes = 0;  // of consumed envelopes; frees the sender's window
+  std::uint32_t tells = 0;  // the plain tells that have completed
 
   void add(const Envelope& message) {
     bytes += message.size();
@@ -40,11 +40,11 @@ struct MessageBatch {
   explicit MessageBatch(std::size_t bytes_expected) : envelopes(bytes_expected) {}
 
   EnvelopeBuffer envelopes;
-  std::vector<OnReply> callbacks;  // of asks from outside the lanes: ReplyAddress::callback_lane
-  LaneAddress from;                // of a parcel from another host; else nobody
-  Credit credit;                   // of such a parcel
+  std::vector<OnReply> callbacks;  // for external asks: ReplyAddress::callback_lane
+  LaneAddress from;                // set only for a batch from another host
+  Credit credit;                   // likewise
   std::uint32_t messages = 0;      // likewise
-  bool has_waited = false;         // its envelopes have, for their shard
+  bool has_waited = false;         // its envelopes have waited for their shard
 
   bool empty() const { return envelopes.empty(); }
   std::size_t bytes() const { return envelopes.bytes(); }

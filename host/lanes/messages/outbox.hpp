@@ -1,10 +1,10 @@
 #pragma once
-// Outbox: the records a lane's turns want to send to Kafka, kept as data until their turn has ended well and
-// the producer has taken them.
+// Outbox: buffers the records that a lane's turns emit to Kafka, until the turn has succeeded and the
+// producer has accepted them.
 //
-// Owned and used by one lane. Everything is copied into one byte arena which is reused batch after batch, so
-// that a steady lane allocates nothing. A turn that fails is rolled back to the mark taken before it. Bounded
-// in bytes: a turn that would pass that is refused.
+// Owned and used by one lane. Records are copied into one reused arena, so a lane in a steady state does not
+// allocate. A failed turn is rolled back to the mark taken before it. The outbox is bounded in bytes, and
+// refuses a record that would exceed the bound.
 
 #include <cstdint>
 #include <span>
@@ -16,14 +16,13 @@ namespace shoal::lanes {
 
 inline constexpr std::size_t outbox_bytes_max = 64 * 1024 * 1024;
 
-// Where a record goes: the number of a sink, or of a source's dead-letter topic, in the lane's table of
-// outputs.
+// A record's destination: the index of a sink or a dead-letter topic in the lane's table of outputs.
 using OutputIndex = std::uint32_t;
-// Of an emit to a sink that only other members have. Such a record has one header more, at the end, whose
-// name is that of the sink.
+// Marks an emit to a sink that only other members have. Such a record has an extra last header, whose name is
+// the sink's name.
 inline constexpr OutputIndex foreign_sink = UINT32_MAX;
 
-// A record to be sent. Views live until the outbox is changed.
+// A record to be sent. The views are valid until the outbox changes.
 struct OutboxRecord {
   OutputIndex output;
   std::uint64_t tag;  // comes back with the delivery report
@@ -32,7 +31,7 @@ struct OutboxRecord {
   std::span<const shoal_header> headers;
   std::int64_t timestamp_ms;  // -1: the time it is sent
 
-  // Takes that header off, and gives the name. Requires: the output is `foreign_sink`.
+  // Removes that header and returns the name. Requires: the output is `foreign_sink`.
   shoal_bytes take_foreign_sink() {
     const shoal_bytes name = headers.back().name;
     headers = headers.first(headers.size() - 1);
@@ -40,7 +39,7 @@ struct OutboxRecord {
   }
 };
 
-// Whether key, value and headers together have at most `bytes_max` bytes; no sum wraps around.
+// Whether key, value and headers together have at most `bytes_max` bytes. Safe against overflow.
 bool fits(const OutboxRecord& record, std::size_t bytes_max);
 
 class Outbox {
@@ -51,16 +50,16 @@ class Outbox {
     std::size_t bytes;
   };
 
-  // Holds at most so many bytes.
   explicit Outbox(std::size_t bytes_max = outbox_bytes_max) : bytes_max_(bytes_max) {}
 
   Mark mark() const { return {records_.size(), headers_.size(), bytes_.size()}; }
   void roll_back(const Mark& mark);
 
-  // Copies the record in. False where it would pass the bound; nothing was taken then.
+  // Copies the record. Returns false, without a change, if it would exceed the bound.
   bool add(const OutboxRecord& record);
 
-  // Calls `visit(const OutboxRecord&)` for `count` records from the mark on. The view lives for the call.
+  // Calls `visit(const OutboxRecord&)` for `count` records from the mark on. Each view is valid during its
+  // call.
   template <class Visit>
   void for_each(const Mark& from, std::size_t count, Visit&& visit) {
     for (std::size_t at = from.records; at < from.records + count; ++at) visit(record_at(at));
@@ -69,12 +68,12 @@ class Outbox {
   std::size_t records_since(const Mark& mark) const { return records_.size() - mark.records; }
   std::size_t bytes() const { return bytes_.size(); }
   bool empty() const { return next_ == records_.size(); }
-  // Records taken out since it was last empty: marks count them.
+  // The number of records removed since the outbox was last empty. Marks include them.
   std::size_t taken() const { return next_; }
 
-  // The oldest record. Requires: not empty. The view lives until the next call of any member but `pop`.
+  // Returns the oldest record, valid until the next call of any member except `pop`. Requires: not empty.
   OutboxRecord front() { return record_at(next_); }
-  // Takes the oldest record out; the last one frees the arena for reuse.
+  // Removes the oldest record. Removing the last one resets the arena.
   void pop();
 
  private:

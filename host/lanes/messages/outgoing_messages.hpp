@@ -1,10 +1,9 @@
 #pragma once
-// OutgoingMessages: the messages and replies a lane's turns want to send, kept as data until the batch has
-// run.
+// OutgoingMessages: buffers the messages and replies that a lane's turns send, until the batch has run.
 //
-// Owned and used by one lane. Everything is copied into arenas that are reused batch after batch. A turn that
-// fails is rolled back to the mark taken before it. Bounded by `outgoing_bytes_max`: a turn that would pass
-// it is refused. Replies are let through, since what they answer was bounded.
+// Owned and used by one lane. Everything is copied into reused arenas. A failed turn is rolled back to the
+// mark taken before it. A message that would exceed `outgoing_bytes_max` is refused. Replies are always
+// accepted, because their requests were bounded.
 
 #include <cstdint>
 #include <span>
@@ -17,7 +16,7 @@ namespace shoal::lanes {
 
 inline constexpr std::size_t outgoing_bytes_max = 16 * 1024 * 1024;
 
-// An ask that becomes outstanding when its envelope leaves. Views live until the mail is changed.
+// An ask that becomes outstanding when its envelope is sent. The views are valid until the buffer changes.
 struct AskStart {
   EntityRef asker;
   std::uint32_t continuation_id;
@@ -39,36 +38,37 @@ class OutgoingMessages {
   Mark mark() const { return {envelopes_.bytes(), asks_.size(), payloads_.size()}; }
   void roll_back(const Mark& mark);
 
-  // False where it would pass the bound; nothing was taken then.
+  // Returns false, without a change, if the message would exceed the bound.
   bool add(const EnvelopeParts& parts);
-  // An ask of an entity: its reply address is given when it leaves. False also where `set_ask_capacity` is
+  // Adds an entity's ask, which gets its reply address when it is sent. Also fails if the ask capacity is
   // used up.
   bool add_ask(const EnvelopeParts& parts, const AskStart& start);
-  // For what is bounded elsewhere: replies, acknowledgements, and the asks of callers outside.
+  // For envelopes that are bounded elsewhere: replies, acknowledgements and external asks.
   Envelope& add_unbounded(const EnvelopeParts& parts) { return envelopes_.add(parts); }
 
-  // How many asks more may become outstanding, those of `lend_asks` among them.
+  // Sets how many more asks may become outstanding, including those of `lend_asks`.
   void set_ask_capacity(std::size_t asks) { ask_capacity_ = asks > lent_asks_ ? asks - lent_asks_ : 0; }
-  // Asks that wait here or are lent: nobody else may take their room.
+  // The capacity that is reserved by buffered and lent asks.
   std::size_t claimed_asks() const { return asks_.size() + lent_asks_; }
   std::size_t lent_asks() const { return lent_asks_; }
 
-  // Puts so many asks of the room aside at most, for a turn that fills a mail of its own. Gives how many.
+  // Reserves capacity for up to `wanted` asks, for a turn that has its own buffer. Returns the number
+  // reserved.
   std::size_t lend_asks(std::size_t wanted);
   void return_asks(std::size_t lent);
-  // Takes all of the mail of such a turn, in which asks began `late_by_ns` ago: their deadlines count from
-  // now. Requires: what was lent for its asks is returned afterwards.
+  // Moves all messages of such a turn here, and extends the deadlines of its asks by `late_by_ns`.
+  // Requires: the lent capacity is returned afterwards.
   void apply(OutgoingMessages& from, std::int64_t late_by_ns);
 
-  // Calls `visit(Envelope&)` for each that was added since the mark.
+  // Calls `visit(Envelope&)` for each envelope added since the mark.
   template <class Visit>
   void for_each_since(const Mark& mark, Visit&& visit) {
     for (std::size_t at = mark.envelope_bytes; at < envelopes_.bytes(); at += envelopes_.at(at).size())
       visit(envelopes_.at(at));
   }
 
-  // Calls `visit(Envelope&, const AskStart&)` for each ask that an entity has made since the mark. It returns
-  // the ask's cause.
+  // Calls `visit(Envelope&, const AskStart&)` for each entity's ask since the mark. `visit` returns the ask's
+  // cause.
   template <class Visit>
   void for_each_ask_since(const Mark& mark, Visit&& visit) {
     for (StoredAsk& ask : std::span(asks_).subspan(mark.asks))
@@ -76,16 +76,16 @@ class OutgoingMessages {
   }
   std::size_t asks_since(const Mark& mark) const { return asks_.size() - mark.asks; }
 
-  // Adds an envelope that was in another mail. Requires: whoever moves it has room for its ask.
+  // Copies an envelope from another buffer. Requires: the caller has reserved capacity for its ask.
   Envelope& add_copy(const Envelope& envelope, const AskStart* start);
 
   bool empty() const { return envelopes_.empty(); }
   std::size_t bytes() const { return envelopes_.bytes(); }
-  // The envelope that was added when there were so many bytes. Valid until the next is added.
+  // Returns the envelope at that byte offset, valid until the next one is added.
   const Envelope& envelope_at(std::size_t at) const { return envelopes_.at(at); }
 
-  // Calls `visit(Envelope&, const AskStart*)` for each in the order they were added, then forgets all. The
-  // second is null where no entity of this lane asks. `visit` must not add.
+  // Calls `visit(Envelope&, const AskStart*)` for each envelope in order, then clears the buffer. The second
+  // argument is null unless an entity of this lane asks. `visit` must not add.
   template <class Visit>
   void take_all(Visit&& visit) {
     std::size_t next_ask = 0;
@@ -131,7 +131,7 @@ class OutgoingMessages {
   std::size_t lent_asks_ = 0;
 };
 
-// Adds a reply of the host's own: why there is no answer.
+// Adds an error reply from the host, which explains why the entity does not answer.
 void add_host_reply(OutgoingMessages& outgoing, const ReplyAddress& address, shoal_status status,
                     std::string_view text);
 

@@ -1,6 +1,6 @@
 #pragma once
-// OutputTag: the 48 bits that come back with the delivery report of an output: the output, the origin
-// that has caused it (0: none), and the lower bits of a ticket in that origin's ledger.
+// OutputTag: the 48 bits that come back with an output's delivery report: the output index, the origin that
+// caused it (0: none), and the low bits of a ticket in that origin's ledger.
 
 #include <cstdint>
 
@@ -10,8 +10,8 @@ inline constexpr unsigned ticket_bits = 26;
 inline constexpr unsigned origin_bits = 14;
 inline constexpr std::uint64_t origins_max = std::uint64_t{1} << origin_bits;
 
-// Of a durable shard's outputs the highest bit of the ticket says that Kafka has refused it before: then the
-// others are its number among those that were sent again.
+// For a durable shard's outputs, the ticket's highest bit marks a retry after Kafka rejected the record. The
+// other bits are then its index among the retried records.
 inline constexpr unsigned emit_ticket_bits = ticket_bits - 1;
 inline constexpr std::uint64_t sent_again = std::uint64_t{1} << emit_ticket_bits;
 
@@ -35,7 +35,7 @@ constexpr std::uint64_t origin_number_of(std::uint64_t tag) {
 }
 constexpr std::uint64_t ticket_of(std::uint64_t tag) { return lower_bits(tag, ticket_bits); }
 
-// Of a dead letter that its lane sends again, no shard: the number is among those of the lane.
+// The tag of a dead letter that the lane retries, rather than a shard. `number` is its index among those.
 constexpr std::uint64_t tag_of_letter_again(std::uint64_t number) { return tag_of(0, sent_again | number); }
 constexpr bool is_letter_again(std::uint64_t tag) {
   return origin_number_of(tag) == 0 && (ticket_of(tag) & sent_again) != 0;

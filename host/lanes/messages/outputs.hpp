@@ -1,5 +1,5 @@
 #pragma once
-// Outputs: what turns want to send, as data: records for Kafka, messages and replies.
+// Outputs: the buffered effects of turns: records for Kafka, messages and replies.
 
 #include "host/lanes/messages/outbox.hpp"
 #include "host/lanes/messages/outgoing_messages.hpp"

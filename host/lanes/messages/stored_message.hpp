@@ -29,9 +29,9 @@ class FieldAppender {
   std::string& bytes_;
 };
 
-// Writes all of the ask but its reply address, its deadline and its ask id.
+// Writes the ask without its reply address, deadline and ask id.
 void put_stored_ask(FieldAppender& fields, const EnvelopeParts& ask);
-// The views point into the reader's bytes. None where the fields are cut off or out of range.
+// The views point into the reader's bytes. Returns nullopt if the fields are truncated or out of range.
 std::optional<EnvelopeParts> take_stored_ask(journal::FieldReader& fields);
 
 }  // namespace shoal::lanes

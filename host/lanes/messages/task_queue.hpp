@@ -1,10 +1,9 @@
 #pragma once
-// TaskQueue: the orders of other threads for a lane, in the order in which they were given, whichever threads
-// gave them: a source is opened behind the shard that it feeds. A moodycamel queue keeps the order of each
-// thread only.
+// TaskQueue: commands from other threads to a lane, in FIFO order across all threads, so that a source is
+// opened after the shard that it feeds. A moodycamel queue would only preserve each thread's own order.
 //
-// Any thread pushes onto a stack (Treiber, 1986); the lane takes the whole stack and turns it round. Nobody
-// locks.
+// Lock-free: any thread pushes onto a stack (Treiber, 1986), and the lane takes the whole stack and reverses
+// it.
 
 #include <atomic>
 #include <deque>
@@ -34,7 +33,7 @@ class TaskQueue {
 
   // [lane]
   bool empty() const { return taken_.empty() && newest_.load() == nullptr; }
-  // False where there is none. [lane]
+  // Returns false if the queue is empty. [lane]
   bool take(Task& task) {
     if (empty()) return false;
     if (taken_.empty()) take_stack();

@@ -1,13 +1,13 @@
 #pragma once
-// HostQueues: what one lane has for other hosts, in a queue for each, and the room that it owes their lanes.
+// HostQueues: one lane's send queues for other hosts, and the flow-control credits that it owes their lanes.
 //
-// Messages leave while the lane has less than `window_bytes` under way to that host; a credit says that the
-// lanes there have taken them. So the other host never has to refuse a section, and one that takes nothing
-// delays no other. Replies, and all else that answers something, need no room and may overtake messages.
-// A credit also says how many plain tells have ended. The others are in doubt when that host is lost.
+// Messages are sent while the lane has less than `window_bytes` in flight to that host. A credit confirms
+// that the lanes there have consumed them. The receiver therefore never has to refuse a section, and a
+// stalled host does not delay others. Replies and other answers need no credit, and may overtake messages. A
+// credit also counts the plain tells that have completed; the others are in doubt if that host is lost.
 //
-// Owned and used by one lane; time comes in. A queue has `queue_bytes_max` of messages, and
-// `answers_bytes_max` of the rest.
+// Owned and used by one lane. Time is an argument. Each queue holds up to `queue_bytes_max` of messages and
+// `answers_bytes_max` of answers.
 
 #include <cstdint>
 #include <functional>
@@ -33,57 +33,57 @@ class HostQueues {
     const Members* members = nullptr;
     LaneIndex lane;
     std::uint32_t lane_count = 1;
-    std::function<void(HostIndex to, const Envelope& ask)> on_sent;  // the transport has taken it
+    std::function<void(HostIndex to, const Envelope& ask)> on_sent;  // the transport has accepted it
   };
 
   explicit HostQueues(Options options);
 
-  // Takes the links of the members.
+  // Updates the links from the member list.
   void follow();
 
   bool has_capacity(HostIndex host, const Envelope& envelope);
-  // Messages and markers keep their order, and so do all others among themselves.
+  // Messages and flushes stay in order, and so do the other kinds among themselves.
   void add(HostIndex host, const Envelope& envelope);
-  // Sends what may leave. Gives the number of messages.
+  // Sends as much as the windows allow. Returns the number of messages sent.
   std::size_t flush(std::int64_t now_ns);
-  // Something waits.
+  // Whether anything is queued.
   bool is_busy() const { return !busy_.empty(); }
-  // The reachable members have taken all that this lane had for them.
+  // Whether the reachable members have consumed everything that this lane had for them.
   bool is_all_taken() const;
-  // The host has taken all messages that have left for it.
+  // Whether the host has consumed all messages that were sent to it.
   bool has_taken_sent(HostIndex host) { return queue_of(host).sent_bytes == 0; }
-  // Something waits for the transport, which does not say when it has room again.
+  // Whether data is waiting for the transport, which does not signal when it has capacity again.
   bool needs_retry() const;
 
-  // The lane has taken so many bytes of messages.
+  // Notes that this lane has consumed that many bytes of messages.
   void owe_capacity(const LaneAddress& to, std::uint32_t bytes);
-  // So many more tells have ended. Below 0: so many are left out of those that end next.
+  // Notes that more tells have completed. A negative number is deducted from the next completions.
   void owe_tells(const LaneAddress& to, std::int64_t tells);
   void credit(HostIndex host, const Credit& credit);
-  // Pays what is owed with the next sections, however little.
+  // Sends all owed credits with the next sections, however small they are.
   void pay_all();
-  // Does that, and forgets hosts that have long been no members. Gives the answers that waited for those.
+  // Calls `pay_all`, and forgets hosts that have long been non-members. Returns the answers queued for those.
   EnvelopeBuffer tick(std::int64_t now_ns);
 
-  // Takes the messages and markers out for which `takes` says so.
+  // Removes the messages and flushes for which `takes` returns true.
   void take_back(HostIndex host, const std::function<bool(Envelope&)>& takes);
-  // The tells for which no credit has come. Each is counted once.
+  // Returns the number of tells without a credit. Each is counted only once.
   std::uint64_t take_tells_in_doubt(HostIndex host);
-  // The lane no longer waits for an echo of the host.
+  // Notes that the lane no longer waits for a flush ack from the host.
   void abandon_flush_ack(HostIndex host) { queue_of(host).lacks_flush_ack = true; }
-  // The host leaves. Unless an echo is missing, its echoes have answered for the tells without a credit.
+  // Called when the host leaves. Unless a flush ack is missing, its acks cover the tells without a credit.
   void depart(HostIndex host);
   // The hosts that have tells without a credit.
   std::vector<HostIndex> hosts_with_tells() const;
-  // All that waits, since the lane ends.
+  // Removes everything that is queued, when the lane shuts down.
   EnvelopeBuffer take_all();
 
   std::size_t bytes() const;
-  // Since when a host has taken nothing for which more than `bytes` wait; of the newest such.
+  // Among the stalled hosts with more than `bytes` queued, returns the latest time at which one stalled.
   std::optional<std::int64_t> waits_since_ns(std::size_t bytes) const;
 
  private:
-  // Envelopes that leave from the front.
+  // A FIFO queue of envelopes.
   struct Backlog {
     std::size_t bytes() const { return envelopes.bytes() - first; }
     void pop_until(std::size_t at);
@@ -100,17 +100,17 @@ class HostQueues {
   };
   struct Queue {
     HostIndex host = this_host;
-    std::shared_ptr<HostLink> link;  // null: the lane has not heard of that host yet
-    bool is_busy = false;            // it stands in `busy_`
+    std::shared_ptr<HostLink> link;  // null: the lane does not know that host yet
+    bool is_busy = false;            // it is in `busy_`
     bool lacks_flush_ack = false;
     Backlog messages;
     Backlog answers;
     std::map<std::uint16_t, Owed> owed;  // by lane of that host
-    bool pays = false;                   // with the next section
-    std::size_t sent_bytes = 0;          // for which no credit has come
+    bool pays = false;                   // credits go out with the next section
+    std::size_t sent_bytes = 0;          // sent, and not yet credited
     std::uint64_t sent_tells = 0;        // likewise
-    std::uint64_t doubted_tells = 0;     // likewise, and counted as in doubt
-    std::int64_t retry_ns = 0;           // 0: the transport has taken the last section
+    std::uint64_t doubted_tells = 0;     // likewise, and already counted as in doubt
+    std::int64_t retry_ns = 0;           // 0: the transport accepted the last section
     std::optional<std::int64_t> waits_since_ns;
     std::optional<std::int64_t> stranger_since_ns;
   };

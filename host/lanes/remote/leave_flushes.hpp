@@ -1,6 +1,7 @@
 #pragma once
-// LeaveFlushes: what one lane knows of hosts that leave, its own among them. A farewell is a marker for all
-// shards. Each lane of the other host echoes it, once it has nothing more to do with the host that leaves.
+// LeaveFlushes: one lane's state of the flush protocol for leaving hosts, including its own. A leave flush is
+// a flush for all shards. Each lane of the receiving host acknowledges it once it no longer depends on the
+// leaving host.
 //
 // Pure. Owned and used by one lane. Bounded by the lanes of `Hosts::hosts_max` hosts.
 
@@ -21,24 +22,25 @@ class LeaveFlushes {
   void follow(const Homes& homes);
   bool is_busy() const { return is_leaving_ || !received_.empty(); }
 
-  // --- This host leaves.
+  // --- This host is leaving
   bool is_leaving() const { return is_leaving_; }
-  // Of the table, as a farewell names it.
+  // The version of the table of homes, which a leave flush carries.
   DecisionStamp version() const { return version_; }
-  // The reachable members that are to get a farewell now.
+  // Returns the reachable members that have yet to be sent a leave flush.
   std::vector<HostIndex> take_unsent();
   void acknowledged(HostIndex host, std::uint32_t lane_count);
-  // By every lane of every reachable member, and the members know that this host leaves.
+  // Whether every lane of every reachable member has acknowledged, and the members know that this host is
+  // leaving.
   bool is_acknowledged() const;
 
-  // --- Another host leaves.
+  // --- Another host is leaving
   void on_leave_flush(const LaneAddress& from, DecisionStamp version) { received_[from] = version; }
-  // The lanes that are to get their echo now: this lane's table is as new as theirs, and `is_done_with` their
+  // Returns the lanes to acknowledge now: this lane's table is as new as theirs, and it `is_done_with` their
   // host.
   std::vector<LaneAddress> take_departed(const std::function<bool(HostIndex)>& is_done_with);
-  // It has had its echo, so nothing can be given back to it.
+  // Whether the sender's leave flush was acknowledged, so that no message can be returned to it.
   bool has_departed(const LaneAddress& sender) const;
-  // One of its lanes has: this lane then had nothing under way to the host.
+  // The same for any lane of the host. This lane had nothing in flight to the host at that time.
   bool has_departed(HostIndex host) const;
 
  private:
@@ -54,7 +56,7 @@ class LeaveFlushes {
   bool is_leave_known_ = false;
   std::map<HostIndex, Acks> sent_;
   std::map<LaneAddress, DecisionStamp> received_;
-  std::map<LaneAddress, std::uint64_t> departed_;  // with the uid, since a host's number is used again
+  std::map<LaneAddress, std::uint64_t> departed_;  // with the uid, because host numbers are reused
 };
 
 }  // namespace shoal::lanes

@@ -1,5 +1,5 @@
 #pragma once
-// Members: the other hosts of the cluster as one lane knows them, and which of them answer.
+// Members: one lane's view of the other hosts of the cluster, and of their reachability.
 //
 // Pure. Owned and used by one lane. Bounded by `Hosts::hosts_max`.
 
@@ -22,21 +22,21 @@ class Members {
 
   void follow(std::shared_ptr<const Homes> homes);
 
-  // Null of this host, and of one that is no member. Valid until the next `follow`.
+  // Returns null for this host and for a non-member. Valid until the next `follow`.
   const Homes::Member* find(HostIndex host) const {
     return host < known_.size() ? known_[host].member : nullptr;
   }
-  // Of a member, also of this host.
+  // Returns the number of a member, which may be this host.
   std::optional<HostIndex> number_of(std::uint64_t uid) const;
 
-  // It is another member, and answers.
+  // Whether it is another member, and reachable.
   bool is_reachable(HostIndex host) const {
     const Homes::Member* member = find(host);
     return member != nullptr && member->is_reachable;
   }
-  // It does not answer, or is no member.
+  // Whether it is unreachable, or not a member.
   bool is_lost(HostIndex host) const { return host != this_host && !is_reachable(host); }
-  // It has been a member, and is removed.
+  // Whether it was a member, and has been removed.
   bool has_ended(HostIndex host) const;
 
   const std::set<HostIndex>& reachable() const { return reachable_; }
@@ -44,7 +44,7 @@ class Members {
 
  private:
   struct Known {
-    std::uint64_t uid = 0;  // of the last member that has had the number
+    std::uint64_t uid = 0;  // of the last member with this number
     const Homes::Member* member = nullptr;
   };
 

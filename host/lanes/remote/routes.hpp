@@ -1,12 +1,12 @@
 #pragma once
-// Routes: where one lane sends the messages of each shard, and what it holds while a shard moves.
+// Routes: where one lane sends each shard's messages, and the messages that it buffers while a shard moves.
 //
-//   direct ──another home, or a message came back──► draining ──echo, or cut──► waiting ──settled──► direct
-//   direct ──pause──► paused ──resume──► waiting; or it drains, like a direct one
+//   direct ──new home, or a returned message──► draining ──flush ack, or cut──► waiting ──settled──► direct
+//   direct ──pause──► paused ──resume──► waiting; or it drains, like a direct route
 //
-// A route that has carried nothing needs no draining. Pure: time comes in. Owned and used by one lane. The
-// messages for the moving shards of a type are bounded by `held_bytes_max`, and so are those for its shards
-// that are paused or have no home. What comes back for a shard is bounded by `returned_bytes_max`.
+// An unused route needs no draining. Pure: time is an argument. Owned and used by one lane. For each type,
+// `held_bytes_max` bounds the messages for moving shards, and separately those for shards that are paused or
+// have no home. `returned_bytes_max` bounds the returned messages of each shard.
 
 #include <cstdint>
 #include <map>
@@ -29,13 +29,13 @@ inline ShardKey shard_key_of(const Envelope& envelope) { return {envelope.type()
 class Routes {
  public:
   static constexpr std::size_t held_bytes_max = 16 * 1024 * 1024;
-  // More than a former home keeps in and for the entities of a shard, with what is on its way there.
+  // More than a former home can have queued for one shard's entities, including messages in flight.
   static constexpr std::size_t returned_bytes_max = 128 * 1024 * 1024;
 
   struct Route {
     HostIndex host = this_host;
     bool is_direct = false;
-    bool is_used = false;  // something was sent that no echo has answered for
+    bool is_used = false;  // messages were sent that no flush ack covers
     DecisionStamp decision = 0;
   };
   struct Target {
@@ -43,71 +43,72 @@ class Routes {
     HostIndex host = this_host;
     DecisionStamp decision = 0;
   };
-  // A route has become direct. What has waited goes first, in this order.
+  // A route that has become direct. Its buffered messages are sent first: `returned`, then `held`.
   struct Opened {
     Target target;
     EnvelopeBuffer returned;
     EnvelopeBuffer held;
   };
 
-  // `members` outlives it, and follows first. `timeout_ns`: for the echo of a former home that is reachable.
+  // `members` outlives this, and is updated first. `timeout_ns` limits the wait for a flush ack from a
+  // reachable former home.
   Routes(const Members& members, std::int64_t timeout_ns) : members_(members), timeout_ns_(timeout_ns) {}
 
   void follow(std::shared_ptr<const Homes> homes);
 
-  // The member leaves, and does not wait for this lane any more. The messages for its shards wait for their
-  // next homes. A route that is used stays until its shard moves.
+  // Called when a leaving member no longer waits for this lane. Messages for its shards then wait for their
+  // next homes. A route that is in use stays until its shard moves.
   void retire(HostIndex host);
 
-  // Null where messages have to wait. Who sends by it sets `is_used`.
+  // Returns null if messages have to wait. A caller that sends on the route sets `is_used`.
   Route* direct(TypeNumber type, ShardId shard) {
     Type* found = types_.find(type);
     if (found == nullptr || shard.value >= found->routes.size()) return nullptr;
     Route& route = found->routes[shard.value];
     return route.is_direct ? &route : nullptr;
   }
-  // False where there is no room. Requires: its route is not direct.
+  // Buffers a message. Returns false if the buffer is full. Requires: its route is not direct.
   bool hold(const Envelope& message, std::int64_t now_ns);
-  // A message is back from its former home, or has never left. False where it is too late for that.
+  // Requeues a message that its former home returned, or that was never sent. Returns false if it is too
+  // late.
   bool put_back(HostIndex from, const Envelope& message, std::int64_t now_ns);
   void acknowledged(const Envelope& flush_ack, std::int64_t now_ns);
-  // The home has too much that waits for the shard, or no longer. Nothing happens to a route that has
-  // changed.
+  // Applies or lifts a home's back-pressure for the shard. Has no effect if the route has changed since.
   void pause(const Target& home);
   void resume(const Target& home);
-  // Another lane has sent an ask of this one there. A direct route to it needs draining from now on.
+  // Notes that another lane has forwarded one of this lane's asks there, so a direct route needs draining.
   void use(const Target& home);
 
-  // --- The steps that go on with moves, in this order.
+  // --- The steps that advance moves, in this order
   bool has_moves() const { return !moves_.empty(); }
-  // The former homes that are to get a marker now.
+  // Returns the former homes that have to be sent a flush now.
   std::vector<Target> take_flushes(std::int64_t now_ns);
-  // The former homes whose echo is no longer waited for. `put_back` takes their messages until `take_opened`.
-  // `is_quiet`: nothing waits for the lane that they may have sent before.
+  // Returns the former homes whose flush ack has timed out. `put_back` accepts their messages until
+  // `take_opened`. `is_quiet`: the lane's inbox has nothing that they may have sent earlier.
   std::vector<Target> take_cut(std::int64_t now_ns, bool is_quiet);
   std::vector<Opened> take_opened(std::int64_t now_ns);
-  // All that waits, since the lane ends.
+  // Removes all buffered messages, when the lane shuts down.
   std::vector<EnvelopeBuffer> take_all();
 
-  // --- What the table says.
-  // The owner, also where it is not settled. None: there is none that can be sent to.
+  // --- Queries on the table of homes
+  // Returns the owner, settled or not, or nullopt if there is none to send to.
   std::optional<HostIndex> owner(const ShardKey& key) const;
   // The decision, if the shard is settled on this host.
   std::optional<DecisionStamp> decision_here(const ShardKey& key) const;
-  // The shard has got another decision since the message or marker was routed.
+  // Whether the shard has been reassigned since the message or flush was routed.
   bool is_outdated(const Envelope& envelope) const;
   bool is_outdated(const ShardKey& key, DecisionStamp decision) const;
-  // Something was sent to the host that no echo has answered for.
+  // Whether messages were sent to the host that no flush ack covers.
   bool uses(HostIndex host) const;
-  // The shard's home does not answer, and no other will be chosen.
+  // Whether the shard's home is unreachable, and will not be replaced on this side of a network partition.
   bool is_beyond_split(const ShardKey& key) const;
-  // For people: why messages for the shard do not get through. Empty: nothing is known.
+  // Explains to users why messages for the shard are not delivered. Empty if no reason is known.
   std::string why(const ShardKey& key) const;
 
-  // When the newest marker left that has no echo yet.
+  // When the newest unacknowledged flush was sent.
   std::optional<std::int64_t> flush_sent_ns() const;
   std::size_t held_bytes() const;
-  // Since when the messages of a type have waited of which there are more than `bytes`; of the newest such.
+  // Among the types with more than `bytes` buffered, returns the latest time at which one began to wait.
   std::optional<std::int64_t> held_since_ns(std::size_t bytes) const;
 
  private:
@@ -132,8 +133,8 @@ class Routes {
     enum class Step : std::uint8_t { needs_flush, draining, cut, waiting, paused } step = Step::waiting;
     bool is_homeless = false;
     std::int64_t flush_sent_ns = 0;
-    std::optional<std::int64_t> unanswerable_ns;  // since when no echo can be expected
-    std::int64_t retry_ns = 0;                    // before this it does not open for the same decision
+    std::optional<std::int64_t> unanswerable_ns;  // since when no flush ack can be expected
+    std::int64_t retry_ns = 0;                    // it does not reopen for the same decision before this
     EnvelopeBuffer returned;
     EnvelopeBuffer held;
   };

@@ -1,5 +1,5 @@
 #pragma once
-// Envelopes as they travel between hosts; WIRE.md has the bytes. Pure: time comes in.
+// The encoding of envelopes between hosts. WIRE.md describes the format. Pure: time is an argument.
 
 #include <cstdint>
 #include <string>
@@ -12,13 +12,13 @@
 
 namespace shoal::lanes {
 
-// Makes what one lane sends to one host at once. Its memory is used again.
+// Encodes a section: the envelopes that one lane sends to one host at once. Its buffer is reused.
 class SectionWriter {
  public:
   // `hosts` outlives it.
   SectionWriter(const Hosts& hosts, std::uint16_t lane) : hosts_(hosts), lane_(lane) {}
 
-  // Begins a section. Deadlines are written as the time that is left at `now_ns`.
+  // Begins a section. Deadlines are encoded as the time remaining at `now_ns`.
   void begin(std::int64_t now_ns);
   // Requires: it is not `incompatible`.
   void add(const Envelope& envelope);
@@ -28,8 +28,8 @@ class SectionWriter {
   std::string_view bytes() const { return {bytes_.data() + first_byte, size_ - first_byte}; }
 
  private:
-  // The transport copies a section behind a header of a few bytes, and large blocks begin with a page. AMD's
-  // processors copy 15 times slower to a place that is 1 to 31 bytes further in its page than the source.
+  // The transport copies a section behind a header of a few bytes, and large allocations are page-aligned.
+  // AMD processors copy 15 times slower if the destination's page offset is 1 to 31 bytes above the source's.
   static constexpr std::size_t first_byte = 64;
 
   char* begin_entry(std::size_t bytes_max);
@@ -45,7 +45,7 @@ class SectionWriter {
 // One entry of a section. Views point into the section, and `parts.tell` into the entry.
 struct SectionEntry {
   bool is_credit = false;
-  std::uint16_t lane = 0;  // of this host, that a credit is for, or what goes back
+  std::uint16_t lane = 0;  // the local lane that a credit or a returning envelope is for
   Credit credit;
   EnvelopeParts parts;
   DecisionStamp decision = 0;
@@ -53,17 +53,17 @@ struct SectionEntry {
   AskId ask_id;
 };
 
-// Reads a section of another host. It checks sizes and ranges, and what each kind must have; types, shards
-// and this host's lanes are the caller's to check. Errors are invalid_argument.
+// Decodes a section from another host. It checks sizes, ranges and each kind's required fields; the caller
+// checks types, shards and local lanes. Errors are invalid_argument.
 class SectionReader {
  public:
-  // `bytes` and `hosts` outlive it. Hosts that askers wait on get their numbers there.
+  // `bytes` and `hosts` outlive the reader. The askers' hosts are added to `hosts`.
   static Result<SectionReader> open(std::string_view bytes, Hosts& hosts, std::int64_t now_ns);
 
-  // That has sent it.
+  // The sending lane.
   std::uint16_t lane() const { return lane_; }
-  // False at the end. Entries of kinds that a later version adds are passed over. After an error it goes on
-  // with the next entry, if the size of this one could be read.
+  // Returns false at the end. Entries of unknown kinds, from later versions, are skipped. After an error,
+  // reading continues with the next entry if the size of this one was readable.
   Result<bool> next(SectionEntry& entry);
 
  private:

@@ -1,8 +1,8 @@
 #pragma once
-// BlockingRun: the turns of a lane that run on the pools of their types: out to a thread, and back
+// BlockingRun: submits a lane's blocking turns to their types' pools, and collects the results
 // (entities/blocking.md).
 //
-// Owned and used by one lane. Requires: the pools are joined before it goes.
+// Owned and used by one lane. The pools must be joined before it is destroyed.
 
 #include <memory>
 #include <vector>
@@ -18,16 +18,17 @@ class BlockingRun {
   BlockingRun(LaneContext& ctx, Outflow& outflow, RecordRun& records, MessageRun& messages)
       : ctx_(ctx), outflow_(outflow), records_(records), messages_(messages) {}
 
-  // Gives the type its port, if it blocks. Requires: it has no shard yet.
+  // Creates the type's port, if it blocks. Requires: it has no shard yet.
   void open_port(LaneType& type);
-  // Turns that go out from now on see the lane's catalogue as it is.
+  // Makes the lane's current catalogue visible to later turns.
   void share_catalogue();
 
-  // Exchanges turns where there is room, and releases what they have sent. False where there was none.
+  // Calls `exchange` if there is capacity, and releases the outputs. Returns false if there was nothing to
+  // do.
   bool run();
-  // Takes back turns that have run, and sends out those of entities that are ready.
+  // Collects completed turns, and submits those of ready entities.
   bool exchange();
-  // No turn is out, and no entity could have one.
+  // Whether no turn is in flight, and no entity is ready.
   bool is_idle() const;
 
  private:

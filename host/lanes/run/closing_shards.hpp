@@ -1,6 +1,6 @@
 #pragma once
-// ClosingShards: the shards that close while their lane works. Each goes through the steps of CloseStep, in
-// slices between the lane's other work.
+// ClosingShards: closes shards while their lane keeps running. Each goes through the steps of CloseStep, in
+// time slices between the lane's other work.
 //
 // Owned and used by one lane.
 
@@ -16,29 +16,29 @@
 
 namespace shoal::lanes {
 
-// The remains of a shard: the sources that fed it, with its partitions where their reading goes on.
+// What a closed shard leaves behind: its sources, with the offsets at which their partitions continue.
 struct ClosedShard {
   std::vector<SourcePlan> sources;
 };
 using OnShardClosed = std::function<void(ClosedShard)>;
 
-// The steps of a shard that closes, in their order.
+// The steps of closing a shard, in order.
 enum class CloseStep : std::uint8_t {
-  finish,   // the records that it took finish and its asks get their replies, within the caller's limit
+  finish,   // its in-flight records finish and its asks get their replies, within the caller's limit
   message,  // entities get their stop message, if the type has one, and stop within the same limit
-  commit,   // the group gets their offsets, and the partitions are given back
+  commit,   // the offsets are committed, and the partitions are released
   replies,  // without a log: the asks that are still open end in doubt
   stop,     // its entities end, each with its last turn
-  count,    // what these left counts, and is sent
-  log,      // its log closes
-  store,    // so does what the state store has of it, and its memory is freed
+  count,    // the effects of those turns are committed and released
+  log,      // its log is closed
+  store,    // its part of the state store is closed, and its memory is freed
   asks,     // the lane forgets the asks that stay in its log
   gone,
 };
 
 class ClosingShards {
  public:
-  // All shards that close have so much of a round together. Releasing what they sent takes time, too.
+  // The time per round for all closing shards together. Releasing their outputs takes additional time.
   static constexpr std::int64_t slice_ns = 500'000;
 
   ClosingShards(LaneContext& ctx, Outflow& outflow, LaneSources& sources, RecordRun& records,
@@ -50,24 +50,23 @@ class ClosingShards {
         replies_(replies),
         durable_(durable) {}
 
-  // No more records are taken for the shard, and those that were may finish within `limit`; the others are
-  // read again by whoever has the shard next. Messages are refused once entities begin to end; reliable
-  // tells come again. `done` is called when nothing of the shard is left here. Requires: it does not close
-  // yet.
+  // Stops consuming records for the shard. Those in flight may finish within `limit`; the next home reads the
+  // others again. Messages are refused once entities begin to end, and reliable tells are retransmitted.
+  // `done` is called when the shard is gone. Requires: it is not closing yet.
   void close(Shard& shard, std::chrono::milliseconds limit, OnShardClosed done);
   bool has(const Shard& shard) const { return std::ranges::count(closing_, &shard, &Closing::shard) > 0; }
-  // Does a slice. False where all shards wait for something else than the lane.
+  // Runs one slice. Returns false if all shards are waiting for something other than the lane.
   bool run() { return !closing_.empty() && run_slice(); }
-  // The lane has ended all shards: those who wait for one are told.
+  // Called when the lane has ended all shards. Calls the pending `done` callbacks.
   void lane_ended();
 
  private:
   struct Closing {
     Shard* shard;
     CloseStep step;
-    Clock::time_point until;          // the step waits no longer
-    Clock::time_point replies_until;  // nor does it wait longer for replies
-    std::size_t next_ask;             // the slot to be looked at
+    Clock::time_point until;          // the deadline of the step
+    Clock::time_point replies_until;  // the deadline for replies
+    std::size_t next_ask;             // the next slot of the ask table to examine
     std::uint32_t cut_offs;           // so far
     OnShardClosed done;
     ClosedShard closed;

@@ -1,7 +1,6 @@
 #pragma once
-// DueTurns: the turns that a tick begins: reminders, remembered entities that are to run again, and last
-// turns of entities that are idle. Each call does a bounded part, and shares it among the shards, so that
-// none waits for ever behind another one.
+// DueTurns: the turns that a tick starts: reminders, starts of remembered entities, and last turns of idle
+// entities. Each call does a bounded amount of work, and divides it among the shards so that none starves.
 //
 // Owned and used by one lane.
 
@@ -17,9 +16,9 @@ class DueTurns {
   DueTurns(LaneContext& ctx, Outflow& outflow) : ctx_(ctx), outflow_(outflow) {}
 
   void run_reminders();
-  // Starts as many as their types allow in a tick. A message makes its entity run sooner.
+  // Starts as many entities as their types allow per tick. A message starts its entity sooner.
   void start_remembered();
-  // Passivates entities that have been idle for too long, or were chosen for want of memory.
+  // Passivates entities that have been idle for too long, or were chosen under memory pressure.
   void passivate_idle();
   // Sets the counters of reminders and of remembered entities.
   void show() const;
@@ -33,7 +32,7 @@ class DueTurns {
   LaneContext& ctx_;
   Outflow& outflow_;
   std::map<TypeNumber, std::uint64_t>
-      start_credits_;  // what this lane may still start, in parts of a tick's share
+      start_credits_;  // this lane's remaining start budget, in fractions of a start
 };
 
 }  // namespace shoal::lanes

@@ -1,6 +1,6 @@
 #pragma once
-// DurableShards: how the durable shards of a lane get their logs and lose them. It claims, reads and gives
-// back each log, and hears what the log and the state store answer (durable/README.md).
+// DurableShards: manages the log ownership of a lane's durable shards. It claims, replays and releases each
+// log, and handles the callbacks of the log and the state store (durable/README.md).
 //
 // Owned and used by one lane.
 
@@ -24,31 +24,32 @@ class DurableShards final : private journal::LogListener, private journal::Store
                 MessageRun& messages)
       : ctx_(ctx), outflow_(outflow), sources_(sources), records_(records), messages_(messages) {}
 
-  // Makes a shard of a durable type, and asks for its log. `state_version` is the newest in it that the
-  // coordinator knows of. Requires: the lane has a log.
+  // Creates a shard of a durable type, and claims its log. `state_version` is the newest version in that log
+  // that the coordinator knows of. Requires: the lane has a log.
   void add(const LaneType& type, ShardId shard, const std::optional<journal::Decision>& decision,
            std::uint32_t state_version = 0);
-  // Makes the claims that are due, and takes in what log and store have answered, of records that were
-  // read one slice. False where there was nothing to do.
+  // Makes the claims that are due, handles the results from log and store, and replays records for one time
+  // slice. Returns false if there was nothing to do.
   bool poll();
-  // When the log was asked last.
+  // When the log was last polled.
   std::int64_t polled_ns() const { return polled_ns_; }
 
-  // The shard closes: it does not open, or ask for its log, any more.
+  // Called when the shard starts closing. It will no longer open, or claim its log.
   void begin_close(Shard& shard);
-  // Gives its log back, after what was asked of it before. True once nothing more comes of it.
+  // Releases the shard's log, after its pending operations. Returns true once no more callbacks will come.
   bool close_log(Shard& shard, std::int64_t now_ns);
 
-  // The lane ends: no shard opens any more, and no history is read.
+  // Called at shutdown. No more shards open, and no history is read.
   void stop_opening();
-  // Ends the shard's entities without last turns, and refuses what waits for them.
+  // Destroys the shard's entities without last turns, and refuses their queued messages.
   void throw_away(Shard& shard);
-  // Closes all logs after the last turns, within a bounded time. `wait` is called where nothing has come.
+  // Closes all logs after the last turns, within a bounded time. Calls `wait` whenever there is nothing to
+  // do.
   void close_logs(const std::function<void()>& wait);
 
  private:
   enum class After : std::uint8_t { nothing, claim };
-  // A chunk that waits for its slice, or the end of a read behind its chunks.
+  // A chunk that waits to be replayed, or the end of a read, queued behind its chunks.
   struct Unreplayed {
     journal::ReadChunk chunk;
     std::string_view rest;
@@ -96,15 +97,14 @@ class DurableShards final : private journal::LogListener, private journal::Store
   RecordRun& records_;
   MessageRun& messages_;
   journal::RecordDecoder decoder_;
-  std::deque<Unreplayed> unreplayed_;  // the log bounds the chunks that are out
+  std::deque<Unreplayed> unreplayed_;  // the log bounds the outstanding chunks
   std::int64_t replay_until_ns_ = 0;
   std::uint64_t shards_added_ = 0;
   std::int64_t polled_ns_ = 0;
   bool is_ending_ = false;
 };
 
-// The wait for delivery reports before a log closes: what Kafka has by then, the next owner does not send
-// again.
+// How long to wait for delivery reports before a log closes. The next owner resends unacknowledged emits.
 inline constexpr std::chrono::seconds last_reports_timeout{1};
 
 }  // namespace shoal::lanes

@@ -1,6 +1,6 @@
 #pragma once
-// The state and the history of an entity, for somebody who wants to see them. `done` is called once, on the
-// lane. [lane]
+// Inspection of an entity's state and history, for the management API. `done` is called once, on the lane.
+// [lane]
 
 #include <string_view>
 
@@ -8,12 +8,13 @@
 
 namespace shoal::lanes {
 
-// The state of an active entity as one JSON value; of a durable one once it counts. not_found: it is not
-// active. unavailable: `shard` is null, or does not have its log. overloaded: too much waits to be seen.
+// Yields the state of an active entity as one JSON value; for a durable entity, once that state is committed.
+// Errors: not_found if it is not active, unavailable if `shard` is null or does not own its log, and
+// overloaded if the lane has no capacity.
 void describe_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::string_view id, OnDescribed done);
 
-// Reads what the log of a shard says of an entity; all of it counts. unavailable: `shard` is null, or does
-// not have its log. overloaded: too many are being read.
+// Reads an entity's committed records from its shard's log. Errors: unavailable if `shard` is null or does
+// not own its log, and overloaded if too many reads are in progress.
 void read_history(LaneContext& ctx, const Shard* shard, journal::EntityRecords::Wanted wanted,
                   const LogReads::Done& done);
 

@@ -1,6 +1,6 @@
 #pragma once
-// LaneSources: the sources that a lane reads, and which of their partitions feed which shard. Partitions come
-// and go while the lane works.
+// LaneSources: the sources that a lane reads, and which of their partitions feed which shard. Partitions are
+// added and removed while the lane runs.
 //
 // Owned and used by one lane.
 
@@ -20,40 +20,41 @@ class LaneSources {
 
   explicit LaneSources(LaneContext& ctx) : ctx_(ctx) {}
 
-  // Begins to read a source, or more partitions of one that is read. Requires: their shards are here.
+  // Starts reading a source, or more partitions of an open one. Requires: their shards are here.
   Result<void> open(SourcePlan plan);
   const Readers& readers() const { return readers_; }
-  // Null where the source is not read here.
+  // Returns null if the source is not read here.
   SourceReader* find(SourceIndex source) const;
-  // `visit` may give the partition back.
+  // `visit` may release the partition.
   void for_each_partition(const Shard& shard,
                           const std::function<void(SourceReader&, LanePartition&)>& visit) const;
 
-  // The partitions of a durable shard are read from where its log says, whatever the group has.
+  // Seeks a durable shard's partitions to the positions in its log, regardless of the group's offsets.
   void align(const Shard& shard);
-  // The partition that has asked for its start begins. Nothing follows where it has left since.
+  // Starts the partition that asked for its start offset. Has no effect if it has left since.
   void begin(const FoundStart& found);
-  // The shard's log is empty, though records of its partitions have finished: its entities would answer, and
-  // go on, from nothing. Each such partition is held by name, and the log notes nothing, so that the next
-  // start finds the same.
+  // Whether the shard's log is empty although records of its partitions have finished, so that its entities
+  // would silently restart from an empty state. Each such partition is stopped with an error. Nothing is
+  // written to the log, so the next start detects the same.
   bool has_lost_log(const Shard& shard) const;
-  // Records that the shard has taken finish no more. Requires: no batch of it is out.
+  // Abandons the shard's in-flight records. Requires: none of its batches is running.
   void forget_unfinished(const Shard& shard);
 
-  // All that the shard has taken has finished, or never will.
+  // Whether all of the shard's in-flight records have finished, or never will.
   bool has_finished(const Shard& shard) const;
-  // Commits what has finished of the shard, without waiting. True once the group has it.
+  // Commits the offsets of the shard's finished records, without waiting. Returns true once they are
+  // confirmed.
   bool commit(const Shard& shard) const;
-  // Gives the shard's partitions back: the plans begin where their reading goes on. Requires: no batch of it
-  // is out.
+  // Releases the shard's partitions, and returns plans that continue where they stopped.
+  // Requires: none of its batches is running.
   std::vector<SourcePlan> give_back(const Shard& shard);
 
-  // All that was taken has finished, but for records that a failed partition could not finish, or that wait
-  // for an entity, a reply or a tell: those are read again after the restart.
+  // Whether all in-flight records have finished, except those of a failed partition and those that wait for
+  // an entity, a reply or a tell. These are read again after the restart.
   bool is_drained() const;
-  // The last commit of each source; it is waited for.
+  // Makes the final offset commit of each source, and waits for it.
   void commit_last() const;
-  // Ends the Kafka handles.
+  // Closes the Kafka consumers.
   void clear() { readers_.clear(); }
 
  private:
@@ -65,7 +66,7 @@ class LaneSources {
   Readers readers_;
 };
 
-// The wait for a last commit: longer than a coordinator that has gone can delay it, shorter than a stop may
+// The timeout of the final commit: longer than a group coordinator's failover, shorter than a shutdown may
 // take.
 inline constexpr std::chrono::seconds last_commit_timeout{12};
 

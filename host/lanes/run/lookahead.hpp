@@ -1,12 +1,11 @@
 #pragma once
-// Lookahead: brings what the next records or messages will touch into the cache while one runs, in three
-// steps, each once the one before is there: the table of the shard, the cell where the entity is found, the
-// entity.
+// Lookahead: prefetches what the next records or messages will touch while the current one runs. It has three
+// pipelined steps: the shard's table, the entity's cell, and the entity.
 //
 // Cells and entities are fetched in groups (Chen et al., "Improving Hash Join Performance through
-// Prefetching", 2004). A prefetch waits until its address is translated, and those of a group wait together.
+// Prefetching", 2004). A prefetch stalls until its address is translated, and the stalls of a group overlap.
 //
-// Lives as long as the entities' lane runs one batch or parcel. [lane]
+// It exists while a lane runs one batch of records or messages. [lane]
 
 #include <array>
 #include <cstddef>
@@ -17,7 +16,7 @@
 
 namespace shoal::lanes {
 
-// Where a record or message goes. `entity` is a guess: it may have ended, or be another one.
+// The destination of a record or message. `entity` is a guess: it may have ended, or be another one.
 struct Heading {
   Shard* shard = nullptr;  // null: nothing to look up
   std::uint64_t hash = 0;
@@ -28,8 +27,8 @@ class Lookahead {
  public:
   static constexpr std::size_t steps_ahead = 16;
 
-  // Takes in the heading of what comes `steps_ahead` from now, and gives that of what is to run now. The
-  // first `steps_ahead` calls only take in.
+  // Adds the heading of the item `steps_ahead` from now, and returns that of the item to run now. The first
+  // `steps_ahead` calls only fill the pipeline.
   [[gnu::always_inline]] Heading step(const Heading& last) {
     Heading& place = headings_[steps_ % steps_ahead];
     const Heading now = place;

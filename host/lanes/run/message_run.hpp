@@ -1,6 +1,6 @@
 #pragma once
-// MessageRun: the walk of a message. It takes parcels of this lane, of other lanes and from outside, runs
-// their tells, asks and replies, and sees to it that every asker gets one answer.
+// MessageRun: the path of a message. It takes message batches from this lane, other lanes and external
+// callers, runs their tells, asks and replies, and ensures that every asker gets one answer.
 //
 // Owned and used by one lane.
 
@@ -24,39 +24,40 @@ inline constexpr std::size_t batches_at_once = 64;
 
 class MessageRun {
  public:
-  // `run_tasks` is called when a parcel has come: the order that opens a message's type was given before it.
+  // `run_tasks` is called when a batch has arrived, because the command that opens a message's type precedes
+  // it.
   MessageRun(LaneContext& ctx, Outflow& outflow, ReliableTells& tells, std::function<void()> run_tasks)
       : ctx_(ctx), outflow_(outflow), tells_(tells), run_tasks_(std::move(run_tasks)) {}
 
-  // Runs at most that many parcels. False where there is none, or no room.
+  // Runs at most that many batches. Returns false if there is none, or no capacity.
   bool run(std::size_t batches_max = batches_at_once);
-  // A parcel pauses for want of room.
+  // Whether a batch is paused by back-pressure.
   bool is_paused() const { return message_batch_ != nullptr || !next_.empty(); }
 
-  // A message that has waited for its entity has had its turn, or waits on.
+  // Called when a message that was queued at its entity has had its turn, or stays queued.
   void settle(const Retained& message, const TurnResult& result);
   ReplyRun& replies() { return replies_; }
 
-  // Messages that have waited for the shard run next, before newer ones. Where it does not take them they are
-  // given back or refused, or wait on.
+  // Schedules the messages that have waited for the shard, ahead of newer ones. If it does not accept them,
+  // they are returned or refused, or keep waiting.
   void take_up_waiting(const Shard& shard) { take_up_waiting({shard.type_number(), shard.id()}); }
   void take_up_waiting(const ShardKey& key);
   // The same for all shards, since their homes may have changed.
   void take_up_waiting();
-  // Runs what back-pressure no longer defers. In a cluster it also refuses what has long waited for a shard
-  // that no table gives to this host, and lets paused senders go on.
+  // Runs the messages that back-pressure no longer defers. In a cluster, it also refuses messages that have
+  // waited too long for a shard that is not assigned to this host, and resumes paused senders.
   void tick();
-  // Refuses all that wait so, since the lane ends.
+  // Refuses all messages that wait for a shard, when the lane shuts down.
   void refuse_waiting();
 
  private:
-  // A parcel, and the next envelope in it.
+  // A batch, and the offset of its next envelope.
   struct PausedBatch {
     std::unique_ptr<MessageBatch> message_batch;
     std::size_t at = 0;
   };
   struct Waiting {
-    EnvelopeBuffer envelopes;  // messages and markers, in the order in which they came
+    EnvelopeBuffer envelopes;  // messages and flushes, in arrival order
     std::int64_t since_ns = 0;
   };
 
@@ -86,10 +87,10 @@ class MessageRun {
   ReplyRun replies_{ctx_, outflow_};
   std::function<void()> run_tasks_;
   std::unique_ptr<MessageBatch> message_batch_;  // being run
-  std::size_t batch_at_ = 0;                     // next envelope in it
-  std::deque<PausedBatch> next_;  // what has waited for a shard, and the parcels that it has gone before
+  std::size_t batch_at_ = 0;                     // the offset of its next envelope
+  std::deque<PausedBatch> next_;  // messages that waited for a shard, and the batches that they overtook
   std::map<ShardKey, Waiting> waiting_;  // for shards that are not open
-  // The lanes that hold their messages for such a shard. True: it was told so since the last tick.
+  // The senders that were paused for such a shard. True: the pause was sent since the last tick.
   std::map<std::tuple<ShardKey, LaneAddress, DecisionStamp>, bool> paused_;
   bool has_named_incompatible_tells_ = false;
 };

@@ -1,6 +1,6 @@
 #pragma once
-// ReadyRun: turns whose wait is over: timers that are due, and records and messages that have waited for
-// their entities. Each call runs a bounded number, and gives false where there was nothing to do.
+// ReadyRun: runs the turns that have become ready: due timers, and records and messages that were queued at
+// their entities. Each call runs a bounded number, and returns false if there was nothing to do.
 //
 // Owned and used by one lane.
 
@@ -14,10 +14,10 @@ class ReadyRun {
   ReadyRun(LaneContext& ctx, Outflow& outflow, RecordRun& records, MessageRun& messages)
       : ctx_(ctx), outflow_(outflow), records_(records), messages_(messages) {}
 
-  // Timers of entities, and deadlines of asks.
+  // Runs entities' timers, and expires the deadlines of asks.
   bool run_timers();
-  // Runs what was unstashed, came while its entity restarted, or was left by an incarnation that has ended.
-  // Before, entities beyond their shard's limit leave memory.
+  // Runs messages that were unstashed, arrived during a restart, or were left by an earlier incarnation. It
+  // first evicts the entities beyond their shard's limit.
   bool run_ready();
 
  private:

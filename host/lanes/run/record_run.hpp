@@ -1,6 +1,6 @@
 #pragma once
-// RecordRun: the walk of a record. It takes a batch of one partition, runs its turns, releases what they want
-// to send and tells the ledger. The commit follows from the ledger in SourceReader::tick.
+// RecordRun: the path of a record. It takes a batch from one partition, runs its turns, releases their
+// outputs and updates the ledger. SourceReader::tick then commits the offsets.
 //
 // Owned and used by one lane.
 
@@ -21,18 +21,18 @@ class RecordRun {
   RecordRun(LaneContext& ctx, Outflow& outflow, const LaneSources& sources)
       : ctx_(ctx), outflow_(outflow), sources_(sources), hashes_(SourceReader::batch_records_max) {}
 
-  // Runs the next batch, or the rest of one that had to pause. False where there is none, or no room.
+  // Runs the next batch, or the rest of a paused one. Returns false if there is none, or no capacity.
   bool run();
-  // The shard whose batch pauses for want of room; null where none does.
+  // Returns the shard whose batch is paused by back-pressure, or null.
   const Shard* paused() const { return running_ ? running_->partition->shard : nullptr; }
-  // Ends that batch, if it is this shard's. Its records that had no turn are read again.
+  // Abandons that batch if it belongs to this shard. Its unprocessed records are read again.
   void abandon(const Shard& shard);
 
-  // Runs a record that has waited for its entity.
+  // Runs a record that was queued at its entity.
   void run_retained(Shard& shard, const EntityRef& ready, const Retained& retained);
-  // Such a record has had its turn.
+  // Called when such a record has had its turn.
   void finish_retained(Shard& shard, const Retained& retained, const TurnResult& result);
-  // The record's partition has gone, and it is read again by whoever has that now.
+  // Whether the record's partition has been released, so that its new owner reads the record again.
   bool is_given_back(const Retained& retained) const {
     return ctx_.origin_of(retained.tag()).partition == nullptr;
   }
@@ -44,8 +44,9 @@ class RecordRun {
     std::span<shoal_record> records;
     std::size_t next;
     std::int64_t taken_ns;
-    bool has_crashing;                              // its partition has records that crash the process
-    const modules::MessageType* message = nullptr;  // that its records are; void while the batch pauses
+    bool has_crashing;  // its partition has records that crash the process
+    // the message type of its records; invalid while the batch is paused
+    const modules::MessageType* message = nullptr;
   };
 
   bool take_batch();

@@ -1,6 +1,6 @@
 #pragma once
-// ReliableTells: tells to durable shards, from durable shards and from the turns of records. Each has its
-// turn once, in the order of its sender, and is sent again until the receiver has committed it
+// ReliableTells: tells to durable shards, from durable shards and from the turns of records. Each runs
+// exactly once, in its sender's order, and is retransmitted until the receiver has committed it
 // (ledgers/tells.md).
 //
 // Owned and used by one lane.
@@ -20,13 +20,13 @@ class ReliableTells {
   // Runs a tell, if it is its sender's next. A tell that back-pressure refuses is sent again
   // later. Requires: the shard is open.
   void run(Shard& shard, const Envelope& message, Entity* guess);
-  // The tell has had its turn: it is not sent again, whatever came of that.
+  // Called when the tell has had its turn. It is not sent again, whatever the outcome.
   void settle(Shard& shard, const Envelope& message, const TurnResult& result);
   void run_acknowledgement(const Envelope& acknowledgement);
-  // Sends again what nobody has acknowledged in time, and asks for what was refused here and has room now.
-  // With each tick.
+  // Retransmits tells that were not acknowledged in time, and requests the tells that were refused here if
+  // there is capacity now. Call at each tick.
   void send_again();
-  // Sends the tells for these shards again at once: they have new homes.
+  // Retransmits the tells for these shards immediately, because they have new homes.
   void hurry(const std::set<ShardKey>& targets);
 
  private:

@@ -1,5 +1,5 @@
-// ReplyRun: the end of each ask of a lane. It takes replies and timeouts, retries asks to durable types, and
-// gives each asker exactly one answer: an entity in `on_reply`, a caller outside in its callback.
+// ReplyRun: completes a lane's asks. It handles replies and timeouts, retries asks to durable types, and
+// gives each asker exactly one answer: an entity in `on_reply`, an external caller in its callback.
 // durable/requests.md has the protocol.
 //
 // Owned and used by one lane.
@@ -15,9 +15,9 @@
 
 namespace shoal::lanes {
 
-// How long a shard that closes, or a lane that ends, waits for replies.
+// How long a closing shard, or a lane that is shutting down, waits for replies.
 inline constexpr std::chrono::seconds last_replies_timeout{2};
-// How often it then ends open asks, for an entity that answers each error with another ask.
+// How often it then fails the open asks, for an entity that answers each error with another ask.
 inline constexpr std::uint32_t cut_offs_max = 4;
 
 class ReplyRun {
@@ -25,16 +25,16 @@ class ReplyRun {
   ReplyRun(LaneContext& ctx, Outflow& outflow) : ctx_(ctx), outflow_(outflow) {}
 
   void run(const Envelope& reply);
-  // The timer `deadline` of the ask in that slot is due.
+  // Called when the timer `deadline` of the ask in that slot is due.
   void expire(std::uint32_t slot, TimerId deadline);
-  // The turn of a reply has ended, or the reply waits for its entity.
+  // Called when a reply's turn has ended, or the reply has been queued at its entity.
   void settle(Shard& shard, const AskReply& reply, const TurnResult& result);
   // Opens the asks that shards have read from their logs, and sends the retries that are due.
   void tick();
-  // Ends the open asks of a shard without a log as in doubt. Their `on_reply` may ask again. False where
+  // Fails the open asks of a non-durable shard as in doubt. Their `on_reply` may ask again. Returns false if
   // there was none.
   bool cut_off(const Shard& shard);
-  // The ask of an entity without a log has ended too late for `on_reply`, and becomes a dead letter.
+  // Makes a dead letter of a non-durable entity's ask that has ended too late for `on_reply`.
   void abandon(const Shard& shard, const Ask& ask);
 
  private:

@@ -1,6 +1,6 @@
 #pragma once
-// RolloutRun: makes the lane's types follow their rollouts. It switches entities in slices of 200 µs:
-// whenever the lane is idle, and in 5 % of the time of a busy one. entities/replacement.md has the rules.
+// RolloutRun: applies rollouts to the lane's types. It switches entities in slices of 200 µs: whenever the
+// lane is idle, and during 5 % of the time while it is busy. entities/replacement.md has the rules.
 //
 // Owned and used by one lane.
 
@@ -22,12 +22,12 @@ class RolloutRun {
   RolloutRun(LaneContext& ctx, Outflow& outflow, BlockingRun& blocking)
       : ctx_(ctx), outflow_(outflow), blocking_(blocking) {}
 
-  // See LaneGroup::roll_out. `number`: under which the progress is shown. Requires: the type is open.
+  // See LaneGroup::roll_out. Progress is published under `number`. Requires: the type is open.
   void follow(TypeNumber type, std::shared_ptr<const modules::Rollout> rollout, std::uint64_t number);
-  // Runs a slice, if one is due. False where it has done nothing.
+  // Runs a slice, if one is due. Returns false if it did nothing.
   bool run(LaneLoad load) { return has_work_ && run_slice(load); }
   bool has_work() const { return has_work_; }
-  // Shows the progress, and looks for work that waited for its time.
+  // Publishes the progress, and checks for delayed work that has become due.
   void tick();
 
  private:
@@ -36,10 +36,10 @@ class RolloutRun {
     std::uint64_t number;
   };
   struct Following {
-    std::uint64_t number = 0;  // of the rollout that the generations follow
+    std::uint64_t number = 0;  // of the rollout that is in effect
     // The first of these ends a generation that is still in use.
     std::deque<Numbered> pending;
-    bool is_evicting = false;  // the entities of that generation are made to leave it
+    bool is_evicting = false;  // entities are being forced off that generation
   };
 
   void apply_pending(const LaneType& type, Following& following);
@@ -54,7 +54,7 @@ class RolloutRun {
   BlockingRun& blocking_;
   std::map<TypeNumber, Following> types_;
   bool has_work_ = false;
-  std::int64_t busy_slice_ns_ = 0;  // from when a busy lane runs its next slice
+  std::int64_t busy_slice_ns_ = 0;  // when a busy lane may run its next slice
 };
 
 }  // namespace shoal::lanes

@@ -1,8 +1,8 @@
 #pragma once
-// AskTable: the asks of one lane that wait for their reply, of its entities and of callers outside the lanes.
+// AskTable: the outstanding asks of one lane, from its entities and from external callers.
 //
-// Pure data, owned and used by one lane. Each ask, and each attempt of it, has a new number, so that a late
-// reply finds nobody. Bounded by `asks_max`, and by `ask_copies_bytes_max` for the copies of their messages.
+// Pure data, owned and used by one lane. Each attempt of an ask gets a new number, so that a late reply
+// matches nothing. Bounded by `asks_max`, and by `ask_copies_bytes_max` for the copies of their messages.
 
 #include <cstdint>
 #include <memory>
@@ -21,7 +21,7 @@ namespace shoal::lanes {
 inline constexpr std::size_t asks_max = 1'000'000;
 inline constexpr std::size_t ask_copies_bytes_max = 256 * 1024 * 1024;
 
-// The shard that an ask is for, where that is on another host or moves.
+// The target shard of an ask, if that is on another host or is moving.
 struct AskTarget {
   TypeNumber type;
   ShardId shard;
@@ -39,10 +39,10 @@ struct AskRetry {
 };
 
 struct Ask {
-  EntityRef asker;  // of an entity: its type and shard
+  EntityRef asker;  // for an entity's ask
   std::uint32_t continuation_id = 0;
   std::string payload;
-  OnReply on_reply;  // of a caller outside the lanes; else empty
+  OnReply on_reply;  // for an external caller; otherwise empty
   TimerId deadline;  // set by the lane
   AskTarget target{};
   std::string asker_id{};
@@ -50,43 +50,43 @@ struct Ask {
   std::uint64_t ownership = 0;        // of a durable asker's log
   std::unique_ptr<AskRetry> retry{};  // null: it is sent once
 
-  AskWindow::Share share{};  // of an entity
+  AskWindow::Share share{};  // for an entity's ask
 };
 
 class AskTable {
  public:
   explicit AskTable(std::uint32_t lane) : lane_(static_cast<std::uint16_t>(lane)) {}
 
-  // Where the reply must go. Requires: size() < asks_max.
+  // Returns the reply address. Requires: size() < asks_max.
   ReplyAddress open(Ask&& ask);
   std::size_t capacity() const { return copied_bytes_ < ask_copies_bytes_max ? asks_max - size() : 0; }
-  // The lane takes no records, so that their turns are not refused an ask.
+  // If true, the lane consumes no records, so that their turns never find the table full.
   bool is_half_full() const { return size() >= asks_max / 2 || copied_bytes_ >= ask_copies_bytes_max / 2; }
   // Keeps a copy of the message for retries. Requires: its reply address is that of an open ask.
   void keep_for_retry(const Envelope& message);
   // Begins another attempt, and returns its address. Requires: the ask is open.
   ReplyAddress renew(const ReplyAddress& address);
-  // The address of the latest attempt, given that of any. Nobody where the ask has ended.
+  // Returns the address of the latest attempt, given that of any, or an empty address if the ask has ended.
   ReplyAddress latest(const ReplyAddress& attempt) const;
 
-  // Null where the ask has ended.
+  // Returns null if the ask has ended.
   Ask* find(const ReplyAddress& address);
-  // Takes it out. None where it has ended.
+  // Removes and returns the ask, or nullopt if it has ended.
   std::optional<Ask> close(const ReplyAddress& address);
-  // The address of what stands in the slot; nobody where nothing does.
+  // Returns the address of the ask in the slot, or an empty address if the slot is free.
   ReplyAddress in_slot(std::uint32_t slot) const;
 
   std::size_t size() const { return slots_.size() - free_.size(); }
 
   AskWindow& window() { return window_; }
 
-  // Those of callers outside the lanes.
+  // The number of external callers' asks.
   std::size_t external() const { return external_; }
-  // Takes all out.
+  // Removes and returns all asks.
   std::vector<Ask> close_all();
-  // Takes out those that entities of the shard have made, among `count` slots from `first` on.
+  // Removes and returns the asks of the shard's entities, among `count` slots from `first` on.
   std::vector<Ask> close_of(TypeNumber type, ShardId shard, std::size_t first, std::size_t count);
-  // Of asks that there are, or have been at once.
+  // The peak number of simultaneous asks.
   std::size_t slot_count() const { return slots_.size(); }
 
  private:

@@ -1,10 +1,11 @@
 #pragma once
-// AsksAway: tells the askers of one lane when a host is lost that may have their ask. The lane knows where it
-// has sent an ask. A lane that sends another one's ask on to a host says so in a notice. It says so again,
-// without a host, when it gives up that home: the asker's lane may have seen the host leave in good order.
+// AsksAway: fails a lane's asks as in doubt when a host that may have them is lost. The lane knows where it
+// sent each ask. A lane that forwards another lane's ask sends that lane a notice with the new host. It sends
+// a second notice, without a host, if it gives up on that home, because the asker's lane may have seen the
+// host leave gracefully.
 //
-// Owned and used by one lane of a cluster. It keeps `asks_max` notices that it has heard, and as many that it
-// has sent; the ask of one more ends by its deadline when that host is lost.
+// Owned and used by one lane of a cluster. It tracks up to `asks_max` received notices, and as many sent
+// ones. An untracked ask ends by its deadline if its host is lost.
 
 #include <cstdint>
 #include <functional>
@@ -23,18 +24,18 @@ class AsksAway {
 
   AsksAway(LaneContext& ctx, AskTable& asks) : ctx_(ctx), asks_(asks) {}
 
-  // This lane has put an ask there: its own, or one that an entity has forwarded.
+  // Notes where this lane has put an ask: its own, or one that an entity has forwarded.
   void note(const Envelope& ask, AskTarget::Place place, HostIndex host);
-  // Another lane has sent an ask of this one to a host.
+  // Handles a notice that another lane has forwarded one of this lane's asks.
   void on_notice(const Envelope& notice, const IsLost& is_lost);
-  // Ends the asks that were sent to such a target, by whichever lane.
+  // Fails the asks that any lane has sent to a lost target.
   void fail(const IsLost& is_lost);
-  // This lane waits no longer for the shard's home of that decision. Tells the lanes whose asks it has sent
-  // on.
+  // Called when this lane stops waiting for the shard's home under that decision. Notifies the lanes whose
+  // asks it has forwarded there.
   void give_up(TypeNumber type, ShardId shard, DecisionStamp decision);
-  // The same for all such targets, since the lane ends.
+  // The same for all lost targets, when the lane shuts down.
   void give_up(const IsLost& is_lost);
-  // Forgets the notices of asks that have ended, and shows the targets of the others.
+  // Forgets the notices of asks that have ended, and calls `visit` with the targets of the others.
   void tick(const std::function<void(const AskTarget&)>& visit);
 
  private:

@@ -1,25 +1,26 @@
 #pragma once
-// Capacity: whether a lane may begin more work. The one answer for all that runs turns. Pure.
+// Capacity: whether a lane may start more work. All code that runs turns applies back-pressure through it.
+// Pure.
 //
-// Each kind of work has an answer of its own: what others wait for is taken longer than what only adds to the
-// load, so that lanes which wait for one another go on.
+// Each kind of work has its own condition. Work that others wait for is accepted longer than work that only
+// adds load, so lanes that wait for one another do not deadlock.
 
 namespace shoal::lanes {
 
 struct Capacity {
-  bool in_producer = true;           // Kafka's client takes more records
-  bool in_log = true;                // more may wait until it counts, or until the state store has it
-  bool in_other_lanes = true;        // no mail of this lane has just begun to wait for one of them
-  bool for_waiting_messages = true;  // more of it may wait
-  bool for_own_messages = true;      // more may wait that the lane has sent to itself
-  bool in_other_hosts = true;        // little waits for them, or for shards that move
+  bool in_producer = true;           // the Kafka producer accepts more records
+  bool in_log = true;                // more data may wait for its commit, or for the state store
+  bool in_other_lanes = true;        // no message has recently been blocked by a full lane
+  bool for_waiting_messages = true;  // more messages may be queued for other lanes
+  bool for_own_messages = true;      // more messages may be queued for this lane itself
+  bool in_other_hosts = true;        // little is queued for other hosts, or for moving shards
 
-  // A turn that the lane begins by itself: a reminder, a remembered entity.
+  // For a turn that the lane starts by itself: a reminder, or a remembered entity.
   bool for_own_turn() const { return in_producer && in_log && in_other_lanes && for_own_messages; }
   bool for_record() const { return for_own_turn() && in_other_hosts; }
-  // A tell, an ask, a reply.
+  // For a tell, an ask or a reply.
   bool for_message() const { return in_producer && in_log && for_waiting_messages; }
-  // Takes over what a turn has sent that ran on a thread of its type.
+  // For taking the outputs of a turn that ran on a pool thread.
   bool for_returned_turn() const { return for_waiting_messages && for_own_messages; }
 };
 

@@ -1,9 +1,8 @@
 #pragma once
-// DeadLetters: what a lane makes known of records, messages and turns that came to nothing. Each is counted,
-// the newest are kept for people to look at, and the first between two ticks are lines of the log. Nothing
-// that a value says is among it.
+// DeadLetters: reports a lane's failed records, messages and turns. Each is counted, the newest are stored
+// for operators, and the first few between two ticks are logged. Payloads are never included.
 //
-// Pure, but for the log. Owned and used by one lane. [lane]
+// Pure, except for logging. Owned and used by one lane. [lane]
 
 #include <cstddef>
 #include <cstdint>
@@ -22,11 +21,11 @@
 
 namespace shoal::lanes {
 
-// The reason, and what was said of it, if anything was.
+// Returns the reason, followed by the detail if there is one.
 std::string text_of(DeadLetterReason reason, std::string_view detail);
 
-// What is wrong with a value that its codec could not read because it has a schema registry's framing: a
-// codec can only say that it finds no value of its own. None: it is something else.
+// Explains a value that could not be decoded because it has a schema registry's framing, which a codec cannot
+// recognize. Returns nullopt for any other value.
 std::optional<std::string_view> framing_error(shoal_bytes value);
 
 class DeadLetters {
@@ -34,11 +33,11 @@ class DeadLetters {
   struct Options {
     LaneIndex lane;
     LaneClock clock;
-    DeadLetterLog* log = nullptr;  // null: nobody looks at them
-    // The entity that has sent a message; none where nobody knows. May be empty.
+    DeadLetterLog* log = nullptr;  // may be null
+    // Returns the entity that sent a message, if known. May be empty.
     std::function<std::optional<DeadLetterEntry::Sender>(const Envelope& message)> sender_of;
   };
-  // Names of what was meant; empty where nobody knows.
+  // The names of the intended type and message; empty if unknown.
   struct Meant {
     std::string_view type;
     std::string_view message;
@@ -56,23 +55,23 @@ class DeadLetters {
   // A tell or an ask.
   void add_message(const Envelope& message, const Meant& meant, DeadLetterReason reason,
                    std::string_view detail);
-  // A reply for which nobody waits any more.
+  // Adds a reply whose ask has already ended.
   void add_reply(const Envelope& reply);
-  // So many tells may have been lost with a home. They are one dead letter, which says `how`.
+  // Adds one dead letter for that many tells, which may have been lost with a home. `how` describes the loss.
   void add_in_doubt(std::uint64_t tells, std::string_view how);
-  // A turn that no message caused has nobody to tell but the log.
+  // Adds a failed turn that has no sender to notify.
   void add_turn(std::string_view type, DeadLetterReason reason, std::string_view detail);
 
-  // The `on_reply` of the entity has failed, or could not run.
+  // Adds an `on_reply` that has failed, or could not run.
   void add_failed_reply(std::string_view type, const AskReply& reply, DeadLetterReason reason,
                         std::string_view detail);
-  // Shows a dead letter that a shard's log has kept. It was counted when it occurred.
+  // Lists a dead letter that was recovered from a shard's log. It was counted when it occurred.
   void show(DeadLetterEntry entry) const;
-  // Says how many lines the log did not get since the last call.
+  // Logs the number of lines that were suppressed since the last call.
   void tick();
 
  private:
-  // Of those between two ticks that would push each other out at once only the first are kept.
+  // Between two ticks, only as many entries are stored as the lane's ring can hold.
   bool stores_next();
   void keep(DeadLetterEntry entry, DeadLetterReason reason, std::string_view detail) const;
 

@@ -1,8 +1,8 @@
 #pragma once
-// DurableBatches: takes what the turns of durable shards have done through the stages of a batch, from `run`
-// to `released` (BatchStage). Batches leave in the order in which they ran.
+// DurableBatches: takes the effects of durable shards' turns through the stages of a batch, from `run` to
+// `released` (BatchStage). Batches are released in the order in which they ran.
 //
-// Owned and used by one lane. Requires, of all calls: the lane has a log.
+// Owned and used by one lane. All calls require that the lane has a log.
 
 #include <cstdint>
 
@@ -17,14 +17,14 @@ class DurableBatches {
   DurableBatches(LaneContext& ctx, OutputSender& outputs, MessageSender& messages)
       : ctx_(ctx), outputs_(outputs), messages_(messages) {}
 
-  // Ends the open batch: it is appended and committed.
+  // Ends the open batch: appends its records, and submits them to the log.
   void submit();
-  // Releases the batches that count. False while the producer has no room.
+  // Releases the committed batches. Returns false while the producer is full.
   bool release_committed();
 
-  // So much waits to count that no more may begin.
+  // Whether so much is waiting for its commit that no more work may start.
   bool is_full() const;
-  // How long the oldest batch had waited to count at that time.
+  // How long the oldest batch had been waiting for its commit at that time.
   std::int64_t delay_ns(std::int64_t at_ns) const;
 
  private:
@@ -43,8 +43,8 @@ class DurableBatches {
   LaneContext& ctx_;
   OutputSender& outputs_;
   MessageSender& messages_;
-  Outbox resent_;     // of the shards that send again, what the producer has not taken
-  ClockReading now_;  // when the release at hand began
+  Outbox resent_;     // recovered emits that the producer has not accepted yet
+  ClockReading now_;  // when the current release began
 };
 
 }  // namespace shoal::lanes

@@ -1,16 +1,16 @@
 #pragma once
-// MessageRouter: brings a lane's mail to the lanes it is for. Asks become outstanding here, messages are
-// packed into one parcel a lane, and each parcel is one place in the other lane's inbox.
+// MessageRouter: delivers a lane's outgoing messages to their lanes. It opens asks, and packs messages into
+// one batch per destination, which takes one entry in that lane's inbox.
 //
-// Owned and used by one lane. Messages and replies travel in parcels of their own: replies always find room,
-// since what they answer was bounded, and with them acknowledgements, of which a batch has one for each
-// sender. A parcel of messages whose lane has no room waits here, and so does what comes for that lane later,
-// so that the order of one sender is kept. For `hold` the whole lane takes no records. If by then it is
-// `full`, the waiting messages are refused, which breaks a cycle of lanes that wait for one another. What
-// waits for all lanes is bounded by `outgoing_bytes_max`, and so is what this lane has sent to itself; beyond
-// that a message is refused at once. Messages that wait fill parcels of an inbox's size, which leave
-// together. Their lane so frees each parcel when it has run, and has no room for more until it has come to
-// the last ones.
+// Owned and used by one lane. Replies and acknowledgements (one per sender) travel in separate batches, and
+// are never refused, because their requests were bounded. If a destination's inbox is full, its messages wait
+// here, and later ones queue behind them to preserve each sender's order. For the duration `hold`, the whole
+// lane then consumes no records. If the router is `full` after that, the waiting messages are refused, which
+// breaks a deadlock between lanes. `outgoing_bytes_max` bounds the messages that wait for all lanes, and
+// separately those that this lane has sent to itself; beyond it, a message is refused at once.
+//
+// Waiting messages fill inbox-sized batches, which are delivered together. The destination can thus free each
+// batch after running it, and accepts no more until it reaches the last ones.
 
 #include <chrono>
 #include <cstdint>
@@ -34,56 +34,57 @@ class MessageRouter {
  public:
   struct Options {
     std::uint32_t lane = 0;
-    std::vector<Inbox*> inboxes;           // of all lanes, by number; that of this lane is not used
-    const Catalogue* catalogue = nullptr;  // of the lane: it says which lane has a shard
+    std::vector<Inbox*> inboxes;           // by lane; this lane's entry is unused
+    const Catalogue* catalogue = nullptr;  // the lane's; it maps shards to lanes
     std::chrono::nanoseconds hold{0};
-    LaneClock clock;                 // only read where a lane has no room
-    RemoteRouter* remote = nullptr;  // takes what is not for this host; null: the host runs alone
+    LaneClock clock;                 // read only if a lane is full
+    RemoteRouter* remote = nullptr;  // for other hosts; null without a cluster
   };
   // Makes an ask outstanding, and gives it its reply address.
   using OpenAsk = std::function<void(const AskStart&, Envelope& ask)>;
 
   explicit MessageRouter(Options options);
 
-  // Takes all of the mail, and brings what it can of that and of what waits.
+  // Takes all of `outgoing`, and delivers as much of it, and of the waiting messages, as possible.
   void deliver(OutgoingMessages& outgoing, const OpenAsk& open_ask);
 
-  // Messages whose lane had no room for too long, once each. Never copied: there may be as many as fit.
+  // Returns the messages whose lane was full for too long. The buffers may be large, so they are never
+  // copied.
   std::vector<EnvelopeBuffer> take_refused() { return std::exchange(refused_, {}); }
 
-  // All that is here: for lanes without room, and for this lane.
+  // The size of the messages that wait for full lanes or for this lane.
   std::size_t bytes() const { return waiting_bytes() + local_->bytes(); }
-  // Messages wait for a full lane.
+  // Whether messages are waiting for a full lane.
   bool blocked() const { return blocked_ > 0; }
-  // Some have waited for less than `hold`: take no more records.
+  // Whether some have waited for less than `hold`, so that the lane must consume no records.
   bool holds_lane() const { return blocked_ > overdue_; }
-  // The lane ends: from now on whatever has waited for `hold` is refused.
+  // Called at shutdown. From now on, every message that has waited for `hold` is refused.
   void stop_waiting() { is_ending_ = true; }
-  // So much waits that no message may run either.
+  // Whether so many messages are waiting that the lane must not run messages either.
   bool full() const { return blocked() && waiting_bytes() > outgoing_bytes_max / 2; }
 
-  // Another lane drains, and still waits for replies or acknowledgements.
+  // Whether another lane is draining, and still waits for replies or acknowledgements.
   bool others_await_replies() const;
-  // The mail of this lane to itself since the last call; null where there is none.
+  // Returns the messages that this lane has sent to itself since the last call, or null.
   std::unique_ptr<MessageBatch> take_local();
-  // Gives the memory of a parcel that has run, if it is no more than 64 KiB, to one for this lane. Parcels
-  // for others have memory for what they carry: many of them may wait.
+  // Recycles a finished batch of up to 64 KiB for this lane's own messages. Batches for other lanes are sized
+  // to their content, because many of them may be queued.
   void reuse(std::unique_ptr<MessageBatch> message_batch);
   bool has_local() const { return !local_->empty(); }
-  // It has sent itself so much that no more records should run before that has.
+  // Whether the lane has sent itself so many messages that they must run before more records do.
   bool local_is_full() const { return local_->bytes() > outgoing_bytes_max / 2; }
 
  private:
   struct Destination {
-    std::vector<std::unique_ptr<MessageBatch>> earlier;  // full parcels that wait before `messages`
+    std::vector<std::unique_ptr<MessageBatch>> earlier;  // full batches that precede `messages`
     std::unique_ptr<MessageBatch> messages;
     std::unique_ptr<MessageBatch> replies;
-    std::int64_t blocked_since_ns = 0;  // 0: it is not
+    std::int64_t blocked_since_ns = 0;  // 0: not blocked
     bool is_overdue = false;            // it has been blocked for `hold`
 
-    // Moves `messages` to `earlier`, and begins another parcel in the same object.
+    // Moves `messages` to `earlier`, and begins another batch in the same object.
     void begin_batch(std::size_t bytes_expected);
-    // Gives the inbox all messages, or none if it has no room for the first parcel.
+    // Puts all messages into the inbox, or none if it refuses the first batch.
     bool put_into(Inbox& inbox);
   };
 
@@ -99,8 +100,8 @@ class MessageRouter {
   std::unique_ptr<MessageBatch> local_;
   std::vector<EnvelopeBuffer> refused_;
   std::unique_ptr<MessageBatch> spare_;  // empty, for this lane; may be null
-  std::size_t blocked_ = 0;              // destinations
-  std::size_t overdue_ = 0;              // of those
+  std::size_t blocked_ = 0;              // blocked destinations
+  std::size_t overdue_ = 0;              // those that are overdue
   bool is_ending_ = false;
 };
 

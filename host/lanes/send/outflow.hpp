@@ -1,6 +1,6 @@
 #pragma once
-// Outflow: the ways on which the effects of turns leave a lane: to Kafka, to other lanes, to the log and to
-// the state store. All that runs turns asks `capacity` before and calls `release` afterwards.
+// Outflow: the paths by which the effects of turns leave a lane: to Kafka, to other lanes, to the log and to
+// the state store. Code that runs turns checks `capacity` beforehand and calls `release` afterwards.
 //
 // Owned and used by one lane.
 
@@ -14,12 +14,12 @@
 
 namespace shoal::lanes {
 
-// Outputs and messages go out in the middle of a batch when so much has gathered.
+// Outputs and messages are released in the middle of a batch once they reach this size.
 inline constexpr std::size_t release_bytes = 1024 * 1024;
 
 class Outflow {
  public:
-  // Turns that share one look at the clock; what they have sent leaves when it ends.
+  // A scope for turns that share one clock reading. Their outputs are released when it ends.
   class Turns {
    public:
     explicit Turns(Outflow& outflow) : outflow_(outflow) {
@@ -40,7 +40,7 @@ class Outflow {
   DurableBatches& batches() { return batches_; }
   StoreBacklog& backlog() { return backlog_; }
 
-  // Sends on what the turns have sent.
+  // Releases the buffered outputs of the turns.
   void release() {
     if (ctx_.log != nullptr) batches_.submit();
     const bool committed_has_left = ctx_.log == nullptr || batches_.release_committed();
@@ -50,7 +50,7 @@ class Outflow {
     ctx_.shared_state.is_congested =
         messages_.router().blocked() || (remote != nullptr && remote->is_congested());
   }
-  // So much has been sent that it leaves before the next turn.
+  // Whether so much is buffered that it has to be released before the next turn.
   bool must_release() const {
     return ctx_.outbox().bytes() >= release_bytes || ctx_.outgoing().bytes() >= release_bytes ||
            (ctx_.log != nullptr && ctx_.held.open().outputs.bytes() >= release_bytes);
@@ -66,9 +66,9 @@ class Outflow {
             .for_own_messages = !router.local_is_full(),
             .in_other_hosts = remote == nullptr || !remote->holds_records()};
   }
-  // The last release has left outputs, for want of room.
+  // Whether the last release left outputs behind, because the producer was full.
   bool waits_for_producer() const { return waits_for_producer_; }
-  // Releases what must leave first. False where no turn of the lane's own may begin.
+  // Releases outputs if necessary. Returns false if the lane may not start a turn of its own.
   bool prepare_own_turn() {
     if (must_release()) release();
     return capacity().for_own_turn();

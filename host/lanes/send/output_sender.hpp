@@ -1,9 +1,9 @@
 #pragma once
-// OutputSender: gives the records that turns have emitted to the producer, and brings each delivery report to
-// who waits for it: the ledger of a partition, or a durable shard.
+// OutputSender: passes emitted records to the producer, and routes each delivery report to the partition's
+// ledger or the durable shard that waits for it.
 //
-// Outputs that Kafka refuses are kept and sent again, if they are a durable shard's or dead letters. Any
-// other holds its partition. Owned and used by one lane.
+// A rejected output is retained and retried if it belongs to a durable shard or is a dead letter. Any other
+// rejected output stops its partition. Owned and used by one lane.
 
 #include <cstdint>
 #include <string>
@@ -19,16 +19,16 @@ class OutputSender {
  public:
   explicit OutputSender(LaneContext& ctx);
 
-  // True when the outbox is empty; false while the producer has no room.
+  // Returns true when the outbox is empty, and false while the producer is full.
   bool send(Outbox& outbox);
-  // Takes delivery reports from the inbox, a bounded number. False where there was none.
+  // Processes a bounded number of delivery reports from the inbox. Returns false if there was none.
   bool take_reports();
 
-  // Keeps a dead letter that was not sent. Its record waits for it; others of the partition go on, within the
-  // bound of records that wait.
+  // Retains a dead letter that could not be sent. Its record waits for it, while the partition continues up
+  // to its limit of in-flight records.
   void retain_letter(std::uint64_t tag, kafka::RecordCopy letter, std::string_view reason, bool too_large);
-  // Puts refused outputs whose pause is over into the lane's outbox, and shows those that are stuck. With
-  // each tick.
+  // Adds rejected outputs that are due for a retry to the lane's outbox, and reports stuck ones. Call at each
+  // tick.
   void retry_refused();
 
  private:
@@ -39,9 +39,9 @@ class OutputSender {
   std::string describe_refused(const Shard& shard) const;
 
   LaneContext& ctx_;
-  std::vector<kafka::DeliveryReport> reports_;  // being looked at
-  RefusedEmits letters_;                        // dead letters of partitions, by the tags they had first
-  std::uint32_t letters_retained_ = 0;          // tells the letters of one record apart
+  std::vector<kafka::DeliveryReport> reports_;  // being processed
+  RefusedEmits letters_;                        // dead letters of partitions, by their original tags
+  std::uint32_t letters_retained_ = 0;          // distinguishes the letters of one record
 };
 
 }  // namespace shoal::lanes

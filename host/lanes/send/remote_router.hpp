@@ -1,7 +1,7 @@
 #pragma once
-// RemoteRouter: the part of a lane's mail that is not for a shard or an asker on this host, or not now. It
-// sends by the lane's Routes, holds messages while their shard moves, and tells askers when a home is lost.
-// remote/README.md has the protocol.
+// RemoteRouter: routes the outgoing messages that cannot be delivered to a lane of this host right now. It
+// sends them by the lane's Routes, buffers them while their shard moves, and notifies askers when a home is
+// lost. remote/README.md has the protocol.
 //
 // Owned and used by one lane of a cluster.
 
@@ -36,13 +36,13 @@ class RemoteRouter {
   RemoteRouter(const RemoteRouter&) = delete;
   RemoteRouter& operator=(const RemoteRouter&) = delete;
 
-  // Gives the shards whose homes answer again.
+  // Returns the shards whose homes are reachable again.
   std::set<ShardKey> follow(const std::shared_ptr<const Homes>& homes);
 
-  // --- Sending. `deliver` of the post office calls these three, in this order.
-  // Markers, and messages that have waited, for lanes of this host.
+  // --- Sending. MessageRouter::deliver calls these three, in this order.
+  // Returns the flushes and the formerly buffered messages for lanes of this host.
   EnvelopeBuffer take_local() { return std::exchange(local_, {}); }
-  // Routes the envelope. False where it is for a lane of this host, now.
+  // Routes the envelope. Returns false if it can be delivered to a lane of this host now.
   bool takes(Envelope& envelope) {
     if (!envelope.is_message()) return takes_answer(envelope);
     Routes::Route* route = routes_.direct(envelope.type(), envelope.shard());
@@ -57,31 +57,31 @@ class RemoteRouter {
     return true;
   }
   void flush();
-  // A call of `deliver` has something to do even without mail.
+  // Whether `deliver` has work to do even without new messages.
   bool has_work() const {
     return queues_.is_busy() || !local_.empty() || !refused_.empty() || has_ended_tells();
   }
   std::vector<Refusal> take_refused() { return std::exchange(refused_, {}); }
 
   // --- Receiving
-  // The lane has begun with a parcel of another host.
+  // Called when the lane starts on a batch from another host.
   void taken(const MessageBatch& message_batch) {
     count(ctx_.counters.remote.received, message_batch.messages);
     queues_.owe_capacity(message_batch.from, message_batch.credit.bytes);
   }
-  // A plain tell of another host has its credit when it has ended: with its parcel, unless it is kept for a
-  // shard or an entity; then when it is taken up again.
+  // A plain tell from another host is credited when it completes. That is at the end of its batch or, if it
+  // was retained for a shard or an entity, when it is taken up again.
   void batch_ended(MessageBatch& message_batch);
   void on_retained(const Envelope& envelope) { add_ended(envelope, -1); }
   void taken_up(const Envelope& envelope) { add_ended(envelope, 1); }
   void credit(HostIndex host, const Credit& credit) { queues_.credit(host, credit); }
-  // The shard has got another decision since the message or marker was routed.
+  // Whether the shard has been reassigned since the message or flush was routed.
   bool is_outdated(const Envelope& envelope) const { return routes_.is_outdated(envelope); }
   bool is_home(const ShardKey& key) const { return routes_.owner(key) == this_host; }
   bool is_beyond_split(const ShardKey& key) const { return routes_.is_beyond_split(key); }
   // The decision, if the shard is settled on this host.
   std::optional<DecisionStamp> decision_here(const ShardKey& key) const { return routes_.decision_here(key); }
-  // Sends a message back to its sender, or the echo of a marker. This lane stands for a sender that has left.
+  // Returns a message to its sender, or acknowledges a flush. This lane stands in for a sender that has left.
   void give_back(const Envelope& envelope, DecisionStamp decision);
   void acknowledge_staying(const Envelope& flush, DecisionStamp decision);
   // Sends a pause or a resume to the lane that has routed messages by that decision.
@@ -89,32 +89,33 @@ class RemoteRouter {
   // Requires: it is of a kind from `returned` to `forwarded`.
   void on_protocol_envelope(Envelope& envelope);
 
-  // --- Moves and time
-  // Goes on with the moves, if anything has changed. Gives the shards that can be reached again since the
-  // last call. `is_quiet`: no parcel waits for the lane.
+  // --- Moves and timeouts
+  // Advances the moves, if anything has changed. Returns the shards that have become reachable since the last
+  // call. `is_quiet`: no batch is waiting for the lane.
   std::set<ShardKey> run(bool is_quiet);
   bool has_moves() const { return routes_.has_moves(); }
-  // Says and echoes farewells. Requires: no parcel is paused, since that may have messages to give back.
+  // Sends and acknowledges leave flushes. Requires: no batch is paused, since it may have messages to return.
   void run_leave_flushes();
   bool has_leave_flushes() const { return leave_flushes_.is_busy(); }
-  // The host is about to leave, and only waits for the replies to the asks that it has forwarded. It takes no
-  // more asks from outside.
+  // Whether the host is about to leave, and only waits for the replies to the asks that it has forwarded. It
+  // then accepts no more external asks.
   bool is_parting() const { return is_parting_; }
   void tick();
   bool needs_retry() const { return queues_.needs_retry(); }
-  // So many plain tells may have been lost; `how` is for people.
+  // Reports that many plain tells as possibly lost. `how` describes the loss to operators.
   void count_in_doubt(std::uint64_t tells, std::string_view how);
-  // For people: why the ask has no reply, as far as that is known.
+  // Explains to users why the ask has no reply, if that is known.
   std::string why_unanswered(const Ask& ask) const;
 
-  // A host or a shard that takes nothing holds the lane for `tell_hold`, once.
+  // A stalled host or shard pauses the lane once, for `tell_hold`.
   bool holds_records() const { return holds_records_; }
   bool holds_messages() const { return holds_messages_; }
-  // So much waits for a host or a shard that the records which send plain tells wait, however long it takes.
+  // Whether so much is queued for a host or a shard that records which send plain tells wait, without a
+  // timeout.
   bool is_congested() const { return is_congested_; }
-  // Nothing waits that may leave soon.
+  // Whether nothing is queued that could be sent soon.
   bool is_drained() const;
-  // All that waits is refused, since the lane ends.
+  // Refuses everything that is queued, when the lane shuts down.
   void end();
 
  private:
@@ -150,7 +151,7 @@ class RemoteRouter {
   LeaveFlushes leave_flushes_{*ctx_.options.hosts, members_};
   EnvelopeBuffer local_;
   std::vector<Refusal> refused_;
-  // By the durable batch that has to leave before their credit does, and by their sender.
+  // Keyed by the durable batch that has to be released before their credit, and by their sender.
   std::map<std::pair<std::uint64_t, LaneAddress>, std::int64_t> ended_tells_;
   std::optional<std::int64_t> removed_ns_;  // when a member was removed whose asks have not been failed yet
   std::int64_t run_due_ns_ = 0;

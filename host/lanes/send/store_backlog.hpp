@@ -1,7 +1,6 @@
 #pragma once
-// StoreBacklog: the bound on states that wait to be written to the state store. While it is reached, no turn
-// begins and no more of a log is read. Nobody waits for a store that cannot be written, as long as there is
-// memory.
+// StoreBacklog: bounds the states that wait to be written to the state store. At the bound, no turn starts
+// and log replay pauses. An unwritable store blocks nothing as long as there is memory.
 //
 // Owned and used by one lane.
 
@@ -18,15 +17,15 @@ class StoreBacklog {
   static constexpr std::size_t bytes_max_default = 64 * 1024 * 1024;
 
   explicit StoreBacklog(LaneContext& ctx) : ctx_(ctx) {}
-  // The bound while the store cannot be written, and until it has caught up.
+  // Sets the bound that applies while the store cannot be written, and until it has caught up.
   void set_unwritten_bytes_max(std::size_t bytes) { unwritten_bytes_max_ = bytes; }
 
   bool is_full() const { return ctx_.shared_state.store_backlog >= bytes_max_; }
-  // Gives the store the states that count.
+  // Writes the committed states to the store.
   void write();
-  // Keeps a chunk of a log until there is room, so that the log reads no further.
+  // Holds on to a chunk of a log while the backlog is full, so that the log reads no further.
   void hold(const journal::ReadChunk& chunk);
-  // Gives those chunks back, if there is room.
+  // Returns those chunks to the log, unless the backlog is full.
   void release_chunks();
 
   void store_stuck(const std::string& message);

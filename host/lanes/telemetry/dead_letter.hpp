@@ -8,34 +8,34 @@
 namespace shoal::lanes {
 
 enum class DeadLetterReason : std::uint8_t {
-  none,              // it is no dead letter
-  refused_by_admit,  // the module's `admit` said no
+  none,              // not a dead letter
+  refused_by_admit,  // the module's `admit` rejected it
   key_missing,       // null or empty key
   key_too_long,      // over 1,024 bytes
   misaligned_key,    // the key hashes to another partition than the record came from
-  null_value,        // and the message does not accept null
-  construct_failed,  // the entity could not be made
+  null_value,        // the value is null, and the message does not accept null
+  construct_failed,  // the entity's constructor failed
   undecodable,       // the body is not what the message's codec and type expect
   turn_failed,       // the behaviour failed; its entity is gone
   refused_by_turn,   // the behaviour called dead_letter
   parked,            // its entity is parked after too many failures
-  not_active,        // only for an active entity, and there is none
-  deadline,          // of an ask, passed before the turn
-  overloaded,        // no room where it had to go
-  repeated,          // its request id is already being worked on
-  nobody_waits,      // a reply whose ask has ended
-  no_shard,          // its shard is not open on the lane, or closes
+  not_active,        // it has `only_if_active`, and the entity is not active
+  deadline,          // the ask's deadline passed before its turn
+  overloaded,        // a queue on its way was full
+  repeated,          // a request with the same id is in progress
+  nobody_waits,      // a reply whose ask has already ended
+  no_shard,          // its shard is not open on the lane, or is closing
   shard_lost,        // its shard lost its log before it could run
-  crashed,           // the process has ended in its turn too often
-  home_lost,         // its shard's home has ended, or was replaced without its word
+  crashed,           // the process has crashed too often in its turn
+  home_lost,         // its shard's home died, or was replaced without a handover
   key_reused,        // its idempotency key was first used with another message or body
   unknown_message,   // the generation that runs its entity has no handler for it
 };
 
 inline constexpr std::size_t dead_letter_reasons = 22;
 
-// In logs, before the name of a dead-letter topic: no sink can be called that. Alone it marks a dead letter
-// without a topic, which stays in the log.
+// In a shard's log, this prefix marks a dead-letter topic; no sink can have such a name. On its own, it marks
+// a dead letter without a topic, which stays in the log.
 inline constexpr std::string_view dead_letters_prefix = "dead-letters:";
 
 constexpr std::string_view name_of(DeadLetterReason reason) {

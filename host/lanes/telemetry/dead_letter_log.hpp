@@ -1,10 +1,10 @@
 #pragma once
-// DeadLetterLog: the last dead letters of a host, so many of each lane, for people to look at: who was meant,
-// by whom and why it was refused. Never what it said.
+// DeadLetterLog: the most recent dead letters of each lane, for operators: the receiver, the sender and the
+// reason, but never the payload.
 //
-// Lanes write their own ring, any thread reads all of them; a ring's mutex is held while one entry is moved,
-// or while a reader copies. Entries have ascending numbers over all lanes: a reader that goes on after the
-// last number it saw misses none that is still there, and learns how many are not.
+// Each lane writes its own ring buffer, and any thread may read them all. A ring's mutex is held only to move
+// one entry or to copy entries for a reader. Entries are numbered in ascending order across all lanes, so a
+// reader that resumes after its last number sees all remaining entries and learns how many it missed.
 
 #include <atomic>
 #include <cstdint>
@@ -26,7 +26,7 @@ enum class DeadLetterKind : std::uint8_t {
   tell,
   ask,
   reply,
-  turn,  // of a timer, a reminder or a receive timeout: no message caused it
+  turn,  // a timer, reminder or receive timeout
 };
 
 constexpr std::string_view name_of(DeadLetterKind kind) {
@@ -57,17 +57,17 @@ struct DeadLetterEntry {
     std::string id;
   };
 
-  std::uint64_t number = 0;  // given by the log
+  std::uint64_t number = 0;  // assigned by the log
   std::int64_t time_ms = 0;  // since the Unix epoch
   DeadLetterKind kind = DeadLetterKind::tell;
   DeadLetterReason reason = DeadLetterReason::none;
-  std::string detail;   // what the host or the behaviour said of it, its first 256 bytes
-  std::string type;     // of the entity that was meant; empty where nobody knows
-  std::string id;       // its id; likewise
-  std::string message;  // the message's name; likewise
+  std::string detail;   // the first 256 bytes of the error text
+  std::string type;     // of the receiving entity; empty if unknown
+  std::string id;       // its id; empty if unknown
+  std::string message;  // the message's name; empty if unknown
   std::uint64_t body_bytes = 0;
-  std::optional<Sender> sender;      // of a reliable tell, or an entity of the same lane that asked
-  std::optional<Position> position;  // of a record
+  std::optional<Sender> sender;      // for a reliable tell, or an ask from the same lane
+  std::optional<Position> position;  // for a record
 };
 
 class DeadLetterLog {
@@ -78,18 +78,18 @@ class DeadLetterLog {
   // The dead letters since `after`, in ascending order.
   struct Page {
     std::vector<DeadLetterEntry> entries;
-    std::uint64_t last = 0;    // to go on after
-    std::uint64_t missed = 0;  // refused since then, and no longer here
+    std::uint64_t last = 0;    // the `after` for the next read
+    std::uint64_t missed = 0;  // dead letters since `after` that are no longer stored
   };
 
   explicit DeadLetterLog(std::uint32_t lane_count);
 
-  // Takes the place of the lane's oldest where there are `entries_per_lane`. [lane]
+  // Replaces the lane's oldest entry once it has `entries_per_lane`. [lane]
   void add(LaneIndex lane, DeadLetterEntry entry);
-  // Counts a dead letter that is not shown. [any-thread]
+  // Counts a dead letter without storing it. [any-thread]
   void skip() { last_number_.fetch_add(1, std::memory_order_relaxed); }
 
-  // The first `limit` after a number, or without one the last `limit`. [any-thread]
+  // Returns the first `limit` entries after a number or, without a number, the last `limit`. [any-thread]
   Page read(std::optional<std::uint64_t> after, std::size_t limit) const;
 
  private:
@@ -99,7 +99,7 @@ class DeadLetterLog {
   };
 
   std::vector<std::unique_ptr<Ring>> rings_;   // by lane
-  std::atomic<std::uint64_t> last_number_{0};  // changed inside of the writer's mutex, or for nobody to see
+  std::atomic<std::uint64_t> last_number_{0};  // incremented under the writer's mutex, except by `skip`
 };
 
 }  // namespace shoal::lanes

@@ -1,8 +1,8 @@
 #pragma once
-// LatencyHistogram: all durations since the start, for whoever takes differences of two readings.
+// LatencyHistogram: a cumulative histogram of durations, for readers that subtract two readings.
 //
-// Written by one lane, read by any thread; relaxed atomics, so that a reading may be a few records behind.
-// Unlike a LatencyWindow it forgets nothing, and its bounds are round numbers.
+// Written by one lane and read by any thread. The atomics are relaxed, so a reading may lag by a few records.
+// Unlike LatencyWindow, it never resets, and its bucket bounds are round numbers.
 
 #include <algorithm>
 #include <array>
@@ -14,14 +14,14 @@ namespace shoal::lanes {
 
 class LatencyHistogram {
  public:
-  // 1 µs to 10 s in steps of 1, 2.5, 5. A duration over the last bound is in the bucket behind it.
+  // 1 µs to 10 s in steps of 1, 2.5 and 5. Longer durations go into an overflow bucket.
   static constexpr std::array<std::uint64_t, 22> bounds_ns = {
       1'000,       2'500,       5'000,      10'000,     25'000,     50'000,     100'000,    250'000,
       500'000,     1'000'000,   2'500'000,  5'000'000,  10'000'000, 25'000'000, 50'000'000, 100'000'000,
       250'000'000, 500'000'000, 1000000000, 2500000000, 5000000000, 10000000000};
 
   struct Totals {
-    std::array<std::uint64_t, bounds_ns.size() + 1> counts{};  // of each bucket alone
+    std::array<std::uint64_t, bounds_ns.size() + 1> counts{};  // per bucket, not cumulative
     std::uint64_t sum_ns = 0;
   };
 
@@ -32,7 +32,7 @@ class LatencyHistogram {
     increase(sum_ns_, duration_ns * count);
   }
 
-  // Adds what was counted to `totals`. [any-thread]
+  // Adds the counts to `totals`. [any-thread]
   void read(Totals& totals) const {
     for (std::size_t i = 0; i < counts_.size(); ++i) {
       totals.counts[i] += counts_[i].load(std::memory_order_relaxed);

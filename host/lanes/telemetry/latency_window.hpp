@@ -1,9 +1,9 @@
 #pragma once
 // LatencyWindow: the distribution of recent durations, written by one lane and read by any thread.
 //
-// Buckets grow by powers of two with eight steps each, so a quantile is at most 12.5 % too high. Two windows
-// take turns; readers see the current and the last one. All counters are relaxed atomics: a reader may see a
-// sum that is a few records behind.
+// Each power of two has eight buckets, so a quantile is at most 12.5 % too high. Two windows alternate, and
+// readers see the current and the previous one. The atomics are relaxed, so a reading may lag by a few
+// records.
 
 #include <array>
 #include <atomic>
@@ -24,7 +24,7 @@ class LatencyWindow {
     bucket.store(bucket.load(std::memory_order_relaxed) + count, std::memory_order_relaxed);
   }
 
-  // Starts a new window; the one before last is forgotten. [lane]
+  // Starts a new window, and discards the older of the two. [lane]
   void rotate() {
     const std::uint32_t next = 1 - current_.load(std::memory_order_relaxed);
     for (auto& bucket : windows_[next]) bucket.store(0, std::memory_order_relaxed);
@@ -38,7 +38,7 @@ class LatencyWindow {
     }
   }
 
-  // The duration below which the fraction `quantile` of the counts lie, in µs; 0 without counts.
+  // Returns the quantile in µs, or 0 if there are no samples.
   static double quantile_us(const Counts& counts, double quantile);
 
  private:

@@ -1,6 +1,6 @@
 #pragma once
-// LogBound: how many lines of one kind a lane writes to the log between two ticks. What is beyond is told as
-// one number at the tick. Owned and used by one lane.
+// LogBound: limits the log lines of one kind that a lane writes between two ticks. The number of suppressed
+// lines is logged at the tick. Owned and used by one lane.
 
 #include <cstdint>
 #include <utility>
@@ -11,9 +11,9 @@ class LogBound {
  public:
   static constexpr std::uint64_t lines_max = 5;
 
-  // Whether one more is written.
+  // Whether another line may be written.
   bool admits() { return count_++ < lines_max; }
-  // The tick has come. Gives how many were not written.
+  // Called at each tick. Returns the number of suppressed lines, and resets the count.
   std::uint64_t take_suppressed() {
     const std::uint64_t count = std::exchange(count_, 0);
     return count > lines_max ? count - lines_max : 0;

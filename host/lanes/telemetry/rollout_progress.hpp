@@ -1,5 +1,5 @@
 #pragma once
-// RolloutProgress: how far the shards of one type on this host have followed the type's last rollout.
+// RolloutProgress: how far this host's shards of one type have applied the type's latest rollout.
 
 #include <cstddef>
 #include <cstdint>
@@ -13,7 +13,7 @@ namespace shoal::lanes {
 struct RolloutProgress {
   static constexpr std::size_t stuck_listed_max = 20;
 
-  // The totals count from the moment at which the generation came to the lanes.
+  // The totals start when the generation reaches the lanes.
   struct Generation {
     std::uint64_t entities = 0;
     std::uint64_t turns = 0;
@@ -35,14 +35,14 @@ struct RolloutProgress {
   bool is_applied = false;
   Generation old_type;
   Generation new_type;
-  // The next three are about the stage `switching` of two generations. Shards that are here and still have
-  // work: entities to switch, or a log to read or to checkpoint.
+  // The next three apply to the stage `switching`. This one counts the local shards that still have entities
+  // to switch, or a log to replay or checkpoint.
   std::uint32_t switching_shards = 0;
   // Shards in which every entity is on the generation of its id. At share 0 or 100 a durable one has also
   // committed a checkpoint that needs no other generation, which stays true wherever it moves.
   std::vector<ShardId> finished_shards;
   std::uint64_t stuck_count = 0;
-  std::vector<Stuck> stuck;  // `stuck_listed_max` at most
+  std::vector<Stuck> stuck;  // at most `stuck_listed_max`
 };
 
 }  // namespace shoal::lanes

@@ -1,10 +1,10 @@
 #pragma once
-// ShardWork: how much of its lane's time one shard takes. A batch of records is timed whole. Other turns are
-// timed by chance: each with a chance of one in `period`, and then it counts `period` times. The period
-// follows from the shard's own turns, so that slow ones are all timed, and quick ones seldom.
+// ShardWork: measures how much of its lane's time a shard uses. A batch of records is timed as a whole. Other
+// turns are sampled with probability 1/`period` and weighted by `period`. The period adapts to the shard's
+// turns, so that slow turns are always timed and fast ones rarely.
 //
-// Owned by the shard and used only on its lane. No turn is timed before the first `take_ns`, so a host that
-// runs alone times none. The chance is seeded: the same turns under the same clock give the same sum.
+// Owned by the shard and used only on its lane. Sampling starts with the first `take_ns`, so a standalone
+// host times no turn. It is seeded, and therefore deterministic for the same turns and clock.
 
 #include <cstdint>
 
@@ -16,13 +16,13 @@ class ShardWork {
  public:
   explicit ShardWork(std::uint64_t seed) : random_state_(seed) {}
 
-  // A turn is about to run. True: it is to run between `begin_sample` and `end_sample`.
+  // Call before each turn. If true, run the turn between `begin_sample` and `end_sample`.
   [[gnu::always_inline]] bool is_sampled() { return --turns_to_sample_ == 0; }
   void begin_sample(const LaneClock& clock);
   void end_sample(const LaneClock& clock);
   void add(std::int64_t took_ns) { untaken_ns_ += took_ns; }
 
-  // The work since the last call. The next turn is timed, so that it shows soon when turns have become slow.
+  // Returns the work since the last call. The next turn is always timed, to detect a slowdown quickly.
   std::uint64_t take_ns();
 
  private:
@@ -36,7 +36,7 @@ class ShardWork {
   std::uint64_t random_state_;
 };
 
-// What runs while this lives is one turn of the shard.
+// A scope guard that measures one turn of the shard.
 class MeasuredTurn {
  public:
   MeasuredTurn(ShardWork& work, const LaneClock& clock)

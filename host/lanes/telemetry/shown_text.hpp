@@ -1,5 +1,5 @@
 #pragma once
-// ShownText: what one thread has to say to people, now and then; any thread reads it.
+// ShownText: a status text that one thread updates occasionally and any thread may read.
 
 #include <mutex>
 #include <string>

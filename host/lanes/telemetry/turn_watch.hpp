@@ -1,9 +1,9 @@
 #pragma once
-// TurnWatch: which turn a lane is inside of, for other threads to look at.
+// TurnWatch: lets other threads see which turn a lane is running.
 //
-// Pure. One writer, the lane, with a handful of stores a turn; any number of readers, who never hold it up. A
-// look that a change crosses sees no turn: whoever waits for a turn that does not end looks again. A look
-// allocates nothing, so that a signal handler may have one.
+// It works like a seqlock. The lane is the only writer, with a few stores per turn, and readers never block
+// it. A read that overlaps a write returns no turn, so a reader that watches for stuck turns has to poll.
+// Reading does not allocate, and is safe in a signal handler.
 
 #include <algorithm>
 #include <array>
@@ -26,9 +26,9 @@ class TurnWatch {
   static constexpr std::size_t shown_id_bytes_max = 64;
 
   struct Snapshot {
-    std::uint64_t turn = 0;  // differs from every other turn's of the lane
+    std::uint64_t turn = 0;  // unique within the lane
     TypeNumber type;
-    bool is_last = false;  // it is inside of the entity's on_stop
+    bool is_last = false;  // the turn is in the entity's on_stop
     std::size_t id_bytes = 0;
     std::array<char, shown_id_bytes_max> id_begin{};
 
@@ -36,14 +36,15 @@ class TurnWatch {
     std::string_view id() const { return {id_begin.data(), std::min(id_bytes, shown_id_bytes_max)}; }
   };
 
-  // The turn object that all calls are begun with from now on. [lane]
+  // Sets the Turn object that all later calls use. [lane]
   void set_turn(const Turn& turn) { turn_ = &turn; }
-  // Requires: `set_turn` was called. Only of a turn that this thread is inside of it says anything. [lane]
+  // Only meaningful while the calling thread is in a turn. Requires: `set_turn` was called. [lane]
   const Turn& turn() const { return *turn_; }
 
-  // A turn of this entity begins; gives its number, for `leave`. Requires: the one before has ended. [lane]
+  // Marks the start of a turn, and returns its number for `leave`. Requires: the previous one has ended.
+  // [lane]
   [[gnu::always_inline]] std::uint64_t enter(TypeNumber type, std::string_view id) {
-    // All stores release: who sees one of them sees that the turn before has ended, too.
+    // All stores release, so a reader that sees one of them also sees that the previous turn has ended.
     head_.store(std::uint64_t{type.value} << 32 | id.size(), std::memory_order_release);
     const std::size_t size = std::min(id.size(), shown_id_bytes_max);
     const char* from = id.data();
@@ -58,7 +59,7 @@ class TurnWatch {
     steps_.store(turn, std::memory_order_release);
     return turn;
   }
-  // The turn goes on as its entity's last one. Requires: inside of a turn. [lane]
+  // Marks the running turn as its entity's last one. Requires: a turn is running. [lane]
   void enter_last() {
     head_.store(head_.load(std::memory_order_relaxed) | last_flag, std::memory_order_release);
   }
@@ -68,7 +69,7 @@ class TurnWatch {
   // [any-thread]
   bool is_inside() const { return steps_.load(std::memory_order_relaxed) % 2 == 1; }
 
-  // The turn at this moment; none between two turns. [any-thread]
+  // Returns the running turn, or nullopt between turns. [any-thread]
   std::optional<Snapshot> current() const {
     const std::uint64_t turn = steps_.load(std::memory_order_acquire);
     if (turn % 2 == 0) return std::nullopt;
@@ -98,8 +99,8 @@ class TurnWatch {
     return word;
   }
 
-  // The last 1 to 7 bytes, read as two words that may overlap: nothing beyond the id is read, and a copy of
-  // unknown size would be a call.
+  // Loads the last 1 to 7 bytes as two possibly overlapping words. This reads nothing beyond the id, and
+  // avoids a call to memcpy.
   static std::uint64_t tail(const char* from, std::size_t size) {
     if (size >= 4) {
       return load<std::uint32_t>(from) | load<std::uint32_t>(from + size - 4) << (size - 4) * 8;
@@ -110,13 +111,13 @@ class TurnWatch {
     return load<std::uint8_t>(from);
   }
 
-  std::atomic<std::uint64_t> steps_{0};  // odd: inside of a turn
+  std::atomic<std::uint64_t> steps_{0};  // odd while a turn is running
   std::atomic<std::uint64_t> head_{0};   // type, whether it is the last turn, and size of the id
   std::array<std::atomic<std::uint64_t>, id_words> words_{};
   const Turn* turn_ = nullptr;
 };
 
-// A turn that the watch sees while this object lives. [lane]
+// A scope guard that shows a turn in the watch. [lane]
 class WatchedTurn {
  public:
   [[gnu::always_inline]] WatchedTurn(TurnWatch& watch, TypeNumber type, std::string_view id)

@@ -1,5 +1,4 @@
-// AskReply: the reply to an ask of an entity, or the reason why there is none, on its way to `on_reply`.
-// It consists of views.
+// AskReply: views of the reply to an entity's ask, or of the error in its place, on the way to `on_reply`.
 #pragma once
 
 #include <cstdint>

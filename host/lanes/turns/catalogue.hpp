@@ -1,7 +1,7 @@
 #pragma once
-// Catalogue: the entity types that are known, with or without their module on this host. It has all that a
-// sender needs: names, messages, and where the shards are. The host's stands in its TypeDirectory; each lane
-// has a copy, which it reads without a lock.
+// Catalogue: all known entity types, whether or not their module is loaded on this host. It has what a sender
+// needs: names, messages and placement. The host's catalogue is in its TypeDirectory; each lane has a copy,
+// which it reads without a lock.
 
 #include <memory>
 #include <string_view>
@@ -18,7 +18,7 @@ namespace shoal::lanes {
 class Catalogue {
  public:
   struct Entry {
-    // The type has the message with that codec, or has removed it.
+    // Whether the type has the message with that codec, or had it and removed it.
     bool takes(MessageNumber message, shoal_codec codec) const {
       const modules::MessageType* found = type->find_message(message);
       return found != nullptr ? found->codec == codec : type->find_any_message(message) != nullptr;
@@ -30,8 +30,8 @@ class Catalogue {
     bool is_loaded = false;  // its module is on this host
   };
 
-  // Replaces what was known of the type, unless that is from its module and `entry` is not. Messages that
-  // `entry` lacks stay known as removed.
+  // Replaces the type's entry, unless that comes from a loaded module and `entry` does not. Messages that
+  // `entry` lacks remain known as removed.
   void add(const Entry& entry) {
     if (Entry* known = entries_.find(entry.type->number)) {
       if (known->is_loaded && !entry.is_loaded) return;
@@ -44,10 +44,10 @@ class Catalogue {
     }
   }
 
-  // The type's module has left this host. Requires: it is known.
+  // Records that the type's module was unloaded. Requires: the type is known.
   void unload(TypeNumber type) { entries_.find(type)->is_loaded = false; }
 
-  // Null where no type of this name is known. There are few types, so looking through all is the fastest.
+  // Returns null for an unknown name. There are few types, so a linear search is fastest.
   const Entry* find(std::string_view name) const {
     for (const Entry& entry : entries_.values()) {
       if (entry.type->name == name) return &entry;

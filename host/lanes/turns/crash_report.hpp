@@ -1,9 +1,9 @@
 #pragma once
-// What a process says when a signal ends it: in whose turn, and which record caused that. The next start
-// reads from a file which records those were.
+// Reports a fatal signal: in which entity's turn it occurred, and which record caused that turn. The record
+// is also written to a file that the next start reads.
 //
-// A signal handler does it, in the thread that the fault is in; then the signal has its default action, so
-// that core dumps stay. Who has a handler for a signal already, such as a sanitizer, keeps it.
+// The handler runs on the faulting thread, and then lets the signal take its default action, so core dumps
+// still work. An existing handler, such as a sanitizer's, is left in place.
 
 #include <cstddef>
 #include <filesystem>
@@ -13,19 +13,18 @@
 
 namespace shoal::lanes {
 
-// Tells of SIGSEGV, SIGABRT, SIGFPE, SIGBUS and SIGILL from now on. A record that caused the turn is a line
-// at the end of `file`, which stays open as long as the process lives: "TIME_S OFFSET PARTITION TOPIC".
-// Without the file, none is written. The signal handler calls `await_log` first, which lets the log's last
-// lines out. [control]
+// Installs the handler for SIGSEGV, SIGABRT, SIGFPE, SIGBUS and SIGILL. If a record caused the turn, the
+// handler appends "TIME_S OFFSET PARTITION TOPIC" to `file`, provided that it could be opened; it stays open
+// for the life of the process. The handler first calls `await_log` to flush the log. [control]
 void report_crashes(const std::filesystem::path& file, bool (*await_log)());
 
-// From now on such a signal also adds "UNIX_MS SHA256" to `file`: for the module file whose turn it was, and
-// for the innermost one on the thread's stack. That covers every call of a module, and its own threads.
+// Makes the handler also append "UNIX_MS SHA256" to `file`, for the module whose turn was running and for the
+// innermost module on the thread's stack. This covers every call into a module, and its own threads.
 // [control]
 void report_crashed_modules(const std::filesystem::path& file);
 
-// While it lives, this thread's turns are known by name, and a stack that overflows is told, too. [lane], or
-// a thread of a pool.
+// While this object exists, a crash report names the calling thread's turn, even after a stack overflow.
+// [lane], or a pool thread.
 class CrashWitness {
  public:
   // `watch` outlives this.
@@ -35,7 +34,7 @@ class CrashWitness {
   CrashWitness& operator=(const CrashWitness&) = delete;
 
  private:
-  std::unique_ptr<std::byte[]> stack_;  // of the handler; null: the thread has one
+  std::unique_ptr<std::byte[]> stack_;  // the signal stack; null if the thread already had one
 };
 
 }  // namespace shoal::lanes

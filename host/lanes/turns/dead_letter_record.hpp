@@ -1,7 +1,7 @@
 #pragma once
-// DeadLetterRecord: what goes to a dead-letter topic: a source's record as it came, a reliable tell, or the
-// continuation of a failed `on_reply`. Headers say where it came from and why it failed. Its timestamp is the
-// present, or an old record's would expire at once.
+// DeadLetterRecord: a record for a dead-letter topic: an unchanged source record, a reliable tell, or the
+// continuation of a failed `on_reply`. Headers state its origin and why it failed. Its timestamp is the
+// current time, because with the original one, retention might delete it at once.
 
 #include <array>
 #include <cstdint>
@@ -23,18 +23,18 @@ namespace shoal::lanes {
 
 struct PartitionPlan;
 
-// Where the record's dead letter goes; none where it is only counted. So is a dead letter that a pattern has
-// found: hosts that find each other's would send it for ever.
+// Returns the output for the record's dead letter, or nullopt if it is only counted. That includes dead
+// letters consumed through a topic pattern, which hosts would otherwise pass back and forth forever.
 std::optional<OutputIndex> output_of_letter(const PartitionPlan& plan, const shoal_record& record);
 
 class DeadLetterRecord {
  public:
   struct Cause {
-    std::string_view origin;  // of a record: its source's; of a tell: the sender's type
+    std::string_view origin;  // for a record: its source; for a tell: the sender's type
     const modules::EntityType& type;
     DeadLetterReason reason;
     std::string_view error;
-    std::string_view message{};  // of a tell: its name, which `type` may lack
+    std::string_view message{};  // for a tell: its name, which `type` may lack
   };
 
   // The arguments outlive the record.
@@ -44,12 +44,12 @@ class DeadLetterRecord {
   DeadLetterRecord(const DeadLetterRecord&) = delete;
   DeadLetterRecord& operator=(const DeadLetterRecord&) = delete;
 
-  // Takes the place of one with this name that the record has: it may be a dead letter itself. Both outlive
-  // the letter.
+  // Replaces a header of the same name, since the record may itself be a dead letter. Both views outlive
+  // this.
   void add_header(std::string_view name, std::string_view value);
-  // For a letter that no record of a log can hold. A header says so.
+  // Drops the value of a letter that is too large for a log record, and adds a header that states this.
   void drop_value();
-  // Valid until it is changed.
+  // The result is valid until this object changes.
   OutboxRecord to(OutputIndex output, std::uint64_t tag) const;
 
  private:
@@ -63,7 +63,7 @@ class DeadLetterRecord {
   std::vector<shoal_header> headers_;
 };
 
-// What `shoal dead-letters` shows of a letter that a shard has kept in its log.
+// Converts a dead letter from a shard's log into an entry for `shoal dead-letters`.
 DeadLetterEntry entry_of(const kafka::RecordCopy& letter);
 
 }  // namespace shoal::lanes

@@ -1,8 +1,8 @@
 #pragma once
-// DurableTurn: what a turn of a durable entity leaves for the log: the events it recorded, the reminders it
-// set or took away, and the ids of what it emits.
+// DurableTurn: what a durable entity's turn contributes to the log: its events, its changes to reminders, and
+// the ids of its emits.
 //
-// One for each lane's turn, lent to it by the shard whose turn it is. Its memory is reused turn after turn.
+// Each lane has one, which the current shard attaches to the lane's Turn. Its memory is reused.
 
 #include <cstdint>
 #include <span>
@@ -18,13 +18,13 @@
 
 namespace shoal::lanes {
 
-// Header of every record a durable entity emits: JOURNAL/TYPE/SHARD/SEQUENCE/INDEX. After a crash a record
-// may be sent again, with the same id.
+// A header of every record that a durable entity emits: JOURNAL/TYPE/SHARD/SEQUENCE/INDEX. After a crash, a
+// record may be sent again with the same id.
 inline constexpr std::string_view emit_id_header = "shoal-emit-id";
 
 struct PartitionPlan;
 
-// Of one turn, in order.
+// Everything is kept in the order in which the turn produced it.
 class DurableTurn {
  public:
   struct Event {
@@ -43,17 +43,17 @@ class DurableTurn {
     record_ = nullptr;
     clear();
   }
-  // The shard keeps too much that Kafka has refused.
+  // Called when the shard retains too many outputs that Kafka has rejected.
   void refuse_emits() { may_emit_ = false; }
   bool may_emit() const { return may_emit_; }
-  // There is an object in the slot: from now on events are taken, where the type has any. What its making
-  // has set stays.
+  // Called once the slot has an object. From now on, events are accepted if the type has any. Changes made by
+  // the constructor remain.
   void enter(const modules::EntityType& type, void* slot, bool takes_events) {
     type_ = &type;
     slot_ = slot;
     takes_events_ = takes_events;
   }
-  // The source of the records whose turns follow, and what of it has finished.
+  // The source of the following turns' records, and its finished prefix.
   struct SourceMark {
     std::uint32_t source = 0;  // journal::type_number of the topic
     Offset finished_below{0};
@@ -61,35 +61,35 @@ class DurableTurn {
   };
   void set_source(const SourceMark& mark) { source_ = mark; }
   const SourceMark& source() const { return source_; }
-  // The record that caused the turn, if the log is to say that it has had it.
+  // Sets the record that caused the turn, if the log has to mark it as processed.
   void set_record(const shoal_record* record) { record_ = record; }
   const shoal_record* record() const { return record_; }
 
-  // Of which record of which log its emits are, and how many that record has already. `log` outlives the
+  // Sets the log record that will hold the turn's emits, and how many it has already. `log` outlives the
   // turn.
   void number_emits(std::string_view log, std::uint64_t sequence, std::uint32_t emits) {
     log_ = log;
     sequence_ = sequence;
     emits_before_ = emits;
   }
-  // Of the turn's emit number `index`. Valid until the next call.
+  // Returns the id of the turn's emit number `index`, valid until the next call.
   std::string_view emit_id(std::uint32_t index);
 
-  // Records an event and applies it. A status but OK leaves nothing recorded; where `apply` failed, the turn
-  // has to fail, whatever the behaviour makes of it.
+  // Records an event and applies it. On an error nothing is recorded. If `apply` failed, the turn must fail,
+  // even if the behaviour ignores the status.
   shoal_status persist(shoal_turn& turn, std::uint32_t index, shoal_bytes event, std::size_t bytes_max);
 
-  // Keeps a reminder for the entity. TOO_LARGE where the turn or the entity has too much or too many of them,
-  // OVERLOADED where the shard has.
+  // Stages a reminder. Returns TOO_LARGE if the turn or the entity exceeds its limits, and OVERLOADED if the
+  // shard does.
   shoal_status set_reminder(std::string_view entity, const shoal_reminder& reminder, std::size_t bytes_max);
-  // Keeps that there is none of this name; TOO_LARGE where the turn has too much.
+  // Stages the cancellation of a reminder. Returns TOO_LARGE if the turn exceeds its limit.
   shoal_status cancel_reminder(std::string_view entity, std::string_view name, std::size_t bytes_max);
-  // The windows that the turn's tells go into; they outlive it.
+  // Sets the windows for the turn's tells. They outlive the turn.
   void send_tells_to(const TellWindows& windows) { windows_ = &windows; }
-  // Adds a tell of so many bytes to the turn's. TOO_LARGE for one above the limit. OVERLOADED at the shard's
-  // hard limit, which does not apply to the turn of a record: a batch of records is bounded anyway.
+  // Accounts for a tell of that size. Returns TOO_LARGE above the size limit, and OVERLOADED at the shard's
+  // hard limit, which does not apply to a record's turn because a batch of records is bounded anyway.
   shoal_status add_tell(std::size_t bytes);
-  // The turn needs a record for an ask or the outcome of a request, which takes at most so many bytes.
+  // Requires a log record for an ask or a request's outcome, of at most that many bytes.
   void require_record(std::size_t bytes) {
     needs_record_ = true;
     add_message_bytes(bytes);
@@ -104,23 +104,23 @@ class DurableTurn {
   // 0: none.
   std::uint64_t ended_ask() const { return ended_ask_; }
 
-  // Notes a change that is decided already: the first one of a turn that a reminder causes.
+  // Stages a change without checking limits. It is the first change of a reminder's own turn.
   void change_reminder(std::string_view entity, const ReminderChange& change);
 
   bool has_failed() const { return has_failed_; }
   std::size_t reminders() const { return changes_.size(); }
-  // Change number `index`. Valid until the next one.
+  // Returns change number `index`, valid until the next change.
   ReminderChange reminder(std::size_t index) const {
     const Change& change = changes_[index];
     return {view(change.at, change.name_size), change.due_ms,
             view(change.at + change.name_size, change.content_size)};
   }
-  // Of events and reminders.
+  // The size of the events and reminders.
   std::size_t bytes() const { return bytes_.size(); }
-  // The bytes that the reminders take in a record, at most.
+  // An upper bound on the reminders' size in a log record.
   std::size_t reminder_bytes() const { return reminder_bytes_; }
   std::size_t tells() const { return tells_; }
-  // The bytes that its tells, asks and answers take in a record, at most.
+  // An upper bound on the size of the tells, asks and answers in a log record.
   std::size_t message_bytes() const { return message_bytes_; }
   std::span<const Event> events() const { return events_; }
   std::string_view bytes_of(const Event& event) const { return view(event.at, event.size); }
@@ -138,7 +138,7 @@ class DurableTurn {
  private:
   static constexpr std::size_t ended_ask_bytes = 16;
 
-  // Of a reminder: the name and, behind it, the content stand in `bytes_`.
+  // A change to a reminder. Its name, followed by its content, is in `bytes_`.
   struct Change {
     std::size_t at;
     std::size_t name_size;
@@ -168,7 +168,7 @@ class DurableTurn {
   std::vector<Event> events_;
   std::vector<Change> changes_;
   std::size_t reminder_bytes_ = 0;
-  // How many more than before the changes leave the entity and the shard with, or how many fewer.
+  // The net effect of the changes on the entity's number of reminders and on the shard's bytes.
   std::int64_t reminders_more_ = 0;
   std::int64_t bytes_more_ = 0;
   std::size_t tells_ = 0;

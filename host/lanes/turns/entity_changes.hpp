@@ -1,6 +1,6 @@
 #pragma once
-// EntityChanges: what a turn wants for its own entity, kept until it has ended well: timers, receive timeout,
-// stash, an end. The strings are reused turn after turn.
+// EntityChanges: the changes that a turn requests for its own entity: timers, receive timeout, stash and
+// stop. They are buffered until the turn has succeeded. The strings are reused.
 
 #include <chrono>
 #include <cstdint>

@@ -1,5 +1,5 @@
 #pragma once
-// PartitionPlan: one partition of a source, as the control side decided it for the lane that reads it.
+// PartitionPlan: the control side's instructions for the lane that reads one partition of a source.
 
 #include <memory>
 #include <optional>
@@ -20,16 +20,17 @@ struct PartitionPlan {
   Offset start;
   std::optional<OutputIndex> dead_letters;  // none: dead letters are counted and logged only
   std::shared_ptr<PartitionCounters> counters;
-  bool is_named = true;  // its topic is named by the source; false: a pattern has found it
-  // Why nothing is read where the log of its durable shard does not know the partition; empty: it begins at
-  // `start` then.
+  bool is_named = true;  // false: the topic was matched by a pattern
+  // If not empty, the partition is held for this reason when its durable shard's log does not know it. If
+  // empty, reading then begins at `start`.
   std::string lost_reason = {};
   std::vector<Offset> crashing{};  // ascending: records that become dead letters without a turn
-  // Of a partition that was given back: it stands still until a restart; its topic is another one than
-  // before.
+  // For a partition that was released: whether it is stopped until a restart, and whether its topic was
+  // recreated.
   bool is_stopped = false;
   bool is_topic_recreated = false;
-  // In a cluster: `start` is void. The shard's log says where reading begins; else the lane asks for it.
+  // In a cluster: `start` is not valid. Reading begins where the shard's log says; failing that, the lane
+  // asks.
   bool needs_start = false;
 };
 

@@ -1,15 +1,14 @@
 #pragma once
-// Placement: which shard of a type an id belongs to, and which lane has that shard.
+// Placement: maps an id to its shard, and a shard to its lane.
 //
-// Shards follow the partitions that producers choose for their keys, and there are several ways to choose.
-// While more than one way fits what is known, the first of them says where a new id goes, and each id that
-// has its shard rules out the ways that would have it elsewhere. So whatever was placed stays at home.
+// Shards follow the partitioner of the topic's producers, and there are several partitioners ("ways"). While
+// more than one is consistent with the ids seen so far, the first of them places new ids, and each placed id
+// rules out the partitioners that would put it elsewhere. An id therefore never changes its shard.
 //
-// In a cluster a shard may come back to another lane. Each decision keeps the lane that it had first, so that
-// a marker finds the lane that has the messages before it.
+// In a cluster, a shard may return to this host on another lane. Each decision keeps its original lane, so
+// that a flush reaches the lane that has the messages sent before it.
 //
-// One of each type, shared by all lanes and every other thread. Only who asks for the lane of another
-// decision than the newest takes a lock.
+// One per type, shared by all threads. Only a look-up for a decision other than the newest takes a lock.
 
 #include <array>
 #include <atomic>
@@ -33,7 +32,7 @@ using PartitionOf = std::uint32_t (*)(shoal_bytes key, std::uint32_t partition_c
 class Placement {
  public:
   static constexpr std::size_t ways_max = 3;
-  // Of one shard. Decisions from before these have the oldest lane that is kept.
+  // Per shard. Older decisions map to the oldest lane that is retained.
   static constexpr std::size_t former_lanes_max = 16;
 
   // Requires: one to `ways_max` ways, the preferred one first.
@@ -41,36 +40,36 @@ class Placement {
   Placement(std::uint32_t shard_count, PartitionOf only) : Placement(shard_count, std::span(&only, 1)) {}
 
   std::uint32_t shard_count() const { return shard_count_; }
-  // The shard that takes the records of a partition: that of the same number. Partitions that were added to a
-  // topic later are taken by others; what they hold is seldom at home there.
+  // Returns the shard that consumes a partition: the one with the same number. Partitions that were added to
+  // the topic later wrap around, and their keys rarely belong to that shard.
   ShardId shard_of(Partition partition) const {
     return ShardId{static_cast<std::uint32_t>(partition.value) % shard_count_};
   }
 
-  // The lane that has the shard, or is about to: that takes its messages and reads its partitions. The first
-  // one of the host, where nobody has said another. Who opens a shard says it before.
+  // Returns the lane that has, or is about to have, the shard. That is the first lane until one is assigned,
+  // which the caller does before it opens the shard.
   LaneIndex lane_of(ShardId shard) const { return LaneIndex{stay_of(shard).lane}; }
   bool has_lane(ShardId shard) const { return stay_of(shard).has_lane != 0; }
   // Without a cluster.
   void set_lane(ShardId shard, LaneIndex lane) { set_stay(shard, 0, lane); }
 
-  // The lane for what was routed by that decision. It stays that decision's lane.
+  // Returns the lane for messages that were routed by that decision. The answer never changes afterwards.
   LaneIndex lane_by(ShardId shard, DecisionStamp decision) {
     const Stay stay = stay_of(shard);
     return stay.newest == decision ? LaneIndex{stay.lane} : look_up_lane(shard, decision);
   }
-  // The shard has that lane from this decision on. Nothing changes where the decision, or a newer one, has a
-  // lane already. Requires: the shard is not open.
+  // Assigns the lane from this decision on. Has no effect if this or a newer decision already has a lane.
+  // Requires: the shard is not open.
   void give_lane(ShardId shard, DecisionStamp decision, LaneIndex lane);
-  // The shard has the lane of this decision, also by all newer ones: a coordinator may take a move back.
+  // Makes this decision's lane apply to all newer decisions too, because a coordinator may revert a move.
   void return_to(ShardId shard, DecisionStamp decision);
 
-  // Only one way is left.
+  // Whether only one partitioner is left.
   bool is_settled() const { return is_one_way(left_.load(std::memory_order_relaxed)); }
 
-  // Where the id would be placed now.
+  // Returns the shard in which the id would be placed now.
   ShardId home(shoal_bytes id) const { return home(left_.load(std::memory_order_relaxed), id); }
-  // Where the id belongs, from now on.
+  // Places the id permanently, and returns its shard.
   ShardId place(shoal_bytes id) {
     for (;;) {
       const std::uint32_t left = left_.load(std::memory_order_relaxed);
@@ -78,7 +77,7 @@ class Placement {
       if (is_one_way(left) || settle(id, shard)) return shard;
     }
   }
-  // Whether the id may be in that shard; then it belongs there from now on.
+  // Whether the id may belong to that shard. If so, it is placed there permanently.
   bool admits(shoal_bytes id, ShardId shard) {
     const std::uint32_t left = left_.load(std::memory_order_relaxed);
     return is_one_way(left) ? home(left, id) == shard : settle(id, shard);
@@ -86,7 +85,7 @@ class Placement {
 
  private:
   struct Stay {
-    DecisionStamp newest;  // that has a lane
+    DecisionStamp newest;  // the newest decision with a lane
     std::uint16_t lane;
     std::uint16_t has_lane;
   };
@@ -104,7 +103,7 @@ class Placement {
   }
   LaneIndex look_up_lane(ShardId shard, DecisionStamp decision);
 
-  // std::has_single_bit is a call into libgcc where the build may not count on the instruction.
+  // has_single_bit calls into libgcc unless the build may assume a popcount instruction.
   static bool is_one_way(std::uint32_t left) { return (left & (left - 1)) == 0; }
   ShardId home(std::uint32_t left, shoal_bytes id) const {
     return ShardId{ways_[static_cast<std::size_t>(std::countr_zero(left))](id, shard_count_)};
@@ -114,8 +113,8 @@ class Placement {
   const std::uint32_t shard_count_;
   std::vector<std::atomic<std::uint64_t>> stays_;  // by shard
   std::array<PartitionOf, ways_max> ways_{};
-  std::atomic<std::uint32_t> left_;  // a bit of each way that fits all that was placed; never 0
-  std::mutex mutex_;                 // of what follows, and of changes of a stay in a cluster
+  std::atomic<std::uint32_t> left_;  // one bit per remaining partitioner; never 0
+  std::mutex mutex_;                 // guards the following, and changes to `stays_` in a cluster
   std::map<ShardId, std::vector<FormerLane>> former_lanes_;  // the oldest first
 };
 

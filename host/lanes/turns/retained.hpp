@@ -1,6 +1,6 @@
 #pragma once
-// Retained: a copy of a record, message or reply whose turn has to wait, because the behaviour has stashed it
-// or its entity could not run. A retained record holds its offset until its turn has ended.
+// Retained: a copy of a record, message or reply whose turn has to wait, because the behaviour stashed it or
+// its entity could not run. A retained record's offset is not committed until its turn has ended.
 
 #include <cstdint>
 #include <memory>

@@ -1,10 +1,10 @@
 #pragma once
-// Turn: one call into a behaviour, as the module ABI sees it, and the effects it asked for.
+// Turn: one call into a behaviour as the module ABI sees it, and the effects that it requested.
 //
-// One Turn a lane is reused for every call. Effects that leave the entity are data: records in the lane's
-// Outbox, messages and replies in its Mail; what concerns the entity itself is in `changes()`. `begin` takes
-// the marks of both; a failed turn is rolled back to them. Calls this version cannot serve give
-// SHOAL_STATUS_UNSUPPORTED, calls of the wrong phase SHOAL_STATUS_WRONG_PHASE (abi/phases.h).
+// Each lane reuses one Turn for every call. Effects are buffered: records in the lane's Outbox, messages and
+// replies in its OutgoingMessages, and changes to the entity itself in `changes()`. A failed turn is rolled
+// back to where it began in both buffers. Calls that this version does not support return
+// SHOAL_STATUS_UNSUPPORTED, and calls in the wrong phase SHOAL_STATUS_WRONG_PHASE (abi/phases.h).
 
 #include <cstdint>
 #include <optional>
@@ -25,39 +25,39 @@
 
 namespace shoal::lanes {
 
-// Of a message or record that a behaviour stashes, and of the copies one entity may keep.
+// The limit for one stashed message or record, and for all that one entity retains.
 inline constexpr std::size_t retained_bytes_max = 1024 * 1024;
-// Of the messages of one type that wait for their entities, on one lane.
+// The limit for all messages of one type that wait for their entities on one lane.
 inline constexpr std::size_t type_retained_bytes_max = 64 * 1024 * 1024;
-inline constexpr std::size_t timers_max = 1024;  // of one entity
+inline constexpr std::size_t timers_max = 1024;  // per entity
 
-// The bytes of messages that wait already.
+// The size of the messages that are already waiting.
 struct RetainedBytes {
   std::size_t of_entity = 0;
-  std::size_t of_type = 0;  // its messages on the lane
+  std::size_t of_type = 0;  // on this lane
 
   bool has_capacity_for(std::size_t bytes) const {
     return of_entity + bytes <= retained_bytes_max && of_type + bytes <= type_retained_bytes_max;
   }
 };
 
-// The start of a call. Views live as long as the turn.
+// The arguments of a call. The views are valid as long as the turn.
 struct TurnStart {
   shoal_phase phase = SHOAL_PHASE_RECEIVE;
   ShardId shard;
   std::string_view entity_id;
-  const shoal_record* record = nullptr;  // what caused it, if a record did,
-  const Envelope* message = nullptr;     // or a tell or an ask
-  std::uint64_t tag = 0;                 // of what it emits
+  const shoal_record* record = nullptr;  // set if a record caused the turn
+  const Envelope* message = nullptr;     // set if a tell or an ask caused it
+  std::uint64_t tag = 0;                 // for its emits
 };
 
-// The entity whose turn it is, and what bounds it.
+// The entity whose turn it is, and its current use of bounded resources.
 struct TurnEntity {
   EntityRef ref;
-  const modules::EntityType* type = nullptr;  // as the generation that runs the turn has it
-  RetainedBytes retained;                     // as it was when the turn began
-  std::size_t timers = 0;                     // that it has already
-  bool timers_full = false;                   // the lane has no room for more
+  const modules::EntityType* type = nullptr;  // in the generation that runs the turn
+  RetainedBytes retained;                     // at the start of the turn
+  std::size_t timers = 0;                     // already set
+  bool timers_full = false;                   // the lane's timer limit is reached
 };
 
 // The names a module may emit to, in the order of the lane's outputs.
@@ -72,36 +72,35 @@ class Turn {
     const Catalogue* catalogue = nullptr;
     std::size_t record_bytes_max = 0;  // the largest record a sink takes
     std::uint64_t random_seed = 0;
-    std::uint64_t host_number = 0;  // of this start of the host
-    const Hosts* hosts = nullptr;   // whose reply tokens hold here, too; null: the host runs alone
+    std::uint64_t host_number = 0;  // identifies this run of the host
+    const Hosts* hosts = nullptr;   // for other hosts' reply tokens; null without a cluster
   };
 
-  // All that the options point to outlives the turn.
+  // Everything that the options point to outlives the turn.
   explicit Turn(const Options& options);
 
-  // All turns of one batch share one look at the clock: `now` stands still for the whole batch.
+  // All turns of a batch share one clock reading, so `now` is constant during the batch.
   void begin_batch(std::int64_t now_ns, std::int64_t steady_now_ns) {
     abi_.now_ns = now_ns;
     steady_now_ns_ = steady_now_ns;
   }
   std::int64_t steady_now_ns() const { return steady_now_ns_; }
 
-  // Starts a call; all that the turn before asked for must have been taken. Inline, like what prepares the
-  // entity: a start put together in memory and copied from there would wait for its own stores. What only
-  // some turns need is found out when they need it.
+  // Starts a call. The previous turn's effects must have been taken. It is inline, like the code that
+  // prepares the entity, because building a TurnStart in memory and copying it would stall on store
+  // forwarding. Anything that only some turns need is computed lazily.
   void begin(const TurnStart& start);
   // To be filled in before the behaviour is called.
   TurnEntity& entity() { return entity_; }
   const TurnEntity& entity() const { return entity_; }
-  // Starts the call that `other` has begun, elsewhere.
+  // Starts the same call that `other` has begun, for running it on another thread.
   void begin_like(const Turn& other);
-  // Goes on where `done` has ended, elsewhere: what it wants to send is this turn's now, as if the call had
-  // been made here.
+  // Takes the effects of `done`, which ran on another thread, as if this turn had made the call.
   void apply(Turn& done);
-  // Of what it emits from now on.
+  // Sets the tag for subsequent emits.
   void set_tag(std::uint64_t tag) { tag_ = tag; }
-  // Where it sends from now on, and what it leaves for the log: null where its entity is not
-  // durable. Both outlive the turn.
+  // Sets the buffers for the turn's outputs and for its log data; `durable` is null for a non-durable entity.
+  // Both outlive the turn.
   void send_to(Outputs& outputs, DurableTurn* durable) {
     options_.outbox = &outputs.records;
     options_.outgoing = &outputs.outgoing;
@@ -109,30 +108,30 @@ class Turn {
   }
   OutgoingMessages& outgoing() const { return *options_.outgoing; }
   DurableTurn* durable() const { return durable_; }
-  // Null where no tell or ask caused it.
+  // Null unless a tell or an ask caused the turn.
   const Envelope* message() const { return message_; }
-  // The record or message of the turn runs again later.
+  // Whether the turn's record or message is stashed, and so runs again later.
   bool stashes() const { return changed_ && changes_.stash && !dead_lettered_; }
-  // The types that it may address from now on; they outlive the turn.
+  // Sets the types that turns may address. The catalogue outlives the turn.
   void set_catalogue(const Catalogue& catalogue) { options_.catalogue = &catalogue; }
 
-  // A phase of the same turn: a message may construct its entity first, or stop it last.
+  // Enters another phase of the same turn: a message may construct its entity first, or stop it afterwards.
   void enter(shoal_phase phase) { abi_.phase = phase; }
 
   using Mark = Outputs::Mark;
-  // The effects of a last turn inside of a turn can be thrown away on their own.
+  // Lets the effects of a nested last turn be rolled back separately.
   Mark mark_now() const { return {options_.outbox->mark(), options_.outgoing->mark()}; }
   void roll_back_to(const Mark& mark) const;
-  // Throws all of the turn's effects away.
+  // Discards all of the turn's effects.
   void roll_back();
-  // It wants to send something: only then `sending_from` says where that begins.
+  // Whether the turn has outputs. Only then is `sending_from` valid.
   bool sends() const { return sends_; }
   const Mark& sending_from() const { return mark_; }
   void take_back_sent() {
     if (sends_) roll_back_to(mark_);
     sends_ = false;
   }
-  // The log has what the turn has sent so far: what follows is another sending.
+  // Notes that the outputs so far are in the log. Further outputs start at a new mark.
   void sent_is_recorded() { sends_ = false; }
 
   // The host's own reason for refusing a record.
@@ -141,35 +140,35 @@ class Turn {
   const shoal_turn* abi() const { return &abi_; }
   const Options& options() const { return options_; }
 
-  // Why the turn failed or refused its message; empty where the module did not say.
+  // Why the turn failed or refused its message; empty if the module gave no reason.
   const std::string& error() const { return error_; }
   bool dead_lettered() const { return dead_lettered_; }
-  // The log of its durable entity has it, or will with what else the turn has done.
+  // Notes that the dead letter is in the shard's log, or will be together with the turn's other effects.
   void sent_dead_letter() { sent_dead_letter_ = true; }
   bool has_sent_dead_letter() const { return sent_dead_letter_; }
-  // It wants something for its entity: only then there is something in `changes`.
+  // Whether the turn has requested anything in `changes`.
   bool changed() const { return changed_; }
   EntityChanges& changes() { return changes_; }
   const EntityChanges& changes() const { return changes_; }
-  // Somebody has the duty to answer the ask of this turn, or has done so.
+  // Whether the turn's ask has been answered, forwarded, or deferred with a reply token.
   bool answered() const { return answered_ || token_taken_; }
-  // The reply of this turn to its ask, or the ask as the turn has forwarded it; null where there is neither.
-  // Valid until the turn sends more.
+  // Returns the turn's reply or its forwarded ask, or null if it has neither. Valid until the turn sends
+  // more.
   const Envelope* answer() const;
   // Identifies the reply token of the turn's ask, if the behaviour has taken it.
   std::optional<std::string> token() const;
-  // Its entity has no log, and it has sent an ask or a reliable tell for which a record has to wait.
+  // Whether a non-durable entity has sent an ask or a reliable tell for which its record has to wait.
   bool holds_record() const { return holds_record_ && sends_; }
   std::uint64_t tag() const { return tag_; }
   // Whether the turn of a record has sent a plain tell since the last call.
   bool take_plain_tells() { return std::exchange(has_plain_tells_, false); }
-  // Sends one record more, as if the behaviour had emitted it. False where there is no room.
+  // Sends a record as if the behaviour had emitted it. Returns false if the outbox is full.
   bool send(OutboxRecord record) {
     record.tag = tag_;
     begin_sending();
     return options_.outbox->add(record);
   }
-  // Answers the ask of this turn with what an earlier one was answered.
+  // Answers the turn's ask with the stored reply to an earlier attempt.
   void reply_again(const shoal_reply& reply);
   // Forwards the ask of this turn as an earlier turn has done.
   void forward_again(EnvelopeParts ask);
@@ -177,7 +176,7 @@ class Turn {
     return sends_ ? static_cast<std::uint32_t>(options_.outbox->records_since(mark_.records)) : 0;
   }
 
-  // Of the records in `emits`.
+  // The size of the records that `emits` counts.
   std::size_t bytes_emitted() const {
     return sends_ ? options_.outbox->mark().bytes - mark_.records.bytes : 0;
   }
@@ -186,7 +185,7 @@ class Turn {
   friend struct TurnEffects;
   friend struct MessageEffects;
 
-  // SplitMix64 (Steele, Lea, Flood 2014): one addition and a finalizer a turn.
+  // SplitMix64 (Steele, Lea, Flood 2014): one addition and a finalizer per turn.
   std::uint64_t next_random() {
     std::uint64_t z = (random_state_ += 0x9e3779b97f4a7c15U);
     z = (z ^ (z >> 30)) * 0xbf58476d1ce4e5b9U;
@@ -196,7 +195,7 @@ class Turn {
 
   void copy_call(const Turn& other);
   void reset();
-  // To be called by every effect that sends: what it is rolled back to begins here.
+  // Every effect that sends calls this first, to set the rollback mark.
   void begin_sending() {
     if (!sends_) mark_ = mark_now();
     sends_ = true;
@@ -210,7 +209,7 @@ class Turn {
   std::string_view message_traceparent() const {
     return message_ == nullptr ? std::string_view() : message_->traceparent();
   }
-  // The bytes that stashing its message would keep.
+  // The bytes that stashing the turn's message would retain.
   std::size_t message_bytes() const {
     if (message_ != nullptr) return message_->size();
     return abi_.record == nullptr ? 0 : abi_.record->key.size + abi_.record->value.size;
@@ -220,7 +219,7 @@ class Turn {
   shoal_turn abi_{};
   std::uint64_t random_state_;
   std::int64_t steady_now_ns_ = 0;
-  Mark mark_{};  // where it began to send, if it has
+  Mark mark_{};  // where the turn's outputs begin, if it has any
   TurnEntity entity_;
   const Envelope* message_ = nullptr;
   DurableTurn* durable_ = nullptr;
@@ -228,7 +227,7 @@ class Turn {
   std::string error_;
   EntityChanges changes_;
   std::vector<shoal_header> headers_;     // of an emit, reused
-  std::optional<std::size_t> answer_at_;  // in the mail
+  std::optional<std::size_t> answer_at_;  // offset in the outgoing messages
   bool sends_ = false;
   bool changed_ = false;
   bool answered_ = false;

@@ -1,5 +1,6 @@
 #pragma once
-// The functions behind shoal_effects: each checks phase and arguments, and keeps what it was given as data.
+// The implementation of shoal_effects. Each function checks the phase and its arguments, and buffers the
+// effect.
 
 #include <cstdint>
 #include <string>
@@ -12,7 +13,7 @@ namespace shoal::lanes {
 
 const shoal_effects& turn_effects();
 
-inline constexpr std::size_t events_bytes_max = 1024 * 1024;  // of one turn, with its reminders
+inline constexpr std::size_t events_bytes_max = 1024 * 1024;  // per turn, including its reminders
 inline constexpr std::size_t continuation_bytes_max = 64 * 1024;
 
 // Whether the effect may be called in the turn's phase.
@@ -20,7 +21,7 @@ inline bool legal(const shoal_turn* turn, shoal_effect effect) {
   return (shoal_effect_phases(effect) & SHOAL_PHASE_BIT(turn->phase)) != 0;
 }
 
-// The W3C traceparent of the turn's message or record; null bytes where there is none.
+// Returns the W3C traceparent of the turn's message or record, or null bytes if it has none.
 shoal_bytes traceparent_of(const shoal_turn* turn, std::string_view of_message);
 
 // Effects that send messages and replies: message_effects.cpp.
@@ -40,7 +41,7 @@ struct MessageEffects {
   static std::string token_bytes_of(const Turn& turn);
 
  private:
-  // The content of a reply token. It is opaque to modules, which store it and give it back.
+  // The content of a reply token. It is opaque to modules, which only store it and pass it back.
   struct Token {
     std::uint64_t host_number;  // of the asker
     ReplyAddress address;       // without its host, whose index means nothing to another process
@@ -51,8 +52,8 @@ struct MessageEffects {
 
   static Token token_of(const Turn& turn);
   static Turn& of(const shoal_turn* turn) { return *static_cast<Turn*>(turn->state); }
-  // Gives what `use(EnvelopeParts&)` makes of the message's parts: where it goes and what it carries.
-  // `flags` are those that the effect takes.
+  // Resolves the message into envelope parts, and returns `use(EnvelopeParts&)`. `flags` are those that the
+  // effect allows.
   template <class Use>
   static shoal_status address(const shoal_turn* turn, const shoal_message* message, std::uint32_t flags,
                               const Use& use);

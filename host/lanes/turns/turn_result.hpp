@@ -1,5 +1,5 @@
 #pragma once
-// TurnResult: how a turn went.
+// TurnResult: the outcome of a turn.
 
 #include <string_view>
 
@@ -7,14 +7,14 @@
 
 namespace shoal::lanes {
 
-// The error of a message that gets no turn because its shard closes.
+// The error for a message that gets no turn because its shard is closing.
 inline constexpr std::string_view why_closing = "the entity's shard is closing on this host: try again";
 
-// Each field has four bytes. Of two single bytes GCC stores one and loads both, and that load waits for all
-// stores of the turn.
+// Each field takes four bytes. With two single bytes, GCC stores one and loads both, and that load stalls
+// until all of the turn's stores have completed.
 struct TurnResult {
   DeadLetterReason reason = DeadLetterReason::none;
-  alignas(4) bool retained = false;  // the message has not run, or not to its end, and comes back later
+  alignas(4) bool retained = false;  // the message was stashed or queued, and runs later
 };
 
 }  // namespace shoal::lanes
