@@ -83,7 +83,7 @@ bool Lane::run_once() {
   return true;
 }
 
-// Does one round of work. False where there was nothing to do.
+// Does one round of work. Returns false if there was nothing to do.
 bool Lane::work() {
   bool worked = outflow_.outputs().take_reports();
   worked |= run_tasks();
@@ -139,7 +139,7 @@ void Lane::tick() {
   if (remote_ != nullptr) remote_->tick();
   messages_.tick();
   rollouts_.tick();
-  was_idle_ = false;  // the next round runs and sends what the tick has left
+  was_idle_ = false;  // the next round handles what the tick has queued
   due_.show();
   ctx_.shards.show_loads();
   show_waiting();
@@ -179,7 +179,7 @@ void Lane::sleep() {
   const auto timeout =
       std::chrono::ceil<std::chrono::milliseconds>(std::max(due - now, Clock::duration::zero()));
   const MessageRouter& router = outflow_.messages().router();
-  // A full lane does not tell when it has capacity again, nor a draining one when it has its replies.
+  // A full lane does not signal when it has capacity again, nor a draining one when it has its replies.
   const bool polls = router.blocked() || (replies_until_ && now < *replies_until_) ||
                      (remote_ != nullptr && remote_->needs_retry());
   const bool is_full = router.full() || (remote_ != nullptr && remote_->holds_messages());
@@ -194,7 +194,7 @@ void Lane::wait(std::chrono::milliseconds timeout, WakeFor wake_for) {
   ctx_.inbox.sleep(timeout, wake_for);
 }
 
-// --- Orders and looks
+// --- Commands and inspection
 
 void Lane::make_known(const Catalogue::Entry& type) {
   ctx_.catalogue.add(type);
@@ -235,7 +235,7 @@ void Lane::close_shard(TypeNumber type, ShardId shard, std::chrono::milliseconds
 
 void Lane::follow(const std::shared_ptr<const Homes>& homes) {
   const std::set<ShardKey> reached = remote_->follow(homes);
-  // A shard without a log stays open when this host gets it anew.
+  // A non-durable shard stays open when it is reassigned to this host.
   ctx_.shards.for_each([this](Shard& shard) {
     const auto decision = remote_->decision_here({shard.type_number(), shard.id()});
     if (decision && is_older(shard.decision(), *decision) && !shard.is_durable() && !closing_.has(shard))
@@ -285,7 +285,7 @@ void Lane::read_history(TypeNumber type, ShardId shard, journal::EntityRecords::
   lanes::read_history(ctx_, find_shard(type, shard), std::move(wanted), done);
 }
 
-// --- The end
+// --- Shutdown
 
 void Lane::announce_drain() { ctx_.inbox.set_awaits_replies(true); }
 
@@ -373,7 +373,7 @@ void Lane::end_asks() {
   }
 }
 
-// The last turns of entities that block, when all of them are ready. What they send reaches Kafka only.
+// Runs the last turns of blocking entities, once all of them are ready. Their outputs reach only Kafka.
 void Lane::stop_blocking() {
   while (!blocking_.is_idle()) {
     turn_away();
@@ -387,7 +387,7 @@ void Lane::stop_blocking() {
   }
 }
 
-// Takes what still comes while the last turns run, so that none of it keeps the lane awake.
+// Consumes whatever arrives while the last turns run, so that it does not keep the lane awake.
 void Lane::turn_away() {
   outflow_.outputs().take_reports();
   run_tasks();

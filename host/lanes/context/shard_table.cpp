@@ -7,7 +7,7 @@ namespace shoal::lanes {
 
 namespace {
 
-// A shard's part of the limit for all shards; none where there is no limit.
+// Returns a shard's share of the limit for all shards, or nullopt if there is no limit.
 std::optional<std::uint32_t> active_max_of_shard(const TypePlan& plan) {
   if (plan.active_max == nullptr) return plan.policy.active_max;
   const std::uint32_t of_all = plan.active_max->load(std::memory_order_relaxed);
@@ -15,7 +15,7 @@ std::optional<std::uint32_t> active_max_of_shard(const TypePlan& plan) {
   return std::max<std::uint32_t>(1, of_all / plan.placement->shard_count());
 }
 
-// The entities begin without their failures wherever the shard opens next, as they do after a restart.
+// The entities' failures are forgotten wherever the shard opens next, as they are after a restart.
 void unpark_all(LaneType& type, ShardId shard) {
   std::vector<std::string> ids;
   type.memory->failures.list_parked("", [&](std::string_view id, const FailureBudget::Parked&) {

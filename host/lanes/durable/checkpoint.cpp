@@ -35,7 +35,7 @@ journal::Emit emit_of(const RetainedEmit& retained, std::vector<journal::Header>
           std::span(headers).subspan(first), retained.record.timestamp_ms};
 }
 
-// Each part is half a record at most, or one item.
+// Each part is at most half a record, or a single item.
 template <class Item, class PartOf>
 void append_parts(LogAppender& log, std::span<const Item> all, const PartOf& part_of) {
   const std::size_t capacity = log.record_bytes_max() / 2;
@@ -96,7 +96,7 @@ bool Checkpoint::try_end() {
   needs_.log.checkpoint_ended();
   last_bytes_ = needs_.log.repeated_bytes();
   earlier_bytes_ = last_bytes_;
-  // Large checkpoints come less often, so that they are a third of what is written at most.
+  // Large checkpoints are less frequent, so that they are at most a third of all writes.
   interval_bytes_ = std::max(interval_bytes_min_, 2 * last_bytes_);
   return true;
 }
@@ -105,7 +105,7 @@ std::size_t Checkpoint::step_bytes() const {
   return std::min(checkpoint_part_bytes, needs_.log.record_bytes_max() / 2);
 }
 
-// Appends the next ids; true when all have been written. Turns since the begin have records of their own.
+// Appends the next ids, and returns true when all are written. Concurrent turns have records of their own.
 bool Checkpoint::append_remembered() const {
   if (needs_.remembered == nullptr || !needs_.remembered->is_walking()) return true;
   const std::vector<std::string_view> ids = needs_.remembered->walk(step_bytes(), id_bytes_beside);
@@ -113,8 +113,8 @@ bool Checkpoint::append_remembered() const {
   return ids.empty();
 }
 
-// Appends the next reminders; true when all have been written. A reminder may change before or after its part
-// is written: the record of that turn stands behind the begin, so a recovery reads it either way.
+// Appends the next reminders, and returns true when all are written. A reminder may change before or after
+// its part is written: that turn's record follows the checkpoint's start, so a recovery reads it either way.
 bool Checkpoint::append_reminders() const {
   if (!needs_.reminders.is_walking()) return true;
   std::vector<journal::Reminder> views;
@@ -125,7 +125,7 @@ bool Checkpoint::append_reminders() const {
   return !needs_.reminders.is_walking();
 }
 
-// Appends the next outcomes of requests; true when all have been written.
+// Appends the next outcomes of requests, and returns true when all are written.
 bool Checkpoint::append_answers() const {
   if (!needs_.requests.window().is_walking()) return true;
   const std::span<const journal::AskAnswer> answers = needs_.requests.walk(step_bytes());
@@ -146,7 +146,7 @@ void Checkpoint::append_positions() const {
   const std::size_t ranges_max = 1 + needs_.log.record_bytes_max() / 2 / range_bytes_max;
   std::vector<journal::SourceProgress> sources;
   std::vector<std::vector<journal::OffsetRange>> above;
-  above.reserve(needs_.positions.all().size());  // spans into it stay good
+  above.reserve(needs_.positions.all().size());  // keeps spans into it valid
   for (const SourcePositions::Position& position : needs_.positions.all()) {
     if (needs_.tells.arrivals().is_obsolete(position.source, position.partition)) continue;
     const RecordMark& mark = position.last;
@@ -164,8 +164,8 @@ void Checkpoint::append_positions() const {
   });
 }
 
-// Refused emits from before the begin, kept dead letters and all unacknowledged tells are repeated, since
-// their records will go.
+// Rejected emits from before the checkpoint, retained dead letters and all unacknowledged tells are
+// rewritten, since their records will be deleted.
 void Checkpoint::append_emits() const {
   const RefusedEmits::Emits& all = needs_.emits.refused().all();
   const auto end = all.lower_bound({*begin_, 0});
@@ -175,7 +175,7 @@ void Checkpoint::append_emits() const {
   for (const auto& [id, letter] : needs_.emits.retained_letters())
     header_count += letter.record.headers.size();
   std::vector<journal::Header> headers;
-  headers.reserve(header_count);  // spans into it stay good
+  headers.reserve(header_count);  // keeps spans into it valid
   std::vector<journal::PendingEmit> emits;
   for (auto refused = all.begin(); refused != end; ++refused)
     emits.push_back({refused->first, emit_of(refused->second.emit, headers)});

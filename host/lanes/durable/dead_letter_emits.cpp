@@ -24,8 +24,8 @@ DeadLetterRecord::Cause cause_of(const Turn& turn, const Envelope& tell, DeadLet
 
 }  // namespace
 
-// The letter goes into the turn's own record if there is room for both, so that no crash comes between them.
-// A turn that has sent something leaves no choice: its emits bear the number of that record.
+// The letter goes into the turn's own record if both fit, so that no crash can separate them. For a turn with
+// outputs there is no choice, because its emits carry that record's sequence.
 void DeadLetterEmits::add_to_turn(Turn& turn) const {
   constexpr DeadLetterReason reason = DeadLetterReason::refused_by_turn;
   const shoal_record& record = *needs_.recorded->record();
@@ -62,7 +62,7 @@ bool DeadLetterEmits::add(Turn& turn, const shoal_record& record, DeadLetterReas
   return true;
 }
 
-// The letter becomes the turn's last emit. False where the outbox has no room.
+// The letter becomes the turn's last emit. Returns false if the outbox is full.
 bool DeadLetterEmits::send(Turn& turn, const shoal_record& record, DeadLetterReason reason) const {
   const PartitionPlan& plan = *needs_.recorded->source().plan;
   DeadLetterRecord letter(record, {plan.topic, *turn.entity().type, reason, turn.error()});
@@ -86,7 +86,7 @@ void DeadLetterEmits::add(Turn& turn, const AskReply& reply, DeadLetterReason re
   stage(turn, letter, needs_.type);
 }
 
-// A letter without a topic goes to a sink that no host has, for which PendingEmits keeps it.
+// A letter without a topic goes to a sink that no host has, so PendingEmits retains it.
 bool DeadLetterEmits::send(Turn& turn, DeadLetterRecord& letter, TypeNumber sender) const {
   const auto output = needs_.routes == nullptr ? std::nullopt : needs_.routes->find(needs_.type, sender);
   letter.add_header(emit_id_header, needs_.recorded->emit_id(turn.emits()));
@@ -107,7 +107,7 @@ bool DeadLetterEmits::stage(Turn& turn, const shoal_record& record, DeadLetterRe
   return stage(turn, [&] { return send(turn, record, reason); });
 }
 
-// The letter goes into the next record that can hold it. Requires: all else that the turn sent is recorded.
+// The letter goes into the next record that can hold it. Requires: the turn's other outputs are recorded.
 bool DeadLetterEmits::stage(Turn& turn, const std::function<bool()>& send_letter) const {
   std::size_t bytes = 0;
   for (bool is_alone = needs_.next.bytes() == 0;; is_alone = true) {

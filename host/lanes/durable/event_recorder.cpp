@@ -30,7 +30,7 @@ Recorder::Outcome EventRecorder::record(Turn& turn, std::string_view id, const v
   return {.names_entity = true};
 }
 
-// Effects that belong to no turn go into a record of states that has none.
+// Effects that belong to no turn go into a States record without states.
 void EventRecorder::append_staged() { next_.append(journal::States{{}, next_.effects()}); }
 
 }  // namespace shoal::lanes

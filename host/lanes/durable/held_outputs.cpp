@@ -12,14 +12,14 @@ namespace {
 constexpr std::size_t spare_batches = 4;
 constexpr std::size_t spare_batch_bytes = 4 * 1024 * 1024;
 
-// Goes through what parts have sent, in order: which of it is a lost one's, and where the others' begins in
-// what is kept.
+// Iterates over the parts' outputs in order. It tracks which belong to a lost part, and where the other parts
+// begin among the remaining outputs.
 class PartWalk {
  public:
   explicit PartWalk(std::vector<HeldOutputs::Part>& parts) : parts_(parts) {}
 
-  // `is_begun(part)`: the part begins at or before the next place; `begin(part)` moves it to where that is
-  // kept.
+  // `is_begun(part)`: whether the part begins at or before the next position. `begin(part)` updates its
+  // start.
   template <class IsBegun, class Begin>
   bool is_of_lost(IsBegun&& is_begun, Begin&& begin) {
     for (; next_ < parts_.size() && is_begun(parts_[next_]); ++next_) begin(parts_[next_]);
@@ -60,7 +60,7 @@ std::uint64_t HeldOutputs::Batch::drop_lost(const std::function<void(const Reply
     if (!of_messages.is_of_lost(is_begun, begin_messages)) {
       remaining.outgoing.add_copy(envelope, start);
     } else if (envelope.kind() == EnvelopeKind::reply ||
-               (start == nullptr && envelope.reply_to().somebody())) {  // an ask that was handed on
+               (start == nullptr && envelope.reply_to().somebody())) {  // a forwarded ask
       reply_lost(envelope.reply_to());
     } else if (envelope.kind() == EnvelopeKind::tell && envelope.is_plain_tell()) {
       ++tells;

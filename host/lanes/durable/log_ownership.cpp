@@ -8,7 +8,7 @@ namespace shoal::lanes {
 
 namespace {
 
-constexpr std::int64_t clock_drift = 16;  // a host's clock runs slower by one part in so many at most
+constexpr std::int64_t clock_drift = 16;  // a host's clock is assumed to be slow by at most 1/16
 
 }  // namespace
 
@@ -24,7 +24,7 @@ void LogOwnership::claimed(const journal::Claimed& outcome, std::int64_t now_ns)
   next_ = outcome.next.value;
   committed_ = next_ - 1;
   uncommitted_from_ = next_;
-  // The former owner may answer for as long as its lease runs, which a `leave` does not change.
+  // The former owner may reply for as long as its lease lasts, which a `leave` does not change.
   answers_from_ns_ = std::max(answers_from_ns_, now_ns + outcome.earlier_lease_ms * ns_per_ms);
   lease_start_.reset();
 }

@@ -54,7 +54,7 @@ journal::Effects NextRecord::effects() {
           .asks = needs_.asks.staged()};
 }
 
-// Tells stand behind the emits to Kafka.
+// Tells follow the emits to Kafka.
 void NextRecord::view_emits() {
   emit_views_.clear();
   header_views_.clear();
@@ -64,7 +64,7 @@ void NextRecord::view_emits() {
     records.for_each(staged.from, staged.count,
                      [&headers](const OutboxRecord& record) { headers += record.headers.size(); });
   }
-  header_views_.reserve(headers);  // spans into it stay good
+  header_views_.reserve(headers);  // keeps spans into it valid
   for (const StagedEmits& staged : emits_)
     records.for_each(staged.from, staged.count, [this](const OutboxRecord& record) { view_emit(record); });
   needs_.tells.add_emits(needs_.log.next(), emit_views_, header_views_);

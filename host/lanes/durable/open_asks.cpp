@@ -74,7 +74,7 @@ std::uint64_t OpenAsks::add(const Turn& turn, Envelope& ask, const AskStart& sta
   return number;
 }
 
-// The slot is free at once: an ask that takes it leaves only after this end is committed.
+// The slot is free at once, because an ask that reuses it is sent only after this end is committed.
 void OpenAsks::accept_end(std::uint64_t number) {
   const auto found = open_.find(number);
   if (found == open_.end()) return;

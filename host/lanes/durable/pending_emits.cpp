@@ -23,7 +23,7 @@ constexpr std::string_view no_sink = "no such sink is configured";
 constexpr std::size_t retained_letters_max = 1000;
 constexpr std::size_t retained_letter_bytes_max = 8 * 1024 * 1024;
 
-// Takes the number behind the last slash off.
+// Removes and parses the number after the last slash.
 template <class Number>
 bool take_last(std::string_view& text, Number& number) {
   const std::size_t slash = text.rfind('/');
@@ -34,7 +34,7 @@ bool take_last(std::string_view& text, Number& number) {
   return true;
 }
 
-// The id that the host has put behind the other headers.
+// Parses the id that the host has added as the last header.
 std::optional<journal::EmitId> id_of(const kafka::RecordCopy& record) {
   if (record.headers.empty() || record.headers.back().first != emit_id_header) return std::nullopt;
   const std::optional<std::string>& value = record.headers.back().second;
@@ -48,7 +48,7 @@ std::optional<journal::EmitId> id_of(const kafka::RecordCopy& record) {
 }  // namespace
 
 void PendingEmits::claimed(const journal::Claimed& outcome) {
-  // Half of the journal's id is enough that no reader ever meets another journal of this name.
+  // Half of the journal's id suffices to make this name unique for any consumer.
   log_name_ = journal::hex(std::span(outcome.journal).first(outcome.journal.size() / 2)) + "/" +
               std::string(type_) + "/" + std::to_string(shard_.value);
   ledger_ = OffsetLedger(offset_of(outcome.next));
@@ -88,7 +88,7 @@ void PendingEmits::retain_refused(const kafka::DeliveryReport& report) {
   RefusedEmits::Refused emit{{(*outputs_)[output], *report.record}, output, report.reason};
   log_refusal(emit);
   refused_.add(*id, std::move(emit), report.too_large);
-  acknowledged(ticket_low);  // as far as the ledger goes
+  acknowledged(ticket_low);  // for the ledger's purposes
 }
 
 void PendingEmits::retain_foreign(OutboxRecord record) {
@@ -105,7 +105,7 @@ void PendingEmits::retain_foreign(OutboxRecord record) {
     log_refusal(emit);
     refused_.add(*id, std::move(emit));
   }
-  acknowledged(ticket_of(record.tag));  // as far as the ledger goes
+  acknowledged(ticket_of(record.tag));  // for the ledger's purposes
 }
 
 void PendingEmits::retain_letter(const journal::EmitId& id, RetainedEmit letter) {
@@ -119,7 +119,7 @@ void PendingEmits::retain_letter(const journal::EmitId& id, RetainedEmit letter)
   }
 }
 
-// The host's log names the first refused emit only; the status shows all as long as they wait.
+// Only the first rejected emit is logged; the status reports all of them while they wait.
 void PendingEmits::log_refusal(const RefusedEmits::Refused& emit) const {
   if (!refused_.all().empty()) return;
   spdlog::error("type {} shard {}: an output to sink '{}' was rejected and is retained for a retry: {}",
@@ -132,7 +132,7 @@ void PendingEmits::send_refused(Outbox& outbox, std::int64_t now_ns) {
   });
 }
 
-// An emit may come twice, since a checkpoint repeats those from before its begin.
+// An emit may occur twice, since a checkpoint rewrites those from before its start.
 void PendingEmits::replay(const journal::EmitId& id, const journal::Emit& emit) {
   RetainedEmit retained{std::string(emit.sink), {{}, {}, {}, emit.timestamp_ms}};
   if (emit.key) retained.record.key = *emit.key;

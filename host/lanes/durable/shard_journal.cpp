@@ -10,7 +10,7 @@ namespace shoal::lanes {
 
 namespace {
 
-constexpr std::size_t staged_share = 8;  // of a record, that may be staged when a turn begins
+constexpr std::size_t staged_share = 8;  // 1/8 of a record may be staged when a turn begins
 
 std::unique_ptr<Recorder> make_recorder(const ShardJournal::Options& options, NextRecord& next) {
   if (options.takes_events) return std::make_unique<EventRecorder>(next);
@@ -125,7 +125,7 @@ bool ShardJournal::give_back(std::int64_t now_ns) const {
   return true;
 }
 
-// An emit is named after the record that it will be in, so that record needs room for the whole turn.
+// An emit's id contains the sequence of its record, so that record needs space for the whole turn.
 std::uint64_t ShardJournal::begin(Turn& turn) {
   if (next_.bytes() > next_.bytes_max() / staged_share) flush();
   turn.send_to(options_.held->open().outputs, options_.turn);
@@ -163,7 +163,7 @@ shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const voi
     using Start = RememberedLog::Start;
     remembered_.started(id, outcome.names_entity ? Start::implied : Start::unrecorded);
   }
-  // A source's record waits even if its turn left nothing: the turn is valid only while the shard has its
+  // A source record waits even if its turn logged nothing: the turn is valid only while the shard owns its
   // log.
   const bool is_of_record = options_.turn->record() != nullptr;
   const Envelope* message = turn.message();

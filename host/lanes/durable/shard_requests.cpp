@@ -13,7 +13,7 @@
 namespace shoal::lanes {
 namespace {
 
-constexpr std::size_t answer_bytes_beside = 64;  // of an outcome in a record, at most
+constexpr std::size_t answer_bytes_beside = 64;  // the maximum overhead of an outcome in a record
 // Caller's keys alone never make the shard reject the host's ask ids.
 constexpr std::uint64_t ask_id_budget_factor = 2;
 
@@ -46,7 +46,7 @@ void forward_again(Turn& turn, std::string_view forward) {
   if (target == nullptr || ask->shard.value >= target->placement->shard_count())
     return reply_in_doubt(turn, "the request was forwarded and may have run; it cannot be forwarded again");
   ask->is_to_durable = (flags & forward_to_durable) != 0;
-  // A log outlasts the keys that a type without one keeps in memory.
+  // A log retains keys longer than a non-durable type does in memory.
   const bool outlasts_target = turn.options().catalogue->at(turn.message()->type()).is_durable;
   if (!ask->is_to_durable && (outlasts_target || ask->request_id.empty()))
     return reply_in_doubt(turn, "the request was forwarded to a non-durable type and may have run");
@@ -100,7 +100,7 @@ bool asks_for_retry(const Turn& turn) {
 
 }  // namespace
 
-// The hops are part of a key, so that a request which is forwarded back to an entity is no repeat there.
+// The hop count is part of the key, so that a request that is forwarded back to an entity is not a duplicate.
 ShardRequests::Names ShardRequests::names_of(const Envelope& request, std::int64_t now_ns) const {
   const std::int64_t left_ms = std::max<std::int64_t>(request.deadline_ns() - now_ns, 0) / ns_per_ms;
   Names names;
@@ -123,7 +123,7 @@ ShardRequests::Names ShardRequests::names_of(const Envelope& request, std::int64
   return names;
 }
 
-// The window has an outcome under this name already, or a later ask in the same slot.
+// Whether the window already has an outcome under this name, or a later ask in the same slot.
 bool ShardRequests::is_superseded(const Name& name) const {
   const RequestEntry* known = window_.find(name.key);
   if (known == nullptr) return false;
@@ -278,7 +278,7 @@ std::span<const journal::AskAnswer> ShardRequests::walk(std::size_t bytes) {
   return views();
 }
 
-// A state that this release does not know says at least that the request has run.
+// A state that this release does not know still implies that the request has run.
 void ShardRequests::replay(std::span<const journal::AskAnswer> answers) {
   for (const journal::AskAnswer& answer : answers) {
     if (answer.request.size() != KeyBytes().size()) continue;

@@ -27,7 +27,7 @@ std::uint32_t ShardTells::collect(Turn& turn) {
   if (!turn.sends()) return 0;
   const Catalogue& catalogue = *turn.options().catalogue;
   const bool is_volatile = turn.durable() == nullptr;
-  // Without a log, each life of the shard numbers its tells from 0, and has to be another source.
+  // Without a log, each stay of the shard numbers its tells from 0, and so has to be a new source.
   const std::int64_t began =
       is_volatile ? static_cast<std::int64_t>(
                         (static_cast<std::uint64_t>(turn.abi()->now_ns) + turn.abi()->random) >> 1)

@@ -10,7 +10,7 @@ namespace shoal::lanes {
 
 namespace {
 
-constexpr std::size_t state_bytes_beside = 32;  // of a state and its id in a record, at most
+constexpr std::size_t state_bytes_beside = 32;  // the maximum overhead of a state and its id in a record
 
 // The state is saved once more, without a bound, to learn its size.
 std::string why_not_saved(const modules::EntityType& type, std::string_view id, const void* slot,
@@ -82,7 +82,7 @@ Recorder::Outcome StateRecorder::record(Turn& turn, std::string_view id, const v
     bytes_.resize(at);
     return {.status = SHOAL_STATUS_TOO_LARGE};
   }
-  // A record has whole turns only. A turn that emits stays in the record after which its emits are named.
+  // A record contains only whole turns. A turn that emits stays in the record that its emit ids refer to.
   if (!emits && next_.bytes() + size + effect_bytes > capacity) append_before(at);
   if (effect_bytes > 0) next_.add_effect_bytes(effect_bytes + effects_bytes_beside);
   next_.add_turn(turn, id);

@@ -57,7 +57,7 @@ std::uint32_t BlockingPool::running() const {
   return count;
 }
 
-// A turn that was counted is in the queue, but a look may miss it.
+// The semaphore guarantees that a turn is in the queue, but a single attempt may miss it.
 std::unique_ptr<BlockingTurn> BlockingPool::take() {
   std::unique_ptr<BlockingTurn> turn;
   const std::lock_guard lock(taking_);

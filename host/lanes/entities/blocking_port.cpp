@@ -9,7 +9,7 @@ namespace shoal::lanes {
 
 namespace {
 
-// The memory of a turn that has sent more goes.
+// A turn with larger buffers is freed instead of reused.
 constexpr std::size_t reused_bytes_max = 256 * 1024;
 
 }  // namespace
@@ -34,7 +34,7 @@ void BlockingPort::put(std::unique_ptr<BlockingTurn> turn) {
   options_.pool->put(std::move(turn));
 }
 
-// The turn's buffers are emptied now: they may hold the last of a message or of a callback.
+// The turn's buffers are cleared now, because they may hold the last reference to a message or a callback.
 void BlockingPort::give_back(std::unique_ptr<BlockingTurn> turn) {
   SHOAL_ASSERT(out_ > 0);
   --out_;

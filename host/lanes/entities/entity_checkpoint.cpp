@@ -30,8 +30,7 @@ void EntityCheckpoint::append_entities(std::size_t bytes, const Check* check) {
       appended += snapshots_.append_active(*entity);
   }
   if (appended >= bytes) return;
-  // Entities that fail from now on are in the checkpoint, and come into it once more when they have been
-  // read.
+  // Entities that fail from now on are already in the checkpoint, and are appended again after their reload.
   if (!progress_.reloads) progress_.reloads = reloads_.wanted();
   if (reloads_.finished() < *progress_.reloads) return;
   if (!append_inactive(bytes - appended, check) || unrecovered_.needs_whole_log()) return;
@@ -43,11 +42,11 @@ void EntityCheckpoint::append_entities(std::size_t bytes, const Check* check) {
   if (journal.checkpoint().try_end()) states_.checkpoint_appended(begin);
 }
 
-// The store has one walk at a time, so the one that has begun goes to its end.
+// The store runs one scan at a time, so the current one has to finish first.
 void EntityCheckpoint::start_over() { progress_.starts_over = true; }
 
-// Appends about so many bytes; true when all inactive entities are written. The walk finds the states that
-// are on their way to the store when it begins.
+// Appends about `bytes`, and returns true when all inactive entities are written. The scan includes the
+// states that were being written to the store when it began.
 bool EntityCheckpoint::append_inactive(std::size_t bytes, const Check* check) {
   if (progress_.step == Step::active) {
     progress_.step = Step::settling;
@@ -80,7 +79,7 @@ bool EntityCheckpoint::append_inactive(std::size_t bytes, const Check* check) {
 void EntityCheckpoint::states_walked(const journal::StatesWalked& outcome) {
   if (progress_.step != Step::walking) return;
   progress_.walked += outcome.states.size();
-  // A state that the walk does not find would be gone with the log before the checkpoint.
+  // A state that the scan misses would be lost when the log before the checkpoint is deleted.
   if (outcome.is_end && progress_.walked < progress_.in_store_min) {
     return states_.discard_store(
         fmt::format("{} of {} states", progress_.in_store_min - progress_.walked, progress_.in_store_min));
@@ -90,8 +89,7 @@ void EntityCheckpoint::states_walked(const journal::StatesWalked& outcome) {
   progress_.is_last_chunk = outcome.is_end;
 }
 
-// Active entities are in the checkpoint as they are now. The walk has the states of its beginning, which
-// may be outdated.
+// Active entities are written with their current state. The scan's snapshot of them may be outdated.
 void EntityCheckpoint::append_chunk(const Check* check) {
   for (journal::ReadState& state : std::exchange(progress_.chunk, {})) {
     const Entity* entity = entities_.find(state.entity, hash_of(state.entity));
@@ -108,8 +106,8 @@ void EntityCheckpoint::append_chunk(const Check* check) {
   progress_.step = progress_.is_last_chunk ? Step::appended : Step::settling;
 }
 
-// An entity that is being reloaded has failed since the checkpoint visited it, or will be appended when it
-// has been read. What is here of it may be outdated.
+// An entity that is being reloaded has failed since the checkpoint visited it, or will be appended after the
+// reload. Its state here may be outdated.
 void EntityCheckpoint::append_state(const journal::SharedState& state, const Check* check) {
   if (check == nullptr) return snapshots_.append(state->view());
   const Entity* entity = entities_.find(state->entity, hash_of(state->entity));

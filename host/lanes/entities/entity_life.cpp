@@ -14,7 +14,7 @@
 
 namespace shoal::lanes {
 
-// --- the beginning
+// --- Activation
 
 DeadLetterReason EntityLife::check_new(Turn& turn, std::string_view id) const {
   if (entities_.is_closing()) [[unlikely]] {
@@ -65,7 +65,7 @@ bool EntityLife::constructed(Turn& turn, Entity& entity, shoal_status status) {
   return false;
 }
 
-// --- turns
+// --- Turns
 
 std::optional<Retained> EntityLife::take_waiting(const EntityRef& ready) {
   Entity* entity = entities_.at(ready);
@@ -83,7 +83,7 @@ std::optional<Retained> EntityLife::take_waiting(const EntityRef& ready) {
     return std::nullopt;
   }
   if (attachment->mode == EntityMode::running) attachment->mode = EntityMode::replaying;
-  // The state is asked for before a message is taken out, which would have to wait again behind the others.
+  // The state is requested before a message is dequeued, which would otherwise be requeued behind the others.
   if (context_.journal && !has_object(attachment->mode) &&
       snapshots_.is_in_store(entity, entity->id(), entity->hash())) {
     snapshots_.await_state(entity, entity->id(), entity->hash());
@@ -141,10 +141,9 @@ void EntityLife::apply_own(Turn& turn, Entity& entity) {
   apply(turn, entity, []() -> Retained { SHOAL_ASSERT(false); });
 }
 
-// --- failures
+// --- Failures
 
-// An undecodable body never reached the behaviour: the entity is as it was before, which is "not there" for a
-// new one.
+// An undecodable body never reached the behaviour, so the entity is unchanged. A new one is removed again.
 TurnResult EntityLife::failed(Turn& turn, Entity& entity, shoal_status status, bool is_new) {
   turn.roll_back();
   if (status == SHOAL_STATUS_UNDECODABLE) {
@@ -165,7 +164,7 @@ TurnResult EntityLife::failed(Turn& turn, Entity& entity, shoal_status status, b
   return {DeadLetterReason::turn_failed};
 }
 
-// The state before the failed turn is at hand, or is read from the log. Requires: the object is gone.
+// The state before the failed turn is in memory, or is read from the log. Requires: the object is destroyed.
 void EntityLife::reload_later(Turn& turn, Entity& entity) {
   DurableState& state = ShardEntities::durable(entity);
   if (snapshots_.retain_staged(entity)) return settle_failure(turn, entity);
@@ -185,7 +184,7 @@ void EntityLife::settle_failure(const Turn& turn, Entity& entity) {
   end(entity);
 }
 
-// Messages for the entity wait until its pause is over.
+// The entity's messages wait until its back-off has ended.
 void EntityLife::back_off(Entity& entity, std::int64_t restart_ms) {
   Attachment& attachment = entities_.attach(entity);
   cancel_own_turns(attachment);
@@ -196,7 +195,7 @@ void EntityLife::back_off(Entity& entity, std::int64_t restart_ms) {
   if (!timers_.set_mode_end(entity, attachment, restart_ms * ns_per_ms)) waiting_.make_ready(entity);
 }
 
-// The pause after a failure is over, and no message waits for the entity.
+// Called when the back-off after a failure has ended, and no message waits for the entity.
 void EntityLife::remember_again(const Entity& entity) const {
   if (context_.policy.remembers() && context_.is_open())
     context_.journal->remembered().start_again(entity.id(), entity.hash());
@@ -211,7 +210,7 @@ void EntityLife::not_recovered(Turn& turn, Entity& entity, std::string_view what
   end(entity);
 }
 
-// --- the end
+// --- Deactivation
 
 void EntityLife::leave(Turn& turn, Entity& entity, shoal_stop_reason reason) {
   const LeaveRule rule = rule_of(entity);
@@ -255,7 +254,7 @@ void EntityLife::unload(Turn& turn, Entity& entity) {
   end(entity);
 }
 
-// A last turn may run inside of another turn, whose record is in the log already: its outputs go into the
+// A last turn may be nested in another turn whose record is already appended. Its outputs then go into the
 // next record.
 void EntityLife::last_turn(Turn& turn, Entity& entity, shoal_stop_reason reason) {
   turn.entity().type = &context_.type_of(entity);

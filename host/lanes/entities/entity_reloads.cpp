@@ -15,7 +15,7 @@ bool EntityReloads::is_due() const {
          (!stored.has_store() || context_.shared_state->is_store_stuck || stored.given_out(puts_));
 }
 
-// States on their way into the store stay here meanwhile: the events that are read go on from them.
+// Unwritten states stay in memory meanwhile, because the replayed events are applied to them.
 void EntityReloads::start() {
   reloading_.swap(to_reload_);
   for (const std::string& id : reloading_) {

@@ -27,7 +27,7 @@ Entity& EntitySnapshots::await_state(Entity* entity, std::string_view id, std::u
   return *entity;
 }
 
-// The state of an entity that has no object; null where the log has none.
+// Returns the state of an entity without an object, or null if the log has none.
 journal::SharedState EntitySnapshots::state_at_hand(const Entity& entity) const {
   journal::SharedState state = states_.ledger().find(entity.id());
   const Attachment* attachment = entities_.attachment_of(entity);
@@ -59,7 +59,7 @@ std::optional<std::uint32_t> EntitySnapshots::load(Entity& entity) {
   return std::nullopt;
 }
 
-// Writes the entity's state into `snapshot_`; events may have made it of any size.
+// Saves the entity's state into `snapshot_`. Events may have grown it to any size.
 bool EntitySnapshots::save(const Entity& entity) {
   snapshot_.clear();
   if (context_.type_of(entity).behaviour.save(ShardEntities::slot(entity), SIZE_MAX, snapshot_) ==
@@ -71,7 +71,7 @@ bool EntitySnapshots::save(const Entity& entity) {
 
 void EntitySnapshots::retain(Turn& turn, Entity& entity) {
   const DurableState& state = ShardEntities::durable(entity);
-  if (state.revision == 0) return;  // nothing of it is in the log
+  if (state.revision == 0) return;  // it has nothing in the log
   if (!states_.retains()) return;
   if (save(entity)) {
     return states_.retain(
@@ -117,7 +117,7 @@ void EntitySnapshots::append(const journal::StoredState& state) {
   context_.journal->append_snapshot(state);
 }
 
-// The state goes to the store as well, when its snapshot counts.
+// The state also goes to the store, once its snapshot is committed.
 void EntitySnapshots::append(const journal::SharedState& state, std::uint64_t hash) {
   append(state->view());
   if (states_.ledger().has_store()) states_.ledger().put(state, hash, context_.journal->appended());

@@ -7,7 +7,7 @@ namespace shoal::lanes {
 
 namespace {
 
-// The turn of a constructor that runs beside the turn at hand. Its reminders are dropped with it.
+// The turn of a constructor that runs apart from the current turn. Its reminders are discarded with it.
 class ConstructorTurn {
  public:
   ConstructorTurn(const ShardContext& context, const Turn& beside, std::string_view id)

@@ -30,7 +30,7 @@ EntityTable::Arena::Arena(const SlotLayout& layout, Side of_side, std::size_t pr
     : slot_offset(static_cast<std::uint32_t>(round_up(sizeof(Entity) + prefix_bytes, layout.alignment))),
       stride(static_cast<std::uint32_t>(
           round_up(slot_offset + layout.bytes, std::max<std::uint64_t>(layout.alignment, alignof(Entity))))),
-      // Small shards should not hold a chunk they never fill, large slots still get one block a chunk.
+      // Small shards should not allocate a chunk that they never fill. Large slots get one block per chunk.
       blocks_per_chunk_log2(static_cast<std::uint32_t>(
           std::bit_width(std::clamp<std::uint64_t>(chunk_bytes / stride, 1, 256)) - 1)),
       side(of_side),

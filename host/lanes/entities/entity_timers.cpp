@@ -86,7 +86,7 @@ std::optional<EntityTimer> EntityTimers::take_named(const Turn& turn, const Enti
   return taken;
 }
 
-// The timeout is moved on only here, so that a message costs one store and no change of the queue.
+// The timeout is rescheduled only here, so that a message costs one store and no change to the queue.
 bool EntityTimers::take_receive_timeout(const Turn& turn, const Entity& entity,
                                         Attachment& attachment) const {
   const std::int64_t quiet_until = attachment.last_message_ns + to_ns(attachment.receive_timeout);

@@ -80,7 +80,7 @@ void InactiveStates::write() {
 // The mark names a checkpoint once all of its states that the store lacked are in this write or an earlier
 // one.
 bool InactiveStates::write_some() {
-  // A state that waits here is replaced by a newer one, so that each entity takes memory once.
+  // A waiting state is replaced by a newer one, so that each entity takes memory only once.
   if (context_.shared_state->is_store_stuck && written_ < writes_) return false;
   const std::uint64_t committed = context_.journal->committed();
   journal::StoreWrite next;

@@ -24,7 +24,7 @@ shoal_bytes empty_body(shoal_codec codec) {
 
 }  // namespace
 
-// `call` owns all it needs where the type blocks, since it runs later.
+// For a blocking type, `call` owns everything that it needs, since it runs later.
 template <class Call>
 TurnResult OwnTurns::run_own(Turn& turn, Entity& entity, Call&& call) {
   if (context_.blocks()) {
@@ -69,7 +69,7 @@ TurnResult OwnTurns::run_timer(Turn& turn, const TimerQueue::Due& due) {
   return {};
 }
 
-// A timer is set anew, or taken away, before its turn runs: the turn may change it.
+// A timer is rescheduled or removed before its turn runs, because the turn may change it.
 TurnResult OwnTurns::fire(Turn& turn, Entity& entity, Attachment& attachment, const TimerQueue::Due& due) {
   if (due.id == attachment.receive_timeout_due) return fire_receive_timeout(turn, entity, attachment);
   if (due.id == attachment.mode_due) return end_mode(turn, entity, attachment);
@@ -104,7 +104,7 @@ TurnResult OwnTurns::fire_receive_timeout(Turn& turn, Entity& entity, Attachment
   });
 }
 
-// An entity that did not answer its stop message goes without having answered; one that backed off may run.
+// An entity that has not stopped after its stop message is stopped now. One that was backing off may run.
 TurnResult OwnTurns::end_mode(Turn& turn, Entity& entity, Attachment& attachment) {
   attachment.mode_due = {};
   if (attachment.mode == EntityMode::stopping) {

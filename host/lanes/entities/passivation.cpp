@@ -35,9 +35,9 @@ bool Passivation::shed(Turn& turn, std::uint32_t block) {
   return passivate(turn, *entities_.in_block(block));
 }
 
-// Returns whether the entity goes.
+// Returns whether the entity is passivated.
 bool Passivation::passivate(Turn& turn, Entity& entity) {
-  // An entity whose log is still being read may have half of its state, so it gets no last turn.
+  // An entity whose log is still being replayed may have a partial state, so it gets no last turn.
   if (!context_.is_open()) {
     life_.unload(turn, entity);
     return true;

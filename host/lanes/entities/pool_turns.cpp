@@ -13,7 +13,7 @@ namespace shoal::lanes {
 
 namespace {
 
-constexpr std::ptrdiff_t describers_max = 16;  // that wait for one entity
+constexpr std::ptrdiff_t describers_max = 16;  // queued per entity
 
 bool may_take_message(const Attachment& attachment) {
   if (attachment.waiting.empty() || attachment.mode == EntityMode::stopping) return false;
@@ -22,7 +22,7 @@ bool may_take_message(const Attachment& attachment) {
 
 }  // namespace
 
-// The entity's own turns and its messages take turns, so that neither keeps the other waiting.
+// The entity's own turns and its messages alternate, so that neither starves.
 TurnResult PoolTurns::start_own(Turn& turn, const EntityRef& ready) {
   for (;;) {
     Entity* entity = entities_.at(ready);
@@ -41,7 +41,7 @@ TurnResult PoolTurns::start_own(Turn& turn, const EntityRef& ready) {
   }
 }
 
-// Sends the turn out, unless it has become void meanwhile.
+// Submits the turn, unless it has become obsolete meanwhile.
 TurnResult PoolTurns::start_one(Turn& turn, Entity& entity, OwnTurn own) {
   Attachment& attachment = *entities_.attachment_of(entity);
   if (const auto* due = std::get_if<TimerQueue::Due>(&own))
@@ -84,7 +84,7 @@ void PoolTurns::start_switch(Turn& turn, Entity& entity) {
   life_.lend_to_pool(turn, entity, std::move(next));
 }
 
-// An entity that can't even start empty leaves.
+// An entity that can't even start empty is removed.
 void PoolTurns::finish_switch(Turn& turn, Entity& entity, const BlockingTurn& done) {
   --context_.generations().usage(other_side(entity.side())).lent;
   Attachment& attachment = *entities_.attachment_of(entity);
@@ -132,7 +132,7 @@ TurnResult PoolTurns::start(Turn& turn, const EntityRef& ready, Retained& retain
     activity_.touch(turn, entity);
   }
   std::unique_ptr<BlockingTurn> next = context_.blocking->make();
-  // Both calls refer to memory that stays where it is.
+  // Both calls refer to memory with a stable address.
   if (const AskReply* reply = retained.reply()) {
     next->is_unhandled = !context_.type_of(entity).behaviour.takes_replies();
     next->call = [reply](const modules::EntityType& type, void* slot, const shoal_turn* abi) {
@@ -199,7 +199,7 @@ TurnResult PoolTurns::settle(Turn& turn, Entity& entity, BlockingTurn& done) {
   return life_.received(turn, entity, done.status, done.constructs, [&] { return done.retained->copy(); });
 }
 
-// Makes the entity ready where it has more to do. A later incarnation is ready already.
+// Makes the entity ready if it has more to do. A later incarnation is already ready.
 void PoolTurns::go_on(const EntityRef& ended) {
   Entity* entity = entities_.at(ended);
   if (entity == nullptr) return;

@@ -65,7 +65,7 @@ void Recovery::replay_entities(Turn& turn, const journal::Record& record, std::s
   } else if (const auto* states = std::get_if<journal::States>(&record.body)) {
     std::for_each(states->entities.begin(), states->entities.end(), replay_stored);
   } else if (const auto* snapshot = std::get_if<journal::Snapshot>(&record.body)) {
-    // A state that has come into the store since the reading began is there as it was, or newer.
+    // A state that has reached the store since the replay began is the same or newer.
     const std::string_view id = snapshot->state.entity;
     if (context_.is_open() || !states_.ledger().is_in_store(id, hash_of(id))) replay_stored(snapshot->state);
   }
@@ -85,8 +85,7 @@ bool Recovery::is_replayed(std::string_view id) const {
   return unrecovered_.find(id) == nullptr && (!context_.is_open() || reloads_.includes(id));
 }
 
-// Events that a snapshot has held are passed over. Events behind a gap are too: their snapshot is still to
-// come.
+// Events that a snapshot covers are skipped. So are events after a gap, whose snapshot is still to come.
 void Recovery::replay_events(Turn& turn, const journal::TurnRecord& record) {
   if (record.events.empty()) return;
   const std::uint64_t first = record.revision - record.events.size() + 1;
@@ -107,7 +106,7 @@ void Recovery::replay_events(Turn& turn, const journal::TurnRecord& record) {
   if (entity != nullptr && recorder && entity->side() != *recorder)
     entity = switch_to(turn, *entity, *recorder);
   if (entity == nullptr) {
-    unrecovered_.keep_whole_log();  // a checkpoint would say what it was before these events
+    unrecovered_.keep_whole_log();  // a checkpoint would store its state from before these events
     return;
   }
   const modules::EntityType& type = context_.type_of(*entity);
@@ -130,8 +129,8 @@ void Recovery::replay_events(Turn& turn, const journal::TurnRecord& record) {
   ShardEntities::durable(*entity).revision = record.revision;
 }
 
-// Another `apply` might give a state that nobody has seen. None where the entity's own generation applies the
-// events: there is only one build, or the file that recorded them is not loaded.
+// Another `apply` might produce a state that nobody has seen. Returns nullopt if the entity's own generation
+// applies the events: there is only one build, or the file that recorded them is not loaded.
 std::optional<Side> Recovery::recorder_of(const journal::TurnRecord& record) const {
   const Generations& generations = context_.generations();
   if (!generations.are_two() || generations[0].build == generations[1].build) return std::nullopt;
@@ -141,7 +140,7 @@ std::optional<Side> Recovery::recorder_of(const journal::TurnRecord& record) con
   return std::nullopt;
 }
 
-// Null where the entity can't switch: it is parked.
+// Returns null, and parks the entity, if it can't switch.
 Entity* Recovery::switch_to(Turn& turn, Entity& entity, Side side) {
   if (side != context_.generations().side_of(entity.hash())) switches_.note_stray();
   context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE, entity));
@@ -153,13 +152,13 @@ Entity* Recovery::switch_to(Turn& turn, Entity& entity, Side side) {
   return nullptr;
 }
 
-// A state makes no object: it is kept as bytes where its entity has none.
+// A state creates no object: it is retained as bytes if its entity has none.
 void Recovery::replay_state(Turn& turn, const journal::StoredState& state) {
   if (!stateless_.empty()) stateless_.erase(std::string(state.entity));
   const std::uint64_t hash = hash_of(state.entity);
   Entity* entity = entities_.find(state.entity, hash);
   const auto retain = [&] {
-    // States that are read again wait for the end: a checkpoint may have an older one behind a newer one.
+    // Reloaded states are held until the end, because a checkpoint may have an older one after a newer one.
     const std::uint64_t needs = context_.is_open() ? StoredStates::held : 1;
     states_.retain({std::string(state.entity), state.revision, state.version, std::string(state.bytes)}, hash,
                    needs);
@@ -193,8 +192,8 @@ void Recovery::replay_state(Turn& turn, const journal::StoredState& state) {
   known.saved_hash = state_hash(state.bytes, state.version);
 }
 
-// Gives the entity with an object, on `side` if that can load its state; null where the object could not be
-// made. `entity` may be null.
+// Returns the entity with an object, on `side` if that can load its state, or null if its constructor failed.
+// `entity` may be null.
 Entity* Recovery::recover(Turn& turn, std::string_view id, Entity* entity, std::optional<Side> side) {
   if (entity == nullptr) entity = &entities_.insert(id, hash_of(id));
   context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE, *entity));
@@ -213,7 +212,7 @@ Entity* Recovery::recover(Turn& turn, std::string_view id, Entity* entity, std::
   }
   life_.constructed(turn, *entity, status);
   if (context_.is_open()) entities_.attach(*entity).mode = EntityMode::rebuilding;
-  // The entity may have left memory while the log is read, for want of room.
+  // The entity may have been evicted during the replay.
   if (!life_.load_state(turn, *entity)) return nullptr;
   if (!context_.is_open() && turn.durable()->reminders() > 0) to_reconstruct_.emplace_back(id);
   if (!context_.is_open() && turn.changed()) life_.apply_own(turn, *entity);
@@ -221,7 +220,7 @@ Entity* Recovery::recover(Turn& turn, std::string_view id, Entity* entity, std::
 }
 
 // A record that changes a state which only the store may have waits for it, and so do the entity's later
-// records. An entity that left memory while the log is read may have come into the store since.
+// records. An entity that was evicted during the replay may have reached the store since.
 bool Recovery::defer(const journal::TurnRecord& record, std::string_view bytes) {
   if (context_.is_open() || !states_.ledger().has_store() || record.events.empty()) return false;
   if (!deferred_ids_.contains(std::string(record.entity))) {
@@ -240,7 +239,7 @@ bool Recovery::defer(const journal::TurnRecord& record, std::string_view bytes) 
 bool Recovery::fetch_deferred(std::size_t records_max) {
   if (deferred_.empty() || is_abandoned()) return false;
   fetching_ = std::min(deferred_.size(), records_max);
-  // Entities with an object are asked for, too: they may leave memory before the answer comes.
+  // Entities with an object are requested too, because they may be evicted before the result arrives.
   std::unordered_set<std::string_view> ids;
   for (std::size_t i = 0; i < fetching_; ++i) ids.insert(deferred_[i].entity);
   states_.read({ids.begin(), ids.end()});
@@ -271,7 +270,7 @@ bool Recovery::has_found_all(Turn& turn) {
     return false;
   }
   park_stateless(turn);
-  // Reminders that constructors have set count with a turn only: the next turn makes these entities anew.
+  // A constructor's reminders are logged only with a turn, so the next turn constructs these entities again.
   for (const std::string& id : std::exchange(to_reconstruct_, {})) {
     Entity* entity = entities_.find(id, hash_of(id));
     if (entity != nullptr && entities_.is_made(*entity)) life_.unload(turn, *entity);
@@ -279,7 +278,7 @@ bool Recovery::has_found_all(Turn& turn) {
   return true;
 }
 
-// An entity without its state would otherwise begin anew, as if it had never been.
+// An entity without its state would otherwise silently start empty.
 void Recovery::park_stateless(const Turn& turn) {
   for (const std::string& id : std::exchange(stateless_, {})) {
     constexpr std::string_view why =
@@ -291,7 +290,7 @@ void Recovery::park_stateless(const Turn& turn) {
 }
 
 void Recovery::reloaded(Turn& turn) {
-  // The states that were read are older than their entities were: they stay held, and never reach the store.
+  // The replayed states are older than their entities were, so they stay held, and never reach the store.
   if (is_abandoned()) return;
   park_stateless(turn);
   reloads_.finish([&](const std::string& id) {

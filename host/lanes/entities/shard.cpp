@@ -18,7 +18,7 @@ constexpr std::size_t reason_bytes_max = 1024;
 std::optional<MessageNumber> number_of(const MessageBody& body) { return body.message; }
 std::optional<MessageNumber> number_of(const AskReply&) { return std::nullopt; }
 
-// Null where the generation has a handler, else what it lacks.
+// Returns null if the generation has a handler, or else what it lacks.
 [[gnu::always_inline]] inline const char* missing_handler(const modules::EntityType& type,
                                                           const MessageBody& body) {
   return body.index_in(type) == modules::MessageType::no_index ? "such message" : nullptr;
@@ -45,15 +45,16 @@ Shard::Shard(Options options) : context_(std::move(options), this) {}
 
 Shard::~Shard() { SHOAL_ASSERT(entities_.size() == 0); }
 
-// The turn of a record, message or reply. `entity` may be null: then it is made. `make_retained` copies the
-// message where it has to wait.
+// Runs the turn of a record, message or reply. If `entity` is null, it is created. `make_retained` copies the
+// message if it has to wait.
 template <class Body, class MakeRetained>
 [[gnu::always_inline]] inline TurnResult Shard::receive(Turn& turn, Entity* entity, std::string_view id,
                                                         std::uint64_t hash, const Body& body,
                                                         MakeRetained&& make_retained) {
   const bool is_new = entity == nullptr || !entities_.is_made(*entity);
   if (is_new) {
-    // An entity that is here proved its alignment when it was made: only the first record of a key pays.
+    // An existing entity's partition was checked when it was created, so only a key's first record pays for
+    // this.
     if (const auto reason = life_.check_new(turn, id); reason != DeadLetterReason::none) return {reason};
     if (context_.journal && snapshots_.is_in_store(entity, id, hash)) [[unlikely]]
       return waiting_.add(turn, snapshots_.await_state(entity, id, hash), make_retained());
@@ -74,7 +75,7 @@ template <class Body, class MakeRetained>
   const modules::EntityType& type = *turn.entity().type;
   if (const char* missing = missing_handler(type, body)) [[unlikely]]
     return life_.unhandled(turn, *entity, is_new, missing);
-  // A reply also runs for an entity that is stopping, which is no candidate for eviction any more.
+  // A reply also runs for a stopping entity, which is no longer a candidate for eviction.
   if (!is_new && !std::is_same_v<Body, AskReply>) activity_.touch(turn, *entity);
   if (entity->attachment != Entity::no_attachment) [[unlikely]]
     entities_.attachment_of(*entity)->last_message_ns = turn.steady_now_ns();
@@ -221,7 +222,7 @@ void Shard::states_fetched(Turn& turn, const journal::StatesRead& outcome) {
 }
 
 bool Shard::stop_some(Turn& turn, const std::function<bool()>& may_go_on) {
-  // States that nobody needs are dropped first, since they may be what leaves the lane without room.
+  // Unneeded states are dropped first, since they may be the cause of the lane's back-pressure.
   while ((!is_open() || !states_.retains()) && !states_.drop_some()) {
     if (!may_go_on()) return false;
   }
@@ -261,7 +262,7 @@ void Shard::describe(std::string_view id, OnDescribed done) {
   pool_turns_.describe(id, std::move(done));
 }
 
-// An object holds about as much as its state is long.
+// An object's heap memory is assumed to be about the size of its serialized state.
 std::uint64_t Shard::memory_bytes() const {
   if (!is_durable()) return entities_.bytes();
   const StoredStates& states = states_.ledger();

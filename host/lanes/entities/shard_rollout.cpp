@@ -18,9 +18,8 @@ constexpr std::uint32_t switch_cost = 64;
 constexpr std::size_t checkpoint_step_bytes = 2 * 1024;
 constexpr std::uint32_t queued_switches_max = 64;
 constexpr std::int64_t queue_pause_ns = 50 * ns_per_ms;
-constexpr std::int64_t pass_pause_each_ns =
-    200;  // by block, before a pass that looks for busy entities again
-// Stuck entities may change or stop, so they are tried again, the more the less often.
+constexpr std::int64_t pass_pause_each_ns = 200;  // per block, before a pass that retries busy entities
+// Stuck entities may change or stop, so they are retried. The more there are, the longer the pause.
 constexpr std::int64_t retry_pause_ns = 2'000 * ns_per_ms;
 constexpr std::int64_t retry_pause_each_ns = 1 * ns_per_ms;
 
@@ -154,7 +153,7 @@ ShardRollout::Outcome ShardRollout::end_pass(std::int64_t now_ns) {
   return Outcome::worked;
 }
 
-// Only a checkpoint that begins after the last switch says that the other generation is not needed.
+// Only a checkpoint that begins after the last switch proves that the other generation is not needed.
 ShardRollout::Outcome ShardRollout::write_checkpoint(const Turn& turn) {
   if (needs_.unrecovered.needs_whole_log()) {
     needs_.states.ledger().stop_tracking();

@@ -23,7 +23,7 @@ bool ShardStop::send_stop_messages(Turn& turn, const std::function<bool()>& may_
     Entity* entity = entities_.in_block(next_untold_block_);
     if (entity == nullptr) continue;
     if (const Attachment* attachment = entities_.attachment_of(*entity)) {
-      // What it has in hand runs first.
+      // Its current work runs first.
       if (attachment->mode == EntityMode::replaying || attachment->in_pool || !attachment->own.empty())
         return false;
       if (attachment->mode != EntityMode::running) continue;

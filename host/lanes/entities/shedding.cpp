@@ -61,7 +61,7 @@ bool Shedding::takes(std::uint32_t idle_ticks) {
   return true;
 }
 
-// Looks at no more blocks than a count does, and passivates far fewer.
+// Scans no more blocks than a census step, and passivates far fewer.
 void Shedding::shed_step(Turn& turn, const LaneClock& clock) {
   const std::int64_t until_ns = clock.steady_ns() + step_ns_max;
   std::uint32_t count = 0;

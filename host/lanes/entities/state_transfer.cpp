@@ -37,7 +37,7 @@ Result<void> load_object(Turn& turn, const TypedSlot& in, std::uint32_t version,
   return why;
 }
 
-// Gives the version in which `bytes` have the state.
+// Returns the state version of `bytes`.
 Result<std::uint32_t> save_for(const TypedSlot& from, const modules::EntityType& reader,
                                std::vector<std::uint8_t>& bytes) {
   for (const modules::EntityType* type : {from.type, &reader}) {

@@ -8,7 +8,7 @@
 
 namespace shoal::lanes {
 
-// Every message of a type that blocks waits, so a large one has to find room where nothing else waits.
+// Every message of a blocking type is queued, so an empty queue has to accept even a large one.
 bool WaitingTurns::has_capacity(Turn& turn, const Retained& retained, std::size_t entity_bytes) const {
   const std::size_t bytes = context_.blocks() && entity_bytes == 0
                                 ? std::min(retained.bytes(), retained_bytes_max)
@@ -103,7 +103,7 @@ void WaitingTurns::drop_own(Attachment& attachment) const {
 
 void WaitingTurns::make_ready(const Entity& entity) const {
   if (!context_.blocks()) return context_.shared_state->ready.push_back(context_.ref_of(entity));
-  // An entity whose turn is out becomes ready when that comes back.
+  // An entity whose turn is in flight becomes ready when that comes back.
   if (!entities_.attachment_of(entity)->in_pool) context_.blocking->add_ready(context_.ref_of(entity));
 }
 

@@ -12,7 +12,7 @@ namespace shoal::lanes {
 
 namespace {
 
-constexpr std::int64_t retry_after_ms = 100;  // at an entity that could not run
+constexpr std::int64_t retry_after_ms = 100;  // for an entity that could not run
 
 }  // namespace
 
@@ -28,11 +28,11 @@ TurnResult Wakeups::run_reminder(Turn& turn, const Reminders::Due& due) {
   const TurnResult result = remind(turn, entity, due, hash);
   if (result.reason == DeadLetterReason::none) return {};
   reminders.pause(due, now_ms);
-  // The reminder of a parked entity is no dead letter: it comes when somebody has taken the entity out.
+  // A parked entity's reminder is not a dead letter: it fires after the entity is unparked.
   return result.reason == DeadLetterReason::parked ? TurnResult{} : result;
 }
 
-// `entity` may be null: then it is made.
+// If `entity` is null, it is created.
 TurnResult Wakeups::remind(Turn& turn, Entity* entity, const Reminders::Due& due, std::uint64_t hash) {
   const WatchedTurn watch = context_.watched(due.entity);
   context_.begin(turn, {.phase = SHOAL_PHASE_REMINDER, .shard = context_.id, .entity_id = due.entity});
@@ -81,13 +81,12 @@ void Wakeups::find_remembered(Turn& turn) {
       remembered.started(entity->id(), entity->hash());
       continue;
     }
-    // The log has its turns, and that it stopped after them.
+    // The log has its turns, and its stop after them.
     life_.unload(turn, *entity);
   }
 }
 
-// An entity whose messages have made it run meanwhile is passed over. No more are started than may be
-// active.
+// An entity that a message has activated meanwhile is skipped. The limit of active entities is respected.
 std::uint32_t Wakeups::start_remembered(Turn& turn, std::uint32_t count,
                                         const std::function<bool()>& may_go_on,
                                         const std::function<void(const TurnResult&)>& settle) {
@@ -104,15 +103,15 @@ std::uint32_t Wakeups::start_remembered(Turn& turn, std::uint32_t count,
   return examined;
 }
 
-// An entity that is in the table needs no start: it runs, or will when its waiting is over.
+// An entity that is in the table needs no start: it is running, or will be after its wait.
 TurnResult Wakeups::start_one_remembered(Turn& turn, std::string_view id) {
   const std::uint64_t hash = hash_of(id);
   if (entities_.find(id, hash) != nullptr || !context_.journal->remembered().has(id, hash)) return {};
   const WatchedTurn watch = context_.watched(id);
   context_.begin(turn, {.phase = SHOAL_PHASE_RECEIVE, .shard = context_.id, .entity_id = id});
-  if (life_.check_new(turn, id) != DeadLetterReason::none) return {};  // parked: until somebody takes it out
+  if (life_.check_new(turn, id) != DeadLetterReason::none) return {};  // parked until it is unparked
   if (snapshots_.is_in_store(nullptr, id, hash)) {
-    snapshots_.await_state(nullptr, id, hash);  // and it begins when its state has come
+    snapshots_.await_state(nullptr, id, hash);  // it starts when its state has arrived
     return {};
   }
   return make_active(turn, entities_.insert(id, hash));
@@ -124,15 +123,15 @@ void Wakeups::states_fetched(Turn& turn, const journal::StatesRead& outcome) {
     Entity* entity = entities_.find(id, hash_of(id));
     const Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
     if (attachment == nullptr || attachment->mode != EntityMode::returning) continue;
-    // A new entity may have the hash of a stored one, once in 2^64. So a missing state is believed once the
-    // store has been made again.
+    // A new entity may have the hash of a stored one, with probability 2^-64. So a missing state is accepted
+    // once the store has been rebuilt.
     if (state == nullptr && states_.is_store_as_left())
       return states_.discard_store(fmt::format("the state of entity {}", id));
     returned(turn, *entity, state == nullptr ? nothing : state);
   }
 }
 
-// An entity for which no message waits becomes active at once: something else wants it.
+// An entity without queued messages is activated at once, because a reminder or a start needs it.
 void Wakeups::returned(Turn& turn, Entity& entity, journal::SharedState state) {
   Attachment& attachment = *entities_.attachment_of(entity);
   attachment.returned = std::move(state);
@@ -143,7 +142,7 @@ void Wakeups::returned(Turn& turn, Entity& entity, journal::SharedState state) {
   make_active(turn, entity);
 }
 
-// Makes the object and gives it the state that it had. Requires: the turn has begun.
+// Constructs the object and loads its state. Requires: the turn has begun.
 TurnResult Wakeups::make_active(Turn& turn, Entity& unplaced) {
   Entity& entity = life_.place(turn, unplaced);
   context_.prepare(turn, entity, entities_.attachment_of(entity));

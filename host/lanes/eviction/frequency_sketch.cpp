@@ -9,7 +9,8 @@ namespace {
 constexpr std::uint64_t hashes_per_line = 16;
 constexpr std::uint64_t increments_per_hash = 10;
 constexpr std::uint64_t counter_mask = 15;
-constexpr std::uint64_t halved_mask = 0x7777777777777777U;  // what halving a word may leave of each counter
+// the bits of each counter that remain after a shift
+constexpr std::uint64_t halved_mask = 0x7777777777777777U;
 
 std::uint64_t spread(std::uint64_t value) {
   value *= 0x9e3779b97f4a7c15U;

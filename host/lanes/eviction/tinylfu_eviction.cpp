@@ -33,7 +33,7 @@ void TinyLfuEviction::added(std::uint32_t block, std::uint64_t hash) {
   nodes_[block].hash = sketched(hash) & 0x3fffffffU;
   nodes_[block].segment = static_cast<std::uint32_t>(Segment::window);
   window_.push_newest(nodes_, block);
-  // Frequencies say nothing while there is room for all.
+  // Frequencies are irrelevant while all entities fit.
   if (sketch_.is_empty() && size() > limit_ / 2) sketch_.resize(limit_);
   sketch_.increment(sketched(hash));
   settle();
@@ -76,7 +76,7 @@ void TinyLfuEviction::set_limit(std::uint32_t limit) {
   if (limit == limit_) return;
   limit_ = limit;
   divide();
-  // The old counts are lost: they stand where another size put them.
+  // The old counts are discarded, because their positions depend on the size.
   sketch_.resize(size() > limit_ / 2 ? limit_ : 0);
   while (protected_.size() > protected_max_) move(protected_.oldest(), Segment::probation);
   settle();

@@ -11,7 +11,7 @@ namespace {
 
 // An idle shard counts as a thousandth of a lane. Smaller differences between lanes are noise.
 constexpr std::int64_t idle_shard_work_us = 1'000;
-// Earlier work weighs as much as that of so long a time.
+// The time constant of the moving average.
 constexpr std::int64_t recent_work_ms = 20'000;
 
 }  // namespace
@@ -55,7 +55,7 @@ void LaneChoice::weigh(const Placement& placement, const ShardLoads& loads, std:
     const std::uint64_t work_ns = loads[shard].work_ns.load(std::memory_order_relaxed);
     const auto more_ns = static_cast<std::int64_t>(work_ns - std::exchange(entry.weighed_ns, work_ns));
     if (entry.presence != Presence::open) continue;
-    // Nanoseconds a millisecond are microseconds a second.
+    // Nanoseconds per millisecond are microseconds per second.
     const std::int64_t work_us = (entry.work_us * recent_work_ms + more_ns) / (recent_work_ms + elapsed_ms);
     add(type, entry.lane, {0, work_us - std::exchange(entry.work_us, work_us)});
   }
@@ -86,8 +86,7 @@ LaneIndex LaneChoice::lightest(const Type& type) const {
   return LaneIndex{best};
 }
 
-// The mean is that of the host where the type's is less: else the shards of a new type would all go to one
-// lane.
+// The host's mean is used if the type's is lower. Otherwise all shards of a new type would go to one lane.
 void LaneChoice::place(Placement& placement, ShardId shard, std::optional<DecisionStamp> decision,
                        Presence presence) {
   Type& type = type_of(placement);

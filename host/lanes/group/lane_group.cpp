@@ -14,10 +14,10 @@ namespace shoal::lanes {
 
 namespace {
 
-// For the records that a shard of a withdrawn type has taken; the others are read again when it is restored.
+// For the in-flight records of a withdrawn type's shard. Unfinished ones are read again when it is restored.
 constexpr std::chrono::seconds withdrawal_close_limit{5};
 
-// The threads of a type whose turns may block, and who watches them.
+// Creates a blocking type's pool and its watchdog.
 void make_pool(OpenType& opened, const TypePolicy& policy, std::uint32_t lanes) {
   const modules::EntityType& type = *opened.rollout->current()->old_type;
   opened.pool =
@@ -176,7 +176,7 @@ void LaneGroup::give_start(const OpenType& type, Partition partition, FoundStart
          [found = std::move(found)](Lane& self) { self.begin_partition(found); });
 }
 
-// Requires: mutex_ is held, so that a lane gets its orders in the order in which they were decided.
+// Requires: mutex_ is held, so that a lane gets its commands in the order in which they were decided.
 void LaneGroup::put_source(LaneIndex index, SourcePlan plan) {
   plan.is_held = held_sources_.contains(plan.source);
   lane(index).put([this, plan = std::move(plan)](Lane& self) {
@@ -338,7 +338,7 @@ bool LaneGroup::has_parted() const {
 bool LaneGroup::put(const Placement& placement, Message& message) {
   auto message_batch = std::make_unique<MessageBatch>();
   add(*message_batch, message);
-  // In a cluster always the same lane routes for a shard, so that the order is kept.
+  // In a cluster, the same lane always routes for a shard, to preserve the order.
   const LaneIndex first =
       is_in_cluster() ? LaneIndex{message.shard.value % count()} : placement.lane_of(message.shard);
   if (lane(first).put(message_batch)) return true;

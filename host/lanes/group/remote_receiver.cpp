@@ -46,7 +46,7 @@ Result<void> RemoteReceiver::receive(std::uint64_t from, std::string_view bytes)
   return outcome;
 }
 
-// A credit is a task, since a lane that waits for one takes no parcels.
+// A credit is a task, since a lane that waits for one takes no message batches.
 Result<void> RemoteReceiver::take(const Catalogue& catalogue, const LaneAddress& from, SectionEntry& entry) {
   if (entry.is_credit) {
     SHOAL_TRY(lane, own_lane(entry.lane));
@@ -89,7 +89,7 @@ Result<std::uint32_t> RemoteReceiver::own_lane(std::uint16_t lane) const {
   return std::uint32_t{lane};
 }
 
-// A message that its type does not have here becomes `incompatible`, so that its asker is told.
+// A message that its type does not have here becomes `incompatible`, so that its asker is notified.
 Result<std::uint32_t> RemoteReceiver::lane_for(const Catalogue& catalogue, SectionEntry& entry) {
   EnvelopeParts& parts = entry.parts;
   if (goes_to_asker(parts.kind)) {

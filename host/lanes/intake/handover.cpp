@@ -22,7 +22,7 @@ std::string handover_key(const SourcePlan& source, const PartitionPlan& partitio
   return key;
 }
 
-// Each without what a later version has added. None where the bytes can't be read.
+// Returns the entries without any fields of later versions, or none if the bytes are unreadable.
 std::vector<std::string_view> handover_entries(std::string_view handover) {
   const std::size_t size = handover.empty() ? 0 : static_cast<unsigned char>(handover.front());
   if (size < handover_entry_bytes || (handover.size() - 1) % size != 0) return {};

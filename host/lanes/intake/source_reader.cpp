@@ -14,7 +14,7 @@ namespace {
 
 constexpr Offset no_offset{-1};  // before any offset
 constexpr std::chrono::milliseconds commit_retry{1'000};
-constexpr std::chrono::milliseconds unchanged_timeout{1'000};  // of a last commit without news
+constexpr std::chrono::milliseconds unchanged_timeout{1'000};  // for a final commit of unchanged offsets
 
 std::string name_of(const PartitionPlan& plan) {
   return plan.topic + "/" + std::to_string(plan.partition.value);
@@ -64,7 +64,7 @@ Result<void> SourceReader::assign(std::span<const PartitionPlan> partitions,
   return success();
 }
 
-// In a cluster the group gets the start at once: the next home goes on there if this host dies.
+// In a cluster the start offset is committed at once, so that the next home resumes there if this host dies.
 void SourceReader::show_begun(LanePartition& partition) {
   PartitionCounters& counters = *partition.plan.counters;
   counters.position = partition.position.value;
@@ -109,11 +109,10 @@ PauseReason SourceReader::pause_reason(const LanePartition& partition) const {
   return partition.retained_bytes >= partition_retained_bytes_max ? PauseReason::retained : PauseReason::none;
 }
 
-// Gives the records that are to be run: none where they only show which topic it is, or that it is another
-// one.
+// Returns the records to run. There are none if they only verify the topic, or show that it is another one.
 std::span<shoal_record> SourceReader::after_proof(LanePartition& partition, std::span<shoal_record> taken) {
   if (partition.proof_step == ProofStep::successor) {
-    // Topics expire from their beginning: where an earlier record is there, the known one never was.
+    // Retention deletes from the front: if an earlier record exists, the known one was never in this topic.
     if (taken.front().offset < partition.proof->offset.value) {
       fail(partition,
            fmt::format("the record at offset {}, which the journal has processed, is missing, while the one "
@@ -137,7 +136,7 @@ std::span<shoal_record> SourceReader::after_proof(LanePartition& partition, std:
   } else if (is_there && known.offset.value + 1 == partition.position.value) {
     return taken.subspan(1);
   } else {
-    reassign(partition);  // at its position, which the proof was not at
+    reassign(partition);  // at its position, which differs from the proof's
   }
   return {};
 }
@@ -160,7 +159,7 @@ void SourceReader::give_back(LanePartition& partition, Offset first, std::size_t
 
 void SourceReader::begin_to_leave(LanePartition& partition) { partition.is_leaving = true; }
 
-// A commit that is out could set the group's offset back when another reader has the partition.
+// A commit in flight could move the group's offset back after another reader has the partition.
 bool SourceReader::has_committed(const LanePartition& partition) const {
   const auto next = committable(partition);
   return !partition.commit_is_out && (!next || *next <= partition.confirmed);
@@ -219,12 +218,12 @@ void SourceReader::tell(const LanePartition& partition, Issue::Kind kind, std::s
 
 void SourceReader::go_on(const std::string& topic, Partition number, Offset at) {
   LanePartition* partition = find(topic, number);
-  // An order that was given before the partition failed once more has come too late.
+  // A command from before the partition's latest failure is stale.
   if (partition == nullptr || !partition->failed || at < partition->position) return;
   partition->go_on_from = at;
 }
 
-// Requires: no batch is out, since its records stand before the ones that are passed over.
+// Requires: no batch is out, since its records precede the skipped ones.
 void SourceReader::begin_again(LanePartition& partition) {
   const Offset at = *partition.go_on_from;
   partition.go_on_from.reset();
@@ -244,7 +243,7 @@ void SourceReader::begin_again(LanePartition& partition) {
 // Nothing can be read between the partition's position and `to`. Requires: as above.
 void SourceReader::skip(LanePartition& partition, Offset to) {
   if (to <= partition.position) return;
-  // A place for all of it, so that the group moves on once what was taken before has finished.
+  // One ledger entry covers the gap, so that the offset advances once the earlier records have finished.
   partition.ledger.add(Offset{to.value - 1}, 0, RecordEnd::done);
   partition.position = to;
   PartitionCounters& counters = *partition.plan.counters;
@@ -263,8 +262,8 @@ void SourceReader::reset_topic(const std::string& topic, Partition number, Offse
   schedule_commit();
 }
 
-// Where the next reader goes on; none where this host can't say that. Another host may have the partition of
-// a shard that has lost its log.
+// Returns where the next reader resumes, or nullopt if this host can't know. Another host may have the
+// partition of a shard that has lost its log.
 std::optional<Offset> SourceReader::reached(const LanePartition& partition) const {
   const ShardJournal* journal = partition.shard->journal();
   if (!partition.is_assigned() || (plan_.follows_shards && journal != nullptr && !journal->is_open()))
@@ -273,11 +272,11 @@ std::optional<Offset> SourceReader::reached(const LanePartition& partition) cons
   return partition.ledger.committable();
 }
 
-// The offset that the group may have; none where it may not have any.
+// Returns the offset that may be committed, if any.
 std::optional<Offset> SourceReader::committable(const LanePartition& partition) const {
   if (!plan_.commits) return std::nullopt;
-  // A log that does not know a partition of which the group has an offset counts as lost: the group gets its
-  // first one when the log knows the partition.
+  // A log that does not know a partition with a committed offset is considered lost, so the first offset is
+  // committed only when the log knows the partition.
   if (const ShardJournal* journal = partition.shard->journal();
       journal != nullptr && !partition.recreated_start &&
       partition.plan.counters->committed == unknown_offset &&
@@ -337,7 +336,7 @@ void SourceReader::tick(Clock::time_point now) {
     if (partition->go_on_from && !batch_is_out_ && !partition->is_leaving) begin_again(*partition);
     if (partition->end && !batch_is_out_) {
       const Offset end = *std::exchange(partition->end, std::nullopt);
-      // A partition that leaves may have taken records that get no turn here.
+      // A partition that is leaving may have consumed records that get no turn here.
       if (!partition->failed && !partition->is_leaving) skip(*partition, end);
     }
     partition->plan.counters->pause_reason.store(pause_reason(*partition), std::memory_order_relaxed);
@@ -362,8 +361,8 @@ LanePartition* SourceReader::find(kafka::PartitionSlot slot) {
   return nullptr;
 }
 
-// The log gets one line for a commit of any number of partitions, and none where the one before has
-// failed, too. The next commit waits, however short the interval is.
+// A failed commit is logged once for all partitions, and not at all if the previous one failed too. The next
+// commit is delayed, however short the interval is.
 void SourceReader::commit_failures(const std::vector<kafka::ConsumerEvent>& events) {
   std::size_t failures = 0;
   const kafka::ConsumerEvent* first = nullptr;
@@ -392,15 +391,15 @@ void SourceReader::handle(const kafka::ConsumerEvent& event) {
   switch (event.kind) {
     case Kind::committed:
       if (partition->recreated_start && event.offset != *partition->recreated_start)
-        break;  // asked for before
-      // An older commit may be told of after a newer one.
+        break;  // requested earlier
+      // An older commit may be reported after a newer one.
       partition->confirmed = std::max(partition->confirmed, event.offset);
       partition->plan.counters->committed.store(partition->confirmed.value, std::memory_order_relaxed);
       count(partition->plan.counters->commits);
       if (std::exchange(partition->commit_fails, false)) tell(*partition, Issue::Kind::committed, "");
       break;
     case Kind::commit_failed:
-      // The offset is still committable: the next commit takes it along.
+      // The offset is still committable, so the next commit includes it.
       partition->asked = no_offset;
       partition->commit_fails = true;
       schedule_commit();
@@ -428,7 +427,7 @@ void SourceReader::handle(const kafka::ConsumerEvent& event) {
       partition->end = event.offset;
       break;
     case Kind::damaged:
-      // Once more, since it may have happened on the way.
+      // Fetch it once more, since it may have been corrupted in transit.
       if (std::exchange(partition->damaged, partition->position) != partition->position) {
         reassign(*partition);
         break;
@@ -452,7 +451,7 @@ void SourceReader::reassign(LanePartition& partition) {
   if (!slots) return fail(partition, slots.error().message);
   partition.slot = slots.value().front();
   partition.end.reset();
-  partition.commit_is_out = false;  // what came of it is not told
+  partition.commit_is_out = false;  // its outcome will not be reported
 }
 
 void SourceReader::read_from(LanePartition& partition, Offset at, const std::optional<RecordMark>& last,
@@ -464,7 +463,7 @@ void SourceReader::read_from(LanePartition& partition, Offset at, const std::opt
   partition.position = at;
   partition.plan.needs_start = false;
   show_begun(partition);
-  if (partition.failed) return;  // where it goes on, it goes on from there
+  if (partition.failed) return;  // if it resumes, it is assigned again then
   reassign(partition);
   schedule_commit();
 }

@@ -26,7 +26,7 @@ Ticket OffsetLedger::add(Offset offset, std::uint32_t outputs, RecordEnd end) {
   last_offset_ = offset.value;
   const Ticket ticket = next_ticket();
   if (outputs == 0 && count_ == 0) {
-    // The common case: nothing waits before this record and nothing keeps it.
+    // The common case: no earlier record is unfinished, and this one has no outstanding output.
     ++first_;
     committable_ = Offset{offset.value + 1};
     return ticket;

@@ -16,7 +16,7 @@ namespace {
 
 constexpr Backoff refused_pauses{1'000, 60'000};
 constexpr std::size_t at_once_max = 65'536;
-constexpr std::size_t refused_bytes_beside = 256;  // strings and a node of the map, about
+constexpr std::size_t refused_bytes_beside = 256;  // the approximate overhead of strings and a map node
 constexpr std::string_view cut_header = "shoal-cut";
 
 std::size_t size_of(const std::optional<std::string>& text) { return text ? text->size() : 0; }
@@ -31,7 +31,7 @@ std::size_t value_bytes_left(const RefusedEmits::Refused& refused) {
   return size_of(refused.emit.record.value) >> (2 * refused.cuts);
 }
 
-// False where nothing is left that could be.
+// Returns false if nothing is left to truncate.
 bool cut(RefusedEmits::Refused& refused) {
   if (!is_dead_letter(refused.emit) || (refused.cuts > 0 && value_bytes_left(refused) == 0)) return false;
   ++refused.cuts;
@@ -65,7 +65,7 @@ bool RefusedEmits::Refused::add_to(Outbox& outbox, std::uint64_t tag) const {
 }
 
 void RefusedEmits::add(const journal::EmitId& id, Refused&& refused, bool too_large) {
-  if (is_dead_letter(refused.emit)) refused.emit.record.timestamp_ms = -1;  // whenever it is taken
+  if (is_dead_letter(refused.emit)) refused.emit.record.timestamp_ms = -1;  // the time at which it is sent
   if (too_large) cut(refused);
   const std::size_t bytes = bytes_of(refused.emit);
   if (emits_.try_emplace(id, std::move(refused)).second) bytes_ += bytes;

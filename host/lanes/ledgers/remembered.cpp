@@ -14,7 +14,7 @@ namespace {
 constexpr std::size_t remembered_cells_min = 16;
 constexpr std::size_t head_bytes = 2;
 constexpr std::size_t part_bytes = 64 * 1024;
-constexpr std::size_t packed_from_bytes = 4096;  // fewer are left as they are
+constexpr std::size_t packed_from_bytes = 4096;  // smaller arrays are not compacted
 
 }  // namespace
 
@@ -29,7 +29,7 @@ void Remembered::set_head(std::size_t at, std::uint32_t head) {
   std::memcpy(ids_.data() + at, &written, head_bytes);
 }
 
-// The hash's upper bits say where, its lower ones tell neighbours apart.
+// The hash's upper bits select the cell, and its lower bits are the tag.
 std::size_t Remembered::home_of(std::uint64_t hash) const {
   return static_cast<std::size_t>((hash >> 32) * cells_.size() >> 32);
 }
@@ -48,7 +48,7 @@ std::uint32_t Remembered::find(std::string_view id, std::uint64_t hash) const {
 }
 
 bool Remembered::add(std::string_view id, std::uint64_t hash) {
-  // A table of 7/8 at most; it grows by half, so that it is not too empty either.
+  // The load factor is at most 7/8. The table grows by half, so that it does not become too sparse.
   if ((size_ + 1) * 8 > cells_.size() * 7) make_table(std::max(remembered_cells_min, cells_.size() * 3 / 2));
   Cell& cell = cells_[place_of(id, hash)];
   if (cell.at == no_id) {
@@ -100,7 +100,7 @@ void Remembered::stop_waiting(std::size_t at) {
   --waiting_;
 }
 
-// Cells behind it move up, where they may.
+// Backward-shift deletion.
 void Remembered::free_cell(std::size_t place) {
   for (std::size_t next = after(place); cells_[next].at != no_id; next = after(next)) {
     const std::size_t home = home_of(hash_of(id_at(cells_[next].at)));
@@ -122,7 +122,7 @@ void Remembered::make_table(std::size_t cells) {
   }
 }
 
-// Gone ones are at most as many bytes as the others.
+// Keeps the removed ids from taking more bytes than the others.
 void Remembered::pack_if_due() {
   if (is_walking() || gone_bytes_ * 2 <= std::max(ids_.size(), packed_from_bytes)) return;
   std::vector<char> old;
@@ -138,7 +138,7 @@ void Remembered::pack_if_due() {
     const std::size_t to = append(id);
     set_head(to, head);
   }
-  // The order of the ids has not changed: the table is made of them anew.
+  // The order of the ids is unchanged. The table is rebuilt from them.
   std::fill(cells_.begin(), cells_.end(), Cell{0, no_id});
   for (std::size_t at = 0; at < ids_.size(); at = end_of(at)) {
     const std::uint64_t hash = hash_of(id_at(at));
@@ -149,7 +149,7 @@ void Remembered::pack_if_due() {
   divide_starts();
 }
 
-// --- who is to be started
+// --- Starting entities
 
 void Remembered::start_all() {
   for (std::size_t at = 0; at < ids_.size(); at = end_of(at)) {
@@ -210,7 +210,7 @@ std::optional<std::string> Remembered::next_start() {
   return std::nullopt;
 }
 
-// --- all of them, in steps
+// --- Incremental iteration
 
 void Remembered::begin_walk() {
   walked_ = 0;

@@ -9,7 +9,7 @@ namespace shoal::lanes {
 
 namespace {
 
-constexpr std::size_t reminder_bytes_beside = 256;  // nodes of the maps, about
+constexpr std::size_t reminder_bytes_beside = 256;  // the approximate overhead of the map nodes
 
 template <class Number>
 void append_number(Number number, std::string& to) {

@@ -7,7 +7,7 @@ namespace shoal::lanes {
 namespace {
 
 constexpr std::size_t requests_dropped_at_once = 256;
-constexpr std::size_t request_record_bytes = 48;  // of an entry in a log, beside its body
+constexpr std::size_t request_record_bytes = 48;  // the overhead of an entry in a log
 
 }  // namespace
 

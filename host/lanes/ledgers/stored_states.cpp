@@ -8,7 +8,7 @@ namespace shoal::lanes {
 namespace {
 
 constexpr std::size_t state_cells_min = 64;
-// Of a state beside its strings: the entry, its place in the index, the strings' own.
+// The overhead of a state: its entry, its index node and its string objects.
 constexpr std::size_t stored_bytes_beside = 160;
 
 constexpr std::uint64_t cell_of(std::uint64_t hash) { return hash == 0 ? 1 : hash; }
@@ -17,7 +17,7 @@ constexpr std::uint64_t cell_of(std::uint64_t hash) { return hash == 0 ? 1 : has
 
 std::size_t IdHashes::place_of(std::uint64_t hash) const {
   const std::size_t mask = cells_.size() - 1;
-  // The bits from the middle: which shard it is has used up the lowest ones, in part.
+  // The middle bits are used, because the lowest ones correlate with the shard.
   std::size_t at = static_cast<std::size_t>(hash >> 16) & mask;
   while (cells_[at] != 0 && cells_[at] != hash) at = (at + 1) & mask;
   return at;
@@ -60,8 +60,7 @@ void StoredStates::put(journal::SharedState state, std::uint64_t hash, std::uint
   if (needs == not_appended && has_store()) unstamped_.push_back(state->entity);
   const auto known = index_.find(state->entity);
   auto entry = known == index_.end() ? entries_.end() : known->second;
-  // A state that has not been given out keeps its place: who waits for that place waits for what is there
-  // now.
+  // A state that is not being written keeps its position, so a wait for that position covers its replacement.
   if (entry != entries_.end() && entry->write == 0) {
     index_.erase(known);
     count_out(*entry);

@@ -21,7 +21,7 @@ TellArrival TellArrivals::classify(const TellMark& tell, HostIndex from) {
   sender.type = tell.peer_type;
   sender.host = from;
   sender.is_ack_due = true;
-  // Tells that the sender knows to be acknowledged have counted here, whatever this log has of them.
+  // Tells that the sender knows to be acknowledged were committed here, whatever this log has of them.
   const Offset acknowledged{static_cast<std::int64_t>(tell.first_pending)};
   if (acknowledged > low_of(tell))
     positions_.finished_below(tell.source, partition_of(tell), acknowledged, {});

@@ -34,7 +34,7 @@ void TellQueue::pop_front() {
   if (empty() || (first_ >= compacted_at_once && first_ >= tells_.size() / 2)) compact();
 }
 
-// At least as many tells have gone as stay, so that each is moved once on average.
+// At least as many tells have been popped as remain, so each is moved once on average.
 void TellQueue::compact() {
   const std::size_t live_from = empty() ? end_ : tells_[first_].at;
   bytes_.erase(0, live_from - begin_);

@@ -220,7 +220,7 @@ void TellWindows::recovered() {
     replayed.tells.erase(replayed.tells.begin(), replayed.tells.lower_bound(low));
     if (!replayed.tells.empty()) window.first = replayed.tells.begin()->first;
     for (const auto& [number, tell] : replayed.tells) {
-      SHOAL_ASSERT(number == window.next());  // a log has all of them behind its last checkpoint
+      SHOAL_ASSERT(number == window.next());  // a log has all of them after its last checkpoint
       window.queue.push({tell.id, tell.message,
                          tell.body ? std::optional<std::string_view>(*tell.body) : std::nullopt,
                          tell.traceparent, tell.request_id, tell.place, tell.sender_id});

@@ -10,7 +10,7 @@ void UnloggedRecords::add(const journal::SourcePosition& position) {
   };
   const auto last = std::find_if(runs_.rbegin(), runs_.rend(), is_of_partition);
   if (last != runs_.rend()) {
-    if (last->offset == position.offset) return;  // the last turn of its entity is another one of it
+    if (last->offset == position.offset) return;  // its entity's last turn belongs to the same record
     if (last->offset + 1 == position.offset) {
       const std::int64_t unfinished = position.offset - position.finished_below;
       const std::int64_t before = std::min<std::int64_t>(last->before + std::int64_t{1}, unfinished);

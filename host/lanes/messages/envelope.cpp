@@ -22,7 +22,7 @@ std::size_t Envelope::size_of(const EnvelopeParts& parts) {
   return (bytes + 7) & ~std::size_t{7};
 }
 
-// It is the last of its bytes.
+// The mark is at the end of the envelope.
 TellMark Envelope::tell_mark() const {
   TellMark mark;
   std::memcpy(&mark, reinterpret_cast<const char*>(this) + size_ - sizeof mark, sizeof mark);

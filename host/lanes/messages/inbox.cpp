@@ -21,7 +21,7 @@ Inbox::~Inbox() {
 }
 
 void Inbox::wake() {
-  // This exchange and the one in `sleep` have an order: either the lane sees what was put in, or this sees it
+  // This exchange and the one in `sleep` are ordered: either the lane sees the new item, or this sees it
   // asleep.
   if (!sleeping_.exchange(false, std::memory_order_acq_rel)) return;
   const std::uint64_t one = 1;
@@ -84,7 +84,7 @@ void Inbox::sleep(std::chrono::milliseconds timeout, WakeFor wake_for) {
     epoll_wait(epoll_fd_, &event, 1, static_cast<int>(timeout.count()));
   }
   sleeping_.store(false);
-  capacity_again_.exchange(false);  // whatever came before that is seen from here on
+  capacity_again_.exchange(false);  // everything put before that is visible from here on
 }
 
 }  // namespace shoal::lanes

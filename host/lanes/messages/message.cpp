@@ -15,7 +15,7 @@ void add(MessageBatch& message_batch, Message& message) {
   const ReplyAddress asker =
       asks ? ReplyAddress{ReplyAddress::callback_lane, this_host, slot, 0} : ReplyAddress{};
   const std::int64_t deadline_ns = std::chrono::nanoseconds(message.deadline.time_since_epoch()).count();
-  // All parts at once. Else GCC first zeroes all bytes, with `rep stos`, which is slow.
+  // All parts are initialized at once. Otherwise GCC first zeroes all bytes with `rep stos`, which is slow.
   message_batch.envelopes.add(EnvelopeParts{.kind = asks ? EnvelopeKind::ask : EnvelopeKind::tell,
                                             .only_if_active = message.only_if_active,
                                             .receipt = message.receipt,

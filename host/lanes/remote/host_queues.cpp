@@ -9,7 +9,7 @@ namespace shoal::lanes {
 namespace {
 
 constexpr std::size_t section_bytes = 128 * 1024;  // and one envelope more
-// A section has room for the largest message, and for the largest record with its key and headers.
+// A section can hold the largest message, and the largest record with its key and headers.
 constexpr std::size_t record_bytes = 1'100'000;
 constexpr std::size_t entry_fields_bytes = 64 * 1024;  // far more than names, id and numbers take
 static_assert(section_bytes + std::max(body_bytes_max, record_bytes) + entry_fields_bytes <=
@@ -93,7 +93,7 @@ std::size_t HostQueues::flush(std::int64_t now_ns) {
   return sent;
 }
 
-// Writes envelopes until the section, or so many bytes of them, are reached. Gives where the rest begins.
+// Writes envelopes until the section is full or `bytes_max` is reached. Returns the offset of the remainder.
 [[gnu::flatten]] std::size_t HostQueues::write(Backlog& backlog, std::size_t bytes_max) {
   const std::size_t end = backlog.first + std::min(backlog.bytes(), bytes_max);
   std::size_t at = backlog.first;
@@ -102,7 +102,7 @@ std::size_t HostQueues::flush(std::int64_t now_ns) {
   return at;
 }
 
-// False where nothing has left. Messages for a host that does not answer stay: they may get another home.
+// Returns false if nothing was sent. Messages for an unreachable host stay queued: they may get another home.
 bool HostQueues::send_section(Queue& queue, std::int64_t now_ns, std::size_t& sent) {
   const bool takes_messages = options_.members->is_reachable(queue.host) && queue.sent_bytes < window_bytes;
   queue.retry_ns = 0;
@@ -114,7 +114,7 @@ bool HostQueues::send_section(Queue& queue, std::int64_t now_ns, std::size_t& se
 
   writer_.begin(now_ns);
   const std::size_t answers_end = write(queue.answers, answers_bytes_max);
-  // The credit of a tell that goes back must not leave before that tell: this host may die in between.
+  // The credit for a returned tell must not be sent before that tell, because this host may die in between.
   const bool pays_tells = answers_end == queue.answers.envelopes.bytes();
   const auto credit_of = [pays_tells](const Owed& owed) {
     const std::int64_t tells = pays_tells ? std::clamp<std::int64_t>(owed.tells, 0, UINT32_MAX) : 0;
@@ -139,7 +139,7 @@ bool HostQueues::send_section(Queue& queue, std::int64_t now_ns, std::size_t& se
   return true;
 }
 
-// The envelopes before these ends have left. Gives the number of messages.
+// Notes that the envelopes before these offsets were sent. Returns the number of messages.
 std::size_t HostQueues::note_sent(Queue& queue, std::size_t answers_end, std::size_t messages_end) const {
   const EnvelopeBuffer& answers = queue.answers.envelopes;
   for (std::size_t at = queue.answers.first; at < answers_end; at += answers.at(at).size()) {
@@ -173,7 +173,7 @@ bool HostQueues::needs_retry() const {
   });
 }
 
-// What all lanes of this host owe a lane without paying is a quarter of its window at most.
+// The unsent credits of all lanes of this host are at most a quarter of a sender's window.
 void HostQueues::owe_capacity(const LaneAddress& to, std::uint32_t bytes) {
   if (bytes == 0) return;
   Queue& queue = queue_of(to.host);
@@ -188,8 +188,8 @@ void HostQueues::owe_tells(const LaneAddress& to, std::int64_t tells) {
   queue_of(to.host).owed[to.lane].tells += tells;
 }
 
-// A credit does not say which tells have ended. It goes to those that are counted first, so that a host that
-// comes back and is lost again leaves none uncounted.
+// A credit does not identify its tells. It is applied first to those already counted as in doubt, so that
+// none stays uncounted if the host comes back and is lost again.
 void HostQueues::credit(HostIndex host, const Credit& credit) {
   Queue& queue = queue_of(host);
   queue.sent_bytes -= std::min<std::size_t>(queue.sent_bytes, credit.bytes);

@@ -9,11 +9,12 @@
 namespace shoal::lanes {
 namespace {
 
-// A lane that is never quiet has taken what a lost home sent before, so long after it has heard of that.
+// After this long, even a lane that is never idle has consumed what a lost home sent earlier.
 constexpr std::int64_t quiet_timeout_ns = 200 * ns_per_ms;
-// A former home that was late in closing, and not replaced by force, echoes so long after the table says it.
+// A former home that closed late, but was not forcibly replaced, acknowledges within this time of the new
+// table.
 constexpr std::int64_t flush_ack_timeout_ns = 1'000 * ns_per_ms;
-// A home has given messages back, so a newer table is on its way. The same home is tried again after this.
+// A home has returned messages, so a newer table is on its way. The same home is tried again after this.
 constexpr std::int64_t table_timeout_ns = 1'000 * ns_per_ms;
 
 }  // namespace
@@ -110,7 +111,7 @@ Routes::Pool& Routes::pool_of(const ShardKey& key, const Move& move) {
   return move.is_homeless ? type.homeless : type.moving;
 }
 
-// A shard that may wait for long takes no room from those that move.
+// A shard that may wait for a long time does not use the buffer of the moving ones.
 void Routes::choose_pool(const ShardKey& key, Move& move) {
   Pool& former = pool_of(key, move);
   former.bytes -= move.bytes();
@@ -189,7 +190,7 @@ std::vector<Routes::Target> Routes::take_flushes(std::int64_t now_ns) {
   return flushes;
 }
 
-// A former home that is only unreachable, or late, is waited for as long as the coordinator waits for it.
+// A former home that is only unreachable or late is waited for as long as the coordinator waits for it.
 std::vector<Routes::Target> Routes::take_cut(std::int64_t now_ns, bool is_quiet) {
   std::vector<Target> cut;
   for (auto& [key, move] : moves_) {
@@ -200,7 +201,7 @@ std::vector<Routes::Target> Routes::take_cut(std::int64_t now_ns, bool is_quiet)
     const bool is_late = is_lost || now_ns - move.flush_sent_ns >= timeout_ns_;
     const std::optional<Route> next = wanted(key);
     const bool is_replaced = next && (next->host != route.host || next->decision != route.decision);
-    // A move that a new coordinator has taken back has no echo.
+    // A move that a new coordinator has reverted gets no flush ack.
     const bool is_revoked = next && !is_lost && move.returned.empty();
     if (!is_gone && !(is_late && (is_replaced || is_revoked))) {
       move.unanswerable_ns.reset();

@@ -17,7 +17,8 @@ namespace {
 constexpr std::uint8_t section_version = 2;
 constexpr std::size_t section_header_bytes = 3;
 constexpr std::size_t entry_header_bytes = 5;  // size, kind
-constexpr std::size_t entry_names_bytes = 8;   // type and message: checksums, which no shorter form holds
+// type and message: checksums, which a varint would not shorten
+constexpr std::size_t entry_names_bytes = 8;
 constexpr std::size_t entry_numbers_bytes_max = 256;
 
 // The kinds below it are those of EnvelopeKind.
@@ -36,7 +37,7 @@ constexpr std::uint32_t deferred_bit = 512;
 constexpr std::uint32_t inherits_key_bit = 1024;
 constexpr std::uint32_t hops_unit = 2048;  // eight bits
 
-// 0: no deadline. One that has passed has no time left.
+// 0 means no deadline. A deadline in the past is encoded as no time left.
 std::uint64_t time_field(std::int64_t deadline_ns, std::int64_t now_ns) {
   if (deadline_ns == 0) return 0;
   const std::int64_t left_ms = (std::max<std::int64_t>(deadline_ns - now_ns, 0) + ns_per_ms - 1) / ns_per_ms;
@@ -118,7 +119,7 @@ void SectionWriter::begin(std::int64_t now_ns) {
   journal::store(bytes_.data() + first_byte + 1, lane_);
 }
 
-// Gives where the entry's fields go.
+// Returns where the entry's fields go.
 char* SectionWriter::begin_entry(std::size_t bytes_max) {
   const std::size_t needed = size_ + entry_numbers_bytes_max + bytes_max;
   if (bytes_.size() < needed) bytes_.resize(std::max(needed, 2 * bytes_.size()));

@@ -31,7 +31,7 @@ bool BlockingRun::is_idle() const { return std::ranges::all_of(ports_, &Blocking
 
 bool BlockingRun::run() {
   if (is_idle()) return false;
-  // Turns that are out wait like messages and records, and none follows them.
+  // Under back-pressure, completed turns wait like messages and records, and no new ones are submitted.
   if (!outflow_.capacity().for_returned_turn()) return false;
   if (!exchange()) return false;
   outflow_.release();
@@ -84,7 +84,7 @@ bool BlockingRun::send_turns(BlockingPort& port) {
   return sent;
 }
 
-// At most one turn goes out: after it the entity has nothing more to give.
+// Submits at most one turn, since an entity may have only one in flight.
 void BlockingRun::send_next(const EntityRef& ready) {
   Shard& shard = ctx_.shards.at(ready);
   const MeasuredTurn measured = ctx_.measured(shard);

@@ -52,7 +52,7 @@ bool ClosingShards::run_slice() {
   return went_on;
 }
 
-// Does the shard's step, or a part of it. True when the step is over.
+// Runs the shard's current step, or a part of it. Returns true when the step is complete.
 bool ClosingShards::do_step(Closing& closing) {
   Shard& shard = *closing.shard;
   const Clock::time_point now = ctx_.options.clock.now();
@@ -106,8 +106,8 @@ bool ClosingShards::do_step(Closing& closing) {
   return false;
 }
 
-// The partitions have left, so a record whose ask ends here is read again. The turn of a type that blocks
-// takes a while to come back.
+// The partitions are released, so a record whose ask ends here is read again. A blocking turn takes a while
+// to come back.
 bool ClosingShards::end_asks(Closing& closing, Clock::time_point now) {
   const Shard& shard = *closing.shard;
   if (shard.is_durable()) return true;

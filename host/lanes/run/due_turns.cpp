@@ -35,8 +35,8 @@ void DueTurns::start_remembered() {
   }
 }
 
-// A start costs a lane's ticks times the lanes. Credit that a tick has not used is not kept for the next
-// ones, but for the part of one start.
+// A start costs (ticks per second × lanes) credits. Unused credit is not carried over to the next tick,
+// except for a fraction of one start.
 void DueTurns::start_remembered(const LaneType& type) {
   const std::uint64_t cost = ticks_a_second * ctx_.options.lane_count;
   const std::uint64_t starts_a_second = type.plan.policy.remembered_starts_a_second;

@@ -13,7 +13,7 @@ namespace shoal::lanes {
 
 namespace {
 
-constexpr std::size_t records_per_clock_check = 32;  // at the clock, in a replay
+constexpr std::size_t records_per_clock_check = 32;  // during a replay
 constexpr std::chrono::nanoseconds deferred_record_time{500};
 constexpr std::int64_t replay_slice_ns_max = 3'000'000;
 constexpr Backoff claim_pauses{1'000, 60'000};
@@ -60,7 +60,7 @@ void DurableShards::add(const LaneType& type, ShardId shard, const std::optional
   claim(added);
 }
 
-// The shard and its partitions get new numbers for the labels of their outputs when the shard has its log.
+// The shard and its partitions get new origin numbers when the shard has recovered.
 void DurableShards::claim(Shard& shard) {
   ShardJournal& journal = *shard.journal();
   std::size_t origins = 1;
@@ -90,7 +90,7 @@ bool DurableShards::poll() {
                 [now_ns](const Shard* shard) { return shard->journal()->give_back(now_ns); });
   polled_ns_ = now_ns;
   bool came = !unreplayed_.empty();
-  // A replay that goes on gets as much time as the lane's other work has had, so that load can't starve it.
+  // An ongoing replay gets as much time as the lane's other work has had, so that load can't starve it.
   const std::int64_t others_ns = came ? std::min(now_ns - replay_until_ns_, replay_slice_ns_max) : 0;
   replay_until_ns_ = now_ns + std::max(ctx_.options.replay_slice.count(), others_ns);
   replay();
@@ -130,7 +130,7 @@ void DurableShards::read_end(const journal::ReadEnd& outcome) {
   if (unreplayed_.size() == 1) replay();
 }
 
-// Takes in what was read, in its order, until the slice is over.
+// Replays the chunks that were read, in order, until the slice is over.
 void DurableShards::replay() {
   while (!unreplayed_.empty()) {
     Unreplayed next = unreplayed_.front();
@@ -141,7 +141,8 @@ void DurableShards::replay() {
     } else if (!replay_records(shard, next.rest)) {
       return unreplayed_.push_front(next);
     } else if (outflow_.backlog().is_full() && !shard.is_open()) {
-      // Where entities of an open shard are read again, the store's next write may wait for the end of that.
+      // While an open shard reloads entities, the store's next write may be waiting for the end of that
+      // reload.
       outflow_.backlog().hold(next.chunk);
     } else {
       ctx_.log->give_back(next.chunk);
@@ -149,9 +150,9 @@ void DurableShards::replay() {
   }
 }
 
-// Takes records off `bytes`, one at least. False where the slice is over first.
+// Consumes at least one record from `bytes`. Returns false if the slice ends first.
 bool DurableShards::replay_records(Shard& shard, std::string_view& bytes) {
-  // Once the entities have had their last turns, none is made again.
+  // Once the entities have had their last turns, none is recreated.
   if (is_ending_) return true;
   const journal::LogShard log_shard = shard.journal()->log_shard();
   journal::EntityRecords* history = ctx_.log_reads.history_of(log_shard);
@@ -181,7 +182,7 @@ bool DurableShards::replay_records(Shard& shard, std::string_view& bytes) {
   return true;
 }
 
-// Nothing that was read of the shard's log is replayed any more.
+// Discards the shard's chunks that have not been replayed.
 void DurableShards::drop_reads(journal::LogShard shard) {
   ctx_.log_reads.drop(shard);
   std::erase_if(unreplayed_, [this, shard](const Unreplayed& one) {
@@ -197,14 +198,14 @@ void DurableShards::end_read(Shard& shard) {
   fetch_or_open(shard);
 }
 
-// Records that wait for states from the store are replayed a slice for each answer.
+// Records that wait for states from the store are replayed one slice per result.
 void DurableShards::fetch_or_open(Shard& shard) {
   if (is_ending_ || !shard.journal()->is_recovering()) return;
   const auto records_max = 1 + static_cast<std::size_t>(ctx_.options.replay_slice / deferred_record_time);
   if (!shard.recovery().fetch_deferred(records_max)) open(shard);
 }
 
-// The shard knows all that its log holds: what waited for it may run.
+// The shard has replayed its whole log, so the work that waited for it may run.
 void DurableShards::open(Shard& shard) {
   if (ctx_.shards.durable(shard).is_closing) return;
   if (!shard.recovery().misplaced().empty()) {
@@ -239,8 +240,8 @@ void DurableShards::committed(const journal::Committed& outcome) {
   report_state_version(shard);
 }
 
-// A newer module that has written nothing yet keeps no older one from the shard. Only an open shard knows all
-// of its log, so only that lowers the version.
+// A newer module that has written nothing yet does not exclude older ones. Only an open shard knows its whole
+// log, so only an open shard lowers the version.
 void DurableShards::report_state_version(Shard& shard) {
   if (ctx_.options.hosts == nullptr) return;
   const std::uint32_t version = shard.journal()->state_version();
@@ -250,9 +251,9 @@ void DurableShards::report_state_version(Shard& shard) {
   ctx_.report({ShardEvent::Kind::state_version, shard.type_number(), shard.id(), std::nullopt, version});
 }
 
-// The shard then waits for the order to close, since another member may read its log. Where the coordinator
-// has chosen this host although it knew the version, and on a host that runs alone, the recovery goes on, and
-// the entities that the module cannot read are parked.
+// The shard then waits for the command to close, since another member may be able to read its log. On a
+// standalone host, or if the coordinator chose this host although it knew the version, the recovery
+// continues, and the entities that the module cannot read are parked.
 bool DurableShards::is_log_too_new(Shard& shard) {
   if (ctx_.options.hosts == nullptr) return false;
   const modules::EntityType& type = shard.generations().with_newest_state();
@@ -281,8 +282,8 @@ void DurableShards::failed(const journal::Failed& outcome) {
   revoke(shard, is_taken ? After::nothing : After::claim);
 }
 
-// In a cluster the table of homes says what becomes of a shard whose log another host has claimed. False on
-// a host that runs alone.
+// In a cluster, the coordinator decides what happens to a shard whose log another host has claimed. Returns
+// false on a standalone host.
 bool DurableShards::hand_back(Shard& shard, const std::optional<journal::Decision>& standing,
                               const std::string& why) {
   if (ctx_.options.hosts == nullptr) return false;
@@ -295,8 +296,8 @@ bool DurableShards::hand_back(Shard& shard, const std::optional<journal::Decisio
   return true;
 }
 
-// Nothing of the shard leaves any more. Its entities are thrown away, and its records are read again if it
-// gets its log back.
+// The shard releases no more outputs. Its entities are discarded, and its records are read again if it
+// regains its log.
 void DurableShards::revoke(Shard& shard, After after) {
   ShardJournal& journal = *shard.journal();
   if (journal.is_open()) show_closed(shard, 1);
@@ -304,7 +305,7 @@ void DurableShards::revoke(Shard& shard, After after) {
   journal.revoke();
   forget(shard);
   if (after == After::claim && !ctx_.shards.durable(shard).is_closing) {
-    // The log opens these shards one after the other, so that the pause needs no chance in it.
+    // The log opens these shards one after the other, so the back-off needs no jitter.
     ShardTable::Durable& durable = ctx_.shards.durable(shard);
     const std::chrono::milliseconds pause(claim_pauses.pause_ms(++durable.claims_failed, 0));
     durable.claim_at_ns = ctx_.steady_ns() + std::chrono::nanoseconds(pause).count();
@@ -314,8 +315,8 @@ void DurableShards::revoke(Shard& shard, After after) {
   messages_.take_up_waiting(shard);
 }
 
-// The log still is the shard's. It is closed, and claimed anew then: so nothing that was asked of it before
-// is taken for what comes of the new claim.
+// The shard still owns the log. It closes it and claims it again, so that no earlier request is mistaken for
+// a result of the new claim.
 void DurableShards::recreate(Shard& shard) {
   ShardJournal& journal = *shard.journal();
   if (!journal.is_open() && !journal.is_recovering()) return;
@@ -342,7 +343,7 @@ void DurableShards::throw_away(Shard& shard) {
 }
 
 void DurableShards::show_closed(const Shard& shard, std::int64_t change) {
-  if (ctx_.shards.durable(shard).is_closing) return;  // it is not to have its log
+  if (ctx_.shards.durable(shard).is_closing) return;  // it must not claim its log
   count(ctx_.counters.shards_closed, static_cast<std::uint64_t>(change));
   const auto& of_type = ctx_.shards.find(shard.type_number())->plan.counters;
   if (of_type) count(of_type->shards_closed, static_cast<std::uint64_t>(change));
@@ -387,14 +388,13 @@ void DurableShards::shard_closed(journal::LogShard shard) {
   claim(closed);
 }
 
-// The logs close when what the last turns left counts and has gone. They say that nobody answers for them
-// here.
+// The logs close once the last turns' effects are committed and released. Closing ends their leases.
 void DurableShards::close_logs(const std::function<void()>& wait) {
   if (ctx_.log == nullptr) return;
   const auto until = ctx_.options.clock.now() + last_count_timeout;
   const auto reports_until = ctx_.options.clock.now() + last_reports_timeout;
   for (Shard* shard : ctx_.shared_state.lists.take(ShardList::leaving))
-    shard->journal()->log_ownership().closed();  // and does not say so
+    shard->journal()->log_ownership().closed();  // without a `closed` record
   outflow_.batches().submit();
   const auto all_closed = [this] {
     return std::none_of(ctx_.shards.durable().begin(), ctx_.shards.durable().end(), [](const auto& entry) {
@@ -429,7 +429,7 @@ void DurableShards::disk_has_space() {
   spdlog::info("lane {}: the journal has free space again", ctx_.options.index.value);
 }
 
-// Null where the answer is for an earlier life of the shard.
+// Returns null if the result is for an earlier stay of the shard.
 Shard* DurableShards::shard_in_store(const journal::StoreShard& of) const {
   Shard* shard = ctx_.shards.find(of.shard);
   return shard == nullptr || shard->journal()->ownership() != of.ownership ? nullptr : shard;

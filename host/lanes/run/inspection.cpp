@@ -22,7 +22,7 @@ void describe_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::stri
                      OnDescribed done) {
   if (shard == nullptr)
     return done(error(ErrorCode::unavailable, "the entity's shard is not open: try again"));
-  ctx.turn.begin({});  // where the module crashes, no record has caused it
+  ctx.turn.begin({});  // if the module crashes, no record is blamed
   ShardJournal* journal = shard->journal();
   if (journal == nullptr) return shard->describe(id, std::move(done));
   if (!journal->is_open()) return done(without_log());

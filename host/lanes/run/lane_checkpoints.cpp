@@ -12,7 +12,7 @@ namespace {
 constexpr std::size_t shard_bytes_a_tick = 256 * 1024;
 constexpr std::size_t lane_bytes_a_tick = 4 * 1024 * 1024;
 
-// The shard for whose sake too much of the log stays is to write one.
+// Requests a checkpoint from the shard that pins too much of the log.
 void want_checkpoint(LaneContext& ctx) {
   LogRetention retention(ctx.options.checkpoint_bytes);
   Shard* next = nullptr;
@@ -50,7 +50,7 @@ void write_checkpoints(LaneContext& ctx, const StoreBacklog& backlog) {
 }
 
 void commit_checkpoints(LaneContext& ctx) {
-  const ClockReading now = ctx.options.clock.read_all();  // before the commit: the lease begins no later
+  const ClockReading now = ctx.options.clock.read_all();  // before the submit: the lease starts no later
   ctx.log->submit();
   for (const auto& [key, durable] : ctx.shards.durable()) {
     Shard* shard = durable.shard;

@@ -23,8 +23,8 @@ bool is_turned_away(DeadLetterReason reason) {
          reason == DeadLetterReason::key_reused || reason == DeadLetterReason::no_shard;
 }
 
-// Another core may have written the envelopes, and each says where the next one is: without this the lane
-// would wait for one after the other.
+// Another core may have written the envelopes, and each holds the offset of the next. Without this prefetch,
+// the lane would take their cache misses one by one.
 [[gnu::always_inline]] inline void prefetch_behind(const EnvelopeBuffer& envelopes, std::size_t at) {
   constexpr std::size_t distance_bytes = 1024;
   constexpr std::size_t line_bytes = 64;
@@ -45,8 +45,8 @@ bool MessageRun::run(std::size_t batches_max) {
   return ran > 0;
 }
 
-// The next parcel is the rest of the last one, what has waited for a shard, what this lane has sent to
-// itself, or what came. False where there is none.
+// Selects the next batch: the rest of the last one, messages that waited for a shard, messages from this lane
+// to itself, or one from the inbox. Returns false if there is none.
 bool MessageRun::next_batch() {
   if (message_batch_) return true;
   batch_at_ = 0;
@@ -70,7 +70,7 @@ void MessageRun::run_batch() {
   EnvelopeBuffer& envelopes = message_batch_->envelopes;
   Lookahead lookahead;
   std::size_t ahead_at = batch_at_;
-  // Neighbours in a parcel are mostly of one type.
+  // Neighbours in a batch are mostly of one type.
   TypeNumber number;
   const LaneType* type = nullptr;
   const auto next_heading = [&] {
@@ -88,7 +88,7 @@ void MessageRun::run_batch() {
     }
     return heading;
   };
-  // An envelope that is alone has nothing to look ahead to.
+  // A single envelope needs no lookahead.
   const bool is_alone = !envelopes.empty() && envelopes.at(0).size() == envelopes.bytes();
   for (std::size_t i = 0; !is_alone && i < Lookahead::steps_ahead; ++i) lookahead.step(next_heading());
   while (batch_at_ < envelopes.bytes() && !outflow_.must_release()) {
@@ -147,7 +147,7 @@ void MessageRun::run_batch() {
     settle(message, result);
 }
 
-// The sender of this tell is told here that it was taken, whatever becomes of its turn.
+// Gives the tell's sender the receipt `accepted`, whatever the outcome of its turn.
 void MessageRun::run_accepted(Shard& shard, Envelope& message) {
   const ReplyAddress sender = message.take_receipt();
   // It is a plain tell from here on, but its sender waits for no credit.
@@ -166,7 +166,7 @@ void MessageRun::settle(const Retained& message, const TurnResult& result) {
   sender_.taken_up(message);
 }
 
-// The message has had its turn, or waits for it. Its asker is told where the behaviour has not replied.
+// The message has had its turn, or is queued. Its asker is notified if the behaviour has not replied.
 void MessageRun::settle(const Envelope& message, const TurnResult& result) {
   if (result.retained) {
     if (remote_ != nullptr) remote_->on_retained(message);
@@ -181,8 +181,7 @@ void MessageRun::settle(const Envelope& message, const TurnResult& result) {
   const bool is_awaited = message.reply_to().somebody();
   if (!has_failed && (!is_awaited || (ctx_.turn.answered() && !is_receipt))) return;
   const Shard& shard = *ctx_.shards.find(message.type(), message.shard());
-  // The host's answer for a turn tells what the shard knew: it leaves no sooner than what the turn has
-  // sent.
+  // The host's reply for a turn reveals the shard's state, so it is released with the turn's outputs.
   if (is_awaited && shard.is_durable()) shard.journal()->add_part(ctx_.turn);
   if (has_failed) return sender_.drop(ctx_.turn.outgoing(), message, result.reason, ctx_.turn.error());
   if (is_receipt) return give_receipt(message.reply_to());
@@ -212,7 +211,7 @@ void MessageRun::run_other(Envelope& envelope) {
   }
 }
 
-// A reliable tell stays in its sender's log, and comes again.
+// A reliable tell stays in its sender's log, and is retransmitted.
 void MessageRun::run_incompatible(const Envelope& message) {
   if (message.has_tell_mark()) {
     if (std::exchange(has_named_incompatible_tells_, true)) return;
@@ -230,8 +229,8 @@ void MessageRun::run_incompatible(const Envelope& message) {
                "same version on all hosts");
 }
 
-// The echo leaves when the shard has gone, and so behind all that the shard gives back. A shard that stays
-// under a newer decision gives nothing back, and its echo says so.
+// The flush ack is sent when the shard has closed, and so after all returned messages. A shard that stays
+// under a newer decision returns nothing, and its ack states that.
 void MessageRun::run_flush(const Envelope& flush) {
   const Shard* shard = ctx_.shards.find(flush.type(), flush.shard());
   if (shard != nullptr && shard->serves(flush.decision())) {
@@ -262,7 +261,7 @@ void MessageRun::run_unopened(const Shard* shard, const Envelope& message) {
   wait(message);
 }
 
-// This lane stands for the caller outside that has sent the message.
+// This lane stands in for the external caller that sent the message.
 void MessageRun::route(const Envelope& message) {
   const Catalogue::Entry& entry = ctx_.catalogue.at(message.type());
   const modules::MessageType* known = entry.type->find_any_message(message.message());
@@ -280,9 +279,9 @@ void MessageRun::route(const Envelope& message) {
   if (ask.has_ask_id()) sender_.keep_for_retry(ask);
 }
 
-// In a cluster the sender of a message beyond the bound is paused. What it has sent until it hears of that is
-// bounded by its window and its queue; the second bound is for a host that does not pause. A reliable tell
-// comes again.
+// In a cluster, the sender of a message beyond the bound is paused. What it sends until the pause arrives is
+// bounded by its window and its queue; the second bound is for a host that ignores pauses. A reliable tell is
+// retransmitted.
 void MessageRun::wait(const Envelope& envelope) {
   Waiting& waiting = waiting_[shard_key_of(envelope)];
   if (waiting.envelopes.empty()) waiting.since_ns = ctx_.turn.steady_now_ns();
@@ -298,8 +297,8 @@ void MessageRun::wait(const Envelope& envelope) {
   if (remote_ != nullptr) remote_->on_retained(envelope);
 }
 
-// What has been taken up may wait again. A sender passes over a pause while its route changes, so one that
-// goes on sending gets another.
+// Messages that were taken up may wait again. A sender ignores a pause while its route changes, so one that
+// keeps sending gets another.
 void MessageRun::resume_senders() {
   const bool takes_up = !next_.empty() || (message_batch_ != nullptr && message_batch_->has_waited);
   for (auto next = paused_.begin(); next != paused_.end();) {

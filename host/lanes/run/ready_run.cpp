@@ -62,8 +62,8 @@ void ReadyRun::run_retained(Shard& shard, const EntityRef& ready, const Retained
   messages_.settle(retained, shard.run_retained(ctx_.turn, ready, retained));
 }
 
-// The tries are bounded over all shards; the next round does the rest. True where some entities went and more
-// may have to.
+// The attempts are bounded over all shards; the next round does the rest. Returns true if some entities were
+// evicted and more may have to be.
 bool ReadyRun::evict() {
   std::vector<Shard*>& over_limit = ctx_.shared_state.lists[ShardList::over_limit];
   if (over_limit.empty()) return false;
@@ -73,7 +73,7 @@ bool ReadyRun::evict() {
   const std::vector<Shard*> shards = std::exchange(over_limit, {});
   auto next = shards.begin();
   for (; next != shards.end() && tries > 0; ++next) gone += (*next)->passivation().evict(ctx_.turn, tries);
-  // Shards that this round did not come to are the first of the next one.
+  // Shards that this round did not reach come first in the next one.
   over_limit.insert(over_limit.begin(), next, shards.end());
   return gone > 0 && !over_limit.empty();
 }

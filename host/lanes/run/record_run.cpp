@@ -25,8 +25,8 @@ bool is_replayed(const LanePartition& partition, Offset offset) {
 
 }  // namespace
 
-// A partition that has more goes on while nobody waits for the lane or for what its turns have sent: its
-// entities are in the cache, and a durable one's state is written once for all of them.
+// The lane stays with a busy partition while nothing waits for the lane or for its outputs. Its entities are
+// in the cache, and a durable entity's state is written once for all of these batches.
 bool RecordRun::run() {
   if (!outflow_.capacity().for_record()) return false;
   const bool is_measured = ctx_.options.hosts != nullptr && !sources_.readers().empty();
@@ -67,7 +67,7 @@ void RecordRun::begin_batch(SourceReader& reader, const SourceReader::Batch& bat
   batch.partition->shard->sample_keys(batch.records);
 }
 
-// False where it has to pause for want of room.
+// Returns false if back-pressure pauses the batch.
 bool RecordRun::run_batch() {
   ctx_.begin_turns(ctx_.steady_ns());
   LanePartition& partition = *running_->partition;
@@ -139,13 +139,13 @@ void RecordRun::set_source(const LanePartition& partition) {
   ctx_.durable_turn.set_source({partition.source_number, partition.ledger.committable(), &partition.plan});
 }
 
-// No message waits for the lane, and nothing that its turns have sent waits to leave.
+// Whether no message waits for the lane, and none of its outputs waits to be sent.
 bool RecordRun::nobody_waits() const {
   return ctx_.inbox.idle() && !outflow_.messages().router().has_local() && ctx_.outbox().empty() &&
          ctx_.outgoing().empty() && ctx_.held.bytes() == 0;
 }
 
-// The partition stands still before the record, as if that and those behind it had not been taken.
+// Stops the partition before the record, as if it and the following ones had not been consumed.
 void RecordRun::stop_before(const shoal_record& record) {
   const std::size_t untaken = running_->records.size() - running_->next + 1;
   running_->next = running_->records.size();
@@ -170,7 +170,7 @@ void RecordRun::stop_before(const shoal_record& record) {
                   ctx_.turn.error(), type, first_step));
 }
 
-// The record goes to the dead-letter topic, where there is one. Gives the outputs that hold the record.
+// Sends the record to the dead-letter topic, if there is one. Returns the number of holds on the record.
 std::uint32_t RecordRun::add_dead_letter(SourceReader& reader, LanePartition& partition,
                                          const shoal_record& record, std::uint64_t tag,
                                          DeadLetterReason reason) {
@@ -185,7 +185,7 @@ std::uint32_t RecordRun::add_dead_letter(SourceReader& reader, LanePartition& pa
   const auto output = output_of_letter(partition.plan, record);
   if (!output) return 0;
   if (journal != nullptr)
-    journal->add_part(ctx_.turn);  // it says what the shard knew, and leaves when that counts
+    journal->add_part(ctx_.turn);  // it reveals the shard's state, so it waits for the commit
   Outbox& outbox = journal == nullptr ? ctx_.outbox() : ctx_.held.open().outputs.records;
   const DeadLetterRecord letter(record,
                                 {partition.plan.topic, *ctx_.turn.entity().type, reason, ctx_.turn.error()});
@@ -210,8 +210,7 @@ void RecordRun::run_retained(Shard& shard, const EntityRef& ready, const Retaine
   finish_retained(shard, retained, shard.run_retained(ctx_.turn, ready, retained));
 }
 
-// The record was held by one place in its ledger; what its turn emitted, or that this has to count, holds it
-// from now on.
+// The record had one hold in its ledger. From now on, its turn's emits or its turn's commit hold it instead.
 void RecordRun::finish_retained(Shard& shard, const Retained& retained, const TurnResult& result) {
   note_plain_tells(shard);
   const bool is_durable = shard.is_durable();

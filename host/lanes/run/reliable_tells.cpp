@@ -14,13 +14,13 @@ namespace shoal::lanes {
 
 namespace {
 
-// The last record whose tells may be sent again. None while an earlier owner of the log may still answer.
+// Returns the last record whose tells may be retransmitted, or nullopt during an earlier owner's lease.
 std::optional<std::uint64_t> resendable_through(const Shard& shard, std::int64_t now_ns) {
   if (!shard.is_durable()) return UINT64_MAX;
   return shard.journal()->may_reply(now_ns) ? std::optional(shard.journal()->committed()) : std::nullopt;
 }
 
-// The tell waits in the log until there is such a type again. The host's log says so once for each window.
+// The tell waits in the log until its type exists again. That is logged once per window.
 bool cannot_send(const Shard& shard, TellWindows::Window& window, const StoredTell& tell) {
   if (!std::exchange(window.is_reported, true)) {
     spdlog::error(
@@ -103,7 +103,7 @@ void ReliableTells::send_again() {
   ctx_.counters.stalled_tells.show(std::move(stall));
 }
 
-// Empty where the shard's tells make progress.
+// Empty if the shard's tells are making progress.
 std::string ReliableTells::describe_stall(const Shard& shard) const {
   const TellWindows::Window* window = shard.tells().windows().oldest();
   if (window == nullptr) return "";
@@ -141,7 +141,7 @@ bool ReliableTells::send(const Shard& shard, TellWindows::Window& window, const 
           ? nullptr
           : entry->type->find_any_message(modules::message_number(tell.message));
   if (message == nullptr) return cannot_send(shard, window, tell);
-  // Half of the mail's capacity stays free for turns.
+  // Half of the outgoing buffer stays free for turns.
   if (ctx_.outgoing().bytes() >= outgoing_bytes_max / 2) return false;
   const TellMark mark{window.source,
                       shard.type_number(),

@@ -14,10 +14,10 @@ namespace shoal::lanes {
 namespace {
 
 constexpr Backoff retry_pauses{25, 1'000};
-// A retry needs a tick to leave. Closer to the deadline, the asker gets the reason instead of a timeout.
+// A retry needs a tick to be sent. Closer to the deadline, the asker gets the reason instead of a timeout.
 constexpr std::int64_t retry_margin_ns = 150 * ns_per_ms;
 
-// The error that a caller outside gets for a status of the host. None: it gets the status itself.
+// Returns the error that an external caller gets for a status of the host, or nullopt for the status itself.
 std::optional<ErrorCode> code_of(shoal_status status) {
   switch (status) {
     case SHOAL_STATUS_UNDECODABLE:
@@ -61,7 +61,7 @@ void ReplyRun::run(const Envelope& reply) {
   ask->on_reply(Reply{reply.status(), reply.codec(), std::string(to_view(reply.body()))});
 }
 
-// Whether the ask goes on after this status of the host.
+// Whether the ask stays open after this status of the host.
 bool ReplyRun::stays_open(Ask& ask, const ReplyAddress& address, shoal_status status) {
   const bool is_in_doubt = status == SHOAL_STATUS_IN_DOUBT;
   // A failure that the host's own stop has caused must not finish a record. `cut_off` ends the ask later.
@@ -73,7 +73,7 @@ bool ReplyRun::stays_open(Ask& ask, const ReplyAddress& address, shoal_status st
   retry.may_have_run = retry.may_have_run || is_in_doubt;
   bool retries =
       is_in_doubt || is_transient(status) || (status == SHOAL_STATUS_IN_PROGRESS && retry.may_have_run);
-  // A caller outside can back off, or turn to the other side of a split.
+  // An external caller can back off, or turn to the other side of a network partition.
   if (ask.on_reply && !retry.may_have_run)
     retries = status == SHOAL_STATUS_UNAVAILABLE && !sender_.remote()->is_beyond_split(shard_key_of(message));
   if (!retries) return false;

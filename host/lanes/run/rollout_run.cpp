@@ -17,7 +17,7 @@ constexpr std::int64_t switch_slice_ns = 200'000;
 constexpr std::int64_t pause_per_slice = 19;  // makes a slice 5 % of a busy lane's time
 constexpr std::uint32_t slice_steps_max = 64;
 
-// The side of the generation that the rollout lacks, where it keeps the other one.
+// Returns the side of the generation that the rollout lacks, if it keeps the other one.
 std::optional<Side> ending_side(const Generations& generations, const modules::Rollout& rollout) {
   if (!generations.are_two()) return std::nullopt;
   const bool keeps_old = generations.shared(generations.old_side()) == rollout.old_type;

@@ -12,7 +12,7 @@ constexpr std::size_t held_batches_max = 64;
 
 }  // namespace
 
-// Does what brings a batch from the stage before into this one. False where the batch has to wait.
+// Takes a batch from the previous stage to this one. Returns false if the batch has to wait.
 bool DurableBatches::enter(Batch& batch, BatchStage stage) {
   switch (stage) {
     case BatchStage::run:
@@ -56,7 +56,8 @@ bool DurableBatches::release_committed() {
   now_ = ctx_.options.clock.read_all();
   if (!resend()) return false;
   while (Batch* batch = ctx_.held.front()) {
-    // A batch that has waited for the producer is looked at again: a lease may be over, or a log lost.
+    // A batch that has waited for the producer is checked again: a lease may have expired, or a log been
+    // lost.
     batch->stage = BatchStage::submitted;
     if (!advance(*batch, BatchStage::released)) return batch->stage != BatchStage::committed;
     ctx_.held.pop();
@@ -65,7 +66,7 @@ bool DurableBatches::release_committed() {
 }
 
 void DurableBatches::submit(Batch& batch) {
-  const ClockReading now = ctx_.options.clock.read_all();  // before the commit: the lease begins no later
+  const ClockReading now = ctx_.options.clock.read_all();  // before the submit: the lease starts no later
   batch.committed_ns = now.steady_ns;
   ctx_.log->submit();
   for (const HeldOutputs::Part& part : batch.parts) {
@@ -73,7 +74,7 @@ void DurableBatches::submit(Batch& batch) {
   }
 }
 
-// A part that only lacks a lease appends a sign of life, and waits for that.
+// A part that lacks only a lease appends a record to renew it, and waits for that.
 bool DurableBatches::is_committed(Batch& batch) const {
   for (HeldOutputs::Part& part : batch.parts) {
     if (part.is_lost() || part.journal->may_leave(part, now_)) continue;
@@ -110,7 +111,7 @@ void DurableBatches::finish(const HeldOutputs::Records& records) const {
   origin.reader->finished(*origin.partition, RecordEnd::dead_letter, finished.dead_letters);
 }
 
-// Acknowledgements of reliable tells leave with the batch that has run the tells.
+// Acknowledgements of reliable tells are released with the batch that ran the tells.
 void DurableBatches::acknowledge_tells() {
   for (Shard* shard : ctx_.shared_state.lists.take(ShardList::acknowledging)) {
     shard->journal()->tells().end_acknowledging();
@@ -118,7 +119,7 @@ void DurableBatches::acknowledge_tells() {
   }
 }
 
-// States that left memory get the place of their records, and those that are wanted are asked for.
+// Stamps the states of passivated entities with their records' sequence, and requests the wanted ones.
 void DurableBatches::serve_states() {
   ShardLists& lists = ctx_.shared_state.lists;
   for (Shard* shard : lists.take(ShardList::to_stamp)) shard->states().stamp();
@@ -131,8 +132,8 @@ void DurableBatches::serve_states() {
   }
 }
 
-// Emits that nobody had acknowledged before a recovery leave before all newer ones. False while the
-// producer has no room.
+// Emits that were unacknowledged before a recovery are sent before all newer ones. Returns false while the
+// producer is full.
 bool DurableBatches::resend() {
   do {
     if (!outputs_.send(resent_)) return false;

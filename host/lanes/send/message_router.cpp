@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::size_t spare_bytes = 64 * 1024;
 
-// A lane mostly sends as much at once as the time before.
+// A lane usually sends about as much as the previous time.
 std::unique_ptr<MessageBatch> exchange_for_new(std::unique_ptr<MessageBatch>& message_batch) {
   return std::exchange(message_batch, std::make_unique<MessageBatch>(message_batch->bytes()));
 }
@@ -75,7 +75,7 @@ bool MessageRouter::others_await_replies() const {
   return false;
 }
 
-// Of the messages that found no room.
+// The size of the messages for full lanes.
 std::size_t MessageRouter::waiting_bytes() const {
   std::size_t bytes = 0;
   for (const Destination& destination : destinations_) {
@@ -86,7 +86,7 @@ std::size_t MessageRouter::waiting_bytes() const {
   return bytes;
 }
 
-// `waiting`: the bytes that wait for lanes without room.
+// `waiting` is the size of the messages for full lanes.
 [[gnu::always_inline]] inline void MessageRouter::post(const Envelope& envelope, std::size_t& waiting) {
   const std::uint32_t lane = lane_of(envelope);
   SHOAL_ASSERT(lane < destinations_.size());
@@ -137,7 +137,7 @@ void MessageRouter::hand_over(std::uint32_t lane) {
   if (!std::exchange(destination.is_overdue, true)) ++overdue_;
   if (!full() && !is_ending_) return;
   destination.begin_batch(0);
-  // A marker is never refused. The messages before it are, so it overtakes none.
+  // A flush is never refused. The messages before it are, so it overtakes none.
   auto flushes = std::make_unique<MessageBatch>();
   for (const auto& message_batch : std::exchange(destination.earlier, {})) {
     message_batch->envelopes.for_each([&flushes](const Envelope& envelope) {

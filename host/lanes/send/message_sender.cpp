@@ -124,7 +124,7 @@ void MessageSender::keep_for_retry(Envelope& ask) {
 ReplyAddress MessageSender::open(Ask&& ask, std::int64_t deadline_ns) {
   const ReplyAddress address = asks_.open(std::move(ask));
   const auto deadline = ctx_.shared_state.timers.add(deadline_ns, TimerPayload{{}, address.slot});
-  SHOAL_ASSERT(deadline.has_value());  // entities leave the asks their room
+  SHOAL_ASSERT(deadline.has_value());  // the timer queue reserves capacity for asks
   asks_.find(address)->deadline = *deadline;
   return address;
 }
@@ -145,7 +145,7 @@ void MessageSender::refuse(const Envelope& message, DeadLetterReason reason, std
            (message.sender().somebody() && !remote_->is_home(shard_key_of(message)));
   };
   if (reason == DeadLetterReason::no_shard && remote_ != nullptr && has_moved()) {
-    // It has waited in a shard that may have got a newer decision since, which its sender goes by.
+    // It has waited in a shard that may have a newer decision by now, which its sender follows.
     const Shard* shard = ctx_.shards.find(message.type(), message.shard());
     return remote_->give_back(message, shard == nullptr ? message.decision() : shard->decision());
   }
@@ -185,7 +185,7 @@ void MessageSender::drop(OutgoingMessages& outgoing, const Envelope& message, De
                  reason == DeadLetterReason::deadline ? std::string(text) : text_of(reason, text));
 }
 
-// A reliable tell names its sender. Of an ask, only the lane that waits for the reply knows it.
+// A reliable tell names its sender. For an ask, only the lane that waits for the reply knows it.
 std::optional<DeadLetterEntry::Sender> MessageSender::sender_of(const Envelope& message) {
   const auto sender = [this](TypeNumber type, std::string_view id) {
     const Catalogue::Entry* known = ctx_.catalogue.find(type);

@@ -15,8 +15,8 @@ namespace {
 constexpr std::size_t reports_at_once = 256;
 constexpr std::size_t reports_a_round = 4'096;
 
-// Only other members have the record's sink. A durable shard keeps the emit. Without a log its record never
-// finishes, so the next home reads that again.
+// Only other members have the record's sink. A durable shard retains the emit. Without a log, its source
+// record never finishes, so the next home reads it again.
 void wait_for_sink(const Origin& origin, OutboxRecord record) {
   if (origin.shard != nullptr) return origin.shard->journal()->emits().retain_foreign(record);
   if (origin.partition == nullptr || origin.partition->stopped) return;
@@ -60,7 +60,7 @@ bool OutputSender::send(Outbox& outbox) {
   return true;
 }
 
-// A batch may send several outputs a record: their reports must not fall behind.
+// A batch may send several outputs per record, and their reports must not fall behind.
 bool OutputSender::take_reports() {
   std::size_t all = 0;
   while (all < reports_a_round) {
@@ -83,8 +83,8 @@ void OutputSender::acknowledge(kafka::DeliveryReport& report) {
   release_output(origin, report.tag);
 }
 
-// Kafka does not take an output: its record can never finish, so that its partition stands still before it. A
-// durable shard keeps what it sent, and the lane dead letters.
+// Kafka has rejected an output. Its record can never finish, so its partition stops before it. A durable
+// shard's outputs, and dead letters, are retained instead.
 void OutputSender::not_sent(const kafka::DeliveryReport& report) {
   const std::string& topic = ctx_.options.outputs[output_of(report.tag)].topic;
   const Origin& origin = ctx_.origin_of(report.tag);
@@ -92,7 +92,7 @@ void OutputSender::not_sent(const kafka::DeliveryReport& report) {
   if (is_letter_again(report.tag))
     return letters_.refused_again(lower_bits(report.tag, emit_ticket_bits), report);
   if (origin.partition == nullptr) {
-    // Of a shard or partition that was read anew since, it is sent again.
+    // If its shard or partition has been reopened since, the output is produced again.
     if (origin_number_of(report.tag) == 0)
       spdlog::error(
           "an output to topic {} is lost, because no source record can be replayed to repeat it: {}", topic,
@@ -121,7 +121,7 @@ void OutputSender::letter_taken(std::uint64_t tag) {
   const auto taken = letters_.taken(lower_bits(tag, emit_ticket_bits));
   const std::uint64_t first_tag = taken.key().sequence.value;
   const Origin& origin = ctx_.origin_of(first_tag);
-  if (origin.partition == nullptr) return;  // it has been read anew since
+  if (origin.partition == nullptr) return;  // the partition has been reopened since
   --origin.partition->retained_records;
   origin.partition->retained_bytes -= bytes_of(taken.mapped().emit);
   release_output(origin, first_tag);

@@ -12,7 +12,7 @@ constexpr std::size_t waiting_bytes_to_hold_records = 1024 * 1024;
 constexpr std::size_t waiting_bytes_to_hold_messages = HostQueues::queue_bytes_max / 2;
 constexpr const char* why_ending = "the host shut down before the message could be sent";
 constexpr std::int64_t moves_interval_ns = 5 * ns_per_ms;
-// The last replies of a member have been taken so long after it was removed.
+// This long after a member's removal, its last replies have been consumed.
 constexpr std::int64_t removed_timeout_ns = 200 * ns_per_ms;
 
 }  // namespace
@@ -55,8 +55,8 @@ std::set<ShardKey> RemoteRouter::follow(const std::shared_ptr<const Homes>& home
 
 // --- Sending
 
-// An acknowledgement that finds its queue full is lost: its tells come again. A resume is always queued,
-// since its receiver would wait for ever.
+// An acknowledgement is dropped if its queue is full, and its tells are retransmitted. A resume is always
+// queued, since its receiver would otherwise wait forever.
 bool RemoteRouter::takes_answer(const Envelope& envelope) {
   const HostIndex host = goes_to_asker(envelope.kind()) ? envelope.reply_to().host : envelope.sender().host;
   if (host == this_host) return false;
@@ -102,7 +102,7 @@ void RemoteRouter::hold(const Envelope& message) {
   if (message.kind() == EnvelopeKind::ask) asks_.note(message, AskTarget::Place::waits, this_host);
 }
 
-// Sends a marker, or a message that has had its room while it waited.
+// Sends a flush, or a message that was already accounted for while it was buffered.
 void RemoteRouter::send(const Routes::Target& target, Envelope& envelope) {
   envelope.set_route(self_, target.decision);
   if (target.host != this_host) return queues_.add(target.host, envelope);
@@ -147,14 +147,14 @@ void RemoteRouter::add_ended(const LaneAddress& sender, std::int64_t tells) {
   if (sender.host != this_host) ended_tells_[{ctx_.held.newest_number(), sender}] += tells;
 }
 
-// The mail may still have tells that go back, and those leave before their credit.
+// The outgoing messages may still contain returned tells, which must be sent before their credit.
 void RemoteRouter::owe_ended_tells() {
   if (!ctx_.outgoing().empty()) return;
   for (; has_ended_tells(); ended_tells_.erase(ended_tells_.begin()))
     queues_.owe_tells(ended_tells_.begin()->first.second, ended_tells_.begin()->second);
 }
 
-// A reliable tell comes again by itself.
+// A reliable tell is retransmitted anyway.
 void RemoteRouter::give_back(const Envelope& envelope, DecisionStamp decision) {
   if (envelope.has_tell_mark()) return;
   if (envelope.is_message() && leave_flushes_.has_departed(envelope.sender())) {
@@ -229,7 +229,7 @@ void RemoteRouter::put_back(HostIndex from, const Envelope& message) {
          "a former home returned the message after newer ones had been sent to the new home");
 }
 
-// --- Moves and time
+// --- Moves and timeouts
 
 std::set<ShardKey> RemoteRouter::run(bool is_quiet) {
   const std::int64_t now_ns = ctx_.steady_ns();
@@ -253,7 +253,8 @@ std::set<ShardKey> RemoteRouter::run(bool is_quiet) {
   return reached;
 }
 
-// No echo leaves while a shard closes: else some of a sender's messages would go back, and later ones on.
+// No ack is sent while a shard is closing. Otherwise some of a sender's messages would be returned, and later
+// ones forwarded.
 void RemoteRouter::run_leave_flushes() {
   const std::int64_t now_ns = ctx_.steady_ns();
   if (now_ns < leave_flushes_due_ns_) return;
@@ -285,7 +286,7 @@ void RemoteRouter::run_leave_flushes() {
   ctx_.counters.remote.has_parted = is_flushed && ask_table_.external() == 0;
 }
 
-// What has not left for these former homes goes to the next ones. What has left may have run.
+// Unsent messages for these former homes go to the next ones. Sent messages may have run.
 void RemoteRouter::cut(const std::vector<Routes::Target>& targets) {
   std::map<ShardKey, DecisionStamp> decisions;
   std::set<HostIndex> hosts;
@@ -318,7 +319,7 @@ void RemoteRouter::count_in_doubt(std::uint64_t tells, std::string_view how) {
   if (tells > 0) dead_letters_.add_in_doubt(tells, how);
 }
 
-// It does not answer or is removed, and has not left in good order.
+// Whether the host is unreachable or removed, and has not left gracefully.
 bool RemoteRouter::has_vanished(HostIndex host) const {
   return (members_.unreachable().contains(host) || members_.has_ended(host)) &&
          !leave_flushes_.has_departed(host);
@@ -352,7 +353,7 @@ bool RemoteRouter::is_recent(std::optional<std::int64_t> since_ns, std::int64_t 
   return since_ns && now_ns - *since_ns < std::chrono::nanoseconds(ctx_.options.tell_hold).count();
 }
 
-// Messages go on running while a shard moves, since its echo comes among them. Credits do not.
+// Messages keep running while a shard moves, since its flush ack arrives among them. Credits do not.
 void RemoteRouter::weigh(std::int64_t now_ns) {
   is_congested_ = queues_.waits_since_ns(waiting_bytes_to_hold_records) ||
                   routes_.held_since_ns(waiting_bytes_to_hold_records);

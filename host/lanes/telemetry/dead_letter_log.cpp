@@ -18,8 +18,7 @@ void DeadLetterLog::add(LaneIndex lane, DeadLetterEntry entry) {
   ring.entries.push_back(std::move(entry));
 }
 
-// All rings at once: a number that was given is then in its ring, so that none comes behind the reader's
-// back.
+// All rings are locked at once, so every assigned number is in its ring, and the reader cannot skip one.
 DeadLetterLog::Page DeadLetterLog::read(std::optional<std::uint64_t> after, std::size_t limit) const {
   std::vector<std::unique_lock<std::mutex>> locks;
   locks.reserve(rings_.size());

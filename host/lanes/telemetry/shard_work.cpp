@@ -8,16 +8,16 @@ namespace shoal::lanes {
 
 namespace {
 
-// A sample costs about 100 ns, and there is one in so much work.
+// A sample costs about 100 ns, and one is taken per this much work.
 constexpr std::int64_t work_a_sample_ns = 40'000;
 constexpr std::int64_t sample_period_max = 1'024;
-// A process that is stopped inside of a sample would count for hours.
+// Without this cap, a process that is suspended during a sample would report hours of work.
 constexpr std::int64_t untimed_ns_max = 10'000 * ns_per_ms;
 constexpr std::int64_t samples_in_mean = 8;
 
 }  // namespace
 
-// A look at the clock takes as long as a quick turn. Two looks show how long, and that is left out.
+// A clock read takes as long as a fast turn. Two reads measure that overhead, which is then subtracted.
 void ShardWork::begin_sample(const LaneClock& clock) {
   const std::int64_t first_ns = clock.steady_ns();
   const std::int64_t second_ns = clock.steady_ns();
@@ -38,8 +38,8 @@ std::uint64_t ShardWork::take_ns() {
   return static_cast<std::uint64_t>(std::exchange(untaken_ns_, 0));
 }
 
-// The geometric distribution gives each turn the same chance, whatever came before it. So no rhythm of the
-// turns can meet that of the samples. The generator is Knuth's of MMIX.
+// The geometric distribution gives each turn the same probability, independently of earlier ones, so the
+// samples cannot alias with a pattern in the turns. The generator is Knuth's from MMIX.
 std::uint64_t ShardWork::draw_turns() {
   if (period_ == 1) return 1;
   random_state_ = random_state_ * 6'364'136'223'846'793'005U + 1'442'695'040'888'963'407U;

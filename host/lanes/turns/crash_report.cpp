@@ -30,15 +30,15 @@ constexpr std::size_t stack_bytes = 64 * 1024;
 constexpr int frames_max = 128;
 constexpr int report_timeout_ms = 10'000;
 
-// The handler gets no arguments of ours: these are what it has.
+// A signal handler takes no user arguments, so its data is global.
 int crash_file = -1;
 int crashed_modules_file = -1;
 bool (*await_log_lines)() = nullptr;
 constinit std::atomic<pid_t> reporting_thread{0};
 constinit thread_local const TurnWatch* watch_of_thread = nullptr;
 
-// Text put together without memory of its own; what does not fit is cut off. Everything fits that a pipe
-// takes at once.
+// A text buffer that does not allocate, and truncates what does not fit. It is as large as an atomic pipe
+// write.
 class Text {
  public:
   Text& operator<<(std::string_view more) {
@@ -52,7 +52,7 @@ class Text {
     const char* end = std::to_chars(digits.data(), digits.data() + digits.size(), number).ptr;
     return *this << std::string_view(digits.data(), static_cast<std::size_t>(end - digits.data()));
   }
-  // Adds an id as it stands in addresses.
+  // Adds an id, percent-encoded as in URLs.
   Text& add_id(std::string_view id) {
     constexpr std::string_view hex_digits = "0123456789ABCDEF";
     constexpr std::string_view signs = "-._~!$&'()*+,;=:@";
@@ -130,13 +130,13 @@ void note_record(const shoal_record& record) {
   line.write_to(crash_file);
 }
 
-// A reader of stderr who stands still must not keep the process.
+// A stalled reader of stderr must not keep the process alive.
 void write_line(const Text& text) {
   pollfd writable{STDERR_FILENO, POLLOUT, 0};
   if (::poll(&writable, 1, 0) == 1) text.write_to(STDERR_FILENO);
 }
 
-// Only what POSIX lets a signal handler do, and reads of what this thread itself has written.
+// Uses only async-signal-safe calls, and reads only what this thread itself has written.
 void report_crash(int signal) {
   Text text;
   text << "shoal: SIG" << ::sigabbrev_np(signal) << " ends this process";
@@ -169,7 +169,7 @@ void on_crash(int signal, siginfo_t* info, void*) {
   struct sigaction as_before {};
   as_before.sa_handler = SIG_DFL;
   ::sigaction(signal, &as_before, nullptr);
-  // A fault happens again when this returns; a signal that somebody has sent does not.
+  // A fault recurs when this returns, but a signal that was sent does not.
   if (info->si_code <= 0) ::raise(signal);
 }
 

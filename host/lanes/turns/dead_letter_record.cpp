@@ -18,7 +18,7 @@ constexpr std::string_view sender_type_header = "shoal-sender-type";
 constexpr std::string_view sender_header = "shoal-sender-id";
 constexpr std::size_t reply_header_bytes_max = 64 * 1024;
 
-// Calls `visit` for each header while it gives true.
+// Calls `visit` for each header until it returns false.
 template <class Visit>
 void for_each_header(const shoal_record& record, Visit&& visit) {
   shoal_header header{};

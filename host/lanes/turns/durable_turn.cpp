@@ -46,7 +46,7 @@ shoal_status DurableTurn::set_reminder(std::string_view entity, const shoal_remi
   const std::size_t bytes =
       lanes::reminder_bytes(entity, name, reminder_content_header_bytes + reminder.continuation.payload.size);
   if (bytes > bytes_max - std::min(bytes_max, bytes_.size() + reminder_bytes_)) return SHOAL_STATUS_TOO_LARGE;
-  // The reminder that is replaced, and those that the turn has taken away, make room.
+  // The replaced reminder, and those that the turn has cancelled, free their capacity.
   const std::int64_t replaced = held_bytes(entity, name);
   const std::int64_t count = signed_of(reminders_->count_of(entity)) + reminders_more_;
   if (replaced == 0 && count >= signed_of(reminders_max)) return SHOAL_STATUS_TOO_LARGE;
@@ -77,7 +77,7 @@ shoal_status DurableTurn::add_tell(std::size_t bytes) {
   return SHOAL_STATUS_OK;
 }
 
-// Of the reminder of this name as the turn's changes leave it; 0 where there is none.
+// Returns the size of the named reminder after the turn's changes so far, or 0 if there is none.
 std::int64_t DurableTurn::held_bytes(std::string_view entity, std::string_view name) const {
   const auto last = std::find_if(changes_.rbegin(), changes_.rend(), [&](const Change& change) {
     return view(change.at, change.name_size) == name;

@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::uint32_t ask_timeout_ms_max = 86'400'000;
 constexpr std::size_t traceparent_bytes_max = 255;
-constexpr std::size_t tell_bytes_beside = 40;  // of a tell in a record of the log, beyond its envelope
+constexpr std::size_t tell_bytes_beside = 40;  // the overhead of a tell in a log record
 constexpr std::size_t ask_bytes_beside = 64;   // likewise
 
 shoal_status check(const shoal_reply* reply) {
@@ -36,7 +36,8 @@ Receipt receipt_of(std::uint32_t flags) {
   }
 }
 
-// Both return their parts at once. Of a variable GCC first zeroes all bytes, with `rep stos`, which is slow.
+// Both return their parts directly. For a variable, GCC first zeroes all bytes with `rep stos`, which is
+// slow.
 EnvelopeParts parts_of(const ReplyAddress& address, const shoal_reply& reply) {
   return {.kind = EnvelopeKind::reply,
           .body = reply.body,
@@ -169,8 +170,8 @@ shoal_status MessageEffects::tell(const shoal_turn* abi, const shoal_message* me
                  [abi](const EnvelopeParts& parts) { return send(of(abi), parts); });
 }
 
-// A tell to a durable type is reliable if a log or a record's offset can vouch for it: it is sent again until
-// the receiver has committed it. One for an entity that may not be there is not.
+// A tell to a durable type is reliable if a log or a record's offset backs it: it is retransmitted until the
+// receiver has committed it. A tell with `only_if_active` never is.
 [[gnu::always_inline]] inline bool MessageEffects::is_reliable(const Turn& turn, const EnvelopeParts& parts) {
   return parts.is_to_durable && parts.kind == EnvelopeKind::tell && !parts.only_if_active &&
          (turn.durable_ != nullptr || turn.tag_ != 0);
@@ -184,7 +185,7 @@ shoal_status MessageEffects::send(Turn& turn, const EnvelopeParts& parts) {
 }
 
 shoal_status MessageEffects::send_reliably(Turn& turn, EnvelopeParts parts) {
-  const TellMark mark;  // numbered when the turn has ended well
+  const TellMark mark;  // numbered when the turn has succeeded
   parts.tell = &mark;
   parts.sender_id = to_view(turn.abi_.entity_id);
   if (turn.durable_ != nullptr) {
@@ -227,8 +228,7 @@ shoal_status MessageEffects::ask(const shoal_turn* abi, const shoal_message* mes
   if (continuation->payload.size > continuation_bytes_max) return SHOAL_STATUS_TOO_LARGE;
   constexpr std::uint32_t flags = SHOAL_MESSAGE_ONLY_IF_ACTIVE | SHOAL_MESSAGE_RECEIPT;
   return address(abi, message, flags, [&](EnvelopeParts& parts) -> shoal_status {
-    // A durable entity's answers leave when they count: so the receipt of a turn that ended well says that,
-    // too.
+    // A durable entity's replies are released only after the commit, so `processed` implies `persisted`.
     if ((message->flags & SHOAL_MESSAGE_RECEIPT) == SHOAL_MESSAGE_RECEIPT_PERSISTED && !parts.is_to_durable)
       return SHOAL_STATUS_UNSUPPORTED;
     parts.receipt = receipt_of(message->flags);

@@ -42,7 +42,8 @@ void Placement::return_to(ShardId shard, DecisionStamp decision) {
     set_stay(shard, stay_of(shard).newest, formers.back().lane);
 }
 
-// Rules out the ways that would have the id elsewhere. False, and nothing changes, where all of them would.
+// Rules out the partitioners that would place the id elsewhere. Returns false, without a change, if all
+// would.
 bool Placement::settle(shoal_bytes id, ShardId shard) {
   std::uint32_t left = left_.load(std::memory_order_relaxed);
   for (;;) {

@@ -44,7 +44,7 @@ void Turn::apply(Turn& done) {
   Outbox& records = *done.options_.outbox;
   for (; !records.empty(); records.pop()) {
     const bool taken = options_.outbox->add(records.front());
-    SHOAL_ASSERT(taken);  // whoever takes a turn over has left room for it
+    SHOAL_ASSERT(taken);  // the caller has checked the capacity
   }
   options_.outgoing->apply(*done.options_.outgoing, steady_now_ns_ - done.steady_now_ns_);
 }

@@ -12,8 +12,9 @@ namespace {
 
 constexpr std::size_t error_bytes_max = 1024;
 constexpr std::uint32_t headers_max = 256;
-constexpr std::size_t timer_name_bytes_max = 255;               // and of reminders
-constexpr std::uint64_t delay_ms_max = std::uint64_t{1} << 40;  // beyond any use, and no sum overflows
+constexpr std::size_t timer_name_bytes_max = 255;  // and of reminders
+// beyond any practical use, and safe from overflow
+constexpr std::uint64_t delay_ms_max = std::uint64_t{1} << 40;
 constexpr std::string_view traceparent_header = "traceparent";
 
 bool is_timer_name(shoal_bytes name) {
@@ -45,8 +46,8 @@ struct TurnEffects {
     return is_null(*value) ? SHOAL_STATUS_NOT_FOUND : SHOAL_STATUS_OK;
   }
 
-  // The turn's traceparent goes on with the record where the module has not given another; what a durable
-  // entity emits has an id.
+  // The record inherits the turn's traceparent unless the module has set one. A durable entity's emit gets an
+  // id.
   static std::span<const shoal_header> headers_of(const shoal_turn* abi, const shoal_emit& emit) {
     const std::span headers(emit.headers, emit.header_count);
     const shoal_bytes traceparent = traceparent_of(abi, of(abi).message_traceparent());
@@ -65,12 +66,12 @@ struct TurnEffects {
     return all;
   }
 
-  // False where no member has the sink, or the emit has no log and no partition in which it could wait.
+  // Returns false if no member has the sink, or the emit has neither a log nor a partition in which to wait.
   static bool address_foreign_sink(Turn& turn, shoal_bytes sink, OutboxRecord& record) {
     const Hosts* hosts = turn.options_.hosts;
     const bool can_wait = turn.durable_ != nullptr || turn.abi_.record != nullptr;
     if (!can_wait || hosts == nullptr || !hosts->has_sink(to_view(sink))) return false;
-    // `headers_of` has put those there that a log keeps.
+    // For a durable turn, `headers_of` has already filled the vector.
     if (turn.durable_ == nullptr) turn.headers_.clear();
     turn.headers_.push_back({sink, null_bytes});
     record.headers = turn.headers_;
