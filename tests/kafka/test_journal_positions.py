@@ -108,7 +108,7 @@ class JournalPositions(HostCase):
         self.wait_unready(host, "lost/0", "has committed offset 40", "lost_journal", "earliest")
         code, reply = host.ask(TYPE, "sum", "look")
         self.assertNotEqual(200, code, reply)
-        self.assertIn("it was lost", reply["detail"])
+        self.assertIn("that log is lost", reply["detail"])
         self.assertEqual(0, host.source()["in_total"])
         self.assertEqual(0, host.stop())
 

@@ -61,7 +61,7 @@ class Failures(unittest.TestCase):
 
         code, out, err = host.shoal("ask", "trouble", "a b", "ping")
         self.assertEqual((1, ""), (code, out))
-        self.assertIn("parked after: told so", err)
+        self.assertIn("parked after a failure: told so", err)
         self.assertEqual(1, self.metric(host, 'shoal_message_dead_letters_total{reason="parked"}'))
         self.assertEqual(1, host.status()["message_dead_letters"]["parked"])
 
@@ -100,7 +100,7 @@ class Failures(unittest.TestCase):
         self.assertIn("turn_failed: told so (HTTP 500)", tell("processed", "c", "fail", '"told so"')[2])
         self.assertEqual((0, "accepted\n", ""), tell("accepted", "a b", "fail", '"told so"'))
         for level in ("accepted", "processed"):
-            self.assertIn("parked after: told so (HTTP 422)", tell(level, "a b", "ping")[2])
+            self.assertIn("parked after a failure: told so (HTTP 422)", tell(level, "a b", "ping")[2])
         counts = host.status()["message_dead_letters"]
         self.assertEqual((2, 2), (counts["turn_failed"], counts["parked"]))
         self.assertEqual(0, host.stop())

@@ -203,7 +203,7 @@ void Host::on_lane_event(std::uint32_t lane, const lanes::ShardEvent& event) {
   } else if (event.kind == lanes::ShardEvent::Kind::taken) {
     around_.trace(node_, "has lost " + name);
   }
-  reconciler_->on_lane_event(event);
+  reconciler_->on_shard_event(event);
 }
 
 // The group's offset of this moment, as the controller of the sources finds it.

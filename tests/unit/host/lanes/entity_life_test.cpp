@@ -72,7 +72,7 @@ TEST_F(RestartTest, WhatComesDuringThePauseWaitsInOrder) {
 
 TEST_F(RestartTest, TooManyFailuresParkAndParkedMessagesAreDeadLetters) {
   for (int i = 0; i < 3; ++i) tell("a0", "fail again");
-  EXPECT_EQ(answer("a0", "read"), "parked: the entity is parked after: again");
+  EXPECT_EQ(answer("a0", "read"), "parked: the entity is parked after a failure: again");
   EXPECT_EQ(dead_letters(DeadLetterReason::turn_failed), 3U);
   EXPECT_EQ(dead_letters(DeadLetterReason::parked), 1U);
   EXPECT_EQ(answer("b0", "note well;read"), "well");
@@ -90,7 +90,7 @@ TEST_F(ParkTest, WhatWasStashedBecomesADeadLetterToo) {
   tell("a0", "fail once");
   EXPECT_TRUE(comes_true([&] { return dead_letters(DeadLetterReason::parked) >= 2; }));
   EXPECT_EQ(dead_letters(DeadLetterReason::parked), 2U);
-  EXPECT_EQ(answer("a0", "read"), "parked: the entity is parked after: once");
+  EXPECT_EQ(answer("a0", "read"), "parked: the entity is parked after a failure: once");
 }
 
 TEST_F(ParkTest, DeadLettersAreShownWithWhoWasMeantByWhomAndWhy) {
@@ -121,7 +121,7 @@ TEST_F(ParkTest, DeadLettersAreShownWithWhoWasMeantByWhomAndWhy) {
 TEST_F(ParkTest, ManyDeadLettersAreAllCountedAndTheLastRetained) {
   EXPECT_EQ(answer("a0", "fail told so"), "turn_failed: told so");
   for (int i = 0; i < 5'000; ++i) tell("a0", "note lost");
-  EXPECT_EQ(answer("a0", "read"), "parked: the entity is parked after: told so");
+  EXPECT_EQ(answer("a0", "read"), "parked: the entity is parked after a failure: told so");
   const auto page = dead_letter_log_.read(0, 10'000);
   EXPECT_EQ(page.last, 5'002U);
   EXPECT_LE(page.entries.size(), DeadLetterLog::entries_per_lane);
@@ -131,7 +131,7 @@ TEST_F(ParkTest, ManyDeadLettersAreAllCountedAndTheLastRetained) {
 TEST_F(ParkTest, ParkedEntitiesAreCountedAndCanBeTakenOut) {
   for (const char* id : {"a0", "c1"}) {
     tell(id, "note old;fail once");
-    EXPECT_EQ(answer(id, "read"), "parked: the entity is parked after: once");
+    EXPECT_EQ(answer(id, "read"), "parked: the entity is parked after a failure: once");
   }
   EXPECT_EQ(parked(), 2U);
   const auto unpark = [this](Lane& lane) { return lane.find_memory(default_type_)->unpark("a0"); };
@@ -140,7 +140,7 @@ TEST_F(ParkTest, ParkedEntitiesAreCountedAndCanBeTakenOut) {
   EXPECT_EQ(answer("a0", "note new;read"), "new");
   EXPECT_FALSE(on_lane_of("a0", unpark));
   EXPECT_EQ(parked(), 1U);
-  EXPECT_EQ(answer("c1", "read"), "parked: the entity is parked after: once");
+  EXPECT_EQ(answer("c1", "read"), "parked: the entity is parked after a failure: once");
 }
 
 class IdleTest : public ScriptLanes {

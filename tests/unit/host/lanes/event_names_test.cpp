@@ -183,7 +183,7 @@ TEST(EventNamesTest, AStateOfANewerVersionSurvivesTheCheckpointOfAnOlderModule) 
 TEST(EventNamesTest, AMissingFieldParksWithItsNameAndTheMacro) {
   MemoryJournal journal;
   PurseHost(journal, 1).hold(5);
-  const std::string answer = PurseHost(journal, 3).look("a");
+  const std::string answer = PurseHost(journal, 3).query("a");
   EXPECT_TRUE(answer.starts_with("parked: ")) << answer;
   for (const char* part : {"field 'pockets'", "SHOAL_DEFAULTED"})
     EXPECT_NE(answer.find(part), std::string::npos) << answer;

@@ -34,7 +34,7 @@ TEST_P(LaneRefusedTest, ItIsSentAgainAndTheLogIsCut) {
   const auto host = start_with(&alerts_);
   alerts_.mood = GetParam().takes_events ? Mood::refuses : Mood::reports_refusals;
   EXPECT_EQ(host->add_then("a0", 1, "alert"), sum(1, 1));
-  EXPECT_TRUE(shows(*host, std::string("type ") + GetParam().type + " shard 0 keeps"));
+  EXPECT_TRUE(shows(*host, std::string("type ") + GetParam().type + " shard 0 retains"));
   EXPECT_TRUE(shows(*host, "sink 'alerts', topic alert-topic: told to; fix the cause"));
   EXPECT_TRUE(journal_.forget_before_checkpoint(shard_of("a0")));
   alerts_.mood = Mood::takes;
@@ -53,7 +53,7 @@ TEST_P(LaneRefusedTest, ItIsSentAgainByTheNextHost) {
   }
   {
     const auto host = start_with(nullptr);
-    EXPECT_TRUE(shows(*host, "sink 'alerts': no such sink is configured: add it to [[sinks]]"));
+    EXPECT_TRUE(shows(*host, "sink 'alerts': no such sink is configured; add it to [[sinks]]"));
     EXPECT_TRUE(journal_.forget_before_checkpoint(shard_of("a0")));
   }
   alerts_.mood = Mood::takes;

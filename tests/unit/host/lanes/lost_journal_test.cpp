@@ -84,7 +84,7 @@ TEST_F(LostJournalTest, AnEmptyLogHoldsAtEveryStartUntilItIsToldToGoOn) {
   for (int times = 0; times < 3; ++times) {
     start("topic", Offset{4}, reason);
     EXPECT_THAT(issues_, ElementsAre(reason));
-    EXPECT_THAT(query(), HasSubstr("it was lost"));
+    EXPECT_THAT(query(), HasSubstr("that log is lost"));
     stop();
   }
   start("topic", Offset{4}, "");

@@ -252,7 +252,7 @@ TEST_F(ReceiptParkTest, AParkedEntityHasProcessedNothing) {
   EXPECT_EQ(notes("a0", "got ,not rejected as a dead letter"), "got ,not rejected as a dead letter");
   EXPECT_EQ(dead_letters(DeadLetterReason::parked), 2U) << "what was accepted is lost, and is shown";
   for (const Receipt level : receipt_levels) {
-    EXPECT_EQ(receipt("b1", "note 1", level), "parked: the entity is parked after: once");
+    EXPECT_EQ(receipt("b1", "note 1", level), "parked: the entity is parked after a failure: once");
   }
 }
 

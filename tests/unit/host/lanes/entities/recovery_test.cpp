@@ -51,7 +51,7 @@ TEST_F(RecoveryPart, AnUnknownEventParksItsEntityAndAForeignIdIsNamed) {
   EXPECT_EQ(life.check_new(turn, "a"), DeadLetterReason::parked);
   EXPECT_TRUE(unrecovered.needs_whole_log());
   replay("-b", 1, "x");
-  EXPECT_TRUE(recovery.misplaced().starts_with("entity -b"));
+  EXPECT_TRUE(recovery.misplaced().starts_with("this shard holds the state of entity -b"));
 }
 
 TEST_F(RecoveryPart, AShardThatClosesDuringItsRecoveryMakesNoEntityAndDoesNotOpen) {
