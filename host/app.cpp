@@ -527,7 +527,7 @@ void Host::look_around() {
   shedder_->look(steady_clock::now());
   if (peers_) peers_->poll();
   loading_->look(steady_clock::now());
-  host_control_->look(steady_clock::now());
+  host_control_->poll(steady_clock::now());
   if (cluster_ && load_.is_due(steady_clock::now())) tell_load();
   notifier_.look(steady_clock::now(), [this] { return is_ready(); });
 }

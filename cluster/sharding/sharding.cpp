@@ -308,24 +308,32 @@ bool Sharding::may_leave() const {
   return !table_.names(member_list_.self()) && (!coordinator_ || coordinator_->may_end());
 }
 
-std::vector<std::string> Sharding::issues(std::int64_t now_ms) const {
-  std::vector<std::string> found;
+std::vector<HealthIssue> Sharding::issues(std::int64_t now_ms) const {
+  using Kind = HealthIssue::Kind;
+  std::vector<HealthIssue> found;
   if (!member_list_.would_go_on()) {
-    found.emplace_back("this side of a split would not go on, so no shard moves: restore the network");
+    found.push_back(
+        {Kind::minority,
+         "this host is on the losing side of a network partition, so no shard moves: restore the network"});
   } else if (!election_.has_holder(now_ms)) {
-    found.push_back(log_issue_
-                        ? "no coordinator: this host has lost the coordinator's log: " + *log_issue_
-                        : "no coordinator has been heard: shards stay where they are until there is one");
+    found.push_back(
+        {Kind::no_coordinator,
+         log_issue_ ? fmt::format("no coordinator: this host has lost the coordinator's log: {}", *log_issue_)
+                    : "no coordinator is known: shards do not move until one is elected"});
   } else if (table_.version().epoch < election_.epoch()) {
-    found.push_back("coordinator " + member_list_.name_of(election_.holder()) +
-                    " has no table yet: it waits until every member has reported or is gone");
+    found.push_back({Kind::no_table, fmt::format("coordinator {} has no table of homes yet: it is waiting "
+                                                 "for every member to report or be removed",
+                                                 member_list_.name_of(election_.holder()))});
   }
-  if (!member_list_.is_join_known())
-    found.emplace_back("not all members have seen this host join, so its messages to other hosts wait");
+  if (!member_list_.is_join_known()) {
+    found.push_back(
+        {Kind::join_pending,
+         "not all members have seen this host join, so its messages to other hosts are buffered"});
+  }
   if (has_broken_journal_) {
-    found.emplace_back(
-        "this host cannot write its journal, so others take its durable shards if they can: see to its disk, "
-        "and restart it");
+    found.push_back({Kind::journal_broken,
+                     "this host cannot write its journal, so other members take over its durable shards if "
+                     "they can: check its disk and restart it"});
   }
   add_issues_of_offers(table_, offers_, found);
   add_issues_of_homes(table_, member_list_, found);

@@ -19,6 +19,7 @@
 #include "cluster/sharding/allocation/load.hpp"
 #include "cluster/sharding/coordinator/election.hpp"
 #include "cluster/sharding/coordinator/history.hpp"
+#include "cluster/sharding/protocol/health_issue.hpp"
 #include "cluster/sharding/protocol/region.hpp"
 #include "shoal/base/result.hpp"
 
@@ -79,8 +80,8 @@ class Sharding {
   Uid coordinator() const { return election_.holder(); }
   // Whether this host is leaving and has no shards left, so that `Membership::release_leave` is due.
   bool may_leave() const;
-  // A sentence for each thing that keeps a shard from running, with the next step. Empty: all is well.
-  std::vector<std::string> issues(std::int64_t now_ms) const;
+  // Everything that keeps a shard from running. Empty if sharding is healthy.
+  std::vector<HealthIssue> issues(std::int64_t now_ms) const;
 
  private:
   bool on_coordinator(Uid from, std::uint64_t epoch, std::int64_t now_ms);

@@ -195,8 +195,10 @@ bool ShardReconciler::open(const sharding::ShardCommand& order) {
 
 // The view stays as it is where nothing in it has changed. `moves_` changes only with the region.
 void ShardReconciler::publish(sharding::Now now) {
-  std::vector<std::string> issues = sharding_.issues(now.ms);
-  issues.insert(issues.begin(), types_.refusals().begin(), types_.refusals().end());
+  std::vector<sharding::HealthIssue> issues;
+  for (const std::string& refusal : types_.refusals())
+    issues.push_back({sharding::HealthIssue::Kind::type_rejected, refusal});
+  for (sharding::HealthIssue& issue : sharding_.issues(now.ms)) issues.push_back(std::move(issue));
   const sharding::HomeTable& table = sharding_.table();
   const Revisions revisions{table.version(), sharding_.coordinator(), sharding_.member_list().revision(),
                             sharding_.region().revision(), refused_messages_.load()};

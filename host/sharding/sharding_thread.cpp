@@ -78,7 +78,8 @@ void ShardingThread::Alarm::wait(std::int64_t at_most_ms) {
 
 ShardingThread::ShardingThread() : requests_(std::make_unique<RequestQueue>(waker())) {
   auto first = std::make_shared<ShardingView>();
-  first->issues.emplace_back("this host gets the table of homes when it has joined its cluster");
+  first->issues.push_back(
+      {sharding::HealthIssue::Kind::not_joined, "this host has not joined its cluster yet"});
   view_ = std::move(first);
 }
 

@@ -12,6 +12,7 @@
 #include <tuple>
 #include <vector>
 
+#include "cluster/sharding/protocol/health_issue.hpp"
 #include "cluster/sharding/protocol/home_table.hpp"
 #include "cluster/sharding/protocol/member_list.hpp"
 #include "shoal/allocation_view.hpp"
@@ -60,8 +61,7 @@ struct ShardingView {
   std::shared_ptr<const sharding::HomeTable> table = std::make_shared<const sharding::HomeTable>();
   std::vector<Member> members;  // this host too, and removed ones until they are gone; ascending uids
   std::map<sharding::ShardKey, Shard> shards;
-  // A sentence for each thing that keeps a shard from running, with the next step.
-  std::vector<std::string> issues;
+  std::vector<sharding::HealthIssue> issues;
   // Shards that came to this host, by `sharding::Cause`.
   std::array<std::uint64_t, sharding::cause_names.size()> moves{};
   StrategyFailures strategy_failures;  // answers that were dropped while this host was coordinator

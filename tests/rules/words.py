@@ -69,7 +69,7 @@ PURE_FILES = (
     "host/management/http/problem.*",
     "host/management/http/request_guard.*",
     "host/management/routes/routes.*",
-    "host/management/routes/status_json.*",
+    "host/management/api/*status.hpp",
     "host/modules/elf_check.*",
     "host/modules/handshake.*",
     "host/strategies/settings_table.*",

@@ -27,7 +27,7 @@ std::string shards_text(const Json& document) {
   std::string text;
   if (const Json& coordinator = member_of(document, "coordinator"); !coordinator.is_null())
     text = "coordinator: " + host_text(coordinator) + "\n";
-  for (const Json& issue : member_of(document, "issues")) text += "  " + cell_of(issue) + "\n";
+  for (const Json& issue : member_of(document, "issues")) text += "  " + cell_of(issue, "message") + "\n";
   Rows rows{{"TYPE", "SHARD", "HOME", "ADDRESS", "PHASE", "SINCE", "ENTITIES", "PIN", "REASON"}};
   for (const Json& shard : member_of(document, "shards")) {
     const Json& home = member_of(shard, "home");

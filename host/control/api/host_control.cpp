@@ -6,7 +6,6 @@
 #include <atomic>
 #include <iterator>
 
-#include "cluster/sharding/coordinator/health_issues.hpp"
 #include "host/config/secrets.hpp"
 #include "host/config/type_settings.hpp"
 #include "host/control/api/blocking_status.hpp"
@@ -18,9 +17,6 @@
 #include "host/kafka/partitioner.hpp"
 #include "host/management/api/body_codec.hpp"
 #include "host/process/clock.hpp"
-#include "host/process/logging.hpp"
-#include "host/process/process_status.hpp"
-#include "host/process/version.hpp"
 #include "host/sources/cluster_type.hpp"
 #include "shoal/base/bytes.hpp"
 
@@ -32,8 +28,8 @@ static_assert(management::body_bytes_max == lanes::body_bytes_max, "the lanes ge
 
 Result<void> check_entity_id(const std::string& id) {
   if (id.empty() || id.size() > SHOAL_ENTITY_ID_BYTES_MAX) {
-    return error(ErrorCode::invalid_argument,
-                 "an entity id has 1 to 1024 bytes, this one has " + std::to_string(id.size()));
+    return error(ErrorCode::invalid_argument, "an entity id must have 1 to 1024 bytes, but this one has {}",
+                 id.size());
   }
   return success();
 }
@@ -42,17 +38,19 @@ Result<void> check_entity_id(const std::string& id) {
 
 void HostControl::reload_applied(const config::Reload& reload) {
   const std::lock_guard lock(mutex_);
-  last_reload_ = {process::unix_ms(), true, "", reload.changed, reload.needs_restart};
+  last_reload_ = {process::unix_ms(), management::ReloadStatus::Outcome::applied, "", reload.changed,
+                  reload.needs_restart};
 }
 
 void HostControl::reload_refused(const std::string& reason) {
   const std::lock_guard lock(mutex_);
-  last_reload_ = {process::unix_ms(), false, config::mask_urls(reason), {}, {}};
+  last_reload_ = {
+      process::unix_ms(), management::ReloadStatus::Outcome::refused, config::mask_urls(reason), {}, {}};
 }
 
-void HostControl::look(ForeignTypes::Clock::time_point now) {
+void HostControl::poll(ForeignTypes::Clock::time_point now) {
   foreign_types_.look(now);
-  differences_.look(now);
+  differences_.poll(now);
   const auto& hosts = options_.lanes->lane(LaneIndex{0}).options().hosts;
   if (!hosts) return;
   knows_sinks_ = differences_.has_tried_all();  // first, since an answer may come in between
@@ -64,8 +62,8 @@ void HostControl::shut_down() {
   shutting_down_ = true;
 }
 
-// Sources first, then lanes, then the journal: what one of them waits for shows in the next as soon as it has
-// come.
+// The checks are read in the order sources, lanes, journal. When the wait that one of them reports has ended,
+// the next one already reports whatever follows it.
 std::vector<management::Check> HostControl::readiness() {
   std::vector<management::Check> of_sources;
   if (options_.sources != nullptr) of_sources = options_.sources->checks();
@@ -79,7 +77,8 @@ std::vector<management::Check> HostControl::readiness() {
     checks.push_back({"lanes", issue.empty(), issue});
   }
   if (needs_journal(*options_.config)) {
-    // The check `sharding` names shards that are late. Else each move would make its new home unready.
+    // Opening shards are excluded, or every handover would make the new home unready. The check `sharding`
+    // reports those that are overdue.
     const std::size_t coming = options_.sharding == nullptr ? 0 : options_.sharding->view()->coming();
     const std::string issue = journal_issue(
         *options_.lanes,
@@ -108,101 +107,47 @@ Result<management::ClusterApi*> HostControl::cluster() {
   return management::runs_alone();
 }
 
-// Empty where this host is a member that others count on.
+// Empty if this host is Up or WeaklyUp.
 std::string HostControl::cluster_issue() const {
   if (cluster_ == nullptr) return std::string(joins_later);
   const auto view = cluster_.load()->view();
   if (view->is_up()) return "";
   if (view->self.status != "Joining")
-    return "this host is on its way out of the cluster: " + view->self.status;
+    return fmt::format("this host is leaving the cluster: its status is {}", view->self.status);
   const auto& seeds = options_.config->cluster.seeds;
-  if (!view->members.empty()) return "this host is joining: its members have to agree on that";
-  if (seeds.empty()) return "this host is no member yet: 'shoal cluster join HOST:PORT' makes it one";
+  if (!view->members.empty()) return "this host is joining: it is waiting for the members to converge";
+  if (seeds.empty()) return "this host is not a member yet: run 'shoal cluster join HOST:PORT'";
   std::string asked;
   for (const std::string& seed : seeds) asked += (asked.empty() ? "" : ", ") + seed;
-  return "this host is no member yet: it asks " + asked + "; one of them must run and be reachable";
+  return fmt::format(
+      "this host is not a member yet: it is contacting the seeds {}, one of which must be running and "
+      "reachable",
+      asked);
 }
 
-// Empty where every shard has a home, and this host has opened its first ones. Shards that come later, or
-// that wait for a lost member, would make all members unready at once.
+// Empty if every shard has a home and this host has opened its initial shards. Shards that arrive later or
+// wait for an unreachable member are ignored, because they would make all members unready at once.
 std::string HostControl::sharding_issue() {
   const auto view = options_.sharding->view();
   std::string text;
-  for (const std::string& issue : view->issues) {
-    if (!sharding::waits_for_downing(issue)) text += (text.empty() ? "" : "; ") + issue;
+  for (const sharding::HealthIssue& issue : view->issues) {
+    if (issue.kind != sharding::HealthIssue::Kind::home_unreachable)
+      text += (text.empty() ? "" : "; ") + issue.message;
   }
   if (!text.empty()) return text;
-  if (!options_.loading->opens_types()) return "this host waits for the table of homes";
+  if (!options_.loading->opens_types()) return "this host is waiting for the table of homes";
   for (const auto& type : options_.types->all()) {
     if (view->table->find(sharding::TypeNumber{type->number.value}) == nullptr)
-      return "type " + type->name + " has no homes yet";
+      return fmt::format("type {} has no homes yet", type->name);
   }
   const std::size_t coming = has_opened_shards_ ? 0 : view->coming();
   if (coming == 0) has_opened_shards_ = true;
-  return coming == 0 ? "" : std::to_string(coming) + " shards of this host are not open yet";
+  return coming == 0 ? "" : fmt::format("{} shards of this host are not open yet", coming);
 }
 
-management::Status HostControl::status() {
-  management::Status status;
-  status.node = options_.config->node.name;
-  status.version = process::version;
-  status.ready = true;
-  for (const management::Check& check : readiness()) {
-    if (check.ok) continue;
-    status.ready = false;
-    status.reasons.push_back(check.name + ": " + check.reason);
-  }
-  for (const auto& type : options_.types->all()) {
-    const auto rollout = type->rollout->current();
-    if (rollout->newest() == nullptr) continue;
-    const modules::Generation& generation = *rollout->newest()->generation;
-    management::TypeStatus one;
-    one.name = type->name;
-    one.module = generation.id();
-    one.generation = generation.number().value;
-    one.shards = type->shard_count;
-    one.shards_here = shards_.open_here(*type);
-    one.entities = type->sum(&lanes::TypeCounters::entities);
-    one.parked = type->sum(&lanes::TypeCounters::parked);
-    one.retained_bytes = type->sum(&lanes::TypeCounters::retained_bytes);
-    one.stop_timeouts_total = type->sum(&lanes::TypeCounters::stop_timeouts);
-    one.remembered = type->sum(&lanes::TypeCounters::remembered);
-    one.remembered_to_start = type->sum(&lanes::TypeCounters::to_start);
-    one.reminders = type->sum(&lanes::TypeCounters::reminders);
-    one.reminders_run_total = type->sum(&lanes::TypeCounters::reminders_run);
-    one.shed_total = options_.shedder->shed_total(type->number);
-    one.active_entities_max = type->active_max->load(std::memory_order_relaxed);
-    one.blocking = blocking_status(*type);
-    status.entities += one.entities;
-    status.types.push_back(std::move(one));
-  }
-  if (options_.sources != nullptr) status.sources = options_.sources->status();
-  status.sinks = sink_status();
-  status.record_latency = latency();
-  status.lanes = lane_status();
-  status.message_dead_letters = count_reasons(&lanes::LaneCounters::message_dead_letters_by_reason);
-  status.record_dead_letters = count_reasons(&lanes::LaneCounters::record_dead_letters_by_reason);
-  status.process = process::read_process_status();
-  status.log_lines_lost = process::log_lines_lost();
-  if (options_.kafka_logs != nullptr) status.journal_foreign_records = options_.kafka_logs->foreign_records();
-  status.memory = options_.shedder->status();
-  if (options_.stores != nullptr) status.state_store = options_.stores->status(*options_.lanes);
-  if (node::ClusterNode* cluster = cluster_) status.cluster = cluster->status();
-  status.sharding = shards_.status();
-  if (status.sharding) {
-    status.sharding->sources_and_sinks = sources_and_sinks_;
-    status.sharding->differences = differences_.sentences();
-  }
-  status.module_metrics = options_.loading->metrics();
-  status.deployments = options_.loading->deployments();
-  const std::lock_guard lock(mutex_);
-  status.last_reload = last_reload_;
-  return status;
-}
-
-// Empty where every lane and every type goes on.
+// Empty if every lane and every blocking type is making progress.
 std::string HostControl::lane_issue() const {
-  std::string text = options_.lanes->is_opening() ? "the shards of a type are being made" : "";
+  std::string text = options_.lanes->is_opening() ? "the shards of a type are being created" : "";
   for (std::uint32_t index = 0; index < options_.lanes->count(); ++index) {
     const auto turn = options_.watchdog->state(LaneIndex{index}, lanes::TurnWatchdog::Clock::now());
     if (turn.stuck) text += (text.empty() ? "" : "; ") + text_of(LaneIndex{index}, turn);
@@ -244,7 +189,7 @@ void HostControl::command_module(management::ModuleCommand command,
                                  management::Callback<management::ModuleAnswer> done) {
   const bool taken =
       options_.control->put([this, command, done] { options_.loading->command(command, done); });
-  if (!taken) done(error(ErrorCode::overloaded, "too many orders wait already: try again"));
+  if (!taken) done(error(ErrorCode::overloaded, "the control queue is full: try again"));
 }
 
 Result<std::shared_ptr<const lanes::OpenType>> HostControl::find_type(const std::string& name) const {
@@ -274,8 +219,8 @@ Result<HostControl::TypedMessage> HostControl::make_message(const management::En
   if (known == nullptr) {
     const std::string advice =
         options_.config->cluster.is_on() ? ": " + sources::module_advice(*options_.config, message.type) : "";
-    return error(ErrorCode::not_found,
-                 "type " + message.type + " has no message '" + message.message + "'" + advice);
+    return error(ErrorCode::not_found, "type {} has no message '{}'{}", message.type, message.message,
+                 advice);
   }
   SHOAL_TRY(body, management::transcode(message.body, known->codec));
   lanes::Message made;
@@ -294,8 +239,9 @@ void HostControl::ask(management::EntityMessage message, management::Callback<ma
   if (!made) return done(made.error());
   if (message.receipt == "persisted" && !made.value().type.is_durable) {
     return done(management::Reply{SHOAL_STATUS_UNSUPPORTED, SHOAL_CODEC_JSON, "",
-                                  "no receipt says \"persisted\": the durability of type " + message.type +
-                                      " is none, ask for \"processed\""});
+                                  fmt::format("the receipt \"persisted\" needs a durable type, but the "
+                                              "durability of type {} is none: use \"processed\"",
+                                              message.type)});
   }
   lanes::Message& asked = made.value().message;
   if (!message.receipt.empty()) {
@@ -310,14 +256,14 @@ void HostControl::ask(management::EntityMessage message, management::Callback<ma
     done(management::Reply{turn.status, turn.codec, "", turn.body});
   };
   if (!options_.lanes->put(*made.value().type.placement, asked))
-    done(error(ErrorCode::overloaded, "the entity's lane has no room: try again later"));
+    done(error(ErrorCode::overloaded, "the inbox of the entity's lane is full: try again later"));
 }
 
 void HostControl::tell(management::EntityMessage message, management::Callback<void> done) {
   auto made = make_message(message);
   if (!made) return done(made.error());
   if (!options_.lanes->put(*made.value().type.placement, made.value().message)) {
-    return done(error(ErrorCode::overloaded, "the entity's lane has no room: try again later"));
+    return done(error(ErrorCode::overloaded, "the inbox of the entity's lane is full: try again later"));
   }
   done(success());
 }
@@ -375,9 +321,8 @@ void HostControl::change_type(std::string type, management::TypeChange change,
   const auto open = find_type(type);
   if (!open) return done(open.error());
   open.value()->active_max->store(change.active_entities_max, std::memory_order_relaxed);
-  spdlog::info(
-      "type {}: active_entities_max is {} from now on, until the host starts again", type,
-      change.active_entities_max == 0 ? "without a limit" : std::to_string(change.active_entities_max));
+  spdlog::info("type {}: active_entities_max is now {}, until the host restarts", type,
+               change.active_entities_max == 0 ? "unlimited" : std::to_string(change.active_entities_max));
   done(change);
 }
 

@@ -1,14 +1,16 @@
 #pragma once
-// HostControl: what the management port may ask of this host, joined from the parts that know it.
+// HostControl: implements the management API by delegating to the parts of this host.
 //
-// Made and owned by the composition root; called on the management thread, answers from lanes or `control`.
-// Loading a module is work of `control`; asks, tells and look-ups go to the lane that has the shard. In a
-// cluster the routes have found the home of a look-up before, and the lanes find that of an ask or tell.
+// The composition root owns it. It is called on the management thread, and completes calls on a lane or on
+// the control thread. Module commands run on the control thread; asks, tells and entity queries go to the
+// lane that owns the shard. In a cluster, the routes have already forwarded an entity query to its home,
+// whereas the lanes route asks and tells themselves.
 
 #include <array>
 #include <atomic>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -43,35 +45,35 @@ class HostControl : public management::HostApi {
     const lanes::TurnWatchdog* watchdog = nullptr;
     const MemoryShedder* shedder = nullptr;
     const lanes::DeadLetterLog* dead_letters = nullptr;
-    const LaneStores* stores = nullptr;          // null where states stay in memory
-    const KafkaShardLogs* kafka_logs = nullptr;  // null: the journal is not in Kafka
+    const LaneStores* stores = nullptr;          // null if states stay in memory
+    const KafkaShardLogs* kafka_logs = nullptr;  // null unless the journal is in Kafka
     ModuleLoading* loading = nullptr;
-    const host_sharding::ShardingThread* sharding = nullptr;  // null: the host runs alone
+    const host_sharding::ShardingThread* sharding = nullptr;  // null on a standalone host
   };
 
   explicit HostControl(Options options) : options_(options) {}
 
-  // Keeps the outcome of reading the configuration again, for the status. [control]
+  // Records the outcome of a configuration reload for the status. [control]
   void reload_applied(const config::Reload& reload);
   void reload_refused(const std::string& reason);
 
-  // The host's part in a cluster, which outlives this. [control]
+  // Connects the host's cluster node, which must outlive this object. [control]
   void take_part(node::ClusterNode& cluster) { cluster_ = &cluster; }
 
-  // The same for the other members, as long as anybody calls this. [control]
+  // Connects the other members. `others` must stay valid as long as this object is called. [control]
   void take_part(OtherMembers& others) {
     shards_.take_part(others);
     foreign_types_.take_part(others);
   }
-  // Now and then: learns the cluster's types whose modules are not here, and the members' sources and sinks.
-  // [control]
-  void look(ForeignTypes::Clock::time_point now);
-  // Whether the lanes know the sinks of all members that answer. [control]
+  // Fetches the cluster's types whose modules are not loaded here, and the members' sources and sinks. Call
+  // it periodically. [control]
+  void poll(ForeignTypes::Clock::time_point now);
+  // Whether the lanes know the sinks of all members that respond. [control]
   bool knows_sinks() const { return knows_sinks_; }
 
-  // From now on the host is not ready. [control]
+  // Marks the host as not ready. [control]
   void shut_down();
-  // From now on it takes no ask and no tell. [control]
+  // Rejects all further asks and tells. [control]
   void refuse_messages() { refuses_messages_ = true; }
 
   std::vector<management::Check> readiness() override;
@@ -115,18 +117,18 @@ class HostControl : public management::HostApi {
   std::string sharding_issue();
   std::vector<management::LaneStatus> lane_status() const;
   using CountsOfReasons = std::array<std::atomic<std::uint64_t>, lanes::dead_letter_reasons>;
-  std::vector<management::ReasonCount> count_reasons(CountsOfReasons lanes::LaneCounters::*counts) const;
+  std::map<std::string, std::uint64_t> count_reasons(CountsOfReasons lanes::LaneCounters::*counts) const;
 
   Options options_;
   ShardDirectory shards_{
       {options_.config, options_.lanes, options_.types, options_.loading, options_.sharding}};
   ForeignTypes foreign_types_{shards_, *options_.lanes, *options_.types};
-  const std::vector<std::string> sources_and_sinks_ = sources_and_sinks(*options_.config);
+  const std::vector<management::TopicBinding> sources_and_sinks_ = sources_and_sinks(*options_.config);
   MemberDifferences differences_{shards_};
   bool knows_sinks_ = false;
-  std::atomic<node::ClusterNode*> cluster_{nullptr};  // null: the host runs alone, or has not joined yet
+  std::atomic<node::ClusterNode*> cluster_{nullptr};  // null until the host has joined a cluster
   std::atomic<bool> refuses_messages_{false};
-  std::atomic<bool> has_opened_shards_{false};  // all that the table gave it, once
+  std::atomic<bool> has_opened_shards_{false};  // set once the initial shards are open
   mutable std::mutex mutex_;
   std::optional<management::ReloadStatus> last_reload_;
   bool shutting_down_ = false;

@@ -1,9 +1,13 @@
-// The status of a host, from the counters of its lanes and modules.
+// Fills the host's status from the counters of its lanes and modules.
 
 #include <numeric>
 #include <utility>
 
+#include "host/control/api/blocking_status.hpp"
 #include "host/control/api/host_control.hpp"
+#include "host/process/logging.hpp"
+#include "host/process/process_status.hpp"
+#include "host/process/version.hpp"
 
 namespace shoal::control {
 
@@ -11,7 +15,72 @@ namespace {
 
 constexpr double nanoseconds_per_second = 1e9;
 
+management::HealthIssue parked_warning(const management::TypeStatus& type) {
+  return {"parked_entities",
+          fmt::format("type {0} has {1} parked {2}: run 'shoal entity parked {0}' to see why", type.name,
+                      type.parked, type.parked == 1 ? "entity" : "entities")};
+}
+
 }  // namespace
+
+management::Status HostControl::status() {
+  management::Status status;
+  status.node = options_.config->node.name;
+  status.version = process::version;
+  status.ready = true;
+  for (const management::Check& check : readiness()) {
+    if (check.ok) continue;
+    status.ready = false;
+    status.reasons.push_back(check.name + ": " + check.reason);
+  }
+  for (const auto& type : options_.types->all()) {
+    const auto rollout = type->rollout->current();
+    if (rollout->newest() == nullptr) continue;
+    const modules::Generation& generation = *rollout->newest()->generation;
+    management::TypeStatus one;
+    one.name = type->name;
+    one.module = generation.id();
+    one.generation = generation.number().value;
+    one.shards = type->shard_count;
+    one.shards_here = shards_.open_here(*type);
+    one.entities = type->sum(&lanes::TypeCounters::entities);
+    one.parked = type->sum(&lanes::TypeCounters::parked);
+    one.retained_bytes = type->sum(&lanes::TypeCounters::retained_bytes);
+    one.stop_timeouts_total = type->sum(&lanes::TypeCounters::stop_timeouts);
+    one.remembered = type->sum(&lanes::TypeCounters::remembered);
+    one.remembered_to_start = type->sum(&lanes::TypeCounters::to_start);
+    one.reminders = type->sum(&lanes::TypeCounters::reminders);
+    one.reminders_run_total = type->sum(&lanes::TypeCounters::reminders_run);
+    one.shed_total = options_.shedder->shed_total(type->number);
+    one.active_entities_max = type->active_max->load(std::memory_order_relaxed);
+    one.blocking = blocking_status(*type);
+    status.entities += one.entities;
+    if (one.parked > 0) status.warnings.push_back(parked_warning(one));
+    status.types.push_back(std::move(one));
+  }
+  if (options_.sources != nullptr) status.sources = options_.sources->status();
+  status.sinks = sink_status();
+  status.record_latency = latency();
+  status.lanes = lane_status();
+  status.message_dead_letters = count_reasons(&lanes::LaneCounters::message_dead_letters_by_reason);
+  status.record_dead_letters = count_reasons(&lanes::LaneCounters::record_dead_letters_by_reason);
+  status.process = process::read_process_status();
+  status.log_lines_lost = process::log_lines_lost();
+  if (options_.kafka_logs != nullptr) status.journal_foreign_records = options_.kafka_logs->foreign_records();
+  status.memory = options_.shedder->status();
+  if (options_.stores != nullptr) status.state_store = options_.stores->status(*options_.lanes);
+  if (node::ClusterNode* cluster = cluster_) status.cluster = cluster->status();
+  status.sharding = shards_.status();
+  if (status.sharding) {
+    status.sharding->sources_and_sinks = sources_and_sinks_;
+    status.sharding->differences = differences_.messages();
+  }
+  status.module_metrics = options_.loading->metrics();
+  status.deployments = options_.loading->deployments();
+  const std::lock_guard lock(mutex_);
+  status.config.last_reload = last_reload_;
+  return status;
+}
 
 std::vector<management::SinkStatus> HostControl::sink_status() const {
   std::vector<management::SinkStatus> sinks;
@@ -22,7 +91,7 @@ std::vector<management::SinkStatus> HostControl::sink_status() const {
     for (std::uint32_t lane = 0; lane < options_.lanes->count(); ++lane) {
       const auto& outputs = options_.lanes->lane(LaneIndex{lane}).counters().outputs;
       if (i >= outputs.size()) continue;
-      // Ends before beginnings, so that the difference is never negative.
+      // Completions are read before starts, so that the difference is never negative.
       sink.in_flight_bytes -= outputs[i].reported_bytes.load(std::memory_order_acquire);
       sink.acknowledged_total += outputs[i].acknowledged.load(std::memory_order_acquire);
       sink.failed_total += outputs[i].failed.load(std::memory_order_acquire);
@@ -88,17 +157,16 @@ std::vector<management::LaneStatus> HostControl::lane_status() const {
   return all;
 }
 
-std::vector<management::ReasonCount> HostControl::count_reasons(
+std::map<std::string, std::uint64_t> HostControl::count_reasons(
     CountsOfReasons lanes::LaneCounters::*of_lane) const {
-  std::vector<management::ReasonCount> counts;
-  // The first reason says that it is none.
+  std::map<std::string, std::uint64_t> counts;
+  // Reason 0 is `none`.
   for (std::size_t reason = 1; reason < lanes::dead_letter_reasons; ++reason) {
-    management::ReasonCount one{std::string(lanes::name_of(lanes::DeadLetterReason(reason))), 0};
+    std::uint64_t& count = counts[std::string(lanes::name_of(lanes::DeadLetterReason(reason)))];
     for (std::uint32_t lane = 0; lane < options_.lanes->count(); ++lane) {
       const lanes::LaneCounters& counters = options_.lanes->lane(LaneIndex{lane}).counters();
-      one.count += (counters.*of_lane)[reason].load(std::memory_order_relaxed);
+      count += (counters.*of_lane)[reason].load(std::memory_order_relaxed);
     }
-    counts.push_back(std::move(one));
   }
   return counts;
 }

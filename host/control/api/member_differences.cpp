@@ -1,45 +1,57 @@
 #include "host/control/api/member_differences.hpp"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
-#include "host/management/api/json_text.hpp"
+#include "host/management/api/json_codec.hpp"
+#include "host/management/api/status.hpp"
 
 namespace shoal::control {
 
 namespace {
 
 constexpr std::chrono::milliseconds status_timeout{3'000};
-// A member ignores the calls of a host until gossip has told it of that host. So the first call is repeated
-// soon: a new host gets no shards until it has tried all.
+// A member ignores the calls of a host until gossip has told it of that host. The first call is therefore
+// retried early, because a new host receives no shards until it has tried every member.
 constexpr std::chrono::milliseconds first_answer_timeout{250};
-constexpr std::string_view before_sink = "sink ";
-constexpr std::string_view behind_sink = " to topic ";
 
-std::optional<std::set<std::string>> lines_of_status(const Result<management::MemberAnswer>& answer) {
-  if (!answer || !management::check_json(answer.value().body)) return std::nullopt;
-  try {
-    const auto status = nlohmann::json::parse(answer.value().body);
-    return status.at("sharding").at("sources_and_sinks").get<std::set<std::string>>();
-  } catch (const nlohmann::json::exception&) {
-    return std::nullopt;
+using management::TopicBinding;
+
+std::optional<std::set<TopicBinding>> bindings_of(const Result<management::MemberAnswer>& answer) {
+  if (!answer) return std::nullopt;
+  const auto status = management::read_reply<management::Status>(answer.value().body);
+  if (!status) return std::nullopt;
+  const auto& sharding = status.value().sharding;
+  if (!sharding) return std::nullopt;
+  return std::set(sharding->sources_and_sinks.begin(), sharding->sources_and_sinks.end());
+}
+
+std::string missing_message(const TopicBinding& binding, const std::string& members) {
+  if (binding.kind == TopicBinding::Kind::source) {
+    return fmt::format(
+        "source {} from topic {} to type {} is missing on {}, so the partitions of the shards there are not "
+        "consumed: configure it on every member",
+        binding.name, binding.topic, binding.type, members);
   }
+  return fmt::format(
+      "sink {} to topic {} is missing on {}, so emits to it are blocked there, or fail if they cannot be "
+      "recovered from a log or a partition: configure it on every member",
+      binding.name, binding.topic, members);
 }
 
 }  // namespace
 
-std::vector<std::string> sources_and_sinks(const config::Config& config) {
-  std::vector<std::string> lines;
+std::vector<TopicBinding> sources_and_sinks(const config::Config& config) {
+  std::vector<TopicBinding> bindings;
   for (const config::Source& source : config.sources) {
     for (const std::string& topic : source.topics)
-      lines.push_back("source " + source.name + " from topic " + topic + " to type " + source.type);
+      bindings.push_back({TopicBinding::Kind::source, source.name, topic, source.type});
   }
   for (const config::Sink& sink : config.sinks)
-    lines.push_back(std::string(before_sink).append(sink.name).append(behind_sink).append(sink.topic));
-  return lines;
+    bindings.push_back({TopicBinding::Kind::sink, sink.name, sink.topic, ""});
+  return bindings;
 }
 
-void MemberDifferences::look(Clock::time_point now) {
+void MemberDifferences::poll(Clock::time_point now) {
   const auto members = shards_.members();
   if (!members) return;
   const std::vector<management::MemberName>& all = members.value();
@@ -50,22 +62,22 @@ void MemberDifferences::look(Clock::time_point now) {
   for (const management::MemberName& name : all) {
     Member& member = members_.try_emplace(name.uid, Member{name.name}).first->second;
     const auto timeout = member.is_tried ? status_timeout : first_answer_timeout;
-    if (member.lines || (member.asked && now < *member.asked + timeout)) continue;
+    if (member.bindings || (member.asked && now < *member.asked + timeout)) continue;
     member.asked = now;
     lock.unlock();
     shards_.call(name, {"GET", "/v1/status"}, status_timeout,
-                 [this, uid = name.uid](const auto& answer) { hear(uid, answer); });
+                 [this, uid = name.uid](const auto& answer) { on_status(uid, answer); });
     lock.lock();
   }
 }
 
-void MemberDifferences::hear(std::uint64_t uid, const Result<management::MemberAnswer>& answer) {
-  const auto lines = lines_of_status(answer);
+void MemberDifferences::on_status(std::uint64_t uid, const Result<management::MemberAnswer>& answer) {
+  const auto bindings = bindings_of(answer);
   const std::lock_guard lock(mutex_);
   const auto member = members_.find(uid);
   if (member == members_.end()) return;
   member->second.is_tried = true;
-  if (lines) member->second.lines = lines;
+  if (bindings) member->second.bindings = bindings;
 }
 
 bool MemberDifferences::has_tried_all() const {
@@ -78,34 +90,29 @@ std::vector<std::string> MemberDifferences::sinks() const {
   const std::lock_guard lock(mutex_);
   std::set<std::string> names;
   for (const auto& [uid, member] : members_) {
-    if (!member.lines) continue;
-    for (const std::string& line : *member.lines) {
-      if (line.starts_with(before_sink))
-        names.insert(line.substr(before_sink.size(), line.rfind(behind_sink) - before_sink.size()));
+    if (!member.bindings) continue;
+    for (const TopicBinding& binding : *member.bindings) {
+      if (binding.kind == TopicBinding::Kind::sink) names.insert(binding.name);
     }
   }
   return {names.begin(), names.end()};
 }
 
-std::vector<std::string> MemberDifferences::sentences() const {
+std::vector<std::string> MemberDifferences::messages() const {
   const std::lock_guard lock(mutex_);
-  std::set<std::string> lines;
+  std::set<TopicBinding> bindings;
   for (const auto& [uid, member] : members_) {
-    if (member.lines) lines.insert(member.lines->begin(), member.lines->end());
+    if (member.bindings) bindings.insert(member.bindings->begin(), member.bindings->end());
   }
   std::vector<std::string> all;
-  for (const std::string& line : lines) {
+  for (const TopicBinding& binding : bindings) {
     std::multiset<std::string> lacking;
     for (const auto& [uid, member] : members_) {
-      if (member.lines && !member.lines->contains(line)) lacking.insert(member.name);
+      if (member.bindings && !member.bindings->contains(binding)) lacking.insert(member.name);
     }
-    if (lacking.empty()) continue;
-    std::string& text = all.emplace_back(line + " is missing on");
-    for (const std::string& name : lacking) text.append(" ").append(name).append(",");
-    text += line.starts_with("source")
-                ? " so the partitions of the shards there are not read"
-                : " so emits to it wait there, or fail if no log or partition can keep them";
-    text += ": make the files alike";
+    std::string names;
+    for (const std::string& name : lacking) names.append(names.empty() ? "" : ", ").append(name);
+    if (!lacking.empty()) all.push_back(missing_message(binding, names));
   }
   return all;
 }

@@ -1,6 +1,6 @@
 #pragma once
-// MemberDifferences: which sources and sinks some members have and others lack. Each member is asked once for
-// its status, since these change only when a host starts. It outlives the calls of members.
+// MemberDifferences: finds the sources and sinks that some members configure and others lack. It requests
+// each member's status only once, because these change only on a restart. It must outlive its pending calls.
 
 #include <chrono>
 #include <cstdint>
@@ -12,12 +12,13 @@
 #include <vector>
 
 #include "host/config/config.hpp"
+#include "host/management/api/cluster_status.hpp"
 #include "host/management/api/shards_api.hpp"
 
 namespace shoal::control {
 
-// As a member's status names them: a line for each topic of a source, and for each sink.
-std::vector<std::string> sources_and_sinks(const config::Config& config);
+// One entry for each topic of a source, and one for each sink.
+std::vector<management::TopicBinding> sources_and_sinks(const config::Config& config);
 
 class MemberDifferences {
  public:
@@ -25,28 +26,29 @@ class MemberDifferences {
 
   explicit MemberDifferences(management::ShardsApi& shards) : shards_(shards) {}
 
-  // Asks new members, and again those that have not answered; forgets those that have gone. [control]
-  void look(Clock::time_point now);
-  // A sentence for each source and sink that a member lacks, of those that have answered. [any-thread]
-  std::vector<std::string> sentences() const;
-  // The names of the sinks of those that have answered. [any-thread]
+  // Queries new members, retries those that have not responded, and forgets removed ones. [control]
+  void poll(Clock::time_point now);
+  // A message for each source or sink that a member lacks. Only members that have responded are compared.
+  // [any-thread]
+  std::vector<std::string> messages() const;
+  // The sink names of all members that have responded. [any-thread]
   std::vector<std::string> sinks() const;
-  // Whether each member has answered, or has failed to once. [any-thread]
+  // Whether a call to each member has either succeeded or failed. [any-thread]
   bool has_tried_all() const;
 
  private:
   struct Member {
     std::string name;
     std::optional<Clock::time_point> asked{};
-    std::optional<std::set<std::string>> lines{};  // none: it has not answered
+    std::optional<std::set<management::TopicBinding>> bindings{};  // empty until it has responded
     bool is_tried = false;
   };
 
-  void hear(std::uint64_t uid, const Result<management::MemberAnswer>& answer);
+  void on_status(std::uint64_t uid, const Result<management::MemberAnswer>& answer);
 
   management::ShardsApi& shards_;
   mutable std::mutex mutex_;
-  std::map<std::uint64_t, Member> members_;  // by uid; this host too
+  std::map<std::uint64_t, Member> members_;  // by uid, including this host
 };
 
 }  // namespace shoal::control

@@ -188,7 +188,8 @@ Result<management::ShardTable> ShardDirectory::table(const std::string& type) {
   management::ShardTable shown;
   if (const auto now = view()) {
     if (now->coordinator != cluster::Uid{}) shown.coordinator = name_in(*now, now->coordinator);
-    shown.issues = now->issues;
+    for (const sharding::HealthIssue& issue : now->issues)
+      shown.issues.push_back({std::string(issue.code()), issue.message});
     for (const auto& [number, of] : now->table->types()) {
       if (!type.empty() && of.spec.name != type) continue;
       const std::size_t first = shown.shards.size();

@@ -13,6 +13,7 @@
 #include "host/control/api/other_members.hpp"
 #include "host/control/loading/module_loading.hpp"
 #include "host/lanes/group/lane_group.hpp"
+#include "host/management/api/cluster_status.hpp"
 #include "host/management/api/coordinator_api.hpp"
 #include "host/sharding/sharding_thread.hpp"
 

@@ -20,6 +20,7 @@
 #include "host/control/loading/module_runtime.hpp"
 #include "host/deployment/commands.hpp"
 #include "host/deployment/solo_peers.hpp"
+#include "host/management/api/status.hpp"
 #include "host/sources/retry.hpp"
 
 namespace shoal::control {

@@ -86,29 +86,6 @@ struct MemberExplanation {
   std::vector<DowningDecision> decisions;
 };
 
-struct ChannelTraffic {
-  std::string channel;
-  std::uint64_t messages_out = 0;
-  std::uint64_t messages_in = 0;
-  std::uint64_t bytes_out = 0;
-  std::uint64_t bytes_in = 0;
-};
-
-struct ClusterStatus {
-  ClusterView view;
-  std::vector<ChannelTraffic> channels;
-  std::map<std::string, std::uint64_t> dropped;  // messages by reason
-  std::uint64_t connections = 0;                 // that are there now, made by this host
-  std::uint64_t connections_made = 0;
-  std::uint64_t connections_lost = 0;
-  std::uint64_t connections_failed = 0;
-  std::uint64_t strangers_refused = 0;  // hellos, keys and handshakes
-};
-
-// How many of the view are in each state; every state of a member that is not removed is there.
-std::map<std::string, std::uint64_t> members_by_status(const ClusterView& view);
-std::uint64_t unreachable_members(const ClusterView& view);
-
 enum class MemberOperation { leave, down };
 
 // A host's part in a cluster. As of HostApi, functions are called on the management thread and return without

@@ -56,6 +56,32 @@ Field& Field::identifies(std::string_view noun) {
   return *this;
 }
 
+Field& Field::counter(std::string_view metric_name) {
+  metric.is_counter = true;
+  metric.name = metric_name;
+  return *this;
+}
+
+Field& Field::gauge(std::string_view metric_name) {
+  metric.name = metric_name;
+  return *this;
+}
+
+Field& Field::label(std::string_view new_label) {
+  metric.label = new_label;
+  return *this;
+}
+
+Field& Field::by(std::string_view key_label) {
+  metric.key_label = key_label;
+  return *this;
+}
+
+Field& Field::without_label(std::string_view omitted_label) {
+  metric.omitted_label = omitted_label;
+  return *this;
+}
+
 void Fields::name(std::string_view new_name, std::string_view description) {
   schema_name = new_name;
   schema_description = description;

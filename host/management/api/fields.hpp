@@ -99,6 +99,15 @@ struct Field {
   // The field is a path parameter that identifies a `noun`, by number or by a name like that of a type. A
   // malformed value is reported as not found.
   Field& identifies(std::string_view noun);
+  // The field of the status is also served as a Prometheus metric, with its description as the help text.
+  Field& counter(std::string_view metric_name);
+  Field& gauge(std::string_view metric_name);
+  // The value labels the metrics of this object and of the objects inside it.
+  Field& label(std::string_view new_label);
+  // The field is a map, and its keys label its metric.
+  Field& by(std::string_view key_label);
+  // The field's metrics do not get this label from the object.
+  Field& without_label(std::string_view omitted_label);
 
   std::string_view name;
   std::string_view description;
@@ -111,6 +120,13 @@ struct Field {
   std::string_view schema{};
   std::string_view resource{};
   std::shared_ptr<void> storage{};  // owns a computed value
+  struct Metric {
+    std::string_view name;  // empty if the field is not a metric
+    bool is_counter = false;
+    std::string_view label;
+    std::string_view key_label;
+    std::string_view omitted_label;
+  } metric{};
 };
 
 // The description of one object. It refers to the object, and to strings that must outlive it.
@@ -133,9 +149,19 @@ class Fields {
     return field;
   }
 
+  // Adds a copy of `value` that appears in the metrics, but not in JSON.
+  template <class T>
+  Field& add_metric_only(T value, std::string_view description = {}) {
+    auto storage = std::make_shared<T>(std::move(value));
+    Field& field = metric_only.emplace_back(Field{{}, description, value_of(*storage)});
+    field.storage = std::move(storage);
+    return field;
+  }
+
   std::string_view schema_name;
   std::string_view schema_description;
   std::vector<Field> all;
+  std::vector<Field> metric_only;
 
  private:
   Field& add_value(std::string_view field_name, Value value, std::string_view description);

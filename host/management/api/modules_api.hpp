@@ -84,13 +84,4 @@ struct ModuleAnswer {
   ModuleOverview overview;
 };
 
-// A module's deployment as this host follows it.
-struct DeploymentStatus {
-  std::string module;
-  std::uint64_t number = 0;
-  std::uint64_t generations = 0;  // that are loaded
-  std::uint32_t share = 100;
-  std::uint64_t stuck_entities = 0;
-};
-
 }  // namespace shoal::management

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "host/management/api/callback.hpp"
+#include "host/management/api/health_issue.hpp"
 #include "shoal/abi/base.h"
 
 namespace shoal::management {
@@ -38,7 +39,7 @@ struct ShardHome {
 struct ShardTable {
   std::optional<MemberName> coordinator;
   std::vector<ShardHome> shards;  // by type and shard
-  std::vector<std::string> issues;
+  std::vector<HealthIssue> issues;
 };
 
 // What a host says of a shard that it has.
@@ -48,41 +49,6 @@ struct ShardHere {
   std::string phase;
   std::uint64_t since_ms = 0;  // since the Unix epoch; 0: not known
   std::uint64_t entities = 0;  // active in memory
-};
-
-struct TypeStrategy {
-  std::string type;
-  std::string strategy;
-  bool is_paused = false;
-};
-
-// Answers that were dropped while this host was the coordinator.
-struct DroppedAnswers {
-  std::string type;
-  std::string strategy;
-  std::string fault;
-  std::uint64_t count = 0;
-};
-
-// The part of a member in the sharing of shards. Messages are the tells and asks of its lanes.
-struct ShardingStatus {
-  std::string coordinator;                           // its name; empty: none is known
-  std::map<std::string, std::uint64_t> shards_here;  // by phase
-  std::uint64_t shards_homeless = 0;                 // of the cluster
-  std::uint64_t shards_moving = 0;                   // likewise
-  std::map<std::string, std::uint64_t> moves;        // shards that came here, by cause
-  std::uint64_t sent_total = 0;
-  std::uint64_t received_total = 0;
-  std::uint64_t held_total = 0;                  // that had to wait for a home
-  std::uint64_t held_bytes = 0;                  // that wait for a home, or for another host
-  std::uint64_t returned_total = 0;              // given back by a former home
-  std::uint64_t refused_total = 0;               // for want of room, or of a home
-  std::uint64_t in_doubt_total = 0;              // sent to a home that was lost then
-  std::uint64_t bad_frames_total = 0;            // of sharding, lanes and management
-  std::vector<std::string> sources_and_sinks{};  // of this host's configuration, a line each
-  std::vector<std::string> differences{};        // a sentence for each such line that a member lacks
-  std::vector<TypeStrategy> strategies{};
-  std::vector<DroppedAnswers> strategy_failures{};
 };
 
 // All that a sender has to know of a message.

@@ -61,18 +61,6 @@ Json json_of(const DowningDecision& decision) {
 
 }  // namespace
 
-std::map<std::string, std::uint64_t> members_by_status(const ClusterView& view) {
-  std::map<std::string, std::uint64_t> counts{{"Joining", 0}, {"WeaklyUp", 0}, {"Up", 0},
-                                              {"Leaving", 0}, {"Exiting", 0},  {"Down", 0}};
-  for (const ClusterMember& member : view.members) ++counts[member.status];
-  return counts;
-}
-
-std::uint64_t unreachable_members(const ClusterView& view) {
-  return static_cast<std::uint64_t>(
-      std::ranges::count_if(view.members, [](const ClusterMember& member) { return !member.is_reachable; }));
-}
-
 std::string node_text(const std::string& cluster, const std::string& address) {
   return "shoal://" + cluster + "@" + address;
 }

@@ -9,20 +9,6 @@
 namespace shoal::management {
 namespace {
 
-std::string_view word_of(MetricType type) {
-  switch (type) {
-    case MetricType::counter:
-      return "counter";
-    case MetricType::gauge:
-      return "gauge";
-    case MetricType::histogram:
-      return "histogram";
-    case MetricType::untyped:
-      break;
-  }
-  return "untyped";
-}
-
 std::string number_text(double number) {
   if (std::isnan(number)) return "NaN";
   if (std::isinf(number)) return number > 0 ? "+Inf" : "-Inf";
@@ -30,7 +16,7 @@ std::string number_text(double number) {
   return {digits.data(), std::to_chars(digits.data(), digits.data() + digits.size(), number).ptr};
 }
 
-// The text as UTF-8: what is none becomes U+FFFD.
+// Replaces invalid UTF-8 with U+FFFD.
 std::string utf8_of(const std::string& text) {
   const std::string json =
       nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
@@ -66,12 +52,26 @@ std::string escaped_help(const std::string& text) {
 
 }  // namespace
 
+std::string_view name_of(MetricType type) {
+  switch (type) {
+    case MetricType::counter:
+      return "counter";
+    case MetricType::gauge:
+      return "gauge";
+    case MetricType::histogram:
+      return "histogram";
+    case MetricType::untyped:
+      break;
+  }
+  return "untyped";
+}
+
 MetricValue::MetricValue(double number) : text_(number_text(number)) {}
 
 void MetricsText::family(std::string_view name, MetricType type, std::string_view help) {
   name_ = name;
   head_ = "# HELP " + name_ + " " + escaped_help(std::string(help)) + "\n# TYPE " + name_ + " ";
-  head_.append(word_of(type)).append("\n");
+  head_.append(name_of(type)).append("\n");
 }
 
 void MetricsText::sample(const MetricLabels& labels, const MetricValue& value) {

@@ -1,5 +1,5 @@
 #pragma once
-// The text exposition format of Prometheus, version 0.0.4: families of samples to text. Pure.
+// Writes metric families in Prometheus' text exposition format, version 0.0.4. Pure.
 //
 // The format: https://prometheus.io/docs/instrumenting/exposition_formats/#text-based-format
 
@@ -17,10 +17,10 @@ inline constexpr std::string_view metrics_content_type = "text/plain; version=0.
 
 enum class MetricType { counter, gauge, histogram, untyped };
 
-// In the order they are written. Names are the caller's own words, values any text.
+// Labels are written in this order. A name must be valid in Prometheus; a value may be any text.
 using MetricLabels = std::vector<std::pair<std::string_view, std::string>>;
 
-// A sample's number: whole numbers keep every digit, an empty one has no sample.
+// The value of a sample. An integer keeps every digit, and an empty optional produces no sample.
 class MetricValue {
  public:
   template <std::integral Whole>
@@ -39,21 +39,23 @@ class MetricValue {
   std::string text_;
 };
 
-// How many of all observations were at most `bound`; the bounds ascend.
+// A cumulative bucket: the number of observations of at most `bound`. Bounds must ascend.
 struct MetricBucket {
   double bound = 0;
   std::uint64_t count = 0;
 };
 
+std::string_view name_of(MetricType type);
+
 class MetricsText {
  public:
-  // Begins a family: the samples that follow belong to it. A family without a sample leaves no trace in the
-  // text. Requires: no family of this name before.
+  // Begins a family, to which the following samples belong. A family without samples is omitted.
+  // Requires: the name has not been used before.
   void family(std::string_view name, MetricType type, std::string_view help);
 
-  // Requires: `family` was called, for no histogram.
+  // Requires: the current family is not a histogram.
   void sample(const MetricLabels& labels, const MetricValue& value);
-  // Requires: `family` was called for a histogram.
+  // Requires: the current family is a histogram.
   void histogram(const MetricLabels& labels, const std::vector<MetricBucket>& buckets, std::uint64_t count,
                  double sum);
 

@@ -9,6 +9,7 @@
 
 #include "host/management/api/body_codec.hpp"
 #include "host/management/api/json.hpp"
+#include "host/management/api/json_codec.hpp"
 #include "host/management/api/percent.hpp"
 #include "host/management/http/idempotency_key.hpp"
 #include "host/management/http/openapi.hpp"
@@ -325,7 +326,7 @@ Handling Routes::openapi(const Call& call) {
 Handling Routes::status(const Call& call) {
   const auto none = query_value(call.target.query, "");
   if (!none.has_value()) return call.refuse(none.error());
-  return answer(json_response(200, status_json(host_.status())));
+  return answer(json_response(200, write_json(value_of(host_.status())) + "\n"));
 }
 
 Handling Routes::dead_letters(const Call& call) {

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "host/management/api/json_codec.hpp"
 #include "host/management/api/type_messages.hpp"
 #include "host/management/http/problem.hpp"
 #include "host/management/http/route_call.hpp"
@@ -56,7 +57,7 @@ class ShardsMerger : public Merger {
     for (const ShardHome& shard : table_.shards) shards.push_back(row_of(shard));
     return {{"coordinator", name_json(table_.coordinator)},
             {"shards", std::move(shards)},
-            {"issues", table_.issues},
+            {"issues", Json::parse(write_json(value_of(table_.issues)))},
             {"unanswered", Json::array()}};
   }
 

@@ -8,9 +8,6 @@
 
 namespace shoal::management {
 
-// Members may be added; those that are there keep their name and meaning. An unknown number is null.
-std::string status_json(const Status& status);
-
 // The settings of a type that count after a change.
 std::string type_json(const std::string& type, const TypeChange& change);
 

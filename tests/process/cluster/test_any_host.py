@@ -183,7 +183,7 @@ class AnyHost(unittest.TestCase):
         self.assertEqual((504, "in_doubt"), (answer.status, json.loads(answer.read())["code"]))
 
         self.a.kill()
-        self.c.wait(lambda: "would not go on" in self.c.get("/readyz")[1], "c is a minority")
+        self.c.wait(lambda: "losing side" in self.c.get("/readyz")[1], "c is a minority")
         code, problem = self.c.ask("trouble", one, "ping", "-")
         self.assertEqual((503, "unavailable"), (code, problem["code"]), problem)
 

@@ -64,7 +64,7 @@ class Forming(ClusterTest):
     def test_a_host_waits_until_a_seed_is_there_and_says_so(self):
         seed, late = free_ports(2)
         waiting = self.member("late", late, [f"127.0.0.1:{seed}"]).start()
-        asks = f"it asks 127.0.0.1:{seed}"
+        asks = f"contacting the seeds 127.0.0.1:{seed}"
         waiting.wait(lambda: asks in waiting.get("/readyz?verbose")[1], "it says whom it asks")
         self.assertEqual(503, waiting.get("/readyz")[0])
 

@@ -104,7 +104,7 @@ class Homes(unittest.TestCase):
         wait_ready()
         c.kill()
         for host in (a, b):
-            host.wait(lambda host=host: "may still run it" in host.get("/v1/shards")[1], "they are named")
+            host.wait(lambda host=host: "home_unreachable" in host.get("/v1/shards")[1], "they are named")
         wait_ready()
         self.assertEqual(0, a.shoal("cluster", "down", c.address)[0])
         a.wait(lambda: "c" not in a.members(), "c is removed")
@@ -137,7 +137,7 @@ class Homes(unittest.TestCase):
         self.assertEqual({"a": 6}, b.open_shards("account"))
         self.assertEqual(0, b.shoal("module", "load", DURABLE_MODULE)[0])
         self.wait_unready(b, "this host has type register with 4 shards, durability none and partitioner "
-                             "murmur2, the cluster has register with 6 shards")
+                             "murmur2, but the cluster has register with 6 shards")
         a.wait_shards("account", {"a": 3, "b": 3})
         self.assertEqual({"a": 6}, a.open_shards("register"))
         self.add(b, 1)

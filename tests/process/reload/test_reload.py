@@ -180,7 +180,7 @@ class Reload(unittest.TestCase):
         code, text = self.host.request("POST", "/v1/types/aircraft", {"active_entities_max": 8})
         self.assertEqual((200, {"type": "aircraft", "active_entities_max": 8}), (code, json.loads(text)))
         entities(8)
-        self.host.says("type aircraft: active_entities_max is 8 from now on")
+        self.host.says("type aircraft: active_entities_max is now 8")
         self.assertEqual(404, self.host.request("POST", "/v1/types/no", {"active_entities_max": 8})[0])
 
         last = self.write(modules=module, **{"types.aircraft": {"shards": 4}})

@@ -57,6 +57,10 @@ class Trouble(unittest.TestCase):
         self.assertEqual({1}, {one["failures"] for one in parked["parked"]})
         self.assertFalse(parked["truncated"])
         self.assertEqual(4, host.status()["types"][0]["parked"])
+        self.assertEqual(["parked_entities"], [warning["code"] for warning in host.status()["warnings"]])
+        code, out, _ = host.shoal("status")
+        self.assertEqual(0, code)
+        self.assertIn("warning: type trouble has 4 parked entities: run 'shoal entity parked trouble'", out)
         self.assertEqual(4, self.metric(host, 'shoal_type_parked_entities{type="trouble"}'))
 
         code, out, err = host.shoal("ask", "trouble", "a b", "ping")

@@ -309,7 +309,7 @@ std::string HostsWorld::disorder_of_shards() {
     if (view->table->version() != hosts_[nodes.front()]->keeper().view()->table->version())
       return "the tables have different versions";
     if (hosts_[node]->is_stalled()) return "a part of " + host + " stands still";
-    if (!view->issues.empty()) return host + ": " + view->issues.front();
+    if (!view->issues.empty()) return host + ": " + view->issues.front().message;
     if (view->count(sharding::Phase::open) != view->shards.size())
       return host + " has a shard that is not open";
     for (std::size_t type = 0; type < plan_.type_count(); ++type) {

@@ -69,8 +69,8 @@ std::string Faults::states() {
     if (!world_.is_running(node) || self == nullptr) continue;
     text += "\n" + self->profile->name + " is " + name_of(self->state) + ", one of " +
             std::to_string(world_.membership(node).table().members().size());
-    for (const std::string& issue : hosts_.sharding(node).issues(world_.clock_ms(node))) {
-      text += "; " + issue;
+    for (const sharding::HealthIssue& issue : hosts_.sharding(node).issues(world_.clock_ms(node))) {
+      text += "; " + issue.message;
     }
   }
   return text;

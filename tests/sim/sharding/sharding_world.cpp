@@ -363,8 +363,8 @@ std::string ShardingWorld::disorder() const {
         own.deployments() != table.deployments()) {
       return "tables of one version differ";
     }
-    const std::vector<std::string> issues = sharding(node).issues(world_.clock_ms(node));
-    if (!issues.empty()) return issues.front();
+    const auto issues = sharding(node).issues(world_.clock_ms(node));
+    if (!issues.empty()) return issues.front().message;
   }
   return "";
 }

@@ -35,8 +35,9 @@ std::size_t open_shards(ShardingWorld& hosts, sharding::TypeNumber type, std::ve
 }
 
 bool has_issue(ShardingWorld& hosts, std::size_t node, const std::string& words) {
-  return std::ranges::any_of(hosts.sharding(node).issues(hosts.world().clock_ms(node)),
-                             [&](const std::string& text) { return text.find(words) != std::string::npos; });
+  return std::ranges::any_of(
+      hosts.sharding(node).issues(hosts.world().clock_ms(node)),
+      [&](const auto& issue) { return issue.message.find(words) != std::string::npos; });
 }
 
 void await_close(ShardingWorld& hosts) {
@@ -224,7 +225,7 @@ Outcome an_isolated_host_returns(std::uint64_t seed, ShardingBug bug) {
   hosts.world().cut_apart({0});
   hosts.world().run_for(14'000);
   hosts.expect(open_shards(hosts, durable, {1, 2}) == 16, "the majority has all shards with a log");
-  hosts.expect(has_issue(hosts, 0, "would not go on"), "the isolated host says why nothing moves");
+  hosts.expect(has_issue(hosts, 0, "losing side"), "the isolated host says why nothing moves");
   hosts.world().heal();
   hosts.expect_settled(15'000, "after it has returned");
   hosts.expect(hosts.world().running() == 3, "nobody is downed");
@@ -321,7 +322,7 @@ Outcome an_owner_no_longer_runs_anything(std::uint64_t seed, ShardingBug bug) {
   hosts.world().run_for(20'000);
   hosts.expect(open_shards(hosts, plain, {0, 1}) == 8, "shards without a log never are");
   hosts.expect(has_issue(hosts, 1, "node-2 has not closed it"), "all members name the host");
-  hosts.expect(has_issue(hosts, 2, "this host does not close it"), "the host names its shards");
+  hosts.expect(has_issue(hosts, 2, "this host has not closed it"), "the host names its shards");
   hosts.machine(2).is_stuck = false;
   hosts.expect_settled(5'000, "after it has closed them");
   return hosts.outcome();

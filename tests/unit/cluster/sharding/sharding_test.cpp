@@ -13,6 +13,10 @@ namespace {
 using testing::Contains;
 using testing::HasSubstr;
 
+auto has_issue(HealthIssue::Kind kind, const testing::Matcher<std::string>& message) {
+  return Contains(testing::FieldsAre(kind, message));
+}
+
 class ShardingTest : public testing::Test {
  protected:
   ShardingTest() {
@@ -62,7 +66,9 @@ TEST_F(ShardingTest, AHostSaysSoUntilAViewWithItIsAcknowledged) {
   for (const auto& [is_acknowledged, says_so] : {std::pair(false, true), {true, false}, {false, false}}) {
     view.is_acknowledged = is_acknowledged;
     joiner.follow(view, 0);
-    EXPECT_EQ(testing::Value(joiner.issues(0), Contains(HasSubstr("seen this host join"))), says_so);
+    EXPECT_EQ(testing::Value(joiner.issues(0),
+                             has_issue(HealthIssue::Kind::join_pending, HasSubstr("seen this host join"))),
+              says_so);
   }
 }
 
@@ -79,7 +85,8 @@ TEST_F(ShardingTest, AHostThatHoldsItsReportsGetsTheTableAndNoShard) {
 TEST_F(ShardingTest, ALogThatCannotBeReadIsNamedAndTriedAgain) {
   log_ = {"rubbish"};
   run_until(100);
-  EXPECT_THAT(host_.issues(now_ms_), Contains(HasSubstr("coordinator's log: it cannot be read")));
+  EXPECT_THAT(host_.issues(now_ms_), has_issue(HealthIssue::Kind::no_coordinator,
+                                               HasSubstr("coordinator's log: it cannot be read")));
   log_.clear();
   run_until(3'000);
   EXPECT_EQ(opens_.size(), 2U);
@@ -120,8 +127,9 @@ TEST_F(ShardingTest, BothSpecsOfATypeAreNamed) {
   Update update = next_of(host_.table());
   update.types = {{cars, cars_spec(3)}};
   EXPECT_TRUE(host_.receive(Uid{2}, update, 0));
-  EXPECT_THAT(host_.issues(0), Contains(AllOf(HasSubstr("has type cars with 2 shards"),
-                                              HasSubstr("the cluster has cars with 3 shards"))));
+  EXPECT_THAT(host_.issues(0), has_issue(HealthIssue::Kind::type_mismatch,
+                                         AllOf(HasSubstr("has type cars with 2 shards"),
+                                               HasSubstr("the cluster has cars with 3 shards"))));
 }
 
 TEST_F(ShardingTest, ATableOfAStrangerIsIgnoredAndAnInvalidOneIsNamed) {
@@ -142,7 +150,8 @@ TEST_F(ShardingTest, OffersBeyondTheBoundsAreRefused) {
   EXPECT_THAT(without_journal.offer({{cars, cars_spec(1), "", 1}}).error().message, HasSubstr("journal"));
   EXPECT_TRUE(host_.offer({{cars, cars_spec(2), "", 1}, {TypeNumber{8}, cars_spec(shards_max), "", 1}}));
   run_until(2'000);
-  EXPECT_THAT(host_.issues(now_ms_), Contains(HasSubstr("16384 shards at most")));
+  EXPECT_THAT(host_.issues(now_ms_),
+              has_issue(HealthIssue::Kind::type_rejected, HasSubstr("16384 shards at most")));
 }
 
 }  // namespace

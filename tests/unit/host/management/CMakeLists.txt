@@ -29,8 +29,6 @@ shoal_test(test_unit_host_management LABEL unit
     server_test.cpp
   LINKS shoal_management nlohmann_json::nlohmann_json
 )
-target_compile_definitions(test_unit_host_management PRIVATE
-                           SHOAL_METRICS_PAGE="${PROJECT_SOURCE_DIR}/host/management/METRICS.md")
 target_include_directories(test_unit_host_management SYSTEM PRIVATE ${MOODYCAMEL_INCLUDE_DIR})
 
 add_executable(management_scripted_server scripted_server.cpp)

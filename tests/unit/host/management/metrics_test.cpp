@@ -1,12 +1,10 @@
-// Goal: every number of the status is served under the name, type and labels that METRICS.md promises, and
-// nothing else. Method: a full status through the page and back through a strict parser.
+// Goal: every metric is served with its documented name, type and labels, and no other metric is served.
+// Method: render a full status, and read it back with a strict parser.
 #include "host/management/routes/metrics.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <fstream>
-#include <regex>
 #include <set>
 #include <sstream>
 
@@ -67,8 +65,8 @@ Status full_status() {
 }
 
 // The value of the one sample with this name and these labels.
-double value_of(const std::string& page, const std::string& family, const std::string& name,
-                const Labels& labels) {
+double sample_value(const std::string& page, const std::string& family, const std::string& name,
+                    const Labels& labels) {
   const auto families = MetricsParser::parse(page);
   for (const ParsedSample& sample : families.at(family).samples) {
     if (sample.name == name && sample.labels == labels) return sample.value;
@@ -77,43 +75,43 @@ double value_of(const std::string& page, const std::string& family, const std::s
   return 0;
 }
 
-double value_of(const std::string& page, const std::string& name, const Labels& labels = {}) {
-  return value_of(page, name, name, labels);
+double sample_value(const std::string& page, const std::string& name, const Labels& labels = {}) {
+  return sample_value(page, name, name, labels);
 }
 
 TEST(Metrics, HostAndProcess) {
   const std::string page = metrics_page(full_status());
-  EXPECT_EQ(value_of(page, "shoal_build_info",
-                     {{"version", "0.1.0"}, {"abi", std::to_string(SHOAL_ABI & ~SHOAL_ABI_DRAFT_BIT)}}),
+  EXPECT_EQ(sample_value(page, "shoal_build_info",
+                         {{"version", "0.1.0"}, {"abi", std::to_string(SHOAL_ABI & ~SHOAL_ABI_DRAFT_BIT)}}),
             1);
-  EXPECT_EQ(value_of(page, "shoal_ready"), 1);
-  EXPECT_EQ(value_of(metrics_page({}), "shoal_ready"), 0);
-  EXPECT_EQ(value_of(page, "shoal_log_lines_lost_total"), 5);
-  EXPECT_EQ(value_of(page, "shoal_journal_foreign_records_total"), 4);
-  EXPECT_EQ(value_of(page, "process_cpu_seconds_total"), 1.5);
-  EXPECT_EQ(value_of(page, "process_resident_memory_bytes"), 4'096);
-  EXPECT_EQ(value_of(page, "process_virtual_memory_bytes"), 8'192);
-  EXPECT_EQ(value_of(page, "process_start_time_seconds"), 1'384'000'000.25);
-  EXPECT_EQ(value_of(page, "process_open_fds"), 7);
-  EXPECT_EQ(value_of(page, "process_max_fds"), 1'024);
-  EXPECT_EQ(value_of(page, "process_threads"), 3);
+  EXPECT_EQ(sample_value(page, "shoal_ready"), 1);
+  EXPECT_EQ(sample_value(metrics_page({}), "shoal_ready"), 0);
+  EXPECT_EQ(sample_value(page, "shoal_log_lines_lost_total"), 5);
+  EXPECT_EQ(sample_value(page, "shoal_journal_foreign_records_total"), 4);
+  EXPECT_EQ(sample_value(page, "process_cpu_seconds_total"), 1.5);
+  EXPECT_EQ(sample_value(page, "process_resident_memory_bytes"), 4'096);
+  EXPECT_EQ(sample_value(page, "process_virtual_memory_bytes"), 8'192);
+  EXPECT_EQ(sample_value(page, "process_start_time_seconds"), 1'384'000'000.25);
+  EXPECT_EQ(sample_value(page, "process_open_fds"), 7);
+  EXPECT_EQ(sample_value(page, "process_max_fds"), 1'024);
+  EXPECT_EQ(sample_value(page, "process_threads"), 3);
 }
 
 TEST(Metrics, Sources) {
   const std::string page = metrics_page(full_status());
   const Labels source = {{"source", "flights"}, {"type", "aircraft"}};
-  EXPECT_EQ(value_of(page, "shoal_source_running", source), 1);
-  EXPECT_EQ(value_of(page, "shoal_source_records_total", source), 10);
-  EXPECT_EQ(value_of(page, "shoal_source_records_done_total", source), 6);
-  EXPECT_EQ(value_of(page, "shoal_source_dead_letters_total", source), 1);
-  EXPECT_EQ(value_of(page, "shoal_source_records_in_flight", source), 3);
-  EXPECT_EQ(value_of(page, "shoal_source_lost_offsets_total", source), 2);
-  EXPECT_EQ(value_of(page, "shoal_source_lag_records", source), 7);
+  EXPECT_EQ(sample_value(page, "shoal_source_running", source), 1);
+  EXPECT_EQ(sample_value(page, "shoal_source_records_total", source), 10);
+  EXPECT_EQ(sample_value(page, "shoal_source_records_done_total", source), 6);
+  EXPECT_EQ(sample_value(page, "shoal_source_dead_letters_total", source), 1);
+  EXPECT_EQ(sample_value(page, "shoal_source_records_in_flight", source), 3);
+  EXPECT_EQ(sample_value(page, "shoal_source_lost_offsets_total", source), 2);
+  EXPECT_EQ(sample_value(page, "shoal_source_lag_records", source), 7);
   const Labels partition = {{"source", "flights"}, {"topic", "flights"}, {"partition", "1"}};
-  EXPECT_EQ(value_of(page, "shoal_source_partition_committed_offset", partition), 4);
-  EXPECT_EQ(value_of(page, "shoal_source_partition_position_offset", partition), 5);
-  EXPECT_EQ(value_of(page, "shoal_source_partition_high_watermark_offset", partition), 6);
-  EXPECT_EQ(value_of(page, "shoal_source_partition_lag_records", partition), 2);
+  EXPECT_EQ(sample_value(page, "shoal_source_partition_committed_offset", partition), 4);
+  EXPECT_EQ(sample_value(page, "shoal_source_partition_position_offset", partition), 5);
+  EXPECT_EQ(sample_value(page, "shoal_source_partition_high_watermark_offset", partition), 6);
+  EXPECT_EQ(sample_value(page, "shoal_source_partition_lag_records", partition), 2);
 }
 
 TEST(Metrics, WhatIsNotKnownIsAbsent) {
@@ -125,59 +123,59 @@ TEST(Metrics, WhatIsNotKnownIsAbsent) {
   const auto families = MetricsParser::parse(page);
   EXPECT_FALSE(families.contains("shoal_source_lag_records"));
   EXPECT_EQ(families.at("shoal_source_partition_committed_offset").samples.size(), 1U);
-  EXPECT_EQ(value_of(page, "shoal_source_running", {{"source", "flights"}, {"type", "aircraft"}}), 0);
+  EXPECT_EQ(sample_value(page, "shoal_source_running", {{"source", "flights"}, {"type", "aircraft"}}), 0);
 }
 
 TEST(Metrics, SinksTypesAndLanes) {
   const std::string page = metrics_page(full_status());
   const Labels sink = {{"sink", "alerts"}, {"topic", "out"}};
-  EXPECT_EQ(value_of(page, "shoal_sink_records_emitted_total", sink), 5);
-  EXPECT_EQ(value_of(page, "shoal_sink_records_acknowledged_total", sink), 3);
-  EXPECT_EQ(value_of(page, "shoal_sink_records_failed_total", sink), 1);
-  EXPECT_EQ(value_of(page, "shoal_sink_records_in_flight", sink), 1);
-  EXPECT_EQ(value_of(page, "shoal_sink_in_flight_bytes", sink), 90);
+  EXPECT_EQ(sample_value(page, "shoal_sink_records_emitted_total", sink), 5);
+  EXPECT_EQ(sample_value(page, "shoal_sink_records_acknowledged_total", sink), 3);
+  EXPECT_EQ(sample_value(page, "shoal_sink_records_failed_total", sink), 1);
+  EXPECT_EQ(sample_value(page, "shoal_sink_records_in_flight", sink), 1);
+  EXPECT_EQ(sample_value(page, "shoal_sink_in_flight_bytes", sink), 90);
   const Labels type = {{"type", "aircraft"}};
-  EXPECT_EQ(value_of(page, "shoal_type_entities", type), 12);
-  EXPECT_EQ(value_of(page, "shoal_type_parked_entities", type), 3);
-  EXPECT_EQ(value_of(page, "shoal_type_retained_bytes", type), 70);
-  EXPECT_EQ(value_of(page, "shoal_type_entities_shed_total", type), 6);
-  EXPECT_EQ(value_of(page, "shoal_type_stop_timeouts_total", type), 4);
-  EXPECT_EQ(value_of(page, "shoal_type_remembered_entities", type), 11);
-  EXPECT_EQ(value_of(page, "shoal_type_remembered_entities_to_start", type), 5);
-  EXPECT_EQ(value_of(page, "shoal_type_reminders", type), 17);
-  EXPECT_EQ(value_of(page, "shoal_type_reminders_run_total", type), 19);
+  EXPECT_EQ(sample_value(page, "shoal_type_entities", type), 12);
+  EXPECT_EQ(sample_value(page, "shoal_type_parked_entities", type), 3);
+  EXPECT_EQ(sample_value(page, "shoal_type_retained_bytes", type), 70);
+  EXPECT_EQ(sample_value(page, "shoal_type_entities_shed_total", type), 6);
+  EXPECT_EQ(sample_value(page, "shoal_type_stop_timeouts_total", type), 4);
+  EXPECT_EQ(sample_value(page, "shoal_type_remembered_entities", type), 11);
+  EXPECT_EQ(sample_value(page, "shoal_type_remembered_entities_to_start", type), 5);
+  EXPECT_EQ(sample_value(page, "shoal_type_reminders", type), 17);
+  EXPECT_EQ(sample_value(page, "shoal_type_reminders_run_total", type), 19);
   const Labels blocking = {{"type", "invoice"}};
-  EXPECT_EQ(value_of(page, "shoal_blocking_threads", blocking), 16);
-  EXPECT_EQ(value_of(page, "shoal_blocking_turns_running", blocking), 2);
-  EXPECT_EQ(value_of(page, "shoal_blocking_turns_total", blocking), 700);
-  EXPECT_EQ(value_of(page, "shoal_blocking_waiting", blocking), 9);
-  EXPECT_EQ(value_of(page, "shoal_blocking_waiting_bytes", blocking), 4'096);
-  EXPECT_EQ(value_of(page, "shoal_blocking_turn_seconds", blocking), 61.5);
-  EXPECT_EQ(value_of(page, "shoal_type_shards", type), 8);
-  EXPECT_EQ(value_of(page, "shoal_type_generation", type), 2);
-  EXPECT_EQ(value_of(page, "shoal_lane_records_total", {{"lane", "1"}}), 31);
-  EXPECT_EQ(value_of(page, "shoal_lane_messages_total", {{"lane", "1"}}), 21);
-  EXPECT_EQ(value_of(page, "shoal_lane_message_dead_letters_total", {{"lane", "1"}}), 5);
-  EXPECT_EQ(value_of(page, "shoal_lane_inbox_bytes", {{"lane", "1"}}), 513);
-  EXPECT_EQ(value_of(page, "shoal_lane_outbox_bytes", {{"lane", "1"}}), 60);
-  EXPECT_EQ(value_of(page, "shoal_lane_outgoing_bytes", {{"lane", "1"}}), 61);
-  EXPECT_EQ(value_of(page, "shoal_lane_asks", {{"lane", "1"}}), 62);
-  EXPECT_EQ(value_of(page, "shoal_lane_tells", {{"lane", "1"}}), 64);
-  EXPECT_EQ(value_of(page, "shoal_lane_tells_resent_total", {{"lane", "1"}}), 65);
-  EXPECT_EQ(value_of(page, "shoal_lane_tells_repeated_total", {{"lane", "1"}}), 66);
-  EXPECT_EQ(value_of(page, "shoal_lane_journal_bytes", {{"lane", "1"}}), 67);
-  EXPECT_EQ(value_of(page, "shoal_lane_journal_freed_bytes_total", {{"lane", "1"}}), 68);
-  EXPECT_EQ(value_of(page, "shoal_lane_journal_growing_shards", {{"lane", "1"}}), 69);
-  EXPECT_EQ(value_of(page, "shoal_lane_timers", {{"lane", "1"}}), 63);
-  EXPECT_EQ(value_of(page, "shoal_lane_turn_seconds", {{"lane", "0"}}), 0);
-  EXPECT_EQ(value_of(page, "shoal_lane_turn_seconds", {{"lane", "1"}}), 7.5);
+  EXPECT_EQ(sample_value(page, "shoal_blocking_threads", blocking), 16);
+  EXPECT_EQ(sample_value(page, "shoal_blocking_turns_running", blocking), 2);
+  EXPECT_EQ(sample_value(page, "shoal_blocking_turns_total", blocking), 700);
+  EXPECT_EQ(sample_value(page, "shoal_blocking_waiting", blocking), 9);
+  EXPECT_EQ(sample_value(page, "shoal_blocking_waiting_bytes", blocking), 4'096);
+  EXPECT_EQ(sample_value(page, "shoal_blocking_turn_seconds", blocking), 61.5);
+  EXPECT_EQ(sample_value(page, "shoal_type_shards", type), 8);
+  EXPECT_EQ(sample_value(page, "shoal_type_generation", type), 2);
+  EXPECT_EQ(sample_value(page, "shoal_lane_records_total", {{"lane", "1"}}), 31);
+  EXPECT_EQ(sample_value(page, "shoal_lane_messages_total", {{"lane", "1"}}), 21);
+  EXPECT_EQ(sample_value(page, "shoal_lane_message_dead_letters_total", {{"lane", "1"}}), 5);
+  EXPECT_EQ(sample_value(page, "shoal_lane_inbox_bytes", {{"lane", "1"}}), 513);
+  EXPECT_EQ(sample_value(page, "shoal_lane_outbox_bytes", {{"lane", "1"}}), 60);
+  EXPECT_EQ(sample_value(page, "shoal_lane_outgoing_bytes", {{"lane", "1"}}), 61);
+  EXPECT_EQ(sample_value(page, "shoal_lane_asks", {{"lane", "1"}}), 62);
+  EXPECT_EQ(sample_value(page, "shoal_lane_tells", {{"lane", "1"}}), 64);
+  EXPECT_EQ(sample_value(page, "shoal_lane_tells_resent_total", {{"lane", "1"}}), 65);
+  EXPECT_EQ(sample_value(page, "shoal_lane_tells_repeated_total", {{"lane", "1"}}), 66);
+  EXPECT_EQ(sample_value(page, "shoal_lane_journal_bytes", {{"lane", "1"}}), 67);
+  EXPECT_EQ(sample_value(page, "shoal_lane_journal_freed_bytes_total", {{"lane", "1"}}), 68);
+  EXPECT_EQ(sample_value(page, "shoal_lane_journal_growing_shards", {{"lane", "1"}}), 69);
+  EXPECT_EQ(sample_value(page, "shoal_lane_timers", {{"lane", "1"}}), 63);
+  EXPECT_EQ(sample_value(page, "shoal_lane_turn_seconds", {{"lane", "0"}}), 0);
+  EXPECT_EQ(sample_value(page, "shoal_lane_turn_seconds", {{"lane", "1"}}), 7.5);
 }
 
 TEST(Metrics, MessageDeadLettersHaveTheirReasonAlsoWhereThereWereNone) {
   const std::string page = metrics_page(full_status());
-  EXPECT_EQ(value_of(page, "shoal_message_dead_letters_total", {{"reason", "deadline"}}), 3);
-  EXPECT_EQ(value_of(page, "shoal_message_dead_letters_total", {{"reason", "no_shard"}}), 0);
-  EXPECT_EQ(value_of(page, "shoal_record_dead_letters_total", {{"reason", "undecodable"}}), 2);
+  EXPECT_EQ(sample_value(page, "shoal_message_dead_letters_total", {{"reason", "deadline"}}), 3);
+  EXPECT_EQ(sample_value(page, "shoal_message_dead_letters_total", {{"reason", "no_shard"}}), 0);
+  EXPECT_EQ(sample_value(page, "shoal_record_dead_letters_total", {{"reason", "undecodable"}}), 2);
 }
 
 TEST(Metrics, WhatModulesCountThemselves) {
@@ -189,9 +187,9 @@ TEST(Metrics, WhatModulesCountThemselves) {
   const std::string page = metrics_page(status);
   const Labels orders = {{"module", "orders"}, {"generation", "1"}};
   const Labels stock = {{"module", "stock"}, {"generation", "2"}};
-  EXPECT_EQ(value_of(page, "shoal_module_paid_total", orders), 7);
-  EXPECT_EQ(value_of(page, "shoal_module_paid_total", stock), 9);
-  EXPECT_EQ(value_of(page, "shoal_module_level", stock), -3);
+  EXPECT_EQ(sample_value(page, "shoal_module_paid_total", orders), 7);
+  EXPECT_EQ(sample_value(page, "shoal_module_paid_total", stock), 9);
+  EXPECT_EQ(sample_value(page, "shoal_module_level", stock), -3);
   const auto families = MetricsParser::parse(page);
   EXPECT_EQ(families.at("shoal_module_paid_total").type, "counter");
   EXPECT_EQ(families.at("shoal_module_paid_total").help, "Orders\npaid \xef\xbf\xbd.");
@@ -201,66 +199,67 @@ TEST(Metrics, WhatModulesCountThemselves) {
 TEST(Metrics, Deployments) {
   const std::string page = metrics_page(full_status());
   const Labels module = {{"module", "aircraft"}};
-  EXPECT_EQ(value_of(page, "shoal_deployment_number", module), 7);
-  EXPECT_EQ(value_of(page, "shoal_deployment_generations", module), 2);
-  EXPECT_EQ(value_of(page, "shoal_deployment_share_percent", module), 5);
-  EXPECT_EQ(value_of(page, "shoal_deployment_stuck_entities", module), 3);
+  EXPECT_EQ(sample_value(page, "shoal_deployment_number", module), 7);
+  EXPECT_EQ(sample_value(page, "shoal_deployment_generations", module), 2);
+  EXPECT_EQ(sample_value(page, "shoal_deployment_share_percent", module), 5);
+  EXPECT_EQ(sample_value(page, "shoal_deployment_stuck_entities", module), 3);
 }
 
 TEST(Metrics, TheMemoryThatDecidesOnEntities) {
   const std::string page = metrics_page(full_status());
-  EXPECT_EQ(value_of(page, "shoal_state_store_entities", {}), 7);
-  EXPECT_EQ(value_of(page, "shoal_state_store_disk_bytes", {}), 8);
-  EXPECT_EQ(value_of(page, "shoal_state_store_backlog_bytes", {}), 9);
-  EXPECT_EQ(value_of(page, "shoal_state_store_rebuilds_total", {}), 10);
-  EXPECT_EQ(value_of(page, "shoal_memory_limit_bytes", {}), 1'000);
-  EXPECT_EQ(value_of(page, "shoal_memory_used_bytes", {}), 820);
-  EXPECT_EQ(value_of(page, "shoal_memory_shedding", {}), 1);
+  EXPECT_EQ(sample_value(page, "shoal_state_store_entities", {}), 7);
+  EXPECT_EQ(sample_value(page, "shoal_state_store_disk_bytes", {}), 8);
+  EXPECT_EQ(sample_value(page, "shoal_state_store_backlog_bytes", {}), 9);
+  EXPECT_EQ(sample_value(page, "shoal_state_store_rebuilds_total", {}), 10);
+  EXPECT_EQ(sample_value(page, "shoal_memory_limit_bytes", {}), 1'000);
+  EXPECT_EQ(sample_value(page, "shoal_memory_used_bytes", {}), 820);
+  EXPECT_EQ(sample_value(page, "shoal_memory_shedding", {}), 1);
 }
 
 TEST(Metrics, RecordLatencyIsAHistogramInSeconds) {
   const std::string page = metrics_page(full_status());
   const std::string name = "shoal_record_latency_seconds";
-  EXPECT_EQ(value_of(page, name, name + "_bucket", {{"le", "1e-06"}}), 4);
-  EXPECT_EQ(value_of(page, name, name + "_bucket", {{"le", "10"}}), 9);
-  EXPECT_EQ(value_of(page, name, name + "_bucket", {{"le", "+Inf"}}), 11);
-  EXPECT_EQ(value_of(page, name, name + "_count", {}), 11);
-  EXPECT_EQ(value_of(page, name, name + "_sum", {}), 30.5);
+  EXPECT_EQ(sample_value(page, name, name + "_bucket", {{"le", "1e-06"}}), 4);
+  EXPECT_EQ(sample_value(page, name, name + "_bucket", {{"le", "10"}}), 9);
+  EXPECT_EQ(sample_value(page, name, name + "_bucket", {{"le", "+Inf"}}), 11);
+  EXPECT_EQ(sample_value(page, name, name + "_count", {}), 11);
+  EXPECT_EQ(sample_value(page, name, name + "_sum", {}), 30.5);
 }
 
 TEST(Metrics, Cluster) {
   const std::string page = metrics_page(full_status());
-  EXPECT_EQ(value_of(page, "shoal_cluster_members", {{"status", "Up"}}), 2);
-  EXPECT_EQ(value_of(page, "shoal_cluster_members", {{"status", "Exiting"}}), 0);
-  EXPECT_EQ(value_of(page, "shoal_cluster_unreachable_members"), 1);
-  EXPECT_EQ(value_of(page, "shoal_cluster_converged"), 1);
-  EXPECT_EQ(value_of(page, "shoal_cluster_connections_lost_total"), 4);
+  EXPECT_EQ(sample_value(page, "shoal_cluster_members", {{"status", "Up"}}), 2);
+  EXPECT_EQ(sample_value(page, "shoal_cluster_members", {{"status", "Exiting"}}), 0);
+  EXPECT_EQ(sample_value(page, "shoal_cluster_unreachable_members"), 1);
+  EXPECT_EQ(sample_value(page, "shoal_cluster_converged"), 1);
+  EXPECT_EQ(sample_value(page, "shoal_cluster_connections_lost_total"), 4);
   const Labels channel = {{"channel", "membership"}};
-  EXPECT_EQ(value_of(page, "shoal_cluster_messages_sent_total", channel), 10);
-  EXPECT_EQ(value_of(page, "shoal_cluster_messages_received_total", channel), 20);
-  EXPECT_EQ(value_of(page, "shoal_cluster_sent_bytes_total", channel), 100);
-  EXPECT_EQ(value_of(page, "shoal_cluster_received_bytes_total", channel), 200);
-  EXPECT_EQ(value_of(page, "shoal_cluster_messages_dropped_total", {{"reason", "stranger"}}), 3);
+  EXPECT_EQ(sample_value(page, "shoal_cluster_messages_sent_total", channel), 10);
+  EXPECT_EQ(sample_value(page, "shoal_cluster_messages_received_total", channel), 20);
+  EXPECT_EQ(sample_value(page, "shoal_cluster_sent_bytes_total", channel), 100);
+  EXPECT_EQ(sample_value(page, "shoal_cluster_received_bytes_total", channel), 200);
+  EXPECT_EQ(sample_value(page, "shoal_cluster_messages_dropped_total", {{"reason", "stranger"}}), 3);
   EXPECT_FALSE(MetricsParser::parse(metrics_page({})).contains("shoal_cluster_converged"));
 }
 
 TEST(Metrics, Sharding) {
   const std::string page = metrics_page(full_status());
-  EXPECT_EQ(value_of(page, "shoal_type_shards_here", {{"type", "aircraft"}}), 3);
-  EXPECT_EQ(value_of(page, "shoal_sharding_shards", {{"phase", "open"}}), 1);
-  EXPECT_EQ(value_of(page, "shoal_sharding_homeless_shards"), 2);
-  EXPECT_EQ(value_of(page, "shoal_sharding_moving_shards"), 3);
-  EXPECT_EQ(value_of(page, "shoal_sharding_moves_total", {{"cause", "first"}}), 4);
-  EXPECT_EQ(value_of(page, "shoal_sharding_strategy_info", {{"type", "aircraft"}, {"strategy", "mine"}}), 1);
-  EXPECT_EQ(value_of(page, "shoal_sharding_paused", {{"type", "aircraft"}}), 1);
-  EXPECT_EQ(value_of(page, "shoal_sharding_strategy_failures_total",
-                     {{"type", "aircraft"}, {"strategy", "mine"}, {"fault", "timeout"}}),
+  EXPECT_EQ(sample_value(page, "shoal_type_shards_here", {{"type", "aircraft"}}), 3);
+  EXPECT_EQ(sample_value(page, "shoal_sharding_shards", {{"phase", "open"}}), 1);
+  EXPECT_EQ(sample_value(page, "shoal_sharding_homeless_shards"), 2);
+  EXPECT_EQ(sample_value(page, "shoal_sharding_moving_shards"), 3);
+  EXPECT_EQ(sample_value(page, "shoal_sharding_moves_total", {{"cause", "first"}}), 4);
+  EXPECT_EQ(sample_value(page, "shoal_sharding_strategy_info", {{"type", "aircraft"}, {"strategy", "mine"}}),
+            1);
+  EXPECT_EQ(sample_value(page, "shoal_sharding_paused", {{"type", "aircraft"}}), 1);
+  EXPECT_EQ(sample_value(page, "shoal_sharding_strategy_failures_total",
+                         {{"type", "aircraft"}, {"strategy", "mine"}, {"fault", "timeout"}}),
             13);
   int expected = 5;
   for (const std::string name :
        {"messages_sent_total", "messages_received_total", "messages_held_total", "held_bytes",
         "messages_returned_total", "messages_refused_total", "messages_in_doubt_total", "bad_frames_total"}) {
-    EXPECT_EQ(value_of(page, "shoal_sharding_" + name), expected++) << name;
+    EXPECT_EQ(sample_value(page, "shoal_sharding_" + name), expected++) << name;
   }
   EXPECT_FALSE(MetricsParser::parse(metrics_page({})).contains("shoal_sharding_held_bytes"));
 }
@@ -300,27 +299,18 @@ void PrintTo(const Described& described, std::ostream* out) {
   *out << described.type << " " << testing::PrintToString(described.labels) << " " << described.meaning;
 }
 
-// The rows of METRICS.md: | `name` | type | unit | labels | meaning |.
 std::map<std::string, Described> described_metrics() {
-  std::ifstream file(SHOAL_METRICS_PAGE);
   std::map<std::string, Described> all;
-  const std::regex row(R"(\| `(\w+)` \| (\w+) \| ([^|]*) \| ([^|]*) \| ([^|]*) \|)");
-  const std::regex label("`(\\w+)`");
-  for (std::string line; std::getline(file, line);) {
-    std::smatch found;
-    if (!std::regex_match(line, found, row)) continue;
-    Described described{found[2], {}, found[5]};
-    const std::string labels = found[4];
-    for (std::sregex_iterator match(labels.begin(), labels.end(), label), end; match != end; ++match) {
-      described.labels.insert((*match)[1]);
-    }
-    EXPECT_FALSE(found[3].str().empty()) << "no unit: " << line;
-    EXPECT_TRUE(all.emplace(found[1], described).second) << "twice: " << line;
+  for (const MetricDescription& metric : describe_metrics()) {
+    Described described{std::string(name_of(metric.type)), {}, std::string(metric.help)};
+    for (const std::string_view label : metric.labels) described.labels.emplace(label);
+    EXPECT_FALSE(metric.help.empty()) << metric.name;
+    EXPECT_TRUE(all.emplace(metric.name, described).second) << metric.name;
   }
   return all;
 }
 
-TEST(Metrics, ThePageDescribesWhatIsServed) {
+TEST(Metrics, TheCatalogDescribesWhatIsServed) {
   std::map<std::string, Described> served;
   for (const auto& [name, family] : MetricsParser::parse(metrics_page(full_status()))) {
     Described described{family.type, {}, family.help};

@@ -92,7 +92,8 @@ Status a_status(std::uint64_t looks) {
   cluster.dropped = {{"stranger", 3}};
   status.cluster = cluster;
   status.sharding = ShardingStatus{"host-1", {{"open", 8}}, 0, 0, {{"first", 8}}};
-  status.last_reload = {1'700'000'000'000, true, "", {"log.level"}, {"node.lanes"}};
+  status.config.last_reload = {
+      1'700'000'000'000, ReloadStatus::Outcome::applied, "", {"log.level"}, {"node.lanes"}};
   return status;
 }
 
@@ -166,7 +167,7 @@ class ScriptedShards : public ShardsApi {
                            {{"aircraft", 0, home, {}, 5, "first", "", "m"},
                             {"aircraft", 1, home, home, 5, "balance", ""},
                             {"aircraft", 2, {}, {}, 0, "", "nobody can"}},
-                           {"a trouble"}};
+                           {{"no_home", "a shard has no home"}}};
     return answer_to(type.empty() && ++looks_ % 2 == 0 ? "fail-unavailable" : type, shown);
   }
   void shards_here(const std::string&, Callback<std::vector<ShardHere>> done) override {

@@ -6,10 +6,14 @@
 
 #include <nlohmann/json.hpp>
 
+#include "host/management/api/json_codec.hpp"
+
 namespace shoal::management {
 namespace {
 
 using Json = nlohmann::json;
+
+std::string status_json(const Status& status) { return write_json(value_of(status)); }
 
 SourceStatus source_of_flights() {
   SourceStatus source;
@@ -28,9 +32,10 @@ SourceStatus source_of_flights() {
   return source;
 }
 
-TEST(StatusJson, HasEveryMember) {
+Status status_with_every_member() {
   Status status;
   status.ready = true;
+  status.warnings = {{"parked_entities", "3 are parked"}};
   status.node = "host-1";
   status.version = "0.1.0";
   status.entities = 12;
@@ -51,8 +56,13 @@ TEST(StatusJson, HasEveryMember) {
   status.log_lines_lost = 5;
   status.memory = {1'000, 820, 30, true, 6};
   status.state_store = StateStoreStatus{7, 8, 9, 10, "made"};
+  return status;
+}
 
+TEST(StatusJson, HasEveryMember) {
+  const Status status = status_with_every_member();
   EXPECT_EQ(Json::parse(status_json(status)), Json::parse(R"({
+    "warnings": [{"code": "parked_entities", "message": "3 are parked"}],
     "ready": true, "reasons": [], "node": "host-1", "version": "0.1.0", "entities": 12,
     "record_latency": {"p50_us": 12.5, "p99_us": 99.0},
     "sources": [{"name": "flights", "type": "aircraft", "topics": ["flights"], "state": "running",
@@ -127,22 +137,25 @@ TEST(StatusJson, ACluster) {
 TEST(StatusJson, Sharding) {
   Status status;
   status.sharding =
-      ShardingStatus{"a", {{"open", 1}}, 2, 3, {{"first", 4}}, 5, 6, 7, 8, 9, 10, 11, 12, {"s"}, {"d"}};
+      ShardingStatus{"a", {{"open", 1}}, 2, 3, {{"first", 4}}, 5, 6, 7, 8, 9, 10, 11, 12, {}, {"d"}};
+  status.sharding->sources_and_sinks = {{TopicBinding::Kind::sink, "s", "out", ""}};
   EXPECT_EQ(Json::parse(status_json(status))["sharding"], Json::parse(R"({
     "coordinator": "a", "shards_here": {"open": 1}, "shards_homeless": 2, "shards_moving": 3,
     "moves": {"first": 4}, "messages_sent_total": 5, "messages_received_total": 6, "messages_held_total": 7,
     "messages_held_bytes": 8, "messages_returned_total": 9, "messages_refused_total": 10,
     "messages_in_doubt_total": 11, "bad_frames_total": 12,
-    "sources_and_sinks": ["s"], "differences": ["d"]})"));
+    "sources_and_sinks": [{"kind": "sink", "name": "s", "topic": "out", "type": null}],
+    "differences": ["d"]})"));
 }
 
 TEST(StatusJson, SaysWhatCameOfReadingTheConfigurationAgain) {
   Status status;
-  status.last_reload = {1'700'000'000'123, true, "", {"log.level"}, {"node.lanes"}};
+  status.config.last_reload = {
+      1'700'000'000'123, ReloadStatus::Outcome::applied, "", {"log.level"}, {"node.lanes"}};
   EXPECT_EQ(Json::parse(status_json(status))["config"]["last_reload"], Json::parse(R"({
     "time_ms": 1700000000123, "result": "applied", "reason": null, "changed": ["log.level"],
     "needs_restart": ["node.lanes"]})"));
-  status.last_reload = {1, false, "a.toml:1:1: no", {}, {}};
+  status.config.last_reload = {1, ReloadStatus::Outcome::refused, "a.toml:1:1: no", {}, {}};
   EXPECT_EQ(Json::parse(status_json(status))["config"]["last_reload"], Json::parse(R"({
     "time_ms": 1, "result": "refused", "reason": "a.toml:1:1: no", "changed": [], "needs_restart": []})"));
 }

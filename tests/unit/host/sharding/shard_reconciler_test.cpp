@@ -189,7 +189,9 @@ TEST_F(ShardReconcilerTest, TheViewIsMadeAnewOnlyWhenSomethingInItHasChanged) {
   EXPECT_THAT(reconciler_.view()->issues, testing::IsEmpty());
   now_ms_ += sharding::Config{}.silence_ms;
   step();
-  EXPECT_THAT(reconciler_.view()->issues, testing::ElementsAre(testing::HasSubstr("no coordinator")));
+  EXPECT_THAT(reconciler_.view()->issues,
+              testing::ElementsAre(testing::FieldsAre(sharding::HealthIssue::Kind::no_coordinator,
+                                                      testing::HasSubstr("no coordinator"))));
 }
 
 TEST_F(ShardReconcilerTest, AShardWithoutALogThatStaysTakesTheMessagesOfItsNewDecision) {
@@ -277,7 +279,8 @@ TEST_F(ShardReconcilerTest, ATypeWithTooManyShardsIsNamedAndOthersAreOffered) {
   ASSERT_EQ(report_.offers.size(), 1U);
   EXPECT_EQ(report_.offers.front().spec.name, "cars");
   EXPECT_THAT(reconciler_.view()->issues,
-              testing::ElementsAre(testing::HasSubstr("trucks has 16385 shards")));
+              testing::ElementsAre(testing::FieldsAre(sharding::HealthIssue::Kind::type_rejected,
+                                                      testing::HasSubstr("trucks has 16385 shards"))));
 }
 
 TEST_F(ShardReconcilerTest, TheLanesGetNoSectionOfAHostThatWasDowned) {

@@ -42,25 +42,30 @@ struct Members final : management::ShardsApi {
 
 TEST(MemberDifferencesTest, WhatAMemberLacksIsNamedWhileItIsThere) {
   Members members;
-  members.lines = {{"a", R"(["source s", "sink t"])"}, {"b", R"(["sink t"])"}, {"c", ""}, {"d", "[1]"}};
+  const std::string source = R"({"kind": "source", "name": "s", "topic": "in", "type": "cars"})";
+  const std::string sink = R"({"kind": "sink", "name": "t", "topic": "out", "type": null})";
+  members.lines = {{"a", "[" + source + "," + sink + "]"}, {"b", "[" + sink + "]"}, {"c", ""}, {"d", "[1]"}};
   MemberDifferences differences(members);
   const MemberDifferences::Clock::time_point start;
-  differences.look(start);
-  differences.look(start + 1s);
+  differences.poll(start);
+  differences.poll(start + 1s);
   EXPECT_EQ(members.calls, 4);
-  EXPECT_THAT(differences.sentences(),
-              ElementsAre(StartsWith("source s is missing on b, so the partitions")));
+  EXPECT_THAT(
+      differences.messages(),
+      ElementsAre(StartsWith("source s from topic in to type cars is missing on b, so the partitions")));
+  EXPECT_THAT(differences.sinks(), ElementsAre("t"));
 
   members.lines["c"] = "[]";
-  differences.look(start + 3s);
+  differences.poll(start + 3s);
   EXPECT_EQ(members.calls, 6);
-  EXPECT_THAT(differences.sentences(), ElementsAre(StartsWith("sink t is missing on c, so emits to it"),
-                                                   StartsWith("source s is missing on b, c, so")));
+  EXPECT_THAT(differences.messages(),
+              ElementsAre(StartsWith("sink t to topic out is missing on c, so emits to it"),
+                          StartsWith("source s from topic in to type cars is missing on b, c, so")));
 
   members.lines.erase("b");
   members.lines.erase("c");
-  differences.look(start + 4s);
-  EXPECT_THAT(differences.sentences(), IsEmpty());
+  differences.poll(start + 4s);
+  EXPECT_THAT(differences.messages(), IsEmpty());
 }
 
 TEST(MemberDifferencesTest, AFirstCallThatIsLostIsRepeatedBeforeItsTimeIsOver) {
@@ -68,11 +73,11 @@ TEST(MemberDifferencesTest, AFirstCallThatIsLostIsRepeatedBeforeItsTimeIsOver) {
   members.lines = {{"a", "lost"}};
   MemberDifferences differences(members);
   const MemberDifferences::Clock::time_point start;
-  differences.look(start);
+  differences.poll(start);
   members.lines["a"] = "[]";
-  differences.look(start + 100ms);
+  differences.poll(start + 100ms);
   EXPECT_FALSE(differences.has_tried_all());
-  differences.look(start + 300ms);
+  differences.poll(start + 300ms);
   EXPECT_TRUE(differences.has_tried_all());
 }
 

@@ -1,0 +1,41 @@
+#pragma once
+// HealthIssue: a condition that keeps shards from running. Code decides by its kind; the message is only for
+// people.
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace shoal::sharding {
+
+struct HealthIssue {
+  enum class Kind : std::uint8_t {
+    not_joined,           // this host has not joined its cluster
+    join_pending,         // some members have not seen this host join
+    minority,             // this side of a network partition would be downed
+    no_coordinator,       // no coordinator is known
+    no_table,             // the coordinator has not published a table of homes
+    journal_broken,       // this host cannot write its journal
+    type_rejected,        // a type of this host is invalid, or exceeds the cluster's limits
+    type_mismatch,        // this host and the cluster configure a type differently
+    no_home,              // shards have no home
+    home_unreachable,     // shards wait until an unreachable member responds or is downed
+    handover_overdue,     // a host has not closed or opened shards in time
+    deployment_outdated,  // shards wait until this host has applied the module's deployment
+  };
+  // The public names of the kinds, in their order. They never change.
+  static constexpr std::array<std::string_view, 12> codes{
+      "not_joined", "join_pending",     "minority",         "no_coordinator",
+      "no_table",   "journal_broken",   "type_rejected",    "type_mismatch",
+      "no_home",    "home_unreachable", "handover_overdue", "deployment_outdated"};
+
+  std::string_view code() const { return codes.at(static_cast<std::size_t>(kind)); }
+  bool operator==(const HealthIssue&) const = default;
+
+  Kind kind = Kind::not_joined;
+  std::string message;  // names the cause and the operator's next step
+};
+
+}  // namespace shoal::sharding
