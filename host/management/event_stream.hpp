@@ -3,7 +3,7 @@
 //
 //   looking ──a text──► writing ─► looking ──nothing for a while──► a line that says nothing ─► looking
 //
-// It looks for what is new every `look_interval`; a client that does not take a piece within the time for a
+// It looks for what is new every `poll_interval`; a client that does not take a piece within the time for a
 // response, or hangs up, ends it. Included by the server only, which owns the connection.
 
 #include <sys/socket.h>
@@ -31,7 +31,7 @@ class EventStream {
   struct Options {
     Next next;
     std::chrono::milliseconds write_timeout{10'000};
-    std::chrono::milliseconds look_interval{100};
+    std::chrono::milliseconds poll_interval{100};
     std::chrono::milliseconds silence_max{10'000};
   };
 
@@ -67,20 +67,20 @@ class EventStream {
     boost::asio::async_write(stream_, boost::asio::buffer(text_),
                              [this, owner = owner_.lock()](ErrorCode failure, std::size_t) {
                                if (failure) return end();
-                               look();
+                               poll();
                              });
   }
 
-  void look() {
+  void poll() {
     if (!ended_) return;
     std::optional<std::string> text = options_.next();
     if (!text) return end();
     if (!text->empty()) return write(std::move(*text));
     if (silence_ >= options_.silence_max) return write(":\n\n");
-    silence_ += options_.look_interval;
-    timer_.expires_after(options_.look_interval);
+    silence_ += options_.poll_interval;
+    timer_.expires_after(options_.poll_interval);
     timer_.async_wait([this, owner = owner_.lock()](ErrorCode cancelled) {
-      if (!cancelled) look();
+      if (!cancelled) poll();
     });
   }
 

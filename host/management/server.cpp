@@ -266,9 +266,9 @@ void Server::Impl::Connection::attempt() {
 }
 
 void Server::Impl::Connection::respond_or_repeat(Response response) {
-  const bool is_patient =
+  const bool may_retry =
       !server_.is_stopping_ && std::chrono::steady_clock::now() < came_at_ + retry_period_;
-  if (response.status != 503 || !is_patient) return respond(std::move(response));
+  if (response.status != 503 || !may_retry) return respond(std::move(response));
   ++request_number_;  // nothing more counts of this attempt
   error_code ignored;
   stream_.socket().cancel(ignored);

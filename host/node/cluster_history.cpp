@@ -19,7 +19,7 @@ const char* event_of(const std::string& status) {
 management::ClusterEvent leader_event(const management::ClusterView& view) {
   management::ClusterEvent event;
   event.type = "LeaderChanged";
-  event.member.address = view.leader;
+  event.leader = view.leader;
   return event;
 }
 
@@ -85,8 +85,7 @@ std::vector<management::ClusterEvent> ClusterHistory::events_of(const std::strin
   std::vector<management::ClusterEvent> found;
   std::copy_if(events_.begin(), events_.end(), std::back_inserter(found),
                [&](const management::ClusterEvent& event) {
-                 if (event.type == "LeaderChanged") return false;
-                 return event.member.uid == uid || event.member.address == address;
+                 return event.member && (event.member->uid == uid || event.member->address == address);
                });
   return found;
 }

@@ -349,7 +349,7 @@ void ClusterNode::note(const cluster::MemberEvent& event) {
   management::ClusterEvent shown;
   shown.type = event_name(event);
   shown.member = member == nullptr ? view_of(profile, event.state) : view_of(*member, membership_->table());
-  shown.member.status = status_name(event.state);
+  shown.member->status = status_name(event.state);
   const bool is_state = event.kind == cluster::MemberEvent::Kind::state;
   if (is_state && event.state == cluster::MemberState::removed) {
     shown.previous_status = status_name(states_[profile.uid]);

@@ -3,7 +3,7 @@
 #include <functional>
 #include <string>
 
-#include "host/management/api/type_messages.hpp"
+#include "host/management/api/types.hpp"
 #include "host/management/http/member_wire.hpp"
 #include "host/management/routes/routes.hpp"
 #include "target.hpp"

@@ -127,7 +127,7 @@ std::string shard_facts_text(const Json& shard) {
   add("cause:", cell_of(shard, "cause") + if_there(": ", shard, "reason"));
   add("strategy:", choice_text(shard));
   add("pinned:", if_there("to ", shard, "pin"));
-  if (has(shard, "rests_until_ms")) add("rests:", "until " + time_of(shard, "rests_until_ms"));
+  if (has(shard, "cooldown_until_ms")) add("rests:", "until " + time_of(shard, "cooldown_until_ms"));
   if (has(shard, "target"))
     add("goes to:", cell_of(shard, "target") + if_there(": ", shard, "target_reason"));
   add("waits:", if_there("", shard, "waits_for"));
@@ -205,9 +205,9 @@ std::string move_text(const Json& explanation) {
                            cell_of(explanation, "home");
   if (has(explanation, "pin") && member_of(explanation, "pin") == member_of(explanation, "home"))
     return text + "; it is pinned there\n";
-  if (!has(explanation, "rests_until_ms"))
+  if (!has(explanation, "cooldown_until_ms"))
     return text + "; the strategy may move it again at once: 'shoal shard pin' keeps it there\n";
-  return text + "; the strategy leaves it there until " + time_of(explanation, "rests_until_ms") + "\n";
+  return text + "; the strategy leaves it there until " + time_of(explanation, "cooldown_until_ms") + "\n";
 }
 
 std::string pin_text(const Json& pins, std::uint64_t shard) {

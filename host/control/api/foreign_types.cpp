@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "host/kafka/partitioner.hpp"
-#include "host/management/api/type_messages.hpp"
+#include "host/management/api/types.hpp"
 #include "host/sharding/conversion.hpp"
 
 namespace shoal::control {

@@ -11,9 +11,12 @@
 
 #include "host/management/api/callback.hpp"
 #include "host/management/api/cluster_api.hpp"
+#include "host/management/api/dead_letters.hpp"
+#include "host/management/api/entities.hpp"
 #include "host/management/api/modules_api.hpp"
 #include "host/management/api/shards_api.hpp"
 #include "host/management/api/status.hpp"
+#include "host/management/api/types.hpp"
 #include "shoal/abi/base.h"
 #include "shoal/base/result.hpp"
 
@@ -24,14 +27,6 @@ struct Check {
   std::string name;
   bool ok = false;
   std::string reason;
-};
-
-// An entity whose messages are refused after failures, until it is taken out.
-struct ParkedEntity {
-  std::string id;
-  std::int64_t since_ms = 0;   // since the Unix epoch
-  std::uint64_t failures = 0;  // within the type's window, when it was parked
-  std::string reason;          // of the last failure
 };
 
 // Which part of an entity's history is asked for.
@@ -45,52 +40,6 @@ struct EntityHistory {
   // Each a JSON object of one line. To be called once, by whoever writes the answer: a lane has better to do.
   std::function<std::vector<std::string>()> records;
   std::optional<std::uint64_t> next;  // where to go on; none: that is all
-};
-
-// A record or message that was refused; what nobody knows is empty.
-struct DeadLetter {
-  struct Sender {
-    std::string type;
-    std::string id;
-  };
-  struct Position {
-    std::string topic;
-    std::int32_t partition = 0;
-    std::int64_t offset = 0;
-  };
-  std::uint64_t number = 0;  // ascending
-  std::int64_t time_ms = 0;  // since the Unix epoch
-  std::string kind;          // record, tell, ask, reply, turn
-  std::string reason;
-  std::string detail;
-  std::string type;
-  std::string id;
-  std::string message;
-  std::uint64_t body_bytes = 0;
-  std::optional<Sender> sender{};      // the entity that asked
-  std::optional<Position> position{};  // of a record
-};
-
-struct DeadLetterPage {
-  std::vector<DeadLetter> dead_letters;  // ascending
-  std::uint64_t last = 0;                // to go on after
-  std::uint64_t missed = 0;              // refused since then, and no longer kept
-};
-
-// The settings of a type that can change while it runs.
-struct TypeChange {
-  std::uint32_t active_entities_max = 0;  // 0: any number
-};
-
-struct ModuleInfo {
-  std::string id;
-  std::string version;
-  std::string built_with;
-  std::string sha256;
-  std::string path;
-  std::uint64_t generation = 0;
-  std::vector<std::string> types;
-  std::vector<std::string> strategies{};
 };
 
 // An ask or a tell as it came in. `body` is JSON text as the caller wrote it, checked, empty where none was

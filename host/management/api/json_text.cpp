@@ -139,4 +139,6 @@ std::string json_string(std::string_view json) {
   return nlohmann::json::parse(json).get<std::string>();
 }
 
+std::string canonical_json(std::string_view json) { return nlohmann::json::parse(json).dump(); }
+
 }  // namespace shoal::management

@@ -34,5 +34,7 @@ Result<std::vector<JsonMember>> split_object(std::string_view json);
 std::vector<std::string_view> split_array(std::string_view json);
 // The decoded contents of a string.
 std::string json_string(std::string_view json);
+// The value without whitespace and with sorted keys, so that equal values have equal text.
+std::string canonical_json(std::string_view json);
 
 }  // namespace shoal::management

@@ -11,7 +11,7 @@
 
 #include "host/management/api/callback.hpp"
 #include "host/management/api/health_issue.hpp"
-#include "shoal/abi/base.h"
+#include "host/management/api/types.hpp"
 
 namespace shoal::management {
 
@@ -51,12 +51,6 @@ struct ShardHere {
   std::uint64_t entities = 0;  // active in memory
 };
 
-// All that a sender has to know of a message.
-struct MessageInfo {
-  std::string name;
-  shoal_codec codec = SHOAL_CODEC_BYTES;
-  std::uint32_t flags = 0;  // SHOAL_MESSAGE_TYPE_…
-};
 
 // A request of HTTP, passed on to a member.
 struct MemberRequest {

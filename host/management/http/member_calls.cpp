@@ -16,7 +16,7 @@
 namespace shoal::management {
 namespace {
 
-constexpr int hopeless_look_ms = 50;  // while calls wait
+constexpr int expiry_check_ms = 50;  // while calls wait
 
 Error member_unreachable() { return error(ErrorCode::unreachable, "it is unreachable"); }
 
@@ -72,7 +72,7 @@ void MemberCalls::run() {
     begin_calls();
     options_.take([this](const MemberName& from, std::string_view bytes) { return receive(from, bytes); });
     send_answers();
-    end_hopeless_calls();
+    end_expired_calls();
     wait();
   }
 }
@@ -145,7 +145,7 @@ void MemberCalls::take_answer(std::uint64_t from, const WireAnswer& piece) {
   if (piece.is_last) end_call(piece.call, MemberAnswer{piece.status, std::move(body)});
 }
 
-void MemberCalls::end_hopeless_calls() {
+void MemberCalls::end_expired_calls() {
   const Clock::time_point now = Clock::now();
   for (auto next = waiting_.begin(); next != waiting_.end();) {
     const auto& [number, call] = *next++;
@@ -168,7 +168,7 @@ void MemberCalls::end_call(std::uint64_t call, Result<MemberAnswer> result) {
 
 void MemberCalls::wait() const {
   std::array<pollfd, 2> events{{{wake_fd_, POLLIN, 0}, {answers_->event_fd(), POLLIN, 0}}};
-  ::poll(events.data(), events.size(), waiting_.empty() ? -1 : hopeless_look_ms);
+  ::poll(events.data(), events.size(), waiting_.empty() ? -1 : expiry_check_ms);
   eventfd_t wakes = 0;
   ::eventfd_read(wake_fd_, &wakes);
 }

@@ -82,7 +82,7 @@ class MemberCalls {
   void send_answers();
   void send_answer(const Caller& caller, const Response& response);
   void take_answer(std::uint64_t from, const WireAnswer& piece);
-  void end_hopeless_calls();
+  void end_expired_calls();
   void end_call(std::uint64_t call, Result<MemberAnswer> result);
   void wait() const;
 

@@ -1,10 +1,13 @@
 #pragma once
-// The description of the management port in OpenAPI 3.1: openapi.json of this folder, as it was built in.
+// Generates the OpenAPI 3.1 document from the declarations of the endpoints. Pure.
 
-#include <string_view>
+#include <span>
+#include <string>
+
+#include "host/management/http/router.hpp"
 
 namespace shoal::management {
 
-std::string_view openapi_page();
+std::string openapi_document(std::span<const Route> routes);
 
 }  // namespace shoal::management

@@ -1,6 +1,7 @@
 #include "host/management/http/problem.hpp"
 
-#include <nlohmann/json.hpp>
+#include "host/management/api/json_codec.hpp"
+#include "host/management/api/problem_document.hpp"
 
 namespace shoal::management {
 namespace {
@@ -115,17 +116,12 @@ std::string_view phrase_of(unsigned status) {
 }  // namespace
 
 Response problem(unsigned status, std::string_view code, std::string_view detail, std::string_view instance) {
-  nlohmann::ordered_json document;
-  document["type"] = "about:blank";
-  document["title"] = phrase_of(status);
-  document["status"] = status;
-  document["detail"] = detail;
-  if (!instance.empty()) document["instance"] = instance;
-  document["code"] = code;
+  const Problem document{std::string(phrase_of(status)), status, std::string(detail), std::string(instance),
+                         std::string(code)};
   Response response;
   response.status = status;
   response.content_type = "application/problem+json";
-  response.body = document.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + "\n";
+  response.body = write_json(value_of(document)) + "\n";
   return response;
 }
 

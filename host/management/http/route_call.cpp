@@ -1,28 +1,34 @@
 #include "host/management/http/route_call.hpp"
 
-#include <utility>
-
+#include "host/management/api/json_codec.hpp"
 #include "host/management/http/problem.hpp"
 
 namespace shoal::management {
 
-Target split_target(std::string_view text) {
-  Target target;
-  const std::size_t question = text.find('?');
-  if (question != std::string_view::npos) target.query = text.substr(question + 1);
-  std::string_view path = text.substr(1, question == std::string_view::npos ? question : question - 1);
-  for (;;) {
-    const std::size_t slash = path.find('/');
-    target.segments.push_back(path.substr(0, slash));
-    if (slash == std::string_view::npos) return target;
-    path.remove_prefix(slash + 1);
-  }
+Response ResponseContext::success(Value reply, unsigned status) const {
+  const ResponseSpec& usual = operation->responses.front();
+  if (usual.body == ResponseSpec::Body::none) return Response{usual.status, {}, {}, {}};
+  return json_response(status == 0 ? usual.status : status, write_json(reply) + "\n");
+}
+
+Response ResponseContext::failure(const Error& cause) const {
+  if (operation->served_by != ServedBy::coordinator || access == Access::read || !is_in_doubt(cause))
+    return problem(cause, target);
+  return problem(
+      504, "in_doubt",
+      fmt::format("{}; the change may have been applied: check 'shoal strategy list' and 'shoal shard list'",
+                  cause.message),
+      target);
 }
 
 Handling RouteCall::refuse(const Error& cause) const { return answer(problem(cause, request.target)); }
 
 Handling RouteCall::no_capacity() const {
-  return refuse(error(ErrorCode::overloaded, "too many calls wait for the host: try again later"));
+  return refuse(error(ErrorCode::overloaded, "the host has too many pending requests: retry later"));
+}
+
+bool is_in_doubt(const Error& cause) {
+  return cause.code == ErrorCode::deadline || cause.code == ErrorCode::unreachable;
 }
 
 Response json_response(unsigned status, std::string body) {
@@ -51,19 +57,6 @@ Handling wait_for(std::chrono::milliseconds timeout) {
   Handling handling;
   handling.timeout = timeout;
   return handling;
-}
-
-Result<std::optional<std::string>> query_value(std::string_view query, std::string_view name) {
-  if (query.empty()) return std::optional<std::string>();
-  const std::size_t equals = query.find('=');
-  const std::string_view given = query.substr(0, equals);
-  if (name.empty() || given != name || query.find('&') != std::string_view::npos) {
-    return error(ErrorCode::invalid_argument,
-                 name.empty() ? "this route takes no query parameter"
-                              : "the only query parameter of this route is \"" + std::string(name) + "\"");
-  }
-  std::string_view value = equals == std::string_view::npos ? std::string_view() : query.substr(equals + 1);
-  return std::optional<std::string>(value);
 }
 
 }  // namespace shoal::management

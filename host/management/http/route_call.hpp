@@ -1,45 +1,88 @@
 #pragma once
-// The parts that the handlers of the routes share: the call they answer, and the forms of their answers.
-// Pure.
+// RouteCall: a request on its way through its handler. Responder: how a handler replies later. Pure.
 
-#include <optional>
+#include <chrono>
 #include <string>
-#include <string_view>
-#include <vector>
+#include <type_traits>
+#include <utility>
 
+#include "host/management/api/callback.hpp"
+#include "host/management/api/endpoint.hpp"
 #include "host/management/http/exchange.hpp"
 
 namespace shoal::management {
 
-struct Target {
-  std::vector<std::string_view> segments;  // still percent-encoded
-  std::string_view query;
+// What is needed to turn a handler's result into a response. It outlives the request.
+struct ResponseContext {
+  const Operation* operation = nullptr;
+  std::string target;
+  Access access = Access::read;  // `read` also for the dry run of a change
+  Deliver deliver;               // empty: too many requests are pending
+
+  // `status` 0 selects the operation's first response.
+  Response success(Value reply, unsigned status) const;
+  Response failure(const Error& cause) const;
+
+  template <class Out>
+  Response response(const Result<Out>& result) const {
+    if (!result) return failure(result.error());
+    unsigned status = 0;
+    if constexpr (requires { result.value().http_status(); }) status = result.value().http_status();
+    return success(value_of(result.value()), status);
+  }
 };
 
-// Requires: `text` starts with a slash.
-Target split_target(std::string_view text);
-
-// A request on its way through its handler. Views live as long as the request.
+// Valid only while the handler runs.
 struct RouteCall {
   const Request& request;
-  const Deliver& deliver;
-  Target target;
   Asker asker = Asker::client;
-  std::string type;  // of a path that names one
-  std::string id;    // likewise
+  std::chrono::milliseconds timeout{0};
+  ResponseContext context;
 
   Handling refuse(const Error& cause) const;
   Handling no_capacity() const;
 };
+
+// A handler calls `fail`, or passes the callback of `with` to the host, exactly once.
+template <class Out>
+class Responder {
+ public:
+  explicit Responder(const RouteCall& call) : context_(call.context) {}
+
+  // Returns a callback for the host's result. `convert` makes the reply from that result; it runs on the
+  // management thread, so that lanes spend no time on it.
+  template <class T, class Convert>
+  Callback<T> with(Convert convert) const {
+    return [context = context_, convert](Result<T> result) {
+      context.deliver([context, convert, result = std::move(result)]() mutable {
+        if (!result) return context.failure(result.error());
+        if constexpr (std::is_void_v<T>) {
+          return context.template response<Out>(convert());
+        } else {
+          return context.template response<Out>(convert(std::move(result).value()));
+        }
+      });
+    };
+  }
+  // Returns a callback for a result that is the reply itself.
+  Callback<Out> callback() const {
+    return with<Out>([](Out reply) { return reply; });
+  }
+  void fail(const Error& cause) const {
+    context_.deliver([response = context_.failure(cause)] { return response; });
+  }
+
+ private:
+  const ResponseContext& context_;
+};
+
+// Whether a request that failed like this may still have been executed.
+bool is_in_doubt(const Error& cause);
 
 Response json_response(unsigned status, std::string body);
 Response text_response(unsigned status, std::string body);
 
 Handling answer(Response response);
 Handling wait_for(std::chrono::milliseconds timeout);
-
-// The value of the one parameter a route takes; nothing where the query is empty. Any other parameter is
-// refused.
-Result<std::optional<std::string>> query_value(std::string_view query, std::string_view name);
 
 }  // namespace shoal::management

@@ -113,7 +113,7 @@ class BadStrategies(SteeredCase):
         told = shards.explain("register", 0)
         self.assertEqual("manual", told["cause"])
         move = told["moves"][-1]
-        self.assertAlmostEqual(600_000, told["rests_until_ms"] - move["decided_at_ms"], delta=60_000)
+        self.assertAlmostEqual(600_000, told["cooldown_until_ms"] - move["decided_at_ms"], delta=60_000)
         view = shards.call("POST", "/v1/plans", {"type": "register"})["view"]
         self.assertTrue(view["shards"][0]["fixed"], view)
 

@@ -87,10 +87,11 @@ TEST_F(ClusterRoutesTest, OperationsAreAkkasAndOurs) {
   response = call("POST", "/cluster/members", R"({"address": "10.0.0.9:1"})");
   EXPECT_EQ(Json::parse(response.body)["message"], "Joining 10.0.0.9:1");
   EXPECT_EQ(cluster_.joined, "10.0.0.9:1");
-  for (const char* body : {"operation=", "operation=join", "x", "operation=down&a=b"}) {
-    expect_problem(call("PUT", "/cluster/members/second", body, form), 400, "leave or down");
+  expect_problem(call("PUT", "/cluster/members/second", "operation=join", form), 400, "leave or down");
+  for (const char* body : {"operation=", "x", "operation=down&a=b"}) {
+    expect_problem(call("PUT", "/cluster/members/second", body, form), 400, "operation");
   }
-  expect_problem(call("PUT", "/cluster/members/second", "{}"), 400, "say leave or down");
+  expect_problem(call("PUT", "/cluster/members/second", "{}"), 400, "Either leave or down");
   cluster_.result = error(ErrorCode::not_found, "no such member");
   expect_problem(call("PUT", "/cluster/members/x", R"({"operation": "down"})"), 404, "no such member");
 }

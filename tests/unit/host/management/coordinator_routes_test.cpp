@@ -108,7 +108,7 @@ TEST_F(CoordinatorRoutes, TheLargestPinsAndPlanGoFromHostToHost) {
   const Response plan = call({"POST", "/v1/plans", R"({"type": "t"})"});
   EXPECT_EQ(plan.status, 200U);
   EXPECT_LE(plan.body.size(), MemberCalls::answer_bytes_max);
-  expect_problem({"PUT", "/v1/shards/t/pins", Json{{"pins", pins}}.dump(4)}, 413, "without blanks");
+  expect_problem({"PUT", "/v1/shards/t/pins", Json{{"pins", pins}}.dump(4)}, 413, "remove the whitespace");
 }
 
 TEST_F(CoordinatorRoutes, WhatCannotBeReadReachesNobody) {
@@ -117,25 +117,25 @@ TEST_F(CoordinatorRoutes, WhatCannotBeReadReachesNobody) {
     for (const auto& [body, words] : bodies) expect_problem({method, target, body}, 400, words);
   };
   refuses("POST", "/v1/plans",
-          {{"{}", "name an entity type"},
-           {R"({"type": "t", "mode": "x"})", "show, use or trial"},
-           {R"({"type": "t", "settings": []})", "is an object"},
+          {{"{}", "missing. The entity type"},
+           {R"({"type": "t", "mode": "x"})", "show, use, trial"},
+           {R"({"type": "t", "settings": []})", "must be an object"},
            {R"({"type": "t", "settings": {"a": 1, "a": 2}})", "appears twice"},
            {R"({"type": "t", "join": 4294967296})", "from 0 to 4294967295"},
-           {R"({"type": "t", "leave": [1]})", "a list of hosts"}});
+           {R"({"type": "t", "leave": [1]})", "leave[0]"}});
   refuses("POST", "/v1/plans/1/answer", {{"{}", "missing"}, {R"({"homes": [-1]})", "homes[0]"}});
   refuses("POST", "/v1/strategies/pause",
-          {{R"({"type": "t"})", "every pause has an end"},
+          {{R"({"type": "t"})", "missing. The duration"},
            {R"({"for_ms": 0})", "from 1 to 604800000"},
            {R"({"for_ms": 18446744073709551615})", "from 1 to 604800000"}});
   refuses("POST", "/v1/strategies/resume", {{R"({"type": ""})", "not empty"}});
   refuses("PUT", "/v1/shards/t/pins",
           {{"{}", "removes all pins"},
-           {R"({"type": "u", "pins": {}})", "that of the path"},
-           {R"({"pins": {"a": [1], "b": [1]}})", "shard 1 comes twice"},
-           {R"({"pins": {"": [1]}})", "of each host"},
-           {R"({"pins": {"a": [4294967296]}})", "of each host"}});
-  refuses("PUT", "/v1/shards/t/1/pin", {{"{}", "name a member"}});
+           {R"({"type": "u", "pins": {}})", "type in the path"},
+           {R"({"pins": {"a": [1], "b": [1]}})", "shard 1 appears twice"},
+           {R"({"pins": {"": [1]}})", "name must have"},
+           {R"({"pins": {"a": [4294967296]}})", "pins.a[0]"}});
+  refuses("PUT", "/v1/shards/t/1/pin", {{"{}", "missing. A member's name"}});
   expect_problem({"GET", "/v1/shards/t/4294967296"}, 404, "there is no shard");
   expect_problem({"POST", "/v1/plans/x/apply", "{}"}, 404, "there is no plan");
   EXPECT_TRUE(coordinator_.asked.empty());
@@ -166,7 +166,7 @@ TEST_F(CoordinatorRoutes, WhileThereIsNoCoordinatorAllIsRepeated) {
 TEST_F(CoordinatorRoutes, AChangeThatMayCountIsNotRepeatedAndSaysSo) {
   coordinator_.result = error(ErrorCode::unreachable, "it has stopped");
   for (const MemberRequest& request : reads_) expect_problem(request, 503, "it has stopped\"");
-  for (const MemberRequest& request : changes_) expect_problem(request, 504, "stopped; the change may count");
+  for (const MemberRequest& request : changes_) expect_problem(request, 504, "stopped; the change may have");
   b_is_the_coordinator();
   shards_.answers.at("b") = error(ErrorCode::deadline, "it is silent");
   expect_problem(reads_[0], 504, "the coordinator is b (b:1), and it is silent\"");

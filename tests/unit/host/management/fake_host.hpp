@@ -101,7 +101,7 @@ class FakeShards : public ShardsApi {
   Result<std::vector<MessageInfo>> messages(const std::string&) override { return message_list; }
   Result<std::vector<MemberName>> members() override { return member_list; }
   Result<std::optional<MemberName>> other_home(const std::string&, const std::string&) override {
-    if (moving_looks-- > 0) return error(ErrorCode::unavailable, "the shard moves");
+    if (moving_lookups-- > 0) return error(ErrorCode::unavailable, "the shard moves");
     return home;
   }
   void call(const MemberName& member, MemberRequest request, std::chrono::milliseconds timeout,
@@ -125,7 +125,7 @@ class FakeShards : public ShardsApi {
   std::vector<MemberName> member_list;
   Result<std::optional<MemberName>> home = std::optional<MemberName>();
   std::map<std::string, Result<MemberAnswer>> answers;  // by name
-  std::atomic<int> moving_looks{0};                     // so many come before `home`
+  std::atomic<int> moving_lookups{0};                     // so many come before `home`
 
   std::string table_type;
   std::vector<MemberRequest> called;

@@ -1,6 +1,5 @@
 // Goal: the route of an entity's history asks the host for what the request said, and shows it. Method: the
 // routes against a fake host, without a socket.
-#include "host/management/routes/history.hpp"
 
 #include <gtest/gtest.h>
 

@@ -50,8 +50,8 @@ ModuleOverview an_overview() {
   return overview;
 }
 
-// More has happened at each look.
-Status a_status(std::uint64_t looks) {
+// More has happened at each poll.
+Status a_status(std::uint64_t polls) {
   Status status;
   status.node = "host-1";
   status.version = "0.1.0";
@@ -67,7 +67,7 @@ Status a_status(std::uint64_t looks) {
   status.sources[1].state = "running";
   status.sources[1].reason = "";
   status.sources[1].lag = 2;
-  status.sources[0].in_total = status.sources[0].done_total = 1'000 * looks;
+  status.sources[0].in_total = status.sources[0].done_total = 1'000 * polls;
   status.sinks.push_back({"alerts", "out", 5, 3, 1, 1, 90});
   status.types.push_back({"aircraft", "flying", 2, 8, 12, 3});
   const StuckTurn stuck{"invoice", "a b", 3, "invoices", "1.0", 7};
@@ -88,7 +88,7 @@ Status a_status(std::uint64_t looks) {
   cluster.view.cluster = "test";
   cluster.view.self = {"10.0.0.1:25520", "host-1", 7, "Up", {}, true, {}};
   cluster.view.members = {cluster.view.self};
-  cluster.channels = {{"membership", 10, 20, 100, 200 * looks}};
+  cluster.channels = {{"membership", 10, 20, 100, 200 * polls}};
   cluster.dropped = {{"stranger", 3}};
   status.cluster = cluster;
   status.sharding = ShardingStatus{"host-1", {{"open", 8}}, 0, 0, {{"first", 8}}};
@@ -139,7 +139,7 @@ class ScriptedCluster : public ClusterApi {
     done(answer_to(node, explanation));
   }
 
-  std::optional<Error> refusal;  // at the next look
+  std::optional<Error> refusal;  // at the next poll
 
  private:
   static ClusterMember a_member(const std::string& status) {
@@ -158,7 +158,7 @@ class ScriptedCoordinator : public FakeCoordinator {
   }
 };
 
-// Alone. The table of all types is unavailable at every second look.
+// Alone. The table of all types is unavailable at every second poll.
 class ScriptedShards : public ShardsApi {
  public:
   Result<ShardTable> table(const std::string& type) override {
@@ -168,7 +168,7 @@ class ScriptedShards : public ShardsApi {
                             {"aircraft", 1, home, home, 5, "balance", ""},
                             {"aircraft", 2, {}, {}, 0, "", "nobody can"}},
                            {{"no_home", "a shard has no home"}}};
-    return answer_to(type.empty() && ++looks_ % 2 == 0 ? "fail-unavailable" : type, shown);
+    return answer_to(type.empty() && ++polls_ % 2 == 0 ? "fail-unavailable" : type, shown);
   }
   void shards_here(const std::string&, Callback<std::vector<ShardHere>> done) override {
     done(std::vector<ShardHere>{{"aircraft", 0, "open", 6, 12}});
@@ -188,23 +188,23 @@ class ScriptedShards : public ShardsApi {
 
  private:
   ScriptedCoordinator coordinator_;
-  std::uint64_t looks_ = 0;
+  std::uint64_t polls_ = 0;
 };
 
 class ScriptedHost : public HostApi {
  public:
   ShardsApi& shards() override { return shards_; }
-  // None at the look after `go-alone` or `go-later` was joined.
+  // None at the poll after `go-alone` or `go-later` was joined.
   Result<ClusterApi*> cluster() override {
     if (cluster_.refusal) return *std::exchange(cluster_.refusal, std::nullopt);
     return &cluster_;
   }
-  // Ready at every second look.
+  // Ready at every second poll.
   std::vector<Check> readiness() override {
     is_ready_ = !is_ready_;
     return {{"modules", true, ""}, {"lanes", is_ready_, is_ready_ ? "" : "the host is shutting down"}};
   }
-  Status status() override { return a_status(++looks_); }
+  Status status() override { return a_status(++polls_); }
   std::vector<ModuleInfo> modules() override { return {a_module("/m/a.so")}; }
   void command_module(ModuleCommand command, Callback<ModuleAnswer> done) override {
     using Outcome = ModuleAnswer::Outcome;
@@ -282,7 +282,7 @@ class ScriptedHost : public HostApi {
   ScriptedCluster cluster_;
   ScriptedShards shards_;
   bool is_ready_ = false;
-  std::uint64_t looks_ = 0;
+  std::uint64_t polls_ = 0;
 };
 
 int serve() {

@@ -33,13 +33,13 @@ TEST_F(ServerTest, RepeatsARequestWhileItsShardMovesButNotOnAHostThatRunsAlone) 
   const std::string target = "/v1/entities/t/x/unpark";
   server_.reset();
   shards.home = std::optional(shards.add_member("b", MemberAnswer{204, ""}));
-  shards.moving_looks = 2;
+  shards.moving_lookups = 2;
   start({});
   EXPECT_EQ(call("POST", target, "{}").value().status, 204U);
   server_.reset();
   EXPECT_EQ(shards.called, (std::vector<MemberRequest>{{"POST", target, "{}"}}));
   shards.member_list.clear();
-  shards.moving_looks = 1;
+  shards.moving_lookups = 1;
   start({});
   EXPECT_EQ(call("POST", target, "{}").value().status, 503U);
 }

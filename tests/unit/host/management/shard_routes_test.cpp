@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "fake_host.hpp"
-#include "host/management/api/type_messages.hpp"
+#include "host/management/api/types.hpp"
 #include "host/management/routes/routes.hpp"
 
 namespace shoal::management {

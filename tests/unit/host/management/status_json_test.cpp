@@ -188,8 +188,9 @@ TEST(StatusJson, Modules) {
   const Json expected =
       Json::parse(R"({"id": "aircraft", "version": "1.0", "built_with": "g++ 12", "sha256": "ab",
     "path": "/m/aircraft.so", "generation": 3, "types": ["aircraft"], "strategies": []})");
-  EXPECT_EQ(Json::parse(modules_json({module})), Json({{"modules", Json::array({expected})}}));
-  EXPECT_EQ(Json::parse(modules_json({})), Json({{"modules", Json::array()}}));
+  EXPECT_EQ(Json::parse(write_json(value_of(ModuleList{{module}}))),
+            Json({{"modules", Json::array({expected})}}));
+  EXPECT_EQ(Json::parse(write_json(value_of(ModuleList{}))), Json({{"modules", Json::array()}}));
 }
 
 }  // namespace

@@ -19,7 +19,7 @@ management::ClusterEvent event(const std::string& address) {
   management::ClusterEvent made;
   made.type = "MemberUp";
   made.member = member(address, "Up");
-  made.member.uid = 8;
+  made.member->uid = 8;
   return made;
 }
 
@@ -53,8 +53,8 @@ TEST(ClusterHistory, AChangeOfTheLeaderIsAnEvent) {
   const auto page = history.events(0, 10);
   ASSERT_EQ(page.events.size(), 3U);
   EXPECT_EQ(page.events[1].type, "LeaderChanged");
-  EXPECT_EQ(page.events[1].member.address, "a:1");
-  EXPECT_EQ(page.events[2].member.address, "");
+  EXPECT_EQ(page.events[1].leader, "a:1");
+  EXPECT_EQ(page.events[2].leader, "");
   EXPECT_EQ(page.events[2].time_ms, 300);
   EXPECT_EQ(history.view()->leader, "");
 }

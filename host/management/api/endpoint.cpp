@@ -1,0 +1,76 @@
+#include "host/management/api/endpoint.hpp"
+
+#include <algorithm>
+
+#include "host/management/api/json_codec.hpp"
+#include "host/management/api/percent.hpp"
+#include "shoal/base/assert.hpp"
+
+namespace shoal::management {
+namespace {
+
+std::string parameter_text(Value value) {
+  return value.kind() == Value::Kind::string ? percent_encode(value.string()) : write_json(value);
+}
+
+void append_query(std::string& query, std::string_view name, Value value) {
+  if (value.kind() == Value::Kind::optional || value.kind() == Value::Kind::list) {
+    for (const Element& element : value.elements()) append_query(query, name, element.value);
+  } else if (value.kind() != Value::Kind::boolean || value.boolean()) {
+    query.append(query.empty() ? "?" : "&").append(name).append("=").append(parameter_text(value));
+  }
+}
+
+}  // namespace
+
+RequestFields locate_fields(const Operation& operation, Value request) {
+  std::vector<Field> rest = request.fields().all;
+  RequestFields located;
+  for (const std::string_view segment : split_path(operation.path)) {
+    const std::string_view name = parameter_name(segment);
+    if (name.empty()) continue;
+    const auto field = std::ranges::find(rest, name, &Field::name);
+    SHOAL_ASSERT(field != rest.end());
+    located.path.push_back(*field);
+    rest.erase(field);
+  }
+  (has_body(operation) ? located.body : located.query) = std::move(rest);
+  return located;
+}
+
+bool has_body(const Operation& operation) {
+  return operation.method == Method::post || operation.method == Method::put;
+}
+
+std::vector<std::string_view> split_path(std::string_view path) {
+  std::vector<std::string_view> segments;
+  while (!path.empty()) {
+    path.remove_prefix(1);
+    segments.push_back(path.substr(0, path.find('/')));
+    path.remove_prefix(segments.back().size());
+  }
+  return segments;
+}
+
+std::string_view parameter_name(std::string_view segment) {
+  return segment.starts_with('{') ? segment.substr(1, segment.find_first_of(".}") - 1) : std::string_view();
+}
+
+EncodedRequest encode_request(const Operation& operation, Value request) {
+  const RequestFields fields = locate_fields(operation, request);
+  std::string path;
+  std::size_t next = 0;
+  for (const std::string_view segment : split_path(operation.path)) {
+    path += '/';
+    path +=
+        parameter_name(segment).empty() ? std::string(segment) : parameter_text(fields.path[next++].value);
+  }
+  std::string query;
+  for (const Field& field : fields.query) {
+    if (!is_omitted(field)) append_query(query, field.name, field.value);
+  }
+  return {method_names.at(static_cast<std::size_t>(operation.method)), path + query,
+          has_body(operation) ? write_json(fields.body) : ""};
+}
+
+}  // namespace shoal::management

@@ -1,0 +1,113 @@
+#pragma once
+// Endpoint: the single declaration of an HTTP operation. Request parsing, the JSON reply, forwarding between
+// members, the OpenAPI document and the CLI's typed client all follow from it. Pure.
+//
+// A request field that the path names is a path parameter. The other fields are query parameters for GET and
+// DELETE, and the JSON body for POST and PUT.
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "host/management/api/fields.hpp"
+
+namespace shoal::management {
+
+enum class Method : std::uint8_t { get, post, put, del };
+inline constexpr std::array<std::string_view, 4> method_names{"GET", "POST", "PUT", "DELETE"};
+
+// A change that may have been applied without a reply is reported as 504, never as 503, which clients retry.
+enum class Access : std::uint8_t { read, change };
+
+// The host that runs the handler. Members may call each other only on an endpoint that is not `here`.
+enum class ServedBy : std::uint8_t {
+  here,
+  any_member,   // like `here`, but other members may call it too
+  home,         // the home of the entity that the fields "type" and "id" name
+  coordinator,  // the shard coordinator
+  all_members   // the replies are merged, and the field "unanswered" lists the members that gave none
+};
+
+struct ResponseSpec {
+  enum class Body : std::uint8_t { reply, none };
+
+  std::uint16_t status = 0;  // 0: unused
+  std::string_view description{};
+  Body body = Body::reply;
+};
+
+struct Operation {
+  Method method;
+  std::string_view path;  // `{name}` matches one segment, a final `{name...}` all remaining ones
+  std::string_view id;    // OpenAPI's operationId
+  std::string_view summary;
+  Access access;
+  ServedBy served_by = ServedBy::here;
+  // With `all_members`: the reply's list that is merged by id, up to the request's "limit". If empty, the
+  // first reply represents all.
+  std::string_view merged_list{};
+  // The first is used unless the reply has a member function `http_status()`.
+  std::array<ResponseSpec, 3> responses{{{200, "The request succeeded."}}};
+  // The handler's error statuses. Those of parsing and forwarding are implied.
+  std::array<std::uint16_t, 8> errors{};
+  std::string_view content_type = "application/json";
+  unsigned timeout_factor = 1;  // multiplies the server's timeout for the handler
+  bool accepts_form = false;    // the body may also be application/x-www-form-urlencoded
+  bool accepts_idempotency_key = false;
+};
+
+// `In` and `Out` are described structs (fields.hpp). `Out` is std::string for a body that is not described.
+template <class In, class Out>
+struct Endpoint {
+  Operation operation;
+};
+
+// A request without parameters, or a reply without a body.
+struct Nothing {};
+inline void describe(Fields&, Nothing&) {}
+
+// A member that did not contribute to a merged reply.
+struct UnansweredMember {
+  std::string name;
+  std::string address;
+  std::string reason;
+};
+using Unanswered = std::optional<std::vector<UnansweredMember>>;  // absent on a standalone host
+
+inline void describe(Fields& fields, UnansweredMember& member) {
+  fields.name("UnansweredMember", "A member that did not contribute to the reply.");
+  fields.add("name", member.name, "The member's name.");
+  fields.add("address", member.address, "The member's address.");
+  fields.add("reason", member.reason, "Why its reply is missing.");
+}
+
+inline void add_unanswered(Fields& fields, Unanswered& unanswered) {
+  fields.add("unanswered", unanswered, "The members that did not reply. Absent on a standalone host.")
+      .optional();
+}
+
+// The fields of a request by their location.
+struct RequestFields {
+  std::vector<Field> path;
+  std::vector<Field> query;
+  std::vector<Field> body;
+};
+RequestFields locate_fields(const Operation& operation, Value request);
+bool has_body(const Operation& operation);
+
+// Requires: `path` starts with a slash.
+std::vector<std::string_view> split_path(std::string_view path);
+// "type" for `{type}` and `{type...}`. Empty for a literal segment.
+std::string_view parameter_name(std::string_view segment);
+
+struct EncodedRequest {
+  std::string_view method;
+  std::string target;
+  std::string body;
+};
+EncodedRequest encode_request(const Operation& operation, Value request);
+
+}  // namespace shoal::management

@@ -1,0 +1,259 @@
+#pragma once
+// The endpoints for modules: loading, replacing and rolling back their deployments.
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "host/management/api/endpoint.hpp"
+
+namespace shoal::management {
+
+// What a replacement may lose if the operator allows it.
+enum class Loss : std::uint8_t { one_way, dead_letters, reset, drop_type };
+inline constexpr std::array<std::string_view, 4> loss_names{"one-way", "dead-letters", "reset", "drop-type"};
+
+inline void add_allowed(Fields& fields, std::vector<std::string>& allowed) {
+  fields.add("allow", allowed, "The losses that the operator accepts.").one_of(loss_names).optional();
+}
+
+struct ModulePath {
+  std::string id;
+};
+
+inline void describe(Fields& fields, ModulePath& path) {
+  fields.add("id", path.id, "The module's id.").identifies("module");
+}
+
+struct LoadModule {
+  std::string path;
+  std::uint32_t share = 100;
+  std::vector<std::string> allowed{};
+};
+
+inline void describe(Fields& fields, LoadModule& request) {
+  fields.add("path", request.path, "The module's file, in one of `node.module_directories`.");
+  fields.add("share", request.share, "The percentage of entities that run it.").range(1, 100).optional();
+  add_allowed(fields, request.allowed);
+}
+
+struct ShareModule : ModulePath {
+  std::uint32_t share = 100;
+  std::vector<std::string> allowed{};
+};
+
+inline void describe(Fields& fields, ShareModule& request) {
+  describe(fields, static_cast<ModulePath&>(request));
+  fields.add("share", request.share, "The new generation's percentage. 0 and 100 end the replacement.")
+      .range(0, 100);
+  add_allowed(fields, request.allowed);
+}
+
+struct RollBackModule : ModulePath {
+  std::vector<std::string> allowed{};
+};
+
+inline void describe(Fields& fields, RollBackModule& request) {
+  describe(fields, static_cast<ModulePath&>(request));
+  add_allowed(fields, request.allowed);
+}
+
+struct ModuleInfo {
+  std::string id;
+  std::string version;
+  std::string built_with;
+  std::string sha256;
+  std::string path;
+  std::uint64_t generation = 0;
+  std::vector<std::string> types;
+  std::vector<std::string> strategies{};
+};
+
+inline void describe(Fields& fields, ModuleInfo& module) {
+  fields.name("Module", "A loaded generation of a module.");
+  fields.add("id", module.id, "The module's id.");
+  fields.add("version", module.version, "The version that the module declares.");
+  fields.add("built_with", module.built_with, "Its compiler and standard library.");
+  fields.add("sha256", module.sha256, "The hash of its file.");
+  fields.add("path", module.path, "The path of its file.");
+  fields.add("generation", module.generation, "Its number among all generations that the host has loaded.");
+  fields.add("types", module.types, "The entity types that it provides.");
+  fields.add("strategies", module.strategies, "The allocation strategies that it provides.");
+}
+
+struct ModuleList {
+  std::vector<ModuleInfo> modules;
+};
+
+inline void describe(Fields& fields, ModuleList& list) {
+  fields.add("modules", list.modules, "The loaded modules.");
+}
+
+struct ModuleOverview {
+  static constexpr std::size_t stuck_listed_max = 20;
+
+  enum class Phase : std::uint8_t { loading, switching, canary, stuck, missing, steady };
+  static constexpr std::array<std::string_view, 6> phase_names{"loading", "switching", "canary",
+                                                               "stuck",   "missing",   "steady"};
+  struct Generation {
+    bool operator==(const Generation&) const = default;
+
+    std::string version;
+    std::string sha256;
+    std::uint64_t entities = 0;
+    std::uint64_t turns = 0;
+    std::uint64_t failed_turns = 0;
+  };
+  struct Stuck {
+    bool operator==(const Stuck&) const = default;
+
+    std::string type;
+    std::string id;
+    std::string reason;
+  };
+  struct Member {
+    std::string name;
+    std::vector<std::string> sha256;
+    std::string error;
+  };
+
+  std::string id;
+  Phase phase = Phase::steady;
+  std::uint32_t share = 100;
+  std::string note{};
+  std::vector<Generation> generations{};
+  std::uint64_t stuck_count = 0;
+  std::vector<Stuck> stuck{};
+  std::vector<Member> members{};
+  std::vector<std::string> unanswered{};
+};
+
+inline void describe(Fields& fields, ModuleOverview::Generation& generation) {
+  fields.add("version", generation.version, "The version that the module declares.");
+  fields.add("sha256", generation.sha256, "The hash of its file.");
+  fields.add("entities", generation.entities, "The active entities that run it.");
+  fields.add("turns", generation.turns, "The turns that it has run.");
+  fields.add("failed_turns", generation.failed_turns, "The turns that failed.");
+}
+
+inline void describe(Fields& fields, ModuleOverview::Stuck& stuck) {
+  fields.add("type", stuck.type, "The entity type.");
+  fields.add("id", stuck.id, "The id, percent-encoded. Empty for a shard that cannot write its checkpoint.")
+      .percent_encoded();
+  fields.add("reason", stuck.reason, "Why it cannot switch.");
+}
+
+inline void describe(Fields& fields, ModuleOverview::Member& member) {
+  fields.add("name", member.name, "The member's name.");
+  fields.add("sha256", member.sha256, "The hashes of the files that it has loaded.");
+  fields.add("error", member.error, "Why it could not load a file.").null_if_empty();
+}
+
+inline void describe(Fields& fields, ModuleOverview& module) {
+  fields.name("ModuleOverview", "A module's deployment across all members.");
+  fields.add("id", module.id, "The module's id.");
+  fields.add("phase", module.phase, "The deployment's phase.").one_of(ModuleOverview::phase_names);
+  fields.add("share", module.share, "The new generation's percentage of entities.").range(0, 100);
+  fields.add("note", module.note, "Why it rolled back, what it waits for, or which configured files differ.")
+      .null_if_empty();
+  fields.add("generations", module.generations, "The running generations, the old one first.");
+  fields.add("stuck_count", module.stuck_count, "The number of entities that cannot switch.");
+  fields.add("stuck", module.stuck, "The first 20 of those entities.");
+  fields.add("members", module.members, "The state of each member.");
+  fields.add("unanswered", module.unanswered, "The names of the members that did not reply.");
+}
+
+struct ModuleAnswer {
+  // `accepted`: the change is committed and may still be in progress.
+  enum class Outcome : std::uint8_t { unchanged, created, accepted };
+
+  unsigned http_status() const {
+    return outcome == Outcome::unchanged ? 200 : outcome == Outcome::created ? 201 : 202;
+  }
+
+  Outcome outcome = Outcome::unchanged;
+  ModuleOverview overview;
+};
+
+inline void describe(Fields& fields, ModuleAnswer& answer) { describe(fields, answer.overview); }
+
+namespace endpoints {
+
+// The members need one full timeout just to load a file.
+inline constexpr unsigned module_timeout_factor = 2;
+inline constexpr ResponseSpec module_change_accepted{202,
+                                                     "The change is committed and may still be in progress."};
+
+inline constexpr Endpoint<Nothing, ModuleList> list_modules{{.method = Method::get,
+                                                             .path = "/v1/modules",
+                                                             .id = "modules",
+                                                             .summary = "List the host's loaded modules",
+                                                             .access = Access::read}};
+
+inline constexpr Endpoint<LoadModule, ModuleAnswer> load_module{
+    {.method = Method::post,
+     .path = "/v1/modules",
+     .id = "loadModule",
+     .summary = "Load a module, or a new version of one, on all members",
+     .access = Access::change,
+     .responses = {{{200, "That file is already running."},
+                    {201, "A new module is running."},
+                    {202, "All members have loaded the file, and the replacement has started."}}},
+     .errors = {404, 409, 422, 500, 503, 504},
+     .timeout_factor = module_timeout_factor}};
+
+inline constexpr Endpoint<ModulePath, ModuleAnswer> show_module{
+    {.method = Method::get,
+     .path = "/v1/modules/{id}",
+     .id = "showModule",
+     .summary = "Show a module's deployment across all members",
+     .access = Access::read,
+     .errors = {503, 504},
+     .timeout_factor = module_timeout_factor}};
+
+inline constexpr Endpoint<ShareModule, ModuleAnswer> share_module{
+    {.method = Method::post,
+     .path = "/v1/modules/{id}/share",
+     .id = "shareModule",
+     .summary = "Change the new generation's share of the entities",
+     .access = Access::change,
+     .responses = {module_change_accepted},
+     .errors = {409, 422, 500, 503, 504},
+     .timeout_factor = module_timeout_factor}};
+
+inline constexpr Endpoint<RollBackModule, ModuleAnswer> roll_back_module{
+    {.method = Method::post,
+     .path = "/v1/modules/{id}/rollback",
+     .id = "rollBackModule",
+     .summary = "Roll back to the previous file, allowing every loss except reset",
+     .access = Access::change,
+     .responses = {module_change_accepted},
+     .errors = {409, 422, 500, 503, 504},
+     .timeout_factor = module_timeout_factor}};
+
+inline constexpr Endpoint<ModulePath, ModuleAnswer> unload_module{
+    {.method = Method::post,
+     .path = "/v1/modules/{id}/unload",
+     .id = "unloadModule",
+     .summary = "Close the module's types and unload it",
+     .access = Access::change,
+     .responses = {module_change_accepted},
+     .errors = {409, 422, 500, 503, 504},
+     .timeout_factor = module_timeout_factor}};
+
+inline constexpr Endpoint<ModulePath, Nothing> forget_module{
+    {.method = Method::post,
+     .path = "/v1/modules/{id}/forget",
+     .id = "forgetModule",
+     .summary = "Delete the module's deployment",
+     .access = Access::change,
+     .responses = {{{204, "Each host runs its configured file after its next start.",
+                     ResponseSpec::Body::none}}},
+     .errors = {409, 422, 500, 503, 504},
+     .timeout_factor = module_timeout_factor}};
+
+}  // namespace endpoints
+}  // namespace shoal::management

@@ -1,0 +1,92 @@
+#pragma once
+// The endpoints for entity types: their messages, and the settings that can change at run time.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "host/management/api/parameters.hpp"
+#include "shoal/abi/base.h"
+#include "shoal/base/result.hpp"
+
+namespace shoal::management {
+
+struct MessageInfo {
+  std::string name;
+  shoal_codec codec = SHOAL_CODEC_BYTES;
+  std::uint32_t flags = 0;
+};
+
+inline void describe(Fields& fields, MessageInfo& message) {
+  fields.add("name", message.name, "The message's name.");
+  fields.add("codec", message.codec, "0: bytes, 1: JSON, 2: MessagePack.").range(0, SHOAL_CODEC_MSGPACK);
+  fields.add("flags", message.flags, "The `SHOAL_MESSAGE_TYPE_` flags of the ABI.");
+}
+
+struct TypeMessages {
+  std::string type;
+  std::vector<MessageInfo> messages;
+};
+
+inline void describe(Fields& fields, TypeMessages& type) {
+  fields.name("TypeMessages", "What a sender needs to know about a type.");
+  fields.add("type", type.type, "The entity type.");
+  fields.add("messages", type.messages, "The messages that it accepts.");
+}
+
+// Members send each other the same document, so that a host can address a type whose module it lacks.
+std::string messages_json(const std::string& type, const std::vector<MessageInfo>& messages);
+// Returns invalid_argument for a malformed document, an unknown codec, or two messages with the same number.
+Result<std::vector<MessageInfo>> read_messages(std::string_view text);
+
+struct TypeChange {
+  std::uint32_t active_entities_max = 0;  // 0: unlimited
+};
+
+struct ChangeType {
+  std::string type;
+  TypeChange change;
+};
+
+inline void describe(Fields& fields, ChangeType& request) {
+  fields.name("TypeChange", "New settings for a type.");
+  add_type(fields, request.type);
+  fields
+      .add("active_entities_max", request.change.active_entities_max,
+           "The maximum number of active entities. Null means unlimited.")
+      .range(1, UINT32_MAX)
+      .null_if_empty();
+}
+
+struct TypeSettings : ChangeType {
+  Unanswered unanswered{};
+};
+
+inline void describe(Fields& fields, TypeSettings& settings) {
+  describe(fields, static_cast<ChangeType&>(settings));
+  fields.name("TypeSettings", "The settings in effect on every member that replied.");
+  add_unanswered(fields, settings.unanswered);
+}
+
+namespace endpoints {
+
+inline constexpr Endpoint<TypePath, TypeMessages> list_messages{{.method = Method::get,
+                                                                 .path = "/v1/types/{type}",
+                                                                 .id = "typeMessages",
+                                                                 .summary = "List the messages of a type",
+                                                                 .access = Access::read,
+                                                                 .served_by = ServedBy::any_member,
+                                                                 .errors = {503}}};
+
+inline constexpr Endpoint<ChangeType, TypeSettings> change_type{
+    {.method = Method::post,
+     .path = "/v1/types/{type}",
+     .id = "changeType",
+     .summary = "Change a type's settings on each host until that host restarts",
+     .access = Access::change,
+     .served_by = ServedBy::all_members,
+     .errors = {500, 504}}};
+
+}  // namespace endpoints
+}  // namespace shoal::management

@@ -1,0 +1,51 @@
+#pragma once
+// Forwards a request to the home of its entity, to the coordinator, or to all members. A forwarded request is
+// never forwarded again. [management]
+
+#include <chrono>
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "host/management/api/parameters.hpp"
+#include "host/management/api/shards_api.hpp"
+#include "host/management/http/route_call.hpp"
+
+namespace shoal::management {
+
+inline constexpr std::chrono::milliseconds gather_timeout{3'000};
+// A request is retried for this long while a shard moves or a coordinator is elected.
+inline constexpr std::chrono::milliseconds move_timeout{5'000};
+
+// Runs the handler on this host.
+using RunHere = std::function<Handling()>;
+
+Handling at_home(ShardsApi& shards, const RouteCall& call, const EntityPath& entity, const RunHere& run_here);
+Handling at_coordinator(ShardsApi& shards, const RouteCall& call, const RunHere& run_here);
+
+// Combines the replies of all members into one.
+class Merger {
+ public:
+  virtual ~Merger() = default;
+  // Returns an error if the reply is malformed.
+  virtual Result<void> add(const MemberName& member, std::string_view reply) = 0;
+  // Returns nothing if the result needs at least one reply and none was added.
+  virtual std::optional<std::string> merged(std::vector<UnansweredMember> unanswered) = 0;
+};
+
+// Merges the lists named `list` in the order of their ids, and keeps the first `limit` items. Items are
+// copied verbatim, so fields from a later version survive.
+std::shared_ptr<Merger> list_merger(std::string_view list, std::size_t limit);
+// Takes the first reply.
+std::shared_ptr<Merger> first_reply_merger();
+
+// A member that replies with 404 does not have the type, and is not listed as unanswered. `run_here` is used
+// on a standalone host and for the request of another member.
+Handling at_all_members(ShardsApi& shards, const RouteCall& call, std::shared_ptr<Merger> merger,
+                        const RunHere& run_here);
+
+}  // namespace shoal::management

@@ -1,0 +1,17 @@
+#pragma once
+// Fills a described request from the path, query and body of an HTTP request. Pure.
+
+#include <span>
+#include <string_view>
+
+#include "host/management/api/endpoint.hpp"
+#include "host/management/http/exchange.hpp"
+
+namespace shoal::management {
+
+// `segments` is the request's path, still percent-encoded. Requires: it matches the operation's path.
+// Returns not_found for a malformed identifier in the path, and invalid_argument for any other error.
+Result<void> parse_request(const Operation& operation, const Request& request,
+                           std::span<const std::string_view> segments, Value into);
+
+}  // namespace shoal::management

@@ -1,0 +1,117 @@
+#pragma once
+// Router: maps endpoints to their handlers. It matches the path, checks the caller, parses the request,
+// forwards it as its endpoint declares, and writes the reply. It uses no socket, clock or thread.
+// [management]
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <span>
+#include <string_view>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+#include "host/management/api/host_api.hpp"
+#include "host/management/http/route_call.hpp"
+
+namespace shoal::management {
+
+struct RouteOptions {
+  std::uint16_t port = 0;                            // the bound port, for error messages
+  std::chrono::milliseconds answer_timeout{30'000};  // for a request without a timeout of its own
+};
+
+// An endpoint and its handler, type-erased.
+struct Route {
+  // Owns a default-constructed value.
+  struct Instance {
+    std::shared_ptr<void> storage;
+    Value value;
+  };
+  template <class T>
+  static Instance make() {
+    const auto storage = std::make_shared<T>();
+    return {storage, value_of(*storage)};
+  }
+
+  const Operation* operation = nullptr;
+  Instance (*make_request)() = nullptr;
+  Instance (*make_reply)() = nullptr;
+  bool (*is_dry_run)(const void* request) = nullptr;
+  std::function<Handling(void* request, const RouteCall&)> handle{};
+  bool is_plain = false;
+  std::string_view section{};
+  std::vector<std::string_view> pattern{};  // the path's segments
+};
+
+// Endpoints and the host outlive the router.
+class Router {
+ public:
+  Router(HostApi& host, RouteOptions options) : host_(host), options_(options) {}
+
+  // Sets the heading under which the following endpoints are documented.
+  void begin_section(std::string_view name) { section_ = name; }
+
+  // A handler that replies at once is `Result<Out>(const In&)`. One that waits for the host is
+  // `void(const In&, const Responder<Out>&)`.
+  template <class In, class Out, class Handler>
+  void add(const Endpoint<In, Out>& endpoint, Handler handler) {
+    Route route = route_of(endpoint);
+    route.handle = [handler](void* parsed, const RouteCall& call) {
+      const In& request = *static_cast<In*>(parsed);
+      if constexpr (std::is_invocable_v<Handler, const In&>) {
+        return answer(call.context.response<Out>(handler(request)));
+      } else {
+        if (!call.context.deliver) return call.no_capacity();
+        handler(request, Responder<Out>(call));
+        return wait_for(call.timeout);
+      }
+    };
+    add_route(std::move(route));
+  }
+
+  // A plain handler is `Handling(In, const RouteCall&)`. It writes the response and does any forwarding
+  // itself.
+  template <class In, class Out, class Handler>
+  void add_plain(const Endpoint<In, Out>& endpoint, Handler handler) {
+    Route route = route_of(endpoint);
+    route.is_plain = true;
+    route.handle = [handler](void* parsed, const RouteCall& call) {
+      return handler(std::move(*static_cast<In*>(parsed)), call);
+    };
+    add_route(std::move(route));
+  }
+
+  // `deliver` is empty if too many requests are pending. A request that needs it then gets 503.
+  Handling handle(const Request& request, const Deliver& deliver) const;
+  // Handles a request that another member has forwarded.
+  Handling handle(const MemberRequest& request, const Deliver& deliver) const;
+
+  std::span<const Route> routes() const { return routes_; }
+
+ private:
+  // A request with a member function `is_dry_run()` can declare that it changes nothing.
+  template <class In, class Out>
+  static Route route_of(const Endpoint<In, Out>& endpoint) {
+    Route route{&endpoint.operation, Route::make<In>, Route::make<Out>};
+    if constexpr (requires(const In& request) { request.is_dry_run(); })
+      route.is_dry_run = [](const void* request) { return static_cast<const In*>(request)->is_dry_run(); };
+    return route;
+  }
+
+  void add_route(Route route);
+  Handling dispatch(const Request& request, Asker asker, const Deliver& deliver) const;
+  Handling serve(const Route& route, std::span<const std::string_view> segments, RouteCall call) const;
+
+  HostApi& host_;
+  RouteOptions options_;
+  std::string_view section_;
+  std::vector<Route> routes_;
+};
+
+// The response to a request that timed out before the host replied.
+Response deadline_response(const std::string& target);
+
+}  // namespace shoal::management

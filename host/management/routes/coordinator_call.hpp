@@ -1,0 +1,25 @@
+#pragma once
+// Sends a request to the coordinator on this host, and replies with its result.
+
+#include <functional>
+#include <utility>
+#include <variant>
+
+#include "host/management/api/coordinator_api.hpp"
+#include "host/management/api/host_api.hpp"
+#include "host/management/http/route_call.hpp"
+
+namespace shoal::management {
+
+// `Given` is the alternative of sharding::Reply that answers the request. Requires: the endpoint is served by
+// the coordinator.
+template <class Given, class Out, class Convert = std::identity>
+void call_coordinator(HostApi& host, sharding::Request request, const Responder<Out>& respond,
+                      Convert convert = {}) {
+  host.shards().coordinator()->request(
+      std::move(request), respond.template with<sharding::Reply>([convert](sharding::Reply reply) -> Out {
+        return convert(std::get<Given>(std::move(reply)));
+      }));
+}
+
+}  // namespace shoal::management

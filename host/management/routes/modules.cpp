@@ -1,0 +1,51 @@
+// The handlers for modules and their deployments.
+
+#include "host/management/api/modules.hpp"
+
+#include <algorithm>
+
+#include "host/management/routes/routes.hpp"
+
+namespace shoal::management {
+namespace {
+
+Losses losses_of(const std::vector<std::string>& names) {
+  Losses losses;
+  for (const std::string& name : names)
+    losses.add(static_cast<Loss>(std::ranges::find(loss_names, name) - loss_names.begin()));
+  return losses;
+}
+
+}  // namespace
+
+void add_module_routes(Router& router, HostApi& host) {
+  using Kind = ModuleCommand::Kind;
+  using Respond = Responder<ModuleAnswer>;
+  router.add(endpoints::list_modules, [&host](Nothing) { return ModuleList{host.modules()}; });
+  router.add(endpoints::load_module, [&host](const LoadModule& request, const Respond& respond) {
+    if (request.path.find('\0') != std::string::npos)
+      return respond.fail(error(ErrorCode::invalid_argument, "\"path\" must not contain a NUL character"));
+    host.command_module({Kind::load, "", request.path, request.share, losses_of(request.allowed)},
+                        respond.callback());
+  });
+  router.add(endpoints::show_module, [&host](const ModulePath& module, const Respond& respond) {
+    host.command_module({Kind::show, module.id}, respond.callback());
+  });
+  router.add(endpoints::share_module, [&host](const ShareModule& request, const Respond& respond) {
+    host.command_module({Kind::share, request.id, "", request.share, losses_of(request.allowed)},
+                        respond.callback());
+  });
+  router.add(endpoints::roll_back_module, [&host](const RollBackModule& request, const Respond& respond) {
+    host.command_module({.kind = Kind::rollback, .module = request.id, .allowed = losses_of(request.allowed)},
+                        respond.callback());
+  });
+  router.add(endpoints::unload_module, [&host](const ModulePath& module, const Respond& respond) {
+    host.command_module({Kind::unload, module.id}, respond.callback());
+  });
+  router.add(endpoints::forget_module, [&host](const ModulePath& module, const Responder<Nothing>& respond) {
+    host.command_module({Kind::forget, module.id},
+                        respond.with<ModuleAnswer>([](const ModuleAnswer&) { return Nothing{}; }));
+  });
+}
+
+}  // namespace shoal::management

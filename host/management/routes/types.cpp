@@ -1,0 +1,21 @@
+// The handlers for entity types.
+
+#include "host/management/api/types.hpp"
+
+#include "host/management/routes/routes.hpp"
+
+namespace shoal::management {
+
+void add_type_routes(Router& router, HostApi& host) {
+  router.add(endpoints::list_messages, [&host](const TypePath& path) -> Result<TypeMessages> {
+    SHOAL_TRY(messages, host.shards().messages(path.type));
+    return TypeMessages{path.type, std::move(messages)};
+  });
+  router.add(endpoints::change_type, [&host](const ChangeType& request,
+                                             const Responder<TypeSettings>& respond) {
+    const auto convert = [type = request.type](TypeChange applied) { return TypeSettings{{type, applied}}; };
+    host.change_type(request.type, request.change, respond.with<TypeChange>(convert));
+  });
+}
+
+}  // namespace shoal::management
