@@ -7,10 +7,8 @@
 #include <filesystem>
 #include <string>
 #include <thread>
-#include <variant>
 
 #include "host/command/command_line.hpp"
-#include "host/command/perform.hpp"
 #include "host/control/loading/module_trial.hpp"
 #include "host/strategies/serve.hpp"
 
@@ -65,10 +63,7 @@ int main(int argument_count, char** arguments) {
   shoal::control::try_module_if_asked(argument_count, arguments);
   open_standard_streams();
   end_by_stop_signals();
-  const auto read = shoal::command::read_command_line(argument_count, arguments);
-  if (const auto* finished = std::get_if<shoal::command::Finished>(&read)) return finished->exit_code;
   const shoal::command::Process process{environment_of_process(), std::filesystem::current_path(),
                                         host_name_of_machine(), std::thread::hardware_concurrency()};
-  return std::visit([&](const auto& request) { return shoal::command::perform(request, process); },
-                    std::get<shoal::command::Request>(read));
+  return shoal::command::run_command_line(process, argument_count, arguments);
 }

@@ -1,11 +1,12 @@
 find_package(CLI11 2.1 REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
 
-# What reads arguments and a host's answers, and calls nobody.
+# Parses arguments and formats replies, without any I/O.
 shoal_library(shoal_command_text
   SOURCES
     arguments.cpp
     output/cluster_text.cpp
+    output/entity_text.cpp
     output/json_line.cpp
     output/json_table.cpp
     output/module_text.cpp
@@ -13,20 +14,18 @@ shoal_library(shoal_command_text
     output/status_text.cpp
     output/strategy_text.cpp
     output/text_table.cpp
-  LINKS shoal_config nlohmann_json::nlohmann_json
+  LINKS shoal_config shoal_management_routes nlohmann_json::nlohmann_json
 )
 
 shoal_library(shoal_command
   SOURCES
     client.cpp
     cluster_commands.cpp
-    command_description.cpp
+    command.cpp
     command_line.cpp
     command_options.cpp
     completion.cpp
-    completion_command.cpp
     configuration.cpp
-    dead_letters_command.cpp
     dev_module_command.cpp
     dev_processes.cpp
     entity_commands.cpp
@@ -35,23 +34,19 @@ shoal_library(shoal_command
     kafka_commands.cpp
     key_commands.cpp
     module_calls.cpp
-    module_command_line.cpp
     module_commands.cpp
     module_project.cpp
     open_journal.cpp
-    pages.cpp
-    parked_commands.cpp
     output/report.cpp
+    output/terminal.cpp
+    output/top_view.cpp
+    output/watch.cpp
     shard_commands.cpp
-    sharding_command_line.cpp
     source_watcher.cpp
     status_command.cpp
     strategy_commands.cpp
-    output/terminal.cpp
     top_command.cpp
-    output/top_view.cpp
     type_commands.cpp
-    output/watch.cpp
   LINKS shoal_app shoal_command_text shoal_config shoal_control shoal_feed shoal_journal shoal_management
         shoal_modules shoal_process shoal_strategies shoal_transport_keys
 )

@@ -1,6 +1,7 @@
 #include "host/command/arguments.hpp"
 
 #include <charconv>
+#include <cmath>
 #include <nlohmann/json.hpp>
 #include <optional>
 
@@ -16,7 +17,7 @@ constexpr double interval_seconds_min = 0.1;
 constexpr double interval_seconds_max = 86'400;
 
 Error wrong(std::string_view text, const char* expected) {
-  return error(ErrorCode::invalid_argument, "'" + std::string{text} + "' is not " + expected);
+  return error(ErrorCode::invalid_argument, "'{}' is not {}", text, expected);
 }
 
 template <class T>
@@ -79,8 +80,15 @@ Result<std::chrono::milliseconds> read_pause(std::string_view text) {
 
 Result<std::uint64_t> read_number(std::string_view text) {
   if (const auto number = number_of<std::uint64_t>(text)) return *number;
-  return wrong(text, "a whole number, such as 17");
+  return wrong(text, "an integer, such as 17");
 }
+
+Result<double> read_rate(std::string_view text) {
+  if (const auto rate = number_of<double>(text); rate && *rate > 0 && std::isfinite(*rate)) return *rate;
+  return wrong(text, "a positive number");
+}
+
+Result<std::filesystem::path> read_path(std::string_view text) { return std::filesystem::path(text); }
 
 Result<Format> read_format(std::string_view text) {
   if (text == "text") return Format::text;

@@ -2,12 +2,13 @@
 // Single arguments that have a form of their own. Pure; errors are invalid_argument and say what is expected.
 
 #include <cstdint>
+#include <filesystem>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 
-#include "host/command/request.hpp"
+#include "host/command/client.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::command {
@@ -26,6 +27,11 @@ Result<std::chrono::milliseconds> read_pause(std::string_view text);
 
 // Decimal digits alone.
 Result<std::uint64_t> read_number(std::string_view text);
+
+// A positive number, which may have a fraction.
+Result<double> read_rate(std::string_view text);
+
+Result<std::filesystem::path> read_path(std::string_view text);
 
 // text or json.
 Result<Format> read_format(std::string_view text);

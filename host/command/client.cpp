@@ -1,81 +1,69 @@
 #include "host/command/client.hpp"
 
-#include <iostream>
+#include <algorithm>
 
-#include "host/command/output/report.hpp"
+#include "host/command/output/json_line.hpp"
+#include "host/management/api/json_codec.hpp"
+#include "host/management/api/problem_document.hpp"
 #include "host/management/http/http_client.hpp"
 
 namespace shoal::command {
 namespace {
 
-// The host gives up at the timeout itself and says so; only a host that says nothing at all is given up here.
+// The host times out first and reports why. The client gives up only on a host that does not reply at all.
 constexpr std::chrono::seconds answer_margin{2};
 
-std::string name_of(const Client& client) {
-  const bool bracketed = client.host.find(':') != std::string::npos;
-  return (bracketed ? "[" + client.host + "]" : client.host) + ":" + std::to_string(client.port);
+std::string address_of(const Client& client) {
+  if (client.host.find(':') == std::string::npos) return fmt::format("{}:{}", client.host, client.port);
+  return fmt::format("[{}]:{}", client.host, client.port);
 }
 
-// The words of a problem document (RFC 9457); another server's error page has none.
-std::string words_of(const management::HttpReply& reply) {
-  const std::string code = "HTTP " + std::to_string(reply.status);
-  const auto document = nlohmann::json::parse(reply.body, nullptr, false);
-  if (!document.is_object()) return code + " without a reason: is this the management port of a shoal host?";
-  for (const char* member : {"detail", "title"}) {
-    const auto found = document.find(member);
-    if (found != document.end() && found->is_string()) return found->get<std::string>() + " (" + code + ")";
-  }
-  return code;
+// The error page of another server is not a problem document.
+std::string refusal_text(const management::HttpReply& response) {
+  const auto problem = management::read_reply<management::Problem>(response.body);
+  const std::string text = !problem                         ? ""
+                           : problem.value().detail.empty() ? problem.value().title
+                                                            : problem.value().detail;
+  if (!text.empty()) return fmt::format("{} (HTTP {})", text, response.status);
+  return fmt::format("HTTP {} without a reason: is this the management port of a shoal host?",
+                     response.status);
+}
+
+bool expects_body(const management::Operation& operation, unsigned status) {
+  return std::ranges::none_of(operation.responses, [status](const management::ResponseSpec& response) {
+    return response.status == status && response.body == management::ResponseSpec::Body::none;
+  });
 }
 
 }  // namespace
 
-Result<std::string> call_host(const Client& client, const Call& call) {
-  management::ClientOptions options;
-  options.host = client.host;
-  options.port = client.port;
-  options.timeout = client.timeout + answer_margin;
-  options.idempotency_key = call.idempotency_key;
-  bool has_connected = false;
-  options.on_connected = [&has_connected] { has_connected = true; };
-  auto reply = management::http_call(options, call.method, call.target, call.body);
-  if (!reply && has_connected && !call.in_doubt_advice.empty())
-    return error(ErrorCode::failed, reply.error().message + "\n" + call.in_doubt_advice);
-  if (!reply) {
-    // The message names the host. One that says nothing in time is as good as none.
-    const bool silent = reply.error().code == ErrorCode::deadline;
-    return error(silent ? ErrorCode::unreachable : reply.error().code, reply.error().message);
+CallResult<std::string> Client::exchange(const management::Operation& operation, management::Value request,
+                                         management::Value reply) const {
+  const management::EncodedRequest encoded = management::encode_request(operation, request);
+  const auto sent = management::http_call({host, port, timeout + answer_margin, idempotency_key},
+                                          encoded.method, encoded.target, encoded.body);
+  if (!sent) {
+    const bool is_silent = sent.error().code == ErrorCode::deadline;
+    return CallError{error(is_silent ? ErrorCode::unreachable : sent.error().code, sent.error().message)};
   }
-  if (reply.value().status < 200 || reply.value().status > 299) {
-    return error(ErrorCode::failed, "host " + name_of(client) + ": " + words_of(reply.value()));
+  const management::HttpReply& response = sent.value();
+  if (response.status < 200 || response.status > 299) {
+    return CallError{error(ErrorCode::failed, "host {}: {}", address_of(*this), refusal_text(response)),
+                     response.status};
   }
-  return std::move(reply).value().body;
-}
-
-Result<nlohmann::ordered_json> call_host_for_json(const Client& client, const Call& call) {
-  SHOAL_TRY(body, call_host(client, call));
-  auto document = nlohmann::ordered_json::parse(body, nullptr, false);
-  if (document.is_discarded()) {
-    return error(
-        ErrorCode::failed,
-        "host " + name_of(client) + " answered with no JSON: is this the management port of a shoal host?");
+  if (reply.kind() == management::Value::Kind::object && expects_body(operation, response.status)) {
+    if (const Result<void> read = management::read_reply(response.body, reply); !read) {
+      return CallError{error(ErrorCode::failed,
+                             "host {} sent an unexpected reply ({}): is this the management port of a "
+                             "compatible shoal host?",
+                             address_of(*this), read.error().message)};
+    }
   }
-  return document;
+  return operation.content_type == "application/json" ? on_one_line(response.body) : response.body;
 }
 
-bool has_status(const Result<nlohmann::ordered_json>& answer, unsigned status) {
-  return !answer && answer.error().message.ends_with("(HTTP " + std::to_string(status) + ")");
-}
-
-std::string body_of(const nlohmann::ordered_json& document) {
-  return document.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
-}
-
-int print_answer(const Client& client, const Result<nlohmann::ordered_json>& answer,
-                 const std::function<std::string(const nlohmann::ordered_json&)>& text_of) {
-  if (!answer) return fail(answer.error());
-  std::cout << (client.format == Format::json ? body_of(answer.value()) + "\n" : text_of(answer.value()));
-  return process::exit_ok;
+Frame Client::in_format(Frame text, const std::string& json) const {
+  return format == Format::json ? Frame{json + "\n", text.exit_code} : std::move(text);
 }
 
 }  // namespace shoal::command

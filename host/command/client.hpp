@@ -1,40 +1,75 @@
 #pragma once
-// Calls to a running host. [main]
+// Client: typed calls to the endpoints of a running host, and the printing of their replies. [main]
 
-#include <functional>
-#include <nlohmann/json.hpp>
+#include <chrono>
+#include <cstdint>
 #include <string>
-#include <string_view>
+#include <type_traits>
+#include <utility>
 
-#include "host/command/request.hpp"
+#include "host/command/output/watch.hpp"
+#include "host/management/api/endpoint.hpp"
 #include "shoal/base/result.hpp"
+
+namespace shoal::management::endpoints {}
 
 namespace shoal::command {
 
-struct Call {
-  std::string_view method;  // "GET", "POST", "PUT", "DELETE"
-  std::string target;
-  std::string body;
-  std::string idempotency_key = {};  // empty: none
-  // Advice for a change whose outcome is unknown. With it, losing a connected host is `failed`.
-  std::string in_doubt_advice = {};
+namespace endpoints = management::endpoints;
+
+inline constexpr std::chrono::seconds client_timeout_default{5};
+
+// The message names the host. The code is `unreachable` if the host did not reply in time, otherwise
+// `failed`.
+struct CallError : Error {
+  unsigned http_status = 0;  // 0: there was no error response
 };
 
-// The body of the host's answer. Errors name the host: unreachable when it could not be reached or did not
-// answer in time, failed with the host's own words when it answered with a problem.
-Result<std::string> call_host(const Client& client, const Call& call);
+template <class T>
+using CallResult =
+    BOOST_OUTCOME_V2_NAMESPACE::basic_result<T, CallError, BOOST_OUTCOME_V2_NAMESPACE::policy::all_narrow>;
 
-// The same for answers that are JSON, with the members in the host's order.
-Result<nlohmann::ordered_json> call_host_for_json(const Client& client, const Call& call);
+template <class Out>
+struct Reply {
+  Out value{};
+  std::string json{};  // the body on one line; it may have fields that this version does not know
+};
 
-// Whether the host has answered with a problem of that HTTP status.
-bool has_status(const Result<nlohmann::ordered_json>& answer, unsigned status);
+struct Client {
+  template <class In, class Out>
+  CallResult<Reply<Out>> call(const management::Endpoint<In, Out>& endpoint,
+                              const std::type_identity_t<In>& request) const {
+    Reply<Out> reply;
+    SHOAL_TRY(json,
+              exchange(endpoint.operation, management::value_of(request), management::value_of(reply.value)));
+    reply.json = std::move(json);
+    return reply;
+  }
 
-// A document as the body of a call. What is not UTF-8 becomes U+FFFD.
-std::string body_of(const nlohmann::ordered_json& document);
+  // Calls the endpoint and prints its reply, once or at each interval of `watch`. `to_text` takes the reply,
+  // and returns a string or a Frame. Returns the exit code.
+  template <class In, class Out, class ToText>
+  int print(const management::Endpoint<In, Out>& endpoint, const std::type_identity_t<In>& request,
+            const ToText& to_text, const Watch& watch = {}) const {
+    return show(watch, format, [&]() -> Result<Frame> {
+      SHOAL_TRY(reply, call(endpoint, request));
+      return in_format(Frame{to_text(reply.value)}, reply.json);
+    });
+  }
 
-// Prints the answer in the client's format, or reports its error. Gives the exit code.
-int print_answer(const Client& client, const Result<nlohmann::ordered_json>& answer,
-                 const std::function<std::string(const nlohmann::ordered_json&)>& text_of);
+  // With --format json, replaces the frame's text with the document.
+  Frame in_format(Frame text, const std::string& json) const;
+
+  std::string host = "127.0.0.1";
+  std::uint16_t port = 8558;
+  std::chrono::milliseconds timeout = client_timeout_default;
+  Format format = Format::text;
+  std::string idempotency_key{};  // empty: none
+
+ private:
+  // Fills `reply` if it is a described struct and the response has a body. Returns the body.
+  CallResult<std::string> exchange(const management::Operation& operation, management::Value request,
+                                   management::Value reply) const;
+};
 
 }  // namespace shoal::command

@@ -1,90 +1,105 @@
+// `shoal cluster`: members, membership events, joining and leaving.
+
 #include <chrono>
 #include <iostream>
-#include <utility>
 
-#include "host/command/client.hpp"
+#include "host/command/command_line.hpp"
+#include "host/command/command_options.hpp"
 #include "host/command/output/cluster_text.hpp"
-#include "host/command/output/json_table.hpp"
-#include "host/command/output/report.hpp"
-#include "host/command/output/terminal.hpp"
-#include "host/command/output/watch.hpp"
+#include "host/command/output/text_table.hpp"
 #include "host/command/pages.hpp"
-#include "host/command/perform.hpp"
-#include "host/management/api/percent.hpp"
-#include "host/process/exit_code.hpp"
+#include "host/management/api/akka.hpp"
+#include "host/management/api/health.hpp"
 
 namespace shoal::command {
 namespace {
 
-using Json = nlohmann::ordered_json;
-using Clock = std::chrono::steady_clock;
+constexpr std::chrono::milliseconds health_poll_interval{100};
 
-constexpr std::chrono::milliseconds look_interval{100};
-
-Result<Look> look_at_members(const ClusterMembers& request) {
-  SHOAL_TRY(cluster, call_host_for_json(request.client, {"GET", "/v1/cluster", ""}));
-  return Look{request.client.format == Format::json ? cluster.dump() + "\n" : members_text(cluster),
-              process::exit_ok};
+// Returns the member list if the host and its cluster are healthy, and otherwise the reason.
+Result<Frame> check_health(const Client& client) {
+  SHOAL_TRY(reply, client.call(endpoints::show_cluster, {}));
+  if (const std::string issue = cluster_issue(reply.value); !issue.empty())
+    return error(ErrorCode::unavailable, issue);
+  if (const auto ready = client.call(endpoints::readyz, {}); !ready)
+    return error(ready.error().code, "the host is not ready: {}", ready.error().message);
+  return client.in_format({members_text(reply.value)}, reply.json);
 }
 
-// The members of a healthy host; `unavailable` says what is still missing.
-Result<Look> look_at_health(const ClusterMembers& request) {
-  SHOAL_TRY(status, call_host_for_json(request.client, {"GET", "/v1/status", ""}));
-  SHOAL_TRY(cluster, call_host_for_json(request.client, {"GET", "/v1/cluster", ""}));
-  const std::string issue = cluster_issue(cluster);
-  if (!issue.empty()) return error(ErrorCode::unavailable, issue);
-  if (!status.value("ready", false)) {
-    const auto reasons = status.value("reasons", Json::array());
-    return error(ErrorCode::unavailable, "the host is not ready: " + reasons.dump());
-  }
-  return look_at_members(request);
-}
-
-int wait_until_healthy(const ClusterMembers& request) {
+int wait_until_healthy(const Client& client) {
+  using std::chrono::steady_clock;
   const process::StopSignals signals(host_was_silent);
-  const auto deadline = Clock::now() + request.client.timeout;
+  const auto deadline = steady_clock::now() + client.timeout;
   for (;;) {
-    const auto found = look_at_health(request);
-    if (found) {
-      std::cout << found.value().page;
+    const auto health = check_health(client);
+    if (health) {
+      std::cout << health.value().page;
       return process::exit_ok;
     }
-    if (Clock::now() < deadline && wait_for(look_interval, signals) == WaitEnd::time) continue;
-    report(found.error().message);
-    return found.error().code == ErrorCode::unreachable ? process::exit_unreachable : process::exit_unhealthy;
+    if (steady_clock::now() < deadline && wait_for(health_poll_interval, signals) == WaitEnd::time) continue;
+    report(health.error().message);
+    return health.error().code == ErrorCode::unreachable ? process::exit_unreachable
+                                                         : process::exit_unhealthy;
   }
 }
 
-int change(const Client& client, const Call& call) {
-  return print_answer(client, call_host_for_json(client, call),
-                      [](const Json& reply) { return cell_of(reply, "message") + "\n"; });
+std::string acknowledgement_text(const management::AkkaMessage& reply) { return cell(reply.message) + "\n"; }
+
+void add_cluster_members(const Command& command) {
+  auto& waits = command.state<bool>();
+  command.flag("--exit-when-healthy", waits,
+               "Wait up to --timeout until the host is ready and the membership has converged");
+  const Client& client = add_client(command);
+  const Watch& watch = add_watch(command);
+  command.footer("Exit code 10 if --exit-when-healthy times out.");
+  command.action([&] {
+    return waits ? wait_until_healthy(client)
+                 : client.print(endpoints::show_cluster, {}, members_text, watch);
+  });
+}
+
+void add_cluster_join(const Command& command) {
+  auto& request = command.state<management::JoinCluster>();
+  command.option("address", request.address, "The other host").required().form("HOST:PORT");
+  const Client& client = add_client(command);
+  command.action([&] { return client.print(endpoints::join_cluster, request, acknowledgement_text); });
+}
+
+void add_member_change(const Command& command, const char* operation) {
+  auto& request = command.state<management::ChangeMember>();
+  request.operation = operation;
+  command.option("node", request.node, "The member's name or address").required();
+  const Client& client = add_client(command);
+  command.action([&] { return client.print(endpoints::change_member, request, acknowledgement_text); });
+}
+
+void add_cluster_explain(const Command& command) {
+  auto& member = command.state<management::MemberPath>();
+  command.option("node", member.node, "The member's name or address").required();
+  const Client& client = add_client(command);
+  command.action([&] { return client.print(endpoints::explain_member, member, explanation_text); });
+}
+
+void add_cluster_events(const Command& command) {
+  auto& query = command.state<management::PageQuery>();
+  const Watch& follow = add_follow(command, query.limit);
+  const Client& client = add_client(command);
+  command.action([&] {
+    return show_pages(client, endpoints::list_cluster_events, query, follow,
+                      &management::ClusterEventPage::events, event_text);
+  });
 }
 
 }  // namespace
 
-int perform(const ClusterMembers& request, const Process&) {
-  if (request.exit_when_healthy) return wait_until_healthy(request);
-  return show(request.watch, request.client.format, [&request] { return look_at_members(request); });
-}
-
-int perform(const ClusterJoin& request, const Process&) {
-  return change(request.client, {"POST", "/cluster/members", body_of({{"address", request.address}})});
-}
-
-int perform(const ClusterChange& request, const Process&) {
-  return change(request.client, {"PUT", "/cluster/members/" + management::percent_encode(request.node),
-                                 Json{{"operation", request.operation}}.dump()});
-}
-
-int perform(const ClusterExplain& request, const Process&) {
-  const auto reply = call_host_for_json(
-      request.client, {"GET", "/v1/cluster/explain/" + management::percent_encode(request.node), ""});
-  return print_answer(request.client, reply, explanation_text);
-}
-
-int perform(const ClusterEvents& request, const Process&) {
-  return show_pages(
-      {request.client, "/v1/cluster/events", "events", request.limit, request.follow, event_text});
+void add_cluster_commands(const Command& root) {
+  const Command group = root.group("cluster", "Inspect and change the cluster's membership");
+  add_cluster_members(group.add("members", "List the members as one host sees them"));
+  add_cluster_join(group.add("join", "Tell a host to join the cluster of another"));
+  add_member_change(group.add("leave", "Tell a member to leave the cluster and exit"), "leave");
+  add_member_change(group.add("down", "Mark a member that will not return as down"), "down");
+  add_cluster_explain(group.add("explain", "Explain a member's state"));
+  add_cluster_events(group.add("events", "Show recent membership events"));
 }
 
 }  // namespace shoal::command

@@ -1,19 +1,28 @@
 #pragma once
-// The arguments of `shoal` read into a request. The only place that knows the command line library.
+// The command line of `shoal`. Each group of commands is added by a source of its own, which holds their
+// options and actions. Results go to stdout, and everything else to stderr as `shoal: …`. [main]
 
-#include <string>
-#include <variant>
-
-#include "host/command/request.hpp"
+#include "host/command/command.hpp"
 
 namespace shoal::command {
 
-// The command line was its own answer: help, the version or a usage error, already written.
-struct Finished {
-  int exit_code = 0;
-};
+// Returns the exit code (exit_code.hpp).
+int run_command_line(const Process& process, int argument_count, const char* const* arguments);
 
-// Help and version go to stdout, usage errors to stderr as `shoal: …` with exit code 2.
-std::variant<Request, Finished> read_command_line(int argument_count, const char* const* arguments);
+void add_host_commands(const Command& root);
+void add_dev_module(const Command& dev);
+void add_dev_kafka(const Command& dev);
+void add_feed_commands(const Command& root);
+void add_entity_commands(const Command& root);
+void add_entity_history(const Command& entity);
+void add_type_commands(const Command& root);
+void add_shard_commands(const Command& root);
+void add_strategy_commands(const Command& root);
+void add_module_commands(const Command& root);
+void add_cluster_commands(const Command& root);
+void add_key_commands(const Command& root);
+void add_journal_commands(const Command& root);
+void add_status_command(const Command& root);
+void add_top_command(const Command& root);
 
 }  // namespace shoal::command

@@ -4,66 +4,80 @@
 
 namespace shoal::command {
 
-CLI::App& group(CLI::App& parent, const std::string& name, const std::string& doc) {
-  CLI::App* command = parent.add_subcommand(name, doc);
-  command->require_subcommand(1);
-  return *command;
-}
-
-void add_config(CLI::App& command, ConfigSource& source) {
-  command.add_option("--config", source.file, "The configuration file; without it the defaults hold")
-      ->option_text("FILE");
-  command.add_option("--set", source.sets, "Sets one key; wins over file and environment; may be repeated")
-      ->option_text("KEY=VALUE")
-      ->allow_extra_args(false);
-}
-
-void add_format(CLI::App& command, Format& format) {
-  add_read(command, "--format", format, read_format, "text for people, json for one JSON document on a line")
-      ->option_text("text|json");
-}
-
-void add_client(CLI::App& command, Client& client) {
-  add_connection(command, client);
-  add_format(command, client.format);
-}
-
-void add_connection(CLI::App& command, Client& client) {
+Client& add_connection(const Command& command, std::chrono::seconds timeout) {
+  auto& client = command.state<Client>();
+  client.timeout = timeout;
   command
-      .add_option_function<std::string>(
-          "--management",
-          [&client](const std::string& text) {
-            if (auto read = read_management(text, client); !read) {
-              throw CLI::ValidationError("--management", read.error().message);
-            }
-          },
-          "The host's management interface (default 127.0.0.1:8558)")
-      ->option_text("HOST:PORT");
-  add_read(
-      command, "--timeout", client.timeout, read_timeout,
-      "How long to wait for the answer (default " + std::to_string(client.timeout.count() / 1'000) + "s)")
-      ->option_text("DURATION");
+      .parsed(
+          "--management", [&client](const std::string& text) { return read_management(text, client); },
+          "The host's management address (default 127.0.0.1:8558)")
+      .form("HOST:PORT");
+  command
+      .option("--timeout", client.timeout, read_timeout,
+              fmt::format("How long to wait for the reply (default {}s)", timeout.count()))
+      .form("DURATION");
+  return client;
 }
 
-void add_watch(CLI::App& command, Watch& watch) {
-  add_read(command, "--watch", watch, read_interval,
-           "Look again every so often (default 2 s) until SIGINT, SIGTERM or q; as the last option")
-      ->expected(0, 1)
-      ->default_str("2")
-      ->option_text("[SECONDS]");
+Client& add_client(const Command& command, std::chrono::seconds timeout) {
+  Client& client = add_connection(command, timeout);
+  add_format(command, client.format);
+  return client;
 }
 
-void add_assignments(CLI::App& command, const std::string& name, Assignments& slot, const std::string& doc) {
-  const auto read = [&slot, name](const std::vector<std::string>& texts) {
-    for (const std::string& text : texts) {
-      const auto assignment = read_assignment(text);
-      if (!assignment) throw CLI::ValidationError(name, assignment.error().message);
-      slot.insert_or_assign(assignment.value().first, assignment.value().second);
-    }
+void add_format(const Command& command, Format& format) {
+  command.option("--format", format, read_format, "text (default), or json for one JSON document per line")
+      .form("text|json");
+}
+
+ConfigSource& add_config(const Command& command) {
+  auto& source = command.state<ConfigSource>();
+  command
+      .option("--config", source.file, read_path, "The configuration file; without one, the defaults apply")
+      .form("FILE");
+  command.option("--set", source.sets, "Set a key, overriding the file and the environment; repeatable")
+      .form("KEY=VALUE");
+  return source;
+}
+
+Watch& add_watch(const Command& command) {
+  auto& watch = command.state<Watch>();
+  command
+      .option("--watch", watch, read_interval,
+              "Refresh at this interval (default 2) until SIGINT, SIGTERM or q; give it last")
+      .implicit("2")
+      .form("[SECONDS]");
+  return watch;
+}
+
+Watch& add_follow(const Command& command, std::size_t& limit) {
+  auto& follow = command.state<Watch>();
+  command
+      .option("-f,--follow", follow, read_interval,
+              "Poll for new ones at this interval (default 1) until SIGINT, SIGTERM or q; give it last")
+      .implicit("1")
+      .form("[SECONDS]");
+  command.number("--limit", limit, {1, management::page_limit_max}, "The maximum per request (default 100)");
+  return follow;
+}
+
+void add_entity_type(const Command& command, std::string& type) {
+  command.option("type", type, "The entity type").required();
+}
+
+void add_entity(const Command& command, management::EntityPath& entity) {
+  add_entity_type(command, entity.type);
+  command.option("id", entity.id, "The entity's id").required();
+}
+
+void add_assignments(const Command& command, const std::string& name, Assignments& slot,
+                     const std::string& doc) {
+  const auto parse = [&slot](const std::string& text) -> Result<void> {
+    SHOAL_TRY(assignment, read_assignment(text));
+    slot.insert_or_assign(assignment.first, assignment.second);
+    return success();
   };
-  command.add_option_function<std::vector<std::string>>(name, read, doc)
-      ->allow_extra_args(false)
-      ->option_text("KEY=VALUE");
+  command.repeated(name, parse, doc).form("KEY=VALUE");
 }
 
 }  // namespace shoal::command

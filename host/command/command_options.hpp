@@ -1,53 +1,39 @@
 #pragma once
-// The pieces that the tree of commands is made of: groups, leaves, and the options that many commands have.
+// Options that many commands share. Each function returns the object that its options fill.
 
-#include <CLI/CLI.hpp>
-#include <functional>
+#include <chrono>
+#include <cstddef>
+#include <map>
 #include <string>
-#include <utility>
-#include <vector>
 
-#include "host/command/request.hpp"
+#include "host/command/client.hpp"
+#include "host/command/command.hpp"
+#include "host/command/configuration.hpp"
+#include "host/management/api/parameters.hpp"
 
 namespace shoal::command {
 
-// Gives the request of the command that was given, once the line is parsed.
-using Chosen = std::function<Request()>;
+// A host waits 35 s for the coordinator, and then reports whether a change may have been applied.
+inline constexpr std::chrono::seconds coordinator_timeout{40};
 
-CLI::App& group(CLI::App& parent, const std::string& name, const std::string& doc);
-
-// A command that fills `request`, and sets `chosen` when it was given.
-template <class T>
-CLI::App& add_leaf(CLI::App& parent, const std::string& name, const std::string& doc, T& request,
-                   Chosen& chosen) {
-  CLI::App* command = parent.add_subcommand(name, doc);
-  command->callback([&chosen, &request] { chosen = [&request] { return Request{request}; }; });
-  return *command;
-}
-
-// An option whose value is read by `read` into `slot`; its error becomes a usage error.
-template <class T, class Read>
-CLI::Option* add_read(CLI::App& command, const std::string& name, T& slot, Read read,
-                      const std::string& doc) {
-  return command.add_option_function<std::string>(
-      name,
-      [&slot, read, name](const std::string& text) {
-        auto value = read(text);
-        if (!value) throw CLI::ValidationError(name, value.error().message);
-        slot = std::move(value).value();
-      },
-      doc);
-}
-
-// KEY=VALUE, any number of times; of one key the last counts.
-void add_assignments(CLI::App& command, const std::string& name, Assignments& slot, const std::string& doc);
+// --management and --timeout.
+Client& add_connection(const Command& command, std::chrono::seconds timeout = client_timeout_default);
+// The same, and --format.
+Client& add_client(const Command& command, std::chrono::seconds timeout = client_timeout_default);
+void add_format(const Command& command, Format& format);
 // --config and --set.
-void add_config(CLI::App& command, ConfigSource& source);
-void add_format(CLI::App& command, Format& format);
-// --management and --timeout, whose default is what `client` has.
-void add_connection(CLI::App& command, Client& client);
-// Both of the above.
-void add_client(CLI::App& command, Client& client);
-void add_watch(CLI::App& command, Watch& watch);
+ConfigSource& add_config(const Command& command);
+Watch& add_watch(const Command& command);
+// --follow and --limit.
+Watch& add_follow(const Command& command, std::size_t& limit);
+// The positional argument `type`.
+void add_entity_type(const Command& command, std::string& type);
+// The positional arguments `type` and `id`.
+void add_entity(const Command& command, management::EntityPath& entity);
+
+using Assignments = std::map<std::string, std::string>;
+// KEY=VALUE, repeatable. The last value of a key wins.
+void add_assignments(const Command& command, const std::string& name, Assignments& slot,
+                     const std::string& doc);
 
 }  // namespace shoal::command

@@ -3,14 +3,16 @@
 #include <spdlog/spdlog.h>
 
 #include <iostream>
-#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "host/app.hpp"
-#include "host/command/output/report.hpp"
+#include "host/command/command_line.hpp"
+#include "host/command/command_options.hpp"
 #include "host/config/explain.hpp"
 #include "host/control/start_check.hpp"
 #include "host/kafka/client_config.hpp"
+#include "host/management/api/json_codec.hpp"
+#include "host/process/exit_code.hpp"
 #include "host/process/logging.hpp"
 
 namespace shoal::command {
@@ -28,6 +30,55 @@ Result<config::Loaded> read_configuration(const ConfigSource& source, const Proc
   return config::load(options);
 }
 
+void add_run(const Command& command) {
+  ConfigSource& source = add_config(command);
+  auto& seeds = command.state<std::vector<std::string>>();
+  command.option("--seed", seeds, "A host of the cluster to join; overrides cluster.seeds; repeatable")
+      .form("HOST:PORT");
+  command.action([&, command]() -> Exit {
+    if (!seeds.empty())
+      source.sets.push_back("cluster.seeds=" + management::write_json(management::value_of(seeds)));
+    const auto load = [&] { return load_configuration(source, command.process()); };
+    SHOAL_TRY(loaded, load());
+    process::start_logging(loaded.config.log);
+    const int exit_code = host::run(std::move(loaded), load);
+    process::await_log();
+    return exit_code;
+  });
+}
+
+void add_check_config(const Command& command) {
+  const ConfigSource& source = add_config(command);
+  command.action([&, command]() -> Exit {
+    SHOAL_TRY(loaded, read_configuration(source, command.process()));
+    // Only the errors of the host's components are of interest, not their log.
+    spdlog::set_level(spdlog::level::off);
+    SHOAL_TRYV(control::check_start(loaded.config));
+    std::cout << (source.file ? source.file->string() : "the configuration") << ": ok\n";
+    return process::exit_ok;
+  });
+}
+
+void add_print_config(const Command& command) {
+  const ConfigSource& source = add_config(command);
+  auto& key = command.state<std::string>();
+  command.option("--explain", key, "Describe one key and its values, without reading a file")
+      .not_empty()
+      .form(config_key_form)
+      .excludes("--config")
+      .excludes("--set");
+  command.action([&, command]() -> Exit {
+    if (key.empty()) {
+      SHOAL_TRY(loaded, load_configuration(source, command.process()));
+      std::cout << config::to_toml(loaded.settings);
+    } else {
+      SHOAL_TRY(explanation, config::explain(key));
+      std::cout << explanation;
+    }
+    return process::exit_ok;
+  });
+}
+
 }  // namespace
 
 Result<config::Loaded> load_configuration(const ConfigSource& source, const Process& process) {
@@ -36,40 +87,10 @@ Result<config::Loaded> load_configuration(const ConfigSource& source, const Proc
   return loaded;
 }
 
-int perform(const Run& request, const Process& process) {
-  ConfigSource source = request.source;
-  if (!request.seeds.empty()) source.sets.push_back("cluster.seeds=" + nlohmann::json(request.seeds).dump());
-  auto loaded = load_configuration(source, process);
-  if (!loaded) return fail(loaded.error());
-  process::start_logging(loaded.value().config.log);
-  const int exit_code =
-      host::run(std::move(loaded).value(), [&] { return load_configuration(source, process); });
-  process::await_log();
-  return exit_code;
-}
-
-// The parts of the host are asked for their errors, not for what they log.
-int perform(const CheckConfig& request, const Process& process) {
-  const auto loaded = read_configuration(request.source, process);
-  if (!loaded) return fail(loaded.error());
-  spdlog::set_level(spdlog::level::off);
-  if (const auto checked = control::check_start(loaded.value().config); !checked)
-    return fail(checked.error());
-  std::cout << (request.source.file ? request.source.file->string() : "the configuration") << ": ok\n";
-  return process::exit_ok;
-}
-
-int perform(const PrintConfig& request, const Process& process) {
-  if (request.explained) {
-    const auto explained = config::explain(*request.explained);
-    if (!explained) return fail(explained.error());
-    std::cout << explained.value();
-    return process::exit_ok;
-  }
-  auto loaded = load_configuration(request.source, process);
-  if (!loaded) return fail(loaded.error());
-  std::cout << config::to_toml(loaded.value().settings);
-  return process::exit_ok;
+void add_host_commands(const Command& root) {
+  add_run(root.add("run", "Run a host until SIGTERM or SIGINT"));
+  add_check_config(root.add("check-config", "Validate a configuration and report every error"));
+  add_print_config(root.add("print-config", "Show the effective configuration and the origin of each value"));
 }
 
 }  // namespace shoal::command

@@ -2,46 +2,52 @@
 
 #include <algorithm>
 #include <chrono>
-#include <iomanip>
 #include <iostream>
 #include <map>
 #include <system_error>
 #include <utility>
 
+#include "host/command/arguments.hpp"
+#include "host/command/command_line.hpp"
 #include "host/command/configuration.hpp"
 #include "host/command/dev_processes.hpp"
 #include "host/command/module_calls.hpp"
 #include "host/command/module_project.hpp"
-#include "host/command/output/json_table.hpp"
 #include "host/command/output/module_text.hpp"
 #include "host/command/output/report.hpp"
 #include "host/command/output/text_table.hpp"
-#include "host/command/perform.hpp"
 #include "host/config/type_settings.hpp"
+#include "host/management/api/json_codec.hpp"
+#include "host/management/api/percent.hpp"
 #include "host/process/data_directory.hpp"
 
 namespace shoal::command {
 namespace {
 
 namespace fs = std::filesystem;
-using Json = nlohmann::ordered_json;
+using management::ModuleOverview;
 using Clock = std::chrono::steady_clock;
 
 constexpr std::chrono::milliseconds host_check_interval{200};
 constexpr std::chrono::milliseconds host_start_interval{10};
 // Editors write several files for one save.
 constexpr std::chrono::milliseconds save_debounce{15};
-// Between two saves: a host that crashes by itself would be started forever.
+// The limit between two saves, so that a host that keeps crashing is not restarted forever.
 constexpr int host_starts_max = 5;
 
 void print_line(const std::string& line) { std::cout << printable(line) << '\n' << std::flush; }
 
-std::string stuck_reason(const Json& module) {
-  const Json& stuck = list_of(module, "stuck");
-  const Json first = stuck.empty() ? Json() : stuck.front();
-  return cell_of(module, "stuck_count") + " stuck, such as " + cell_of(first, "type") + " " +
-         cell_of(first, "id") + ": " + cell_of(first, "reason");
+std::string stuck_reason(const ModuleOverview& module) {
+  const ModuleOverview::Stuck first = module.stuck.empty() ? ModuleOverview::Stuck() : module.stuck.front();
+  return fmt::format("{} stuck, such as {} {}: {}", module.stuck_count, cell(first.type),
+                     cell(management::percent_encode(first.id)), cell(first.reason));
 }
+
+struct DevModule {
+  fs::path directory = ".";
+  std::optional<fs::path> config;  // default: host.toml in the directory, if it exists
+  bool reset = false;
+};
 
 class EditLoop {
  public:
@@ -53,15 +59,15 @@ class EditLoop {
         source_(std::move(source)),
         config_(std::move(config)),
         processes_(std::move(watcher)) {
-    change_.client.port = config_.node.management_port;
-    change_.allowed = {"one-way", "dead-letters", "drop-type"};
+    client_.port = config_.node.management_port;
+    client_.timeout = deployment_timeout;
   }
 
   int run() {
     if (host_answers()) {
-      return fail(error(ErrorCode::failed, "a host already listens on port " +
-                                               std::to_string(change_.client.port) +
-                                               ": stop it, or set another node.management_port"));
+      return fail(error(ErrorCode::failed,
+                        "a host already listens on port {}: stop it, or set another node.management_port",
+                        client_.port));
     }
     while (!processes_.is_stopping()) {
       if (processes_.has_saves()) {
@@ -116,13 +122,13 @@ class EditLoop {
   // --- The host
 
   bool host_answers() const {
-    const auto answer = call_host(change_.client, {"GET", "/v1/modules", ""});
+    const auto answer = client_.call(endpoints::list_modules, {});
     return answer || answer.error().code != ErrorCode::unreachable;
   }
 
   std::vector<std::string> host_arguments() const {
     std::vector<std::string> sets = source_.sets;
-    Json directories = Json::array();
+    std::vector<std::string> directories;
     for (const fs::path& directory : config_.node.module_directories)
       directories.push_back(directory.string());
     for (const auto& [file, module] : modules_) {
@@ -133,7 +139,7 @@ class EditLoop {
           sets.push_back("modules." + std::to_string(index) + ".path=" + file.string());
       }
     }
-    sets.push_back("node.module_directories=" + body_of(directories));
+    sets.push_back("node.module_directories=" + management::write_json(management::value_of(directories)));
     std::vector<std::string> arguments{"run"};
     if (source_.file) arguments.insert(arguments.end(), {"--config", source_.file->string()});
     for (const std::string& set : sets) arguments.insert(arguments.end(), {"--set", set});
@@ -144,13 +150,13 @@ class EditLoop {
   bool start_host() {
     ++host_starts_;
     if (const auto started = processes_.start_host(host_arguments()); !started) {
-      print_line("host: not started: " + started.error().message);
+      print_line(fmt::format("host: not started: {}", started.error().message));
       return false;
     }
     while (processes_.pause(host_start_interval)) {
       if (host_answers()) return true;
       if (const auto ending = processes_.take_host_ending()) {
-        print_line("host: ended " + *ending + " at its start; the next save tries again");
+        print_line(fmt::format("host: ended {} at its start; the next save tries again", *ending));
         return false;
       }
     }
@@ -161,66 +167,74 @@ class EditLoop {
   void restart_host(const std::string& ending) {
     if (processes_.is_stopping()) return;
     if (host_starts_ >= host_starts_max)
-      return print_line("host: ended " + ending + " again; the next save starts it");
+      return print_line(fmt::format("host: ended {} again; the next save starts it", ending));
     if (!start_host()) return;
     std::string notes;
     for (const auto& [file, module] : modules_) {
-      const auto shown = settle(show_call(module.id));
-      if (shown && !member_of(shown.value(), "note").is_null())
-        notes += "; " + module.id + ": " + cell_of(shown.value(), "note");
+      const auto shown = settled(module.id);
+      if (shown && !shown.value().note.empty())
+        notes += fmt::format("; {}: {}", module.id, shown.value().note);
     }
-    print_line("host: ended " + ending + ", started again" + notes);
+    print_line(fmt::format("host: ended {}, started again{}", ending, notes));
   }
 
   // --- Loading
 
-  Result<Json> await(Result<Json> answer) {
-    if (!answer) return answer;
-    return await_module(
-        change_.client, std::move(answer).value(),
-        [this](std::chrono::milliseconds time, const Json&) { return processes_.pause(time); });
+  Result<ModuleOverview> await(const CallResult<ModuleReply>& accepted) {
+    if (!accepted) return accepted.error();
+    const auto pause = [this](std::chrono::milliseconds time, const ModuleOverview&) {
+      return processes_.pause(time);
+    };
+    SHOAL_TRY(reply, await_module(client_, accepted.value(), pause));
+    return reply.value.overview;
   }
 
-  Result<Json> settle(const Call& call) { return await(call_host_for_json(change_.client, call)); }
-
-  ModuleChange with_reset() const {
-    ModuleChange change = change_;
-    change.allowed.emplace_back("reset");
-    return change;
+  Result<ModuleOverview> settled(const std::string& id) {
+    return await(client_.call(endpoints::show_module, {id}));
   }
 
-  // The module's document once the file runs; else why it does not.
-  Result<Json> load(const fs::path& file, Module& module) {
-    // A host takes no third file: what a crash or an earlier run has left must end first.
-    if (const auto before = settle(show_call(module.id)); before && is_stuck(before.value())) {
+  Result<ModuleOverview> roll_back(const std::string& id) {
+    return await(client_.call(endpoints::roll_back_module, {{id}, safe_losses_}));
+  }
+
+  static std::vector<std::string> all_losses() {
+    return {management::loss_names.begin(), management::loss_names.end()};
+  }
+
+  // Returns the module's state once the file runs.
+  Result<ModuleOverview> load(const fs::path& file, Module& module) {
+    // A host runs at most two generations, so an unfinished replacement must end first.
+    if (const auto before = settled(module.id); before && is_stuck(before.value())) {
       if (!resets_) return roll_back_and_retry(file, module, before.value());
       SHOAL_TRYV(reset(before.value()));
     }
     return replace(file, module);
   }
 
-  Result<Json> roll_back_and_retry(const fs::path& file, Module& module, const Json& stuck) {
-    SHOAL_TRY(after, settle(rollback_call(module.id, change_)));
+  Result<ModuleOverview> roll_back_and_retry(const fs::path& file, Module& module,
+                                             const ModuleOverview& stuck) {
+    SHOAL_TRY(after, roll_back(module.id));
     if (!is_stuck(after)) return replace(file, module);
-    return error(ErrorCode::refused, stuck_reason(stuck) + "; run this command with --reset");
+    return error(ErrorCode::refused, "{}; run this command with --reset", stuck_reason(stuck));
   }
 
-  Result<Json> replace(const fs::path& file, Module& module) {
-    auto answer = call_host_for_json(change_.client, load_call(file, change_));
-    // Only now with `reset`, which would hide stuck entities from this command.
-    if (resets_ && has_status(answer, 422))
-      answer = call_host_for_json(change_.client, load_call(file, with_reset()));
-    if (!answer) return answer;
-    module.id = cell_of(answer.value(), "id");
-    const ModuleTarget target = target_of(answer.value(), change_.share);
-    SHOAL_TRY(after, await(std::move(answer)));
+  Result<ModuleOverview> replace(const fs::path& file, Module& module) {
+    const std::string path = file.lexically_normal().string();
+    auto accepted = client_.call(endpoints::load_module, {path, 100, safe_losses_});
+    // `reset` is allowed only as a last resort, because it would hide stuck entities from this command.
+    if (resets_ && !accepted && accepted.error().http_status == 422)
+      accepted = client_.call(endpoints::load_module, {path, 100, all_losses()});
+    if (!accepted) return accepted.error();
+    module.id = accepted.value().value.overview.id;
+    const ModuleTarget target = target_of(accepted.value().value.overview, 100);
+    SHOAL_TRY(after, await(accepted));
     if (is_stuck(after) && resets_) return reset(after);
     if (is_stuck(after)) {
-      SHOAL_TRY(rolled_back, settle(rollback_call(module.id, change_)));
+      SHOAL_TRY(rolled_back, roll_back(module.id));
       return error(
           ErrorCode::refused,
-          stuck_reason(after) + (is_stuck(rolled_back) ? "; the rollback is stuck too" : "; rolled back") +
-              ". A changed field needs .state<Older>() and migrate; --reset starts the entities empty");
+          "{}; {}. A changed field needs .state<Older>() and migrate; --reset starts the entities empty",
+          stuck_reason(after), is_stuck(rolled_back) ? "the rollback is stuck too" : "rolled back");
     }
     const std::string shortfall = shortfall_of(after, target);
     if (!shortfall.empty()) return error(ErrorCode::refused, shortfall);
@@ -228,11 +242,11 @@ class EditLoop {
   }
 
   // A host parks durable entities rather than lose their state. Only a new journal makes them empty.
-  Result<Json> reset(const Json& stuck) {
-    const std::string id = cell_of(stuck, "id");
-    SHOAL_TRY(after, settle(share_call(id, with_reset())));
-    const bool is_durable = std::ranges::any_of(list_of(stuck, "stuck"), [this](const Json& entity) {
-      return config::durability_of(config_, cell_of(entity, "type")) != "none";
+  Result<ModuleOverview> reset(const ModuleOverview& stuck) {
+    const std::string id = stuck.id;
+    SHOAL_TRY(after, await(client_.call(endpoints::share_module, {{id}, 100, all_losses()})));
+    const bool is_durable = std::ranges::any_of(stuck.stuck, [this](const ModuleOverview::Stuck& entity) {
+      return config::durability_of(config_, entity.type) != "none";
     });
     if (!is_durable) return after;
     const config::Journal& journal = config_.journal;
@@ -247,26 +261,26 @@ class EditLoop {
       std::error_code failed;
       fs::remove_all(directory, failed);
       if (failed)
-        return error(ErrorCode::failed, "cannot delete " + directory.string() + ": " + failed.message());
+        return error(ErrorCode::failed, "cannot delete {}: {}", directory.string(), failed.message());
     }
     if (!start_host()) return error(ErrorCode::failed, "the host has not started again");
-    return settle(show_call(id));
+    return settled(id);
   }
 
-  void print_result(const Module& module, const Result<Json>& loaded) const {
+  void print_result(const Module& module, const Result<ModuleOverview>& loaded) const {
     if (processes_.is_stopping()) return;
-    if (!loaded) return print_line(module.id + ": refused: " + loaded.error().message);
+    if (!loaded) return print_line(fmt::format("{}: refused: {}", module.id, loaded.error().message));
     const std::chrono::duration<double> seconds = Clock::now() - saved_;
-    std::cout << module.id << ": loaded in " << std::fixed << std::setprecision(1) << seconds.count()
-              << " s, " << entity_count_of(loaded.value()) << " entities\n"
-              << std::flush;
+    print_line(fmt::format("{}: loaded in {:.1f} s, {} entities", module.id, seconds.count(),
+                           entity_count_of(loaded.value())));
   }
 
   const bool resets_;
   const ModuleProject& project_;
   const ConfigSource source_;
   const config::Config config_;
-  ModuleChange change_;
+  const std::vector<std::string> safe_losses_{"one-way", "dead-letters", "drop-type"};
+  Client client_;
   DevProcesses processes_;
   std::map<fs::path, Module> modules_;
   Clock::time_point saved_;
@@ -274,16 +288,14 @@ class EditLoop {
   int host_starts_ = 0;
 };
 
-}  // namespace
-
-int perform(const DevModule& request, const Process& process) {
+int run_edit_loop(const DevModule& request, const Process& process) {
   std::error_code ignored;
   const ModuleProject project(fs::weakly_canonical(process.working_directory / request.directory, ignored),
                               process);
   if (!fs::exists(project.directory() / "CMakeLists.txt", ignored)) {
-    return fail(error(
-        ErrorCode::not_found,
-        request.directory.string() + " has no CMakeLists.txt: name a project that calls shoal_add_module"));
+    return fail(error(ErrorCode::not_found,
+                      "{} has no CMakeLists.txt: name a project that calls shoal_add_module",
+                      request.directory.string()));
   }
   // The host's data is this command's own, so that its unoptimized builds do not outlive it in a deployment.
   ConfigSource source{request.config, {"node.data_dir=" + (project.build_directory() / "data").string()}};
@@ -298,6 +310,23 @@ int perform(const DevModule& request, const Process& process) {
   return EditLoop(request, project, std::move(source), std::move(loaded).value().config,
                   std::move(watcher).value())
       .run();
+}
+
+}  // namespace
+
+void add_dev_module(const Command& dev) {
+  const Command command =
+      dev.add("module", "Run a host, and rebuild and reload a project's modules on each save");
+  auto& request = command.state<DevModule>();
+  command.option("directory", request.directory, "The CMake project (default: the current directory)")
+      .form("DIR");
+  command.option("--config", request.config, read_path, "The host's configuration (default: DIR/host.toml)")
+      .form("FILE");
+  command.flag("--reset", request.reset, "Start entities empty if the new code cannot load their state");
+  command.footer(
+      "Builds without optimization in DIR/build/dev, where the host also stores its data. Exits on SIGINT\n"
+      "or SIGTERM.");
+  command.action([&, command] { return run_edit_loop(request, command.process()); });
 }
 
 }  // namespace shoal::command

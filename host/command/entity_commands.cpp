@@ -1,88 +1,115 @@
-#include <iostream>
-#include <utility>
+// `shoal ask`, `shoal tell`, `shoal entity` and `shoal dead-letters`.
 
-#include "host/command/client.hpp"
-#include "host/command/output/json_line.hpp"
-#include "host/command/output/report.hpp"
-#include "host/command/output/shards_text.hpp"
-#include "host/command/output/text_table.hpp"
-#include "host/command/output/watch.hpp"
-#include "host/command/perform.hpp"
-#include "host/management/api/percent.hpp"
+#include <iostream>
+
+#include "host/command/arguments.hpp"
+#include "host/command/command_line.hpp"
+#include "host/command/command_options.hpp"
+#include "host/command/output/entity_text.hpp"
+#include "host/command/pages.hpp"
+#include "host/management/http/idempotency_key.hpp"
 
 namespace shoal::command {
 namespace {
 
-using Json = nlohmann::ordered_json;
-
-std::string quoted(const std::string& text) {
-  return Json(text).dump(-1, ' ', false, Json::error_handler_t::replace);
+// The body is sent as the user wrote it, so that its numbers reach the module digit for digit.
+Client& add_message(const Command& command, management::AskRequest& request) {
+  add_entity(command, request);
+  command.option("message", request.message, "The message's name").required();
+  command.option("json", request.body, "The message's body: one JSON value").check(check_json);
+  Client& client = add_client(command);
+  command.option("--key", client.idempotency_key, "An idempotency key: a retry with it gets the first reply")
+      .check(management::check_idempotency_key)
+      .form("TEXT");
+  command.footer("Put -- before an id or a body that starts with -.");
+  return client;
 }
 
-std::string entity_target(const std::string& type, const std::string& id) {
-  return "/v1/entities/" + management::percent_encode(type) + "/" + management::percent_encode(id);
+void add_ask(const Command& command) {
+  auto& request = command.state<management::AskRequest>();
+  const Client& client = add_message(command, request);
+  command.action([&]() -> Exit {
+    request.timeout_ms = static_cast<std::uint32_t>(client.timeout.count());
+    SHOAL_TRY(reply, client.call(endpoints::ask_entity, request));
+    // A turn may succeed without a reply.
+    if (!reply.json.empty()) std::cout << reply.json << '\n';
+    return process::exit_ok;
+  });
 }
 
-// The body is put in as it was written, so that its numbers reach the module digit for digit.
-std::string message_body(const std::string& message, const std::string& json,
-                         const std::chrono::milliseconds* timeout) {
-  std::string body = "{\"message\":" + quoted(message);
-  if (!json.empty()) body += ",\"body\":" + json;
-  if (timeout != nullptr) body += ",\"timeout_ms\":" + std::to_string(timeout->count());
-  return body + "}";
+void add_tell(const Command& command) {
+  auto& request = command.state<management::TellRequest>();
+  const Client& client = add_message(command, request);
+  command
+      .option("--receipt", request.receipt,
+              "Wait until the entity's home has accepted the message, has processed it, or has committed its "
+              "turn")
+      .one_of(management::receipt_levels);
+  command.action([&]() -> Exit {
+    request.timeout_ms = static_cast<std::uint32_t>(client.timeout.count());
+    SHOAL_TRY(reply, client.call(endpoints::tell_entity, request));
+    const Frame frame = request.receipt == "none" ? client.in_format({"accepted\n"}, R"({"accepted":true})")
+                                                  : client.in_format({request.receipt + "\n"}, reply.json);
+    std::cout << frame.page;
+    return process::exit_ok;
+  });
+}
+
+void add_entity_show(const Command& command) {
+  auto& entity = command.state<management::EntityPath>();
+  add_entity(command, entity);
+  const Client& client = add_client(command);
+  const Watch& watch = add_watch(command);
+  command.action([&] { return client.print(endpoints::show_entity, entity, state_text, watch); });
+}
+
+template <class List>
+void add_listing(const Command& command, const management::Endpoint<management::ListQuery, List>& endpoint,
+                 Frame (*to_frame)(const List&)) {
+  auto& query = command.state<management::ListQuery>();
+  add_entity_type(command, query.type);
+  command.number("--limit", query.limit, {1, management::page_limit_max},
+                 "The maximum to list (default 100)");
+  const Client& client = add_client(command);
+  const Watch& watch = add_watch(command);
+  command.action([&, to_frame] { return client.print(endpoint, query, to_frame, watch); });
+}
+
+void add_entity_unpark(const Command& command) {
+  auto& entity = command.state<management::EntityPath>();
+  add_entity(command, entity);
+  const Client& client = add_client(command);
+  command.action([&]() -> Exit {
+    SHOAL_TRYV(client.call(endpoints::unpark_entity, entity));
+    std::cout << client.in_format({"unparked\n"}, R"({"unparked":true})").page;
+    return process::exit_ok;
+  });
+}
+
+void add_dead_letters(const Command& command) {
+  auto& query = command.state<management::PageQuery>();
+  const Watch& follow = add_follow(command, query.limit);
+  const Client& client = add_client(command);
+  command.action([&] {
+    return show_pages(client, endpoints::list_dead_letters, query, follow,
+                      &management::DeadLetterPage::dead_letters, dead_letter_text);
+  });
 }
 
 }  // namespace
 
-int perform(const Ask& request, const Process&) {
-  const auto reply = call_host(
-      request.client, {"POST", entity_target(request.type, request.id) + "/ask",
-                       message_body(request.message, request.json, &request.client.timeout), request.key});
-  if (!reply) return fail(reply.error());
-  // A turn that succeeds without a reply is answered with 204, which has no body.
-  if (!reply.value().empty()) std::cout << on_one_line(reply.value()) << '\n';
-  return process::exit_ok;
-}
-
-int perform(const Tell& request, const Process&) {
-  const bool waits = request.receipt != "none";
-  std::string body = message_body(request.message, request.json,
-                                  waits || !request.key.empty() ? &request.client.timeout : nullptr);
-  if (waits) body.insert(body.size() - 1, ",\"receipt\":" + quoted(request.receipt));
-  const auto reply = call_host(request.client, {"POST", entity_target(request.type, request.id) + "/tell",
-                                                std::move(body), request.key});
-  if (!reply) return fail(reply.error());
-  const std::string told = waits ? on_one_line(reply.value()) : R"({"accepted":true})";
-  const std::string level = waits ? request.receipt : "accepted";
-  std::cout << (request.client.format == Format::json ? told : level) << '\n';
-  return process::exit_ok;
-}
-
-int perform(const EntityShow& request, const Process&) {
-  return show(request.watch, request.client.format, [&request]() -> Result<Look> {
-    SHOAL_TRY(reply, call_host(request.client, {"GET", entity_target(request.type, request.id), ""}));
-    if (request.client.format == Format::json) return Look{on_one_line(reply) + "\n", process::exit_ok};
-    const Json document = Json::parse(reply, nullptr, false);
-    const bool has_state = document.is_object() && document.contains("state");
-    return Look{(has_state ? document["state"].dump(2) : on_one_line(reply)) + "\n", process::exit_ok};
-  });
-}
-
-int perform(const EntityList& request, const Process&) {
-  std::string target = "/v1/entities/" + management::percent_encode(request.type);
-  if (request.limit) target += "?limit=" + std::to_string(*request.limit);
-  return show(request.watch, request.client.format, [&]() -> Result<Look> {
-    SHOAL_TRY(document, call_host_for_json(request.client, {"GET", target, ""}));
-    if (request.client.format == Format::json) return Look{document.dump() + "\n", process::exit_ok};
-    Look found;
-    if (const auto ids = document.find("ids"); ids != document.end() && ids->is_array()) {
-      for (const Json& id : *ids) {
-        found.page += (id.is_string() ? printable(id.get<std::string>()) : id.dump()) + "\n";
-      }
-    }
-    found.note = list_note(document);
-    return found;
-  });
+void add_entity_commands(const Command& root) {
+  add_ask(root.add("ask", "Send a message to an entity and print its reply as one line of JSON"));
+  add_tell(root.add("tell", "Send a message to an entity without waiting for a reply"));
+  const Command entity = root.group("entity", "Inspect entities, and unpark them");
+  add_entity_show(entity.add("show", "Show the state of an active entity"));
+  add_listing(entity.add("list", "List the ids of active entities, percent-encoded"),
+              endpoints::list_entities, ids_frame);
+  add_entity_history(entity);
+  add_listing(entity.add("parked", "List the entities that are parked after repeated failures"),
+              endpoints::list_parked, parked_frame);
+  add_entity_unpark(entity.add("unpark", "Let a parked entity accept messages again"));
+  add_dead_letters(root.add("dead-letters", "Show recent records and messages that were rejected, and why"));
 }
 
 }  // namespace shoal::command

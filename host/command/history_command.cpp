@@ -1,62 +1,52 @@
-// `shoal entity history`: what the log says of an entity, from a running host or a stopped one's directory.
+// `shoal entity history`: an entity's log records, from a running host or from a journal directory.
 
 #include <algorithm>
 #include <iostream>
 #include <set>
 #include <utility>
 
-#include "host/command/client.hpp"
+#include "host/command/command_line.hpp"
+#include "host/command/command_options.hpp"
 #include "host/command/open_journal.hpp"
+#include "host/command/output/json_line.hpp"
 #include "host/command/output/report.hpp"
-#include "host/command/perform.hpp"
 #include "host/control/api/journal_text.hpp"
-#include "host/management/api/percent.hpp"
+#include "host/management/api/entities.hpp"
 #include "journal/entity_records.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::command {
 namespace {
 
-constexpr std::uint64_t page_records_max = 10'000;  // what a host gives at once
 constexpr std::size_t directory_bytes_max = 64 * 1024 * 1024;
 
-using Json = nlohmann::ordered_json;
 using Next = std::optional<std::uint64_t>;
 
-int report_history_end(const Result<Next>& next) {
-  if (!next) return fail(next.error());
-  if (next.value()) report("there is more: --from " + std::to_string(*next.value()) + ", or raise --limit");
-  return process::exit_ok;
-}
+struct HistoryOptions : management::EntityPath {
+  std::filesystem::path directory;  // empty: the records come from a host
+  std::uint64_t from = 1;
+  std::uint64_t limit = 1'000;
+};
 
-// A host bounds what it answers at once; page follows page.
-Result<Next> ask_host(const EntityHistory& request) {
-  const std::string target = "/v1/entities/" + management::percent_encode(request.type) + "/" +
-                             management::percent_encode(request.id) + "/history";
+Result<Next> read_from_host(const Client& client, const HistoryOptions& request) {
   Next from = request.from;
   for (std::uint64_t left = request.limit; left > 0 && from;) {
-    const std::string query =
-        "?from=" + std::to_string(*from) + "&limit=" + std::to_string(std::min(left, page_records_max));
-    SHOAL_TRY(page, call_host_for_json(request.client, {"GET", target + query, ""}));
-    const auto records = page.find("records");
-    const auto next = page.find("next");
-    if (records == page.end() || !records->is_array() || next == page.end()) {
-      return error(ErrorCode::failed, "the host's answer is no history: is it of another version?");
-    }
-    for (const Json& record : *records) std::cout << record.dump() << '\n';
-    left -= std::min<std::uint64_t>(left, records->size());
-    from = next->is_number_unsigned() ? Next(next->get<std::uint64_t>()) : std::nullopt;
+    const std::size_t limit = std::min<std::uint64_t>(left, management::page_limit_max);
+    SHOAL_TRY(page, client.call(endpoints::show_history, {{request.type, request.id}, *from, limit}));
+    for (const std::string& record : page.value.records) std::cout << on_one_line(record) << '\n';
+    left -= std::min<std::uint64_t>(left, page.value.records.size());
+    from = page.value.next;
   }
   return from;
 }
 
-// Beside a host that writes, the last records need not count yet.
+// While a host writes, the last records may not be committed yet.
 Result<void> check_unused(journal::JournalReader& reader, const std::filesystem::path& directory) {
   SHOAL_TRY(volumes, reader.volumes());
   for (const journal::VolumeFound& volume : volumes) {
     if (!volume.is_written) continue;
-    return error(ErrorCode::unavailable,
-                 directory.string() + ": a host uses it: ask that one, without --dir");
+    return error(ErrorCode::unavailable, "{}: a host uses it: omit --dir to query that host",
+                 directory.string());
   }
   return success();
 }
@@ -78,12 +68,12 @@ Result<journal::EntityRecords::Found> records_of_shard(journal::JournalReader& r
 Error no_such_type(const std::string& type, const std::set<std::string>& types) {
   std::string names;
   for (const std::string& name : types) names += (names.empty() ? "" : ", ") + name;
-  return error(ErrorCode::not_found,
-               "the journal has no type '" + type + "', it has " + (names.empty() ? "none" : names));
+  return error(ErrorCode::not_found, "the journal has no type '{}', it has {}", type,
+               names.empty() ? "none" : names);
 }
 
-// All shards of the type are looked at: one of them has the entity.
-Result<Next> read_directory(const EntityHistory& request, const Process& process) {
+// Scans all shards of the type, because the directory does not record how ids map to shards.
+Result<Next> read_directory(const HistoryOptions& request, const Process& process) {
   SHOAL_TRY(opened, open_journal(request.directory, process));
   SHOAL_TRYV(check_unused(*opened.reader, request.directory));
   SHOAL_TRY(shards, opened.reader->shards());
@@ -107,13 +97,27 @@ Result<Next> read_directory(const EntityHistory& request, const Process& process
     if (printed == request.limit) break;
   }
   if (printed > 0 || request.from > 1) return Next();
-  return error(ErrorCode::not_found, "the journal says nothing of such an entity of type " + request.type);
+  return error(ErrorCode::not_found, "the journal has no records of this entity of type {}", request.type);
 }
 
 }  // namespace
 
-int perform(const EntityHistory& request, const Process& process) {
-  return report_history_end(request.directory.empty() ? ask_host(request) : read_directory(request, process));
+void add_entity_history(const Command& entity) {
+  const Command command = entity.add("history", "Print an entity's log records as JSON lines");
+  auto& options = command.state<HistoryOptions>();
+  add_entity(command, options);
+  command.option("--dir", options.directory, "Read this journal directory instead of querying a host")
+      .form("PATH");
+  command.number("--from", options.from, {}, "The first sequence number of the shard's log").form("SEQUENCE");
+  command.number("--limit", options.limit, {1}, "The maximum number of records (default 1000)");
+  const Client& client = add_connection(command);
+  command.footer("The log starts at the shard's last checkpoint, where a snapshot replaces earlier records.");
+  command.action([&, command]() -> Exit {
+    SHOAL_TRY(next, options.directory.empty() ? read_from_host(client, options)
+                                              : read_directory(options, command.process()));
+    if (next) report(fmt::format("there is more: --from {}, or raise --limit", *next));
+    return process::exit_ok;
+  });
 }
 
 }  // namespace shoal::command

@@ -3,9 +3,9 @@
 #include <iostream>
 #include <utility>
 
+#include "host/command/command_line.hpp"
 #include "host/command/open_journal.hpp"
 #include "host/command/output/report.hpp"
-#include "host/command/perform.hpp"
 #include "host/control/api/journal_text.hpp"
 #include "host/process/exit_code.hpp"
 #include "journal/file/compaction.hpp"
@@ -20,9 +20,17 @@ using control::json_of;
 using journal::JournalReader;
 using journal::ShardName;
 
+struct JournalOptions {
+  std::filesystem::path directory;
+  std::string type;  // empty: all
+  std::optional<std::uint32_t> shard;
+  std::uint64_t from = 0;  // a sequence number
+  bool dry_run = false;
+};
+
 void print(const Json& object) { std::cout << control::line_of(object) << '\n'; }
 
-bool is_wanted(const JournalDirectory& request, const ShardName& name) {
+bool is_wanted(const JournalOptions& request, const ShardName& name) {
   if (!request.type.empty() && request.type != name.type) return false;
   return !request.shard || *request.shard == name.shard.value;
 }
@@ -64,8 +72,8 @@ Result<void> read_shard(JournalReader& reader, const ShardName& name, std::uint6
   return EachRecord(std::move(function)).read(*log);
 }
 
-// Does it for every shard that is wanted; what is damaged is told, and the rest is done.
-int for_each_shard(const JournalDirectory& request, JournalReader& reader,
+// Calls `function` for each selected shard. A corrupt shard is reported, and the others are still processed.
+int for_each_shard(const JournalOptions& request, JournalReader& reader,
                    const std::function<Result<void>(const ShardName&)>& function) {
   const auto shards = reader.shards();
   if (!shards) return fail(shards.error());
@@ -74,18 +82,14 @@ int for_each_shard(const JournalDirectory& request, JournalReader& reader,
     if (!is_wanted(request, name)) continue;
     const auto done = function(name);
     if (done) continue;
-    report("shard " + std::to_string(name.shard.value) + " of " + name.type + ": " + done.error().message);
+    report(fmt::format("shard {} of {}: {}", name.shard.value, name.type, done.error().message));
     code = process::exit_failed;
   }
   return code;
 }
 
-}  // namespace
-
-int perform(const JournalList& request, const Process& process) {
-  const auto opened = open_journal(request.directory, process);
-  if (!opened) return fail(opened.error());
-  JournalReader& reader = *opened.value().reader;
+Exit list_journal(const JournalOptions& request, const OpenJournal& opened) {
+  JournalReader& reader = *opened.reader;
   return for_each_shard(request, reader, [&](const ShardName& name) -> Result<void> {
     SHOAL_TRY(found, reader.find(name));
     print(json_of(name, found));
@@ -93,10 +97,8 @@ int perform(const JournalList& request, const Process& process) {
   });
 }
 
-int perform(const JournalStat& request, const Process& process) {
-  const auto opened = open_journal(request.directory, process);
-  if (!opened) return fail(opened.error());
-  JournalReader& reader = *opened.value().reader;
+Exit stat_journal(const JournalOptions&, const OpenJournal& opened) {
+  JournalReader& reader = *opened.reader;
   const auto volumes = reader.volumes();
   if (!volumes) return fail(volumes.error());
   std::uint64_t segments = 0;
@@ -116,20 +118,16 @@ int perform(const JournalStat& request, const Process& process) {
   return process::exit_ok;
 }
 
-int perform(const JournalDump& request, const Process& process) {
-  const auto opened = open_journal(request.directory, process);
-  if (!opened) return fail(opened.error());
-  JournalReader& reader = *opened.value().reader;
+Exit dump_journal(const JournalOptions& request, const OpenJournal& opened) {
+  JournalReader& reader = *opened.reader;
   return for_each_shard(request, reader, [&](const ShardName& name) {
     return read_shard(reader, name, request.from,
                       [&](const journal::Record& record) { print(json_of(name.type, record)); });
   });
 }
 
-int perform(const JournalVerify& request, const Process& process) {
-  const auto opened = open_journal(request.directory, process);
-  if (!opened) return fail(opened.error());
-  JournalReader& reader = *opened.value().reader;
+Exit verify_journal(const JournalOptions& request, const OpenJournal& opened) {
+  JournalReader& reader = *opened.reader;
   std::uint64_t shards = 0;
   std::uint64_t damaged = 0;
   std::uint64_t records = 0;
@@ -143,10 +141,8 @@ int perform(const JournalVerify& request, const Process& process) {
   return code;
 }
 
-int perform(const JournalCompact& request, const Process& process) {
-  const auto opened = open_journal(request.directory, process);
-  if (!opened) return fail(opened.error());
-  const auto planned = journal::Compaction::plan(*opened.value().storage);
+Exit compact_journal(const JournalOptions& request, const OpenJournal& opened) {
+  const auto planned = journal::Compaction::plan(*opened.storage);
   if (!planned) return fail(planned.error());
   journal::Compaction& compaction = *planned.value();
   if (!request.dry_run) {
@@ -171,6 +167,43 @@ int perform(const JournalCompact& request, const Process& process) {
          {"bytes", bytes},
          {"dry_run", request.dry_run}});
   return process::exit_ok;
+}
+
+JournalOptions& add_journal_action(const Command& command,
+                                   Exit (*run)(const JournalOptions&, const OpenJournal&)) {
+  auto& options = command.state<JournalOptions>();
+  command.option("directory", options.directory, "The directory that journal.directory names")
+      .required()
+      .form("PATH");
+  command.action([&options, command, run]() -> Exit {
+    SHOAL_TRY(opened, open_journal(options.directory, command.process()));
+    return run(options, opened);
+  });
+  return options;
+}
+
+JournalOptions& add_shard_filter(const Command& command, JournalOptions& options) {
+  command.option("--type", options.type, "Only the shards of this type");
+  command.number("--shard", options.shard, {}, "Only this shard");
+  return options;
+}
+
+}  // namespace
+
+void add_journal_commands(const Command& root) {
+  const Command group = root.group("journal", "Inspect and compact a journal directory; prints JSON lines");
+  const Command list = group.add("ls", "List the shards with their last owner and log position");
+  add_shard_filter(list, add_journal_action(list, list_journal));
+  add_journal_action(group.add("stat", "Show the disk usage, and how much can be deleted"), stat_journal);
+  const Command dump = group.add("dump", "Print the records that recovery would read, shard by shard");
+  JournalOptions& dumped = add_shard_filter(dump, add_journal_action(dump, dump_journal));
+  dump.number("--from", dumped.from, {}, "The first sequence number to print").form("SEQUENCE");
+  const Command verify = group.add("verify", "Read what recovery would read; exit code 1 if it is corrupt");
+  add_shard_filter(verify, add_journal_action(verify, verify_journal));
+  const Command compact =
+      group.add("compact", "Delete what no shard needs; no host may be using the directory");
+  compact.flag("--dry-run", add_journal_action(compact, compact_journal).dry_run,
+               "Only show what would be deleted");
 }
 
 }  // namespace shoal::command

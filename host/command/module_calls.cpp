@@ -3,64 +3,38 @@
 #include <algorithm>
 #include <utility>
 
-#include "host/command/output/json_table.hpp"
 #include "host/command/output/module_text.hpp"
-#include "host/management/api/percent.hpp"
 
 namespace shoal::command {
 namespace {
 
-using Json = nlohmann::ordered_json;
-using Clock = std::chrono::steady_clock;
-
-// Each poll makes the host gather reports from all members: the interval is a fraction of the time so far.
+// Each poll makes the host query all members, so the interval grows with the time already spent.
 constexpr std::chrono::milliseconds module_poll_min{10};
 constexpr std::chrono::milliseconds module_poll_max{500};
 constexpr int module_poll_divisor = 8;
 
-std::string module_route(const std::string& id) { return "/v1/modules/" + management::percent_encode(id); }
-
 }  // namespace
 
-Call load_call(const std::filesystem::path& file, const ModuleChange& change) {
-  return {
-      "POST", "/v1/modules",
-      body_of(
-          {{"path", file.lexically_normal().string()}, {"share", change.share}, {"allow", change.allowed}})};
-}
-
-Call share_call(const std::string& id, const ModuleChange& change) {
-  return {"POST", module_route(id) + "/share", body_of({{"share", change.share}, {"allow", change.allowed}})};
-}
-
-Call rollback_call(const std::string& id, const ModuleChange& change) {
-  return {"POST", module_route(id) + "/rollback", body_of({{"allow", change.allowed}})};
-}
-
-Call unload_call(const std::string& id) { return {"POST", module_route(id) + "/unload", "{}"}; }
-
-Call forget_call(const std::string& id) { return {"POST", module_route(id) + "/forget", "{}"}; }
-
-Call show_call(const std::string& id) { return {"GET", module_route(id), ""}; }
-
-Result<Json> await_module(const Client& client, Json module, const ModulePause& pause) {
-  const Call call = show_call(cell_of(module, "id"));
-  const Clock::time_point began = Clock::now();
-  Clock::time_point answered = began;
-  while (is_in_progress(module)) {
-    const auto waited = std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - began);
-    if (!pause(std::clamp(waited / module_poll_divisor, module_poll_min, module_poll_max), module))
+Result<ModuleReply> await_module(const Client& client, ModuleReply reply, const ModulePause& pause) {
+  using std::chrono::steady_clock;
+  const management::ModulePath path{reply.value.overview.id};
+  const steady_clock::time_point began = steady_clock::now();
+  steady_clock::time_point answered = began;
+  while (is_in_progress(reply.value.overview)) {
+    const auto waited = std::chrono::duration_cast<std::chrono::milliseconds>(steady_clock::now() - began);
+    if (!pause(std::clamp(waited / module_poll_divisor, module_poll_min, module_poll_max),
+               reply.value.overview))
       return error(ErrorCode::failed, "stopped waiting");
-    auto latest = call_host_for_json(client, call);
+    auto latest = client.call(endpoints::show_module, path);
     if (latest) {
-      module = std::move(latest).value();
-      answered = Clock::now();
-    } else if (!(has_status(latest, 503) || has_status(latest, 504)) ||
-               Clock::now() - answered > client.timeout) {
-      return latest;
+      reply = std::move(latest).value();
+      answered = steady_clock::now();
+      continue;
     }
+    const bool is_temporary = latest.error().http_status == 503 || latest.error().http_status == 504;
+    if (!is_temporary || steady_clock::now() - answered > client.timeout) return latest.error();
   }
-  return module;
+  return reply;
 }
 
 }  // namespace shoal::command

@@ -1,31 +1,24 @@
 #pragma once
-// The calls that change a module's deployment, and the wait for their result. [main]
+// Waits for a change of a module's deployment to finish. [main]
 
 #include <chrono>
-#include <filesystem>
 #include <functional>
-#include <nlohmann/json.hpp>
-#include <string>
-#include <string_view>
 
 #include "host/command/client.hpp"
+#include "host/management/api/modules.hpp"
 
 namespace shoal::command {
 
-// Requires: `file` is absolute, since the host has another working directory.
-Call load_call(const std::filesystem::path& file, const ModuleChange& change);
-Call share_call(const std::string& id, const ModuleChange& change);
-Call rollback_call(const std::string& id, const ModuleChange& change);
-Call unload_call(const std::string& id);
-Call forget_call(const std::string& id);
-Call show_call(const std::string& id);
+// A host replies to a load when all members have loaded the file, or after 30 s with the member that has not.
+inline constexpr std::chrono::seconds deployment_timeout{60};
 
-// Waits so long; it is given the module's latest document. False gives up.
-using ModulePause = std::function<bool(std::chrono::milliseconds, const nlohmann::ordered_json&)>;
+using ModuleReply = Reply<management::ModuleAnswer>;
 
-// Polls from the document `module` on, until the phase is neither `loading` nor `switching`. A host that is
-// temporarily unavailable is retried for the client's timeout.
-Result<nlohmann::ordered_json> await_module(const Client& client, nlohmann::ordered_json module,
-                                            const ModulePause& pause);
+// Sleeps for the given time, and may show the latest state. Returns false to stop waiting.
+using ModulePause = std::function<bool(std::chrono::milliseconds, const management::ModuleOverview&)>;
+
+// Polls until the phase is neither `loading` nor `switching`. A host that is temporarily unavailable is
+// retried for the client's timeout.
+Result<ModuleReply> await_module(const Client& client, ModuleReply reply, const ModulePause& pause);
 
 }  // namespace shoal::command

@@ -1,29 +1,28 @@
+// `shoal module`: checking, loading, replacing and rolling back modules.
+
 #include <chrono>
-#include <functional>
 #include <iostream>
 #include <system_error>
 #include <utility>
 
-#include "host/command/client.hpp"
-#include "host/command/configuration.hpp"
+#include "host/command/command_line.hpp"
+#include "host/command/command_options.hpp"
 #include "host/command/module_calls.hpp"
-#include "host/command/output/json_table.hpp"
 #include "host/command/output/module_text.hpp"
 #include "host/command/output/report.hpp"
-#include "host/command/output/status_text.hpp"
 #include "host/command/output/terminal.hpp"
-#include "host/command/output/watch.hpp"
-#include "host/command/perform.hpp"
+#include "host/command/output/text_table.hpp"
 #include "host/config/type_settings.hpp"
+#include "host/management/api/json_codec.hpp"
 #include "host/modules/check.hpp"
 #include "host/process/version.hpp"
 
 namespace shoal::command {
 namespace {
 
-using Json = nlohmann::ordered_json;
+using management::ModuleOverview;
 
-// The module's table of the configuration, if it has one.
+// The module's table in the configuration, if it has one.
 config::ModuleTable module_table(const config::Config& config, const std::filesystem::path& file) {
   for (const config::Module& module_entry : config.modules) {
     std::error_code ignored;
@@ -32,17 +31,40 @@ config::ModuleTable module_table(const config::Config& config, const std::filesy
   return {};
 }
 
-// Progress goes to stderr, at most a line a second.
-Result<Json> await_with_progress(const Client& client, const Json& answer) {
+void add_module_check(const Command& command) {
+  auto& file = command.state<std::filesystem::path>();
+  auto& format = command.state<Format>();
+  command.option("file", file, "The shared library").required();
+  const ConfigSource& source = add_config(command);
+  add_format(command, format);
+  command.action([&, command]() -> Exit {
+    SHOAL_TRY(loaded, load_configuration(source, command.process()));
+    const config::Config& config = loaded.config;
+    modules::CheckOptions options;
+    options.host_version = process::version;
+    options.module_config = module_table(config, command.process().working_directory / file);
+    options.type_config = [&config](std::string_view type) { return settings_of(config, type).config; };
+    const modules::CheckReport checked = modules::check_module_file(file, options);
+    if (format == Format::text) std::cout << checked.text;
+    if (format == Format::json) {
+      std::cout << fmt::format("{{\"passed\":{},\"report\":{}}}\n", checked.passed,
+                               management::write_json(management::value_of(checked.text)));
+    }
+    return checked.exit_code();
+  });
+}
+
+// Progress goes to stderr, at most one line a second.
+Result<ModuleReply> await_with_progress(const Client& client, const ModuleReply& accepted) {
   const process::StopSignals signals([] {
     return process::LastWords{"shoal: stopped waiting: the change continues\n", process::exit_failed};
   });
   std::string shown;
   std::chrono::steady_clock::time_point due;
-  return await_module(client, answer, [&](std::chrono::milliseconds pause, const Json& module) {
+  return await_module(client, accepted, [&](std::chrono::milliseconds pause, const ModuleOverview& module) {
     const auto now = std::chrono::steady_clock::now();
     std::string progress = module_progress_text(module);
-    if (!member_of(module, "note").is_null()) progress += " (" + cell_of(module, "note") + ")";
+    if (!module.note.empty()) progress += fmt::format(" ({})", cell(module.note));
     if (client.format == Format::text && now >= due && progress != shown) {
       report(progress);
       shown = std::move(progress);
@@ -52,84 +74,135 @@ Result<Json> await_with_progress(const Client& client, const Json& answer) {
   });
 }
 
-int change_module(const Client& client, Call call, const std::function<ModuleTarget(const Json&)>& target) {
-  call.in_doubt_advice = "the change may have been accepted: see `shoal module show ID` for what runs";
-  const auto answer = call_host_for_json(client, call);
-  if (!answer) return fail(answer.error());
-  const auto module = await_with_progress(client, answer.value());
-  if (!module) {
-    report(module.error().message + ": the change was accepted, and `shoal module show " +
-           cell_of(answer.value(), "id") + "` has its result");
-    return process::exit_failed;
+// Waits for an accepted change, and prints the result. Fails unless the module has reached `target`.
+Exit finish_change(const Client& client, const ModuleReply& accepted, const ModuleTarget& target) {
+  const auto reply = await_with_progress(client, accepted);
+  if (!reply) {
+    return error(ErrorCode::failed, "{}: the change was accepted, and `shoal module show {}` has its result",
+                 reply.error().message, cell(accepted.value.overview.id));
   }
-  print_answer(client, module, module_text);
-  const std::string shortfall = shortfall_of(module.value(), target(answer.value()));
-  report(shortfall);
-  return shortfall.empty() ? process::exit_ok : process::exit_failed;
+  const ModuleOverview& module = reply.value().value.overview;
+  std::cout << client.in_format({module_text(module)}, reply.value().json).page;
+  const std::string shortfall = shortfall_of(module, target);
+  if (shortfall.empty()) return process::exit_ok;
+  return error(ErrorCode::failed, shortfall);
+}
+
+void add_module_id(const Command& command, management::ModulePath& module) {
+  command.option("id", module.id, "The module's id").required().not_empty();
+}
+
+void add_losses(const Command& command, std::vector<std::string>& allowed) {
+  command.option("--allow", allowed, "Accept a loss; repeatable").one_of(management::loss_names);
+  command.footer(
+      "Losses:\n"
+      "  one-way       the new file cannot write the old state version, so no rollback is possible\n"
+      "  dead-letters  the new file lacks a message, or adds one at a share below 100\n"
+      "  reset         entities that cannot switch start empty; durable ones are parked with their state\n"
+      "  drop-type     the new file lacks a type, whose shards are closed\n"
+      "Waits until the entities have switched. Exit code 1 if the result is not the requested one.\n"
+      "Interrupting the command does not cancel the change.");
+}
+
+void add_module_load(const Command& command) {
+  auto& request = command.state<management::LoadModule>();
+  command.option("file", request.path, "The shared library, in one of the host's node.module_directories")
+      .required()
+      .form("FILE");
+  command
+      .number("--share", request.share, {1, 100},
+              "The percentage of entities that switch to it (default 100)")
+      .form("1..100");
+  add_losses(command, request.allowed);
+  const Client& client = add_client(command, deployment_timeout);
+  command.action([&, command]() -> Exit {
+    // The host has another working directory.
+    request.path = (command.process().working_directory / request.path).lexically_normal().string();
+    SHOAL_TRY(reply, client.call(endpoints::load_module, request));
+    return finish_change(client, reply, target_of(reply.value.overview, request.share));
+  });
+}
+
+void add_module_share(const Command& command) {
+  auto& request = command.state<management::ShareModule>();
+  add_module_id(command, request);
+  command.number("percent", request.share, {0, 100}, "100 retires the old generation, 0 the new one")
+      .required()
+      .form("0..100");
+  add_losses(command, request.allowed);
+  const Client& client = add_client(command, deployment_timeout);
+  command.action([&]() -> Exit {
+    SHOAL_TRY(reply, client.call(endpoints::share_module, request));
+    return finish_change(client, reply, target_of(reply.value.overview, request.share));
+  });
+}
+
+void add_module_rollback(const Command& command) {
+  auto& request = command.state<management::RollBackModule>();
+  add_module_id(command, request);
+  add_losses(command, request.allowed);
+  const Client& client = add_client(command, deployment_timeout);
+  command.action([&]() -> Exit {
+    SHOAL_TRY(reply, client.call(endpoints::roll_back_module, request));
+    return finish_change(client, reply, rollback_target_of(reply.value.overview));
+  });
+}
+
+void add_module_unload(const Command& command) {
+  auto& path = command.state<management::ModulePath>();
+  add_module_id(command, path);
+  const Client& client = add_client(command, deployment_timeout);
+  command.footer("Logs are retained and sources pause, so a later load resumes from there.");
+  command.action([&]() -> Exit {
+    SHOAL_TRY(reply, client.call(endpoints::unload_module, path));
+    return finish_change(client, reply, {});
+  });
+}
+
+void add_module_forget(const Command& command) {
+  auto& path = command.state<management::ModulePath>();
+  add_module_id(command, path);
+  const Client& client = add_client(command, deployment_timeout);
+  command.footer("Each host runs its configured file after its next start.");
+  command.action([&]() -> Exit {
+    SHOAL_TRYV(client.call(endpoints::forget_module, path));
+    const std::string text =
+        fmt::format("{}: the deployment is dropped; each host runs its configured file from its next start\n",
+                    cell(path.id));
+    std::cout << client.in_format({text}, management::write_json(management::value_of(path))).page;
+    return process::exit_ok;
+  });
+}
+
+void add_module_show(const Command& command) {
+  auto& path = command.state<management::ModulePath>();
+  add_module_id(command, path);
+  const Client& client = add_client(command);
+  const Watch& watch = add_watch(command);
+  command.action([&] {
+    const auto to_text = [](const management::ModuleAnswer& answer) { return module_text(answer.overview); };
+    return client.print(endpoints::show_module, path, to_text, watch);
+  });
+}
+
+void add_module_list(const Command& command) {
+  const Client& client = add_client(command);
+  const Watch& watch = add_watch(command);
+  command.action([&] { return client.print(endpoints::list_modules, {}, modules_text, watch); });
 }
 
 }  // namespace
 
-int perform(const ModuleCheck& request, const Process& process) {
-  auto loaded = load_configuration(request.source, process);
-  if (!loaded) return fail(loaded.error());
-  const config::Config& config = loaded.value().config;
-  modules::CheckOptions options;
-  options.host_version = process::version;
-  options.module_config = module_table(config, process.working_directory / request.file);
-  options.type_config = [&config](std::string_view type) { return settings_of(config, type).config; };
-  const modules::CheckReport checked = modules::check_module_file(request.file, options);
-  if (request.format == Format::json) {
-    std::cout << Json{{"passed", checked.passed}, {"report", checked.text}}.dump(
-                     -1, ' ', false, Json::error_handler_t::replace)
-              << '\n';
-  } else {
-    std::cout << checked.text;
-  }
-  return checked.exit_code();
-}
-
-int perform(const ModuleLoad& request, const Process& process) {
-  return change_module(request.client, load_call(process.working_directory / request.file, request),
-                       [&](const Json& answer) { return target_of(answer, request.share); });
-}
-
-int perform(const ModuleShare& request, const Process&) {
-  return change_module(request.client, share_call(request.id, request),
-                       [&](const Json& answer) { return target_of(answer, request.share); });
-}
-
-int perform(const ModuleRollback& request, const Process&) {
-  return change_module(request.client, rollback_call(request.id, request), rollback_target_of);
-}
-
-int perform(const ModuleUnload& request, const Process&) {
-  return change_module(request.client, unload_call(request.id), [](const Json&) { return ModuleTarget{}; });
-}
-
-int perform(const ModuleForget& request, const Process&) {
-  if (const auto answer = call_host(request.client, forget_call(request.id)); !answer)
-    return fail(answer.error());
-  return print_answer(request.client, Json{{"id", request.id}}, [](const Json& module) {
-    return cell_of(module, "id") +
-           ": the deployment is dropped; each host runs its configured file from its next start\n";
-  });
-}
-
-int perform(const ModuleShow& request, const Process&) {
-  return show(request.watch, request.client.format, [&request]() -> Result<Look> {
-    SHOAL_TRY(module, call_host_for_json(request.client, show_call(request.id)));
-    return Look{request.client.format == Format::json ? body_of(module) + "\n" : module_text(module),
-                process::exit_ok};
-  });
-}
-
-int perform(const ModuleList& request, const Process&) {
-  return show(request.watch, request.client.format, [&request]() -> Result<Look> {
-    SHOAL_TRY(modules, call_host_for_json(request.client, {"GET", "/v1/modules", ""}));
-    return Look{request.client.format == Format::json ? modules.dump() + "\n" : modules_text(modules),
-                process::exit_ok};
-  });
+void add_module_commands(const Command& root) {
+  const Command group = root.group("module", "Check, load, replace and roll back modules");
+  add_module_check(group.add("check", "Load a module locally, as a host would, and report the result"));
+  add_module_load(group.add("load", "Load a module, or replace its running version, on all hosts"));
+  add_module_share(group.add("share", "Change the new generation's share of the entities"));
+  add_module_rollback(group.add("rollback", "Roll back to the version before the last load"));
+  add_module_unload(group.add("unload", "Close a module's types on all hosts"));
+  add_module_forget(group.add("forget", "Delete a module's deployment"));
+  add_module_show(group.add("show", "Show a module's generations and stuck entities across all hosts"));
+  add_module_list(group.add("list", "List the modules of a host"));
 }
 
 }  // namespace shoal::command

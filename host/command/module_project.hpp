@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "host/command/perform.hpp"
+#include "host/command/process_context.hpp"
 
 namespace shoal::command {
 

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <memory>
 
-#include "host/command/perform.hpp"
+#include "host/command/process_context.hpp"
 #include "journal/file/journal_reader.hpp"
 #include "journal/file/posix_storage.hpp"
 

@@ -1,25 +1,55 @@
 #pragma once
-// Numbered pages of a host (dead letters, events of the cluster): shown once, or followed. [main]
+// Prints a sequence of numbered items, such as dead letters or membership events, once or continuously.
+// [main]
 
-#include <cstdint>
-#include <functional>
-#include <nlohmann/json.hpp>
+#include <cstddef>
+#include <iostream>
 #include <string>
+#include <vector>
 
-#include "host/command/request.hpp"
+#include "host/command/client.hpp"
+#include "host/command/output/report.hpp"
+#include "host/command/output/terminal.hpp"
+#include "host/management/api/json_codec.hpp"
+#include "host/management/api/parameters.hpp"
 
 namespace shoal::command {
 
-struct Pages {
-  Client client;
-  std::string path;  // takes after= and limit=
-  const char* list;  // the member of the answer that holds the items; beside it stand `last` and `missed`
-  std::uint32_t limit = 100;
-  Watch follow;  // what is new, every so often; none: what is there
-  std::function<std::string(const nlohmann::ordered_json&)> line_of;  // for people, without its end
-};
-
-// Shown as JSON, the page is one document, or, followed, an item a line. Gives the exit code.
-int show_pages(const Pages& pages);
+// With --format json, prints the page as one document or, when following, one item per line. While following,
+// a failed poll is reported and retried. Returns the exit code.
+template <class Page, class Item>
+int show_pages(const Client& client, const management::Endpoint<management::PageQuery, Page>& endpoint,
+               management::PageQuery query, const Watch& follow, std::vector<Item> Page::*items,
+               std::string (*to_line)(const Item&)) {
+  const auto print = [&](const Page& page) {
+    for (const Item& item : page.*items) {
+      const bool is_json = client.format == Format::json;
+      std::cout << (is_json ? management::write_json(management::value_of(item)) : to_line(item)) << '\n';
+    }
+    std::cout << std::flush;
+    if (page.missed > 0) report(fmt::format("{} more are no longer retained", page.missed));
+    query.after = page.last;
+  };
+  const auto first = client.call(endpoint, query);
+  if (!first) return fail(first.error());
+  if (!follow) {
+    if (client.format == Format::text) print(first.value().value);
+    if (client.format == Format::json) std::cout << first.value().json << '\n';
+    return process::exit_ok;
+  }
+  const process::StopSignals signals(host_was_silent);
+  print(first.value().value);
+  int exit_code = process::exit_ok;
+  while (std::cout && wait_for(*follow, signals) == WaitEnd::time) {
+    for (bool has_more = true; has_more;) {
+      const auto next = client.call(endpoint, query);
+      exit_code = next ? process::exit_ok : fail(next.error());
+      if (!next) break;
+      print(next.value().value);
+      has_more = (next.value().value.*items).size() >= query.limit;
+    }
+  }
+  return exit_code;
+}
 
 }  // namespace shoal::command

@@ -1,16 +1,25 @@
-#include "host/command/client.hpp"
+// `shoal status`.
+
+#include "host/command/command_line.hpp"
+#include "host/command/command_options.hpp"
 #include "host/command/output/status_text.hpp"
-#include "host/command/output/watch.hpp"
-#include "host/command/perform.hpp"
+#include "host/management/api/health.hpp"
 #include "host/process/exit_code.hpp"
 
 namespace shoal::command {
 
-int perform(const Status& request, const Process&) {
-  return show(request.watch, request.client.format, [&request]() -> Result<Look> {
-    SHOAL_TRY(status, call_host_for_json(request.client, {"GET", "/v1/status", ""}));
-    return Look{request.client.format == Format::json ? status.dump() + "\n" : status_text(status),
-                is_ready(status) ? process::exit_ok : process::exit_unhealthy};
+void add_status_command(const Command& root) {
+  const Command command = root.add("status", "Show a host's readiness, sources, sinks and types");
+  const Client& client = add_client(command);
+  const Watch& watch = add_watch(command);
+  command.footer("Exit code 10 if the host is not ready.");
+  command.action([&] {
+    return show(watch, client.format, [&]() -> Result<Frame> {
+      SHOAL_TRY(reply, client.call(endpoints::show_status, {}));
+      const auto status = nlohmann::ordered_json::parse(reply.json, nullptr, false);
+      return client.in_format(
+          {status_text(status), is_ready(status) ? process::exit_ok : process::exit_unhealthy}, reply.json);
+    });
   });
 }
 

@@ -1,31 +1,38 @@
+// `shoal type`: the settings of a type that can change at run time.
+
+#include "host/command/arguments.hpp"
+#include "host/command/command_line.hpp"
+#include "host/command/command_options.hpp"
+#include "host/command/output/entity_text.hpp"
+#include "host/management/api/types.hpp"
+
 #include <iostream>
 
-#include "host/command/client.hpp"
-#include "host/command/output/report.hpp"
-#include "host/command/output/shards_text.hpp"
-#include "host/command/perform.hpp"
-#include "host/management/api/percent.hpp"
 #include "host/process/exit_code.hpp"
 
 namespace shoal::command {
 
-int perform(const TypeSet& request, const Process&) {
-  const std::string limit =
-      request.active_entities_max ? std::to_string(*request.active_entities_max) : std::string("null");
-  const auto reply =
-      call_host_for_json(request.client, {"POST", "/v1/types/" + management::percent_encode(request.type),
-                                          "{\"active_entities_max\":" + limit + "}"});
-  if (!reply) return fail(reply.error());
-  if (request.client.format == Format::json) {
-    std::cout << reply.value().dump() << '\n';
-  } else {
-    std::cout << "active_entities_max = " << (request.active_entities_max ? limit : std::string("none"))
-              << '\n';
-  }
-  const std::string missing = unanswered_text(reply.value());
-  if (missing.empty()) return process::exit_ok;
-  return fail(
-      error(ErrorCode::failed, missing + "; the type may be as it was there: run this command again"));
+void add_type_commands(const Command& root) {
+  const Command command = root.group("type", "Change entity types at run time")
+                              .add("set", "Change a type's setting on each host, until that host restarts");
+  auto& type = command.state<std::string>();
+  auto& limit = command.state<std::optional<std::uint32_t>>();
+  add_entity_type(command, type);
+  command
+      .option("setting", limit, read_type_setting, "The maximum number of active entities; none is unlimited")
+      .required()
+      .form("active_entities_max=N");
+  const Client& client = add_client(command);
+  command.action([&]() -> Exit {
+    SHOAL_TRY(reply, client.call(endpoints::change_type, {type, {limit.value_or(0)}}));
+    const std::string text =
+        fmt::format("active_entities_max = {}\n", limit ? std::to_string(*limit) : "none");
+    std::cout << client.in_format({text}, reply.json).page;
+    const std::string missing = unanswered_text(reply.value.unanswered);
+    if (missing.empty()) return process::exit_ok;
+    return error(ErrorCode::failed, "{}; the setting may be unchanged there: run this command again",
+                 missing);
+  });
 }
 
 }  // namespace shoal::command

@@ -1,117 +1,101 @@
 #include "host/command/output/cluster_text.hpp"
 
-#include "host/command/output/json_table.hpp"
+#include <fmt/core.h>
+
 #include "host/command/output/text_table.hpp"
+#include "host/command/output/utc_text.hpp"
 
 namespace shoal::command {
 namespace {
 
-using Json = nlohmann::ordered_json;
+using management::ClusterMember;
 
-bool is_false(const Json& object, const char* name) {
-  const Json& value = member_of(object, name);
-  return value.is_boolean() && !value.get<bool>();
+std::string member_label(const ClusterMember& member) {
+  return fmt::format("{} ({})", cell(member.name), cell(member.address));
 }
 
-std::string named(const Json& member) {
-  return cell_of(member, "name") + " (" + cell_of(member, "address") + ")";
-}
-
-std::string notes_of(const Json& cluster, const Json& member) {
+std::string member_notes(const management::ClusterOverview& overview, const ClusterMember& member) {
   std::string notes;
   const auto add = [&](const std::string& note) { notes += (notes.empty() ? "" : ", ") + note; };
-  const std::string address = cell_of(member, "address");
-  if (address == cell_of(member_of(cluster, "self"), "address")) add("this host");
-  if (address == cell_of(cluster, "leader")) add("leader");
-  if (address == cell_of(cluster, "oldest")) add("oldest");
-  const std::string observers = cell_of(member, "observers");
-  if (is_false(member, "reachable")) {
-    add("UNREACHABLE" + (observers == "-" ? "" : " for " + observers));
-  } else if (observers != "-") {
-    add("suspected by " + observers);
+  if (member.address == overview.self.address) add("this host");
+  if (member.address == overview.leader) add("leader");
+  if (member.address == overview.oldest) add("oldest");
+  if (!member.observers.empty()) {
+    add((member.is_reachable ? "suspected by " : "UNREACHABLE for ") + cell(member.observers));
+  } else if (!member.is_reachable) {
+    add("UNREACHABLE");
   }
-  return notes.empty() ? "-" : notes;
+  return cell(notes);
 }
 
-// Of what a member has said of itself; - where it has not.
-std::string load_cell(const Json& load, const char* name) {
-  return load.is_object() ? cell_of(load, name) : "-";
+std::vector<std::string> load_cells(const std::optional<management::MemberLoad>& load) {
+  if (!load) return {"-", "-", "-", "-", "-"};
+  return {fmt::format("{:.1f}", load->cpu_percent), fmt::format("{:.1f}", load->lanes_percent),
+          fmt::format("{} MiB", load->resident_memory_bytes >> 20U), std::to_string(load->shards),
+          std::to_string(load->lag)};
 }
 
-std::string memory_cell(const Json& load) {
-  const Json& bytes = member_of(load, "resident_memory_bytes");
-  return bytes.is_number_unsigned() ? std::to_string(bytes.get<std::uint64_t>() >> 20) + " MiB" : "-";
-}
-
-std::string decision_text(const Json& decision) {
-  std::string text = time_of(decision, "time_ms") + " " + cell_of(decision, "strategy") + ": " +
-                     cell_of(decision, "verdict") + ", down: " + cell_of(decision, "downed");
-  if (!is_false(decision, "unstable")) text += "; the split did not stand still";
-  if (cell_of(decision, "indirectly_connected") != "-") {
-    text += "; reached by detours only: " + cell_of(decision, "indirectly_connected");
-  }
+std::string decision_text(const management::DowningDecision& decision) {
+  std::string text = fmt::format("{} {}: {}, down: {}", utc_text(decision.time_ms), cell(decision.strategy),
+                                 cell(decision.verdict), cell(decision.downed));
+  if (decision.was_unstable) text += "; reachability was unstable";
+  if (!decision.indirectly_connected.empty())
+    text += "; indirectly connected: " + cell(decision.indirectly_connected);
   text += "\n";
-  for (const Json& member : list_of(decision, "members")) {
-    text += "    " + cell_of(member, "address") + " " + cell_of(member, "status");
-    if (is_false(member, "reachable")) text += ", unreachable for " + cell_of(member, "observers");
-    text += "\n";
+  for (const ClusterMember& member : decision.members) {
+    text += fmt::format("    {} {}{}\n", cell(member.address), cell(member.status),
+                        member.is_reachable ? "" : ", unreachable for " + cell(member.observers));
   }
   return text;
 }
 
 }  // namespace
 
-std::string members_text(const Json& cluster) {
+std::string members_text(const management::ClusterOverview& overview) {
   Rows rows{{"ADDRESS", "NAME", "STATUS", "ROLES", "CPU%", "LANES%", "MEMORY", "SHARDS", "LAG", "NOTES"}};
-  for (const Json& member : list_of(cluster, "members")) {
-    const Json& load = member_of(member, "load");
-    rows.push_back({cell_of(member, "address"), cell_of(member, "name"), cell_of(member, "status"),
-                    cell_of(member, "roles"), load_cell(load, "cpu_percent"),
-                    load_cell(load, "lanes_percent"), memory_cell(load), load_cell(load, "shards"),
-                    load_cell(load, "lag"), notes_of(cluster, member)});
+  for (const ClusterMember& member : overview.members) {
+    rows.push_back({cell(member.address), cell(member.name), cell(member.status), cell(member.roles)});
+    for (std::string& value : load_cells(member.load)) rows.back().push_back(std::move(value));
+    rows.back().push_back(member_notes(overview, member));
   }
-  const std::string issue = cluster_issue(cluster);
+  const std::string issue = cluster_issue(overview);
   return to_table(rows) + (issue.empty() ? "all members agree\n" : issue + "\n");
 }
 
-std::string event_text(const Json& event) {
-  std::string text = time_of(event, "time_ms") + " " + cell_of(event, "type") + " ";
-  const Json& member = member_of(event, "member");
-  if (!member.is_object()) return text + cell_of(event, "leader");
-  text += named(member);
-  const std::string observers = cell_of(member, "observers");
-  return observers == "-" ? text : text + ", accused by " + observers;
-}
-
-std::string explanation_text(const Json& explanation) {
-  std::string text;
-  const Json& member = member_of(explanation, "member");
-  if (member.is_object()) {
-    text += named(member) + ", incarnation " + cell_of(member, "uid") + ", is " + cell_of(member, "status") +
-            (is_false(member, "reachable") ? " and unreachable" : "") +
-            (is_false(explanation, "quarantined") ? "" : " for good: down it and start it again") + "\n";
-    text += "accused by: " + cell_of(member, "observers") + "; it has answered " +
-            cell_of(explanation, "refutations") + " accusations\n";
-    if (!is_false(explanation, "watched")) {
-      text += "this host probes it; phi of its silence: " + cell_of(explanation, "phi") + "\n";
-    }
-  } else {
-    text += cell_of(explanation, "node") + " is no member any more\n";
-  }
-  text += "events:\n";
-  for (const Json& event : list_of(explanation, "events")) text += "  " + event_text(event) + "\n";
-  text += "decisions on splits:\n";
-  for (const Json& decision : list_of(explanation, "decisions")) text += "  " + decision_text(decision);
+std::string event_text(const management::ClusterEvent& event) {
+  std::string text = fmt::format("{} {} {}", utc_text(event.time_ms), cell(event.type),
+                                 event.member ? member_label(*event.member) : cell(event.leader));
+  if (event.member && !event.member->observers.empty())
+    text += ", suspected by " + cell(event.member->observers);
   return text;
 }
 
-std::string cluster_issue(const Json& cluster) {
-  const std::string status = cell_of(member_of(cluster, "self"), "status");
-  if (status != "Up") return "this host is " + status + ", not Up";
-  for (const Json& member : list_of(cluster, "members")) {
-    if (is_false(member, "reachable")) return named(member) + " is unreachable";
+std::string explanation_text(const management::MemberExplanation& explanation) {
+  std::string text;
+  if (const std::optional<ClusterMember>& member = explanation.member) {
+    text = fmt::format("{}, incarnation {}, is {}{}{}\nsuspected by: {}; it has refuted {} suspicions\n",
+                       member_label(*member), member->uid, cell(member->status),
+                       member->is_reachable ? "" : " and unreachable",
+                       explanation.is_quarantined ? "; it is quarantined: down it and restart it" : "",
+                       cell(member->observers), explanation.refutations);
+    if (explanation.is_watched) text += fmt::format("this host probes it; phi: {:.3g}\n", explanation.phi);
+  } else {
+    text = fmt::format("{} is no longer a member\n", cell(explanation.node));
   }
-  return is_false(cluster, "converged") ? "the members do not agree yet" : "";
+  text += "events:\n";
+  for (const management::ClusterEvent& event : explanation.events) text += "  " + event_text(event) + "\n";
+  text += "downing decisions:\n";
+  for (const management::DowningDecision& decision : explanation.decisions)
+    text += "  " + decision_text(decision);
+  return text;
+}
+
+std::string cluster_issue(const management::ClusterOverview& overview) {
+  if (overview.self.status != "Up") return fmt::format("this host is {}, not Up", cell(overview.self.status));
+  for (const ClusterMember& member : overview.members) {
+    if (!member.is_reachable) return fmt::format("{} is unreachable", member_label(member));
+  }
+  return overview.is_converged ? "" : "the members do not agree yet";
 }
 
 }  // namespace shoal::command

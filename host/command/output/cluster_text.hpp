@@ -1,21 +1,22 @@
 #pragma once
-// A host's answers on its cluster, for people. Pure.
+// Formats a cluster's members and events for people. Pure.
 
-#include <nlohmann/json.hpp>
 #include <string>
+
+#include "host/management/api/cluster.hpp"
 
 namespace shoal::command {
 
-// A table of the members of /v1/cluster: who leads, who is oldest, who does not answer.
-std::string members_text(const nlohmann::ordered_json& cluster);
+// A table of the members that marks the leader, the oldest member and unreachable ones.
+std::string members_text(const management::ClusterOverview& overview);
 
 // 2026-11-22T12:00:00Z MemberUp host-1 (10.0.0.1:25520)
-std::string event_text(const nlohmann::ordered_json& event);
+std::string event_text(const management::ClusterEvent& event);
 
-// The page about one member: its state, its events, and each decision with what it was made from.
-std::string explanation_text(const nlohmann::ordered_json& explanation);
+// A member's state, its events, and each downing decision with its inputs.
+std::string explanation_text(const management::MemberExplanation& explanation);
 
-// Why a host is not healthy: not up, or members do not agree; empty where it is.
-std::string cluster_issue(const nlohmann::ordered_json& cluster);
+// Why the cluster is not healthy in this host's view. Empty if it is healthy.
+std::string cluster_issue(const management::ClusterOverview& overview);
 
 }  // namespace shoal::command

@@ -1,34 +1,34 @@
 #pragma once
-// A host's document of one module (GET /v1/modules/{id}): what it says, and its text for people. Any JSON
-// value is accepted. Pure.
+// Interprets a module's deployment, and formats it for people. Pure.
 
 #include <cstdint>
-#include <nlohmann/json.hpp>
 #include <string>
+
+#include "host/management/api/modules.hpp"
 
 namespace shoal::command {
 
-// The phase is `loading` or `switching`.
-bool is_in_progress(const nlohmann::ordered_json& module);
-bool is_stuck(const nlohmann::ordered_json& module);
-// Of all generations.
-std::uint64_t entity_count_of(const nlohmann::ordered_json& module);
+// Whether the phase is `loading` or `switching`.
+bool is_in_progress(const management::ModuleOverview& module);
+bool is_stuck(const management::ModuleOverview& module);
+// The active entities of all generations.
+std::uint64_t entity_count_of(const management::ModuleOverview& module);
 
-// The state that a command asks for.
+// The state that a command requests.
 struct ModuleTarget {
-  std::string sha256;  // of the generation that stays, or of the canary; empty: none stays
+  std::string sha256{};  // of the generation that remains, or of the canary; empty: none remains
   std::uint32_t share = 100;
 };
 
-// The target of a command that has set this share, from the host's answer to it.
-ModuleTarget target_of(const nlohmann::ordered_json& answer, std::uint32_t share);
-// The target of a rollback, from the host's answer to it.
-ModuleTarget rollback_target_of(const nlohmann::ordered_json& answer);
-// Why the module is not as asked, with the next step. Empty where it is.
-std::string shortfall_of(const nlohmann::ordered_json& module, const ModuleTarget& target);
+// The target of a command that set this share. `accepted` is the host's reply to the command.
+ModuleTarget target_of(const management::ModuleOverview& accepted, std::uint32_t share);
+ModuleTarget rollback_target_of(const management::ModuleOverview& accepted);
+// Why the module has not reached the target, with the next step. Empty if it has.
+std::string shortfall_of(const management::ModuleOverview& module, const ModuleTarget& target);
 
-// One line, without its line break.
-std::string module_progress_text(const nlohmann::ordered_json& module);
-std::string module_text(const nlohmann::ordered_json& module);
+// One line, without a line break.
+std::string module_progress_text(const management::ModuleOverview& module);
+std::string module_text(const management::ModuleOverview& module);
+std::string modules_text(const management::ModuleList& list);
 
 }  // namespace shoal::command

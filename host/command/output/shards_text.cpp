@@ -1,56 +1,100 @@
 #include "host/command/output/shards_text.hpp"
 
-#include <vector>
+#include <algorithm>
 
-#include "host/command/output/json_table.hpp"
+#include "host/command/output/entity_text.hpp"
+#include "host/command/output/strategy_text.hpp"
 #include "host/command/output/text_table.hpp"
+#include "host/command/output/utc_text.hpp"
 
 namespace shoal::command {
 namespace {
 
-using Json = nlohmann::ordered_json;
+using sharding::Explanation;
 
-std::string host_text(const Json& host) {
-  return cell_of(host, "name") + " (" + cell_of(host, "address") + ")";
+std::string host_text(const management::MemberName& host) {
+  return fmt::format("{} ({})", cell(host.name), cell(host.address));
 }
 
-std::string why_text(const Json& shard) {
-  const Json& former = member_of(shard, "former");
-  if (former.is_null()) return cell_of(shard, "reason");
-  const std::string waits = "waits for " + host_text(former);
-  return member_of(shard, "reason").is_null() ? waits : waits + ": " + cell_of(shard, "reason");
+std::string with_reason(const std::string& text, const std::string& reason) {
+  return reason.empty() ? text : fmt::format("{}: {}", text, reason);
+}
+
+std::string cause_cell(sharding::Cause cause) {
+  return cell(management::name_of(sharding::cause_names, cause));
+}
+
+// When a step of a move happened, relative to its decision.
+std::string step_cell(const Explanation::Move& move, std::uint64_t time_ms) {
+  if (time_ms == 0 || move.decided_at_ms == 0) return time_cell(time_ms);
+  return fmt::format("+{} ms", std::max(time_ms, move.decided_at_ms) - move.decided_at_ms);
+}
+
+std::string shard_facts_text(const Explanation& shard) {
+  Rows rows{{"home:", (shard.home.empty() ? "none" : shard.home) +
+                          (shard.since_ms == 0 ? "" : ", since " + time_cell(shard.since_ms))}};
+  if (!shard.former.empty()) rows.push_back({"former:", shard.former});
+  rows.push_back({"cause:", with_reason(cause_cell(shard.cause), shard.reason)});
+  rows.push_back({"strategy:", choice_text(shard.choice)});
+  if (!shard.pin.empty()) rows.push_back({"pinned:", "to " + shard.pin});
+  if (shard.cooldown_until_ms != 0)
+    rows.push_back({"cooldown:", "until " + time_cell(shard.cooldown_until_ms)});
+  if (!shard.target.empty()) rows.push_back({"target:", with_reason(shard.target, shard.target_reason)});
+  if (!shard.waits_for.empty()) rows.push_back({"waiting:", shard.waits_for});
+  rows.push_back({"load:", fmt::format("{} of a lane, {} of memory, {} of log", work_text(shard.work_us),
+                                       size_text(shard.memory_bytes), size_text(shard.log_bytes))});
+  return to_table(rows);
 }
 
 }  // namespace
 
-std::string shards_text(const Json& document) {
+Frame shards_frame(const management::ShardList& list) {
   std::string text;
-  if (const Json& coordinator = member_of(document, "coordinator"); !coordinator.is_null())
-    text = "coordinator: " + host_text(coordinator) + "\n";
-  for (const Json& issue : member_of(document, "issues")) text += "  " + cell_of(issue, "message") + "\n";
+  if (list.coordinator) text = fmt::format("coordinator: {}\n", host_text(*list.coordinator));
+  for (const std::string& issue : list.issues) text += fmt::format("  {}\n", cell(issue));
   Rows rows{{"TYPE", "SHARD", "HOME", "ADDRESS", "PHASE", "SINCE", "ENTITIES", "PIN", "REASON"}};
-  for (const Json& shard : member_of(document, "shards")) {
-    const Json& home = member_of(shard, "home");
-    rows.push_back({cell_of(shard, "type"), cell_of(shard, "shard"), cell_of(home, "name"),
-                    cell_of(home, "address"), cell_of(shard, "phase"), time_of(shard, "since_ms"),
-                    cell_of(shard, "entities"), cell_of(shard, "pin"), why_text(shard)});
+  for (const management::ShardRow& shard : list.shards) {
+    const management::MemberName home = shard.home.value_or(management::MemberName{});
+    rows.push_back({shard.type, std::to_string(shard.shard), cell(home.name), cell(home.address), shard.phase,
+                    time_cell(shard.since_ms), shard.entities ? std::to_string(*shard.entities) : "-",
+                    cell(shard.pin),
+                    shard.former ? with_reason("waits for " + host_text(*shard.former), shard.reason)
+                                 : cell(shard.reason)});
   }
-  return text + (text.empty() ? "" : "\n") + (rows.size() == 1 ? "no shards\n" : to_table(rows));
+  if (!text.empty()) text += "\n";
+  return {text + (list.shards.empty() ? "no shards\n" : to_table(rows)), 0, unanswered_text(list.unanswered)};
 }
 
-std::string unanswered_text(const Json& document) {
-  std::string text;
-  for (const Json& member : member_of(document, "unanswered")) {
-    text += (text.empty() ? "no answer of " : "; of ") + host_text(member) + ": " + cell_of(member, "reason");
+std::string shard_text(const Explanation& shard) {
+  Rows hosts{{"HOST", "ELIGIBLE"}};
+  for (const Explanation::Member& host : shard.members)
+    hosts.push_back({host.name, host.why_not.empty() ? "yes" : "no: " + host.why_not});
+  Rows moves{{"DECIDED", "CLOSED", "OPENED", "FROM", "TO", "CAUSE", "REASON"}};
+  for (const Explanation::Move& move : shard.moves) {
+    moves.push_back({time_cell(move.decided_at_ms), step_cell(move, move.closed_at_ms),
+                     step_cell(move, move.opened_at_ms), cell(move.from), cell(move.to),
+                     cause_cell(move.cause), cell(move.reason)});
   }
-  return text;
+  return fmt::format("shard {} of {}\n{}{}{}", shard.shard, cell(shard.type), shard_facts_text(shard),
+                     table_below(hosts), table_below(moves));
 }
 
-std::string list_note(const Json& document) {
-  std::string note = unanswered_text(document);
-  if (member_of(document, "truncated") == true)
-    note.append(note.empty() ? "" : "; ").append("there are more: raise --limit");
-  return note;
+std::string move_text(const Explanation& shard) {
+  std::string outlook =
+      fmt::format("the strategy leaves it there until {}", time_cell(shard.cooldown_until_ms));
+  if (shard.cooldown_until_ms == 0)
+    outlook = "the strategy may move it again at once: 'shoal shard pin' keeps it there";
+  if (!shard.pin.empty() && shard.pin == shard.home) outlook = "it is pinned there";
+  return fmt::format("shard {} of {} {} {}; {}\n", shard.shard, cell(shard.type),
+                     shard.former.empty() ? "is on" : "moves to", cell(shard.home), outlook);
+}
+
+std::string pin_text(const management::Pins& pins, std::uint32_t shard) {
+  for (const auto& [host, shards] : pins.by_host) {
+    if (std::ranges::count(shards, shard) > 0)
+      return fmt::format("shard {} of {} is pinned to {}\n", shard, cell(pins.type), cell(host));
+  }
+  return fmt::format("shard {} of {} has no pin\n", shard, cell(pins.type));
 }
 
 }  // namespace shoal::command

@@ -1,16 +1,18 @@
 #pragma once
-// What a host says of shards, and of members that did not answer, for people. Pure; any document will do.
+// Formats shards, their moves and their pins for people. Pure.
 
-#include <nlohmann/json.hpp>
+#include <cstdint>
 #include <string>
+
+#include "host/command/output/watch.hpp"
+#include "host/management/api/shards.hpp"
 
 namespace shoal::command {
 
-std::string shards_text(const nlohmann::ordered_json& document);
-
-// Names the members that have no part in the document, and why; empty where there are none.
-std::string unanswered_text(const nlohmann::ordered_json& document);
-// The same for a list, and that it was cut off.
-std::string list_note(const nlohmann::ordered_json& document);
+Frame shards_frame(const management::ShardList& list);
+std::string shard_text(const sharding::Explanation& shard);
+// Where the shard moves, and how long it stays there.
+std::string move_text(const sharding::Explanation& shard);
+std::string pin_text(const management::Pins& pins, std::uint32_t shard);
 
 }  // namespace shoal::command

@@ -92,15 +92,4 @@ std::string status_text(const Json& status) {
   return text;
 }
 
-std::string modules_text(const Json& modules) {
-  const std::string table = table_of(modules, "modules",
-                                     {{"MODULE", "id"},
-                                      {"VERSION", "version"},
-                                      {"GENERATION", "generation"},
-                                      {"TYPES", "types"},
-                                      {"STRATEGIES", "strategies"},
-                                      {"PATH", "path"}});
-  return table.empty() ? "no modules\n" : table;
-}
-
 }  // namespace shoal::command

@@ -15,7 +15,4 @@ std::string headline_text(const nlohmann::ordered_json& status);
 // The document of GET /v1/status as a headline and tables. A member that is missing or null shows as "-".
 std::string status_text(const nlohmann::ordered_json& status);
 
-// The document of GET /v1/modules as a table.
-std::string modules_text(const nlohmann::ordered_json& modules);
-
 }  // namespace shoal::command

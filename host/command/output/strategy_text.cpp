@@ -1,222 +1,134 @@
 #include "host/command/output/strategy_text.hpp"
 
-#include <algorithm>
+#include <fmt/core.h>
+
 #include <array>
 
-#include "host/command/output/json_table.hpp"
 #include "host/command/output/text_table.hpp"
+#include "host/command/output/utc_text.hpp"
 
 namespace shoal::command {
 namespace {
 
-using Json = nlohmann::ordered_json;
+using management::Plan;
 
-bool has(const Json& object, const char* name) { return !member_of(object, name).is_null(); }
+std::string tenths_text(std::uint64_t tenths) { return fmt::format("{}.{}", tenths / 10, tenths % 10); }
 
-std::uint64_t amount_of(const Json& object, const char* name) {
-  const Json& value = member_of(object, name);
-  return value.is_number_unsigned() ? value.get<std::uint64_t>() : 0;
+std::string plural(std::uint64_t count, const char* noun) {
+  return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
 }
 
-std::string tenths_text(std::uint64_t tenths) {
-  return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10);
+std::string type_notes(const sharding::Strategies::Type& type) {
+  const std::string& strategy = type.policy.choice.strategy;
+  std::string text;
+  const auto add = [&](const std::string& note) { text += printable(type.name + ": " + note) + "\n"; };
+  if (const auto& failure = type.failure) {
+    add(fmt::format("{} has failed {} ({}): {}{}", strategy, plural(failure->count, "time"),
+                    cell(management::name_of(allocation_fault_names, failure->fault)), failure->text,
+                    failure->retry_at_ms == 0 ? "" : "; next retry at " + time_cell(failure->retry_at_ms)));
+  }
+  if (!type.lacking.empty())
+    add(fmt::format("{} is missing on {}: deploy it with 'shoal module load'", strategy, cell(type.lacking)));
+  std::string files;
+  for (const sharding::Strategies::Files& file : type.files)
+    files += fmt::format("{}{} on {}", files.empty() ? "" : "; ", choice_text(file.choice), cell(file.hosts));
+  if (!files.empty())
+    add(fmt::format("the configuration files differ, and take effect once they agree: {}", files));
+  if (!type.files_refused.empty())
+    add(fmt::format("the configured strategy is rejected: {}", type.files_refused));
+  if (!type.waits_for.empty()) add(fmt::format("rebalancing is blocked: {}", type.waits_for));
+  return text;
 }
 
-// Of one lane's time.
-std::string work_text(const Json& object, const char* name = "work_us") {
-  return tenths_text((amount_of(object, name) + 500) / 1'000) + "%";
+std::string plan_hosts_text(const Plan& plan) {
+  Rows rows{{"HOST", "LANES", "SHARDS", "WORK", "OTHER WORK"}};
+  for (const sharding::Plan::Host& host : plan.hosts) {
+    rows.push_back({host.name, std::to_string(host.lanes),
+                    fmt::format("{} -> {}", host.before.shards, host.after.shards),
+                    fmt::format("{} -> {}", work_text(host.before.work_us), work_text(host.after.work_us)),
+                    work_text(host.other_work_us)});
+  }
+  return table_below(rows);
 }
+
+std::string plan_moves_text(const Plan& plan) {
+  if (plan.moves.empty()) return "\nno moves\n";
+  Rows rows{{"SHARD", "FROM", "TO", "WORK", "MEMORY", "LOG", "REASON"}};
+  std::uint64_t memory_bytes = 0;
+  std::uint64_t log_bytes = 0;
+  for (const Plan::Move& move : plan.moves) {
+    memory_bytes += move.memory_bytes;
+    log_bytes += move.log_bytes;
+    rows.push_back({std::to_string(move.shard), cell(move.from), cell(move.to), work_text(move.work_us),
+                    size_text(move.memory_bytes), size_text(move.log_bytes), cell(move.reason)});
+  }
+  return fmt::format("{}\n{}: {} of memory, {} of log to read\n", table_below(rows),
+                     plural(plan.moves.size(), "move"), size_text(memory_bytes), size_text(log_bytes));
+}
+
+}  // namespace
+
+std::string choice_text(const sharding::Choice& choice) {
+  std::string settings;
+  for (const sharding::Setting& setting : choice.settings)
+    settings += fmt::format("{}{}={}", settings.empty() ? "" : " ", setting.key, setting.value);
+  return printable(settings.empty() ? choice.strategy : fmt::format("{} ({})", choice.strategy, settings));
+}
+
+std::string work_text(std::uint64_t work_us) { return tenths_text((work_us + 500) / 1'000) + "%"; }
 
 std::string size_text(std::uint64_t bytes) {
   constexpr std::array units{" KiB", " MiB", " GiB", " TiB"};
-  if (bytes < 1'024) return std::to_string(bytes) + " B";
+  if (bytes < 1'024) return fmt::format("{} B", bytes);
   std::size_t unit = 0;
   for (; bytes >= 1'024 * 1'024 && unit + 1 < units.size(); ++unit) bytes /= 1'024;
   return tenths_text((bytes * 10 + 512) / 1'024) + units.at(unit);
 }
 
-std::string counted(std::uint64_t count, const std::string& thing) {
-  return std::to_string(count) + " " + thing + (count == 1 ? "" : "s");
-}
-
-std::string choice_text(const Json& object) {
-  std::string settings;
-  if (const Json& all = member_of(object, "settings"); all.is_object()) {
-    for (const auto& [key, value] : all.items())
-      settings += (settings.empty() ? "" : " ") + printable(key + "=" + value.dump());
-  }
-  return cell_of(object, "strategy") + (settings.empty() ? "" : " (" + settings + ")");
-}
-
-// `before` and the member; nothing where that is null.
-std::string if_there(const std::string& before, const Json& object, const char* name) {
-  return has(object, name) ? before + cell_of(object, name) : "";
-}
-
-// With an empty line before it; nothing where it has only its heading.
-std::string table_below(const Rows& rows) { return rows.size() == 1 ? "" : "\n" + to_table(rows); }
-
-std::string type_notes(const Json& type) {
-  std::string text;
-  const auto add = [&](const std::string& note) { text += cell_of(type, "name") + ": " + note + "\n"; };
-  if (const Json& failure = member_of(type, "failure"); !failure.is_null()) {
-    add(cell_of(type, "strategy") + " has failed " + counted(amount_of(failure, "count"), "time") + " (" +
-        cell_of(failure, "fault") + "): " + cell_of(failure, "text") +
-        (has(failure, "retry_at_ms") ? "; it is asked again at " + time_of(failure, "retry_at_ms") : ""));
-  }
-  if (!list_of(type, "lacking").empty()) {
-    add(cell_of(type, "strategy") + " is missing on " + cell_of(type, "lacking") +
-        ": run 'shoal module load' there");
-  }
-  std::string files;
-  for (const Json& file : list_of(type, "files"))
-    files += (files.empty() ? "" : "; ") + choice_text(file) + " on " + cell_of(file, "hosts");
-  if (!files.empty()) add("the files differ, and count once they are alike: " + files);
-  if (has(type, "files_refused")) add("what the files say is refused: " + cell_of(type, "files_refused"));
-  if (has(type, "waits_for")) add("no shard moves for balance now: " + cell_of(type, "waits_for"));
-  return text;
-}
-
-std::string plan_hosts_text(const Json& plan) {
-  Rows rows{{"HOST", "LANES", "SHARDS", "WORK", "OTHER WORK"}};
-  for (const Json& host : list_of(plan, "hosts")) {
-    const Json& before = member_of(host, "before");
-    const Json& after = member_of(host, "after");
-    rows.push_back({cell_of(host, "name"), cell_of(host, "lanes"),
-                    cell_of(before, "shards") + " -> " + cell_of(after, "shards"),
-                    work_text(before) + " -> " + work_text(after), work_text(host, "other_work_us")});
-  }
-  return table_below(rows);
-}
-
-std::string plan_moves_text(const Json& plan) {
-  Rows rows{{"SHARD", "FROM", "TO", "WORK", "MEMORY", "LOG", "REASON"}};
-  std::uint64_t memory_bytes = 0;
-  std::uint64_t log_bytes = 0;
-  for (const Json& move : list_of(plan, "moves")) {
-    memory_bytes += amount_of(move, "memory_bytes");
-    log_bytes += amount_of(move, "log_bytes");
-    rows.push_back({cell_of(move, "shard"), cell_of(move, "from"), cell_of(move, "to"), work_text(move),
-                    size_text(amount_of(move, "memory_bytes")), size_text(amount_of(move, "log_bytes")),
-                    cell_of(move, "reason")});
-  }
-  if (rows.size() == 1) return "\nno moves\n";
-  return table_below(rows) + "\n" + counted(rows.size() - 1, "move") + ": " + size_text(memory_bytes) +
-         " of memory, " + size_text(log_bytes) + " of log to read\n";
-}
-
-std::string shard_name(const Json& shard) {
-  return "shard " + cell_of(shard, "shard") + " of " + cell_of(shard, "type");
-}
-
-// How long after the decision a phase of a move was reached.
-std::string phase_text(const Json& move, const char* name) {
-  const std::uint64_t decided_ms = amount_of(move, "decided_at_ms");
-  if (!has(move, name) || decided_ms == 0) return time_of(move, name);
-  return "+" + std::to_string(std::max(amount_of(move, name), decided_ms) - decided_ms) + " ms";
-}
-
-std::string shard_facts_text(const Json& shard) {
-  Rows rows;
-  const auto add = [&](const char* label, const std::string& text) {
-    if (!text.empty()) rows.push_back({label, text});
-  };
-  add("home:", (has(shard, "home") ? cell_of(shard, "home") : "none") +
-                   (has(shard, "since_ms") ? ", since " + time_of(shard, "since_ms") : ""));
-  add("leaves:", if_there("", shard, "former"));
-  add("cause:", cell_of(shard, "cause") + if_there(": ", shard, "reason"));
-  add("strategy:", choice_text(shard));
-  add("pinned:", if_there("to ", shard, "pin"));
-  if (has(shard, "cooldown_until_ms")) add("rests:", "until " + time_of(shard, "cooldown_until_ms"));
-  if (has(shard, "target"))
-    add("goes to:", cell_of(shard, "target") + if_there(": ", shard, "target_reason"));
-  add("waits:", if_there("", shard, "waits_for"));
-  add("load:", work_text(shard) + " of a lane, " + size_text(amount_of(shard, "memory_bytes")) +
-                   " of memory, " + size_text(amount_of(shard, "log_bytes")) + " of log");
-  return to_table(rows);
-}
-
-}  // namespace
-
-std::string strategies_text(const Json& strategies) {
+std::string strategies_text(const sharding::Strategies& all) {
   Rows offered{{"STRATEGY", "VERSION", "HOSTS"}};
-  for (const Json& one : list_of(strategies, "strategies"))
-    offered.push_back({cell_of(one, "name"), cell_of(one, "version"), cell_of(one, "hosts")});
+  for (const sharding::Strategies::Strategy& strategy : all.strategies)
+    offered.push_back({strategy.name, cell(strategy.version), cell(strategy.hosts)});
   Rows types{{"TYPE", "STRATEGY", "SET BY", "SINCE", "PINS", "MOVES LEFT", "PAUSED UNTIL"}};
   std::string notes;
-  for (const Json& type : list_of(strategies, "types")) {
-    types.push_back({cell_of(type, "name"), choice_text(type), cell_of(type, "set_by"),
-                     time_of(type, "set_at_ms"), cell_of(type, "pins"), cell_of(type, "moves_left"),
-                     time_of(type, "paused_until_ms")});
+  for (const sharding::Strategies::Type& type : all.types) {
+    types.push_back({type.name, choice_text(type.policy.choice),
+                     cell(management::name_of(management::setter_names, type.policy.set_by)),
+                     time_cell(type.policy.set_at_ms), std::to_string(type.pins),
+                     std::to_string(type.moves_left), time_cell(type.policy.paused_until_ms)});
     notes += type_notes(type);
   }
-  return "coordinator: " + cell_of(strategies, "coordinator") + "\n" + table_below(offered) +
-         table_below(types) + (notes.empty() ? "" : "\n" + notes);
+  return fmt::format("coordinator: {}\n{}{}{}{}", cell(all.coordinator), table_below(offered),
+                     table_below(types), notes.empty() ? "" : "\n", notes);
 }
 
-std::string pauses_text(const Json& strategies, const std::string& type) {
+std::string pauses_text(const sharding::Strategies& all, const std::string& type) {
   std::string text;
-  for (const Json& one : list_of(strategies, "types")) {
-    if (!type.empty() && member_of(one, "name") != type) continue;
-    text += cell_of(one, "name") + ": " +
-            (has(one, "paused_until_ms") ? "paused until " + time_of(one, "paused_until_ms") : "not paused") +
-            "\n";
+  for (const sharding::Strategies::Type& each : all.types) {
+    if (!type.empty() && each.name != type) continue;
+    const std::uint64_t until_ms = each.policy.paused_until_ms;
+    text += fmt::format("{}: {}\n", cell(each.name),
+                        until_ms == 0 ? "not paused" : "paused until " + time_cell(until_ms));
   }
   return text.empty() ? "no types\n" : text;
 }
 
-std::string trial_text(const Json& plan, const std::string& file) {
-  return plan_text(plan) + "next: shoal module load " + file + " on each host, then shoal strategy use " +
-         cell_of(plan, "type") + " " + cell_of(plan, "strategy") +
-         (member_of(plan, "settings").empty() ? "\n" : " with the same --set\n");
-}
-
-std::string plan_text(const Json& plan) {
-  const std::string number = cell_of(plan, "number");
-  std::string text = "plan " + number + " for " + cell_of(plan, "type") + ": " + choice_text(plan) + "\n" +
-                     plan_hosts_text(plan) + plan_moves_text(plan);
-  for (const Json& note : list_of(plan, "notes")) text += cell_of(note) + "\n";
-  if (member_of(plan, "applied") == true) {
-    return text + "plan " + number + " is applied" +
-           (list_of(plan, "moves").empty() ? "\n"
-                                           : "; 'shoal strategy list' shows the moves that are left\n");
+std::string plan_text(const Plan& plan) {
+  std::string text = fmt::format("plan {} for {}: {}\n{}{}", plan.number, cell(plan.type),
+                                 choice_text(plan.choice), plan_hosts_text(plan), plan_moves_text(plan));
+  for (const std::string& note : plan.notes) text += cell(note) + "\n";
+  if (plan.is_applied) {
+    return text + fmt::format("plan {} is applied{}\n", plan.number,
+                              plan.moves.empty() ? "" : "; 'shoal strategy list' shows the remaining moves");
   }
-  const bool may_apply = member_of(plan, "may_apply") == true;
-  return text + "nothing has changed" + (may_apply ? "; next: shoal strategy apply " + number : "") + "\n";
+  if (!plan.may_apply) return text + "nothing has changed\n";
+  return text + fmt::format("nothing has changed; next: shoal strategy apply {}\n", plan.number);
 }
 
-std::string shard_text(const Json& explanation, const std::string& id) {
-  Rows hosts{{"HOST", "COULD HAVE IT"}};
-  for (const Json& host : list_of(explanation, "members"))
-    hosts.push_back(
-        {cell_of(host, "name"), has(host, "why_not") ? "no: " + cell_of(host, "why_not") : "yes"});
-  Rows moves{{"DECIDED", "CLOSED", "OPENED", "FROM", "TO", "CAUSE", "REASON"}};
-  for (const Json& move : list_of(explanation, "moves")) {
-    moves.push_back({time_of(move, "decided_at_ms"), phase_text(move, "closed_at_ms"),
-                     phase_text(move, "opened_at_ms"), cell_of(move, "from"), cell_of(move, "to"),
-                     cell_of(move, "cause"), cell_of(move, "reason")});
-  }
-  return (id.empty() ? "" : id + " is in ") + shard_name(explanation) + "\n" + shard_facts_text(explanation) +
-         table_below(hosts) + table_below(moves);
-}
-
-std::string move_text(const Json& explanation) {
-  const std::string text = shard_name(explanation) + (has(explanation, "former") ? " moves to " : " is on ") +
-                           cell_of(explanation, "home");
-  if (has(explanation, "pin") && member_of(explanation, "pin") == member_of(explanation, "home"))
-    return text + "; it is pinned there\n";
-  if (!has(explanation, "cooldown_until_ms"))
-    return text + "; the strategy may move it again at once: 'shoal shard pin' keeps it there\n";
-  return text + "; the strategy leaves it there until " + time_of(explanation, "cooldown_until_ms") + "\n";
-}
-
-std::string pin_text(const Json& pins, std::uint64_t shard) {
-  const std::string name = "shard " + std::to_string(shard) + " of " + cell_of(pins, "type");
-  for (const auto& [host, shards] : member_of(pins, "pins").items()) {
-    if (std::find(shards.begin(), shards.end(), shard) != shards.end())
-      return name + " is pinned to " + printable(host) + "\n";
-  }
-  return name + " has no pin\n";
+std::string trial_text(const Plan& plan, const std::string& file) {
+  return fmt::format("{}next: shoal module load {}, then shoal strategy use {} {}{}\n", plan_text(plan), file,
+                     cell(plan.type), cell(plan.choice.strategy),
+                     plan.choice.settings.empty() ? "" : " with the same --set");
 }
 
 }  // namespace shoal::command

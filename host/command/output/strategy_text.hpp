@@ -1,26 +1,26 @@
 #pragma once
-// What the coordinator says of strategies, plans and single shards, for people. Pure; any document will do.
-// host/management/strategies.md has the documents.
+// Formats allocation strategies and their plans for people. Pure.
 
 #include <cstdint>
-#include <nlohmann/json.hpp>
 #include <string>
+
+#include "host/management/api/strategies.hpp"
 
 namespace shoal::command {
 
-std::string strategies_text(const nlohmann::ordered_json& strategies);
-// A line for that type, or for each where it is empty.
-std::string pauses_text(const nlohmann::ordered_json& strategies, const std::string& type);
+// A strategy's name and its settings.
+std::string choice_text(const sharding::Choice& choice);
+// A load as a percentage of one lane's time.
+std::string work_text(std::uint64_t work_us);
+std::string size_text(std::uint64_t bytes);
 
-// With the next step, unless the plan cannot be applied.
-std::string plan_text(const nlohmann::ordered_json& plan);
-// Of a plan that was made with that file.
-std::string trial_text(const nlohmann::ordered_json& plan, const std::string& file);
+std::string strategies_text(const sharding::Strategies& all);
+// One line for `type`, or one for each type if it is empty.
+std::string pauses_text(const sharding::Strategies& all, const std::string& type);
 
-// `id` is the entity that was asked for, percent-encoded; empty: the shard was.
-std::string shard_text(const nlohmann::ordered_json& explanation, const std::string& id);
-// Where the shard goes, and how long it stays there.
-std::string move_text(const nlohmann::ordered_json& explanation);
-std::string pin_text(const nlohmann::ordered_json& pins, std::uint64_t shard);
+// Ends with the next step if the plan can be applied.
+std::string plan_text(const management::Plan& plan);
+// The same for a plan whose strategy ran locally from `file`.
+std::string trial_text(const management::Plan& plan, const std::string& file);
 
 }  // namespace shoal::command

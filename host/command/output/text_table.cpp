@@ -50,4 +50,14 @@ std::string to_table(Rows rows) {
   return text;
 }
 
+std::string table_below(const Rows& rows) { return rows.size() == 1 ? "" : "\n" + to_table(rows); }
+
+std::string cell(std::string_view text) { return text.empty() ? "-" : printable(text); }
+
+std::string cell(const std::vector<std::string>& list) {
+  std::string text;
+  for (const std::string& element : list) text.append(text.empty() ? "" : ",").append(element);
+  return cell(text);
+}
+
 }  // namespace shoal::command

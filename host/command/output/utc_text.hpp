@@ -17,4 +17,9 @@ inline std::string utc_text(std::int64_t since_ms) {
   return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%SZ", &utc)};
 }
 
+// The same for a time that is 0 if it is unknown.
+inline std::string time_cell(std::uint64_t since_ms) {
+  return since_ms == 0 ? "-" : utc_text(static_cast<std::int64_t>(since_ms));
+}
+
 }  // namespace shoal::command

@@ -9,21 +9,21 @@
 namespace shoal::command {
 namespace {
 
-void print(const Look& found) {
+void print(const Frame& found) {
   std::cout << found.page << std::flush;
   if (!found.note.empty()) report(found.note);
 }
 
-std::string screen_page(const Result<Look>& found) {
+std::string screen_page(const Result<Frame>& found) {
   if (!found) return "shoal: " + found.error().message + "\n";
-  const Look& look = found.value();
-  return look.note.empty() ? look.page : look.page + "shoal: " + look.note + "\n";
+  const Frame& frame = found.value();
+  return frame.note.empty() ? frame.page : frame.page + "shoal: " + frame.note + "\n";
 }
 
 }  // namespace
 
-int show(const Watch& watch, Format format, const std::function<Result<Look>()>& look) {
-  const auto first = look();
+int show(const Watch& watch, Format format, const std::function<Result<Frame>()>& poll) {
+  const auto first = poll();
   if (!first) return fail(first.error());
   if (!watch) {
     print(first.value());
@@ -38,7 +38,7 @@ int show(const Watch& watch, Format format, const std::function<Result<Look>()>&
   if (draws) screen.emplace();
   int exit_code = 0;
   bool is_first = true;
-  for (Result<Look> found = first;; found = look()) {
+  for (Result<Frame> found = first;; found = poll()) {
     exit_code = found ? found.value().exit_code : static_cast<int>(process::exit_code_of(found.error().code));
     if (draws) {
       draw(screen_page(found));

@@ -16,7 +16,7 @@ enum class Format { text, json };
 using Watch = std::optional<std::chrono::milliseconds>;
 
 // The result of one look.
-struct Look {
+struct Frame {
   std::string page;    // ends with a line break
   int exit_code = 0;   // if it is the last
   std::string note{};  // for people, not for the page; empty: none
@@ -25,6 +25,6 @@ struct Look {
 // Prints what `look` finds: once, or again and again until SIGINT, SIGTERM or the key q. On a terminal a page
 // of text takes the place of the one before; else, and as JSON, they follow each other. The first look that
 // fails ends the command; a later one is told and tried again. Gives the last look's exit code.
-int show(const Watch& watch, Format format, const std::function<Result<Look>()>& look);
+int show(const Watch& watch, Format format, const std::function<Result<Frame>()>& poll);
 
 }  // namespace shoal::command

@@ -1,0 +1,22 @@
+#pragma once
+// Formats entities and dead letters for people. Pure.
+
+#include <string>
+
+#include "host/command/output/watch.hpp"
+#include "host/management/api/dead_letters.hpp"
+#include "host/management/api/entities.hpp"
+
+namespace shoal::command {
+
+std::string state_text(const management::EntityState& entity);
+Frame ids_frame(const management::EntityList& list);
+Frame parked_frame(const management::ParkedList& list);
+
+// 2013-11-09T12:26:40Z ask aircraft/N1 summary, 12 bytes: parked: out of fuel, from aircraft/N2
+std::string dead_letter_text(const management::DeadLetter& letter);
+
+// Names the members that did not reply, with the reasons. Empty if all replied.
+std::string unanswered_text(const management::Unanswered& unanswered);
+
+}  // namespace shoal::command
