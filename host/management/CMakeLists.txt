@@ -9,7 +9,6 @@ find_path(MOODYCAMEL_INCLUDE_DIR concurrentqueue.h
 shoal_library(shoal_management_routes
   SOURCES
     api/body_codec.cpp
-    api/cluster_api.cpp
     api/endpoint.cpp
     api/entities.cpp
     api/fields.cpp
@@ -35,7 +34,6 @@ shoal_library(shoal_management_routes
     routes/modules.cpp
     routes/routes.cpp
     routes/shards.cpp
-    routes/status_json.cpp
     routes/strategies.cpp
     routes/types.cpp
 )

@@ -3,25 +3,12 @@
 #include <utility>
 
 #include "host/command/output/text_table.hpp"
-#include "host/command/output/utc_text.hpp"
 
 namespace shoal::command {
 
 namespace {
 using Json = nlohmann::ordered_json;
 }  // namespace
-
-const Json& member_of(const Json& object, const char* name) {
-  static const Json nothing;
-  const auto found = object.is_object() ? object.find(name) : object.end();
-  return found == object.end() ? nothing : *found;
-}
-
-const Json& list_of(const Json& object, const char* name) {
-  static const Json none = Json::array();
-  const Json& list = member_of(object, name);
-  return list.is_array() ? list : none;
-}
 
 std::string cell_of(const Json& value) {
   if (value.is_string()) return printable(value.get<std::string>());
@@ -35,12 +22,6 @@ std::string cell_of(const Json& value) {
 std::string cell_of(const Json& object, const char* member) {
   const auto found = object.find(member);
   return found == object.end() ? "-" : cell_of(*found);
-}
-
-std::string time_of(const Json& object, const char* member) {
-  const auto found = object.find(member);
-  if (found == object.end() || !found->is_number_integer()) return "-";
-  return utc_text(found->get<std::int64_t>());
 }
 
 std::string table_of(const Json& document, const char* list, const std::vector<Column>& columns) {

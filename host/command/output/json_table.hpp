@@ -7,18 +7,10 @@
 
 namespace shoal::command {
 
-// Null where it is missing.
-const nlohmann::ordered_json& member_of(const nlohmann::ordered_json& object, const char* name);
-// Empty where it is no list.
-const nlohmann::ordered_json& list_of(const nlohmann::ordered_json& object, const char* name);
-
 // A value as one printable cell: texts without quotes, lists with commas, "-" for null and empty lists.
 std::string cell_of(const nlohmann::ordered_json& value);
 // The same for a member; "-" where it is missing.
 std::string cell_of(const nlohmann::ordered_json& object, const char* member);
-
-// A member that is milliseconds since the Unix epoch, as UTC; "-" where it is none.
-std::string time_of(const nlohmann::ordered_json& object, const char* member);
 
 struct Column {
   const char* heading;

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "host/management/api/endpoint.hpp"
+#include "host/management/api/status.hpp"
 
 namespace shoal::management {
 
@@ -37,12 +38,12 @@ inline constexpr Endpoint<Probe, std::string> readyz{
      .errors = {503},
      .content_type = "text/plain; charset=utf-8"}};
 
-inline constexpr Endpoint<Nothing, std::string> show_status{{.method = Method::get,
-                                                             .path = "/v1/status",
-                                                             .id = "status",
-                                                             .summary = "Show the host's status",
-                                                             .access = Access::read,
-                                                             .served_by = ServedBy::any_member}};
+inline constexpr Endpoint<Nothing, Status> show_status{{.method = Method::get,
+                                                        .path = "/v1/status",
+                                                        .id = "status",
+                                                        .summary = "Show the host's status",
+                                                        .access = Access::read,
+                                                        .served_by = ServedBy::any_member}};
 
 inline constexpr Endpoint<Nothing, std::string> show_metrics{
     {.method = Method::get,

@@ -45,7 +45,7 @@ inline void describe(Fields& fields, ShardRow& shard) {
 struct ShardList {
   std::optional<MemberName> coordinator;
   std::vector<ShardRow> shards;
-  std::vector<std::string> issues;
+  std::vector<HealthIssue> issues;
   std::vector<UnansweredMember> unanswered;
 };
 

@@ -12,7 +12,7 @@
 namespace shoal::management {
 namespace {
 
-using Document = nlohmann::ordered_json;
+using Node = nlohmann::ordered_json;
 
 constexpr const char* document_head = R"({
   "openapi": "3.1.0",
@@ -54,21 +54,21 @@ std::set<unsigned> error_statuses(const Operation& operation) {
   return statuses;
 }
 
-Document with_member(const char* name, Document value) {
-  Document object;
+Node with_member(const char* name, Node value) {
+  Node object;
   object[name] = std::move(value);
   return object;
 }
 
-Document nullable(Document schema) {
-  return with_member("anyOf", Document::array({std::move(schema), with_member("type", "null")}));
+Node nullable(Node schema) {
+  return with_member("anyOf", Node::array({std::move(schema), with_member("type", "null")}));
 }
 
 // Collects the named schemas while it describes the operations.
 class OpenApiWriter {
  public:
   std::string write(std::span<const Route> routes) {
-    Document document = Document::parse(document_head);
+    Node document = Node::parse(document_head);
     for (const Route& route : routes) {
       std::string path(route.operation->path);
       if (path.ends_with("...}")) path.erase(path.size() - 4, 3);
@@ -83,14 +83,14 @@ class OpenApiWriter {
   // In a request, a string must not be empty, and an optional field has a default.
   enum class Direction : std::uint8_t { request, reply };
 
-  void add_operation(const Route& route, Document& path_item) {
+  void add_operation(const Route& route, Node& path_item) {
     const Operation& operation = *route.operation;
     const Route::Instance request = route.make_request();
     const RequestFields fields = locate_fields(operation, request.value);
     if (!path_item.contains("parameters")) {
       for (const Field& field : fields.path) path_item["parameters"].push_back(parameter(field, "path"));
     }
-    Document described;
+    Node described;
     described["operationId"] = operation.id;
     described["summary"] = operation.summary;
     described["tags"].push_back(route.section);
@@ -102,7 +102,7 @@ class OpenApiWriter {
     if (has_body(operation)) {
       Fields body = request.value.fields();
       body.all = fields.body;
-      const Document content = with_member("schema", object_schema(body, Direction::request));
+      const Node content = with_member("schema", object_schema(body, Direction::request));
       described["requestBody"]["required"] = true;
       described["requestBody"]["content"]["application/json"] = content;
       if (operation.accepts_form)
@@ -112,8 +112,8 @@ class OpenApiWriter {
     path_item[name_of(std::array{"get", "post", "put", "delete"}, operation.method)] = std::move(described);
   }
 
-  Document parameter(const Field& field, const char* location) {
-    Document described;
+  Node parameter(const Field& field, const char* location) {
+    Node described;
     described["name"] = field.name;
     described["in"] = location;
     described["required"] = !field.is_optional;
@@ -123,32 +123,32 @@ class OpenApiWriter {
     return described;
   }
 
-  Document idempotency_key_parameter() {
+  Node idempotency_key_parameter() {
     const std::string key;
     Field field{idempotency_key_header, "A retry with the same key gets the first reply. May be quoted.",
                 value_of(key)};
     return parameter(field.range(1, idempotency_key_bytes_max).optional(), "header");
   }
 
-  Document responses(const Route& route) {
+  Node responses(const Route& route) {
     const Operation& operation = *route.operation;
-    std::map<std::string, Document> by_status;
+    std::map<std::string, Node> by_status;
     for (const ResponseSpec& spec : operation.responses) {
       if (spec.status == 0) continue;
-      Document& response = by_status[std::to_string(spec.status)];
+      Node& response = by_status[std::to_string(spec.status)];
       response["description"] = spec.description;
       if (spec.body == ResponseSpec::Body::reply)
         response["content"][std::string(operation.content_type)]["schema"] = reply_schema(route);
     }
     for (const unsigned status : error_statuses(operation)) {
-      Document& response = by_status[std::to_string(status)];
+      Node& response = by_status[std::to_string(status)];
       if (!response.is_null()) {
         add_problem_content(response);
         continue;
       }
       const std::string name = fmt::format("Problem{}", status);
       response["$ref"] = "#/components/responses/" + name;
-      Document& shared = responses_[name];
+      Node& shared = responses_[name];
       shared["description"] = error_description(status);
       if (status == 503) shared["headers"]["Retry-After"]["schema"]["type"] = "integer";
       add_problem_content(shared);
@@ -156,26 +156,26 @@ class OpenApiWriter {
     return by_status;
   }
 
-  void add_problem_content(Document& response) {
+  void add_problem_content(Node& response) {
     const Problem prototype;
     response["content"]["application/problem+json"]["schema"] =
         object_schema(value_of(prototype).fields(), Direction::reply);
   }
 
-  Document reply_schema(const Route& route) {
+  Node reply_schema(const Route& route) {
     const Route::Instance reply = route.make_reply();
     if (reply.value.kind() == Value::Kind::object)
       return object_schema(reply.value.fields(), Direction::reply);
-    return route.operation->content_type == "application/json" ? Document::object()
+    return route.operation->content_type == "application/json" ? Node::object()
                                                                : with_member("type", "string");
   }
 
-  Document object_schema(const Fields& fields, Direction direction) {
-    Document schema = with_member("type", "object");
+  Node object_schema(const Fields& fields, Direction direction) {
+    Node schema = with_member("type", "object");
     if (!fields.schema_description.empty()) schema["description"] = fields.schema_description;
-    schema["properties"] = Document::object();
+    schema["properties"] = Node::object();
     for (const Field& field : fields.all) {
-      Document property = field_schema(field, direction);
+      Node property = field_schema(field, direction);
       if (!field.description.empty()) property["description"] = field.description;
       schema["properties"][std::string(field.name)] = std::move(property);
       if (!field.is_optional) schema["required"].push_back(field.name);
@@ -186,35 +186,35 @@ class OpenApiWriter {
     return with_member("$ref", fmt::format("#/components/schemas/{}", fields.schema_name));
   }
 
-  Document field_schema(const Field& field, Direction direction) {
+  Node field_schema(const Field& field, Direction direction) {
     const Value::Kind kind = field.value.kind();
     const bool has_default = direction == Direction::request && field.is_optional && !is_omitted(field) &&
                              (kind == Value::Kind::integer || kind == Value::Kind::string);
-    Document schema = value_schema(field.value, field, direction);
-    if (has_default) schema["default"] = Document::parse(write_json(field));
+    Node schema = value_schema(field.value, field, direction);
+    if (has_default) schema["default"] = Node::parse(write_json(field));
     return schema;
   }
 
   // Adds an element to each container, in order to see the element's type.
-  Document value_schema(Value value, const Field& field, Direction direction) {
+  Node value_schema(Value value, const Field& field, Direction direction) {
     const Value::Kind kind = value.kind();
     if (kind == Value::Kind::object) return object_schema(value.fields(), direction);
     if (kind != Value::Kind::optional && kind != Value::Kind::list && kind != Value::Kind::map) {
-      Document schema = scalar_schema(value, field, direction);
+      Node schema = scalar_schema(value, field, direction);
       return field.is_null_if_empty ? nullable(std::move(schema)) : schema;
     }
-    Document element = value_schema(value.add_element(), field, direction);
+    Node element = value_schema(value.add_element(), field, direction);
     if (kind == Value::Kind::optional) return field.is_optional ? element : nullable(std::move(element));
-    Document schema = with_member("type", kind == Value::Kind::list ? "array" : "object");
+    Node schema = with_member("type", kind == Value::Kind::list ? "array" : "object");
     schema[kind == Value::Kind::list ? "items" : "additionalProperties"] = std::move(element);
     return schema;
   }
 
-  static Document scalar_schema(Value value, const Field& field, Direction direction) {
-    if (field.encoding == Field::Encoding::json) return Document::parse(field.schema);
+  static Node scalar_schema(Value value, const Field& field, Direction direction) {
+    if (field.encoding == Field::Encoding::json) return Node::parse(field.schema);
     if (value.kind() == Value::Kind::boolean) return with_member("type", "boolean");
     if (value.kind() == Value::Kind::real) return with_member("type", "number");
-    Document schema = with_member("type", "string");
+    Node schema = with_member("type", "string");
     if (!field.names.empty()) {
       for (const std::string_view name : field.names) {
         if (!name.empty()) schema["enum"].push_back(name);
@@ -231,8 +231,8 @@ class OpenApiWriter {
     return schema;
   }
 
-  std::map<std::string, Document> schemas_;
-  std::map<std::string, Document> responses_;
+  std::map<std::string, Node> schemas_;
+  std::map<std::string, Node> responses_;
 };
 
 }  // namespace

@@ -5,7 +5,6 @@
 #include "host/management/http/openapi.hpp"
 #include "host/management/routes/metrics.hpp"
 #include "host/management/routes/routes.hpp"
-#include "host/management/routes/status_json.hpp"
 
 namespace shoal::management {
 namespace {
@@ -34,9 +33,7 @@ void add_health_routes(Router& router, HostApi& host) {
   router.add_plain(endpoints::readyz, [&host](Probe probe, const RouteCall& call) {
     return readiness(host.readiness(), probe, call);
   });
-  router.add_plain(endpoints::show_status, [&host](Nothing, const RouteCall&) {
-    return answer(json_response(200, status_json(host.status())));
-  });
+  router.add(endpoints::show_status, [&host](Nothing) { return host.status(); });
   router.add_plain(endpoints::show_metrics, [&host](Nothing, const RouteCall& call) {
     return answer({200, std::string(call.context.operation->content_type), {}, metrics_page(host.status())});
   });

@@ -257,7 +257,7 @@ TEST_F(ClientCommands, ShardListShowsHomesAndWhatKeepsShardsFromRunning) {
             "t     1      a     a:1      moving    -                     -         -    waits for b (b:1): b "
             "leaves\n"
             "t     2      -     -        homeless  -                     0         c    nobody\n");
-  EXPECT_THAT(outcome.err, HasSubstr("no answer of b (b:1): it is unreachable"));
+  EXPECT_THAT(outcome.err, HasSubstr("no answer from b (b:1): it is unreachable"));
   EXPECT_EQ(json::parse(run({"shard", "list", "--format", "json"}).out)["shards"].size(), 3U);
   EXPECT_EQ(stopped_host().fake_shards.called.at(0).target, "/v1/shards/t");
   EXPECT_EQ(shards.called.back().target, "/v1/shards");
@@ -270,11 +270,11 @@ TEST_F(ClientCommands, AMemberThatDoesNotAnswerIsNamedAndFailsAChange) {
   for (const char* list : {"list", "parked"}) {
     const Outcome listed = run({"entity", list, "t"});
     EXPECT_EQ(listed.exit_code, 0);
-    EXPECT_THAT(listed.err, HasSubstr("no answer of b (b:1): it is silent; there are more"));
+    EXPECT_THAT(listed.err, HasSubstr("no answer from b (b:1): it is silent; there are more"));
   }
   const Outcome changed = run({"type", "set", "t", "active_entities_max=7"});
   EXPECT_EQ(changed.exit_code, 1);
-  EXPECT_THAT(changed.err, HasSubstr("no answer of b (b:1): it is silent"));
+  EXPECT_THAT(changed.err, HasSubstr("no answer from b (b:1): it is silent"));
 }
 
 TEST_F(ClientCommands, StatusEndsWithTenUntilTheHostIsReady) {

@@ -5,14 +5,20 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "host/management/api/json_codec.hpp"
+
 namespace shoal::command {
 namespace {
 
-using Json = nlohmann::ordered_json;
 using testing::HasSubstr;
 
-Json cluster() {
-  return Json::parse(R"({
+template <class T>
+T reply_of(std::string_view json) {
+  return management::read_reply<T>(json).value();
+}
+
+management::ClusterOverview overview() {
+  return reply_of<management::ClusterOverview>(R"({
     "name": "test", "self": {"address": "a:1", "status": "Up"}, "converged": true, "leader": "a:1",
     "oldest": "b:1", "members": [
       {"address": "a:1", "name": "first", "status": "Up", "roles": ["x", "y"], "reachable": true,
@@ -23,7 +29,7 @@ Json cluster() {
 }
 
 TEST(ClusterText, MembersAreATableWithNotes) {
-  EXPECT_EQ(members_text(cluster()),
+  EXPECT_EQ(members_text(overview()),
             "ADDRESS  NAME    STATUS  ROLES  CPU%  LANES%  MEMORY  SHARDS  LAG  NOTES\n"
             "a:1      first   Up      x,y    12.5  40.0    35 MiB  64      7    this host, leader\n"
             "b:1      second  Up      -      -     -       -       -       -    oldest, suspected by a:1\n"
@@ -31,28 +37,29 @@ TEST(ClusterText, MembersAreATableWithNotes) {
 }
 
 TEST(ClusterText, WhatIsWrongIsNamed) {
-  EXPECT_EQ(cluster_issue(cluster()), "");
-  Json wrong = cluster();
-  wrong["converged"] = false;
+  EXPECT_EQ(cluster_issue(overview()), "");
+  management::ClusterOverview wrong = overview();
+  wrong.is_converged = false;
   EXPECT_EQ(cluster_issue(wrong), "the members do not agree yet");
-  wrong["members"][1]["reachable"] = false;
+  wrong.members[1].is_reachable = false;
   EXPECT_EQ(cluster_issue(wrong), "second (b:1) is unreachable");
   EXPECT_THAT(members_text(wrong), HasSubstr("oldest, UNREACHABLE for a:1\nsecond (b:1) is unreachable\n"));
-  wrong["self"]["status"] = "Leaving";
+  wrong.self.status = "Leaving";
   EXPECT_EQ(cluster_issue(wrong), "this host is Leaving, not Up");
 }
 
 TEST(ClusterText, AnEventIsALine) {
-  EXPECT_EQ(event_text(Json::parse(R"({"time_ms": 1384000000250, "type": "UnreachableMember",
-              "member": {"address": "b:1", "name": "second", "observers": ["a:1", "c:1"]}})")),
-            "2013-11-09T12:26:40Z UnreachableMember second (b:1), accused by a:1,c:1");
   EXPECT_EQ(
-      event_text(Json::parse(R"({"time_ms": 0, "type": "LeaderChanged", "member": null, "leader": "a:1"})")),
-      "1970-01-01T00:00:00Z LeaderChanged a:1");
+      event_text(reply_of<management::ClusterEvent>(R"({"time_ms": 1384000000250, "type": "UnreachableMember",
+              "member": {"address": "b:1", "name": "second", "observers": ["a:1", "c:1"]}})")),
+      "2013-11-09T12:26:40Z UnreachableMember second (b:1), suspected by a:1,c:1");
+  EXPECT_EQ(event_text(reply_of<management::ClusterEvent>(
+                R"({"time_ms": 0, "type": "LeaderChanged", "member": null, "leader": "a:1"})")),
+            "1970-01-01T00:00:00Z LeaderChanged a:1");
 }
 
 TEST(ClusterText, AnExplanationSaysWhatADecisionWasMadeFrom) {
-  const std::string text = explanation_text(Json::parse(R"({
+  const std::string text = explanation_text(reply_of<management::MemberExplanation>(R"({
     "node": "b:1", "watched": true, "phi": 1.5, "quarantined": true, "refutations": 2,
     "member": {"address": "b:1", "name": "second", "uid": "7", "status": "Up", "reachable": false,
                "observers": ["a:1"]},
@@ -61,27 +68,25 @@ TEST(ClusterText, AnExplanationSaysWhatADecisionWasMadeFrom) {
       "downed": ["a:1", "b:1"], "indirectly_connected": ["b:1"],
       "members": [{"address": "b:1", "status": "Up", "reachable": false, "observers": ["a:1"]}]}]})"));
   EXPECT_EQ(text,
-            "second (b:1), incarnation 7, is Up and unreachable for good: down it and start it again\n"
-            "accused by: a:1; it has answered 2 accusations\n"
-            "this host probes it; phi of its silence: 1.5\n"
+            "second (b:1), incarnation 7, is Up and unreachable; it is quarantined: down it and restart it\n"
+            "suspected by: a:1; it has refuted 2 suspicions\n"
+            "this host probes it; phi: 1.5\n"
             "events:\n"
             "  1970-01-01T00:00:00Z MemberUp second (b:1)\n"
-            "decisions on splits:\n"
-            "  1970-01-01T00:00:00Z keep-majority: down-all, down: a:1,b:1; the split did not stand still; "
-            "reached by "
-            "detours only: b:1\n"
+            "downing decisions:\n"
+            "  1970-01-01T00:00:00Z keep-majority: down-all, down: a:1,b:1; reachability was unstable; "
+            "indirectly connected: b:1\n"
             "    b:1 Up, unreachable for a:1\n");
 }
 
-TEST(ClusterText, WhatIsMissingIsADash) {
+TEST(ClusterText, WhatIsMissingIsADashAndWhatIsMalformedIsRejected) {
+  EXPECT_THAT(members_text(reply_of<management::ClusterOverview>("{}")),
+              HasSubstr("this host is -, not Up\n"));
+  EXPECT_THAT(explanation_text({}), HasSubstr("- is no longer a member\n"));
+  EXPECT_THAT(event_text({}), HasSubstr(" - -"));
   for (const char* text :
-       {"{}", "[]", "5", R"({"self": 1, "members": [1, {"load": {"resident_memory_bytes": "x"}}]})",
-        R"({"members": [{"load": 1}]})", R"({"self": 1, "members": [1], "events": 2, "decisions": [{}]})"}) {
-    const Json document = Json::parse(text);
-    EXPECT_THAT(members_text(document), HasSubstr("this host is -, not Up\n")) << text;
-    EXPECT_THAT(explanation_text(document), HasSubstr("- is no member any more\n")) << text;
-    EXPECT_THAT(event_text(document), HasSubstr("- - -")) << text;
-  }
+       {"[]", "5", R"({"self": 1})", R"({"members": [1]})", R"({"members": [{"load": 1}]})"})
+    EXPECT_FALSE(management::read_reply<management::ClusterOverview>(text)) << text;
 }
 
 }  // namespace

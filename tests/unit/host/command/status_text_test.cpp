@@ -5,6 +5,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "host/command/output/module_text.hpp"
+#include "host/management/api/json_codec.hpp"
+
 namespace shoal::command {
 namespace {
 
@@ -73,14 +76,16 @@ TEST(StatusText, CannotSteerATerminal) {
 }
 
 TEST(ModulesText, ListsModules) {
-  EXPECT_EQ(modules_text(Json::parse(R"({"modules": [{"id": "aircraft", "version": "1", "built_with": "g++",
+  const auto list = [](const char* json) { return management::read_reply<management::ModuleList>(json); };
+  EXPECT_EQ(modules_text(list(R"({"modules": [{"id": "aircraft", "version": "1", "built_with": "g++",
       "sha256": "00", "path": "/m/aircraft.so", "generation": 1, "types": ["aircraft", "other"]},
-      {"id": "mine", "version": "2", "path": "/m/mine.so", "generation": 2, "strategies": ["a", "b"]}]})")),
+      {"id": "mine", "version": "2", "path": "/m/mine.so", "generation": 2, "strategies": ["a", "b"]}]})")
+                             .value()),
             "MODULE    VERSION  GENERATION  TYPES           STRATEGIES  PATH\n"
             "aircraft  1        1           aircraft,other  -           /m/aircraft.so\n"
             "mine      2        2           -               a,b         /m/mine.so\n");
-  EXPECT_EQ(modules_text(Json::parse(R"({"modules": []})")), "no modules\n");
-  EXPECT_EQ(modules_text(Json::parse("5")), "no modules\n");
+  EXPECT_EQ(modules_text({}), "no modules\n");
+  EXPECT_FALSE(list("5"));
 }
 
 }  // namespace

@@ -53,11 +53,11 @@ TYPE      STRATEGY            SET BY   SINCE                 PINS  MOVES LEFT  P
 aircraft  mine (threshold=2)  command  2023-11-14T22:13:20Z  3     2           2023-11-14T23:13:20Z
 crew      least-shards        -        -                     0     0           -
 
-aircraft: mine has failed 2 times (timeout): it hangs; it is asked again at 2023-11-14T22:14:20Z
-aircraft: mine is missing on b: run 'shoal module load' there
-aircraft: the files differ, and count once they are alike: mine (threshold=2) on a; least-shards on b
-aircraft: no shard moves for balance now: b is joining
-crew: what the files say is refused: there is no strategy x
+aircraft: mine has failed 2 times (timeout): it hangs; next retry at 2023-11-14T22:14:20Z
+aircraft: mine is missing on b: deploy it with 'shoal module load'
+aircraft: the configuration files differ, and take effect once they agree: mine (threshold=2) on a; least-shards on b
+aircraft: rebalancing is blocked: b is joining
+crew: the configured strategy is rejected: there is no strategy x
 )");
 }
 
@@ -106,8 +106,7 @@ TEST_F(StrategyCommands, AFileRunsHereAndOnlyItsHomesAreSent) {
                "does=prints", "--plan-timeout", "20s"});
   EXPECT_THAT(text, testing::StartsWith("plan 7 for aircraft: fickle (does=\"prints\")\n"));
   EXPECT_THAT(text, HasSubstr("0 B      it is this member's turn\n"));
-  EXPECT_THAT(
-      text, testing::EndsWith("on each host, then shoal strategy use aircraft fickle with the same --set\n"));
+  EXPECT_THAT(text, testing::EndsWith(".so, then shoal strategy use aircraft fickle with the same --set\n"));
   EXPECT_THAT(text, testing::Not(HasSubstr("homes")));
   EXPECT_EQ(asked<sharding::PlanRequest>(0).mode, sharding::PlanRequest::Mode::trial);
   EXPECT_EQ(asked<sharding::TrialRequest>(1).plan, 7U);
@@ -178,16 +177,16 @@ TEST_F(StrategyCommands, ExplainTakesAnIdOrAShard) {
   coordinator_.shard.waits_for = "a closes it";
   EXPECT_EQ(text_of({"shard", "explain", "aircraft", "N1/2"}), R"(N1%2F2 is in shard 2 of aircraft
 home:      b, since 2023-11-14T22:13:20Z
-leaves:    a
+former:    a
 cause:     balance: a had more
 strategy:  mine (threshold=2)
 pinned:    to c
-rests:     until 2023-11-14T22:23:20Z
-goes to:   c: it is pinned
-waits:     a closes it
+cooldown:  until 2023-11-14T22:23:20Z
+target:    c: it is pinned
+waiting:   a closes it
 load:      12.5% of a lane, 1.5 MiB of memory, 0 B of log
 
-HOST  COULD HAVE IT
+HOST  ELIGIBLE
 a     yes
 c     no: it lacks the role
 

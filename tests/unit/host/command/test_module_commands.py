@@ -84,7 +84,7 @@ class ModuleCommands(unittest.TestCase):
     def test_a_load_that_is_rolled_back_meanwhile_fails(self):
         back = module("steady", 100, OLD, note="it crashed member b")
         _, errors = self.shoal(1, "load a.so", module("switching", 100, OLD, NEW), back)
-        self.assertIn("is not as asked: it crashed member b", errors)
+        self.assertIn("did not reach the requested state: it crashed member b", errors)
 
     def test_share_0_and_rollbacks_end_with_the_former_file(self):
         old, new = module("steady", 100, OLD), module("steady", 100, NEW)
