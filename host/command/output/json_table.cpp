@@ -10,6 +10,12 @@ namespace {
 using Json = nlohmann::ordered_json;
 }  // namespace
 
+const Json& list_of(const Json& object, const char* name) {
+  static const Json none = Json::array();
+  const auto found = object.find(name);
+  return found != object.end() && found->is_array() ? *found : none;
+}
+
 std::string cell_of(const Json& value) {
   if (value.is_string()) return printable(value.get<std::string>());
   if (value.is_null()) return "-";

@@ -7,6 +7,9 @@
 
 namespace shoal::command {
 
+// Returns an empty list if the member is missing or is not a list.
+const nlohmann::ordered_json& list_of(const nlohmann::ordered_json& object, const char* name);
+
 // A value as one printable cell: texts without quotes, lists with commas, "-" for null and empty lists.
 std::string cell_of(const nlohmann::ordered_json& value);
 // The same for a member; "-" where it is missing.

@@ -119,68 +119,80 @@ inline void describe(Fields& fields, AkkaShards& reply) {
 
 namespace endpoints {
 
-inline constexpr Endpoint<Nothing, AkkaMembers> list_members{{.method = Method::get,
-                                                              .path = "/cluster/members",
-                                                              .id = "listMembers",
-                                                              .summary = "List the members",
-                                                              .access = Access::read,
-                                                              .errors = {404, 503}}};
+inline constexpr Endpoint<Nothing, AkkaMembers> list_members{{
+    .method = Method::get,
+    .path = "/cluster/members",
+    .id = "listMembers",
+    .summary = "List the members",
+    .access = Access::read,
+    .errors = {404, 503},
+}};
 
-inline constexpr Endpoint<JoinCluster, AkkaMessage> join_cluster{
-    {.method = Method::post,
-     .path = "/cluster/members",
-     .id = "join",
-     .summary = "Join the cluster of another host",
-     .access = Access::change,
-     .errors = {404, 409, 500, 503, 504}}};
+inline constexpr Endpoint<JoinCluster, AkkaMessage> join_cluster{{
+    .method = Method::post,
+    .path = "/cluster/members",
+    .id = "join",
+    .summary = "Join the cluster of another host",
+    .access = Access::change,
+    .errors = {404, 409, 500, 503, 504},
+}};
 
-inline constexpr Endpoint<MemberPath, AkkaMember> show_member{{.method = Method::get,
-                                                               .path = "/cluster/members/{node...}",
-                                                               .id = "getMember",
-                                                               .summary = "Show one member",
-                                                               .access = Access::read,
-                                                               .errors = {503}}};
+inline constexpr Endpoint<MemberPath, AkkaMember> show_member{{
+    .method = Method::get,
+    .path = "/cluster/members/{node...}",
+    .id = "getMember",
+    .summary = "Show one member",
+    .access = Access::read,
+    .errors = {503},
+}};
 
-inline constexpr Endpoint<ChangeMember, AkkaMessage> change_member{
-    {.method = Method::put,
-     .path = "/cluster/members/{node...}",
-     .id = "changeMember",
-     .summary = "Tell a member to leave, or mark it as down",
-     .access = Access::change,
-     .errors = {500, 503, 504},
-     .accepts_form = true}};
+inline constexpr Endpoint<ChangeMember, AkkaMessage> change_member{{
+    .method = Method::put,
+    .path = "/cluster/members/{node...}",
+    .id = "changeMember",
+    .summary = "Tell a member to leave, or mark it as down",
+    .access = Access::change,
+    .errors = {500, 503, 504},
+    .accepts_form = true,
+}};
 
-inline constexpr Endpoint<MemberPath, AkkaMessage> leave_cluster{{.method = Method::del,
-                                                                  .path = "/cluster/members/{node...}",
-                                                                  .id = "leave",
-                                                                  .summary = "Tell a member to leave",
-                                                                  .access = Access::change,
-                                                                  .errors = {500, 503, 504}}};
+inline constexpr Endpoint<MemberPath, AkkaMessage> leave_cluster{{
+    .method = Method::del,
+    .path = "/cluster/members/{node...}",
+    .id = "leave",
+    .summary = "Tell a member to leave",
+    .access = Access::change,
+    .errors = {500, 503, 504},
+}};
 
-inline constexpr Endpoint<EventFilter, std::string> stream_cluster_events{
-    {.method = Method::get,
-     .path = "/cluster/domain-events",
-     .id = "domainEvents",
-     .summary = "Stream the current membership as events, then every change",
-     .access = Access::read,
-     .responses = {{{200, "Server-Sent Events. The stream ends if the client falls too far behind."}}},
-     .errors = {404, 503},
-     .content_type = "text/event-stream"}};
+inline constexpr Endpoint<EventFilter, std::string> stream_cluster_events{{
+    .method = Method::get,
+    .path = "/cluster/domain-events",
+    .id = "domainEvents",
+    .summary = "Stream the current membership as events, then every change",
+    .access = Access::read,
+    .responses = {{{200, "Server-Sent Events. The stream ends if the client falls too far behind."}}},
+    .errors = {404, 503},
+    .content_type = "text/event-stream",
+}};
 
-inline constexpr Endpoint<Nothing, AkkaShardTypes> list_sharded_types{{.method = Method::get,
-                                                                       .path = "/cluster/shards",
-                                                                       .id = "akkaShardTypes",
-                                                                       .summary = "List the entity types",
-                                                                       .access = Access::read,
-                                                                       .errors = {503}}};
+inline constexpr Endpoint<Nothing, AkkaShardTypes> list_sharded_types{{
+    .method = Method::get,
+    .path = "/cluster/shards",
+    .id = "akkaShardTypes",
+    .summary = "List the entity types",
+    .access = Access::read,
+    .errors = {503},
+}};
 
-inline constexpr Endpoint<TypePath, AkkaShards> list_open_shards{
-    {.method = Method::get,
-     .path = "/cluster/shards/{type}",
-     .id = "akkaShards",
-     .summary = "List this host's open shards of a type",
-     .access = Access::read,
-     .errors = {503, 504}}};
+inline constexpr Endpoint<TypePath, AkkaShards> list_open_shards{{
+    .method = Method::get,
+    .path = "/cluster/shards/{type}",
+    .id = "akkaShards",
+    .summary = "List this host's open shards of a type",
+    .access = Access::read,
+    .errors = {503, 504},
+}};
 
 }  // namespace endpoints
 }  // namespace shoal::management

@@ -174,29 +174,32 @@ inline void describe(Fields& fields, MemberPath& path) {
 
 namespace endpoints {
 
-inline constexpr Endpoint<Nothing, ClusterOverview> show_cluster{
-    {.method = Method::get,
-     .path = "/v1/cluster",
-     .id = "cluster",
-     .summary = "Show this host's view of the cluster",
-     .access = Access::read,
-     .errors = {404, 503}}};
+inline constexpr Endpoint<Nothing, ClusterOverview> show_cluster{{
+    .method = Method::get,
+    .path = "/v1/cluster",
+    .id = "cluster",
+    .summary = "Show this host's view of the cluster",
+    .access = Access::read,
+    .errors = {404, 503},
+}};
 
-inline constexpr Endpoint<PageQuery, ClusterEventPage> list_cluster_events{
-    {.method = Method::get,
-     .path = "/v1/cluster/events",
-     .id = "listClusterEvents",
-     .summary = "List recent membership events",
-     .access = Access::read,
-     .errors = {404, 503}}};
+inline constexpr Endpoint<PageQuery, ClusterEventPage> list_cluster_events{{
+    .method = Method::get,
+    .path = "/v1/cluster/events",
+    .id = "listClusterEvents",
+    .summary = "List recent membership events",
+    .access = Access::read,
+    .errors = {404, 503},
+}};
 
-inline constexpr Endpoint<MemberPath, MemberExplanation> explain_member{
-    {.method = Method::get,
-     .path = "/v1/cluster/explain/{node...}",
-     .id = "explainMember",
-     .summary = "Explain a member's state: observers, events and downing decisions",
-     .access = Access::read,
-     .errors = {500, 503, 504}}};
+inline constexpr Endpoint<MemberPath, MemberExplanation> explain_member{{
+    .method = Method::get,
+    .path = "/v1/cluster/explain/{node...}",
+    .id = "explainMember",
+    .summary = "Explain a member's state: observers, events and downing decisions",
+    .access = Access::read,
+    .errors = {500, 503, 504},
+}};
 
 }  // namespace endpoints
 }  // namespace shoal::management

@@ -73,12 +73,13 @@ inline void describe(Fields& fields, DeadLetterPage& page) {
 
 namespace endpoints {
 
-inline constexpr Endpoint<PageQuery, DeadLetterPage> list_dead_letters{
-    {.method = Method::get,
-     .path = "/v1/dead-letters",
-     .id = "listDeadLetters",
-     .summary = "List the host's recent dead letters",
-     .access = Access::read}};
+inline constexpr Endpoint<PageQuery, DeadLetterPage> list_dead_letters{{
+    .method = Method::get,
+    .path = "/v1/dead-letters",
+    .id = "listDeadLetters",
+    .summary = "List the host's recent dead letters",
+    .access = Access::read,
+}};
 
 }  // namespace endpoints
 }  // namespace shoal::management

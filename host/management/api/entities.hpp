@@ -154,76 +154,84 @@ inline void describe(Fields& fields, ParkedList& list) {
 
 namespace endpoints {
 
-inline constexpr Endpoint<AskRequest, std::string> ask_entity{
-    {.method = Method::post,
-     .path = "/v1/entities/{type}/{id}/ask",
-     .id = "ask",
-     .summary = "Send a message and wait for the reply",
-     .access = Access::change,
-     .responses = {{{200, "The entity's reply: any JSON value."},
-                    {204, "The turn succeeded without a reply.", ResponseSpec::Body::none}}},
-     .errors = {409, 410, 422, 500, 501, 503, 504},
-     .accepts_idempotency_key = true}};
+inline constexpr Endpoint<AskRequest, std::string> ask_entity{{
+    .method = Method::post,
+    .path = "/v1/entities/{type}/{id}/ask",
+    .id = "ask",
+    .summary = "Send a message and wait for the reply",
+    .access = Access::change,
+    .responses = {{{200, "The entity's reply: any JSON value."},
+                   {204, "The turn succeeded without a reply.", ResponseSpec::Body::none}}},
+    .errors = {409, 410, 422, 500, 501, 503, 504},
+    .accepts_idempotency_key = true,
+}};
 
-inline constexpr Endpoint<TellRequest, Receipt> tell_entity{
-    {.method = Method::post,
-     .path = "/v1/entities/{type}/{id}/tell",
-     .id = "tell",
-     .summary = "Send a message without waiting for a reply",
-     .access = Access::change,
-     .responses =
-         {{{200, "The requested receipt level was reached."},
-           {202,
-            "No receipt was requested. The message is queued; with an Idempotency-Key, it was processed.",
-            ResponseSpec::Body::none}}},
-     .errors = {409, 410, 422, 500, 501, 503, 504},
-     .accepts_idempotency_key = true}};
+inline constexpr Endpoint<TellRequest, Receipt> tell_entity{{
+    .method = Method::post,
+    .path = "/v1/entities/{type}/{id}/tell",
+    .id = "tell",
+    .summary = "Send a message without waiting for a reply",
+    .access = Access::change,
+    .responses =
+        {{{200, "The requested receipt level was reached."},
+          {202, "No receipt was requested. The message is queued; with an Idempotency-Key, it was processed.",
+           ResponseSpec::Body::none}}},
+    .errors = {409, 410, 422, 500, 501, 503, 504},
+    .accepts_idempotency_key = true,
+}};
 
-inline constexpr Endpoint<ListQuery, EntityList> list_entities{{.method = Method::get,
-                                                                .path = "/v1/entities/{type}",
-                                                                .id = "listEntities",
-                                                                .summary = "List the ids of active entities",
-                                                                .access = Access::read,
-                                                                .served_by = ServedBy::all_members,
-                                                                .merged_list = "ids",
-                                                                .errors = {500, 504}}};
+inline constexpr Endpoint<ListQuery, EntityList> list_entities{{
+    .method = Method::get,
+    .path = "/v1/entities/{type}",
+    .id = "listEntities",
+    .summary = "List the ids of active entities",
+    .access = Access::read,
+    .served_by = ServedBy::all_members,
+    .merged_list = "ids",
+    .errors = {500, 504},
+}};
 
-inline constexpr Endpoint<EntityPath, EntityState> show_entity{
-    {.method = Method::get,
-     .path = "/v1/entities/{type}/{id}",
-     .id = "describeEntity",
-     .summary = "Show the state of an active entity",
-     .access = Access::read,
-     .served_by = ServedBy::home,
-     .errors = {500}}};
+inline constexpr Endpoint<EntityPath, EntityState> show_entity{{
+    .method = Method::get,
+    .path = "/v1/entities/{type}/{id}",
+    .id = "describeEntity",
+    .summary = "Show the state of an active entity",
+    .access = Access::read,
+    .served_by = ServedBy::home,
+    .errors = {500},
+}};
 
-inline constexpr Endpoint<HistoryRequest, HistoryPage> show_history{
-    {.method = Method::get,
-     .path = "/v1/entities/{type}/{id}/history",
-     .id = "entityHistory",
-     .summary = "Read the log records of a durable entity, active or not",
-     .access = Access::read,
-     .served_by = ServedBy::home,
-     .errors = {422, 500}}};
+inline constexpr Endpoint<HistoryRequest, HistoryPage> show_history{{
+    .method = Method::get,
+    .path = "/v1/entities/{type}/{id}/history",
+    .id = "entityHistory",
+    .summary = "Read the log records of a durable entity, active or not",
+    .access = Access::read,
+    .served_by = ServedBy::home,
+    .errors = {422, 500},
+}};
 
-inline constexpr Endpoint<ListQuery, ParkedList> list_parked{{.method = Method::get,
-                                                              .path = "/v1/parked/{type}",
-                                                              .id = "listParked",
-                                                              .summary = "List the parked entities",
-                                                              .access = Access::read,
-                                                              .served_by = ServedBy::all_members,
-                                                              .merged_list = "parked",
-                                                              .errors = {500, 504}}};
+inline constexpr Endpoint<ListQuery, ParkedList> list_parked{{
+    .method = Method::get,
+    .path = "/v1/parked/{type}",
+    .id = "listParked",
+    .summary = "List the parked entities",
+    .access = Access::read,
+    .served_by = ServedBy::all_members,
+    .merged_list = "parked",
+    .errors = {500, 504},
+}};
 
-inline constexpr Endpoint<EntityPath, Nothing> unpark_entity{
-    {.method = Method::post,
-     .path = "/v1/entities/{type}/{id}/unpark",
-     .id = "unparkEntity",
-     .summary = "Let a parked entity accept messages again",
-     .access = Access::change,
-     .served_by = ServedBy::home,
-     .responses = {{{204, "The entity is no longer parked.", ResponseSpec::Body::none}}},
-     .errors = {500}}};
+inline constexpr Endpoint<EntityPath, Nothing> unpark_entity{{
+    .method = Method::post,
+    .path = "/v1/entities/{type}/{id}/unpark",
+    .id = "unparkEntity",
+    .summary = "Let a parked entity accept messages again",
+    .access = Access::change,
+    .served_by = ServedBy::home,
+    .responses = {{{204, "The entity is no longer parked.", ResponseSpec::Body::none}}},
+    .errors = {500},
+}};
 
 }  // namespace endpoints
 }  // namespace shoal::management

@@ -18,46 +18,53 @@ inline void describe(Fields& fields, Probe& probe) {
 
 namespace endpoints {
 
-inline constexpr Endpoint<Probe, std::string> livez{
-    {.method = Method::get,
-     .path = "/livez",
-     .id = "livez",
-     .summary = "Check that the host is alive",
-     .access = Access::read,
-     .responses = {{{200, "The management thread is running."}}},
-     .content_type = "text/plain; charset=utf-8"}};
+inline constexpr Endpoint<Probe, std::string> livez{{
+    .method = Method::get,
+    .path = "/livez",
+    .id = "livez",
+    .summary = "Check that the host is alive",
+    .access = Access::read,
+    .responses = {{{200, "The management thread is running."}}},
+    .content_type = "text/plain; charset=utf-8",
+}};
 
-inline constexpr Endpoint<Probe, std::string> readyz{
-    {.method = Method::get,
-     .path = "/readyz",
-     .id = "readyz",
-     .summary = "Check that the host is ready",
-     .access = Access::read,
-     .responses = {{{200, "The host is ready."},
-                    {503, "The host is not ready. The body names the failed checks."}}},
-     .errors = {503},
-     .content_type = "text/plain; charset=utf-8"}};
+inline constexpr Endpoint<Probe, std::string> readyz{{
+    .method = Method::get,
+    .path = "/readyz",
+    .id = "readyz",
+    .summary = "Check that the host is ready",
+    .access = Access::read,
+    .responses = {{{200, "The host is ready."},
+                   {503, "The host is not ready. The body names the failed checks."}}},
+    .errors = {503},
+    .content_type = "text/plain; charset=utf-8",
+}};
 
-inline constexpr Endpoint<Nothing, Status> show_status{{.method = Method::get,
-                                                        .path = "/v1/status",
-                                                        .id = "status",
-                                                        .summary = "Show the host's status",
-                                                        .access = Access::read,
-                                                        .served_by = ServedBy::any_member}};
+inline constexpr Endpoint<Nothing, Status> show_status{{
+    .method = Method::get,
+    .path = "/v1/status",
+    .id = "status",
+    .summary = "Show the host's status",
+    .access = Access::read,
+    .served_by = ServedBy::any_member,
+}};
 
-inline constexpr Endpoint<Nothing, std::string> show_metrics{
-    {.method = Method::get,
-     .path = "/metrics",
-     .id = "metrics",
-     .summary = "Export the metrics in Prometheus text format",
-     .access = Access::read,
-     .content_type = "text/plain; version=0.0.4; charset=utf-8"}};
+inline constexpr Endpoint<Nothing, std::string> show_metrics{{
+    .method = Method::get,
+    .path = "/metrics",
+    .id = "metrics",
+    .summary = "Export the metrics in Prometheus text format",
+    .access = Access::read,
+    .content_type = "text/plain; version=0.0.4; charset=utf-8",
+}};
 
-inline constexpr Endpoint<Nothing, std::string> show_openapi{{.method = Method::get,
-                                                              .path = "/v1/openapi.json",
-                                                              .id = "openapi",
-                                                              .summary = "Describe this API in OpenAPI 3.1",
-                                                              .access = Access::read}};
+inline constexpr Endpoint<Nothing, std::string> show_openapi{{
+    .method = Method::get,
+    .path = "/v1/openapi.json",
+    .id = "openapi",
+    .summary = "Describe this API in OpenAPI 3.1",
+    .access = Access::read,
+}};
 
 }  // namespace endpoints
 }  // namespace shoal::management

@@ -187,73 +187,81 @@ inline constexpr unsigned module_timeout_factor = 2;
 inline constexpr ResponseSpec module_change_accepted{202,
                                                      "The change is committed and may still be in progress."};
 
-inline constexpr Endpoint<Nothing, ModuleList> list_modules{{.method = Method::get,
-                                                             .path = "/v1/modules",
-                                                             .id = "modules",
-                                                             .summary = "List the host's loaded modules",
-                                                             .access = Access::read}};
+inline constexpr Endpoint<Nothing, ModuleList> list_modules{{
+    .method = Method::get,
+    .path = "/v1/modules",
+    .id = "modules",
+    .summary = "List the host's loaded modules",
+    .access = Access::read,
+}};
 
-inline constexpr Endpoint<LoadModule, ModuleAnswer> load_module{
-    {.method = Method::post,
-     .path = "/v1/modules",
-     .id = "loadModule",
-     .summary = "Load a module, or a new version of one, on all members",
-     .access = Access::change,
-     .responses = {{{200, "That file is already running."},
-                    {201, "A new module is running."},
-                    {202, "All members have loaded the file, and the replacement has started."}}},
-     .errors = {404, 409, 422, 500, 503, 504},
-     .timeout_factor = module_timeout_factor}};
+inline constexpr Endpoint<LoadModule, ModuleAnswer> load_module{{
+    .method = Method::post,
+    .path = "/v1/modules",
+    .id = "loadModule",
+    .summary = "Load a module, or a new version of one, on all members",
+    .access = Access::change,
+    .responses = {{{200, "That file is already running."},
+                   {201, "A new module is running."},
+                   {202, "All members have loaded the file, and the replacement has started."}}},
+    .errors = {404, 409, 422, 500, 503, 504},
+    .timeout_factor = module_timeout_factor,
+}};
 
-inline constexpr Endpoint<ModulePath, ModuleAnswer> show_module{
-    {.method = Method::get,
-     .path = "/v1/modules/{id}",
-     .id = "showModule",
-     .summary = "Show a module's deployment across all members",
-     .access = Access::read,
-     .errors = {503, 504},
-     .timeout_factor = module_timeout_factor}};
+inline constexpr Endpoint<ModulePath, ModuleAnswer> show_module{{
+    .method = Method::get,
+    .path = "/v1/modules/{id}",
+    .id = "showModule",
+    .summary = "Show a module's deployment across all members",
+    .access = Access::read,
+    .errors = {503, 504},
+    .timeout_factor = module_timeout_factor,
+}};
 
-inline constexpr Endpoint<ShareModule, ModuleAnswer> share_module{
-    {.method = Method::post,
-     .path = "/v1/modules/{id}/share",
-     .id = "shareModule",
-     .summary = "Change the new generation's share of the entities",
-     .access = Access::change,
-     .responses = {module_change_accepted},
-     .errors = {409, 422, 500, 503, 504},
-     .timeout_factor = module_timeout_factor}};
+inline constexpr Endpoint<ShareModule, ModuleAnswer> share_module{{
+    .method = Method::post,
+    .path = "/v1/modules/{id}/share",
+    .id = "shareModule",
+    .summary = "Change the new generation's share of the entities",
+    .access = Access::change,
+    .responses = {module_change_accepted},
+    .errors = {409, 422, 500, 503, 504},
+    .timeout_factor = module_timeout_factor,
+}};
 
-inline constexpr Endpoint<RollBackModule, ModuleAnswer> roll_back_module{
-    {.method = Method::post,
-     .path = "/v1/modules/{id}/rollback",
-     .id = "rollBackModule",
-     .summary = "Roll back to the previous file, allowing every loss except reset",
-     .access = Access::change,
-     .responses = {module_change_accepted},
-     .errors = {409, 422, 500, 503, 504},
-     .timeout_factor = module_timeout_factor}};
+inline constexpr Endpoint<RollBackModule, ModuleAnswer> roll_back_module{{
+    .method = Method::post,
+    .path = "/v1/modules/{id}/rollback",
+    .id = "rollBackModule",
+    .summary = "Roll back to the previous file, allowing every loss except reset",
+    .access = Access::change,
+    .responses = {module_change_accepted},
+    .errors = {409, 422, 500, 503, 504},
+    .timeout_factor = module_timeout_factor,
+}};
 
-inline constexpr Endpoint<ModulePath, ModuleAnswer> unload_module{
-    {.method = Method::post,
-     .path = "/v1/modules/{id}/unload",
-     .id = "unloadModule",
-     .summary = "Close the module's types and unload it",
-     .access = Access::change,
-     .responses = {module_change_accepted},
-     .errors = {409, 422, 500, 503, 504},
-     .timeout_factor = module_timeout_factor}};
+inline constexpr Endpoint<ModulePath, ModuleAnswer> unload_module{{
+    .method = Method::post,
+    .path = "/v1/modules/{id}/unload",
+    .id = "unloadModule",
+    .summary = "Close the module's types and unload it",
+    .access = Access::change,
+    .responses = {module_change_accepted},
+    .errors = {409, 422, 500, 503, 504},
+    .timeout_factor = module_timeout_factor,
+}};
 
-inline constexpr Endpoint<ModulePath, Nothing> forget_module{
-    {.method = Method::post,
-     .path = "/v1/modules/{id}/forget",
-     .id = "forgetModule",
-     .summary = "Delete the module's deployment",
-     .access = Access::change,
-     .responses = {{{204, "Each host runs its configured file after its next start.",
-                     ResponseSpec::Body::none}}},
-     .errors = {409, 422, 500, 503, 504},
-     .timeout_factor = module_timeout_factor}};
+inline constexpr Endpoint<ModulePath, Nothing> forget_module{{
+    .method = Method::post,
+    .path = "/v1/modules/{id}/forget",
+    .id = "forgetModule",
+    .summary = "Delete the module's deployment",
+    .access = Access::change,
+    .responses = {{{204, "Each host runs its configured file after its next start.",
+                    ResponseSpec::Body::none}}},
+    .errors = {409, 422, 500, 503, 504},
+    .timeout_factor = module_timeout_factor,
+}};
 
 }  // namespace endpoints
 }  // namespace shoal::management

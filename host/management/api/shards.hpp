@@ -138,73 +138,87 @@ inline void describe(Fields& fields, sharding::Explanation& shard) {
 
 namespace endpoints {
 
-inline constexpr Endpoint<Nothing, ShardList> list_shards{{.method = Method::get,
-                                                           .path = "/v1/shards",
-                                                           .id = "shards",
-                                                           .summary = "List the shards of all types",
-                                                           .access = Access::read,
-                                                           .served_by = ServedBy::all_members}};
+inline constexpr Endpoint<Nothing, ShardList> list_shards{{
+    .method = Method::get,
+    .path = "/v1/shards",
+    .id = "shards",
+    .summary = "List the shards of all types",
+    .access = Access::read,
+    .served_by = ServedBy::all_members,
+}};
 
-inline constexpr Endpoint<TypePath, ShardList> list_shards_of_type{{.method = Method::get,
-                                                                    .path = "/v1/shards/{type}",
-                                                                    .id = "shardsOfType",
-                                                                    .summary = "List the shards of a type",
-                                                                    .access = Access::read,
-                                                                    .served_by = ServedBy::all_members,
-                                                                    .errors = {504}}};
+inline constexpr Endpoint<TypePath, ShardList> list_shards_of_type{{
+    .method = Method::get,
+    .path = "/v1/shards/{type}",
+    .id = "shardsOfType",
+    .summary = "List the shards of a type",
+    .access = Access::read,
+    .served_by = ServedBy::all_members,
+    .errors = {504},
+}};
 
-inline constexpr Endpoint<ShardPath, sharding::Explanation> explain_shard{
-    {.method = Method::get,
-     .path = "/v1/shards/{type}/{shard}",
-     .id = "explainShard",
-     .summary = "Explain where a shard is, and why",
-     .access = Access::read,
-     .served_by = ServedBy::coordinator}};
+inline constexpr Endpoint<ShardPath, sharding::Explanation> explain_shard{{
+    .method = Method::get,
+    .path = "/v1/shards/{type}/{shard}",
+    .id = "explainShard",
+    .summary = "Explain where a shard is, and why",
+    .access = Access::read,
+    .served_by = ServedBy::coordinator,
+}};
 
-inline constexpr Endpoint<EntityPath, sharding::Explanation> explain_shard_of_entity{
-    {.method = Method::get,
-     .path = "/v1/entities/{type}/{id}/shard",
-     .id = "explainShardOfEntity",
-     .summary = "Explain where an entity's shard is, and why",
-     .access = Access::read,
-     .served_by = ServedBy::coordinator}};
+inline constexpr Endpoint<EntityPath, sharding::Explanation> explain_shard_of_entity{{
+    .method = Method::get,
+    .path = "/v1/entities/{type}/{id}/shard",
+    .id = "explainShardOfEntity",
+    .summary = "Explain where an entity's shard is, and why",
+    .access = Access::read,
+    .served_by = ServedBy::coordinator,
+}};
 
-inline constexpr Endpoint<PlaceShard, sharding::Explanation> move_shard{
-    {.method = Method::post,
-     .path = "/v1/shards/{type}/{shard}/move",
-     .id = "moveShard",
-     .summary = "Move a shard now",
-     .access = Access::change,
-     .served_by = ServedBy::coordinator}};
+inline constexpr Endpoint<PlaceShard, sharding::Explanation> move_shard{{
+    .method = Method::post,
+    .path = "/v1/shards/{type}/{shard}/move",
+    .id = "moveShard",
+    .summary = "Move a shard now",
+    .access = Access::change,
+    .served_by = ServedBy::coordinator,
+}};
 
-inline constexpr Endpoint<PlaceShard, Pins> pin_shard{
-    {.method = Method::put,
-     .path = "/v1/shards/{type}/{shard}/pin",
-     .id = "pinShard",
-     .summary = "Keep a shard on a host, also across restarts",
-     .access = Access::change,
-     .served_by = ServedBy::coordinator}};
+inline constexpr Endpoint<PlaceShard, Pins> pin_shard{{
+    .method = Method::put,
+    .path = "/v1/shards/{type}/{shard}/pin",
+    .id = "pinShard",
+    .summary = "Keep a shard on a host, also across restarts",
+    .access = Access::change,
+    .served_by = ServedBy::coordinator,
+}};
 
-inline constexpr Endpoint<ShardPath, Pins> unpin_shard{{.method = Method::del,
-                                                        .path = "/v1/shards/{type}/{shard}/pin",
-                                                        .id = "unpinShard",
-                                                        .summary = "Let the strategy allocate a shard again",
-                                                        .access = Access::change,
-                                                        .served_by = ServedBy::coordinator}};
+inline constexpr Endpoint<ShardPath, Pins> unpin_shard{{
+    .method = Method::del,
+    .path = "/v1/shards/{type}/{shard}/pin",
+    .id = "unpinShard",
+    .summary = "Let the strategy allocate a shard again",
+    .access = Access::change,
+    .served_by = ServedBy::coordinator,
+}};
 
-inline constexpr Endpoint<TypePath, Pins> list_pins{{.method = Method::get,
-                                                     .path = "/v1/shards/{type}/pins",
-                                                     .id = "pins",
-                                                     .summary = "List the pins of a type",
-                                                     .access = Access::read,
-                                                     .served_by = ServedBy::coordinator}};
+inline constexpr Endpoint<TypePath, Pins> list_pins{{
+    .method = Method::get,
+    .path = "/v1/shards/{type}/pins",
+    .id = "pins",
+    .summary = "List the pins of a type",
+    .access = Access::read,
+    .served_by = ServedBy::coordinator,
+}};
 
-inline constexpr Endpoint<ReplacePins, Pins> replace_pins{{.method = Method::put,
-                                                           .path = "/v1/shards/{type}/pins",
-                                                           .id = "replacePins",
-                                                           .summary = "Replace all pins of a type atomically",
-                                                           .access = Access::change,
-                                                           .served_by = ServedBy::coordinator}};
+inline constexpr Endpoint<ReplacePins, Pins> replace_pins{{
+    .method = Method::put,
+    .path = "/v1/shards/{type}/pins",
+    .id = "replacePins",
+    .summary = "Replace all pins of a type atomically",
+    .access = Access::change,
+    .served_by = ServedBy::coordinator,
+}};
 
 }  // namespace endpoints
 }  // namespace shoal::management

@@ -198,56 +198,62 @@ inline void describe(Fields& fields, Plan& plan) {
 
 namespace endpoints {
 
-inline constexpr Endpoint<Nothing, sharding::Strategies> list_strategies{
-    {.method = Method::get,
-     .path = "/v1/strategies",
-     .id = "strategies",
-     .summary = "List the strategies, and the one that each type uses",
-     .access = Access::read,
-     .served_by = ServedBy::coordinator}};
+inline constexpr Endpoint<Nothing, sharding::Strategies> list_strategies{{
+    .method = Method::get,
+    .path = "/v1/strategies",
+    .id = "strategies",
+    .summary = "List the strategies, and the one that each type uses",
+    .access = Access::read,
+    .served_by = ServedBy::coordinator,
+}};
 
-inline constexpr Endpoint<PauseRebalancing, sharding::Strategies> pause_rebalancing{
-    {.method = Method::post,
-     .path = "/v1/strategies/pause",
-     .id = "pauseStrategies",
-     .summary = "Pause rebalancing for a limited time",
-     .access = Access::change,
-     .served_by = ServedBy::coordinator,
-     .errors = {404}}};
+inline constexpr Endpoint<PauseRebalancing, sharding::Strategies> pause_rebalancing{{
+    .method = Method::post,
+    .path = "/v1/strategies/pause",
+    .id = "pauseStrategies",
+    .summary = "Pause rebalancing for a limited time",
+    .access = Access::change,
+    .served_by = ServedBy::coordinator,
+    .errors = {404},
+}};
 
-inline constexpr Endpoint<ResumeRebalancing, sharding::Strategies> resume_rebalancing{
-    {.method = Method::post,
-     .path = "/v1/strategies/resume",
-     .id = "resumeStrategies",
-     .summary = "Resume rebalancing",
-     .access = Access::change,
-     .served_by = ServedBy::coordinator,
-     .errors = {404}}};
+inline constexpr Endpoint<ResumeRebalancing, sharding::Strategies> resume_rebalancing{{
+    .method = Method::post,
+    .path = "/v1/strategies/resume",
+    .id = "resumeStrategies",
+    .summary = "Resume rebalancing",
+    .access = Access::change,
+    .served_by = ServedBy::coordinator,
+    .errors = {404},
+}};
 
-inline constexpr Endpoint<NewPlan, Plan> make_plan{
-    {.method = Method::post,
-     .path = "/v1/plans",
-     .id = "plan",
-     .summary = "Plan the moves of a strategy, and optionally apply them",
-     .access = Access::change,
-     .served_by = ServedBy::coordinator,
-     .errors = {404}}};
+inline constexpr Endpoint<NewPlan, Plan> make_plan{{
+    .method = Method::post,
+    .path = "/v1/plans",
+    .id = "plan",
+    .summary = "Plan the moves of a strategy, and optionally apply them",
+    .access = Access::change,
+    .served_by = ServedBy::coordinator,
+    .errors = {404},
+}};
 
-inline constexpr Endpoint<PlanPath, Plan> apply_plan{
-    {.method = Method::post,
-     .path = "/v1/plans/{number}/apply",
-     .id = "applyPlan",
-     .summary = "Adopt a plan's strategy and start its moves",
-     .access = Access::change,
-     .served_by = ServedBy::coordinator}};
+inline constexpr Endpoint<PlanPath, Plan> apply_plan{{
+    .method = Method::post,
+    .path = "/v1/plans/{number}/apply",
+    .id = "applyPlan",
+    .summary = "Adopt a plan's strategy and start its moves",
+    .access = Access::change,
+    .served_by = ServedBy::coordinator,
+}};
 
-inline constexpr Endpoint<AnswerPlan, Plan> answer_plan{
-    {.method = Method::post,
-     .path = "/v1/plans/{number}/answer",
-     .id = "answerPlan",
-     .summary = "Evaluate the caller's own allocation for a trial plan",
-     .access = Access::read,
-     .served_by = ServedBy::coordinator}};
+inline constexpr Endpoint<AnswerPlan, Plan> answer_plan{{
+    .method = Method::post,
+    .path = "/v1/plans/{number}/answer",
+    .id = "answerPlan",
+    .summary = "Evaluate the caller's own allocation for a trial plan",
+    .access = Access::read,
+    .served_by = ServedBy::coordinator,
+}};
 
 }  // namespace endpoints
 }  // namespace shoal::management

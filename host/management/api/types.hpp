@@ -71,22 +71,25 @@ inline void describe(Fields& fields, TypeSettings& settings) {
 
 namespace endpoints {
 
-inline constexpr Endpoint<TypePath, TypeMessages> list_messages{{.method = Method::get,
-                                                                 .path = "/v1/types/{type}",
-                                                                 .id = "typeMessages",
-                                                                 .summary = "List the messages of a type",
-                                                                 .access = Access::read,
-                                                                 .served_by = ServedBy::any_member,
-                                                                 .errors = {503}}};
+inline constexpr Endpoint<TypePath, TypeMessages> list_messages{{
+    .method = Method::get,
+    .path = "/v1/types/{type}",
+    .id = "typeMessages",
+    .summary = "List the messages of a type",
+    .access = Access::read,
+    .served_by = ServedBy::any_member,
+    .errors = {503},
+}};
 
-inline constexpr Endpoint<ChangeType, TypeSettings> change_type{
-    {.method = Method::post,
-     .path = "/v1/types/{type}",
-     .id = "changeType",
-     .summary = "Change a type's settings on each host until that host restarts",
-     .access = Access::change,
-     .served_by = ServedBy::all_members,
-     .errors = {500, 504}}};
+inline constexpr Endpoint<ChangeType, TypeSettings> change_type{{
+    .method = Method::post,
+    .path = "/v1/types/{type}",
+    .id = "changeType",
+    .summary = "Change a type's settings on each host until that host restarts",
+    .access = Access::change,
+    .served_by = ServedBy::all_members,
+    .errors = {500, 504},
+}};
 
 }  // namespace endpoints
 }  // namespace shoal::management

@@ -166,7 +166,7 @@ class Going(ClusterTest):
         leader = a if a.cluster()["leader"] == a.address else b
         code, out, _ = leader.shoal("cluster", "explain", c.address)
         self.assertEqual(0, code)
-        self.assertIn("is no member any more", out)
+        self.assertIn("is no longer a member", out)
         self.assertIn("MemberRemoved c", out)
         self.assertRegex(out, r"keep-majority: down-unreachable, down: " + c.address)
         self.assertIn(f"{c.address} Up, unreachable for ", out)
@@ -387,7 +387,7 @@ class Keys(unittest.TestCase):
         (self.folder / "empty").write_text("", encoding="utf-8")
         code, _, err = self.key("rotate", "a.key", "--allow-list", "empty")
         self.assertEqual(1, code)
-        self.assertIn("has no line of the key", err)
+        self.assertIn("does not contain the key", err)
         self.assertIn(new, self.read("a.key"))
 
     def test_a_key_that_others_may_read_is_refused(self):

@@ -230,7 +230,7 @@ class Durable(unittest.TestCase):
         self.assertIn(f"--from {second}", errors)
         code, _, errors = self.history(host, "account", "nobody", "--dir", directory)
         self.assertEqual(1, code)
-        self.assertIn("says nothing of such an entity", errors)
+        self.assertIn("has no records of this entity", errors)
         code, _, errors = self.history(host, "no-such-type", "a", "--dir", directory)
         self.assertEqual(1, code)
         self.assertIn("it has account, register", errors)

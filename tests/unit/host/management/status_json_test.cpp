@@ -1,6 +1,5 @@
 // Goal: the status document has the members that scripts rely on, with null for what is unknown. Method: a
 // full and an empty status read back.
-#include "host/management/routes/status_json.hpp"
 
 #include <gtest/gtest.h>
 
