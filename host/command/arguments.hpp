@@ -1,5 +1,5 @@
 #pragma once
-// Single arguments that have a form of their own. Pure; errors are invalid_argument and say what is expected.
+// Parsers for single arguments. An error is invalid_argument, and describes the expected form. Pure.
 
 #include <cstdint>
 #include <filesystem>
@@ -19,13 +19,13 @@ Result<void> read_management(std::string_view text, Client& client);
 // 1ms to 24h.
 Result<std::chrono::milliseconds> read_timeout(std::string_view text);
 
-// Seconds, whole or not, between two looks: 0.1 to 86,400.
+// An interval of 0.1 to 86,400 seconds, which may have a fraction.
 Result<std::chrono::milliseconds> read_interval(std::string_view text);
 
 // 1ms to 168h.
 Result<std::chrono::milliseconds> read_pause(std::string_view text);
 
-// Decimal digits alone.
+// Decimal digits only.
 Result<std::uint64_t> read_number(std::string_view text);
 
 // A positive number, which may have a fraction.
@@ -42,13 +42,13 @@ Result<std::pair<std::string, int>> read_topic(std::string_view text);
 // KEY=VALUE.
 Result<std::pair<std::string, std::string>> read_assignment(std::string_view text);
 
-// active_entities_max=N or active_entities_max=none, which is what of a type can be set.
+// active_entities_max=N or active_entities_max=none.
 Result<std::optional<std::uint32_t>> read_type_setting(std::string_view text);
 
-// The value of a strategy's setting as JSON: the text itself where it is JSON, else as a string.
+// Converts a strategy's setting to JSON: the text itself if it is valid JSON, otherwise a string.
 std::string setting_json(std::string_view text);
 
-// Checks that a text is one JSON value.
+// Checks that the text is one JSON value.
 Result<void> check_json(std::string_view text);
 
 }  // namespace shoal::command

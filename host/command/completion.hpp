@@ -1,5 +1,5 @@
 #pragma once
-// Shell scripts that complete the command line, made from a description of it. Pure.
+// Generates shell completion scripts from a description of the command tree. Pure.
 
 #include <string>
 #include <string_view>
@@ -7,7 +7,7 @@
 
 namespace shoal::command {
 
-// The values of one place of the command line: some words, files, or what only the user knows.
+// The completions for one argument: a list of words, file names, or nothing.
 struct ValueDescription {
   std::vector<std::string> choices;
   bool is_file = false;
@@ -28,7 +28,7 @@ struct CommandDescription {
   std::vector<ValueDescription> arguments;
 };
 
-// To be read by the shell named; `root.name` is the program.
+// Each returns the script for its shell. `root.name` is the program's name.
 std::string bash_completion(const CommandDescription& root);
 std::string zsh_completion(const CommandDescription& root);
 std::string fish_completion(const CommandDescription& root);

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 #include <vector>
-// The configuration as the commands read it. [main]
+// Loads the configuration for a command. [main]
 
 #include "host/command/process_context.hpp"
 #include "host/config/loader.hpp"
@@ -16,8 +16,8 @@ struct ConfigSource {
   std::vector<std::string> sets;
 };
 
-// File, environment and --set, checked whole, librdkafka's keys included. The error is bad_config, one line
-// for each problem.
+// Merges the file, the environment and --set, and validates the result, including librdkafka's properties.
+// The error is bad_config, with one line for each problem.
 Result<config::Loaded> load_configuration(const ConfigSource& source, const Process& process);
 
 }  // namespace shoal::command

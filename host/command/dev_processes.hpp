@@ -1,7 +1,7 @@
 #pragma once
-// DevProcesses: the children of `shoal dev module`, which are a host and one build tool at a time, and the
-// one place where that command waits. The host's log is passed on to stderr. The children end with this
-// object, and with this process. [main]
+// DevProcesses: the child processes of `shoal dev module`, which are a host and at most one build tool. All
+// waiting of that command happens here. The host's log is copied to stderr. The children are terminated when
+// this object is destroyed or this process exits. [main]
 
 #include <chrono>
 #include <memory>
@@ -23,23 +23,24 @@ class DevProcesses {
   DevProcesses(const DevProcesses&) = delete;
   DevProcesses& operator=(const DevProcesses&) = delete;
 
-  // Waits at most so long, until a child writes or ends, or a file is saved. False once a stop signal has
-  // come.
+  // Waits until the time has passed, a child writes or exits, or a file is saved. Returns false after a stop
+  // signal.
   bool pause(std::chrono::milliseconds time);
   bool is_stopping() const { return is_stopping_; }
   // Whether a source was saved since the last `clear_saves`. True at first.
   bool has_saves() const { return has_saves_; }
   void clear_saves() { has_saves_ = false; }
 
-  // Runs env(1) with these arguments. False where it fails: the first MiB of its output is then on stderr.
+  // Runs env(1) with these arguments. On failure, prints the first MiB of its output to stderr and returns
+  // false.
   bool run_tool(std::vector<std::string> arguments);
 
-  // `arguments`: of this program.
+  // Starts this program with `arguments`.
   Result<void> start_host(std::vector<std::string> arguments);
   bool has_host() const { return host_ != nullptr; }
-  // How the host has ended, once; none while it runs.
+  // Returns how the host exited, once. Returns nothing while it is running.
   std::optional<std::string> take_host_ending();
-  // In order, but by force after a second.
+  // Stops the host gracefully, and kills it after one second.
   void stop_host();
 
  private:

@@ -1,6 +1,6 @@
 #pragma once
-// ModuleProject: a CMake project with modules, as `shoal dev module` builds it: without optimization, the
-// modules only, and in a build directory of its own. It makes command lines and runs none. [main]
+// ModuleProject: a CMake project as `shoal dev module` builds it: only the modules, without optimization, in
+// a separate build directory. It composes command lines but does not run them. [main]
 
 #include <filesystem>
 #include <string>

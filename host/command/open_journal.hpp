@@ -1,5 +1,5 @@
 #pragma once
-// A journal's directory, for commands that look at one without a host.
+// Opens a journal directory for the commands that inspect it without a host.
 
 #include <filesystem>
 #include <memory>
@@ -10,13 +10,13 @@
 
 namespace shoal::command {
 
-// Requires: the reader goes first.
+// `reader` refers to `storage`, and is destroyed first.
 struct OpenJournal {
   std::unique_ptr<journal::PosixStorage> storage;
   std::unique_ptr<journal::JournalReader> reader;
 };
 
-// not_found: there is no such directory, or no journal in it; nothing is made.
+// Returns not_found if the directory does not exist or contains no journal. Creates nothing.
 Result<OpenJournal> open_journal(const std::filesystem::path& directory, const Process& process);
 
 }  // namespace shoal::command

@@ -1,10 +1,9 @@
 #pragma once
-// EventStream: a response whose body comes piece by piece, for as long as the client stays. [management]
+// EventStream: a streaming response that lasts until the client disconnects. [management]
 //
-//   looking ──a text──► writing ─► looking ──nothing for a while──► a line that says nothing ─► looking
-//
-// It looks for what is new every `poll_interval`; a client that does not take a piece within the time for a
-// response, or hangs up, ends it. Included by the server only, which owns the connection.
+// It polls for new text every `poll_interval`, and sends a keep-alive comment after `silence_max` without
+// any. The stream ends if a write takes longer than `write_timeout`. Only the server, which owns the
+// connection, includes this header.
 
 #include <sys/socket.h>
 
@@ -42,8 +41,7 @@ class EventStream {
         options_(std::move(options)),
         ended_(std::move(ended)) {}
 
-  // `owner` owns this object: what is under way keeps it alive.
-  // The body ends with the connection.
+  // `owner` owns this object, and pending operations keep it alive. Closing the connection ends the body.
   void start(const std::string& content_type, const std::shared_ptr<void>& owner) {
     owner_ = owner;
     watch_client();
@@ -51,7 +49,7 @@ class EventStream {
           "\r\nX-Content-Type-Options: nosniff\r\n\r\n");
   }
 
-  // No more calls of `ended`.
+  // `ended` is not called after this.
   void close() {
     ended_ = nullptr;
     timer_.cancel();
@@ -84,7 +82,7 @@ class EventStream {
     });
   }
 
-  // Text from the client is not read here; that it has gone is seen at once.
+  // Discards input from the client, in order to detect a disconnect at once.
   void watch_client() {
     stream_.socket().async_wait(
         boost::asio::ip::tcp::socket::wait_read, [this, owner = owner_.lock()](ErrorCode failure) {

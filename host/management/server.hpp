@@ -1,5 +1,5 @@
 #pragma once
-// The management HTTP server: one thread [management], loopback only.
+// The management HTTP server. It runs on one thread [management] and listens on loopback only.
 
 #include <chrono>
 #include <cstddef>
@@ -13,30 +13,30 @@
 namespace shoal::management {
 
 struct ServerOptions {
-  std::string address = "127.0.0.1";  // a loopback address, IPv4 or IPv6; anything else is refused
-  std::uint16_t port = 8558;          // 0: any free port
-  std::size_t connections_max = 256;  // more wait in the kernel's accept queue until one ends
-  std::chrono::milliseconds request_timeout{
-      10'000};  // from a request's first byte to its last, and for a response
-  std::chrono::milliseconds idle_timeout{60'000};    // a kept connection without a request
-  std::chrono::milliseconds answer_timeout{30'000};  // for the host to answer what has no deadline of its own
-  std::chrono::milliseconds stop_grace{1'000};       // for open requests when the server stops
+  std::string address = "127.0.0.1";                  // must be an IPv4 or IPv6 loopback address
+  std::uint16_t port = 8558;                          // 0: any free port
+  std::size_t connections_max = 256;                  // further connections wait in the accept queue
+  std::chrono::milliseconds request_timeout{10'000};  // for reading a request or writing a response
+  std::chrono::milliseconds idle_timeout{60'000};     // between two requests on a connection
+  std::chrono::milliseconds answer_timeout{30'000};   // for a request without its own timeout
+  std::chrono::milliseconds stop_grace{1'000};        // for pending requests at shutdown
 };
 
-// Binds in `start`, answers until `stop` (or the destructor). `stop` closes the listener, lets open requests
-// end within `stop_grace`, closes the rest and joins the thread; it may be called twice, from any thread but
-// [management]. The host outlives the server. A host's callback that comes later than that is harmless.
+// `start` binds the port, and the server runs until `stop` or its destructor. `stop` closes the listener,
+// gives pending requests `stop_grace` to finish, closes the remaining connections and joins the thread. It is
+// idempotent, and may be called from any thread except [management]. The host must outlive the server. A
+// callback that arrives after the server has stopped is ignored.
 class Server {
  public:
-  // ErrorCode::invalid_argument: the address is no loopback address. ErrorCode::already_exists: the port is
-  // taken.
+  // Returns invalid_argument if the address is not a loopback address, and already_exists if the port is in
+  // use.
   static Result<Server> start(ServerOptions options, HostApi& host);
 
   Server(Server&&) noexcept;
   Server& operator=(Server&&) noexcept;
   ~Server();
 
-  std::uint16_t port() const;  // the bound one [any-thread]
+  std::uint16_t port() const;  // the bound port [any-thread]
   void stop();
 
  private:

@@ -1,13 +1,12 @@
 #pragma once
-// JSON on one line. Pure.
+// Prints JSON on one line. Pure.
 
 #include <string>
 #include <string_view>
 
 namespace shoal::command {
 
-// The JSON text without the blanks and line breaks between its values. Numbers and texts stay as they are
-// written. Requires: `json` is JSON.
+// Removes the whitespace between values. Numbers and strings are unchanged. Requires: `json` is valid JSON.
 std::string on_one_line(std::string_view json);
 
 }  // namespace shoal::command

@@ -1,5 +1,5 @@
 #pragma once
-// Lists of JSON objects as tables for people. Pure.
+// Formats lists of JSON objects as tables. Pure.
 
 #include <nlohmann/json.hpp>
 #include <string>
@@ -10,9 +10,10 @@ namespace shoal::command {
 // Returns an empty list if the member is missing or is not a list.
 const nlohmann::ordered_json& list_of(const nlohmann::ordered_json& object, const char* name);
 
-// A value as one printable cell: texts without quotes, lists with commas, "-" for null and empty lists.
+// A value as one printable cell: strings without quotes, lists joined with commas, and "-" for null or an
+// empty list.
 std::string cell_of(const nlohmann::ordered_json& value);
-// The same for a member; "-" where it is missing.
+// The same for a member of an object. A missing member is shown as "-".
 std::string cell_of(const nlohmann::ordered_json& object, const char* member);
 
 struct Column {
@@ -20,7 +21,7 @@ struct Column {
   const char* member;
 };
 
-// A row each element of the document's member `list`; nothing where there is no such list, or an empty one.
+// One row for each element of the document's member `list`. Empty if that list is missing or empty.
 std::string table_of(const nlohmann::ordered_json& document, const char* list,
                      const std::vector<Column>& columns);
 

@@ -1,5 +1,5 @@
 #pragma once
-// How commands say what went wrong.
+// Reports errors and notes on stderr.
 
 #include <string_view>
 
@@ -7,10 +7,10 @@
 
 namespace shoal::command {
 
-// Each line of the message to stderr as `shoal: …`; secrets in URLs are masked.
+// Prints each line of the message as `shoal: …`. Secrets in URLs are masked.
 void report(std::string_view message);
 
-// The same, and the exit code that fits.
+// Reports the error, and returns the matching exit code.
 process::ExitCode fail(const Error& error);
 
 }  // namespace shoal::command

@@ -1,5 +1,5 @@
 #pragma once
-// The terminal behind stdin and stdout, for a view that is drawn again and again. [main]
+// Terminal control for a view that is redrawn periodically. [main]
 
 #include <termios.h>
 
@@ -21,8 +21,8 @@ struct TerminalSize {
 bool writes_to_terminal();
 TerminalSize terminal_size();
 
-// While it lives, a terminal shows its other screen without a cursor, and keys come at once and unseen.
-// What was before is back at the end. Does nothing where stdout is no terminal.
+// Switches the terminal to its alternate screen, hides the cursor, and turns off line buffering and echo. The
+// destructor restores the terminal. Does nothing if stdout is not a terminal.
 class LiveScreen {
  public:
   LiveScreen();
@@ -30,7 +30,7 @@ class LiveScreen {
   LiveScreen(const LiveScreen&) = delete;
   LiveScreen& operator=(const LiveScreen&) = delete;
 
-  // Brings back what was before, for a process that ends without this object's end. [any-thread]
+  // Restores the terminal, for a process that exits without running the destructor. [any-thread]
   void leave() const;
 
  private:
@@ -38,14 +38,14 @@ class LiveScreen {
   std::optional<termios> keys_before_;
 };
 
-// Shows a page from the top of the screen; what does not fit is cut off.
+// Draws a page from the top of the screen, and cuts off what does not fit.
 void draw(std::string_view page);
 
-// Of a command that is stopped while its host does not answer.
+// The message and exit code of a command that is interrupted while it waits for its host.
 process::LastWords host_was_silent();
 
 enum class WaitEnd { time, stop };
-// Waits for the time, for a stop signal or, where stdin is a terminal, for the key q.
+// Waits until the time has passed, a stop signal arrives or, if stdin is a terminal, the key q is pressed.
 WaitEnd wait_for(std::chrono::milliseconds time, const process::StopSignals& signals);
 
 }  // namespace shoal::command

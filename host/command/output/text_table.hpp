@@ -1,5 +1,5 @@
 #pragma once
-// Columns for people. Pure.
+// Formats text as aligned columns. Pure.
 
 #include <cstddef>
 #include <string>
@@ -8,10 +8,10 @@
 
 namespace shoal::command {
 
-// Control characters and bytes that are not UTF-8 become '?', so that no answer can steer a terminal.
+// Replaces control characters and invalid UTF-8 with '?', so that a reply cannot control the terminal.
 std::string printable(std::string_view text);
 
-// The part of a printable text that fits into so many columns, in code points.
+// The prefix of a printable text that fits into `columns` code points.
 std::string_view first_columns(std::string_view text, std::size_t columns);
 
 // Rows of cells; the first row is the heading. Columns are as wide as their widest cell, in code points.

@@ -1,5 +1,5 @@
 #pragma once
-// A time for people: 2013-11-09T12:26:40Z.
+// Formats a Unix time in milliseconds as UTC: 2013-11-09T12:26:40Z.
 
 #include <array>
 #include <cstdint>
@@ -8,7 +8,7 @@
 
 namespace shoal::command {
 
-// "-" for what no calendar has.
+// Returns "-" if the time is out of range.
 inline std::string utc_text(std::int64_t since_ms) {
   const auto seconds = static_cast<std::time_t>(since_ms / 1'000);
   std::tm utc{};

@@ -1,5 +1,5 @@
 #pragma once
-// Looking again and again: what --watch and `shoal top` have in common. [main]
+// Periodic polling and printing, for --watch and `shoal top`. [main]
 
 #include <chrono>
 #include <functional>
@@ -15,16 +15,16 @@ enum class Format { text, json };
 // The interval between polls. Empty: poll once.
 using Watch = std::optional<std::chrono::milliseconds>;
 
-// The result of one look.
+// The output of one poll.
 struct Frame {
   std::string page;    // ends with a line break
-  int exit_code = 0;   // if it is the last
-  std::string note{};  // for people, not for the page; empty: none
+  int exit_code = 0;   // used if this frame is the last
+  std::string note{};  // printed to stderr; may be empty
 };
 
-// Prints what `look` finds: once, or again and again until SIGINT, SIGTERM or the key q. On a terminal a page
-// of text takes the place of the one before; else, and as JSON, they follow each other. The first look that
-// fails ends the command; a later one is told and tried again. Gives the last look's exit code.
+// Prints the result of `poll` once, or periodically until SIGINT, SIGTERM or the key q. On a terminal, each
+// text frame replaces the previous one; otherwise frames are appended. If the first poll fails, the command
+// ends. A later failure is reported and retried. Returns the exit code of the last poll.
 int show(const Watch& watch, Format format, const std::function<Result<Frame>()>& poll);
 
 }  // namespace shoal::command

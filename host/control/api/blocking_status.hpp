@@ -1,5 +1,5 @@
 #pragma once
-// The threads of a type whose turns may block, for status, readiness and the end of the host. Any thread.
+// Reports on the threads of a blocking type, for the status, readiness and shutdown. Any thread.
 
 #include <optional>
 #include <string>
@@ -10,13 +10,13 @@
 
 namespace shoal::control {
 
-// None for a type whose turns may not block.
+// Returns nothing for a type whose turns may not block.
 std::optional<management::BlockingStatus> blocking_status(const lanes::OpenType& type);
 
-// Why no turn of the type can begin; empty where one can.
+// Why no turn of the type can start. Empty if one can.
 std::string blocking_issue(const lanes::OpenType& type);
 
-// The entities whose turns run now, as they are written in paths.
+// The percent-encoded ids of the entities whose turns are running.
 std::vector<std::string> running_entities(const lanes::OpenType& type);
 
 }  // namespace shoal::control

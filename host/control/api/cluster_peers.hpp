@@ -1,9 +1,10 @@
 #pragma once
-// ClusterPeers: `deployment::Peers` for a member of a cluster. The entries are part of the coordinator's
-// table. Proposals, reports and files are calls between members, which the management port has no route to.
+// ClusterPeers: implements `deployment::Peers` for a member of a cluster. The deployments are stored in the
+// coordinator's table. Proposals, reports and file transfers are calls between members, which the HTTP API
+// does not expose.
 //
-// Callbacks and the PeerService run only in `poll`. It outlives the OtherMembers that it was given. Bounds:
-// those of MemberCalls, since each queued task belongs to one call. [control]
+// Callbacks and the PeerService run only in `poll`. This object must outlive the OtherMembers that it was
+// given. The limits of MemberCalls bound its queue, because each task belongs to one call. [control]
 
 #include <chrono>
 #include <cstddef>
@@ -23,12 +24,12 @@ namespace shoal::control {
 
 class ClusterPeers final : public deployment::Peers {
  public:
-  static constexpr std::size_t chunk_bytes = 1024 * 1024;  // of a file, in one call
+  static constexpr std::size_t chunk_bytes = 1024 * 1024;  // transferred per call
 
   struct Options {
     const host_sharding::ShardingThread* sharding = nullptr;
     const deployment::PeerService* service = nullptr;
-    std::function<void()> wake;  // lets `poll` be called soon [any-thread]
+    std::function<void()> wake;  // schedules a call of `poll` [any-thread]
   };
 
   explicit ClusterPeers(Options options) : options_(std::move(options)) {}
@@ -57,7 +58,7 @@ class ClusterPeers final : public deployment::Peers {
   struct Download {
     std::string sha256;
     Fetched done;
-    std::vector<management::MemberName> untried;  // the last one is being asked
+    std::vector<management::MemberName> untried;  // the last one is being called
     std::vector<std::byte> bytes{};
     std::string unanswered{};  // the last member that did not answer, and why
   };
@@ -76,7 +77,7 @@ class ClusterPeers final : public deployment::Peers {
   const Options options_;
   OtherMembers* others_ = nullptr;
   std::vector<Committed> committed_;
-  std::mutex mutex_;  // of the tasks
+  std::mutex mutex_;  // guards `tasks_`
   std::vector<std::function<void()>> tasks_;
 };
 

@@ -1,7 +1,7 @@
 #pragma once
-// The log's records of one entity, read by the owner of its shard.
+// Reads one entity's log records on the owner of its shard.
 //
-// [any-thread]. What is asked of a lane is answered on it, once; a lane that never comes to it never answers.
+// [any-thread]. The callback runs once on the shard's lane, or never if that lane is stuck.
 
 #include <string>
 
@@ -12,11 +12,11 @@
 
 namespace shoal::control {
 
-// Records of at most so many bytes in one answer, but for a single one that is longer.
+// The limit for one reply. A single larger record is still returned.
 inline constexpr std::size_t history_bytes_max = 1024 * 1024;
 
-// not_found: the log says nothing of the entity, of which all was asked for. refused: the type is not
-// durable. unavailable: the shard's log is not here. overloaded: too many are being read.
+// not_found: the whole log has no records of the entity. refused: the type is not durable. unavailable: the
+// shard's log is not open on this host. overloaded: too many histories are being read.
 void read_history(const config::Config& config, lanes::LaneGroup& lanes, const lanes::OpenType& type,
                   ShardId shard, std::string id, const management::HistoryQuery& query,
                   const management::Callback<management::EntityHistory>& done);

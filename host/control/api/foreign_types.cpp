@@ -80,7 +80,7 @@ bool ForeignTypes::has_module_of(const std::string& type) const {
   return open != nullptr && open->rollout->current()->newest() != nullptr;
 }
 
-void ForeignTypes::look(Clock::time_point now) {
+void ForeignTypes::poll(Clock::time_point now) {
   const auto view = shards_.view();
   if (!view) return;
   for (const auto& [number, type] : view->table->types()) {

@@ -1,7 +1,7 @@
 #pragma once
-// ForeignTypes: lets this host send to the types of its cluster whose modules it lacks. It asks a home of
-// each for the messages, and makes the type known to the lanes. It asks again after each change
-// of the module's deployment. It outlives the calls of members.
+// ForeignTypes: lets this host send to types whose modules it lacks. It fetches each such type's messages
+// from one of its homes, registers the type with the lanes, and fetches again whenever the module's
+// deployment changes. It must outlive the calls between members.
 
 #include <chrono>
 #include <cstddef>
@@ -21,22 +21,23 @@ class ForeignTypes {
   ForeignTypes(ShardDirectory& shards, lanes::LaneGroup& lanes, lanes::TypeDirectory& types)
       : shards_(shards), lanes_(lanes), types_(types) {}
 
-  // Answers the questions of other members from now on.
+  // Starts to serve the same request for other members.
   void take_part(OtherMembers& others);
-  // Asks for what is missing. After a failure another home is asked, a moment later. [control]
-  void look(Clock::time_point now);
-  // Which types have a home and are not known here yet: all, or the one named. Empty: none. [any-thread]
+  // Fetches the missing types. After a failure, it retries with another home after a short delay. [control]
+  void poll(Clock::time_point now);
+  // Names the types that have a home but are not known here yet. An empty `type` checks all types.
+  // [any-thread]
   std::string issue(const std::string& type = {}) const;
 
  private:
   // A type as the table describes it.
   struct Subject {
     sharding::TypeSpec spec;
-    std::vector<sharding::DeploymentVersion> deployments{};  // that name it
+    std::vector<sharding::DeploymentVersion> deployments{};  // those that include the type
     friend bool operator==(const Subject&, const Subject&) = default;
   };
   struct Question {
-    Subject learnt;  // without shards: none
+    Subject learnt;  // has 0 shards until the first reply
     Clock::time_point due{};
     std::size_t count = 0;
     std::string failure;  // the last one

@@ -49,7 +49,7 @@ void HostControl::reload_refused(const std::string& reason) {
 }
 
 void HostControl::poll(ForeignTypes::Clock::time_point now) {
-  foreign_types_.look(now);
+  foreign_types_.poll(now);
   differences_.poll(now);
   const auto& hosts = options_.lanes->lane(LaneIndex{0}).options().hosts;
   if (!hosts) return;

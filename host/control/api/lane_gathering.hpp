@@ -1,5 +1,5 @@
 #pragma once
-// A list of which each lane has a part. [any-thread]
+// Collects a list from all lanes (scatter-gather). [any-thread]
 
 #include <atomic>
 #include <cstddef>
@@ -13,7 +13,8 @@
 
 namespace shoal::control {
 
-// `read` is called on each lane, and `done` on the last of them, with all parts in the order of the lanes.
+// `read` runs on each lane. `done` runs on the lane that finishes last, and gets the parts in the order of
+// the lanes.
 template <class Item>
 void gather_from_lanes(lanes::LaneGroup& group, const std::function<std::vector<Item>(lanes::Lane&)>& read,
                        std::function<void(std::vector<Item>)> done) {

@@ -1,7 +1,7 @@
 #pragma once
-// OtherMembers: the cluster as management needs it: the table of homes, and calls of members over the channel
-// `management`. It answers their calls from its start to its end, so it ends before what the routes ask.
-// [any-thread]
+// OtherMembers: gives the management API the table of homes, and calls between members on the channel
+// `management`. It serves incoming calls for its whole lifetime, so it must be destroyed before the objects
+// that the handlers use. [any-thread]
 
 #include <cstdint>
 #include <functional>
@@ -31,8 +31,8 @@ class OtherMembers {
 
   std::shared_ptr<const host_sharding::ShardingView> view() const { return view_(); }
   management::MemberCalls& calls() { return calls_; }
-  // Answers the calls with that method, which only members can make: no route of the management port has it.
-  // The handler runs on the thread of the calls, and has to outlive this.
+  // Registers the handler for a method that only members can call. The handler runs on the member-calls
+  // thread, and must outlive this object.
   using Handler = std::function<void(const management::MemberRequest&, const management::Deliver&)>;
   void serve(const std::string& method, Handler handler);
   // For handlers. The body of an error is its message.
@@ -51,7 +51,7 @@ class OtherMembers {
   node::ClusterNode& node_;
   const ViewOfShards view_;
   management::Routes routes_;
-  std::mutex mutex_;                                              // of the handlers
+  std::mutex mutex_;                                              // guards `handlers_`
   std::map<std::string, Handler> handlers_;                       // by method
   node::ChannelReader messages_{transport::Channel::management};  // [member-calls]
   management::MemberCalls calls_;                                 // last: its thread uses all of the above

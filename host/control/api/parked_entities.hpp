@@ -1,8 +1,7 @@
 #pragma once
-// The parked entities of a type, which its lanes remember: to look at, and to take out again.
+// Lists and unparks the parked entities of a type, which its lanes track.
 //
-// [any-thread]. What is asked of lanes is answered on one of them, once; a lane that never comes to it never
-// answers.
+// [any-thread]. The callback runs once on a lane, or never if a lane is stuck.
 
 #include <cstddef>
 #include <string>
@@ -14,12 +13,12 @@
 
 namespace shoal::control {
 
-// At most `limit`, in the order of their ids.
+// Returns at most `limit` entities, sorted by id.
 void list_parked(lanes::LaneGroup& lanes, const lanes::OpenType& type, std::size_t limit,
                  management::Callback<std::vector<management::ParkedEntity>> done);
 
-// not_found: the entity is not parked. refused: it could not be made again from its log, which another try
-// would not change.
+// not_found: the entity is not parked. refused: it could not be recovered from its log, and a retry would not
+// help.
 void unpark_entity(lanes::LaneGroup& lanes, const lanes::OpenType& type, ShardId shard, std::string id,
                    const management::Callback<void>& done);
 

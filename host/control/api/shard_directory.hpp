@@ -1,6 +1,6 @@
 #pragma once
-// ShardDirectory: where the shards are, for the management port: by the cluster's table of homes, or all on
-// this host where it runs alone. [any-thread]
+// ShardDirectory: tells the management API where the shards are. A member uses the cluster's table of homes,
+// and a standalone host has all shards itself. [any-thread]
 
 #include <atomic>
 #include <cstdint>
@@ -29,14 +29,14 @@ class ShardDirectory : public management::ShardsApi, public management::Coordina
     lanes::LaneGroup* lanes = nullptr;
     const lanes::TypeDirectory* types = nullptr;
     const ModuleLoading* loading = nullptr;
-    const host_sharding::ShardingThread* sharding = nullptr;  // null: the host runs alone
+    const host_sharding::ShardingThread* sharding = nullptr;  // null on a standalone host
   };
 
   explicit ShardDirectory(Options options) : options_(options) {}
 
-  // Requires: nobody calls this object once `others` has ended.
+  // Requires: this object is not called after `others` has been destroyed.
   void take_part(OtherMembers& others) { others_ = &others; }
-  // Null where the host runs alone, or has yet to join.
+  // Null on a standalone host, and until the host has joined.
   std::shared_ptr<const host_sharding::ShardingView> view() const;
 
   // Why this host runs no shards of the type.
@@ -63,7 +63,7 @@ class ShardDirectory : public management::ShardsApi, public management::Coordina
   void request(sharding::Request request, management::Callback<sharding::Reply> done) override;
 
  private:
-  // All where `type` is empty.
+  // An empty `type` selects all types.
   std::vector<std::shared_ptr<const lanes::OpenType>> open_types(const std::string& type) const;
   bool is_withdrawn(const std::string& type) const;
   Error runs_nowhere(const std::string& type, std::string reason) const;

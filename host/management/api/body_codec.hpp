@@ -1,7 +1,6 @@
 #pragma once
-// Bodies between HTTP, which speaks JSON, and messages, which speak the codec of their module. Pure; any
-// thread. Bounds: depth 32 both ways; sizes are those of the input, which its giver bounds, times a small
-// factor.
+// Converts bodies between the JSON of the HTTP API and the codec of a message. Nesting is limited to 32
+// levels, and the output is at most a small multiple of the input. Pure; any thread.
 
 #include <cstddef>
 #include <string>
@@ -12,18 +11,18 @@
 
 namespace shoal::management {
 
-inline constexpr std::size_t body_bytes_max = 1024 * 1024;  // of a request, and of the message made of it
+inline constexpr std::size_t body_bytes_max = 1024 * 1024;  // for a request, and for the resulting message
 
-// A request's JSON text in the codec of its message. Empty text is "no body given": an empty object, or no
-// bytes for the codec `bytes`. For `bytes` the JSON is a string, meaning its UTF-8 text, or {"base64":
-// "..."}, meaning any bytes. ErrorCode::invalid_argument: the text is not one JSON value, is too deep, or
-// does not fit the codec or, in it, a message.
+// Converts a request's JSON text to the codec of its message. Empty text yields an empty object, or no bytes
+// for the codec `bytes`. For that codec, the JSON is either a string or {"base64": "..."}. Returns
+// invalid_argument if the text is not one JSON value, is nested too deeply, does not match the codec, or
+// yields a message that is too large.
 Result<std::string> transcode(std::string_view json, shoal_codec to);
 
-// A reply's body as JSON text. JSON stays as it is; MessagePack is converted: binary becomes {"base64":
-// "..."}, an extension {"base64": "...", "type": N}, a number that is not finite null. `bytes` become a JSON
-// string where they are UTF-8 without control characters, else {"base64": "..."}. An empty JSON or
-// MessagePack body is null. ErrorCode::failed: the body is not what its codec says.
+// Converts a reply's body to JSON text. JSON is unchanged. In MessagePack, binary data becomes {"base64":
+// "..."}, an extension {"base64": "...", "type": N}, and a non-finite number null. `bytes` become a JSON
+// string if they are UTF-8 without control characters, otherwise {"base64": "..."}. An empty JSON or
+// MessagePack body becomes null. Returns ErrorCode::failed if the body is invalid for its codec.
 Result<std::string> to_json(std::string_view body, shoal_codec from);
 
 }  // namespace shoal::management

@@ -1,5 +1,5 @@
 #pragma once
-// Callback: how the host answers what it cannot answer at once.
+// Callback: delivers a result that the host computes asynchronously.
 
 #include <functional>
 
@@ -7,8 +7,8 @@
 
 namespace shoal::management {
 
-// Called exactly once, from any thread, also before the function that got it returns; it never blocks and
-// never throws.
+// It is called exactly once, from any thread, possibly before the function that received it returns. It never
+// blocks and never throws.
 template <class T>
 using Callback = std::function<void(Result<T>)>;
 

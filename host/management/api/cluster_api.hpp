@@ -1,6 +1,6 @@
 #pragma once
-// ClusterApi: a host's part in a cluster, as the management routes see it: plain values and one abstract
-// class. Nodes are named by their addresses, HOST:PORT.
+// ClusterApi: the interface through which the handlers reach the cluster's membership. A node's address has
+// the form HOST:PORT.
 
 #include <cstddef>
 #include <cstdint>
@@ -15,41 +15,39 @@
 
 namespace shoal::management {
 
-// One node's knowledge of the cluster.
+// One node's view of the cluster.
 struct ClusterView {
-  std::string cluster;                 // its name
-  ClusterMember self;                  // Joining until it is let in, Removed at the end
-  std::vector<ClusterMember> members;  // by address, this one among them
+  std::string cluster;                 // the cluster's name
+  ClusterMember self;                  // Joining until admitted, finally Removed
+  std::vector<ClusterMember> members;  // sorted by address; includes `self`
   std::string leader;                  // address; empty: none
-  std::string oldest;                  // likewise
+  std::string oldest;                  // address; empty: none
   std::map<std::string, std::string> oldest_per_role;
-  bool is_converged =
-      false;  // all reachable members hold this view, and nobody unreachable stands in the way
+  bool is_converged = false;  // all reachable members have this view, and no unreachable member blocks it
 
   bool is_up() const { return self.status == "Up" || self.status == "WeaklyUp"; }
 };
 
-
 enum class MemberOperation { leave, down };
 
-// A host's part in a cluster. As of HostApi, functions are called on the management thread and return without
-// waiting. ErrorCode::not_found: no such member; overloaded: too many orders wait; unavailable: this node is
-// no member now.
+// Functions are called on the management thread and do not block. not_found: no such member. overloaded: the
+// command queue is full. unavailable: this node is not a member at present.
 class ClusterApi {
  public:
   virtual ~ClusterApi() = default;
 
   virtual std::shared_ptr<const ClusterView> view() = 0;
-  // The first `limit` after a number; without one the last `limit`.
+  // Returns the first `limit` events after `after`, or the latest `limit` if that is empty.
   virtual ClusterEventPage events(std::optional<std::uint64_t> after, std::size_t limit) = 0;
-  // The events that lead to what is there now.
+  // Returns the current state as a sequence of events.
   virtual ClusterEventPage initial_events() = 0;
 
-  // `node` is an address, a name or a uid. Gives the member as it was.
+  // `node` is an address, a name or a uid. The result is the member before the change.
   virtual void change_member(std::string node, MemberOperation operation, Callback<ClusterMember> done) = 0;
-  // Joins the cluster of the host at `address`. ErrorCode::already_exists: it is in one, or on its way.
+  // Joins the cluster of the host at `address`. already_exists: this host has joined a cluster, or is joining
+  // one.
   virtual void join(std::string address, Callback<void> done) = 0;
-  // not_found also where nothing is remembered of a former member.
+  // Returns not_found also for a former member of which no history is retained.
   virtual void explain(std::string node, Callback<MemberExplanation> done) = 0;
 };
 

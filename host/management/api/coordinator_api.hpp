@@ -1,6 +1,6 @@
 #pragma once
-// CoordinatorApi: what the routes of strategies, plans, pins and moves ask of a member. strategies.md has the
-// routes.
+// CoordinatorApi: the interface through which the handlers for strategies, plans, pins and moves reach the
+// coordinator.
 
 #include <cstdint>
 #include <optional>
@@ -11,17 +11,18 @@
 
 namespace shoal::management {
 
-// Functions are called as those of ShardsApi are.
+// The threading rules of ShardsApi apply.
 class CoordinatorApi {
  public:
   virtual ~CoordinatorApi() = default;
 
-  // None where this host is the coordinator. unavailable: there is none, or it is unreachable.
+  // Returns nothing if this host is the coordinator. unavailable: there is no coordinator, or it is
+  // unreachable.
   virtual Result<std::optional<MemberName>> other_coordinator() = 0;
-  // By the table of homes, so the type's module is not needed. not_found: no such type.
+  // Uses the table of homes, so the type's module is not needed. not_found: no such type.
   virtual Result<std::uint32_t> shard_of(const std::string& type, const std::string& id) = 0;
-  // To this host as the coordinator. The errors are those of request.hpp, and unreachable: the host has
-  // stopped meanwhile, and a change may count all the same.
+  // Sends the request to the coordinator on this host. Besides the errors of request.hpp, it returns
+  // unreachable if the host stops meanwhile; a change may then have been applied.
   virtual void request(sharding::Request request, Callback<sharding::Reply> done) = 0;
 };
 

@@ -1,5 +1,5 @@
 #pragma once
-// The commands for a module's deployment, and their answers, as plain values.
+// The commands that the handlers for modules pass to the host.
 
 #include <bitset>
 #include <cstddef>
@@ -22,11 +22,10 @@ struct ModuleCommand {
   enum class Kind : std::uint8_t { show, load, share, rollback, unload, forget };
 
   Kind kind = Kind::show;
-  std::string module{};       // its id; empty in a `load`
-  std::string path{};         // of a `load`, as the caller wrote it
-  std::uint32_t share = 100;  // of `load` and `share`: the percentage of ids on the new generation
+  std::string module{};       // the module's id; empty for `load`
+  std::string path{};         // for `load`, as the caller wrote it
+  std::uint32_t share = 100;  // for `load` and `share`: the new generation's percentage
   Losses allowed{};
 };
-
 
 }  // namespace shoal::management

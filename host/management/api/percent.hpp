@@ -1,5 +1,5 @@
 #pragma once
-// Percent-encoding (RFC 3986) of entity ids and type names: arbitrary bytes as one segment of a path. Pure.
+// Percent-encoding (RFC 3986) of arbitrary bytes, such as an entity's id, as one path segment. Pure.
 
 #include <optional>
 #include <string>
@@ -7,11 +7,11 @@
 
 namespace shoal::management {
 
-// Every byte that may not stand in a path segment as it is becomes %XX (upper case), so that the result is
-// printable ASCII, unique for its bytes, and can be pasted into a URL.
+// Every byte that is not allowed in a path segment becomes %XX in upper case. The result is printable ASCII,
+// is unique for its input, and can be pasted into a URL.
 std::string percent_encode(std::string_view bytes);
 
-// The bytes back. Nothing where a `%` is not followed by two hexadecimal digits. A `+` is a plus.
+// Returns nothing if a `%` is not followed by two hexadecimal digits. A `+` is not decoded as a space.
 std::optional<std::string> percent_decode(std::string_view text);
 
 }  // namespace shoal::management

@@ -1,6 +1,5 @@
 #pragma once
-// ShardsApi: where the shards are and how other members are asked, as the management routes see it: plain
-// values and one abstract class. shards.md explains the words.
+// ShardsApi: the interface through which the handlers locate shards and call other members.
 
 #include <chrono>
 #include <cstdint>
@@ -15,7 +14,7 @@
 
 namespace shoal::management {
 
-// An incarnation of a host. One that runs alone has a name only.
+// An incarnation of a host. A standalone host has only a name.
 struct MemberName {
   std::uint64_t uid = 0;
   std::string name;
@@ -24,13 +23,13 @@ struct MemberName {
   std::string text() const { return name + " (" + address + ")"; }
 };
 
-// What the table of homes says of a shard.
+// A shard's entry in the table of homes.
 struct ShardHome {
   std::string type;
   std::uint32_t shard = 0;
   std::optional<MemberName> home{};
-  std::optional<MemberName> former{};  // may still have it
-  std::uint64_t since_ms = 0;          // since the Unix epoch; 0: not known
+  std::optional<MemberName> former{};  // may still have the shard open
+  std::uint64_t since_ms = 0;          // Unix time; 0: unknown
   std::string cause{};                 // one word: why it got its home
   std::string reason{};                // why it has no home, or what its move waits for
   std::string pin{};                   // the name of a host; empty: none
@@ -38,21 +37,20 @@ struct ShardHome {
 
 struct ShardTable {
   std::optional<MemberName> coordinator;
-  std::vector<ShardHome> shards;  // by type and shard
+  std::vector<ShardHome> shards;  // sorted by type and shard
   std::vector<HealthIssue> issues;
 };
 
-// What a host says of a shard that it has.
+// The state of a shard on its home.
 struct ShardHere {
   std::string type;
   std::uint32_t shard = 0;
   std::string phase;
-  std::uint64_t since_ms = 0;  // since the Unix epoch; 0: not known
+  std::uint64_t since_ms = 0;  // Unix time; 0: unknown
   std::uint64_t entities = 0;  // active in memory
 };
 
-
-// A request of HTTP, passed on to a member.
+// An HTTP request that is forwarded to a member.
 struct MemberRequest {
   std::string method;
   std::string target;
@@ -68,28 +66,28 @@ struct MemberAnswer {
 
 class CoordinatorApi;
 
-// Functions are called on the management thread and on that of MemberCalls. They return without waiting.
+// Functions are called on the management thread and on the thread of MemberCalls. They do not block.
 class ShardsApi {
  public:
   virtual ~ShardsApi() = default;
 
-  // Of one type, or of all where `type` is empty. not_found: no such type. unavailable: this host has yet to
-  // join.
+  // An empty `type` selects all types. not_found: no such type. unavailable: this host has not joined yet.
   virtual Result<ShardTable> table(const std::string& type) = 0;
-  // The same types; one that is not here has no shards here.
+  // An empty `type` selects all types. A type that is not open on this host yields no shards.
   virtual void shards_here(const std::string& type, Callback<std::vector<ShardHere>> done) = 0;
   // not_found: this host does not know the type.
   virtual Result<std::vector<MessageInfo>> messages(const std::string& type) = 0;
 
-  // Who may have shards, and this host. Empty: it runs alone. unavailable: it has yet to join.
+  // Returns the members that may have shards, including this host. Empty on a standalone host. unavailable:
+  // this host has not joined yet.
   virtual Result<std::vector<MemberName>> members() = 0;
-  // The home of an entity's shard; none where this host is to answer. unavailable: the shard has no home, or
-  // moves.
+  // Returns the home of the entity's shard, or nothing if this host serves the request. unavailable: the
+  // shard has no home, or is moving.
   virtual Result<std::optional<MemberName>> other_home(const std::string& type, const std::string& id) = 0;
-  // As MemberCalls::call. Requires: this or the CoordinatorApi has named the member.
+  // See MemberCalls::call. Requires: `member` was returned by this interface or by CoordinatorApi.
   virtual void call(const MemberName& member, MemberRequest request, std::chrono::milliseconds timeout,
                     Callback<MemberAnswer> done) = 0;
-  // Null: this host runs alone.
+  // Null on a standalone host.
   virtual CoordinatorApi* coordinator() { return nullptr; }
 };
 

@@ -1,6 +1,6 @@
 #pragma once
-// The way back of the host's answers to the management thread: a bounded queue that any thread fills without
-// a lock.
+// AnswerQueue: a bounded, lock-free queue that carries the host's replies from any thread to the management
+// thread.
 
 #include <concurrentqueue.h>
 
@@ -15,7 +15,7 @@
 
 namespace shoal::management {
 
-// Names one request of one connection.
+// Identifies one request of one connection.
 struct RequestId {
   std::uint64_t connection = 0;
   std::uint64_t number = 0;
@@ -26,10 +26,9 @@ struct Answer {
   std::function<Response()> make;  // empty: the host dropped the call without an answer
 };
 
-// Filled by tickets, emptied by the management thread, which sleeps on `event_fd`. Shared by the server and
-// the tickets that are still out, so that an answer after the server's end finds a queue that nobody reads.
-// Bound: `tickets_max` tickets at a time, and a ticket gives one answer; the server then answers
-// "overloaded".
+// Each ticket pushes one answer, and the management thread pops it after `event_fd` wakes it. The server and
+// the outstanding tickets share ownership, so a late answer goes into a queue that is no longer read. At most
+// `tickets_max` tickets are outstanding; beyond that, the server responds with "overloaded".
 class AnswerQueue : public std::enable_shared_from_this<AnswerQueue> {
  public:
   explicit AnswerQueue(std::size_t tickets_max);
@@ -37,13 +36,13 @@ class AnswerQueue : public std::enable_shared_from_this<AnswerQueue> {
   AnswerQueue(const AnswerQueue&) = delete;
   AnswerQueue& operator=(const AnswerQueue&) = delete;
 
-  // A function for `Routes::handle`, or an empty one where all tickets are out. [management]
+  // Returns a function for `Router::handle`, or an empty one if no ticket is available. [management]
   Deliver ticket(RequestId request);
 
   // The next answer, if there is one. [management]
   std::optional<Answer> take();
 
-  // Readable while answers may be there. Owned by the queue.
+  // Becomes readable when an answer may be available. The queue owns it.
   int event_fd() const { return event_fd_; }
   void clear_event() const;
 

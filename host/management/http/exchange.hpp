@@ -12,8 +12,7 @@
 
 namespace shoal::management {
 
-// The parts of an HTTP request that the routes need. A header that is absent is empty; `host` also where it
-// came twice.
+// The parts of an HTTP request that the router needs. An absent header is empty, and so is a repeated `host`.
 struct Request {
   std::string method;
   std::string target;  // as sent: origin or absolute form
@@ -28,27 +27,27 @@ struct Request {
 struct Response {
   unsigned status = 200;
   std::string content_type;  // empty: no body
-  std::string allow;         // of 405
+  std::string allow;         // the Allow header of a 405
   std::string body;
-  // Not empty: the body comes piece by piece, for as long as the client stays. Gives what is there now, an
-  // empty text where there is nothing, and nothing at the end.
+  // If set, the body is streamed. The function returns the next piece, an empty string if none is available
+  // yet, or nothing at the end of the stream.
   std::function<std::optional<std::string>()> next = {};
 };
 
-// Hands the making of a response over to the management thread. Copyable; called at most once for a request,
-// from any thread. It exists so that a lane which answers does not also write JSON.
+// Passes a function that builds the response to the management thread, so that lanes never write JSON. It is
+// copyable, and is called at most once per request, from any thread.
 using Deliver = std::function<void(std::function<Response()>)>;
 
-// Either a response, or the promise that `deliver` is called; after `timeout` the request is answered with
-// 504.
+// Either an immediate response, or the promise that `deliver` will be called. After `timeout`, the request
+// gets 504.
 struct Handling {
   std::optional<Response> response;
   std::chrono::milliseconds timeout{0};
-  // While the response is 503, the server repeats the request for so long after it came.
+  // While the response is 503, the server retries the request for this long after its arrival.
   std::chrono::milliseconds retry_period{0};
 };
 
-// Another member gets what this host has itself: its request is never passed on.
+// The request of another member is served locally, and never forwarded again.
 enum class Asker : std::uint8_t { client, member };
 
 }  // namespace shoal::management

@@ -1,6 +1,6 @@
 #pragma once
-// HTTP requests to a host's management port, synchronous: what the client commands of `shoal` use. Any
-// thread; nothing is kept between calls. Bounds: the response's header 16 KiB, its body 64 MiB.
+// A synchronous HTTP client for a host's management port. It has no state, and may be used from any thread. A
+// response may have 16 KiB of headers and a body of 64 MiB.
 
 #include <chrono>
 #include <cstdint>
@@ -25,9 +25,8 @@ struct HttpReply {
   std::string body;
 };
 
-// Sends `body` as application/json where the method is POST or PUT. Any status is a reply, also an error's.
-// ErrorCode::unreachable: no connection, or it broke; ErrorCode::deadline: the time ran out. Both name
-// host:port.
+// Sends `body` as application/json for POST and PUT. An HTTP error status is returned as a reply.
+// unreachable: the connection failed or broke. deadline: the call timed out. Both messages name host:port.
 Result<HttpReply> http_call(const ClientOptions& options, std::string_view method, std::string_view target,
                             std::string_view body = {});
 

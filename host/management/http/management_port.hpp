@@ -1,5 +1,5 @@
 #pragma once
-// The port that the management server listens on, as a socket.
+// Binds the socket of the management server.
 
 #include <cstdint>
 #include <string>
@@ -9,14 +9,15 @@
 namespace shoal::management {
 
 struct BoundPort {
-  int socket = -1;  // does not listen yet; who gets it closes it
+  int socket = -1;  // not listening yet; the caller closes it
   bool is_v6 = false;
 };
 
-// invalid_argument: the address is no loopback address, IPv4 or IPv6; already_exists: the port is taken.
+// invalid_argument: the address is not an IPv4 or IPv6 loopback address. already_exists: the port is in use.
 Result<BoundPort> bind_port(const std::string& address, std::uint16_t port);
 
-// Whether it could be bound now, with the same errors. A server that starts meanwhile is not disturbed.
+// Checks that the port could be bound now, with the same errors. It does not interfere with a server that is
+// starting.
 Result<void> check_port(const std::string& address, std::uint16_t port);
 
 }  // namespace shoal::management

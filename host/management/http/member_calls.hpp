@@ -1,10 +1,9 @@
 #pragma once
-// MemberCalls: requests of the management port between the members of a cluster. It sends this host's and
-// waits for their answers, and lets the routes answer those of the others. All that happens on a thread of
-// its own, "member-calls".
+// MemberCalls: management requests between the members of a cluster. It sends this host's requests, waits for
+// their replies, and passes incoming requests to the router. It runs on its own thread, "member-calls".
 //
-// Bounds: `calls_max` calls of this host wait, and `served_max` of others are being answered; more are
-// refused as overloaded. An answer has `answer_bytes_max` at most; who asks for more is told to ask for less.
+// At most `calls_max` outgoing and `served_max` incoming calls are pending; further ones fail as overloaded.
+// A reply larger than `answer_bytes_max` is replaced with an error.
 
 #include <atomic>
 #include <chrono>
@@ -30,32 +29,32 @@ class MemberCalls {
  public:
   static constexpr std::size_t calls_max = 4'096;
   static constexpr std::size_t served_max = 256;
-  static constexpr std::size_t answer_bytes_max = 6 * 1024 * 1024;  // below what a link keeps
+  static constexpr std::size_t answer_bytes_max = 6 * 1024 * 1024;  // less than a link buffers
 
-  // An error: the message cannot be read, and nothing is done.
+  // Returns an error for a malformed message, which is then ignored.
   using Receive = std::function<Result<void>(const MemberName& from, std::string_view bytes)>;
 
-  // All functions are called on the thread of this.
+  // All functions are called on the member-calls thread.
   struct Options {
     std::uint64_t self = 0;
-    // To that incarnation alone, once and in order. False: there is no room.
+    // Delivers to that incarnation only, once and in order. Returns false if the send queue is full.
     std::function<bool(const MemberName& to, std::string_view bytes)> send;
-    // Hands over all that has come, each with who is proved to have sent it.
+    // Passes on every received message with its authenticated sender.
     std::function<void(const Receive&)> take;
     std::function<bool(std::uint64_t uid)> is_reachable;
     std::function<Handling(const MemberRequest&, const Deliver&)> serve;
   };
 
   explicit MemberCalls(Options options);
-  // Calls that wait end as unavailable.
+  // Pending calls fail as unavailable.
   ~MemberCalls();
   MemberCalls(const MemberCalls&) = delete;
   MemberCalls& operator=(const MemberCalls&) = delete;
 
-  // `take` has something. [any-thread]
+  // Signals that `take` has messages. [any-thread]
   void wake() const;
-  // The member may be this host. The text of an error calls it "it". deadline, unreachable: the request may
-  // yet be carried out. overloaded, invalid_argument: it was not sent. [any-thread]
+  // The member may be this host. Error messages refer to it as "it". After deadline or unreachable, the
+  // request may still be executed. After overloaded or invalid_argument, it was not sent. [any-thread]
   void call(const MemberName& member, MemberRequest request, std::chrono::milliseconds timeout,
             Callback<MemberAnswer> done);
 
@@ -68,7 +67,7 @@ class MemberCalls {
     std::chrono::milliseconds timeout{0};
     Clock::time_point deadline;
     Callback<MemberAnswer> done;
-    std::string body{};  // as far as it has come
+    std::string body{};  // the part received so far
   };
   struct Caller {
     MemberName member;
@@ -91,7 +90,7 @@ class MemberCalls {
   const std::shared_ptr<AnswerQueue> answers_;
   std::atomic<std::size_t> calls_{0};  // new and waiting
   std::atomic<bool> is_stopping_{false};
-  std::mutex mutex_;  // of the new calls
+  std::mutex mutex_;  // guards `new_calls_`
   std::vector<Waiting> new_calls_;
 
   std::map<std::uint64_t, Waiting> waiting_;  // by number

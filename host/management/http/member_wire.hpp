@@ -1,5 +1,6 @@
 #pragma once
-// What members say to each other on the channel `management`, as bytes. shards.md has the format. Pure.
+// The encoding of calls between members on the channel `management`. host/management/WIRE.md has the format.
+// Pure.
 
 #include <cstddef>
 #include <cstdint>
@@ -12,7 +13,7 @@
 
 namespace shoal::management {
 
-// Of a method, a target, a request's body and a piece of an answer.
+// The limit for a method, a target, a request's body and a piece of a reply.
 inline constexpr std::size_t member_field_bytes_max = cluster::wire_payload_bytes_max;
 
 // The caller numbers its calls.
@@ -22,7 +23,7 @@ struct WireRequest {
   friend bool operator==(const WireRequest&, const WireRequest&) = default;
 };
 
-// The pieces of an answer come in order.
+// The pieces of a reply arrive in order.
 struct WireAnswer {
   std::uint64_t call = 0;
   std::uint16_t status = 200;
@@ -35,7 +36,8 @@ using MemberMessage = std::variant<WireRequest, WireAnswer>;
 
 // Requires: no field is longer than `member_field_bytes_max`.
 std::string encode(const MemberMessage& message);
-// invalid_argument: the text names the field. What a later version has added at the end is left out.
+// Returns invalid_argument with the name of the malformed field. Fields appended by a later version are
+// ignored.
 Result<MemberMessage> decode_member_message(std::string_view bytes);
 
 }  // namespace shoal::management

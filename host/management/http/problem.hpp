@@ -1,5 +1,5 @@
 #pragma once
-// Problem documents (RFC 9457): how every error leaves the management port. Pure.
+// Builds error responses as problem documents (RFC 9457). Pure.
 
 #include <string>
 #include <string_view>
@@ -10,8 +10,7 @@
 
 namespace shoal::management {
 
-// `type` is about:blank, `title` the status's phrase, `code` says for programs what `detail` says for people,
-// and `instance` is the request's target. What is not UTF-8 is shown as U+FFFD.
+// `code` is for programs and `detail` for people. `instance` is the request's target.
 Response problem(unsigned status, std::string_view code, std::string_view detail, std::string_view instance);
 
 Response problem(const Error& cause, std::string_view instance);
@@ -20,7 +19,7 @@ Response problem(const Error& cause, std::string_view instance);
 // because clients and proxies repeat a request after 503.
 Response problem_of_change(const Error& cause, std::string_view instance);
 
-// Of a reply whose status is not OK.
+// For an entity's reply whose status is not OK.
 Response problem(shoal_status status, std::string_view detail, std::string_view instance);
 
 }  // namespace shoal::management

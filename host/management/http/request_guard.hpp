@@ -1,5 +1,5 @@
 #pragma once
-// Lets in only requests to the management port that no web page can be tricked into sending. Pure.
+// Rejects requests that a web page could be tricked into sending (CSRF and DNS rebinding). Pure.
 
 #include <cstdint>
 #include <optional>
@@ -9,22 +9,21 @@
 
 namespace shoal::management {
 
-// True where `host` ("name[:port]") is `localhost`, an address in 127.0.0.0/8 or `[::1]`. Any port is right:
-// that of a tunnel is its own. A web page cannot choose such a name for its server.
+// Whether `host` ("name[:port]") is `localhost`, an address in 127.0.0.0/8 or `[::1]`. Any port is accepted,
+// because a tunnel has its own. A web page cannot choose such a name for its server.
 bool names_us(std::string_view host);
 
-// The refusal of a request with a foreign or missing Host; `port` is the one to call.
+// Rejects a request with a foreign or missing Host header. The message suggests `port`.
 std::optional<Response> refuse_foreign_host(const Request& request, std::uint16_t port);
 
-// The refusal of a POST, PUT or DELETE that names an Origin, of a POST that is not application/json, and of a
-// PUT that is neither that nor a form. Browsers ask before they send a PUT elsewhere, so that a form is safe
-// there.
+// Rejects a POST, PUT or DELETE with an Origin header, a POST that is not application/json, and a PUT that is
+// neither JSON nor a form. A form is safe for PUT, because browsers send a preflight request first.
 std::optional<Response> refuse_unsafe(const Request& request);
 
 // Whether the body is application/x-www-form-urlencoded.
 bool is_form(const Request& request);
 
-// The W3C traceparent where it is well formed, else empty: a malformed one is ignored, as its standard wants.
+// Returns the W3C traceparent, or an empty string if it is malformed, which the standard says to ignore.
 std::string_view valid_traceparent(const Request& request);
 
 }  // namespace shoal::management

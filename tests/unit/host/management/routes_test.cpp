@@ -1,4 +1,4 @@
-// Goal: every route calls the host with what the request said and answers what routes.md promises; every
+// Goal: every route calls the host with what the request said and answers what the reference promises; every
 // bad request is a problem document. Method: the routes against a fake host, without a socket.
 #include "routes_fixture.hpp"
 
