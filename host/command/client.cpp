@@ -40,8 +40,12 @@ bool expects_body(const management::Operation& operation, unsigned status) {
 CallResult<std::string> Client::exchange(const management::Operation& operation, management::Value request,
                                          management::Value reply) const {
   const management::EncodedRequest encoded = management::encode_request(operation, request);
-  const auto sent = management::http_call({host, port, timeout + answer_margin, idempotency_key},
-                                          encoded.method, encoded.target, encoded.body);
+  bool has_connected = false;
+  const management::ClientOptions options{host, port, timeout + answer_margin, idempotency_key,
+                                          [&has_connected] { has_connected = true; }};
+  const auto sent = management::http_call(options, encoded.method, encoded.target, encoded.body);
+  if (!sent && has_connected && !in_doubt_advice.empty() && operation.access == management::Access::change)
+    return CallError{error(ErrorCode::failed, "{}\n{}", sent.error().message, in_doubt_advice)};
   if (!sent) {
     const bool is_silent = sent.error().code == ErrorCode::deadline;
     return CallError{error(is_silent ? ErrorCode::unreachable : sent.error().code, sent.error().message)};

@@ -65,6 +65,8 @@ struct Client {
   std::chrono::milliseconds timeout = client_timeout_default;
   Format format = Format::text;
   std::string idempotency_key{};  // empty: none
+  // If set, losing a host after connecting to it is `failed`, and this advice is added to the message.
+  std::string in_doubt_advice{};
 
  private:
   // Fills `reply` if it is a described struct and the response has a body. Returns the body.

@@ -88,6 +88,12 @@ Exit finish_change(const Client& client, const ModuleReply& accepted, const Modu
   return error(ErrorCode::failed, shortfall);
 }
 
+const Client& add_deployment_client(const Command& command) {
+  Client& client = add_client(command, deployment_timeout);
+  client.in_doubt_advice = "the change may have been accepted: see `shoal module show ID` for what runs";
+  return client;
+}
+
 void add_module_id(const Command& command, management::ModulePath& module) {
   command.option("id", module.id, "The module's id").required().not_empty();
 }
@@ -114,7 +120,7 @@ void add_module_load(const Command& command) {
               "The percentage of entities that switch to it (default 100)")
       .form("1..100");
   add_losses(command, request.allowed);
-  const Client& client = add_client(command, deployment_timeout);
+  const Client& client = add_deployment_client(command);
   command.action([&, command]() -> Exit {
     // The host has another working directory.
     request.path = (command.process().working_directory / request.path).lexically_normal().string();
@@ -130,7 +136,7 @@ void add_module_share(const Command& command) {
       .required()
       .form("0..100");
   add_losses(command, request.allowed);
-  const Client& client = add_client(command, deployment_timeout);
+  const Client& client = add_deployment_client(command);
   command.action([&]() -> Exit {
     SHOAL_TRY(reply, client.call(endpoints::share_module, request));
     return finish_change(client, reply, target_of(reply.value.overview, request.share));
@@ -141,7 +147,7 @@ void add_module_rollback(const Command& command) {
   auto& request = command.state<management::RollBackModule>();
   add_module_id(command, request);
   add_losses(command, request.allowed);
-  const Client& client = add_client(command, deployment_timeout);
+  const Client& client = add_deployment_client(command);
   command.action([&]() -> Exit {
     SHOAL_TRY(reply, client.call(endpoints::roll_back_module, request));
     return finish_change(client, reply, rollback_target_of(reply.value.overview));
@@ -151,7 +157,7 @@ void add_module_rollback(const Command& command) {
 void add_module_unload(const Command& command) {
   auto& path = command.state<management::ModulePath>();
   add_module_id(command, path);
-  const Client& client = add_client(command, deployment_timeout);
+  const Client& client = add_deployment_client(command);
   command.footer("Logs are retained and sources pause, so a later load resumes from there.");
   command.action([&]() -> Exit {
     SHOAL_TRY(reply, client.call(endpoints::unload_module, path));
@@ -162,7 +168,7 @@ void add_module_unload(const Command& command) {
 void add_module_forget(const Command& command) {
   auto& path = command.state<management::ModulePath>();
   add_module_id(command, path);
-  const Client& client = add_client(command, deployment_timeout);
+  const Client& client = add_deployment_client(command);
   command.footer("Each host runs its configured file after its next start.");
   command.action([&]() -> Exit {
     SHOAL_TRYV(client.call(endpoints::forget_module, path));

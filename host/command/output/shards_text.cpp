@@ -37,7 +37,8 @@ std::string shard_facts_text(const Explanation& shard) {
   rows.push_back({"cause:", with_reason(cause_cell(shard.cause), shard.reason)});
   rows.push_back({"strategy:", choice_text(shard.choice)});
   if (!shard.pin.empty()) rows.push_back({"pinned:", "to " + shard.pin});
-  if (shard.rests_until_ms != 0) rows.push_back({"cooldown:", "until " + time_cell(shard.rests_until_ms)});
+  if (shard.cooldown_until_ms != 0)
+    rows.push_back({"cooldown:", "until " + time_cell(shard.cooldown_until_ms)});
   if (!shard.target.empty()) rows.push_back({"target:", with_reason(shard.target, shard.target_reason)});
   if (!shard.waits_for.empty()) rows.push_back({"waiting:", shard.waits_for});
   rows.push_back({"load:", fmt::format("{} of a lane, {} of memory, {} of log", work_text(shard.work_us),
@@ -79,8 +80,9 @@ std::string shard_text(const Explanation& shard) {
 }
 
 std::string move_text(const Explanation& shard) {
-  std::string outlook = fmt::format("the strategy leaves it there until {}", time_cell(shard.rests_until_ms));
-  if (shard.rests_until_ms == 0)
+  std::string outlook =
+      fmt::format("the strategy leaves it there until {}", time_cell(shard.cooldown_until_ms));
+  if (shard.cooldown_until_ms == 0)
     outlook = "the strategy may move it again at once: 'shoal shard pin' keeps it there";
   if (!shard.pin.empty() && shard.pin == shard.home) outlook = "it is pinned there";
   return fmt::format("shard {} of {} {} {}; {}\n", shard.shard, cell(shard.type),

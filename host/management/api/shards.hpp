@@ -126,7 +126,7 @@ inline void describe(Fields& fields, sharding::Explanation& shard) {
   fields.add("reason", shard.reason, "The details.").null_if_empty();
   add_choice(fields, shard.choice);
   fields.add("pin", shard.pin, "The host that it is pinned to.").null_if_empty();
-  fields.add("cooldown_until_ms", shard.rests_until_ms, "The strategy does not move it before this time.")
+  fields.add("cooldown_until_ms", shard.cooldown_until_ms, "The strategy does not move it before this time.")
       .null_if_empty();
   fields.add("target", shard.target, "The host that it will move to.").null_if_empty();
   fields.add("target_reason", shard.target_reason, "Why it will move.").null_if_empty();
